@@ -86,8 +86,9 @@ struct path_view {
 };
 
 struct peer_view {
-	bool heard; /* within a lease */
-	bool fresh; /* heard, and it hears us: counts as reachable */
+	bool heard;    /* within a lease */
+	bool fresh;    /* heard, and it hears us: counts as reachable */
+	bool expected; /* not fresh, but this member has only just begun */
 	bool ever;
 	struct span age;
 	uint32_t incarnation;

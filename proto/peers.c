@@ -37,6 +37,15 @@ uint8_t member_index(const struct member *m, uint64_t id)
  */
 enum { OUTBID_MS = 60000 };
 
+/* A member that is there is heard within one heartbeat, and hears within another. */
+enum { EXPECTED_HEARTBEATS = 3 };
+
+bool peers_are_expected(const struct member *m, struct instant now)
+{
+	struct span moment = span_times(m->timing.heartbeat, EXPECTED_HEARTBEATS);
+	return instant_before(now, instant_plus(m->started_at, moment));
+}
+
 bool peer_is_fresh(const struct member *m, uint8_t peer, struct instant now)
 {
 	return peer == m->setup->self ||
@@ -51,8 +60,7 @@ bool peer_same_voters(const struct member *m, uint8_t peer)
 bool peer_counts(const struct member *m, uint8_t peer, struct instant now)
 {
 	return (peer_is_fresh(m, peer, now) || passive_answers(m, peer, now)) &&
-	       peer_same_voters(m, peer) &&
-	       voters_contain(&m->voters, m->setup->members[peer].id);
+	       peer_same_voters(m, peer) && voters_contain(&m->voters, m->setup->members[peer].id);
 }
 
 /* What else is stored here is no newer than the number of this life: an old copy was put back, of

@@ -17,8 +17,6 @@
 enum {
 	/* An answer is kept this many leases when its requester is not heard any more. */
 	ANSWER_KEPT_LEASES = 4,
-	/* A member that is there is heard within one heartbeat, and hears within another. */
-	LOOKS_AROUND_HEARTBEATS = 3,
 };
 
 static void drop_own(struct member *m, uint8_t i)
@@ -120,8 +118,7 @@ static uint64_t follows(const struct step *step, const struct request *request)
 static bool looks_around(const struct step *step)
 {
 	const struct member *m = step->m;
-	struct span moment = span_times(m->timing.heartbeat, LOOKS_AROUND_HEARTBEATS);
-	if (instant_reached(step->now, instant_plus(m->started_at, moment)))
+	if (!peers_are_expected(m, step->now))
 		return false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && !peer_is_fresh(m, p, step->now))

@@ -60,6 +60,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		view->age = view->ever ? instant_since(now, peer->heard_at) : (struct span){0};
 		view->heard = view->ever && !m->passive.is_silent;
 		view->fresh = passive_answers(m, member, now);
+		view->expected = !view->fresh && peers_are_expected(m, now);
 		view->abstaining = !m->passive.is_known;
 		return;
 	}
@@ -67,6 +68,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->age = view->ever ? instant_since(now, peer->heard_at) : (struct span){0};
 	view->heard = view->ever && view->age.ns < peer->timing.lease.ns;
 	view->fresh = peer_is_fresh(m, member, now);
+	view->expected = !view->fresh && peers_are_expected(m, now);
 	view->incarnation = peer->heard.incarnation;
 	view->minor = peer->minor;
 	view->paused = peer->paused;

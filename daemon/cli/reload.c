@@ -11,6 +11,7 @@
 #include "daemon/cli/client.h"
 #include "daemon/cli/host.h"
 #include "daemon/cli/reload_plan.h"
+#include "daemon/cli/view_values.h"
 #include "daemon/file.h"
 #include "daemon/platform/platform.h"
 
@@ -31,34 +32,40 @@ static enum code ask(const struct options *options, const char *verb, cJSON **an
 	return code;
 }
 
-/* The process that answers; 0: none does. */
-static double ask_pid(const struct options *options, struct error *error)
+struct worker {
+	double pid;       /* 0: none answers */
+	bool is_starting; /* it has not heard the other members yet */
+};
+
+static struct worker ask_worker(const struct options *options, struct error *error)
 {
 	cJSON *answer = NULL;
-	double pid = 0;
+	struct worker worker = {0};
 
 	if (ask(options, "version", &answer, error) == CODE_OK) {
-		const cJSON *number = cJSON_GetObjectItemCaseSensitive(answer, "pid");
+		const cJSON *number = view_get(answer, "pid");
 
-		pid = cJSON_IsNumber(number) ? cJSON_GetNumberValue(number) : -1;
+		worker.pid = cJSON_IsNumber(number) ? cJSON_GetNumberValue(number) : -1;
+		worker.is_starting = view_is(answer, "starting");
 	}
 	cJSON_Delete(answer);
-	return pid;
+	return worker;
 }
 
+/* The next command, or the reload of the next member, must find this one back in the cluster. */
 static enum exit_code wait_for_another(const struct options *options, double before)
 {
 	const struct instant until = instant_plus(platform_now(), options->timeout);
 	struct error error;
 
-	while (instant_before(platform_now(), until)) {
-		double now = ask_pid(options, &error);
+	for (bool is_late = false; !is_late; uv_sleep(LOOK_EVERY_MS)) {
+		const struct worker now = ask_worker(options, &error);
 
-		if (now > 0 && now != before) {
-			(void)printf("process %.0f replaced process %.0f\n", now, before);
+		is_late = instant_reached(platform_now(), until);
+		if (now.pid > 0 && now.pid != before && (!now.is_starting || is_late)) {
+			(void)printf("process %.0f replaced process %.0f\n", now.pid, before);
 			return EXIT_DONE;
 		}
-		uv_sleep(LOOK_EVERY_MS);
 	}
 	(void)fputs("failoverd: reload: the daemon has ended, and its replacement does not respond "
 	            "yet; see its log\n",
@@ -71,7 +78,7 @@ static enum exit_code replace(const struct options *options)
 	struct error error;
 	cJSON *answer = NULL;
 	enum exit_code result;
-	double before = ask_pid(options, &error);
+	double before = ask_worker(options, &error).pid;
 	enum code code = before == 0 ? error.code : ask(options, "reload-binary", &answer, &error);
 
 	if (code != CODE_OK)

@@ -30,15 +30,27 @@ struct verb {
 	            const struct control_request *request);
 };
 
+/* Until then the status lacks members that are there. */
+static bool expects_members(const struct verbs *verbs)
+{
+	const struct instant now = platform_now();
+	struct peer_view view = {0};
+
+	for (uint8_t i = 0; i < verbs->settings.config->setup.member_count && !view.expected; i++)
+		member_view_peer(verbs->settings.member, i, now, &view);
+	return view.expected;
+}
+
 static void verb_version(struct verbs *verbs, struct control_client *client,
                          const struct verb *verb, const struct control_request *request)
 {
 	cJSON *json = cJSON_CreateObject();
 
-	(void)verbs, (void)verb, (void)request;
+	(void)verb, (void)request;
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
 	(void)cJSON_AddNumberToObject(json, "pid", (double)uv_os_getpid());
+	(void)cJSON_AddBoolToObject(json, "starting", expects_members(verbs));
 	control_reply_json(client, json);
 }
 

@@ -223,6 +223,7 @@ static void tick(void *context)
 {
 	struct fetches *fetches = context;
 	const struct instant now = platform_now();
+	struct error error;
 	bool is_any = false;
 
 	for (unsigned i = 0; i < FETCHES_MAX; i++) {
@@ -231,7 +232,9 @@ static void tick(void *context)
 		if (fetch->asker == NULL)
 			continue;
 		is_any = true;
-		if (instant_reached(now, fetch->until)) {
+		if (fetches->check(fetches->context, fetch->member, &error) != CODE_OK) {
+			end(fetches, fetch, error.text);
+		} else if (instant_reached(now, fetch->until)) {
 			give_up(fetches, fetch);
 		} else if (fetch->is_asking &&
 		           instant_since(now, fetch->moved_at).ns >= fetch->patience.ns) {

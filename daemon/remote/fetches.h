@@ -61,6 +61,8 @@ struct fetch {
 
 struct fetches {
 	void *context; /* borrowed */
+	/* Fails with the reason if the member cannot answer any more, which ends its fetches. */
+	enum code (*check)(void *context, uint8_t member, struct error *error);
 	/* Stamps the question and sends it. Each turn takes another path, if there are several. */
 	void (*ask)(void *context, uint8_t member, unsigned turn, struct question *question);
 	/* Called once for each fetch that was begun and not forgotten. */

@@ -79,6 +79,10 @@ static void send_question(void *context, uint8_t member, unsigned turn, struct q
 		(void)answers_take(&remote->answers, &here, question);
 		return;
 	}
+	/* Neither its incarnation nor its key is known yet: it would count this as an attack. The
+	 * question is repeated like a lost one. */
+	if (peer_of(remote, member).is_expected)
+		return;
 	randombytes_buf(nonce, sizeof nonce);
 	length = question_write(question, own_id(remote), nonce, &remote->keys[member].to[key],
 	                        datagram);
@@ -147,16 +151,20 @@ bool remote_receive(struct remote *remote, struct arrival arrival, const uint8_t
 
 /* --- asking */
 
-static enum code refuse_peer(const struct remote_peer *peer, struct error *error)
+static enum code check_peer(void *context, uint8_t member, struct error *error)
 {
-	if (!peer->is_heard)
+	const struct remote_peer peer = peer_of(context, member);
+
+	if (peer.is_expected)
+		return CODE_OK;
+	if (!peer.is_heard)
 		return error_set(error, CODE_NOT_FOUND,
 		                 "nothing is heard from it: is its daemon running, and the UDP "
 		                 "port open between the two?");
-	if (!peer->is_reachable)
+	if (!peer.is_reachable)
 		return error_set(error, CODE_NOT_FOUND,
 		                 "it is heard, but does not hear this member");
-	if (peer->minor < QUESTION_SINCE_MINOR)
+	if (peer.minor < QUESTION_SINCE_MINOR)
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "it runs an older version of failoverd, which answers no "
 		                 "questions: upgrade it");
@@ -166,8 +174,7 @@ static enum code refuse_peer(const struct remote_peer *peer, struct error *error
 enum code remote_ask(struct remote *remote, void *asker, uint8_t member,
                      enum question_document document, struct span limit, struct error *error)
 {
-	const struct remote_peer peer = peer_of(remote, member);
-	const enum code code = refuse_peer(&peer, error);
+	const enum code code = check_peer(remote, member, error);
 
 	return code != CODE_OK
 	           ? code
@@ -209,6 +216,7 @@ enum code remote_open(struct remote *remote, const struct remote_settings *setti
 	remote->answers.context = remote;
 	remote->answers.send = send_piece;
 	remote->fetches.context = remote;
+	remote->fetches.check = check_peer;
 	remote->fetches.ask = send_question;
 	remote->fetches.done = pass_on;
 	code = answers_open(&remote->answers, settings->loop, error);

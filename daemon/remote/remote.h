@@ -21,6 +21,7 @@
 struct remote_peer {
 	bool is_heard;
 	bool is_reachable; /* heard, and it hears this member */
+	bool is_expected;  /* not reachable, but it is too early to tell: questions wait */
 	uint8_t minor;     /* version of the protocol that it speaks */
 	uint32_t incarnation;
 };

@@ -33,7 +33,8 @@ struct end {
 	struct admission admission;
 	struct remote remote;
 	uint32_t incarnation;
-	uint8_t minor;
+	uint8_t minor; /* 0: it is not heard */
+	bool is_expected;
 	size_t size;         /* of its documents */
 	unsigned made, late; /* so often it is not ready yet */
 	bool is_done;
@@ -56,6 +57,7 @@ static struct remote_peer peer(void *context, uint8_t member)
 	(void)context;
 	return (struct remote_peer){.is_heard = ends[member].minor != 0,
 	                            .is_reachable = ends[member].minor != 0,
+	                            .is_expected = ends[member].is_expected,
 	                            .minor = ends[member].minor,
 	                            .incarnation = ends[member].incarnation};
 }
@@ -310,6 +312,33 @@ START_TEST(members_that_cannot_answer_are_not_asked)
 }
 END_TEST
 
+static void expect_until_it_speaks(uint8_t minor)
+{
+	ends[1].minor = 0;
+	ends[1].is_expected = true;
+	ck_assert_int_eq(
+	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    CODE_OK);
+	ck_assert_uint_eq(air_count, 0);
+	ends[1].minor = minor;
+	ends[1].is_expected = false;
+	ck_assert(loop_fixture_run(&loop, &ends[0].is_done, PATIENCE_MS));
+}
+
+START_TEST(a_member_that_is_expected_is_asked_once_it_is_heard)
+{
+	expect_until_it_speaks(QUESTION_SINCE_MINOR);
+	is_whole();
+}
+END_TEST
+
+START_TEST(a_member_that_was_expected_in_vain_is_called_silent)
+{
+	expect_until_it_speaks(0);
+	ck_assert_ptr_nonnull(strstr(ends[0].why, "nothing is heard from it"));
+}
+END_TEST
+
 START_TEST(an_asker_that_has_gone_hears_nothing)
 {
 	const bool never = false;
@@ -369,6 +398,8 @@ int main(void)
 	    another_key_is_not_understood,
 	    strangers_are_not_answered,
 	    members_that_cannot_answer_are_not_asked,
+	    a_member_that_is_expected_is_asked_once_it_is_heard,
+	    a_member_that_was_expected_in_vain_is_called_silent,
 	    an_asker_that_has_gone_hears_nothing,
 	    a_flood_of_questions_gets_a_limited_answer,
 	};

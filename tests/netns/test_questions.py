@@ -2,6 +2,7 @@
 """Questions between members: what one of them knows of all others, without a login there."""
 
 import json
+import signal
 
 import pytest
 
@@ -53,6 +54,23 @@ def test_a_member_with_another_file_and_clock_is_found(asked):
     assert asked.command("alpha", "config", "diff", "gamma")[0] == 0
     code, out, _ = asked.command("alpha", "config", "diff", "beta")
     assert code == 1 and "    + watchdog_device = /dev/other\n" in out
+
+
+@pytest.mark.parametrize("words", [("status",), ("quorum",), ("config", "diff", "alpha"),
+                                   ("check", "--all")], ids=" ".join)
+def test_a_command_right_after_a_reload_sees_the_whole_cluster(asked, words):
+    for _ in range(3):
+        asked.upgrade("gamma")
+        asked.must("gamma", *words)
+
+
+def test_a_daemon_that_has_just_started_waits_for_the_members_that_it_asks(asked):
+    for _ in range(3):
+        asked.end_daemon("gamma", signal.SIGTERM)
+        asked.start("gamma")
+        asked.wait_for(lambda: asked.status("gamma"), "gamma answers")
+        asked.must("gamma", "config", "diff", "alpha")
+    asked.wait_all_agree()
 
 
 def test_links_that_work_in_one_direction_are_found(asked):

@@ -2,12 +2,22 @@
 """What `config push` does on a member with the shipped unit: root stages and switches the file;
 the daemon, another user in a sandbox, uses it."""
 
+import pytest
+
 CONFIGURATION = "/etc/failoverd/failoverd.ini"
 
 
-def test_a_member_switches_to_a_file_and_back(web):
-    container = web.containers["beta"]
+@pytest.fixture
+def container(web):
+    """Other tests get its file back, however this one ends."""
+    beta = web.containers["beta"]
+    beta.must("cp", CONFIGURATION, "/tmp/old.ini")
+    yield beta
+    beta.must("sh", "-ec", f"cp /tmp/old.ini {CONFIGURATION}; systemctl reload failoverd; "
+                           f"rm -f /tmp/old.ini /tmp/new.ini {CONFIGURATION}.previous")
 
+
+def test_a_member_switches_to_a_file_and_back(container):
     def shell(script):
         return container.must("sh", "-ec", script)
     before = shell(f"cat {CONFIGURATION}")
@@ -24,4 +34,3 @@ def test_a_member_switches_to_a_file_and_back(web):
     shell("failoverd config rollback")
     assert shell(f"cat {CONFIGURATION}") == before
     assert "the same configuration" in shell("failoverd config diff alpha")
-    shell(f"rm /tmp/new.ini {CONFIGURATION}.previous")
