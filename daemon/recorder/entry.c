@@ -235,6 +235,10 @@ static void pack_image(struct packer *packer, struct entry_history *history, str
 
 void entry_pack(struct packer *packer, struct entry_history *history, struct entry *entry)
 {
+	/* Both directions read each field, and events share their memory: what the entry before has
+	 * left there may be no value of this one's type. */
+	if (packer->is_reading)
+		memset(entry, 0, sizeof *entry);
 	/* Most entries are steps, so the kind of event is in the same byte. */
 	uint8_t code =
 	    (uint8_t)(entry->kind == ENTRY_STEP ? ENTRY_STEP + entry->event.kind : entry->kind);

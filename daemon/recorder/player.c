@@ -13,6 +13,9 @@
 /* What a time daemon slews between two images is less. */
 enum { CLOCK_SET_NS = 1000000000 };
 
+/* 146 years. Sums and differences of times below it do not overflow. */
+static const uint64_t TIME_MAX_NS = UINT64_C(1) << 62;
+
 /* The next chunk that can be used. */
 static bool next_chunk(struct player *player)
 {
@@ -59,7 +62,8 @@ static enum code read_entry(struct player *player, struct error *error)
 		}
 	}
 	entry_pack(&player->packer, &player->history, next);
-	if (player->packer.has_failed)
+	if (player->packer.has_failed || (uint64_t)player->history.now.ns >= TIME_MAX_NS ||
+	    next->utc_ns >= TIME_MAX_NS)
 		return error_set(error, CODE_INVALID, "the recording is damaged");
 	/* Else the time of the entries would jump, and with it their order among other members. */
 	if (next->kind == ENTRY_IMAGE && !is_clock_set(player, next)) {
