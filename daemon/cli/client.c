@@ -319,7 +319,7 @@ static void explain_refusal(cJSON *answer)
 		    answer, "error",
 		    cJSON_CreateString(
 			"the daemon here runs an older version without this command; "
-			"`failoverd reload --binary` replaces it"));
+			"`failoverd reload` replaces it"));
 }
 
 enum code client_next(struct client *client, cJSON **answer, struct error *error)

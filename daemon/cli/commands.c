@@ -148,9 +148,9 @@ static const struct subcommand table[] = {
          UINT64_C(1) << OPTION_FORCE,
      0, 0, command_reload,
      "switch to the installed binary and configuration without stopping services",
-     "--binary is required. This program checks the configuration first; then the installed "
-     "binary\nreplaces the daemon and keeps its roles, and services keep running. Prints what "
-     "has changed; with\n--dry-run, what would: exit code 0: it would be accepted."},
+     "This program checks the configuration first; then the installed binary replaces the daemon "
+     "and\nkeeps its roles, and services keep running. Prints what has changed; with --dry-run, "
+     "what would:\nexit code 0: it would be accepted. SIGHUP to the daemon reloads, too."},
     {"adopt-voters", "", TAKES_HOST, 0, 0, command_adopt_voters,
      "make the voters of the file the voter set of this stopped member",
      "A member stores the voter set and does not reread it. To change it: stop every member, copy "

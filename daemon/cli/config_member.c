@@ -211,11 +211,10 @@ static enum code find_staged(const struct versions *versions, const char *digest
 
 static enum exit_code reload(const struct options *options)
 {
-	struct options binary = *options;
+	struct options really = *options;
 
-	binary.binary = true;
-	binary.dry_run = false;
-	return command_reload(&binary);
+	really.dry_run = false;
+	return command_reload(&really);
 }
 
 /* The files change when the daemon may follow, and change back if it refuses all the same. */

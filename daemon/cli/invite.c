@@ -49,7 +49,7 @@ static void print_what_remains(const struct config *config, const struct join_gu
 	config_file_print_copies(path, config);
 	config_file_print_copy(path, &address, guest->name);
 	(void)printf("\nOn each member that runs, one after the other:\n\n"
-	             "    failoverd reload --binary\n\nThen on %s:\n\n    %s\n",
+	             "    failoverd reload\n\nThen on %s:\n\n    %s\n",
 	             guest->name, PLATFORM_START);
 }
 

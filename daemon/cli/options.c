@@ -108,7 +108,7 @@ static const struct option table[OPTIONS] = {
     [OPTION_WAIT] = {"--wait", NULL, NULL, "wait until the role is up on the target",
                      offsetof(struct options, wait)},
     [OPTION_TIMEOUT] = {"--timeout", "TIME", set_timeout, "give up after this time (30s)", 0},
-    [OPTION_BINARY] = {"--binary", NULL, NULL, "switch to the installed binary",
+    [OPTION_BINARY] = {"--binary", NULL, NULL, "has no effect; earlier versions need it",
                        offsetof(struct options, binary)},
     [OPTION_EXPIRED] = {"--expired", NULL, NULL, "only roles whose lease has expired",
                         offsetof(struct options, expired)},

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd reload --binary`: checks the configuration as the new program reads it, asks the
+ * `failoverd reload`: checks the configuration as the new program reads it, asks the
  * daemon to let that program take over, waits until it answers, and tells what has changed. With
  * --dry-run, tells what would change.
  */
@@ -115,12 +115,6 @@ enum exit_code command_reload(const struct options *options)
 	struct host *host = NULL;
 	enum exit_code result;
 
-	if (!options->binary && !options->dry_run) {
-		(void)fputs("failoverd: reload: use `reload --binary`, which switches to the "
-		            "installed binary and configuration, or `reload --dry-run`\n",
-		            stderr);
-		return EXIT_USAGE;
-	}
 	/* This is the program that will run: what it cannot read, the daemon must not meet. */
 	struct options lenient = *options;
 	lenient.may_lack_key = true; /* systemd shows a credential to the daemon alone */

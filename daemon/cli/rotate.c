@@ -78,7 +78,7 @@ static enum exit_code ask_all(const struct options *options, const char *key, bo
 		else if (lists(view_get(member, "document"), key) != is_wanted)
 			(void)fprintf(stderr,
 			              "failoverd: key: %s %s: copy the configuration there, and "
-			              "type `failoverd reload --binary`\n",
+			              "type `failoverd reload`\n",
 			              name,
 			              is_wanted ? "does not know the new key"
 			                        : "still lists the old key");
@@ -124,7 +124,7 @@ static void print_next(const struct rotation *rotation, const char *what)
 	(void)printf("%s\n\nCopy it to the others:\n\n", what);
 	config_file_print_copies(rotation->options->config, &rotation->host->config);
 	(void)printf("\nThen, on each member, one after the other:\n\n"
-	             "    failoverd reload --binary\n\nThen here again:\n\n"
+	             "    failoverd reload\n\nThen here again:\n\n"
 	             "    failoverd key rotate\n");
 }
 
@@ -166,11 +166,9 @@ static enum code put(const char *from, const char *to, const char *kept, struct 
  * first, whatever it did before. */
 static enum exit_code settle(const struct rotation *rotation, const char *old)
 {
-	struct options options = *rotation->options;
 	struct error error;
 	char both[2 * KEY_TEXT_BYTES + 2];
-	options.binary = true;
-	const enum exit_code result = command_reload(&options);
+	const enum exit_code result = command_reload(rotation->options);
 	if (result != EXIT_DONE)
 		return result;
 	(void)snprintf(both, sizeof both, "%s, %s", old, rotation->own_key);

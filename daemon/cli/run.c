@@ -34,10 +34,11 @@ static void add_words(struct words *words, const char *option, const char *value
 	words->items[words->count++] = value;
 }
 
-static char *const *make_words(const struct options *options, struct words *words)
+/* The command `verb` with the files of this daemon. */
+static char *const *make_words(const struct options *options, const char *verb, struct words *words)
 {
 	*words = (struct words){.count = 0};
-	add_words(words, "failoverd", "run");
+	add_words(words, "failoverd", verb);
 	if (options->clusters != NULL)
 		add_words(words, "--clusters", options->clusters);
 	else
@@ -45,7 +46,6 @@ static char *const *make_words(const struct options *options, struct words *word
 	add_words(words, "--key", options->key);
 	add_words(words, "--state-dir", options->state_dir);
 	add_words(words, "--run-dir", options->run_dir);
-	add_words(words, "--log-level", options->log_word);
 	return (char *const *)(uintptr_t)words->items; /* nobody writes to it */
 }
 
@@ -129,8 +129,14 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 /* What a worker would refuse, the guard refuses before there is one. */
 static enum exit_code run_guard(const struct options *options, char *const argv[])
 {
+	struct words reload;
 	const struct guard_settings settings = {
-	    .run_dir = options->run_dir, .state_dir = options->state_dir, .argv = argv};
+	    .run_dir = options->run_dir,
+	    .state_dir = options->state_dir,
+	    .argv = argv,
+	    .reload_argv =
+		options->clusters == NULL ? make_words(options, "reload", &reload) : NULL,
+	};
 	char path[FILE_PATH_BYTES];
 	struct error error;
 	int status = EXIT_REFUSED;
@@ -154,12 +160,13 @@ static enum exit_code run(const struct options *options)
 	    .state_dir = options->state_dir,
 	    .run_dir = options->run_dir,
 	    .log_level = options->log_level,
-	    .argv = make_words(options, &words),
+	    .argv = make_words(options, "run", &words),
 	};
 	bool is_worker;
 	struct options quiet = *options;
 	enum exit_code result;
 
+	add_words(&words, "--log-level", options->log_word);
 	settings.guard = guard_channel_open(&settings.is_managed);
 	is_worker = settings.guard != NULL;
 	/* The guard has said it. */

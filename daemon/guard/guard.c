@@ -39,11 +39,12 @@ struct guard {
 	struct shared_memory *memory;
 	struct network *network;
 	struct guard_host *host;
-	char *const *argv;
-	bool is_running; /* there is a worker */
-	bool has_worked; /* a worker was ready once, or left something up */
-	bool is_told;    /* the service manager knows that one is ready */
-	bool is_ready;   /* the present one said so */
+	char *const *argv, *const *reload_argv;
+	bool owes_reload; /* until a worker is ready for it */
+	bool is_running;  /* there is a worker */
+	bool has_worked;  /* a worker was ready once, or left something up */
+	bool is_told;     /* the service manager knows that one is ready */
+	bool is_ready;    /* the present one said so */
 	bool is_asked_to_end;
 	bool is_replacing; /* the worker ends for another program to take over */
 	bool is_releasing_all;
@@ -226,6 +227,24 @@ static void worker_is_replaced(struct guard *guard)
 	guard_host_tell_manager(guard->host, MANAGER_RELOADING);
 }
 
+/* As an operator would: the installed program checks the file, and writes to the log what it has
+ * changed or why it refuses. */
+static void start_reload(struct guard *guard)
+{
+	struct error error;
+	int64_t pid;
+	if (!guard->owes_reload || !guard->is_running || !guard->is_ready || guard->is_replacing ||
+	    guard->is_asked_to_end)
+		return;
+	guard->owes_reload = false;
+	if (guard->reload_argv == NULL)
+		guard_say(LEVEL_INFO, "guard: SIGHUP: nothing to reload: the files are watched");
+	else if (guard_channel_start_installed(guard->reload_argv, &pid, &error) == CODE_OK)
+		guard_say(LEVEL_INFO, "guard: SIGHUP: running `failoverd reload`");
+	else
+		guard_say(LEVEL_ERROR, "%s; not reloaded", error.text);
+}
+
 static void asked_to_end(struct guard *guard)
 {
 	guard->is_asked_to_end = true;
@@ -258,10 +277,7 @@ static bool turn(struct guard *guard, int *status)
 		worker_is_ready(guard);
 	if ((wake & WAKE_WORKER_REPLACE) != 0)
 		worker_is_replaced(guard);
-	if ((wake & WAKE_ASKED_TO_RELOAD) != 0)
-		guard_say(LEVEL_WARNING,
-		          "guard: SIGHUP is ignored: `failoverd reload --binary` switches "
-		          "to a new binary or configuration");
+	guard->owes_reload |= (wake & WAKE_ASKED_TO_RELOAD) != 0;
 	if ((wake & WAKE_ASKED_TO_END) != 0) {
 		asked_to_end(guard);
 		/* Nobody is there to be asked. */
@@ -273,6 +289,7 @@ static bool turn(struct guard *guard, int *status)
 	if (instant_reached(now, guard->check_at))
 		check_worker(guard, now);
 	tell_manager(guard, now);
+	start_reload(guard);
 	if (!done && !guard->is_asked_to_end && instant_reached(now, guard->start_at))
 		start_worker(guard);
 	return done;
@@ -317,6 +334,7 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 enum code guard_run(const struct guard_settings *settings, int *status, struct error *error)
 {
 	struct guard guard = {.argv = settings->argv,
+	                      .reload_argv = settings->reload_argv,
 	                      .pause = span_ms(PAUSE_FIRST_S * 1000),
 	                      .check_at = platform_now(),
 	                      .manager_at = platform_now()};

@@ -15,6 +15,7 @@ struct guard_settings {
 	const char *run_dir;
 	const char *state_dir; /* where a reboot is explained */
 	char *const *argv; /* of the worker, and of the program that takes over; NULL at the end */
+	char *const *reload_argv; /* what is run if the host asks for a reload; NULL: nothing */
 };
 
 /* Runs until the worker ended because it was asked to, or never worked; the result is its exit

@@ -118,8 +118,8 @@ void guard_channel_wake(struct guard_channel *channel);
 void guard_channel_replace(struct guard_channel *channel);
 /* Whether the guard is gone. */
 bool guard_channel_is_dead(const struct guard_channel *channel);
-/* Starts a guard, which will end this process and start another worker; collected by
- * guard_channel_collect. Programs are started from the file they were started from. */
-enum code guard_channel_revive(char *const argv[], int64_t *pid, struct error *error);
+/* Starts what is now in the file of this program, with the output of this process: a worker starts
+ * a new guard that way. Collected by guard_channel_collect, or in a guard by guard_host_wait. */
+enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct error *error);
 /* True: the guard that was started has ended without having taken over. */
 bool guard_channel_collect(int64_t pid);

@@ -49,7 +49,7 @@ static void seek_guard(uv_timer_t *timer)
 	wait_for_guard(link);
 	if (link->settings.is_managed || link->revived != 0)
 		return;
-	if (guard_channel_revive(link->settings.argv, &link->revived, &error) != CODE_OK)
+	if (guard_channel_start_installed(link->settings.argv, &link->revived, &error) != CODE_OK)
 		log_write(link->settings.log, LEVEL_ERROR, "%s; retrying in %d s", error.text,
 		          GUARD_WAIT_MS / 1000);
 }

@@ -138,9 +138,9 @@ static void on_request(void *context, enum host_request request)
 	struct shutdown *leave = context;
 
 	if (request == HOST_RELOAD)
-		log_write(leave->settings.log, LEVEL_WARNING,
-		          "SIGHUP is ignored: a changed configuration is read at the next start or "
-		          "reload");
+		log_write(
+		    leave->settings.log, LEVEL_WARNING,
+		    "the worker ignores SIGHUP: its parent, the guard, reloads on that signal");
 	/* A terminal interrupts both processes, and the guard passes it on: the second time would
 	 * be by force. */
 	else if (request != HOST_INTERRUPT ||

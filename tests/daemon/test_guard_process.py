@@ -167,9 +167,20 @@ def test_an_interrupt_at_the_terminal_is_one_request_and_not_two(alpha):
     assert alpha.log.count("shutting down:") == 1 and "forcing release" not in alpha.log
 
 
-def test_sighup_is_told_and_ignored(alpha):
+def test_sighup_reloads(alpha):
+    config = alpha.cluster.config
+    config.write_text(config.read_text().replace("[cluster]", "[cluster]\nclock_warn = 7s"))
     alpha.process.send_signal(signal.SIGHUP)
-    until(lambda: "guard: SIGHUP is ignored" in alpha.log, "the guard says so")
+    answers(alpha, another_worker(alpha, alpha.first))
+    until(lambda: "clock_warn" in alpha.log, "the log says what has changed")
+    assert guard_of(alpha) == alpha.guard
+
+
+def test_sighup_with_a_broken_configuration_changes_nothing(alpha):
+    alpha.cluster.config.write_text(alpha.cluster.config.read_text() + "[nonsense]\n")
+    alpha.process.send_signal(signal.SIGHUP)
+    until(lambda: "the daemon continues unchanged" in alpha.log, "the log says so")
+    assert "nonsense" in alpha.log
     assert alpha.worker == alpha.first and alpha.process.poll() is None
     answers(alpha, alpha.first)
 
@@ -363,8 +374,7 @@ def test_the_words_of_the_manager_are_for_the_guard_alone(cluster, manager):
 
 
 def reload(member):
-    return member.command("reload", "--binary", *member.options()[:4], "--run-dir",
-                          member.path / "run")
+    return member.command("reload", *member.options()[:4], "--run-dir", member.path / "run")
 
 
 def test_reload_replaces_the_worker_and_keeps_the_guard(alpha):

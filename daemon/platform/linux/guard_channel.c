@@ -124,7 +124,7 @@ bool guard_channel_is_dead(const struct guard_channel *channel)
 	return got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR);
 }
 
-enum code guard_channel_revive(char *const argv[], int64_t *pid, struct error *error)
+enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct error *error)
 {
 	char program[PATH_MAX];
 	if (!guard_channel_program(program))

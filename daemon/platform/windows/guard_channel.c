@@ -110,7 +110,7 @@ bool guard_channel_is_dead(const struct guard_channel *channel)
 }
 
 /* It must not take itself for a worker. */
-enum code guard_channel_revive(char *const argv[], int64_t *pid, struct error *error)
+enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct error *error)
 {
 	struct launch launch = {.flags = DETACHED_PROCESS};
 	PROCESS_INFORMATION made;
