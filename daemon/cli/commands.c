@@ -110,8 +110,10 @@ static const struct subcommand table[] = {
      "allow a paused node to acquire roles again",
      "No role moves back because of this, except one with failback; or, with --failback, every "
      "role\nthat lists the node first."},
-    {"roll", "-- COMMAND WORD...", TAKES_CLIENT | 1U << OPTION_STATE_DIR | 1U << OPTION_DRY_RUN, 1,
-     OPERANDS_MAX, command_roll, "run a command for each member, one at a time, without its roles",
+    {"roll", "-- COMMAND WORD...",
+     TAKES_CLIENT | 1U << OPTION_STATE_DIR | 1U << OPTION_DRY_RUN | UINT64_C(1) << OPTION_WITHOUT,
+     1, OPERANDS_MAX, command_roll,
+     "run a command for each member, one at a time, without its roles",
      "For upgrades and reboots: drains the member, runs the command here with %m replaced by "
      "its\nname, waits until all members are well again (--timeout), and resumes it. Members "
      "without a\nrole come first, this host last. Stops at the first failure. After that, or a "

@@ -35,46 +35,14 @@ struct push {
 
 /* --- who gets it */
 
-/* Whether the name is one of a list with commas. */
-static bool is_listed(const char *list, const char *name)
-{
-	const size_t length = strlen(name);
-
-	while (list != NULL && *list != '\0') {
-		const size_t part = strcspn(list, ",");
-
-		if (part == length && strncmp(list, name, length) == 0)
-			return true;
-		list += part + (list[part] == ',');
-	}
-	return false;
-}
-
-static enum exit_code check_left_out(const struct push *push, const char *list)
-{
-	unsigned found = 0, listed = list == NULL ? 0 : 1;
-
-	for (const char *at = list; at != NULL && *at != '\0'; at++)
-		listed += *at == ',';
-	for (unsigned i = 0; i < push->count; i++)
-		found += push->targets[i].state == TARGET_LEFT_OUT;
-	if (found == listed)
-		return EXIT_DONE;
-	(void)fprintf(stderr,
-	              "failoverd: config: --without %s: expected names of members, with commas\n",
-	              list);
-	return EXIT_USAGE;
-}
-
 static void add_target(struct push *push, const struct member_turn *turn, const cJSON *status)
 {
 	struct target *target = &push->targets[push->count++];
-	const char *without = push->site.options->without;
 
-	*target = (struct target){
-	    .is_self = turn->is_self,
-	    .is_known = view_named(view_get(status, "members"), turn->name) != NULL,
-	    .state = is_listed(without, turn->name) ? TARGET_LEFT_OUT : TARGET_UNCHANGED};
+	*target =
+	    (struct target){.is_self = turn->is_self,
+	                    .is_known = view_named(view_get(status, "members"), turn->name) != NULL,
+	                    .state = turn->is_left_out ? TARGET_LEFT_OUT : TARGET_UNCHANGED};
 	memcpy(target->name, turn->name, sizeof target->name);
 }
 
@@ -112,10 +80,10 @@ static enum exit_code find_targets(struct push *push, const struct setup *setup)
 		if (!setup->members[i].is_passive)
 			turns_add(&turns, status, setup->members[i].name,
 			          setup->members[i].is_node);
+	if (result == EXIT_DONE && !turns_leave_out(&turns, "config", push->site.options->without))
+		result = EXIT_USAGE;
 	for (unsigned i = 0; i < turns.count; i++)
 		add_target(push, &turns.items[i], status);
-	if (result == EXIT_DONE)
-		result = check_left_out(push, push->site.options->without);
 	if (result == EXIT_DONE)
 		print_dropped(setup, status);
 	cJSON_Delete(status);

@@ -161,7 +161,7 @@ static const struct option table[OPTIONS] = {
                                 offsetof(struct options, virtual_address)},
     [OPTION_INTERFACE] = {"--interface", "NAME", NULL, "where the virtual address belongs",
                           offsetof(struct options, interface)},
-    [OPTION_WITHOUT] = {"--without", "MEMBER,...", NULL, "these members keep what they have",
+    [OPTION_WITHOUT] = {"--without", "MEMBER,...", NULL, "leave these members out",
                         offsetof(struct options, without)},
     [OPTION_WITNESS] = {"--witness", NULL, NULL, "this host only votes",
                         offsetof(struct options, witness)},

@@ -110,7 +110,7 @@ struct options {
 	const char *cluster, *name, *address, *members, *preset;
 	const char *role, *virtual_address, *interface;
 	bool witness;
-	const char *without; /* members that get no configuration, with commas; NULL: none */
+	const char *without; /* members that are left out, with commas; NULL: none */
 	bool help;
 	/* A key that only the daemon can read will do; then nobody is `self`; no option. */
 	bool may_lack_key;

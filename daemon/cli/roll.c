@@ -25,7 +25,7 @@ enum {
 
 struct roll {
 	const struct options *options;
-	struct turns turns; /* that are still to come */
+	struct turns turns;
 	struct roll_progress progress;
 };
 
@@ -101,10 +101,12 @@ static enum exit_code plan(struct roll *roll)
 	{
 		const char *name = view_text(member, "name", "?");
 
-		if (!roll_progress_is_done(&roll->progress, name) && !view_is_passive(member))
+		if (!view_is_passive(member))
 			turns_add(&roll->turns, status, name,
 			          strcmp(view_text(member, "kind", ""), "node") == 0);
 	}
+	if (result == EXIT_DONE && !turns_leave_out(&roll->turns, "roll", roll->options->without))
+		result = EXIT_USAGE;
 	turns_put_first(&roll->turns, roll->progress.turn);
 	cJSON_Delete(status);
 	return result;
@@ -278,10 +280,14 @@ enum exit_code command_roll(const struct options *options)
 	if (result == EXIT_DONE)
 		tell_progress(&roll.progress);
 	for (unsigned i = 0; i < roll.turns.count && result == EXIT_DONE; i++) {
+		const struct member_turn *turn = &roll.turns.items[i];
+
+		if (turn->is_left_out || roll_progress_is_done(&roll.progress, turn->name))
+			continue;
 		if (options->dry_run)
-			(void)printf("%s\n", roll.turns.items[i].name);
+			(void)printf("%s\n", turn->name);
 		else
-			result = take_turn(&roll, &roll.turns.items[i]);
+			result = take_turn(&roll, turn);
 	}
 	if (result == EXIT_DONE && !options->dry_run)
 		roll_progress_end(&roll.progress);

@@ -67,3 +67,35 @@ void turns_put_first(struct turns *turns, const char *name)
 		return;
 	}
 }
+
+/* Whether the name is one of a list with commas. */
+static bool is_listed(const char *list, const char *name)
+{
+	const size_t length = strlen(name);
+
+	while (list != NULL && *list != '\0') {
+		const size_t part = strcspn(list, ",");
+
+		if (part == length && strncmp(list, name, length) == 0)
+			return true;
+		list += part + (list[part] == ',');
+	}
+	return false;
+}
+
+bool turns_leave_out(struct turns *turns, const char *verb, const char *list)
+{
+	unsigned found = 0, listed = list == NULL ? 0 : 1;
+
+	for (const char *at = list; at != NULL && *at != '\0'; at++)
+		listed += *at == ',';
+	for (unsigned i = 0; i < turns->count; i++) {
+		turns->items[i].is_left_out = is_listed(list, turns->items[i].name);
+		found += turns->items[i].is_left_out;
+	}
+	if (found != listed)
+		(void)fprintf(
+		    stderr, "failoverd: %s: --without %s: expected names of members, with commas\n",
+		    verb, list);
+	return found == listed;
+}

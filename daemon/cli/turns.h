@@ -12,7 +12,7 @@
 
 struct member_turn {
 	char name[NAME_BYTES];
-	bool is_node, is_self, is_up;
+	bool is_node, is_self, is_up, is_left_out;
 	unsigned rank; /* the lowest comes first */
 };
 
@@ -25,5 +25,8 @@ struct turns {
 void turns_add(struct turns *turns, const cJSON *status, const char *name, bool is_node);
 /* Puts that member before all others, if it is among them. */
 void turns_put_first(struct turns *turns, const char *name);
+/* Marks the members that --without lists; NULL: none. False, after a message of the command `verb`:
+ * it lists something else. */
+bool turns_leave_out(struct turns *turns, const char *verb, const char *list);
 /* Whether the member is this host or heard by it, as its state in the status document says. */
 bool turns_is_up(const cJSON *member);

@@ -21,10 +21,11 @@ class Roll:
         self.cluster, self.directory, self.host = cluster, directory, host
         self.file = cluster.members[host].directory / "state" / "roll"
         self.process = None
+        self.options = []
 
     def words(self, command=COMMAND):
         return [str(paths.FAILOVERD), "roll",
-                *self.cluster.members[self.host].options("state-dir", "run-dir"),
+                *self.cluster.members[self.host].options("state-dir", "run-dir"), *self.options,
                 "--", "/bin/sh", "-c", command, str(self.directory), "%m"]
 
     def begin(self, command=COMMAND):
@@ -212,8 +213,11 @@ def test_a_roll_is_refused_while_another_host_rolls_and_not_after_its_end(roll, 
     assert not other.file.exists(), "it has not begun"
     roll.kill_in("beta", "command")
     roll.hold(False)
+    other.options = ["--without", "alfa"]
+    assert other.finish()[0] == 2
 
+    other.options = ["--without", "alpha"]
     code, text = other.finish()
 
     assert code == 0, text
-    assert other.seen() == ["beta", "alpha", "gamma"]
+    assert other.seen() == ["beta", "gamma"]
