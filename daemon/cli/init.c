@@ -11,7 +11,7 @@
 #include "daemon/cli/invitation.h"
 #include "daemon/cli/prompt.h"
 #include "daemon/join/compose.h"
-#include "daemon/platform/installation.h"
+#include "daemon/cli/first_start.h"
 
 struct answers_of_init {
 	char cluster[ANSWER_BYTES], name[ANSWER_BYTES], addresses[ANSWER_BYTES];
@@ -79,7 +79,7 @@ static enum code compose(void *context, const struct inviter_guests *guests, str
 static enum code prepare(const struct options *options, struct answers_of_init *answers,
                          struct first_file *file, struct error *error)
 {
-	enum code code = config_file_is_missing(options->config, error);
+	enum code code = first_start_is_possible(options, error);
 	if (code == CODE_OK)
 		code = ask(options, answers, error);
 	if (code == CODE_OK)
@@ -115,13 +115,12 @@ enum exit_code command_init(const struct options *options)
 	    .address = {.family = file.self.addresses[0].family},
 	    .port = FIRST_PORT,
 	    .count = (uint8_t)(members - 1),
+	    .starts = options->start,
 	    .context = &file,
 	    .compose = compose,
 	    .write = config_file_create,
 	};
 	memcpy(invitation.address.bytes, file.self.addresses[0].bytes, ADDRESS_BYTES);
 	const enum exit_code result = invitation_run(&invitation);
-	if (result == EXIT_DONE)
-		(void)printf("Now, on each host: failoverd check && %s\n", PLATFORM_START);
-	return result;
+	return result == EXIT_DONE ? first_start(options, "init", "Now, on each host") : result;
 }

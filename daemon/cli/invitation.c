@@ -108,7 +108,8 @@ static void print_commands(const struct invitation *invitation, const struct inv
 	             JOIN_MINUTES);
 	for (uint8_t i = 0; i < invitation->count; i++) {
 		join_token_format(inviter_token(inviter, i), token);
-		(void)printf("    failoverd join %s %s\n", address, token);
+		(void)printf("    failoverd join %s %s%s\n", address, token,
+		             invitation->starts ? " --start" : "");
 	}
 	(void)printf("\nWaiting for them on TCP port %u. Nothing is written before all are here.\n",
 	             invitation->port);

@@ -19,6 +19,7 @@ struct invitation {
 	struct address address;
 	uint16_t port;
 	uint8_t count; /* of guests; 0: the file is written at once */
+	bool starts;   /* the guests are to start their daemons */
 	void *context; /* borrowed */
 	/* The whole text with these guests. */
 	enum code (*compose)(void *context, const struct inviter_guests *guests,

@@ -9,7 +9,7 @@
 #include "daemon/cli/invitation.h"
 #include "daemon/cli/prompt.h"
 #include "daemon/join/guest.h"
-#include "daemon/platform/installation.h"
+#include "daemon/cli/first_start.h"
 #include "daemon/platform/self.h"
 
 struct joining {
@@ -41,8 +41,7 @@ static void ended(void *context, const struct error *error)
 {
 	struct joining *joining = context;
 	if (error->code == CODE_OK) {
-		(void)printf("%s is written\nNow: failoverd check && %s\n",
-		             joining->options->config, PLATFORM_START);
+		(void)printf("%s is written\n", joining->options->config);
 		joining->result = EXIT_DONE;
 	} else {
 		(void)fprintf(stderr, "failoverd: join: %s\n", error->text);
@@ -55,7 +54,7 @@ static enum code prepare(const struct options *options, struct guest_settings *s
 {
 	char name[ANSWER_BYTES];
 	propose_name(name);
-	enum code code = config_file_is_missing(options->config, error);
+	enum code code = first_start_is_possible(options, error);
 	if (code == CODE_OK)
 		code = value_address(options->operands[0], &settings->address, error);
 	if (code == CODE_OK && !join_token_read(options->operands[1], &settings->token))
@@ -95,7 +94,8 @@ enum exit_code command_join(const struct options *options)
 		(void)uv_loop_close(&loop);
 	}
 	if (code == CODE_OK)
-		return joining.result;
+		return joining.result == EXIT_DONE ? first_start(options, "join", "Now")
+		                                   : joining.result;
 	(void)fprintf(stderr, "failoverd: join: %s\n", error.text);
 	return code == CODE_INVALID ? EXIT_USAGE : EXIT_REFUSED;
 }

@@ -165,6 +165,8 @@ static const struct option table[OPTIONS] = {
                         offsetof(struct options, without)},
     [OPTION_WITNESS] = {"--witness", NULL, NULL, "this host only votes",
                         offsetof(struct options, witness)},
+    [OPTION_START] = {"--start", NULL, NULL, "then check this host and start the daemon",
+                      offsetof(struct options, start)},
     [OPTION_HTML] = {"--html", NULL, NULL, "with --all: print a page for a browser",
                      offsetof(struct options, html)},
     [OPTION_ABOUT] = {"--role", "NAME", NULL, "only decisions about this role",

@@ -55,6 +55,7 @@ enum option_kind {
 	OPTION_VIRTUAL_ADDRESS,
 	OPTION_INTERFACE,
 	OPTION_WITNESS,
+	OPTION_START,
 	OPTION_HTML,
 	OPTION_WITHOUT,
 	OPTION_ABOUT,
@@ -110,6 +111,7 @@ struct options {
 	const char *cluster, *name, *address, *members, *preset;
 	const char *role, *virtual_address, *interface;
 	bool witness;
+	bool start;
 	const char *without; /* members that are left out, with commas; NULL: none */
 	bool help;
 	/* A key that only the daemon can read will do; then nobody is `self`; no option. */

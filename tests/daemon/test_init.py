@@ -146,3 +146,10 @@ def test_a_person_is_asked_for_the_rest_and_again_after_a_mistake(tmp_path):
 def test_what_is_no_token_is_told_before_anything_is_sent(tmp_path):
     result = failoverd("join", ADDRESS, "12345", *files(tmp_path))
     assert result.code == USAGE and "this is no token" in result.err
+
+
+@pytest.mark.parametrize("words", [["init", *FIRST], ["join", ADDRESS, "0" * 32]])
+def test_the_service_is_not_started_with_files_that_it_would_not_read(words, tmp_path):
+    result = failoverd(*words, *files(tmp_path / "alpha"), "--start")
+    assert result.code == USAGE and "the service reads" in result.err
+    assert list((tmp_path / "alpha").iterdir()) == []
