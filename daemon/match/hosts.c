@@ -2,7 +2,7 @@
 /*
  * A page that waited, because this process stood still, makes the clock of its sender look slow; a
  * daemon that has just started does not hear all members yet. So clocks and versions are compared
- * once a heartbeat, and one comparison alone means nothing.
+ * once a heartbeat, and one comparison alone counts only where neither can explain it.
  */
 #include "daemon/match/hosts.h"
 
@@ -44,19 +44,39 @@ static bool is_beyond(int64_t off_ms, struct span limit)
 	return llabs(off_ms) > limit.ns / 1000000;
 }
 
+/* Against the lease clock, which nobody sets: if the wall clock here jumps, only its own changes. */
+static int64_t origin_of(int64_t time_ms, struct instant now)
+{
+	return time_ms - now.ns / 1000000;
+}
+
+/* Then no clock is missing, and no page has waited for longer than a lease. */
+static bool are_all_reachable(const struct hosts *hosts, struct instant now)
+{
+	const struct setup *setup = &hosts->settings.config->setup;
+	struct peer_view view = {.fresh = true};
+
+	for (uint8_t i = 0; i < setup->member_count && view.fresh; i++)
+		if (!setup->members[i].is_passive)
+			member_view_peer(hosts->settings.member, i, now, &view);
+	return view.fresh;
+}
+
 static void compare_clocks(struct hosts *hosts, struct instant now)
 {
 	const struct setup *setup = &hosts->settings.config->setup;
 	int64_t offsets[MEMBERS_MAX];
 	uint8_t members[MEMBERS_MAX], count = 0;
+	const struct span allowed = warn_from(hosts->settings.config);
 
+	hosts->heard[setup->self].origin_ms = origin_of(wall_ms(), now);
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		if (hosts_find(hosts, i, now) == NULL) {
 			hosts->heard[i].strikes = 0;
 			continue;
 		}
 		members[count] = i;
-		offsets[count++] = hosts->heard[i].ahead_ms;
+		offsets[count++] = hosts->heard[i].origin_ms;
 	}
 	match_clocks(offsets, count);
 	hosts->clocks = count;
@@ -64,8 +84,11 @@ static void compare_clocks(struct hosts *hosts, struct instant now)
 		struct host_heard *heard = &hosts->heard[members[i]];
 
 		heard->off_ms = offsets[i];
-		if (!is_beyond(offsets[i], warn_from(hosts->settings.config)))
+		if (!is_beyond(offsets[i], allowed))
 			heard->strikes = 0;
+		else if (is_beyond(offsets[i], span_plus(allowed, setup->timing.lease)) &&
+		         are_all_reachable(hosts, platform_now()))
+			heard->strikes = STRIKES;
 		else if (heard->strikes < STRIKES)
 			heard->strikes++;
 	}
@@ -246,7 +269,7 @@ void hosts_hear(struct hosts *hosts, const struct heartbeat *page, uint8_t membe
 		return;
 	heard->at = now;
 	heard->report = page->host;
-	heard->ahead_ms = (int64_t)page->host.wall_ms - wall_ms();
+	heard->origin_ms = origin_of((int64_t)page->host.wall_ms, now);
 }
 
 void hosts_close(struct hosts *hosts)

@@ -32,7 +32,7 @@ struct hosts_settings {
 
 struct host_heard {
 	struct instant at; /* INSTANT_PAST: never */
-	int64_t ahead_ms;  /* of the clock here, when the page came in */
+	int64_t origin_ms; /* what its wall clock showed when the lease clock here was at 0 */
 	struct host_report report;
 	int64_t off_ms;  /* from the clock in the middle, at the last comparison */
 	uint8_t strikes; /* comparisons in a row that found it off by more than is allowed */

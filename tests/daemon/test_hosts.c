@@ -36,6 +36,7 @@ static void refuse_nothing(void *context, uint8_t role, enum fitness_source sour
 struct scene {
 	uv_loop_t loop;
 	struct log *log;
+	struct member member; /* reaches nobody, unless a test says so */
 	struct hosts hosts;
 };
 
@@ -47,9 +48,11 @@ static struct scene *scene_new(void)
 	ck_assert_int_eq(uv_loop_init(&scene->loop), 0);
 	ck_assert_int_eq(log_open(&scene->log, 2, LEVEL_WARNING, &error), CODE_OK);
 	const struct hosts_settings settings = {.config = config_new(),
+	                                        .member = &scene->member,
 	                                        .log = scene->log,
 	                                        .loop = &scene->loop,
 	                                        .fitness = refuse_nothing};
+	scene->member.setup = &settings.config->setup;
 	ck_assert_int_eq(hosts_open(&scene->hosts, &settings, &error), CODE_OK);
 	return scene;
 }
@@ -138,12 +141,29 @@ START_TEST(a_clock_that_is_off_is_named_once_it_was_seen_several_times)
 }
 END_TEST
 
+START_TEST(a_clock_that_is_far_off_is_named_at_once_where_all_members_are_reachable)
+{
+	struct scene *scene = scene_new();
+	char sentence[HOSTS_SENTENCE_BYTES];
+	for (uint8_t i = 1; i < 3; i++)
+		scene->member.peers[i].fresh_until = INSTANT_NEVER;
+	hear(scene, 1, "1", -90);
+	hear(scene, 2, "1", 0);
+	while (scene->hosts.clocks == 0)
+		(void)uv_run(&scene->loop, UV_RUN_ONCE);
+	ck_assert(hosts_clock_sentence(&scene->hosts, 1, sentence));
+	ck_assert(!hosts_clock_sentence(&scene->hosts, 0, sentence));
+	scene_free(scene);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_member_with_an_older_version_is_named_with_the_latest,
 	    a_member_that_is_too_old_or_too_new_is_named_once_it_was_seen_several_times,
 	    a_clock_that_is_off_is_named_once_it_was_seen_several_times,
+	    a_clock_that_is_far_off_is_named_at_once_where_all_members_are_reachable,
 	};
 	return suite_run(&(struct suite){.name = "hosts"}, tests);
 }
