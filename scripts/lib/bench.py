@@ -11,31 +11,18 @@ import subprocess
 import sys
 from pathlib import Path
 
-from measure import (PORT, ROOT, Row, nearest_rank, new_cluster, processor_seconds, verdict_of,
-                     wait_all_vote)
+from measure import PORT, ROOT, Row, new_cluster, power_off_once, processor_seconds, verdict_of
 from faults import FAULT_MEASUREMENTS
 from many import measure_many, measure_storm
+from operating import measure_commands, measure_differences, measure_web
 from peers import PEER_MEASUREMENTS
-from recording import measure_recording
+from recording import measure_recorded_takeover, measure_recording
 
 from lab import SHORTEST_MS, Lab, LabError, boottime, enter_user_namespace, paths, why_impossible
 
 FLOOD_RATE = 100_000
 #: How often the client asks whose outages are measured: each is known to that.
 PROBE_US = 200
-
-
-def power_off_once(cluster):
-    """The outage of the client in milliseconds."""
-    prober = cluster.probe("web")
-    owner = cluster.owner("web")
-    since = cluster.power_off(owner)
-    taker = cluster.wait_up("web", after=owner)
-    prober.wait_owner(taker)
-    outage = next(o["ms"] for o in prober.outages(since) if o["after"] == taker)
-    cluster.power_on(owner)
-    wait_all_vote(cluster)
-    return outage
 
 
 def measure_takeover(timing, options):
@@ -177,6 +164,10 @@ MEASUREMENTS = {
     "cost-lan": lambda o: measure_cost("lan", 0.3, o),
     "cost-fast": lambda o: measure_cost("fast", 3, o),
     "recording": measure_recording,
+    "recording-takeover": measure_recorded_takeover,
+    "commands": measure_commands,
+    "differences": measure_differences,
+    "web": measure_web,
     "many-roles": measure_many,
     "storm-fast": lambda o: measure_storm(o, "fast", 0, 310, 9),
     "storm-lan": lambda o: measure_storm(o, "lan", 11, 2800),

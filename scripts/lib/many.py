@@ -8,6 +8,7 @@ from pathlib import Path
 from measure import Row, processor_seconds, verdict_of
 
 from lab import Cluster, Lab, Role, boottime
+from lab.cluster import NODE_NAMES
 from lab.status import Status, answer
 
 NODES = 5
@@ -15,12 +16,12 @@ ROLES = 64
 RUNS = 5
 
 
-def many_cluster(lab, roles, timing="lan", witnesses=0):
+def many_cluster(lab, roles, timing="lan", witnesses=0, nodes=NODES):
     """Roles spread over the nodes, so that each has its share; no probers, which would cost more
     than the daemons."""
-    names = ["alpha", "beta", "gamma", "delta", "epsilon"]
-    cluster = Cluster(lab, nodes=NODES, witnesses=witnesses, timing=timing, roles=[
-        Role(f"r{i}", f"10.77.1.{i + 1}/16", nodes=names[i % NODES:] + names[:i % NODES])
+    names = list(NODE_NAMES[:nodes])
+    cluster = Cluster(lab, nodes=nodes, witnesses=witnesses, timing=timing, roles=[
+        Role(f"r{i}", f"10.77.1.{i + 1}/16", nodes=names[i % nodes:] + names[:i % nodes])
         for i in range(roles)])
     cluster.start_all()
     cluster.wait_for(lambda: len(owned(cluster)) == roles, "all roles are up", 60)

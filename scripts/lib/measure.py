@@ -3,6 +3,7 @@
 that nothing happened which must never happen."""
 
 import math
+import statistics
 import sys
 from pathlib import Path
 
@@ -37,6 +38,13 @@ class Row:
         return f"{self.name:<54} {self.value:>9.2f} {self.unit:<8} {bound:<22} {verdict}"
 
 
+def median_and_worst(name, values, unit, median=None, worst=None):
+    """Two rows; `median` and `worst` are their bounds."""
+    details = {"runs": len(values)}
+    return [Row(f"{name}: median", statistics.median(values), unit, median, details),
+            Row(f"{name}: worst", max(values), unit, worst, details)]
+
+
 def processor_seconds(pid):
     """Time on a processor of all threads, exactly where the kernel tells it."""
     tasks = Path(f"/proc/{pid}/task").iterdir()
@@ -65,3 +73,16 @@ def wait_all_vote(cluster):
     cluster.wait_all_agree()
     cluster.wait_for(lambda: not any(cluster.status(name).is_abstaining
                                      for name in cluster.members), "everyone votes again")
+
+
+def power_off_once(cluster):
+    """The outage of the client in milliseconds."""
+    prober = cluster.probe("web")
+    owner = cluster.owner("web")
+    since = cluster.power_off(owner)
+    taker = cluster.wait_up("web", after=owner)
+    prober.wait_owner(taker)
+    outage = next(o["ms"] for o in prober.outages(since) if o["after"] == taker)
+    cluster.power_on(owner)
+    wait_all_vote(cluster)
+    return outage

@@ -9,7 +9,7 @@ the nodes have in common, and what differs between them for good, counts for nei
 import math
 import statistics
 
-from measure import VIP, Row, processor_seconds, verdict_of
+from measure import VIP, Row, median_and_worst, power_off_once, processor_seconds, verdict_of
 
 from lab import Cluster, Lab, Role
 
@@ -36,7 +36,7 @@ def switch(cluster, words):
         file, worker = member.directory / "failoverd.ini", member.daemon.worker
         file.write_text(file.read_text().replace("recording = yes", "recording = no")
                         .replace("recording = no", f"recording = {word}"))
-        cluster.must(name, "reload", "--binary")
+        cluster.must(name, "reload")
         member.daemon.wait_both(other_than=(worker,))
     cluster.wait_all_agree()
     cluster.pass_time(SETTLE_SECONDS)
@@ -71,3 +71,19 @@ def measure_recording(options):
     return [Row("recording, fast: more processor time, median", median, "%", BOUND_PERCENT,
                 {"pairs": len(more), "from": round(low, 2), "to": round(high, 2),
                  "each": [round(value, 2) for value in more]})]
+
+
+def measure_recorded_takeover(options):
+    """Two clusters take turns. Where in a heartbeat the power fails matters more than anything
+    else, so it takes many runs."""
+    with Lab() as one, Lab() as other:
+        clusters = [Cluster(lab, timing="fast", roles=[Role("web", VIP)],
+                            settings={"recording": word}).boot()
+                    for lab, word in ((one, "no"), (other, "yes"))]
+        pairs = [list(map(power_off_once, clusters)) for _ in range(options.runs or PAIRS)]
+        for cluster in clusters:
+            verdict_of(cluster)
+    without, with_it = zip(*pairs)
+    bound = round(statistics.median(without) * (1 + BOUND_PERCENT / 100), 1)
+    return (median_and_worst("takeover without recording, fast", without, "ms") +
+            median_and_worst("takeover with recording, fast", with_it, "ms", median=bound))

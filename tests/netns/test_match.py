@@ -7,6 +7,7 @@ import subprocess
 import pytest
 
 from lab import Role, boottime
+from lab.own_files import give_place, make_certificate
 
 WEB = "10.77.0.100/24"
 DEGRADED = 6
@@ -18,12 +19,6 @@ def place(tmp_path):
     path = tmp_path / "etc"
     path.mkdir()
     return path
-
-
-def give_place(cluster, place):
-    for name, member in cluster.members.items():
-        (member.directory / "etc").mkdir()
-        cluster.inside(name, ["mount", "--bind", member.directory / "etc", place])
 
 
 def write(cluster, text, *names):
@@ -110,23 +105,17 @@ def test_a_node_that_differs_takes_over_where_no_other_is_left(make, place):
     cluster.wait_up("web", "beta")
 
 
-def make_certificate(cluster, name, days, *more):
-    """With its key, in the files app.pem and app.key of a node."""
-    directory = cluster.members[name].directory / "etc"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=app",
-                    "-days", str(days), "-keyout", directory / "app.key",
-                    "-out", directory / "app.pem", *more], check=True, capture_output=True)
-
-
 def test_a_certificate_that_ends_soon_is_reported(make, place):
     """Each node has its own, for the same name: that is no difference."""
     cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
         ("match", "tls"): {"role": "web", "certificate": place / "app.pem",
                            "compare": "subject, issuer"}})
     give_place(cluster, place)
-    for name in cluster.nodes:
-        make_certificate(cluster, name, 5)
+    make_certificate(cluster, "alpha", 90)
+    make_certificate(cluster, "beta", 5)
     cluster.boot()
+    wait_told(cluster, "match tls", "ends within 5 days on beta")
+    make_certificate(cluster, "alpha", 5)
     wait_told(cluster, "match tls", "ends within 5 days on alpha, beta")
     assert not cluster.said_anywhere("differs from that on")
     make_certificate(cluster, "beta", 5, "-addext", "subjectAltName=DNS:other.example")

@@ -18,7 +18,8 @@ from .network import Switch
 from .observe import PERIOD_US, Prober, RESPONDER_PORT, Watch
 from .status import ask, faults_of
 
-NODE_NAMES = ("alpha", "beta", "gamma", "delta", "epsilon")
+NODE_NAMES = ("alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta", "theta", "iota", "kappa",
+              "lambda", "mu", "nu", "xi", "omicron", "pi")
 CLIENT_INDEX = 200
 IDLE_INDEX = 201
 #: Long enough for anything that should happen at once, on a busy machine.
