@@ -6,9 +6,9 @@
 packages_build=(gcc libc6-dev meson ninja-build pkg-config libuv1-dev libsodium-dev libinih-dev
 	libmnl-dev libcjson-dev libsystemd-dev libcurl4-openssl-dev libmicrohttpd-dev check)
 packages_gate=(clang libbpf-dev) # optional for the program; whatever is built here has the gate
-packages_lab=(python3 iproute2 nftables procps)
+packages_lab=(python3 python3-jsonschema iproute2 nftables procps)
 # The agent for file systems wants kmod, which its package does not depend on.
-packages_test=(python3-pytest python3-pytest-xdist python3-jsonschema mandoc binutils spin tmux openipmi ipmitool
+packages_test=(python3-pytest python3-pytest-xdist mandoc binutils spin tmux openipmi ipmitool
 	resource-agents kmod curl openssl fish bind9 bind9-dnsutils
 	krb5-kdc krb5-admin-server prometheus etcd-server etcd-client)
 packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev nsis)

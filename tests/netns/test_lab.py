@@ -2,9 +2,11 @@
 """The lab itself: what must never happen is noticed when it is planted."""
 
 import os
+import re
 import signal
+import sys
 
-from lab import Role, boottime
+from lab import Role, boottime, paths
 
 VIP = "10.77.0.100/24"
 
@@ -45,3 +47,16 @@ def test_a_silence_is_measured(make):
         return max((outage["ms"] for outage in prober.outages(start)), default=0)
     cluster.wait_for(lambda: longest() >= 300, "the silence is told")
     assert longest() <= (end - start) * 1000 + 50
+
+
+def test_the_demo_installs_every_module_that_it_imports():
+    """The tests install more, so nothing else would notice."""
+    files = [*paths.ROOT.glob("tests/netns/lab/*.py"), *paths.ROOT.glob("scripts/lib/*.py")]
+    imported = {name for file in files for name in
+                re.findall(r"^(?:import|from(?= \S+ import)) (\w+)", file.read_text(), re.M)}
+    own = {"lab", *(file.stem for file in files)}
+    of_tests_only = {"pytest", "_pytest"}
+    installed = re.search(r"packages_lab=\((.*?)\)",
+                          (paths.ROOT / "scripts/lib/prepare.sh").read_text(), re.S)[1].split()
+    foreign = imported - own - of_tests_only - sys.stdlib_module_names
+    assert {f"python3-{name}" for name in foreign} <= set(installed)
