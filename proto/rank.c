@@ -111,6 +111,11 @@ static unsigned key_of(const struct member *m, uint8_t r, uint8_t member, struct
 	       (unsigned)is_costly(m, r, member, now) << 9;
 }
 
+bool rank_is_better(const struct member *m, uint8_t r, uint8_t a, uint8_t b, struct instant now)
+{
+	return key_of(m, r, a, now) < key_of(m, r, b, now);
+}
+
 uint8_t rank_of(const struct member *m, uint8_t r, uint8_t member, struct instant now)
 {
 	const struct setup_role *role = setup_role_at(m, r);
@@ -140,7 +145,7 @@ uint8_t rank_best_other(const struct member *m, uint8_t r, struct instant now)
 	for (uint8_t i = 0; role != NULL && i < role->node_count; i++) {
 		uint8_t other = role->nodes[i];
 		if (is_target(m, r, other, now) &&
-		    (best == NO_MEMBER || key_of(m, r, other, now) < key_of(m, r, best, now)))
+		    (best == NO_MEMBER || rank_is_better(m, r, other, best, now)))
 			best = other;
 	}
 	return best;

@@ -37,3 +37,6 @@ uint8_t rank_of(const struct member *m, uint8_t role, uint8_t member, struct ins
 uint8_t rank_best_other(const struct member *m, uint8_t role, struct instant now);
 /* The best one that this member should give back to what it owns; NO_MEMBER: none. */
 uint8_t rank_preferred(const struct member *m, uint8_t role, struct instant now);
+/* Of two reachable nodes of a role of the setup: whether `a` has the lower rank. Unlike rank_of, it
+ * looks at no other node. */
+bool rank_is_better(const struct member *m, uint8_t role, uint8_t a, uint8_t b, struct instant now);

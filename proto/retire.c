@@ -11,7 +11,6 @@
 
 #include "proto/election.h"
 #include "proto/hearing.h"
-#include "proto/pace.h"
 #include "proto/placement.h"
 #include "proto/rank.h"
 #include "proto/sharing.h"
@@ -49,7 +48,7 @@ enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
 	if (backs_off)
 		return UNFIT_FAILED;
 	bool lost = instant_before(now, role->lease_retry_at);
-	if (lost || !pace_holds_lease(m, now))
+	if (lost || m->is_too_far)
 		return UNFIT_LEASE;
 	/* Last: who hears this knows that nothing else is in the way. */
 	bool is_free = placement_forbids(m, r, m->setup->self).kind == CONSTRAINT_NONE;

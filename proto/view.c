@@ -163,7 +163,7 @@ static uint8_t find_next(const struct member *m, uint8_t r, uint8_t owner, struc
 	for (uint8_t i = 0; i < setup->node_count; i++) {
 		const uint8_t node = setup->nodes[i];
 		if (node != owner && rank_can_take_over(rank_standing(m, r, node, now)) &&
-		    (next == NO_MEMBER || rank_of(m, r, node, now) < rank_of(m, r, next, now)))
+		    (next == NO_MEMBER || rank_is_better(m, r, node, next, now)))
 			next = node;
 	}
 	return next;
