@@ -62,6 +62,10 @@ void plain_make(char *text)
 	uint8_t *at = (uint8_t *)text;
 	const uint8_t *end = at + strlen(text);
 	while (at < end) {
+		if (*at >= ' ' && *at <= '~') { /* nearly all */
+			at++;
+			continue;
+		}
 		size_t length = plain_character(at, end);
 		if (*at >= '\n' && *at <= '\r')
 			*at = ' ';

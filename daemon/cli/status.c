@@ -12,7 +12,7 @@
 #include "daemon/cli/status_clusters.h"
 #include "daemon/cli/view.h"
 #include "daemon/cli/watch.h"
-#include "daemon/control/status_overview.h"
+#include "daemon/control/status.h"
 
 enum { RETRY_MS = 1000 };
 

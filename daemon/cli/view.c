@@ -253,7 +253,7 @@ static void print_roles(const cJSON *status, const struct paint *paint)
 		    view_text(role, "owner", view_is(role, "owner_unknown") ? "unknown" : "-"),
 		    OWNER_WIDTH);
 		paint_cell(paint, state_colour(state), state, STATE_WIDTH);
-		paint_cell(paint, PAINT_PLAIN, epoch, EPOCH_WIDTH);
+		paint_cell(paint, PAINT_PLAIN, view_text(role, "epoch_text", epoch), EPOCH_WIDTH);
 		paint_rest(paint, strncmp(standbys, "none", 4) == 0 ? PAINT_WARN : PAINT_PLAIN,
 		           standbys, used);
 	}

@@ -15,3 +15,6 @@ enum { STATUS_SCHEMA = 1 };
 
 /* The caller frees it; NULL without memory. */
 cJSON *status_json(const struct status_sources *from, struct instant now);
+
+/* What a request names as its "document" to get status_sources.is_overview. */
+#define STATUS_OVERVIEW "overview"

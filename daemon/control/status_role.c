@@ -25,11 +25,13 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 	const struct host_role *own = &from->roles[role];
 	char constraint[CONSTRAINT_TEXT_BYTES];
 
-	constraint_text(&from->config->setup, view->constraint, constraint);
 	(void)cJSON_AddItemToArray(list, json);
 	json_member(json, "member", &from->config->setup, view->member);
 	(void)cJSON_AddBoolToObject(json, "ready", candidate_is_ready(view));
+	if (from->is_overview && reason[0] == '\0')
+		return;
 	json_text(json, "reason", reason, true);
+	constraint_text(&from->config->setup, view->constraint, constraint);
 	if (constraint[0] != '\0')
 		json_text(json, "detail", constraint, true);
 	else
@@ -304,6 +306,26 @@ static void judge_role(const struct status_verdict *verdict, const struct status
 	}
 }
 
+static void add_details(cJSON *json, const struct status_sources *from,
+                        const struct role_view *view, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+
+	(void)cJSON_AddBoolToObject(json, "placed", view->placed);
+	json_text(json, "with", view->leader == ROLES_MAX ? "" : setup->roles[view->leader].name,
+	          view->leader != ROLES_MAX);
+	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
+	json_ms(json, "lease_left_ms", view->lease_left);
+	add_vote(json, from, view);
+	if (view->retrying)
+		json_ms(json, "retry_in_ms", view->retry_in);
+	else
+		(void)cJSON_AddNullToObject(json, "retry_in_ms");
+	add_kernel(json, from, view->setup_role);
+	add_rehearsed(json, from, view->setup_role);
+	status_owned(json, from, view->setup_role, view->owner, now);
+}
+
 static void add_role(cJSON *list, const struct status_verdict *verdict,
                      const struct status_sources *from, const struct role_view *view, bool quorum,
                      struct instant now)
@@ -325,23 +347,12 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	json_member(json, "owner", &from->config->setup, view->owner);
 	(void)cJSON_AddBoolToObject(json, "owner_unknown", view->owner == NO_MEMBER && !quorum);
 	json_text(json, "phase", phase_word(view->owner_phase), view->owner != NO_MEMBER);
-	(void)cJSON_AddBoolToObject(json, "placed", view->placed);
 	json_member(json, "next", &from->config->setup, view->next);
-	json_text(json, "with", view->leader == ROLES_MAX ? "" : setup->roles[view->leader].name,
-	          view->leader != ROLES_MAX);
 	json_number(json, "epoch", view->epoch);
 	json_exact(json, "epoch_text", view->epoch);
-	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
-	json_ms(json, "lease_left_ms", view->lease_left);
-	add_vote(json, from, view);
-	if (view->retrying)
-		json_ms(json, "retry_in_ms", view->retry_in);
-	else
-		(void)cJSON_AddNullToObject(json, "retry_in_ms");
-	add_kernel(json, from, view->setup_role);
 	add_maintenance(json, verdict, from, name, view, now);
-	add_rehearsed(json, from, view->setup_role);
-	status_owned(json, from, view->setup_role, view->owner, now);
+	if (!from->is_overview)
+		add_details(json, from, view, now);
 	candidates = cJSON_AddArrayToObject(json, "nodes");
 	for (uint8_t i = 0; i < view->candidate_count; i++)
 		add_candidate(candidates, from, view->setup_role, &view->candidates[i]);

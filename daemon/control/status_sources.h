@@ -50,4 +50,7 @@ struct status_sources {
 	const struct guard_link *guard_link;
 	const char *state_dir;
 	struct instant started;
+	/* Of roles, only what the overview of `failoverd status` shows: in a large cluster the rest
+	 * takes longer to write and to read than to find out. */
+	bool is_overview;
 };

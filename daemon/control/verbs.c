@@ -14,7 +14,6 @@
 #include "daemon/control/names.h"
 #include "daemon/control/request.h"
 #include "daemon/control/status.h"
-#include "daemon/control/status_overview.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/control/what_if.h"
 #include "daemon/platform/platform.h"
@@ -57,14 +56,12 @@ static void verb_version(struct verbs *verbs, struct control_client *client,
 static void verb_status(struct verbs *verbs, struct control_client *client, const struct verb *verb,
                         const struct control_request *request)
 {
-	const struct status_sources sources =
+	struct status_sources sources =
 	    verbs->settings.hooks.sources(verbs->settings.hooks.context);
-	cJSON *status = status_json(&sources, platform_now());
 
 	(void)verb;
-	if (strcmp(request->document, STATUS_OVERVIEW) == 0)
-		status_overview(status);
-	control_reply_json(client, status);
+	sources.is_overview = strcmp(request->document, STATUS_OVERVIEW) == 0;
+	control_reply_json(client, status_json(&sources, platform_now()));
 }
 
 /* --- commands */
