@@ -11,13 +11,22 @@
 
 #include "daemon/platform/access.h"
 
-enum { TICK_MS = 1000 };
+enum {
+	TICK_MS = 1000,
+	NS_PER_MS = 1000000,
+	/* The time that a line takes is paid for with a pause as long. Clients may owe this much:
+	 * less than the shortest heartbeat. */
+	CREDIT_NS = 2 * NS_PER_MS,
+	/* A line that seems to take longer met a host that stood still. */
+	CHARGED_MAX_NS = 20 * NS_PER_MS,
+};
 
 struct control_client {
 	struct control *control; /* the owner */
 	uv_pipe_t pipe;
 	uv_shutdown_t shutdown;
-	bool ending; /* no more lines are read; closes when what waits is sent */
+	bool ending;  /* no more lines are read; closes when what waits is sent */
+	bool is_held; /* nothing is read while its lines wait for their turn */
 	bool admin;
 	unsigned kept;
 	uint64_t heard; /* loop time */
@@ -31,7 +40,10 @@ struct control {
 	struct access *access;      /* owned */
 	uv_pipe_t listener;
 	uv_timer_t tick;
-	unsigned handles; /* open ones: listener, tick, clients */
+	uv_timer_t pause;
+	uint64_t paid_ns; /* of uv_hrtime: when the clients owe no more pause */
+	unsigned served;  /* place of the client whose line came last */
+	unsigned handles; /* open ones: listener, timers, clients */
 	unsigned client_count;
 	struct control_client *clients[CONTROL_CLIENTS_MAX];
 	void (*closed)(void *context); /* not NULL: closing */
@@ -86,10 +98,15 @@ static void shut_down(uv_shutdown_t *shutdown, int status)
 	control_drop(shutdown->data);
 }
 
+static bool is_open(const struct control_client *client)
+{
+	return !client->ending && !uv_is_closing((const uv_handle_t *)&client->pipe);
+}
+
 /* Reads no more, and closes when what waits is sent. The idle limit ends it if nobody reads. */
 static void end(struct control_client *client)
 {
-	if (client->ending || uv_is_closing((uv_handle_t *)&client->pipe))
+	if (!is_open(client))
 		return;
 	client->ending = true;
 	client->kept = 0;
@@ -121,7 +138,7 @@ void control_reply(struct control_client *client, const char *text)
 	struct reply *reply;
 	uv_buf_t buffer;
 
-	if (client->ending || uv_is_closing((uv_handle_t *)&client->pipe))
+	if (!is_open(client))
 		return;
 	if (client->control->hooks.replied != NULL)
 		client->control->hooks.replied(client->control->hooks.context, client, text);
@@ -216,25 +233,80 @@ static void lend_line(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 	                      (unsigned)(sizeof client->line - client->have));
 }
 
-/* Hands over every whole line that is there. */
-static void take_lines(struct control_client *client)
+static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer);
+
+static bool has_line(const struct control_client *client)
+{
+	return is_open(client) && memchr(client->line, '\n', client->have) != NULL;
+}
+
+/* Hands over the first line, and reads on after the last. */
+static void take_line(struct control_client *client)
 {
 	struct control *control = client->control;
-	size_t from = 0;
+	char *stop = memchr(client->line, '\n', client->have);
+	const size_t length = (size_t)(stop - client->line);
 
-	while (!client->ending && !uv_is_closing((uv_handle_t *)&client->pipe)) {
-		char *line = client->line + from;
-		char *stop = memchr(line, '\n', client->have - from);
+	*stop = '\0';
+	client->heard = uv_now(control->loop);
+	control->hooks.line(control->hooks.context, client, client->line, length);
+	client->have -= length + 1;
+	memmove(client->line, stop + 1, client->have);
+	if (!client->is_held || !is_open(client) || has_line(client))
+		return;
+	client->is_held = false;
+	if (uv_read_start((uv_stream_t *)&client->pipe, lend_line, on_read) != 0)
+		control_drop(client);
+}
 
-		if (stop == NULL)
-			break;
-		*stop = '\0';
-		from = (size_t)(stop + 1 - client->line);
-		control->hooks.line(control->hooks.context, client, line, (size_t)(stop - line));
+/* The place of the next client in turn that has a line; client_count: none has. */
+static unsigned find_next(const struct control *control)
+{
+	for (unsigned i = 1; i <= control->client_count; i++) {
+		const unsigned place = (control->served + i) % control->client_count;
+
+		if (has_line(control->clients[place]))
+			return place;
 	}
-	memmove(client->line, client->line + from, client->have - from);
-	client->have -= from;
-	if (client->have == sizeof client->line)
+	return control->client_count;
+}
+
+/* A line of each client in turn, for as long as their share of the time lasts. The same loop renews
+ * the leases, and one read can bring thousands of lines. */
+static void serve(uv_timer_t *pause)
+{
+	struct control *control = pause->data;
+	unsigned place;
+
+	while ((place = find_next(control)) < control->client_count) {
+		const uint64_t begun_ns = uv_hrtime();
+
+		if (control->paid_ns < begun_ns)
+			control->paid_ns = begun_ns;
+		if (control->paid_ns - begun_ns > CREDIT_NS) {
+			uv_update_time(control->loop);
+			(void)uv_timer_start(pause, serve,
+			                     (control->paid_ns - begun_ns) / NS_PER_MS, 0);
+			return;
+		}
+		control->served = place;
+		take_line(control->clients[place]);
+		const uint64_t took_ns = uv_hrtime() - begun_ns;
+
+		control->paid_ns = uv_hrtime() + (control->paid_ns - begun_ns) +
+		                   (took_ns < CHARGED_MAX_NS ? took_ns : CHARGED_MAX_NS);
+	}
+}
+
+static void take_bytes(struct control_client *client, size_t length)
+{
+	client->heard = uv_now(client->control->loop);
+	client->have += length;
+	serve(&client->control->pause);
+	client->is_held = has_line(client);
+	if (client->is_held)
+		(void)uv_read_stop((uv_stream_t *)&client->pipe);
+	else if (client->have == sizeof client->line)
 		control_refuse(client, "a line is longer than 65536 bytes");
 }
 
@@ -243,15 +315,12 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
 	struct control_client *client = stream->data;
 
 	(void)buffer;
-	if (length == UV_EOF) {
+	if (length == UV_EOF)
 		end(client);
-	} else if (length < 0) {
+	else if (length < 0)
 		control_drop(client);
-	} else if (length > 0) {
-		client->heard = uv_now(client->control->loop);
-		client->have += (size_t)length;
-		take_lines(client);
-	}
+	else if (length > 0)
+		take_bytes(client, (size_t)length);
 }
 
 /* --- clients */
@@ -326,9 +395,11 @@ enum code control_open(struct control **control, uv_loop_t *loop, const char *pa
 	made->access = access;
 	(void)uv_pipe_init(loop, &made->listener, 0);
 	(void)uv_timer_init(loop, &made->tick);
+	(void)uv_timer_init(loop, &made->pause);
 	made->listener.data = made;
 	made->tick.data = made;
-	made->handles = 2;
+	made->pause.data = made;
+	made->handles = 3;
 	code = platform_access_listen(access, &made->listener, path, on_connection, error);
 	if (code == CODE_OK)
 		*control = made;
@@ -344,5 +415,6 @@ void control_close(struct control *control, void (*closed)(void *context), void 
 	while (control->client_count > 0)
 		control_drop(control->clients[0]);
 	uv_close((uv_handle_t *)&control->listener, own_handle_closed);
+	uv_close((uv_handle_t *)&control->pause, own_handle_closed);
 	uv_close((uv_handle_t *)&control->tick, own_handle_closed);
 }

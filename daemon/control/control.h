@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The control socket: local connections that carry one JSON text in each line, both ways. Bounded
- * in clients, in the length of a line, in what may wait to be read by a slow client, and in how
- * long a client may say nothing. Knows no verbs; who a client is, it asks the system.
+ * in clients, in the length of a line, in what may wait to be read by a slow client, in how
+ * long a client may say nothing, and to half of the loop's time. Knows no verbs; who a client is, it asks the system.
  */
 #pragma once
 

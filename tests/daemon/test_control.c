@@ -46,6 +46,9 @@ static void on_line(void *context, struct control_client *client, const char *li
 		text[sizeof text - 1] = '\0';
 		for (unsigned i = 0; i < 20; i++)
 			control_reply(client, text);
+	} else if (strcmp(line, "slow") == 0) {
+		for (const uint64_t end = uv_hrtime() + 1000000; uv_hrtime() < end;)
+			;
 	} else {
 		(void)snprintf(text, sizeof text, "echo %s", line);
 		control_reply(client, text);
@@ -164,6 +167,33 @@ START_TEST(a_line_may_come_in_pieces)
 	say(fd, "ee\n");
 	expect(&bench, fd, "echo three\n");
 	(void)close(fd);
+	close_bench(&bench);
+}
+END_TEST
+
+/* Each line takes a millisecond, or longer on a busy machine. */
+START_TEST(many_lines_at_once_hold_up_neither_the_loop_nor_other_clients)
+{
+	enum { LINES = 100 };
+	struct bench bench;
+
+	open_bench(&bench);
+	const int greedy = connect_to(&bench), other = connect_to(&bench);
+
+	for (unsigned i = 0; i < LINES; i++)
+		say(greedy, "slow\n");
+	say(greedy, "last\n");
+	ck_assert_int_eq(shutdown(greedy, SHUT_WR), 0);
+	while (bench.lines == 0)
+		(void)uv_run(&bench.loop, UV_RUN_NOWAIT);
+	say(other, "one\n");
+	expect(&bench, other, "echo one\n");
+	ck_assert_uint_lt(bench.lines, LINES / 2);
+	expect(&bench, greedy, "echo last\n");
+	ck_assert_uint_eq(bench.lines, LINES + 2);
+	expect(&bench, greedy, "");
+	(void)close(greedy);
+	(void)close(other);
 	close_bench(&bench);
 }
 END_TEST
@@ -402,6 +432,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_line_is_answered_with_a_line,
 	    a_line_may_come_in_pieces,
+	    many_lines_at_once_hold_up_neither_the_loop_nor_other_clients,
 	    the_socket_is_for_its_owner_and_its_group,
 	    the_user_who_started_the_daemon_is_an_admin,
 	    a_reader_is_no_admin_even_if_it_started_the_daemon,
