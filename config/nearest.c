@@ -59,12 +59,15 @@ void guess_offer(struct guess *guess, const char *name)
 	if (*name == '\0')
 		return; /* of a section whose own name was refused */
 	list_name(guess, name);
-	if (strlen(guess->word) >= GUESS_WORD_BYTES || strlen(name) >= GUESS_WORD_BYTES)
+	const size_t typed = strlen(guess->word), length = strlen(name);
+	/* Each letter more or less is a change. */
+	if (typed >= GUESS_WORD_BYTES || length >= GUESS_WORD_BYTES ||
+	    (typed > length ? typed - length : length - typed) >= guess->distance)
 		return;
 	unsigned away = distance(guess->word, name);
 	if (away < guess->distance) {
 		guess->distance = away;
-		memcpy(guess->best, name, strlen(name) + 1);
+		memcpy(guess->best, name, length + 1);
 	}
 }
 

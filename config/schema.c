@@ -351,8 +351,10 @@ const char *row_default(const struct row *row, unsigned variant)
 
 const char *row_free_part(const struct row *row, const char *key)
 {
+	if (row->value != VALUE_PARAMETER)
+		return NULL;
 	const size_t length = strcspn(row->key, ".") + 1;
-	if (row->value != VALUE_PARAMETER || strncmp(row->key, key, length) != 0)
+	if (strncmp(row->key, key, length) != 0)
 		return NULL;
 	return key[length] == '\0' ? NULL : key + length;
 }
@@ -360,7 +362,7 @@ const char *row_free_part(const struct row *row, const char *key)
 const struct row *row_find(enum section_kind kind, const char *key)
 {
 	for (size_t i = 0; i < ROWS; i++)
-		if (row_is_in(&rows[i], kind) &&
+		if (*rows[i].key == *key && row_is_in(&rows[i], kind) &&
 		    (strcmp(rows[i].key, key) == 0 || row_free_part(&rows[i], key) != NULL))
 			return &rows[i];
 	return NULL;

@@ -127,7 +127,7 @@ const struct type_key *type_key(enum resource_type type, const char *key)
 {
 	const struct type_key *keys = type_at(type)->keys;
 	for (size_t i = 0; i < TYPE_KEYS_MAX && keys[i].key != NULL; i++)
-		if (strcmp(keys[i].key, key) == 0)
+		if (*keys[i].key == *key && strcmp(keys[i].key, key) == 0)
 			return &keys[i];
 	return NULL;
 }

@@ -12,7 +12,11 @@ if get_option('fuzzers')
   fuzz_dependencies = [cjson, inih, mnl, sodium, uv]
   sanitized = ['-fsanitize=fuzzer-no-link,address,undefined', '-fno-sanitize-recover=all',
     '-fno-omit-frame-pointer']
-  fuzzed = static_library('fuzzed', proto_sources, config_sources, control_sources, import_sources,
+  # Of a text the fuzzer learns the words that strcmp sees. To report each comparison of numbers as
+  # well, mostly of counters, would take longer than all the rest.
+  fuzzed_text = static_library('fuzzed_text', config_sources, include_directories: root,
+    dependencies: fuzz_dependencies, c_args: [sanitized, '-fno-sanitize-coverage=trace-cmp'])
+  fuzzed = static_library('fuzzed', proto_sources, control_sources, import_sources,
     files('game.c', 'game_step.c', 'imported.c', '../proto/pages.c', '../proto/random.c',
       '../proto/sealed.c',
       '../../daemon/certificate.c',
@@ -55,7 +59,8 @@ if get_option('fuzzers')
       '../../daemon/witness/etcd_answer.c',
       '../../daemon/witness/identity.c',
       '../../daemon/witness/seal.c'),
-    include_directories: root, dependencies: fuzz_dependencies, c_args: sanitized)
+    include_directories: root, dependencies: fuzz_dependencies, c_args: sanitized,
+    link_whole: fuzzed_text)
   foreach name : ['admission', 'certificate', 'config', 'control', 'dns', 'door', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'says', 'state', 'store', 'wire', 'witness']
