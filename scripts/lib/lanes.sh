@@ -45,7 +45,7 @@ free_lane() {
 
 # Does it compute for minutes?
 is_long() {
-	[[ " windows sim model clang fuzz sanitizers mutants packages " == *" $1 "* ]]
+	[[ " windows sim model clang fuzz sanitizers mutants debian packages " == *" $1 "* ]]
 }
 
 # From here on this process and its children take what others leave, and interrupt nobody.
