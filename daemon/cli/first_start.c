@@ -31,9 +31,12 @@ static bool run_start_command(const char *verb)
 	struct transport transport = {verb, words, 0};
 
 	(void)snprintf(line, sizeof line, "%s", PLATFORM_START);
-	for (char *word = strtok(line, " "); word != NULL && transport.count < OPERANDS_MAX;
-	     word = strtok(NULL, " "))
+	for (char *word = line; word != NULL && transport.count < OPERANDS_MAX;) {
 		words[transport.count++] = word;
+		word = strchr(word, ' ');
+		if (word != NULL)
+			*word++ = '\0';
+	}
 	return transport_run(&transport, "this host", NULL, NULL, (struct span){0}) == 0;
 }
 

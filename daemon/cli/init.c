@@ -8,10 +8,10 @@
 
 #include "config/value.h"
 #include "daemon/cli/config_file.h"
+#include "daemon/cli/first_start.h"
 #include "daemon/cli/invitation.h"
 #include "daemon/cli/prompt.h"
 #include "daemon/join/compose.h"
-#include "daemon/cli/first_start.h"
 
 struct answers_of_init {
 	char cluster[ANSWER_BYTES], name[ANSWER_BYTES], addresses[ANSWER_BYTES];

@@ -6,10 +6,10 @@
 
 #include "config/value.h"
 #include "daemon/cli/config_file.h"
+#include "daemon/cli/first_start.h"
 #include "daemon/cli/invitation.h"
 #include "daemon/cli/prompt.h"
 #include "daemon/join/guest.h"
-#include "daemon/cli/first_start.h"
 #include "daemon/platform/self.h"
 
 struct joining {

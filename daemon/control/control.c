@@ -5,7 +5,6 @@
  */
 #include "daemon/control/control.h"
 
-#include <cjson/cJSON.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -103,8 +102,7 @@ static bool is_open(const struct control_client *client)
 	return !client->ending && !uv_is_closing((const uv_handle_t *)&client->pipe);
 }
 
-/* Reads no more, and closes when what waits is sent. The idle limit ends it if nobody reads. */
-static void end(struct control_client *client)
+void control_end(struct control_client *client)
 {
 	if (!is_open(client))
 		return;
@@ -159,43 +157,6 @@ void control_reply(struct control_client *client, const char *text)
 		free(reply);
 		control_drop(client);
 	}
-}
-
-void control_reply_json(struct control_client *client, cJSON *json)
-{
-	char *text = cJSON_PrintUnformatted(json);
-
-	cJSON_Delete(json);
-	if (text == NULL)
-		control_refuse(client, "out of memory");
-	else
-		control_reply(client, text);
-	cJSON_free(text);
-}
-
-static void answer(struct control_client *client, bool is_done, const char *sentence)
-{
-	cJSON *reply = cJSON_CreateObject();
-	char *text;
-
-	(void)cJSON_AddBoolToObject(reply, "ok", is_done);
-	(void)cJSON_AddStringToObject(reply, is_done ? "text" : "error", sentence);
-	text = cJSON_PrintUnformatted(reply);
-	cJSON_Delete(reply);
-	if (text != NULL)
-		control_reply(client, text);
-	cJSON_free(text);
-}
-
-void control_done(struct control_client *client, const char *sentence)
-{
-	answer(client, true, sentence);
-}
-
-void control_refuse(struct control_client *client, const char *sentence)
-{
-	answer(client, false, sentence);
-	end(client);
 }
 
 void control_keep(struct control_client *client, bool keep)
@@ -298,6 +259,12 @@ static void serve(uv_timer_t *pause)
 	}
 }
 
+static void refuse_long_line(struct control_client *client)
+{
+	control_reply(client, "{\"ok\":false,\"error\":\"a line is longer than 65536 bytes\"}");
+	control_end(client);
+}
+
 static void take_bytes(struct control_client *client, size_t length)
 {
 	client->heard = uv_now(client->control->loop);
@@ -307,7 +274,7 @@ static void take_bytes(struct control_client *client, size_t length)
 	if (client->is_held)
 		(void)uv_read_stop((uv_stream_t *)&client->pipe);
 	else if (client->have == sizeof client->line)
-		control_refuse(client, "a line is longer than 65536 bytes");
+		refuse_long_line(client);
 }
 
 static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
@@ -316,7 +283,7 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
 
 	(void)buffer;
 	if (length == UV_EOF)
-		end(client);
+		control_end(client);
 	else if (length < 0)
 		control_drop(client);
 	else if (length > 0)

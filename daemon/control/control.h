@@ -2,7 +2,8 @@
 /*
  * The control socket: local connections that carry one JSON text in each line, both ways. Bounded
  * in clients, in the length of a line, in what may wait to be read by a slow client, in how
- * long a client may say nothing, and to half of the loop's time. Knows no verbs; who a client is, it asks the system.
+ * long a client may say nothing, and to half of the loop's time. Knows no verbs; who a client is,
+ * it asks the system.
  */
 #pragma once
 
@@ -56,6 +57,8 @@ void control_reply_json(struct control_client *client, struct cJSON *json);
 void control_done(struct control_client *client, const char *sentence);
 /* Answers {"ok":false,"error":...} and closes the connection when that is sent. */
 void control_refuse(struct control_client *client, const char *sentence);
+/* Reads no more, and closes when what waits is sent. The idle limit ends it if nobody reads. */
+void control_end(struct control_client *client);
 /* While kept, silence of the client is no reason to drop it: it waits for us. Counts. */
 void control_keep(struct control_client *client, bool keep);
 /* Whether it has not yet read everything that was sent. */

@@ -44,7 +44,8 @@ static bool is_beyond(int64_t off_ms, struct span limit)
 	return llabs(off_ms) > limit.ns / 1000000;
 }
 
-/* Against the lease clock, which nobody sets: if the wall clock here jumps, only its own changes. */
+/* Against the lease clock, which nobody sets: if the wall clock here jumps, only its own
+ * changes. */
 static int64_t origin_of(int64_t time_ms, struct instant now)
 {
 	return time_ms - now.ns / 1000000;
