@@ -9,35 +9,19 @@
 
 #include "config/fit.h"
 #include "config/print.h"
-#include "config/type.h"
 #include "daemon/fence/agent.h"
 #include "daemon/fence/agent_stdin.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/watchdog.h"
 #include "daemon/resource/vip/address_lifetime.h"
-
-static bool has_address(const struct config *config)
-{
-	const struct setup *setup = &config->setup;
-
-	for (uint8_t r = 0; r < setup->role_count; r++) {
-		const struct config_role *role = &config->roles[r];
-
-		if (memchr(setup->roles[r].nodes, setup->self, setup->roles[r].node_count) == NULL)
-			continue;
-		for (uint8_t i = 0; i < role->resource_count; i++)
-			if (type_is_address(&config->resources[role->resources[i]]))
-				return true;
-	}
-	return false;
-}
+#include "daemon/self_fencing/gatekeeper.h"
 
 enum code probe_gate(const struct config *config, bool daemon_runs, struct error *text)
 {
 	enum code code;
 
 	(void)daemon_runs;
-	if (!has_address(config)) {
+	if (!gatekeeper_is_needed(config)) {
 		(void)error_set(text, CODE_OK, "not needed: no role of this host has an address");
 		return CODE_OK;
 	}
@@ -49,9 +33,9 @@ enum code probe_gate(const struct config *config, bool daemon_runs, struct error
 	}
 	code = gate_probe(text);
 	if (code == CODE_OK)
-		(void)error_set(
-		    text, CODE_OK,
-		    "supported: the kernel silences an address as soon as its lease expires");
+		(void)error_set(text, CODE_OK,
+		                "supported: the kernel silences addresses and processes when their "
+		                "lease expires");
 	return code;
 }
 

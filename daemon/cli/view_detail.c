@@ -63,7 +63,8 @@ static void print_resource(const cJSON *resource, const struct paint *paint)
 		view_ms(view_get(resource, "stop_longest_ms"), longest);
 		(void)snprintf(stop, sizeof stop, "(stop took %s, at most %s) ", last, longest);
 	}
-	(void)snprintf(detail, sizeof detail, "%s%s%s",
+	(void)snprintf(detail, sizeof detail, "%s%s%s%s",
+	               view_is(resource, "gated") ? "(gated) " : "",
 	               cJSON_IsFalse(view_get(resource, "critical")) ? "(not critical) " : "", stop,
 	               view_text(resource, "detail", ""));
 	paint_text(paint, "  ");

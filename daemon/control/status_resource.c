@@ -147,6 +147,7 @@ static void add_resource(cJSON *list, cJSON *warnings, const struct status_sourc
 	else
 		(void)cJSON_AddNullToObject(json, "pid");
 	json_text(json, "detail", view.detail, true);
+	(void)cJSON_AddBoolToObject(json, "gated", view.is_gated);
 	json_text(json, "stray", stray != NULL ? stray->interface : "", true);
 	json_text(json, "stray_network", stray != NULL ? stray->swallowed : "", true);
 	add_conflicts(json, &view.conflict, now);

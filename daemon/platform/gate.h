@@ -3,8 +3,9 @@
  * What an operating system must provide, part six: the packet gate. It stands at the interfaces
  * and lets nothing that says "this address is here" through once a lease is over, with no process
  * of ours running. One slot for each role holds a lease end; each guarded address belongs to a
- * slot. The gate outlives the processes that use it and is found again by its name. Knows no roles;
- * nothing here logs. Where a system has no such thing, what can fail gives CODE_UNSUPPORTED.
+ * slot, and guarded processes to some. The gate outlives the processes that use it and is found
+ * again by its name. Knows no roles; nothing here logs. Where a system has no such thing, what can
+ * fail gives CODE_UNSUPPORTED.
  */
 #pragma once
 
@@ -60,6 +61,18 @@ enum code gate_cover(struct gate *gate, unsigned index, struct error *error);
 /* A gate ends with its interface, whose number another may get. To be called when network_news
  * tells of the interface (0: of any): the next gate_guard looks whether the gate stands there. */
 void gate_doubt(struct gate *gate, unsigned index);
+/* One of the two is not NULL. */
+struct gate_processes {
+	const char *group;   /* of a child, see struct child_id */
+	const char *service; /* of the host, see service_manager.h */
+};
+/* Once the lease ends of all these slots (a bit for each) have passed, what the processes send to
+ * other hosts is dropped, except for the end of a connection. That includes the sockets they have
+ * already, and lasts until the last of them is gone. Idempotent; to be repeated after gate_open.
+ * May block for a millisecond. CODE_NOT_FOUND: none runs, or the system keeps no track of them.
+ * CODE_UNSUPPORTED, CODE_SYSTEM. */
+enum code gate_guard_processes(struct gate *gate, const struct gate_processes *processes,
+                               uint64_t slots, struct error *error);
 /* The slot whose lease end counts for the address; false: it is not guarded. */
 bool gate_slot_of(const struct gate *gate, const struct address *address, unsigned *slot);
 /* The address passes again. CODE_OK also when it was not guarded. */

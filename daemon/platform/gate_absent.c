@@ -52,6 +52,15 @@ enum code gate_cover(struct gate *gate, unsigned index, struct error *error)
 	return absent(error);
 }
 
+enum code gate_guard_processes(struct gate *gate, const struct gate_processes *processes,
+                               uint64_t slots, struct error *error)
+{
+	(void)gate;
+	(void)processes;
+	(void)slots;
+	return absent(error);
+}
+
 enum code gate_unguard(struct gate *gate, const struct address *address, struct error *error)
 {
 	(void)gate;

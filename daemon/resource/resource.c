@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/resource/runner_hooks.h"
+
 void resource_report(struct resource *resource, enum group_report report)
 {
 	if (report == REPORT_UP)
@@ -42,4 +44,11 @@ uint8_t resource_role(const struct resource *resource)
 bool resource_may_act(const struct resource *resource)
 {
 	return resource->listener->may_act(resource);
+}
+
+void resource_has_processes(struct resource *resource, const struct gate_processes *processes)
+{
+	const struct runner_hooks *hooks = resource->site->hooks;
+	resource->is_gated = hooks != NULL && hooks->silence != NULL &&
+	                     hooks->silence(hooks->context, resource->config->name, processes);
 }

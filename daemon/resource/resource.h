@@ -24,6 +24,8 @@
 
 enum { DETAIL_BYTES = 160 };
 
+struct gate_processes;
+struct runner_hooks;
 struct shared;
 
 /* What all resources of one runner share. Borrowed by each of them. */
@@ -32,6 +34,7 @@ struct resource_site {
 	uv_loop_t *loop;
 	struct log *log;
 	struct network *network;
+	const struct runner_hooks *hooks; /* NULL: there is no runner */
 	const char *run_dir;
 	const char *node;        /* this member's name */
 	const struct user *self; /* whose rights the daemon has; NULL: not known */
@@ -71,6 +74,7 @@ struct resource {
 	struct occasion occasion;         /* set before ops->start, ops->stop and ops->kill, too */
 	void *kind;                       /* owned: made by ops->open, freed by ops->close */
 	int64_t pid;                      /* 0: no process */
+	bool is_gated;                    /* while it is up: see resource_has_processes */
 	char detail[DETAIL_BYTES];        /* last error, "" for none */
 	char says[DETAIL_BYTES];          /* of itself; "" for nothing */
 	struct address_conflict conflict; /* signs that it is up on another station, too */
@@ -181,6 +185,8 @@ void resource_report_problem(struct resource *resource, enum group_report report
                              const char *format, ...) __attribute__((format(__printf__, 3, 4)));
 /* Whether this host has what the resource needs. Told at open and on each change. */
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why);
+/* Its processes run, or may be others than before: puts them behind the packet gate. */
+void resource_has_processes(struct resource *resource, const struct gate_processes *processes);
 /* Index of its role in the configuration; of one that is shared, of that it runs for. */
 uint8_t resource_role(const struct resource *resource);
 /* The lease of its role, right now. Asked before each act of a start. */

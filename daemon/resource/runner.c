@@ -128,6 +128,7 @@ static void view_slot(const struct role *role, uint8_t slot, struct resource_vie
 	view->restarts = in->restarts;
 	view->has_pid = resource->pid != 0;
 	view->pid = resource->pid;
+	view->is_gated = resource->is_gated && view->state == RESOURCE_UP;
 	view->conflict = resource->conflict;
 	view->stop_time = resource->stop_time;
 	view->repairs = resource->repairs;
@@ -202,6 +203,7 @@ static enum code open_all(struct runner *runner, struct error *error)
 {
 	struct resource_site *site = &runner->site.resources;
 	enum code code = platform_boot(&site->boot, error);
+	site->hooks = &runner->site.hooks;
 	site->self = platform_self(&runner->self, NULL) == CODE_OK ? &runner->self : NULL;
 	if (code == CODE_OK)
 		code = network_open(&site->network, error);

@@ -42,6 +42,7 @@ struct resource_view {
 	uint32_t restarts;    /* in place, since the role came up here */
 	bool has_pid;
 	int64_t pid;
+	bool is_gated;    /* it is up, and its processes are silenced when the lease expires */
 	char detail[160]; /* last error or "" */
 	struct address_conflict conflict;
 	struct stop_time stop_time; /* of a script */

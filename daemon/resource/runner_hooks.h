@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "daemon/platform/gate.h"
 #include "daemon/platform/network.h"
 #include "proto/clock.h"
 
@@ -45,6 +46,10 @@ struct runner_hooks {
 	/* For the record: to be written down, and nothing else. Called from anywhere, also from
 	 * inside a runner_ function. May be NULL. */
 	void (*changed)(void *context, const struct resource_change *change);
+	/* These are now the processes of the resource of that name. True: they are silenced when
+	 * its lease expires. Called from anywhere. May be NULL. */
+	bool (*silence)(void *context, const char *resource,
+	                const struct gate_processes *processes);
 	/* News of the network as it comes, before the resources hear it. May be NULL. */
 	void (*network)(void *context, const struct network_change *change);
 };

@@ -297,6 +297,11 @@ int64_t task_pid(const struct task *task)
 	return platform_child_id(task->child)->pid;
 }
 
+const char *task_group(const struct task *task)
+{
+	return platform_child_id(task->child)->group;
+}
+
 bool task_has_ended(const struct task *task)
 {
 	return task->has_ended;

@@ -60,6 +60,7 @@ enum code task_adopt(struct task **task, const struct task_options *options,
                      const struct leftover *record, const struct task_events *events,
                      struct error *error);
 int64_t task_pid(const struct task *task);
+const char *task_group(const struct task *task); /* as in struct child_id */
 bool task_has_ended(const struct task *task);
 /* Whether the process is its own, or one that it started. */
 bool task_has(const struct task *task, int64_t pid);

@@ -50,27 +50,29 @@ static bool next_address(const struct config *config, uint8_t role, uint8_t *at,
 		(*at)++;
 		if (!type_is_address(found))
 			continue;
-		*address = (struct network_address){.address = found->address,
-		                                    .prefix = found->prefix};
+		*address =
+		    (struct network_address){.address = found->address, .prefix = found->prefix};
 		memcpy(address->interface, found->interface, sizeof address->interface);
 		return true;
 	}
 	return false;
 }
 
-/* Whether this node may ever need the gate for a lease. Where it stands, it also guards addresses
- * of roles that belong elsewhere only. */
-static bool find_roles(struct gatekeeper *keeper)
+static bool has_address(const struct config *config, uint8_t role)
 {
-	const struct config *config = config_of(keeper);
 	struct network_address address;
-	bool is_any = false;
-	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		uint8_t at = 0;
-		keeper->roles[r].has_address = next_address(config, r, &at, &address);
-		is_any = is_any || (keeper->roles[r].has_address && lists_self(&config->setup, r));
-	}
-	return is_any;
+	uint8_t at = 0;
+	return next_address(config, role, &at, &address);
+}
+
+/* Where it stands, it also guards addresses of roles that belong elsewhere only. */
+bool gatekeeper_is_needed(const struct config *config)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (lists_self(&config->setup, r) &&
+		    (has_address(config, r) || config->gate == USE_REQUIRED))
+			return true;
+	return false;
 }
 
 /* --- what people and the member are told */
@@ -182,13 +184,38 @@ static bool has_moved(const struct gatekeeper *keeper)
 	return false;
 }
 
+/* By name: a role that the file does not have any more lists a copy of the resource. */
+static uint64_t roles_with(const struct config *config, const char *resource)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			if (strcmp(config->resources[config->roles[r].resources[i]].name,
+			           resource) == 0)
+				roles |= UINT64_C(1) << r;
+	return roles;
+}
+
+bool gatekeeper_guard_processes(struct gatekeeper *keeper, const char *resource,
+                                const struct gate_processes *processes)
+{
+	struct error error;
+	if (keeper->gate == NULL)
+		return false;
+	const enum code code = gate_guard_processes(
+	    keeper->gate, processes, roles_with(config_of(keeper), resource), &error);
+	if (code != CODE_OK && code != CODE_NOT_FOUND) {
+		(void)error_wrap(&error, "a resource can still send when its lease has expired");
+		tell_trouble(keeper, error.text);
+	}
+	return code == CODE_OK;
+}
+
 void gatekeeper_follow(struct gatekeeper *keeper)
 {
 	if (keeper->gate == NULL)
 		return;
 	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++) {
-		if (!keeper->roles[r].has_address)
-			continue;
 		struct instant end = keeper->settings.leases->end[r];
 		if (end.ns == INSTANT_PAST.ns)
 			gate_disclaim(keeper->gate, r);
@@ -326,7 +353,9 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_set
 {
 	memset(keeper, 0, sizeof *keeper);
 	keeper->settings = *settings;
-	if (!find_roles(keeper) || config_of(keeper)->gate == USE_OFF) {
+	for (uint8_t r = 0; r < settings->config->setup.role_count; r++)
+		keeper->roles[r].has_address = has_address(settings->config, r);
+	if (!gatekeeper_is_needed(settings->config) || config_of(keeper)->gate == USE_OFF) {
 		(void)snprintf(keeper->why, sizeof keeper->why, "not wanted");
 		remove_gates(keeper, NULL);
 		return CODE_OK;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The layer of the packet gate: who keeps it told until when each role may answer here, keeps it at
- * every interface where somebody could ask, and says for which roles there is none. Each role with
- * an address has the slot of its number; what is in it:
+ * every interface where somebody could ask, and says for which roles there is none. Each role
+ * has the slot of its number; what is in it:
  *
  *   - a lease, also one that is over while the role is still being released: the lease end;
  *   - no claim: nothing of the role is up here then, so what this host says of its address all the
@@ -28,6 +28,7 @@
 #include "proto/error.h"
 
 struct gate;
+struct gate_processes;
 
 struct gatekeeper_hooks {
 	void *context; /* borrowed until gatekeeper_close */
@@ -78,6 +79,8 @@ struct gatekeeper_view {
 	const char *why;  /* GATE_NONE; borrowed until the next call of the keeper */
 };
 
+/* Whether this node has a gate where it can: it may own an address, or the file requires one. */
+bool gatekeeper_is_needed(const struct config *config);
 /* Opens, makes or, where it is not wanted, takes down the gate. That there is none is no failure.
  */
 enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_settings *settings,
@@ -86,6 +89,10 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_set
 void gatekeeper_follow(struct gatekeeper *keeper);
 /* News from the network, before any resource acts on them. */
 void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *change);
+/* Binds the processes of the resource of that name to the leases of all roles that list it. False:
+ * there is no gate for them; where that is a surprise, the log says why. */
+bool gatekeeper_guard_processes(struct gatekeeper *keeper, const char *resource,
+                                const struct gate_processes *processes);
 /* Whether all addresses of the role are silent from its lease end on. */
 bool gatekeeper_silences(const struct gatekeeper *keeper, uint8_t role);
 /* False: the role has no address here. */

@@ -103,6 +103,13 @@ enum code gate_cover(struct gate *gate, unsigned index, struct error *error)
 	return CODE_OK;
 }
 
+enum code gate_guard_processes(struct gate *gate, const struct gate_processes *processes,
+                               uint64_t slots, struct error *error)
+{
+	(void)gate, (void)processes, (void)slots, (void)error;
+	return CODE_OK;
+}
+
 void gate_doubt(struct gate *gate, unsigned index)
 {
 	(void)gate, (void)index;

@@ -12,7 +12,7 @@ import signal
 import pytest
 
 from conftest import OPEN_CLUSTERS
-from lab import Lab, Role, boottime, paths
+from lab import Lab, NO_GATE, Role, boottime, paths
 from nodes import BEACON, PATIENCE, Beacons, UnitCluster, make_base
 
 #: A unit that others stop is back within this time, or has failed.
@@ -79,6 +79,7 @@ def shared_services(product):
     lab = Lab()
     try:
         cluster = ServiceCluster(lab, make_base(), product, timing="lan",
+                                 settings={"gate": "required"},
                                  roles=[role_of(unit) for unit in UNITS]
                                  + [role_of(unit, ("beta", "alpha")) for unit in PICKY])
         cluster.equip()
@@ -210,6 +211,13 @@ def test_a_service_that_dies_is_started_again_at_once(services, unit):
     print(f"noticed after {1000 * noticed:.0f} ms, silent for {1000 * silent:.0f} ms")
     assert services.owner(unit) == "alpha"
     services.must("alpha", "clear", unit)
+
+
+def test_services_are_behind_the_packet_gate(services):
+    """Although their control groups belong to systemd, and the daemon is in its sandbox."""
+    if not services.rely_on_gate():
+        pytest.skip(NO_GATE)
+    assert "(gated)" in services.command("alpha", "status", "plain")[1]
 
 
 def test_a_service_that_others_restart_has_not_failed(services):

@@ -14,7 +14,8 @@ import sys
 
 #: Who may know the struct that owns all parts.
 ROOT_HEADER = "daemon/root.h"
-MAY_KNOW_ROOT = {"daemon/daemon.c", "daemon/events.c", "daemon/effects.c", "daemon/parts.c",
+MAY_KNOW_ROOT = {"daemon/daemon.c", "daemon/events.c", "daemon/events_resources.c",
+                 "daemon/effects.c", "daemon/parts.c",
                  "daemon/parts_remote.c"}
 COMMENT = re.compile(r"/\*.*?\*/", re.DOTALL)
 

@@ -5,7 +5,9 @@
  * role is over, and nothing else: what is merely sent to such an address from here, or comes from
  * it, belongs to its new owner. Where nothing has a claim to it, only what this host itself says of
  * it is dropped: somebody may have given the address to this host all the same, and this host may
- * be a router on the way to the owner. Knows neither roles nor who writes the lease ends.
+ * be a router on the way to the owner. A third program is for the control groups of resources, and
+ * drops what their processes send once the lease is over. Knows neither roles nor who writes the
+ * lease ends.
  */
 #include <linux/bpf.h>
 #include <linux/if_ether.h>
@@ -26,6 +28,7 @@ enum {
 	ARP_SENDER = 14,
 	ARP_TARGET = 24,
 
+	IPV4_PROTOCOL = 9,
 	IPV4_SOURCE = 12,
 	IPV4_DESTINATION = 16,
 
@@ -38,6 +41,7 @@ enum {
 	EXTENSIONS_MAX = 8,
 
 	NEXT_HOP_BY_HOP = 0,
+	NEXT_TCP = 6,
 	NEXT_ROUTING = 43,
 	NEXT_AUTHENTICATION = 51,
 	NEXT_ICMPV6 = 58,
@@ -47,6 +51,13 @@ enum {
 	NEIGHBOUR_SOLICITATION = 135,
 	NEIGHBOUR_ADVERTISEMENT = 136,
 	NEIGHBOUR_TARGET = 8,
+
+	TCP_LENGTH = 12, /* of the header; the flags follow */
+	TCP_FIN_OR_RST = 0x05,
+
+	LOOPBACK_INDEX = 1,
+	GROUP_DROPS = 0,
+	GROUP_PASSES = 1,
 };
 
 enum direction { ARRIVING, LEAVING };
@@ -212,6 +223,59 @@ SEC("tc")
 int failoverd_out(struct __sk_buff *skb)
 {
 	return judge(skb, LEAVING);
+}
+
+/* --- processes */
+
+struct {
+	__uint(type, BPF_MAP_TYPE_CGROUP_STORAGE);
+	__type(key, struct bpf_cgroup_storage_key);
+	__type(value, struct gate_group);
+} groups SEC(".maps");
+
+/* 0: none of these roles has a claim here. */
+static __always_inline int64_t last_lease_end(uint64_t roles)
+{
+	int64_t last = 0;
+	for (uint32_t i = 0; i < GATE_LAYOUT_SLOTS && roles != 0; i++, roles >>= 1) {
+		uint32_t number = i;
+		struct gate_slot *slot = roles & 1 ? bpf_map_lookup_elem(&slots, &number) : 0;
+		int64_t until = slot ? *(const volatile int64_t *)&slot->until : 0;
+		if (until > last)
+			last = until;
+	}
+	return last;
+}
+
+/* A server that sees the connection end frees its locks for the next owner. Here a packet begins
+ * with its IP header. */
+static __always_inline bool only_ends_connection(struct __sk_buff *skb)
+{
+	uint8_t ip[IPV4_PROTOCOL + 1], tcp[2];
+	if (bpf_skb_load_bytes(skb, 0, ip, sizeof ip) != 0)
+		return false;
+	bool is_ipv4 = ip[0] >> 4 == 4;
+	uint32_t at = is_ipv4 ? (ip[0] & 0xfU) * 4 : IPV6_BYTES;
+	return (is_ipv4 ? ip[IPV4_PROTOCOL] : ip[IPV6_NEXT]) == NEXT_TCP &&
+	       bpf_skb_load_bytes(skb, at + TCP_LENGTH, tcp, sizeof tcp) == 0 &&
+	       (tcp[1] & TCP_FIN_OR_RST) != 0 && skb->len == at + (tcp[0] >> 4) * 4U;
+}
+
+/* Sockets outlive their process and the claim. After an orderly stop they may send what is left;
+ * what was written too late must not arrive by a retransmission. */
+SEC("cgroup_skb/egress")
+int failoverd_group(struct __sk_buff *skb)
+{
+	struct gate_group *group = bpf_get_local_storage(&groups, 0);
+	if (skb->ifindex == LOOPBACK_INDEX)
+		return GROUP_PASSES;
+	int64_t until = last_lease_end(group->slots);
+	bool is_fenced =
+	    until > 0 ? (int64_t)bpf_ktime_get_boot_ns() >= until : group->is_fenced != 0;
+	/* All processors read it for each packet: a write would take it from their caches. */
+	if (group->is_fenced != is_fenced)
+		group->is_fenced = is_fenced;
+	return !is_fenced || only_ends_connection(skb) ? GROUP_PASSES : GROUP_DROPS;
 }
 
 const char gate_license[] SEC("license") = "Apache-2.0";

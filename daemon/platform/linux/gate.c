@@ -9,6 +9,7 @@
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <net/if.h>
 #include <net/if_arp.h>
@@ -20,10 +21,12 @@
 #include <unistd.h>
 
 #include "config/print.h"
+#include "daemon/platform/linux/gate_group.h"
 #include "daemon/platform/linux/gate_hook.h"
 #include "daemon/platform/linux/gate_layout.h"
 #include "daemon/platform/linux/gate_load.h"
 #include "daemon/platform/linux/gate_pin.h"
+#include "daemon/platform/linux/service_group.h"
 
 static_assert((int)GATE_SLOTS == (int)GATE_LAYOUT_SLOTS, "contract and kernel agree");
 static_assert((int)GATE_ADDRESSES_MAX == (int)GATE_LAYOUT_ADDRESSES, "contract and kernel agree");
@@ -281,6 +284,19 @@ enum code gate_guard(struct gate *gate, const struct network_address *address, u
 	return gate_cover(gate, index, error);
 }
 
+enum code gate_guard_processes(struct gate *gate, const struct gate_processes *processes,
+                               uint64_t slots, struct error *error)
+{
+	const int group = processes->service != NULL
+	                      ? service_group_find(processes->service)
+	                      : open(processes->group, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (group < 0)
+		return error_set(error, CODE_NOT_FOUND, "it has no control group");
+	const enum code code = gate_group_attach(&gate->load, gate->directory, group, slots, error);
+	(void)close(group);
+	return code;
+}
+
 bool gate_slot_of(const struct gate *gate, const struct address *address, unsigned *slot)
 {
 	struct gate_entry entry;
@@ -327,6 +343,7 @@ static enum code forget_addresses(struct gate *gate, struct error *error)
 enum code gate_forget_rest(struct gate *gate, struct error *error)
 {
 	enum code code = forget_addresses(gate, error);
+	gate_group_forget_gone(gate->directory);
 	forget_gone(gate);
 	if (code == CODE_OK)
 		code = hook_detach(gate->directory, gate->covered, gate->covered_count, error);

@@ -28,3 +28,9 @@ struct gate_entry {
 	uint32_t reserved;
 	uint64_t dropped;
 };
+
+/* One control group. The kernel keeps it for as long as the group has processes or sockets. */
+struct gate_group {
+	uint64_t slots;     /* a bit for each role that it runs for; 0: all passes */
+	uint64_t is_fenced; /* it has tried to send since its leases expired */
+};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The gate's maps and programs brought into the kernel, through libbpf. It keeps nothing afterwards
- * but four descriptors.
+ * but descriptors.
  */
 #include "daemon/platform/linux/gate_load.h"
 
@@ -20,7 +20,9 @@
 
 enum { LOG_BYTES = 1 << 20, REASON_BYTES = 160, MAPS_MAX = 8 };
 
-static const char way_in[] = "in", way_out[] = "out";
+static const char way_in[] = "in", way_out[] = "out", way_group[] = "group";
+/* This map belongs to its program, and is kept and replaced with it. */
+static const char groups[] = "groups";
 
 /* What the kernel said against the program: the line before its statistics, the last of its log. */
 static void last_words(char *log, char reason[REASON_BYTES])
@@ -73,6 +75,8 @@ static enum code place_maps(struct bpf_object *object, const char *directory, st
 	bpf_object__for_each_map(map, object)
 	{
 		char path[PIN_PATH_BYTES * 2];
+		if (strcmp(bpf_map__name(map), groups) == 0)
+			continue;
 		(void)snprintf(path, sizeof path, "%s/%s", directory, bpf_map__name(map));
 		if (!fits(map, path))
 			return error_set(error, CODE_DAMAGED,
@@ -97,6 +101,9 @@ static enum code take(const struct bpf_object *object, struct gate_load *load, s
 		keep(bpf_program__fd(bpf_object__find_program_by_name(object, "failoverd_in"))),
 	    .program_out =
 		keep(bpf_program__fd(bpf_object__find_program_by_name(object, "failoverd_out"))),
+	    .program_group =
+		keep(bpf_program__fd(bpf_object__find_program_by_name(object, "failoverd_group"))),
+	    .groups = keep(bpf_object__find_map_fd_by_name(object, groups)),
 	};
 	if (taken.slots < 0 || taken.addresses < 0 || taken.program_in < 0 ||
 	    taken.program_out < 0) {
@@ -159,6 +166,8 @@ static bool obtain_all(const char *directory, struct gate_load *load)
 	    .addresses = obtain_map(directory, "addresses"),
 	    .program_in = obtain_program(directory, way_in),
 	    .program_out = obtain_program(directory, way_out),
+	    .program_group = obtain_program(directory, way_group),
+	    .groups = obtain_program(directory, groups),
 	};
 	if (load->slots >= 0 && load->addresses >= 0 && load->program_in >= 0 &&
 	    load->program_out >= 0 && is_used_by(load->slots, load->program_in) &&
@@ -173,18 +182,34 @@ static bool obtain_all(const char *directory, struct gate_load *load)
 /* For the next life. Without it, that one loads them again, and nothing else is different. */
 static void leave_programs(const char *directory, const struct gate_load *load)
 {
+	/* Those come last without which the next life loads all again. */
+	const struct {
+		const char *way;
+		int fd;
+	} parts[] = {{groups, load->groups},
+	             {way_group, load->program_group},
+	             {way_in, load->program_in},
+	             {way_out, load->program_out}};
 	char path[PIN_PATH_BYTES];
 	if (pin_unlink_programs(directory, NULL) != CODE_OK)
 		return;
-	pin_program_path(directory, way_in, gate_program_print(), path);
-	(void)bpf_obj_pin(load->program_in, path);
-	pin_program_path(directory, way_out, gate_program_print(), path);
-	(void)bpf_obj_pin(load->program_out, path);
+	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+		pin_program_path(directory, parts[i].way, gate_program_print(), path);
+		(void)bpf_obj_pin(parts[i].fd, path);
+	}
 }
 
 /* --- anew */
 
-static enum code load_anew(struct gate_load *load, const char *directory, struct error *error)
+static void leave_out_groups(struct bpf_object *object)
+{
+	(void)bpf_program__set_autoload(bpf_object__find_program_by_name(object, "failoverd_group"),
+	                                false);
+	(void)bpf_map__set_autocreate(bpf_object__find_map_by_name(object, groups), false);
+}
+
+static enum code load_anew(struct gate_load *load, const char *directory, bool with_groups,
+                           struct error *error)
 {
 	struct bpf_object_open_opts options;
 	char *log = calloc(1, LOG_BYTES);
@@ -206,6 +231,8 @@ static enum code load_anew(struct gate_load *load, const char *directory, struct
 		                 strerror(errno));
 	if (code == CODE_OK && directory != NULL)
 		code = place_maps(object, directory, error);
+	if (code == CODE_OK && !with_groups)
+		leave_out_groups(object);
 	if (code == CODE_OK && bpf_object__load(object) != 0)
 		code = refused(errno, log, error);
 	if (code == CODE_OK)
@@ -221,7 +248,9 @@ enum code gate_load(struct gate_load *load, const char *directory, struct error 
 {
 	if (directory != NULL && obtain_all(directory, load))
 		return CODE_OK;
-	return load_anew(load, directory, error);
+	const enum code code = load_anew(load, directory, true, error);
+	/* A kernel without CONFIG_CGROUP_BPF can still guard addresses. */
+	return code == CODE_UNSUPPORTED ? load_anew(load, directory, false, error) : code;
 }
 
 static void drop(int *fd)
@@ -237,4 +266,6 @@ void gate_unload(struct gate_load *load)
 	drop(&load->addresses);
 	drop(&load->program_in);
 	drop(&load->program_out);
+	drop(&load->program_group);
+	drop(&load->groups);
 }

@@ -11,9 +11,11 @@
 struct gate_load {
 	int slots, addresses; /* maps of gate_layout.h */
 	int program_in, program_out;
+	int program_group,
+	    groups; /* with its map; -1, too, where the kernel has no such programs */
 };
 
-static const struct gate_load GATE_LOAD_NONE = {-1, -1, -1, -1};
+static const struct gate_load GATE_LOAD_NONE = {-1, -1, -1, -1, -1, -1};
 
 /*
  * Loads the programs with the maps that are in the directory, which it makes if there are none;

@@ -31,7 +31,7 @@ enum code pin_remove(const char *directory, struct error *error);
 /* Where a program of this print is kept; `way` tells the two directions apart. */
 void pin_program_path(const char *directory, const char *way, const char *print,
                       char path[PIN_PATH_BYTES]);
-/* Forgets the programs of all versions. What is attached somewhere stays there. */
+/* Forgets the programs of all versions. What is attached to interfaces stays there. */
 enum code pin_unlink_programs(const char *directory, struct error *error);
 
 /* What belongs to an interface. The numbers stand in the names' places: see pin_path. */

@@ -96,8 +96,8 @@ if gate_is_possible
   gate_program = custom_target('gate_program.c', input: gate_object, output: 'gate_program.c',
     capture: true, command: [find_program('embed.py'), '@INPUT@', 'gate_program',
       'daemon/platform/linux/gate_program.h'])
-  platform_sources += files('gate.c', 'gate_filter.c', 'gate_hook.c', 'gate_load.c',
-    'gate_name.c', 'gate_pin.c')
+  platform_sources += files('gate.c', 'gate_filter.c', 'gate_group.c', 'gate_hook.c',
+    'gate_load.c', 'gate_name.c', 'gate_pin.c')
   platform_sources += gate_program
   platform_dependencies += gate_bpf
 else

@@ -4,7 +4,7 @@
  * below those of slices. The path is looked for each time, as a unit may change its slice, and the
  * group is there only while something runs. Asks nobody, so it works while systemd hangs.
  */
-#include "daemon/platform/service_manager.h"
+#include "daemon/platform/linux/service_group.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/childgroup.h"
+#include "daemon/platform/service_manager.h"
 
 /* Slices within slices, and groups within that of a unit: nobody makes deeper ones. */
 enum { DEPTH_MAX = 16, EVENTS_BYTES = 256, NUMBER_BYTES = 32 };
@@ -59,7 +60,7 @@ static int open_group(const char *unit)
 }
 
 /* "cpu.service" would look like a file of the kernel's: such names have a line before them. */
-static int find_group(const char *unit)
+int service_group_find(const char *unit)
 {
 	char escaped[SERVICE_ID_BYTES + 1];
 	const int group = open_group(unit);
@@ -112,7 +113,7 @@ static void kill_below(int group, int depth)
 
 bool service_strike(const char *name)
 {
-	const int group = find_group(name);
+	const int group = service_group_find(name);
 	if (group < 0)
 		return true;
 	const bool is_empty = !is_populated(group);
@@ -125,7 +126,7 @@ bool service_strike(const char *name)
 
 bool service_is_empty(const char *name)
 {
-	const int group = find_group(name);
+	const int group = service_group_find(name);
 	const bool is_empty = group < 0 || !is_populated(group);
 	if (group >= 0)
 		(void)close(group);

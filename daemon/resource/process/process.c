@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "daemon/platform/gate.h"
 #include "daemon/platform/readiness.h"
 #include "daemon/resource/check/check.h"
 #include "daemon/resource/clean.h"
@@ -41,9 +42,18 @@ static void come_up(struct process *process)
 	resource_report(process->resource, REPORT_UP);
 }
 
+static void put_behind_gate(struct process *process)
+{
+	const struct gate_processes processes = {.group = task_group(process->task)};
+	resource_has_processes(process->resource, &processes);
+}
+
+/* The gate comes only now: while the process joins its group, the kernel would let the loop
+ * wait. */
 static void on_began(void *context)
 {
 	struct process *process = context;
+	put_behind_gate(process);
 	if (!process->resource->config->tells_ready)
 		come_up(process);
 }
@@ -235,6 +245,7 @@ static enum code process_adopt(struct resource *resource, enum group_found *foun
 	process->is_up = why == NULL;
 	process->is_leaving = why != NULL;
 	resource->pid = task_pid(process->task);
+	put_behind_gate(process);
 	if (why == NULL)
 		listen_again(process);
 	log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s%s%s",

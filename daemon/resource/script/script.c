@@ -27,6 +27,10 @@ static bool kill_command(struct script *script, enum which which)
 
 static void watch_on(struct script *script)
 {
+	/* Each time: a service that somebody has restarted has other processes. */
+	const struct gate_processes processes = {.service = script->resource->config->unit};
+	if (processes.service[0] != '\0')
+		resource_has_processes(script->resource, &processes);
 	if (script->resource->config->status.word_count > 0)
 		timer_set(script->next, script->resource->config->status_interval);
 }

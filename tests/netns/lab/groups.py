@@ -100,3 +100,29 @@ class LittleMemory(Group):
     def __init__(self, lab, name, mib):
         super().__init__(lab, name, "memory")
         self.set("memory.max" if self.is_new else "memory.limit_in_bytes", mib << 20)
+
+
+class Delegation(Group):
+    """Of the newer kind: a daemon in it gives each process a group below, as in its unit."""
+
+    def __init__(self, lab, name):
+        super().__init__(lab, name, "freezer")
+
+    @staticmethod
+    def is_possible():
+        return (find_root("freezer") or (None, False))[1]
+
+    def mount_command(self):
+        """For a machine, which sees no groups otherwise. The options count for the whole host."""
+        root = self.directory.parent
+        options = next(options for place, _, options in mounts() if place == root)
+        return ["sh", "-ec", f"mount -t tmpfs none /sys/fs/cgroup; mkdir -p {root}; "
+                             f"mount -t cgroup2 -o {','.join(options)} none {root}"]
+
+    def close(self):
+        if self.directory.exists():
+            self._lab.wait_for(lambda: "populated 0" in self.get("cgroup.events"), 10,
+                               "the processes below the group are gone")
+            for below in filter(Path.is_dir, self.directory.iterdir()):
+                below.rmdir()
+        super().close()

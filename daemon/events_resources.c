@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What the resources report, as events; and what they ask of the rest of the daemon.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/events.h"
+#include "daemon/journal/events.h"
+#include "daemon/platform/platform.h"
+#include "daemon/root.h"
+
+static void resources_step(struct daemon *daemon, enum event_kind kind, uint8_t role,
+                           uint64_t epoch)
+{
+	struct event event = {.kind = kind};
+
+	event.as.resources.role = role;
+	event.as.resources.epoch = epoch;
+	events_step(daemon, event);
+}
+
+static void started(void *context, uint8_t role, uint64_t epoch)
+{
+	struct daemon *daemon = context;
+
+	daemon->roles[role].failure[0] = '\0';
+	resources_step(daemon, EVENT_STARTED, role, epoch);
+}
+
+static void dropped(void *context, uint8_t role, uint64_t epoch)
+{
+	resources_step(context, EVENT_DROPPED, role, epoch);
+}
+
+static void released(void *context, uint8_t role, uint64_t epoch)
+{
+	struct daemon *daemon = context;
+
+	if (daemon->roles[role].epoch == epoch)
+		daemon->roles[role].active = false;
+	resources_step(daemon, EVENT_RELEASED, role, epoch);
+}
+
+static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)
+{
+	struct daemon *daemon = context;
+
+	(void)snprintf(daemon->roles[role].failure, HOST_ROLE_WHY_BYTES, "%s", why);
+	log_write(daemon->log, LEVEL_ERROR, "%s: cannot run here: %s",
+	          daemon->config.setup.roles[role].name, why);
+	resources_step(daemon, EVENT_FAILED, role, epoch);
+}
+
+static void proven(void *context, uint8_t role, uint64_t epoch, struct instant at)
+{
+	struct event event = {.kind = EVENT_WORKS};
+
+	event.as.resources.role = role;
+	event.as.resources.epoch = epoch;
+	event.as.resources.at = at;
+	events_step(context, event);
+}
+
+void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source source,
+                    const char *why)
+{
+	struct host_role *known = &daemon->roles[role];
+	struct event event = {.kind = EVENT_FITNESS};
+	char before[HOST_ROLE_WHY_BYTES];
+
+	memcpy(before, known->why, strlen(known->why) + 1);
+	(void)snprintf(known->unfit[source], HOST_ROLE_WHY_BYTES, "%s", why == NULL ? "" : why);
+	known->why = "";
+	for (unsigned i = FITNESS_SOURCES; i-- > 0;)
+		known->why = known->unfit[i][0] == '\0' ? known->why : known->unfit[i];
+	known->fit = known->why[0] == '\0';
+	if (daemon->runner == NULL)
+		return;
+	if (!known->fit && strcmp(before, known->why) != 0) {
+		log_write(daemon->log, LEVEL_WARNING, "%s: not possible here: %s",
+		          daemon->config.setup.roles[role].name, known->why);
+		journal_unable(daemon->journal, &daemon->config, role, known->why);
+	}
+	event.as.fitness.role = role;
+	event.as.fitness.fit = known->fit;
+	events_step(daemon, event);
+}
+
+static void fitness(void *context, uint8_t role, bool fit, const char *why)
+{
+	events_fitness(context, role, FIT_RESOURCES, fit ? NULL : why);
+}
+
+static void changed(void *context, const struct resource_change *change)
+{
+	const struct daemon *daemon = context;
+
+	journal_resource(daemon->journal, &daemon->config, change);
+}
+
+static bool may_act(void *context, uint8_t role)
+{
+	const struct daemon *daemon = context;
+
+	return member_may_act(&daemon->member, role, platform_now()) &&
+	       self_fencing_allow(&daemon->self_fencing, role) &&
+	       retire_allows(&daemon->retire, role);
+}
+
+static bool silence(void *context, const char *resource, const struct gate_processes *processes)
+{
+	struct daemon *daemon = context;
+
+	return gatekeeper_guard_processes(&daemon->self_fencing.gatekeeper, resource, processes);
+}
+
+static void network_changed(void *context, const struct network_change *change)
+{
+	struct daemon *daemon = context;
+
+	self_fencing_network(&daemon->self_fencing, change);
+	strays_hear(&daemon->strays, change);
+}
+
+struct runner_hooks events_runner_hooks(struct daemon *daemon)
+{
+	return (struct runner_hooks){
+	    .context = daemon,
+	    .started = started,
+	    .dropped = dropped,
+	    .released = released,
+	    .failed = failed,
+	    .fitness = fitness,
+	    .proven = proven,
+	    .may_act = may_act,
+	    .changed = changed,
+	    .silence = silence,
+	    .network = network_changed,
+	};
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The gate's program at control groups, as links that belong to their files in the gate's
+ * directory. Knows neither whose groups they are nor how they are found.
+ */
+#pragma once
+
+#include <stdint.h>
+
+#include "daemon/platform/linux/gate_load.h"
+#include "proto/error.h"
+
+/* Attaches the program to the group, an open directory that stays the caller's, unless it is there,
+ * and sets the slots that count for it. CODE_UNSUPPORTED, CODE_SYSTEM. */
+enum code gate_group_attach(const struct gate_load *load, const char *directory, int group,
+                            uint64_t slots, struct error *error);
+/* Removes the files of groups that have neither processes nor sockets any more. */
+void gate_group_forget_gone(const char *directory);
