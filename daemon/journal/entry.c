@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/plain.h"
@@ -16,6 +17,9 @@
 /* The end of each line. */
 static const char SUM[] = ",\"sum\":\"0123456789abcdef\"}";
 enum { SUM_BYTES = sizeof SUM - 1, SUM_DIGITS_AT = 8, SUM_DIGITS = 16 };
+
+/* JSON numbers are doubles to most readers, and cJSON may round them to 15 digits. */
+static const int64_t EXACT_MAX = INT64_C(999999999999999);
 
 static const char *const level_words[] = {
     [LEVEL_ERROR] = "error",
@@ -100,6 +104,11 @@ static void add_fields(cJSON *json, const struct journal_entry *entry)
 		if (fields[i].size != 0 && at[0] != '\0')
 			(void)cJSON_AddStringToObject(json, fields[i].name, at);
 	}
+	if (entry->epoch > EXACT_MAX) {
+		char digits[JOURNAL_WORD_BYTES];
+		(void)snprintf(digits, sizeof digits, "%" PRId64, entry->epoch);
+		(void)cJSON_AddStringToObject(json, "epoch_text", digits);
+	}
 }
 
 size_t journal_encode(const struct journal_entry *entry, char line[JOURNAL_LINE_BYTES])
@@ -166,6 +175,9 @@ static void take_fields(const cJSON *json, struct journal_entry *entry)
 		else
 			journal_set(at, fields[i].size, text_of(json, fields[i].name));
 	}
+	const int64_t epoch = strtoll(text_of(json, "epoch_text"), NULL, 10);
+	if (epoch > EXACT_MAX)
+		entry->epoch = epoch;
 	for (unsigned i = 0; i < LEVELS; i++)
 		if (strcmp(level_words[i], text_of(json, "level")) == 0)
 			entry->level = (enum note_level)i;

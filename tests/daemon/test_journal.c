@@ -136,13 +136,15 @@ START_TEST(the_longest_entry_fits_a_line)
 	journal_set(entry.reason, sizeof entry.reason, quotes);
 	journal_set(entry.user, sizeof entry.user, quotes);
 	journal_set(entry.text, sizeof entry.text, quotes);
-	entry.clock_ms = entry.boot = entry.incarnation = entry.epoch = entry.wsfc = INT64_MIN;
+	entry.clock_ms = entry.boot = entry.incarnation = entry.wsfc = INT64_MIN;
+	entry.epoch = (int64_t)EPOCH_MAX - 1; /* more digits than a double has */
 	for (int i = 0; i < JOURNAL_NUMBERS_MAX; i++)
 		journal_add_number(&entry, quotes, INT64_MIN);
 	const size_t length = journal_encode(&entry, line);
 	ck_assert_uint_gt(length, 0);
 	ck_assert(journal_decode(line, length - 1, &again));
 	ck_assert_str_eq(again.text, entry.text);
+	ck_assert_int_eq(again.epoch, entry.epoch);
 }
 END_TEST
 
