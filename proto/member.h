@@ -107,6 +107,16 @@ struct peer_view {
 void member_view_peer(const struct member *m, uint8_t member, struct instant now,
                       struct peer_view *view);
 
+struct vote_view {
+	struct span age;  /* since it arrived */
+	struct span took; /* from the heartbeat that asked for it until then */
+};
+
+/* The newest vote of `peer` for this member's claim at `epoch`, as of the last step. False: the
+ * peer reports no such vote, or the vote is too old to date. */
+bool member_view_vote(const struct member *m, uint8_t role, uint64_t epoch, uint8_t peer,
+                      struct vote_view *view);
+
 struct candidate_view {
 	uint8_t member;
 	bool reachable;

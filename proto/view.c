@@ -34,6 +34,20 @@ static void view_path(const struct member *m, uint8_t peer, uint8_t index, struc
 	};
 }
 
+bool member_view_vote(const struct member *m, uint8_t role, uint64_t epoch, uint8_t peer,
+                      struct vote_view *view)
+{
+	const struct peer_role_report *heard = &m->peers[peer].roles[role];
+	const struct role_report *report = &heard->report;
+	const struct sent *sent = sent_find(&m->sent, report->by.seq);
+	if (!heard->known || !peer_same_voters(m, peer) || report->holder != m->self_id ||
+	    report->granted != epoch || report->by.incarnation != m->incarnation || sent == NULL)
+		return false;
+	*view = (struct vote_view){until(heard->same_since, m->now),
+	                           until(sent->at, heard->same_since)};
+	return true;
+}
+
 void member_view_peer(const struct member *m, uint8_t member, struct instant now,
                       struct peer_view *view)
 {

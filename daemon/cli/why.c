@@ -52,7 +52,7 @@ static void ask_owner_before(struct telling *telling, const cJSON *members)
 		add_commands(&entries, members, name);
 		if (why_tell_same(entries.items, entries.count, role, telling->at, &telling->why,
 		                  &why))
-			memcpy(telling->why.cause, why.cause, sizeof why.cause);
+			why_learn(&telling->why, &why);
 	}
 	entries_free(&entries);
 }

@@ -123,6 +123,8 @@ static void say_failure(struct cause *cause, const struct incident *incident,
 	say(cause, "it failed on %s", incident->self);
 	if (failed == NULL)
 		return;
+	if (journal_number(failed, "silent_ms") > 0)
+		cause->loss = failed;
 	if (incident_last(incident, index_of(incident, failed), "resource-failed", NULL) != NULL)
 		say(cause, ", and its restarts were used up");
 	say(cause, ": %s", failed->text);
@@ -170,6 +172,7 @@ static void say_start(struct cause *cause, const struct incident *incident,
 	} starts[] = {
 	    {"killed", "the daemon on ", " was killed or crashed"},
 	    {"power-lost", "", " lost its power, crashed or was reset"},
+	    {"watchdog", "", " was reset by its watchdog"},
 	    {"boot", "", " was rebooted"},
 	    {"", "the daemon on ", " was not running"},
 	};
@@ -191,11 +194,20 @@ static void say_lease_over(struct cause *cause, const struct incident *incident,
 	const struct journal_entry *back = incident_next(incident, end, "quorum-back", NULL);
 	const struct journal_entry *lost = incident_next(incident, end, "member-lost", NULL);
 	const struct journal_entry *one_way = incident_next(incident, end, "member-one-way", NULL);
+	const struct journal_entry *votes = incident_next(incident, end, "last-votes", NULL);
+	/* A pause before the last renewal did no harm. */
+	const bool was_paused = is_near(paused, loss, journal_number(loss, "silent_ms"));
 	if (is_near(started, loss, NEAR_MS)) {
 		say_start(cause, incident, started);
-	} else if (is_near(paused, loss, NEAR_MS) || is_near(stood, loss, NEAR_MS)) {
+	} else if (was_paused || is_near(stood, loss, NEAR_MS)) {
 		say(cause, "%s stood still: %s", incident->self,
-		    (is_near(paused, loss, NEAR_MS) ? paused : stood)->text);
+		    (was_paused ? paused : stood)->text);
+	} else if (votes != NULL && votes->epoch == loss->epoch &&
+	           strcmp(votes->reason, "late") == 0) {
+		say(cause,
+		    "the timing is too short: votes reached %s too late for its lease of %u ms; "
+		    "see `failoverd check --timing`",
+		    incident->self, (unsigned)journal_number(votes, "lease_ms"));
 	} else if (one_way != NULL && (back == NULL || one_way < back)) {
 		say(cause,
 		    "the network of %s worked one way only: the others did not hear it, although "
@@ -215,7 +227,6 @@ static void say_own_loss(struct cause *cause, const struct incident *incident,
                          const struct journal_entry *loss)
 {
 	cause->loss = loss;
-	cause->loss_ms = journal_number(loss, "silent_ms");
 	if (entry_is(loss, "lease-over")) {
 		say_lease_over(cause, incident, loss);
 		return;
@@ -260,7 +271,7 @@ static void explain_as_owner(struct cause *cause, const struct incident *inciden
 
 /* --- as another member saw it */
 
-/* The word of `write_candidates` for a node, as in "web: nodes: alpha paused, beta ready". */
+/* The word of `list_candidates` for a node, as in "web: nodes: alpha paused, beta ready". */
 static bool node_was(const struct journal_entry *candidates, const char *node, const char *word)
 {
 	char said[2 * NAME_BYTES + JOURNAL_WORD_BYTES];
@@ -274,7 +285,6 @@ static void say_silence(struct cause *cause, const struct incident *incident,
 	const struct journal_entry *back =
 	    incident_next(incident, index_of(incident, lost), "member-back", incident->from);
 	cause->loss = lost;
-	cause->loss_ms = journal_number(lost, "silent_ms");
 	cause->knows_more = back == NULL ? "" : incident->from;
 	say(cause, "%s fell silent", incident->from);
 	if (back == NULL)
@@ -325,19 +335,9 @@ static void say_hand_over(struct cause *cause, const struct incident *incident)
 		say(cause, "%s released it", incident->from);
 }
 
-/* The first time that the role really had no owner. */
-static const struct journal_entry *first_unowned(const struct incident *incident)
-{
-	const struct journal_entry *unowned =
-	    incident_next(incident, incident->first, "unowned", NULL);
-	while (unowned != NULL && !incident_is_loss(incident, unowned))
-		unowned = incident_next(incident, index_of(incident, unowned) + 1, "unowned", NULL);
-	return unowned;
-}
-
 static void explain_as_other(struct cause *cause, const struct incident *incident)
 {
-	const struct journal_entry *unowned = first_unowned(incident);
+	const struct journal_entry *unowned = incident_first_unowned(incident);
 	/* What becomes of the owner after it has let go is not the cause. */
 	const size_t end = unowned != NULL && index_of(incident, unowned) < incident->turn
 	                       ? index_of(incident, unowned)

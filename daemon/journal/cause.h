@@ -12,7 +12,6 @@ struct cause {
 	char text[CAUSE_BYTES];
 	/* The entry with which the role went down, as far as that was seen; NULL: it was not. */
 	const struct journal_entry *loss;
-	int64_t loss_ms;        /* by how much the role had gone before that entry */
 	const char *knows_more; /* a member; "": none; borrowed */
 	bool is_certain;        /* nobody knows the cause better, although one may know more */
 };

@@ -8,8 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/journal/context.h"
 #include "daemon/journal/dates.h"
-#include "daemon/platform/platform.h"
+#include "daemon/platform/watchdog.h"
 #include "daemon/version.h"
 #include "proto/note_word.h"
 
@@ -135,29 +136,6 @@ static void add_evidence(struct journal_entry *entry, const struct note *note)
 		journal_set(entry->reason, sizeof entry->reason, known->reason(note));
 }
 
-/* Who could have the role, and what is to be said against the others, as this member sees it. */
-static void write_candidates(struct journal *journal, const struct member *member, uint8_t role,
-                             uint64_t epoch)
-{
-	struct journal_entry entry = {.level = LEVEL_INFO, .epoch = (int64_t)epoch};
-	const struct setup *setup = member->setup;
-	struct role_view view;
-	char text[JOURNAL_TEXT_BYTES];
-	size_t used = (size_t)snprintf(text, sizeof text, "%s: nodes:", setup->roles[role].name);
-	member_view_role(member, role, platform_now(), &view);
-	for (uint8_t i = 0; i < view.candidate_count && used < sizeof text; i++) {
-		const struct candidate_view *node = &view.candidates[i];
-		const char *word = candidate_word(node);
-		used += (size_t)snprintf(text + used, sizeof text - used, "%s %s %s",
-		                         i > 0 ? "," : "", member_name(setup, node->member),
-		                         word[0] == '\0' ? "ready" : word);
-	}
-	journal_set(entry.event, sizeof entry.event, "candidates");
-	journal_set(entry.role, sizeof entry.role, setup->roles[role].name);
-	journal_set(entry.text, sizeof entry.text, text);
-	journal_write(journal, &entry);
-}
-
 void journal_note(struct journal *journal, const struct member *member, const struct note *note,
                   const char *text)
 {
@@ -183,9 +161,7 @@ void journal_note(struct journal *journal, const struct member *member, const st
 	journal_set(entry.text, sizeof entry.text, text);
 	add_evidence(&entry, note);
 	journal_write(journal, &entry);
-	if (role < setup->role_count &&
-	    (note->kind == NOTE_SEEKING || note->kind == NOTE_RELEASING))
-		write_candidates(journal, member, role, note->epoch);
+	journal_context(journal, member, note, role);
 }
 
 /* --- resources */
@@ -200,7 +176,7 @@ void journal_resource(struct journal *journal, const struct config *config,
 	} kinds[] = {
 	    [CHANGE_UP] = {"resource-up", "start_ms", LEVEL_INFO, 0},
 	    [CHANGE_DOWN] = {"resource-down", "stop_ms", LEVEL_INFO, 0},
-	    [CHANGE_FAILED] = {"resource-failed", NULL, LEVEL_WARNING, WSFC_RESOURCE_FAILED},
+	    [CHANGE_FAILED] = {"resource-failed", "silent_ms", LEVEL_WARNING, WSFC_RESOURCE_FAILED},
 	    [CHANGE_PROBE_FAILED] = {"probe-failed", NULL, LEVEL_WARNING, 0},
 	};
 	struct journal_entry entry = {.level = kinds[change->kind].level,
@@ -230,35 +206,48 @@ void journal_unable(struct journal *journal, const struct config *config, uint8_
 
 /* --- the daemon */
 
-/* How the one before it ended, as far as its last line tells. */
-static const char *how_it_ended(const struct journal_entry *before)
+enum ending { ENDED_NEVER, ENDED_START, ENDED_BOOT, ENDED_KILLED, ENDED_POWER, ENDED_WATCHDOG };
+
+/* How the one before it ended, as far as its last line and the watchdog device tell. */
+static enum ending how_it_ended(const struct journal_entry *before, const char *device)
 {
 	struct journal_entry now = {0};
+	struct watchdog_facts watchdog;
 	if (before == NULL)
-		return "first-start";
+		return ENDED_NEVER;
+	const bool was_orderly = strcmp(before->event, "daemon-ended") == 0;
 	dates_stamp(&now, dates_boot());
 	/* The clock counts from the boot; lines of earlier versions do not name that. */
-	if (before->clock_ms > now.clock_ms || (before->boot != 0 && before->boot != now.boot))
-		return strcmp(before->event, "daemon-ended") == 0 ? "boot" : "power-lost";
-	return strcmp(before->event, "daemon-ended") == 0 ? "start" : "killed";
+	if (before->clock_ms <= now.clock_ms && (before->boot == 0 || before->boot == now.boot))
+		return was_orderly ? ENDED_START : ENDED_KILLED;
+	if (was_orderly)
+		return ENDED_BOOT;
+	return platform_watchdog_look(device, &watchdog, NULL) == CODE_OK && watchdog.caused_boot
+	           ? ENDED_WATCHDOG
+	           : ENDED_POWER;
 }
 
 void journal_begin(struct journal *journal, const struct config *config)
 {
-	const struct journal_entry *before = journal_before(journal);
-	const char *reason = how_it_ended(before);
-	const bool is_broken = strcmp(reason, "power-lost") == 0 || strcmp(reason, "killed") == 0;
-	struct journal_entry entry = {.level = is_broken ? LEVEL_WARNING : LEVEL_INFO};
-	char text[JOURNAL_TEXT_BYTES];
-	(void)snprintf(
-	    text, sizeof text, "failoverd %s started with configuration %016" PRIx64 "%s",
-	    failoverd_version, config->setup.config_digest,
-	    strcmp(reason, "killed") == 0 ? "; the daemon before it was killed or crashed"
-	    : is_broken ? "; the host before it lost its power, crashed or was reset"
-			: "");
+	static const struct {
+		const char *reason, *fault;
+	} endings[] = {
+	    [ENDED_NEVER] = {"first-start", ""},
+	    [ENDED_START] = {"start", ""},
+	    [ENDED_BOOT] = {"boot", ""},
+	    [ENDED_KILLED] = {"killed", "; the daemon before it was killed or crashed"},
+	    [ENDED_POWER] = {"power-lost",
+	                     "; the host before it lost its power, crashed or was reset"},
+	    [ENDED_WATCHDOG] = {"watchdog", "; the watchdog had reset the host"},
+	};
+	const enum ending ending = how_it_ended(journal_before(journal), config->watchdog_device);
+	const char *fault = endings[ending].fault;
+	struct journal_entry entry = {.level = fault[0] != '\0' ? LEVEL_WARNING : LEVEL_INFO};
+	(void)snprintf(entry.text, sizeof entry.text,
+	               "failoverd %s started with configuration %016" PRIx64 "%s",
+	               failoverd_version, config->setup.config_digest, fault);
 	journal_set(entry.event, sizeof entry.event, "daemon-started");
-	journal_set(entry.reason, sizeof entry.reason, reason);
-	journal_set(entry.text, sizeof entry.text, text);
+	journal_set(entry.reason, sizeof entry.reason, endings[ending].reason);
 	journal_write(journal, &entry);
 }
 

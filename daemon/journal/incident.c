@@ -81,6 +81,16 @@ bool incident_is_loss(const struct incident *incident, const struct journal_entr
 	return is_any(entry, events);
 }
 
+const struct journal_entry *incident_first_unowned(const struct incident *incident)
+{
+	const struct journal_entry *unowned =
+	    incident_next(incident, incident->first, "unowned", NULL);
+	while (unowned != NULL && !incident_is_loss(incident, unowned))
+		unowned = incident_next(incident, (size_t)(unowned - incident->entries) + 1,
+		                        "unowned", NULL);
+	return unowned;
+}
+
 static const char *owner_of(const struct journal_entry *beginning)
 {
 	return entry_is(beginning, "acquired") ? beginning->member : beginning->peer;

@@ -41,8 +41,10 @@ static const struct told {
     {"daemon-started", ABOUT_SELF, LEAD_MS},
     {"process-paused", ABOUT_SELF, LEAD_MS},
     {"clock-stood", ABOUT_SELF, LEAD_MS},
+    {"voters-too-slow", ABOUT_SELF, LEAD_MS},
     {"quorum-lost", ABOUT_SELF, LEAD_MS},
     {"member-lost", ABOUT_OWNER, LEAD_MS},
+    {"last-heartbeats", ABOUT_OWNER, LEAD_MS},
     {"member-back", ABOUT_OWNER, LEAD_MS},
     {"member-one-way", ABOUT_OWNER, LEAD_MS},
     {"member-leaving", ABOUT_OWNER, LEAD_MS},
@@ -50,6 +52,7 @@ static const struct told {
     {"fenced", ABOUT_OWNER, FAILURES_MS},
     {"fence-failed", ABOUT_OWNER, FAILURES_MS},
     {"lease-over", ABOUT_ROLE, LEAD_MS},
+    {"last-votes", ABOUT_ROLE, LEAD_MS},
     {"stalled", ABOUT_ROLE, LEAD_MS},
     {"failed", ABOUT_ROLE, LEAD_MS},
     {"releasing", ABOUT_ROLE, LEAD_MS},
@@ -161,6 +164,14 @@ static bool heard_late(const struct incident *incident, const struct journal_ent
 	       (started != NULL && started > loss);
 }
 
+static void write_wait(struct why *why, int64_t ms, bool is_up)
+{
+	(void)snprintf(why->outage, sizeof why->outage,
+	               "Clients waited up to %" PRId64
+	               " ms from the last successful probe until %s.",
+	               ms, is_up ? "the role was up" : "the next owner had its votes");
+}
+
 /* From what this member saw first to what it saw last. */
 static void write_outage(const struct incident *incident, const struct cause *cause,
                          struct why *why)
@@ -173,12 +184,21 @@ static void write_outage(const struct incident *incident, const struct cause *ca
 	if (loss == NULL || incident->kind == INCIDENT_DOWN || incident->from[0] == '\0' ||
 	    heard_late(incident, loss))
 		return;
-	const int64_t ms = entry_ms_between(loss, end) + cause->loss_ms;
+	const int64_t silent_ms = journal_number(loss, "silent_ms");
+	const int64_t ms = entry_ms_between(loss, end) + silent_ms;
+	why->up_ms = is_up ? end->time_ms : 0;
+	if (silent_ms > 0 && entry_is(loss, "resource-failed")) {
+		why->probed_ms = loss->time_ms - silent_ms;
+		/* A restart that is still under way has no end yet. */
+		if (end != loss)
+			write_wait(why, ms, is_up);
+		return;
+	}
 	(void)snprintf(why->outage, sizeof why->outage,
 	               "%s was down for %s%" PRId64 " ms, as seen from %s: from %s until %s.",
 	               incident->role, is_up && cause->loss != NULL ? "" : "at least ", ms,
 	               incident->self,
-	               cause->loss_ms > 0                     ? "the last heartbeat"
+	               silent_ms > 0                          ? "the last heartbeat"
 	               : cause->loss == NULL                  ? "the first request for votes"
 	               : incident->kind == INCIDENT_RESTARTED ? "the failure"
 	                                                      : "the beginning of its stop",
@@ -230,4 +250,11 @@ bool why_tell_same(const struct journal_entry *entries, size_t count, const char
 		at_ms = time_of_owner(entries, count, role, known->epoch);
 	return why_tell(entries, count, role, at_ms, why) && why->kind == known->kind &&
 	       why->epoch == known->epoch;
+}
+
+void why_learn(struct why *why, const struct why *other)
+{
+	memcpy(why->cause, other->cause, sizeof why->cause);
+	if (other->probed_ms != 0 && why->up_ms > other->probed_ms)
+		write_wait(why, why->up_ms - other->probed_ms, true);
 }

@@ -31,12 +31,17 @@ struct why {
 	char asks[NAME_BYTES];           /* which may know the cause better; "": none */
 	enum incident_kind kind;
 	int64_t epoch; /* of the owner after; 0: there is none */
+	/* Since 1970, the last successful probe and when the role was up again; 0: not known. */
+	int64_t probed_ms, up_ms;
 };
 
 /* What the journal of another member tells of the incident that *known is about. The times of its
  * entries are those of the same clock as `at_ms`. False: it does not tell of it. */
 bool why_tell_same(const struct journal_entry *entries, size_t count, const char *role,
                    int64_t at_ms, const struct why *known, struct why *why);
+
+/* Takes from a result of why_tell_same what the other member knows better. */
+void why_learn(struct why *why, const struct why *other);
 
 /* Explains what last happened to the role until `at_ms` (since 1970). `entries`: of one journal, in
  * their order, and perhaps the commands of other members among them; borrowed as long as *why is

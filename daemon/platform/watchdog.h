@@ -16,6 +16,7 @@
 struct watchdog_facts {
 	char identity[64]; /* the name of the device, for people */
 	bool is_running;   /* it counts: somebody armed it, or let it go without stopping it */
+	bool caused_boot;  /* it reset the host; false if its driver cannot tell */
 	struct span shortest, longest; /* time-outs it takes; 0: it does not tell */
 };
 

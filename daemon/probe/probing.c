@@ -54,6 +54,7 @@ static void begin_all(struct probing *probing, bool is_up)
 	probing->is_confirmed = is_up;
 	probing->is_standby = probing->delays_stop = false;
 	probing->problem[0] = '\0';
+	probing->resource->silent_for = (struct span){0};
 	for (uint8_t i = 0; i < probing->count; i++) {
 		struct entry *entry = &probing->entries[i];
 		entry->count.is_up = is_up;
@@ -148,6 +149,12 @@ static void note_problem(const struct entry *entry, unsigned failures, const cha
 	(void)snprintf(probing->problem, sizeof probing->problem, ": %s", detail);
 }
 
+static void report_fall(const struct entry *entry)
+{
+	entry->probing->resource->silent_for = instant_since(platform_now(), entry->proven_at);
+	report_end(entry->probing, REPORT_FAILED);
+}
+
 static void take_failure(struct entry *entry, const char *reason)
 {
 	struct probing *probing = entry->probing;
@@ -157,7 +164,7 @@ static void take_failure(struct entry *entry, const char *reason)
 	if (matters && probing->is_standby)
 		set_unfit(probing, probing->is_unfit || change == PROBE_FELL);
 	else if (matters && change == PROBE_FELL)
-		report_end(probing, REPORT_FAILED);
+		report_fall(entry);
 	else if (matters)
 		probing->listener->probe_failed(probing->resource, entry->count.fall);
 }

@@ -84,6 +84,8 @@ struct resource {
 
 	/* All its probes have succeeded since then; INSTANT_NEVER: its role can do without. */
 	struct instant proven_at;
+	/* With a failure that a probe found: the time since its last success; else 0. */
+	struct span silent_for;
 	struct probing *probing; /* between it and its listener; NULL: it has no probes */
 
 	/* The listener's side. */

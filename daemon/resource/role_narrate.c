@@ -53,7 +53,8 @@ static void narrate_failure(const struct role *role, struct resource *resource, 
 	}
 	log_event(role_log(role), EVENT_ID_RESOURCE_FAILED, level, "%s", text);
 	if (level != LEVEL_DEBUG)
-		tell_change(role, resource, CHANGE_FAILED, (struct span){0}, text);
+		tell_change(role, resource, CHANGE_FAILED, resource->silent_for, text);
+	resource->silent_for = (struct span){0};
 }
 
 void role_narrate(const struct role *role, struct resource *resource,

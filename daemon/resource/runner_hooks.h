@@ -23,7 +23,7 @@ struct resource_change {
 	uint8_t role;
 	uint64_t epoch;
 	const char *resource; /* its name */
-	struct span took;     /* the start or the stop; 0: unknown */
+	struct span took; /* the start, the stop, or the silence that a probe found; 0: unknown */
 	const char *text;     /* for people */
 };
 

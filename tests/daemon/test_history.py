@@ -178,7 +178,7 @@ def test_the_manual_lists_every_event():
     words = re.findall(r'\[NOTE_\w+\] = "([\w-]+)"', sources)
     for file in (ROOT / "daemon" / "journal").glob("*.c"):
         text = file.read_text()
-        words += re.findall(r'entry\w*[.>]+event, sizeof [^,]+, "([\w-]+)"', text)
+        words += re.findall(r'entry\w*[-.>]+event, sizeof [^,]+, "([\w-]+)"', text)
         words += re.findall(r'\[CHANGE_\w+\] = {"([\w-]+)"', text)
     words += ["command-done", "command-refused"]
     manual = (ROOT / "man" / "failoverd.8").read_text()

@@ -149,6 +149,24 @@ static const struct story {
 		 "restart 1",
 	.outage = "web was down for 20 ms, as seen from alpha: from the failure until it was up.",
     },
+    {
+	.rows = {{.ms = 0, .event = "acquired"},
+                 {.ms = 9, .event = "up"},
+                 {700, "resource-failed", .text = "resource app: probe failed", .number = 300},
+                 {.ms = 720, .event = "resource-up"}},
+	.cause = "web stayed on alpha, and was interrupted: resource app: probe failed",
+	.outage =
+	    "Clients waited up to 320 ms from the last successful probe until the role was up.",
+    },
+    {
+	.rows = {{.ms = 0, .event = "acquired"},
+                 {.ms = 9, .event = "up"},
+                 {1000, "process-paused", .text = "this process was not scheduled for 110 ms"},
+                 {5000, "member-lost", "beta", .number = 200},
+                 {5000, "lease-over", .number = 200},
+                 {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
+	.cause = "web went from alpha to beta: alpha was cut off from the other members",
+    },
 };
 
 static size_t make_entries(const struct row *rows, struct journal_entry entries[ROWS_MAX])

@@ -100,7 +100,7 @@ static struct span read_seconds(const char *directory, const char *name)
 enum code platform_watchdog_look(const char *path, struct watchdog_facts *facts,
                                  struct error *error)
 {
-	char directory[DIRECTORY_BYTES], way_out[TEXT_BYTES], state[TEXT_BYTES];
+	char directory[DIRECTORY_BYTES], way_out[TEXT_BYTES], state[TEXT_BYTES], boot[TEXT_BYTES];
 	enum code code = find_directory(path, directory, error);
 	if (code != CODE_OK)
 		return code;
@@ -119,6 +119,8 @@ enum code platform_watchdog_look(const char *path, struct watchdog_facts *facts,
 	if (!read_attribute(directory, "identity", facts->identity))
 		snprintf(facts->identity, sizeof facts->identity, "unnamed");
 	facts->is_running = strcmp(state, "inactive") != 0;
+	facts->caused_boot = read_attribute(directory, "bootstatus", boot) &&
+	                     (strtoul(boot, NULL, 10) & WDIOF_CARDRESET) != 0;
 	facts->shortest = read_seconds(directory, "min_timeout");
 	facts->longest = read_seconds(directory, "max_timeout");
 	return CODE_OK;
