@@ -1,10 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """`failoverd history` and `failoverd why`: what real daemons wrote down, and golden stories.
 
-The stories are told from the journals of a cluster in which each fault happened once (that of
-tests/netns/test_why.py). After a change: `FAILOVERD=... test_history.py --update`, and read the
-difference.
+stories/faults has, for each fault, what the nodes of a namespace test wrote about it. The journals
+in stories itself are long ones of an earlier version, which must stay readable.
+
+After a change of `why`, run `FAILOVERD=... test_history.py --update` and read the difference. After
+a change of what the daemon writes, first capture the faults again:
+
+    FAILOVERD_CAPTURE=1 /usr/bin/python3 -m pytest tests/netns/test_{why,fencing}.py
 """
+import itertools
 import json
 import os
 import pathlib
@@ -19,6 +24,21 @@ from typed import failoverd
 ROOT = pathlib.Path(__file__).parents[2]
 STORIES = pathlib.Path(__file__).parent / "stories"
 MEMBERS = ["alpha", "beta", "w1"]
+#: With the true cause, which no update of a story may lose.
+FAULTS = {
+    "power-off": "lost its power",
+    "isolation": "was cut off",
+    "one-way-cut": "worked one way only",
+    "carrier-lost": "has no carrier",
+    "process-death": "was killed by signal 9",
+    "probe-failure": "probe exec",
+    "move": "was moved",
+    "drain": "was drained",
+    "daemon-crash": "was killed or crashed",
+    "watchdog": "was reset by its watchdog",
+    "fencing": "was fenced",
+    "timing-too-short": "the timing is too short",
+}
 
 
 # --- stories
@@ -45,6 +65,28 @@ def told(member, path):
 @pytest.mark.parametrize("member", MEMBERS)
 def test_the_stories_of_each_member(member, tmp_path):
     assert told(member, tmp_path) == (STORIES / f"{member}.txt").read_text()
+
+
+def story_of(fault, path):
+    """What `why` says on each node, without the help of the others."""
+    lines = (STORIES / "faults" / f"{fault}.jsonl").read_text().splitlines(keepends=True)
+    role = json.loads(lines[0])["role"]
+    parts = []
+    for member, own in itertools.groupby(lines, lambda line: json.loads(line)["member"]):
+        (path / "journal.jsonl").write_text("".join(own))
+        result = failoverd("why", role, "--at", "2100-01-01T00:00:00.000Z", "--state-dir", path,
+                           "--run-dir", path, env={"TZ": "UTC"})
+        assert result.code == DONE and result.err == ""
+        parts.append(f"{member}# failoverd why {role}\n{result.out}")
+    # On the host that captured them, dates follow its clock until it reboots.
+    return re.sub(r"^.* UTC$", "DATE", "\n".join(parts), flags=re.M)
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_the_story_of_each_fault(fault, tmp_path):
+    story = story_of(fault, tmp_path)
+    assert story == (STORIES / "faults" / f"{fault}.txt").read_text()
+    assert re.search(rf"^\w+ went from .*{FAULTS[fault]}", story, re.M)
 
 
 # --- real daemons
@@ -190,6 +232,8 @@ def test_the_manual_lists_every_event():
 
 if __name__ == "__main__" and sys.argv[1:] == ["--update"]:
     import tempfile
-    for name in MEMBERS:
-        with tempfile.TemporaryDirectory() as directory:
+    with tempfile.TemporaryDirectory() as directory:
+        for name in FAULTS:
+            (STORIES / "faults" / f"{name}.txt").write_text(story_of(name, pathlib.Path(directory)))
+        for name in MEMBERS:
             (STORIES / f"{name}.txt").write_text(told(name, pathlib.Path(directory)))

@@ -7,6 +7,7 @@ import pathlib
 import pytest
 
 from lab import Role, boottime
+from lab.stories import capture
 
 VIP = "10.77.0.100/24"
 AGENT = pathlib.Path(__file__).with_name("agent.sh")
@@ -76,6 +77,7 @@ def test_a_machine_that_stands_still_is_switched_off_before_another_answers(plug
     assert lab.prober.changes() == ["alpha", "beta"]
     lab.cluster.wait_for(lambda: "alpha fell silent" in (why := lab.why("beta")) and
                          "; it was fenced\n" in why, lambda: lab.why("beta"))
+    capture(lab.cluster, "fencing", "web")
 
 
 def test_a_confirmed_off_ends_the_wait_for_a_silent_owner(plugs):

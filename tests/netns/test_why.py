@@ -1,14 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """`failoverd why` names the true cause of each fault, on each member as far as it can know it."""
 
+import re
 import signal
 import uuid
 
 import pytest
 
 from lab import NO_GATE, Role, boottime
+from lab.stories import capture
 
 VIP = "10.77.0.100/24"
+WDIOF_CARDRESET = 0x20
 
 
 def why(cluster, member, role):
@@ -22,6 +25,13 @@ def tell(cluster, member, role, words):
     """Waits until `why` says these words there: the journal is written beside everything else."""
     cluster.wait_for(lambda: words in why(cluster, member, role),
                      lambda: f"{member} tells '{words}', not '{why(cluster, member, role)}'")
+
+
+def show(cluster, member, role, pattern):
+    """Waits until the whole story matches."""
+    def story():
+        return cluster.must(member, "why", role)
+    cluster.wait_for(lambda: re.search(pattern, story()), lambda: f"'{pattern}' in {story()}")
 
 
 def move(cluster, role, target):
@@ -41,7 +51,7 @@ def test_every_cause_is_told(make, tmp_path):
     deaf = tmp_path / "deaf"
     app = {"type": "process", "command": "/bin/sleep 1000", "restart": "1/1m"}
     job = {"type": "process", "command": "/bin/sleep 1000", "restart": "none",
-           "probe": f"exec /bin/sh -c 'test ! -e {deaf}-$FAILOVERD_NODE'",
+           "probe": f"exec /bin/sh -c 'test ! -e $1-$FAILOVERD_NODE' probe-of-the-job {deaf}",
            "probe_interval": "100ms"}
     cluster = make(roles=[Role("web", VIP, resources={"app": app}),
                           Role("api", resources={"job": job})]).boot()
@@ -50,6 +60,7 @@ def test_every_cause_is_told(make, tmp_path):
     tell(cluster, "w1", "web", "web went from alpha to beta: it was moved by root, on w1")
     for member in "alpha", "beta":  # both ask w1; beta has to ask alpha for that first
         tell(cluster, member, "web", "web went from alpha to beta: it was moved by root, on w1")
+    capture(cluster, "move", "web")
 
     since = boottime()
     cluster.isolate("beta")
@@ -60,6 +71,8 @@ def test_every_cause_is_told(make, tmp_path):
     cluster.wait_all_agree()
     for member in "alpha", "beta":
         tell(cluster, member, "web", "beta was cut off from the other members")
+    show(cluster, "beta", "web", r"last votes: alpha .*, w1 ")
+    capture(cluster, "isolation", "web")
 
     since = boottime()
     cluster.switch.lose("alpha", "out", cluster.others("alpha"), 100)
@@ -68,6 +81,7 @@ def test_every_cause_is_told(make, tmp_path):
     cluster.heal()
     cluster.wait_all_agree()
     tell(cluster, "alpha", "web", "the network of alpha worked one way only")
+    capture(cluster, "one-way-cut", "web")
 
     kill(cluster, "beta", "app")
     cluster.wait_for(lambda: cluster.status("beta").process("app"), "it is restarted")
@@ -77,11 +91,13 @@ def test_every_cause_is_told(make, tmp_path):
     tell(cluster, "beta", "web",
          "it failed on beta, and its restarts were used up: resource app: was killed by signal 9")
     tell(cluster, "alpha", "web", "web went from beta to alpha: it failed on beta")
+    capture(cluster, "process-death", "web")
 
     cluster.must("w1", "clear", "web")
     cluster.must("w1", "drain", "alpha")
     tell(cluster, "w1", "web", "alpha was drained by root, on w1")
     tell(cluster, "beta", "web", "alpha was drained by root, on w1")
+    capture(cluster, "drain", "web")
     cluster.must("w1", "resume", "alpha")
 
     move(cluster, "api", "alpha")
@@ -92,10 +108,13 @@ def test_every_cause_is_told(make, tmp_path):
     cluster.wait_all_agree()
     for member in "alpha", "beta":
         tell(cluster, member, "api", "the daemon on alpha was killed or crashed")
+    capture(cluster, "daemon-crash", "api")
 
     (tmp_path / "deaf-beta").touch()
     cluster.wait_up("api", "alpha")
     tell(cluster, "beta", "api", "it failed on beta: resource job: probe exec")
+    show(cluster, "alpha", "api", r"Clients waited up to \d+ ms .* until the role was up")
+    capture(cluster, "probe-failure", "api")
     (tmp_path / "deaf-alpha").touch()
     cluster.wait_log("alpha", "api: no owner for", timeout=60)
     tell(cluster, "alpha", "api", "api is down: it failed on alpha: resource job:")
@@ -121,6 +140,7 @@ def test_a_lost_carrier_is_told(make):
     cluster.switch.carrier("alpha", True)
     cluster.wait_all_agree()
     tell(cluster, "alpha", "web", "alpha cannot run it: interface eth0 is down or has no carrier")
+    capture(cluster, "carrier-lost", "web")
 
 
 def test_a_host_that_stood_still_is_told(make):
@@ -135,16 +155,48 @@ def test_a_host_that_stood_still_is_told(make):
         tell(cluster, member, "web", "alpha stood still: this process was not scheduled for ")
 
 
-def test_a_reset_host_is_told(make, tmp_path):
-    """By its watchdog, a panic or a lost power supply: the next boot has another identity."""
-    cluster = make(roles=[Role("web", VIP)]).boot()
+def test_a_timing_that_is_too_short_is_told(make):
+    """The link of the owner loses nothing, but its queue grows."""
+    app = {"type": "process", "command": "/bin/sleep 1000"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})]).boot()
+    cluster.switch.throttle("alpha", 6)
+    cluster.wait_up("web", "beta", seen_by="beta", timeout=60)
+    cluster.switch.throttle("alpha", None)
+    cluster.wait_all_agree()
+    for member in "alpha", "beta":
+        tell(cluster, member, "web", "the timing is too short: votes reached alpha too late")
+    show(cluster, "alpha", "web", r"last votes: .* \d+ ms ago \(took \d{4} ms\)")
+    capture(cluster, "timing-too-short", "web")
+
+
+def fake_watchdog(cluster, member, directory, bootstatus):
+    """Namespaces have no watchdog, so sysfs describes /dev/null as one."""
+    device = directory / "1:3"
+    device.mkdir(parents=True)
+    (device / "subsystem").symlink_to("../../class/watchdog")
+    for name, value in {"nowayout": 0, "state": "inactive", "bootstatus": bootstatus}.items():
+        (device / name).write_text(f"{value}\n")
+    cluster.inside(member, ["mount", "--bind", directory, "/sys/dev/char"])
+
+
+@pytest.mark.parametrize("fault, bootstatus, cause", [
+    ("power-off", 0, "alpha lost its power, crashed or was reset"),
+    ("watchdog", WDIOF_CARDRESET, "alpha was reset by its watchdog")], ids=["power", "watchdog"])
+def test_a_reset_host_is_told(make, tmp_path, fault, bootstatus, cause):
+    """The next boot has another identity, and the watchdog knows whether it caused that."""
+    cluster = make(networks=2, roles=[Role("web", VIP)],
+                   settings={"watchdog": "off", "watchdog_device": "/dev/null"}).boot()
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
+    show(cluster, "beta", "web",
+         r"last heartbeat of alpha: \d+ ms ago on network 1, \d+ ms ago on network 2")
     cluster.power_on("alpha", start=False)
     boot = tmp_path / "boot"
     boot.write_text(f"{uuid.uuid4()}\n")
     cluster.inside("alpha", ["mount", "--bind", boot, "/proc/sys/kernel/random/boot_id"])
+    fake_watchdog(cluster, "alpha", tmp_path / "devices", bootstatus)
     cluster.start("alpha")
     cluster.wait_all_agree()
     for member in "alpha", "beta":
-        tell(cluster, member, "web", "alpha lost its power, crashed or was reset")
+        tell(cluster, member, "web", cause)
+    capture(cluster, fault, "web")

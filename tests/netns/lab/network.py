@@ -12,6 +12,7 @@ MAC = "02:f0:00:00:{network:02x}:{index:02x}"
 #: First bytes of the addresses of each network; the last number is the machine's.
 IPV4 = ("10.77.0", "10.78.0")
 IPV6 = ("fd77::", "fd78::")
+FRAME_BYTES = 1514
 
 
 class Port:
@@ -90,6 +91,14 @@ class Switch:
         for other in others:
             self._losses[name][(direction, other)] = percent
         self._apply(name)
+
+    def throttle(self, name, per_second):
+        """The machine sends only so many packets, and the others queue up; None: no limit."""
+        for port in self.ports[name]:
+            words = f"delete dev {port.interface} root" if per_second is None else (
+                f"add dev {port.interface} root tbf rate {per_second * FRAME_BYTES}bps "
+                f"mpu {FRAME_BYTES} burst {2 * FRAME_BYTES} limit 1m")
+            port.host.plumb(["tc", "qdisc", *words.split()])
 
     def heal(self, name):
         self._losses[name].clear()
