@@ -290,17 +290,17 @@ int file_open_to_append(const char *path, int mode)
 	return opened;
 }
 
-bool file_has_room(const char *directory)
+uint64_t file_room(const char *directory)
 {
 	uv_fs_t request;
-	bool has_room = true;
+	uint64_t room = UINT64_MAX;
 
 	if (uv_fs_statfs(NULL, &request, directory, NULL) == 0) {
 		const uv_statfs_t *facts = request.ptr;
-		has_room = facts->f_bavail * facts->f_bsize > FILE_RESERVE_BYTES;
+		room = facts->f_bavail * facts->f_bsize;
 	}
 	uv_fs_req_cleanup(&request);
-	return has_room;
+	return room;
 }
 
 enum code file_rename(const char *from, const char *to, struct error *error)

@@ -52,9 +52,15 @@ enum code file_replace(const char *path, const uint8_t *bytes, size_t length, st
  * libuv. */
 int file_open_to_append(const char *path, int mode);
 
+/* Free bytes on the disk of this directory; UINT64_MAX: not known. */
+uint64_t file_room(const char *directory);
+
 /* Whether something that the daemon can do without may grow in this directory: there is more room
  * than FILE_RESERVE_BYTES, or nobody knows. */
-bool file_has_room(const char *directory);
+static inline bool file_has_room(const char *directory)
+{
+	return file_room(directory) > FILE_RESERVE_BYTES;
+}
 
 /* Renames a file, over what has that name; survives a power cut when the call returns. */
 enum code file_rename(const char *from, const char *to, struct error *error);

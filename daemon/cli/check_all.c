@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "daemon/cli/check_columns.h"
+#include "daemon/cli/check_disk.h"
 #include "daemon/cli/check_html.h"
 #include "daemon/cli/config_diff.h"
 #include "daemon/cli/findings_all.h"
@@ -124,6 +125,20 @@ static void print_table(const cJSON *found, const struct paint *paint)
 	cJSON_ArrayForEach(member, view_get(found, "members")) print_member(found, member, paint);
 }
 
+/* The table has no room for them in 80 columns. */
+static void print_disks(const cJSON *members)
+{
+	const cJSON *member;
+	char text[CHECK_DISK_BYTES];
+
+	(void)printf("\nState disks:\n");
+	cJSON_ArrayForEach(member, members)
+	{
+		check_disk_text(member, text);
+		(void)printf("  %-*s %s\n", NAME_WIDTH - 2, view_text(member, "name", "?"), text);
+	}
+}
+
 static void print_roles(const cJSON *found)
 {
 	const cJSON *roles = view_get(check_own_document(found), "roles"), *role;
@@ -153,6 +168,7 @@ static void print(const cJSON *found)
 	print_findings(found, "warnings", '-', PAINT_PLAIN, &paint);
 	print_differences(found, &paint);
 	print_table(found, &paint);
+	print_disks(members);
 	print_roles(found);
 }
 

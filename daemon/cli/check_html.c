@@ -10,6 +10,7 @@
 #include <uv.h>
 
 #include "daemon/cli/check_columns.h"
+#include "daemon/cli/check_disk.h"
 #include "daemon/journal/utc.h"
 
 enum { NAMES_BYTES = 1024 };
@@ -110,12 +111,13 @@ static void print_findings(const cJSON *found, const char *list, const char *tit
 static void print_members(const cJSON *found)
 {
 	const cJSON *member;
-	char cell[VIEW_CELL_BYTES];
+	char cell[VIEW_CELL_BYTES], disk[CHECK_DISK_BYTES];
 
 	print_element("h2", "Members");
 	(void)printf("<table>\n<tr><th>MEMBER</th>");
 	for (unsigned i = 0; i < CHECK_COLUMNS; i++)
 		print_element("th", check_columns[i].title);
+	print_element("th", "DISK");
 	(void)printf("</tr>\n");
 	cJSON_ArrayForEach(member, view_get(found, "members"))
 	{
@@ -128,6 +130,8 @@ static void print_members(const cJSON *found)
 		if (!view_is(member, "ok"))
 			(void)printf("<td colspan=\"%d\" class=\"bad\">no answer</td>",
 			             CHECK_COLUMNS);
+		check_disk_text(member, disk);
+		print_element("td", disk);
 		(void)printf("</tr>\n");
 	}
 	(void)printf("</table>\n");

@@ -12,7 +12,9 @@
 #include "config/schema.h"
 #include "config/value.h"
 #include "daemon/cli/check.h"
+#include "daemon/cli/check_disk.h"
 #include "daemon/cli/client.h"
+#include "daemon/cli/gather.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/platform/latency.h"
 #include "daemon/worker/realtime.h"
@@ -26,6 +28,8 @@ enum {
 	/* As most presets have it. */
 	HEARTBEATS_OF_LEASE = 10,
 	HEARTBEAT_LEAST_MS = 5,
+	/* For the answers of all members. */
+	FACTS_MS = 1000,
 };
 
 struct sample {
@@ -171,6 +175,30 @@ static void print(const struct sample *sample, struct span time)
 	             (double)shortest.ns / 1e6, (double)heartbeat_for(shortest).ns / 1e6);
 }
 
+/* A takeover may wait for the disk of any voter. */
+static void print_disks(const struct options *options)
+{
+	const struct gather_question question = {"check", "facts", NULL, span_ms(FACTS_MS)};
+	cJSON *found = NULL;
+	const cJSON *member;
+	struct error error;
+	char text[CHECK_DISK_BYTES];
+
+	if (gather_quietly(options->run_dir, &question, &found, &error) != CODE_OK)
+		return;
+	(void)printf("\nState disks, since each daemon started:\n");
+	cJSON_ArrayForEach(member, view_get(found, "members"))
+	{
+		const char *warning = check_disk_warning(member);
+
+		check_disk_text(member, text);
+		(void)printf("  %s: %s\n", view_text(member, "name", "?"), text);
+		if (warning != NULL)
+			(void)printf("    warning: %s\n", warning);
+	}
+	cJSON_Delete(found);
+}
+
 static void judge(struct check *check, const struct sample *sample)
 {
 	const struct timing *timing = &check->config->setup.timing;
@@ -240,5 +268,6 @@ enum exit_code check_timing(const struct options *options)
 	}
 	subtract(&now, &before);
 	print(&now, options->timing);
+	print_disks(options);
 	return EXIT_DONE;
 }

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/cli/check_disk.h"
 #include "daemon/cli/view_values.h"
 #include "proto/limits.h"
 #include "proto/version.h"
@@ -216,6 +217,14 @@ static void judge_check(const struct judge *judge, const char *name, const cJSON
 	}
 }
 
+static void judge_disk(const struct judge *judge, const char *name, const cJSON *member)
+{
+	const char *warning = check_disk_warning(member);
+
+	if (warning != NULL)
+		add(judge->warnings, name, warning);
+}
+
 void findings_all(cJSON *found)
 {
 	struct judge judge = {.members = view_get(found, "members"),
@@ -242,6 +251,7 @@ void findings_all(cJSON *found)
 		judge_sameness(&judge, name, document, standing);
 		judge_clock(&judge, name, member, document);
 		judge_hearing(&judge, name, document);
+		judge_disk(&judge, name, member);
 		judge_check(&judge, name, document);
 	}
 }

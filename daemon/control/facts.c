@@ -11,6 +11,7 @@
 #include "daemon/control/json.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/fence/levels.h"
+#include "daemon/file.h"
 #include "daemon/resource/vip/address_lifetime.h"
 #include "daemon/state/roll_lock.h"
 #include "daemon/version.h"
@@ -64,6 +65,18 @@ static void add_layers(cJSON *json, const struct status_sources *from)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
 		if (rows[i].is_active && (i == 0 || setup->members[setup->self].is_node))
 			(void)cJSON_AddItemToArray(list, cJSON_CreateString(rows[i].name));
+}
+
+static void add_disk(cJSON *json, const struct status_sources *from)
+{
+	const struct store_times times = store_times(from->store);
+	const uint64_t room = file_room(from->state_dir);
+	cJSON *disk = cJSON_AddObjectToObject(json, "disk");
+
+	json_ms(disk, "sync_ms", times.last);
+	json_ms(disk, "slowest_sync_ms", times.slowest);
+	if (room != UINT64_MAX)
+		json_number(disk, "free_mib", room / (1024 * 1024));
 }
 
 static void add_check(cJSON *json, const struct self_check *check, struct instant now)
@@ -125,6 +138,7 @@ cJSON *facts_json(const struct status_sources *from, struct instant now)
 	add_roles(json, from->config);
 	add_hears(json, from, now);
 	add_layers(json, from);
+	add_disk(json, from);
 	add_check(json, from->self_check, now);
 	(void)cJSON_AddBoolToObject(json, "rolls", roll_lock_is_taken(from->state_dir));
 	return json;

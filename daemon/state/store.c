@@ -22,11 +22,15 @@ struct store {
 	uv_timer_t retry;
 	uv_work_t work;
 
-	bool busy; /* `work` is with the worker thread, which alone reads the next four */
+	bool busy; /* `work` is with the worker thread, which alone reads the next five */
 	uint8_t bytes[STATE_FILE_BYTES];
 	size_t length;
 	uint64_t generation;
 	struct error failed; /* of that write; code CODE_OK: it succeeded */
+	struct span took;
+
+	uint64_t queued_ns; /* of `work`, by uv_hrtime */
+	struct store_times times;
 
 	bool waiting; /* `next` is to be written */
 	struct durable next;
@@ -142,11 +146,37 @@ enum code store_open(struct store **store, uv_loop_t *loop, const char *director
 	return CODE_OK;
 }
 
+static struct span since(uint64_t ns)
+{
+	return (struct span){(int64_t)(uv_hrtime() - ns)};
+}
+
+static void add_time(struct store_times *times, struct span took)
+{
+	times->last = took;
+	if (took.ns > times->slowest.ns)
+		times->slowest = took;
+}
+
+static enum code write_timed(struct store *store, struct error *error)
+{
+	const uint64_t began_ns = uv_hrtime();
+	const enum code code = file_replace(store->path, store->bytes, store->length, error);
+
+	store->took = since(began_ns);
+	return code;
+}
+
 enum code store_write_now(struct store *store, const struct durable *durable, struct error *error)
 {
+	enum code code;
+
 	assert(!store->busy);
 	store->length = state_file_encode(&store->owner, durable, store->bytes);
-	return file_replace(store->path, store->bytes, store->length, error);
+	code = write_timed(store, error);
+	if (code == CODE_OK)
+		add_time(&store->times, store->took);
+	return code;
 }
 
 static void write_in_thread(uv_work_t *work)
@@ -154,7 +184,7 @@ static void write_in_thread(uv_work_t *work)
 	struct store *store = work->data;
 
 	store->failed.code = CODE_OK;
-	(void)file_replace(store->path, store->bytes, store->length, &store->failed);
+	(void)write_timed(store, &store->failed);
 }
 
 static void free_store(uv_handle_t *handle)
@@ -200,6 +230,7 @@ static void write_done(uv_work_t *work, int status)
 		write_failed(store);
 		return;
 	}
+	add_time(&store->times, store->took);
 	if (store->trouble.code != CODE_OK) {
 		store->trouble.code = CODE_OK;
 		store->hooks.trouble(store->hooks.context, NULL);
@@ -217,6 +248,7 @@ static void begin_write(struct store *store)
 		store->waiting = false;
 	}
 	store->busy = true;
+	store->queued_ns = uv_hrtime();
 	/* Fails only without a callback. */
 	(void)uv_queue_work(store->loop, &store->work, write_in_thread, write_done);
 }
@@ -228,6 +260,16 @@ void store_write(struct store *store, const struct durable *durable, uint64_t ge
 	store->waiting = true;
 	if (!store->busy && !uv_is_active((const uv_handle_t *)&store->retry))
 		begin_write(store);
+}
+
+struct store_times store_times(const struct store *store)
+{
+	struct store_times times = store->times;
+	const struct span pending = since(store->queued_ns);
+
+	if (store->busy && pending.ns > times.last.ns)
+		add_time(&times, pending);
+	return times;
 }
 
 const char *store_trouble(const struct store *store)

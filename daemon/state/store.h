@@ -12,6 +12,7 @@
 #include <uv.h>
 
 #include "daemon/state/state_file.h"
+#include "proto/clock.h"
 #include "proto/error.h"
 #include "proto/state.h"
 
@@ -62,6 +63,12 @@ enum code store_write_now(struct store *store, const struct durable *durable, st
 /* Copies *durable and returns at once; answered by `written`, for this generation or a later one.
  */
 void store_write(struct store *store, const struct durable *durable, uint64_t generation);
+/* How long successful writes took, with their syncs. */
+struct store_times {
+	struct span last, slowest;
+};
+/* Since store_open. A write under way counts once it has taken longer than the last one. */
+struct store_times store_times(const struct store *store);
 /* NULL: the last write succeeded. */
 const char *store_trouble(const struct store *store);
 /* A write that is under way is finished first; one that waits is dropped. Frees the store. */

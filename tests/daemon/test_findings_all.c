@@ -76,6 +76,20 @@ START_TEST(what_is_wrong_on_several_members_is_said_once)
 }
 END_TEST
 
+#define DISK                                                                                       \
+	"\"ok\":true,\"document\":{\"version\":\"1.0\",\"config\":\"c\",\"voters\":\"v\","         \
+	"\"disk\":"
+
+START_TEST(a_slow_or_full_disk_is_named)
+{
+	finds(DISK "{\"sync_ms\":900,\"slowest_sync_ms\":9000}}", DISK "{\"free_mib\":16}}", "",
+	      "");
+	finds(DISK "{\"sync_ms\":1100}}", DISK "{\"free_mib\":15}}", "",
+	      "beta the state disk is slow: commands and some vo|"
+	      "gamma the state disk is almost full: a member that|");
+}
+END_TEST
+
 START_TEST(what_should_be_the_same_is_compared)
 {
 	finds("\"ok\":true,\"document\":{\"version\":\"1.1\",\"config\":\"d\",\"voters\":\"w\"}",
@@ -157,6 +171,7 @@ int main(void)
 	    what_is_wrong_on_several_members_is_said_once,
 	    what_should_be_the_same_is_compared,
 	    a_version_that_is_too_new_for_most_is_named,
+	    a_slow_or_full_disk_is_named,
 	    clocks_may_differ_a_little,
 	    a_member_that_is_off_a_network_is_named_once,
 	    a_member_may_answer_anything,

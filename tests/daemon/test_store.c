@@ -285,6 +285,7 @@ START_TEST(a_failed_write_is_reported_once_and_tried_again_until_it_succeeds)
 	ck_assert_uint_eq(bench.recoveries, 1);
 	ck_assert_uint_eq(bench.writes, 1);
 	ck_assert_ptr_null(store_trouble(bench.store));
+	ck_assert_int_gt(store_times(bench.store).last.ns, 0);
 	close_bench(&bench);
 }
 END_TEST

@@ -2,6 +2,7 @@
 """Questions between members: what one of them knows of all others, without a login there."""
 
 import json
+import re
 import signal
 
 import pytest
@@ -37,6 +38,16 @@ def check_all(cluster, name):
 def found(document, kind):
     """{"MEMBERS: SENTENCE"} of one kind."""
     return {", ".join(item["members"]) + ": " + item["text"] for item in document[kind]}
+
+
+@pytest.mark.parametrize("words", [("--all",), ("--timing", "0")], ids=" ".join)
+def test_the_disks_are_measured(asked, words):
+    def check():
+        return asked.command("alpha", "check", *words)[1]
+    asked.wait_for(lambda: re.search(r"beta:? +sync \S+ ms, slowest \S+ ms, \d+ MiB free", check()),
+                   check)
+    disk = check_all(asked, "alpha")[1]["members"][0]["document"]["disk"]
+    assert disk["sync_ms"] <= disk["slowest_sync_ms"] and disk["free_mib"] > 0
 
 
 def test_a_member_with_another_file_and_clock_is_found(asked):
