@@ -15,6 +15,9 @@
 enum unit { ONE, MS, US, PERCENT };
 static const double scales[] = {[ONE] = 1, [MS] = 1e-3, [US] = 1e-6, [PERCENT] = 1e-2};
 
+/* Of the histogram: from 1 ms to 33 s, which is beyond the lease of every preset. */
+enum { BUCKETS = 16 };
+
 enum scope {
 	OF_THIS,
 	OF_MEMBERS,
@@ -320,6 +323,33 @@ static void add_metric(struct buffer *buffer, const struct metric *metric, const
 		add_object(buffer, metric, view_get(status, "strangers"));
 }
 
+/* The document lists only the classes in use, but queries need the same buckets in every scrape.
+ * Each power of two is the limit of a class, so the counts are exact; the sum is an upper bound. */
+static void add_renewals(struct buffer *buffer, const cJSON *renewals)
+{
+	static const char name[] = "failoverd_lease_renewal_seconds";
+	double counts[BUCKETS] = {0}, all = 0, sum_ms = 0;
+	const cJSON *class;
+
+	cJSON_ArrayForEach(class, view_get(renewals, "classes"))
+	{
+		const double ms = cJSON_GetNumberValue(cJSON_GetArrayItem(class, 0));
+		const double count = cJSON_GetNumberValue(cJSON_GetArrayItem(class, 1));
+
+		for (unsigned i = 0; i < BUCKETS; i++)
+			counts[i] += ms <= 1U << i ? count : 0;
+		all += count;
+		sum_ms += ms * count;
+	}
+	buffer_add(buffer, "# HELP %s Age of a lease at its renewal.\n# TYPE %s histogram\n", name,
+	           name);
+	for (unsigned i = 0; i < BUCKETS; i++)
+		buffer_add(buffer, "%s_bucket{le=\"%g\"} %.15g\n", name, (1U << i) * scales[MS],
+		           counts[i]);
+	buffer_add(buffer, "%s_bucket{le=\"+Inf\"} %.15g\n%s_sum %.15g\n%s_count %.15g\n", name,
+	           all, name, sum_ms * scales[MS], name, all);
+}
+
 void metrics_write(struct buffer *buffer, const cJSON *status)
 {
 	static const char *const names[] = {"cluster", "self", "version"};
@@ -337,4 +367,5 @@ void metrics_write(struct buffer *buffer, const cJSON *status)
 	buffer_add(buffer, "} 1\n");
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++)
 		add_metric(buffer, &metrics[i], status);
+	add_renewals(buffer, find_member(status, "timing.renewals"));
 }

@@ -96,6 +96,21 @@ def test_metrics_tell_who_owns_what_as_values(webs):
     assert 0 < leases[0] <= 1.5 and leases[1] == 0
 
 
+def test_metrics_have_the_histogram_of_the_status(webs):
+    name = "failoverd_lease_renewal_seconds"
+    def renewals():
+        return webs[0].member.status()["timing"]["renewals"]
+    before = renewals()
+    until(lambda: int(webs[0].samples().get(f"{name}_count", 0)) > before["count"], "it counts")
+    samples, after = webs[0].samples(), renewals()
+    for limit in (2**i for i in range(16)):
+        least, most = (sum(count for ms, count in seen["classes"] if ms <= limit)
+                       for seen in (before, after))
+        assert least <= int(samples[f'{name}_bucket{{le="{limit / 1000}"}}']) <= most
+    assert samples[f'{name}_bucket{{le="+Inf"}}'] == samples[f"{name}_count"]
+    assert float(samples[f"{name}_sum"]) > 0
+
+
 def test_only_the_owner_takes_the_traffic_of_a_role(webs):
     assert [web.get("/role/web") for web in webs] == [(200, "up here\n"), (503, "up on alpha\n")]
     assert webs[0].get("/role/nothing") == (404, "no such role\n")
