@@ -34,7 +34,7 @@ static bool look_through(struct merge *merge, struct audit *audit, struct error 
 static void print(const struct audit *audit, unsigned files)
 {
 	(void)printf("%u recording%s of %u member%s, %" PRId64 " s, %" PRIu64 " start%s of roles: "
-	             "never two owners, epochs grew, no acknowledged command was lost\n",
+	             "never two owners, epochs grew, no acknowledged stop was lost\n",
 	             files, files == 1 ? "" : "s", audit->member_count,
 	             audit->member_count == 1 ? "" : "s",
 	             (audit->to_ns - audit->from_ns) / 1000000000, audit->reigns,

@@ -194,11 +194,24 @@ static void answered(struct look *look, uint64_t handle, enum verdict verdict)
 
 /* --- steps */
 
+static void look_at_note(struct look *look, const struct note *note)
+{
+	const struct setup *setup = &look->player->setup;
+	const uint8_t r = setup_role_of(setup, note->role);
+	struct audit_role *role =
+	    r < setup->role_count ? role_at(look->audit, &setup->roles[r]) : NULL;
+
+	if (role != NULL && note->kind == NOTE_TAKEN)
+		taken(look, role, note->epoch);
+	/* The recording of the member where it was typed may be missing. */
+	if (role != NULL && note->kind == NOTE_WANTED && note->detail == WANTED_STARTED)
+		role->is_stopped = false;
+}
+
 static void look_at_effect(struct look *look, const struct effect *effect)
 {
 	const struct setup *setup = &look->player->setup;
 	struct audit_role *role;
-	uint8_t r;
 
 	if (effect->kind == EFFECT_ANSWER) {
 		answered(look, effect->as.answer.handle, effect->as.answer.answer.verdict);
@@ -206,11 +219,8 @@ static void look_at_effect(struct look *look, const struct effect *effect)
 		role = role_at(look->audit, &setup->roles[effect->as.resources.role]);
 		if (role != NULL)
 			started(look, role, effect->as.resources.epoch);
-	} else if (effect->kind == EFFECT_NOTE && effect->as.note.kind == NOTE_TAKEN) {
-		r = setup_role_of(setup, effect->as.note.role);
-		role = r < setup->role_count ? role_at(look->audit, &setup->roles[r]) : NULL;
-		if (role != NULL)
-			taken(look, role, effect->as.note.epoch);
+	} else if (effect->kind == EFFECT_NOTE) {
+		look_at_note(look, &effect->as.note);
 	}
 }
 

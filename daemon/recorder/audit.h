@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What recordings prove of a cluster: that no role had two owners, that epochs grew, and that no
- * acknowledged command was lost. Looks at members while they are played in the order of time; knows
+ * acknowledged stop was lost. Looks at members while they are played in the order of time; knows
  * no file. What was not recorded proves nothing.
  */
 #pragma once

@@ -37,6 +37,21 @@ def test_a_replay_tells_what_the_log_told(make):
     assert any("web: released" in line for line in told)
 
 
+def test_the_verdict_finds_all_recordings_and_a_missing_one_is_no_violation(make):
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    recordings.wait_all_found(cluster)
+    cluster.must("beta", "stop", "web")
+    cluster.wait_for(lambda: cluster.owner("web") is None, "it is down")
+    cluster.wait_for(lambda: cluster.command("w1", "start", "web")[0] == 0, "it starts")
+    cluster.wait_up("web")
+    for node in cluster.nodes:
+        cluster.end_daemon(node, signal.SIGTERM)
+
+    code, text = run("audit", *files_of(cluster, *cluster.nodes))
+
+    assert code == 0 and "no acknowledged stop was lost" in text, text
+
+
 def test_an_audit_finds_two_owners(make):
     """Members of two clusters that have the same names, and each its own owner."""
     clusters = [make(roles=[Role("web", VIP)]).boot() for _ in range(2)]

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The unit as it is shipped: it boots, without root, in its sandbox."""
 
+from lab import recordings
 from nodes import PROGRAM, UNIT
 
 
@@ -14,6 +15,10 @@ def test_the_unit_starts_at_boot_and_takes_its_role(web):
 def test_the_unit_has_the_newest_type_that_systemd_knows(web):
     version = int(web.containers["alpha"].must("systemctl", "--version").split()[1])
     assert web.show("alpha", "Type") == ("notify-reload" if version >= 253 else "notify")
+
+
+def test_the_verdict_finds_all_recordings(web):
+    recordings.wait_all_found(web)
 
 
 def test_no_process_of_the_unit_runs_as_root(web):

@@ -367,6 +367,10 @@ class Cluster(Faults):
 
     # verdict
 
+    def audited(self):
+        """The directories whose recordings the verdict audits."""
+        return [member.directory / "state" for member in self.members.values() if member.is_honest]
+
     def violations(self):
         """In words, everything that must never happen; a test that finds any fails."""
         found = [dual for prober in self.probers.values() for dual in prober.duals()]
@@ -374,8 +378,7 @@ class Cluster(Faults):
         found += [overlap for role in self.roles if not self.may_stand_in_silence
                   for address in role.addresses
                   for overlap in self.watch.overlaps(address, silenced)]
-        found += recordings.violations(member.directory / "state"
-                                       for member in self.members.values() if member.is_honest)
+        found += recordings.violations(self.audited())
         found += [fault for name, status in self.seen.items() for fault in faults_of(name, status)]
         return found + self.complaints()
 

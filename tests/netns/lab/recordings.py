@@ -18,3 +18,12 @@ def violations(state_directories):
         return []
     done = subprocess.run([paths.FAILOVERD, "audit", *files], capture_output=True, text=True)
     return [] if done.returncode == 0 else [f"audit: {(done.stdout + done.stderr).strip()}"]
+
+
+def wait_all_found(cluster):
+    """Until the audit covers every member. Without recordings it would find no violation."""
+    def summary():
+        files = files_of(cluster.audited())
+        return "no recordings" if not files else subprocess.run(
+            [paths.FAILOVERD, "audit", *files], capture_output=True, text=True).stdout
+    cluster.wait_for(lambda: f" of {len(cluster.members)} members, " in summary(), summary)

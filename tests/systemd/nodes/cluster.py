@@ -135,13 +135,16 @@ class UnitCluster(Cluster):
         return container.run("journalctl", "--no-pager", "-o", "short-monotonic", "-u", UNIT)[1] \
             if container else ""
 
+    def audited(self):
+        return [member.directory / "container/upper/var/lib/failoverd"
+                for member in self.members.values()]
+
     def violations(self, after=0.0):
         """Since then only: one test's fault is not another's."""
         found = [dual for prober in self.probers.values() for dual in prober.duals()
                  if float(dual.split(":")[0]) >= after]
-        recorded = [fault for fault in recordings.violations(
-            member.directory / "container/upper/var/lib/failoverd"
-            for member in self.members.values()) if fault not in self.recorded_faults]
+        recorded = [fault for fault in recordings.violations(self.audited())
+                    if fault not in self.recorded_faults]
         self.recorded_faults += recorded
         return found + recorded
 
