@@ -27,6 +27,11 @@ enum {
 	RETRY_MS = 10,
 };
 
+struct line {
+	char resource[NAME_BYTES]; /* that printed it; "": the daemon did */
+	char text[LINE_BYTES];
+};
+
 struct log {
 	int fd; /* borrowed */
 	bool journal;
@@ -41,7 +46,7 @@ struct log {
 	unsigned first, count;
 	uint64_t dropped;
 	uint64_t told; /* of `dropped`, already written */
-	char lines[LINES][LINE_BYTES];
+	struct line lines[LINES];
 };
 
 /* Syslog priorities, which the journal takes from the start of a line, and words for everyone else.
@@ -123,35 +128,46 @@ static void write_out(int fd, const char *text, size_t length)
 	}
 }
 
+/* May block. Overwrites the end of the text. */
+static void write_line(const struct log *log, struct line *line)
+{
+	const size_t length = strlen(line->text);
+
+	if (log->journal && line->resource[0] != '\0' &&
+	    host_log_output(line->resource, line->text[1] - '0', line->text + strlen("<6>")))
+		return;
+	line->text[length] = '\n';
+	write_out(log->fd, line->text, length + 1);
+	host_log_trim(log->fd);
+}
+
 static void write_lines(void *context)
 {
 	struct log *log = context;
-	char line[LINE_BYTES + 1];
+	struct line line;
 
 	uv_mutex_lock(&log->mutex);
 	while (log->count > 0 || log->told < log->dropped || !log->closing) {
-		size_t length;
-
 		if (log->count > 0) {
-			length = strlen(log->lines[log->first]);
-			memcpy(line, log->lines[log->first], length);
+			line = log->lines[log->first];
 			log->first = (log->first + 1) % LINES;
 			log->count--;
 		} else if (log->told < log->dropped) {
-			length = write_head(log->journal, LEVEL_WARNING, line, LINE_BYTES);
-			length += (size_t)snprintf(line + length, LINE_BYTES - length,
-			                           "log: %" PRIu64
-			                           " lines lost: the reader of the log is too slow",
-			                           log->dropped - log->told);
+			const size_t head =
+			    write_head(log->journal, LEVEL_WARNING, line.text, LINE_BYTES);
+
+			line.resource[0] = '\0';
+			(void)snprintf(line.text + head, LINE_BYTES - head,
+			               "log: %" PRIu64
+			               " lines lost: the reader of the log is too slow",
+			               log->dropped - log->told);
 			log->told = log->dropped;
 		} else {
 			uv_cond_wait(&log->changed, &log->mutex);
 			continue;
 		}
-		line[length++] = '\n';
 		uv_mutex_unlock(&log->mutex);
-		write_out(log->fd, line, length);
-		host_log_trim(log->fd);
+		write_line(log, &line);
 		uv_mutex_lock(&log->mutex);
 	}
 	log->ended = true;
@@ -211,11 +227,11 @@ void log_close(struct log *log)
 	free(log);
 }
 
-static void put(struct log *log, enum event_id id, enum note_level level, const char *format,
-                va_list arguments) __attribute__((format(__printf__, 4, 0)));
+static void put(struct log *log, const char *resource, enum event_id id, enum note_level level,
+                const char *format, va_list arguments) __attribute__((format(__printf__, 5, 0)));
 
-static void put(struct log *log, enum event_id id, enum note_level level, const char *format,
-                va_list arguments)
+static void put(struct log *log, const char *resource, enum event_id id, enum note_level level,
+                const char *format, va_list arguments)
 {
 	char line[LINE_BYTES];
 	size_t head;
@@ -236,7 +252,10 @@ static void put(struct log *log, enum event_id id, enum note_level level, const 
 	if (log->count == LINES) {
 		log->dropped++;
 	} else {
-		memcpy(log->lines[(log->first + log->count) % LINES], line, strlen(line) + 1);
+		struct line *last = &log->lines[(log->first + log->count) % LINES];
+
+		(void)snprintf(last->resource, sizeof last->resource, "%s", resource);
+		memcpy(last->text, line, strlen(line) + 1);
 		log->count++;
 	}
 	if (!log->is_deferred || log->count > LINES / 2)
@@ -260,7 +279,7 @@ void log_write(struct log *log, enum note_level level, const char *format, ...)
 	va_list arguments;
 
 	va_start(arguments, format);
-	put(log, EVENT_ID_OTHER, level, format, arguments);
+	put(log, "", EVENT_ID_OTHER, level, format, arguments);
 	va_end(arguments);
 }
 
@@ -269,7 +288,17 @@ void log_event(struct log *log, enum event_id id, enum note_level level, const c
 	va_list arguments;
 
 	va_start(arguments, format);
-	put(log, id, level, format, arguments);
+	put(log, "", id, level, format, arguments);
+	va_end(arguments);
+}
+
+void log_output(struct log *log, const char *resource, enum note_level level, const char *format,
+                ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	put(log, resource, EVENT_ID_OTHER, level, format, arguments);
 	va_end(arguments);
 }
 

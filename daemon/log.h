@@ -27,6 +27,9 @@ void log_write(struct log *log, enum note_level level, const char *format, ...)
 /* The same, of an event that has a number of its own. */
 void log_event(struct log *log, enum event_id id, enum note_level level, const char *format, ...)
     __attribute__((format(__printf__, 4, 5)));
+/* The same, of what a resource printed: in the journal it has an identifier of its own. */
+void log_output(struct log *log, const char *resource, enum note_level level, const char *format,
+                ...) __attribute__((format(__printf__, 4, 5)));
 /* While true, lines only wait in the queue: no thread is woken for them, because something else is
  * urgent. For a moment, from the loop thread. */
 void log_defer(struct log *log, bool is_deferred);

@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <stdbool.h>
+
 #include "proto/note.h"
 
 /*
@@ -46,6 +48,10 @@ enum event_id {
 void host_log_tell(enum event_id id, enum note_level level, const char *line);
 /* Before this process ends: waits at most half a second for what is still to be told. */
 void host_log_finish(void);
+
+/* Writes a line that a resource printed to the host's journal, as "failoverd/RESOURCE". Neither
+ * text has a newline. May block. False: it was not written. */
+bool host_log_output(const char *resource, int priority, const char *line);
 
 /* After a line was written to `out`, standard error: where that is a file that the daemon opened by
  * itself, sets a long one aside and begins anew. Blocks on the disk. */

@@ -73,8 +73,8 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 		          " lines of output left out here: more than %d a second",
 		          name, left_out, LINES_PER_SECOND);
 	const bool is_news = task->refrain == NULL || refrain_is_due(task->refrain, line);
-	log_write(task->resource->site->log, is_news ? LEVEL_INFO : LEVEL_DEBUG, "resource %s: %s",
-	          name, line);
+	log_output(task->resource->site->log, name, is_news ? LEVEL_INFO : LEVEL_DEBUG,
+	           "resource %s: %s", name, line);
 }
 
 static void forget(struct task *task)

@@ -21,6 +21,15 @@ def test_the_verdict_finds_all_recordings(web):
     recordings.wait_all_found(web)
 
 
+def test_the_output_of_a_resource_has_its_own_identifier(web):
+    def shows(*words):
+        return "resource app: hello" in web.containers["alpha"].run("journalctl", *words)[1]
+    pid = web.wait_for(lambda: web.status("alpha").process("app"), "the service runs")
+    web.containers["alpha"].must("sh", "-c", f"echo hello >/proc/{pid}/fd/1")
+    web.wait_for(lambda: shows("-t", "failoverd/app", "-p", "info..info"), "the output is there")
+    assert shows("-u", UNIT) and not shows("-t", "failoverd")
+
+
 def test_no_process_of_the_unit_runs_as_root(web):
     for name in web.members:
         processes = web.processes(name)

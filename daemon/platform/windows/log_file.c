@@ -120,3 +120,11 @@ int log_file_open(void)
 		host_log_trim(fd);
 	return fd;
 }
+
+bool host_log_output(const char *resource, int priority, const char *line)
+{
+	(void)resource;
+	(void)priority;
+	(void)line;
+	return false;
+}
