@@ -120,7 +120,7 @@ def test_only_the_owner_takes_the_traffic_of_a_role(webs):
 
 
 @pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
-def test_the_dashboard_follows_a_move(webs, shared, tmp_path):
+def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
     with browse(f"http://127.0.0.1:{webs[1].port}/", tmp_path) as page:
         row = "document.querySelector('[data-role=web]')"
         page.size(400, 800)
@@ -146,7 +146,19 @@ def test_the_dashboard_follows_a_move(webs, shared, tmp_path):
         page.until(f"!{row}.open")
         page.size(900, 680)
         page.picture(pathlib.Path(WEB).with_name("dashboard.png"))
+        page.size(400, 800, dark=True)
+        shared.alpha.kill()
+        try:
+            page.until(f"{row}.innerText.includes('up on beta')")
+            page.until("document.body.innerText.includes('alpha is unreachable')")
+            assert page.value("document.documentElement.scrollWidth") <= 400, "nothing is cut"
+            page.picture(pathlib.Path(WEB).with_name("dashboard-400.png"))
+        finally:
+            shared.alpha.start().ready()
         assert page.complaints == []
+    until(lambda: shared.beta.ask("move", "web", "alpha", "--wait").returncode == DONE,
+          "alpha owns the role again")
+    until(lambda: webs[0].get("/role/web")[0] == 200, "its page knows that")
 
 
 def test_clients_that_mean_no_good_change_nothing_for_others(webs):
