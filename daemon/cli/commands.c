@@ -105,8 +105,8 @@ static const struct subcommand table[] = {
      "vote.\nThe pause survives restarts."},
     {"drain", "NODE [TARGET]", TAKES_CLIENT | 1U << OPTION_DRY_RUN, 1, 2, command_drain,
      "pause a node and move its roles away",
-     "To TARGET, or each role to its best other node, one after the other. --timeout is for each\n"
-     "role. Exit code 1: a role could not be moved."},
+     "To TARGET, or each role to its best other node, highest priority first. --timeout is for\n"
+     "each role. Exit code 1: a role could not be moved."},
     {"resume", "NODE", TAKES_CLIENT | 1U << OPTION_FAILBACK, 1, 1, command_resume,
      "allow a paused node to acquire roles again",
      "No role moves back because of this, except one with failback; or, with --failback, every "

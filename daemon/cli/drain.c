@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd drain` and `failoverd resume`: a node gives up its roles before maintenance, and may
- * get them back after it. Each role is moved as by `failoverd move --wait`, one after the other.
+ * get them back after it. Each role is moved as by `failoverd move --wait`, one after the other,
+ * highest priority first.
  */
 #include <stdio.h>
 #include <string.h>
@@ -9,6 +10,7 @@
 
 #include "daemon/cli/client.h"
 #include "daemon/cli/move.h"
+#include "daemon/cli/role_order.h"
 #include "daemon/cli/view_values.h"
 #include "proto/limits.h"
 
@@ -60,6 +62,7 @@ static enum exit_code find_next(const struct options *options,
 	enum exit_code result = client_status(options, &status);
 
 	*name = NULL;
+	role_order_apply(status, ORDER_PRIORITY);
 	cJSON_ArrayForEach(role, view_get(status, "roles"))
 	{
 		const char *found = view_text(role, "name", "");
@@ -177,6 +180,7 @@ static enum exit_code print_plan(const struct options *options)
 	cJSON *status = NULL;
 	enum exit_code result = client_status(options, &status);
 
+	role_order_apply(status, ORDER_PRIORITY);
 	if (result == EXIT_DONE)
 		result = is_node(status, node) && (target == NULL || is_node(status, target))
 		             ? print_moves(status, node, target)

@@ -16,6 +16,7 @@ const char *role_order_name(enum role_order order)
 	    [ORDER_FILE] = "configuration",
 	    [ORDER_TROUBLE] = "not up first",
 	    [ORDER_OWNER] = "owner",
+	    [ORDER_PRIORITY] = "priority",
 	};
 
 	return names[order];
@@ -30,6 +31,8 @@ static bool is_before(const cJSON *a, const cJSON *b, enum role_order order)
 {
 	if (order == ORDER_TROUBLE)
 		return !is_up(a) && is_up(b);
+	if (order == ORDER_PRIORITY)
+		return view_number(a, "priority") > view_number(b, "priority");
 	return order == ORDER_OWNER &&
 	       strcmp(view_text(a, "owner", ""), view_text(b, "owner", "")) < 0;
 }

@@ -8,8 +8,8 @@
 
 #include "proto/limits.h"
 
-enum role_order { ORDER_FILE, ORDER_TROUBLE, ORDER_OWNER };
-enum { ROLE_ORDERS = ORDER_OWNER + 1 };
+enum role_order { ORDER_FILE, ORDER_TROUBLE, ORDER_OWNER, ORDER_PRIORITY };
+enum { ROLE_ORDERS = ORDER_OWNER + 1 }; /* those that the screen offers */
 
 /* For people. */
 const char *role_order_name(enum role_order order);

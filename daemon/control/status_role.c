@@ -312,6 +312,8 @@ static void add_details(cJSON *json, const struct status_sources *from,
 	const struct setup *setup = &from->config->setup;
 
 	(void)cJSON_AddBoolToObject(json, "placed", view->placed);
+	json_number(json, "priority",
+	            is_configured(from, view) ? setup->roles[view->setup_role].priority : 0);
 	json_text(json, "with", view->leader == ROLES_MAX ? "" : setup->roles[view->leader].name,
 	          view->leader != ROLES_MAX);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));

@@ -11,7 +11,7 @@ import subprocess
 
 import pytest
 
-from local import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, runs, until
+from local import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, USER, runs, until
 
 
 # --- status
@@ -210,6 +210,18 @@ def test_a_drained_node_gives_up_its_roles_and_gets_them_back(cluster):
     assert result.returncode == DONE and "up on alpha" in result.stdout, result
     result = cluster.alpha.ask("am-i", "web")
     assert (result.returncode, result.stdout) == (DONE, "yes\n")
+
+
+def test_the_most_important_role_is_drained_first(cluster):
+    cluster.config.write_text(
+        cluster.config.read_text() + "[role db]\nnodes = alpha, beta\nresources = sql\n"
+        f"priority = 5\n[resource sql]\ntype = process\ncommand = /bin/sleep 1001\n{USER}")
+    cluster.start().owned("alpha")
+    until(lambda: all((role["phase"], role["next"]) == ("up", "beta")
+                      for role in cluster.alpha.status()["roles"]), "both could move")
+    assert cluster.alpha.ask("drain", "alpha", "--dry-run").stdout == "db: beta\nweb: beta\n"
+    result = cluster.alpha.ask("drain", "alpha")
+    assert re.findall(r"^(\w+):$", result.stdout, re.M) == ["db", "web"], result
 
 
 def test_a_role_in_maintenance_stays_where_it_is(cluster):
