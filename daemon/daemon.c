@@ -308,6 +308,8 @@ static void close_loop(struct daemon *daemon)
 	notifier_close(daemon->notifier);
 	journal_close(daemon->journal);
 	self_check_close(&daemon->self_check);
+	standby_close(daemon->standby);
+	daemon->standby = NULL;
 	parts_close_news(daemon);
 	if (daemon->runner != NULL)
 		runner_close(daemon->runner, one_closed, NULL);

@@ -18,8 +18,9 @@ enum fitness_source {
 	FIT_MATCH,
 	FIT_CLOCK,
 	FIT_VERSION,
+	FIT_STANDBY,
 };
-enum { FITNESS_SOURCES = FIT_VERSION + 1 };
+enum { FITNESS_SOURCES = FIT_STANDBY + 1 };
 
 struct host_role {
 	bool active;     /* started, and not yet released */

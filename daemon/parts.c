@@ -378,8 +378,14 @@ enum code parts_open_self_check(struct daemon *daemon, const struct daemon_setti
 	    .loop = &daemon->loop,
 	    .argv = settings->argv,
 	};
+	const struct standby_settings standby = {.config = &daemon->config,
+	                                         .member = &daemon->member,
+	                                         .loop = &daemon->loop,
+	                                         .context = daemon,
+	                                         .fitness = host_fitness};
+	const enum code code = self_check_open(&daemon->self_check, &check, error);
 
-	return self_check_open(&daemon->self_check, &check, error);
+	return code == CODE_OK ? standby_open(&daemon->standby, &standby, error) : code;
 }
 
 void parts_open_retire(struct daemon *daemon, const struct daemon_settings *settings,

@@ -28,6 +28,7 @@
  *   │  ├─ rehearsals           when each role was last on all of its nodes
  *   │  ├─ notifier             runs the commands of `notify`
  *   │  ├─ self_check           what `check` finds here now
+ *   │  ├─ standby              whether the units and agents of roles are here
  *   │  ├─ remote               questions to other members, and answers to theirs
  *   │  └─ control              the socket for commands; verbs answers what comes in
  *
@@ -70,6 +71,7 @@
 #include "daemon/worker/run_directory.h"
 #include "daemon/worker/self_check.h"
 #include "daemon/worker/shutdown.h"
+#include "daemon/worker/standby.h"
 #include "proto/admission.h"
 #include "proto/effect.h"
 #include "proto/member.h"
@@ -85,7 +87,7 @@ struct daemon {
 	struct admission admission;
 	struct effects effects; /* of the step under way */
 	bool stepping;
-	bool owes_pages; /* a heartbeat is due and not sent: see effects.c */
+	bool owes_pages;        /* a heartbeat is due and not sent: see effects.c */
 	struct heartbeat page;  /* scratch: the page that comes in or goes out */
 	struct durable durable; /* scratch: the snapshot on its way to the store */
 	struct host_role roles[ROLES_MAX];
@@ -120,6 +122,7 @@ struct daemon {
 	struct typed_commands typed_commands;
 	struct notifier *notifier; /* owned; NULL: there are no such commands */
 	struct self_check self_check;
+	struct standby *standby;
 	struct remote remote;
 	struct journal_tail *journal_tail; /* owned */
 	struct control *control;           /* owned */

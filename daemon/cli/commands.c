@@ -173,7 +173,7 @@ static const struct subcommand table[] = {
      "For resources of type service with a user other than root. Exit code 1: there are none."},
     {"unit", "ACT UNIT", 1U << OPTION_TIMEOUT, 2, 2, command_unit,
      "start, stop, watch or ask for a service, as the daemon does",
-     "For resources of type service. ACT is start, stop, status or watch; none of them asks the\n"
+     "For resources of type service. ACT is start, stop, status, find or watch; none asks the\n"
      "cluster. With watch, --timeout is how long the unit may be down when somebody else "
      "restarts\nit. Exit code 0: done, and it is up; 1: not done; 3: it is down; 4: systemd does "
      "not tell."},

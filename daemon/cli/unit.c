@@ -14,7 +14,10 @@ enum exit_code command_unit(const struct options *options)
 	static const struct {
 		const char *word;
 		enum service_result (*act)(const char *name);
-	} acts[] = {{"start", service_start}, {"stop", service_stop}, {"status", service_status}};
+	} acts[] = {{"start", service_start},
+	            {"stop", service_stop},
+	            {"status", service_status},
+	            {"find", service_find}};
 	const char *word = options->operands[0], *name = options->operands[1];
 
 	if (strcmp(word, "watch") == 0)
@@ -22,7 +25,7 @@ enum exit_code command_unit(const struct options *options)
 	for (size_t i = 0; i < sizeof acts / sizeof *acts; i++)
 		if (strcmp(word, acts[i].word) == 0)
 			return (enum exit_code)acts[i].act(name);
-	(void)fprintf(stderr, "failoverd: unit: expected start, stop, status or watch, not %s\n",
-	              word);
+	(void)fprintf(
+	    stderr, "failoverd: unit: expected start, stop, status, find or watch, not %s\n", word);
 	return EXIT_USAGE;
 }

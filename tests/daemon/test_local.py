@@ -5,7 +5,9 @@ Addresses and faults of the network are for the namespaces.
 """
 import contextlib
 import json
+import os
 import pathlib
+import pwd
 import re
 import subprocess
 
@@ -222,6 +224,24 @@ def test_the_most_important_role_is_drained_first(cluster):
     assert cluster.alpha.ask("drain", "alpha", "--dry-run").stdout == "db: beta\nweb: beta\n"
     result = cluster.alpha.ask("drain", "alpha")
     assert re.findall(r"^(\w+):$", result.stdout, re.M) == ["db", "web"], result
+
+
+def test_a_standby_without_the_agent_is_not_ready_but_tries_as_the_last_node(cluster):
+    cluster.start().owned("alpha")
+    cluster.beta.end()
+    cluster.config.write_text(cluster.config.read_text().replace(
+        "process\ncommand = /bin/sleep 1000\n" + USER,
+        f"ocf\nagent = ocf:lab:absent\nuser = {pwd.getpwuid(os.geteuid()).pw_name}\n"))
+    cluster.beta.start().ready()
+
+    def beta_seen_by(member):
+        return member.status()["roles"][0]["nodes"][1]
+    until(lambda: beta_seen_by(cluster.alpha)["reason"] == "resource-unfit", "beta is not ready")
+    assert beta_seen_by(cluster.beta)["detail"] == "ocf:lab:absent is not installed"
+    result = cluster.alpha.ask("move", "web", "beta")
+    assert result.returncode == REFUSED and "it lacks what a resource needs" in result.stderr
+    cluster.alpha.end()
+    until(lambda: "web: acquired" in cluster.beta.log, "beta tries")
 
 
 def test_a_role_in_maintenance_stays_where_it_is(cluster):

@@ -58,7 +58,9 @@ class ServiceCluster(Beacons, UnitCluster):
         alpha = self.upper("alpha")
         (alpha / "etc/alpha").touch()
         (alpha / "opt/beta-only/beacon").unlink()
-        (alpha / "etc/systemd/system/masked.service").unlink()
+        vendor = alpha / "usr/local/lib/systemd/system"
+        vendor.mkdir(parents=True, exist_ok=True)
+        (alpha / "etc/systemd/system/masked.service").rename(vendor / "masked.service")
         (alpha / "etc/systemd/system/masked.service").symlink_to("/dev/null")
 
     def is_well(self):
@@ -178,7 +180,6 @@ def test_services_of_an_owner_without_power_start_elsewhere(services):
 @pytest.mark.parametrize("unit, reason", [
     ("condition", "inactive (dead): its ExecCondition= forbids a start"),
     ("missing", "failed: its main process exited with status 203: its program cannot be run"),
-    ("masked", "masked.service: masked: run systemctl unmask"),
 ])
 def test_a_unit_that_does_not_start_is_told_with_the_reason(services, unit, reason):
     """Fault 42: a unit of systemd."""
@@ -189,6 +190,23 @@ def test_a_unit_that_does_not_start_is_told_with_the_reason(services, unit, reas
     services.wait_for(lambda: services.is_beating("beta", unit), "it runs on beta")
     assert not services.meetings(unit, since)
     services.must("beta", "clear", unit)
+
+
+def test_a_standby_with_a_masked_unit_is_not_ready_until_it_is_mended(services):
+    def alpha_seen_by(member):
+        role, = (r for r in services.status(member).json["roles"] if r["name"] == "masked")
+        return role["nodes"][1]
+
+    services.wait_up("masked", "beta", timeout=PATIENCE)
+    services.wait_for(lambda: alpha_seen_by("beta")["reason"] == "resource-unfit",
+                      "alpha is not ready", PATIENCE)
+    assert alpha_seen_by("alpha")["detail"] == "masked.service: masked: run systemctl unmask"
+    code, _, err = services.command("beta", "move", "masked", "alpha")
+    assert code != 0 and "it lacks what a resource needs" in err
+    services.must("beta", "clear", "masked")
+    services.systemctl("alpha", "unmask", "masked.service")
+    services.wait_for(lambda: alpha_seen_by("beta")["ready"], "alpha is ready", PATIENCE)
+    services.systemctl("alpha", "mask", "masked.service")
 
 
 def end_main_process(services, unit):

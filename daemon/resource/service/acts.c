@@ -126,6 +126,16 @@ enum service_result service_status(const char *name)
 	return end(manager, say(result, view.text));
 }
 
+enum service_result service_find(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	enum service_result result = begin(&manager, name, &view);
+	if (result == SERVICE_IS_FINE && view.state == SERVICE_ABSENT)
+		result = say(SERVICE_IS_DOWN, view.text);
+	return end(manager, result);
+}
+
 /* While somebody is at work on it. */
 struct absence {
 	struct instant since; /* INSTANT_NEVER: it is there */

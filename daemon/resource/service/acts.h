@@ -22,6 +22,8 @@ enum service_result service_start(const char *name);
 /* Returns when nothing of it runs: also what its manager leaves alone has to end. */
 enum service_result service_stop(const char *name);
 enum service_result service_status(const char *name);
+/* Whether this host has it. SERVICE_IS_DOWN: it is missing or masked. */
+enum service_result service_find(const char *name);
 /*
  * Returns as soon as it has failed; else SERVICE_IS_FINE after half a minute, to be called again.
  * If somebody stops or restarts it, that is no failure as long as it is up again within `grace`.
