@@ -69,7 +69,8 @@ static void seek(struct step *step, uint8_t r)
 	claim->lease_end = INSTANT_PAST;
 	claim->confirmed_at = INSTANT_PAST;
 	claim->successor = 0;
-	claim->placed = role->successor_placed && candidacy_is_heir(step, r);
+	claim->placed =
+	    role->successor_placed && candidacy_is_heir(step, r) && !rank_is_home(m, r, step->now);
 	claim->forced = false;
 	claim->waits_noted = 0;
 	claim->is_held = false;

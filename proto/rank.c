@@ -132,6 +132,11 @@ uint8_t rank_of(const struct member *m, uint8_t r, uint8_t member, struct instan
 	return better;
 }
 
+bool rank_is_home(const struct member *m, uint8_t r, struct instant now)
+{
+	return key_with(m, r, m->setup->self, m->setup->roles[r].avoid, now) == 0;
+}
+
 static bool is_target(const struct member *m, uint8_t r, uint8_t member, struct instant now)
 {
 	struct standing standing = rank_standing(m, r, member, now);

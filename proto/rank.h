@@ -40,3 +40,5 @@ uint8_t rank_preferred(const struct member *m, uint8_t role, struct instant now)
 /* Of two reachable nodes of a role of the setup: whether `a` has the lower rank. Unlike rank_of, it
  * looks at no other node. */
 bool rank_is_better(const struct member *m, uint8_t role, uint8_t a, uint8_t b, struct instant now);
+/* Whether `nodes` lists this member first, and nothing lowers its rank. */
+bool rank_is_home(const struct member *m, uint8_t role, struct instant now);

@@ -86,8 +86,8 @@ static const struct subcommand table[] = {
      command_why, "explain the last takeover, move, failure or outage of a role",
      "From the journal of this member, also while no daemon runs. Asks the member that knows the "
      "cause,\nor prints its name."},
-    {"move", "ROLE [NODE]", TAKES_CLIENT | 1U << OPTION_WAIT, 1, 2, command_move,
-     "move a role to NODE, or to the best other node",
+    {"move", "ROLE [NODE]", TAKES_CLIENT | 1U << OPTION_WAIT | UINT64_C(1) << OPTION_HOME, 1, 2,
+     command_move, "move a role to NODE, or to the best other node",
      "Refused before anything stops when the target cannot take the role. With --wait, "
      "prints\neach phase with milliseconds and succeeds only when the role is up on the target; "
      "without,\nsucceeds as soon as the owner has begun. A move leaves no location constraint "

@@ -11,6 +11,7 @@
 #include <uv.h>
 
 #include "daemon/cli/client.h"
+#include "daemon/cli/view_values.h"
 #include "proto/limits.h"
 
 struct where {
@@ -197,10 +198,33 @@ enum exit_code move_and_wait(const struct options *options, const char *role, co
 	return result;
 }
 
+static enum exit_code move_to(const struct options *options, const char *role, const char *target)
+{
+	return options->wait ? move_and_wait(options, role, target, NULL)
+	                     : client_command(options, "move", role, target);
+}
+
+static enum exit_code move_home(const struct options *options, const char *role)
+{
+	cJSON *status = NULL;
+	enum exit_code result = client_status(options, &status);
+	const cJSON *nodes = view_get(view_named(view_get(status, "roles"), role), "nodes");
+
+	/* An unknown role has no nodes; the daemon refuses it. */
+	if (result == EXIT_DONE)
+		result =
+		    move_to(options, role, view_text(cJSON_GetArrayItem(nodes, 0), "member", NULL));
+	cJSON_Delete(status);
+	return result;
+}
+
 enum exit_code command_move(const struct options *options)
 {
 	const char *role = options->operands[0], *target = options->operands[1];
 
-	return options->wait ? move_and_wait(options, role, target, NULL)
-	                     : client_command(options, "move", role, target);
+	if (options->home && target != NULL) {
+		(void)fputs("failoverd: move: expected NODE or --home, not both\n", stderr);
+		return EXIT_USAGE;
+	}
+	return options->home ? move_home(options, role) : move_to(options, role, target);
 }

@@ -116,6 +116,8 @@ static const struct option table[OPTIONS] = {
                         offsetof(struct options, dry_run)},
     [OPTION_FAILBACK] = {"--failback", NULL, NULL, "then move back the roles that prefer it",
                          offsetof(struct options, failback)},
+    [OPTION_HOME] = {"--home", NULL, NULL, "to the node that the role lists first",
+                     offsetof(struct options, home)},
     [OPTION_FOR] = {"--for", "TIME", set_for, "for how long (30m); 0 ends it now", 0},
     [OPTION_NOTE] = {"--note", "TEXT", NULL, "why, for others who look at the status",
                      offsetof(struct options, note)},

@@ -65,6 +65,7 @@ enum option_kind {
 	OPTION_STORE_USER,
 	OPTION_CLUSTERS,
 	OPTION_OF_CLUSTER,
+	OPTION_HOME,
 	OPTION_HELP,
 };
 enum { OPTIONS = OPTION_HELP + 1, OPERANDS_MAX = 2 * MEMBERS_MAX };
@@ -94,6 +95,7 @@ struct options {
 	bool expired;
 	bool dry_run;
 	bool failback;
+	bool home;
 	bool has_timing;
 	struct span timing;   /* measure it for so long; 0: since the daemon started */
 	struct span duration; /* of a maintenance */

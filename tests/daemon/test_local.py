@@ -244,6 +244,17 @@ def test_a_standby_without_the_agent_is_not_ready_but_tries_as_the_last_node(clu
     until(lambda: "web: acquired" in cluster.beta.log, "beta tries")
 
 
+def test_a_move_home_ends_the_placement(cluster):
+    cluster.start().owned("alpha")
+    assert cluster.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
+    assert "not both" in cluster.alpha.ask("move", "web", "beta", "--home").stderr
+    assert "there is no role wbe" in cluster.alpha.ask("move", "wbe", "--home").stderr
+    for _ in range(2): # the second one finds it at home
+        result = cluster.alpha.ask("move", "web", "--home", "--wait")
+        role, = cluster.alpha.status()["roles"]
+        assert (result.returncode, role["owner"], role["placed"]) == (DONE, "alpha", False), result
+
+
 def test_a_role_in_maintenance_stays_where_it_is(cluster):
     cluster.start().owned("alpha")
     result = cluster.beta.ask("maintenance", "web")
