@@ -58,6 +58,7 @@ enum exit_code command_pause(const struct options *options);
 enum exit_code command_drain(const struct options *options);
 enum exit_code command_maintenance(const struct options *options);
 enum exit_code command_rehearse(const struct options *options);
+enum exit_code command_explain(const struct options *options);
 enum exit_code command_what_if(const struct options *options);
 enum exit_code command_history(const struct options *options);
 enum exit_code command_why(const struct options *options);

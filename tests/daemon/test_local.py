@@ -255,6 +255,19 @@ def test_a_move_home_ends_the_placement(cluster):
         assert (result.returncode, role["owner"], role["placed"]) == (DONE, "alpha", False), result
 
 
+def test_explain_tells_the_standing_of_each_node(cluster):
+    def explains(text):
+        until(lambda: cluster.w1.ask("explain", "web").stdout == text, text)
+    cluster.start().owned("alpha")
+    explains("alpha: owns it\nbeta: would acquire it next\n")
+    assert cluster.w1.ask("stop", "web").returncode == DONE
+    stopped = "stopped by an operator: no node acquires it until it is started\n"
+    explains(stopped + "alpha: would acquire it next\nbeta: ready, but listed later\n")
+    assert cluster.w1.ask("pause", "alpha").returncode == DONE
+    explains(stopped + "alpha: not ready: paused\nbeta: would acquire it next\n")
+    assert cluster.w1.ask("explain", "wbe").returncode == REFUSED
+
+
 def test_a_role_in_maintenance_stays_where_it_is(cluster):
     cluster.start().owned("alpha")
     result = cluster.beta.ask("maintenance", "web")

@@ -34,6 +34,7 @@ def test_what_may_not_share_the_last_node_stays_down_and_says_why(shop):
     reason = "never on the same node as db"
     assert f"test is down: it has no owner: {reason}" in shop.command(left, "status")[1]
     assert reason in shop.command(left, "status", "test")[1]
+    assert f"{left}: not ready: constraint: {reason}" in shop.must(left, "explain", "test")
 
 
 def test_a_drained_node_hands_a_pair_over_together(make):
