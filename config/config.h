@@ -187,9 +187,9 @@ struct config_match {
 	struct command command;
 	char version[CONFIG_PATH_BYTES];
 	char certificate[CONFIG_PATH_BYTES];
-	uint8_t compare;                     /* set of match_part; 0: the fingerprint */
-	char private_key[CONFIG_PATH_BYTES]; /* of the certificate; "": it is not checked */
-	char registry[CONFIG_PATH_BYTES];    /* a value, "HKLM\KEY\NAME" */
+	uint8_t compare;                         /* set of match_part; 0: the fingerprint */
+	char private_key[CONFIG_PATH_BYTES];     /* of the certificate; "": it is not checked */
+	char registry[CONFIG_PATH_BYTES];        /* a value, "HKLM\KEY\NAME" */
 	char service_account[CONFIG_PATH_BYTES]; /* of Windows: its account counts */
 	char user[NAME_BYTES]; /* of the command or program, or who needs the key */
 	struct span interval;  /* from one run of it to the next */
@@ -213,6 +213,7 @@ struct config {
 	enum config_use gate;          /* of packets */
 	struct command notify;         /* is run for each event that people are to know of */
 	char notify_user[NAME_BYTES];  /* as whom; "": as the daemon */
+	struct span notify_timeout;    /* it is killed after this */
 	bool recording;                /* of what enters the member, for `replay` */
 	enum config_escalate escalate; /* what is done when a release does not succeed in time */
 	struct span clock_warn; /* 0: CLOCK_WARN_MS; how far a wall clock may be off, as the next */

@@ -24,9 +24,12 @@ static void explain(struct daemon *daemon, const struct effect *effect)
 {
 	const struct setup *setup = &daemon->config.setup;
 	const uint8_t previous = effect->as.resources.previous;
+	const char *owner = previous == NO_MEMBER ? "" : setup->members[previous].name;
 
 	runner_explain(daemon->runner, effect->as.resources.role, effect->as.resources.cause,
-	               previous == NO_MEMBER ? "" : setup->members[previous].name);
+	               owner);
+	notifier_explain(daemon->notifier, effect->as.resources.role, effect->as.resources.cause,
+	                 owner);
 }
 
 static void apply_start(struct daemon *daemon, const struct effect *effect)

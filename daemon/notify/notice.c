@@ -45,14 +45,14 @@ enum event_id notice_id(enum note_kind kind)
 }
 
 /* A member that starts hears every other one for the first time: that is no recovery. */
-static bool is_news(struct notice_losses *losses, const struct note *note)
+static bool is_news(struct notice_past *past, const struct note *note)
 {
 	const struct event *event = &events[note->kind];
 	if (event->thing == THING_NONE)
 		return event->id != 0;
 	if (event->thing == THING_MEMBER && note->peer >= MEMBERS_MAX)
 		return false;
-	bool *lost = event->thing == THING_QUORUM ? &losses->quorum : &losses->members[note->peer];
+	bool *lost = event->thing == THING_QUORUM ? &past->quorum : &past->members[note->peer];
 	const bool was_lost = *lost;
 	*lost = !event->is_back;
 	return was_lost || !event->is_back;
@@ -61,18 +61,27 @@ static bool is_news(struct notice_losses *losses, const struct note *note)
 static void add(struct notice *notice, const char *name, const char *value)
 {
 	const size_t used = strlen(notice->lines), room = sizeof notice->lines - used;
-	const int length = snprintf(notice->lines + used, room, "%s%s\n", name, value);
+	const int length =
+	    snprintf(notice->lines + used, room, "%s%s\n", name, value != NULL ? value : "");
 	if (length < 0 || (size_t)length >= room)
 		notice->lines[used] = '\0';
 }
 
-bool notice_make(const struct config *config, struct notice_losses *losses, const struct note *note,
+/* A failure and the end of a lease are noted before the release that they cause. */
+static const char *reason_of(const struct notice_past *past, const struct note *note, uint8_t role)
+{
+	if (note->kind == NOTE_FAILED_HERE || note->kind == NOTE_LEASE_OVER)
+		return note_word(note->kind);
+	return past->reasons[role];
+}
+
+bool notice_make(const struct config *config, struct notice_past *past, const struct note *note,
                  const char *text, int64_t time, struct notice *notice)
 {
 	const struct setup *setup = &config->setup;
 	const uint8_t role = note->role != 0 ? setup_role_of(setup, note->role) : ROLES_MAX;
 	char number[24];
-	if (!is_news(losses, note))
+	if (!is_news(past, note))
 		return false;
 	memset(notice, 0, sizeof *notice);
 	add(notice, "FAILOVERD_EVENT=", note_word(note->kind));
@@ -82,6 +91,10 @@ bool notice_make(const struct config *config, struct notice_losses *losses, cons
 		add(notice, ROLE, setup->roles[role].name);
 		(void)snprintf(number, sizeof number, "%" PRIu64, note->epoch);
 		add(notice, "FAILOVERD_EPOCH=", number);
+	}
+	if (role < setup->role_count && note->kind != NOTE_UNOWNED) {
+		add(notice, "FAILOVERD_REASON=", reason_of(past, note, role));
+		add(notice, "FAILOVERD_PREVIOUS_OWNER=", past->previous_owners[role]);
 	}
 	if (note->peer < setup->member_count)
 		add(notice, "FAILOVERD_MEMBER=", setup->members[note->peer].name);

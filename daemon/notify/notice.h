@@ -20,10 +20,13 @@ struct notice {
 	char lines[NOTICE_BYTES];
 };
 
-/* The losses that were reported. Only these are reported as recovered. */
-struct notice_losses {
+/* What a notice needs to know of earlier events. */
+struct notice_past {
+	/* The losses that were reported. Only these are reported as recovered. */
 	bool quorum;
 	bool members[MEMBERS_MAX];
+	/* Of the last start or release of each role here; borrowed. NULL: there was none. */
+	const char *reasons[ROLES_MAX], *previous_owners[ROLES_MAX];
 };
 
 /* The number of that event for the log of the host; EVENT_ID_OTHER: it is none. */
@@ -31,7 +34,7 @@ enum event_id notice_id(enum note_kind kind);
 
 /* Fills in *notice; false: the note needs none. `text` is the line of the log, `time` in seconds
  * since 1970. */
-bool notice_make(const struct config *config, struct notice_losses *losses, const struct note *note,
+bool notice_make(const struct config *config, struct notice_past *past, const struct note *note,
                  const char *text, int64_t time, struct notice *notice);
 
 /* The command to run: that of the role, else that of the cluster. NULL: none is set. */

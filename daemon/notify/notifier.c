@@ -30,14 +30,12 @@ enum {
 };
 
 static const char FILE_NAME[] = "notices";
-/* A command that hangs is killed after this. */
-static const struct span TIME_LIMIT = {60 * 1000000000LL};
 static const struct span RETRY_FIRST = {1000000000LL}, RETRY_MAX = {300 * 1000000000LL};
 
 struct notifier {
 	struct notifier_settings settings;
 	char path[FILE_PATH_BYTES];
-	struct notice_losses losses;
+	struct notice_past past;
 	struct notice notices[NOTICES_MAX]; /* a ring */
 	unsigned first, count;
 	bool is_first_told; /* its command runs or has run */
@@ -223,11 +221,12 @@ static void succeed(struct notifier *notifier)
 
 static void describe(struct notifier *notifier, const struct program_end *end)
 {
-	char how[64], *why = notifier->why;
+	char how[64], limit[SPAN_TEXT_BYTES], *why = notifier->why;
+	span_text(notifier->settings.config->notify_timeout, limit);
 	if (end->problem[0] != '\0')
 		snprintf(how, sizeof how, "could not be run");
 	else if (notifier->is_late)
-		snprintf(how, sizeof how, "was killed after a minute");
+		snprintf(how, sizeof how, "was killed after %s", limit);
 	else if (end->child.exited)
 		snprintf(how, sizeof how, "exited with status %d", end->child.status);
 	else
@@ -303,7 +302,7 @@ static void run_next(struct notifier *notifier)
 			try_later(notifier);
 			return;
 		}
-		timer_set(notifier->limit, TIME_LIMIT);
+		timer_set(notifier->limit, notifier->settings.config->notify_timeout);
 	}
 }
 
@@ -350,6 +349,15 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 	return CODE_OK;
 }
 
+void notifier_explain(struct notifier *notifier, uint8_t role, const char *reason,
+                      const char *previous_owner)
+{
+	if (notifier == NULL)
+		return;
+	notifier->past.reasons[role] = reason;
+	notifier->past.previous_owners[role] = previous_owner;
+}
+
 void notifier_tell(struct notifier *notifier, const struct note *note, const char *text)
 {
 	struct notice notice;
@@ -357,7 +365,7 @@ void notifier_tell(struct notifier *notifier, const struct note *note, const cha
 	if (notifier == NULL)
 		return;
 	(void)uv_gettimeofday(&now);
-	if (!notice_make(notifier->settings.config, &notifier->losses, note, text, now.tv_sec,
+	if (!notice_make(notifier->settings.config, &notifier->past, note, text, now.tv_sec,
 	                 &notice) ||
 	    notice_command(notifier->settings.config, &notice) == NULL)
 		return;

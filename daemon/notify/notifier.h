@@ -32,6 +32,10 @@ struct notifier_settings {
  * told. Blocks for reading a file. */
 enum code notifier_open(struct notifier **notifier, const struct notifier_settings *settings,
                         struct error *error);
+/* Why the role starts or is released here, and which node owned it before, for the notices that
+ * follow. Both are borrowed until closed. Accepts NULL. */
+void notifier_explain(struct notifier *notifier, uint8_t role, const char *reason,
+                      const char *previous_owner);
 /* `text`: the line of the log. Does not block. Accepts NULL. */
 void notifier_tell(struct notifier *notifier, const struct note *note, const char *text);
 /* How many wait; `why`: what the last command said if it failed, else "". Accepts NULL. */

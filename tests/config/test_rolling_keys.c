@@ -68,6 +68,7 @@ static const struct edit {
     {SECTION_CLUSTER, "escalate", "[cluster]", "[cluster]\nescalate = reboot", SAME},
     {SECTION_CLUSTER, "notify", "[cluster]", "[cluster]\nnotify = /opt/tell", SAME},
     {SECTION_CLUSTER, "notify_user", "[cluster]", "[cluster]\nnotify_user = mail", SAME},
+    {SECTION_CLUSTER, "notify_timeout", "[cluster]", "[cluster]\nnotify_timeout = 9s", SAME},
     {SECTION_CLUSTER, "recording", "[cluster]", "[cluster]\nrecording = no", SAME},
     {SECTION_CLUSTER, "clock_warn", "[cluster]", "[cluster]\nclock_warn = 9s", SAME},
     {SECTION_CLUSTER, "clock_refuse", "[cluster]", "[cluster]\nclock_refuse = 9s", SAME},

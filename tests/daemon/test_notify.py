@@ -9,7 +9,7 @@ import threading
 
 import pytest
 
-from local import DONE, PATIENCE, USER, until
+from local import DONE, PATIENCE, USER, runs, until
 
 
 @pytest.fixture(name="told")
@@ -19,6 +19,7 @@ def told_cluster(cluster):
     script.write_text(f"""#!/bin/sh
 cd {cluster.path}
 test ! -e broken || {{ echo "no mail today"; exit 3; }}
+test ! -e hangs || {{ trap '' TERM; sleep 600 & echo $! >>"hung-$FAILOVERD_NODE"; wait; }}
 env | grep '^FAILOVERD_' >"last-$FAILOVERD_NODE"
 echo "$FAILOVERD_EVENT $FAILOVERD_ROLE$FAILOVERD_MEMBER" >>"told-$FAILOVERD_NODE"
 """)
@@ -46,6 +47,22 @@ def test_people_hear_of_a_takeover_in_its_order(told):
     told.owned("beta")
     until(lambda: "up web" in lines(told.beta), "beta tells that web is up")
     assert lines(told.beta) == ["member-lost alpha", "up web"]
+    assert {"FAILOVERD_REASON=takeover", "FAILOVERD_PREVIOUS_OWNER=alpha"} <= set(
+        lines(told.beta, "last"))
+    assert told.beta.ask("stop", "web").returncode == DONE
+    until(lambda: "released web" in lines(told.beta), "beta tells that web is down")
+    assert "FAILOVERD_REASON=stop" in lines(told.beta, "last")
+
+
+def test_a_command_that_hangs_is_killed_and_run_again(told):
+    told.config.write_text(told.config.read_text().replace("notify =",
+                                                           "notify_timeout = 2s\nnotify ="))
+    (told.path / "hangs").touch()
+    told.start().owned("alpha")
+    pid = until(lambda: lines(told.alpha, "hung"), "the command hangs")[0]
+    (told.path / "hangs").unlink()
+    until(lambda: "up web" in lines(told.alpha), "the event is not lost")
+    assert "the command was killed after 2s" in told.alpha.log and not runs(pid)
 
 
 def test_nothing_is_lost_while_the_command_fails_and_the_daemon_restarts(told):
