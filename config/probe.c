@@ -312,3 +312,18 @@ const struct config_probe *probe_next(const struct config *config, uint8_t resou
 		probe++;
 	return probe < config->probes + config->probe_count ? probe : NULL;
 }
+
+/* A resource may hang just after it has answered. Then one interval passes, and `fall` runs time
+ * out back to back: the default fits all that into `fall` intervals. It does not cut a run to less
+ * than a second, which a busy host may need to start a process. */
+struct span probe_time_limit(const struct config_resource *resource)
+{
+	const struct span interval = resource->probe_interval, second = span_ms(1000);
+	const int64_t fall = resource->probe_fall;
+	if (resource->probe_timeout.ns > 0)
+		return resource->probe_timeout;
+	if (fall <= 1 || interval.ns <= second.ns)
+		return interval;
+	const int64_t seconds = interval.ns * (fall - 1) / fall / second.ns;
+	return seconds > 1 ? span_times(second, seconds) : second;
+}

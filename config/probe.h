@@ -51,3 +51,6 @@ void probe_format(const struct config_probe *probe, struct text *out);
 /* The probe of this resource behind `before`, or the first for NULL. NULL: there are no more. */
 const struct config_probe *probe_next(const struct config *config, uint8_t resource,
                                       const struct config_probe *before);
+
+/* How long one run of a probe of this resource may take. */
+struct span probe_time_limit(const struct config_resource *resource);

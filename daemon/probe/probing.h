@@ -4,8 +4,8 @@
  * of them have succeeded, and that it failed when one of them has, like what its kind reports.
  * Knows what makes a resource fail, and not what follows from that (group.h).
  *
- * Each probe runs every probe_interval, and has that long to answer. So a resource that does not
- * answer any more is reported within (probe_fall + 1) times probe_interval.
+ * Each probe runs every probe_interval, and has probe_timeout to answer. So a resource that hangs
+ * is reported within probe_interval plus probe_fall times probe_timeout.
  */
 #pragma once
 

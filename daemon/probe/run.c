@@ -34,6 +34,11 @@ static struct span interval_of(const struct probe_run *run)
 	return run->options.resource->config->probe_interval;
 }
 
+static struct span limit_of(const struct probe_run *run)
+{
+	return probe_time_limit(run->options.resource->config);
+}
+
 /* The last thing that is done about a run: who hears it may end or begin all. */
 static void answer(const struct probe_run *run, const char *reason)
 {
@@ -104,7 +109,7 @@ static void begin(struct probe_run *run)
 	struct error error;
 	run->has_answered = run->is_due = false;
 	run->began = platform_now();
-	timer_set(run->timer, interval_of(run));
+	timer_set(run->timer, limit_of(run));
 	if (start(run, &error) == CODE_OK)
 		return;
 	set_next(run, false);
@@ -121,12 +126,12 @@ static void on_timer(void *context)
 	}
 	const bool is_late = !run->has_answered, was_due = run->is_due;
 	run->has_answered = run->is_due = true;
-	timer_set(run->timer, interval_of(run));
+	timer_set(run->timer, limit_of(run));
 	if (is_late)
 		task_kill(run->task);
 	if (!is_late && !was_due)
 		return;
-	span_text(interval_of(run), limit);
+	span_text(limit_of(run), limit);
 	(void)snprintf(reason, sizeof reason,
 	               is_late ? "no answer within %s" : "killed, and still there after %s", limit);
 	answer(run, reason);

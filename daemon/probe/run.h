@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * One probe, run again and again as a process of its own, never two at a time. A run that takes
- * longer than the interval is killed with everything it started, and has failed. Knows what a
+ * too long is killed with everything it started, has failed, and is repeated at once. Knows what a
  * failure is, and not how many matter.
  */
 #pragma once

@@ -122,6 +122,8 @@ static const struct edit {
     {SECTION_RESOURCE, "probe", "localhost:80", "localhost:81", DEFINITION},
     {SECTION_RESOURCE, "probe_interval", "[resource web]", "[resource web]\nprobe_interval = 9s",
      DEFINITION},
+    {SECTION_RESOURCE, "probe_timeout", "[resource web]", "[resource web]\nprobe_timeout = 2s",
+     DEFINITION},
     {SECTION_RESOURCE, "probe_rise", "[resource web]", "[resource web]\nprobe_rise = 2",
      DEFINITION},
     {SECTION_RESOURCE, "probe_fall", "[resource web]", "[resource web]\nprobe_fall = 2",

@@ -238,12 +238,14 @@ def test_check_looks_at_what_probes_run_and_computes_when_they_notice(host):
     result = host.check()
     assert result.code == DONE, result.text
     assert "ok       app probe: /bin/true" in result.out, result.out
-    assert "app probes: a resource that does not answer has failed within 20s" in result.out
+    assert "app probes: a resource that does not answer has failed within 14s" in result.out
     host.write(host.good() + "probe = exec /nowhere/check\nprobe_fall = 1\nprobe_interval = 1s\n")
     result = host.check()
     assert result.code == REFUSED
     assert "MISSING  app probe: /nowhere/check: No such file or directory" in result.out, result.out
     assert "has failed within 2s" in result.out
+    host.write(host.good() + "probe = exec /bin/true\nprobe_timeout = 1s\n")
+    assert "has failed within 8s" in host.check().out
 
 
 def test_check_names_the_line_of_a_probe_that_cannot_be_meant(host):

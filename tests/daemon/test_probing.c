@@ -156,6 +156,29 @@ START_TEST(a_probe_that_hangs_is_killed_and_has_failed)
 }
 END_TEST
 
+static bool was_asked_twice(struct stage *stage)
+{
+	char text[TEXT_BYTES];
+	return strlen(stage_file(stage, "runs", text, sizeof text)) >= 2;
+}
+
+START_TEST(a_run_that_times_out_is_repeated_without_waiting_for_the_interval)
+{
+	struct stage *stage = stage_new();
+	struct config_resource *resource =
+	    web(stage, "/bin/sleep 60", "exec /bin/sh -c 'echo >>runs; exec sleep 60'");
+	resource->probe_interval = span_ms(3600 * 1000);
+	resource->probe_timeout = span_ms(INTERVAL_MS);
+	resource->start_timeout = span_ms(60 * 1000);
+	stage_open(stage);
+	runner_start(stage->runner, 0, 1);
+	stage_until(stage, was_asked_twice, "the probe runs again");
+	ck_assert_ptr_nonnull(strstr(stage_view(stage, "web").detail, "no answer within 400ms"));
+	stage_release(stage, 0, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 /* Fault 47: a check forks. */
 START_TEST(what_a_probe_leaves_behind_is_killed)
 {
@@ -292,8 +315,7 @@ START_TEST(the_run_of_an_earlier_life_is_ended_without_a_word)
 	const int64_t pid = written_pid(stage);
 	stage_forget(stage);
 	ck_assert(stage_is_alive(pid));
-	ck_assert_msg(stage_clean(stage, adopted, report, &error) == CODE_OK, "%s",
-	              error.text);
+	ck_assert_msg(stage_clean(stage, adopted, report, &error) == CODE_OK, "%s", error.text);
 	ck_assert_str_eq(report, "");
 	ck_assert(!stage_is_alive(pid));
 	stage_again(stage);
@@ -328,6 +350,7 @@ int main(int argc, char **argv)
 	    a_resource_that_does_not_answer_any_more_is_restarted_in_place,
 	    a_single_failure_is_only_reported,
 	    a_probe_that_hangs_is_killed_and_has_failed,
+	    a_run_that_times_out_is_repeated_without_waiting_for_the_interval,
 	    what_a_probe_leaves_behind_is_killed,
 	    ten_megabytes_of_output_are_read_and_not_logged,
 	    a_stop_waits_until_the_probe_has_gone,

@@ -252,6 +252,8 @@ static void write_limits(struct sheet *sheet, const struct tracked *tracked, enu
 	}
 	span_text(span_ms((int64_t)(interval_s * 1000)), text);
 	sheet_key(sheet, "probe_interval", "%s", text);
+	if (tracked->fall > 1 && interval_s > 1) /* the default would be shorter */
+		sheet_key(sheet, "probe_timeout", "%.0fs", interval_s);
 	sheet_key(sheet, "probe_fall", "%.0f", tracked->fall > 1 ? tracked->fall : 1);
 	sheet_key(sheet, "probe_standby", "yes ; on every node, as keepalived did");
 	sheet_key(sheet, "restart", "none ; a failure moves the role");

@@ -24,11 +24,11 @@ static void check_library(struct check *check, const struct config_resource *res
 		check_lack(check, row, &error);
 }
 
-/* Each run may take an interval, and one has just succeeded. */
+/* One run has just succeeded, and those after it time out back to back. */
 static void tell_limit(const struct config_resource *resource)
 {
-	const struct span limit =
-	    span_times(resource->probe_interval, resource->probe_fall + INT64_C(1));
+	const struct span limit = span_plus(
+	    resource->probe_interval, span_times(probe_time_limit(resource), resource->probe_fall));
 	char row[ROW_BYTES], time[SPAN_TEXT_BYTES], text[SPAN_TEXT_BYTES + 64];
 
 	(void)snprintf(row, sizeof row, "%s probes", resource->name);
