@@ -15,6 +15,7 @@
 #include "proto/rank.h"
 #include "proto/request.h"
 #include "proto/retire.h"
+#include "proto/retry.h"
 #include "proto/sharing.h"
 #include "proto/step.h"
 
@@ -166,6 +167,9 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 		obstacle = OBSTACLE_DISK;
 	if (obstacle == OBSTACLE_NONE && flapping_holds_back(step, r))
 		obstacle = OBSTACLE_FLAPPING;
+	if (obstacle == OBSTACLE_NONE && !candidacy_is_heir(step, r) &&
+	    !request_is_pending(m, r, REQUEST_START, step->now) && retry_holds_back(step, r))
+		obstacle = OBSTACLE_RETRIED;
 	if (obstacle == OBSTACLE_NONE && successor_goes_first(step, r))
 		obstacle = OBSTACLE_HEIR;
 	return obstacle;

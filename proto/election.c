@@ -30,13 +30,13 @@
 #include "proto/record.h"
 #include "proto/request.h"
 #include "proto/retire.h"
+#include "proto/retry.h"
 #include "proto/sharing.h"
 #include "proto/step.h"
 #include "proto/superseded.h"
 
-/* A role that failed waits this long before it tries here again, doubling up to the limit, and is
- * forgiven after it was up for as long as FORGIVEN. */
-enum { RETRY_FIRST_S = 5, RETRY_LIMIT_S = 300, FORGIVEN_S = 900, FAILURES_MAX = 100 };
+/* The failures of a role are forgiven after it was up for as long as FORGIVEN. */
+enum { FORGIVEN_S = 900, FAILURES_MAX = 100 };
 
 static void enter(struct step *step, uint8_t r, enum claim_state state)
 {
@@ -205,6 +205,8 @@ static void release_to_best(struct step *step, uint8_t r, enum release_reason re
 	bool hands_over = reason == RELEASE_LEAVE || !disarm_is_on(step->m, step->now);
 	uint8_t best = hands_over ? rank_best_other(step->m, r, step->now) : NO_MEMBER;
 	struct constraint constraint = placement_forbids(step->m, r, step->m->setup->self);
+	if (reason == RELEASE_FAILED && retry_is_shared(step->m, r, best))
+		best = NO_MEMBER;
 	if (constraint.kind == CONSTRAINT_WITH)
 		best = member_index(step->m, step->m->roles[constraint.role].claim.successor);
 	election_release(step, r, reason, best == NO_MEMBER ? 0 : step->m->setup->members[best].id);
@@ -362,14 +364,6 @@ void election_released(struct step *step, uint8_t r, uint64_t epoch)
 		role->successor_placed = claim->placed;
 		role->successor_until = instant_plus(step->now, span_times(m->timing.heartbeat, 3));
 	}
-}
-
-static struct span retry_after(uint8_t failures)
-{
-	int64_t seconds = RETRY_FIRST_S;
-	for (uint8_t i = 1; i < failures && seconds < RETRY_LIMIT_S; i++)
-		seconds *= 2;
-	return span_ms((seconds < RETRY_LIMIT_S ? seconds : RETRY_LIMIT_S) * 1000);
 }
 
 void election_failed(struct step *step, uint8_t r, uint64_t epoch)

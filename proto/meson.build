@@ -59,6 +59,7 @@ proto_sources = files(
   'relearn.c',
   'request.c',
   'retire.c',
+  'retry.c',
   'roles.c',
   'auth.c',
   'candidacy.c',

@@ -144,8 +144,9 @@ enum obstacle {
 	OBSTACLE_FENCE_FAILED, /* this node could not, and waits before it tries again */
 	OBSTACLE_NO_FENCE,     /* this node has no way to */
 	OBSTACLE_FLAPPING,     /* it was lost too often; see flapping.c */
+	OBSTACLE_RETRIED,      /* by its last owner, as it fails here too; see retry.c */
 };
-enum { OBSTACLES = OBSTACLE_FLAPPING + 1 };
+enum { OBSTACLES = OBSTACLE_RETRIED + 1 };
 
 /* Never NULL. */
 const char *obstacle_text(enum obstacle obstacle);

@@ -139,6 +139,7 @@ const char *obstacle_word(enum obstacle obstacle)
 	    [OBSTACLE_FENCE_FAILED] = "fence-failed",
 	    [OBSTACLE_NO_FENCE] = "no-fence",
 	    [OBSTACLE_FLAPPING] = "failover-limit",
+	    [OBSTACLE_RETRIED] = "shared-cause",
 	};
 	assert((unsigned)obstacle < OBSTACLES);
 	return words[obstacle];

@@ -86,7 +86,7 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	    view->obstacle == OBSTACLE_DISARMED || view->obstacle == OBSTACLE_BOOT ||
 	    view->obstacle == OBSTACLE_FENCING || view->obstacle == OBSTACLE_FENCE_TURN ||
 	    view->obstacle == OBSTACLE_FENCE_FAILED || view->obstacle == OBSTACLE_NO_FENCE ||
-	    view->obstacle == OBSTACLE_FLAPPING;
+	    view->obstacle == OBSTACLE_FLAPPING || view->obstacle == OBSTACLE_RETRIED;
 	const uint8_t stopping = stopping_on(from, view);
 	char sentence[SENTENCE_BYTES], constraint[CONSTRAINT_TEXT_BYTES];
 

@@ -268,6 +268,14 @@ def test_explain_tells_the_standing_of_each_node(cluster):
     assert cluster.w1.ask("explain", "wbe").returncode == REFUSED
 
 
+def test_a_role_that_fails_on_every_node_is_said_to_have_a_shared_cause(cluster):
+    cluster.config.write_text(cluster.config.read_text().replace("/bin/sleep 1000",
+                                                                 "/bin/false\nrestart = none"))
+    cluster.start()
+    until(lambda: any("web failed on every node: look for a shared cause" in warning
+                      for warning in (cluster.w1.status() or {}).get("warnings", [])), "it is said")
+
+
 def test_a_role_in_maintenance_stays_where_it_is(cluster):
     cluster.start().owned("alpha")
     result = cluster.beta.ask("maintenance", "web")

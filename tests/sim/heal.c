@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "proto/retry.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/constraints.h"
 
@@ -193,8 +194,7 @@ static bool agreed_wanted(const struct run *run, uint8_t role, enum wanted *want
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		const struct host *host = &world->hosts[h];
 		if (!run->in_core[h] || world->plan.members[h].is_passive ||
-		    role >= host->setup.role_count ||
-		    world->plan.members[h].has_other_file)
+		    role >= host->setup.role_count || world->plan.members[h].has_other_file)
 			continue;
 		if (host->state != HOST_RUNNING)
 			return false;
@@ -221,9 +221,11 @@ static int64_t back_off(const struct run *run, uint8_t role)
 			continue;
 		const struct host *host = &world->hosts[h];
 		const struct role *its = &host->member->roles[role];
-		int64_t left = instant_since(instant_later(its->retry_at, its->lease_retry_at),
-		                             clock_show(&host->clock, world->now))
-		                   .ns;
+		struct instant at = instant_later(its->retry_at, its->lease_retry_at);
+		if (its->failures >= RETRY_SHARED_FAILURES) /* it may wait for the last owner */
+			at = instant_later(
+			    at, instant_plus(its->failed_at, span_ms(RETRY_LIMIT_S * 1000)));
+		int64_t left = instant_since(at, clock_show(&host->clock, world->now)).ns;
 		if (found == INT64_MAX || (left > found) == counts_last)
 			found = left < 0 ? 0 : left;
 	}
