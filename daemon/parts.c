@@ -4,7 +4,6 @@
  */
 #include "daemon/parts.h"
 
-#include "config/print.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/events.h"
 #include "daemon/file.h"
@@ -24,18 +23,11 @@ static bool replace(void *context)
 	return guard_link_replace(&daemon->guard_link);
 }
 
-static void maintain(void *context, uint8_t role, struct span limit, const char *note)
+static void maintain(void *context, uint8_t role, uint8_t scope, const struct maintenance *time)
 {
 	struct daemon *daemon = context;
-	struct maintenance maintenance = {.until = instant_plus(platform_now(), limit)};
-	char span[SPAN_TEXT_BYTES];
 
-	(void)snprintf(maintenance.note, sizeof maintenance.note, "%s", note);
-	span_text(limit, span);
-	log_write(daemon->log, LEVEL_WARNING,
-	          "role %s: in maintenance for %s: failures have no consequences%s%s",
-	          daemon->config.setup.roles[role].name, span, note[0] != '\0' ? ": " : "", note);
-	runner_maintain(daemon->runner, role, &maintenance);
+	runner_maintain(daemon->runner, role, scope, time);
 }
 
 static void rehearsed(void *context, uint8_t role, struct span longest)
@@ -119,9 +111,9 @@ enum code parts_open_control(struct daemon *daemon, struct error *error)
 	    .hooks = {.context = daemon,
 	              .step = step,
 	              .sources = parts_sources,
-	              .maintain = maintain,
 	              .rehearsed = rehearsed,
 	              .replace = replace},
+	    .maintenance = {.context = daemon, .maintain = maintain},
 	    .signals = {.context = daemon, .send = send_signal},
 	    .remote = &daemon->remote,
 	};

@@ -123,8 +123,8 @@ static const struct subcommand table[] = {
      "clear the failures of a role, so that it is retried at once",
      "On NODE, or on every node where it has failed. Use it once the cause is fixed: without it, "
      "a\nnode waits after each failure, longer each time."},
-    {"maintenance", "ROLE", TAKES_CLIENT | 1U << OPTION_FOR | 1U << OPTION_NOTE, 1, 1,
-     command_maintenance, "ignore failures of a role for a while, to work on its services",
+    {"maintenance", "ROLE|RESOURCE", TAKES_CLIENT | 1U << OPTION_FOR | 1U << OPTION_NOTE, 1, 1,
+     command_maintenance, "ignore failures of a role or a resource for a while, to work on it",
      "To be typed on the owner of the role. What has failed by the end is dealt with then."},
     {"explain", "ROLE", TAKES_CLIENT, 1, 1, command_explain,
      "tell which node would acquire a role next, and why no other",

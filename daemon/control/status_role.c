@@ -220,28 +220,46 @@ static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t rol
 	                            address_lifetime_is_possible(from->config->setup.timing));
 }
 
+/* Returns how much is left of it; 0: there is none. */
+static struct span warn_of_maintenance(cJSON *warnings, const char *name,
+                                       const struct maintenance *maintenance, struct instant now)
+{
+	char sentence[SENTENCE_BYTES], left[SPAN_TEXT_BYTES];
+
+	if (!instant_before(now, maintenance->until))
+		return (struct span){0};
+	const struct span span = instant_since(maintenance->until, now);
+	span_text(span_ms((span.ns / SECOND_NS + 1) * 1000), left);
+	(void)snprintf(sentence, sizeof sentence,
+	               "%s is in maintenance for another %s: failures have no consequences%s%s",
+	               name, left, maintenance->note[0] != '\0' ? ": " : "", maintenance->note);
+	json_sentence(warnings, sentence);
+	return span;
+}
+
 /* Known to the owner alone. */
 static void add_maintenance(cJSON *to, const struct status_verdict *verdict,
                             const struct status_sources *from, const char *name,
                             const struct role_view *view, struct instant now)
 {
-	const bool is_here = view->setup_role < from->config->setup.role_count &&
-	                     view->owner == from->config->setup.self;
-	const struct maintenance *maintenance =
-	    is_here ? runner_maintenance(from->runner, view->setup_role) : NULL;
-	char sentence[SENTENCE_BYTES], left[SPAN_TEXT_BYTES];
+	const struct config *config = from->config;
+	const uint8_t r = view->setup_role;
+	struct span left = {0};
 
-	if (maintenance == NULL || !instant_before(now, maintenance->until)) {
-		(void)cJSON_AddNullToObject(to, "maintenance_ms");
-		return;
+	if (r < config->setup.role_count && view->owner == config->setup.self) {
+		left =
+		    warn_of_maintenance(verdict->warnings, name,
+		                        runner_maintenance(from->runner, r, MAINTENANCE_ROLE), now);
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			(void)warn_of_maintenance(
+			    verdict->warnings,
+			    config->resources[config->roles[r].resources[i]].name,
+			    runner_maintenance(from->runner, r, i), now);
 	}
-	const struct span span = instant_since(maintenance->until, now);
-	json_ms(to, "maintenance_ms", span);
-	span_text(span_ms((span.ns / SECOND_NS + 1) * 1000), left);
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s is in maintenance for another %s: failures have no consequences%s%s",
-	               name, left, maintenance->note[0] != '\0' ? ": " : "", maintenance->note);
-	json_sentence(verdict->warnings, sentence);
+	if (left.ns > 0)
+		json_ms(to, "maintenance_ms", left);
+	else
+		(void)cJSON_AddNullToObject(to, "maintenance_ms");
 }
 
 static void add_rehearsed(cJSON *to, const struct status_sources *from, uint8_t role)

@@ -188,34 +188,12 @@ static void verb_reload(struct verbs *verbs, struct control_client *client, cons
 		               "this daemon has no guard, so it cannot be replaced while it runs");
 }
 
-/* Only the owner knows how the resources are. */
 static void verb_maintenance(struct verbs *verbs, struct control_client *client,
                              const struct verb *verb, const struct control_request *request)
 {
-	const struct setup *setup = &verbs->settings.config->setup;
-	const struct verbs_hooks *hooks = &verbs->settings.hooks;
-	const uint8_t role = names_role(&verbs->settings.config->setup, client, request->role);
-	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
-
 	(void)verb;
-	if (role == ROLES_MAX)
-		return;
-	const uint8_t owner = where_look(verbs->settings.member, role).owner;
-	if (owner != setup->self) {
-		(void)snprintf(text, sizeof text, "%s is not up on this node: %s%s", request->role,
-		               owner == NO_MEMBER ? "it has no owner" : "ask its owner, ",
-		               owner == NO_MEMBER ? "" : setup->members[owner].name);
-		control_refuse(client, text);
-		return;
-	}
-	hooks->maintain(hooks->context, role, request->limit, request->note);
-	span_text(request->limit, limit);
-	(void)snprintf(text, sizeof text,
-	               request->limit.ns > span_ms(1).ns
-	                   ? "failures of %s have no consequences for %s"
-	                   : "the maintenance of %s ends now",
-	               request->role, limit);
-	control_done(client, text);
+	maintain_request(verbs->settings.config, verbs->settings.member,
+	                 verbs->settings.maintenance, client, request);
 }
 
 static void verb_rehearsed(struct verbs *verbs, struct control_client *client,

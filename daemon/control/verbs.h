@@ -11,6 +11,7 @@
 
 #include "daemon/control/control.h"
 #include "daemon/control/followers.h"
+#include "daemon/control/maintain.h"
 #include "daemon/control/signal.h"
 #include "daemon/control/verdict_text.h"
 #include "daemon/control/watchers.h"
@@ -30,8 +31,6 @@ struct verbs_hooks {
 	void (*step)(void *context, const struct event *event);
 	/* What a status document is made of, as it is now. */
 	struct status_sources (*sources)(void *context);
-	/* Failures of the role have no consequences for so long. The role is up here. */
-	void (*maintain)(void *context, uint8_t role, struct span limit, const char *note);
 	/* The role was on all of its nodes, and down for so long at most. */
 	void (*rehearsed)(void *context, uint8_t role, struct span longest);
 	/* Ends this process soon for the program in the file. False: no guard could start it. */
@@ -43,6 +42,7 @@ struct verbs_settings {
 	const struct config *config; /* borrowed, as is the next */
 	const struct member *member;
 	struct verbs_hooks hooks;
+	struct maintain_hooks maintenance;
 	struct signal_way signals;
 	struct remote *remote; /* borrowed */
 };

@@ -21,9 +21,9 @@ enum {
 
 #define LINE_BEGIN "failoverd-maintenance 1 %s "
 
-static void name_of(const char *role, char name[FILE_NAME_BYTES])
+static void name_of(const char *subject, char name[FILE_NAME_BYTES])
 {
-	(void)snprintf(name, FILE_NAME_BYTES, "maintenance.%s", role);
+	(void)snprintf(name, FILE_NAME_BYTES, "maintenance.%s", subject);
 }
 
 static size_t begin_of(const struct boot *boot, char begin[LINE_BYTES])
@@ -33,14 +33,15 @@ static size_t begin_of(const struct boot *boot, char begin[LINE_BYTES])
 	return (size_t)snprintf(begin, LINE_BYTES, LINE_BEGIN, text);
 }
 
-struct maintenance maintenance_find(const char *run_dir, const struct boot *boot, const char *role)
+struct maintenance maintenance_find(const char *run_dir, const struct boot *boot,
+                                    const char *subject)
 {
 	char name[FILE_NAME_BYTES], path[FILE_PATH_BYTES], begin[LINE_BYTES], line[LINE_BYTES] = "";
 	struct maintenance found = {.until = INSTANT_PAST};
 	size_t length = 0, used = begin_of(boot, begin);
 	int note = 0;
 	int64_t until = 0;
-	name_of(role, name);
+	name_of(subject, name);
 	if (file_path(path, run_dir, name, NULL) != CODE_OK ||
 	    file_read(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK ||
 	    strncmp(line, begin, used) != 0 ||
@@ -54,12 +55,12 @@ struct maintenance maintenance_find(const char *run_dir, const struct boot *boot
 }
 
 enum code maintenance_record(const struct maintenance *maintenance, const char *run_dir,
-                             const struct boot *boot, const char *role, struct error *error)
+                             const struct boot *boot, const char *subject, struct error *error)
 {
 	char name[FILE_NAME_BYTES], line[LINE_BYTES];
 	size_t used = begin_of(boot, line);
 	int more = snprintf(line + used, sizeof line - used, "%" PRId64 " %s\n",
 	                    maintenance->until.ns, maintenance->note);
-	name_of(role, name);
+	name_of(subject, name);
 	return run_file_replace(run_dir, name, line, used + (size_t)more, error);
 }

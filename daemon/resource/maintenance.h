@@ -8,11 +8,15 @@
 
 #include <stdbool.h>
 
+#include "config/limits.h"
 #include "daemon/platform/platform.h"
 #include "proto/clock.h"
 #include "proto/error.h"
 
 enum { MAINTENANCE_NOTE_BYTES = 128, MAINTENANCE_MAX_MS = 24 * 3600 * 1000 };
+
+/* The scope of a maintenance is the place of one resource in its role, or the whole role. */
+enum { MAINTENANCE_ROLE = CONFIG_ROLE_RESOURCES_MAX, MAINTENANCE_SCOPES };
 
 struct maintenance {
 	struct instant until; /* INSTANT_PAST: there is none */
@@ -20,8 +24,9 @@ struct maintenance {
 };
 
 /* What an earlier life of the daemon left on this boot. Blocks for a read of a file system in
- * memory. */
-struct maintenance maintenance_find(const char *run_dir, const struct boot *boot, const char *role);
+ * memory. `subject` is the name of the role or of the resource. */
+struct maintenance maintenance_find(const char *run_dir, const struct boot *boot,
+                                    const char *subject);
 /* Without the record it ends when the daemon is replaced. */
 enum code maintenance_record(const struct maintenance *maintenance, const char *run_dir,
-                             const struct boot *boot, const char *role, struct error *error);
+                             const struct boot *boot, const char *subject, struct error *error);

@@ -20,15 +20,33 @@
 
 /* What resources say. */
 
+static bool is_covered(const struct role *role, uint8_t slot)
+{
+	return role_is_maintained(role, MAINTENANCE_ROLE) || role_is_maintained(role, slot);
+}
+
+static const char *scope_kind(uint8_t scope)
+{
+	return scope == MAINTENANCE_ROLE ? "role" : "resource";
+}
+
+static const char *scope_name(const struct role *role, uint8_t scope)
+{
+	return scope == MAINTENANCE_ROLE ? role_name(role) : role->resources[scope].config->name;
+}
+
 /* A failure in a time of maintenance has no consequences before its end. */
 static bool is_spared(struct role *role, const struct resource *resource, enum group_report report)
 {
-	if (report != REPORT_FAILED || !role_is_maintained(role) ||
+	if (report != REPORT_FAILED || !is_covered(role, resource->slot) ||
 	    role->group.slots[resource->slot].state != SLOT_UP)
 		return false;
+	const uint8_t scope =
+	    role_is_maintained(role, resource->slot) ? resource->slot : MAINTENANCE_ROLE;
 	log_write(role_log(role), LEVEL_WARNING,
-	          "resource %s: %s; ignored until the maintenance of role %s ends",
-	          resource->config->name, resource->detail, role_name(role));
+	          "resource %s: %s; ignored until the maintenance of %s %s ends",
+	          resource->config->name, resource->detail, scope_kind(scope),
+	          scope_name(role, scope));
 	role->is_spared[resource->slot] = true;
 	return true;
 }
@@ -84,14 +102,17 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .role = index_of_role,
                                                   .proven = hear_proven};
 
-static void end_maintenance(struct role *role)
+static void end_maintenance(struct role *role, uint8_t scope)
 {
-	role->maintenance.until = INSTANT_PAST;
+	role->maintenance[scope].until = INSTANT_PAST;
 	role->untold.proven = true;
 	role->site->tell_soon(role->site);
-	log_write(role_log(role), LEVEL_INFO, "role %s: the maintenance is over", role_name(role));
+	log_write(role_log(role), LEVEL_INFO, "%s %s: the maintenance is over", scope_kind(scope),
+	          scope_name(role, scope));
 	for (uint8_t i = 0; i < role->group.count; i++) {
 		struct resource *resource = &role->resources[i];
+		if (is_covered(role, i) || (scope != MAINTENANCE_ROLE && scope != i))
+			continue;
 		if (resource->proven_at.ns != INSTANT_NEVER.ns)
 			resource->proven_at = platform_now(); /* it has a lease to prove itself */
 		const bool was_spared = role->is_spared[i] && role->group.slots[i].state == SLOT_UP;
@@ -103,15 +124,23 @@ static void end_maintenance(struct role *role)
 	}
 }
 
-void role_maintain(struct role *role, const struct maintenance *maintenance)
+void role_maintain(struct role *role, uint8_t scope, const struct maintenance *maintenance)
 {
 	const struct resource_site *site = &role->site->resources;
 	struct error error;
-	role->maintenance = *maintenance;
+	const struct span left = instant_since(maintenance->until, platform_now());
+	char span[SPAN_TEXT_BYTES];
+	span_text(span_ms((left.ns / span_ms(1000).ns + 1) * 1000), span);
+	if (left.ns > span_ms(1).ns)
+		log_write(site->log, LEVEL_WARNING,
+		          "%s %s: in maintenance for %s: failures have no consequences%s%s",
+		          scope_kind(scope), scope_name(role, scope), span,
+		          maintenance->note[0] != '\0' ? ": " : "", maintenance->note);
+	role->maintenance[scope] = *maintenance;
 	role->untold.proven = true;
 	role->site->tell_soon(role->site);
-	if (maintenance_record(maintenance, site->run_dir, &site->boot, role_name(role), &error) !=
-	    CODE_OK)
+	if (maintenance_record(maintenance, site->run_dir, &site->boot, scope_name(role, scope),
+	                       &error) != CODE_OK)
 		log_write(site->log, LEVEL_WARNING, "%s", error.text);
 	role_set_alarm(role);
 }
@@ -130,8 +159,10 @@ static void on_alarm(void *context)
 {
 	struct role *role = context;
 	struct instant now = platform_now();
-	if (role_is_maintained(role) && instant_reached(now, role->maintenance.until))
-		end_maintenance(role);
+	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
+		if (role_is_maintained(role, scope) &&
+		    instant_reached(now, role->maintenance[scope].until))
+			end_maintenance(role, scope);
 	struct group_slot before[GROUP_SLOTS_MAX];
 	for (uint8_t i = 0; i < role->group.count; i++) {
 		const struct group_slot *slot = &role->group.slots[i];
@@ -186,8 +217,9 @@ static void tell_proven(const struct role *role)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
 	struct instant at = INSTANT_NEVER;
-	for (uint8_t i = 0; i < role->group.count && !role_is_maintained(role); i++)
-		at = instant_earlier(at, role->resources[i].proven_at);
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (!is_covered(role, i))
+			at = instant_earlier(at, role->resources[i].proven_at);
 	if (hooks->proven != NULL)
 		hooks->proven(hooks->context, role->index, role->group.epoch, at);
 }
@@ -273,6 +305,17 @@ bool role_is_listed(const struct setup *setup, uint8_t role)
 	return false;
 }
 
+/* The record of a role is not that of a resource with the same name. */
+static void find_maintenance(struct role *role, uint8_t scope)
+{
+	const struct resource_site *site = &role->site->resources;
+	const char *name = scope_name(role, scope);
+	for (uint8_t r = 0; scope != MAINTENANCE_ROLE && r < site->config->setup.role_count; r++)
+		if (strcmp(site->config->setup.roles[r].name, name) == 0)
+			return;
+	role->maintenance[scope] = maintenance_find(site->run_dir, &site->boot, name);
+}
+
 static enum code open_resource(struct role *role, uint8_t slot, struct error *error)
 {
 	struct resource *resource = &role->resources[slot];
@@ -287,6 +330,7 @@ static enum code open_resource(struct role *role, uint8_t slot, struct error *er
 	resource->owner = role;
 	resource->slot = slot;
 	resource->is_fit = true;
+	find_maintenance(role, slot);
 	enum code code = (is_shared ? shared_ops.open : probing_open)(resource, error);
 	return code == CODE_OK ? CODE_OK : error_wrap(error, "resource %s", resource->config->name);
 }
@@ -298,6 +342,8 @@ enum code role_open(struct role *role, struct role_site *site, uint8_t index, st
 	memset(role, 0, sizeof *role);
 	role->site = site;
 	role->index = index;
+	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
+		role->maintenance[scope].until = INSTANT_PAST;
 	role->is_listed = role_is_listed(&site->config->setup, index);
 	role->alarm = timer_open(site->resources.loop, on_alarm, role);
 	if (role->alarm == NULL)
@@ -305,8 +351,7 @@ enum code role_open(struct role *role, struct role_site *site, uint8_t index, st
 	if (!role->is_listed)
 		return CODE_OK;
 	role->untold.fitness = true;
-	role->maintenance =
-	    maintenance_find(site->resources.run_dir, &site->resources.boot, role_name(role));
+	find_maintenance(role, MAINTENANCE_ROLE);
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		fill_options(site->config, index, i, &options[i]);
 	group_init(&role->group, options, config->resource_count);

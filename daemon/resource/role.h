@@ -19,7 +19,7 @@ enum code role_adopt(struct role *role, uint64_t epoch, struct error *error);
 void role_release(struct role *role, uint64_t epoch, bool forced, struct span limit);
 unsigned role_announce(struct role *role);
 /* Replaces the one before; one whose end has passed ends it now. */
-void role_maintain(struct role *role, const struct maintenance *maintenance);
+void role_maintain(struct role *role, uint8_t scope, const struct maintenance *maintenance);
 void role_hear(struct role *role, const struct network_change *change);
 /* Calls the hooks with what there is to tell. */
 void role_tell(struct role *role);

@@ -19,9 +19,9 @@ struct log *role_log(const struct role *role)
 	return role->site->resources.log;
 }
 
-bool role_is_maintained(const struct role *role)
+bool role_is_maintained(const struct role *role, uint8_t scope)
 {
-	return role->maintenance.until.ns != INSTANT_PAST.ns;
+	return role->maintenance[scope].until.ns != INSTANT_PAST.ns;
 }
 
 /* The word of those that start or stop although their role does not. */
@@ -104,8 +104,9 @@ static void act_released(struct role *role, const struct group_act *act)
 void role_set_alarm(struct role *role)
 {
 	struct instant deadline = group_deadline(&role->group);
-	if (role_is_maintained(role))
-		deadline = instant_earlier(deadline, role->maintenance.until);
+	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
+		if (role_is_maintained(role, scope))
+			deadline = instant_earlier(deadline, role->maintenance[scope].until);
 	if (instant_before(deadline, INSTANT_NEVER))
 		timer_set(role->alarm, instant_since(deadline, platform_now()));
 	else

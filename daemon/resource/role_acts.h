@@ -10,7 +10,7 @@
 const char *role_name(const struct role *role);
 struct log *role_log(const struct role *role);
 /* Whether failures of its resources have no consequences now. */
-bool role_is_maintained(const struct role *role);
+bool role_is_maintained(const struct role *role, uint8_t scope);
 
 /* Does all that the group asks for. Resources may answer from inside, which adds to the list. */
 void role_carry_out(struct role *role);

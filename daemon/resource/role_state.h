@@ -41,7 +41,7 @@ struct role {
 	struct timer *alarm; /* owned */
 	struct untold untold;
 	struct occasion occasion; /* of the last start or release */
-	struct maintenance maintenance;
+	struct maintenance maintenance[MAINTENANCE_SCOPES];
 	bool is_spared[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */
 	bool is_dropping; /* what it adopted and does not want is not known to be down yet */
 };

@@ -84,16 +84,18 @@ void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool fo
 	role_release(&runner->roles[role], epoch, forced, limit);
 }
 
-void runner_maintain(struct runner *runner, uint8_t role, const struct maintenance *maintenance)
+void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
+                     const struct maintenance *maintenance)
 {
 	assert(role < runner->role_count);
-	role_maintain(&runner->roles[role], maintenance);
+	role_maintain(&runner->roles[role], scope, maintenance);
 }
 
-const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role)
+const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role,
+                                             uint8_t scope)
 {
 	assert(role < runner->role_count);
-	return &runner->roles[role].maintenance;
+	return &runner->roles[role].maintenance[scope];
 }
 
 void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lease)

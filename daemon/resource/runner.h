@@ -104,9 +104,11 @@ void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool fo
 /* Whether a hook is about to be called in the next turn of the loop. */
 bool runner_has_news(const struct runner *runner);
 
-/* From now on, and until its end, failures of the role's resources have no consequences. */
-void runner_maintain(struct runner *runner, uint8_t role, const struct maintenance *maintenance);
-const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role);
+/* Until its end, failures within the scope (maintenance.h) have no consequences. */
+void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
+                     const struct maintenance *maintenance);
+const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role,
+                                             uint8_t scope);
 
 /* Until when the role may be up here as far as is confirmed. Told before the start and after each
  * change. Does not block. */

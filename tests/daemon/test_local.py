@@ -289,6 +289,10 @@ def test_a_role_in_maintenance_stays_where_it_is(cluster):
     assert any("für Müller?" in w for w in cluster.alpha.status()["warnings"])
     assert cluster.alpha.ask("maintenance", "web", "--for", "0").returncode == DONE
     until(lambda: cluster.alpha.status()["roles"][0]["maintenance_ms"] is None, "it is over")
+    assert "ask its owner, alpha" in cluster.beta.ask("maintenance", "app").stderr
+    assert "no role or resource ap" in cluster.alpha.ask("maintenance", "ap").stderr
+    assert cluster.alpha.ask("maintenance", "app").returncode == DONE
+    assert [w.split()[0] for w in cluster.alpha.status()["warnings"] if "in maint" in w] == ["app"]
 
 
 def test_what_would_happen_if_members_failed(cluster):

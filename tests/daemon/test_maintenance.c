@@ -16,7 +16,7 @@ static void maintain(struct stage *stage, unsigned ms)
 {
 	struct maintenance maintenance = {.until = instant_plus(platform_now(), span_ms(ms))};
 	(void)snprintf(maintenance.note, sizeof maintenance.note, "new disks \033[31m");
-	runner_maintain(stage->runner, 0, &maintenance);
+	runner_maintain(stage->runner, 0, MAINTENANCE_ROLE, &maintenance);
 }
 
 static bool is_ignored(struct stage *stage)
@@ -83,6 +83,43 @@ START_TEST(a_script_that_is_up_again_at_the_end_is_left_alone)
 }
 END_TEST
 
+static bool is_app_ignored(struct stage *stage)
+{
+	return stage_logged(stage, "ignored until the maintenance of resource app ends");
+}
+
+static bool is_app_restarted(struct stage *stage)
+{
+	return stage_view(stage, "app").restarts == 1;
+}
+
+START_TEST(maintenance_of_a_resource_spares_no_other_and_ends_at_its_own_time)
+{
+	struct stage *stage = stage_new();
+	struct maintenance time = {.until = instant_plus(platform_now(), span_ms(3600 * 1000))};
+	stage_process(stage, 0, "db", "/bin/sleep 60");
+	stage_process(stage, 0, "app", "/bin/sleep 61");
+	stage_open(stage);
+	stage_start(stage, 0, 1);
+	runner_maintain(stage->runner, 0, 1, &time);
+	stage_forget(stage);
+	stage_again(stage);
+	stage_adopt(stage, 0, 1);
+	ck_assert_int_eq(kill((pid_t)stage_view(stage, "app").pid, SIGKILL), 0);
+	ck_assert_int_eq(kill((pid_t)stage_view(stage, "db").pid, SIGKILL), 0);
+	stage_until(stage, is_restarted, "db is started again");
+	stage_until(stage, is_app_ignored, "app is spared");
+	maintain(stage, 1);
+	stage_until(stage, is_over, "a maintenance of the role ends");
+	ck_assert(!is_app_restarted(stage));
+	time.until = platform_now();
+	runner_maintain(stage->runner, 0, 1, &time);
+	stage_until(stage, is_app_restarted, "app is started again");
+	stage_release(stage, 0, 9, false);
+	stage_close(stage);
+}
+END_TEST
+
 START_TEST(the_next_daemon_goes_on_with_it)
 {
 	struct stage *stage = stage_new();
@@ -90,11 +127,11 @@ START_TEST(the_next_daemon_goes_on_with_it)
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	maintain(stage, 3600 * 1000);
-	const struct instant until = runner_maintenance(stage->runner, 0)->until;
+	const struct instant until = runner_maintenance(stage->runner, 0, MAINTENANCE_ROLE)->until;
 	stage_forget(stage);
 	stage_again(stage);
 	stage_adopt(stage, 0, 1);
-	const struct maintenance *found = runner_maintenance(stage->runner, 0);
+	const struct maintenance *found = runner_maintenance(stage->runner, 0, MAINTENANCE_ROLE);
 	ck_assert_int_eq(found->until.ns, until.ns);
 	ck_assert_str_eq(found->note, "new disks ?[31m");
 	stage_release(stage, 0, 9, false);
@@ -123,6 +160,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_process_that_ends_is_started_again_when_the_time_is_over,
 	    a_script_that_is_up_again_at_the_end_is_left_alone,
+	    maintenance_of_a_resource_spares_no_other_and_ends_at_its_own_time,
 	    the_next_daemon_goes_on_with_it,
 	    maintenance_of_another_boot_is_over,
 	};

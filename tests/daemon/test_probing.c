@@ -276,7 +276,7 @@ static bool is_ignored(struct stage *stage)
 
 static void maintain(struct stage *stage, unsigned ms)
 {
-	runner_maintain(stage->runner, 0,
+	runner_maintain(stage->runner, 0, MAINTENANCE_ROLE,
 	                &(struct maintenance){.until = instant_plus(platform_now(), span_ms(ms))});
 }
 

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Only the owner knows how the resources are. A resource that several roles share is spared in all
+ * of them that this node owns.
+ */
+#include "daemon/control/maintain.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "daemon/control/where.h"
+
+/* What the name means for this role; MAINTENANCE_SCOPES: nothing. A role hides a resource of the
+ * same name. */
+static uint8_t scope_of(const struct config *config, uint8_t role, const char *name)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (strcmp(config->setup.roles[r].name, name) == 0)
+			return r == role ? MAINTENANCE_ROLE : MAINTENANCE_SCOPES;
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++)
+		if (strcmp(config->resources[config->roles[role].resources[i]].name, name) == 0)
+			return i;
+	return MAINTENANCE_SCOPES;
+}
+
+static void answer(const struct setup *setup, uint8_t owner, struct control_client *client,
+                   const struct control_request *request)
+{
+	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+
+	if (owner != setup->self) {
+		(void)snprintf(text, sizeof text, "%s is not up on this node: %s%s", request->role,
+		               owner == NO_MEMBER ? "it has no owner" : "ask its owner, ",
+		               owner == NO_MEMBER ? "" : setup->members[owner].name);
+		control_refuse(client, text);
+		return;
+	}
+	span_text(request->limit, limit);
+	(void)snprintf(text, sizeof text,
+	               request->limit.ns > span_ms(1).ns
+	                   ? "failures of %s have no consequences for %s"
+	                   : "the maintenance of %s ends now",
+	               request->role, limit);
+	control_done(client, text);
+}
+
+void maintain_request(const struct config *config, const struct member *member,
+                      struct maintain_hooks hooks, struct control_client *client,
+                      const struct control_request *request)
+{
+	const struct setup *setup = &config->setup;
+	struct maintenance maintenance = {.until = instant_plus(platform_now(), request->limit)};
+	char text[ERROR_TEXT_BYTES];
+	uint8_t nearest = NO_MEMBER;
+	bool is_known = false;
+
+	(void)snprintf(maintenance.note, sizeof maintenance.note, "%.*s",
+	               MAINTENANCE_NOTE_BYTES - 1, request->note);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		const uint8_t scope = scope_of(config, r, request->role);
+
+		if (scope == MAINTENANCE_SCOPES)
+			continue;
+		const uint8_t owner = where_look(member, r).owner;
+		is_known = true;
+		if (owner == setup->self || nearest == NO_MEMBER)
+			nearest = owner;
+		if (owner == setup->self)
+			hooks.maintain(hooks.context, r, scope, &maintenance);
+	}
+	if (is_known) {
+		answer(setup, nearest, client, request);
+		return;
+	}
+	(void)snprintf(text, sizeof text, "there is no role or resource %s", request->role);
+	control_refuse(client, text);
+}
