@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/act.h"
 #include "config/option.h"
 #include "tests/daemon/stage.h"
 #include "tests/suite.h"
@@ -46,6 +47,7 @@ START_TEST(an_agent_gets_what_it_needs)
 	    "start OCF_RESOURCE_INSTANCE=data",
 	    "start OCF_RESOURCE_TYPE=agent-data",
 	    "start OCF_ROOT=/usr/lib/ocf",
+	    "monitor OCF_CHECK_LEVEL=10",
 	    "monitor OCF_RESKEY_CRM_meta_interval=50",
 	    "monitor OCF_RESKEY_CRM_meta_timeout=4000",
 	    "stop OCF_RESKEY_CRM_meta_timeout=5000",
@@ -57,6 +59,7 @@ START_TEST(an_agent_gets_what_it_needs)
 	struct config_resource *data = stage_ocf(
 	    stage, 0, "data", "env | grep ^OCF_ | sort | sed \"s/^/$1 /\" >>$d/seen\n" HONEST);
 	ck_assert_int_eq(option_add(&data->parameters, "device", "/dev/a b", &error), CODE_OK);
+	act_add(&data->environment, "OCF_CHECK_LEVEL=10");
 	stage_open(stage);
 	stage_start(stage, 0, 1);
 	stage_until(stage, was_monitored, "it is monitored");
