@@ -46,6 +46,17 @@ static bool take_number(const char *value, uint16_t *number)
 	return good;
 }
 
+/* "22:00-04:30" */
+static bool take_window(const char *value, struct plan_role *role)
+{
+	unsigned from[2], to[2];
+	if (sscanf(value, "%2u:%2u-%2u:%2u", &from[0], &from[1], &to[0], &to[1]) != 4)
+		return false;
+	role->failback_from = (uint16_t)(from[0] * 60 + from[1]);
+	role->failback_to = (uint16_t)(to[0] * 60 + to[1]);
+	return true;
+}
+
 static bool take(struct plan *plan, uint8_t r, const char *word)
 {
 	static const struct {
@@ -66,6 +77,8 @@ static bool take(struct plan *plan, uint8_t r, const char *word)
 	const char *value = word_value(word, "after_timeout");
 	if (value != NULL)
 		return word_duration(value, &plan->roles[r].after_timeout.ns);
+	if ((value = word_value(word, "failback_between")) != NULL)
+		return take_window(value, &plan->roles[r]);
 	if ((value = word_value(word, "priority")) != NULL)
 		return take_number(value, &plan->roles[r].priority);
 	return take_number(word_value(word, "load"), &plan->roles[r].load);

@@ -37,6 +37,7 @@ foreach name : [
   'epochs-after-reboot',
   'failback',
   'failback-after-move',
+  'failback-between',
   'failback-flapping',
   'failover-limit',
   'fails-everywhere',

@@ -18,7 +18,7 @@ const struct verb verbs[] = {
      "no_majority=hold              of all roles\n"
      "disarm=hold                   as disarm --hold does\n"
      "r2.never_with=r1              this key of the configuration, for r2; likewise avoid, with,\n"
-     "                              after, after_timeout, load, priority\n"
+     "                              after, after_timeout, load, priority, failback_between\n"
      "n1.capacity=2                 likewise, for n1\n"
      "delay=200us                   of all links, in one direction\n"
      "seed=1                        of every jitter\n"

@@ -173,6 +173,7 @@ void host_step(struct world *world, uint8_t h, struct event *event)
 		layers_keep(world, h);
 	event->now = clock_show(&host->clock, world->now);
 	event->behind = clock_behind(&host->clock, world->now);
+	event->minute = (uint16_t)(world->now / span_ms(60 * 1000).ns % (24 * 60));
 	world->steps++;
 	if (world->plan.copy_steps != 0 && world->steps % world->plan.copy_steps == 0)
 		copy_replace(world, h);

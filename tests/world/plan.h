@@ -20,7 +20,8 @@ struct plan_role {
 	uint8_t nodes[MEMBERS_MAX];
 	bool fails_back;
 	struct span failback;
-	uint8_t failovers; /* as in setup_role */
+	uint16_t failback_from, failback_to; /* minutes of the day, which begins with the world */
+	uint8_t failovers;                   /* as in setup_role */
 	struct span failover_window;
 	bool holds;
 	bool fences;
@@ -92,10 +93,10 @@ struct plan {
 	bool tells_early;       /* and says that it is through at its beginning, which is wrong */
 	int64_t timer_late_max; /* timers fire up to this late */
 	int64_t fence_max;      /* switching a node off takes up to this; 0: nobody can */
-	int64_t fenced_return_max; /* within this it is switched on again; 0: it is not */
-	int64_t store_delay; /* about what the passive witness takes for an answer */
+	int64_t fenced_return_max;     /* within this it is switched on again; 0: it is not */
+	int64_t store_delay;           /* about what the passive witness takes for an answer */
 	unsigned store_stale_permille; /* what is read there is not the newest */
-	bool edgy;                 /* durations are often exactly at a bound */
+	bool edgy;                     /* durations are often exactly at a bound */
 	unsigned copy_steps; /* after so many a member is replaced by a copy: copy.h; 0: never */
 	bool edits;          /* files are edited, so it counts what each resource is: file.h */
 	int64_t change_max;  /* the next process, which reads another, begins within this */

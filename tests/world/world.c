@@ -85,6 +85,8 @@ static void setup_roles(const struct plan *plan, struct setup *setup, uint8_t co
 		memcpy(out->nodes, role->nodes, sizeof out->nodes);
 		out->fails_back = role->fails_back;
 		out->failback = role->failback;
+		out->failback_from = role->failback_from;
+		out->failback_to = role->failback_to;
 		out->failovers = role->failovers;
 		out->failover_window = role->failover_window;
 		out->holds = role->holds;
