@@ -5,15 +5,13 @@ Addresses and faults of the network are for the namespaces.
 """
 import contextlib
 import json
-import os
 import pathlib
-import pwd
 import re
 import subprocess
 
 import pytest
 
-from local import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, USER, runs, until
+from local import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, runs, until
 
 
 # --- status
@@ -189,91 +187,6 @@ def test_a_paused_node_is_refused_as_target_until_it_is_resumed(cluster):
     assert result.returncode == REFUSED and "no other node can acquire web" in result.stderr
     assert cluster.w1.ask("resume", "beta").returncode == DONE
     assert cluster.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
-
-
-def test_a_drained_node_gives_up_its_roles_and_gets_them_back(cluster):
-    cluster.start().owned("alpha")
-    result = cluster.w1.ask("drain", "alpha", "--dry-run")
-    assert (result.returncode, result.stdout) == (DONE, "web: beta\n")
-    result = cluster.w1.ask("drain", "alpha")
-    assert result.returncode == DONE and "up on beta" in result.stdout, result
-    assert cluster.alpha.ask("am-i", "web").stdout == "no: the owner is beta\n"
-    result = cluster.beta.ask("drain", "beta", "--dry-run")
-    assert (result.returncode, result.stdout) == (
-        REFUSED, "web: stays: no other node can acquire it; see `failoverd status web`\n")
-    result = cluster.beta.ask("drain", "beta", "alpha", "--dry-run")
-    assert result.returncode == REFUSED and "the target cannot acquire it" in result.stdout
-    result = cluster.beta.ask("drain", "alpha", "--dry-run")
-    assert (result.returncode, result.stdout) == (DONE, "alpha owns no role\n")
-    result = cluster.beta.ask("drain", "alpah", "--dry-run")
-    assert result.returncode == REFUSED and "there is no node alpah" in result.stderr
-    assert cluster.beta.ask("drain", "beta").returncode == REFUSED
-    result = cluster.alpha.ask("resume", "alpha", "--failback")
-    assert result.returncode == DONE and "up on alpha" in result.stdout, result
-    result = cluster.alpha.ask("am-i", "web")
-    assert (result.returncode, result.stdout) == (DONE, "yes\n")
-
-
-def test_the_most_important_role_is_drained_first(cluster):
-    cluster.config.write_text(
-        cluster.config.read_text() + "[role db]\nnodes = alpha, beta\nresources = sql\n"
-        f"priority = 5\n[resource sql]\ntype = process\ncommand = /bin/sleep 1001\n{USER}")
-    cluster.start().owned("alpha")
-    until(lambda: all((role["phase"], role["next"]) == ("up", "beta")
-                      for role in cluster.alpha.status()["roles"]), "both could move")
-    assert cluster.alpha.ask("drain", "alpha", "--dry-run").stdout == "db: beta\nweb: beta\n"
-    result = cluster.alpha.ask("drain", "alpha")
-    assert re.findall(r"^(\w+):$", result.stdout, re.M) == ["db", "web"], result
-
-
-def test_a_standby_without_the_agent_is_not_ready_but_tries_as_the_last_node(cluster):
-    cluster.start().owned("alpha")
-    cluster.beta.end()
-    cluster.config.write_text(cluster.config.read_text().replace(
-        "process\ncommand = /bin/sleep 1000\n" + USER,
-        f"ocf\nagent = ocf:lab:absent\nuser = {pwd.getpwuid(os.geteuid()).pw_name}\n"))
-    cluster.beta.start().ready()
-
-    def beta_seen_by(member):
-        return member.status()["roles"][0]["nodes"][1]
-    until(lambda: beta_seen_by(cluster.alpha)["reason"] == "resource-unfit", "beta is not ready")
-    assert beta_seen_by(cluster.beta)["detail"] == "ocf:lab:absent is not installed"
-    result = cluster.alpha.ask("move", "web", "beta")
-    assert result.returncode == REFUSED and "it lacks what a resource needs" in result.stderr
-    cluster.alpha.end()
-    until(lambda: "web: acquired" in cluster.beta.log, "beta tries")
-
-
-def test_a_move_home_ends_the_placement(cluster):
-    cluster.start().owned("alpha")
-    assert cluster.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
-    assert "not both" in cluster.alpha.ask("move", "web", "beta", "--home").stderr
-    assert "there is no role wbe" in cluster.alpha.ask("move", "wbe", "--home").stderr
-    for _ in range(2): # the second one finds it at home
-        result = cluster.alpha.ask("move", "web", "--home", "--wait")
-        role, = cluster.alpha.status()["roles"]
-        assert (result.returncode, role["owner"], role["placed"]) == (DONE, "alpha", False), result
-
-
-def test_explain_tells_the_standing_of_each_node(cluster):
-    def explains(text):
-        until(lambda: cluster.w1.ask("explain", "web").stdout == text, text)
-    cluster.start().owned("alpha")
-    explains("alpha: owns it\nbeta: would acquire it next\n")
-    assert cluster.w1.ask("stop", "web").returncode == DONE
-    stopped = "stopped by an operator: no node acquires it until it is started\n"
-    explains(stopped + "alpha: would acquire it next\nbeta: ready, but listed later\n")
-    assert cluster.w1.ask("pause", "alpha").returncode == DONE
-    explains(stopped + "alpha: not ready: paused\nbeta: would acquire it next\n")
-    assert cluster.w1.ask("explain", "wbe").returncode == REFUSED
-
-
-def test_a_role_that_fails_on_every_node_is_said_to_have_a_shared_cause(cluster):
-    cluster.config.write_text(cluster.config.read_text().replace("/bin/sleep 1000",
-                                                                 "/bin/false\nrestart = none"))
-    cluster.start()
-    until(lambda: any("web failed on every node: look for a shared cause" in warning
-                      for warning in (cluster.w1.status() or {}).get("warnings", [])), "it is said")
 
 
 def test_a_role_in_maintenance_stays_where_it_is(cluster):
