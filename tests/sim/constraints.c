@@ -108,3 +108,24 @@ int64_t constraints_wait(const struct world *world)
 			wait += world->plan.roles[r].after_timeout.ns;
 	return wait + wait / 50;
 }
+
+unsigned constraints_starts(const struct world *world)
+{
+	unsigned starts = 0;
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		for (uint8_t r = 0; r < world->plan.role_count; r++)
+			starts += world->hosts[h].stubs[r].starts;
+	return starts;
+}
+
+/* A role finds an owner, returns to a preferred node, and makes way for another role. */
+enum { STARTS_PER_ROLE = 3 };
+
+bool constraints_check_moves(struct world *world, unsigned before)
+{
+	const unsigned starts = constraints_starts(world) - before;
+	if (starts > STARTS_PER_ROLE * (unsigned)world->plan.role_count)
+		check_violation(world, "%u starts of %u roles after the last fault", starts,
+		                world->plan.role_count);
+	return !world->check.violated;
+}

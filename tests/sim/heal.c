@@ -370,13 +370,13 @@ static bool stay(struct run *run, bool may_go_back)
 }
 
 /* Roles that return to preferred nodes may make way for others, but not for ever. */
-static bool come_to_rest(struct run *run)
+static bool come_to_rest(struct run *run, unsigned starts)
 {
 	if (!run->profile->has_constraints)
 		return true;
 	int64_t promise = world_longest_promise(run->world).ns;
 	return world_run(run->world, run->world->now + run->world->plan.role_count * promise) &&
-	       stay(run, false);
+	       stay(run, false) && constraints_check_moves(run->world, starts);
 }
 
 bool run_heal(struct run *run)
@@ -394,5 +394,6 @@ bool run_heal(struct run *run)
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		if (run->in_core[h])
 			heal_host(run, h);
-	return settle(run) && let_pauses_show(run) && stay(run, true) && come_to_rest(run);
+	const unsigned starts = constraints_starts(world);
+	return settle(run) && let_pauses_show(run) && stay(run, true) && come_to_rest(run, starts);
 }

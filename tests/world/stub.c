@@ -65,6 +65,7 @@ void stub_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 {
 	struct stub *stub = &world->hosts[h].stubs[role];
 	check_start(world, h, role, epoch);
+	stub->starts++;
 	story_tell(world, h, "(%s starts, epoch %" PRIu64 ")", story_role(world, role), epoch);
 	stub->epoch = epoch;
 	stub->what = world->hosts[h].setup.roles[role].identities;

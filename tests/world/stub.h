@@ -33,6 +33,7 @@ struct stub {
 	bool is_struck_early;
 	bool answer_due;     /* the process waits for RELEASED ... */
 	uint64_t answer;     /* ... at this epoch */
+	unsigned starts;     /* so far */
 	bool broken;         /* the next starts fail */
 	int64_t start_time;  /* of the next starts; -1: at random */
 	int64_t stop_time;   /* of the next graceful releases; -1: at random */
