@@ -90,7 +90,8 @@ enum code gate_forget_rest(struct gate *gate, struct error *error);
 void gate_lease_end(struct gate *gate, unsigned slot, struct instant end);
 /* Nobody here has a claim to the addresses: what this host itself says of them, as an answer to who
  * asks for them or a connection from them, does not leave; all else passes, also what this host
- * forwards. Cheap and without a lock, as gate_lease_end. */
+ * forwards. If the lease end had passed, processes without another lease stay silent for good.
+ * Apart from that cheap and without a lock, as gate_lease_end. */
 void gate_disclaim(struct gate *gate, unsigned slot);
 /* Everything of the slot passes: as a slot is that was never set. */
 void gate_pass(struct gate *gate, unsigned slot);

@@ -85,7 +85,8 @@ bool gatekeeper_is_needed(const struct config *config);
  */
 enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_settings *settings,
                           struct error *error);
-/* Brings the lease ends into the gate: after each step. Writes to memory and nothing else. */
+/* Brings the lease ends into the gate: after each step. Writes to memory and nothing else, unless a
+ * claim has just ended whose lease had expired. */
 void gatekeeper_follow(struct gatekeeper *keeper);
 /* News from the network, before any resource acts on them. */
 void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *change);

@@ -47,7 +47,7 @@ class Site:
         cluster.wait_for(lambda: "ready" in self.database.text(), "the database listens")
         writer = cluster.lab.directory / "writer.py"
         writer.write_text(WRITER)
-        address = getattr(cluster.switch.ports["database"][0], family)
+        self.address = address = getattr(cluster.switch.ports["database"][0], family)
         cluster.roles.append(Role("job", resources={"app": {
             "type": "process", "command": f"{sys.executable} {writer} {address} {pause_s}"}}))
         cluster.write_configuration()
@@ -63,9 +63,13 @@ class Site:
             pytest.skip(NO_GATE)
         self.wait_write("alpha", 0)
 
+    def writes(self, node):
+        """When it wrote each line that has arrived."""
+        return [float(line.split()[1]) for line in self.database.text().splitlines()
+                if line.startswith(node)]
+
     def last_write(self, node):
-        return max((float(line.split()[1]) for line in self.database.text().splitlines()
-                    if line.startswith(node)), default=0)
+        return max(self.writes(node), default=0)
 
     def wait_write(self, node, after):
         self.cluster.wait_for(lambda: self.last_write(node) > after, f"{node} writes")
@@ -87,6 +91,23 @@ def test_what_is_written_after_the_lease_end_never_arrives(make):
     site.cluster.wait_all_agree()
     site.wait_write("beta", boottime() + RETRANSMISSIONS_S)
     assert site.last_write("alpha") < end
+
+
+def test_what_a_partition_held_back_does_not_arrive_when_the_role_returns(make):
+    """The old socket is silent while its lease expires, and its role has a lease here again."""
+    site = Site(make)
+    cluster = site.cluster
+    cluster.inside("alpha", ["ip", "route", "add", "blackhole", site.address])
+    cluster.isolate("alpha")
+    cut = boottime()
+    site.wait_write("beta", cut)
+    cluster.heal()
+    cluster.inside("alpha", ["ip", "route", "del", "blackhole", site.address])
+    cluster.wait_all_agree()
+    back = boottime()
+    cluster.wait_up_on_best("job", "alpha")
+    site.wait_write("alpha", boottime() + 2 * RETRANSMISSIONS_S)
+    assert [when for when in site.writes("alpha") if cut < when < back] == []
 
 
 @pytest.mark.parametrize("family", ["ipv4", "ipv6"])

@@ -261,20 +261,15 @@ static __always_inline bool only_ends_connection(struct __sk_buff *skb)
 	       (tcp[1] & TCP_FIN_OR_RST) != 0 && skb->len == at + (tcp[0] >> 4) * 4U;
 }
 
-/* Sockets outlive their process and the claim. After an orderly stop they may send what is left;
- * what was written too late must not arrive by a retransmission. */
 SEC("cgroup_skb/egress")
 int failoverd_group(struct __sk_buff *skb)
 {
-	struct gate_group *group = bpf_get_local_storage(&groups, 0);
+	const struct gate_group *group = bpf_get_local_storage(&groups, 0);
 	if (skb->ifindex == LOOPBACK_INDEX)
 		return GROUP_PASSES;
 	int64_t until = last_lease_end(group->slots);
 	bool is_fenced =
 	    until > 0 ? (int64_t)bpf_ktime_get_boot_ns() >= until : group->is_fenced != 0;
-	/* All processors read it for each packet: a write would take it from their caches. */
-	if (group->is_fenced != is_fenced)
-		group->is_fenced = is_fenced;
 	return !is_fenced || only_ends_connection(skb) ? GROUP_PASSES : GROUP_DROPS;
 }
 

@@ -12,11 +12,9 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <net/if.h>
-#include <net/if_arp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -27,6 +25,7 @@
 #include "daemon/platform/linux/gate_load.h"
 #include "daemon/platform/linux/gate_pin.h"
 #include "daemon/platform/linux/service_group.h"
+#include "daemon/platform/platform.h"
 
 static_assert((int)GATE_SLOTS == (int)GATE_LAYOUT_SLOTS, "contract and kernel agree");
 static_assert((int)GATE_ADDRESSES_MAX == (int)GATE_LAYOUT_ADDRESSES, "contract and kernel agree");
@@ -129,6 +128,9 @@ enum code gate_open(struct gate **gate, const char *name, struct error *error)
 		code = hook_renew(&hooks, error);
 	}
 	if (code != CODE_OK) {
+		/* Nobody renews their lease ends now: processes of an owner must not fall
+		 * silent. */
+		(void)pin_unlink_programs(made->directory, NULL);
 		gate_close(made);
 		return code;
 	}
@@ -144,27 +146,6 @@ void gate_close(struct gate *gate)
 		(void)munmap(gate->slots, page_bytes());
 	gate_unload(&gate->load);
 	free(gate);
-}
-
-/* Only where packets begin with an Ethernet header does the program find what it looks for. */
-static enum code must_be_ethernet(unsigned index, struct error *error)
-{
-	struct ifreq request;
-	memset(&request, 0, sizeof request);
-	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	bool is_known = fd >= 0 && if_indextoname(index, request.ifr_name) != NULL &&
-	                ioctl(fd, SIOCGIFHWADDR, &request) == 0;
-	(void)close(fd);
-	if (!is_known)
-		return error_set(error, CODE_NOT_FOUND, "interface number %u does not exist",
-		                 index);
-	if (request.ifr_hwaddr.sa_family != ARPHRD_ETHER &&
-	    request.ifr_hwaddr.sa_family != ARPHRD_LOOPBACK)
-		return error_set(
-		    error, CODE_UNSUPPORTED,
-		    "interface %s is not Ethernet: the packet gate cannot be attached to it",
-		    request.ifr_name);
-	return CODE_OK;
 }
 
 /* Where the interface is among those covered, or behind them. */
@@ -192,7 +173,7 @@ static void forget_gone(struct gate *gate)
 
 enum code gate_cover(struct gate *gate, unsigned index, struct error *error)
 {
-	enum code code = must_be_ethernet(index, error);
+	enum code code = hook_fits(index, error);
 	size_t place = cover_of(gate, index);
 	if (code != CODE_OK)
 		return code;
@@ -343,7 +324,7 @@ static enum code forget_addresses(struct gate *gate, struct error *error)
 enum code gate_forget_rest(struct gate *gate, struct error *error)
 {
 	enum code code = forget_addresses(gate, error);
-	gate_group_forget_gone(gate->directory);
+	gate_group_forget_gone(&gate->load, gate->directory);
 	forget_gone(gate);
 	if (code == CODE_OK)
 		code = hook_detach(gate->directory, gate->covered, gate->covered_count, error);
@@ -358,9 +339,23 @@ void gate_lease_end(struct gate *gate, unsigned slot, struct instant end)
 	__atomic_store_n(&gate->slots[slot].until, until > 0 ? until : 1, __ATOMIC_RELEASE);
 }
 
+/* Sockets outlive their process and the claim. After an orderly stop they may send what is left.
+ * After a lease has expired, a retransmission would arrive behind the writes of the next owner. */
+static void fence_if_expired(struct gate *gate, unsigned slot)
+{
+	const int64_t now = platform_now().ns - gate->clock_offset_ns;
+	uint64_t valid = 0;
+	for (unsigned i = 0; i < GATE_SLOTS; i++)
+		valid |= (uint64_t)(gate->slots[i].until > now) << i;
+	if (gate->slots[slot].until <= now)
+		gate_group_fence(&gate->load, gate->directory, UINT64_C(1) << slot, valid);
+}
+
 void gate_disclaim(struct gate *gate, unsigned slot)
 {
 	assert(slot < GATE_SLOTS);
+	if (gate->slots[slot].until > 0)
+		fence_if_expired(gate, slot);
 	__atomic_store_n(&gate->slots[slot].until, -1, __ATOMIC_RELEASE);
 }
 

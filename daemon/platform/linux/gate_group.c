@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -20,6 +21,13 @@
 enum { NUMBER_BYTES = 24 };
 
 static const char way[] = "link";
+
+static void path_of(const char *directory, uint64_t id, char path[PIN_PATH_BYTES])
+{
+	char number[NUMBER_BYTES];
+	(void)snprintf(number, sizeof number, "%" PRIu64, id);
+	pin_program_path(directory, way, number, path);
+}
 
 /* 0, or a negative errno, as libbpf has it. */
 static int link_once(int program, int group, const char *path)
@@ -39,7 +47,7 @@ enum code gate_group_attach(const struct gate_load *load, const char *directory,
 {
 	const struct gate_group value = {.slots = slots};
 	struct bpf_cgroup_storage_key key = {.attach_type = BPF_CGROUP_INET_EGRESS};
-	char id[NUMBER_BYTES], path[PIN_PATH_BYTES];
+	char path[PIN_PATH_BYTES];
 	struct stat facts;
 	if (load->program_group < 0 || load->groups < 0)
 		return error_set(error, CODE_UNSUPPORTED,
@@ -48,8 +56,7 @@ enum code gate_group_attach(const struct gate_load *load, const char *directory,
 		return error_set(error, CODE_SYSTEM, "its control group: %s", strerror(errno));
 	/* With 64 bits the inode is the group's id, which no later group gets. */
 	key.cgroup_inode_id = facts.st_ino;
-	(void)snprintf(id, sizeof id, "%" PRIu64, (uint64_t)facts.st_ino);
-	pin_program_path(directory, way, id, path);
+	path_of(directory, key.cgroup_inode_id, path);
 	int failed = link_once(load->program_group, group, path);
 	if (failed == 0)
 		failed = bpf_map_update_elem(load->groups, &key, &value, BPF_ANY);
@@ -58,29 +65,45 @@ enum code gate_group_attach(const struct gate_load *load, const char *directory,
 	                               strerror(-failed));
 }
 
-static bool is_detached(const char *path)
+/* The id of the next group that has a file; 0: there is none. */
+static uint64_t next_id(DIR *stream, const char *directory)
 {
-	struct bpf_link_info info;
-	unsigned length = sizeof info;
-	memset(&info, 0, sizeof info);
-	const int link = bpf_obj_get(path);
-	if (link < 0)
-		return false;
-	const bool is_known = bpf_obj_get_info_by_fd(link, &info, &length) == 0;
-	(void)close(link);
-	return is_known && info.cgroup.cgroup_id == 0;
+	char path[PIN_PATH_BYTES];
+	pin_program_path(directory, way, "", path);
+	const char *start = strrchr(path, '/') + 1;
+	for (const struct dirent *entry; (entry = readdir(stream)) != NULL;)
+		if (strncmp(entry->d_name, start, strlen(start)) == 0)
+			return strtoull(entry->d_name + strlen(start), NULL, 10);
+	return 0;
 }
 
-void gate_group_forget_gone(const char *directory)
+void gate_group_fence(const struct gate_load *load, const char *directory, uint64_t expired,
+                      uint64_t valid)
 {
-	char start[PIN_PATH_BYTES], path[PIN_PATH_BYTES + NAME_MAX + 1];
+	const struct gate_group fenced = {.is_fenced = true};
+	struct bpf_cgroup_storage_key key = {.attach_type = BPF_CGROUP_INET_EGRESS};
+	struct gate_group group;
 	DIR *stream = opendir(directory);
 	if (stream == NULL)
 		return;
-	pin_program_path(directory, way, "", start);
-	for (const struct dirent *entry; (entry = readdir(stream)) != NULL;) {
-		(void)snprintf(path, sizeof path, "%s/%s", directory, entry->d_name);
-		if (strncmp(path, start, strlen(start)) == 0 && is_detached(path))
+	while ((key.cgroup_inode_id = next_id(stream, directory)) != 0)
+		if (bpf_map_lookup_elem(load->groups, &key, &group) == 0 &&
+		    (group.slots & expired) != 0 && (group.slots & valid) == 0)
+			(void)bpf_map_update_elem(load->groups, &key, &fenced, BPF_ANY);
+	(void)closedir(stream);
+}
+
+void gate_group_forget_gone(const struct gate_load *load, const char *directory)
+{
+	struct bpf_cgroup_storage_key key = {.attach_type = BPF_CGROUP_INET_EGRESS};
+	struct gate_group group;
+	char path[PIN_PATH_BYTES];
+	DIR *stream = opendir(directory);
+	if (stream == NULL)
+		return;
+	while ((key.cgroup_inode_id = next_id(stream, directory)) != 0) {
+		path_of(directory, key.cgroup_inode_id, path);
+		if (bpf_map_lookup_elem(load->groups, &key, &group) == -ENOENT)
 			(void)unlink(path);
 	}
 	(void)closedir(stream);

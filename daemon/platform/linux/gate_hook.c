@@ -11,7 +11,9 @@
 #include <bpf/libbpf.h>
 #include <errno.h>
 #include <net/if.h>
+#include <net/if_arp.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "daemon/platform/linux/gate_filter.h"
@@ -223,4 +225,25 @@ enum code hook_detach(const char *directory, const unsigned *keep, size_t keep_c
 		}
 	}
 	return code;
+}
+
+/* Only where packets begin with an Ethernet header does the program find what it looks for. */
+enum code hook_fits(unsigned index, struct error *error)
+{
+	struct ifreq request;
+	memset(&request, 0, sizeof request);
+	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	bool is_known = fd >= 0 && if_indextoname(index, request.ifr_name) != NULL &&
+	                ioctl(fd, SIOCGIFHWADDR, &request) == 0;
+	(void)close(fd);
+	if (!is_known)
+		return error_set(error, CODE_NOT_FOUND, "interface number %u does not exist",
+		                 index);
+	if (request.ifr_hwaddr.sa_family != ARPHRD_ETHER &&
+	    request.ifr_hwaddr.sa_family != ARPHRD_LOOPBACK)
+		return error_set(
+		    error, CODE_UNSUPPORTED,
+		    "interface %s is not Ethernet: the packet gate cannot be attached to it",
+		    request.ifr_name);
+	return CODE_OK;
 }

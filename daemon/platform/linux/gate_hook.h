@@ -17,6 +17,9 @@ struct gate_hooks {
 	int mark;        /* any BPF object of the gate, to have something that files can name */
 };
 
+/* CODE_NOT_FOUND: no such interface. CODE_UNSUPPORTED: not an Ethernet. */
+enum code hook_fits(unsigned index, struct error *error);
+
 /* Puts the programs at the interface, unless they stand there. */
 enum code hook_attach(const struct gate_hooks *hooks, unsigned index, struct error *error);
 

@@ -31,6 +31,6 @@ struct gate_entry {
 
 /* One control group. The kernel keeps it for as long as the group has processes or sockets. */
 struct gate_group {
-	uint64_t slots;     /* a bit for each role that it runs for; 0: all passes */
-	uint64_t is_fenced; /* it has tried to send since its leases expired */
+	uint64_t slots;     /* a bit for each role that it runs for */
+	uint64_t is_fenced; /* counts while none of them has a claim here */
 };

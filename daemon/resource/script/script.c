@@ -25,12 +25,18 @@ static bool kill_command(struct script *script, enum which which)
 	return script_task_kill(&script->commands[which]);
 }
 
-static void watch_on(struct script *script)
+/* Again and again: a service that somebody has restarted has other processes. Before a start, too:
+ * what is left of the last one may have been silenced. */
+static void put_behind_gate(struct script *script)
 {
-	/* Each time: a service that somebody has restarted has other processes. */
 	const struct gate_processes processes = {.service = script->resource->config->unit};
 	if (processes.service[0] != '\0')
 		resource_has_processes(script->resource, &processes);
+}
+
+static void watch_on(struct script *script)
+{
+	put_behind_gate(script);
 	if (script->resource->config->status.word_count > 0)
 		timer_set(script->next, script->resource->config->status_interval);
 }
@@ -186,6 +192,7 @@ void script_start(struct resource *resource)
 		return;
 	}
 	script->phase = SCRIPT_STARTING;
+	put_behind_gate(script);
 	if (code == CODE_OK)
 		code = run(script, COMMAND_START, &error);
 	if (code != CODE_OK)
@@ -216,8 +223,10 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 	log_write(resource->site->log, LEVEL_INFO, "resource %s: continues%s",
 	          resource->config->name,
 	          is_up ? "" : ", but the state of its start or stop is unknown: stopping it");
-	if (!is_up)
+	if (!is_up) {
+		put_behind_gate(script);
 		return CODE_OK;
+	}
 	come_here(script);
 	/* Its stop may be another now. */
 	return script_task_record(resource, SCRIPT_IS_UP, error);
