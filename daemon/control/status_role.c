@@ -187,14 +187,6 @@ static void warn_of_failures(cJSON *warnings, const struct status_sources *from,
 	}
 }
 
-static void add_vote(cJSON *to, const struct status_sources *from, const struct role_view *view)
-{
-	cJSON *json = cJSON_AddObjectToObject(to, "vote");
-
-	json_member(json, "holder", &from->config->setup, view->holder);
-	json_ms(json, "promised_ms", view->promised);
-}
-
 /* What the kernel does about the role's addresses when nobody else can. */
 static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t role)
 {
@@ -336,7 +328,9 @@ static void add_details(cJSON *json, const struct status_sources *from,
 	          view->leader != ROLES_MAX);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
 	json_ms(json, "lease_left_ms", view->lease_left);
-	add_vote(json, from, view);
+	cJSON *vote = cJSON_AddObjectToObject(json, "vote");
+	json_member(vote, "holder", setup, view->holder);
+	json_ms(vote, "promised_ms", view->promised);
 	if (view->retrying)
 		json_ms(json, "retry_in_ms", view->retry_in);
 	else
