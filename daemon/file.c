@@ -33,10 +33,13 @@ static enum code code_of(int failed)
 	return CODE_SYSTEM;
 }
 
-static enum code fail(struct error *error, const char *path, const char *what, int failed)
+enum code file_failure(struct error *error, const char *path, const char *what, int failed)
 {
 	if (failed == UV_EFTYPE)
 		return error_set(error, CODE_INVALID, "%s: this is no regular file", path);
+	if (failed == UV_ELOOP)
+		return error_set(error, CODE_DENIED, "%s: refusing to follow a link: remove it",
+		                 path);
 	return error_set(error, code_of(failed), "%s: %s: %s", path, what, uv_strerror(failed));
 }
 
@@ -99,6 +102,11 @@ static int keep_regular(int fd)
 
 int file_open_to_read(const char *path)
 {
+	return keep_regular(platform_file_open(path, O_RDONLY));
+}
+
+int file_open_named(const char *path)
+{
 	/* What a shell hands over in place of a file, as in <(command). */
 	static const char handed[] = "/dev/fd/";
 	uv_stat_t facts;
@@ -124,10 +132,7 @@ static int sync_file(int fd)
 
 void file_remove(const char *path)
 {
-	uv_fs_t request;
-
-	(void)uv_fs_unlink(NULL, &request, path, NULL);
-	uv_fs_req_cleanup(&request);
+	(void)platform_file_remove(path);
 }
 
 static enum code read_all(int fd, const char *path, uint8_t *bytes, size_t size, size_t *length,
@@ -145,7 +150,7 @@ static enum code read_all(int fd, const char *path, uint8_t *bytes, size_t size,
 
 		uv_fs_req_cleanup(&request);
 		if (got < 0)
-			return fail(error, path, "read", got);
+			return file_failure(error, path, "read", got);
 		if (got == 0)
 			break;
 		if (have == size)
@@ -157,17 +162,26 @@ static enum code read_all(int fd, const char *path, uint8_t *bytes, size_t size,
 	return CODE_OK;
 }
 
+static enum code read_and_close(int fd, const char *path, uint8_t *bytes, size_t size,
+                                size_t *length, struct error *error)
+{
+	if (fd < 0)
+		return file_failure(error, path, "open", fd);
+	const enum code code = read_all(fd, path, bytes, size, length, error);
+	close_file(fd);
+	return code;
+}
+
 enum code file_read(const char *path, uint8_t *bytes, size_t size, size_t *length,
                     struct error *error)
 {
-	int fd = file_open_to_read(path);
-	enum code code;
+	return read_and_close(file_open_named(path), path, bytes, size, length, error);
+}
 
-	if (fd < 0)
-		return fail(error, path, "open", fd);
-	code = read_all(fd, path, bytes, size, length, error);
-	close_file(fd);
-	return code;
+enum code file_read_own(const char *path, uint8_t *bytes, size_t size, size_t *length,
+                        struct error *error)
+{
+	return read_and_close(file_open_to_read(path), path, bytes, size, length, error);
 }
 
 enum code file_read_input(uint8_t *bytes, size_t size, size_t *length, struct error *error)
@@ -239,23 +253,14 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 	int failed;
 
 	if (fd < 0)
-		return fail(error, path, "create", fd);
+		return file_failure(error, path, "create", fd);
 	file_keep_owner(fd, path);
 	failed = write_all(fd, bytes, length);
 	close_file(fd);
 	if (failed == 0)
 		return CODE_OK;
 	file_remove(path);
-	return fail(error, path, "write", failed);
-}
-
-static int rename_file(const char *from, const char *to)
-{
-	uv_fs_t request;
-	int failed = uv_fs_rename(NULL, &request, from, to, NULL);
-
-	uv_fs_req_cleanup(&request);
-	return failed;
+	return file_failure(error, path, "write", failed);
 }
 
 /* Gives what stands there a second name, so that `path` itself never goes missing. Where this fails
@@ -263,31 +268,33 @@ static int rename_file(const char *from, const char *to)
 static void keep_old(const char *path)
 {
 	char old[FILE_PATH_BYTES + 4], link[FILE_PATH_BYTES + 8];
-	uv_fs_t request;
-	int failed;
 
 	(void)snprintf(old, sizeof old, "%s.old", path);
 	(void)snprintf(link, sizeof link, "%s.old.new", path);
 	file_remove(link);
-	failed = uv_fs_link(NULL, &request, path, link, NULL);
-	uv_fs_req_cleanup(&request);
-	if (failed == 0 && rename_file(link, old) != 0)
+	if (platform_file_link(path, link) == 0 && platform_file_rename(link, old) != 0)
 		file_remove(link);
+}
+
+int file_open_or_make(const char *path, int flags, int mode)
+{
+	int opened = keep_regular(platform_file_open(path, flags));
+
+	if (opened != UV_ENOENT)
+		return opened;
+	opened = platform_file_make(path, mode);
+	if (opened >= 0) {
+		file_keep_owner(opened, path);
+		close_file(opened);
+	} else if (opened != UV_EEXIST) {
+		return opened;
+	}
+	return keep_regular(platform_file_open(path, flags));
 }
 
 int file_open_to_append(const char *path, int mode)
 {
-	int opened = keep_regular(open_file(
-	    path, O_WRONLY | O_APPEND | UV_FS_O_NOFOLLOW | UV_FS_O_NONBLOCK | UV_FS_O_NOCTTY, 0));
-
-	if (opened == UV_ENXIO) /* a pipe that nobody reads */
-		return UV_EFTYPE;
-	if (opened != UV_ENOENT)
-		return opened;
-	opened = platform_file_make(path, mode);
-	if (opened >= 0)
-		file_keep_owner(opened, path);
-	return opened;
+	return file_open_or_make(path, O_WRONLY | O_APPEND, mode);
 }
 
 uint64_t file_room(const char *directory)
@@ -306,22 +313,20 @@ uint64_t file_room(const char *directory)
 enum code file_rename(const char *from, const char *to, struct error *error)
 {
 	char directory[FILE_PATH_BYTES];
-	int failed = rename_file(from, to);
+	int failed = platform_file_rename(from, to);
 
 	if (failed != 0)
-		return fail(error, from, "rename", failed);
+		return file_failure(error, from, "rename", failed);
 	directory_of(to, directory);
 	failed = platform_sync_name(to, directory);
-	return failed == 0 ? CODE_OK : fail(error, to, "sync its directory", failed);
+	return failed == 0 ? CODE_OK : file_failure(error, to, "sync its directory", failed);
 }
 
 enum code file_link(const char *path, const char *name, struct error *error)
 {
-	uv_fs_t request;
-	const int failed = uv_fs_link(NULL, &request, path, name, NULL);
+	const int failed = platform_file_link(path, name);
 
-	uv_fs_req_cleanup(&request);
-	return failed == 0 ? CODE_OK : fail(error, path, "link", failed);
+	return failed == 0 ? CODE_OK : file_failure(error, path, "link", failed);
 }
 
 enum code file_take_rights(const char *path, const char *from, int otherwise, struct error *error)
@@ -338,19 +343,16 @@ enum code file_take_rights(const char *path, const char *from, int otherwise, st
 	if (failed == 0)
 		failed = uv_fs_chmod(NULL, &request, path, mode, NULL);
 	uv_fs_req_cleanup(&request);
-	return failed == 0 ? CODE_OK : fail(error, path, "give it the rights", failed);
+	return failed == 0 ? CODE_OK : file_failure(error, path, "give it the rights", failed);
 }
 
 enum code file_set_aside(const char *path, const char *suffix, struct error *error)
 {
 	char aside[FILE_PATH_BYTES + 16];
-	int failed;
 
 	(void)snprintf(aside, sizeof aside, "%s%.15s", path, suffix);
-	failed = rename_file(path, aside);
-	if (failed != 0)
-		return fail(error, path, "rename", failed);
-	return CODE_OK;
+	const int failed = platform_file_rename(path, aside);
+	return failed == 0 ? CODE_OK : file_failure(error, path, "rename", failed);
 }
 
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error)
@@ -370,7 +372,7 @@ enum code file_replace(const char *path, const uint8_t *bytes, size_t length, st
 /* Just made: only the owner of the directory above could replace it, and gains nothing. */
 static void give_directory(const char *path)
 {
-	int fd = open_file(path, O_RDONLY | UV_FS_O_DIRECTORY | UV_FS_O_NOFOLLOW, 0);
+	int fd = platform_file_open(path, O_RDONLY | UV_FS_O_DIRECTORY);
 
 	if (fd < 0)
 		return;
@@ -384,12 +386,12 @@ enum code file_make_directory(const char *path, int mode, struct error *error)
 	uv_stat_t facts;
 
 	if (failed != 0 && failed != UV_EEXIST)
-		return fail(error, path, "make the directory", failed);
+		return file_failure(error, path, "make the directory", failed);
 	if (failed == 0)
 		give_directory(path);
 	failed = look_at(path, &facts);
 	if (failed != 0)
-		return fail(error, path, "look at the directory", failed);
+		return file_failure(error, path, "look at the directory", failed);
 	if (!S_ISDIR(facts.st_mode))
 		return error_set(error, CODE_INVALID, "%s: not a directory", path);
 	return CODE_OK;

@@ -22,14 +22,23 @@ enum {
 enum code file_path(char path[FILE_PATH_BYTES], const char *directory, const char *name,
                     struct error *error);
 
+/* Explains the libuv error `failed` of the operation `what`, and returns the code that fits. */
+enum code file_failure(struct error *error, const char *path, const char *what, int failed);
+
 /* Opens a regular file, and waits for nobody where another user has put a pipe or a device; returns
  * the number of the open file, or an error of libuv, UV_EFTYPE where there is something else. */
+int file_open_named(const char *path);
+/* The same in the run or state directory, where root follows no link of another user: UV_ELOOP. */
 int file_open_to_read(const char *path);
 
 /* Reads at most `size` bytes of a regular file. CODE_NOT_FOUND, CODE_DENIED, CODE_TOO_LARGE,
  * CODE_INVALID (it is something else), CODE_SYSTEM. */
 enum code file_read(const char *path, uint8_t *bytes, size_t size, size_t *length,
                     struct error *error);
+
+/* The same in the run or state directory; see file_open_to_read. */
+enum code file_read_own(const char *path, uint8_t *bytes, size_t size, size_t *length,
+                        struct error *error);
 
 /* The same from standard input, until its end. */
 enum code file_read_input(uint8_t *bytes, size_t size, size_t *length, struct error *error);
@@ -47,9 +56,11 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
  * the call returns the new one survives a power cut. What stood there is kept as path.old. */
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error);
 
-/* Opens a file (no symbolic link) to write at its end, and makes it if it is missing: then it has
+/* Opens a file (no symbolic link) with these flags, and makes it if it is missing: then it has
  * this mode, and the owner of its directory. Returns the number of the open file, or an error of
  * libuv. */
+int file_open_or_make(const char *path, int flags, int mode);
+/* The same, to write at its end. */
 int file_open_to_append(const char *path, int mode);
 
 /* Free bytes on the disk of this directory; UINT64_MAX: not known. */

@@ -96,7 +96,7 @@ static void add_file(struct bundle *bundle, const char *name)
 	                               : file_path(path, bundle->options->state_dir, name, &error);
 
 	if (code == CODE_OK)
-		code = file_read(path, bytes, RECORDING_FILE_BYTES, &length, &error);
+		code = file_read_own(path, bytes, RECORDING_FILE_BYTES, &length, &error);
 	if (code == CODE_OK)
 		add(bundle, "here", name, bytes, length);
 	else if (code != CODE_NOT_FOUND)

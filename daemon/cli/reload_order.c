@@ -108,7 +108,7 @@ static bool read_running(const char *run_dir, struct running *running)
 	size_t length = 0;
 
 	return file_path(path, run_dir, "running.ini", NULL) == CODE_OK &&
-	       file_read(path, (uint8_t *)running->text, sizeof running->text, &length, NULL) ==
+	       file_read_own(path, (uint8_t *)running->text, sizeof running->text, &length, NULL) ==
 	           CODE_OK &&
 	       config_load(running->text, length, NULL, &running->config, &running->findings) ==
 	           CODE_OK;

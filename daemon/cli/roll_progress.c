@@ -129,7 +129,7 @@ enum code roll_progress_read(struct roll_progress *progress, const struct option
 	name_boot(progress->boot);
 	code = file_path(progress->path, options->state_dir, "roll", error);
 	if (code == CODE_OK)
-		code = file_read(progress->path, (uint8_t *)text, FILE_BYTES, &length, error);
+		code = file_read_own(progress->path, (uint8_t *)text, FILE_BYTES, &length, error);
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
 	if (code != CODE_OK && code != CODE_TOO_LARGE)
@@ -203,10 +203,8 @@ void roll_progress_end(const struct roll_progress *progress)
 
 	for (unsigned i = 0; i < sizeof suffixes / sizeof suffixes[0]; i++) {
 		char path[FILE_PATH_BYTES + 4];
-		uv_fs_t request;
 
 		(void)snprintf(path, sizeof path, "%s%s", progress->path, suffixes[i]);
-		(void)uv_fs_unlink(NULL, &request, path, NULL);
-		uv_fs_req_cleanup(&request);
+		file_remove(path);
 	}
 }

@@ -121,7 +121,7 @@ static enum code digest_file(struct round *round, const char *path, struct error
 	uint8_t digest[CONTENT_BYTES];
 	crypto_generichash_state state;
 	uv_fs_t request;
-	const uv_file file = file_open_to_read(path);
+	const uv_file file = file_open_named(path);
 	if (file < 0)
 		return explain(file, path, error);
 	name = name == NULL ? path : name + 1;

@@ -157,8 +157,8 @@ static void read_file(struct notifier *notifier)
 	struct error error;
 	struct notice notice;
 	size_t length = 0;
-	enum code code =
-	    file_read(notifier->path, (uint8_t *)notifier->bytes, FILE_BYTES - 1, &length, &error);
+	enum code code = file_read_own(notifier->path, (uint8_t *)notifier->bytes, FILE_BYTES - 1,
+	                               &length, &error);
 	if (code != CODE_OK && code != CODE_NOT_FOUND)
 		log_write(log_of(notifier), LEVEL_WARNING, "notifications: %s", error.text);
 	notifier->bytes[code == CODE_OK ? length : 0] = '\0';

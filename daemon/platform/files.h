@@ -2,6 +2,9 @@
 /*
  * What an operating system must provide for files: where they are, who may read and write those
  * that this program makes, and what survives a power cut. Knows no content. Blocks on the disk.
+ *
+ * Root can use the calls that make, open, rename, link and remove in a directory of
+ * another user: no link of that user redirects them. They return UV_ELOOP instead.
  */
 #pragma once
 
@@ -26,6 +29,14 @@ extern const char PLATFORM_SEPARATORS[];
 int platform_file_make(const char *path, int mode);
 /* The same for a directory, and for what is made in it. Returns 0 or an error of libuv. */
 int platform_directory_make(const char *path, int mode);
+
+/* Opens an existing file, or with UV_FS_O_DIRECTORY a directory, and never waits. Returns
+ * the number of the open file, or an error of libuv. */
+int platform_file_open(const char *path, int flags);
+/* As rename(2), link(2) and unlink(2). Return 0 or an error of libuv. */
+int platform_file_rename(const char *from, const char *to);
+int platform_file_link(const char *from, const char *to);
+int platform_file_remove(const char *path);
 
 /* Flushes the name of the file `path` in `directory` to disk. Returns 0 or an error of libuv. */
 int platform_sync_name(const char *path, const char *directory);

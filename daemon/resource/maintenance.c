@@ -43,7 +43,7 @@ struct maintenance maintenance_find(const char *run_dir, const struct boot *boot
 	int64_t until = 0;
 	name_of(subject, name);
 	if (file_path(path, run_dir, name, NULL) != CODE_OK ||
-	    file_read(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK ||
+	    file_read_own(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK ||
 	    strncmp(line, begin, used) != 0 ||
 	    sscanf(line + used, "%" SCNd64 " %n", &until, &note) != 1 || until < 0)
 		return found;

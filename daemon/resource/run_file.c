@@ -7,6 +7,7 @@
 #include <uv.h>
 
 #include "daemon/file.h"
+#include "daemon/platform/files.h"
 
 static const char BESIDE[] = "new-left"; /* a file that is being written */
 
@@ -15,9 +16,10 @@ static enum code write_whole(const char *beside, const char *path, const char *b
 {
 	/* Synchronous calls of a file system in memory. */
 	uv_fs_t request;
-	int fd = uv_fs_open(NULL, &request, beside,
-	                    UV_FS_O_WRONLY | UV_FS_O_CREAT | UV_FS_O_TRUNC | UV_FS_O_NONBLOCK, 0600,
-	                    NULL);
+	file_remove(beside);
+	/* Exclusive, so no link is followed. Not platform_file_make, which may look up accounts. */
+	int fd = uv_fs_open(NULL, &request, beside, UV_FS_O_WRONLY | UV_FS_O_CREAT | UV_FS_O_EXCL,
+	                    0600, NULL);
 	uv_fs_req_cleanup(&request);
 	int result = fd;
 	if (fd >= 0) {
@@ -30,10 +32,8 @@ static enum code write_whole(const char *beside, const char *path, const char *b
 		if (result >= 0 && (size_t)result != length)
 			result = UV_ENOSPC;
 	}
-	if (result >= 0) {
-		result = uv_fs_rename(NULL, &request, beside, path, NULL);
-		uv_fs_req_cleanup(&request);
-	}
+	if (result >= 0)
+		result = platform_file_rename(beside, path);
 	if (result < 0)
 		return error_set(error, CODE_SYSTEM,
 		                 "cannot record what runs in %s: %s; make room, or set --run-dir",

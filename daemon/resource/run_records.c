@@ -34,11 +34,8 @@ enum code leftover_write(const char *run_dir, const char *what, const struct lef
 void leftover_forget_file(const char *run_dir, const char *name)
 {
 	char path[FILE_PATH_BYTES];
-	uv_fs_t request;
-	if (file_path(path, run_dir, name, NULL) != CODE_OK)
-		return;
-	uv_fs_unlink(NULL, &request, path, NULL);
-	uv_fs_req_cleanup(&request);
+	if (file_path(path, run_dir, name, NULL) == CODE_OK)
+		file_remove(path);
 }
 
 bool leftover_is(const char *name, const char *what, const char *resource)
@@ -69,7 +66,7 @@ static enum code read_record(const char *run_dir, const char *name, struct lefto
 	size_t length = 0;
 	enum code code = file_path(path, run_dir, name, error);
 	if (code == CODE_OK)
-		code = file_read(path, (uint8_t *)text, sizeof text - 1, &length, error);
+		code = file_read_own(path, (uint8_t *)text, sizeof text - 1, &length, error);
 	if (code != CODE_OK)
 		return code;
 	text[length] = '\0';

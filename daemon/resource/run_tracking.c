@@ -114,7 +114,7 @@ void run_tracking_forget_part(const struct resource_site *site, const struct res
 		ledger_drop(site->memory, part->kind, resource);
 	if (part->has_output &&
 	    output_path(site->run_dir, part->what, resource, path, NULL) == CODE_OK)
-		(void)unlink(path);
+		file_remove(path);
 	leftover_forget(site->run_dir, part->what, resource);
 }
 

@@ -30,7 +30,7 @@ struct stop_time stop_time_find(const char *run_dir, const struct config_resourc
 	size_t length = 0;
 	name_of(resource, name);
 	if (file_path(path, run_dir, name, NULL) != CODE_OK ||
-	    file_read(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK)
+	    file_read_own(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK)
 		return time;
 	line[length] = '\0';
 	time.is_known = sscanf(line, LINE_SCAN, &digest, &time.last.ns, &time.longest.ns) == 3 &&

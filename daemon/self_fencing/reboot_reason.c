@@ -40,7 +40,7 @@ static enum code read_words(struct reboot_reason *words, const char *path)
 	time_t at;
 	const struct tm *utc;
 	enum code code =
-	    file_read(path, (uint8_t *)words->text, sizeof words->text - 1, &length, NULL);
+	    file_read_own(path, (uint8_t *)words->text, sizeof words->text - 1, &length, NULL);
 
 	if (code != CODE_OK)
 		return code;

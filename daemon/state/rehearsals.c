@@ -37,8 +37,8 @@ enum code rehearsals_open(struct rehearsals *rehearsals, const struct setup *set
 	*rehearsals = (struct rehearsals){.setup = setup, .loop = loop, .log = log};
 	code = file_path(rehearsals->path, state_dir, "rehearsals", error);
 	/* Whatever is wrong with the file, the cluster does not need it. */
-	if (code != CODE_OK || file_read(rehearsals->path, (uint8_t *)text, sizeof rehearsals->text,
-	                                 &length, NULL) != CODE_OK)
+	if (code != CODE_OK || file_read_own(rehearsals->path, (uint8_t *)text,
+	                                     sizeof rehearsals->text, &length, NULL) != CODE_OK)
 		return code;
 	text[length] = '\0';
 	for (const char *line = text; *line != '\0'; line += *line == '\n') {

@@ -48,7 +48,7 @@ static enum code read_generation(const char *path, const struct state_owner *own
 	uint8_t bytes[STATE_FILE_BYTES];
 	size_t length = 0;
 	struct state_owner found;
-	enum code code = file_read(path, bytes, sizeof bytes, &length, error);
+	enum code code = file_read_own(path, bytes, sizeof bytes, &length, error);
 
 	if (code == CODE_TOO_LARGE)
 		return error_set(error, CODE_DAMAGED, "%s: damaged: it is too long", path);

@@ -46,8 +46,8 @@ static enum code read_before(struct work *work, const char *run_dir, struct erro
 	char path[FILE_PATH_BYTES];
 	const enum code code = file_path(path, run_dir, NAME, error);
 	return code != CODE_OK ? code
-	                       : file_read(path, (uint8_t *)work->text, sizeof work->text,
-	                                   &work->length, error);
+	                       : file_read_own(path, (uint8_t *)work->text, sizeof work->text,
+	                                       &work->length, error);
 }
 
 static enum code load_before(struct work *work, struct error *error)

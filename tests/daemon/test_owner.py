@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Commands that root types beside a daemon which runs as another user: that daemon can use every
-file afterwards. Skipped where the tests do not run as root."""
+file afterwards, and its user gains nothing by planting links or records.
+Skipped where the tests do not run as root."""
 import os
 import pathlib
 import pwd
@@ -196,3 +197,74 @@ def test_check_typed_by_root_asks_as_the_daemon_that_runs(alpha):
     result = check_beside_a_unit(alpha)
     assert "in the sandbox of the daemon that runs" in result.stdout, result.stdout
     assert "ok       state: " in result.stdout
+
+
+# --- what the user of the daemon plants for root
+
+SECRET = "for root only\n"
+PLANTS = {"symlink": os.symlink, "hardlink": os.link, "fifo": lambda _, name: os.mkfifo(name)}
+#: Names that the daemon replaces or can do without.
+SPARE = [f"run/{name}" for name in (
+    "new-left", "running.ini", "running.ini.new", "running.ini.old", "running.ini.old.new",
+    "control.sock", "status.sock")] + [f"state/{name}" for name in (
+        "state.new", "state.old.new", "journal.jsonl", "journal.jsonl.old", "recording",
+        "recording.old", "notices", "rehearsals", "last-escalation", "roll", "roll.lock")]
+
+
+@pytest.fixture(name="victim")
+def make_victim(alpha):
+    """A file of root, named like the output of the resource. It must survive the test unchanged."""
+    victim = alpha.path / "private/process.app"
+    victim.parent.mkdir(mode=0o700)
+    victim.write_text(SECRET)
+    victim.chmod(0o600)
+    yield victim
+    assert list(victim.parent.iterdir()) == [victim]
+    assert (victim.stat().st_uid, victim.stat().st_mode) == (0, 0o100600)
+    assert victim.read_text() == SECRET
+
+
+@pytest.fixture(name="majority")
+def make_majority(alpha):
+    """With the witness, so that alpha starts its resource."""
+    config = alpha.cluster.config
+    config.write_text(config.read_text() + "user = root\n")
+    alpha.cluster.w1.start()
+    yield alpha.cluster
+    stop(alpha)
+    alpha.cluster.w1.end()
+
+
+@pytest.mark.parametrize("plant", PLANTS)
+def test_root_neither_writes_nor_bundles_through_a_link(alpha, victim, majority, plant):
+    for name in SPARE:
+        PLANTS[plant](victim, alpha.path / name)
+    alpha.ask("bundle", alpha.path / "bundle.tar", "--state-dir", alpha.path / "state")
+    is_leaked = SECRET.encode() in (alpha.path / "bundle.tar").read_bytes()
+    start(alpha)
+    majority.owned("alpha")
+    assert not is_leaked
+
+
+@pytest.mark.parametrize("plant", PLANTS)
+@pytest.mark.parametrize("command, name", [
+    ("cleanup", "run/lock"), ("cleanup", "run/left.process.app"), ("run", "run/lock"),
+    ("run", "run/memory"), ("adopt-voters", "state/state")])
+def test_root_refuses_a_link_in_place_of_a_file_it_needs(alpha, victim, command, name, plant):
+    PLANTS[plant](victim, alpha.path / name)
+    result = as_root(alpha, command)
+    reason = "this is no regular file" if plant == "fifo" else "refusing to follow a link"
+    assert result.returncode != DONE and f"{name}: {reason}" in result.stderr
+
+
+def test_root_follows_no_link_in_place_of_a_subdirectory(alpha, victim, majority):
+    (alpha.path / "run/output").symlink_to(victim.parent)
+    start(alpha)
+    until(lambda: "symbolic links" in alpha.log or not victim.is_file(), "a start is tried")
+
+
+def test_root_follows_its_own_link_to_the_directory(alpha):
+    (alpha.path / "state").rename(alpha.path / "moved")
+    (alpha.path / "state").symlink_to("moved")
+    start(alpha)
+    until((alpha.path / "moved/state").exists, "the state is stored")

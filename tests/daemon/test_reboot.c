@@ -7,9 +7,11 @@
 
 #include <check.h>
 #include <errno.h>
+#include <semaphore.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -66,17 +68,28 @@ START_TEST(last_words_leave_no_process_behind)
 }
 END_TEST
 
-/* A pipe that nobody reads cannot be opened for writing: as good as a disk that hangs. */
+/* Shared with the child that writes: the disk hangs until it is posted. */
+static sem_t *disk;
+
+int fsync(int fd)
+{
+	if (disk != NULL)
+		sem_wait(disk);
+	return fdatasync(fd);
+}
+
 START_TEST(a_disk_that_hangs_is_not_waited_for)
 {
 	struct error error;
-	ck_assert_int_eq(mkfifo(path, 0600), 0);
+	disk = mmap(NULL, sizeof *disk, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	ck_assert(disk != MAP_FAILED && sem_init(disk, 1, 0) == 0);
 	struct instant begin = platform_now();
-	ck_assert_int_eq(platform_last_words(path, "words", span_ms(100), &error), CODE_TIMEOUT);
+	const enum code code = platform_last_words(path, "words", span_ms(100), &error);
+	sem_post(disk);
+	disk = NULL;
+	ck_assert_int_eq(code, CODE_TIMEOUT);
 	ck_assert_int_lt(instant_since(platform_now(), begin).ns, span_ms(2000).ns);
 	ck_assert_ptr_nonnull(strstr(error.text, "the disk does not respond"));
-	FILE *reader = fopen(path, "r"); /* lets the child go */
-	fclose(reader);
 }
 END_TEST
 
@@ -104,10 +117,8 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    last_words_replace_those_before,
-	    last_words_leave_no_process_behind,
-	    a_disk_that_hangs_is_not_waited_for,
-	    no_link_is_followed,
+	    last_words_replace_those_before,         last_words_leave_no_process_behind,
+	    a_disk_that_hangs_is_not_waited_for,     no_link_is_followed,
 	    a_place_that_does_not_exist_is_reported,
 	};
 	return suite_run(&(struct suite){.name = "reboot", .setup = begin, .teardown = end}, tests);

@@ -39,6 +39,7 @@ if get_option('fuzzers')
       '../../daemon/platform/linux/netlink.c',
       '../../daemon/platform/linux/news.c',
       '../../daemon/platform/linux/own.c',
+      '../../daemon/platform/linux/path.c',
       '../../daemon/platform/linux/procfs.c',
       '../../daemon/platform/linux/route.c',
       '../../daemon/platform/linux/self.c',

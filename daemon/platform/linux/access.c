@@ -5,6 +5,7 @@
  */
 #include "daemon/platform/access.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +14,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/credentials.h"
+#include "daemon/platform/linux/path.h"
 #include "daemon/platform/linux/procfs.h"
 
 enum {
@@ -53,18 +55,9 @@ void platform_access_close(struct access *access)
 /* Before anybody can connect: bound, but not yet listening. */
 static int set_access(const struct access *access, const char *path)
 {
-	uv_fs_t request;
-	int failed = 0;
+	const gid_t group = access->has_group ? access->group : (gid_t)-1;
 
-	if (access->has_group) {
-		failed = uv_fs_chown(NULL, &request, path, (uv_uid_t)-1, access->group, NULL);
-		uv_fs_req_cleanup(&request);
-	}
-	if (failed == 0) {
-		failed = uv_fs_chmod(NULL, &request, path, 0660, NULL);
-		uv_fs_req_cleanup(&request);
-	}
-	return failed;
+	return path_share_socket(path, group, 0660) ? 0 : uv_translate_sys_error(errno);
 }
 
 enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const char *path,

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/childobject.h"
+#include "daemon/platform/linux/path.h"
 #include "daemon/platform/linux/procfs.h"
 
 /* It ended while nobody watched: a descriptor that says so in the next turn of the loop. What it
@@ -55,8 +56,7 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 		                 (long long)made->id.pid, strerror(errno));
 	/* Without it the child still runs; what it says is lost. */
 	if (before->output_path != NULL)
-		made->fds[WATCHED_OUTPUT] =
-		    open(before->output_path, O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW);
+		made->fds[WATCHED_OUTPUT] = path_open(before->output_path, O_RDONLY, S_IFIFO);
 	if (code == CODE_OK && made->fds[WATCHED_OUTPUT] >= 0)
 		code = child_watch(made, loop, WATCHED_OUTPUT, error);
 	if (code == CODE_OK)

@@ -21,6 +21,7 @@
 #include "daemon/platform/linux/childlimit.h"
 #include "daemon/platform/linux/childobject.h"
 #include "daemon/platform/linux/launch.h"
+#include "daemon/platform/linux/path.h"
 #include "daemon/platform/linux/procfs.h"
 
 const char CHILD_PATH[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -64,14 +65,17 @@ static int open_input(struct child *child, const struct child_options *options)
  * that opens its /dev/stdout again is another user by then. */
 static bool open_named(const char *path, int output[2])
 {
-	(void)unlink(path);
-	if (mkfifo(path, 0600) != 0)
+	struct path at;
+	file_remove(path);
+	const bool is_made = path_resolve(&at, path) && mkfifoat(at.directory, at.name, 0600) == 0;
+	path_close(&at);
+	output[1] = is_made ? path_open(path, O_RDWR, S_IFIFO) : -1;
+	if (output[1] < 0)
 		return false;
-	output[1] = open(path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-	if (output[1] >= 0)
-		file_keep_owner(output[1], path);
-	output[0] = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC | O_NOFOLLOW);
-	return output[0] >= 0 && output[1] >= 0 && fchmod(output[1], 0622) == 0;
+	file_keep_owner(output[1], path);
+	output[0] = path_open(path, O_RDONLY, S_IFIFO);
+	/* Programs expect their output to block. */
+	return output[0] >= 0 && fcntl(output[1], F_SETFL, 0) == 0 && fchmod(output[1], 0622) == 0;
 }
 
 static bool open_output(const char *path, int output[2])
@@ -202,7 +206,7 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 		made->is_collected = waitpid((pid_t)made->id.pid, NULL, 0) > 0;
 	}
 	if (options->output_path != NULL)
-		(void)unlink(options->output_path);
+		file_remove(options->output_path);
 	platform_child_close(made);
 	return code;
 }

@@ -8,7 +8,10 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include <uv.h>
+
+#include "daemon/platform/linux/path.h"
 
 const char PLATFORM_SEPARATORS[] = "/";
 
@@ -23,27 +26,68 @@ const struct platform_places *platform_places(void)
 	return &places;
 }
 
+/* Closes `path`, and turns the result of a system call into one of libuv. */
+static int finish(struct path *path, int result)
+{
+	path_close(path);
+	return result >= 0 ? result : uv_translate_sys_error(errno);
+}
+
 int platform_file_make(const char *path, int mode)
 {
-	uv_fs_t request;
-	const int made = uv_fs_open(NULL, &request, path,
-	                            O_WRONLY | O_CREAT | O_EXCL | UV_FS_O_NOFOLLOW, mode, NULL);
-	uv_fs_req_cleanup(&request);
-	return made;
+	struct path at;
+	if (!path_resolve(&at, path))
+		return finish(&at, -1);
+	return finish(&at,
+	              openat(at.directory, at.name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
 }
 
 int platform_directory_make(const char *path, int mode)
 {
-	uv_fs_t request;
-	const int failed = uv_fs_mkdir(NULL, &request, path, mode, NULL);
-	uv_fs_req_cleanup(&request);
-	return failed;
+	struct path at;
+	return finish(&at,
+	              path_resolve(&at, path) ? mkdirat(at.directory, at.name, (mode_t)mode) : -1);
+}
+
+int platform_file_open(const char *path, int flags)
+{
+	const int fd = path_open(path, flags, (flags & O_DIRECTORY) != 0 ? S_IFDIR : S_IFREG);
+	if (fd >= 0)
+		return fd;
+	return errno == ENXIO ? UV_EFTYPE : uv_translate_sys_error(errno);
+}
+
+static int give_name(const char *from, const char *to, bool keeps_old)
+{
+	struct path old, fresh = {.directory = -1};
+	int result = -1;
+	if (path_resolve(&old, from) && path_resolve(&fresh, to))
+		result = keeps_old ? linkat(old.directory, old.name, fresh.directory, fresh.name, 0)
+		                   : renameat(old.directory, old.name, fresh.directory, fresh.name);
+	path_close(&old);
+	return finish(&fresh, result);
+}
+
+int platform_file_rename(const char *from, const char *to)
+{
+	return give_name(from, to, false);
+}
+
+int platform_file_link(const char *from, const char *to)
+{
+	return give_name(from, to, true);
+}
+
+int platform_file_remove(const char *path)
+{
+	struct path at;
+	return finish(&at, path_resolve(&at, path) ? unlinkat(at.directory, at.name, 0) : -1);
 }
 
 int platform_sync_name(const char *path, const char *directory)
 {
 	uv_fs_t request;
-	const int fd = uv_fs_open(NULL, &request, directory, O_RDONLY, 0, NULL);
+	const int fd = uv_fs_open(NULL, &request, directory, O_RDONLY | O_DIRECTORY, 0, NULL);
 	(void)path;
 	uv_fs_req_cleanup(&request);
 	if (fd < 0)
@@ -59,9 +103,7 @@ int platform_sync_name(const char *path, const char *directory)
  * and NFS, which does not, has second names. */
 int platform_file_claim(const char *from, const char *to)
 {
-	uv_fs_t request;
-	const int failed = uv_fs_link(NULL, &request, from, to, NULL);
-	uv_fs_req_cleanup(&request);
+	const int failed = platform_file_link(from, to);
 	if (failed != UV_EPERM && failed != UV_ENOTSUP && failed != UV_ENOSYS)
 		return failed;
 	return renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) == 0

@@ -36,6 +36,7 @@ platform_sources = files(
   'host_requests.c',
   'own.c',
   'pages.c',
+  'path.c',
   'procfs.c',
   'registry.c',
   'route.c',

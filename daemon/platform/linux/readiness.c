@@ -16,6 +16,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "daemon/platform/linux/path.h"
+
 enum {
 	READS_PER_TURN = 16,
 	FDS_MAX = 253, /* SCM_MAX_FD of the kernel */
@@ -104,7 +106,7 @@ static bool bind_to(int fd, const char *path)
 	/* The mode of the process leaves others nothing. */
 	return setsockopt(fd, SOL_SOCKET, SO_PASSCRED, &(int){1}, sizeof(int)) == 0 &&
 	       bind(fd, (const struct sockaddr *)&address, sizeof address) == 0 &&
-	       chmod(path, 0666) == 0;
+	       path_share_socket(path, (gid_t)-1, 0666);
 }
 
 enum code readiness_open(struct readiness **readiness, uv_loop_t *loop, const char *path,

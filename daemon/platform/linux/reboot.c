@@ -15,6 +15,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <uv.h>
 
 #include "daemon/file.h"
 
@@ -69,10 +70,11 @@ static int write_words(const void *what)
 {
 	const struct words *words = what;
 	size_t length = strlen(words->text);
-	int fd = open(words->path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+	int fd = file_open_or_make(words->path, O_WRONLY, 0600);
 	if (fd < 0)
+		return fd == UV_EFTYPE ? EINVAL : -fd;
+	if (ftruncate(fd, 0) != 0)
 		return errno;
-	file_keep_owner(fd, words->path);
 	ssize_t written = write(fd, words->text, length);
 	if (written != (ssize_t)length)
 		return written < 0 ? errno : ENOSPC;

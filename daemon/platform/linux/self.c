@@ -13,6 +13,7 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <unistd.h>
+#include <uv.h>
 
 #include "daemon/file.h"
 
@@ -84,11 +85,10 @@ enum code platform_lock(const char *path, struct error *error)
 	struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
 	char text[24];
 	int length = snprintf(text, sizeof text, "%ld\n", (long)getpid());
-	int opened = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
+	int opened = file_open_or_make(path, O_RDWR, 0644);
 
 	if (opened < 0)
-		return failed(path, "open", error);
-	file_keep_owner(opened, path);
+		return file_failure(error, path, "open", opened);
 	if (fcntl(opened, F_OFD_SETLK, &whole) != 0) {
 		enum code code = errno == EAGAIN || errno == EACCES ? taken(opened, path, error)
 		                                                    : failed(path, "lock", error);
@@ -112,12 +112,12 @@ enum code platform_check_lock(const char *path, struct error *error)
 {
 	struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
 	enum code code = CODE_OK;
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	int fd = file_open_to_read(path);
 
-	if (fd < 0 && errno == ENOENT)
+	if (fd == UV_ENOENT)
 		return CODE_OK;
 	if (fd < 0)
-		return failed(path, "open", error);
+		return file_failure(error, path, "open", fd);
 	if (fcntl(fd, F_OFD_GETLK, &whole) != 0)
 		code = failed(path, "lock", error);
 	else if (whole.l_type != F_UNLCK)
@@ -128,7 +128,7 @@ enum code platform_check_lock(const char *path, struct error *error)
 
 int64_t platform_lock_holder(const char *path)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	int fd = file_open_to_read(path);
 	long pid = fd < 0 ? 0 : holder_of(fd);
 
 	if (fd >= 0)

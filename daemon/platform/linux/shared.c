@@ -10,35 +10,19 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <uv.h>
 
 #include "daemon/file.h"
-
-static enum code open_file(const char *path, int *fd, struct error *error)
-{
-	struct stat info;
-	*fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0600);
-	if (*fd < 0 && errno == ELOOP)
-		return error_set(error, CODE_DENIED,
-		                 "%s: is a symbolic link, which is not followed: remove it", path);
-	if (*fd < 0)
-		return error_set(error, errno == EACCES ? CODE_DENIED : CODE_SYSTEM, "%s: %s", path,
-		                 strerror(errno));
-	if (fstat(*fd, &info) == 0 && S_ISREG(info.st_mode)) {
-		file_keep_owner(*fd, path);
-		return CODE_OK;
-	}
-	close(*fd);
-	return error_set(error, CODE_DENIED, "%s: is not a file: remove it", path);
-}
+#include "daemon/platform/files.h"
 
 enum code platform_shared_open(const char *path, size_t size, void **memory, bool *is_cut,
                                struct error *error)
 {
-	int fd;
 	struct stat info;
-	enum code code = open_file(path, &fd, error);
-	if (code != CODE_OK)
-		return code;
+	enum code code = CODE_OK;
+	const int fd = file_open_or_make(path, O_RDWR, 0600);
+	if (fd < 0)
+		return file_failure(error, path, "open", fd);
 	*is_cut = fstat(fd, &info) != 0 || info.st_size < (off_t)size;
 	/* Taken now: a full file system must not kill the worker at a later store. What is longer
 	 * is another program's, and its layout says so. */
@@ -59,10 +43,9 @@ enum code platform_shared_open(const char *path, size_t size, void **memory, boo
 enum code platform_shared_find(const char *path, size_t size, void **memory, struct error *error)
 {
 	struct stat info;
-	int fd = open(path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-	if (fd < 0 && errno != ENOENT)
-		return error_set(error, errno == EACCES ? CODE_DENIED : CODE_SYSTEM, "%s: %s", path,
-		                 strerror(errno));
+	const int fd = platform_file_open(path, O_RDWR);
+	if (fd < 0 && fd != UV_ENOENT && fd != UV_EFTYPE)
+		return file_failure(error, path, "open", fd);
 	void *mapped = MAP_FAILED;
 	if (fd >= 0 && fstat(fd, &info) == 0 && info.st_size == (off_t)size)
 		mapped = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
@@ -76,9 +59,8 @@ enum code platform_shared_find(const char *path, size_t size, void **memory, str
 
 enum code platform_shared_forget(const char *path, struct error *error)
 {
-	if (unlink(path) != 0)
-		return error_set(error, CODE_SYSTEM, "%s: remove: %s", path, strerror(errno));
-	return CODE_OK;
+	const int failed = platform_file_remove(path);
+	return failed == 0 ? CODE_OK : file_failure(error, path, "remove", failed);
 }
 
 void platform_shared_close(void *memory, size_t size)

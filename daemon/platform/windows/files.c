@@ -135,6 +135,38 @@ int platform_directory_make(const char *path, int mode)
 	return reason == ERROR_SUCCESS ? 0 : uv_translate_sys_error((int)reason);
 }
 
+int platform_file_open(const char *path, int flags)
+{
+	uv_fs_t request;
+	const int result = uv_fs_open(NULL, &request, path, flags, 0, NULL);
+	uv_fs_req_cleanup(&request);
+	return result;
+}
+
+int platform_file_rename(const char *from, const char *to)
+{
+	uv_fs_t request;
+	const int result = uv_fs_rename(NULL, &request, from, to, NULL);
+	uv_fs_req_cleanup(&request);
+	return result;
+}
+
+int platform_file_link(const char *from, const char *to)
+{
+	uv_fs_t request;
+	const int result = uv_fs_link(NULL, &request, from, to, NULL);
+	uv_fs_req_cleanup(&request);
+	return result;
+}
+
+int platform_file_remove(const char *path)
+{
+	uv_fs_t request;
+	const int result = uv_fs_unlink(NULL, &request, path, NULL);
+	uv_fs_req_cleanup(&request);
+	return result;
+}
+
 /* NTFS writes its journal in order: what is flushed takes all changes before it along. */
 int platform_sync_name(const char *path, const char *directory)
 {
