@@ -21,6 +21,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "daemon/resource/runner.h"
+#include "daemon/resource/vet.h"
 
 enum {
 	PAUSE_MS = 5,
@@ -31,6 +32,8 @@ struct cleanup {
 	const struct options *options;
 	struct shared_memory *memory; /* owned; NULL: there is none, or none that can be believed */
 	unsigned done;                /* things ended */
+	struct host *host;            /* owned; NULL: no configuration was read */
+	struct error doubt; /* about an expired entry that was left alone; CODE_OK: none */
 };
 
 static void say(void *context, const char *line)
@@ -46,6 +49,18 @@ static bool in_time(struct instant since)
 	return instant_since(platform_now(), since).ns < span_ms(LIMIT_MS).ns;
 }
 
+static void read_config(struct cleanup *cleanup)
+{
+	struct options quiet = *cleanup->options;
+	quiet.only_errors = true;
+	if (host_open(&cleanup->host, &quiet) == EXIT_DONE)
+		return;
+	host_close(cleanup->host);
+	cleanup->host = NULL;
+	(void)fprintf(stderr, "failoverd: cleanup: continuing with the records in %s alone\n",
+	              quiet.run_dir);
+}
+
 /* --- what belongs to leases that are over */
 
 static bool lease_is_over(const struct shared_memory *memory, uint64_t role, struct instant now)
@@ -53,31 +68,39 @@ static bool lease_is_over(const struct shared_memory *memory, uint64_t role, str
 	return instant_reached(now, shared_memory_end(memory, role, LEDGER_ADDRESS));
 }
 
-/* Something may be up of a role whose lease was over at `now`. NULL: nothing is. */
-static const struct ledger_entry *find_overdue(const struct shared_memory *memory,
-                                               struct instant now)
+static bool may_end(void *context, const struct ledger_entry *entry)
+{
+	struct cleanup *cleanup = context;
+	const struct vet vet = {cleanup->options->run_dir,
+	                        cleanup->host == NULL ? NULL : &cleanup->host->config};
+	return lease_is_over(cleanup->memory, entry->role, platform_now()) &&
+	       vet_target(&vet, (enum ledger_kind)entry->kind, entry->resource, &entry->child,
+	                  &cleanup->doubt) == CODE_OK;
+}
+
+/* Finds something that may be up of a role whose lease was over at `now`. */
+static bool find_overdue(struct cleanup *cleanup, struct instant now, struct ledger_entry *entry)
 {
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
-		if (atomic_load(&memory->entries[i].state) == LEDGER_UP &&
-		    memory->entries[i].kind != LEDGER_SCRIPT &&
-		    lease_is_over(memory, memory->entries[i].role, now))
-			return &memory->entries[i];
-	return NULL;
+		if (ledger_read(cleanup->memory, i, entry) && entry->kind != LEDGER_SCRIPT &&
+		    lease_is_over(cleanup->memory, entry->role, now) && may_end(cleanup, entry))
+			return true;
+	return false;
 }
 
 /* Only their `stop` ends them, which may take longer than the caller waits. */
 static void name_scripts(struct cleanup *cleanup, struct instant now)
 {
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
-		const struct ledger_entry *entry = &cleanup->memory->entries[i];
-		if (atomic_load(&entry->state) != LEDGER_UP || entry->kind != LEDGER_SCRIPT ||
-		    !lease_is_over(cleanup->memory, entry->role, now))
+		struct ledger_entry entry;
+		if (!ledger_read(cleanup->memory, i, &entry) || entry.kind != LEDGER_SCRIPT ||
+		    !lease_is_over(cleanup->memory, entry.role, now))
 			continue;
 		cleanup->done++;
 		(void)printf(
 		    "resource %s: may still run here: its lease has expired, and its stop command "
 		    "has not succeeded; the next daemon or `failoverd cleanup` stops it\n",
-		    entry->resource);
+		    entry.resource);
 	}
 }
 
@@ -85,7 +108,8 @@ static void name_scripts(struct cleanup *cleanup, struct instant now)
  * guard of that one would not do at the same moment. */
 static enum code end_expired(struct cleanup *cleanup, struct error *error)
 {
-	const struct ledger_entry *overdue;
+	const struct enforce_filter filter = {may_end, cleanup};
+	struct ledger_entry overdue;
 	struct network *network = NULL;
 	const struct instant now = platform_now();
 	if (cleanup->memory == NULL) {
@@ -93,18 +117,22 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 		    "no lease is recorded here; the next daemon stops everything that is left\n");
 		return CODE_OK;
 	}
+	if (vet_is_needed(cleanup->options->run_dir))
+		read_config(cleanup);
 	enum code code = network_open_deaf(&network, error);
 	/* Processes are given the time that a release of the role has for its stop commands. */
-	while (code == CODE_OK && (overdue = find_overdue(cleanup->memory, now)) != NULL) {
+	while (code == CODE_OK && find_overdue(cleanup, now, &overdue)) {
 		cleanup->done++;
-		(void)guard_enforce(cleanup->memory, network, platform_now(), false);
+		(void)guard_enforce_some(cleanup->memory, network, platform_now(), false, &filter);
 		if (!in_time(now))
 			code = error_set(error, CODE_TIMEOUT,
 			                 "resource %s: still up although its lease has expired",
-			                 overdue->resource);
+			                 overdue.resource);
 	}
 	network_close(network);
 	name_scripts(cleanup, now);
+	if (code == CODE_OK && cleanup->doubt.code != CODE_OK)
+		return error_set(error, cleanup->doubt.code, "%s", cleanup->doubt.text);
 	if (code == CODE_OK && cleanup->done == 0)
 		(void)printf("nothing is up here without a lease\n");
 	return code;
@@ -119,8 +147,7 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	char line[96];
 	if (memory == NULL || atomic_load(&memory->worker_pid) == 0)
 		return CODE_OK;
-	const struct worker_id worker = {atomic_load(&memory->worker_pid),
-	                                 atomic_load(&memory->worker_started)};
+	const struct worker_id worker = vet_worker(cleanup->options->run_dir, memory);
 	if (guard_host_end_orphan(&worker))
 		return CODE_OK;
 	while (!guard_host_end_orphan(&worker))
@@ -153,20 +180,13 @@ static enum code take_gates_down(struct cleanup *cleanup, struct error *error)
 /* Without a configuration, the records tell all that was ever up. */
 static enum code end_all(struct cleanup *cleanup, struct error *error)
 {
-	struct options quiet = *cleanup->options;
-	struct host *host = NULL;
 	struct config *none = calloc(1, sizeof *none);
 	if (none == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	quiet.only_errors = true;
-	const bool has_config = host_open(&host, &quiet) == EXIT_DONE;
-	if (!has_config)
-		(void)fprintf(stderr,
-		              "failoverd: cleanup: continuing with the records in %s alone\n",
-		              quiet.run_dir);
+	read_config(cleanup);
 	const struct runner_cleaning cleaning = {
-	    .config = has_config ? &host->config : none,
-	    .run_dir = quiet.run_dir,
+	    .config = cleanup->host != NULL ? &cleanup->host->config : none,
+	    .run_dir = cleanup->options->run_dir,
 	    .memory = cleanup->memory,
 	    .report = say,
 	    .context = cleanup,
@@ -179,7 +199,6 @@ static enum code end_all(struct cleanup *cleanup, struct error *error)
 	/* Last: until then it keeps silent what could not be ended. */
 	if (code == CODE_OK)
 		code = take_gates_down(cleanup, error);
-	host_close(host);
 	free(none);
 	if (code == CODE_OK && cleanup->done == 0)
 		(void)printf("nothing was left here\n");
@@ -219,6 +238,7 @@ enum exit_code command_cleanup(const struct options *options)
 	}
 	if (code == CODE_OK)
 		code = options->expired ? end_expired(&cleanup, &error) : end_all(&cleanup, &error);
+	host_close(cleanup.host);
 	shared_memory_close(cleanup.memory);
 	if (code == CODE_OK)
 		return EXIT_DONE;

@@ -14,6 +14,7 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/self.h"
+#include "daemon/resource/vet.h"
 
 enum { WORDS = 12 };
 
@@ -127,7 +128,8 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 }
 
 /* What a worker would refuse, the guard refuses before there is one. */
-static enum exit_code run_guard(const struct options *options, char *const argv[])
+static enum exit_code run_guard(struct host *host, const struct options *options,
+                                char *const argv[])
 {
 	struct words reload;
 	const struct guard_settings settings = {
@@ -147,6 +149,10 @@ static enum exit_code run_guard(const struct options *options, char *const argv[
 	/* One guard for each run directory; the lock goes with this process. */
 	if (code == CODE_OK)
 		code = platform_lock(path, &error);
+	if (code == CODE_OK)
+		vet_memory(&(struct vet){options->run_dir,
+		                         options->clusters == NULL ? &host->config : NULL});
+	host_close(host);
 	if (code == CODE_OK)
 		code = guard_run(&settings, &status, &error);
 	return code == CODE_OK ? (enum exit_code)status : fail(&error);
@@ -188,8 +194,7 @@ static enum exit_code run(const struct options *options)
 	}
 	if (is_worker)
 		return run_worker(host, options, &settings);
-	host_close(host);
-	return run_guard(options, settings.argv);
+	return run_guard(host, options, settings.argv);
 }
 
 enum exit_code command_run(const struct options *options)

@@ -22,11 +22,20 @@ enum {
 	REASON_BYTES = 200,
 };
 
-static bool is_over(const struct shared_memory *memory, const struct ledger_entry *entry,
-                    struct instant now, bool everything)
+struct round {
+	struct instant now;
+	bool everything;
+	const struct enforce_filter *filter;
+};
+
+static bool is_due(const struct shared_memory *memory, const struct ledger_entry *entry,
+                   const struct round *round)
 {
-	return everything || instant_reached(now, shared_memory_end(memory, entry->role,
-	                                                            (enum ledger_kind)entry->kind));
+	if (round->filter != NULL && !round->filter->allows(round->filter->context, entry))
+		return false;
+	return round->everything ||
+	       instant_reached(round->now, shared_memory_end(memory, entry->role,
+	                                                     (enum ledger_kind)entry->kind));
 }
 
 /* True: it was seen to be down, an address on no interface of this host. */
@@ -54,13 +63,13 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
 
 /* Returns when to look again at what did not go away. */
 static struct instant enforce_kind(struct shared_memory *memory, struct network *network,
-                                   struct instant now, bool everything, enum ledger_kind kind)
+                                   const struct round *round, enum ledger_kind kind)
 {
 	struct instant next = INSTANT_NEVER;
 	struct ledger_entry entry;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
 		if (!ledger_read(memory, i, &entry) || entry.kind != (uint32_t)kind ||
-		    !is_over(memory, &entry, now, everything))
+		    !is_due(memory, &entry, round))
 			continue;
 		if (bring_down(&entry, network))
 			mark_released(memory, i, &entry);
@@ -76,15 +85,14 @@ static bool is_service(const struct ledger_entry *entry)
 }
 
 /* Until a worker has had them stopped, and drops them from the ledger. */
-static struct instant enforce_services(struct shared_memory *memory, struct instant now,
-                                       bool everything)
+static struct instant enforce_services(struct shared_memory *memory, const struct round *round)
 {
 	struct instant next = INSTANT_NEVER;
 	struct ledger_entry entry;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
 		const bool was_down = ledger_read_released(memory, i, &entry);
 		if ((!was_down && !ledger_read(memory, i, &entry)) || !is_service(&entry) ||
-		    !is_over(memory, &entry, now, everything))
+		    !is_due(memory, &entry, round))
 			continue;
 		const bool is_down = service_strike(entry.child.group);
 		if (is_down && !was_down)
@@ -92,7 +100,7 @@ static struct instant enforce_services(struct shared_memory *memory, struct inst
 		else if (!is_down && was_down)
 			ledger_revive(memory, i);
 		/* At the end of everything nobody comes back to look. */
-		if (!is_down || !everything)
+		if (!is_down || !round->everything)
 			next = instant_earlier(
 			    next, instant_plus(platform_now(), span_ms(is_down ? RETURN_AGAIN_MS
 			                                                       : STRIKE_AGAIN_MS)));
@@ -103,10 +111,18 @@ static struct instant enforce_services(struct shared_memory *memory, struct inst
 struct instant guard_enforce(struct shared_memory *memory, struct network *network,
                              struct instant now, bool everything)
 {
-	struct instant a = enforce_kind(memory, network, now, everything, LEDGER_ADDRESS);
-	struct instant b = enforce_kind(memory, network, now, everything, LEDGER_CHILD);
-	struct instant c = enforce_kind(memory, network, now, everything, LEDGER_COMMAND);
-	struct instant d = enforce_services(memory, now, everything);
+	return guard_enforce_some(memory, network, now, everything, NULL);
+}
+
+struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
+                                  struct instant now, bool everything,
+                                  const struct enforce_filter *filter)
+{
+	const struct round round = {now, everything, filter};
+	struct instant a = enforce_kind(memory, network, &round, LEDGER_ADDRESS);
+	struct instant b = enforce_kind(memory, network, &round, LEDGER_CHILD);
+	struct instant c = enforce_kind(memory, network, &round, LEDGER_COMMAND);
+	struct instant d = enforce_services(memory, &round);
 	struct instant next = instant_earlier(instant_earlier(a, b), instant_earlier(c, d));
 	/* Of every role, also of those that have nothing up: what is added later is under one of
 	 * these ends. */

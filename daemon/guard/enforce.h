@@ -17,6 +17,16 @@
 struct instant guard_enforce(struct shared_memory *memory, struct network *network,
                              struct instant now, bool everything);
 
+/* Decides on a private copy of an entry, which no other process can change before it is used. */
+struct enforce_filter {
+	bool (*allows)(void *context, const struct ledger_entry *entry);
+	void *context;
+};
+/* The same for the entries that `filter` allows; NULL: all. */
+struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
+                                  struct instant now, bool everything,
+                                  const struct enforce_filter *filter);
+
 /* All zero but for the path: nothing is up. */
 struct last_resort {
 	char path[FILE_PATH_BYTES];         /* where a reboot is explained; by reboot_reason_path */

@@ -14,6 +14,7 @@
 #include "daemon/guard/guard_log.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
+#include "daemon/resource/vet.h"
 #include "daemon/self_fencing/reboot_reason.h"
 
 enum {
@@ -381,8 +382,10 @@ void guard_release(const char *run_dir)
 	if (ledger_is_used(memory) && !guard_host_worker_lives(&worker) &&
 	    file_path(path, run_dir, "lock", &error) == CODE_OK &&
 	    platform_lock(path, &error) == CODE_OK &&
-	    network_open_deaf(&network, &error) == CODE_OK)
+	    network_open_deaf(&network, &error) == CODE_OK) {
+		vet_memory(&(struct vet){.run_dir = run_dir});
 		release_what_is_up(memory, network);
+	}
 	network_close(network);
 	shared_memory_close(memory);
 }

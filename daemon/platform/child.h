@@ -154,3 +154,8 @@ void platform_child_close(struct child *child); /* accepts NULL */
  */
 enum code platform_child_end(const struct child_id *id, const char *mark, struct span limit,
                              bool *was_there, struct error *error);
+
+/* Whether a record in `run_dir` that names `id` is borne out by the system, so that the owner of
+ * that directory gains nothing by forging it: the control group is one of a resource, and the
+ * process is in it, has the `mark`, belongs to that owner, or is gone. `mark` NULL: a worker. */
+bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *run_dir);

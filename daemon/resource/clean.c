@@ -14,6 +14,7 @@
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/runner.h"
 #include "daemon/resource/task.h"
+#include "daemon/resource/vet.h"
 
 enum { LINE_BYTES = 256 };
 
@@ -152,15 +153,32 @@ static enum code clean_unknown(const struct cleaning *cleaning, const char *name
 	return CODE_OK;
 }
 
+/* A process in doubt may be a real leftover: its record stays, and the cleaning fails once it has
+ * ended the rest. A script is vetted when it is stopped. */
+static bool is_in_doubt(struct cleaning *cleaning, const char *name,
+                        const struct resource_part *part, const struct leftover *leftover)
+{
+	const struct vet vet = {cleaning->site.run_dir, cleaning->config};
+	const enum ledger_kind kind = part->is_in_ledger ? part->kind : LEDGER_COMMAND;
+	struct error why;
+	if (kind == LEDGER_SCRIPT || !is_of_this_boot(cleaning, leftover) ||
+	    vet_target(&vet, kind, leftover->resource, &leftover->child, &why) == CODE_OK)
+		return false;
+	error_set(&cleaning->doubt, why.code, "%s; stop the resource by hand, then delete %s/%s",
+	          why.text, vet.run_dir, name);
+	return true;
+}
+
 static enum code clean_record(void *context, const char *name, const struct leftover *leftover,
                               struct error *error)
 {
-	const struct cleaning *cleaning = context;
+	struct cleaning *cleaning = context;
 	const struct resource_part *part = part_of(name, leftover);
 	enum code code = CODE_OK;
 	if (part == NULL)
 		return clean_unknown(cleaning, name, leftover, error);
 	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
+	    is_in_doubt(cleaning, name, part, leftover) ||
 	    clean_is_adopted(cleaning, part, leftover))
 		return CODE_OK;
 	if (is_of_this_boot(cleaning, leftover))
@@ -218,5 +236,7 @@ enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
 		code = run_records_read(asked->run_dir, clean_record, &cleaning, error);
 	}
 	clean_end(&cleaning);
+	if (code == CODE_OK && cleaning.doubt.code != CODE_OK)
+		return error_set(error, cleaning.doubt.code, "%s", cleaning.doubt.text);
 	return code;
 }

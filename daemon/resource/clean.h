@@ -15,6 +15,7 @@ struct cleaning {
 	const struct config *config;
 	struct resource_site site; /* without a loop and a log */
 	enum leftover_kind kind;   /* of the records that are looked at now */
+	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
 };
 
 /* Fills in what is known of this host. clean_end follows in either case. */

@@ -27,6 +27,7 @@ resource_sources = files(
   'task_environment.c',
   'timers.c',
   'verdict.c',
+  'vet.c',
   'check/check.c',
   'check/probes.c',
   'check/program.c',

@@ -16,6 +16,7 @@
 #include "daemon/file.h"
 #include "daemon/log.h"
 #include "daemon/platform/platform.h"
+#include "daemon/resource/vet.h"
 #include "proto/member.h"
 
 static const char NAME[] = "running.ini";
@@ -101,7 +102,10 @@ static bool retire_load(struct config *config, const char *run_dir, const struct
 			work = calloc(1, sizeof *work);
 			if (work == NULL)
 				return false;
-			if (read_before(work, run_dir, &error) == CODE_OK)
+			/* Its commands would run with the rights of this process. */
+			if (vet_is_needed(run_dir))
+				error_set(&error, CODE_DENIED, "another user can write %s", NAME);
+			else if (read_before(work, run_dir, &error) == CODE_OK)
 				(void)load_before(work, &error);
 		}
 		is_any |= add_retired(config, work, &error, kept->roles[i].role, line);

@@ -5,14 +5,16 @@ Skipped where the tests do not run as root."""
 import os
 import pathlib
 import pwd
+import re
 import shutil
 import signal
+import struct
 import subprocess
 import tempfile
 
 import pytest
 
-from local import BINARY, DONE, USER, Cluster, until
+from local import BINARY, DONE, USER, Cluster, runs, until
 
 NOBODY = pwd.getpwnam("nobody")
 DROP = ["setpriv", f"--reuid={NOBODY.pw_uid}", f"--regid={NOBODY.pw_gid}", "--clear-groups", "--"]
@@ -268,3 +270,78 @@ def test_root_follows_its_own_link_to_the_directory(alpha):
     (alpha.path / "state").symlink_to("moved")
     start(alpha)
     until((alpha.path / "moved/state").exists, "the state is stored")
+
+
+def identity(pid):
+    """The pid and start time by which records and shared memory name a process."""
+    return pid, int(pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")")[-1].split()[19])
+
+
+@pytest.fixture(name="bystander")
+def make_bystander():
+    """A process of root that must survive the test."""
+    process = subprocess.Popen(["sleep", "1000"], start_new_session=True)
+    yield identity(process.pid)
+    process.terminate()
+    assert process.wait() == -signal.SIGTERM
+
+
+@pytest.fixture(name="left")
+def make_left(alpha, majority):
+    """The worker and the service of a daemon that was killed. The service still runs."""
+    start(alpha)
+    majority.owned("alpha")
+    service = until(lambda: alpha.status()["resources"][0]["pid"], "the service runs")
+    left = {"worker": identity(alpha.worker), "service": identity(service)}
+    for number in signal.SIGSTOP, signal.SIGKILL:
+        for pid in alpha.process.pid, left["worker"][0]:
+            os.kill(pid, number)
+    alpha.process.wait()
+    yield left
+    stop(alpha)
+    as_root(alpha, "cleanup")
+    assert not runs(service)
+
+
+def forge_record(alpha, **fields):
+    """A copy of the record of the service, which is read before it."""
+    text = (alpha.path / "run/left.process.app").read_text()
+    for key, value in {"resource": "a", "group": "", **fields}.items():
+        text = re.sub(f"(?m)^{key} .*", f"{key} {value}", text)
+    (alpha.path / "run/left.process.a").write_text(text)
+
+
+def test_root_kills_real_leftovers_but_not_what_a_forged_record_names(alpha, bystander, left):
+    forge_record(alpha, pid=bystander[0], started=bystander[1])
+    result = as_root(alpha, "cleanup")
+    assert result.returncode != DONE and f"not killing process {bystander[0]}" in result.stderr
+    assert not runs(left["service"][0]) and (alpha.path / "run/left.process.a").exists()
+
+
+def test_root_removes_no_directory_that_a_record_calls_a_control_group(alpha, left):
+    directory = alpha.path / "failoverd.a.1.1"
+    directory.mkdir()
+    forge_record(alpha, group=directory, started=1)
+    assert "may be forged" in as_root(alpha, "cleanup").stderr and directory.exists()
+
+
+@pytest.mark.parametrize("which, command", [
+    ("worker", "cleanup"), ("worker", "run"), ("service", "cleanup --expired"), ("service", "run")])
+def test_root_does_not_kill_what_forged_shared_memory_names(alpha, bystander, left, which, command):
+    memory = alpha.path / "run/memory"
+    memory.write_bytes(memory.read_bytes().replace(struct.pack("qQ", *left[which]),
+                                                   struct.pack("qQ", *bystander)))
+    line = f"not killing process {bystander[0]}"
+    if command == "run":
+        start(alpha)
+        assert line in alpha.log
+    else:
+        until(lambda: line in as_root(alpha, *command.split()).stderr, "root refuses")
+
+
+def test_root_takes_no_commands_from_the_copy_of_the_configuration(alpha, left):
+    config = alpha.cluster.config
+    config.write_text(config.read_text().replace("[role web]", "[role other]"))
+    start(alpha)
+    until(lambda: "another user can write running.ini" in alpha.log, "root refuses")
+    until(lambda: not runs(left["service"][0]), "the service is killed all the same")

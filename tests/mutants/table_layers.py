@@ -54,10 +54,7 @@ LAYERS = [
         killers=("daemon/enforce_again",)),
     Mutant(
         "renewed-lease-is-over", "daemon/enforce.c",
-        "return everything || instant_reached(now, shared_memory_end(memory, entry->role,\n"
-        "\t                                                            "
-        "(enum ledger_kind)entry->kind));",
-        "return everything || instant_reached(now, INSTANT_PAST);",
+        "return round->everything ||", "return true ||",
         "the guard releases nothing whose lease still runs",
         killers=("daemon/enforce",)),
     Mutant(

@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <linux/magic.h>
 #include <signal.h>
@@ -137,6 +138,15 @@ void childgroup_make(const char *name, char path[CHILD_GROUP_BYTES])
 	if (length <= 0 || (size_t)length >= sizeof made || mkdir(made, 0755) != 0)
 		return;
 	memcpy(path, made, (size_t)length + 1);
+}
+
+/* The text is enough: the hierarchy has no links. */
+bool childgroup_is_ours(const char *path)
+{
+	char root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
+	return mount_point("", root, mount) && strncmp(path, mount, strlen(mount)) == 0 &&
+	       path[strlen(mount)] == '/' && strstr(path, "/..") == NULL &&
+	       fnmatch("/failoverd.*.*.*", strrchr(path, '/'), 0) == 0;
 }
 
 bool childgroup_is_possible(void)

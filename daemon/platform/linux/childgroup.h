@@ -20,6 +20,8 @@ bool childgroup_top(char path[CHILD_PATH_BYTES]);
 /* A new empty group; "" in path when this host has none to give: no version 2 hierarchy, or not
  * writable. */
 void childgroup_make(const char *name, char path[CHILD_GROUP_BYTES]);
+/* Whether childgroup_make of any daemon on this host could have made this path. */
+bool childgroup_is_ours(const char *path);
 bool childgroup_is_possible(void);
 /* How many processes and threads a child may bring its user to, so that the daemon can still start
  * others in the group that all of them share; 0: that group has no limit. */

@@ -9,7 +9,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "daemon/platform/linux/childgroup.h"
 #include "daemon/platform/linux/childlimit.h"
@@ -108,4 +110,50 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 		}
 		nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
 	}
+}
+
+/* --- records that may be forged */
+
+static bool is_running(int64_t pid)
+{
+	return procfs_runs(pid, "", 0);
+}
+
+/* The mark alone is not enough: servers that set their process title overwrite it. */
+static bool is_proven(int64_t pid, const struct child_id *id, const char *mark, uid_t writer)
+{
+	static const char worker[] = "failoverd\0run";
+	return procfs_is_of(pid, writer) || childgroup_has(id->group, pid) ||
+	       (mark == NULL ? procfs_runs(pid, worker, sizeof worker)
+	                     : procfs_has_word(pid, mark));
+}
+
+/* Without a leader to vouch for them, each member of its session or process group needs proof. */
+static bool are_members_proven(const struct child_id *id, const char *mark, uid_t writer)
+{
+	bool are_proven = true;
+	DIR *all = opendir("/proc");
+	if (all == NULL)
+		return false;
+	for (const struct dirent *entry; are_proven && (entry = readdir(all)) != NULL;) {
+		const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
+		if (pid > 1 && (getsid(pid) == id->pid || getpgid(pid) == id->pid))
+			are_proven = is_proven(pid, id, mark, writer) || !is_running(pid);
+	}
+	closedir(all);
+	return are_proven;
+}
+
+bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *run_dir)
+{
+	struct stat directory;
+	struct process leader;
+	if (id->pid <= 1 || id->pid > INT32_MAX || stat(run_dir, &directory) != 0 ||
+	    (id->group[0] != '\0' && !childgroup_is_ours(id->group)))
+		return false;
+	/* A pid that was reused is never signalled. */
+	if (procfs_look(id->pid, &leader) &&
+	    (leader.started != id->started || is_proven(id->pid, id, mark, directory.st_uid)))
+		return true;
+	return !is_running(id->pid) && are_members_proven(id, mark, directory.st_uid);
 }

@@ -110,6 +110,20 @@ bool procfs_has_word(int64_t pid, const char *word)
 	return found;
 }
 
+bool procfs_is_of(int64_t pid, uid_t user)
+{
+	char text[STAT_BYTES], line[NAME_BYTES];
+	(void)snprintf(line, sizeof line, "\nUid:\t%u\t", user);
+	return read_file(pid, "status", text, sizeof text) > 0 && strstr(text, line) != NULL;
+}
+
+bool procfs_runs(int64_t pid, const char *words, size_t length)
+{
+	char text[STAT_BYTES];
+	return read_file(pid, "cmdline", text, sizeof text) > (ssize_t)length &&
+	       memcmp(text, words, length) == 0;
+}
+
 int procfs_open(int64_t pid)
 {
 	return (int)syscall(SYS_pidfd_open, (pid_t)pid, 0);

@@ -26,6 +26,11 @@ bool procfs_session_lives(int64_t session);
 bool procfs_session_is(int64_t session, const char *word);
 /* Whether `word` is in its environment as it was at its start. */
 bool procfs_has_word(int64_t pid, const char *word);
+/* Whether `user` is its real user. */
+bool procfs_is_of(int64_t pid, uid_t user);
+/* Whether its command line begins with these `length` bytes. A process that is exiting has none,
+ * and matches nothing. */
+bool procfs_runs(int64_t pid, const char *words, size_t length);
 /* "process 7 (ip)", or without a name when it is gone; "" for 0. For sentences: what has ended may
  * have given its number to another. A message of the kernel carries the number of a socket, which
  * by default is that of its process. A number that no process can have is only a socket's. */

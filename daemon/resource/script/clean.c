@@ -12,9 +12,11 @@
 #include "config/print.h"
 #include "config/type.h"
 #include "daemon/resource/kinds.h"
+#include "daemon/resource/runner.h"
 #include "daemon/resource/script/down.h"
 #include "daemon/resource/task.h"
 #include "daemon/resource/timers.h"
+#include "daemon/resource/vet.h"
 
 enum { LINE_BYTES = 256 };
 
@@ -72,6 +74,18 @@ static void on_late(void *context)
 	script_task_kill(&stopping->command);
 }
 
+/* Without its unit, only the stop command ends a service. */
+static void take_unit(struct stopping *stopping, const struct cleaning *cleaning,
+                      const struct leftover *leftover)
+{
+	const struct vet vet = {cleaning->site.run_dir, cleaning->config};
+	struct error why;
+	if (vet_target(&vet, LEDGER_SCRIPT, leftover->resource, &leftover->child, &why) == CODE_OK)
+		memcpy(stopping->config.unit, leftover->child.group, sizeof stopping->config.unit);
+	else
+		cleaning->asked->report(cleaning->asked->context, why.text);
+}
+
 static void fill_stopping(struct stopping *stopping, const struct cleaning *cleaning,
                           const struct leftover *leftover)
 {
@@ -88,7 +102,7 @@ static void fill_stopping(struct stopping *stopping, const struct cleaning *clea
 	stopping->config.stop = leftover->stop;
 	stopping->config.stop_timeout = leftover->stop_timeout;
 	stopping->config.environment = leftover->environment;
-	memcpy(stopping->config.unit, leftover->child.group, sizeof stopping->config.unit);
+	take_unit(stopping, cleaning, leftover);
 	stopping->config.status = leftover->status;
 	stopping->config.status_timeout = leftover->status_timeout;
 	stopping->config.parameters = leftover->parameters;
