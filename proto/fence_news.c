@@ -33,6 +33,17 @@ static bool may_tell(const struct member *m, uint8_t r, uint8_t teller)
 	return heard->known && heard->report.is_candidate;
 }
 
+/* No agent can switch off a member without a [fence] section. But its configuration may have one
+ * that ours lacks: then it asked for a vote that only such news can free. */
+static bool can_be_off(const struct member *m, uint8_t r, uint8_t member)
+{
+	const struct setup_member *setup = &m->setup->members[member];
+	const struct voter *voter = &m->roles[r].voter;
+	const struct peer_role_report *heard = &m->peers[member].roles[r];
+	return setup->fence_limit.ns > 0 || (voter->holder == setup->id && voter->endless) ||
+	       (heard->known && heard->report.fences);
+}
+
 /* All wake up at this moment; the one that fenced goes first, as after a move. */
 static void was_freed(struct step *step, uint8_t r, const struct fence_news *news)
 {
@@ -50,6 +61,8 @@ void fence_learn(struct step *step, const struct fence_news *news)
 	struct member *m = step->m;
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		if (!may_tell(m, r, news->teller))
+			continue;
+		if (!can_be_off(m, r, news->member))
 			continue;
 		struct peer_role_report *heard = &m->peers[news->member].roles[r];
 		if (ballot_off(step, r, news))

@@ -295,6 +295,32 @@ START_TEST(an_off_after_the_last_renewal_frees_the_vote)
 }
 END_TEST
 
+START_TEST(an_off_of_a_member_without_an_agent_frees_nothing)
+{
+	struct cluster *c = cluster_new(false);
+	cluster_run(c, span_ms(6000));
+	pause_machine(c, ALPHA);
+	cluster_run(c, span_ms(1000));
+	hear_off(c, BETA, THIRD, 100, c->members[THIRD].voters_id);
+	ck_assert(is_promised_to_alpha(c, THIRD));
+	cluster_free(c);
+}
+END_TEST
+
+/* As while a configuration that adds fencing is on its way to the witness. */
+START_TEST(an_off_of_an_owner_that_asked_for_fencing_needs_no_agent_here)
+{
+	struct cluster *c = settled(false);
+	c->setups[THIRD].roles[0].fences = false;
+	c->setups[THIRD].members[ALPHA].fence_limit = (struct span){0};
+	pause_machine(c, ALPHA);
+	cluster_run(c, span_ms(1000));
+	hear_off(c, BETA, THIRD, 100, c->members[THIRD].voters_id);
+	ck_assert(!is_promised_to_alpha(c, THIRD));
+	cluster_free(c);
+}
+END_TEST
+
 /* It was switched on again since, and owns the role in its new life. */
 START_TEST(an_off_before_the_last_renewal_frees_nothing)
 {
@@ -368,6 +394,8 @@ int main(void)
 	    a_restarted_voter_still_waits_for_the_off,
 	    who_is_called_off_and_is_not_says_so,
 	    an_off_after_the_last_renewal_frees_the_vote,
+	    an_off_of_a_member_without_an_agent_frees_nothing,
+	    an_off_of_an_owner_that_asked_for_fencing_needs_no_agent_here,
 	    an_off_before_the_last_renewal_frees_nothing,
 	    an_off_reported_by_a_witness_frees_nothing,
 	    an_off_reported_by_a_member_with_other_voters_frees_nothing,
