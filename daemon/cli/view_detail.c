@@ -179,8 +179,8 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 
 	paint_text(paint, "role %s: ", view_text(role, "name", "?"));
 	print_owner(role, paint);
-	paint_text(paint, "%s; epoch %.0f\n", stopped ? "; stopped by an operator" : "",
-	           view_number(role, "epoch"));
+	paint_text(paint, "%s; epoch %s\n", stopped ? "; stopped by an operator" : "",
+	           view_text(role, "epoch_text", "unknown"));
 	view_sentences_about(status, view_text(role, "name", "?"), paint);
 	if (strcmp(view_text(role, "claim", "none"), "none") != 0) {
 		view_ms(view_get(role, "lease_left_ms"), span);

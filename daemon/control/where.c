@@ -36,4 +36,5 @@ void where_add(cJSON *to, const struct setup *setup, const struct where *where)
 	json_member(to, "releasing", setup, where->releasing);
 	(void)cJSON_AddStringToObject(to, "phase", phase_word(where->phase));
 	(void)cJSON_AddNumberToObject(to, "epoch", (double)where->epoch);
+	json_exact(to, "epoch_text", where->epoch);
 }

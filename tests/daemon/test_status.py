@@ -2,12 +2,15 @@
 """What `failoverd status` shows a person, by real daemons on the loopback interface: what is wrong
 first, a line for each member and role, and an exit code for "one more failure is an outage".
 """
+import json
 import re
 import shutil
+import socket
+import subprocess
 
 import pytest
 
-from local import BINARY, DEGRADED, DONE, REFUSED, UNHEALTHY, USER, until
+from local import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, USER, until
 from terminal import ROWS, Terminal
 
 
@@ -25,6 +28,30 @@ def all_up(member):
         status = member.status()
         return status and all(role["phase"] == "up" for role in status["roles"])
     until(true, f"every role is up as {member.name} sees it")
+
+
+def test_epochs_are_not_rounded(cluster):
+    status = cluster.start().owned("alpha").alpha.status()
+    epoch = 2**53 + 1
+    status["roles"][0].update(epoch=epoch, epoch_text=str(epoch))
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(str(cluster.path / "control.sock"))
+        listener.listen()
+        listener.settimeout(PATIENCE)
+        with subprocess.Popen([BINARY, "status", "web", "--run-dir", cluster.path],
+                              stdout=subprocess.PIPE, text=True) as client:
+            with listener.accept()[0] as connection, connection.makefile() as questions:
+                for _ in questions:     # a greeting, then the status
+                    connection.sendall(json.dumps({"ok": True, **status}).encode() + b"\n")
+                assert f"epoch {epoch}" in client.stdout.read()
+
+    def move():
+        with cluster.alpha.connect() as connection, connection.makefile() as answers:
+            connection.sendall(b'{"verb":"move","role":"web"}\n')
+            answer = json.loads(answers.readline())
+        return answer["ok"] and answer
+    accepted = until(move, "a move is accepted")
+    assert accepted["epoch_text"] == str(accepted["epoch"])
 
 
 # --- degraded
