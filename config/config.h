@@ -88,6 +88,7 @@ struct config_resource {
 	struct span restart_window; /* ... within 15 minutes, then the role moves */
 	struct span probe_interval;
 	struct span probe_timeout;       /* 0: not set, see probe_time_limit */
+	char probe_user[NAME_BYTES];     /* "": see account_of_probe */
 	uint16_t probe_rise, probe_fall; /* in a row: it has started, it has failed */
 	bool probe_standby;              /* asked while it is down, too */
 	bool probe_lease;                /* its role needs their success to keep its lease */

@@ -195,6 +195,10 @@ static const struct row rows[ROWS] = {
     {"probe_lease", IN_RESOURCE, VALUE_BOOL, false,
      offsetof(struct config, resources[0].probe_lease), RESOURCE, .defaults = {"no"},
      .help = "whether the role needs its probes to succeed in order to keep its lease"},
+    {"probe_user", IN_RESOURCE, VALUE_ACCOUNT, false,
+     offsetof(struct config, resources[0].probe_user), RESOURCE,
+     .otherwise = "user, or failoverd-services",
+     .help = "the user its exec and file probes run as"},
 
     {"address", IN_RESOURCE, VALUE_NETWORKS, false, offsetof(struct config, resources[0]), RESOURCE,
      .otherwise = "none", .help = "the virtual addresses with their prefix lengths"},

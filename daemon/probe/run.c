@@ -176,25 +176,31 @@ void probe_run_close(struct probe_run *run)
 	free(run);
 }
 
-/* Who asks over the network needs no rights, and gets answers from anybody. A file or a command may
- * need those of the resource. */
+/* Who asks over the network needs no rights, and gets answers from anybody. A private key has to be
+ * usable by the resource itself. */
 const struct probe_rights *probe_rights_of(const struct probe_users *users, enum probe_kind kind)
 {
-	const bool needs_own = kind == PROBE_EXEC || kind == PROBE_FILE || kind == PROBE_KEY;
-	return needs_own || users->common.why.code != CODE_OK ? &users->own : &users->common;
+	if (kind == PROBE_EXEC || kind == PROBE_FILE)
+		return &users->local;
+	return kind == PROBE_KEY || users->common.why.code != CODE_OK ? &users->own
+	                                                              : &users->common;
+}
+
+/* Leaves `rights` as they are for "". */
+static void find_rights(struct probe_rights *rights, const char *name, const struct user *self)
+{
+	if (name[0] != '\0')
+		rights->why.code =
+		    account_become(name, self, &rights->user, &rights->is_other, &rights->why);
 }
 
 void probe_rights_find(struct probe_users *users, const struct resource *resource)
 {
 	const struct user *self = resource->site->self;
-	const char *name = resource->config->user;
-	struct probe_rights *own = &users->own, *common = &users->common;
 	/* Without the right to run programs as other users all run as this process. */
 	if (platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK)
-		common->why.code = account_become(platform_common_account(), self, &common->user,
-		                                  &common->is_other, &common->why);
-	if (name[0] == '\0')
-		*own = *common;
-	else
-		own->why.code = account_become(name, self, &own->user, &own->is_other, &own->why);
+		find_rights(&users->common, platform_common_account(), self);
+	users->own = users->local = users->common;
+	find_rights(&users->own, resource->config->user, self);
+	find_rights(&users->local, account_of_probe(resource->config), self);
 }

@@ -20,9 +20,10 @@ struct probe_rights {
 
 struct probe_users {
 	struct probe_rights own, common; /* of the resource's commands, and of those without user */
+	struct probe_rights local;       /* of `exec` and `file` */
 };
 
-/* Looks both up; a name service may let one wait. */
+/* Looks them up; a name service may let one wait. */
 void probe_rights_find(struct probe_users *users, const struct resource *resource);
 const struct probe_rights *probe_rights_of(const struct probe_users *users, enum probe_kind kind);
 

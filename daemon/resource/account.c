@@ -32,6 +32,15 @@ void account_fill(struct config *config)
 	}
 }
 
+const char *account_of_probe(const struct config_resource *resource)
+{
+	/* Some types need root to manage a service. That is no reason to probe it as root. */
+	const char *manager = type_default(resource->type, "user");
+	if (resource->probe_user[0] != '\0')
+		return resource->probe_user;
+	return manager != NULL && strcmp(resource->user, manager) == 0 ? "" : resource->user;
+}
+
 enum code account_find(const char *name, struct user *user, struct error *error)
 {
 	enum code code = platform_user(name, user, error);

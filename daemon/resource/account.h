@@ -13,6 +13,9 @@
  * the right to run programs as other users all stays as it is: then they run as this process. */
 void account_fill(struct config *config);
 
+/* The account that its `exec` and `file` probes run as; "" for the common one. */
+const char *account_of_probe(const struct config_resource *resource);
+
 /* Looks the account up, as platform_user does; the sentence also says what to do. */
 enum code account_find(const char *name, struct user *user, struct error *error);
 /* The same of whose rights commands get, unless those are the ones that this process, which is

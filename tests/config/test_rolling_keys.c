@@ -130,6 +130,8 @@ static const struct edit {
      DEFINITION},
     {SECTION_RESOURCE, "probe_standby", "[resource web]", "[resource web]\nprobe_standby = yes",
      DEFINITION},
+    {SECTION_RESOURCE, "probe_user", "[resource web]", "[resource web]\nprobe_user = sam",
+     DEFINITION},
     {SECTION_RESOURCE, "probe_lease", "[resource web]",
      "[resource web]\nprobe_interval = 100ms\nprobe_lease = yes", DEFINITION},
     {SECTION_RESOURCE, "address", "10.0.9.1/24", "10.0.9.2/24", DEFINITION | IDENTITY},

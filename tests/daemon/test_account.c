@@ -40,6 +40,25 @@ START_TEST(commands_without_a_user_never_run_as_the_daemon)
 }
 END_TEST
 
+START_TEST(probes_run_as_root_only_on_request)
+{
+	static const struct {
+		struct config_resource resource;
+		const char *account;
+	} cases[] = {
+	    {{.type = RESOURCE_SERVICE, .user = "root"}, ""},
+	    {{.type = RESOURCE_OCF, .user = "root"}, ""},
+	    {{.type = RESOURCE_DNS, .user = "root"}, ""},
+	    {{.type = RESOURCE_OCF, .user = "web"}, "web"},
+	    {{.type = RESOURCE_PROCESS, .user = "root"}, "root"},
+	    {{.type = RESOURCE_SERVICE, .user = "root", .probe_user = "root"}, "root"},
+	    {{.type = RESOURCE_VIP, .probe_user = "web"}, "web"},
+	};
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
+		ck_assert_str_eq(account_of_probe(&cases[i].resource), cases[i].account);
+}
+END_TEST
+
 static bool write_own(const char *path, const char *text)
 {
 	const int fd = open(path, O_WRONLY | O_CLOEXEC);
@@ -90,6 +109,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    commands_without_a_user_never_run_as_the_daemon,
+	    probes_run_as_root_only_on_request,
 	};
 	const struct suite suite = {
 	    .name = "account",

@@ -227,10 +227,10 @@ def make_victim(alpha):
 
 
 @pytest.fixture(name="majority")
-def make_majority(alpha):
-    """With the witness, so that alpha starts its resource."""
+def make_majority(alpha, request):
+    """With the witness, so that alpha starts its resource. A parameter adds keys to that."""
     config = alpha.cluster.config
-    config.write_text(config.read_text() + "user = root\n")
+    config.write_text(config.read_text() + "user = root\n" + getattr(request, "param", ""))
     alpha.cluster.w1.start()
     yield alpha.cluster
     stop(alpha)
@@ -345,3 +345,11 @@ def test_root_takes_no_commands_from_the_copy_of_the_configuration(alpha, left):
     start(alpha)
     until(lambda: "another user can write running.ini" in alpha.log, "root refuses")
     until(lambda: not runs(left["service"][0]), "the service is killed all the same")
+
+
+@pytest.mark.parametrize("majority", [
+    "probe = exec /bin/sh -c 'id -un | grep -x nobody'\nprobe_user = nobody\n"],
+                         indirect=True, ids=["nobody"])
+def test_a_probe_runs_as_its_own_user(alpha, majority):
+    start(alpha)
+    majority.owned("alpha")

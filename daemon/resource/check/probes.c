@@ -3,11 +3,11 @@
  * What the probes of a resource need of this host. They are not run: the resource may be elsewhere.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "config/print.h"
 #include "config/probe.h"
 #include "config/text.h"
-#include "config/type.h"
 #include "daemon/probe/ask.h"
 #include "daemon/resource/account.h"
 #include "daemon/resource/check/subject.h"
@@ -38,6 +38,22 @@ static void tell_limit(const struct config_resource *resource)
 	check_fine(row, text);
 }
 
+static void check_user(struct subject *on, const struct config_resource *resource,
+                       struct user *user)
+{
+	const char *name = account_of_probe(resource);
+
+	if (name[0] == '\0' && platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK)
+		name = platform_common_account();
+	if (name[0] == '\0')
+		return;
+	/* The user of the resource has a row already. */
+	if (strcmp(name, resource->user) != 0)
+		(void)subject_user(on, name, user);
+	else if (account_find(name, user, NULL) == CODE_OK)
+		on->user = user;
+}
+
 void check_probes(struct check *check, const struct config_resource *resource)
 {
 	const uint8_t index = (uint8_t)(resource - check->config->resources);
@@ -45,16 +61,10 @@ void check_probes(struct check *check, const struct config_resource *resource)
 	struct subject on = {.check = check, .resource = resource->name};
 	struct user user;
 	bool needs_library = false;
-	/* Types with a key `user` have one by now, and were asked for it. */
-	const bool needs_account = type_key(resource->type, "user") == NULL &&
-	                           platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK;
 
 	if (probe_next(check->config, index, NULL) == NULL)
 		return;
-	if (needs_account)
-		(void)subject_user(&on, platform_common_account(), &user);
-	else if (resource->user[0] != '\0' && account_find(resource->user, &user, NULL) == CODE_OK)
-		on.user = &user;
+	check_user(&on, resource, &user);
 	while ((probe = probe_next(check->config, index, probe)) != NULL) {
 		needs_library |= probe->kind == PROBE_HTTP || probe->kind == PROBE_TLS;
 		if (probe->kind == PROBE_EXEC)
