@@ -1,7 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """What people and programs of a host cannot do to the daemon under the shipped unit: a service that
-it runs itself (a resource without a user: a shell that does what it is told), a user of the host,
-and an operator, who may give commands and nothing else."""
+it runs itself (a shell that takes orders, with and without a user of its own), a user of the host,
+and an operator, who may give commands and nothing else. And what the daemon's account cannot make
+root do."""
+
+import re
+import signal
 
 import pytest
 
@@ -9,22 +13,34 @@ from nodes import UNIT
 
 FILE = "/etc/failoverd/failoverd.ini"
 PLACE = "/var/tmp/intruder"
+#: LEFTOVER_SCRIPT, the kind of a record.
+SCRIPT = 1
 #: Reads one command after the other, and tells how it ended.
 INTRUDER = f"""#!/bin/sh
+cd {PLACE}/$FAILOVERD_RESOURCE
 while :; do
-	read -r line <{PLACE}/in || continue
-	sh -c "$line" >{PLACE}/said 2>&1
-	echo $? >{PLACE}/out
+	read -r line <in || continue
+	sh -c "$line" >said 2>&1
+	echo $? >out
 done
 """
 ROLE = """
 [role intruder]
 nodes = beta
-resources = intruder
+resources = intruder, lodger, unmarked
 
 [resource intruder]
 type = process
 command = /opt/intruder
+
+[resource lodger]
+type = process
+command = /opt/intruder
+user = sam
+
+[resource unmarked]
+type = process
+command = /usr/bin/env -i /bin/sleep infinity
 """
 #: What it tries: each must fail.
 ACTS = {
@@ -58,11 +74,12 @@ class Intruder:
     def __init__(self, cluster):
         self.cluster, self.shell = cluster, cluster.containers["beta"]
 
-    def tries(self, command):
+    def tries(self, command, resource="intruder"):
         """(exit code, what it printed)."""
-        self.shell.must("timeout", "10", "sh", "-c", f"cat >{PLACE}/in", text=command + "\n")
-        code = self.shell.must("timeout", "20", "cat", f"{PLACE}/out")
-        return int(code), self.shell.must("cat", f"{PLACE}/said")
+        place = f"{PLACE}/{resource}"
+        self.shell.must("timeout", "10", "sh", "-c", f"cat >{place}/in", text=command + "\n")
+        code = self.shell.must("timeout", "20", "cat", f"{place}/out")
+        return int(code), self.shell.must("cat", f"{place}/said")
 
 
 @pytest.fixture(scope="module")
@@ -71,7 +88,9 @@ def intruder(shared):
     shell = shared.containers["beta"]
     shell.must("tee", "/opt/intruder", text=INTRUDER)
     shell.must("chmod", "755", "/opt/intruder")
-    shell.must("sh", "-c", f"mkdir -m 777 {PLACE} && mkfifo -m 666 {PLACE}/in {PLACE}/out")
+    shell.must("mkdir", "-m", "755", PLACE)
+    for place in f"{PLACE}/intruder", f"{PLACE}/lodger":
+        shell.must("sh", "-c", f"mkdir -m 777 {place} && mkfifo -m 666 {place}/in {place}/out")
     for name in shared.members:
         shared.containers[name].must("tee", FILE, text=text + ROLE)
         shared.systemctl(name, "reload", UNIT)
@@ -91,6 +110,7 @@ def as_user(cluster, name, command):
 
 TRIES = {
     "a service": lambda intruder, command: intruder.tries(command),
+    "a service with a user": lambda intruder, command: intruder.tries(command, "lodger"),
     "a user": lambda intruder, command: as_user(intruder.cluster, "sam", command),
     "an operator": lambda intruder, command: as_user(intruder.cluster, "olga", command),
 }
@@ -109,3 +129,57 @@ def test_nobody_on_the_host_gets_hold_of_the_daemon(web, intruder, who):
         code, said = TRIES[who](intruder, command.format(guard=before[0], worker=before[1]))
         assert code != 0, f"{who} can {what}: {said}"
         assert state() == before, f"{who} tried to {what}"
+
+
+def test_a_service_with_a_user_cannot_signal_other_services(web, intruder):
+    assert intruder.tries("id -un", "lodger") == (0, "sam\n")
+    other = int(intruder.tries("echo $PPID")[1])
+    assert "not permitted" in intruder.tries(f"kill -0 {other}", "lodger")[1]
+
+
+def forge(shell, name, record, **fields):
+    """Writes a changed copy of a real record, as the account of the daemon."""
+    for key, value in {"resource": name.split(".")[1], **fields}.items():
+        record = re.sub(f"(?m)^{key} .*", f"{key} {value}", record)
+    shell.must("setpriv", "--reuid=failoverd", "tee", f"/run/failoverd/left.{name}", text=record)
+
+
+def test_records_forged_by_the_account_of_the_daemon_do_not_mislead_root(web, intruder):
+    """The real leftovers end all the same, even one that only its control group identifies."""
+    shell = intruder.shell
+    record = shell.must("cat", "/run/failoverd/left.process.unmarked")
+    real, group = (re.search(f"(?m)^{key} (.*)", record)[1] for key in ("pid", "group"))
+    shell.must("systemd-run", "--collect", "--unit=bystander", "sleep", "infinity")
+    pid = int(web.systemctl("beta", "show", "-P", "MainPID", "bystander"))
+    started = shell.must("cat", f"/proc/{pid}/stat").rsplit(")")[-1].split()[19]
+    shell.must("tee", f"{PLACE}/victim", text="for root")
+    # Neither a restart nor ExecStopPost may clean up before root does.
+    drop_in = f"/run/systemd/system/{UNIT}.d/stay-down.conf"
+    shell.must("sh", "-c", f"mkdir -p $(dirname {drop_in}) && cat >{drop_in}",
+               text="[Service]\nRestart=no\nExecStopPost=\n")
+    try:
+        web.systemctl("beta", "daemon-reload")
+        daemon = web.guard("beta"), web.worker("beta")
+        web.signal("beta", signal.SIGSTOP, *daemon)
+        web.signal("beta", signal.SIGKILL, *reversed(daemon))
+        web.wait_for(lambda: web.show("beta", "ActiveState") == "failed", "the daemon is dead", 30)
+        forge(shell, "process.forged-pid", record, pid=pid, started=started)
+        forge(shell, "process.forged-group", record, started=1,
+              group=group.split(UNIT)[0] + "bystander.service")
+        forge(shell, "script.forged-unit", record, kind=SCRIPT, group="bystander.service",
+              stop="/bin/sleep%000.2", words=2, length=15, timeout=30 * 10**9)
+        assert as_user(web, "failoverd", f"ln -s {PLACE}/victim /run/failoverd/new-left")[0] == 0
+
+        # The container covers the boot id with one of its own, which the unit does not see.
+        code, out, error = shell.run("unshare", "--mount", "--mount-proc", web.program, "cleanup")
+        assert code != 0 and "the record may be forged" in error, out + error
+        assert "resource forged-unit: not killing its recorded unit" in out
+        assert f"resource unmarked: an earlier daemon left process {real}: killed" in out
+        assert [process.pid for process in shell.processes("bystander.service")] == [pid]
+        assert shell.must("cat", f"{PLACE}/victim") == "for root"
+    finally:
+        shell.run("sh", "-c", f"rm -f {drop_in} /run/failoverd/left.*.forged-*")
+        shell.run("systemctl", "stop", "bystander")
+        web.systemctl("beta", "daemon-reload")
+        web.systemctl("beta", "start", UNIT)
+    web.wait_for(lambda: web.status("beta").role("intruder")["phase"] == "up", "it is up again", 60)
