@@ -16,6 +16,7 @@
 struct platform_places {
 	const char *config, *key;        /* files */
 	const char *state_dir, *run_dir; /* directories */
+	bool boot_empties_run_dir;
 };
 const struct platform_places *platform_places(void);
 

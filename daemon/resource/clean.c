@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/type.h"
+#include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/role.h"
 #include "daemon/resource/run_tracking.h"
@@ -59,8 +60,13 @@ enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *
 	return clean_child(&quiet, leftover, error);
 }
 
+/* Another id proves no other boot: in a container, the sandbox of the daemon shows that of the
+ * host, and a shell that of the container (seen with systemd 252). */
 static bool is_of_this_boot(const struct cleaning *cleaning, const struct leftover *leftover)
 {
+	const struct platform_places *places = platform_places();
+	if (places->boot_empties_run_dir && strcmp(cleaning->site.run_dir, places->run_dir) == 0)
+		return true;
 	return memcmp(&leftover->boot, &cleaning->site.boot, sizeof leftover->boot) == 0;
 }
 

@@ -170,8 +170,7 @@ def test_records_forged_by_the_account_of_the_daemon_do_not_mislead_root(web, in
               stop="/bin/sleep%000.2", words=2, length=15, timeout=30 * 10**9)
         assert as_user(web, "failoverd", f"ln -s {PLACE}/victim /run/failoverd/new-left")[0] == 0
 
-        # The container covers the boot id with one of its own, which the unit does not see.
-        code, out, error = shell.run("unshare", "--mount", "--mount-proc", web.program, "cleanup")
+        code, out, error = shell.run(web.program, "cleanup")
         assert code != 0 and "the record may be forged" in error, out + error
         assert "resource forged-unit: not killing its recorded unit" in out
         assert f"resource unmarked: an earlier daemon left process {real}: killed" in out

@@ -22,6 +22,7 @@ const struct platform_places *platform_places(void)
 	    .key = "/etc/failoverd/node.key",
 	    .state_dir = "/var/lib/failoverd",
 	    .run_dir = "/run/failoverd",
+	    .boot_empties_run_dir = true, /* file-hierarchy(7) */
 	};
 	return &places;
 }
