@@ -189,6 +189,12 @@ static void on_tick(void *context)
 
 /* --- opening */
 
+/* It may install, unmask or mount what follows it. */
+static bool may_provide(const struct config_resource *resource)
+{
+	return resource->type == RESOURCE_SCRIPT || resource->type == RESOURCE_OCF;
+}
+
 /* Returns how many there are. `subjects` NULL: only counts. */
 static unsigned list_subjects(const struct config *config, struct subject *subjects)
 {
@@ -203,8 +209,9 @@ static unsigned list_subjects(const struct config *config, struct subject *subje
 			const struct config_resource *resource =
 			    &config->resources[config->roles[r].resources[i]];
 
-			if (resource->type == RESOURCE_SCRIPT)
-				break; /* it may install or unmask what follows */
+			if (i > 0 &&
+			    may_provide(&config->resources[config->roles[r].resources[i - 1]]))
+				break;
 			if (!config_is_critical(config, r, i) ||
 			    (resource->type != RESOURCE_OCF && resource->type != RESOURCE_SERVICE))
 				continue;
