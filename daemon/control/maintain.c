@@ -11,17 +11,24 @@
 #include "config/print.h"
 #include "daemon/control/where.h"
 
-/* What the name means for this role; MAINTENANCE_SCOPES: nothing. A role hides a resource of the
- * same name. */
-static uint8_t scope_of(const struct config *config, uint8_t role, const char *name)
+/* What the name means for this role, a bit for each scope. A role hides a resource of the same
+ * name; a list of addresses has a place for each. */
+static uint32_t scopes_of(const struct config *config, uint8_t role, const char *name)
 {
+	uint32_t scopes = 0;
+
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		if (strcmp(config->setup.roles[r].name, name) == 0)
-			return r == role ? MAINTENANCE_ROLE : MAINTENANCE_SCOPES;
-	for (uint8_t i = 0; i < config->roles[role].resource_count; i++)
-		if (strcmp(config->resources[config->roles[role].resources[i]].name, name) == 0)
-			return i;
-	return MAINTENANCE_SCOPES;
+			return r == role ? 1U << MAINTENANCE_ROLE : 0;
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct config_resource *one =
+		    &config->resources[config->roles[role].resources[i]];
+
+		if (strcmp(one->name, name) == 0 ||
+		    (one->turn != 0 && strcmp(config->resources[one->whole].name, name) == 0))
+			scopes |= 1U << i;
+	}
+	return scopes;
 }
 
 static void answer(const struct setup *setup, uint8_t owner, struct control_client *client,
@@ -58,16 +65,17 @@ void maintain_request(const struct config *config, const struct member *member,
 	(void)snprintf(maintenance.note, sizeof maintenance.note, "%.*s",
 	               MAINTENANCE_NOTE_BYTES - 1, request->note);
 	for (uint8_t r = 0; r < setup->role_count; r++) {
-		const uint8_t scope = scope_of(config, r, request->role);
+		const uint32_t scopes = scopes_of(config, r, request->role);
 
-		if (scope == MAINTENANCE_SCOPES)
+		if (scopes == 0)
 			continue;
 		const uint8_t owner = where_look(member, r).owner;
 		is_known = true;
 		if (owner == setup->self || nearest == NO_MEMBER)
 			nearest = owner;
-		if (owner == setup->self)
-			hooks.maintain(hooks.context, r, scope, &maintenance);
+		for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
+			if (owner == setup->self && (scopes >> scope & 1) != 0)
+				hooks.maintain(hooks.context, r, scope, &maintenance);
 	}
 	if (is_known) {
 		answer(setup, nearest, client, request);

@@ -88,3 +88,10 @@ def test_a_reload_adds_an_address_and_touches_no_other(make):
     cluster.wait_for(lambda: cluster.watch.standing("10.77.0.102") == [], "it is gone")
     assert [prober.changes(since) for prober in probers] == [[]] * 3
     assert standing(cluster, role) == [["alpha"]] * 3
+
+
+def test_the_maintenance_of_a_list_is_for_each_address(make):
+    cluster, role, _ = boot(make, timing="lan")
+    cluster.must("alpha", "maintenance", "web-ip")
+    spared = [line for line in cluster.status("alpha").json["warnings"] if "maintenance" in line]
+    assert len(spared) == len(role.addresses), spared
