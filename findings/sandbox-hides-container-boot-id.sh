@@ -26,8 +26,9 @@ mount --bind -o ro /usr "$root/usr"
 ln -s usr/bin usr/sbin usr/lib usr/lib64 "$root"
 
 unit() {
-	printf '[Unit]\nDefaultDependencies=no\n%b\n[Service]\nType=oneshot\n%s\n%s\n%s\n' "$2" "$3" \
-		"StandardOutput=file:/$1" "ExecStart=/bin/cat /proc/sys/kernel/random/boot_id" \
+	printf '[Unit]\nDefaultDependencies=no\n%b\n[Service]\nType=oneshot\n%s\n%s\n%s\n' \
+		"$2" "$3" "StandardOutput=file:/$1" \
+		"ExecStart=/bin/cat /proc/sys/kernel/random/boot_id" \
 		>"$root/etc/systemd/system/$1.service"
 }
 unit protected '' ProtectKernelTunables=yes
@@ -40,5 +41,5 @@ unit plain 'Wants=protected.service\nAfter=protected.service\nSuccessAction=exit
 
 host=$(cat /proc/sys/kernel/random/boot_id)
 whose() { [ "$(cat "$root/$1")" = "$host" ] && echo host || echo container; }
-echo "a plain unit reads the id of the $(whose plain), a protected one that of the $(whose protected)"
+echo "whose id a unit reads: plain: $(whose plain); protected: $(whose protected)"
 [ -s "$root/plain" ] && [ "$(whose plain) $(whose protected)" = "container host" ]
