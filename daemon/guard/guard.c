@@ -7,14 +7,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "daemon/file.h"
 #include "daemon/guard/enforce.h"
 #include "daemon/guard/guard_log.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
-#include "daemon/resource/vet.h"
 #include "daemon/self_fencing/reboot_reason.h"
 
 enum {
@@ -32,8 +30,6 @@ enum {
 	CHECK_EVERY_MS = 1000,
 	LACKING_BYTES = 400,
 	HOW_BYTES = 64,
-	/* For a program that refuses to run anyway. */
-	RELEASE_LIMIT_S = 10,
 };
 
 struct guard {
@@ -351,41 +347,4 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 	network_close(guard.network);
 	shared_memory_close(guard.memory);
 	return code;
-}
-
-static void release_what_is_up(struct shared_memory *memory, struct network *network)
-{
-	const struct instant until = instant_plus(platform_now(), span_ms(RELEASE_LIMIT_S * 1000));
-	while (
-	    instant_before(guard_enforce(memory, network, platform_now(), true), INSTANT_NEVER)) {
-		if (instant_reached(platform_now(), until)) {
-			guard_say(LEVEL_ERROR,
-			          "guard: some resources could not be released: see `failoverd "
-			          "status` on the other members, and stop them by hand");
-			return;
-		}
-		(void)nanosleep(&(struct timespec){.tv_nsec = ORPHAN_AGAIN_MS * 1000000}, NULL);
-	}
-}
-
-void guard_release(const char *run_dir)
-{
-	struct shared_memory *memory = NULL;
-	struct network *network = NULL;
-	struct error error;
-	char path[FILE_PATH_BYTES];
-	/* Where nothing ever ran nothing is made. */
-	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
-		return;
-	const struct worker_id worker = {atomic_load(&memory->worker_pid),
-	                                 atomic_load(&memory->worker_started)};
-	if (ledger_is_used(memory) && !guard_host_worker_lives(&worker) &&
-	    file_path(path, run_dir, "lock", &error) == CODE_OK &&
-	    platform_lock(path, &error) == CODE_OK &&
-	    network_open_deaf(&network, &error) == CODE_OK) {
-		vet_memory(&(struct vet){.run_dir = run_dir});
-		release_what_is_up(memory, network);
-	}
-	network_close(network);
-	shared_memory_close(memory);
 }

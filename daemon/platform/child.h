@@ -157,5 +157,7 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 
 /* Whether a record in `run_dir` that names `id` is borne out by the system, so that the owner of
  * that directory gains nothing by forging it: the control group is one of a resource, and the
- * process is in it, has the `mark`, belongs to that owner, or is gone. `mark` NULL: a worker. */
-bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *run_dir);
+ * process is in it, has the `mark`, belongs to that owner or to the unprivileged `user` ("": none),
+ * or is gone. `mark` NULL: a worker. May block on the name service. */
+bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
+                               const char *run_dir);

@@ -25,6 +25,14 @@ static bool has_unit(const struct config *config, const char *unit)
 	return false;
 }
 
+static const char *user_of(const struct config *config, const char *resource)
+{
+	for (uint8_t i = 0; config != NULL && i < config->resource_count; i++)
+		if (strcmp(config->resources[i].name, resource) == 0)
+			return config->resources[i].user;
+	return "";
+}
+
 enum code vet_target(const struct vet *vet, enum ledger_kind kind, const char *resource,
                      const struct child_id *child, struct error *error)
 {
@@ -40,7 +48,7 @@ enum code vet_target(const struct vet *vet, enum ledger_kind kind, const char *r
 		    resource);
 	}
 	task_mark(mark, resource);
-	if (platform_child_is_genuine(child, mark, vet->run_dir))
+	if (platform_child_is_genuine(child, mark, user_of(vet->config, resource), vet->run_dir))
 		return CODE_OK;
 	return error_set(
 	    error, CODE_DENIED,
@@ -52,7 +60,8 @@ struct worker_id vet_worker(const char *run_dir, struct shared_memory *memory)
 {
 	const struct child_id id = {.pid = atomic_load(&memory->worker_pid),
 	                            .started = atomic_load(&memory->worker_started)};
-	if (id.pid == 0 || !vet_is_needed(run_dir) || platform_child_is_genuine(&id, NULL, run_dir))
+	if (id.pid == 0 || !vet_is_needed(run_dir) ||
+	    platform_child_is_genuine(&id, NULL, "", run_dir))
 		return (struct worker_id){id.pid, id.started};
 	guard_say(LEVEL_WARNING,
 	          "not killing process %lld: it is recorded as a worker, but is none",

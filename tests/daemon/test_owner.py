@@ -353,3 +353,30 @@ def test_root_takes_no_commands_from_the_copy_of_the_configuration(alpha, left):
 def test_a_probe_runs_as_its_own_user(alpha, majority):
     start(alpha)
     majority.owned("alpha")
+
+
+def test_root_kills_a_leftover_that_has_only_its_user_to_vouch_for_it(alpha, left):
+    """A server that overwrites its environment, on a host without control groups."""
+    server = subprocess.Popen(["sleep", "1000"], user="daemon", start_new_session=True, cwd="/")
+    try:
+        config = alpha.cluster.config
+        config.write_text(config.read_text() + "[role other]\nnodes = alpha\nresources = a\n"
+                          "[resource a]\ntype = process\ncommand = /bin/true\nuser = daemon\n")
+        forge_record(alpha, pid=server.pid, started=identity(server.pid)[1])
+        result = as_root(alpha, "cleanup")
+        assert result.returncode == DONE, result.stderr
+        assert server.wait() == -signal.SIGKILL
+    finally:
+        server.kill()
+        server.wait()
+
+
+def test_a_run_that_is_refused_forgets_nothing_that_it_doubts(alpha, bystander, left):
+    memory, config = alpha.path / "run/memory", alpha.cluster.config
+    memory.write_bytes(memory.read_bytes().replace(struct.pack("qQ", *left["service"]),
+                                                   struct.pack("qQ", *bystander)))
+    line, text = f"not killing process {bystander[0]}", config.read_text()
+    config.write_text("[nonsense]\n")
+    until(lambda: line in as_root(alpha, "run").stderr, "root refuses")
+    config.write_text(text)
+    until(lambda: line in as_root(alpha, "cleanup", "--expired").stderr, "it is still recorded")

@@ -7,6 +7,7 @@
 
 #include <dirent.h>
 #include <inttypes.h>
+#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -119,17 +120,23 @@ static bool is_running(int64_t pid)
 	return procfs_runs(pid, "", 0);
 }
 
+struct proofs {
+	const char *mark;
+	uid_t writer, user;
+};
+
 /* The mark alone is not enough: servers that set their process title overwrite it. */
-static bool is_proven(int64_t pid, const struct child_id *id, const char *mark, uid_t writer)
+static bool is_proven(int64_t pid, const struct child_id *id, const struct proofs *proofs)
 {
 	static const char worker[] = "failoverd\0run";
-	return procfs_is_of(pid, writer) || childgroup_has(id->group, pid) ||
-	       (mark == NULL ? procfs_runs(pid, worker, sizeof worker)
-	                     : procfs_has_word(pid, mark));
+	return procfs_is_of(pid, proofs->writer) || procfs_is_of(pid, proofs->user) ||
+	       childgroup_has(id->group, pid) ||
+	       (proofs->mark == NULL ? procfs_runs(pid, worker, sizeof worker)
+	                             : procfs_has_word(pid, proofs->mark));
 }
 
 /* Without a leader to vouch for them, each member of its session or process group needs proof. */
-static bool are_members_proven(const struct child_id *id, const char *mark, uid_t writer)
+static bool are_members_proven(const struct child_id *id, const struct proofs *proofs)
 {
 	bool are_proven = true;
 	DIR *all = opendir("/proc");
@@ -138,22 +145,34 @@ static bool are_members_proven(const struct child_id *id, const char *mark, uid_
 	for (const struct dirent *entry; are_proven && (entry = readdir(all)) != NULL;) {
 		const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
 		if (pid > 1 && (getsid(pid) == id->pid || getpgid(pid) == id->pid))
-			are_proven = is_proven(pid, id, mark, writer) || !is_running(pid);
+			are_proven = is_proven(pid, id, proofs) || !is_running(pid);
 	}
 	closedir(all);
 	return are_proven;
 }
 
-bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *run_dir)
+static uid_t unprivileged_or(const char *user, uid_t other)
+{
+	char buffer[4096];
+	struct passwd entry, *found = NULL;
+	if (user[0] != '\0')
+		(void)getpwnam_r(user, &entry, buffer, sizeof buffer, &found);
+	return found != NULL && found->pw_uid != 0 ? found->pw_uid : other;
+}
+
+bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
+                               const char *run_dir)
 {
 	struct stat directory;
 	struct process leader;
 	if (id->pid <= 1 || id->pid > INT32_MAX || stat(run_dir, &directory) != 0 ||
 	    (id->group[0] != '\0' && !childgroup_is_ours(id->group)))
 		return false;
+	const struct proofs proofs = {mark, directory.st_uid,
+	                              unprivileged_or(user, directory.st_uid)};
 	/* A pid that was reused is never signalled. */
 	if (procfs_look(id->pid, &leader) &&
-	    (leader.started != id->started || is_proven(id->pid, id, mark, directory.st_uid)))
+	    (leader.started != id->started || is_proven(id->pid, id, &proofs)))
 		return true;
-	return !is_running(id->pid) && are_members_proven(id, mark, directory.st_uid);
+	return !is_running(id->pid) && are_members_proven(id, &proofs);
 }

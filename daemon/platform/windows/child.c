@@ -356,8 +356,9 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 }
 
 /* Only administrators and the daemon can write to the run directory that it makes. */
-bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *run_dir)
+bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
+                               const char *run_dir)
 {
-	(void)id, (void)mark, (void)run_dir;
+	(void)id, (void)mark, (void)user, (void)run_dir;
 	return true;
 }

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a guard would do at once, for a program that refuses to become one. Starts no worker.
+ */
+#include <uv.h>
+
+#include "daemon/file.h"
+#include "daemon/guard/enforce.h"
+#include "daemon/guard/guard.h"
+#include "daemon/guard/guard_log.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/self.h"
+#include "daemon/resource/vet.h"
+
+enum {
+	AGAIN_MS = 5,
+	/* The program is to end anyway. */
+	RELEASE_LIMIT_S = 10,
+};
+
+/* What is in doubt stays in the ledger, for a command that has the configuration. */
+static bool may_release(void *context, const struct ledger_entry *entry)
+{
+	struct error why;
+	if (vet_target(context, (enum ledger_kind)entry->kind, entry->resource, &entry->child,
+	               &why) == CODE_OK)
+		return true;
+	guard_say(LEVEL_ERROR, "%s; it may still run here", why.text);
+	return false;
+}
+
+static void release_what_is_up(struct shared_memory *memory, struct network *network,
+                               const char *run_dir)
+{
+	struct vet vet = {.run_dir = run_dir};
+	const struct enforce_filter filter = {may_release, &vet};
+	const struct instant until = instant_plus(platform_now(), span_ms(RELEASE_LIMIT_S * 1000));
+	while (instant_before(guard_enforce_some(memory, network, platform_now(), true, &filter),
+	                      INSTANT_NEVER)) {
+		if (instant_reached(platform_now(), until)) {
+			guard_say(LEVEL_ERROR,
+			          "guard: some resources could not be released: see `failoverd "
+			          "status` on the other members, and stop them by hand");
+			return;
+		}
+		uv_sleep(AGAIN_MS);
+	}
+}
+
+void guard_release(const char *run_dir)
+{
+	struct shared_memory *memory = NULL;
+	struct network *network = NULL;
+	struct error error;
+	char path[FILE_PATH_BYTES];
+	/* Where nothing ever ran nothing is made. */
+	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
+		return;
+	const struct worker_id worker = {atomic_load(&memory->worker_pid),
+	                                 atomic_load(&memory->worker_started)};
+	if (ledger_is_used(memory) && !guard_host_worker_lives(&worker) &&
+	    file_path(path, run_dir, "lock", &error) == CODE_OK &&
+	    platform_lock(path, &error) == CODE_OK &&
+	    network_open_deaf(&network, &error) == CODE_OK)
+		release_what_is_up(memory, network, run_dir);
+	network_close(network);
+	shared_memory_close(memory);
+}
