@@ -27,7 +27,7 @@ exec 3<>orders
 while read -r order <&3; do
     case $order in
     start) ../ledgerd 86400 & echo $! >pid && echo up ;;
-    stop) kill -9 "$(cat pid)"; wait; echo down; rm pid ;;
+    stop) kill -9 "$(cat pid)"; wait; date '+down %FT%T.%3NZ' -u; rm pid ;;
     esac
 done
 """
@@ -129,10 +129,11 @@ class Ledger:
 
     def assert_released_when_down(self):
         """alpha has said that it released the role once, and not before its service was down."""
-        down = [when for when, text in self.supervisors["alpha"].lines if text == "down"]
-        said = [when for life in self.cluster.members["alpha"].lives
-                for when, text in life.lines if "released epoch" in text]
-        assert len(down) == 1 and len(said) == 1 and said[0] > down[0]
+        # By the times in the lines: on a busy machine they reach the test in any order.
+        down = [text.split()[1] for _, text in self.supervisors["alpha"].lines if "down" in text]
+        said = [text.split()[0] for life in self.cluster.members["alpha"].lives
+                for _, text in life.lines if "released epoch" in text]
+        assert len(down) == 1 and len(said) == 1 and said[0] >= down[0]
         assert self.cluster.said_anywhere("may still run here")[0].startswith("alpha: ")
 
 

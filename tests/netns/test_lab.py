@@ -39,7 +39,7 @@ def test_a_silence_is_measured(make):
     client = cluster.client
     start = boottime()
     cluster.switch.unplug(client.name)
-    cluster.wait_for(lambda: boottime() >= start + 0.3, "a while")
+    cluster.pass_time(0.35)
     cluster.switch.plug(client.name)
     end = boottime()
     # A busy machine has short ones of its own.
