@@ -117,6 +117,9 @@ struct vote_view {
 bool member_view_vote(const struct member *m, uint8_t role, uint64_t epoch, uint8_t peer,
                       struct vote_view *view);
 
+/* Whether some member is `expected`: until then the views lack members that are there. */
+bool member_is_starting(const struct member *m, struct instant now);
+
 struct candidate_view {
 	uint8_t member;
 	bool reachable;

@@ -197,6 +197,14 @@ struct constraint member_constraint(const struct member *m, uint8_t r, uint8_t m
 	return left == ROLES_MAX ? none : (struct constraint){CONSTRAINT_FOLLOWER, left};
 }
 
+bool member_is_starting(const struct member *m, struct instant now)
+{
+	struct peer_view view = {0};
+	for (uint8_t p = 0; p < m->setup->member_count && !view.expected; p++)
+		member_view_peer(m, p, now, &view);
+	return view.expected;
+}
+
 uint8_t member_role_count(const struct member *m)
 {
 	return m->role_count;

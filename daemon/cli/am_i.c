@@ -61,7 +61,8 @@ enum exit_code command_am_i(const struct options *options)
 	const char *name = options->operands[0];
 	char self[NAME_BYTES];
 	cJSON *status = NULL;
-	enum exit_code result = client_status(options, &status);
+	const struct client_question question = {.verb = "status"};
+	enum exit_code result = client_fetch(options, &question, &status);
 	const cJSON *role = view_named(view_get(status, "roles"), name);
 
 	if (result == EXIT_DONE && role == NULL) {

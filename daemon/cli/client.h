@@ -50,7 +50,7 @@ void client_close(struct client *client); /* accepts NULL */
  * a message on stderr. */
 enum exit_code client_fetch(const struct options *options, const struct client_question *question,
                             cJSON **answer);
-/* The same for the status document. */
+/* The same for the status document. Waits for a daemon that has just started to hear the others. */
 enum exit_code client_status(const struct options *options, cJSON **status);
 /* One command that is answered once: asks, prints what came of it, returns the exit code. */
 enum exit_code client_command(const struct options *options, const char *verb, const char *role,

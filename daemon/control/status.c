@@ -268,6 +268,7 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	(void)cJSON_AddStringToObject(json, "cluster", from->config->cluster);
 	(void)cJSON_AddStringToObject(json, "self", setup->members[setup->self].name);
 	json_ms(json, "uptime_ms", instant_since(now, from->started));
+	(void)cJSON_AddBoolToObject(json, "starting", member_is_starting(from->member, now));
 	json_ms(json, "clock_ms", instant_since(now, (struct instant){0}));
 	/* Both are set when the sentences are known. */
 	(void)cJSON_AddBoolToObject(json, "healthy", false);

@@ -29,17 +29,6 @@ struct verb {
 	            const struct control_request *request);
 };
 
-/* Until then the status lacks members that are there. */
-static bool expects_members(const struct verbs *verbs)
-{
-	const struct instant now = platform_now();
-	struct peer_view view = {0};
-
-	for (uint8_t i = 0; i < verbs->settings.config->setup.member_count && !view.expected; i++)
-		member_view_peer(verbs->settings.member, i, now, &view);
-	return view.expected;
-}
-
 static void verb_version(struct verbs *verbs, struct control_client *client,
                          const struct verb *verb, const struct control_request *request)
 {
@@ -49,7 +38,8 @@ static void verb_version(struct verbs *verbs, struct control_client *client,
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
 	(void)cJSON_AddNumberToObject(json, "pid", (double)uv_os_getpid());
-	(void)cJSON_AddBoolToObject(json, "starting", expects_members(verbs));
+	(void)cJSON_AddBoolToObject(json, "starting",
+	                            member_is_starting(verbs->settings.member, platform_now()));
 	control_reply_json(client, json);
 }
 

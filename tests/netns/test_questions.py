@@ -72,15 +72,19 @@ def test_a_member_with_another_file_and_clock_is_found(asked):
 def test_a_command_right_after_a_reload_sees_the_whole_cluster(asked, words):
     for _ in range(3):
         asked.upgrade("gamma")
-        asked.must("gamma", *words)
+        code, out, err = asked.command("gamma", *words)
+        # The clock of beta makes the cluster degraded.
+        assert code == 0 or words == ("status",) and "4 of 4 voters reachable" in out, out + err
 
 
-def test_a_daemon_that_has_just_started_waits_for_the_members_that_it_asks(asked):
+@pytest.mark.parametrize("words", [("config", "diff", "alpha"), ("roll", "--dry-run", "true")],
+                         ids=" ".join)
+def test_a_command_right_after_a_start_waits_for_the_other_members(asked, words):
     for _ in range(3):
         asked.end_daemon("gamma", signal.SIGTERM)
         asked.start("gamma")
         asked.wait_for(lambda: asked.status("gamma"), "gamma answers")
-        asked.must("gamma", "config", "diff", "alpha")
+        asked.must("gamma", *words)
     asked.wait_all_agree()
 
 
