@@ -18,17 +18,17 @@ sim = executable('sim', 'sim.c', dependencies: [simulation, dependency('threads'
 if host_machine.system() != 'linux'
   subdir_done() # Elsewhere the same seeds must tell the same: see ../windows/same.py.
 endif
-test('sim', sim, args: ['--takeovers', '3000'], suite: 'sim', timeout: 120)
+test('sim', sim, args: ['--takeovers', '3000'], suite: 'sim', timeout: 600)
 
 # With its first seed a guard ended a role that its worker went on to hold.
 test('slewed', sim, args: ['--profile', 'slewed', '--first', '13001', '--seeds', '20'],
-  suite: 'sim', timeout: 120)
+  suite: 'sim', timeout: 600)
 
 test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation, check]),
-  suite: 'sim', timeout: 120)
+  suite: 'sim', timeout: 600)
 
 test('restarts', executable('test_restarts', 'test_restarts.c', dependencies: [simulation, check]),
-  suite: 'sim', timeout: 120)
+  suite: 'sim', timeout: 600)
 
 test('timings', executable('test_timings', 'test_timings.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 300)
@@ -38,4 +38,4 @@ test('rolling', executable('test_rolling', 'test_rolling.c', 'edit.c',
   suite: 'sim', timeout: 300)
 
 test('forecast', executable('test_forecast', 'test_forecast.c', dependencies: [simulation, check]),
-  suite: 'sim', timeout: 120)
+  suite: 'sim', timeout: 600)

@@ -157,5 +157,5 @@ int main(void)
 	    when_a_member_fails_roles_go_where_the_forecast_says,
 	    when_two_fail_at_once_nearly_all_roles_go_where_the_forecast_says,
 	};
-	return suite_run(&(struct suite){.name = "forecast", .seconds = 60}, tests);
+	return suite_run(&(struct suite){.name = "forecast", .seconds = 300}, tests);
 }

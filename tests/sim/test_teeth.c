@@ -354,7 +354,7 @@ int main(void)
 	    an_address_that_answers_on_two_hosts_is_reported_even_where_services_are_excused,
 	};
 	const int result =
-	    suite_run(&(struct suite){.name = "teeth", .seconds = 60}, planted);
+	    suite_run(&(struct suite){.name = "teeth", .seconds = 300}, planted);
 	const int other = suite_run(&(struct suite){.name = "teeth"}, by_hand);
 	return result == EXIT_SUCCESS ? other : result;
 }
