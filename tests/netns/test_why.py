@@ -115,9 +115,11 @@ def test_every_cause_is_told(make, tmp_path):
     tell(cluster, "beta", "api", "it failed on beta: resource job: probe exec")
     show(cluster, "alpha", "api", r"Clients waited up to \d+ ms .* until the role was up")
     capture(cluster, "probe-failure", "api")
+    cluster.must("w1", "pause", "beta")     # else its next attempt may come first
     (tmp_path / "deaf-alpha").touch()
     cluster.wait_log("alpha", "api: no owner for", timeout=60)
     tell(cluster, "alpha", "api", "api is down: it failed on alpha: resource job:")
+    cluster.must("w1", "resume", "beta")
 
     move(cluster, "web", "alpha")
     cluster.end_daemon("alpha", signal.SIGTERM)
