@@ -29,6 +29,9 @@ enum {
 	 * are for needs no more than a few each heartbeat. */
 	CHECKS_PER_S = 2000,
 	OPEN_CHECKS_PER_S = 200,
+	/* Ahead of that rate. More than a member that hurries sends (pace.c), and checked in a
+	 * fraction of a short lease: the pages of the others wait meanwhile. */
+	CHECKS_AT_ONCE = 500,
 };
 
 void pairing_begin(struct pairing *pairing, const char *cluster_name,
@@ -66,7 +69,7 @@ bool pairing_may_check(struct pairing *pairing, bool is_paired, struct instant n
 {
 	const int rate = is_paired ? CHECKS_PER_S : OPEN_CHECKS_PER_S;
 	return credit_take(is_paired ? &pairing->checks_full_at : &pairing->open_checks_full_at,
-	                   now, span_us(1000000 / rate), rate);
+	                   now, span_us(1000000 / rate), is_paired ? CHECKS_AT_ONCE : rate);
 }
 
 void pairing_heard(struct pairing *pairing, uint8_t key, uint8_t minor, bool is_paired,

@@ -125,7 +125,7 @@ START_TEST(signatures_of_one_member_are_checked_at_a_limited_rate)
 {
 	struct pairing pairing = with(0, 1);
 	ck_assert_uint_eq(checks(&pairing, false, NOW), 200);
-	ck_assert_uint_eq(checks(&pairing, true, NOW), 2000);
+	ck_assert_uint_eq(checks(&pairing, true, NOW), 500);
 	ck_assert_uint_eq(checks(&pairing, false, instant_plus(NOW, span_ms(100))), 20);
 	ck_assert_uint_eq(checks(&pairing, true, instant_plus(NOW, span_ms(100))), 200);
 }
