@@ -73,6 +73,19 @@ def test_a_flood_in_the_names_of_members_ends_no_lease(attacked, calm, sources):
     assert cluster.said_anywhere("lease expired", since) == []
 
 
+def flood_the_owner_alone(cluster, processors):
+    """In life each has a host. Here thief and three victims, all with real-time priority, would
+    keep each other from two processors for longer than a short lease. So the owner gets the flood
+    and a processor, and the thief what the voters leave of another."""
+    os.sched_setaffinity(cluster.members["alpha"].daemon.worker, processors[:1])
+    for name in "beta", "w1":
+        os.sched_setaffinity(cluster.members[name].daemon.worker, processors[-1:])
+        address = cluster.switch.ports[name][0].ipv4
+        cluster.inside("gamma", ["ip", "route", "add", "blackhole", address])
+    cluster.give_key_to_thief("gamma", "seeks", SIGNED_RATE, THIEF_YIELDS="yes")
+    os.sched_setaffinity(cluster.members["gamma"].daemon.wait_both()[1], processors[-1:])
+
+
 @pytest.mark.alone
 @pytest.mark.parametrize("timing", ["lan", "fast"])
 def test_a_member_that_floods_ends_no_lease_of_others(make, calm, timing):
@@ -81,7 +94,11 @@ def test_a_member_that_floods_ends_no_lease_of_others(make, calm, timing):
                    roles=[Role("web", VIP, nodes=["alpha", "beta"])]).boot()
     since = boottime()
     with calm(cluster, seconds=SECONDS):
-        cluster.give_key_to_thief("gamma", "seeks", SIGNED_RATE)
+        processors = sorted(os.sched_getaffinity(0))
+        if timing == "fast" and len(processors) < len(cluster.members):
+            flood_the_owner_alone(cluster, processors)
+        else:
+            cluster.give_key_to_thief("gamma", "seeks", SIGNED_RATE)
         cluster.wait_log("alpha", "gamma changes what it reports all the time")
     assert cluster.status("alpha").refused("too-many") > 0.2 * SIGNED_RATE * SECONDS
     for name in ("alpha", "beta", "w1"):

@@ -11,6 +11,7 @@
 
 #include "daemon/net.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/self.h"
 #include "proto/member.h"
 #include "proto/question.h"
 #include "proto/wire.h"
@@ -196,6 +197,8 @@ static void on_tick(uv_timer_t *tick)
 {
 	const uint64_t now = uv_now(tick->loop);
 	const uint64_t rate = strtoull(getenv("THIEF_RATE"), NULL, 10);
+	if (getenv("THIEF_YIELDS") != NULL)
+		platform_let_processor_go();
 	if (thief.pairs == NULL || thief.begun_ms == 0)
 		thief.begun_ms = now;
 	uint64_t due = (now - thief.begun_ms) * rate / 1000 - thief.sent;

@@ -250,11 +250,11 @@ class Cluster(Faults):
         """Ends guard and worker alone; the exit code. The machine stays."""
         return self.members[name].daemon.end(number)
 
-    def give_key_to_thief(self, name, lie, rate=None):
+    def give_key_to_thief(self, name, lie, rate=None, **settings):
         """From now on the member tells this lie (thief.c), with so many pages a second."""
         self.members[name].is_honest = False
         self.restart_with(name, paths.tool("thief"), {
-            "THIEF_LIE": lie, **({"THIEF_RATE": str(rate)} if rate else {})})
+            "THIEF_LIE": lie, **({"THIEF_RATE": str(rate)} if rate else {}), **settings})
 
     def take_key_back(self, name):
         self.restart_with(name, paths.FAILOVERD)
