@@ -72,8 +72,12 @@ static void invent_roles(struct heartbeat *page)
 /* One role of its own, at an epoch more each time: each page is worth a vote. */
 static void seek_anew(struct heartbeat *page)
 {
+	/* Round and round, to stay credible; and slowly upwards, so that there are always new
+	 * ones. */
+	const uint64_t told = thief.told++;
+	const uint64_t top = told % (EPOCH_BLOCK / 2) + told / (2 * EPOCH_BLOCK);
 	page->role_count = 1;
-	page->roles[0] = (struct role_report){.role = 1, .top = thief.told++ % EPOCH_BLOCK};
+	page->roles[0] = (struct role_report){.role = 1, .top = top};
 	claim(&page->roles[0]);
 	page->roles[0].claim = CLAIM_SEEKING;
 }
