@@ -33,12 +33,14 @@ static bool look_through(struct merge *merge, struct audit *audit, struct error 
 
 static void print(const struct audit *audit, unsigned files)
 {
-	(void)printf("%u recording%s of %u member%s, %" PRId64 " s, %" PRIu64 " start%s of roles: "
-	             "never two owners, epochs grew, no acknowledged stop was lost\n",
+	(void)printf("%u recording%s of %u member%s, %" PRId64 " s, %" PRIu64 " start%s of roles, "
+	             "%" PRIu64 " command%s: never two owners, epochs grew, no acknowledged "
+	             "command was lost\n",
 	             files, files == 1 ? "" : "s", audit->member_count,
 	             audit->member_count == 1 ? "" : "s",
 	             (audit->to_ns - audit->from_ns) / 1000000000, audit->reigns,
-	             audit->reigns == 1 ? "" : "s");
+	             audit->reigns == 1 ? "" : "s", audit->acknowledged.count,
+	             audit->acknowledged.count == 1 ? "" : "s");
 }
 
 enum exit_code command_audit(const struct options *options)

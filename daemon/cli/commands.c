@@ -227,7 +227,7 @@ static const struct subcommand table[] = {
      "1:\nthere was one, or the rules decide otherwise now."},
     {"audit", "[RECORDING...]", 1U << OPTION_STATE_DIR, 0, OPERANDS_MAX, command_audit,
      "check the recordings of all members for broken promises",
-     "That no role had two owners, that epochs grew, and that no acknowledged stop was lost. "
+     "That no role had two owners, that epochs grew, and that no acknowledged command was lost."
      "\nWith the recordings of some members it finds less. Exit code 1: something was violated."},
     {"complete", "-- WORD...", 1U << OPTION_CONFIG, 1, OPERANDS_MAX, command_complete,
      "print how the last word of a command can go on, for shells",

@@ -149,7 +149,7 @@ static void begun(struct look *look)
 	}
 }
 
-/* --- commands */
+/* --- what a stop must do; that commands are kept is checked in acknowledged.c */
 
 static void typed(struct look *look, const struct event *event)
 {
@@ -256,6 +256,7 @@ static void look_at_step(struct look *look)
 bool audit_look(struct audit *audit, const struct player *player, int64_t now_ns)
 {
 	struct look look = {audit, player, member_at(audit, player), now_ns};
+	struct error error;
 
 	audit->from_ns = audit->from_ns == 0 ? now_ns : audit->from_ns;
 	audit->to_ns = now_ns;
@@ -265,5 +266,7 @@ bool audit_look(struct audit *audit, const struct player *player, int64_t now_ns
 		begun(&look);
 	else if (player->entry.kind == ENTRY_STEP)
 		look_at_step(&look);
+	if (acknowledged_look(&audit->acknowledged, player, now_ns, &error) != CODE_OK)
+		violated(&look, "a command was lost: %s", error.text);
 	return audit->violation[0] == '\0';
 }

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What recordings prove of a cluster: that no role had two owners, that epochs grew, and that no
- * acknowledged stop was lost. Looks at members while they are played in the order of time; knows
- * no file. What was not recorded proves nothing.
+ * acknowledged command was lost. Looks at members while they are played in the order of time;
+ * knows no file. What was not recorded proves nothing.
  */
 #pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "daemon/recorder/acknowledged.h"
 #include "daemon/recorder/player.h"
 
 enum { AUDIT_TEXT_BYTES = 400 };
@@ -54,6 +55,7 @@ struct audit {
 	struct audit_role roles[ROLES_MAX];
 	struct audit_request requests[AUDIT_REQUESTS_MAX];
 	unsigned next_request;
+	struct acknowledged acknowledged;
 	int64_t from_ns, to_ns;
 	uint64_t reigns;                  /* how many were looked at */
 	char violation[AUDIT_TEXT_BYTES]; /* the first; "": none */

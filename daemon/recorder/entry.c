@@ -283,8 +283,7 @@ uint8_t entry_step_outcome(struct instant deadline, const struct effects *effect
 	uint64_t digest = mix(0, (uint64_t)deadline.ns);
 
 	digest = mix(digest, (uint64_t)effects->count << 2 | (uint64_t)effects->send << 1 |
-	                         (uint64_t)effects->persist |
-	                         (uint64_t)effects->ask_witness << 63);
+	                         (uint64_t)effects->persist | (uint64_t)effects->ask_witness << 63);
 	return (uint8_t)(digest >> 32);
 }
 

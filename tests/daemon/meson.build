@@ -6,6 +6,7 @@
 plain_fixtures = static_library('plain_fixtures', files('durable.c', 'play.c'),
   include_directories: root, dependencies: [daemon, check])
 foreach name : [
+  'acknowledged',
   'address_conflict',
   'dates',
   'escalation',

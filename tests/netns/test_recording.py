@@ -49,7 +49,7 @@ def test_the_verdict_finds_all_recordings_and_a_missing_one_is_no_violation(make
 
     code, text = run("audit", *files_of(cluster, *cluster.nodes))
 
-    assert code == 0 and "no acknowledged stop was lost" in text, text
+    assert code == 0 and "1 command: " in text and "no acknowledged command was lost" in text, text
 
 
 def test_an_audit_finds_two_owners(make):
