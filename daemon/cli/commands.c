@@ -219,7 +219,7 @@ static const struct subcommand table[] = {
      "too."},
     {"replay", "[RECORDING...]",
      1U << OPTION_STATE_DIR | 1U << OPTION_SINCE | UINT64_C(1) << OPTION_UNTIL |
-         UINT64_C(1) << OPTION_ABOUT | UINT64_C(1) << OPTION_STEP,
+         UINT64_C(1) << OPTION_ABOUT | UINT64_C(1) << OPTION_STEP | UINT64_C(1) << OPTION_SCENARIO,
      0, OPERANDS_MAX, command_replay, "show again what members decided, from their recordings",
      "Gives what they heard and what happened to them to the rules of this program. Without "
      "an\noperand it takes the recordings of this host. Ends at the first broken promise. Exit "

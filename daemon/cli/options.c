@@ -177,6 +177,8 @@ static const struct option table[OPTIONS] = {
                       offsetof(struct options, until)},
     [OPTION_STEP] = {"--step", NULL, NULL, "wait for Enter after each decision",
                      offsetof(struct options, step)},
+    [OPTION_SCENARIO] = {"--scenario", NULL, NULL, "print what happened as a test scenario",
+                         offsetof(struct options, scenario)},
     [OPTION_FORCE] = {"--force", NULL, NULL, "although members would not hear each other",
                       offsetof(struct options, force)},
     [OPTION_STORE_USER] = {"--user", "NAME", NULL, "who reads and writes it (failoverd-services)",

@@ -61,6 +61,7 @@ enum option_kind {
 	OPTION_ABOUT,
 	OPTION_UNTIL,
 	OPTION_STEP,
+	OPTION_SCENARIO,
 	OPTION_FORCE,
 	OPTION_STORE_USER,
 	OPTION_CLUSTERS,
@@ -106,6 +107,7 @@ struct options {
 	const char *moment;   /* of --since or --at, as typed; NULL: none */
 	const char *until;    /* likewise */
 	bool step;
+	bool scenario;
 	bool force;
 	const char *listen;   /* of web */
 	const char *clusters; /* of run; NULL: this host has one */

@@ -11,6 +11,7 @@
 #include "daemon/cli/moment.h"
 #include "daemon/cli/recordings.h"
 #include "daemon/recorder/audit.h"
+#include "daemon/recorder/scenario.h"
 
 enum {
 	/* Shown before a broken promise, although they were not asked for. */
@@ -30,6 +31,7 @@ struct replay {
 	int64_t since_ns, until_ns;
 	struct merge merge;
 	struct audit audit;
+	struct scenario scenario;
 	struct line last[LAST_LINES]; /* of all lines, by their number */
 	unsigned line_count;
 	int64_t first_ns; /* of the first entry; 0: there is none */
@@ -152,12 +154,33 @@ static bool play(struct replay *replay, struct error *error)
 	return true;
 }
 
+/* It goes on beyond a broken promise: that is what the scenario is to show. */
+static enum exit_code print_scenario(struct replay *replay)
+{
+	const struct player *player;
+	struct error error;
+
+	while ((player = merge_turn(&replay->merge, &error)) != NULL &&
+	       merge_time(&replay->merge, player) <= replay->until_ns)
+		scenario_look(&replay->scenario, player, merge_time(&replay->merge, player));
+	recordings_tell_damage("replay", &replay->merge);
+	merge_close(&replay->merge);
+	if (error.code != CODE_OK || scenario_end(&replay->scenario, &error) != CODE_OK)
+		return recordings_failed("replay", &error);
+	scenario_print(&replay->scenario, stdout);
+	return EXIT_DONE;
+}
+
 static enum code parse_times(struct replay *replay, struct error *error)
 {
 	const struct options *options = replay->options;
 	const int64_t now = moment_now();
 	int64_t since = 0, until = INT64_MAX / NS_PER_MS - 1;
 
+	if (options->scenario &&
+	    (options->moment != NULL || options->role != NULL || options->step))
+		return error_set(error, CODE_INVALID,
+		                 "--scenario does not go with --since, --role or --step");
 	if (options->moment != NULL && moment_parse(options->moment, now, &since, error) != CODE_OK)
 		return error_wrap(error, "--since");
 	if (options->until != NULL &&
@@ -193,6 +216,8 @@ static enum exit_code run(struct replay *replay)
 	}
 	if (recordings_open(&replay->merge, replay->options, &error) != CODE_OK)
 		return recordings_failed("replay", &error);
+	if (replay->options->scenario)
+		return print_scenario(replay);
 	is_sound = play(replay, &error);
 	recordings_tell_damage("replay", &replay->merge);
 	merge_close(&replay->merge);

@@ -9,10 +9,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-static const char *const VERBS[REQUEST_KINDS] = {
-    [REQUEST_MOVE] = "move",   [REQUEST_STOP] = "stop",     [REQUEST_START] = "start",
-    [REQUEST_PAUSE] = "pause", [REQUEST_RESUME] = "resume", [REQUEST_CLEAR] = "clear"};
-
 struct look {
 	struct acknowledged *all;
 	const struct player *player;
@@ -125,7 +121,7 @@ static enum code look_at_role(struct look *look, uint8_t r, struct acknowledged_
 	const struct member *m = &look->player->member;
 	const struct role *role = &m->roles[r];
 	const char *name = look->player->setup.roles[r].name;
-	const char *verb = VERBS[known->wanted.request.kind];
+	const char *verb = request_word(known->wanted.request.kind);
 	const bool owns = role->claim.state == CLAIM_HOLDING && !role->claim.is_held &&
 	                  instant_before(m->now, role->claim.lease_end);
 
@@ -177,6 +173,7 @@ enum code acknowledged_look(struct acknowledged *all, const struct player *playe
 	if (binds(&look, pause) && m->pause_counter <= pause->request.follows)
 		return error_set(error, CODE_INVALID,
 		                 "%s does not know of \"%s %s\"; was its state file replaced?",
-		                 own_name(&look), VERBS[pause->request.kind], own_name(&look));
+		                 own_name(&look), request_word(pause->request.kind),
+		                 own_name(&look));
 	return CODE_OK;
 }

@@ -163,7 +163,7 @@ def test_an_incident_becomes_a_scenario(make, tmp_path):
 
     scenario = tmp_path / "incident.txt"
     files = files_of(cluster, "alpha", "beta", "w1")
-    scenario.write_text(subprocess.run([paths.BUILD / "tests/recorded/to_scenario", *files],
+    scenario.write_text(subprocess.run([paths.FAILOVERD, "replay", "--scenario", *files],
                                        capture_output=True, text=True, check=True).stdout)
     played = subprocess.run([paths.BUILD / "tests/scenario/scenario", "--rewrite", scenario],
                             capture_output=True, text=True)
