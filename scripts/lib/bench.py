@@ -11,18 +11,19 @@ import subprocess
 import sys
 from pathlib import Path
 
-from measure import PORT, ROOT, Row, new_cluster, power_off_once, processor_seconds, verdict_of
+from measure import (PORT, PROBE_US, ROOT, Row, move_once, new_cluster, power_off_once,
+                     processor_seconds, record_one, resident_mib, verdict_of)
+from beside import BESIDE_MEASUREMENTS
 from faults import FAULT_MEASUREMENTS
 from many import measure_many, measure_storm
 from operating import measure_commands, measure_differences, measure_web
 from peers import PEER_MEASUREMENTS
+from reactions import measure_death, measure_hang
 from recording import measure_recorded_takeover, measure_recording
 
-from lab import SHORTEST_MS, Lab, LabError, boottime, enter_user_namespace, paths, why_impossible
+from lab import Lab, LabError, boottime, enter_user_namespace, paths, why_impossible
 
 FLOOD_RATE = 100_000
-#: How often the client asks whose outages are measured: each is known to that.
-PROBE_US = 200
 
 
 def measure_takeover(timing, options):
@@ -44,28 +45,12 @@ def measure_takeover(timing, options):
 def measure_moves(options):
     with Lab(is_in_memory=True) as lab:
         cluster = new_cluster(lab, "lan", probe_us=PROBE_US)
-        prober = cluster.probe("web")
-        outages = []
-        for _ in range(options.runs or 30):
-            target = "beta" if cluster.owner("web") == "alpha" else "alpha"
-            since = boottime()
-            cluster.must("w1", "move", "web", target, "--wait")
-            prober.wait_owner(target)
-            # One too short to be told of counts as the longest of those.
-            outages.append(max(sum(o["ms"] for o in prober.outages(since)),
-                               SHORTEST_MS * PROBE_US / 1000))
+        outages = [move_once(cluster) for _ in range(options.runs or 30)]
         verdict_of(cluster)
     details = {"runs": len(outages), "least_ms": min(outages)}
     name = "planned move of an address"
     return [Row(f"{name}: median", statistics.median(outages), "ms", 1.5, details),
             Row(f"{name}: worst", max(outages), "ms", 3, details)]
-
-
-def resident_mib(pid):
-    """What guard and worker share counts half for each."""
-    rollup = Path(f"/proc/{pid}/smaps_rollup").read_text()
-    line = next(line for line in rollup.splitlines() if line.startswith("Pss:"))
-    return int(line.split()[1]) / 1024
 
 
 def measure_cost(timing, bound_percent, options):
@@ -110,7 +95,7 @@ def measure_flood(options):
             cluster.switch.connect(attacker, 66)
             template, source = "random", "own"
             if kind == "wrong tag":
-                template, source = record_one(cluster, lab), cluster.switch.ports["beta"][0].ipv4
+                template, source = record_one(cluster), cluster.switch.ports["beta"][0].ipv4
             target = f"{cluster.switch.ports['alpha'][0].ipv4}:{PORT}"
             told = {}
 
@@ -127,19 +112,6 @@ def measure_flood(options):
         rows += [Row(f"flood, {kind}: takeovers", changes, "", 0, details),
                  Row(f"flood, {kind}: ended leases", ended, "", 0, details)]
     return rows
-
-
-def record_one(cluster, lab):
-    """A file with one real heartbeat to the owner, headers taken off."""
-    tape, template = lab.directory / "tape", lab.directory / "template"
-    recorder = cluster.members["alpha"].host.start("tape", [
-        paths.tool("tape"), "record", "eth0", PORT, tape])
-    recorder.wait_event("ready")
-    cluster.wait_for(lambda: tape.stat().st_size > 2000, "a few heartbeats")
-    recorder.stop()
-    data = tape.read_bytes()
-    template.write_bytes(data[4 + 14 + 20 + 8:4 + int.from_bytes(data[:4], sys.byteorder)])
-    return str(template)
 
 
 def measure_loss(percent, minutes, bound, options):
@@ -168,6 +140,7 @@ MEASUREMENTS = {
     "commands": measure_commands,
     "differences": measure_differences,
     "web": measure_web,
+    "hang": measure_hang,
     "many-roles": measure_many,
     "storm-fast": lambda o: measure_storm(o, "fast", 0, 310, 9),
     "storm-lan": lambda o: measure_storm(o, "lan", 11, 2800),
@@ -178,14 +151,20 @@ MEASUREMENTS = {
 }
 #: They fetch packages, and run only if they are asked for; `peers` is short for all of them.
 PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()}
-ROWS = {**MEASUREMENTS, **PEERS}
+#: Likewise; they need --other.
+BESIDE = {f"beside-{name}": measure for name, measure in BESIDE_MEASUREMENTS.items()}
+GROUPS = {"peers": PEERS, "beside": BESIDE}
+ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death}
 
 
 def parse():
     parser = argparse.ArgumentParser(prog="scripts/bench", description=__doc__.split("\n\n")[0])
     parser.add_argument("rows", nargs="*", metavar="ROW", help=", ".join(MEASUREMENTS) +
                         "; and only if asked for: peers (failoverd beside keepalived, ucarp and "
-                        "Pacemaker), or some of it: " + ", ".join(PEERS))
+                        "Pacemaker), or some of it: " + ", ".join(PEERS) +
+                        "; beside (this build beside another), or some of it: " +
+                        ", ".join(BESIDE) + "; death (of a unit; boots a container, as root)")
+    parser.add_argument("--other", type=Path, metavar="PROGRAM", help="the failoverd of beside")
     parser.add_argument("--json", action="store_true", help="a JSON document in place of the table")
     parser.add_argument("--runs", type=int,
                         help="of what is done again and again (takeovers and moves 30, faults 20, "
@@ -200,10 +179,12 @@ def parse():
     parser.add_argument("--loss-seconds", type=int, default=60, help="of each loss (60)")
     options = parser.parse_args()
     options.rows = [name for row in options.rows or MEASUREMENTS
-                    for name in (PEERS if row == "peers" else [row])]
+                    for name in GROUPS.get(row, [row])]
+    if options.other is None and BESIDE.keys() & options.rows:
+        parser.error("beside needs --other with the program of another build")
     unknown = [row for row in options.rows if row not in ROWS]
     if unknown:
-        parser.error(f"there is no row {unknown[0]}; the rows are peers, {', '.join(ROWS)}")
+        parser.error(f"there is no row {unknown[0]}; the rows are {', '.join([*GROUPS, *ROWS])}")
     return options
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from measure import Row, processor_seconds, verdict_of
 
-from lab import Cluster, Lab, Role, boottime
+from lab import Cluster, Lab, Role, boottime, paths
 from lab.cluster import NODE_NAMES
 from lab.status import Status, answer
 
@@ -16,11 +16,11 @@ ROLES = 64
 RUNS = 5
 
 
-def many_cluster(lab, roles, timing="lan", witnesses=0, nodes=NODES):
+def many_cluster(lab, roles, timing="lan", witnesses=0, nodes=NODES, program=paths.FAILOVERD):
     """Roles spread over the nodes, so that each has its share; no probers, which would cost more
     than the daemons."""
     names = list(NODE_NAMES[:nodes])
-    cluster = Cluster(lab, nodes=nodes, witnesses=witnesses, timing=timing, roles=[
+    cluster = Cluster(lab, nodes=nodes, witnesses=witnesses, timing=timing, program=program, roles=[
         Role(f"r{i}", f"10.77.1.{i + 1}/16", nodes=names[i % nodes:] + names[:i % nodes])
         for i in range(roles)])
     cluster.start_all()

@@ -11,10 +11,12 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests" / "netns"))
 
-from lab import Cluster, LabError, Role  # noqa: E402
+from lab import SHORTEST_MS, Cluster, LabError, Role, boottime, paths  # noqa: E402
 
 VIP = "10.77.0.100/24"
 PORT = 7360
+#: How often the client asks whose outages are measured: each is known to that.
+PROBE_US = 200
 
 
 class Row:
@@ -51,6 +53,13 @@ def processor_seconds(pid):
     return sum(int((task / "schedstat").read_text().split()[0]) for task in tasks) / 1e9
 
 
+def resident_mib(pid):
+    """What guard and worker share counts half for each."""
+    rollup = Path(f"/proc/{pid}/smaps_rollup").read_text()
+    line = next(line for line in rollup.splitlines() if line.startswith("Pss:"))
+    return int(line.split()[1]) / 1024
+
+
 def nearest_rank(values, percent):
     ranked = sorted(values)
     return ranked[max(0, math.ceil(len(ranked) * percent / 100) - 1)]
@@ -73,6 +82,30 @@ def wait_all_vote(cluster):
     cluster.wait_all_agree()
     cluster.wait_for(lambda: not any(cluster.status(name).is_abstaining
                                      for name in cluster.members), "everyone votes again")
+
+
+def record_one(cluster):
+    """A file with one real heartbeat to the owner, headers taken off."""
+    tape, template = cluster.lab.directory / "tape", cluster.lab.directory / "template"
+    recorder = cluster.members["alpha"].host.start("tape", [
+        paths.tool("tape"), "record", "eth0", PORT, tape])
+    recorder.wait_event("ready")
+    cluster.wait_for(lambda: tape.stat().st_size > 2000, "a few heartbeats")
+    recorder.stop()
+    data = tape.read_bytes()
+    template.write_bytes(data[4 + 14 + 20 + 8:4 + int.from_bytes(data[:4], sys.byteorder)])
+    return str(template)
+
+
+def move_once(cluster):
+    """The outage of the client in milliseconds."""
+    prober = cluster.probe("web")
+    target = "beta" if cluster.owner("web") == "alpha" else "alpha"
+    since = boottime()
+    cluster.must("w1", "move", "web", target, "--wait")
+    prober.wait_owner(target)
+    # One too short to be told of counts as the longest of those.
+    return max(sum(o["ms"] for o in prober.outages(since)), SHORTEST_MS * PROBE_US / 1000)
 
 
 def power_off_once(cluster):

@@ -72,7 +72,7 @@ def section(kind, name, values):
 
 
 class Member:
-    def __init__(self, name, kind, index, directory):
+    def __init__(self, name, kind, index, directory, program):
         self.name, self.kind, self.index, self.directory = name, kind, index, directory
         self.host = None
         self.daemon = None
@@ -84,7 +84,7 @@ class Member:
         self.is_current = True  # its status follows the schema of this version
         for part in ("state", "run"):
             (directory / part).mkdir(parents=True)
-        self.install()
+        self.install(program)
 
     def install(self, program=paths.FAILOVERD):
         """Puts a new file in the place of the program, as a package would."""
@@ -101,7 +101,7 @@ class Member:
 
 class Cluster(Faults):
     def __init__(self, lab, nodes=2, witnesses=1, networks=1, timing="fast", roles=(),
-                 settings=None, sections=None):
+                 settings=None, sections=None, program=paths.FAILOVERD):
         self.lab, self.timing, self.roles = lab, timing, list(roles)
         self._settings = settings or {}
         self._sections = sections or {}     # further ones: {(kind, name): {key: value}}
@@ -119,7 +119,7 @@ class Cluster(Faults):
         self.may_stand_in_silence = False
         names = [(name, "node") for name in NODE_NAMES[:nodes]]
         names += [(f"w{i + 1}", "witness") for i in range(witnesses)]
-        self.members = {name: Member(name, kind, 11 + i, lab.directory / name)
+        self.members = {name: Member(name, kind, 11 + i, lab.directory / name, program)
                         for i, (name, kind) in enumerate(names)}
         self.nodes = [name for name, kind in names if kind == "node"]
         for member in self.members.values():

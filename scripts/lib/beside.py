@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What scripts/bench measures of two builds side by side: each has a cluster, both run all the
+time, and faults take turns. So whatever else the machine does, it does to both."""
+
+import contextlib
+import json
+import statistics
+
+from many import ROLES, many_cluster
+from measure import (PORT, PROBE_US, VIP, Row, move_once, power_off_once, processor_seconds,
+                     record_one, resident_mib, verdict_of)
+
+from lab import Cluster, Lab, Role, boottime, paths
+
+BOUND_PERCENT = 3
+BAD_TAGS_PER_S = 38_000
+
+
+def small_cluster(lab, timing, program):
+    cluster = Cluster(lab, timing=timing, roles=[Role("web", VIP)], program=program)
+    cluster.probe_us = PROBE_US
+    cluster.start_all()
+    cluster.wait_up_on_best("web", "alpha")
+    cluster.wait_all_agree()
+    return cluster
+
+
+@contextlib.contextmanager
+def both(options, timing, make=small_cluster):
+    """The cluster of the other build, and that of this one."""
+    with Lab(is_in_memory=True) as one, Lab(is_in_memory=True) as other:
+        clusters = [make(one, timing, options.other), make(other, timing, paths.FAILOVERD)]
+        yield clusters
+        verdict_of(clusters[1])
+
+
+def compared(name, pairs, unit, percent=BOUND_PERCENT):
+    """Two rows with the medians of (other, this) pairs."""
+    other, this = zip(*pairs)
+    bound = round(statistics.median(other) * (1 + percent / 100), 3)
+    return [Row(f"{name}: {build}", statistics.median(values), unit, limit,
+                {"runs": len(values), "worst": round(max(values), 3)})
+            for build, values, limit in (("other build", other, None), ("this one", this, bound))]
+
+
+def in_turns(options, timing, once):
+    with both(options, timing) as clusters:
+        for cluster in clusters:
+            cluster.probe("web").wait_owner("alpha")
+        return [list(map(once, clusters)) for _ in range(options.runs or 30)]
+
+
+def of_members(clusters, read):
+    """For each cluster and member, guard and worker together."""
+    return [[sum(map(read, member.daemon.wait_both())) for member in cluster.members.values()]
+            for cluster in clusters]
+
+
+def busiest_percent(clusters, meanwhile):
+    before, since = of_members(clusters, processor_seconds), boottime()
+    meanwhile()
+    after, passed = of_members(clusters, processor_seconds), boottime() - since
+    return [max(now - was for was, now in zip(*one)) / passed * 100 for one in zip(before, after)]
+
+
+def idle_percent(clusters, options):
+    return [busiest_percent(clusters, lambda: clusters[0].pass_time(options.seconds / 5))
+            for _ in range(5)]
+
+
+def measure_cost(options):
+    rows = []
+    for timing in "fast", "lan":
+        with both(options, timing) as clusters:
+            rows += compared(f"processor, {timing}", idle_percent(clusters, options), "% core")
+            rows += compared(f"resident memory, {timing}",
+                             [list(map(max, of_members(clusters, resident_mib)))], "MiB")
+    return rows
+
+
+def measure_many(options):
+    with both(options, "lan", lambda lab, timing, program:
+              many_cluster(lab, ROLES, timing, program=program)) as clusters:
+        return compared(f"processor, {ROLES} roles", idle_percent(clusters, options), "% core")
+
+
+def flooder(cluster):
+    """A function that sends the owner wrong tags for two seconds; what that costs it."""
+    attacker = cluster.lab.host("attacker")
+    cluster.switch.connect(attacker, 66)
+    alpha, beta = (cluster.switch.ports[name][0].ipv4 for name in cluster.nodes)
+    words = [paths.tool("flood"), BAD_TAGS_PER_S, 2, record_one(cluster), beta, f"{alpha}:{PORT}"]
+
+    def flood():
+        before = of_members([cluster], processor_seconds)[0][0]
+        sent = json.loads(attacker.run(words)[1])["sent"]
+        used = of_members([cluster], processor_seconds)[0][0] - before
+        return used / (sent / BAD_TAGS_PER_S) * 100
+    return flood
+
+
+def measure_flood(options):
+    with both(options, "lan") as clusters:
+        floods = list(map(flooder, clusters))
+        return compared(f"{BAD_TAGS_PER_S} wrong tags a second",
+                        [[flood() for flood in floods] for _ in range(5)], "% core", 0)
+
+
+BESIDE_MEASUREMENTS = {
+    "takeover": lambda o: compared("takeover, fast", in_turns(o, "fast", power_off_once), "ms"),
+    "move": lambda o: compared("planned move", in_turns(o, "lan", move_once), "ms"),
+    "cost": measure_cost,
+    "many-roles": measure_many,
+    "flood": measure_flood,
+}
