@@ -5,15 +5,16 @@ when it loses its power, with one role and with as many as fit, and what the mem
 import statistics
 from pathlib import Path
 
-from measure import Row, processor_seconds, verdict_of
+from measure import Row, own_processor, processor_seconds, typed_ms, verdict_of
 
-from lab import Cluster, Lab, Role, boottime, paths
+from lab import WAIT, Cluster, Lab, LabError, Role, boottime, paths
 from lab.cluster import NODE_NAMES
-from lab.status import Status, answer
 
 NODES = 5
 ROLES = 64
 RUNS = 5
+#: Exit codes of `status`: healthy, not healthy, degraded.
+ANSWERED = (0, 3, 6)
 
 
 def many_cluster(lab, roles, timing="lan", witnesses=0, nodes=NODES, program=paths.FAILOVERD):
@@ -31,18 +32,15 @@ def many_cluster(lab, roles, timing="lan", witnesses=0, nodes=NODES, program=pat
 
 def owned(cluster):
     """{role: owner} of those that are up, as one running member sees it."""
-    return owned_in(cluster.status(cluster.running()[0]))
-
-
-def owned_in(status):
+    status = cluster.status(cluster.running()[0])
     return {} if status is None else {role["name"]: role["owner"] for role in status.json["roles"]
                                       if role["owner"] is not None and role["phase"] == "up"}
 
 
-def last_up(cluster, since):
-    """When the last role came up after `since`."""
-    return max(when for member in cluster.members.values() for life in member.lives
-               for when, line in life.lines if when >= since and ": up at epoch" in line)
+def ups(cluster, since):
+    """When roles came up after `since`."""
+    return [when for member in cluster.members.values() for life in member.lives
+            for when, line in life.lines if when >= since and ": up at epoch" in line]
 
 
 def sent(pid):
@@ -73,26 +71,27 @@ class Meter:
 
 
 def outage_once(cluster, roles):
-    """(milliseconds until all roles were up again, longest answer to a question for the status,
+    """(milliseconds until all roles were up again, longest `failoverd status`,
     datagrams a second meanwhile)."""
     owners = list(owned(cluster).values())
     busiest = max(set(owners), key=owners.count)
     meter = Meter(cluster, [name for name in cluster.running() if name != busiest])
-    since, slowest, back = cluster.power_off(busiest), 0.0, False
-    asked_one = cluster.members[cluster.running()[0]].directory / "run"
-    while not back:
-        asked = boottime()
-        line = answer(asked_one)
-        slowest = max(slowest, boottime() - asked)
-        now = owned_in(line and Status(line))
-        back = len(now) == roles and busiest not in now.values()
+    since, slowest = cluster.power_off(busiest), 0.0
+    asked = cluster.running()[0]
+    with own_processor(cluster, asked):
+        while len(ups(cluster, since)) < owners.count(busiest):
+            if boottime() > since + WAIT:
+                raise LabError(f"the roles of {busiest} are not back")
+            slowest = max(slowest, typed_ms(cluster, asked, "status", codes=ANSWERED))
     datagrams = meter.read()[0]
-    outage = last_up(cluster, since) - since
+    cluster.wait_for(lambda: len(now := owned(cluster)) == roles and busiest not in now.values(),
+                     "all roles are up")
+    outage = max(ups(cluster, since)) - since
     cluster.power_on(busiest)
     cluster.wait_all_agree()
     cluster.wait_for(lambda: not any(cluster.status(name).is_abstaining
                                      for name in cluster.members), "everyone votes again", 60)
-    return outage * 1000, slowest * 1000, datagrams
+    return outage * 1000, slowest, datagrams
 
 
 def measure_many(options):

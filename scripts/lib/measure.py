@@ -2,7 +2,9 @@
 """What every measurement of scripts/bench is made with: rows of its table, clusters, and a verdict
 that nothing happened which must never happen."""
 
+import contextlib
 import math
+import os
 import statistics
 import sys
 from pathlib import Path
@@ -82,6 +84,38 @@ def wait_all_vote(cluster):
     cluster.wait_all_agree()
     cluster.wait_for(lambda: not any(cluster.status(name).is_abstaining
                                      for name in cluster.members), "everyone votes again")
+
+
+def typed_ms(cluster, name, *words, codes=(0,)):
+    """From before the program starts until it has ended, as a shell runs it."""
+    argv = [str(word) for word in (paths.FAILOVERD, *words,
+                                   *cluster.members[name].options("run-dir"))]
+    since = boottime()
+    pid = os.posix_spawn(argv[0], argv, {},
+                         file_actions=[(os.POSIX_SPAWN_OPEN, 1, os.devnull, os.O_WRONLY, 0)])
+    code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+    if code not in codes:
+        raise LabError(f"failoverd {' '.join(words)}: exit code {code}")
+    return (boottime() - since) * 1000
+
+
+@contextlib.contextmanager
+def own_processor(cluster, name):
+    """For this member and for the commands typed meanwhile, as if it had a host. The others have
+    real-time priority and send at the same moments: 15 of them take two processors for 60 ms."""
+    every = os.sched_getaffinity(0)
+    own = {min(every)}
+
+    def give(to_it, to_others):
+        os.sched_setaffinity(0, to_it)
+        for member in cluster.running():
+            os.sched_setaffinity(cluster.members[member].daemon.worker,
+                                 to_it if member == name else to_others)
+    give(own, every - own or own)
+    try:
+        yield
+    finally:
+        give(every, every)
 
 
 def record_one(cluster):

@@ -3,7 +3,6 @@
 cluster, how soon every member reports what differs, and what a busy web server does to the daemon.
 """
 
-import os
 import random
 import re
 import socket
@@ -11,7 +10,7 @@ import sys
 import time
 
 from many import ROLES, many_cluster
-from measure import VIP, Row, median_and_worst, nearest_rank, verdict_of
+from measure import VIP, Row, median_and_worst, nearest_rank, own_processor, typed_ms, verdict_of
 
 from lab import Cluster, Lab, LabError, Role, boottime, paths
 from lab.own_files import give_place, make_certificate
@@ -32,24 +31,12 @@ while True:
 """
 
 
-def typed_ms(cluster, name, *words):
-    """From before the program starts until it has ended, as a shell runs it."""
-    argv = [str(word) for word in (paths.FAILOVERD, *words,
-                                   *cluster.members[name].options("run-dir"))]
-    since = boottime()
-    pid = os.posix_spawn(argv[0], argv, {},
-                         file_actions=[(os.POSIX_SPAWN_OPEN, 1, os.devnull, os.O_WRONLY, 0)])
-    code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
-    if code != 0:
-        raise LabError(f"failoverd {' '.join(words)}: exit code {code}")
-    return (boottime() - since) * 1000
-
-
 def measure_commands(options):
     """Every member is a node of every role: no status is longer."""
     with Lab() as lab:
         cluster = many_cluster(lab, ROLES, nodes=MEMBERS)
-        status = [typed_ms(cluster, "alpha", "status") for _ in range(options.runs or 500)]
+        with own_processor(cluster, "alpha"):
+            status = [typed_ms(cluster, "alpha", "status") for _ in range(options.runs or 500)]
         check = [typed_ms(cluster, name, "check", "--all") for name in cluster.members]
         verdict_of(cluster)
     name = f"status, {ROLES} roles, {MEMBERS} nodes"
