@@ -270,6 +270,8 @@ static void note_end(struct daemon *daemon)
 bool daemon_run(struct daemon *daemon)
 {
 	const struct setup *setup = &daemon->config.setup;
+	struct shared_memory *memory = daemon->self_fencing.memory;
+	const bool hands_over = memory != NULL && atomic_load(&memory->worker_hands_over);
 	struct event event = {.kind = EVENT_PERSISTED};
 	char lease[SPAN_TEXT_BYTES], heartbeat[SPAN_TEXT_BYTES];
 
@@ -280,10 +282,12 @@ bool daemon_run(struct daemon *daemon)
 	          failoverd_version, setup->members[setup->self].name, daemon->config.cluster,
 	          setup->member_count, setup->member_count == 1 ? "" : "s", setup->role_count,
 	          setup->role_count == 1 ? "" : "s", heartbeat, lease);
-	journal_begin(daemon->journal, &daemon->config);
+	journal_begin(daemon->journal, &daemon->config, hands_over);
 	event.as.generation = member_durable(&daemon->member, &daemon->durable);
 	events_step(daemon, event);
 	guard_link_ready(&daemon->guard_link);
+	if (hands_over)
+		shutdown_soon(&daemon->shutdown);
 	(void)uv_run(&daemon->loop, UV_RUN_DEFAULT);
 	note_end(daemon);
 	return daemon->shutdown.stage == LEAVE_DONE || daemon->guard_link.is_replacing;

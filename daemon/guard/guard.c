@@ -43,7 +43,8 @@ struct guard {
 	bool is_told;     /* the service manager knows that one is ready */
 	bool is_ready;    /* the present one said so */
 	bool is_asked_to_end;
-	bool is_replacing; /* the worker ends for another program to take over */
+	bool is_replacing;    /* the worker ends for another program to take over */
+	bool is_handing_over; /* the worker is there only to give the roles to others */
 	bool is_releasing_all;
 	bool has_orphan;                       /* it was said */
 	struct instant deaths[DEATHS_MAX - 1]; /* the last before the present one */
@@ -95,6 +96,7 @@ static void start_worker(struct guard *guard)
 	guard->start_at = INSTANT_NEVER;
 	guard->silent = span_ms(0);
 	/* Before it begins: a guard after this one must not miss it. */
+	atomic_store(&guard->memory->worker_hands_over, guard->is_handing_over);
 	atomic_store(&guard->memory->worker_started, worker.started);
 	atomic_store(&guard->memory->worker_pid, worker.pid);
 	guard_host_go(guard->host);
@@ -107,8 +109,23 @@ static void start_at_once(struct guard *guard)
 	start_worker(guard);
 }
 
-/* Five deaths within a minute: something is wrong that another start does not mend. What is up is
- * released rather than left to a worker that cannot hold it. */
+/* What is still up is released rather than left without a worker. */
+static void begin_pause(struct guard *guard)
+{
+	guard_say(LEVEL_ERROR, "guard: %srestarting the worker in %" PRId64 " s",
+	          ledger_is_used(guard->memory) ? "releasing everything that is up here; " : "",
+	          guard->pause.ns / 1000000000);
+	guard->is_handing_over = false;
+	guard->is_releasing_all = true;
+	guard->start_at = instant_plus(platform_now(), guard->pause);
+	guard->pause = span_times(guard->pause, 2);
+	if (guard->pause.ns > span_ms(PAUSE_LIMIT_S * 1000).ns)
+		guard->pause = span_ms(PAUSE_LIMIT_S * 1000);
+}
+
+/* Five deaths within a minute: something is wrong that another start does not mend. But only a
+ * worker can stop services in order, and tell the others that they need not wait for a promise to
+ * end. So one more is tried for that. Leases are enforced meanwhile as always. */
 static void worker_died(struct guard *guard, const char *how)
 {
 	struct instant now = platform_now();
@@ -123,15 +140,13 @@ static void worker_died(struct guard *guard, const char *how)
 		start_at_once(guard);
 		return;
 	}
-	guard_say(LEVEL_ERROR,
-	          "guard: the worker %s, and %d times within %d s: releasing everything that is "
-	          "up here; restarting it in %" PRId64 " s",
-	          how, DEATHS_MAX, DEATHS_WINDOW_S, guard->pause.ns / 1000000000);
-	guard->is_releasing_all = true;
-	guard->start_at = instant_plus(now, guard->pause);
-	guard->pause = span_times(guard->pause, 2);
-	if (guard->pause.ns > span_ms(PAUSE_LIMIT_S * 1000).ns)
-		guard->pause = span_ms(PAUSE_LIMIT_S * 1000);
+	guard->is_handing_over = ledger_is_used(guard->memory);
+	guard_say(LEVEL_ERROR, "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
+	          DEATHS_WINDOW_S, guard->is_handing_over ? ": handing all roles over" : "");
+	if (guard->is_handing_over)
+		start_at_once(guard);
+	if (!guard->is_running)
+		begin_pause(guard);
 }
 
 static void go_on_with_new_program(struct guard *guard)
@@ -166,7 +181,10 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		return true;
 	}
 	if (!guard->is_asked_to_end) {
-		worker_died(guard, how);
+		if (guard->is_handing_over)
+			begin_pause(guard);
+		else
+			worker_died(guard, how);
 		return false;
 	}
 	guard_say(LEVEL_ERROR,
@@ -244,9 +262,12 @@ static void start_reload(struct guard *guard)
 
 static void asked_to_end(struct guard *guard)
 {
+	/* It is on its way: a second request would mean force. */
+	const bool is_leaving = guard->is_handing_over && !guard->is_asked_to_end;
 	guard->is_asked_to_end = true;
 	guard_host_tell_manager(guard->host, MANAGER_STOPPING);
-	guard_host_ask_worker(guard->host);
+	if (!is_leaving)
+		guard_host_ask_worker(guard->host);
 }
 
 static struct instant next_wake(const struct guard *guard, struct instant enforce_at)

@@ -89,6 +89,7 @@ struct shared_memory {
 	_Atomic uint32_t worker_starts; /* since the guard began to watch over this memory */
 	_Atomic int64_t guard_pid;
 	_Atomic bool escalates;         /* the host is rebooted when a release does not succeed */
+	_Atomic bool worker_hands_over; /* and ends: those before it kept crashing */
 	_Atomic int64_t guard_looks_at; /* ns of the lease clock: until then it may sleep */
 	struct memory_slot slots[2];
 	struct ledger_role roles[ROLES_MAX];

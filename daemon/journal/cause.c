@@ -143,8 +143,8 @@ static void say_unfit(struct cause *cause, const struct incident *incident,
 static void say_shutdown(struct cause *cause, const struct incident *incident,
                          const struct journal_entry *loss)
 {
-	(void)loss;
-	say(cause, "the daemon on %s was shut down", incident->self);
+	const char *how = incident_crash_loop(incident, loss) ? "kept crashing" : "was shut down";
+	say(cause, "the daemon on %s %s", incident->self, how);
 }
 
 /* What is said of it in the log. */

@@ -206,7 +206,15 @@ void journal_unable(struct journal *journal, const struct config *config, uint8_
 
 /* --- the daemon */
 
-enum ending { ENDED_NEVER, ENDED_START, ENDED_BOOT, ENDED_KILLED, ENDED_POWER, ENDED_WATCHDOG };
+enum ending {
+	ENDED_NEVER,
+	ENDED_START,
+	ENDED_BOOT,
+	ENDED_KILLED,
+	ENDED_OFTEN,
+	ENDED_POWER,
+	ENDED_WATCHDOG
+};
 
 /* How the one before it ended, as far as its last line and the watchdog device tell. */
 static enum ending how_it_ended(const struct journal_entry *before, const char *device)
@@ -227,7 +235,7 @@ static enum ending how_it_ended(const struct journal_entry *before, const char *
 	           : ENDED_POWER;
 }
 
-void journal_begin(struct journal *journal, const struct config *config)
+void journal_begin(struct journal *journal, const struct config *config, bool is_crash_loop)
 {
 	static const struct {
 		const char *reason, *fault;
@@ -239,8 +247,12 @@ void journal_begin(struct journal *journal, const struct config *config)
 	    [ENDED_POWER] = {"power-lost",
 	                     "; the host before it lost its power, crashed or was reset"},
 	    [ENDED_WATCHDOG] = {"watchdog", "; the watchdog had reset the host"},
+	    [ENDED_OFTEN] = {"crash-loop",
+	                     "; the daemons before it kept crashing: it hands its roles over"},
 	};
-	const enum ending ending = how_it_ended(journal_before(journal), config->watchdog_device);
+	const enum ending ending =
+	    is_crash_loop ? ENDED_OFTEN
+			  : how_it_ended(journal_before(journal), config->watchdog_device);
 	const char *fault = endings[ending].fault;
 	struct journal_entry entry = {.level = fault[0] != '\0' ? LEVEL_WARNING : LEVEL_INFO};
 	(void)snprintf(entry.text, sizeof entry.text,

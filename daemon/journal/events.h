@@ -10,8 +10,8 @@
 #include "daemon/resource/runner_hooks.h"
 #include "proto/member.h"
 
-/* The daemon begins to run. */
-void journal_begin(struct journal *journal, const struct config *config);
+/* The daemon begins to run. `is_crash_loop`: only to hand its roles over. */
+void journal_begin(struct journal *journal, const struct config *config, bool is_crash_loop);
 /* It ends as it should; `reason` is one word. */
 void journal_end(struct journal *journal, const char *reason, const char *text);
 

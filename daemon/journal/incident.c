@@ -157,13 +157,23 @@ static size_t end_of_start(const struct incident *incident, size_t beginning)
 	return last;
 }
 
+/* Whoever releases a role has owned it, even if the journal lacks how that began: it does not reach
+ * back so far, or the daemon was killed before the disk had the entry. */
 static void find_owner_before(struct incident *incident)
 {
+	static const char *const ends[] = {"releasing", "lease-over", NULL};
+	const struct journal_entry *end = NULL;
 	incident->from = "";
 	for (size_t i = incident->turn; i > 0; i--) {
-		if (!is_owner_news(incident, &incident->entries[i - 1]))
+		const struct journal_entry *entry = &incident->entries[i - 1];
+		if (is_any(entry, ends) && strcmp(entry->role, incident->role) == 0) {
+			end = entry;
+			incident->from = entry->member;
+		}
+		if (!is_owner_news(incident, entry))
 			continue;
-		incident->from = owner_of(&incident->entries[i - 1]);
+		if (end == NULL || end->epoch <= entry->epoch)
+			incident->from = owner_of(entry);
 		incident->first = end_of_start(incident, i - 1) + 1;
 		return;
 	}
@@ -184,4 +194,11 @@ bool incident_find(const struct journal_entry *entries, size_t count, const char
 		incident->from = incident->to = incident->self;
 	incident->last = end_of_start(incident, incident->turn);
 	return true;
+}
+
+bool incident_crash_loop(const struct incident *incident, const struct journal_entry *entry)
+{
+	while (entry > incident->entries && !entry_is(entry, "daemon-started"))
+		entry--;
+	return strcmp(entry->reason, "crash-loop") == 0;
 }

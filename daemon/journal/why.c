@@ -132,6 +132,7 @@ static void write_cause(const struct incident *incident, const struct cause *cau
 	const char *text = cause->text;
 	char *out = why->cause;
 	const size_t size = sizeof why->cause;
+	(void)snprintf(why->from, sizeof why->from, "%s", from);
 	if (incident->kind == INCIDENT_RESTARTED)
 		(void)snprintf(out, size, "%s stayed on %s, and was interrupted: %s", role, from,
 		               text);
@@ -249,7 +250,7 @@ bool why_tell_same(const struct journal_entry *entries, size_t count, const char
 	if (known->epoch != 0)
 		at_ms = time_of_owner(entries, count, role, known->epoch);
 	return why_tell(entries, count, role, at_ms, why) && why->kind == known->kind &&
-	       why->epoch == known->epoch;
+	       why->epoch == known->epoch && strcmp(why->from, known->from) == 0;
 }
 
 void why_learn(struct why *why, const struct why *other)

@@ -29,6 +29,7 @@ struct why {
 	char outage[WHY_SENTENCE_BYTES]; /* how long the role was down; "": it is not known here */
 	char more[WHY_SENTENCE_BYTES];   /* which member knows more; "": none */
 	char asks[NAME_BYTES];           /* which may know the cause better; "": none */
+	char from[NAME_BYTES];           /* the owner before; "": none is known */
 	enum incident_kind kind;
 	int64_t epoch; /* of the owner after; 0: there is none */
 	/* Since 1970, the last successful probe and when the role was up again; 0: not known. */

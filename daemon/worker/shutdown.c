@@ -15,6 +15,8 @@ enum {
 	 * lost datagram does not make the others wait for the promise to end. */
 	LAST_HEARTBEATS = 2,
 	LAST_WORDS_MS_MAX = 1000,
+	/* One to hear the others, and one for them to learn that. */
+	FIRST_HEARTBEATS = 2,
 	/* Beyond what the resources themselves may take. */
 	GRACE_MS = 1000,
 };
@@ -122,7 +124,7 @@ static void limit_reached(uv_timer_t *timer)
 {
 	struct shutdown *leave = timer->data;
 
-	if (leave->stage != LEAVE_DONE && leave->stage != LEAVE_GIVEN_UP)
+	if (leave->stage == LEAVE_ASKED || leave->stage == LEAVE_FORCED)
 		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown takes too long");
 	go_on(leave);
 }
@@ -131,6 +133,13 @@ void shutdown_now(struct shutdown *leave)
 {
 	if (leave->stage == LEAVE_NOT)
 		ask(leave);
+}
+
+void shutdown_soon(struct shutdown *leave)
+{
+	if (leave->stage == LEAVE_NOT)
+		set_limit(leave, span_times(leave->settings.config->setup.timing.heartbeat,
+		                            FIRST_HEARTBEATS));
 }
 
 static void on_request(void *context, enum host_request request)

@@ -57,6 +57,8 @@ enum code shutdown_open(struct shutdown *leave, const struct shutdown_settings *
                         struct error *error);
 /* As if asked to end. */
 void shutdown_now(struct shutdown *leave);
+/* The same for a daemon that has just started: first it hears who could take its roles. */
+void shutdown_soon(struct shutdown *leave);
 /* EFFECT_LEFT: nothing is owned any more. */
 void shutdown_done(struct shutdown *leave);
 void shutdown_close(struct shutdown *leave);

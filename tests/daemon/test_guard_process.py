@@ -85,8 +85,8 @@ def test_the_fifth_death_within_a_minute_is_followed_by_a_pause(alpha):
         os.kill(worker, signal.SIGKILL)
         worker = another_worker(alpha, worker)
     os.kill(worker, signal.SIGKILL)
-    until(lambda: "5 times within 60 s: releasing everything that is up here; restarting it in 5 s"
-          in alpha.log, "the guard says so")
+    until(lambda: "restarting the worker in 5 s" in alpha.log, "the guard says so")
+    assert "5 times within 60 s" in alpha.log
     assert alpha.worker == 0
     another_worker(alpha, worker)
     assert alpha.end() == DONE

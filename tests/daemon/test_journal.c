@@ -319,7 +319,7 @@ START_TEST(the_next_start_tells_how_the_daemon_ended)
 	entry.boot = ends[_i].boot;
 	append(&bench, line, journal_encode(&entry, line));
 	open_journal(&bench);
-	journal_begin(bench.journal, &config);
+	journal_begin(bench.journal, &config, false);
 	finish(&bench);
 	ck_assert_uint_eq(read_all(&bench, &last, &damaged), 2);
 	ck_assert_str_eq(last.event, "daemon-started");
@@ -340,16 +340,11 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    what_is_written_comes_back,
-	    the_longest_entry_fits_a_line,
-	    every_altered_byte_is_noticed,
-	    a_torn_end_costs_one_line,
-	    a_line_without_end_is_skipped,
-	    a_full_file_becomes_the_older_one,
-	    what_is_lost_is_counted,
-	    a_pipe_in_its_place_stops_nothing,
-	    a_disk_that_fails_stops_nothing,
-	    without_a_journal_there_is_nothing_to_read,
+	    what_is_written_comes_back,      the_longest_entry_fits_a_line,
+	    every_altered_byte_is_noticed,   a_torn_end_costs_one_line,
+	    a_line_without_end_is_skipped,   a_full_file_becomes_the_older_one,
+	    what_is_lost_is_counted,         a_pipe_in_its_place_stops_nothing,
+	    a_disk_that_fails_stops_nothing, without_a_journal_there_is_nothing_to_read,
 	};
 	const struct suite suite = {
 	    .name = "journal",

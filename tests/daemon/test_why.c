@@ -33,6 +33,14 @@ static const struct story {
 	.more = "w1 knows more: `failoverd why web` there.",
     },
     {
+	/* That it had acquired the role never reached the disk. */
+	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
+                 {5000, "daemon-started", .reason = "crash-loop"},
+                 {5400, "releasing", .reason = "shutdown"},
+                 {.ms = 5410, .event = "owner-seen", .peer = "beta"}},
+	.cause = "web went from alpha to beta: the daemon on alpha kept crashing",
+    },
+    {
 	.rows = {{.ms = 0, .event = "acquired"},
                  {.ms = 9, .event = "up"},
                  {5000, "process-paused", .text = "this process was not scheduled for 3000 ms"},

@@ -99,23 +99,40 @@ def test_killed_workers_of_bystander_and_witness_move_nothing(cluster, tmp_path)
         cluster.pass_time(2 * cluster.promise)
 
 
-def test_a_worker_that_dies_five_times_makes_the_guard_release(fast):
-    """Fault 33: the worker alone is killed, again and again."""
-    daemon = fast.members["alpha"].daemon
+def kill_workers(daemon, times):
     worker = None
-    for _ in range(5):
+    for _ in range(times):
         _, worker = daemon.wait_both(other_than=[worker])
         daemon.kill_worker()
-    fast.wait_up("web", "beta", seen_by="beta")
-    fast.probe("web").wait_owner("beta")
-    # The lease may have ended before the fifth death.
-    fast.wait_log("alpha", "5 times within 60 s")
-    said = daemon.said("5 times within 60 s")
-    assert len(said) == 1 and "restarting it in 5 s" in said[0], "it says when"
+
+
+def test_a_worker_that_dies_five_times_hands_its_roles_over(make):
+    """Fault 33: the worker alone is killed, again and again. Nobody waits for a promise."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    daemon, since = cluster.members["alpha"].daemon, boottime()
+    kill_workers(daemon, 5)
+    cluster.wait_up("web", "beta", seen_by="beta")
+    cluster.probe("web").wait_owner("beta")
+    assert all(o["ms"] < cluster.lease * 1000 / 2 for o in cluster.probe("web").outages(since))
+    cluster.wait_log("alpha", "guard: restarting the worker in 5 s")
+    assert len(daemon.said("5 times within 60 s: handing all roles over")) == 1
     assert daemon.worker is None, "it waits"
     daemon.wait_both()
-    fast.wait_all_agree()
-    assert fast.owner("web") == "beta"
+    cluster.wait_all_agree()
+    assert cluster.owner("web") == "beta"
+    assert "the daemon on alpha kept crashing" in cluster.must("beta", "why", "web")
+
+
+def test_the_guard_releases_when_no_worker_can_hand_over(make):
+    """Fault 33: each of them fails at its start."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    (cluster.members["alpha"].directory / "failoverd.ini").write_text("broken")
+    daemon = cluster.members["alpha"].daemon
+    daemon.deaths_caused = math.inf
+    daemon.kill_worker()
+    cluster.wait_log("alpha", "releasing everything that is up here; restarting the worker in 5 s")
+    cluster.wait_up("web", "beta", seen_by="beta")
+    cluster.probe("web").wait_owner("beta")
 
 
 @pytest.mark.parametrize("timing", ["fast", "lan"])
