@@ -43,6 +43,11 @@ endif
 add_project_arguments(cc.get_supported_arguments(hardening), language: 'c')
 add_project_link_arguments(cc.get_supported_link_arguments('-fstack-protector-strong',
   '-Wl,-z,relro', '-Wl,-z,now'), language: 'c')
+# Tables of pointers need 100 KiB of relocations otherwise. An older C library ignores these.
+if cc.compiles('#include <features.h>\n_Static_assert(__GLIBC_PREREQ(2, 36), "");')
+  add_project_link_arguments(cc.get_supported_link_arguments('-Wl,-z,pack-relative-relocs'),
+    language: 'c')
+endif
 
 root = include_directories('.')
 sodium = dependency('libsodium')

@@ -1,24 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A configuration in a second place. Knows the order of its fields, and nothing of what they mean.
+ * A configuration in a second place. Knows none of its fields: what is not in use is all zero.
  */
-#include <assert.h>
 #include <string.h>
 
 #include "config/config.h"
 
+enum { PIECE_BYTES = 256 };
+
 void config_copy(struct config *to, const struct config *from)
 {
-	assert(from->resource_count <= CONFIG_RESOURCES_MAX);
-	assert(from->fence_count <= CONFIG_FENCES_MAX);
-	assert(from->probe_count <= CONFIG_PROBES_MAX);
-	assert(from->match_count <= CONFIG_MATCHES_MAX);
-	memcpy(to, from, offsetof(struct config, resources));
-	memcpy(to->resources, from->resources, from->resource_count * sizeof from->resources[0]);
-	to->fence_count = from->fence_count;
-	memcpy(to->fences, from->fences, from->fence_count * sizeof from->fences[0]);
-	to->probe_count = from->probe_count;
-	memcpy(to->probes, from->probes, from->probe_count * sizeof from->probes[0]);
-	to->match_count = from->match_count;
-	memcpy(to->matches, from->matches, from->match_count * sizeof from->matches[0]);
+	static const char zeroes[PIECE_BYTES];
+
+	for (size_t at = 0; at < sizeof *from; at += PIECE_BYTES) {
+		const size_t left = sizeof *from - at;
+		const size_t size = left < PIECE_BYTES ? left : PIECE_BYTES;
+
+		if (memcmp((const char *)from + at, zeroes, size) != 0)
+			memcpy((char *)to + at, (const char *)from + at, size);
+	}
 }

@@ -7,6 +7,7 @@
 #include "config/load.h"
 
 #include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/address_list.h"
@@ -331,14 +332,8 @@ static void read_text(const char *text, size_t length, struct draft *draft)
 static enum code load(const char *text, size_t length, const struct public_key *self,
                       bool may_lack_id, struct config *config, struct findings *findings)
 {
-	struct draft draft;
-	memset(&draft, 0, sizeof draft);
 	memset(config, 0, sizeof *config);
 	memset(findings, 0, sizeof *findings);
-	draft.config = config;
-	draft.self = self;
-	draft.may_lack_id = may_lack_id;
-	draft.findings = findings;
 	config->setup.self = NO_MEMBER;
 	if (length > CONFIG_FILE_BYTES) {
 		findings_error(findings, 0, "the file has %zu bytes; at most %d are allowed",
@@ -351,10 +346,21 @@ static enum code load(const char *text, size_t length, const struct public_key *
 		               "UTF-8");
 		return CODE_INVALID;
 	}
-	read_text(text, length, &draft);
+	/* Not on the stack, whose pages a daemon would keep for as long as it runs. */
+	struct draft *draft = calloc(1, sizeof *draft);
+	if (draft == NULL) {
+		findings_error(findings, 0, "there is not enough memory to read the file");
+		return CODE_INVALID;
+	}
+	draft->config = config;
+	draft->self = self;
+	draft->may_lack_id = may_lack_id;
+	draft->findings = findings;
+	read_text(text, length, draft);
 	find_self(config, self);
 	complete_config(config);
-	check_rules(&draft);
+	check_rules(draft);
+	free(draft);
 	if (findings->errors > 0)
 		return CODE_INVALID;
 	address_list_expand(config);
