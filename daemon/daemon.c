@@ -267,6 +267,20 @@ static void note_end(struct daemon *daemon)
 		            "the daemon ended, and something of its roles may still be up here");
 }
 
+/* In a disarmed cluster no failure moves a role: there the guard releases them. */
+static void hand_over(struct daemon *daemon)
+{
+	struct member_view view;
+
+	member_view(&daemon->member, platform_now(), &view);
+	if (view.disarmed_for.ns == 0) {
+		shutdown_soon(&daemon->shutdown);
+		return;
+	}
+	log_write(daemon->log, LEVEL_WARNING, "the cluster is disarmed: no role is handed over");
+	uv_stop(&daemon->loop);
+}
+
 bool daemon_run(struct daemon *daemon)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -287,7 +301,7 @@ bool daemon_run(struct daemon *daemon)
 	events_step(daemon, event);
 	guard_link_ready(&daemon->guard_link);
 	if (hands_over)
-		shutdown_soon(&daemon->shutdown);
+		hand_over(daemon);
 	(void)uv_run(&daemon->loop, UV_RUN_DEFAULT);
 	note_end(daemon);
 	return daemon->shutdown.stage == LEAVE_DONE || daemon->guard_link.is_replacing;

@@ -123,6 +123,16 @@ def test_a_worker_that_dies_five_times_hands_its_roles_over(make):
     assert "the daemon on alpha kept crashing" in cluster.must("beta", "why", "web")
 
 
+def test_a_worker_that_dies_five_times_moves_nothing_in_a_disarmed_cluster(make):
+    """Fault 33."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    cluster.must("alpha", "disarm")
+    kill_workers(cluster.members["alpha"].daemon, 5)
+    cluster.wait_log("alpha", "releasing everything that is up here; restarting the worker in 5 s")
+    cluster.wait_up("web", "alpha", seen_by="alpha")
+    assert "acquired" not in cluster.log("beta")
+
+
 def test_the_guard_releases_when_no_worker_can_hand_over(make):
     """Fault 33: each of them fails at its start."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
