@@ -11,6 +11,7 @@
 #include "proto/election.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
+#include "proto/quarantine.h"
 #include "proto/rank.h"
 #include "proto/record.h"
 #include "proto/request.h"
@@ -210,6 +211,8 @@ static void clear_failures(struct step *step, const struct asked *asked)
 		                                 .role = role->id,
 		                                 .peer = member_index(m, asked->requester)});
 	}
+	if (quarantine_clear(step))
+		already = false;
 	give_verdict(step, asked, already ? VERDICT_ALREADY : VERDICT_ACCEPTED, 0, m->self_id);
 }
 

@@ -26,6 +26,7 @@
 #include "proto/pace.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
+#include "proto/quarantine.h"
 #include "proto/rank.h"
 #include "proto/record.h"
 #include "proto/request.h"
@@ -132,6 +133,8 @@ static void take(struct step *step, uint8_t r)
 	role->claim.won = role->claim.epoch;
 	role->better_since = INSTANT_NEVER;
 	failback_taken(step, r);
+	if (role->successor_placed && candidacy_is_heir(step, r))
+		(void)quarantine_clear(step);
 	flapping_see_owner(step, r, m->self_id);
 	cause_take(m, r);
 	step_note(step, (struct note){.kind = NOTE_TAKEN,

@@ -14,6 +14,7 @@
 #include "proto/error.h"
 #include "proto/limits.h"
 #include "proto/match_report.h"
+#include "proto/node_report.h"
 #include "proto/resource_report.h"
 #include "proto/setup.h"
 
@@ -169,15 +170,6 @@ struct role_report {
 	struct identities identities;
 };
 
-/* A member that was off at some moment after it was last heard in this life or an earlier one. */
-struct fenced {
-	uint64_t member;
-	uint32_t incarnation;
-	/* Before this page was made, rounded up: the sender asked for it to be switched off, and
-	 * after that it was confirmed to be off. */
-	uint32_t ago_ms;
-};
-
 struct heartbeat {
 	uint8_t minor; /* version of the datagrams that the sender speaks */
 	uint64_t cluster;
@@ -216,6 +208,7 @@ struct heartbeat {
 	struct role_report roles[PAGE_ROLES_MAX];
 
 	struct disarm_report disarm;
+	struct dropout_report dropouts;
 
 	/* The sender's lease clock when this page was made, in whole microseconds; it counts from
 	 * any moment that is the same for one incarnation. */

@@ -23,6 +23,7 @@
 #include "proto/passive.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
+#include "proto/quarantine.h"
 #include "proto/record.h"
 #include "proto/relearn.h"
 #include "proto/request.h"
@@ -221,6 +222,7 @@ static void update(struct step *step)
 	abstention_update(step);
 	clock_pause_update(step);
 	peers_update(step);
+	quarantine_update(step);
 	silent_paths_update(step);
 	epochs_update(step);
 	pace_update(step);
@@ -281,6 +283,7 @@ static void dispatch(struct step *step, const struct event *event)
 	case EVENT_HEARTBEAT:
 		peers_receive(step, event->as.heartbeat.sender, event->as.heartbeat.path,
 		              event->as.heartbeat.page);
+		quarantine_hear(step, event->as.heartbeat.sender, event->as.heartbeat.page);
 		break;
 	case EVENT_TWIN:
 		peers_twin(step, event->as.twin.sender, event->as.twin.path, event->as.twin.stamp);

@@ -96,6 +96,7 @@ struct peer_view {
 	bool paused, relearning, abstaining, leaving;
 	bool stray; /* it has an address of a role to which it has no claim */
 	bool disarmed;
+	struct span quarantine; /* what is left of it; 0: it is in none */
 	bool voters_differ, config_differs;
 	bool disbelieved; /* within the last minute it reported numbers that cannot be meant */
 	bool crowds;      /* likewise it claimed more roles than it may that no other member has */

@@ -184,6 +184,7 @@ struct member {
 	struct instant hurries_full_at; /* heartbeats before their time; see pace.c */
 	bool pages_due;
 	uint8_t next_page_role;
+	uint8_t next_dropouts;        /* the member whose dropouts are reported next */
 	bool fenced_page, first_page; /* still to be made */
 
 	bool state_lost; /* no stored state at start: abstention follows what others declare */

@@ -52,6 +52,7 @@ proto_sources = files(
   'path.c',
   'placement.c',
   'peers.c',
+  'quarantine.c',
   'question.c',
   'quorum.c',
   'rank.c',

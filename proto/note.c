@@ -283,6 +283,19 @@ static void clock_stood(const struct words *w, char *out, size_t size)
 	         w->span);
 }
 
+static void quarantined(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "%s has dropped out %" PRIu32 " times: in quarantine for %s; it acquires "
+	         "only roles that no other node can",
+	         w->peer, w->note->count, w->span);
+}
+
+static void quarantine_cleared(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s is out of quarantine: cleared by an operator", w->peer);
+}
+
 static const struct sentence {
 	enum note_level level;
 	void (*write)(const struct words *words, char *out, size_t size);
@@ -351,6 +364,8 @@ static const struct sentence {
     [NOTE_WAITED] = {LEVEL_WARNING, note_waited},
     [NOTE_HELD] = {LEVEL_ERROR, note_held},
     [NOTE_FLAPS] = {LEVEL_WARNING, note_flaps},
+    [NOTE_QUARANTINED] = {LEVEL_WARNING, quarantined},
+    [NOTE_QUARANTINE_CLEARED] = {LEVEL_INFO, quarantine_cleared},
     [NOTE_DISARMED] = {LEVEL_WARNING, disarmed},
     [NOTE_ARMED] = {LEVEL_WARNING, armed},
     [NOTE_WITNESS_NEEDED] = {LEVEL_WARNING, note_witness_needed},

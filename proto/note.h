@@ -89,9 +89,11 @@ enum note_kind {
 	NOTE_WITNESS_SPARE,  /* role, epoch: they are again */
 	NOTE_WITNESS_EMPTY,  /* it has no votes; count: 1 it had some */
 	NOTE_WITNESS_VOTES,  /* it has votes that are the newest */
-	NOTE_FLAPS, /* role, count: failovers in a row; span: until the next one at least */
+	NOTE_FLAPS,       /* role, count: failovers in a row; span: until the next one at least */
+	NOTE_QUARANTINED, /* peer, which may be this member; count: dropouts; span: so long */
+	NOTE_QUARANTINE_CLEARED, /* peer, likewise */
 };
-enum { NOTES = NOTE_FLAPS + 1 };
+enum { NOTES = NOTE_QUARANTINE_CLEARED + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {

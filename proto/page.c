@@ -10,6 +10,7 @@
 #include "proto/disarm.h"
 #include "proto/fence_news.h"
 #include "proto/listed.h"
+#include "proto/quarantine.h"
 #include "proto/retire.h"
 #include "proto/sharing.h"
 #include "proto/step.h"
@@ -200,6 +201,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 		if (m->first_page) {
 			say_requests(m, page);
 			disarm_say(m, now, page);
+			quarantine_say(m, now, page);
 		}
 		say_roles(m, now, page);
 		m->first_page = false;

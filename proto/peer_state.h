@@ -51,6 +51,23 @@ struct lag {
 	struct instant missed_at; /* ... then; INSTANT_PAST: none did */
 };
 
+/* What this member has seen of a node since it last counted a dropout; see quarantine.c. */
+enum presence {
+	PRESENCE_UNKNOWN, /* or it is away for a reason that does not count */
+	PRESENCE_HERE,
+	PRESENCE_UNHEARD, /* by this member, which has a majority without it */
+	PRESENCE_MISSED,  /* by a majority of the voters */
+};
+
+struct dropouts {
+	uint32_t counter; /* as in dropout_report; 0: none are known */
+	uint8_t count;
+	struct instant at; /* when `count` last changed */
+	enum presence presence;
+	uint32_t incarnation;         /* in which it was last here */
+	struct instant notes_full_at; /* see credit.h */
+};
+
 struct peer {
 	struct stamp heard;         /* newest */
 	struct stamp requests_from; /* page that last spoke of requests */
@@ -70,9 +87,9 @@ struct peer {
 	uint64_t roles_id; /* as it last said */
 	bool paused, relearning, abstaining, leaving, stray;
 	uint64_t disarmed, disarmed_by; /* counter and by of the suspension that it confirms */
-	uint64_t unsure_epoch; /* as page->unsure_epoch */
-	uint64_t needed_epoch; /* the same as far as it is believed */
-	uint32_t remembers;    /* the latest life of this member, if later than the present one */
+	uint64_t unsure_epoch;          /* as page->unsure_epoch */
+	uint64_t needed_epoch;          /* the same as far as it is believed */
+	uint32_t remembers; /* the latest life of this member, if later than the present one */
 	struct instant credit_full_at, disbelieved_until; /* see credible.c */
 	struct instant notes_full_at, left_out_until;     /* see step_note_of */
 	bool is_left_out;
@@ -86,5 +103,6 @@ struct peer {
 	uint8_t hears[MEMBERS_MAX]; /* bits: on which paths it hears each member; see hearing.c */
 	struct fencing fencing;
 	struct lag lag;
+	struct dropouts dropouts;                 /* also of this member itself */
 	struct peer_role_report roles[ROLES_MAX]; /* by index of member.roles */
 };

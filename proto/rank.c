@@ -2,9 +2,10 @@
 /*
  * Who should own a role: the ready before the others, those whose definition of it agrees with ours
  * before those whose differs, those where it did not fail before those where it did, those where no
- * other role has to go or stay behind for it before those where one has to, those without a role
- * that it avoids before those with one, and then the order of `nodes`. Every node computes this
- * from the same heartbeats; when two disagree, both seek and one of them gets the majority.
+ * other role has to go or stay behind for it before those where one has to, those not in quarantine
+ * before those that are, those without a role that it avoids before those with one, and then the
+ * order of `nodes`. Every node computes this from the same heartbeats; when two disagree, both seek
+ * and one of them gets the majority.
  */
 #include "proto/rank.h"
 
@@ -12,6 +13,7 @@
 
 #include "proto/peers.h"
 #include "proto/placement.h"
+#include "proto/quarantine.h"
 #include "proto/retire.h"
 #include "proto/step.h"
 
@@ -94,13 +96,18 @@ static bool is_costly(const struct member *m, uint8_t r, uint8_t member, struct 
 	       placement_leaves_behind(m, r, member, now) != ROLES_MAX;
 }
 
+static bool is_quarantined(const struct member *m, uint8_t member, struct instant now)
+{
+	return quarantine_left(m, member, now).ns > 0;
+}
+
 /* Smaller is better. */
 static unsigned key_with(const struct member *m, uint8_t r, uint8_t member, uint64_t avoided,
                          struct instant now)
 {
 	struct standing standing = rank_standing(m, r, member, now);
-	return (unsigned)!rank_is_ready(standing) << 12 | (unsigned)standing.mismatch << 11 |
-	       (unsigned)(standing.failures > 0) << 10 |
+	return (unsigned)!rank_is_ready(standing) << 13 | (unsigned)standing.mismatch << 12 |
+	       (unsigned)(standing.failures > 0) << 11 |
 	       (unsigned)placement_has_any(m, avoided, member) << 8 |
 	       place_of(&m->setup->roles[r], member);
 }
@@ -108,7 +115,8 @@ static unsigned key_with(const struct member *m, uint8_t r, uint8_t member, uint
 static unsigned key_of(const struct member *m, uint8_t r, uint8_t member, struct instant now)
 {
 	return key_with(m, r, member, m->setup->roles[r].avoid, now) |
-	       (unsigned)is_costly(m, r, member, now) << 9;
+	       (unsigned)is_costly(m, r, member, now) << 10 |
+	       (unsigned)is_quarantined(m, member, now) << 9;
 }
 
 bool rank_is_better(const struct member *m, uint8_t r, uint8_t a, uint8_t b, struct instant now)
@@ -170,7 +178,8 @@ uint8_t rank_preferred(const struct member *m, uint8_t r, struct instant now)
 	for (uint8_t i = 0; i < role->node_count; i++) {
 		uint8_t other = role->nodes[i];
 		unsigned key = key_with(m, r, other, avoided, now);
-		if (key >= least || !is_target(m, r, other, now) || is_costly(m, r, other, now))
+		if (key >= least || !is_target(m, r, other, now) || is_costly(m, r, other, now) ||
+		    is_quarantined(m, other, now))
 			continue;
 		least = key;
 		best = other;

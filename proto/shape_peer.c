@@ -65,6 +65,17 @@ static const struct field lag_fields[] = {
 static const struct shape lag_shape = {sizeof(struct lag), lag_fields,
                                        sizeof lag_fields / sizeof lag_fields[0]};
 
+static const struct field dropouts_fields[] = {
+    {.kind = FIELD_U32, .at = offsetof(struct dropouts, counter)},
+    {.kind = FIELD_U8, .at = offsetof(struct dropouts, count)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct dropouts, at)},
+    {.kind = FIELD_ENUM, .at = offsetof(struct dropouts, presence), .below = PRESENCE_MISSED + 1},
+    {.kind = FIELD_U32, .at = offsetof(struct dropouts, incarnation)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct dropouts, notes_full_at)},
+};
+static const struct shape dropouts_shape = {sizeof(struct dropouts), dropouts_fields,
+                                            sizeof dropouts_fields / sizeof dropouts_fields[0]};
+
 static const struct field role_report_fields[] = {
     {.kind = FIELD_U64, .at = offsetof(struct role_report, role)},
     {.kind = FIELD_BOOL, .at = offsetof(struct role_report, is_candidate)},
@@ -165,6 +176,7 @@ static const struct field peer_fields[] = {
      .shape = &peer_role_report_shape,
      .count = ROLES_MAX},
     {.kind = FIELD_U64, .at = offsetof(struct peer, roles_id)},
+    {.kind = FIELD_PART, .at = offsetof(struct peer, dropouts), .shape = &dropouts_shape},
 };
 const struct shape peer_shape = {sizeof(struct peer), peer_fields,
                                  sizeof peer_fields / sizeof peer_fields[0]};

@@ -9,6 +9,7 @@
 #include "proto/passive.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
+#include "proto/quarantine.h"
 #include "proto/rank.h"
 #include "proto/silent_paths.h"
 #include "proto/step.h"
@@ -66,6 +67,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		    .leaving = m->leaving,
 		    .stray = m->stray,
 		    .disarmed = disarm_is_on(m, now),
+		    .quarantine = quarantine_left(m, member, now),
 		};
 		return;
 	}
@@ -91,6 +93,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->leaving = peer->leaving;
 	view->stray = peer->stray;
 	view->disarmed = peer->disarmed != 0;
+	view->quarantine = quarantine_left(m, member, now);
 	view->voters_differ = peer->voters_differ;
 	view->config_differs = peer->config_differs;
 	view->disbelieved = instant_before(now, peer->disbelieved_until);

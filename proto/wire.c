@@ -67,6 +67,11 @@ static bool has_disarm(const struct heartbeat *heartbeat)
 	return heartbeat->disarm.counter != 0;
 }
 
+static bool has_dropouts(const struct heartbeat *heartbeat)
+{
+	return heartbeat->dropouts.member != 0;
+}
+
 static bool has_resources(const struct heartbeat *heartbeat)
 {
 	return heartbeat->resource_count > 0;
@@ -109,6 +114,7 @@ static const struct section {
     {11, false, "host", has_host, wire_put_host, wire_get_host},
     {12, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {13, false, "brief", has_list, wire_put_brief, wire_get_brief},
+    {14, false, "dropouts", has_dropouts, wire_put_dropouts, wire_get_dropouts},
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };
 

@@ -27,6 +27,7 @@
  *   resources  until the section ends: 8 role   8 resource   1 length of what follows   1 state
  *              4 seconds in it   1 length of the text, which follows
  *   disarm     8 counter   8 member   4 milliseconds left   1 length of the text, which follows
+ *   dropouts   8 member   4 counter   1 count   4 milliseconds since it changed
  *   host       8 milliseconds since 1970   1 length of the version of failoverd, which follows
  *   matches    until the section ends: 8 match   1 length of what follows   1 state   2 days
  *              1 count, each: 8 member   8 digest
@@ -64,7 +65,7 @@
 
 enum {
 	WIRE_MAJOR = 1, /* must match */
-	WIRE_MINOR = 4, /* may differ: unknown sections are skipped */
+	WIRE_MINOR = 5, /* may differ: unknown sections are skipped */
 	WIRE_SIGNATURE_BYTES = 64,
 	WIRE_TAG_BYTES = 16,
 	WIRE_TRAILER_BYTES = WIRE_SIGNATURE_BYTES + WIRE_TAG_BYTES,
@@ -80,6 +81,7 @@ enum {
 	WIRE_REQUEST_BYTES = 33,
 	WIRE_ANSWER_BYTES = 26,
 	WIRE_FENCED_BYTES = 16,
+	WIRE_DROPOUTS_BYTES = 17,
 	WIRE_CLOCK_BYTES = 8,
 	WIRE_DISARM_BYTES = 21 + DISARM_NOTE_BYTES - 1,
 	WIRE_ROLE_BYTES = 84,

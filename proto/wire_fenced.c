@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sections of those who were switched off, and of the clock; see wire_sections.h.
+ * The sections of fenced nodes, of dropouts, and of the clock; see wire_sections.h.
  */
 #include <assert.h>
 
@@ -29,6 +29,25 @@ enum code wire_get_fenced(struct reader *reader, struct heartbeat *heartbeat, st
 		heartbeat->fenced[i].ago_ms = (uint32_t)reader_take(reader, 4);
 	}
 	heartbeat->fenced_count = count;
+	return CODE_OK;
+}
+
+void wire_put_dropouts(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, heartbeat->dropouts.member, 8);
+	writer_put(writer, heartbeat->dropouts.counter, 4);
+	writer_put(writer, heartbeat->dropouts.count, 1);
+	writer_put(writer, heartbeat->dropouts.ago_ms, 4);
+}
+
+enum code wire_get_dropouts(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	heartbeat->dropouts.member = reader_take(reader, 8);
+	heartbeat->dropouts.counter = (uint32_t)reader_take(reader, 4);
+	heartbeat->dropouts.count = (uint8_t)reader_take(reader, 1);
+	heartbeat->dropouts.ago_ms = (uint32_t)reader_take(reader, 4);
+	if (heartbeat->dropouts.member == 0)
+		return error_set(error, CODE_INVALID, "of no member");
 	return CODE_OK;
 }
 

@@ -30,6 +30,10 @@ enum code wire_get_requests(struct reader *reader, struct heartbeat *heartbeat,
 void wire_put_fenced(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_fenced(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
+void wire_put_dropouts(struct writer *writer, const struct heartbeat *heartbeat);
+enum code wire_get_dropouts(struct reader *reader, struct heartbeat *heartbeat,
+                            struct error *error);
+
 void wire_put_identities(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_identities(struct reader *reader, struct heartbeat *heartbeat,
                               struct error *error);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd clear`: lets a role be tried again at once where it has failed: on one node, or on
- * each that the status document counts failures for.
+ * each that the status document shows with failures or in quarantine.
  */
 #include <stdio.h>
 
@@ -24,12 +24,14 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 	}
 	cJSON_ArrayForEach(node, view_get(role, "nodes"))
 	{
+		const char *node_name = view_text(node, "member", "");
+		const cJSON *member = view_named(view_get(status, "members"), node_name);
 		enum exit_code code;
 
-		if (view_number(node, "failures") <= 0)
+		if (view_number(node, "failures") <= 0 && view_number(member, "quarantine_ms") <= 0)
 			continue;
 		count++;
-		code = client_command(options, "clear", name, view_text(node, "member", ""));
+		code = client_command(options, "clear", name, node_name);
 		if (code != EXIT_DONE)
 			result = code;
 	}

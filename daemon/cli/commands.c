@@ -122,7 +122,7 @@ static const struct subcommand table[] = {
     {"clear", "ROLE [NODE]", TAKES_CLIENT, 1, 2, command_clear,
      "clear the failures of a role, so that it is retried at once",
      "On NODE, or on every node where it has failed. Use it once the cause is fixed: without it, "
-     "a\nnode waits after each failure, longer each time."},
+     "a\nnode waits after each failure, longer each time. It also ends a quarantine."},
     {"maintenance", "ROLE|RESOURCE", TAKES_CLIENT | 1U << OPTION_FOR | 1U << OPTION_NOTE, 1, 1,
      command_maintenance, "ignore failures of a role or a resource for a while, to work on it",
      "To be typed on the owner of the role. What has failed by the end is dealt with then."},

@@ -15,7 +15,8 @@ static bool is_named(const cJSON *role, const char *key, const cJSON *node)
 }
 
 /* NULL: the node is not ready. `is_later`: the role lists it after the next owner. */
-static const char *standing_of(const cJSON *role, const cJSON *node, bool is_later)
+static const char *standing_of(const cJSON *role, const cJSON *node, bool is_later,
+                               bool is_quarantined)
 {
 	if (is_named(role, "owner", node))
 		return view_is(role, "placed") ? "owns it: an operator moved it there" : "owns it";
@@ -25,11 +26,13 @@ static const char *standing_of(const cJSON *role, const cJSON *node, bool is_lat
 		return NULL;
 	if (view_number(node, "failures") > 0)
 		return "ready, but the role has failed there";
+	if (is_quarantined)
+		return "ready, but only as a last resort";
 	return is_later ? "ready, but listed later"
 	                : "ready, but ranked lower because of another role";
 }
 
-static void print_role(const cJSON *role)
+static void print_role(const cJSON *role, const cJSON *members)
 {
 	const cJSON *node;
 	bool is_later = false;
@@ -40,15 +43,22 @@ static void print_role(const cJSON *role)
 		(void)puts("no quorum here: the owner is unknown, and no node here can acquire it");
 	cJSON_ArrayForEach(node, view_get(role, "nodes"))
 	{
-		const char *standing = standing_of(role, node, is_later);
+		const char *name = view_text(node, "member", "?");
+		const long quarantine_ms =
+		    (long)view_number(view_named(members, name), "quarantine_ms");
+		const char *standing = standing_of(role, node, is_later, quarantine_ms > 0);
 		const char *detail = view_text(node, "detail", "");
 
-		(void)printf("%s: ", view_text(node, "member", "?"));
+		(void)printf("%s: ", name);
 		if (standing != NULL)
-			(void)puts(standing);
+			(void)fputs(standing, stdout);
 		else
-			(void)printf("not ready: %s%s%s\n", view_text(node, "reason", "?"),
+			(void)printf("not ready: %s%s%s", view_text(node, "reason", "?"),
 			             detail[0] != '\0' ? ": " : "", detail);
+		if (quarantine_ms > 0)
+			(void)printf("; in quarantine for another %lds",
+			             (quarantine_ms + 999) / 1000);
+		(void)putchar('\n');
 		is_later = is_later || is_named(role, "next", node);
 	}
 }
@@ -60,7 +70,7 @@ enum exit_code command_explain(const struct options *options)
 	const cJSON *role = view_named(view_get(status, "roles"), options->operands[0]);
 
 	if (role != NULL) {
-		print_role(role);
+		print_role(role, view_get(status, "members"));
 	} else if (result == EXIT_DONE) {
 		(void)fprintf(
 		    stderr,

@@ -90,6 +90,21 @@ static void warn_of_member(cJSON *warnings, const char *name, const struct peer_
 	}
 }
 
+static void add_quarantine(cJSON *to, cJSON *warnings, const char *name, struct span left)
+{
+	char sentence[SENTENCE_BYTES], span[SPAN_TEXT_BYTES];
+
+	json_ms(to, "quarantine_ms", left);
+	if (left.ns == 0)
+		return;
+	span_text(span_ms((left.ns / SECOND_NS + 1) * 1000), span);
+	(void)snprintf(sentence, sizeof sentence,
+	               "%s keeps dropping out: in quarantine for another %s; `failoverd clear ROLE "
+	               "%s` once the cause is fixed",
+	               name, span, name);
+	json_sentence(warnings, sentence);
+}
+
 static void add_member(cJSON *list, cJSON *problems, cJSON *warnings,
                        const struct status_sources *from, uint8_t member, struct instant now)
 {
@@ -121,6 +136,7 @@ static void add_member(cJSON *list, cJSON *problems, cJSON *warnings,
 	(void)cJSON_AddBoolToObject(json, "config_differs", view.config_differs);
 	(void)cJSON_AddBoolToObject(json, "disbelieved", view.disbelieved);
 	(void)cJSON_AddBoolToObject(json, "too_many_roles", view.crowds);
+	add_quarantine(json, warnings, setup->members[member].name, view.quarantine);
 	status_member_host(json, from, member, now);
 	paths = cJSON_AddArrayToObject(json, "paths");
 	for (uint8_t i = 0; i < view.path_count; i++)

@@ -83,6 +83,7 @@ static const struct evidence {
     [NOTE_STALLED] = {.span = "silent_ms"},
     [NOTE_LEASE_SHORT] = {.span = "retry_ms"},
     [NOTE_FLAPS] = {.count = "failovers", .span = "wait_ms"},
+    [NOTE_QUARANTINED] = {.count = "dropouts", .span = "wait_ms"},
     [NOTE_TOO_FAR] = {.span = "lease_ms"},
     [NOTE_PROMISE_LAPSED] = {.span = "promise_ms"},
     [NOTE_RELEASING] = {.reason = word_of_release},

@@ -93,3 +93,27 @@ def test_a_role_that_fails_on_every_node_is_said_to_have_a_shared_cause(cluster)
     cluster.start()
     until(lambda: any("web failed on every node: look for a shared cause" in warning
                       for warning in (cluster.w1.status() or {}).get("warnings", [])), "it is said")
+
+
+def test_a_node_that_keeps_crashing_is_in_quarantine_until_it_is_cleared(cluster):
+    cluster.start().owned("alpha")
+
+    def beta():
+        return cluster.alpha.status()["members"][1]
+
+    def crash():
+        until(lambda: beta()["state"] == "up", "beta is there")
+        cluster.beta.kill()
+        until(lambda: beta()["state"] == "silent", "beta is missed")
+        cluster.beta.start().ready()
+        until(lambda: beta()["state"] == "up", "beta is back")
+        return beta()["quarantine_ms"] > 0
+    # A crash does not count if a busy machine costs the others their quorum meanwhile.
+    assert any(crash() for _ in range(6))
+    assert "beta keeps dropping out: in quarantine for" in cluster.alpha.ask("status").stdout
+    assert re.search(r"^beta: .*; in quarantine for another \d+s$",
+                     cluster.alpha.ask("explain", "web").stdout, re.M)
+    until(lambda: "beta has dropped out" in cluster.beta.log, "beta knows")
+    assert cluster.alpha.ask("clear", "web").returncode == DONE
+    until(lambda: "beta is out of quarantine" in cluster.alpha.log, "it is cleared")
+    assert beta()["quarantine_ms"] == 0

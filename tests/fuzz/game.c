@@ -263,6 +263,11 @@ static void disarm(struct game *g, struct heartbeat *page)
 	                                      .left_ms = (uint32_t)game_take(g, 4),
 	                                      .holds = game_take(g, 1) % 2 != 0,
 	                                      .note = "work"};
+	/* Members pass both on in the same way. The same bytes serve, so the corpus stays valid. */
+	page->dropouts = (struct dropout_report){.member = page->disarm.by,
+	                                         .counter = (uint32_t)page->disarm.counter,
+	                                         .count = (uint8_t)(page->disarm.counter >> 32),
+	                                         .ago_ms = page->disarm.left_ms};
 }
 
 static void (*const lies[])(struct game *g, struct heartbeat *page) = {

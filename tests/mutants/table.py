@@ -11,6 +11,7 @@ from table_layers import LAYERS
 from table_matches import MATCHES
 from table_networks import NETWORKS
 from table_passive import PASSIVE
+from table_policy import POLICY
 from table_questions import QUESTIONS
 from table_stores import STORES
 from table_votes import VOTES
@@ -459,4 +460,5 @@ MUTANTS = [
         "a role is not stopped before those that are with it",
         killers=("scenario/with",)),
 ]
-MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + PASSIVE + QUESTIONS + STORES + VOTES
+MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + PASSIVE
+MUTANTS += POLICY + QUESTIONS + STORES + VOTES

@@ -31,6 +31,7 @@ proto_tests = [
   'pairing',
   'peers',
   'placement',
+  'quarantine',
   'question',
   'quorum',
   'record',

@@ -182,6 +182,15 @@ static struct role_report some_role(struct random *random)
 	return report;
 }
 
+static struct dropout_report some_dropouts(struct random *random)
+{
+	const uint64_t id = some_id(random);
+	if (id % 2 == 0)
+		return (struct dropout_report){0};
+	return (struct dropout_report){id, (uint32_t)(id >> 8), (uint8_t)(id >> 1),
+	                               (uint32_t)(id >> 32)};
+}
+
 static struct disarm_report some_disarm(struct random *random)
 {
 	if (random_upto(random, 1) == 0)
@@ -268,6 +277,7 @@ struct heartbeat page_random(struct random *random)
 	page.unsure_epoch = random_upto(random, 1) == 0 ? 0 : random_upto(random, 5000);
 	page.has_requests = random_upto(random, 1) == 0;
 	page.disarm = some_disarm(random);
+	page.dropouts = some_dropouts(random);
 	page.has_clock = random_upto(random, 1) == 0;
 	if (page.has_clock)
 		page.clock = (struct instant){span_us((int64_t)random_upto(random, 1u << 30)).ns};
@@ -329,15 +339,21 @@ static bool answer_equal(const struct answer *a, const struct answer *b)
 
 static bool role_equal(const struct role_report *a, const struct role_report *b)
 {
-	return a->role == b->role && a->number == b->number &&
-	       a->is_candidate == b->is_candidate && a->claim == b->claim &&
-	       a->claim_epoch == b->claim_epoch && a->unfit == b->unfit && a->phase == b->phase &&
-	       a->failures == b->failures && a->definition == b->definition &&
-	       a->successor == b->successor && a->holder == b->holder && a->granted == b->granted &&
-	       stamp_equal(a->by, b->by) && a->top == b->top &&
-	       a->record.epoch == b->record.epoch && a->record.counter == b->record.counter &&
-	       a->record.wanted == b->record.wanted && a->fences == b->fences &&
-	       a->endless == b->endless && a->may_run == b->may_run && a->placed == b->placed;
+	return a->role == b->role && a->number == b->number && a->is_candidate == b->is_candidate &&
+	       a->claim == b->claim && a->claim_epoch == b->claim_epoch && a->unfit == b->unfit &&
+	       a->phase == b->phase && a->failures == b->failures &&
+	       a->definition == b->definition && a->successor == b->successor &&
+	       a->holder == b->holder && a->granted == b->granted && stamp_equal(a->by, b->by) &&
+	       a->top == b->top && a->record.epoch == b->record.epoch &&
+	       a->record.counter == b->record.counter && a->record.wanted == b->record.wanted &&
+	       a->fences == b->fences && a->endless == b->endless && a->may_run == b->may_run &&
+	       a->placed == b->placed;
+}
+
+static bool dropouts_equal(const struct dropout_report *a, const struct dropout_report *b)
+{
+	return a->member == b->member && a->counter == b->counter && a->count == b->count &&
+	       a->ago_ms == b->ago_ms;
 }
 
 static bool disarm_equal(const struct disarm_report *a, const struct disarm_report *b)
@@ -354,8 +370,7 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->timing.lease.ns == b->timing.lease.ns &&
 	       a->timing.release.ns == b->timing.release.ns && a->voters == b->voters &&
 	       a->config == b->config && a->roles_id == b->roles_id && a->paused == b->paused &&
-	       a->relearning == b->relearning &&
-	       a->longest_promise.ns == b->longest_promise.ns &&
+	       a->relearning == b->relearning && a->longest_promise.ns == b->longest_promise.ns &&
 	       a->relearned_ms == b->relearned_ms && a->pause_counter == b->pause_counter &&
 	       a->abstaining == b->abstaining && a->leaving == b->leaving && a->stray == b->stray &&
 	       a->unsure_epoch == b->unsure_epoch && a->has_requests == b->has_requests &&
@@ -365,7 +380,7 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->clock.ns == b->clock.ns && a->resource_count == b->resource_count &&
 	       a->match_count == b->match_count && a->host.wall_ms == b->host.wall_ms &&
 	       strcmp(a->host.version, b->host.version) == 0 &&
-	       disarm_equal(&a->disarm, &b->disarm);
+	       disarm_equal(&a->disarm, &b->disarm) && dropouts_equal(&a->dropouts, &b->dropouts);
 }
 
 static bool resource_equal(const struct resource_report *a, const struct resource_report *b)

@@ -369,14 +369,41 @@ static bool stay(struct run *run, bool may_go_back)
 	return !world->check.violated;
 }
 
+/* An owner waits to fail back, or will when a quarantine ends `within` that time. */
+static bool failback_is_ahead(const struct world *world, int64_t within)
+{
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		const struct host *host = &world->hosts[h];
+		struct peer_view view;
+		if (host->state != HOST_RUNNING)
+			continue;
+		member_view_peer(host->member, h, clock_show(&host->clock, world->now), &view);
+		if (view.quarantine.ns > 0 && view.quarantine.ns < within)
+			return true;
+		for (uint8_t r = 0; r < host->setup.role_count; r++)
+			if (host->member->roles[r].phase == PHASE_UP &&
+			    host->member->roles[r].better_since.ns != INSTANT_NEVER.ns)
+				return true;
+	}
+	return false;
+}
+
 /* Roles that return to preferred nodes may make way for others, but not for ever. */
 static bool come_to_rest(struct run *run, unsigned starts)
 {
+	struct world *world = run->world;
 	if (!run->profile->has_constraints)
 		return true;
-	int64_t promise = world_longest_promise(run->world).ns;
-	return world_run(run->world, run->world->now + run->world->plan.role_count * promise) &&
-	       stay(run, false) && constraints_check_moves(run->world, starts);
+	const int64_t promise = world_longest_promise(world).ns;
+	for (uint8_t calm = 0; calm < world->plan.role_count;) {
+		if (!world_run(world, world->now + promise) ||
+		    !constraints_check_moves(world, starts))
+			return false;
+		calm = failback_is_ahead(world, (QUIET_PROMISES + 1) * promise)
+		           ? 0
+		           : (uint8_t)(calm + 1);
+	}
+	return stay(run, false) && constraints_check_moves(world, starts);
 }
 
 bool run_heal(struct run *run)

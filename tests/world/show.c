@@ -39,6 +39,9 @@ static void show_state(const struct world *world, uint8_t h, char line[SHOW_LINE
 	append(line, counts);
 	append(line, view.quorum ? "" : " (no quorum)");
 	append(line, view.paused ? ", paused" : "");
+	struct peer_view own;
+	member_view_peer(host->member, h, now, &own);
+	append(line, own.quarantine.ns > 0 ? ", in quarantine" : "");
 	append(line, view.relearning ? ", relearning" : "");
 	append(line, view.abstaining ? ", abstaining" : "");
 	append(line, view.file_voters_differ ? ", file names other voters" : "");

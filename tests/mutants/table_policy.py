@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Mutants of the failure policy."""
+
+from mutant import Mutant
+
+POLICY = [
+    Mutant(
+        "quarantine-ignored", "proto/rank.c",
+        "is_quarantined(m, member, now) << 9", "false << 9",
+        "a takeover passes over a node in quarantine",
+        killers=("scenario/quarantine",)),
+    Mutant(
+        "quarantine-fails-back", "proto/rank.c",
+        "is_quarantined(m, other, now))", "false)",
+        "no role fails back to a node in quarantine",
+        killers=("scenario/quarantine-cleared",)),
+    Mutant(
+        "quarantine-without-quorum", "proto/quarantine.c",
+        "!m->quorum_seen || ", "",
+        "an outage of the whole network is no dropout",
+        killers=("scenario/quarantine-excused",)),
+    Mutant(
+        "quarantine-after-shutdown", "proto/quarantine.c",
+        "peer->leaving || ", "",
+        "an orderly shutdown is no dropout",
+        killers=("scenario/quarantine-excused",)),
+    Mutant(
+        "quarantine-by-one-voter", "proto/quarantine.c",
+        "votes >= quorum_of(m->voters.count)", "votes > 0",
+        "one bad link is no dropout",
+        killers=("scenario/quarantine-excused",)),
+]
