@@ -25,6 +25,7 @@
 #include "config/outline.h"
 #include "config/paths.h"
 #include "config/secret.h"
+#include "config/spread.h"
 #include "config/type.h"
 #include "config/value.h"
 #include "config/witness.h"
@@ -293,6 +294,7 @@ static void complete_config(struct config *config)
 	}
 	for (uint8_t i = 0; i < setup->role_count; i++)
 		setup->roles[i].id = name_id(setup->roles[i].name);
+	spread_roles(setup);
 	constraints_complete(setup);
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		struct config_resource *resource = &config->resources[i];

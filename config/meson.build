@@ -47,6 +47,7 @@ config_sources = files(
   'rules_layers.c',
   'schema.c',
   'secret.c',
+  'spread.c',
   'text.c',
   'type.c',
   'unit.c',

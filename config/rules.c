@@ -15,6 +15,7 @@
 #include "config/rules_address.h"
 #include "config/rules_key.h"
 #include "config/rules_layers.h"
+#include "config/spread.h"
 #include "config/type.h"
 #include "config/witness.h"
 
@@ -241,6 +242,9 @@ static const struct rule rules[] = {
     {RULE_ERROR, role_cannot_follow, .a = ROLE,
      .keys = {{SECTION_ROLE, "with"}, {SECTION_ROLE, "nodes"}},
      .sentence = "{a} is only with '{x}', and has none of its nodes; expected {y}"},
+    {RULE_ERROR, role_has_no_home, .a = ROLE,
+     .keys = {{SECTION_ROLE, "failback"}, {SECTION_ROLE, "nodes"}},
+     .sentence = "{a} has failback, but prefers no node; add the key nodes, best first"},
     {RULE_ERROR, role_outranks_leader, .a = ROLE,
      .keys = {{SECTION_ROLE, "priority"}, {SECTION_ROLE, "with"}},
      .sentence = "{a} is only with '{x}', and has a higher priority; expected at most {y}"},

@@ -122,8 +122,8 @@ static const struct row rows[ROWS] = {
     {"user", IN_WITNESS, VALUE_ACCOUNT, false, offsetof(struct config, members[0].user), MEMBER,
      .otherwise = "failoverd-services", .help = "the user that reads and writes there"},
 
-    {"nodes", IN_ROLE, VALUE_NODES, true, offsetof(struct config, setup.roles[0]), SETUP_ROLE,
-     .help = "the nodes that may own it, best first"},
+    {"nodes", IN_ROLE, VALUE_NODES, false, offsetof(struct config, setup.roles[0]), SETUP_ROLE,
+     .otherwise = "all, without preference", .help = "the nodes that may own it, best first"},
     {"resources", IN_ROLE, VALUE_RESOURCES, true, offsetof(struct config, roles[0]), ROLE,
      .help = "its resources, started in this order"},
     {"failback", IN_ROLE, VALUE_FAILBACK, false, offsetof(struct config, setup.roles[0]),

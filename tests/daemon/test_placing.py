@@ -117,3 +117,13 @@ def test_a_node_that_keeps_crashing_is_in_quarantine_until_it_is_cleared(cluster
     assert cluster.alpha.ask("clear", "web").returncode == DONE
     until(lambda: "beta is out of quarantine" in cluster.alpha.log, "it is cleared")
     assert beta()["quarantine_ms"] == 0
+
+
+def test_roles_without_a_preference_begin_on_different_nodes(cluster):
+    text = re.sub(r"(?m)^nodes .*\n", "", cluster.config.read_text())
+    cluster.config.write_text(
+        text.replace("[node alpha]", "boot_wait = 1h\n[node alpha]") + "[role db]\n"
+        f"resources = sql\n[resource sql]\ntype = process\ncommand = /bin/sleep 1001\n{USER}")
+    cluster.start()
+    until(lambda: [role["owner"] for role in cluster.w1.ready().status()["roles"]]
+          == ["alpha", "beta"], "each node has one")

@@ -114,6 +114,7 @@ foreach name : [
   'slow-stop',
   'slewed-clocks',
   'slow-stop-cut-short',
+  'spread',
   'start-after-failures',
   'start-together',
   'start-where-unfit',
