@@ -13,6 +13,8 @@ struct leases {
 	uint8_t count; /* of roles of the configuration; the arrays go by their index */
 	/* Of this host's claim to the role; INSTANT_PAST: it has none. */
 	struct instant end[ROLES_MAX];
+	/* The same as the watchdog counts it. */
+	struct instant watchdog_end[ROLES_MAX];
 	/* What the claim's release may take after that. */
 	struct span release[ROLES_MAX];
 };

@@ -64,6 +64,17 @@ bool disarm_keeps(const struct member *m, struct instant now)
 	return true;
 }
 
+/* A reset protects the next owner, and there is none: a release may take its time. The device is
+ * never stopped, because a host that hangs could not start it again before failover resumes. */
+struct instant member_watchdog_end(const struct member *m, uint8_t role)
+{
+	const struct instant end = member_lease_end(m, role);
+	if (end.ns == INSTANT_PAST.ns || !owned_it_last(&m->roles[role]) ||
+	    !disarm_keeps(m, m->now))
+		return end;
+	return instant_later(end, instant_plus(m->now, m->timing.lease));
+}
+
 /* It may end earlier for another member: by what clocks differ, and as that heard of it earlier,
  * but by less than a lease. And then a lease and a release are left. */
 static struct instant holds_until(const struct member *m, struct instant until, struct span left)

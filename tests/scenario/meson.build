@@ -32,6 +32,7 @@ foreach name : [
   'clear-after-repair',
   'disarm',
   'disarm-hold',
+  'disarm-watchdog',
   'disk-full',
   'drifting-clocks',
   'epochs-after-reboot',
