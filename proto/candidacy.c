@@ -175,6 +175,15 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 	return obstacle;
 }
 
+/* Nothing but the suspension of failover keeps the role from this node. */
+static bool would_take_over(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	return m->roles[r].obstacle == OBSTACLE_DISARMED && m->quorum_seen &&
+	       election_unfit(m, r, step->now) == UNFIT_NOT &&
+	       rank_of(m, r, m->setup->self, step->now) == 0;
+}
+
 /* A role that should run and does not is a thing to explain: once for each reason, and not faster
  * than reasons can flicker. */
 static void explain(struct step *step, uint8_t r)
@@ -205,6 +214,7 @@ static void explain(struct step *step, uint8_t r)
 	                              .peer = NO_MEMBER,
 	                              .detail = (uint8_t)role->obstacle,
 	                              .count = (uint32_t)election_unfit(m, r, step->now),
+	                              .total = would_take_over(step, r),
 	                              .span = instant_since(step->now, role->unowned_since),
 	                              .constraint = constraint});
 }

@@ -52,7 +52,8 @@ enum note_kind {
 	NOTE_SHARED,        /* role, epoch: what the file adds to it may be up in another role */
 	NOTE_OWNER_SEEN,    /* role, epoch, peer: new owner */
 	NOTE_PAUSE_NOTICED, /* span: gap between two steps longer than half a lease */
-	NOTE_UNOWNED, /* role is wanted, nobody claims it; span: so long; detail: enum obstacle */
+	NOTE_UNOWNED, /* role is wanted, nobody claims it; span: so long; detail: enum obstacle;
+ total: 1 if this node would take over in an armed cluster */
 	NOTE_FENCING, /* role, peer: who is to be switched off; epoch: its incarnation; span: limit
 	               */
 	NOTE_FENCED,  /* peer, epoch: its incarnation, span: took */

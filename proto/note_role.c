@@ -165,9 +165,10 @@ void note_waited(const struct words *w, char *out, size_t size)
 void note_unowned(const struct words *w, char *out, size_t size)
 {
 	bool is_unfit = w->note->detail == OBSTACLE_UNFIT;
-	snprintf(out, size, "%s: no owner for %s; this node cannot acquire it: %s%s%s", w->role,
+	snprintf(out, size, "%s: no owner for %s; this node cannot acquire it: %s%s%s%s", w->role,
 	         w->span,
 	         w->constraint[0] != '\0' ? w->constraint
 	                                  : obstacle_text((enum obstacle)w->note->detail),
-	         is_unfit ? ": " : "", is_unfit ? unfit_word((enum unfit)w->note->count) : "");
+	         is_unfit ? ": " : "", is_unfit ? unfit_word((enum unfit)w->note->count) : "",
+	         w->note->total > 0 ? "; otherwise it would have failed over to this node" : "");
 }
