@@ -59,6 +59,7 @@ foreach name : [
   'guard-killed',
   'half-dead-switch',
   'halves',
+  'hold-superseded',
   'incarnation-taken',
   'hold',
   'isolation',

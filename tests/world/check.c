@@ -106,6 +106,14 @@ static bool is_excused(const struct world *world, uint8_t h, uint8_t role)
 	       (layers_excuse(world, h, role) || is_overdue(world, h, role));
 }
 
+/* `no_majority = hold` allows a second owner; `disarm --hold` does not. */
+static bool is_held(const struct world *world, uint8_t h, uint8_t role)
+{
+	const struct host *host = &world->hosts[h];
+	return world->plan.roles[role].holds && host->state == HOST_RUNNING &&
+	       host->member->roles[role].claim.is_held;
+}
+
 /* Nobody else's resources are up, nobody else's lease is valid. */
 static void check_alone(struct world *world, uint8_t h, uint8_t role)
 {
@@ -114,7 +122,7 @@ static void check_alone(struct world *world, uint8_t h, uint8_t role)
 		return;
 	for (uint8_t other = 0; other < world->plan.member_count; other++) {
 		const struct host *host = &world->hosts[other];
-		if (other == h)
+		if (other == h || is_held(world, other, role))
 			continue;
 		if (host->stubs[role].state != STUB_DOWN && !is_excused(world, other, role))
 			check_violation(world, "two owners: %s starts on %s while it is up on %s",
@@ -219,7 +227,8 @@ static void check_role(struct world *world, uint8_t role)
 	if (world->check.forgotten[role])
 		return;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
-		if ((world->up[role] >> h & 1) == 0 || is_known_late(world, h))
+		if ((world->up[role] >> h & 1) == 0 || is_known_late(world, h) ||
+		    is_held(world, h, role))
 			continue;
 		if (layers_answer(world, h, role)) {
 			if (answers != NO_MEMBER)
