@@ -136,6 +136,8 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	};
 	enum code code = runner_open(&daemon->runner, &daemon->loop, &settings, &hooks, error);
 
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		daemon->roles[r].is_adopting = kept_epoch(kept, setup->roles[r].id) != 0;
 	for (uint8_t r = 0; code == CODE_OK && r < setup->role_count; r++) {
 		uint64_t epoch = kept_epoch(kept, setup->roles[r].id);
 

@@ -25,6 +25,7 @@ static void started(void *context, uint8_t role, uint64_t epoch)
 	struct daemon *daemon = context;
 
 	daemon->roles[role].failure[0] = '\0';
+	daemon->roles[role].is_adopting = false;
 	resources_step(daemon, EVENT_STARTED, role, epoch);
 }
 
@@ -99,13 +100,25 @@ static void changed(void *context, const struct resource_change *change)
 	journal_resource(daemon->journal, &daemon->config, change);
 }
 
+/* The member remembers the role that this one is with as up, but the guard may have released it,
+ * or a reload added to it. */
+static bool waits_for_leader(const struct daemon *daemon, uint8_t role)
+{
+	const struct setup *setup = &daemon->config.setup;
+
+	for (uint8_t r = 0; daemon->roles[role].is_adopting && r < setup->role_count; r++)
+		if ((setup->roles[role].with >> r & 1) != 0 && daemon->roles[r].is_adopting)
+			return true;
+	return false;
+}
+
 static bool may_act(void *context, uint8_t role)
 {
 	const struct daemon *daemon = context;
 
 	return member_may_act(&daemon->member, role, platform_now()) &&
 	       self_fencing_allow(&daemon->self_fencing, role) &&
-	       retire_allows(&daemon->retire, role);
+	       retire_allows(&daemon->retire, role) && !waits_for_leader(daemon, role);
 }
 
 static bool silence(void *context, const char *resource, const struct gate_processes *processes)

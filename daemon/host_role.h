@@ -23,10 +23,11 @@ enum fitness_source {
 enum { FITNESS_SOURCES = FIT_STANDBY + 1 };
 
 struct host_role {
-	bool active;     /* started, and not yet released */
-	uint64_t epoch;  /* of the last start or release */
-	bool fit;        /* every source says so */
-	const char *why; /* not fit: why, of the first source; "" when fit */
+	bool active;      /* started, and not yet released */
+	bool is_adopting; /* taken over from an earlier worker, and not found up yet */
+	uint64_t epoch;   /* of the last start or release */
+	bool fit;         /* every source says so */
+	const char *why;  /* not fit: why, of the first source; "" when fit */
 	char unfit[FITNESS_SOURCES][HOST_ROLE_WHY_BYTES]; /* of each source; "" when fit */
 	char failure[HOST_ROLE_WHY_BYTES]; /* of the last failure here, "" for none */
 };

@@ -3,6 +3,7 @@
 import os
 import pwd
 import re
+import signal
 
 from local import DONE, REFUSED, USER, until
 
@@ -127,3 +128,24 @@ def test_roles_without_a_preference_begin_on_different_nodes(cluster):
     cluster.start()
     until(lambda: [role["owner"] for role in cluster.w1.ready().status()["roles"]]
           == ["alpha", "beta"], "each node has one")
+
+
+def test_a_new_worker_starts_what_is_missing_in_the_order_of_with(cluster):
+    def script(name, start):
+        return (f"[resource {name}]\ntype = script\nstart = {start}\n"
+                f"stop = /bin/rm -rf {cluster.path / name}\n"
+                f"status = /usr/bin/test -e {cluster.path / name}\n"
+                f"user = {pwd.getpwuid(os.geteuid()).pw_name}\n")
+    first, second, early = (cluster.path / name for name in ("first", "second", "early"))
+    text = (cluster.config.read_text() + "[role job]\nwith = web\nresources = task\n"
+            f"[resource task]\ntype = process\ncommand = /bin/sleep 1001\n{USER}")
+    cluster.config.write_text(text)
+    cluster.start().owned("alpha")
+    until(lambda: "job: up" in cluster.alpha.log, "both are up")
+    cluster.config.write_text(
+        text.replace("= app\n", "= app, first\n").replace("= task\n", "= task, second\n")
+        + script("first", f'/bin/sh -c "sleep 0.5 && touch {first}"')
+        + script("second", f'/bin/sh -c "test -e {first} || touch {early} && touch {second}"'))
+    cluster.alpha.process.send_signal(signal.SIGHUP)
+    until(second.exists, "the job has its new resource")
+    assert not early.exists()

@@ -218,6 +218,15 @@ void host_notices_ends(struct world *world, uint8_t h)
 	host->is_adopting = false;
 }
 
+/* Then may_act of daemon/events_resources.c refuses the start. */
+static bool lacks_leader(const struct host *host, uint8_t role)
+{
+	for (uint8_t r = 0; r < host->setup.role_count; r++)
+		if ((host->setup.roles[role].with >> r & 1) != 0 && host->stubs[r].state != STUB_UP)
+			return true;
+	return false;
+}
+
 /* What a member believes that goes on with a claim, and what is really up, may differ by the step
  * in which its earlier life died. A start that stopped half way goes on or has failed. */
 static void adopt_one(struct world *world, uint8_t h, uint8_t r)
@@ -234,7 +243,8 @@ static void adopt_one(struct world *world, uint8_t h, uint8_t r)
 		report(world, h, r, EVENT_STARTED);
 	else if (starts && state == STUB_STARTING && rng_chance(&world->rng, 500))
 		stub_start_on(world, h, r);
-	else if (starts && state == STUB_DOWN && rng_chance(&world->rng, 500))
+	else if (starts && state == STUB_DOWN && rng_chance(&world->rng, 500) &&
+	         !lacks_leader(host, r))
 		stub_start(world, h, r, role->claim.epoch);
 	else if (state != STUB_UP)
 		report(world, h, r, EVENT_FAILED);
