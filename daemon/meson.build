@@ -253,6 +253,7 @@ daemon = declare_dependency(link_with: daemon_lib, include_directories: root,
   dependencies: [config, uv, sodium, cjson, platform_dependencies])
 
 failoverd_exe = executable('failoverd', 'main.c', program_resources, dependencies: daemon,
+  link_args: meson.get_external_property('failoverd_link_args', []),
   install: true, install_dir: get_option('sbindir'))
 
 subdir('web')

@@ -13,6 +13,7 @@ cc = meson.get_compiler('c')
 defines = ['-DCONFIGURED=1', '-DHAVE_INLINE_ASM=1', '-DHAVE_GCC_MEMORY_FENCES=1', '-DHAVE_RAISE=1',
   '-DNATIVE_LITTLE_ENDIAN=1', '-DSODIUM_STATIC', '-D_GNU_SOURCE', '-fno-strict-aliasing',
   '-fno-strict-overflow']
+defines += '-fno-lto' # it counts on the compiler not seeing across its files
 if cc.sizeof('__int128') == 16
   defines += '-DHAVE_TI_MODE=1'
 endif
