@@ -10,6 +10,10 @@
 # OK: as it should be. WRONG: please report it. OPEN: not seen yet; the line says what is missing.
 #Requires -RunAsAdministrator
 #Requires -PSEdition Desktop
+param(
+    # `record` and `server` of a resource of type dns, whose role has moved here from another node.
+    [string] $DnsRecord, [string] $DnsServer
+)
 
 $Service = 'failoverd'
 $Pipe = 'C--ProgramData-failoverd-run-control.sock'
@@ -122,6 +126,22 @@ function Test-Suspend {
     'WRONG', "the daemon did not notice that this host slept until $($wake.TimeCreated)"
 }
 
+# The daemon has made the update, with its account: this only asks, in two independent ways.
+function Test-Dns {
+    if (-not $DnsRecord -or -not $DnsServer) { return 'OPEN', 'give -DnsRecord and -DnsServer' }
+    $found = @(Resolve-DnsName $DnsRecord -Server $DnsServer -DnsOnly |
+        Where-Object { $_.Section -eq 'Answer' -and $_.Name -eq $DnsRecord } |
+        ForEach-Object { "$($_.IPAddress)$($_.NameHost)" } | Select-Object -Unique)
+    $said = & "$PSScriptRoot\failoverd.exe" dns status $DnsRecord ($found -join ',') `
+        --server $DnsServer
+    if ($LASTEXITCODE -ne 0) { return 'WRONG', "Windows finds $found, failoverd says: $said" }
+    $own = (Get-NetIPAddress).IPAddress
+    if ($found | Where-Object { $_ -notin $own -and $_ -notlike "$env:COMPUTERNAME.*" }) {
+        return 'WRONG', "not this host: $said"
+    }
+    'OK', $said
+}
+
 $points = [ordered]@{
     'rights of the control pipe'     = 'Test-PipeRights'
     'clients of other hosts'         = 'Test-RemoteClient'
@@ -131,6 +151,7 @@ $points = [ordered]@{
     'source of connections'          = 'Test-SkipAsSource'
     'lifetime of addresses'          = 'Test-Lifetime'
     'sleep'                          = 'Test-Suspend'
+    'updates of the DNS'             = 'Test-Dns'
 }
 "failoverd on $((Get-CimInstance Win32_OperatingSystem).Caption), $(Get-Date -Format u)"
 foreach ($point in $points.Keys) {

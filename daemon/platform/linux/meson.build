@@ -17,6 +17,7 @@ platform_sources = files(
   'childstart.c',
   'clock.c',
   'credentials.c',
+  'dns_client.c',
   'files.c',
   'filter.c',
   'frame.c',

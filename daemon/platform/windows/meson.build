@@ -15,6 +15,8 @@ platform_sources = files(
   'childstart.c',
   'clock.c',
   'dependants.c',
+  'dns_api.c',
+  'dns_client.c',
   'event_log.c',
   'files.c',
   'gate.c',

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * dig(1) asks, nsupdate(1) tells.
+ * dig(1) asks, nsupdate(1) tells; or the client of the system does both, where it can.
  */
 #include "daemon/resource/dns/acts.h"
 
@@ -20,8 +20,15 @@ static bool say(bool result, const char *text)
 	return result;
 }
 
+bool dns_needs_programs(const struct dns_name *name)
+{
+	return name->tsig_key != NULL || name->server.family != ADDRESS_IPV4 ||
+	       name->port != DNS_PORT || !dns_client_exists();
+}
+
 /* An alias is the answer to both questions. */
-enum code dns_ask(const struct dns_name *name, struct dns_records *found, struct error *error)
+static enum code run_dig(const struct dns_name *name, struct dns_records *found,
+                         struct error *error)
 {
 	char at[ADDRESS_TEXT_BYTES + 1] = "@", port[PORT_BYTES], record[CONFIG_HOST_BYTES + 1];
 	const char *const words[] = {
@@ -54,6 +61,18 @@ enum code dns_ask(const struct dns_name *name, struct dns_records *found, struct
 	return CODE_OK;
 }
 
+enum code dns_ask(const struct dns_name *name, struct dns_records *found, struct error *error)
+{
+	const struct dns_place place = {name->record, name->server};
+	char server[DNS_SERVER_BYTES];
+	if (dns_needs_programs(name))
+		return run_dig(name, found, error);
+	if (dns_client_ask(&place, found, error) == CODE_OK)
+		return CODE_OK;
+	dns_server_text(&name->server, name->port, server);
+	return error_wrap(error, "name server %s", server);
+}
+
 /* Without the file nsupdate would go on and not sign. */
 static enum code find_key(const char *what, const char *path, struct error *error)
 {
@@ -69,9 +88,8 @@ static void hand_over_keytab(const char *path)
 	(void)uv_os_setenv("KRB5CCNAME", "MEMORY:");
 }
 
-/* What the server did with it only its answer tells; `why` if that is nothing. */
-static enum code update(const struct dns_name *name, const struct dns_records *wanted,
-                        char why[DNS_WHY_BYTES], struct error *error)
+static enum code run_nsupdate(const struct dns_name *name, const struct dns_records *wanted,
+                              char why[DNS_WHY_BYTES], struct error *error)
 {
 	/* One attempt: one that is repeated may arrive when there is another owner. */
 	const char *words[] = {"nsupdate", "-u", "1", "-r", "0", NULL, NULL, NULL};
@@ -96,12 +114,28 @@ static enum code update(const struct dns_name *name, const struct dns_records *w
 	return code;
 }
 
+/* What the server did with it only its answer tells; `why` if that is nothing. */
+static enum code update(const struct dns_name *name, const struct dns_records *wanted,
+                        const struct dns_records *before, char why[DNS_WHY_BYTES],
+                        struct error *error)
+{
+	const struct dns_place place = {name->record, name->server};
+	struct error failure;
+	if (dns_needs_programs(name))
+		return run_nsupdate(name, wanted, why, error);
+	if (dns_client_replace(&place, before, wanted, name->ttl, &failure) == CODE_OK)
+		dns_update_explain("", why);
+	else
+		(void)snprintf(why, DNS_WHY_BYTES, "%.*s", DNS_WHY_BYTES - 1, failure.text);
+	return CODE_OK;
+}
+
 static enum code replace(const struct dns_name *name, const struct dns_records *wanted,
                          const struct dns_records *before, struct error *error)
 {
 	char why[DNS_WHY_BYTES], was[DNS_TEXT_BYTES], is[DNS_TEXT_BYTES], server[DNS_SERVER_BYTES];
 	struct dns_records after;
-	enum code code = update(name, wanted, why, error);
+	enum code code = update(name, wanted, before, why, error);
 	if (code == CODE_OK)
 		code = dns_ask(name, &after, error);
 	if (code != CODE_OK)

@@ -19,6 +19,9 @@ struct dns_name {
 	const char *tsig_key, *keytab; /* NULL: none */
 };
 
+/* True: dig(1) and nsupdate(1) do the work. False: the client of the system, without `keytab`. */
+bool dns_needs_programs(const struct dns_name *name);
+
 /* Asks the server where the name leads. Blocks for some seconds. CODE_SYSTEM: it does not answer.
  * CODE_INVALID: it answers, but not for this name. */
 enum code dns_ask(const struct dns_name *name, struct dns_records *found, struct error *error);

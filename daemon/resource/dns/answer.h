@@ -9,19 +9,11 @@
 #include <stddef.h>
 
 #include "config/config.h"
+#include "daemon/platform/dns_client.h"
 
 enum {
-	/* More than any target has; a name with more is not as it should be. */
-	DNS_RECORDS_MAX = 8,
-	DNS_RECORD_BYTES = 8 + CONFIG_HOST_BYTES, /* "CNAME " and a name */
 	DNS_REASON_BYTES = 96,
 	DNS_TEXT_BYTES = 320,
-};
-
-/* "A 10.0.0.100", "AAAA 2001:db8::100" or "CNAME alpha.example.org", each once. */
-struct dns_records {
-	unsigned count; /* of those that there are; the first DNS_RECORDS_MAX are here */
-	char records[DNS_RECORDS_MAX][DNS_RECORD_BYTES];
 };
 
 struct dns_answer {

@@ -24,15 +24,14 @@ static void check_key(const struct subject *on, const char *key, const char *pat
 		subject_place(on, key, path);
 }
 
-static void check_server(struct check *check, const struct config_resource *config)
+static void check_server(struct check *check, const struct config_resource *config,
+                         const struct dns_name *name)
 {
-	const struct dns_name name = {
-	    .record = config->record, .server = config->server, .port = config->server_port};
 	char row[ROW_BYTES], is[DNS_TEXT_BYTES], text[DNS_TEXT_BYTES + CONFIG_HOST_BYTES + 16];
 	struct dns_records found;
 	struct error error;
 	(void)snprintf(row, sizeof row, "%s server", config->name);
-	const enum code code = dns_ask(&name, &found, &error);
+	const enum code code = dns_ask(name, &found, &error);
 	if (code == CODE_OK) {
 		dns_records_text(&found, is);
 		(void)snprintf(text, sizeof text, "%s leads to %s", config->record, is);
@@ -44,28 +43,39 @@ static void check_server(struct check *check, const struct config_resource *conf
 	}
 }
 
-void dns_check(struct check *check, const struct config_resource *config)
+/* With their keys. False: one of the programs is missing. */
+static bool check_programs(const struct subject *on, const struct config_resource *config)
 {
 	static const char *const programs[] = {"dig", "nsupdate"};
+	bool has_programs = true;
+	for (size_t i = 0; i < sizeof programs / sizeof *programs; i++) {
+		if (subject_looks_up(on, programs[i]))
+			continue;
+		subject_miss(on, "program", programs[i],
+		             "not installed; it is in the package bind9-dnsutils");
+		has_programs = false;
+	}
+	check_key(on, "tsig_key", config->tsig_key);
+	check_key(on, "keytab", config->keytab);
+	return has_programs;
+}
+
+void dns_check(struct check *check, const struct config_resource *config)
+{
+	const struct dns_name name = {.record = config->record,
+	                              .server = config->server,
+	                              .port = config->server_port,
+	                              .tsig_key =
+	                                  config->tsig_key[0] == '\0' ? NULL : config->tsig_key};
 	struct subject on = {.check = check, .resource = config->name};
 	struct user user;
 	struct error error;
-	bool has_programs = true;
 
 	if (config->user[0] != '\0' && account_find(config->user, &user, &error) != CODE_OK) {
 		subject_miss(&on, "user", config->user, error.text);
 		return;
 	}
 	on.user = config->user[0] != '\0' ? &user : NULL;
-	for (size_t i = 0; i < sizeof programs / sizeof *programs; i++) {
-		if (subject_looks_up(&on, programs[i]))
-			continue;
-		subject_miss(&on, "program", programs[i],
-		             "not installed; it is in the package bind9-dnsutils");
-		has_programs = false;
-	}
-	check_key(&on, "tsig_key", config->tsig_key);
-	check_key(&on, "keytab", config->keytab);
-	if (has_programs)
-		check_server(check, config);
+	if (!dns_needs_programs(&name) || check_programs(&on, config))
+		check_server(check, config, &name);
 }
