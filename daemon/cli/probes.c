@@ -9,8 +9,8 @@
 
 #include "config/fit.h"
 #include "config/print.h"
-#include "daemon/fence/agent.h"
 #include "daemon/fence/agent_stdin.h"
+#include "daemon/fence/commands.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/watchdog.h"
 #include "daemon/resource/vip/address_lifetime.h"
@@ -102,16 +102,16 @@ static bool may_fence(const struct setup *setup, uint8_t member)
 
 static enum code look_at_fence(const struct config_fence *fence, struct error *text)
 {
-	char program[CONFIG_PATH_BYTES];
+	struct fence_commands commands;
 	struct agent_stdin *input = NULL;
-	enum code code = agent_find(fence->agent, program, text);
+	enum code code = fence_commands_find(fence, &commands, text);
 
 	if (code == CODE_OK)
 		code = agent_stdin_open(&input, fence, text);
 	if (code != CODE_OK)
 		return code;
 	agent_stdin_close(input);
-	(void)error_set(text, CODE_OK, "%s", program);
+	(void)error_set(text, CODE_OK, "%s", commands.off.words);
 	return CODE_OK;
 }
 

@@ -13,16 +13,13 @@
 
 #include "config/print.h"
 #include "daemon/fence/agent_stdin.h"
+#include "daemon/fence/commands.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/standin.h"
 #include "daemon/program.h"
 #include "daemon/resource/output_lines.h"
 #include "daemon/resource/timers.h"
 
-enum {
-	LAST_LINE_BYTES = 120,
-	EXIT_IS_OFF = 2,
-};
+enum { LAST_LINE_BYTES = 120 };
 
 enum stage { STAGE_PREPARING, STAGE_OFF, STAGE_STATUS };
 
@@ -53,35 +50,14 @@ struct agent {
 	enum code prepared;
 	struct error why;
 	struct agent_stdin *input;
-	char path[CONFIG_PATH_BYTES]; /* of the program */
-	struct user self;             /* whose rights it has; name "": not known */
+	struct fence_commands commands;
+	struct user self; /* whose rights it has; name "": not known */
 };
-
-enum code agent_find(const char *name, char path[CONFIG_PATH_BYTES], struct error *error)
-{
-	/* Where distributions put them; PATH of a daemon is whatever started it. */
-	static const char *const directories[] = {"/usr/sbin/", "/usr/local/sbin/", "/sbin/",
-	                                          "/usr/bin/", ""};
-	for (size_t i = 0; i < sizeof directories / sizeof *directories; i++) {
-		bool is_path = name[0] == '/', has_directory = directories[i][0] != '\0';
-		if (is_path == has_directory)
-			continue;
-		char found[CONFIG_PATH_BYTES + 24];
-		int length = snprintf(found, sizeof found, "%s%s", directories[i], name);
-		if (length >= CONFIG_PATH_BYTES ||
-		    platform_may_use(NULL, found, USE_EXECUTE, NULL) != CODE_OK)
-			continue;
-		snprintf(path, CONFIG_PATH_BYTES, "%.*s", length, found);
-		return CODE_OK;
-	}
-	return error_set(error, CODE_NOT_FOUND,
-	                 "there is no program %s on this host; install it (fence-agents)", name);
-}
 
 static void prepare(uv_work_t *work)
 {
 	struct agent *agent = work->data;
-	agent->prepared = agent_find(agent->fence.agent, agent->path, &agent->why);
+	agent->prepared = fence_commands_find(&agent->fence, &agent->commands, &agent->why);
 	if (agent->prepared == CODE_OK)
 		agent->prepared = agent_stdin_open(&agent->input, &agent->fence, &agent->why);
 	if (platform_self(&agent->self, NULL) != CODE_OK)
@@ -170,11 +146,8 @@ static void on_ended(void *context, const struct program_end *end);
 static enum code run(struct agent *agent, enum stage stage, struct error *error)
 {
 	struct environment environment;
-	struct command command = {.word_count = 1};
 	const struct program_events events = {
 	    .context = agent, .output = on_output, .cut = on_cut, .ended = on_ended};
-	int length = snprintf(command.words, sizeof command.words, "%s", agent->path);
-	command.length = (uint16_t)(length + 1);
 	agent->stage = stage;
 	agent->last_line[0] = '\0';
 	redact_init(&agent->mask, take_masked, agent);
@@ -182,7 +155,7 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	output_lines_init(&agent->lines, show_line, agent);
 	fill_environment(&environment, &agent->self);
 	struct child_options options = {
-	    .command = &command,
+	    .command = stage == STAGE_OFF ? &agent->commands.off : &agent->commands.status,
 	    .environment = environment.words,
 	    .directory = "",
 	    .name = "fence",
@@ -242,11 +215,11 @@ static void judge_off(struct agent *agent, int status)
 static void judge_status(struct agent *agent, int status)
 {
 	char text[AGENT_TEXT_BYTES];
-	if (status == EXIT_IS_OFF) {
+	if (status == agent->commands.says_off) {
 		finish(agent, true, "powered off and verified");
 		return;
 	}
-	if (status == 0)
+	if (status == agent->commands.says_on)
 		snprintf(text, sizeof text, "off: reported success, but its status is on");
 	else
 		snprintf(text, sizeof text, "status: exited with status %d", status);

@@ -5,7 +5,8 @@
  *
  * An agent is a program that reads key=value lines from its standard input. Nothing is ever said on
  * its command line or in its environment, where everybody could read it. Exit status 0 of `off`
- * says that it was done; exit status 2 of `status` says that the node is off.
+ * says that it was done; exit status 2 of `status` says that the node is off. Ordinary
+ * commands can stand in for one: see commands.h.
  */
 #pragma once
 
@@ -44,6 +45,3 @@ struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
 /* No more events; what it runs is killed. It may have switched the node off by then, or still do
  * so. Accepts NULL. */
 void agent_close(struct agent *agent);
-
-/* The program an agent's name stands for. CODE_NOT_FOUND: there is none. May block on the disk. */
-enum code agent_find(const char *name, char path[CONFIG_PATH_BYTES], struct error *error);

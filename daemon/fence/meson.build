@@ -2,6 +2,7 @@
 # Switching off other nodes.
 fence_sources = files(
   'agent.c',
+  'commands.c',
   'levels.c',
   'agent_stdin.c',
   'redact.c',

@@ -175,6 +175,7 @@ Section
 !endif
 	File "/oname=example.ini" "${EXAMPLE}"
 	File "/oname=verify.ps1" "${VERIFY}"
+	File "/oname=fence_hyperv.ps1" "${HYPERV}"
 	${If} ${Errors}
 		!insertmacro fail "The program could not be written."
 	${EndIf}
@@ -225,6 +226,7 @@ Section Uninstall
 	Delete "$INSTDIR\setup.log"
 	Delete "$INSTDIR\example.ini"
 	Delete "$INSTDIR\verify.ps1"
+	Delete "$INSTDIR\fence_hyperv.ps1"
 	Delete "$INSTDIR\uninstall.exe"
 	RMDir "$INSTDIR"
 	Delete "$Place\failoverd*.log"

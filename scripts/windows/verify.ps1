@@ -12,12 +12,15 @@
 #Requires -PSEdition Desktop
 param(
     # `record` and `server` of a resource of type dns, whose role has moved here from another node.
-    [string] $DnsRecord, [string] $DnsServer
+    [string] $DnsRecord, [string] $DnsServer,
+    # `host` and `vm` of fence_hyperv, for a machine that runs. It is not powered off.
+    [string] $HyperVHost, [string] $Vm
 )
 
 $Service = 'failoverd'
 $Pipe = 'C--ProgramData-failoverd-run-control.sock'
 $RoleReleased = 11
+$MemberFenced = 23
 
 function Connect-Pipe($Server) {
     $client = New-Object System.IO.Pipes.NamedPipeClientStream($Server, $Pipe, 'InOut')
@@ -142,6 +145,18 @@ function Test-Dns {
     'OK', $said
 }
 
+# The question is asked as you; only a real fencing shows the rights of the daemon.
+function Test-HyperV {
+    if (-not $HyperVHost -or -not $Vm) { return 'OPEN', 'give -HyperVHost and -Vm' }
+    $said = 'action=status', "host=$HyperVHost", "vm=$Vm" |
+        powershell.exe -NoProfile -NonInteractive -File "$PSScriptRoot\fence_hyperv.ps1"
+    if ($LASTEXITCODE -ne 0) { return 'WRONG', "exit status ${LASTEXITCODE}: $said" }
+    $fenced = Get-Told @{ LogName = 'Application'; ProviderName = $Service; Id = $MemberFenced } |
+        Select-Object -First 1
+    if (-not $fenced) { return 'OPEN', "$Vm is ${said}: pause it while it owns a role" }
+    'OK', $fenced.Message.Trim()
+}
+
 $points = [ordered]@{
     'rights of the control pipe'     = 'Test-PipeRights'
     'clients of other hosts'         = 'Test-RemoteClient'
@@ -152,6 +167,7 @@ $points = [ordered]@{
     'lifetime of addresses'          = 'Test-Lifetime'
     'sleep'                          = 'Test-Suspend'
     'updates of the DNS'             = 'Test-Dns'
+    'fencing by Hyper-V'             = 'Test-HyperV'
 }
 "failoverd on $((Get-CimInstance Win32_OperatingSystem).Caption), $(Get-Date -Format u)"
 foreach ($point in $points.Keys) {

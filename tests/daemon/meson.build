@@ -123,7 +123,7 @@ endforeach
 # Fence agents: one that behaves as it is told, and a real one where it is installed.
 fence_fixtures = static_library('fence_fixtures', files('fence_fixture.c'),
   include_directories: root, dependencies: [daemon, check])
-foreach name : ['fence', 'fence_ipmilan', 'redact']
+foreach name : ['fence', 'fence_command', 'fence_ipmilan', 'redact']
   test(name, executable('test_daemon_' + name, 'test_' + name + '.c', include_directories: root,
       link_with: [fence_fixtures, daemon_fixtures], dependencies: [daemon, check]),
     env: ['FENCE_FAKE=' + meson.current_source_dir() / 'fence_fake.py'],

@@ -19,6 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "daemon/platform/programs.h"
 #include "tests/daemon/fence_fixture.h"
 #include "tests/suite.h"
 
@@ -216,8 +217,8 @@ static bool is_installed(char *why, size_t size)
 {
 	char path[CONFIG_PATH_BYTES];
 	(void)snprintf(why, size, "fence_ipmilan, ipmitool or ipmi_sim is not installed");
-	return agent_find("fence_ipmilan", path, NULL) == CODE_OK &&
-	       agent_find("ipmitool", path, NULL) == CODE_OK && access(SIMULATOR, X_OK) == 0;
+	return platform_find_program(NULL, "fence_ipmilan", path) &&
+	       platform_find_program(NULL, "ipmitool", path) && access(SIMULATOR, X_OK) == 0;
 }
 
 int main(void)

@@ -11,8 +11,8 @@ test('same', python, args: [files('same.py'), meson.project_source_root(), sim, 
 
 # What the others start.
 actor = executable('actor', 'actor.c', dependencies: cc.find_library('shell32'))
-foreach name : ['access', 'child', 'dependants', 'dns', 'guard', 'host', 'log_file', 'network',
-    'registry', 'services']
+foreach name : ['access', 'child', 'dependants', 'dns', 'fence', 'guard', 'host', 'log_file',
+    'network', 'registry', 'services']
   test(name, executable('test_windows_' + name, 'test_' + name + '.c', '../daemon/loop_fixture.c',
       include_directories: root, dependencies: [daemon, check]),
     depends: actor, suite: 'unit', protocol: 'exitcode', timeout: 120)

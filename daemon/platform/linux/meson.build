@@ -41,6 +41,7 @@ platform_sources = files(
   'procfs.c',
   'registry.c',
   'route.c',
+  'programs.c',
   'readiness.c',
   'reboot.c',
   'sandbox.c',

@@ -80,16 +80,45 @@ bool arguments_own_program(wchar_t program[TEXT_PATH_UNITS])
 	return QueryFullProcessImageNameW(GetCurrentProcess(), 0, program, &size);
 }
 
-/* --- batch files */
+/* --- scripts */
 
-static bool is_batch(const wchar_t *program)
+static bool has_ending(const char *path, const char *ending)
 {
-	static const wchar_t *const endings[] = {L".cmd", L".bat"};
-	const size_t length = wcslen(program);
-	for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
-		if (length > 4 && _wcsicmp(program + length - 4, endings[i]) == 0)
-			return true;
-	return false;
+	const char *last = strrchr(path, '.');
+	return last != NULL && _stricmp(last, ending) == 0;
+}
+
+static bool is_batch(const char *path)
+{
+	return has_ending(path, ".cmd") || has_ending(path, ".bat");
+}
+
+bool arguments_is_script(const char *path)
+{
+	return is_batch(path) || has_ending(path, ".ps1");
+}
+
+/* By its path below the system directory: PATH could lead to another. */
+static bool find_interpreter(const wchar_t *below, wchar_t program[TEXT_PATH_UNITS])
+{
+	struct line path = {.text = program, .size = TEXT_PATH_UNITS};
+	path.length = GetSystemDirectoryW(program, TEXT_PATH_UNITS);
+	if (path.length == 0)
+		return false;
+	add_text(&path, below);
+	return finish(&path);
+}
+
+/* Behind -File no word is evaluated, and the exit status is that of the script. */
+static bool join_for_powershell(const char *const *words, struct arguments *arguments)
+{
+	enum { OWN_WORDS = 4 };
+	const char *all[OWN_WORDS + CONFIG_WORDS_MAX + 1] = {"powershell.exe", "-NoProfile",
+	                                                     "-NonInteractive", "-File"};
+	for (size_t i = 0; words[i] != NULL; i++)
+		all[OWN_WORDS + i] = words[i];
+	return find_interpreter(L"\\WindowsPowerShell\\v1.0\\powershell.exe", arguments->program) &&
+	       arguments_join(all, arguments->line);
 }
 
 /* Between quotation marks cmd.exe leaves everything alone but these; the last two end its line. */
@@ -101,10 +130,8 @@ static enum code join_for_batch(const char *const *words, struct arguments *argu
 {
 	struct line line = {.text = arguments->line, .size = ARGUMENTS_UNITS};
 	wchar_t word[CONFIG_LINE_BYTES];
-	const UINT length = GetSystemDirectoryW(arguments->program, TEXT_PATH_UNITS - 16);
-	if (length == 0 || length >= TEXT_PATH_UNITS - 16)
+	if (!find_interpreter(L"\\cmd.exe", arguments->program))
 		return error_set(error, CODE_SYSTEM, "cannot find cmd.exe");
-	memcpy(arguments->program + length, L"\\cmd.exe", sizeof L"\\cmd.exe");
 	add_text(&line, L"cmd.exe /d /e:on /v:off /c \"");
 	for (size_t i = 0; words[i] != NULL; i++) {
 		if (words[i][strcspn(words[i], NOT_FOR_BATCH)] != '\0')
@@ -134,9 +161,10 @@ enum code arguments_of(const struct command *command, struct arguments *argument
 	const bool is_found = strcmp(words[0], COMMAND_SELF) == 0
 	                          ? arguments_own_program(arguments->program)
 	                          : text_to_wide(words[0], arguments->program, TEXT_PATH_UNITS);
-	if (is_found && is_batch(arguments->program))
+	if (is_found && is_batch(words[0]))
 		return join_for_batch(words, arguments, error);
-	if (is_found && arguments_join(words, arguments->line))
+	if (is_found && (has_ending(words[0], ".ps1") ? join_for_powershell(words, arguments)
+	                                              : arguments_join(words, arguments->line)))
 		return CODE_OK;
 	return error_set(error, CODE_INVALID, "%s: not UTF-8, or too long", words[0]);
 }

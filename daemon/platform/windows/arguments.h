@@ -38,3 +38,6 @@ bool arguments_own_program(wchar_t program[TEXT_PATH_UNITS]);
 /* What this process has, and over that `words`: "NAME=value" each, NULL behind the last; and `more`
  * likewise, "" for nothing. The caller frees it. NULL: out of memory, or a word is no UTF-8. */
 wchar_t *arguments_environment(const char *const *words, const wchar_t *more);
+
+/* Whether arguments_of gives a file with this name to cmd.exe or to PowerShell. */
+bool arguments_is_script(const char *path);

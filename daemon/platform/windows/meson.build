@@ -38,6 +38,7 @@ platform_sources = files(
   'output.c',
   'pages.c',
   'privilege.c',
+  'programs.c',
   'readiness.c',
   'reboot.c',
   'registry.c',

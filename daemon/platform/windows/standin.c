@@ -8,6 +8,7 @@
 #include <string.h>
 #include <windows.h>
 
+#include "daemon/platform/windows/arguments.h"
 #include "daemon/platform/windows/text.h"
 
 /* Who may run the daemon here is an administrator, and has what its service has. */
@@ -50,12 +51,9 @@ enum code platform_may_use(const struct user *user, const char *path, enum use u
 	                 "%s", text_reason(reason).text);
 }
 
-/* CreateProcess() gives files with the last two endings to cmd.exe. */
 bool platform_is_program(const char *path, const char header[PROGRAM_HEADER_BYTES])
 {
-	const char *ending = strrchr(path, '.');
-	return strncmp(header, "MZ", 2) == 0 ||
-	       (ending != NULL && (_stricmp(ending, ".bat") == 0 || _stricmp(ending, ".cmd") == 0));
+	return strncmp(header, "MZ", 2) == 0 || arguments_is_script(path);
 }
 
 bool platform_root_is_limited(int64_t by)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "daemon/file.h"
+#include "daemon/platform/programs.h"
 #include "daemon/platform/sandbox.h"
 
 static const char HIDDEN[] =
@@ -88,14 +89,6 @@ const char *subject_reason(const struct subject *on, const char *path, const str
 
 bool subject_looks_up(const struct subject *on, const char *name)
 {
-	static const char *const places[] = {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
-	                                     "/usr/bin",        "/sbin",          "/bin"};
-	char path[FILE_PATH_BYTES];
-
-	for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
-		(void)snprintf(path, sizeof path, "%s/%s", places[i], name);
-		if (platform_may_use(on->user, path, USE_EXECUTE, NULL) == CODE_OK)
-			return true;
-	}
-	return false;
+	char path[CONFIG_PATH_BYTES];
+	return platform_find_program(on->user, name, path);
 }

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a section [fence NODE] runs on this host: an agent for both actions, or with `agent =
+ * command` the commands in its options. Runs nothing.
+ */
+#pragma once
+
+#include "config/config.h"
+#include "proto/error.h"
+
+struct fence_commands {
+	struct command off, status;
+	int says_off, says_on; /* exit statuses of `status` */
+};
+
+/* CODE_NOT_FOUND: a program is missing. CODE_INVALID: an option is missing, or is no command. May
+ * block on the disk; callable from any thread. */
+enum code fence_commands_find(const struct config_fence *fence, struct fence_commands *commands,
+                              struct error *error);
