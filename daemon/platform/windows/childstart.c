@@ -26,6 +26,11 @@ struct start {
 	struct keepers keepers;
 };
 
+static bool is_own(const struct child_options *options)
+{
+	return strcmp(options->command->words, COMMAND_SELF) == 0;
+}
+
 static enum code fail(const struct child_options *options, struct error *error)
 {
 	return system_failure(error, GetLastError(), "cannot run %s", options->command->words);
@@ -78,7 +83,7 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 	enum code code = arguments_of(options->command, &start->arguments, error);
 	if (code != CODE_OK)
 		return code;
-	if (strcmp(options->command->words, COMMAND_SELF) == 0)
+	if (is_own(options))
 		(void)keepers_open(&start->keepers);
 	start->environment = arguments_environment(options->environment, start->keepers.variable);
 	if (start->environment == NULL)
@@ -102,12 +107,14 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 static enum code create(struct start *start, struct child *child,
                         const struct child_options *options, struct error *error)
 {
+	/* A console is one more process to start, and nobody sends Ctrl+C to our own acts. */
+	const DWORD console = is_own(options) ? DETACHED_PROCESS : CREATE_NO_WINDOW;
 	struct launch launch = {
 	    .program = start->arguments.program,
 	    .line = start->arguments.line,
 	    .environment = start->environment,
 	    .directory = start->directory,
-	    .flags = CREATE_SUSPENDED | CREATE_NO_WINDOW | NORMAL_PRIORITY_CLASS,
+	    .flags = CREATE_SUSPENDED | console | NORMAL_PRIORITY_CLASS,
 	    .standard = {start->input, start->output, start->output},
 	    .job = child->job,
 	};
