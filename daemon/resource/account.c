@@ -9,9 +9,30 @@
 
 #include "config/type.h"
 
+/* Root stands for the rights of the daemon, and is the default of some types. */
+static void forget_root(char user[NAME_BYTES])
+{
+	if (strcmp(user, "root") == 0)
+		memset(user, 0, NAME_BYTES);
+}
+
+static void forget_roots(struct config *config)
+{
+	forget_root(config->notify_user);
+	for (uint8_t i = 0; i < config->match_count; i++)
+		forget_root(config->matches[i].user);
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		forget_root(config->resources[i].user);
+		forget_root(config->resources[i].probe_user);
+	}
+}
+
 void account_fill(struct config *config)
 {
-	if (platform_check_right(0, RIGHT_USERS, NULL) != CODE_OK)
+	const enum code may_switch = platform_check_right(0, RIGHT_USERS, NULL);
+	if (may_switch == CODE_UNSUPPORTED)
+		forget_roots(config);
+	if (may_switch != CODE_OK)
 		return;
 	if (config->notify_user[0] == '\0')
 		(void)snprintf(config->notify_user, sizeof config->notify_user, "%s",

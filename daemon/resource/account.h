@@ -10,7 +10,8 @@
 #include "proto/error.h"
 
 /* Names the common account of this host where commands run and no `user` is set. Without
- * the right to run programs as other users all stays as it is: then they run as this process. */
+ * the right to run programs as other users all stays as it is: then they run as this process. So
+ * do those of root on a system that cannot do that at all, and has no such account. */
 void account_fill(struct config *config);
 
 /* The account that its `exec` and `file` probes run as; "" for the common one. */

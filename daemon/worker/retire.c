@@ -16,6 +16,7 @@
 #include "daemon/file.h"
 #include "daemon/log.h"
 #include "daemon/platform/platform.h"
+#include "daemon/resource/account.h"
 #include "daemon/resource/vet.h"
 #include "proto/member.h"
 
@@ -55,6 +56,7 @@ static enum code load_before(struct work *work, struct error *error)
 {
 	if (config_load(work->text, work->length, NULL, &work->config, &work->findings) != CODE_OK)
 		return error_set(error, CODE_DAMAGED, "%s: %s", NAME, work->findings.items[0].text);
+	account_fill(&work->config);
 	return CODE_OK;
 }
 
