@@ -157,6 +157,11 @@ function Test-HyperV {
     'OK', $fenced.Message.Trim()
 }
 
+# Windows should tell the daemon at once. By itself it looks only every 10 s.
+function Test-Link {
+    'OPEN', 'by hand: unplug the adapter of a virtual address; the log should say so within 1 s'
+}
+
 $points = [ordered]@{
     'rights of the control pipe'     = 'Test-PipeRights'
     'clients of other hosts'         = 'Test-RemoteClient'
@@ -168,6 +173,7 @@ $points = [ordered]@{
     'sleep'                          = 'Test-Suspend'
     'updates of the DNS'             = 'Test-Dns'
     'fencing by Hyper-V'             = 'Test-HyperV'
+    'loss of a link'                 = 'Test-Link'
 }
 "failoverd on $((Get-CimInstance Win32_OperatingSystem).Caption), $(Get-Date -Format u)"
 foreach ($point in $points.Keys) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * News about addresses and links. Windows only says that something has changed, and other systems
- * that run this program not even that: so both are looked at again then, and once a second, and
+ * that run this program not even that: so both are looked at again then, and at intervals, and
  * what differs is told.
  */
 #include "daemon/platform/windows/network.h"
@@ -14,6 +14,8 @@
 
 enum {
 	LOOK_EVERY_MS = 1000,
+	/* Where Windows announces changes: a look costs as much as a second of heartbeats. */
+	LOOK_ANYWAY_MS = 10000,
 	ADDRESSES_MAX = 1024, /* those beyond are not followed */
 };
 
@@ -206,6 +208,8 @@ static void WINAPI on_address(void *context, MIB_UNICASTIPADDRESS_ROW *row,
 static void on_time(uv_timer_t *look)
 {
 	const struct network_listener *listener = look->data;
+	/* The clock of the loop may be ahead of `look_at`. */
+	listener->network->known->has_changed = true;
 	network_news_read(listener->network, listener->heard, listener->context);
 }
 
@@ -215,12 +219,24 @@ static void on_wake(uv_async_t *async)
 	network_news_read(listener->network, listener->heard, listener->context);
 }
 
+/* True: Windows has agreed to tell of both links and addresses. */
+static bool subscribe(struct network_listener *listener)
+{
+	const struct ip_api *api = listener->network->api;
+	if (api->tell_no_more == NULL || api->tell_links == NULL || api->tell_addresses == NULL)
+		return false;
+	const DWORD links =
+	    api->tell_links(AF_UNSPEC, on_link, listener, FALSE, &listener->link_news);
+	const DWORD addresses =
+	    api->tell_addresses(AF_UNSPEC, on_address, listener, FALSE, &listener->address_news);
+	return links == NO_ERROR && addresses == NO_ERROR;
+}
+
 enum code network_listen(struct network_listener **listener, struct network *network,
                          uv_loop_t *loop,
                          void (*heard)(void *context, const struct network_change *change),
                          void *context, struct error *error)
 {
-	const struct ip_api *api = network->api;
 	struct network_listener *made = calloc(1, sizeof *made);
 	const int failed = made == NULL ? UV_ENOMEM : uv_async_init(loop, &made->wake, on_wake);
 	if (failed != 0) {
@@ -231,14 +247,12 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	made->network = network;
 	made->heard = heard;
 	made->context = context;
-	(void)uv_timer_init(loop, &made->look); /* cannot fail, as the next */
-	(void)uv_timer_start(&made->look, on_time, LOOK_EVERY_MS, LOOK_EVERY_MS);
+	(void)uv_timer_init(loop, &made->look); /* cannot fail, nor can its start */
 	made->wake.data = made->look.data = made;
 	made->open = 2;
-	if (api->tell_no_more != NULL && api->tell_links != NULL)
-		(void)api->tell_links(AF_UNSPEC, on_link, made, FALSE, &made->link_news);
-	if (api->tell_no_more != NULL && api->tell_addresses != NULL)
-		(void)api->tell_addresses(AF_UNSPEC, on_address, made, FALSE, &made->address_news);
+	/* The first look finds what changed before Windows was asked to tell. */
+	(void)uv_timer_start(&made->look, on_time, LOOK_EVERY_MS,
+	                     subscribe(made) ? LOOK_ANYWAY_MS : LOOK_EVERY_MS);
 	*listener = made;
 	return CODE_OK;
 }
