@@ -9,7 +9,6 @@
 #include <string.h>
 #include <wchar.h>
 #include <windows.h>
-#include <shellapi.h>
 
 enum { PATIENCE_MS = 60000, BEAT_MS = 2, BEAT_BYTES = 64 };
 static const uint64_t TICKS_A_SECOND = 10000000; /* of 100 ns, since 1601 */
@@ -63,9 +62,10 @@ static int echo(int count, wchar_t **words)
 struct service {
 	HANDLE stop;
 	SERVICE_STATUS_HANDLE handle;
-	bool is_stuck;  /* it never gets ready */
-	HANDLE beats;   /* the file of a beacon; NULL: it is none */
-	uint64_t ahead; /* of a beacon: the ticks by which the wall clock is ahead */
+	bool is_stuck;       /* it never gets ready */
+	HANDLE beats;        /* the file of a beacon; NULL: it is none */
+	uint64_t ahead;      /* of a beacon: the ticks by which the wall clock is ahead */
+	const wchar_t *hang; /* a beacon takes this file away and hangs; NULL: never */
 };
 
 static struct service service;
@@ -114,10 +114,10 @@ static void WINAPI serve(DWORD count, LPWSTR *words)
 	service.handle = RegisterServiceCtrlHandlerExW(L"", on_control, NULL);
 	report(service.is_stuck ? SERVICE_START_PENDING : SERVICE_RUNNING);
 	while (service.beats != NULL && beat() &&
+	       (service.hang == NULL || !DeleteFileW(service.hang)) &&
 	       WaitForSingleObject(service.stop, BEAT_MS) == WAIT_TIMEOUT)
 		;
-	if (service.beats == NULL)
-		(void)WaitForSingleObject(service.stop, INFINITE);
+	(void)WaitForSingleObject(service.stop, INFINITE);
 	report(SERVICE_STOPPED);
 }
 
@@ -129,21 +129,22 @@ static int run_service(int count, wchar_t **words)
 	return StartServiceCtrlDispatcherW(table) ? 0 : 1;
 }
 
-/* beacon FILE TICKS: a service that records when it runs. */
+/* beacon FILE TICKS [HANG]: a service that records when it runs. */
 static int run_beacon(int count, wchar_t **words)
 {
-	if (count != 4)
+	if (count < 4)
 		return 2;
+	service.hang = words[4];
 	service.ahead = wcstoull(words[3], NULL, 10);
 	service.beats = CreateFileW(words[2], FILE_APPEND_DATA, FILE_SHARE_READ | FILE_SHARE_WRITE,
 	                            NULL, OPEN_ALWAYS, 0, NULL);
 	return service.beats == INVALID_HANDLE_VALUE ? 1 : run_service(count, words);
 }
 
-int main(void)
+/* Not CommandLineToArgvW: the time to load shell32.dll would count as part of each takeover. */
+int wmain(int count, wchar_t **words);
+int wmain(int count, wchar_t **words)
 {
-	int count;
-	wchar_t **words = CommandLineToArgvW(GetCommandLineW(), &count);
 	static const struct {
 		const wchar_t *word;
 		int (*act)(int count, wchar_t **words);
@@ -151,7 +152,7 @@ int main(void)
 	    {L"words", print_words}, {L"sleep", sleep_on},      {L"leave", leave_child},
 	    {L"echo", echo},         {L"service", run_service}, {L"beacon", run_beacon},
 	};
-	for (size_t i = 0; words != NULL && count > 1 && i < sizeof acts / sizeof *acts; i++)
+	for (size_t i = 0; count > 1 && i < sizeof acts / sizeof *acts; i++)
 		if (wcscmp(words[1], acts[i].word) == 0)
 			return acts[i].act(count, words);
 	return 2;

@@ -10,7 +10,7 @@ test('same', python, args: [files('same.py'), meson.project_source_root(), sim, 
   suite: 'unit', timeout: 120)
 
 # What the others start.
-actor = executable('actor', 'actor.c', dependencies: cc.find_library('shell32'))
+actor = executable('actor', 'actor.c', link_args: '-municode')
 foreach name : ['access', 'child', 'dependants', 'dns', 'fence', 'guard', 'host', 'log_file',
     'network', 'registry', 'services']
   test(name, executable('test_windows_' + name, 'test_' + name + '.c', '../daemon/loop_fixture.c',
@@ -26,3 +26,13 @@ if makensis.found()
 endif
 test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor], suite: 'unit',
   is_parallel: false, timeout: 240)
+test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
+    files('../../examples/windows/ssis-service-own-settings.ini')],
+  suite: 'unit', is_parallel: false, timeout: 240)
+pwsh = find_program('pwsh', required: false, native: true)
+if pwsh.found()
+  test('powershell', python, suite: 'unit', timeout: 240,
+    args: [files('powershell.py'), pwsh.full_path(), meson.project_source_root()])
+endif
+test('examples', python, suite: 'unit', timeout: 120,
+  args: [files('examples.py'), failoverd_exe, meson.project_source_root() / 'examples/windows'])

@@ -1,0 +1,57 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""The scripts for PowerShell can be parsed, and fence_hyperv does what an agent must, with fakes of
+the cmdlets of Hyper-V. Needs PowerShell 7, which Debian does not have.
+
+usage: powershell.py PWSH ROOT
+"""
+
+import os
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+MODULE = """
+function Get-VM($ComputerName) {
+    if ($ComputerName -ne 'hv') { Write-Error -ErrorAction Stop 'unreachable' }
+    'Name,State,ReplicationMode', 'on,Running,Primary', 'off,Off,None', 'saved,Saved,None',
+        'copy,Off,Replica', 'twin,Off,None', 'twin,Running,None' | ConvertFrom-Csv
+}
+function Stop-VM($VM, [switch] $TurnOff, [switch] $Force) { "stop $($VM.Name) $TurnOff $Force" }
+"""
+#: Action, host and machine; exit status, and a part of the output.
+ROWS = [
+    ("off hv on", 0, "stop on True True"),
+    ("status hv on", 0, "Running"),
+    ("status hv off", 2, "Off"),
+    ("status hv saved", 0, "Saved"),
+    ("status hv copy", 1, "replica"),
+    ("status hv twin", 1, "2 machines"),
+    ("off hv o*", 1, "0 machines"),
+    ("status lost off", 1, "unreachable"),
+    ("reboot hv on", 1, "off or status"),
+    ("off hv", 1, "required"),
+]
+PARSE = "$input | ForEach-Object { $null = [scriptblock]::Create((Get-Content -Raw $_)) }"
+
+
+def main(pwsh, root):
+    def run(lines, *words):
+        return subprocess.run([pwsh, "-NoProfile", "-NonInteractive", *words], text=True,
+                              input="".join(f"{line}\n" for line in lines), capture_output=True,
+                              env=os.environ | {"PSModulePath": place})
+
+    with tempfile.TemporaryDirectory() as place:
+        done = run(Path(root).glob("scripts/*/*.ps1"), "-Command", PARSE)
+        assert (done.returncode, done.stderr) == (0, ""), done
+        Path(place, "Hyper-V").mkdir()
+        Path(place, "Hyper-V/Hyper-V.psm1").write_text(MODULE)
+        for values, status, text in ROWS:
+            done = run(map("=".join, zip(("action", "host", "vm"), values.split())),
+                       "-File", Path(root, "scripts/windows/fence_hyperv.ps1"))
+            assert done.returncode == status and text in done.stdout, (values, done)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Roles of a daemon on Windows: a service that hangs, and a file and a value of the registry that
+only the owner has.
+
+usage: roles.py FAILOVERD ACTOR EXAMPLE
+"""
+
+import contextlib
+import os
+import re
+import sys
+from pathlib import Path
+
+from event_log import start, stop, wait_until
+from service import prepare, run
+
+PREFIX = Path(os.environ["WINEPREFIX"])
+DRIVE, LOG = PREFIX / "drive_c", PREFIX / "roles"
+ROLE = "[role app]\nnodes = alpha\nresources = {}\n"
+PROBED = """[resource beacon]
+type = service
+unit = probed
+probe = file C:/beats newer 2s
+probe_interval = 500ms
+probe_timeout = 30s
+probe_fall = 1
+"""
+
+
+def read_log():
+    return LOG.read_text(errors="replace")
+
+
+@contextlib.contextmanager
+def role_up(program, resources, sections):
+    # With a lease that outlasts the start of a program on a busy machine.
+    prepare(program, ROLE.format(resources) + sections, timing="wan")
+    daemon = start(program, LOG)
+    try:
+        wait_until(lambda: "app: up" in read_log(), LOG)
+        yield
+    finally:
+        stop(daemon)
+
+
+def a_service_that_hangs_is_restarted():
+    """Its process lives, and Windows says that it runs."""
+    hang, beats = DRIVE / "hang", DRIVE / "beats"
+
+    def writer():
+        return beats.read_text().splitlines()[-2].split()[1]
+
+    hung = writer()
+    hang.touch()
+    wait_until(lambda: not hang.exists() and writer() != hung, LOG)
+    assert re.search(r"beacon.*probe.*C:/beats", read_log()), read_log()
+
+
+def expect_settings(sections, whose):
+    key = re.search(r"HKLM[^']*", sections).group()
+    assert f"{whose}.xml" in run("reg", "query", key, "/ve")
+    assert (DRIVE / "ssis/owner.xml").read_text() == whose
+
+
+def main(program, actor, example):
+    text = Path(example).read_text().replace("S:", "C:")
+    settings = text[text.index("[resource file]"):text.index("[resource service]")]
+    (DRIVE / "ssis").mkdir(exist_ok=True)
+    (DRIVE / "ssis/MsDtsSrvr.ini.xml").write_text("owner")
+    (DRIVE / "ssis/standby.xml").write_text("standby")
+    (DRIVE / "beats").unlink(missing_ok=True)
+    run(program, "install")  # makes the directory
+    run(program, "uninstall")
+    run("sc", "create", "probed", "start=", "demand", "binPath=",
+        f"Z:{Path(actor).resolve()} beacon C:/beats 0 C:/hang")
+    try:
+        with role_up(program, "file, registry, beacon", settings + PROBED):
+            expect_settings(settings, "owner")
+            a_service_that_hangs_is_restarted()
+        expect_settings(settings, "standby")
+    finally:
+        run("sc", "delete", "probed")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
