@@ -20,6 +20,7 @@ from operating import measure_commands, measure_differences, measure_web
 from peers import PEER_MEASUREMENTS
 from reactions import measure_death, measure_hang
 from recording import measure_recorded_takeover, measure_recording
+from wine import measure_windows
 
 from lab import Lab, LabError, boottime, enter_user_namespace, paths, why_impossible
 
@@ -154,7 +155,7 @@ PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()
 #: Likewise; they need --other.
 BESIDE = {f"beside-{name}": measure for name, measure in BESIDE_MEASUREMENTS.items()}
 GROUPS = {"peers": PEERS, "beside": BESIDE}
-ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death}
+ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death, "windows": measure_windows}
 
 
 def parse():
@@ -163,7 +164,8 @@ def parse():
                         "; and only if asked for: peers (failoverd beside keepalived, ucarp and "
                         "Pacemaker), or some of it: " + ", ".join(PEERS) +
                         "; beside (this build beside another), or some of it: " +
-                        ", ".join(BESIDE) + "; death (of a unit; boots a container, as root)")
+                        ", ".join(BESIDE) + "; death (of a unit; boots a container, as root); "
+                        "windows (under wine)")
     parser.add_argument("--other", type=Path, metavar="PROGRAM", help="the failoverd of beside")
     parser.add_argument("--json", action="store_true", help="a JSON document in place of the table")
     parser.add_argument("--runs", type=int,

@@ -9,8 +9,7 @@ import time
 from lab import Role, boottime, paths
 from nodes import BEACON, PATIENCE, Beacons, UnitCluster
 
-import windows
-from windows import Windows, WindowsDaemon
+from windows import ACTOR, WindowsNodes
 
 WINDOWS = ("alpha", "beta")
 ROLE = "ledger"
@@ -20,11 +19,12 @@ SERVICE = {"type": "service", "unit": "beacon.service",
 TICKS, TICKS_TO_1970 = 10_000_000, 116_444_736_000_000_000
 
 
-class MixedCluster(Beacons, UnitCluster):
+class MixedCluster(WindowsNodes, Beacons, UnitCluster):
+    with_windows = WINDOWS
+
     def __init__(self, lab, base, product):
         super().__init__(lab, base, product, nodes=3, timing="lan",
                          roles=[Role(ROLE, resources={"beacon": SERVICE})])
-        self._machines = {name: Windows(self.members[name].directory) for name in WINDOWS}
         for name in self.nodes:
             (self.upper(name) / "srv/beacon").mkdir(parents=True)
         upper = self.upper("gamma")
@@ -34,28 +34,14 @@ class MixedCluster(Beacons, UnitCluster):
         (upper / "etc/systemd/system/beacon.service").write_text(
             f"[Service]\nExecStart={BEACON.format(ROLE)}\n")
 
-    def start(self, *names):
-        for name in names:
-            if name in WINDOWS:
-                self._start_windows(self.members[name])
-        super().start(*(name for name in names if name not in WINDOWS))
+    def service_of(self, name):
+        return ("beacon", ACTOR, "beacon", self.upper(name) / "srv/beacon" / ROLE,
+                round((time.time() - boottime()) * TICKS) + TICKS_TO_1970)
 
-    def _start_windows(self, member):
-        machine = self._machines[member.name]
-        machine.boot(member.host)
-        machine.install_service(member.host, "beacon", windows.ACTOR, "beacon",
-                                self.upper(member.name) / "srv/beacon" / ROLE,
-                                round((time.time() - boottime()) * TICKS) + TICKS_TO_1970)
-        self.start_daemon(member.name)
-
-    def start_daemon(self, name):
-        """On a machine with Windows, which runs."""
-        member = self.members[name]
-        member.daemon = WindowsDaemon(
-            member.host, name, member.directory / "run", self._machines[name].command(
-                windows.PROGRAM, "run", "--log-level", "debug",
-                *member.options("config", "key", "state-dir", "run-dir")))
-        member.lives.append(member.daemon)
+    def forget_beats(self):
+        """All but the last: looking through those of many runs would slow the machines down."""
+        for name in self.nodes:
+            del self.beats(name, ROLE)[:-1]
 
     def boot(self):
         self.start(*self.members)
@@ -75,20 +61,3 @@ class MixedCluster(Beacons, UnitCluster):
         moment = boottime()
         self.containers[name].thaw()
         return moment
-
-    def command(self, name, *words, timeout=60):
-        if name not in WINDOWS:
-            return super().command(name, *words, timeout=timeout)
-        member = self.members[name]
-        code, text = member.host.run(self._machines[name].command(
-            windows.PROGRAM, *words, *member.options("run-dir")))
-        return code, text, ""
-
-    def status(self, name):
-        """Only daemons on Linux can be asked from here."""
-        return None if name in WINDOWS else super().status(name)
-
-    def log(self, name):
-        if name not in WINDOWS:
-            return super().log(name)
-        return "\n".join(daemon.text() for daemon in self.members[name].lives)

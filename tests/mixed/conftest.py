@@ -4,6 +4,7 @@
 Where such machines are impossible, every test is skipped by name with the reason.
 """
 
+import statistics
 import sys
 from pathlib import Path
 
@@ -33,6 +34,18 @@ def pytest_collection_modifyitems(items):
         item.add_marker(pytest.mark.alone)
         if reason is not None:
             item.add_marker(pytest.mark.skip(reason=reason))
+
+
+def pytest_terminal_summary(terminalreporter):
+    """The time from each fault to the first sign of the service on the next node."""
+    times = {}
+    for report in terminalreporter.getreports("passed"):
+        for name, value in report.user_properties:
+            if isinstance(value, float):
+                times.setdefault(name, []).append(value)
+    for name, values in times.items():
+        terminalreporter.line(f"{name}: {statistics.median(values):.0f} ms median, "
+                              f"{max(values):.0f} ms worst of {len(values)}")
 
 
 @pytest.fixture(scope="session")

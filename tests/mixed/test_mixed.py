@@ -24,45 +24,53 @@ def way(shared, request):
     shared.bring(ROLE, old)
     shared.must("w1", "pause", next(name for name in shared.nodes if name not in request.param))
     shared.wait_for(lambda: shared.status("w1").is_ready(ROLE, new), f"{new} may own it", PATIENCE)
+    shared.forget_beats()
     return old, new
 
 
-def wait_taken(cluster, old, new, since):
-    """Until it runs on the new node, and never did on both; tells how long it ran nowhere."""
-    cluster.wait_for(lambda: cluster.is_beating(new, ROLE), f"it runs on {new}", PATIENCE)
-    print(f"{old} to {new}: {1000 * cluster.wait_silence(ROLE, since):.0f} ms")
-    assert cluster.meetings(ROLE, since) == []
+@pytest.fixture
+def wait_taken(shared, way, record_property):
+    """Until it runs on the new node, and never did on both; records how long that took."""
+    def wait(fault, since):
+        old, new = way
+        first = shared.wait_for(
+            lambda: next((when for when, _ in shared.beats(new, ROLE) if when > since), None),
+            f"it runs on {new}", PATIENCE)
+        shared.wait_up(ROLE, new, PATIENCE, seen_by="w1")
+        record_property(f"{fault}, {old} to {new}", 1000 * (first - since))
+        assert shared.meetings(ROLE, since) == []
+    return wait
 
 
-def test_a_service_moves(shared, way):
+def test_a_service_moves(shared, way, wait_taken):
     since = boottime()
     shared.must("w1", "move", ROLE, way[1], "--wait", timeout=PATIENCE)
-    wait_taken(shared, *way, since)
+    wait_taken("move", since)
 
 
-def test_a_service_of_a_machine_without_power_starts_elsewhere(shared, way):
+def test_a_service_of_a_machine_without_power_starts_elsewhere(shared, way, wait_taken):
     since = shared.power_off(way[0])
     try:
-        wait_taken(shared, *way, since)
+        wait_taken("power-off", since)
     finally:
         shared.power_on(way[0])
 
 
-def test_a_service_of_a_machine_that_is_cut_off_ends_before_another_starts(shared, way):
+def test_a_service_of_a_machine_that_is_cut_off_ends_before_another_starts(shared, way, wait_taken):
     since = boottime()
     shared.isolate(way[0])
     try:
-        wait_taken(shared, *way, since)
+        wait_taken("isolation", since)
     finally:
         shared.heal()
 
 
-def test_a_service_of_a_machine_that_stood_still_ends_when_it_goes_on(shared, way):
+def test_a_service_of_a_machine_that_stood_still_ends_when_it_goes_on(shared, way, wait_taken):
     """Fault 28: nothing could end it before, so for a moment it runs beside the other."""
     old, new = way
     since = shared.freeze(old)
     try:
-        wait_taken(shared, old, new, since)
+        wait_taken("freeze", since)
     finally:
         thawed = shared.thaw(old)
     shared.wait_for(lambda: boottime() > thawed + 1 and not shared.is_beating(old, ROLE),
@@ -84,12 +92,12 @@ def test_a_service_of_windows_does_not_notice_that_the_daemon_is_killed(shared, 
 
 
 @pytest.mark.parametrize("way", [("alpha", "beta")], indirect=True, ids="-".join)
-def test_a_service_of_windows_ends_with_guard_and_worker(shared, way):
+def test_a_service_of_windows_ends_with_guard_and_worker(shared, way, wait_taken):
     """Fault 2: nobody is left who could stop it when the lease expires; the system does."""
     owner, _ = way
     since = shared.members[owner].daemon.kill_both()
     try:
-        wait_taken(shared, *way, since)
+        wait_taken("both killed", since)
     finally:
         shared.start_daemon(owner)
     print(f"it ran on for {1000 * (shared.end(ROLE, since) - since):.0f} ms")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Machines of the lab with Windows, as far as wine is that. Knows nothing of clusters."""
+"""Machines of the lab with Windows, as far as wine is that. Knows nothing of roles."""
 
 import os
 import shutil
@@ -58,7 +58,7 @@ class Windows:
 
     def command(self, *words):
         """What runs this program of Windows there."""
-        return ["env", f"WINEPREFIX={self._disk}", "WINEDEBUG=-all", "wine", *words]
+        return ["env", f"WINEPREFIX={self._disk}", "WINEDEBUG=-all", "USER=tester", "wine", *words]
 
     def boot(self, host):
         """It runs until the host has no power any more."""
@@ -74,3 +74,50 @@ class Windows:
                                            "demand"))
         if code != 0:
             raise LabError(f"{host.name}: {name} cannot be installed: {code}: {text}")
+
+
+class WindowsNodes:
+    """The part of a cluster that runs the nodes `with_windows`. Each has one service, of which
+    `service_of(name)` gives name, program and arguments."""
+
+    def __init__(self, *arguments, **wishes):
+        super().__init__(*arguments, **wishes)
+        self._machines = {name: Windows(self.members[name].directory) for name in self.with_windows}
+
+    def start(self, *names):
+        for name in names:
+            if name in self.with_windows:
+                self._start_windows(self.members[name])
+        super().start(*(name for name in names if name not in self.with_windows))
+
+    def _start_windows(self, member):
+        machine = self._machines[member.name]
+        machine.boot(member.host)
+        machine.install_service(member.host, *self.service_of(member.name))
+        self.start_daemon(member.name)
+
+    def start_daemon(self, name):
+        """On a machine with Windows, which runs."""
+        member = self.members[name]
+        member.daemon = WindowsDaemon(
+            member.host, name, member.directory / "run", self._machines[name].command(
+                PROGRAM, "run", "--log-level", "debug",
+                *member.options("config", "key", "state-dir", "run-dir")))
+        member.lives.append(member.daemon)
+
+    def command(self, name, *words, timeout=60):
+        if name not in self.with_windows:
+            return super().command(name, *words, timeout=timeout)
+        member = self.members[name]
+        code, text = member.host.run(self._machines[name].command(
+            PROGRAM, *words, *member.options("run-dir")))
+        return code, text, ""
+
+    def status(self, name):
+        """Only daemons on Linux can be asked from here."""
+        return None if name in self.with_windows else super().status(name)
+
+    def log(self, name):
+        if name not in self.with_windows:
+            return super().log(name)
+        return "\n".join(daemon.text() for daemon in self.members[name].lives)
