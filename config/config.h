@@ -11,6 +11,7 @@
 
 #include "config/address.h"
 #include "config/limits.h"
+#include "config/store.h"
 #include "proto/auth.h"
 #include "proto/setup.h"
 
@@ -26,26 +27,6 @@ struct command {
 struct agent_options {
 	uint16_t length;
 	char bytes[CONFIG_OPTIONS_BYTES];
-};
-
-/* What keeps the vote of a witness: a host with a daemon, or a store that all nodes reach; see
- * witness.c. Nodes are hosts. */
-enum witness_type { WITNESS_HOST, WITNESS_DIRECTORY, WITNESS_ETCD, WITNESS_S3 };
-enum { WITNESS_TYPES = WITNESS_S3 + 1 };
-
-/* Where a witness without a host keeps its vote. Texts are "" where they are not set; files are
- * those of each node. */
-struct config_store {
-	char path[CONFIG_PATH_BYTES]; /* of a directory */
-	uint8_t url_count;            /* of the others, as the rest */
-	char urls[CONFIG_URLS_MAX][CONFIG_URL_BYTES];
-	char region[NAME_BYTES];
-	char login[CONFIG_LOGIN_BYTES];
-	char password_file[CONFIG_PATH_BYTES];
-	char ca[CONFIG_PATH_BYTES];
-	char certificate[CONFIG_PATH_BYTES];
-	char private_key[CONFIG_PATH_BYTES];
-	char id[CONFIG_WITNESS_ID_BYTES]; /* in small letters */
 };
 
 struct config_member {
