@@ -58,9 +58,10 @@ struct child_options {
 };
 
 struct child_end {
-	bool known;      /* false: somebody else took the status, and nothing below is true */
-	bool exited;     /* by itself, with `status` */
-	bool was_killed; /* as by platform_child_kill, also by others */
+	bool known;       /* false: somebody else took the status, and nothing below is true */
+	bool exited;      /* by itself, with `status` */
+	bool was_killed;  /* as by platform_child_kill, also by others */
+	bool never_began; /* it is proven that it was killed before its program ran */
 	int status;
 	char cause[CHILD_CAUSE_BYTES];   /* what else ended it, for people */
 	char meaning[CHILD_CAUSE_BYTES]; /* the system's words for that: "Killed" */

@@ -316,7 +316,7 @@ struct task_end task_end(const struct task *task)
 {
 	/* A problem before its end is why it was not let run. */
 	bool exited = task->has_ended && task->end.exited;
-	return (struct task_end){.never_began = task->never_began,
+	return (struct task_end){.never_began = task->never_began || task->end.never_began,
 	                         .exited = exited && !task->never_began,
 	                         .number = task->end.status,
 	                         .last_line = task->lines.last};

@@ -67,7 +67,7 @@ bool task_has(const struct task *task, int64_t pid);
 
 /* How a task that has ended did so. */
 struct task_end {
-	bool never_began; /* its program could not be started: it has done nothing */
+	bool never_began; /* its program could not be started, or not before it was killed */
 	bool exited;      /* by itself, with this status */
 	int number;
 	const char *last_line; /* that it wrote and that was not blank, "" for none; of the task */

@@ -245,9 +245,49 @@ START_TEST(an_agent_that_hangs_or_talks_without_end_is_a_failure_and_leaves_noth
 }
 END_TEST
 
+/* The release finds the child before, in or after its attempt to execute the agent. */
+START_TEST(a_release_during_the_start_of_a_missing_agent_needs_no_stop)
+{
+	struct stage *stage = stage_new();
+	stage_ocf(stage, 0, "data", HONEST);
+	stage_remove(stage, "agent-data");
+	stage_open(stage);
+	for (uint64_t epoch = 1; epoch <= 20; epoch++) {
+		runner_start(stage->runner, 0, epoch);
+		if (epoch > 10)
+			uv_sleep((unsigned)epoch);
+		stage_release(stage, 0, epoch, epoch % 2 == 0);
+	}
+	ck_assert(!has_doubts(stage));
+	stage_close(stage);
+}
+END_TEST
+
+static bool has_begun(struct stage *stage)
+{
+	char text[8];
+	return *stage_file(stage, "begun", text, sizeof text) != '\0';
+}
+
+START_TEST(an_agent_that_is_removed_during_its_start_is_not_taken_for_down)
+{
+	struct stage *stage = stage_new();
+	stage_ocf(stage, 0, "data", "rm $0; echo >$d/begun; sleep 60");
+	stage_open(stage);
+	runner_start(stage->runner, 0, 1);
+	stage_until(stage, has_begun, "the start runs");
+	runner_release(stage->runner, 0, 1, false, span_ms(0));
+	stage_until(stage, has_doubts, "it says that it may still run");
+	ck_assert_uint_eq(stage->roles[0].released, 0);
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_release_during_the_start_of_a_missing_agent_needs_no_stop,
+	    an_agent_that_is_removed_during_its_start_is_not_taken_for_down,
 	    an_agent_gets_what_it_needs,
 	    a_resource_that_is_not_running_is_restarted,
 	    what_runs_as_promoted_is_up,

@@ -63,24 +63,41 @@ static void describe_end(const siginfo_t *info, const char *group, struct child_
 	               is_short ? "out of memory" : strsignal(info->si_status));
 }
 
+/* Its channel closes alike when its program begins and when it is killed before. The kernel knows
+ * which it was until the child is collected. */
+static bool never_began(const struct child *child)
+{
+	struct process dead;
+	return procfs_look(child->id.pid, &dead) && dead.started == child->id.started &&
+	       dead.is_only_forked;
+}
+
+static int wait_for(const struct child *child, siginfo_t *info, int flags)
+{
+	/* The pid of one that was adopted may be that of another child of ours by now. */
+	return child->is_adopted
+	           ? waitid(P_PIDFD, (id_t)child->fds[WATCHED_END], info, WEXITED | WNOHANG | flags)
+	           : waitid(P_PID, (id_t)child->id.pid, info, WEXITED | WNOHANG | flags);
+}
+
 /* Collects the child if it has ended. */
 static bool collect(struct child *child)
 {
 	if (child->is_collected)
 		return true;
 	siginfo_t info = {.si_pid = 0};
-	/* The pid of one that was adopted may be that of another child of ours by now. */
-	int failed = child->is_adopted
-	                 ? waitid(P_PIDFD, (id_t)child->fds[WATCHED_END], &info, WEXITED | WNOHANG)
-	                 : waitid(P_PID, (id_t)child->id.pid, &info, WEXITED | WNOHANG);
+	const int failed = wait_for(child, &info, WNOWAIT);
 	if (failed == 0 && info.si_pid == 0)
 		return false;
 	/* Not our child, or somebody took it from us: only the descriptor tells. */
 	if (failed != 0 && !has_ended(child))
 		return false;
 	child->is_collected = true;
-	if (failed == 0)
-		describe_end(&info, child->id.group, &child->end);
+	if (failed != 0)
+		return true;
+	describe_end(&info, child->id.group, &child->end);
+	child->end.never_began = !child->end.exited && never_began(child);
+	(void)wait_for(child, &info, 0);
 	return true;
 }
 

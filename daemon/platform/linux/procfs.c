@@ -17,6 +17,9 @@
 
 enum { NAME_BYTES = 24, STAT_BYTES = 1024, ENVIRONMENT_BYTES = 65536, PATH_BYTES = 64 };
 
+/* PF_FORKNOEXEC; ps(1) lists it under PROCESS FLAGS. */
+enum { FLAG_ONLY_FORKED = 0x40 };
+
 static ssize_t read_file(int64_t pid, const char *name, char *text, size_t size)
 {
 	char path[PATH_BYTES];
@@ -39,17 +42,19 @@ bool procfs_look(int64_t pid, struct process *process)
 {
 	char text[STAT_BYTES];
 	struct process seen = {.pid = pid};
+	unsigned flags;
 	if (read_file(pid, "stat", text, sizeof text) <= 0)
 		return false;
-	/* "pid (name) state parent group session ... started(22) ..."; a name may contain anything.
-	 */
+	/* "pid (name) state parent group session ... flags(9) ... started(22) ..."; a name may
+	 * contain anything. */
 	const char *rest = strrchr(text, ')');
 	if (rest == NULL || sscanf(rest,
 	                           ") %c %*d %*d %" SCNd64
-	                           " %*d %*d %*u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d "
+	                           " %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d "
 	                           "%*d %" SCNu64,
-	                           &seen.state, &seen.session, &seen.started) != 3)
+	                           &seen.state, &seen.session, &flags, &seen.started) != 4)
 		return false;
+	seen.is_only_forked = (flags & FLAG_ONLY_FORKED) != 0;
 	*process = seen;
 	return true;
 }

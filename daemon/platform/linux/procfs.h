@@ -12,8 +12,9 @@
 struct process {
 	int64_t pid;
 	int64_t session;
-	uint64_t started; /* ticks since boot */
-	char state;       /* 'Z': dead, not yet collected by its parent */
+	uint64_t started;    /* ticks since boot */
+	char state;          /* 'Z': dead, not yet collected by its parent */
+	bool is_only_forked; /* it has not executed a program since */
 };
 
 /* False: no such process. */

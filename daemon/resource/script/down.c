@@ -106,7 +106,7 @@ static void enter_resting(struct script *script, const char *why)
 static void leave_cleaning(struct script *script)
 {
 	const struct dialect *dialect = script->resource->ops->dialect;
-	if (script->never_started || (!script->stop_failed && !dialect->is_stop_confirmed))
+	if (!script->stop_failed && !dialect->is_stop_confirmed)
 		finish(script);
 	else if (script->resource->config->status.word_count > 0)
 		enter_asking(script);

@@ -41,7 +41,7 @@ struct script {
 	struct script_task commands[COMMANDS];
 	enum script_phase phase;
 	bool start_ended;    /* by itself, with 0 */
-	bool never_started;  /* its program could not be run: there is nothing to stop */
+	bool never_started;  /* the program of `start` has not run: there is nothing to stop */
 	bool not_installed;  /* said `start`, see struct dialect */
 	bool left_processes; /* `start` did, and they ran until now: their end proves something */
 	bool is_forced;

@@ -74,13 +74,13 @@ static void report_failure(struct script *script, enum which which, const char *
 
 static void start_ended(struct script *script, const char *problem)
 {
+	const struct task_end end = task_end(script->commands[COMMAND_START].task);
+	/* Also of a start that was cut short: the way down depends on it. */
+	script->never_started = end.never_began;
+	script->not_installed = says_not_installed(script, &end);
 	if (script->phase != SCRIPT_STARTING)
 		return;
-	const struct task *task = script->commands[COMMAND_START].task;
 	if (problem != NULL) {
-		const struct task_end end = task == NULL ? (struct task_end){0} : task_end(task);
-		script->never_started = end.never_began;
-		script->not_installed = says_not_installed(script, &end);
 		report_failure(script, COMMAND_START, problem);
 		return;
 	}
@@ -195,6 +195,7 @@ void script_start(struct resource *resource)
 	put_behind_gate(script);
 	if (code == CODE_OK)
 		code = run(script, COMMAND_START, &error);
+	script->never_started = code != CODE_OK;
 	if (code != CODE_OK)
 		resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
 }
