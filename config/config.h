@@ -64,9 +64,9 @@ struct config_resource {
 	char name[NAME_BYTES];
 	enum resource_type type;
 	bool critical;
-	struct span start_timeout, stop_timeout;
-	uint8_t restarts;           /* restart = 3/15m: at most 3 in place ... */
-	struct span restart_window; /* ... within 15 minutes, then the role moves */
+	struct span start_timeout, stop_timeout; /* 0: as advised, see times.h */
+	uint8_t restarts;                        /* restart = 3/15m: at most 3 in place ... */
+	struct span restart_window;              /* ... within 15 minutes, then the role moves */
 	struct span probe_interval;
 	struct span probe_timeout;       /* 0: not set, see probe_time_limit */
 	char probe_user[NAME_BYTES];     /* "": see account_of_probe */
@@ -93,18 +93,19 @@ struct config_resource {
 	/* process: `start` is its command; script: all three, and likewise types that know them:
 	 * type.h */
 	struct command start, stop, status;
-	struct span status_interval, status_timeout;
-	char user[NAME_BYTES];                 /* "": that of the daemon */
-	char directory[CONFIG_PATH_BYTES];     /* "": / */
-	struct command environment;            /* "NAME=value" each, for all its commands */
-	char stop_signal[CONFIG_SIGNAL_BYTES]; /* process: "": TERM */
-	uint64_t memory_max;                   /* process: bytes; 0: no limit, as for the next */
-	uint16_t tasks_max;                    /* processes and threads */
-	bool tells_ready; /* process: it is up when it says so, not when it runs */
+	struct span status_interval, status_timeout; /* 0: likewise */
+	char user[NAME_BYTES];                       /* "": that of the daemon */
+	char directory[CONFIG_PATH_BYTES];           /* "": / */
+	struct command environment;                  /* "NAME=value" each, for all its commands */
+	char stop_signal[CONFIG_SIGNAL_BYTES];       /* process: "": TERM */
+	uint64_t memory_max; /* process: bytes; 0: no limit, as for the next */
+	uint16_t tasks_max;  /* processes and threads */
+	bool tells_ready;    /* process: it is up when it says so, not when it runs */
 
 	/* ocf */
 	char agent[CONFIG_AGENT_BYTES];
 	struct agent_options parameters;
+	uint16_t status_depth;
 	/* service */
 	char unit[CONFIG_UNIT_BYTES];
 	struct span restart_grace;

@@ -119,7 +119,7 @@ enum code take_seconds(const struct field *field, void *at, const char *text, st
 }
 
 /* 0 is "not set". */
-bool format_seconds(const void *at, const struct config *config, struct text *out)
+bool format_span_if_set(const void *at, const struct config *config, struct text *out)
 {
 	const struct span *span = at;
 	return span->ns != 0 && format_span(at, config, out);

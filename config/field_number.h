@@ -24,6 +24,6 @@ bool format_port(const void *at, const struct config *config, struct text *out);
 bool format_number(const void *at, const struct config *config, struct text *out);
 bool format_votes(const void *at, const struct config *config, struct text *out);
 bool format_span(const void *at, const struct config *config, struct text *out);
-bool format_seconds(const void *at, const struct config *config, struct text *out);
+bool format_span_if_set(const void *at, const struct config *config, struct text *out);
 bool format_cpus(const void *at, const struct config *config, struct text *out);
 bool format_size(const void *at, const struct config *config, struct text *out);

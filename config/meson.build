@@ -49,6 +49,7 @@ config_sources = files(
   'secret.c',
   'spread.c',
   'text.c',
+  'times.c',
   'type.c',
   'unit.c',
   'value.c',

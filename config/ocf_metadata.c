@@ -105,6 +105,15 @@ static struct piece attribute(struct piece tag, const char *name)
 	return (struct piece){tag.end, tag.end};
 }
 
+static unsigned take_digits(struct piece *text)
+{
+	unsigned number = 0;
+	for (; text->at < text->end && *text->at >= '0' && *text->at <= '9' && number < 100000;
+	     text->at++)
+		number = number * 10 + (unsigned)(*text->at - '0');
+	return number;
+}
+
 /* "20s", "20" and "2min"; what it does not understand is no advice. */
 static struct span span_of(struct piece text)
 {
@@ -113,10 +122,7 @@ static struct span span_of(struct piece text)
 		int64_t ms;
 	} units[] = {{"", 1000},   {"s", 1000},    {"sec", 1000},  {"ms", 1},
 	             {"m", 60000}, {"min", 60000}, {"h", 3600000}, {"hr", 3600000}};
-	int64_t number = 0;
-	for (; text.at < text.end && *text.at >= '0' && *text.at <= '9' && number < 1000000;
-	     text.at++)
-		number = number * 10 + (*text.at - '0');
+	const int64_t number = take_digits(&text);
 	for (size_t i = 0; i < sizeof units / sizeof *units; i++)
 		if (is_word(text, units[i].word))
 			return span_ms(number * units[i].ms);
@@ -145,20 +151,33 @@ static void take_content(struct ocf_metadata *metadata, struct piece tag)
 		metadata->parameters[metadata->parameter_count - 1].is_required = false;
 }
 
-/* There may be several monitors, each with a depth of its own. */
-static void take_action(struct ocf_metadata *metadata, struct piece tag)
+/* Nothing is promoted here. */
+static void take_monitor(struct ocf_metadata *metadata, struct piece tag, unsigned wanted)
 {
-	const struct piece name = attribute(tag, "name");
-	const struct span timeout = span_of(attribute(tag, "timeout"));
-	struct span *place = is_word(name, "start")     ? &metadata->start
-	                     : is_word(name, "stop")    ? &metadata->stop
-	                     : is_word(name, "monitor") ? &metadata->monitor
-	                                                : NULL;
-	if (place != NULL && timeout.ns > place->ns)
-		*place = timeout;
+	const struct piece role = attribute(tag, "role");
+	struct piece digits = attribute(tag, "depth");
+	const unsigned depth = take_digits(&digits);
+	if (is_word(role, "Promoted") || is_word(role, "Master") || depth > wanted ||
+	    (metadata->advised.status.ns > 0 && depth <= metadata->depth))
+		return;
+	metadata->depth = depth;
+	metadata->advised.status = span_of(attribute(tag, "timeout"));
+	metadata->advised.interval = span_of(attribute(tag, "interval"));
 }
 
-void ocf_metadata_read(const char *text, size_t length, struct ocf_metadata *metadata)
+static void take_action(struct ocf_metadata *metadata, struct piece tag, unsigned depth)
+{
+	const struct piece name = attribute(tag, "name");
+	if (is_word(name, "start"))
+		metadata->advised.start = span_of(attribute(tag, "timeout"));
+	else if (is_word(name, "stop"))
+		metadata->advised.stop = span_of(attribute(tag, "timeout"));
+	else if (is_word(name, "monitor"))
+		take_monitor(metadata, tag, depth);
+}
+
+void ocf_metadata_read(const char *text, size_t length, unsigned depth,
+                       struct ocf_metadata *metadata)
 {
 	struct piece rest = {text, text + strnlen(text, length)}, tag;
 	memset(metadata, 0, sizeof *metadata);
@@ -170,6 +189,6 @@ void ocf_metadata_read(const char *text, size_t length, struct ocf_metadata *met
 		else if (is_word(name, "content"))
 			take_content(metadata, tag);
 		else if (is_word(name, "action"))
-			take_action(metadata, tag);
+			take_action(metadata, tag, depth);
 	}
 }

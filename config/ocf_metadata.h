@@ -9,7 +9,7 @@
 #include <stddef.h>
 
 #include "config/option.h"
-#include "proto/clock.h"
+#include "config/times.h"
 
 enum {
 	METADATA_BYTES = 64 * 1024,   /* five times what the longest of resource-agents has */
@@ -22,8 +22,11 @@ struct ocf_metadata {
 		char name[OPTION_NAME_BYTES];
 		bool is_required; /* and has no default */
 	} parameters[METADATA_PARAMETERS_MAX];
-	struct span start, stop, monitor; /* what it advises; 0: nothing */
+	struct action_times advised; /* 0: nothing */
+	unsigned depth;              /* of the monitor that this advice is for */
 };
 
-/* Never fails: what cannot be understood is skipped, and of too much the first counts. */
-void ocf_metadata_read(const char *text, size_t length, struct ocf_metadata *metadata);
+/* Never fails: what cannot be understood is skipped, and of too much the first counts. Of several
+ * monitors the deepest counts that is not deeper than `depth`. */
+void ocf_metadata_read(const char *text, size_t length, unsigned depth,
+                       struct ocf_metadata *metadata);

@@ -118,7 +118,7 @@ bool probes_rise_too_late(const struct subject *on, struct evidence *evidence)
 	note_number(evidence, 'x', (unsigned)resource->probe_rise);
 	note_span(evidence, 'y', least);
 	note_span(evidence, 'z', resource->start_timeout);
-	return least.ns >= resource->start_timeout.ns &&
+	return resource->start_timeout.ns > 0 && least.ns >= resource->start_timeout.ns &&
 	       probe_next(config, on->a->index, NULL) != NULL;
 }
 

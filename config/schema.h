@@ -105,7 +105,7 @@ struct row {
 };
 
 /* Row `index` of all, in the order in which they are printed. */
-enum { ROWS = 111 };
+enum { ROWS = 112 };
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
 
@@ -121,7 +121,7 @@ bool row_is_in(const struct row *row, enum section_kind kind);
 bool row_is_typed(const struct row *row);
 bool row_has_type(const struct row *row, enum resource_type type);
 bool row_is_required(const struct row *row, unsigned variant);
-/* NULL: none. */
+/* NULL: none. May be TYPE_ADVISED. */
 const char *row_default(const struct row *row, unsigned variant);
 /* NULL: `kind` has no such key. */
 const struct row *row_find(enum section_kind kind, const char *key);

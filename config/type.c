@@ -15,6 +15,8 @@
 
 enum { OPTIONAL = false, REQUIRED = true };
 
+const char TYPE_ADVISED[] = "as the agent advises";
+
 static const struct type types[RESOURCE_TYPES] = {
     [RESOURCE_VIP] = {.word = "vip",
                       .is_address = true,
@@ -51,14 +53,16 @@ static const struct type types[RESOURCE_TYPES] = {
                       .rules = ocf_rules,
                       .keys = {{"agent", REQUIRED},
                                {"param.NAME", OPTIONAL},
+                               {"status_depth", OPTIONAL},
                                {"status_interval", OPTIONAL},
                                {"status_timeout", OPTIONAL},
                                {"user", OPTIONAL},
                                {"directory", OPTIONAL},
                                {"environment", OPTIONAL}},
-                      .defaults = {{"start_timeout", "60s"},
-                                   {"stop_timeout", "60s"},
-                                   {"status_timeout", "60s"},
+                      .defaults = {{"start_timeout", TYPE_ADVISED},
+                                   {"stop_timeout", TYPE_ADVISED},
+                                   {"status_timeout", TYPE_ADVISED},
+                                   {"status_interval", TYPE_ADVISED},
                                    {"user", "root"}}},
     [RESOURCE_SERVICE] = {.word = "service",
                           .identity = digest_unit,

@@ -10,7 +10,10 @@
 
 #include "config/config.h"
 
-enum { TYPE_KEYS_MAX = 12, TYPE_DEFAULTS_MAX = 4 };
+enum { TYPE_KEYS_MAX = 12, TYPE_DEFAULTS_MAX = 5 };
+
+/* In place of a default: the key stays unset, see times.h. */
+extern const char TYPE_ADVISED[];
 
 struct rule;
 

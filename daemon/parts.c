@@ -193,6 +193,7 @@ enum code parts_open_shutdown(struct daemon *daemon, struct error *error)
 {
 	const struct shutdown_settings settings = {
 	    .config = &daemon->config,
+	    .runner = &daemon->runner,
 	    .roles = daemon->roles,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,

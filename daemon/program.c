@@ -40,7 +40,7 @@ static void on_output(void *context, const char *bytes, size_t length)
 		return;
 	program->events.output(program->events.context, bytes, length < room ? length : room);
 	program->output_bytes += length < room ? length : room;
-	if (length >= room)
+	if (length >= room && program->events.cut != NULL)
 		program->events.cut(program->events.context);
 }
 

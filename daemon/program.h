@@ -28,7 +28,7 @@ struct program_end {
 struct program_events {
 	void *context; /* borrowed until program_close */
 	void (*output)(void *context, const char *bytes, size_t length);
-	/* Once, after the last output: there was more than PROGRAM_OUTPUT_BYTES. */
+	/* Once, after the last output: there was more than PROGRAM_OUTPUT_BYTES. May be NULL. */
 	void (*cut)(void *context);
 	/* Once, and last. May close the program, and start another one. */
 	void (*ended)(void *context, const struct program_end *end);

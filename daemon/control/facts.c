@@ -96,7 +96,7 @@ static void add_check(cJSON *json, const struct self_check *check, struct instan
 
 /* How long each role may be without an owner after one has failed, and how long its resources may
  * then take to start. */
-static void add_roles(cJSON *json, const struct config *config)
+static void add_roles(cJSON *json, const struct config *config, const struct runner *runner)
 {
 	const struct setup *setup = &config->setup;
 	/* As `check` has it: with the order of candidates and two round trips. */
@@ -105,7 +105,7 @@ static void add_roles(cJSON *json, const struct config *config)
 
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		const struct setup_role *role = &setup->roles[r];
-		struct span fencing = {0}, start = {0};
+		struct span fencing = {0};
 		cJSON *item = cJSON_CreateObject();
 
 		for (uint8_t i = 0; role->fences && i < role->node_count; i++) {
@@ -113,13 +113,10 @@ static void add_roles(cJSON *json, const struct config *config)
 
 			fencing = limit.ns > fencing.ns ? limit : fencing;
 		}
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
-			start = span_plus(
-			    start, config->resources[config->roles[r].resources[i]].start_timeout);
 		(void)cJSON_AddItemToArray(list, item);
 		(void)cJSON_AddStringToObject(item, "name", role->name);
 		json_ms(item, "takeover_ms", span_plus(usual, fencing));
-		json_ms(item, "start_ms", start);
+		json_ms(item, "start_ms", runner_times(runner, r).start);
 	}
 }
 
@@ -135,7 +132,7 @@ cJSON *facts_json(const struct status_sources *from, struct instant now)
 	add_digest(json, "config", setup->config_digest);
 	add_digest(json, "voters", view.voters_id);
 	(void)cJSON_AddNumberToObject(json, "clock_slow_ppm", (double)view.slow_ppm);
-	add_roles(json, from->config);
+	add_roles(json, from->config, from->runner);
 	add_hears(json, from, now);
 	add_layers(json, from);
 	add_disk(json, from);

@@ -184,11 +184,6 @@ static void on_output(void *context, const char *bytes, size_t length)
 	output_lines_feed(&notifier->lines, bytes, length, platform_now());
 }
 
-static void on_cut(void *context)
-{
-	(void)context; /* who writes that much has said what there is to say */
-}
-
 static void run_next(struct notifier *notifier);
 
 static void try_later(struct notifier *notifier)
@@ -277,7 +272,7 @@ static enum code start(struct notifier *notifier, const struct command *command,
 	                                      .user = notifier->has_user ? &notifier->user : NULL,
 	                                      .name = "notify"};
 	const struct program_events events = {
-	    .context = notifier, .output = on_output, .cut = on_cut, .ended = on_ended};
+	    .context = notifier, .output = on_output, .ended = on_ended};
 	notifier->is_late = false;
 	notifier->last_line[0] = '\0';
 	output_lines_init(&notifier->lines, show_line, notifier);

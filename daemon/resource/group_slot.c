@@ -28,3 +28,11 @@ uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count)
 		needed |= slots[i].state != SLOT_DOWN ? slots[i].options.needs : 0;
 	return needed;
 }
+
+void group_slot_retime(struct group_slot *slot, struct span start, struct span stop)
+{
+	slot->options.start_timeout = start;
+	slot->options.stop_timeout = stop;
+	if (slot->state == SLOT_STARTING)
+		slot->until = instant_plus(slot->since, start);
+}

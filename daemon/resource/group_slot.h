@@ -56,3 +56,5 @@ struct group_slot {
 uint16_t group_slots_missing(const struct group_slot *slots, uint8_t count);
 /* Slots, as bits, that one which is not down needs: they must not be stopped yet. */
 uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count);
+/* Other time-outs, also for a start under way. */
+void group_slot_retime(struct group_slot *slot, struct span start, struct span stop);

@@ -40,6 +40,7 @@ resource_sources = files(
   'dns/dns.c',
   'dns/tool.c',
   'dns/update.c',
+  'ocf/advice.c',
   'ocf/ask.c',
   'ocf/check.c',
   'ocf/ocf.c',

@@ -36,6 +36,11 @@ void resource_set_fit(struct resource *resource, bool is_fit, const char *why)
 	resource->listener->fitness(resource);
 }
 
+struct action_times resource_times(const struct resource *resource)
+{
+	return times_of(resource->config, resource->advised);
+}
+
 uint8_t resource_role(const struct resource *resource)
 {
 	return resource->listener->role(resource);

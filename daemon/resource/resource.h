@@ -11,6 +11,7 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "config/times.h"
 #include "daemon/guard/shared_memory.h"
 #include "daemon/log.h"
 #include "daemon/platform/network.h"
@@ -53,7 +54,8 @@ struct resource_listener {
 	void (*fitness)(struct resource *resource); /* is_fit or unfit_why is another */
 	bool (*may_act)(const struct resource *resource);
 	uint8_t (*role)(const struct resource *resource);
-	void (*proven)(struct resource *resource); /* proven_at is another */
+	void (*proven)(struct resource *resource);  /* proven_at is another */
+	void (*retimed)(struct resource *resource); /* `advised` may be another */
 	/* One of its probes failed, as `detail` says; it takes `fall` of these in a row. */
 	void (*probe_failed)(struct resource *resource, unsigned fall);
 };
@@ -87,6 +89,7 @@ struct resource {
 	/* With a failure that a probe found: the time since its last success; else 0. */
 	struct span silent_for;
 	struct probing *probing; /* between it and its listener; NULL: it has no probes */
+	const struct action_times *advised; /* borrowed from its kind; NULL: no advice */
 
 	/* The listener's side. */
 	const struct resource_listener *listener;
@@ -189,6 +192,8 @@ void resource_report_problem(struct resource *resource, enum group_report report
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why);
 /* Its processes run, or may be others than before: puts them behind the packet gate. */
 void resource_has_processes(struct resource *resource, const struct gate_processes *processes);
+/* Its time-outs as they are now. */
+struct action_times resource_times(const struct resource *resource);
 /* Index of its role in the configuration; of one that is shared, of that it runs for. */
 uint8_t resource_role(const struct resource *resource);
 /* The lease of its role, right now. Asked before each act of a start. */

@@ -90,6 +90,14 @@ static void hear_proven(struct resource *resource)
 	role->site->tell_soon(role->site);
 }
 
+static void hear_times(struct resource *resource)
+{
+	struct role *role = resource->owner;
+	const struct action_times times = resource_times(resource);
+	group_slot_retime(&role->group.slots[resource->slot], times.start, times.stop);
+	role_set_alarm(role);
+}
+
 static void hear_probe(struct resource *resource, unsigned fall)
 {
 	role_narrate_probe(resource->owner, resource, fall);
@@ -100,6 +108,7 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .fitness = hear_fitness,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
+                                                  .retimed = hear_times,
                                                   .proven = hear_proven};
 
 static void end_maintenance(struct role *role, uint8_t scope)
@@ -149,7 +158,7 @@ static void explain_late(struct resource *resource)
 {
 	const char *says = shared_behind(resource)->says, *problem = probing_give_up(resource);
 	char limit[SPAN_TEXT_BYTES];
-	span_text(resource->config->start_timeout, limit);
+	span_text(resource_times(resource).start, limit);
 	(void)snprintf(resource->detail, DETAIL_BYTES, "did not start within %s%s%s%.*s", limit,
 	               problem, says[0] != '\0' ? ": " : "", DETAIL_BYTES - 64, says);
 	plain_make(resource->detail); /* it may end within a character */
@@ -290,8 +299,8 @@ static void fill_options(const struct config *all, uint8_t role, uint8_t slot,
 	options->is_address = type_is_address(config);
 	options->needs = needs_of(all, role, slot);
 	options->is_in_background = type_at(config->type)->is_in_background;
-	options->start_timeout = config->start_timeout;
-	options->stop_timeout = config->stop_timeout;
+	options->start_timeout = times_of(config, NULL).start;
+	options->stop_timeout = times_of(config, NULL).stop;
 	options->restarts = config->restarts;
 	options->window = config->restart_window;
 }

@@ -60,7 +60,7 @@ static void act_kill(struct role *role, const struct group_act *act)
 	struct resource *resource = &role->resources[act->slot];
 	if (role->group.phase != GROUP_FORCING) {
 		char limit[SPAN_TEXT_BYTES];
-		span_text(resource->config->stop_timeout, limit);
+		span_text(resource_times(resource).stop, limit);
 		log_write(role_log(role), LEVEL_WARNING,
 		          "resource %s: did not stop within %s: killing it", resource->config->name,
 		          limit);

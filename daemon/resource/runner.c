@@ -113,6 +113,21 @@ unsigned runner_announce(struct runner *runner, uint8_t role)
 	return role_announce(&runner->roles[role]);
 }
 
+struct role_times runner_times(const struct runner *runner, uint8_t role)
+{
+	const struct config *config = runner->site.config;
+	struct role_times all = {0};
+	assert(role < runner->role_count);
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct action_times times =
+		    times_of(&config->resources[config->roles[role].resources[i]],
+		             runner->roles[role].resources[i].advised);
+		all.start = span_plus(all.start, times.start);
+		all.stop = span_plus(all.stop, times.stop);
+	}
+	return all;
+}
+
 static void view_slot(const struct role *role, uint8_t slot, struct resource_view *view)
 {
 	static const enum resource_state states[SLOT_STATES] = {

@@ -122,6 +122,12 @@ unsigned runner_announce(struct runner *runner, uint8_t role);
 enum code runner_signal(struct runner *runner, uint8_t resource, const char *signal,
                         struct error *error);
 
+/* How long the role may take to start and to stop, if nothing of it runs in parallel. */
+struct role_times {
+	struct span start, stop;
+};
+struct role_times runner_times(const struct runner *runner, uint8_t role);
+
 void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view);
 /* What is not down of the role, for people: "db: does not go away, app". */
 void runner_list_up(const struct runner *runner, uint8_t role, char *out, size_t size);

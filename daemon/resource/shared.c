@@ -131,6 +131,15 @@ static void hear_proven(struct resource *behind)
 	}
 }
 
+static void hear_times(struct resource *behind)
+{
+	const struct shared *shared = behind->owner;
+	for (struct face *face = shared->faces; face != NULL; face = face->next) {
+		face->resource->advised = behind->advised;
+		face->resource->listener->retimed(face->resource);
+	}
+}
+
 /* Each role has a lease of its own; it takes one of those that want it here. */
 static bool may_act(const struct resource *behind)
 {
@@ -169,6 +178,7 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .fitness = hear_fitness,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
+                                                  .retimed = hear_times,
                                                   .proven = hear_proven};
 
 /* Another role that has it here; NULL: there is none. */

@@ -8,6 +8,7 @@
 #include "daemon/host_role.h"
 #include "daemon/log.h"
 #include "daemon/platform/host_requests.h"
+#include "daemon/resource/runner.h"
 #include "proto/event.h"
 
 enum {
@@ -38,16 +39,14 @@ static void last_words(struct shutdown *leave)
 }
 
 /* Twice what the slowest role may need to stop, and a promise for the others to answer. */
-static struct span graceful_limit(const struct config *config)
+static struct span graceful_limit(const struct shutdown_settings *settings)
 {
+	const struct config *config = settings->config;
 	struct span longest = {0};
 
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		struct span all = {0};
+		const struct span all = runner_times(*settings->runner, r).stop;
 
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
-			all = span_plus(
-			    all, config->resources[config->roles[r].resources[i]].stop_timeout);
 		if (all.ns > longest.ns)
 			longest = all;
 	}
@@ -62,7 +61,7 @@ static void ask(struct shutdown *leave)
 	leave->stage = LEAVE_ASKED;
 	log_write(leave->settings.log, LEVEL_INFO,
 	          "shutting down: handing over or releasing all roles (signal again to force)");
-	set_limit(leave, graceful_limit(leave->settings.config));
+	set_limit(leave, graceful_limit(&leave->settings));
 	leave->settings.hooks.step(leave->settings.hooks.context, &event);
 }
 

@@ -18,6 +18,7 @@ struct config;
 struct event;
 struct host_role;
 struct log;
+struct runner;
 
 /* Called from the loop. */
 struct shutdown_hooks {
@@ -30,8 +31,9 @@ struct shutdown_hooks {
 };
 
 struct shutdown_settings {
-	const struct config *config;   /* borrowed until shutdown_close, as are the next three */
+	const struct config *config;   /* borrowed until shutdown_close, as are the next four */
 	const struct host_role *roles; /* by index of the configuration */
+	struct runner *const *runner;  /* open before the loop runs */
 	struct log *log;
 	uv_loop_t *loop; /* stopped when it is over */
 	struct shutdown_hooks hooks;

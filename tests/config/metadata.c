@@ -13,12 +13,12 @@ int main(void)
 {
 	static char text[METADATA_BYTES];
 	struct ocf_metadata metadata;
-	ocf_metadata_read(text, fread(text, 1, sizeof text, stdin), &metadata);
+	ocf_metadata_read(text, fread(text, 1, sizeof text, stdin), 0, &metadata);
 	for (unsigned i = 0; i < metadata.parameter_count; i++)
 		printf("parameter %s %s\n", metadata.parameters[i].name,
 		       metadata.parameters[i].is_required ? "required" : "optional");
 	printf("start %" PRId64 "\nstop %" PRId64 "\nmonitor %" PRId64 "\n",
-	       metadata.start.ns / span_ms(1).ns, metadata.stop.ns / span_ms(1).ns,
-	       metadata.monitor.ns / span_ms(1).ns);
+	       metadata.advised.start.ns / span_ms(1).ns, metadata.advised.stop.ns / span_ms(1).ns,
+	       metadata.advised.status.ns / span_ms(1).ns);
 	return EXIT_SUCCESS;
 }

@@ -43,8 +43,9 @@ def expected(text):
         yield f"parameter {parameter.get('name')} {'required' if is_required else 'optional'}"
     for name in ("start", "stop", "monitor"):
         times = [milliseconds(action.get("timeout")) for action in root.iter("action")
-                 if action.get("name") == name]
-        yield f"{name} {max(times, default=0)}"
+                 if action.get("name") == name and action.get("role") not in ("Promoted", "Master")
+                 and (name != "monitor" or action.get("depth", "0") == "0")]
+        yield f"{name} {times[0] if times else 0}"
 
 
 def compare(program, agent):

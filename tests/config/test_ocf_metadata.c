@@ -24,7 +24,7 @@ static struct ocf_metadata read_text(const char *before, const char *text)
 	char *copy = malloc(strlen(all) + 1);
 	ck_assert_ptr_nonnull(copy);
 	memcpy(copy, all, strlen(all));
-	ocf_metadata_read(copy, strlen(all), &metadata);
+	ocf_metadata_read(copy, strlen(all), 0, &metadata);
 	free(copy);
 	return metadata;
 }
@@ -53,9 +53,9 @@ START_TEST(parameters_and_time_outs_are_found)
 	ck_assert(!metadata.parameters[1].is_required); /* it has a default */
 	ck_assert_str_eq(metadata.parameters[2].name, "options");
 	ck_assert(!metadata.parameters[2].is_required);
-	ck_assert_int_eq(metadata.start.ns, span_ms(60000).ns);
-	ck_assert_int_eq(metadata.stop.ns, span_ms(120000).ns);
-	ck_assert_int_eq(metadata.monitor.ns, span_ms(40000).ns);
+	ck_assert_int_eq(metadata.advised.start.ns, span_ms(60000).ns);
+	ck_assert_int_eq(metadata.advised.stop.ns, span_ms(120000).ns);
+	ck_assert_int_eq(metadata.advised.status.ns, span_ms(40000).ns);
 }
 END_TEST
 
@@ -79,7 +79,7 @@ START_TEST(what_is_broken_is_skipped)
 	for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
 		const struct ocf_metadata metadata = read_text("", texts[i]);
 		ck_assert_msg(metadata.parameter_count == 0, "%s", texts[i]);
-		ck_assert_int_eq(metadata.start.ns, 0);
+		ck_assert_int_eq(metadata.advised.start.ns, 0);
 	}
 }
 END_TEST

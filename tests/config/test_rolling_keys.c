@@ -145,6 +145,8 @@ static const struct edit {
     {SECTION_RESOURCE, "status", "/opt/ok", "/opt/new", DEFINITION},
     {SECTION_RESOURCE, "status_interval", "[resource job]", "[resource job]\nstatus_interval = 9s",
      DEFINITION},
+    {SECTION_RESOURCE, "status_depth", "[resource disk]", "[resource disk]\nstatus_depth = 10",
+     DEFINITION},
     {SECTION_RESOURCE, "status_timeout", "[resource job]", "[resource job]\nstatus_timeout = 9s",
      DEFINITION},
     {SECTION_RESOURCE, "user", "[resource app]", "[resource app]\nuser = nobody",

@@ -17,7 +17,8 @@ OTHERS = re.compile(r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);", re.S | re.
 PLACE = re.compile(r"%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 
 # Not of a file: a caller's buffer, and a library without memory. Help is shown for required keys.
-ELSEWHERE = ["the printed configuration has", "the INI library failed"]
+# The last is for the manual, see test_manual.py.
+ELSEWHERE = ["the printed configuration has", "the INI library failed", "as the agent advises"]
 SKIPPED = {"schema.c", "facts.c"}
 LEAST_WORDS = 3
 

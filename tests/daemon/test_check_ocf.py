@@ -58,3 +58,8 @@ def test_what_the_agent_finds_wrong_is_quoted(host):
     result = check(host, "ocf:heartbeat:Route", "param.destination = 10.0.0.0/24")
     assert "app agent: validate-all exited with status 6 (not configured): " in result.out
     assert "ocf-exit-reason" not in result.out
+
+
+def test_times_that_are_not_set_are_those_of_the_agent(host):
+    result = check(host, "ocf:heartbeat:Dummy", "stop_timeout = 45s")
+    assert "app agent: start may take 20s, stop 45s, monitor 20s every 10s" in result.out

@@ -283,9 +283,75 @@ START_TEST(an_agent_that_is_removed_during_its_start_is_not_taken_for_down)
 }
 END_TEST
 
+/* An agent with these actions in its meta-data, and no times in the configuration. */
+static struct config_resource *advising(struct stage *stage, const char *actions, const char *body)
+{
+	char text[512];
+	stage_write(stage, "meta", actions);
+	snprintf(text, sizeof text, "[ $1 = meta-data ] && exec cat $d/meta\n%s", body);
+	struct config_resource *data = stage_ocf(stage, 0, "data", text);
+	data->start_timeout = data->stop_timeout = span_ms(0);
+	data->status_timeout = data->status_interval = span_ms(0);
+	return data;
+}
+
+START_TEST(times_that_are_not_set_come_from_the_meta_data)
+{
+	struct stage *stage = stage_new();
+	struct config_resource *data = advising(
+	    stage,
+	    "<action name='start' timeout='2min'/><action name='stop' timeout='9s'/>"
+	    "<action name='monitor' timeout='5s' interval='1h'/>"
+	    "<action name='monitor' timeout='6s' interval='1h' depth='10' role='Promoted'/>"
+	    "<action name='monitor' timeout='7s' interval='100ms' depth='10'/>"
+	    "<action name='monitor' timeout='8s' interval='1h' depth='20'/>",
+	    "echo $1 $OCF_RESKEY_CRM_meta_timeout level=$OCF_CHECK_LEVEL.\n"
+	    "[ $1 = monitor ] && echo >$d/begun\n" HONEST);
+	data->stop_timeout = span_ms(4000);
+	data->status_depth = 10;
+	stage_open(stage);
+	stage_start(stage, 0, 1);
+	stage_until(stage, has_begun, "it is monitored");
+	stage_release(stage, 0, 1, false);
+	ck_assert(stage_logged(stage, "start 120000 level=."));
+	ck_assert(stage_logged(stage, "monitor 7000 level=10."));
+	ck_assert(stage_logged(stage, "stop 4000 level=."));
+	ck_assert(stage_logged(stage, "monitor 7000 level=."));
+	ck_assert_int_eq(runner_times(stage->runner, 0).start.ns, span_ms(120000).ns);
+	stage_close(stage);
+}
+END_TEST
+
+START_TEST(a_start_has_the_time_that_the_agent_advises)
+{
+	struct stage *stage = stage_new();
+	advising(stage, "<action name='start' timeout='300ms'/>",
+	         "[ $1 = start ] && sleep 60\n" HONEST);
+	stage_open(stage);
+	stage_start_fails(stage, 0, 1);
+	ck_assert_str_eq(stage->now->why, "resource data: did not start within 300ms");
+	stage_release(stage, 0, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
+START_TEST(a_release_does_not_wait_for_meta_data)
+{
+	struct stage *stage = stage_new();
+	stage_ocf(stage, 0, "data", "exec sleep 60")->start_timeout = span_ms(0);
+	stage_open(stage);
+	runner_start(stage->runner, 0, 1);
+	stage_release(stage, 0, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    times_that_are_not_set_come_from_the_meta_data,
+	    a_start_has_the_time_that_the_agent_advises,
+	    a_release_does_not_wait_for_meta_data,
 	    a_release_during_the_start_of_a_missing_agent_needs_no_stop,
 	    an_agent_that_is_removed_during_its_start_is_not_taken_for_down,
 	    an_agent_gets_what_it_needs,

@@ -13,9 +13,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct ocf_metadata metadata;
-	ocf_metadata_read((const char *)data, size, &metadata);
-	if (metadata.parameter_count > METADATA_PARAMETERS_MAX || metadata.start.ns < 0 ||
-	    metadata.stop.ns < 0 || metadata.monitor.ns < 0)
+	ocf_metadata_read((const char *)data, size, 10, &metadata);
+	if (metadata.parameter_count > METADATA_PARAMETERS_MAX || metadata.advised.start.ns < 0 ||
+	    metadata.advised.stop.ns < 0 || metadata.advised.status.ns < 0)
 		abort();
 	for (unsigned i = 0; i < metadata.parameter_count; i++)
 		if (metadata.parameters[i].name[0] == '\0' ||

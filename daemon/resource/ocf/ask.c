@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One action in a loop of its own, in the environment of any other action.
+ * One action, in the environment of any other action.
  */
 #include "daemon/resource/ocf/ask.h"
 
@@ -14,18 +14,11 @@
 
 struct asking {
 	uv_loop_t loop;
-	struct child *child;
+	struct program *program;
 	struct timer *limit;
 	struct ocf_answer *answer;
-	char problem[160]; /* "" for none */
+	char problem[PROGRAM_TEXT_BYTES]; /* "" for none */
 };
-
-static void on_began(void *context, const char *problem)
-{
-	struct asking *asking = context;
-	if (problem != NULL)
-		snprintf(asking->problem, sizeof asking->problem, "%s", problem);
-}
 
 static void on_output(void *context, const char *bytes, size_t length)
 {
@@ -37,13 +30,13 @@ static void on_output(void *context, const char *bytes, size_t length)
 	answer->length += length;
 }
 
-static void on_ended(void *context, struct child_end end)
+static void on_ended(void *context, const struct program_end *end)
 {
 	struct asking *asking = context;
-	asking->answer->end = end;
-	/* What it left is killed as well; nobody waits for it. */
-	(void)platform_child_kill(asking->child);
-	platform_child_close(asking->child);
+	asking->answer->end = end->child;
+	if (end->problem[0] != '\0')
+		memcpy(asking->problem, end->problem, sizeof asking->problem);
+	program_close(asking->program);
 	timer_close(asking->limit);
 }
 
@@ -51,12 +44,15 @@ static void on_late(void *context)
 {
 	struct asking *asking = context;
 	snprintf(asking->problem, sizeof asking->problem, "took longer than %d s", OCF_ASK_S);
-	(void)platform_child_kill(asking->child);
+	(void)program_kill(asking->program);
 }
 
-static enum code start(struct asking *asking, const struct config_resource *config,
-                       const char *action, const struct user *user, struct error *error)
+enum code ocf_ask_begin(struct program **program, uv_loop_t *loop,
+                        const struct ocf_question *question, const struct program_events *events,
+                        struct error *error)
 {
+	const struct config_resource *config = question->config;
+	const struct user *user = question->user;
 	const struct resource_site site = {.node = ""};
 	struct resource resource = {.config = config, .site = &site, .ops = &ocf_ops, .role = ""};
 	const struct script_task task = {
@@ -64,7 +60,7 @@ static enum code start(struct asking *asking, const struct config_resource *conf
 	struct task_environment environment;
 	struct command command = {.word_count = 2};
 	command.length = (uint16_t)(snprintf(command.words, sizeof command.words, "%s%c%s",
-	                                     config->start.words, '\0', action) +
+	                                     config->start.words, '\0', question->action) +
 	                            1);
 	task_environment_fill(&environment, &resource, "status", user);
 	ocf_ops.dialect->add_variables(&environment, &task);
@@ -73,27 +69,27 @@ static enum code start(struct asking *asking, const struct config_resource *conf
 	                                      .directory = config->directory,
 	                                      .user = user,
 	                                      .name = config->name};
-	const struct child_events events = {
-	    .context = asking, .began = on_began, .output = on_output, .ended = on_ended};
-	return platform_child_start(&asking->child, &asking->loop, &options, &events, error);
+	return program_start(program, loop, &options, events, error);
 }
 
 enum code ocf_ask(const struct config_resource *config, const char *action, const struct user *user,
                   struct ocf_answer *answer, struct error *error)
 {
 	struct asking asking = {.answer = answer};
+	const struct ocf_question question = {config, action, user};
+	const struct program_events events = {
+	    .context = &asking, .output = on_output, .ended = on_ended};
 	memset(answer, 0, sizeof *answer);
 	if (uv_loop_init(&asking.loop) != 0)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	asking.limit = timer_open(&asking.loop, on_late, &asking);
 	enum code code = asking.limit == NULL ? error_set(error, CODE_SYSTEM, "out of memory")
-	                                      : start(&asking, config, action, user, error);
-	if (code == CODE_OK) {
+	                                      : ocf_ask_begin(&asking.program, &asking.loop,
+	                                                      &question, &events, error);
+	if (code == CODE_OK)
 		timer_set(asking.limit, span_ms(OCF_ASK_S * 1000));
-		platform_child_go(asking.child);
-	} else {
+	else
 		timer_close(asking.limit);
-	}
 	uv_run(&asking.loop, UV_RUN_DEFAULT);
 	uv_loop_close(&asking.loop);
 	if (code == CODE_OK && asking.problem[0] != '\0')

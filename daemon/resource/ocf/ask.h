@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Questions to a resource agent that change nothing: `meta-data`, `validate-all`. For the command
- * line; the daemon asks none.
+ * Questions to a resource agent that change nothing: `meta-data`, `validate-all`. Knows nothing
+ * of what the answers mean.
  */
 #pragma once
 
 #include "config/ocf_metadata.h"
-#include "daemon/platform/child.h"
+#include "daemon/program.h"
 
 struct ocf_answer {
 	struct child_end end;
@@ -14,8 +14,19 @@ struct ocf_answer {
 	char text[METADATA_BYTES]; /* what it wrote; more is left out */
 };
 
-/* Blocks for at most OCF_ASK_S. `user` NULL: as this process. CODE_SYSTEM: it could not be run, or
+enum { OCF_ASK_S = 10 }; /* twice what agents advise for these actions */
+
+/* Runs the action in this loop. `user` NULL: as this process. */
+struct ocf_question {
+	const struct config_resource *config;
+	const char *action;
+	const struct user *user;
+};
+enum code ocf_ask_begin(struct program **program, uv_loop_t *loop,
+                        const struct ocf_question *question, const struct program_events *events,
+                        struct error *error);
+
+/* The same in a loop of its own: blocks for at most OCF_ASK_S. CODE_SYSTEM: it could not be run, or
  * took too long. */
-enum { OCF_ASK_S = 10 };
 enum code ocf_ask(const struct config_resource *config, const char *action, const struct user *user,
                   struct ocf_answer *answer, struct error *error);

@@ -101,12 +101,26 @@ static void check_parameters(struct talk *talk)
 static void check_time(struct talk *talk, const char *key, struct span is, struct span advised)
 {
 	char text[TEXT_BYTES], ours[SPAN_TEXT_BYTES], theirs[SPAN_TEXT_BYTES];
-	if (advised.ns <= is.ns)
+	if (is.ns == 0 || advised.ns <= is.ns)
 		return;
 	span_text(is, ours);
 	span_text(advised, theirs);
 	(void)snprintf(text, sizeof text, "the agent advises %s = %s; it is %s", key, theirs, ours);
 	check_warn(talk->check, talk->row, text);
+}
+
+static void show_times(const struct talk *talk)
+{
+	const struct action_times times = times_of(talk->resource, &talk->metadata.advised);
+	char text[TEXT_BYTES], start[SPAN_TEXT_BYTES], stop[SPAN_TEXT_BYTES];
+	char status[SPAN_TEXT_BYTES], interval[SPAN_TEXT_BYTES];
+	span_text(times.start, start);
+	span_text(times.stop, stop);
+	span_text(times.status, status);
+	span_text(times.interval, interval);
+	(void)snprintf(text, sizeof text, "start may take %s, stop %s, monitor %s every %s", start,
+	               stop, status, interval);
+	check_fine(talk->row, text);
 }
 
 static void check_metadata(struct talk *talk)
@@ -118,15 +132,16 @@ static void check_metadata(struct talk *talk)
 		check_warn(talk->check, talk->row, error.text);
 		return;
 	}
-	ocf_metadata_read(talk->answer.text, talk->answer.length, &talk->metadata);
-	if (metadata->parameter_count == 0 && metadata->start.ns == 0) {
+	ocf_metadata_read(talk->answer.text, talk->answer.length, resource->status_depth,
+	                  &talk->metadata);
+	if (metadata->parameter_count == 0 && metadata->advised.start.ns == 0) {
 		check_warn(talk->check, talk->row, "the agent has no meta-data");
 		return;
 	}
 	check_parameters(talk);
-	check_time(talk, "start_timeout", resource->start_timeout, metadata->start);
-	check_time(talk, "stop_timeout", resource->stop_timeout, metadata->stop);
-	check_time(talk, "status_timeout", resource->status_timeout, metadata->monitor);
+	check_time(talk, "start_timeout", resource->start_timeout, metadata->advised.start);
+	check_time(talk, "stop_timeout", resource->stop_timeout, metadata->advised.stop);
+	check_time(talk, "status_timeout", resource->status_timeout, metadata->advised.status);
 }
 
 static void ignore_line(void *context, const char *line, uint64_t left_out)
@@ -229,5 +244,6 @@ void ocf_check(struct check *check, const struct config_resource *resource)
 	check_boot(&talk);
 	check_service(&talk);
 	check_metadata(&talk);
+	show_times(&talk);
 	check_validation(&talk);
 }

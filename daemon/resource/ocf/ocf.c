@@ -10,7 +10,9 @@
 #include <string.h>
 
 #include "daemon/resource/kinds.h"
+#include "daemon/resource/ocf/advice.h"
 #include "daemon/resource/ocf/check.h"
+#include "daemon/resource/script/down.h"
 #include "daemon/resource/script/script.h"
 
 enum ocf_status {
@@ -23,8 +25,8 @@ enum ocf_status {
 	OCF_DEGRADED_PROMOTED = 191,
 };
 
-static_assert(OCF_PARAMETERS_MAX + 9 <= TASK_VARIABLES_KIND, "all variables have room");
-static_assert(CONFIG_OPTIONS_BYTES + OCF_PARAMETERS_MAX * (int)sizeof "OCF_RESKEY_" + 9 * 128 <
+static_assert(OCF_PARAMETERS_MAX + 10 <= TASK_VARIABLES_KIND, "all variables have room");
+static_assert(CONFIG_OPTIONS_BYTES + OCF_PARAMETERS_MAX * (int)sizeof "OCF_RESKEY_" + 10 * 128 <
                   TASK_KIND_BYTES,
               "and their text");
 
@@ -84,16 +86,19 @@ static void add_agent(struct task_environment *environment, const char *path)
 static void add_times(struct task_environment *environment, const struct script_task *task)
 {
 	const struct config_resource *config = task->resource->config;
+	const struct action_times times = resource_times(task->resource);
 	const struct span limits[COMMANDS] = {
-	    [COMMAND_START] = config->start_timeout,
-	    [COMMAND_STATUS] = config->status_timeout,
-	    [COMMAND_STOP] = config->stop_timeout,
+	    [COMMAND_START] = times.start,
+	    [COMMAND_STATUS] = times.status,
+	    [COMMAND_STOP] = times.stop,
 	};
 	bool recurs = task->which == COMMAND_STATUS && !task->is_probe;
 	task_environment_add(environment, "OCF_RESKEY_CRM_meta_timeout=%" PRId64,
 	                     limits[task->which].ns / span_ms(1).ns);
 	task_environment_add(environment, "OCF_RESKEY_CRM_meta_interval=%" PRId64,
-	                     recurs ? config->status_interval.ns / span_ms(1).ns : 0);
+	                     recurs ? times.interval.ns / span_ms(1).ns : 0);
+	if (recurs && config->status_depth > 0)
+		task_environment_add(environment, "OCF_CHECK_LEVEL=%u", config->status_depth);
 }
 
 static void add_variables(struct task_environment *environment, const struct script_task *task)
@@ -121,8 +126,49 @@ static const struct dialect dialect = {
     .not_installed = OCF_NOT_INSTALLED,
 };
 
+static void on_advice(struct resource *resource)
+{
+	const struct script *script = resource->kind;
+	resource->listener->retimed(resource);
+	if (script->phase == SCRIPT_PREPARING)
+		script_start(resource);
+	else if (script->phase == SCRIPT_HERE) /* adopted; `cleanup` finds the times there */
+		(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
+}
+
+static void ocf_start(struct resource *resource)
+{
+	struct script *script = resource->kind;
+	if (!advice_ask(script->advice)) {
+		script_start(resource);
+		return;
+	}
+	script->phase = SCRIPT_PREPARING;
+	script->never_started = true;
+}
+
+static enum code ocf_open(struct resource *resource, struct error *error)
+{
+	enum code code = script_open(resource, error);
+	/* Unfit: its user does not exist. */
+	if (code != CODE_OK || times_are_set(resource->config) || !resource->is_fit)
+		return code;
+	struct script *script = resource->kind;
+	script->advice = advice_open(resource, script->commands[COMMAND_START].user, on_advice);
+	if (script->advice != NULL)
+		return CODE_OK;
+	script_close(resource);
+	return error_set(error, CODE_SYSTEM, "out of memory");
+}
+
+static void ocf_close(struct resource *resource)
+{
+	const struct script *script = resource->kind;
+	advice_close(script->advice);
+	script_close(resource);
+}
+
 const struct resource_ops ocf_ops = {
-    SCRIPT_OPS,
-    .dialect = &dialect,
-    .check = ocf_check,
+    SCRIPT_OPS_ONCE_STARTED, .open = ocf_open,    .close = ocf_close,
+    .start = ocf_start,      .dialect = &dialect, .check = ocf_check,
 };

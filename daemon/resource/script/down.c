@@ -43,8 +43,7 @@ static void enter_stop(struct script *script)
 	script->strikes = 0;
 	script->ends_in_time = script_task_has_processes(config);
 	script->stop_began = platform_now();
-	if (config->stop_timeout.ns > 0)
-		timer_set(script->limit, config->stop_timeout);
+	timer_set(script->limit, resource_times(script->resource).stop);
 	if (script_task_run(&script->commands[COMMAND_STOP], &error) != CODE_OK)
 		script_down_stop_ended(script, error.text);
 }
@@ -66,7 +65,7 @@ static void enter_asking(struct script *script)
 	script->verdict = STATUS_PROVES_NOTHING;
 	script->commands[COMMAND_STATUS].is_probe = true;
 	if (script_task_run(&script->commands[COMMAND_STATUS], &error) == CODE_OK)
-		timer_set(script->limit, script->resource->config->status_timeout);
+		timer_set(script->limit, resource_times(script->resource).status);
 	else
 		script_down_proceed(script);
 }
@@ -143,6 +142,7 @@ void script_down_proceed(struct script *script)
 	bool start_gone, status_gone, stop_gone;
 	switch (script->phase) {
 	case SCRIPT_AWAY:
+	case SCRIPT_PREPARING:
 	case SCRIPT_STARTING:
 	case SCRIPT_HERE:
 	case SCRIPT_STOPPING:
@@ -208,7 +208,7 @@ void script_down_stop_late(struct script *script)
 		timer_set(script->limit, STRIKE_AGAIN);
 		return;
 	}
-	span_text(resource->config->stop_timeout, limit);
+	span_text(resource_times(resource).stop, limit);
 	snprintf(resource->detail, sizeof resource->detail, "stop took longer than %s", limit);
 	script->stop_failed = script->stop_was_killed = true;
 	measure(script);

@@ -24,6 +24,7 @@
 
 enum script_phase {
 	SCRIPT_AWAY,
+	SCRIPT_PREPARING, /* its kind calls script_start in a moment */
 	SCRIPT_STARTING,
 	SCRIPT_HERE,
 	SCRIPT_ENDING, /* commands that were under way are being killed, for `stop` to run alone */
@@ -58,6 +59,7 @@ struct script {
 	struct timer *limit;            /* owned: for the status or the stop under way */
 	struct timer *sweep; /* owned: when a forced release kills the processes of `start` */
 	struct user user;
+	struct advice *advice; /* owned by the kind `ocf`; else NULL */
 };
 
 /* Of one that is all zero but for what script.c opened. */

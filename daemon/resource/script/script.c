@@ -38,7 +38,7 @@ static void watch_on(struct script *script)
 {
 	put_behind_gate(script);
 	if (script->resource->config->status.word_count > 0)
-		timer_set(script->next, script->resource->config->status_interval);
+		timer_set(script->next, resource_times(script->resource).interval);
 }
 
 /* What commands say. */
@@ -127,7 +127,8 @@ static void on_command_gone(void *context)
 static struct span status_limit(const struct script *script)
 {
 	const struct config_resource *config = script->resource->config;
-	return config->watch.word_count > 0 ? config->watch_timeout : config->status_timeout;
+	return config->watch.word_count > 0 ? config->watch_timeout
+	                                    : resource_times(script->resource).status;
 }
 
 static void on_next(void *context)
@@ -187,6 +188,7 @@ void script_start(struct resource *resource)
 	script->never_started = script->not_installed = script->left_processes = false;
 	enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
 	if (code == CODE_OK && !resource_may_act(resource)) {
+		script->phase = SCRIPT_AWAY;
 		run_tracking_forget(resource, "script");
 		resource_report(resource, REPORT_REFUSED);
 		return;
@@ -253,6 +255,7 @@ void script_kill(struct resource *resource, struct span limit)
 		timer_set(script->sweep, span_divided(span_times(limit, 3), 4));
 	switch (script->phase) {
 	case SCRIPT_AWAY:
+	case SCRIPT_PREPARING:
 	case SCRIPT_STARTING:
 	case SCRIPT_HERE:
 		script_down_begin(script);

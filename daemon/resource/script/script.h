@@ -20,10 +20,11 @@ void script_look(struct resource *resource);
 extern const struct resource_part script_parts[];
 
 /* Of struct resource_ops; a kind adds its dialect and its check. */
-#define SCRIPT_OPS                                                                                 \
-	.open = script_open, .close = script_close, .adopt = script_adopt,                         \
-	.continues = script_continues, .start = script_start, .stop = script_stop,                 \
+#define SCRIPT_OPS_ONCE_STARTED                                                                    \
+	.adopt = script_adopt, .continues = script_continues, .stop = script_stop,                 \
 	.kill = script_kill, .look = script_look, .parts = script_parts
+#define SCRIPT_OPS                                                                                 \
+	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 
 /* Runs the `stop` of one that an earlier life of the daemon left, for as long as its stop_timeout,
  * and reads what it says in the dialect of that time. On failure it may still be up. */

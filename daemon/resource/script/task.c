@@ -125,10 +125,10 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 	if (can_be_killed(config, moment))
 		memcpy(leftover.child.group, config->unit, sizeof leftover.child.group);
 	leftover.stop = config->stop;
-	leftover.stop_timeout = config->stop_timeout;
+	leftover.stop_timeout = resource_times(resource).stop;
 	(void)snprintf(leftover.type, sizeof leftover.type, "%s", type_word(config->type));
 	leftover.status = config->status;
-	leftover.status_timeout = config->status_timeout;
+	leftover.status_timeout = resource_times(resource).status;
 	memcpy(leftover.user, config->user, sizeof leftover.user);
 	leftover.environment = config->environment;
 	leftover.parameters = config->parameters;

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Advice is kept within bounds: it is the text of a foreign program.
+ */
+#include "config/times.h"
+
+#include <stddef.h>
+
+enum {
+	FALLBACK_TIMEOUT_MS = 60 * 1000,
+	FALLBACK_INTERVAL_MS = 10 * 1000,
+	/* The narrowest bounds that the keys have. */
+	ADVICE_MS_MIN = 100,
+	ADVICE_MS_MAX = 3600 * 1000,
+};
+
+static struct span choose(struct span set, struct span advised, int64_t fallback_ms)
+{
+	if (set.ns > 0)
+		return set;
+	if (advised.ns < span_ms(ADVICE_MS_MIN).ns)
+		return span_ms(fallback_ms);
+	return advised.ns < span_ms(ADVICE_MS_MAX).ns ? advised : span_ms(ADVICE_MS_MAX);
+}
+
+struct action_times times_of(const struct config_resource *resource,
+                             const struct action_times *advised)
+{
+	const struct action_times advice = advised != NULL ? *advised : (struct action_times){0};
+	return (struct action_times){
+	    .start = choose(resource->start_timeout, advice.start, FALLBACK_TIMEOUT_MS),
+	    .stop = choose(resource->stop_timeout, advice.stop, FALLBACK_TIMEOUT_MS),
+	    .status = choose(resource->status_timeout, advice.status, FALLBACK_TIMEOUT_MS),
+	    .interval = choose(resource->status_interval, advice.interval, FALLBACK_INTERVAL_MS),
+	};
+}
+
+bool times_are_set(const struct config_resource *resource)
+{
+	return resource->start_timeout.ns > 0 && resource->stop_timeout.ns > 0 &&
+	       resource->status_timeout.ns > 0 && resource->status_interval.ns > 0;
+}
