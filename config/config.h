@@ -67,6 +67,7 @@ struct config_resource {
 	struct span start_timeout, stop_timeout; /* 0: as advised, see times.h */
 	uint8_t restarts;                        /* restart = 3/15m: at most 3 in place ... */
 	struct span restart_window;              /* ... within 15 minutes, then the role moves */
+	struct span probe_delay;                 /* from its start to the first run */
 	struct span probe_interval;
 	struct span probe_timeout;       /* 0: not set, see probe_time_limit */
 	char probe_user[NAME_BYTES];     /* "": see account_of_probe */
@@ -98,9 +99,10 @@ struct config_resource {
 	char directory[CONFIG_PATH_BYTES];           /* "": / */
 	struct command environment;                  /* "NAME=value" each, for all its commands */
 	char stop_signal[CONFIG_SIGNAL_BYTES];       /* process: "": TERM */
-	uint64_t memory_max; /* process: bytes; 0: no limit, as for the next */
-	uint16_t tasks_max;  /* processes and threads */
-	bool tells_ready;    /* process: it is up when it says so, not when it runs */
+	uint64_t memory_max;     /* process: bytes; 0: no limit, as for the next */
+	uint16_t tasks_max;      /* processes and threads */
+	bool tells_ready;        /* process: it is up when it says so, not when it runs */
+	struct span ready_delay; /* process: it is up only so much later */
 
 	/* ocf */
 	char agent[CONFIG_AGENT_BYTES];

@@ -269,12 +269,18 @@ static const struct rule rules[] = {
               {SECTION_CLUSTER, "timing"}},
      .sentence = "with probe_lease = yes, a probe_interval of {x} is too long for a lease of {y}; "
                  "at most {z} is possible"},
-    {RULE_ERROR, probes_rise_too_late, .a = RESOURCE,
+    {RULE_ERROR, probe_outlasts_lease, .a = RESOURCE,
+     .keys = {{SECTION_RESOURCE, "probe_timeout"},
+              {SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "timing"}},
+     .sentence = "with probe_lease = yes, probe_timeout ({x}) and probe_interval ({y}) together "
+                 "must be shorter than the lease ({z})"},
+    {RULE_ERROR, start_is_too_slow, .a = RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_rise"},
               {SECTION_RESOURCE, "probe_interval"},
               {SECTION_RESOURCE, "start_timeout"}},
-     .sentence = "{a} can never start: probe_rise = {x} takes at least {y}, and the start_timeout "
-                 "is {z}"},
+     .sentence = "{a} can never start: ready_delay, probe_delay and probe_rise add up to {x}, and "
+                 "the start_timeout is {y}"},
     {RULE_ERROR, match_has_no_subject, .a = MATCH, .keys = MATCH_SUBJECTS,
      .sentence = "{a} compares nothing; expected one of file, glob, command, version, certificate, "
                  "registry and service_account"},

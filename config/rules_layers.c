@@ -109,17 +109,31 @@ bool probes_are_too_slow(const struct subject *on, struct evidence *evidence)
 	       span_times(resource->probe_interval, LEASE_PROBES).ns > lease.ns;
 }
 
-/* Between two successes lies an interval; the first may come at once. */
-bool probes_rise_too_late(const struct subject *on, struct evidence *evidence)
+/* Else an answer that is in time for its probe comes too late for the lease. The default is no
+ * longer than the interval. */
+bool probe_outlasts_lease(const struct subject *on, struct evidence *evidence)
+{
+	const struct config_resource *resource = &on->draft->config->resources[on->a->index];
+	const struct span lease = on->draft->config->setup.timing.lease;
+	note_span(evidence, 'x', resource->probe_timeout);
+	note_span(evidence, 'y', resource->probe_interval);
+	note_span(evidence, 'z', lease);
+	return resource->probe_lease && resource->probe_timeout.ns > 0 &&
+	       span_plus(resource->probe_interval, resource->probe_timeout).ns >= lease.ns;
+}
+
+/* Between two successes lies an interval; the first may come right after the delays. */
+bool start_is_too_slow(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
 	const struct config_resource *resource = &config->resources[on->a->index];
-	const struct span least = span_times(resource->probe_interval, resource->probe_rise - 1);
-	note_number(evidence, 'x', (unsigned)resource->probe_rise);
-	note_span(evidence, 'y', least);
-	note_span(evidence, 'z', resource->start_timeout);
-	return resource->start_timeout.ns > 0 && least.ns >= resource->start_timeout.ns &&
-	       probe_next(config, on->a->index, NULL) != NULL;
+	struct span least = resource->ready_delay;
+	if (probe_next(config, on->a->index, NULL) != NULL)
+		least = span_plus(span_plus(least, resource->probe_delay),
+		                  span_times(resource->probe_interval, resource->probe_rise - 1));
+	note_span(evidence, 'x', least);
+	note_span(evidence, 'y', resource->start_timeout);
+	return resource->start_timeout.ns > 0 && least.ns >= resource->start_timeout.ns;
 }
 
 bool resource_is_unlisted(const struct subject *on, struct evidence *evidence)

@@ -15,7 +15,8 @@ bool fence_is_unused(const struct subject *on, struct evidence *evidence);
 /* Of a resource. */
 bool lease_has_no_probe(const struct subject *on, struct evidence *evidence);
 bool probes_are_too_slow(const struct subject *on, struct evidence *evidence);
-bool probes_rise_too_late(const struct subject *on, struct evidence *evidence);
+bool probe_outlasts_lease(const struct subject *on, struct evidence *evidence);
+bool start_is_too_slow(const struct subject *on, struct evidence *evidence);
 bool resource_is_unlisted(const struct subject *on, struct evidence *evidence);
 /* Of a role. */
 bool fence_is_missing(const struct subject *on, struct evidence *evidence);

@@ -35,6 +35,7 @@ static const struct type types[RESOURCE_TYPES] = {
                                    {"environment", OPTIONAL},
                                    {"stop_signal", OPTIONAL},
                                    {"ready", OPTIONAL},
+                                   {"ready_delay", OPTIONAL},
                                    {"memory_max", OPTIONAL},
                                    {"tasks_max", OPTIONAL}}},
     [RESOURCE_SCRIPT] = {.word = "script",

@@ -139,9 +139,12 @@ static void on_timer(void *context)
 
 void probe_run_begin(struct probe_run *run, bool is_up)
 {
-	run->is_on = run->is_due = run->has_answered = true;
+	const struct span delay =
+	    is_up ? (struct span){0} : run->options.resource->config->probe_delay;
+	run->is_on = run->has_answered = true;
+	run->is_due = delay.ns == 0;
 	run->pause = is_up ? interval_of(run) : FIRST_PAUSE;
-	timer_set(run->timer, run->task == NULL ? (struct span){0} : interval_of(run));
+	timer_set(run->timer, run->task != NULL && run->is_due ? interval_of(run) : delay);
 }
 
 bool probe_run_end(struct probe_run *run)

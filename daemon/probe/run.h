@@ -47,9 +47,9 @@ struct probe_run *probe_run_open(const struct probe_run_options *options);
 /* What runs is left to the next life of the daemon, which ends it. Accepts NULL. */
 void probe_run_close(struct probe_run *run);
 
-/* From now on. `is_up`: it answered until now; else failures are expected at first, as a program
- * needs a moment before it answers, and the next tries come soon, each twice as late as the one
- * before it, up to the interval. */
+/* From now on. `is_up`: it answered until now; else the first run waits for probe_delay, failures
+ * are expected at first, as a program needs a moment before it answers, and the next tries come
+ * soon, each twice as late as the one before it, up to the interval. */
 void probe_run_begin(struct probe_run *run, bool is_up);
 /* Not any more; what runs is killed. False: nothing is left, and `gone` is not called. */
 bool probe_run_end(struct probe_run *run);

@@ -342,9 +342,24 @@ START_TEST(a_file_and_a_port_are_asked_without_a_command)
 }
 END_TEST
 
+START_TEST(the_first_run_waits_for_the_delay)
+{
+	struct stage *stage = stage_new();
+	web(stage, "/bin/sleep 60", "exec /bin/sh -c 'echo $$ >pid'")->probe_delay = span_ms(400);
+	stage_open(stage);
+	const uint64_t began = uv_hrtime();
+	runner_start(stage->runner, 0, 1);
+	stage_until(stage, wrote_pid, "the probe runs");
+	ck_assert_int_ge((int64_t)(uv_hrtime() - began), span_ms(390).ns);
+	stage_release(stage, 0, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 int main(int argc, char **argv)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    the_first_run_waits_for_the_delay,
 	    a_start_is_complete_when_the_probe_has_succeeded,
 	    a_start_without_an_answer_fails_and_says_what_was_missing,
 	    a_resource_that_does_not_answer_any_more_is_restarted_in_place,

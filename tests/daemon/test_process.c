@@ -311,9 +311,27 @@ START_TEST(a_process_cannot_start_more_processes_than_its_limit)
 }
 END_TEST
 
+START_TEST(it_is_up_only_if_it_outlives_its_delay)
+{
+	struct stage *stage = stage_new();
+	stage_process(stage, 0, "db", "/bin/sleep 60")->ready_delay = span_ms(300);
+	stage_process(stage, 1, "brief", "/bin/sleep 0.1")->ready_delay = span_ms(1900);
+	stage_open(stage);
+	const uint64_t began = uv_hrtime();
+	stage_start(stage, 0, 1);
+	ck_assert_int_ge((int64_t)(uv_hrtime() - began), span_ms(290).ns);
+	stage_start_fails(stage, 1, 1);
+	ck_assert_uint_eq(stage->roles[1].started, 0);
+	stage_release(stage, 0, 1, false);
+	stage_release(stage, 1, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 int main(int argc, char **argv)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    it_is_up_only_if_it_outlives_its_delay,
 	    it_is_up_when_it_says_so,
 	    a_process_that_never_says_so_did_not_start_in_time,
 	    a_process_that_it_started_may_say_so,

@@ -19,13 +19,15 @@
 #include "daemon/resource/process/says.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/task.h"
+#include "daemon/resource/timers.h"
 
 struct process {
 	struct resource *resource;
 	struct task *task; /* owned; NULL: nothing is left of it */
 	struct user user;
 	bool has_user;
-	bool is_up;
+	bool is_ready;
+	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
 	bool is_leaving;
 	struct readiness *readiness; /* owned; NULL: nobody listens to it */
 	struct says says;
@@ -33,13 +35,24 @@ struct process {
 
 /* --- whether it is up */
 
-static void come_up(struct process *process)
+static void come_up(void *context)
 {
-	if (process->is_up || process->is_leaving)
+	struct process *process = context;
+	if (process->is_leaving)
 		return;
-	process->is_up = true;
 	run_tracking_mark_up(process->resource, "process");
 	resource_report(process->resource, REPORT_UP);
+}
+
+static void become_ready(struct process *process)
+{
+	if (process->is_ready || task_has_ended(process->task))
+		return;
+	process->is_ready = true;
+	if (process->delay != NULL)
+		timer_set(process->delay, process->resource->config->ready_delay);
+	else
+		come_up(process);
 }
 
 static void put_behind_gate(struct process *process)
@@ -55,7 +68,7 @@ static void on_began(void *context)
 	struct process *process = context;
 	put_behind_gate(process);
 	if (!process->resource->config->tells_ready)
-		come_up(process);
+		become_ready(process);
 }
 
 static void refuse_message(const struct process *process, int64_t pid)
@@ -77,7 +90,7 @@ static void on_heard(void *context, int64_t pid, const char *text)
 	says_hear(&process->says, text);
 	says_text(&process->says, process->resource->says);
 	if (process->says.phase == SAYS_READY)
-		come_up(process);
+		become_ready(process);
 }
 
 static enum code listen_to(struct process *process, struct error *error)
@@ -114,6 +127,8 @@ static void on_ended(void *context, const char *problem)
 {
 	struct process *process = context;
 	process->resource->pid = 0;
+	if (process->delay != NULL)
+		timer_stop(process->delay);
 	if (!process->is_leaving)
 		resource_report_problem(process->resource, REPORT_FAILED, "%s",
 		                        problem == NULL ? "exited with status 0" : problem);
@@ -186,7 +201,7 @@ static void process_start(struct resource *resource)
 {
 	struct process *process = resource->kind;
 	struct error error;
-	process->is_up = process->is_leaving = false;
+	process->is_ready = process->is_leaving = false;
 	if (!resource_may_act(resource)) {
 		resource_report(resource, REPORT_REFUSED);
 	} else if (run(process, &error) != CODE_OK) {
@@ -204,7 +219,7 @@ static const char *objection(const struct config_resource *config, const struct 
 {
 	if (record->digest != digest_program(config))
 		return "its configuration has changed";
-	if (config->tells_ready && record->is_up == 0)
+	if ((config->tells_ready || config->ready_delay.ns > 0) && record->is_up == 0)
 		return "it was not ready yet";
 	return NULL;
 }
@@ -242,7 +257,7 @@ static enum code process_adopt(struct resource *resource, enum group_found *foun
 	if (code != CODE_OK)
 		return code;
 	const char *why = objection(resource->config, &record);
-	process->is_up = why == NULL;
+	process->is_ready = why == NULL;
 	process->is_leaving = why != NULL;
 	resource->pid = task_pid(process->task);
 	put_behind_gate(process);
@@ -290,6 +305,7 @@ static void process_close(struct resource *resource)
 	struct process *process = resource->kind;
 	task_close(process->task);
 	readiness_close(process->readiness);
+	timer_close(process->delay);
 	free(process);
 }
 
@@ -301,7 +317,13 @@ static enum code process_open(struct resource *resource, struct error *error)
 	process->resource = resource;
 	resource->kind = process;
 	task_user(resource, &process->user, &process->has_user);
-	return CODE_OK;
+	if (resource->config->ready_delay.ns == 0)
+		return CODE_OK;
+	process->delay = timer_open(resource->site->loop, come_up, process);
+	if (process->delay != NULL)
+		return CODE_OK;
+	free(process);
+	return error_set(error, CODE_SYSTEM, "out of memory");
 }
 
 /* One that the configuration names otherwise now is taken over, too, to be stopped in order. */
