@@ -129,7 +129,8 @@ struct config_role {
 	uint8_t resource_count;
 	uint8_t resources[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, started in this order */
 	struct command notify;                        /* in place of that of the cluster */
-	uint16_t optional; /* bit i: the failure of resources[i] is none of this role */
+	uint16_t optional;       /* bit i: the failure of resources[i] is none of this role */
+	struct span notify_wait; /* 0: that of the cluster */
 };
 static_assert(CONFIG_ROLE_RESOURCES_MAX <= 16, "a set of them fits `optional`");
 
@@ -200,6 +201,7 @@ struct config {
 	struct command notify;         /* is run for each event that people are to know of */
 	char notify_user[NAME_BYTES];  /* as whom; "": as the daemon */
 	struct span notify_timeout;    /* it is killed after this */
+	struct span notify_wait;       /* see hook.h; 0: it is no hook */
 	bool recording;                /* of what enters the member, for `replay` */
 	enum config_escalate escalate; /* what is done when a release does not succeed in time */
 	struct span clock_warn; /* 0: CLOCK_WARN_MS; how far a wall clock may be off, as the next */

@@ -24,6 +24,7 @@ config_sources = files(
   'findings.c',
   'fit.c',
   'format.c',
+  'hook.c',
   'interpreter.c',
   'lines.c',
   'local.c',

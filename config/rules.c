@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/constraints.h"
+#include "config/hook.h"
 #include "config/match.h"
 #include "config/needs.h"
 #include "config/print.h"
@@ -259,6 +260,9 @@ static const struct rule rules[] = {
     {RULE_ERROR, needs_are_impossible, .a = ROLE,
      .keys = {{SECTION_ROLE, "resources"}, {SECTION_RESOURCE, "needs"}},
      .sentence = "in {a}, '{x}' needs '{y}', {z}"},
+    {RULE_ERROR, hook_is_missing, .a = ROLE,
+     .keys = {{SECTION_ROLE, "notify_wait"}, {SECTION_ROLE, "notify"}, {SECTION_CLUSTER, "notify"}},
+     .sentence = "{a} has notify_wait, but no command to wait for; set notify"},
     {RULE_ERROR, lease_has_no_probe, .a = RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_lease"}, {SECTION_RESOURCE, "probe"}},
      .sentence = "{a} has probe_lease = yes, but no probe"},

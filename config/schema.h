@@ -105,7 +105,7 @@ struct row {
 };
 
 /* Row `index` of all, in the order in which they are printed. */
-enum { ROWS = 114 };
+enum { ROWS = 116 };
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
 

@@ -60,6 +60,14 @@ enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *
 	return clean_child(&quiet, leftover, error);
 }
 
+/* Neither is adopted, for its exit status would be lost: it is run again. */
+const struct resource_part hook_parts[] = {
+    {"before-start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true,
+     .end = clean_child},
+    {"after-stop", .has_output = true, .end = clean_child},
+    {.what = NULL},
+};
+
 /* Another id proves no other boot: in a container, the sandbox of the daemon shows that of the
  * host, and a shell that of the container (seen with systemd 252). */
 static bool is_of_this_boot(const struct cleaning *cleaning, const struct leftover *leftover)
@@ -140,6 +148,8 @@ static const struct resource_part *part_of(const char *name, const struct leftov
 	if (!is_of_known_type(leftover))
 		return NULL;
 	const struct resource_part *part = part_among(probe_parts, name, leftover);
+	if (part == NULL)
+		part = part_among(hook_parts, name, leftover);
 	for (enum resource_type i = 0; part == NULL && i < RESOURCE_TYPES; i++)
 		part = part_among(resource_kind(i)->parts, name, leftover);
 	return part;

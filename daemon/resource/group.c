@@ -279,7 +279,7 @@ static void settle_down(struct group *group)
 
 static void settle(struct group *group)
 {
-	if (group->phase == GROUP_STARTING || group->phase == GROUP_UP)
+	if ((group->phase == GROUP_STARTING && !group->is_held) || group->phase == GROUP_UP)
 		settle_up(group);
 	else if (group->phase == GROUP_STOPPING || group->phase == GROUP_FORCING)
 		settle_down(group);

@@ -64,6 +64,7 @@ struct group {
 	uint64_t release_epoch;
 	struct span limit;  /* of a forced release */
 	struct instant now; /* of the call under way */
+	bool is_held; /* by the caller: nothing starts until it clears this and calls group_tick */
 	uint8_t count;
 	struct group_slot slots[GROUP_SLOTS_MAX];
 	uint8_t act_count;

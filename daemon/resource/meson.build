@@ -7,6 +7,8 @@ resource_sources = files(
   'foresee.c',
   'group.c',
   'group_slot.c',
+  'hook.c',
+  'hook_debt.c',
   'kinds.c',
   'maintenance.c',
   'output_lines.c',

@@ -125,6 +125,8 @@ struct resource_part {
 
 /* Of probes, which resources of every kind can have. */
 extern const struct resource_part probe_parts[];
+/* Of the hook of a role (hook.h): `before-start` and `after-stop`, in this order. */
+extern const struct resource_part hook_parts[];
 
 /*
  * All but `sweep` and `check` are called from the loop and do not block. None of them is called

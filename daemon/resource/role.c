@@ -257,6 +257,9 @@ void role_start(struct role *role, uint64_t epoch)
 	memset(role->is_spared, 0, sizeof role->is_spared);
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->resources[i].proven_at = INSTANT_NEVER;
+	role->group.is_held = role->hook != NULL;
+	if (role->hook != NULL)
+		hook_start(role->hook, epoch, role->occasion);
 	group_start(&role->group, epoch, platform_now());
 	role_carry_out(role);
 }
@@ -265,6 +268,7 @@ void role_start(struct role *role, uint64_t epoch)
 enum code role_adopt(struct role *role, uint64_t epoch, struct error *error)
 {
 	enum group_found found[GROUP_SLOTS_MAX] = {FOUND_NOTHING};
+	bool has_begun = false;
 	/* What is missing is started again; who owned the role before is not known any more. */
 	role->occasion = (struct occasion){"restart", ""};
 	for (uint8_t i = 0; i < role->group.count; i++) {
@@ -276,7 +280,11 @@ enum code role_adopt(struct role *role, uint64_t epoch, struct error *error)
 		if (code != CODE_OK)
 			return error_wrap(error, "continuing with resource %s",
 			                  resource->config->name);
+		/* What it shares or follows has no parts, and may be up without it. */
+		has_begun |= found[i] != FOUND_NOTHING && resource->ops->parts->what != NULL;
 	}
+	role->group.is_held =
+	    role->hook != NULL && hook_adopt(role->hook, epoch, role->occasion, has_begun);
 	group_adopt(&role->group, epoch, found, platform_now());
 	role->is_dropping = true;
 	role_carry_out(role);
@@ -287,6 +295,8 @@ void role_release(struct role *role, uint64_t epoch, bool forced, struct span li
 {
 	role->untold.started = role->untold.failed = role->untold.dropped = false;
 	role->is_dropping = false;
+	if (role->hook != NULL)
+		hook_release(role->hook, role->occasion, forced);
 	group_release(&role->group, epoch, forced, limit, platform_now());
 	role_carry_out(role);
 }
@@ -372,12 +382,16 @@ enum code role_open(struct role *role, struct role_site *site, uint8_t index, st
 			return code;
 		}
 	}
-	return CODE_OK;
+	enum code code = role_open_hook(role, error);
+	if (code != CODE_OK)
+		role_close(role);
+	return code;
 }
 
 void role_close(struct role *role)
 {
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->resources[i].ops->close(&role->resources[i]);
+	hook_close(role->hook);
 	timer_close(role->alarm);
 }

@@ -94,11 +94,45 @@ static void act_failed(struct role *role, const struct group_act *act)
 	role->site->tell_soon(role->site);
 }
 
+static void on_released(void *context)
+{
+	struct role *role = context;
+	role->untold.released = true;
+	role->site->tell_soon(role->site);
+}
+
 static void act_released(struct role *role, const struct group_act *act)
 {
-	role->untold.released = true;
 	role->untold.epoch = act->epoch;
-	role->site->tell_soon(role->site);
+	if (role->hook != NULL)
+		hook_down(role->hook);
+	else
+		on_released(role);
+}
+
+static void on_prepared(void *context, const char *problem)
+{
+	struct role *role = context;
+	if (problem != NULL) {
+		snprintf(role->untold.why, sizeof role->untold.why, "hook before-start: %s",
+		         problem);
+		role->untold.failed = true;
+		role->site->tell_soon(role->site);
+		return;
+	}
+	role->group.is_held = false;
+	group_tick(&role->group, platform_now());
+	role_carry_out(role);
+}
+
+enum code role_open_hook(struct role *role, struct error *error)
+{
+	const struct hook_options options = {.site = &role->site->resources,
+	                                     .context = role,
+	                                     .role = role->index,
+	                                     .prepared = on_prepared,
+	                                     .released = on_released};
+	return hook_open(&role->hook, &options, error);
 }
 
 void role_set_alarm(struct role *role)

@@ -16,3 +16,5 @@ bool role_is_maintained(const struct role *role, uint8_t scope);
 void role_carry_out(struct role *role);
 /* For the next time at which the group, or a maintenance, wants to be woken. */
 void role_set_alarm(struct role *role);
+/* Its hook, if it has one, which holds up starts and releases. */
+enum code role_open_hook(struct role *role, struct error *error);

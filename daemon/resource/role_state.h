@@ -9,6 +9,7 @@
 
 #include "config/config.h"
 #include "daemon/resource/group.h"
+#include "daemon/resource/hook.h"
 #include "daemon/resource/maintenance.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/runner_hooks.h"
@@ -39,6 +40,7 @@ struct role {
 	struct group group;
 	struct resource resources[CONFIG_ROLE_RESOURCES_MAX];
 	struct timer *alarm; /* owned */
+	struct hook *hook;   /* owned; NULL: it has none */
 	struct untold untold;
 	struct occasion occasion; /* of the last start or release */
 	struct maintenance maintenance[MAINTENANCE_SCOPES];

@@ -12,7 +12,7 @@
 #include "daemon/resource/record_text.h"
 #include "proto/error.h"
 
-enum { LEFTOVER_NAME_BYTES = NAME_BYTES + 16 };
+enum { LEFTOVER_NAME_BYTES = NAME_BYTES + 24 };
 
 /* The record of `what` ("process", "start", ...) of a resource; replaces the one before. */
 enum code leftover_write(const char *run_dir, const char *what, const struct leftover *leftover,

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/hook.h"
 #include "config/type.h"
 #include "daemon/resource/role.h"
 #include "daemon/resource/shared.h"
@@ -116,7 +117,7 @@ unsigned runner_announce(struct runner *runner, uint8_t role)
 struct role_times runner_times(const struct runner *runner, uint8_t role)
 {
 	const struct config *config = runner->site.config;
-	struct role_times all = {0};
+	struct role_times all = {hook_limit(config, role), hook_limit(config, role)};
 	assert(role < runner->role_count);
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
 		const struct action_times times =

@@ -29,7 +29,7 @@ struct task_environment {
 	size_t length;
 };
 
-/* `event`: "start", "stop", "status" or "probe". `user`: whose rights it has;
+/* `event`: "start", "stop", "status", "probe", or that of a hook. `user`: whose rights it has;
  * NULL: not known, nothing is said of it. The words borrow from the resource's configuration and
  * from *environment, which must not move. */
 void task_environment_fill(struct task_environment *environment, const struct resource *resource,

@@ -70,6 +70,7 @@ daemon_tests = [
   'config_versions',
   'run_records',
   'address_lifetime',
+  'hook',
   'log',
   'shared',
   'shared_memory',

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The hook of one role (config/hook.h): runs for `before-start` and `after-stop`, never twice at a
+ * time, and follows each of the former with the latter, also over a restart of the daemon. Knows no
+ * resource of the role.
+ *
+ * `before-start` acts as the owner: it needs the lease, the guard kills it when that expires, and a
+ * release waits until it is gone. `after-stop` is no part of what must be down: only an orderly
+ * release waits for it, and only for its time.
+ */
+#pragma once
+
+#include "daemon/resource/resource.h"
+
+struct hook;
+
+struct hook_options {
+	const struct resource_site *site; /* borrowed until hook_close, as is the next */
+	void *context;
+	uint8_t role;
+	/* Answers hook_start, from the loop. `problem` NULL: the resources may start. */
+	void (*prepared)(void *context, const char *problem);
+	/* Answers hook_down, also from inside it. */
+	void (*released)(void *context);
+};
+
+/* *hook stays NULL if the role has none. Runs an `after-stop` that an earlier life of the daemon
+ * owes, unless hook_adopt follows before the loop runs. */
+enum code hook_open(struct hook **hook, const struct hook_options *options, struct error *error);
+/* Kills what runs; the next life repeats it. Accepts NULL. */
+void hook_close(struct hook *hook);
+
+/* The role is to start. */
+void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion);
+/* The role goes on from an earlier life; `has_begun`: something of it was started. True: as
+ * hook_start. False: `before-start` is over, and there is no answer. */
+bool hook_adopt(struct hook *hook, uint64_t epoch, struct occasion occasion, bool has_begun);
+/* A release begins, or becomes a forced one. hook_start is not answered any more. */
+void hook_release(struct hook *hook, struct occasion occasion, bool forced);
+/* All resources are down. */
+void hook_down(struct hook *hook);
