@@ -141,17 +141,24 @@ static void add_strays(cJSON *problems, const struct status_sources *from)
 	}
 }
 
-static void warn_of_notices(cJSON *warnings, const struct status_sources *from)
+static void warn_of_notices(const struct status_verdict *verdict, const struct status_sources *from)
 {
-	const char *why;
-	const unsigned count = notifier_waiting(from->notifier, &why);
+	const struct notifier_backlog backlog = notifier_backlog(from->notifier);
 	char sentence[SENTENCE_BYTES];
 
-	if (why[0] == '\0')
-		return;
-	(void)snprintf(sentence, sizeof sentence, "notifications: %u wait, because the command %s",
-	               count, why);
-	json_sentence(warnings, sentence);
+	if (backlog.why[0] != '\0' || backlog.is_half_full) {
+		(void)snprintf(sentence, sizeof sentence,
+		               "notifications: %u wait, because the command %s", backlog.count,
+		               backlog.why[0] != '\0' ? backlog.why : "does not keep up");
+		json_sentence(backlog.is_half_full ? verdict->problems : verdict->warnings,
+		              sentence);
+	}
+	if (backlog.lost > 0) {
+		(void)snprintf(sentence, sizeof sentence,
+		               "notifications: the queue was full; events dropped: %u",
+		               backlog.lost);
+		json_sentence(verdict->problems, sentence);
+	}
 }
 
 static void add_findings(const struct status_verdict *verdict, const struct self_check_list *found)
@@ -182,6 +189,6 @@ void status_host(cJSON *json, const struct status_verdict *verdict,
 	add_strays(verdict->problems, from);
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);
-	warn_of_notices(warnings, from);
+	warn_of_notices(verdict, from);
 	add_findings(verdict, &from->self_check->told);
 }

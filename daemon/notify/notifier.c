@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The queue in memory is what counts; its file follows, written whole by another thread, because a
- * disk may hang.
+ * The oldest notice leaves the queue when its command has succeeded, or the queue is full.
  */
 #include "daemon/notify/notifier.h"
 
-#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/file.h"
-#include "daemon/notify/notice.h"
+#include "daemon/notify/spool.h"
 #include "daemon/platform/platform.h"
 #include "daemon/program.h"
 #include "daemon/resource/account.h"
@@ -20,7 +17,6 @@
 #include "daemon/resource/timers.h"
 
 enum {
-	FILE_BYTES = NOTICES_MAX * (NOTICE_BYTES + 1) + 1,
 	WHY_BYTES = 200,
 	REASON_LENGTH = 130,
 	PATH_VARIABLE_BYTES = 96,
@@ -29,17 +25,15 @@ enum {
 	RUN_AFTER_MS = 50,
 };
 
-static const char FILE_NAME[] = "notices";
 static const struct span RETRY_FIRST = {1000000000LL}, RETRY_MAX = {300 * 1000000000LL};
 
 struct notifier {
 	struct notifier_settings settings;
-	char path[FILE_PATH_BYTES];
 	struct notice_past past;
-	struct notice notices[NOTICES_MAX]; /* a ring */
-	unsigned first, count;
-	bool is_first_told; /* its command runs or has run */
-	bool has_dropped;   /* since a command last succeeded */
+	struct spool *spool;        /* owned */
+	struct notice_queue *queue; /* borrowed from it */
+	bool is_first_told;         /* its command runs or has run */
+	unsigned lost;              /* since the queue was last empty */
 
 	struct user user; /* as whom commands run */
 	bool has_user;    /* false: as this process */
@@ -52,15 +46,6 @@ struct notifier {
 	struct output_lines lines;
 	char last_line[WHY_BYTES];
 	char why[WHY_BYTES]; /* of the last failure; "": the last try succeeded */
-
-	uv_work_t work;
-	bool is_writing; /* `work` is with its thread, which alone uses the last four */
-	bool is_behind;  /* the file is not as the queue is */
-	bool is_closed;  /* freed when the thread is done */
-	char *bytes;     /* owned */
-	size_t length;
-	enum code written;
-	struct error error;
 };
 
 static struct log *log_of(const struct notifier *notifier)
@@ -68,103 +53,44 @@ static struct log *log_of(const struct notifier *notifier)
 	return notifier->settings.log;
 }
 
-/* The file. */
-
-static void encode(struct notifier *notifier)
-{
-	notifier->length = 0;
-	for (unsigned i = 0; i < notifier->count; i++) {
-		const char *lines = notifier->notices[(notifier->first + i) % NOTICES_MAX].lines;
-		const size_t length = strlen(lines);
-		memcpy(notifier->bytes + notifier->length, lines, length);
-		notifier->length += length;
-		notifier->bytes[notifier->length++] = '\n';
-	}
-}
-
-static void write_file(uv_work_t *work)
-{
-	struct notifier *notifier = work->data;
-	notifier->written = file_replace(notifier->path, (const uint8_t *)notifier->bytes,
-	                                 notifier->length, &notifier->error);
-}
-
-static void free_notifier(struct notifier *notifier)
-{
-	free(notifier->bytes);
-	free(notifier);
-}
-
-static void follow(struct notifier *notifier);
-
-static void file_written(uv_work_t *work, int status)
-{
-	struct notifier *notifier = work->data;
-	(void)status; /* it is never cancelled */
-	notifier->is_writing = false;
-	/* The next notice has it written again. */
-	if (notifier->written != CODE_OK)
-		log_write(log_of(notifier), LEVEL_WARNING, "notifications: %s",
-		          notifier->error.text);
-	follow(notifier);
-}
-
-/* Has the file written if it is behind; one write at a time, each of the whole queue. */
-static void follow(struct notifier *notifier)
-{
-	if (notifier->is_writing)
-		return;
-	if (!notifier->is_behind) {
-		if (notifier->is_closed)
-			free_notifier(notifier);
-		return;
-	}
-	notifier->is_behind = false;
-	notifier->is_writing = true;
-	encode(notifier);
-	int failed =
-	    uv_queue_work(notifier->settings.loop, &notifier->work, write_file, file_written);
-	assert(failed == 0);
-}
-
 /* The queue. */
 
 static void drop_first(struct notifier *notifier)
 {
-	notifier->first = (notifier->first + 1) % NOTICES_MAX;
-	notifier->count--;
-	notifier->is_behind = true;
+	notice_queue_drop(notifier->queue);
+	notifier->is_first_told = false;
+}
+
+static void count_loss(struct notifier *notifier)
+{
+	if (notifier->lost++ == 0)
+		log_write(log_of(notifier), LEVEL_ERROR,
+		          "notifications: the queue is full with %u events: dropping the oldest; "
+		          "repair the command of notify",
+		          notifier->queue->count);
 }
 
 static void add(struct notifier *notifier, const struct notice *notice)
 {
-	if (notifier->count == NOTICES_MAX) {
-		if (!notifier->has_dropped)
-			log_write(log_of(notifier), LEVEL_ERROR,
-			          "notifications: more than %d wait: dropping the oldest ones",
-			          NOTICES_MAX);
-		notifier->has_dropped = true;
-		/* The first one may be with its command now. */
+	while (!notice_queue_fits(notifier->queue, notice)) {
+		count_loss(notifier);
 		drop_first(notifier);
-		notifier->is_first_told = false;
 	}
-	notifier->notices[(notifier->first + notifier->count++) % NOTICES_MAX] = *notice;
-	notifier->is_behind = true;
+	if (!notice_queue_add(notifier->queue, notice))
+		count_loss(notifier);
+	spool_save(notifier->spool);
 }
 
-static void read_file(struct notifier *notifier)
+static void finish_first(struct notifier *notifier)
 {
-	struct error error;
-	struct notice notice;
-	size_t length = 0;
-	enum code code = file_read_own(notifier->path, (uint8_t *)notifier->bytes, FILE_BYTES - 1,
-	                               &length, &error);
-	if (code != CODE_OK && code != CODE_NOT_FOUND)
-		log_write(log_of(notifier), LEVEL_WARNING, "notifications: %s", error.text);
-	notifier->bytes[code == CODE_OK ? length : 0] = '\0';
-	for (const char *at = notifier->bytes; (at = notice_read(at, &notice)) != NULL;)
-		add(notifier, &notice);
-	notifier->is_behind = false;
+	drop_first(notifier);
+	spool_save(notifier->spool);
+	if (notifier->queue->count > 0 || notifier->lost == 0)
+		return;
+	log_write(log_of(notifier), LEVEL_ERROR,
+	          "notifications: the queue is empty again; %u events were dropped",
+	          notifier->lost);
+	notifier->lost = 0;
 }
 
 /* The command. */
@@ -205,12 +131,9 @@ static void succeed(struct notifier *notifier)
 	if (notifier->why[0] != '\0')
 		log_write(log_of(notifier), LEVEL_INFO, "notifications: the command works again");
 	notifier->why[0] = '\0';
-	notifier->has_dropped = false;
 	notifier->delay = (struct span){0};
 	if (notifier->is_first_told)
-		drop_first(notifier);
-	notifier->is_first_told = false;
-	follow(notifier);
+		finish_first(notifier);
 	run_next(notifier);
 }
 
@@ -253,9 +176,8 @@ static void on_limit(void *context)
 }
 
 static enum code start(struct notifier *notifier, const struct command *command,
-                       struct error *error)
+                       const struct notice *notice, struct error *error)
 {
-	const struct notice *notice = &notifier->notices[notifier->first];
 	struct notice scratch;
 	const char *words[NOTICE_WORDS_MAX + 2];
 	char path[PATH_VARIABLE_BYTES];
@@ -282,16 +204,17 @@ static enum code start(struct notifier *notifier, const struct command *command,
 static void run_next(struct notifier *notifier)
 {
 	struct error error;
-	while (notifier->count > 0 && notifier->program == NULL) {
-		const struct command *command =
-		    notice_command(notifier->settings.config, &notifier->notices[notifier->first]);
+	struct notice notice;
+	while (notifier->queue->count > 0 && notifier->program == NULL) {
+		notice_queue_first(notifier->queue, &notice);
+		const struct command *command = notice_command(notifier->settings.config, &notice);
 		if (command == NULL) {
 			/* The command was removed from the configuration. */
-			drop_first(notifier);
+			finish_first(notifier);
 			continue;
 		}
 		notifier->is_first_told = true;
-		if (start(notifier, command, &error) != CODE_OK) {
+		if (start(notifier, command, &notice, &error) != CODE_OK) {
 			snprintf(notifier->why, sizeof notifier->why, "could not be run: %.*s",
 			         REASON_LENGTH, error.text);
 			try_later(notifier);
@@ -323,12 +246,11 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->settings = *settings;
-	made->work.data = made;
-	made->bytes = malloc(FILE_BYTES);
 	made->retry = timer_open(settings->loop, on_retry, made);
 	made->limit = timer_open(settings->loop, on_limit, made);
-	enum code code = made->bytes != NULL && made->retry != NULL && made->limit != NULL
-	                     ? file_path(made->path, settings->state_dir, FILE_NAME, error)
+	enum code code = made->retry != NULL && made->limit != NULL
+	                     ? spool_open(&made->spool, settings->loop, settings->log,
+	                                  settings->state_dir, error)
 	                     : error_set(error, CODE_SYSTEM, "out of memory");
 	if (code != CODE_OK) {
 		notifier_close(made);
@@ -337,8 +259,8 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 	made->has_user = settings->config->notify_user[0] != '\0';
 	if (made->has_user)
 		(void)account_find(settings->config->notify_user, &made->user, &made->no_user);
-	read_file(made);
-	if (made->count > 0)
+	made->queue = spool_queue(made->spool);
+	if (made->queue->count > 0)
 		timer_set(made->retry, (struct span){0});
 	*notifier = made;
 	return CODE_OK;
@@ -364,17 +286,21 @@ void notifier_tell(struct notifier *notifier, const struct note *note, const cha
 	                 &notice) ||
 	    notice_command(notifier->settings.config, &notice) == NULL)
 		return;
-	const bool is_first = notifier->count == 0;
+	const bool is_first = notifier->queue->count == 0;
 	add(notifier, &notice);
-	follow(notifier);
 	if (is_first)
 		timer_set(notifier->retry, span_ms(RUN_AFTER_MS));
 }
 
-unsigned notifier_waiting(const struct notifier *notifier, const char **why)
+struct notifier_backlog notifier_backlog(const struct notifier *notifier)
 {
-	*why = notifier == NULL ? "" : notifier->why;
-	return notifier == NULL ? 0 : notifier->count;
+	if (notifier == NULL)
+		return (struct notifier_backlog){.why = ""};
+	return (struct notifier_backlog){.count = notifier->queue->count,
+	                                 .lost = notifier->lost,
+	                                 .is_half_full =
+	                                     notifier->queue->bytes > NOTICE_QUEUE_BYTES / 2,
+	                                 .why = notifier->why};
 }
 
 void notifier_close(struct notifier *notifier)
@@ -384,6 +310,6 @@ void notifier_close(struct notifier *notifier)
 	timer_close(notifier->retry);
 	timer_close(notifier->limit);
 	program_close(notifier->program);
-	notifier->is_closed = true;
-	follow(notifier);
+	spool_close(notifier->spool);
+	free(notifier);
 }

@@ -14,9 +14,11 @@
 #include "proto/error.h"
 #include "proto/note.h"
 
-enum {
-	/* Of an hour in which everything fails. The oldest ones are dropped for newer ones. */
-	NOTICES_MAX = 256,
+struct notifier_backlog {
+	unsigned count; /* that wait */
+	unsigned lost;  /* for want of room, since none waited */
+	bool is_half_full;
+	const char *why; /* what the last command said if it failed, else ""; borrowed */
 };
 
 struct notifier;
@@ -38,7 +40,7 @@ void notifier_explain(struct notifier *notifier, uint8_t role, const char *reaso
                       const char *previous_owner);
 /* `text`: the line of the log. Does not block. Accepts NULL. */
 void notifier_tell(struct notifier *notifier, const struct note *note, const char *text);
-/* How many wait; `why`: what the last command said if it failed, else "". Accepts NULL. */
-unsigned notifier_waiting(const struct notifier *notifier, const char **why);
+/* Accepts NULL. */
+struct notifier_backlog notifier_backlog(const struct notifier *notifier);
 /* Ends with the loop's next turns, once its file is written. Accepts NULL. */
 void notifier_close(struct notifier *notifier);

@@ -85,6 +85,24 @@ def test_nothing_is_lost_while_the_command_fails_and_the_daemon_restarts(told):
     assert lines(told.beta)[:3] == ["member-lost alpha", "up web", "released web"]
 
 
+def test_a_queue_that_is_full_keeps_its_order_and_is_a_problem(told):
+    (told.path / "broken").touch()
+    kept = told.alpha.path / "state" / "notices"
+    kept.parent.mkdir(mode=0o700, exist_ok=True)
+    old = [f"FAILOVERD_EVENT={number}\nFAILOVERD_TEXT=".ljust(254, "x") for number in range(16384)]
+    kept.write_text("".join(f"{notice}\n\n" for notice in old))
+    told.alpha.start()
+    until(lambda: "notifications: 16384 wait" in str(told.alpha.status()), "none is dropped yet")
+    told.w1.start()
+    told.beta.start()
+    until(lambda: "FAILOVERD_EVENT=up" in kept.read_text(), "the new event is on disk")
+    left = [notice for notice in kept.read_text().split("\n\n") if notice.endswith("xx")]
+    assert 16380 < len(left) < 16384 and left == old[-len(left):]
+    assert (f"notifications: the queue was full; events dropped: {len(old) - len(left)}"
+            in told.alpha.status()["problems"])
+    until(lambda: "the queue is full" in told.alpha.log, "the log says so")
+
+
 def test_a_role_can_have_a_command_of_its_own(told):
     other = told.path / "other"
     other.write_text(f"#!/bin/sh\necho $FAILOVERD_EVENT >>{told.path}/other-told\n")
