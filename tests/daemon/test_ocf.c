@@ -346,9 +346,28 @@ START_TEST(a_release_does_not_wait_for_meta_data)
 }
 END_TEST
 
+START_TEST(a_program_that_is_still_ending_after_its_stop_is_not_killed)
+{
+	struct stage *stage = stage_with(
+	    "case $1 in\n"
+	    "start) touch $d/up\n"
+	    "(until [ -e $d/asked ]; do sleep 0.05; done; sleep 0.2; rm $d/up; sleep 60) &\n"
+	    "echo $! >$d/pid ;;\n"
+	    "stop) touch $d/asked ;;\n"
+	    "monitor) test -e $d/up || exit 7 ;;\n"
+	    "esac");
+	char text[64];
+	stage_release(stage, 0, 1, false);
+	ck_assert(!has_doubts(stage));
+	ck_assert(!stage_is_alive(strtol(stage_file(stage, "pid", text, sizeof text), NULL, 10)));
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_program_that_is_still_ending_after_its_stop_is_not_killed,
 	    times_that_are_not_set_come_from_the_meta_data,
 	    a_start_has_the_time_that_the_agent_advises,
 	    a_release_does_not_wait_for_meta_data,

@@ -13,6 +13,8 @@
  * and stays short enough for a person who mends the cause and waits. */
 static const struct span REST_FIRST = {1000000000LL};
 static const struct span REST_LIMIT = {30 * 1000000000LL};
+/* Some agents only signal their program, which then needs a moment to undo what it has set up. */
+static const struct span GRACE = {5 * 1000000000LL};
 /* After a stop that was killed, what it had begun may go on behind it, and a `status` that looks in
  * between may miss it: only when it says so after this many attempts it is believed. */
 enum { NOT_UP_NEEDED_AFTER_KILL = 2 };
@@ -23,6 +25,18 @@ enum { STRIKES_MAX = 250 };
 static bool kill_command(struct script *script, enum which which)
 {
 	return script_task_kill(&script->commands[which]);
+}
+
+static bool has_processes(const struct script *script)
+{
+	const struct task *start = script->commands[COMMAND_START].task;
+	return script->start_ended && start != NULL && !task_is_gone(start);
+}
+
+static bool may_spare(const struct script *script)
+{
+	return !script->is_forced && instant_before(platform_now(), script->grace_end) &&
+	       has_processes(script);
 }
 
 void script_down_init(struct script *script)
@@ -38,7 +52,7 @@ static void enter_stop(struct script *script)
 	 * is; then the next to look is `status`. */
 	(void)script_task_record(script->resource, SCRIPT_ENDS, NULL);
 	script->phase = SCRIPT_STOPPING;
-	script->stop_failed = script->stop_was_killed = false;
+	script->stop_failed = script->stop_was_killed = script->is_sparing = false;
 	script->attempts++;
 	script->strikes = 0;
 	script->ends_in_time = script_task_has_processes(config);
@@ -64,10 +78,12 @@ static void enter_asking(struct script *script)
 	script->phase = SCRIPT_ASKING;
 	script->verdict = STATUS_PROVES_NOTHING;
 	script->commands[COMMAND_STATUS].is_probe = true;
-	if (script_task_run(&script->commands[COMMAND_STATUS], &error) == CODE_OK)
+	if (script_task_run(&script->commands[COMMAND_STATUS], &error) == CODE_OK) {
 		timer_set(script->limit, resource_times(script->resource).status);
-	else
-		script_down_proceed(script);
+		return;
+	}
+	script->grace_end = INSTANT_PAST;
+	script_down_proceed(script);
 }
 
 static void finish(struct script *script)
@@ -102,6 +118,13 @@ static void enter_resting(struct script *script, const char *why)
 		script->rest = REST_LIMIT;
 }
 
+static void enter_cleaning(struct script *script)
+{
+	script->phase = SCRIPT_CLEANING;
+	timer_stop(script->limit);
+	script_down_proceed(script);
+}
+
 static void leave_cleaning(struct script *script)
 {
 	const struct dialect *dialect = script->resource->ops->dialect;
@@ -120,6 +143,12 @@ static void leave_asking(struct script *script)
 {
 	struct resource *resource = script->resource;
 	bool is_not_up = script->verdict == STATUS_SAYS_NOT_UP;
+	/* Only an answer counts that comes when nothing is left. */
+	if (script->is_sparing) {
+		script->is_sparing = !is_not_up && may_spare(script);
+		enter_cleaning(script);
+		return;
+	}
 	if (!script->stop_failed) {
 		snprintf(resource->detail, sizeof resource->detail, "stop exited with status 0");
 		measure(script); /* others wait until `status` has agreed */
@@ -159,7 +188,7 @@ void script_down_proceed(struct script *script)
 			enter_stop(script);
 		break;
 	case SCRIPT_CLEANING:
-		start_gone = kill_command(script, COMMAND_START);
+		start_gone = script->is_sparing || kill_command(script, COMMAND_START);
 		status_gone = kill_command(script, COMMAND_STATUS);
 		stop_gone = kill_command(script, COMMAND_STOP);
 		if (start_gone && status_gone && stop_gone)
@@ -172,18 +201,14 @@ void script_down_proceed(struct script *script)
 	}
 }
 
-static void enter_cleaning(struct script *script)
-{
-	script->phase = SCRIPT_CLEANING;
-	timer_stop(script->limit);
-	script_down_proceed(script);
-}
-
 void script_down_stop_ended(struct script *script, const char *problem)
 {
 	if (script->phase != SCRIPT_STOPPING)
 		return;
 	script->stop_failed = problem != NULL;
+	script->grace_end = instant_plus(platform_now(), GRACE);
+	script->is_sparing = problem == NULL && script->resource->ops->dialect->is_stop_confirmed &&
+	                     may_spare(script);
 	if (problem == NULL)
 		measure(script);
 	if (problem != NULL) {
@@ -217,10 +242,9 @@ void script_down_stop_late(struct script *script)
 
 void script_down_begin(struct script *script)
 {
-	const struct task *start = script->commands[COMMAND_START].task;
 	/* A start that is cut short may go on elsewhere, as a job of systemd does; and what ended
 	 * by now was not what the script is for. */
-	if (script->start_ended && start != NULL && !task_is_gone(start))
+	if (has_processes(script))
 		script->left_processes = true;
 	script->phase = SCRIPT_ENDING;
 	timer_stop(script->next);

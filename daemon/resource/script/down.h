@@ -49,6 +49,8 @@ struct script {
 	bool stop_failed;
 	bool ends_in_time; /* whatever `stop` takes: what is up can be killed */
 	bool stop_was_killed;
+	bool is_sparing; /* `status` is asked while what `start` left may still end by itself */
+	struct instant grace_end;       /* not beyond this */
 	enum verdict_of_status verdict; /* after a stop */
 	unsigned not_up;                /* how often in a row `status` said so after a kill */
 	unsigned attempts;              /* to stop it, since it was up */
