@@ -367,6 +367,15 @@ def test_check_finds_a_unit_that_systemd_restarts_by_itself(unit):
     assert told in rows(unit, AS_SERVICE)
 
 
+def test_check_finds_a_unit_that_has_changed_without_a_reload(unit):
+    told = ("warning  other unit: the files of other.service have changed and are not in effect: "
+            "systemctl daemon-reload")
+    unit.systemctl("beta", "start", "other.service")    # else systemd reads it anew when asked
+    assert told not in rows(unit, AS_SERVICE)
+    unit.containers["beta"].must("tee", "-a", "/etc/systemd/system/other.service", text="# new\n")
+    assert told in rows(unit, AS_SERVICE)
+
+
 def test_check_finds_a_unit_that_only_stands_for_others(unit):
     edit_unit(unit, "ExecStart=\nExecStart=/bin/true\nType=oneshot")
     assert ("MISSING  other unit: other.service starts nothing itself; set unit to the instance "
