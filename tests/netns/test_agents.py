@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Real resource agents of the package resource-agents as resources of a role that moves."""
 import re
+import shlex
 import shutil
 import subprocess
 from pathlib import Path
@@ -15,6 +16,9 @@ pytestmark = pytest.mark.skipif(not AGENTS.exists(), reason="resource-agents is 
 
 #: Seconds for all agents one after the other: most are long shell scripts.
 PATIENCE = 120
+
+#: What `monitor` exits with: running, and running as a primary.
+RUNNING = (0, 8)
 
 #: Every machine has the files of the real one; these it has for itself.
 PRIVATE = ("/run/resource-agents", "/mnt")
@@ -81,6 +85,17 @@ def resource(agent, parameters, **settings):
             **{f"param.{name}": value for name, value in parameters.items()}, **settings}
 
 
+def monitor(name, keys):
+    """The command that asks the agent of a resource, as the daemon does while it is up."""
+    agent = keys["agent"].split(":")[-1]
+    return shlex.join([
+        "env", f"OCF_ROOT={AGENTS.parents[1]}", f"OCF_RESOURCE_INSTANCE={name}",
+        f"OCF_RESOURCE_TYPE={agent}", "OCF_RESKEY_CRM_meta_interval=5000",
+        "OCF_RESKEY_CRM_meta_timeout=60000",
+        *(f"OCF_RESKEY_{key.removeprefix('param.')}={value}" for key, value in keys.items()
+          if key.startswith("param.")), str(AGENTS / agent), "monitor"])
+
+
 def where(cluster, shows):
     """The nodes on which the command succeeds."""
     return [name for name in cluster.nodes
@@ -96,6 +111,9 @@ def goes_round(cluster, shown):
     cluster.wait_up("web", timeout=PATIENCE)
     cluster.wait_up_on_best("web", "alpha")
     assert places() == dict.fromkeys(shown, ["alpha"])
+    for name, keys in cluster.roles[0].resources.items():
+        code, text = cluster.members["alpha"].host.run(["sh", "-c", monitor(name, keys)])
+        assert code in RUNNING, f"{name}: {text}"
     cluster.must("w1", "move", "web", "beta", "--wait", "--timeout", f"{PATIENCE}s",
                  timeout=PATIENCE + 10)
     assert places() == dict.fromkeys(shown, ["beta"])

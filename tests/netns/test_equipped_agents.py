@@ -137,9 +137,7 @@ STORES = {
 TABLES = {"network": NETWORK, "servers": SERVERS, "stores": STORES}
 
 
-@pytest.mark.parametrize("table", TABLES.values(), ids=TABLES)
-def test_agents_run_their_programs_where_their_role_is(make, table):
-    programs = unpack("agents-programs", PACKAGES)
+def goes_round_with(make, programs, table):
     # Many programs at once may keep a busy machine from a short lease.
     cluster = make(timing="lan", roles=[Role("web", resources={
         name: resource(agent, parameters) for name, (agent, parameters, *_) in table.items()})])
@@ -150,3 +148,8 @@ def test_agents_run_their_programs_where_their_role_is(make, table):
             code, text = host.run(["sh", "-ec", prepare])
             assert code == 0, f"{prepare}\n{text}"
     goes_round(cluster, {name: shows for name, (_, _, shows, _) in table.items()})
+
+
+@pytest.mark.parametrize("table", TABLES.values(), ids=TABLES)
+def test_agents_run_their_programs_where_their_role_is(make, table):
+    goes_round_with(make, unpack("agents-programs", PACKAGES), table)

@@ -7,6 +7,8 @@ import subprocess
 
 import pytest
 
+import agents_kernel
+import agents_large
 from agents import PROMOTED, UNTESTED
 from lab import paths
 from test_agents import AGENTS, SERVICES, TABLE
@@ -17,7 +19,9 @@ pytestmark = pytest.mark.skipif(not AGENTS.exists(), reason="resource-agents is 
 #: The daemon knows 128 resources, 16 in each role.
 IN_A_FILE, IN_A_ROLE = 112, 16
 
-TESTED = {agent for table in (TABLE, *TABLES.values()) for agent, *_ in table.values()}
+TESTED = {agent for table in (TABLE, *TABLES.values(), *agents_large.TABLES.values(),
+                              *agents_kernel.TABLES.values())
+          for agent, *_ in table.values()}
 TESTED |= {agent for _, agent, *_ in SERVICES}
 #: Always refused: with it in the file, `check` does not go on to the host.
 REFUSED = "ocf:linbit:drbd"
