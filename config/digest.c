@@ -47,7 +47,8 @@ uint64_t digest_config(const struct config *config)
 {
 	struct hash hash;
 	hash_begin(&hash);
-	config_write(config, &(struct sink){.write = hash_write, .context = &hash});
+	config_write(config,
+	             &(struct sink){.write = hash_write, .context = &hash, .is_digest = true});
 	return hash_end(&hash);
 }
 
@@ -55,7 +56,8 @@ uint32_t digest_role(const struct config *config, uint8_t role)
 {
 	struct hash hash;
 	hash_begin(&hash);
-	config_write_role(config, role, &(struct sink){.write = hash_write, .context = &hash});
+	config_write_role(config, role,
+	                  &(struct sink){.write = hash_write, .context = &hash, .is_digest = true});
 	return (uint32_t)(hash_end(&hash) >> 32);
 }
 

@@ -351,7 +351,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	/* Not on the stack, whose pages a daemon would keep for as long as it runs. */
 	struct draft *draft = calloc(1, sizeof *draft);
 	if (draft == NULL) {
-		findings_error(findings, 0, "there is not enough memory to read the file");
+		findings_error(findings, 0, "not enough memory to read the file");
 		return CODE_INVALID;
 	}
 	draft->config = config;

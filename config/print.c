@@ -13,6 +13,7 @@
 #include "config/probe.h"
 #include "config/schema.h"
 #include "config/text.h"
+#include "config/type.h"
 
 static void write_text(const struct sink *sink, const char *text)
 {
@@ -65,6 +66,15 @@ static bool is_idle(const struct config *config, const struct row *row, uint8_t 
 	       probe_next(config, resource, NULL) == NULL;
 }
 
+static bool format_advised(const struct row *row, const struct config_resource *resource,
+                           struct text *out)
+{
+	if (row_default(row, resource->type) != TYPE_ADVISED)
+		return false;
+	text_add(out, strcmp(row->key, "status_interval") == 0 ? "10s" : "1m");
+	return true;
+}
+
 static void write_keys(const struct sink *sink, const struct config *config, enum section_kind kind,
                        uint8_t index)
 {
@@ -86,7 +96,9 @@ static void write_keys(const struct sink *sink, const struct config *config, enu
 			continue;
 		}
 		text_clear(&value);
-		if (!field_format(row, config, index, &value))
+		if (!field_format(row, config, index, &value) &&
+		    !(sink->is_digest && kind == SECTION_RESOURCE &&
+		      format_advised(row, &config->resources[index], &value)))
 			continue;
 		if (row->is_newer && strcmp(value.bytes, row->defaults[0]) == 0)
 			continue;

@@ -18,6 +18,9 @@ enum code config_print(const struct config *config, char *out, size_t size, size
 struct sink {
 	void (*write)(void *context, const char *text, size_t length);
 	void *context;
+	/* Times that are left to an agent are written with the defaults that earlier versions had
+	 * for them: members of both versions must agree on a digest. */
+	bool is_digest;
 };
 
 /* The same to a sink; and of it, one role and its resources. */

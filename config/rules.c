@@ -273,7 +273,7 @@ static const struct rule rules[] = {
               {SECTION_CLUSTER, "timing"}},
      .sentence = "with probe_lease = yes, a probe_interval of {x} is too long for a lease of {y}; "
                  "at most {z} is possible"},
-    {RULE_ERROR, probe_outlasts_lease, .a = RESOURCE,
+    {RULE_WARNING, probe_outlasts_lease, .a = RESOURCE,
      .keys = {{SECTION_RESOURCE, "probe_timeout"},
               {SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"}},

@@ -117,6 +117,20 @@ START_TEST(host_finds_its_section_by_its_key)
 }
 END_TEST
 
+/* Otherwise no role can be moved between two versions during an upgrade. */
+START_TEST(digest_is_that_of_earlier_versions)
+{
+	struct load *load = load_parts(
+	    members, "[role r]\nnodes = alpha, beta\nresources = o, p, s, v\n"
+		     "[resource o]\ntype = ocf\nagent = ocf:heartbeat:Dummy\n"
+		     "[resource p]\ntype = process\ncommand = /opt/app\nprobe = tcp 127.0.0.1:80\n"
+		     "[resource s]\ntype = service\nunit = a.service\n"
+		     "[resource v]\ntype = vip\naddress = 10.0.0.9/24\ninterface = eth0\n");
+	ck_assert_uint_eq(load->config.setup.config_digest, UINT64_C(0xc11d53b10d8a71e8));
+	free(load);
+}
+END_TEST
+
 START_TEST(digest_is_of_the_meaning_and_not_of_the_text)
 {
 	struct load *one = load_parts(members, role);
@@ -388,6 +402,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    references_become_indexes_and_names_become_ids,
 	    host_finds_its_section_by_its_key,
+	    digest_is_that_of_earlier_versions,
 	    digest_is_of_the_meaning_and_not_of_the_text,
 	    a_value_of_one_node_counts_there_and_no_file_differs,
 	    definition_is_of_the_role_alone,

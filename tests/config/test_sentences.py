@@ -16,9 +16,10 @@ LITERALS = re.compile(r"'(?:\\.|[^'\\])'|" r'"(?:[^"\\\n]|\\.)*"(?:\s*"(?:[^"\\\
 OTHERS = re.compile(r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);", re.S | re.M)
 PLACE = re.compile(r"%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 
-# Not of a file: a caller's buffer, and a library without memory. Help is shown for required keys.
+# Not of a file: a caller's buffer, and a lack of memory. Help is shown for required keys.
 # The last is for the manual, see test_manual.py.
-ELSEWHERE = ["the printed configuration has", "the INI library failed", "as the agent advises"]
+ELSEWHERE = ["the printed configuration has", "the INI library failed", "not enough memory",
+             "as the agent advises"]
 SKIPPED = {"schema.c", "facts.c"}
 LEAST_WORDS = 3
 
