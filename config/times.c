@@ -27,8 +27,13 @@ struct action_times times_of(const struct config_resource *resource,
                              const struct action_times *advised)
 {
 	const struct action_times advice = advised != NULL ? *advised : (struct action_times){0};
+	struct span start = choose(resource->start_timeout, advice.start, FALLBACK_TIMEOUT_MS);
+	/* An agent knows nothing of the probes that complete its start. */
+	if (resource->start_timeout.ns == 0 && resource->probe_rise > 0)
+		start = span_plus(span_plus(start, resource->probe_delay),
+		                  span_times(resource->probe_interval, resource->probe_rise - 1));
 	return (struct action_times){
-	    .start = choose(resource->start_timeout, advice.start, FALLBACK_TIMEOUT_MS),
+	    .start = start,
 	    .stop = choose(resource->stop_timeout, advice.stop, FALLBACK_TIMEOUT_MS),
 	    .status = choose(resource->status_timeout, advice.status, FALLBACK_TIMEOUT_MS),
 	    .interval = choose(resource->status_interval, advice.interval, FALLBACK_INTERVAL_MS),

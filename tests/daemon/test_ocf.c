@@ -9,6 +9,7 @@
 
 #include "config/act.h"
 #include "config/option.h"
+#include "config/times.h"
 #include "tests/daemon/stage.h"
 #include "tests/suite.h"
 
@@ -335,6 +336,15 @@ START_TEST(a_start_has_the_time_that_the_agent_advises)
 }
 END_TEST
 
+START_TEST(probes_get_their_time_on_top_of_the_advice)
+{
+	const struct config_resource resource = {
+	    .probe_delay = span_ms(30000), .probe_interval = span_ms(5000), .probe_rise = 3};
+	const struct action_times advised = {.start = span_ms(20000)};
+	ck_assert_int_eq(times_of(&resource, &advised).start.ns, span_ms(60000).ns);
+}
+END_TEST
+
 START_TEST(a_release_does_not_wait_for_meta_data)
 {
 	struct stage *stage = stage_new();
@@ -370,6 +380,7 @@ int main(void)
 	    a_program_that_is_still_ending_after_its_stop_is_not_killed,
 	    times_that_are_not_set_come_from_the_meta_data,
 	    a_start_has_the_time_that_the_agent_advises,
+	    probes_get_their_time_on_top_of_the_advice,
 	    a_release_does_not_wait_for_meta_data,
 	    a_release_during_the_start_of_a_missing_agent_needs_no_stop,
 	    an_agent_that_is_removed_during_its_start_is_not_taken_for_down,

@@ -72,9 +72,13 @@ bool advice_ask(struct advice *advice)
 static void on_timer(void *context)
 {
 	struct advice *advice = context;
-	if (advice->program == NULL)
+	if (advice->program == NULL) {
 		(void)advice_ask(advice);
-	else if (program_kill(advice->program))
+		return;
+	}
+	/* It advises nothing, then: no takeover is to wait for it again. */
+	advice->resource->advised = &advice->times;
+	if (program_kill(advice->program))
 		log_write(advice->resource->site->log, LEVEL_WARNING,
 		          "resource %s: meta-data took longer than %d s; set its time-outs and "
 		          "status_interval in the configuration",

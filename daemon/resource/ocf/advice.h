@@ -14,6 +14,7 @@ struct advice;
  * daemon. Returns NULL without memory. */
 struct advice *advice_open(struct resource *resource, const struct user *user,
                            void (*done)(struct resource *resource));
-/* Asks now unless the agent has answered. True: `done` follows within OCF_ASK_S. Accepts NULL. */
+/* Asks now unless the agent has answered or timed out. True: `done` follows within OCF_ASK_S.
+ * Accepts NULL. */
 bool advice_ask(struct advice *advice);
 void advice_close(struct advice *advice); /* accepts NULL */
