@@ -20,6 +20,7 @@
 enum { LINE_BYTES = 256 };
 
 static const struct span KILL_LIMIT = {5 * 1000000000LL};
+static const struct span GLANCE_LIMIT = {20 * 1000000LL};
 
 void clean_report(const struct cleaning *cleaning, const char *resource, const char *what)
 {
@@ -60,11 +61,26 @@ enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *
 	return clean_child(&quiet, leftover, error);
 }
 
+/* It may run beside the next owner. If it hangs in a dead disk, it must not keep this daemon from
+ * renewing the leases of other roles. */
+static enum code clean_after_stop(const struct cleaning *cleaning, const struct leftover *leftover,
+                                  struct error *error)
+{
+	char mark[TASK_MARK_BYTES];
+	bool was_there = false;
+	task_mark(mark, leftover->resource);
+	if (platform_child_end(&leftover->child, mark, GLANCE_LIMIT, &was_there, error) != CODE_OK)
+		clean_report(cleaning, leftover->resource, "a process: killed, and not gone yet");
+	else if (was_there)
+		clean_report(cleaning, leftover->resource, "a process: killed");
+	return CODE_OK;
+}
+
 /* Neither is adopted, for its exit status would be lost: it is run again. */
 const struct resource_part hook_parts[] = {
     {"before-start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true,
      .end = clean_child},
-    {"after-stop", .has_output = true, .end = clean_child},
+    {"after-stop", .has_output = true, .end = clean_after_stop},
     {.what = NULL},
 };
 

@@ -124,6 +124,11 @@ static void on_limit(void *context)
 		on_ended(hook, problem);
 	else if (hook->wanted != 0 && !task_is_gone(hook->task))
 		answer_start(hook, "the previous run was killed and is still there");
+	else if (hook->is_awaited && !task_is_gone(hook->task))
+		log_write(hook->options.site->log, LEVEL_ERROR,
+		          "%s: hook %s was killed and is still there: the release waits for it; "
+		          "does a disk hang?",
+		          hook->resource.role, hook_parts[hook->event].what);
 }
 
 /* Those that the command gets for all other events. */
@@ -212,6 +217,11 @@ void hook_down(struct hook *hook)
 	hook->is_due = hook->debt.epoch != 0;
 	hook->is_awaited = true;
 	settle(hook);
+}
+
+const char *hook_obstacle(const struct hook *hook)
+{
+	return hook != NULL && hook->no_user.code != CODE_OK ? hook->no_user.text : NULL;
 }
 
 static void make_resource(struct hook *hook)

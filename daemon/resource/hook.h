@@ -30,6 +30,9 @@ enum code hook_open(struct hook **hook, const struct hook_options *options, stru
 /* Kills what runs; the next life repeats it. Accepts NULL. */
 void hook_close(struct hook *hook);
 
+/* Why it cannot run on this host; NULL: it can. Accepts NULL. */
+const char *hook_obstacle(const struct hook *hook);
+
 /* The role is to start. */
 void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion);
 /* The role goes on from an earlier life; `has_begun`: something of it was started. True: as

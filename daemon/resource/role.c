@@ -214,11 +214,10 @@ static bool take(bool *flag)
 static void tell_fitness(struct role *role)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
-	const struct resource *unfit = NULL;
+	const char *unfit = hook_obstacle(role->hook);
 	for (uint8_t i = 0; i < role->group.count && unfit == NULL; i++)
-		unfit = role->resources[i].is_fit ? NULL : &role->resources[i];
-	hooks->fitness(hooks->context, role->index, unfit == NULL,
-	               unfit == NULL ? "" : unfit->unfit_why);
+		unfit = role->resources[i].is_fit ? NULL : role->resources[i].unfit_why;
+	hooks->fitness(hooks->context, role->index, unfit == NULL, unfit == NULL ? "" : unfit);
 }
 
 /* In a time of maintenance nothing has to work. */

@@ -186,6 +186,18 @@ START_TEST(the_next_daemon_runs_after_stop_for_a_role_that_it_cleaned_up)
 }
 END_TEST
 
+START_TEST(a_node_without_its_user_is_not_ready)
+{
+	struct stage *stage = hooked(LONG_MS, NULL);
+	stage_until(stage, stage_is_fit, "it is ready");
+	snprintf(stage->config.notify_user, NAME_BYTES, "no-such-user");
+	restart(stage, 0);
+	stage_until(stage, stage_is_unfit, "it is not ready");
+	ck_assert_ptr_nonnull(strstr(stage->roles[0].unfit_why, "no-such-user"));
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -196,6 +208,7 @@ int main(void)
 	    a_role_is_released_only_when_before_start_is_gone,
 	    a_forced_release_does_not_wait_but_the_next_start_does,
 	    nothing_runs_without_the_right_to_act,
+	    a_node_without_its_user_is_not_ready,
 	    the_next_daemon_repeats_a_run_that_was_interrupted,
 	    the_next_daemon_runs_after_stop_for_a_role_that_it_cleaned_up,
 	};
