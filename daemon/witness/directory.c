@@ -358,6 +358,10 @@ static enum code identify(struct vote_store *store, bool *is_new, struct error *
 	enum code code = file_path(file, place->at.path, identity_name, error);
 	if (code != CODE_OK)
 		return code;
+	/* An NFS server may refuse to create another user's file without saying that it exists. */
+	*is_new = false;
+	if (time_of(file) >= 0)
+		return read_identity(place, file, error);
 	identity_make(place->at.id);
 	const size_t length = identity_write(text, place->at.id, place->cluster);
 	code = file_create(file, MODE, (const uint8_t *)text, length, error);
