@@ -147,6 +147,10 @@ START_TEST(votes_replace_only_those_that_their_writer_has_read)
 	ck_assert_uint_eq(beta->votes.mark.version, 1000);
 	ck_assert_int_eq(write_votes(bench, ALPHA, 2), WITNESS_VOTES);
 	ck_assert(witness_mark_equal(&beta->votes.mark, &alpha->votes.mark));
+	/* As if that answer had come after the member gave up waiting for it. */
+	bench->nodes[ALPHA].votes.mark.version = 1;
+	ck_assert_int_eq(write_votes(bench, ALPHA, 2), WITNESS_VOTES);
+	ck_assert_uint_eq(alpha->votes.mark.version, 1000);
 	ck_assert_int_eq(health_of(bench, ALPHA), HEALTH_GOOD);
 	close_bench(bench);
 }

@@ -114,4 +114,73 @@ PASSIVE = [
         "peer->vouches_late = true;",
         "what was read during the abstention may lack an epoch",
         killers=("proto/passive_harm",)),
+    Mutant(
+        "witness-dated-by-answer", "proto/passive_hear.c", "\trelearn_promise(step, promise);",
+        "\tif (report.holder == m->self_id) report.by.seq = m->seq;\n"
+        "relearn_promise(step, promise);",
+        "its own name in a vote tells a claimant nothing about when it was given",
+        killers=("proto/passive",)),
+    Mutant(
+        "witness-unknown-is-done", "proto/passive_hear.c", "\tif (passive->is_silent)\n",
+        "\tif (passive->writes & 1) m->peers[w].roles[0].report.by.seq = m->seq;\n"
+        "if (passive->is_silent)\n",
+        "a write without an answer renews nothing",
+        killers=("proto/passive_wait",)),
+    Mutant(
+        "witness-renewed-late", "proto/passive.c", "span_divided(sent->lease, TIMES_PER_LEASE)",
+        "sent->lease", "a vote that is needed is renewed before its lease ends",
+        killers=("proto/passive",)),
+    Mutant(
+        "witness-asked-twice", "proto/passive.c",
+        "instant_plus(passive->asked_at, patience)",
+        "instant_plus(passive->asked_at, step->m->timing.heartbeat)",
+        "one request at a time", killers=("proto/passive_wait",)),
+    Mutant(
+        "witness-waited-for-ever", "proto/passive.c",
+        "if (!step_reached(step, instant_plus(passive->asked_at, patience)))",
+        "if (patience.ns > 0)", "a request without an answer is given up",
+        killers=("proto/passive",)),
+    Mutant(
+        "witness-wait-from-request", "proto/passive_hear.c", "heard->same_since : step->now;",
+        "heard->same_since : m->passive.asked_at;",
+        "the wait for a vote begins when the read has come back",
+        killers=("proto/passive_wait",)),
+    Mutant(
+        "witness-wait-of-a-lease", "proto/passive_hear.c", "instant_plus(since, promise)",
+        "instant_plus(since, vote->lease)", "the wait for a vote covers release and drift",
+        killers=("proto/passive_wait",)),
+    Mutant(
+        "witness-renewal-unseen", "proto/passive_hear.c",
+        "stamp_equal(heard->report.by, report.by);", "true;", "each renewal begins the wait anew",
+        killers=("proto/passive",)),
+    Mutant(
+        "witness-never-freed", "proto/passive.c", "if (is_left_over(step, w, r))", "if (false)",
+        "a member without a claim gives its vote back",
+        killers=("proto/passive",)),
+    Mutant(
+        "witness-asked-first", "proto/passive.c", "return is_needed(step, w, r) &&",
+        "return step->m->roles[r].claim.state != CLAIM_NONE &&",
+        "nothing is written while members alone are enough",
+        killers=("proto/passive",)),
+    Mutant(
+        "witness-counts-twice", "proto/lease.c", "\ttally_add(&support->asked, sent->at);",
+        "\ttally_add(&support->asked, sent->at);\n"
+        "if (m->setup->members[peer].is_passive) "
+        "tally_add(&support->until, instant_plus(sent->at, sent->lease));",
+        "the witness has one vote, like any voter",
+        killers=("sim:passive",)),
+    Mutant(
+        "witness-version-not-kept", "proto/passive.c", "m->passive.highest = version;", "",
+        "the highest version that was read survives a restart",
+        killers=("proto/passive_wait",)),
+    Mutant(
+        "witness-anew-without-leap", "proto/passive_write.c", "passive->highest + VERSION_LEAP",
+        "passive->highest + 1",
+        "a witness is started anew above all versions that others have read",
+        killers=("proto/passive_wait",)),
+    Mutant(
+        "witness-any-promise", "proto/passive.c",
+        "if (timing_promise(m->timing).ns > span_ms(WITNESS_PROMISE_MS).ns)", "if (false)",
+        "no vote is written whose promise outlasts the wait for a new start",
+        killers=("proto/passive_wait",)),
 ]

@@ -28,4 +28,21 @@ STORES = [
         "no-time-to-start", "daemon/witness.c", "START_MS = 2000,", "START_MS = 0,",
         "a process that has to connect first is not ended before it can answer",
         killers=("daemon/witness",)),
+    Mutant(
+        "directory-by-number-alone", "daemon/directory.c",
+        "value_mark_equal(&newest->mark, follows)", "newest->mark.number == follows->number",
+        "after a backup was put back, the same number may be another value",
+        killers=("daemon/witness_directory",)),
+    Mutant(
+        "directory-name-taken-twice", "daemon/directory.c", "platform_file_claim(fresh, name)",
+        "rename(fresh, name)", "of two writers only one gets the next name",
+        killers=("daemon/vote_store",)),
+    Mutant(
+        "votes-follow-anything", "daemon/witness.c", " && follows_newest(witness))", ")",
+        "votes replace only those that they were made from", killers=("daemon/witness",)),
+    Mutant(
+        "directory-not-mounted", "daemon/directory.c", "code = check_identity(place, error);",
+        "code = check_identity(place, NULL) == CODE_NOT_FOUND "
+        "? CODE_OK : check_identity(place, error);",
+        "nothing is written where the share is not mounted", killers=("daemon/vote_store",)),
 ]

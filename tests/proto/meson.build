@@ -25,6 +25,7 @@ proto_tests = [
   'passive',
   'passive_copy',
   'passive_harm',
+  'passive_wait',
   'order',
   'pace',
   'packer',
