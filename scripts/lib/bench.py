@@ -21,6 +21,7 @@ from peers import PEER_MEASUREMENTS
 from reactions import measure_death, measure_hang
 from recording import measure_recorded_takeover, measure_recording
 from wine import measure_windows
+from witness import measure_witness
 
 from lab import Lab, LabError, boottime, enter_user_namespace, paths, why_impossible
 
@@ -142,6 +143,7 @@ MEASUREMENTS = {
     "differences": measure_differences,
     "web": measure_web,
     "hang": measure_hang,
+    "witness": measure_witness,
     "many-roles": measure_many,
     "storm-fast": lambda o: measure_storm(o, "fast", 0, 310, 9),
     "storm-lan": lambda o: measure_storm(o, "lan", 11, 2800),

@@ -29,6 +29,7 @@
 enum {
 	PERIOD_US = 1000,
 	PERIOD_LEAST_US = 50,
+	PERIOD_MOST_US = 10000, /* well below TALLY_SILENT_NS */
 	NS_PER_US = 1000,
 	PERIODS_PER_QUESTION = 5,
 	PRIORITY = 20,
@@ -218,7 +219,7 @@ int main(int argc, char **argv)
 	struct prober prober = {.fds = {-1, -1, -1, -1}};
 	const unsigned long period_us = argc == 5 ? strtoul(argv[4], NULL, 10) : PERIOD_US;
 	prober.period_ns = (uint64_t)period_us * NS_PER_US;
-	if (argc < 4 || argc > 5 || period_us < PERIOD_LEAST_US || period_us > PERIOD_US) {
+	if (argc < 4 || argc > 5 || period_us < PERIOD_LEAST_US || period_us > PERIOD_MOST_US) {
 		(void)fputs("usage: prober ADDRESS PORT INTERFACE [MICROSECONDS]\n", stderr);
 		return 2;
 	}

@@ -3,125 +3,12 @@
 store. Whatever becomes of the nodes, of their network and of the store, there are never two owners,
 which every test here looks for at its end."""
 
-import contextlib
-import os
-import re
 import signal
-import sys
-from pathlib import Path
 
 import pytest
 
-from lab import Role, boottime, paths
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "witness"))
-import servers  # noqa: E402
-
-VIP = "10.77.0.100/24"
-SERVER_INDEX = 60
-LOST_SERVER = "10.77.0.61"
-READY_S = 60
-PORT, PEER_PORT = 2379, 2380
-
-
-class Directory:
-    """On a share that is mounted on both nodes."""
-
-    MISSED = "not-mounted"
-
-    def __init__(self, _, path):
-        self.path = path
-        path.mkdir()
-        self.section = {"type": "directory", "path": path}
-
-    def take_away(self):
-        """As if it were unmounted everywhere."""
-        self.path.rename(self.path.with_suffix(".away"))
-        self.path.mkdir()
-
-    def bring_back(self):
-        self.path.rmdir()
-        self.path.with_suffix(".away").rename(self.path)
-
-
-class Server:
-    """A machine of its own, on the network of the nodes."""
-
-    MISSED = "unreachable"
-
-    def __init__(self, cluster, path):
-        self.switch = cluster.switch
-        self.host = cluster.lab.host("server")
-        self.address = self.switch.connect(self.host, SERVER_INDEX)[0].ipv4
-        self.section = self.start(path)
-
-    def take_away(self):
-        self.switch.unplug("server")
-
-    def bring_back(self):
-        self.switch.plug("server")
-
-
-class Etcd(Server):
-    """One of two servers; the other one has lost its power."""
-
-    def start(self, path):
-        program = self.host.start("etcd", servers.etcd_command(path, self.address, PORT, PEER_PORT))
-        program.wait_line("ready to serve client requests", READY_S)
-        return {"type": "etcd",
-                "url": f"http://{LOST_SERVER}:{PORT}, http://{self.address}:{PORT}"}
-
-
-class ObjectStore(Server):
-    def start(self, path):
-        path.write_text(servers.SECRET)
-        path.chmod(0o600)
-        program = self.host.start("s3", servers.s3_command("--listen", self.address,
-                                                           "--port", PORT))
-        program.wait_line(str(PORT), READY_S)
-        return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket",
-                "login": servers.LOGIN, "password_file": path}
-
-
-class Share:
-    """A cluster whose third vote is in a store, and what may happen to that."""
-
-    def __init__(self, make, path, kind):
-        self.cluster = make(nodes=2, witnesses=0, timing="lan", roles=[Role("web", VIP)])
-        self.store = kind(self.cluster, path)
-        section = {**self.store.section, "user": "root"}
-        self.cluster.add_section("witness", "share", section)
-        said = self.cluster.inside("alpha", [
-            paths.FAILOVERD, "witness-init", "share",
-            *self.cluster.members["alpha"].options("config", "key")])
-        identity = re.search(r"^id += (\w+)$", said, re.M)[1]
-        self.cluster.add_section("witness", "share", {**section, "id": identity})
-        self.cluster.boot()
-        self.cluster.wait_for(lambda: self.health("alpha") == "good" == self.health("beta"),
-                              "both nodes read the share")
-        self.prober = self.cluster.probe("web")
-
-    def health(self, seen_by):
-        return self.cluster.status(seen_by).member("share")["witness"]["health"]
-
-    def helpers(self, name):
-        """The processes by which a node reads it."""
-        return [pid for pid in self.cluster.members[name].host.pids()
-                if b"witness-store" in _words_of(pid)]
-
-    def signal(self, number, *names):
-        for name in names:
-            for pid in self.helpers(name):
-                with contextlib.suppress(ProcessLookupError):
-                    os.kill(pid, number)
-
-
-def _words_of(pid):
-    try:
-        with open(f"/proc/{pid}/cmdline", "rb") as words:
-            return words.read().split(b"\0")
-    except OSError:
-        return []
+from lab import boottime
+from shares import Directory, Etcd, ObjectStore, Share, servers
 
 
 @pytest.fixture(params=[

@@ -44,11 +44,13 @@ def s3(*options):
         yield f"http://127.0.0.1:{process.stdout.readline().strip()}/bucket/witness"
 
 
-def etcd_command(directory, address, client, peer, scheme="http"):
+def etcd_command(directory, address, client, peer, scheme="http", members=()):
+    """`members`: the addresses of all servers, where there are several."""
     own, other = f"{scheme}://{address}:{client}", f"http://{address}:{peer}"
-    return ["etcd", "--data-dir", directory, "--listen-client-urls", own,
+    cluster = ",".join(f"{one}=http://{one}:{peer}" for one in members or [address])
+    return ["etcd", "--name", address, "--data-dir", directory, "--listen-client-urls", own,
             "--advertise-client-urls", own, "--listen-peer-urls", other,
-            "--initial-advertise-peer-urls", other, "--initial-cluster", f"default={other}"]
+            "--initial-advertise-peer-urls", other, "--initial-cluster", cluster]
 
 
 def wait_for_line(path, text):

@@ -1,0 +1,177 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Clusters of two nodes whose third vote is in a store, and the kinds of such stores. Knows nothing
+of single tests."""
+
+import contextlib
+import math
+import os
+import re
+import shutil
+import sys
+from pathlib import Path
+
+from lab import Role, boottime, paths
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "witness"))
+import servers  # noqa: E402
+
+VIP = "10.77.0.100/24"
+SERVER_INDEX = 60
+LOST_SERVER = "10.77.0.61"
+READY_S = 60
+PORT, PEER_PORT = 2379, 2380
+NEEDED, FORGOT = "its lease needs the vote of share", "share has lost votes"
+
+
+class Directory:
+    """On a share that is mounted on both nodes."""
+
+    MISSED = "not-mounted"
+
+    def __init__(self, _, path):
+        self.path = path
+        path.mkdir()
+        self.section = {"type": "directory", "path": path}
+
+    def take_away(self):
+        """As if it were unmounted everywhere."""
+        self.path.rename(self.path.with_suffix(".away"))
+        self.path.mkdir()
+
+    def bring_back(self):
+        self.path.rmdir()
+        self.path.with_suffix(".away").rename(self.path)
+
+    def back_up(self):
+        shutil.copytree(self.path, self.path.with_suffix(".backup"))
+
+    def restore(self):
+        for file in self.path.iterdir():
+            file.unlink(missing_ok=True)
+        shutil.copytree(self.path.with_suffix(".backup"), self.path, dirs_exist_ok=True)
+
+
+class SlowDirectory(Directory):
+    """Each node has mounted it, and the test says how long an access takes."""
+
+    def __init__(self, cluster, path):
+        super().__init__(cluster, path)
+        self.section["path"] = path.with_suffix(".mounted")
+        self.section["path"].mkdir()
+        self.delay(0)
+        for name in cluster.nodes:
+            cluster.members[name].host.start("mount", [
+                sys.executable, servers.HERE / "slow_mount.py", path, self.section["path"],
+                path.with_suffix(".delay")]).wait_line("mounted", READY_S)
+
+    def delay(self, seconds):
+        fresh = self.path.with_suffix(".new")
+        fresh.write_text(str(seconds))
+        fresh.rename(self.path.with_suffix(".delay"))
+
+    def hang(self):
+        self.delay(math.inf)
+
+
+class Server:
+    """A machine of its own, on the network of the nodes."""
+
+    MISSED = "unreachable"
+
+    def __init__(self, cluster, path):
+        self.switch = cluster.switch
+        self.host = cluster.lab.host("server")
+        self.address = self.switch.connect(self.host, SERVER_INDEX)[0].ipv4
+        self.section = self.start(path)
+
+    def take_away(self):
+        self.switch.unplug("server")
+
+    def bring_back(self):
+        self.switch.plug("server")
+
+
+class Etcd(Server):
+    """One of two servers; the other one has lost its power."""
+
+    def start(self, path):
+        program = self.host.start("etcd", servers.etcd_command(path, self.address, PORT, PEER_PORT))
+        program.wait_line("ready to serve client requests", READY_S)
+        return {"type": "etcd",
+                "url": f"http://{LOST_SERVER}:{PORT}, http://{self.address}:{PORT}"}
+
+
+class ObjectStore(Server):
+    def start(self, path):
+        path.write_text(servers.SECRET)
+        path.chmod(0o600)
+        program = self.host.start("s3", servers.s3_command("--listen", self.address,
+                                                           "--port", PORT))
+        program.wait_line(str(PORT), READY_S)
+        return {"type": "s3", "url": f"http://{self.address}:{PORT}/bucket",
+                "login": servers.LOGIN, "password_file": path}
+
+
+def add_witness(cluster, section):
+    """Gives the store its identity and its first votes."""
+    section = {**section, "user": "root"}
+    cluster.add_section("witness", "share", section)
+    said = cluster.inside("alpha", [
+        paths.FAILOVERD, "witness-init", "share",
+        *cluster.members["alpha"].options("config", "key")])
+    identity = re.search(r"^id += (\w+)$", said, re.M)[1]
+    cluster.add_section("witness", "share", {**section, "id": identity})
+
+
+def expect_silence(cluster, seconds=5):
+    """No lease can be renewed any more: after a promise, nobody answers for so long."""
+    prober = cluster.probe("web")
+    cluster.pass_time(cluster.promise)
+    cluster.wait_for(lambda: prober.owner is None, "the address is silent")
+    assert cluster.holds_for(seconds, lambda: prober.owner is None)
+
+
+class Share:
+    """A cluster whose third vote is in a store, and what may happen to that."""
+
+    def __init__(self, make, path, kind):
+        self.cluster = make(nodes=2, witnesses=0, timing="lan", roles=[Role("web", VIP)])
+        self.store = kind(self.cluster, path)
+        add_witness(self.cluster, self.store.section)
+        self.cluster.boot()
+        self.wait_health("good")
+        self.prober = self.cluster.probe("web")
+
+    def health(self, seen_by):
+        return self.cluster.status(seen_by).member("share")["witness"]["health"]
+
+    def wait_health(self, *words):
+        """Until every node that runs says one of them."""
+        self.cluster.wait_for(
+            lambda: all(self.health(name) in words for name in self.cluster.running()),
+            f"the share is {' or '.join(words)}", READY_S)
+
+    def make_needed(self):
+        """The nodes do not hear each other, and alpha holds its lease by the store."""
+        since = boottime()
+        self.cluster.isolate("beta")
+        self.cluster.wait_log("alpha", NEEDED, since)
+
+    def helpers(self, name):
+        """The processes by which a node reads it."""
+        return [pid for pid in self.cluster.members[name].host.pids()
+                if b"witness-store" in _words_of(pid)]
+
+    def signal(self, number, *names):
+        for name in names:
+            for pid in self.helpers(name):
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(pid, number)
+
+
+def _words_of(pid):
+    try:
+        with open(f"/proc/{pid}/cmdline", "rb") as words:
+            return words.read().split(b"\0")
+    except OSError:
+        return []
