@@ -5,8 +5,7 @@ like those of test_equipped_agents.py. `disk N` makes /dev/loopN. Knows nothing 
 
 PACKAGES = (
     "cryptsetup-bin docker-compose docker.io ldirectord libvirt-clients libvirt-daemon"
-    " libxml2-utils lvm2 lxc mdadm nfs-kernel-server open-iscsi podman psmisc smbclient"
-    " tgt zfs-fuse",)
+    " libxml2-utils lvm2 lxc mdadm nfs-kernel-server open-iscsi podman psmisc tgt zfs-fuse",)
 
 TARGET, SUBSYSTEM = "iqn.2026-01.test:it", "nqn.2026-01.test:it"
 NVMET = "/sys/kernel/config/nvmet"
@@ -76,17 +75,16 @@ zpool create it /mnt/zfs/disk; zpool export it""")},
 modprobe iscsi_tcp; echo InitiatorName={TARGET}.client >/etc/iscsi/initiatorname.iscsi; iscsid
 tgtd; soon tgtadm --op new --mode target --tid 1 -T {TARGET}
 tgtadm --op bind --mode target --tid 1 -I ALL""")},
+    # The init script only signals the threads of the server, which does not end them.
     "nfs": {
         "server": ("nfsserver", {"nfs_init_script": "/etc/init.d/nfs-kernel-server"},
                    "pgrep -x nfsd", """
+sed -i '/^ *stop)/a rpc.nfsd 0' /etc/init.d/nfs-kernel-server
 modprobe nfsd; id statd || useradd -r statd; id _rpc || useradd -r _rpc
 mkdir -p /run/rpcbind /mnt/export; rpcbind
 touch /var/lib/nfs/etab /var/lib/nfs/rmtab; echo '/mnt 127.0.0.9(fsid=9)' >/etc/exports"""),
         "export": ("exportfs", {"clientspec": "127.0.0.1", "directory": "/mnt/export", "fsid": "1"},
                    "exportfs | grep /mnt/export", "")},
-    "popup": {
-        "it": ("WinPopup", {"hostfile": "/mnt/hosts"}, "test -e /WinPopup",
-               "echo 127.0.0.1 >/mnt/hosts")},
     "vlan": {
         "it": ("iface-vlan", {"vlan_interface": "eth0", "vlan_id": "7"}, "ip link show eth0.7",
                "modprobe 8021q")},
@@ -112,7 +110,7 @@ tar -cC /mnt/image . | podman import - localhost/it""")},
                                  "autoset_utilization_host_memory": "false",
                                  "autoset_utilization_hv_memory": "false"},
                "pgrep qemu-system", """
-useradd -rU libvirt-qemu; groupadd -f kvm
+useradd -rU libvirt-qemu; groupadd -f kvm; mkdir -p /var/log/libvirt
 printf 'stdio_handler="file"\\nsecurity_driver="none"\\n' >/etc/libvirt/qemu.conf
 echo '<domain type="qemu">
 <name>it</name>

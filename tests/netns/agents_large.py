@@ -30,7 +30,9 @@ mkdir /run/samba; echo '[global]' >/mnt/all.conf; cat >/etc/samba/smb.conf <<'EN
 map to guest = bad user
 include = /mnt/all.conf
 END
-smbd -D""")},
+smbd -D"""),
+        "popup": ("WinPopup", {"hostfile": "/mnt/hosts"}, "test -e /run/WinPopup",
+                  "echo 127.0.0.1 >/mnt/hosts")},
     "ctdb": {
         "it": ("CTDB", {"ctdb_recovery_lock": "/mnt/lock"}, "pgrep -x ctdbd",
                "echo 127.0.0.1 >/etc/ctdb/nodes; ln -sf tdbbackup.tdbtools /usr/bin/tdbbackup")},

@@ -17,6 +17,9 @@ pytestmark = pytest.mark.skipif(not AGENTS.exists(), reason="resource-agents is 
 #: Seconds for all agents one after the other: most are long shell scripts.
 PATIENCE = 120
 
+#: WinPopup uses it before it has a default, and would write to the root of the real machine.
+ENVIRONMENT = "HA_VARRUN=/var/run/"
+
 #: What `monitor` exits with: running, and running as a primary.
 RUNNING = (0, 8)
 
@@ -82,6 +85,7 @@ def machines_of_their_own(cluster):
 def resource(agent, parameters, **settings):
     """Asked rarely enough that many agents, which are long scripts, leave time to each other."""
     return {"type": "ocf", "agent": f"ocf:heartbeat:{agent}", "status_interval": "5s",
+            "environment": ENVIRONMENT,
             **{f"param.{name}": value for name, value in parameters.items()}, **settings}
 
 
@@ -89,7 +93,7 @@ def monitor(name, keys):
     """The command that asks the agent of a resource, as the daemon does while it is up."""
     agent = keys["agent"].split(":")[-1]
     return shlex.join([
-        "env", f"OCF_ROOT={AGENTS.parents[1]}", f"OCF_RESOURCE_INSTANCE={name}",
+        "env", ENVIRONMENT, f"OCF_ROOT={AGENTS.parents[1]}", f"OCF_RESOURCE_INSTANCE={name}",
         f"OCF_RESOURCE_TYPE={agent}", "OCF_RESKEY_CRM_meta_interval=5000",
         "OCF_RESKEY_CRM_meta_timeout=60000",
         *(f"OCF_RESKEY_{key.removeprefix('param.')}={value}" for key, value in keys.items()
