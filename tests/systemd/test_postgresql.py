@@ -3,6 +3,7 @@
 all the time; no acknowledged one is ever lost, and no two servers are the primary."""
 
 import re
+import signal
 from datetime import datetime, timezone
 
 import pytest
@@ -166,6 +167,14 @@ def test_no_row_is_lost_when_the_primary_is_cut_off(database):
         print(f"no row was written for {wait_for_rows(database, since + 2):.1f} s")
     finally:
         database.heal()
+
+
+def test_no_row_is_lost_when_guard_and_worker_are_killed(database):
+    old = database.worker("alpha")
+    database.signal("alpha", signal.SIGKILL, database.guard("alpha"), old)
+    database.wait_for(lambda: database.worker("alpha") not in (0, old), "a new worker")
+    database.pass_time(database.promise)    # by then it is adopted, or taken over
+    database.wait_up("ledger", timeout=PATIENCE)
 
 
 def test_no_row_is_lost_when_the_host_of_the_primary_freezes(shared_database):

@@ -5,6 +5,7 @@ Each unit runs a beacon, which writes the time every two milliseconds: whatever 
 daemons, no two machines ever write at once.
 """
 
+import contextlib
 import re
 import shutil
 import signal
@@ -34,10 +35,16 @@ PICKY = {
     "missing": "ExecStart=/opt/beta-only/beacon /srv/beacon/{0}\n",
     "masked": RUN,
 }
+#: A fence agent whose power switch is the test.
+SWITCH = """#!/bin/sh
+if grep -q action=status; then test -e /var/tmp/is-off && exit 2; exit 0; fi
+touch /var/tmp/asked
+until test -e /var/tmp/is-off; do sleep 0.05; done
+"""
 
 
-def role_of(name, nodes=("alpha", "beta")):
-    return Role(name, nodes=nodes, resources={f"{name}-unit": {
+def role_of(name, nodes=("alpha", "beta"), **settings):
+    return Role(name, nodes=nodes, **settings, resources={f"{name}-unit": {
         "type": "service", "unit": f"{name}.service", "restart_grace": f"{GRACE}s",
         "stop_timeout": f"{SLOW + 4}s", "restart": "1/1m"}})
 
@@ -52,6 +59,8 @@ class ServiceCluster(Beacons, UnitCluster):
                 (upper / directory).mkdir(parents=True, exist_ok=True)
             for place in ("usr/local/bin/beacon", "opt/beta-only/beacon"):
                 shutil.copy(paths.tool("beacon"), upper / place)
+            (upper / "usr/local/bin/switch").write_text(SWITCH)
+            (upper / "usr/local/bin/switch").chmod(0o755)
             for unit, text in {**UNITS, **PICKY}.items():
                 path = upper / f"etc/systemd/system/{unit}.service"
                 path.write_text("[Service]\n" + text.format(unit))
@@ -76,25 +85,36 @@ class ServiceCluster(Beacons, UnitCluster):
         self.wait_for(self.is_well, "all is well", PATIENCE)
 
 
-@pytest.fixture(scope="module")
-def shared_services(product):
+@contextlib.contextmanager
+def booted(product, **wishes):
     lab = Lab()
     try:
-        cluster = ServiceCluster(lab, make_base(), product, timing="lan",
-                                 settings={"gate": "required"},
-                                 roles=[role_of(unit) for unit in UNITS]
-                                 + [role_of(unit, ("beta", "alpha")) for unit in PICKY])
+        cluster = ServiceCluster(lab, make_base(), product, timing="lan", **wishes)
         cluster.equip()
         OPEN_CLUSTERS.append(cluster)
-        cluster.boot()
-        for unit in PICKY:      # alpha has tried them
-            cluster.must("beta", "clear", unit)
-        yield cluster
+        yield cluster.boot()
     finally:
         for cluster in lab.clusters:
             cluster.close()
             OPEN_CLUSTERS.remove(cluster)
         lab.close()
+
+
+@pytest.fixture(scope="module")
+def shared_services(product):
+    roles = [*map(role_of, UNITS), *(role_of(unit, ("beta", "alpha")) for unit in PICKY)]
+    with booted(product, settings={"gate": "required"}, roles=roles) as cluster:
+        for unit in PICKY:      # alpha has tried them
+            cluster.must("beta", "clear", unit)
+        yield cluster
+
+
+@pytest.fixture
+def fenced(product):
+    with booted(product, roles=[role_of(unit, fence="before-takeover") for unit in UNITS],
+                sections={("fence", node): {"agent": "/usr/local/bin/switch"}
+                          for node in ("alpha", "beta")}) as cluster:
+        yield cluster
 
 
 def put_all_on_alpha(cluster):
@@ -120,6 +140,26 @@ def services(shared_services):
     yield cluster
     cluster.wait_well()
     assert {unit: cluster.meetings(unit, since) for unit in UNITS} == {unit: [] for unit in UNITS}
+
+
+@pytest.mark.parametrize("ending", ["thaws", "is-fenced"])
+def test_with_fencing_services_of_a_frozen_host_never_run_twice(fenced, ending):
+    """Not even for the moment after a thaw: nobody starts them before the host is off, or has
+    stopped them itself."""
+    put_all_on_alpha(fenced)
+    since = boottime()
+    fenced.containers["alpha"].freeze()
+    fenced.wait_for((fenced.upper("beta") / "var/tmp/asked").exists, "beta fences", PATIENCE)
+    fenced.pass_time(since + 8 - min(boottime(), since + 8))
+    if ending == "thaws":
+        fenced.containers["alpha"].thaw()
+        fenced.wait_for(lambda: fenced.log("alpha").count(": released epoch") >= len(UNITS),
+                        "alpha has stopped them", PATIENCE)
+    fenced.power_off("alpha")
+    fenced.containers["beta"].must("touch", "/var/tmp/is-off")
+    fenced.wait_for(lambda: all(fenced.is_beating("beta", unit) for unit in UNITS),
+                    "all run on beta", PATIENCE)
+    assert {unit: fenced.meetings(unit, since) for unit in UNITS} == {unit: [] for unit in UNITS}
 
 
 def test_services_move_and_never_run_twice(services):
