@@ -299,7 +299,8 @@ def test_a_key_that_nobody_in_the_configuration_has_is_refused(host):
 def test_check_notices_a_port_that_is_taken(host):
     import socket
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as taken:
-        taken.bind(("127.0.0.1", 7399))
+        taken.bind(("127.0.0.1", 0))    # tests beside this one check the usual port
+        host.write(host.good().replace("7399", str(taken.getsockname()[1])))
         result = host.check()
     assert result.code == REFUSED and "in use by another process" in result.out
 

@@ -208,7 +208,8 @@ START_TEST(what_workers_that_die_too_often_left_up_is_released)
 {
 	struct post post = post_guard("die");
 	until_state(&post, LEDGER_RELEASED);
-	ck_assert_uint_eq(atomic_load(&post.bench.memory->worker_starts), 5);
+	/* The last one was to hand over. */
+	ck_assert_uint_eq(atomic_load(&post.bench.memory->worker_starts), 5 + 1);
 	ck_assert(!process_fixture_lives(post.bench.memory->entries[0].child.pid));
 	(void)kill(post.guard, SIGTERM);
 	ck_assert_int_eq(wait_for_end(&post), 0);
