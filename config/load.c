@@ -124,6 +124,14 @@ static void fence_option(struct pass *pass, unsigned line, const char *key, cons
 		findings_error(findings, line, "%s", error.text);
 		return;
 	}
+	if (strcmp(key, "off") == 0 || strcmp(key, "is_off") == 0) { /* of agent = command */
+		struct command command;
+		struct error doubt;
+		if (value_command_doubted(value, &command, &doubt, &error) != CODE_OK)
+			findings_error(findings, line, "%s: %s", key, error.text);
+		else if (doubt.code != CODE_OK)
+			findings_warning(findings, line, "%s: %s", key, doubt.text);
+	}
 	for (size_t i = 0; i < ROWS; i++)
 		if (row_is_in(schema_row(i), SECTION_FENCE))
 			guess_offer(&guess, schema_row(i)->key);

@@ -215,12 +215,16 @@ static void judge_off(struct agent *agent, int status)
 static void judge_status(struct agent *agent, int status)
 {
 	char text[AGENT_TEXT_BYTES];
-	if (status == agent->commands.says_off) {
+	const char *word = agent->commands.word;
+	if (status == agent->commands.says_off &&
+	    (word == NULL || strcmp(agent->last_line, word) == 0)) {
 		finish(agent, true, "powered off and verified");
 		return;
 	}
 	if (status == agent->commands.says_on)
 		snprintf(text, sizeof text, "off: reported success, but its status is on");
+	else if (status == agent->commands.says_off)
+		snprintf(text, sizeof text, "status: its last line is not \"%s\"", word);
 	else
 		snprintf(text, sizeof text, "status: exited with status %d", status);
 	add_last_line(agent, text);

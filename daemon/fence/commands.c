@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * An agent says "off" with exit status 2. Ordinary programs exit with that when they fail, so a
- * command has to say it with 0.
+ * command has to say it with 0; and in words, because scripts often exit with 0 after an error.
  */
 #include "daemon/fence/commands.h"
 
@@ -21,7 +21,7 @@ static enum code find_agent(const char *name, struct fence_commands *commands, s
 {
 	char found[CONFIG_PATH_BYTES];
 	const bool is_path = value_is_absolute(name);
-	if (is_path ? !may_run(name) : !platform_find_program(NULL, name, found))
+	if (is_path ? !may_run(name) : !platform_find_agent(name, found))
 		return error_set(error, CODE_NOT_FOUND,
 		                 "there is no program %s on this host; install it (fence-agents)",
 		                 name);
@@ -54,7 +54,7 @@ enum code fence_commands_find(const struct config_fence *fence, struct fence_com
 {
 	if (strcmp(fence->agent, "command") != 0)
 		return find_agent(fence->agent, commands, error);
-	*commands = (struct fence_commands){.says_off = 0, .says_on = 1};
+	*commands = (struct fence_commands){.says_off = 0, .says_on = 1, .word = "off"};
 	const enum code code = find_command(fence, "off", &commands->off, error);
 	return code == CODE_OK && fence->verify
 	           ? find_command(fence, "is_off", &commands->status, error)

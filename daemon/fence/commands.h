@@ -11,6 +11,7 @@
 struct fence_commands {
 	struct command off, status;
 	int says_off, says_on; /* exit statuses of `status` */
+	const char *word;      /* which it must also print last for "off"; NULL: none */
 };
 
 /* CODE_NOT_FOUND: a program is missing. CODE_INVALID: an option is missing, or is no command. May

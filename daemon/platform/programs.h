@@ -12,3 +12,6 @@
 /* False: there is none that `user` may run; NULL is the user of this process. May block on the
  * disk; callable from any thread. */
 bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES]);
+/* Likewise a program that gets the rights of this process, and secrets: only where nobody but an
+ * administrator can put one. */
+bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES]);

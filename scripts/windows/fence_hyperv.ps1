@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # A fence agent for a virtual machine of Hyper-V. It reads lines of KEY=VALUE: action (off or
-# status), host, and vm. It logs in as the account that runs it.
+# status), host (several with commas), and vm. It logs in as the account that runs it.
 #
 # Exit status 1: it failed. Of status, 2: the machine is off; 0: it is not. A machine that is saved
 # or paused is not off: it would continue with what it knew before.
@@ -17,22 +17,27 @@ function Read-Options($Lines) {
     $options
 }
 
-# Names need not be unique, and Get-VM would take one for a pattern.
-function Find-Machine($Server, $Name) {
-    $found = @(Get-VM -ComputerName $Server | Where-Object Name -EQ $Name)
-    if ($found.Count -ne 1) { throw "$Server has $($found.Count) machines named $Name" }
-    if ("$($found[0].ReplicationMode)" -like '*Replica') {
-        throw "$Name on $Server is a replica, which is off while the machine runs elsewhere"
+# Names need not be unique, and Get-VM would take one for a pattern. Every host must answer: a copy
+# that is off on one proves nothing of the others.
+function Find-Machines($Servers, $Name) {
+    $found = @(foreach ($server in $Servers -split '\s*,\s*') {
+        $here = @(Get-VM -ComputerName $server | Where-Object Name -EQ $Name)
+        if ($here.Count -gt 1) { throw "$server has $($here.Count) machines named $Name" }
+        $here
+    })
+    if ($found.Count -eq 0) { throw "there are 0 machines named $Name on $Servers" }
+    if (-not ($found | Where-Object { "$($_.ReplicationMode)" -notlike '*Replica' })) {
+        throw "$Name on $Servers is a replica, which is off while the machine runs elsewhere"
     }
-    $found[0]
+    $found
 }
 
 try {
     $options = Read-Options @($input)
-    $machine = Find-Machine $options.host $options.vm
+    $on = @(Find-Machines $options.host $options.vm | Where-Object { "$($_.State)" -ne 'Off' })
     switch ($options.action) {
-        'off' { Stop-VM -VM $machine -TurnOff -Force; exit 0 }
-        'status' { "$($machine.State)"; if ("$($machine.State)" -eq 'Off') { exit 2 }; exit 0 }
+        'off' { $on | ForEach-Object { Stop-VM -VM $_ -TurnOff -Force }; exit 0 }
+        'status' { if ($on.Count -eq 0) { 'Off'; exit 2 }; "$($on.State)"; exit 0 }
     }
     throw 'the action must be off or status'
 } catch {

@@ -15,7 +15,9 @@ static const struct {
 	bool verify, succeeds;
 	const char *text;
 } rows[] = {
-    {"/bin/test 'a b' = 'a b'", "/bin/true", true, true, "powered off and verified"},
+    {"/bin/test 'a b' = 'a b'", "/bin/echo off", true, true, "powered off and verified"},
+    {"/bin/true", "/bin/echo no route", true, false, "last line is not \"off\": no route"},
+    {"/bin/true", "/bin/true", true, false, "last line is not \"off\""},
     {"/bin/true", NULL, false, true, "not verified"},
     {"/bin/false", "/bin/true", true, false, "off: exited with status 1"},
     {"/bin/true", "/bin/false", true, false, "its status is on"},

@@ -14,6 +14,7 @@ from pathlib import Path
 
 MODULE = """
 function Get-VM($ComputerName) {
+    if ($ComputerName -eq 'old') { return 'Name,State', 'on,Off' | ConvertFrom-Csv }
     if ($ComputerName -ne 'hv') { Write-Error -ErrorAction Stop 'unreachable' }
     'Name,State,ReplicationMode', 'on,Running,Primary', 'off,Off,None', 'saved,Saved,None',
         'copy,Off,Replica', 'twin,Off,None', 'twin,Running,None' | ConvertFrom-Csv
@@ -30,6 +31,10 @@ ROWS = [
     ("status hv twin", 1, "2 machines"),
     ("off hv o*", 1, "0 machines"),
     ("status lost off", 1, "unreachable"),
+    ("status old,hv on", 0, "Running"),
+    ("off old,hv on", 0, "stop on True True"),
+    ("status old,hv off", 2, "Off"),
+    ("status old,lost on", 1, "unreachable"),
     ("reboot hv on", 1, "off or status"),
     ("off hv", 1, "required"),
 ]

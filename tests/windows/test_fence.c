@@ -63,12 +63,14 @@ START_TEST(an_agent_is_found_beside_this_program_and_by_its_path)
 	expect(&by_name, "powered off and verified");
 	expect(&by_path, "powered off and verified");
 	(void)remove(by_path.agent);
+	expect(&(struct config_fence){.agent = "hostname"}, /* which is in PATH */
+	       "there is no program hostname on this host; install it (fence-agents)");
 }
 END_TEST
 
 START_TEST(commands_stand_in_for_an_agent)
 {
-	static const char command[] = "'C:\\windows\\system32\\cmd.exe' /c exit 0";
+	static const char command[] = "'C:\\windows\\system32\\cmd.exe' /c echo.off";
 	struct config_fence fence = {.agent = "command"};
 	ck_assert_int_eq(option_add(&fence.options, "off", command, NULL), CODE_OK);
 	ck_assert_int_eq(option_add(&fence.options, "is_off", command, NULL), CODE_OK);

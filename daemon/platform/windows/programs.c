@@ -52,3 +52,10 @@ bool platform_find_program(const struct user *user, const char *name, char path[
 	       (search_beside(wide, path) || search_path(wide, path)) &&
 	       platform_may_use(user, path, USE_EXECUTE, NULL) == CODE_OK;
 }
+
+/* Installers often add directories to PATH that every user may write to. */
+bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES])
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	return text_to_wide(name, wide, TEXT_PATH_UNITS) && search_beside(wide, path);
+}
