@@ -355,18 +355,14 @@ static enum code identify(struct vote_store *store, bool *is_new, struct error *
 {
 	struct store_place *place = &store->place;
 	char file[FILE_PATH_BYTES], text[IDENTITY_BYTES];
-	enum code code = file_path(file, place->at.path, identity_name, error);
-	if (code != CODE_OK)
-		return code;
-	/* An NFS server may refuse to create another user's file without saying that it exists. */
-	*is_new = false;
-	if (time_of(file) >= 0)
-		return read_identity(place, file, error);
+	if (file_path(file, place->at.path, identity_name, error) != CODE_OK)
+		return error->code;
 	identity_make(place->at.id);
 	const size_t length = identity_write(text, place->at.id, place->cluster);
-	code = file_create(file, MODE, (const uint8_t *)text, length, error);
+	const enum code code = file_create(file, MODE, (const uint8_t *)text, length, error);
 	*is_new = code == CODE_OK;
-	return code == CODE_EXISTS ? read_identity(place, file, error) : code;
+	/* An NFS server may refuse to create another user's file without saying that it exists. */
+	return !*is_new && time_of(file) >= 0 ? read_identity(place, file, error) : code;
 }
 
 static void disown(struct vote_store *store)
