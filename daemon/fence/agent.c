@@ -113,6 +113,7 @@ static void on_cut(void *context)
 {
 	struct agent *agent = context;
 	end_output(agent);
+	agent->last_line[0] = '\0'; /* it was not the last */
 	agent->events.said(agent->events.context, "further output is left out", 0);
 }
 
