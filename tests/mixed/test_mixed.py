@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A service that fails over between Windows and Linux: it never runs on two machines."""
+"""A service that fails over between Windows and Linux: it never runs on two machines, but
+for the moment after a machine that stood still goes on. Only fencing prevents that."""
 
 import os
 
