@@ -160,7 +160,7 @@ BROKEN = [
     ("address = 127.0.0.2", "address = 127.0.0.256", "127.0.0.256"),
     ("nodes = alpha, beta", "nodes = alpha, gamma", "gamma"),
     ("nodes = alpha, beta", "nodes = alpha, w1", "w1"),
-    ("nodes = alpha, beta", "", "nodes"),
+    ("resources = app", "", "resources"),
     ("resources = app", "resources = ap", "ap"),
     ("type = process", "type = proces", "proces"),
     ("command = /bin/sleep 1000", "command = sleep 1000", "sleep"),
