@@ -136,9 +136,18 @@ void notice_words(const struct notice *notice, struct notice *scratch,
 	words[count] = NULL;
 }
 
+/* Not by strstr, which may measure all of the text each time: that can be megabytes. */
+static const char *empty_line(const char *text)
+{
+	for (; *text != '\0'; text++)
+		if (text[0] == '\n' && text[1] == '\n')
+			return text;
+	return NULL;
+}
+
 const char *notice_read(const char *text, struct notice *notice)
 {
-	for (const char *end; (end = strstr(text, "\n\n")) != NULL; text = end + 2) {
+	for (const char *end; (end = empty_line(text)) != NULL; text = end + 2) {
 		const size_t length = (size_t)(end + 1 - text);
 		if (length >= sizeof notice->lines || strncmp(text, "FAILOVERD_EVENT=", 16) != 0)
 			continue;
