@@ -54,7 +54,8 @@ def test_the_demo_installs_every_module_that_it_imports():
     files = [*paths.ROOT.glob("tests/netns/lab/*.py"), *paths.ROOT.glob("scripts/lib/*.py")]
     imported = {name for file in files for name in
                 re.findall(r"^(?:import|from(?= \S+ import)) (\w+)", file.read_text(), re.M)}
-    own = {"lab", "nodes", "windows", *(file.stem for file in files)}
+    own = {"lab", "nodes", "windows",
+           *(file.stem for file in [*files, *paths.ROOT.glob("tests/netns/*.py")])}
     of_tests_only = {"pytest", "_pytest"}
     installed = re.search(r"packages_lab=\((.*?)\)",
                           (paths.ROOT / "scripts/lib/prepare.sh").read_text(), re.S)[1].split()
