@@ -243,6 +243,7 @@ static void follow_deadline(uv_prepare_t *prepare)
 {
 	struct daemon *daemon = prepare->data;
 
+	hosts_turn(&daemon->hosts, platform_now());
 	effects_send(daemon);
 	self_fencing_turn(&daemon->self_fencing);
 	daemon->due = member_deadline(&daemon->member);

@@ -319,21 +319,19 @@ enum code parts_open_news(struct daemon *daemon, struct error *error)
 	    .config = &daemon->config,
 	    .member = &daemon->member,
 	    .log = daemon->log,
-	    .loop = &daemon->loop,
 	    .context = daemon,
 	    .fitness = host_fitness,
 	};
 
 	resource_news_open(&daemon->resource_news, &daemon->config);
-	const enum code code = matcher_open(&daemon->matcher, &matcher, error);
-	return code == CODE_OK ? hosts_open(&daemon->hosts, &hosts, error) : code;
+	hosts_open(&daemon->hosts, &hosts);
+	return matcher_open(&daemon->matcher, &matcher, error);
 }
 
 void parts_close_news(struct daemon *daemon)
 {
 	matcher_close(daemon->matcher);
 	daemon->matcher = NULL;
-	hosts_close(&daemon->hosts);
 }
 
 enum code parts_open_journal(struct daemon *daemon, struct error *error)

@@ -10,10 +10,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <uv.h>
 
 #include "config/match.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/timers.h"
 #include "daemon/version.h"
 #include "proto/match.h"
 #include "proto/version.h"
@@ -213,12 +213,19 @@ static void yield_for_version(struct hosts *hosts, struct instant now)
 	}
 }
 
-static void on_timer(void *context)
+/* A little less than a heartbeat, or a turn that comes a moment early would be left out. */
+static struct instant next_after(const struct hosts *hosts, struct instant now)
 {
-	struct hosts *hosts = context;
-	const struct instant now = platform_now();
+	const struct span heartbeat = hosts->settings.config->setup.timing.heartbeat;
 
-	timer_set(hosts->timer, hosts->settings.config->setup.timing.heartbeat);
+	return instant_plus(now, span_divided(span_times(heartbeat, 7), 8));
+}
+
+void hosts_turn(struct hosts *hosts, struct instant now)
+{
+	if (instant_before(now, hosts->compare_at))
+		return;
+	hosts->compare_at = next_after(hosts, now);
 	compare_clocks(hosts, now);
 	compare_versions(hosts);
 	log_clocks(hosts);
@@ -227,8 +234,7 @@ static void on_timer(void *context)
 	yield_for_version(hosts, now);
 }
 
-enum code hosts_open(struct hosts *hosts, const struct hosts_settings *settings,
-                     struct error *error)
+void hosts_open(struct hosts *hosts, const struct hosts_settings *settings)
 {
 	struct host_heard *own = &hosts->heard[settings->config->setup.self];
 
@@ -237,11 +243,7 @@ enum code hosts_open(struct hosts *hosts, const struct hosts_settings *settings,
 		hosts->heard[i].at = INSTANT_PAST;
 	own->at = INSTANT_NEVER;
 	(void)snprintf(own->report.version, sizeof own->report.version, "%s", failoverd_version);
-	hosts->timer = timer_open(settings->loop, on_timer, hosts);
-	if (hosts->timer == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
-	timer_set(hosts->timer, settings->config->setup.timing.heartbeat);
-	return CODE_OK;
+	hosts->compare_at = next_after(hosts, platform_now());
 }
 
 void hosts_say(const struct hosts *hosts, struct heartbeat *page)
@@ -271,12 +273,6 @@ void hosts_hear(struct hosts *hosts, const struct heartbeat *page, uint8_t membe
 	heard->at = now;
 	heard->report = page->host;
 	heard->origin_ms = origin_of((int64_t)page->host.wall_ms, now);
-}
-
-void hosts_close(struct hosts *hosts)
-{
-	timer_close(hosts->timer);
-	hosts->timer = NULL;
 }
 
 const struct host_heard *hosts_find(const struct hosts *hosts, uint8_t member, struct instant now)

@@ -8,7 +8,6 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <uv.h>
 
 #include "config/config.h"
 #include "daemon/host_role.h"
@@ -23,7 +22,6 @@ struct hosts_settings {
 	const struct config *config; /* this and the others: borrowed until closed */
 	const struct member *member;
 	struct log *log;
-	uv_loop_t *loop;
 	void *context;
 	/* Whether this host may own the role, as far as its clock or version is concerned; `why`
 	 * NULL: yes. Called from the loop only. */
@@ -44,15 +42,17 @@ struct host_heard {
 
 struct hosts {
 	struct hosts_settings settings;
-	struct timer *timer;                  /* owned */
+	struct instant compare_at;
 	struct host_heard heard[MEMBERS_MAX]; /* that of this host: as the others would hear it */
 	uint8_t clocks;                       /* that were compared last */
 	bool is_refused[ROLES_MAX];           /* to this host, because of its clock */
 	bool is_yielded[ROLES_MAX];           /* by this host, because of its version */
 };
 
-enum code hosts_open(struct hosts *hosts, const struct hosts_settings *settings,
-                     struct error *error);
+void hosts_open(struct hosts *hosts, const struct hosts_settings *settings);
+/* For each turn of the loop, outside a step. That turns with every heartbeat, so the comparison
+ * needs no timer, which would wake the process once more. */
+void hosts_turn(struct hosts *hosts, struct instant now);
 /* Adds what this host has to say to a page that has room for it. */
 void hosts_say(const struct hosts *hosts, struct heartbeat *page);
 /* The same where no hosts are compared; `own` has the version of this program. */
@@ -60,8 +60,6 @@ void host_say(const struct host_report *own, struct heartbeat *page);
 /* Of a page that was let in, from that member. */
 void hosts_hear(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
                 struct instant now);
-/* Accepts one that is not open. */
-void hosts_close(struct hosts *hosts);
 
 /* What the member said of its host; NULL: nothing lately. */
 const struct host_heard *hosts_find(const struct hosts *hosts, uint8_t member, struct instant now);

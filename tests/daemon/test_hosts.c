@@ -5,6 +5,7 @@
 #include "daemon/match/hosts.h"
 
 #include <check.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -34,7 +35,6 @@ static void refuse_nothing(void *context, uint8_t role, enum fitness_source sour
 }
 
 struct scene {
-	uv_loop_t loop;
 	struct log *log;
 	struct member member; /* reaches nobody, unless a test says so */
 	struct hosts hosts;
@@ -45,23 +45,18 @@ static struct scene *scene_new(void)
 	struct scene *scene = calloc(1, sizeof *scene);
 	struct error error;
 	ck_assert_ptr_nonnull(scene);
-	ck_assert_int_eq(uv_loop_init(&scene->loop), 0);
 	ck_assert_int_eq(log_open(&scene->log, 2, LEVEL_WARNING, &error), CODE_OK);
 	const struct hosts_settings settings = {.config = config_new(),
 	                                        .member = &scene->member,
 	                                        .log = scene->log,
-	                                        .loop = &scene->loop,
 	                                        .fitness = refuse_nothing};
 	scene->member.setup = &settings.config->setup;
-	ck_assert_int_eq(hosts_open(&scene->hosts, &settings, &error), CODE_OK);
+	hosts_open(&scene->hosts, &settings);
 	return scene;
 }
 
 static void scene_free(struct scene *scene)
 {
-	hosts_close(&scene->hosts);
-	ck_assert_int_eq(uv_run(&scene->loop, UV_RUN_DEFAULT), 0);
-	ck_assert_int_eq(uv_loop_close(&scene->loop), 0);
 	log_close(scene->log);
 	free((void *)scene->hosts.settings.config);
 	free(scene);
@@ -76,6 +71,11 @@ static void hear(struct scene *scene, uint8_t member, const char *version, int64
 	page.host.wall_ms = (uint64_t)((int64_t)page.host.wall_ms + ahead_s * 1000);
 	(void)snprintf(page.host.version, sizeof page.host.version, "%s", version);
 	hosts_hear(&scene->hosts, &page, member, platform_now());
+}
+
+static void compare(struct scene *scene)
+{
+	hosts_turn(&scene->hosts, scene->hosts.compare_at);
 }
 
 START_TEST(a_member_with_an_older_version_is_named_with_the_latest)
@@ -107,13 +107,13 @@ START_TEST(a_member_that_is_too_old_or_too_new_is_named_once_it_was_seen_several
 	hear(scene, 2, "900.1", 0);
 	ck_assert(!hosts_apart_sentence(&scene->hosts, 2, sentence));
 	while (!hosts_apart_sentence(&scene->hosts, 2, sentence))
-		(void)uv_run(&scene->loop, UV_RUN_ONCE);
+		compare(scene);
 	ck_assert_str_eq(sentence, "w1 runs failoverd 900.1, too new for most members: it owns a "
 	                           "role only where no other node can; upgrade the others");
 	ck_assert(!hosts_apart_sentence(&scene->hosts, 0, sentence));
 	hear(scene, 1, "900.2", 0);
 	while (!hosts_apart_sentence(&scene->hosts, 0, sentence))
-		(void)uv_run(&scene->loop, UV_RUN_ONCE);
+		compare(scene);
 	ck_assert_ptr_nonnull(strstr(sentence, "too old for most members"));
 	ck_assert_ptr_nonnull(strstr(sentence, "upgrade alpha"));
 	ck_assert(!hosts_apart_sentence(&scene->hosts, 2, sentence));
@@ -129,13 +129,13 @@ START_TEST(a_clock_that_is_off_is_named_once_it_was_seen_several_times)
 	hear(scene, 2, "1", 0);
 	ck_assert(!hosts_clock_sentence(&scene->hosts, 1, sentence));
 	while (!hosts_clock_sentence(&scene->hosts, 1, sentence))
-		(void)uv_run(&scene->loop, UV_RUN_ONCE);
+		compare(scene);
 	ck_assert_ptr_eq(strstr(sentence, "the clock of beta is "), sentence);
 	ck_assert_ptr_nonnull(strstr(sentence, "s behind the others"));
 	ck_assert(!hosts_clock_sentence(&scene->hosts, 0, sentence));
 	ck_assert(!hosts_clock_sentence(&scene->hosts, 2, sentence));
 	hear(scene, 1, "1", 4);
-	(void)uv_run(&scene->loop, UV_RUN_ONCE);
+	compare(scene);
 	ck_assert(!hosts_clock_sentence(&scene->hosts, 1, sentence));
 	scene_free(scene);
 }
@@ -150,7 +150,7 @@ START_TEST(a_clock_that_is_far_off_is_named_at_once_where_all_members_are_reacha
 	hear(scene, 1, "1", -90);
 	hear(scene, 2, "1", 0);
 	while (scene->hosts.clocks == 0)
-		(void)uv_run(&scene->loop, UV_RUN_ONCE);
+		compare(scene);
 	ck_assert(hosts_clock_sentence(&scene->hosts, 1, sentence));
 	ck_assert(!hosts_clock_sentence(&scene->hosts, 0, sentence));
 	scene_free(scene);
