@@ -53,24 +53,58 @@ static uint8_t pair_key(const struct pairing *pairing, const uint8_t *datagram, 
 	return SEAL_KEYS_MAX;
 }
 
-/*
- * Number of the sender's key that signed it; SEAL_KEYS_MAX: none did.
- *
- * The tag of a pair covers the same bytes, and only the two can make it. So it proves who sent a
- * page as the signature does, for a fiftieth of the cost, but for one case: who has stolen the key
- * of this member can make such tags in the name of the others. That changes nothing for a witness:
- * he can vote in its place anyway. A node would be made to believe that a role is free, so it
- * checks the signature, too.
- */
-static uint8_t signing_key(const struct admission *admission, uint8_t sender, uint8_t paired,
+/* Number of the sender's key that signed it; SEAL_KEYS_MAX: none did. */
+static uint8_t signing_key(const struct admission *admission, uint8_t sender,
                            const uint8_t *datagram, size_t length)
 {
-	if (admission->trusts_pairs && paired != SEAL_KEYS_MAX)
-		return paired;
 	for (uint8_t i = 0; i < admission->key_count[sender]; i++)
 		if (auth_signature_matches(datagram, length, &admission->keys[sender][i]))
 			return i;
 	return SEAL_KEYS_MAX;
+}
+
+/* A datagram that has passed the cheap checks. */
+struct offer {
+	const uint8_t *bytes;
+	size_t length;
+	struct instant at;
+	uint8_t sender;
+	uint8_t key; /* as pair_key says; when the signature was checked, as signing_key says */
+};
+
+static bool decodes(const struct offer *offer, struct heartbeat *page, struct error *error)
+{
+	return wire_decode(offer->bytes, offer->length - WIRE_TRAILER_BYTES, page, error) ==
+	       CODE_OK;
+}
+
+/*
+ * Nothing is parsed before the tag of the pair or the signature has proven its sender.
+ *
+ * That tag covers the same bytes, and only the two can make it. So it proves who sent a page as the
+ * signature does, for a fiftieth of the cost, but for one case: who has stolen the key of this
+ * member can make such tags in the name of the others. That changes nothing for a witness: he can
+ * vote in its place anyway. A node would be made to believe that a role is free, so it checks the
+ * signature, too, of all but renewals.
+ */
+static enum refusal check_content(struct admission *admission, struct offer *offer,
+                                  struct heartbeat *page, struct error *error)
+{
+	struct renewal *renewal = &admission->renewals[offer->sender];
+	const bool is_paired = offer->key != SEAL_KEYS_MAX;
+	const bool is_decoded = is_paired && decodes(offer, page, error);
+
+	if (is_paired && admission->trusts_pairs)
+		return is_decoded ? REFUSAL_NONE : REFUSAL_MALFORMED;
+	if (is_decoded && renewal_covers(renewal, page, offer->at))
+		return REFUSAL_NONE;
+	offer->key = signing_key(admission, offer->sender, offer->bytes, offer->length);
+	if (offer->key == SEAL_KEYS_MAX)
+		return REFUSAL_BAD_SIGNATURE;
+	if (is_paired ? !is_decoded : !decodes(offer, page, error))
+		return REFUSAL_MALFORMED;
+	renewal_begin(renewal, page, admission->lease, offer->at);
+	return REFUSAL_NONE;
 }
 
 /* The first eight bytes of the signature tell one page from any other. */
@@ -177,14 +211,13 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 	const bool is_paired = paired != SEAL_KEYS_MAX;
 	if (!pairing_may_check(pairing, is_paired, arrival.at))
 		return refuse(admission, from, REFUSAL_TOO_MANY);
-	uint8_t key = signing_key(admission, from, paired, datagram, length);
-	if (key == SEAL_KEYS_MAX)
-		return refuse(admission, from, REFUSAL_BAD_SIGNATURE);
-	pairing_heard(pairing, key, head.minor, is_paired, arrival.at);
-
+	struct offer offer = {datagram, length, arrival.at, from, paired};
 	struct heartbeat page;
-	if (wire_decode(datagram, length - WIRE_TRAILER_BYTES, &page, error) != CODE_OK)
-		return refuse(admission, from, REFUSAL_MALFORMED);
+	reason = check_content(admission, &offer, &page, error);
+	if (reason != REFUSAL_BAD_SIGNATURE)
+		pairing_heard(pairing, offer.key, head.minor, is_paired, arrival.at);
+	if (reason != REFUSAL_NONE)
+		return refuse(admission, from, reason);
 	remember(recent, head.stamp, signature, arrival.path);
 	*heartbeat = page;
 	*sender = from;

@@ -15,6 +15,7 @@
 #include "proto/heartbeat.h"
 #include "proto/limits.h"
 #include "proto/pairing.h"
+#include "proto/renewal.h"
 #include "proto/replay_window.h"
 
 enum refusal {
@@ -52,8 +53,10 @@ struct admission {
 	struct tag_key tag_keys[SEAL_KEYS_MAX]; /* open ones, for what is sent to this member */
 	uint8_t tag_key_count;
 	struct pairing pairs[MEMBERS_MAX]; /* with each other member */
-	bool trusts_pairs; /* a tag of the pair is proof enough: see signing_key */
+	bool trusts_pairs; /* a tag of the pair is proof enough: see check_content */
+	struct span lease; /* of this member: how long a signature covers renewals */
 
+	struct renewal renewals[MEMBERS_MAX];
 	struct admission_recent recent[MEMBERS_MAX];
 	uint64_t refused[MEMBERS_MAX][REFUSALS]; /* by claimed sender or by source address */
 	uint64_t refused_strangers[REFUSALS];    /* neither is known */

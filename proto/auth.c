@@ -92,6 +92,13 @@ uint64_t auth_common_digest(const struct tag_key *to, const struct tag_key *from
 	return digest;
 }
 
+struct auth_digest auth_digest(const uint8_t *bytes, size_t length)
+{
+	struct auth_digest digest;
+	crypto_generichash(digest.bytes, sizeof digest.bytes, bytes, length, NULL, 0);
+	return digest;
+}
+
 void auth_sign(uint8_t *datagram, size_t body_length, const struct secret_key *secret)
 {
 	assert(body_length <= WIRE_BODY_BYTES);

@@ -39,6 +39,13 @@ struct tag_key {
 	uint8_t bytes[SEAL_TAG_KEY_BYTES];
 };
 
+struct auth_digest {
+	uint8_t bytes[32];
+};
+
+/* BLAKE2b without a key (RFC 7693). */
+struct auth_digest auth_digest(const uint8_t *bytes, size_t length);
+
 struct tag_key auth_tag_key(const char *cluster_name, const struct public_key *receiver);
 
 /* The same for what the member with `secret` sends to the one with key `other`, and for what it

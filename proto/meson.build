@@ -58,6 +58,7 @@ proto_sources = files(
   'rank.c',
   'record.c',
   'relearn.c',
+  'renewal.c',
   'request.c',
   'retire.c',
   'retry.c',

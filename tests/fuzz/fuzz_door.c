@@ -30,6 +30,7 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
 	(void)argc;
 	(void)argv;
 	fixture.admission = sealed_door();
+	fixture.admission.lease = span_ms(200);
 	for (uint8_t i = 0; i < SEALED_MEMBERS; i++)
 		fixture.keys[i] = sealed_keys(i);
 	return 0;
@@ -64,6 +65,8 @@ static void arrive(struct game *g, struct admission *admission)
 	if (length == 0)
 		return;
 	struct datagram datagram = sealed_body(body, length, &fixture.keys[from].secret);
+	if ((bits & 2) != 0)
+		(void)auth_tag(datagram.bytes, length, &admission->pairs[from].from[0]);
 	g->now = instant_plus(g->now, span_ms(bits / 4));
 	enum refusal refusal = admission_receive(admission, datagram.bytes, datagram.length,
 	                                         (struct arrival){.source = from, .at = g->now},

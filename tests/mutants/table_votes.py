@@ -17,6 +17,21 @@ VOTES = [
         "if (pairing->key_count == 0)",
         "signatures of one member are checked at a limited rate", killers=("proto/admission",)),
     Mutant(
+        "renewals-for-ever", "proto/renewal.c",
+        "instant_before(now, renewal->until) &&", "now.ns != 0 &&",
+        "a signature covers renewals for one lease", killers=("proto/renewal",)),
+    Mutant(
+        "changes-are-renewals", "proto/renewal.c",
+        "sizeof statement.bytes) == 0", "0) == 0",
+        "what changes a claim, a vote or a record needs a signature", killers=("proto/renewal",)),
+    Mutant(
+        "renewals-far-ahead", "proto/renewal.c", "SEQ_AHEAD_MAX = 64", "SEQ_AHEAD_MAX = 1 << 30",
+        "a forged renewal makes few real pages look like replays", killers=("proto/renewal",)),
+    Mutant(
+        "renewals-under-open-tags", "proto/admission.c",
+        "is_decoded = is_paired && decodes(", "is_decoded = decodes(",
+        "only the tag of the pair stands in for a signature", killers=("proto/renewal",)),
+    Mutant(
         "records-command-root", "daemon/resource/script/clean.c",
         "if (!is_configured(cleaning->config, recorded)) {", "if (recorded->name[0] == 0) {",
         "root runs no command that only the daemon's user vouches for",

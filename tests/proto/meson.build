@@ -36,6 +36,7 @@ proto_tests = [
   'question',
   'quorum',
   'record',
+  'renewal',
   'retire',
   'auth',
   'setup',
