@@ -24,6 +24,11 @@ static int print_words(int count, wchar_t **words)
 	return 0;
 }
 
+static int say(int count, wchar_t **words)
+{
+	return count == 3 && printf("%ls\n", words[2]) > 0 ? 0 : 1;
+}
+
 static int sleep_on(int count, wchar_t **words)
 {
 	(void)count;
@@ -149,8 +154,9 @@ int wmain(int count, wchar_t **words)
 		const wchar_t *word;
 		int (*act)(int count, wchar_t **words);
 	} acts[] = {
-	    {L"words", print_words}, {L"sleep", sleep_on},      {L"leave", leave_child},
-	    {L"echo", echo},         {L"service", run_service}, {L"beacon", run_beacon},
+	    {L"say", say},           {L"words", print_words}, {L"sleep", sleep_on},
+	    {L"leave", leave_child}, {L"echo", echo},         {L"service", run_service},
+	    {L"beacon", run_beacon},
 	};
 	for (size_t i = 0; count > 1 && i < sizeof acts / sizeof *acts; i++)
 		if (wcscmp(words[1], acts[i].word) == 0)

@@ -70,8 +70,11 @@ END_TEST
 
 START_TEST(commands_stand_in_for_an_agent)
 {
-	static const char command[] = "'C:\\windows\\system32\\cmd.exe' /c echo.off";
+	char here[MAX_PATH], command[2 * MAX_PATH];
 	struct config_fence fence = {.agent = "command"};
+	ck_assert_uint_gt(GetModuleFileNameA(NULL, here, sizeof here), 0);
+	*strrchr(here, '\\') = '\0';
+	(void)snprintf(command, sizeof command, "'%s\\actor.exe' say off", here);
 	ck_assert_int_eq(option_add(&fence.options, "off", command, NULL), CODE_OK);
 	ck_assert_int_eq(option_add(&fence.options, "is_off", command, NULL), CODE_OK);
 	expect(&fence, "powered off and verified");
