@@ -70,10 +70,11 @@ def words_of(output):
 
 
 def read_meson(file):
-    """(name, result, output) of each program."""
+    """(name, command, result, output) of each program. Several may have the same name."""
     for line in Path(file).read_text().splitlines():
         test = json.loads(line)
-        yield test["name"], test["result"], (test.get("stdout") or "") + (test.get("stderr") or "")
+        yield (test["name"], tuple(test["command"]), test["result"],
+               (test.get("stdout") or "") + (test.get("stderr") or ""))
 
 
 def read_junit(file):
@@ -92,10 +93,10 @@ class Counts:
     def __init__(self):
         self.total, self.names, self._tests = [0, 0, 0], [], {}
 
-    def add(self, name, counts, words=()):
-        """`words`: what to tell of it if it failed."""
-        earlier = self._tests.get(name, (0, 0, 0))
-        self._tests[name] = counts
+    def add(self, name, counts, words=(), command=None):
+        """`words`: what to tell of it if it failed. `command` tells it from its namesakes."""
+        earlier = self._tests.get((name, command), (0, 0, 0))
+        self._tests[name, command] = counts
         self.total = [a + b - c for a, b, c in zip(self.total, counts, earlier)]
         if counts[1]:
             self.names += words
@@ -104,11 +105,11 @@ class Counts:
 
 
 def count_meson(file, counts):
-    for name, result, output in read_meson(file):
+    for name, command, result, output in read_meson(file):
         passed, bad, why = count_program(result, output)
         refused, excused = settle(name, why, counts.names)
         counts.add(name, (passed, bad + refused, excused),
-                   [f"failed: {name}", *words_of(output)] if bad else [])
+                   [f"failed: {name}", *words_of(output)] if bad else [], command)
 
 
 def count_junit(file, counts):
@@ -127,7 +128,7 @@ def count_junit(file, counts):
 
 def failed_programs(file):
     """(suite, name) of each program of meson's that failed."""
-    return [name.split(":")[1].split(" / ") for name, result, output in read_meson(file)
+    return [name.split(":")[1].split(" / ") for name, _, result, output in read_meson(file)
             if count_program(result, output)[1]]
 
 
