@@ -18,6 +18,7 @@
 #include "daemon/journal/events.h"
 #include "daemon/journal/tail.h"
 #include "daemon/parts.h"
+#include "daemon/platform/pages.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "daemon/root.h"
@@ -41,10 +42,6 @@ static enum code copy_settings(struct daemon *daemon, const struct daemon_settin
 		return error_set(error, CODE_SYSTEM, "no memory for the secret key");
 	platform_keep_from_children(daemon->secret, sizeof *daemon->secret);
 	*daemon->secret = *settings->secret;
-	for (uint8_t r = 0; r < ROLES_MAX; r++) {
-		daemon->roles[r].fit = true;
-		daemon->roles[r].why = "";
-	}
 	return CODE_OK;
 }
 
@@ -244,11 +241,13 @@ enum code daemon_open(struct daemon **daemon, const struct daemon_settings *sett
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	(void)platform_outlive_readers(true);
 	realtime_begin(&made->realtime, settings->config);
+	platform_pages_for_tables(true);
 	code = copy_settings(made, settings, error);
 	if (code == CODE_OK)
 		code = open_host(made, settings->log_level, error);
 	if (code == CODE_OK)
 		code = open_loop(made, settings, error);
+	platform_pages_for_tables(false);
 	if (code != CODE_OK) {
 		daemon_close(made);
 		return code;

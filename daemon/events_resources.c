@@ -70,21 +70,19 @@ void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source sou
 	struct event event = {.kind = EVENT_FITNESS};
 	char before[HOST_ROLE_WHY_BYTES];
 
-	memcpy(before, known->why, strlen(known->why) + 1);
+	memcpy(before, host_role_why(known), sizeof before);
 	(void)snprintf(known->unfit[source], HOST_ROLE_WHY_BYTES, "%s", why == NULL ? "" : why);
-	known->why = "";
-	for (unsigned i = FITNESS_SOURCES; i-- > 0;)
-		known->why = known->unfit[i][0] == '\0' ? known->why : known->unfit[i];
-	known->fit = known->why[0] == '\0';
 	if (daemon->runner == NULL)
 		return;
-	if (!known->fit && strcmp(before, known->why) != 0) {
+	const char *after = host_role_why(known);
+
+	if (after[0] != '\0' && strcmp(before, after) != 0) {
 		log_write(daemon->log, LEVEL_WARNING, "%s: not possible here: %s",
-		          daemon->config.setup.roles[role].name, known->why);
-		journal_unable(daemon->journal, &daemon->config, role, known->why);
+		          daemon->config.setup.roles[role].name, after);
+		journal_unable(daemon->journal, &daemon->config, role, after);
 	}
 	event.as.fitness.role = role;
-	event.as.fitness.fit = known->fit;
+	event.as.fitness.fit = after[0] == '\0';
 	events_step(daemon, event);
 }
 

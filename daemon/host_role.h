@@ -26,8 +26,16 @@ struct host_role {
 	bool active;      /* started, and not yet released */
 	bool is_adopting; /* taken over from an earlier worker, and not found up yet */
 	uint64_t epoch;   /* of the last start or release */
-	bool fit;         /* every source says so */
-	const char *why;  /* not fit: why, of the first source; "" when fit */
 	char unfit[FITNESS_SOURCES][HOST_ROLE_WHY_BYTES]; /* of each source; "" when fit */
 	char failure[HOST_ROLE_WHY_BYTES]; /* of the last failure here, "" for none */
 };
+
+/* Why it cannot run here, as the first source says; "": it can. */
+static inline const char *host_role_why(const struct host_role *role)
+{
+	unsigned source = 0;
+
+	while (source < FITNESS_SOURCES - 1 && role->unfit[source][0] == '\0')
+		source++;
+	return role->unfit[source];
+}

@@ -35,7 +35,9 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 	if (constraint[0] != '\0')
 		json_text(json, "detail", constraint, true);
 	else
-		json_text(json, "detail", own->why[0] != '\0' ? own->why : own->failure, is_self);
+		json_text(json, "detail",
+		          host_role_why(own)[0] != '\0' ? host_role_why(own) : own->failure,
+		          is_self);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
 	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
 	json_number(json, "failures", view->failures);

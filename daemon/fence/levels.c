@@ -40,8 +40,6 @@ struct fence *fence_open(uv_loop_t *loop, const struct fence_events *events)
 		return NULL;
 	fence->loop = loop;
 	fence->events = *events;
-	for (size_t i = 0; i < MEMBERS_MAX; i++)
-		fence->runs[i].fence = fence;
 	return fence;
 }
 
@@ -160,6 +158,7 @@ enum code fence_start(struct fence *fence, const struct config *config, uint8_t 
 	if (run->count == 0)
 		return error_set(error, CODE_NOT_FOUND, "there is no section [fence %s]",
 		                 member->name);
+	run->fence = fence;
 	run->turn = 0;
 	run->text[0] = '\0';
 	run->began = platform_now();

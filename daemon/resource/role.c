@@ -357,7 +357,6 @@ enum code role_open(struct role *role, struct role_site *site, uint8_t index, st
 {
 	const struct config_role *config = &site->config->roles[index];
 	struct group_slot_options options[CONFIG_ROLE_RESOURCES_MAX];
-	memset(role, 0, sizeof *role);
 	role->site = site;
 	role->index = index;
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)

@@ -10,7 +10,7 @@
 /* Whether this node may own it. */
 bool role_is_listed(const struct setup *setup, uint8_t role);
 
-/* On failure what was opened is closed again. */
+/* *role is all zero before. On failure what was opened is closed again. */
 enum code role_open(struct role *role, struct role_site *site, uint8_t index, struct error *error);
 void role_close(struct role *role);
 

@@ -351,7 +351,6 @@ bool gatekeeper_view(const struct gatekeeper *keeper, uint8_t role, struct gatek
 enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_settings *settings,
                           struct error *error)
 {
-	memset(keeper, 0, sizeof *keeper);
 	keeper->settings = *settings;
 	for (uint8_t r = 0; r < settings->config->setup.role_count; r++)
 		keeper->roles[r].has_address = has_address(settings->config, r);

@@ -82,7 +82,7 @@ struct gatekeeper_view {
 /* Whether this node has a gate where it can: it may own an address, or the file requires one. */
 bool gatekeeper_is_needed(const struct config *config);
 /* Opens, makes or, where it is not wanted, takes down the gate. That there is none is no failure.
- */
+ * *keeper is all zero before. */
 enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_settings *settings,
                           struct error *error);
 /* Brings the lease ends into the gate: after each step. Writes to memory and nothing else, unless a

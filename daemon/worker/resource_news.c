@@ -18,7 +18,6 @@ static const struct span STALE = {10 * 1000000000LL};
 
 void resource_news_open(struct resource_news *news, const struct config *config)
 {
-	memset(news, 0, sizeof *news);
 	news->config = config;
 	memset(news->role_of, ROLES_MAX, sizeof news->role_of);
 	for (uint8_t i = 0; i < config->resource_count; i++)

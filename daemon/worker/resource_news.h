@@ -40,7 +40,7 @@ struct resource_news {
 	struct resource_heard heard[CONFIG_RESOURCES_MAX];
 };
 
-/* `config` is borrowed from then on. */
+/* *news is all zero before; `config` is borrowed from then on. */
 void resource_news_open(struct resource_news *news, const struct config *config);
 /* How the resources of this host are: runner_view. */
 struct resource_eyes {

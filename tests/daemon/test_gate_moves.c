@@ -162,6 +162,7 @@ static void live(const uint8_t order[ROLES], uint8_t owned)
 		                          : INSTANT_PAST;
 	}
 	ck_assert_int_eq(uv_loop_init(&loop), 0);
+	keeper = (struct gatekeeper){0};
 	ck_assert_int_eq(gatekeeper_open(&keeper, &settings, NULL), CODE_OK);
 	gatekeeper_close(&keeper);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);

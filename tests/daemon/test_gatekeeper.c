@@ -54,6 +54,7 @@ static void open_keeper(struct scene *scene)
 	    .hooks = {.context = scene, .fitness = fitness},
 	};
 	struct error error;
+	scene->keeper = (struct gatekeeper){0};
 	enum code code = gatekeeper_open(&scene->keeper, &settings, &error);
 	ck_assert_msg(code == CODE_OK, "%s", error.text);
 }

@@ -5,7 +5,15 @@
  */
 #include "daemon/platform/pages.h"
 
+#include <malloc.h>
 #include <sys/mman.h>
+
+enum {
+	TABLE_BYTES = 12 * 1024,
+	/* The status of a large cluster needs this much, and may be asked for again and again. */
+	REUSED_BYTES = 4 * 1024 * 1024,
+	HEAP_STEP_BYTES = 128 * 1024, /* as glibc has it */
+};
 
 void *platform_pages_take(size_t size)
 {
@@ -22,4 +30,18 @@ void platform_pages_return(void *pages, size_t size)
 {
 	if (pages != NULL)
 		(void)munmap(pages, size);
+}
+
+/* By itself, glibc takes from the heap whatever is smaller than the largest block that was freed:
+ * mallopt(3). */
+void platform_pages_for_tables(bool is_wanted)
+{
+#ifdef __GLIBC__
+	(void)mallopt(M_MMAP_THRESHOLD, is_wanted ? TABLE_BYTES : REUSED_BYTES);
+	(void)mallopt(M_TRIM_THRESHOLD, is_wanted ? TABLE_BYTES : REUSED_BYTES);
+	(void)mallopt(M_TOP_PAD, is_wanted ? 0 : HEAP_STEP_BYTES);
+	(void)malloc_trim(0);
+#else
+	(void)is_wanted;
+#endif
 }

@@ -17,3 +17,9 @@ void platform_pages_return(void *pages, size_t size)
 	if (pages != NULL)
 		(void)VirtualFree(pages, 0, MEM_RELEASE);
 }
+
+/* The heap decides by itself, and has no such setting. */
+void platform_pages_for_tables(bool is_wanted)
+{
+	(void)is_wanted;
+}

@@ -164,7 +164,6 @@ const struct network_place *strays_find(const struct strays *strays, uint8_t res
 enum code strays_open(struct strays *strays, const struct strays_settings *settings,
                       struct error *error)
 {
-	memset(strays, 0, sizeof *strays);
 	for (unsigned i = 0; i < CONFIG_RESOURCES_MAX; i++) {
 		strays->is_told[i] = true;
 		strays->may_tell[i] = INSTANT_PAST;

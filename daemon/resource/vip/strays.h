@@ -46,7 +46,7 @@ struct strays {
 	struct instant may_tell[CONFIG_RESOURCES_MAX];    /* not before, lest it fill the log */
 };
 
-/* Looks soon, in the loop. */
+/* Looks soon, in the loop. *strays is all zero before. */
 enum code strays_open(struct strays *strays, const struct strays_settings *settings,
                       struct error *error);
 /* After each step of the member: claims that came or went. Writes to memory and nothing else. */
