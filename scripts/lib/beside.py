@@ -5,6 +5,7 @@ time, and faults take turns. So whatever else the machine does, it does to both.
 import contextlib
 import json
 import statistics
+from pathlib import Path
 
 from many import ROLES, many_cluster
 from measure import (PORT, PROBE_US, VIP, Row, move_once, power_off_once, processor_seconds,
@@ -16,8 +17,17 @@ BOUND_PERCENT = 3
 BAD_TAGS_PER_S = 38_000
 
 
+def add_groups(cluster):
+    """Those of the package. To look for one in vain loads every module of the name service."""
+    groups = cluster.lab.directory / "group"
+    groups.write_text(Path("/etc/group").read_text() + "failoverd:x:0:\nfailoverd-web:x:0:\n")
+    for name in cluster.members:
+        cluster.inside(name, ["mount", "--bind", groups, "/etc/group"])
+
+
 def small_cluster(lab, timing, program):
     cluster = Cluster(lab, timing=timing, roles=[Role("web", VIP)], program=program)
+    add_groups(cluster)
     cluster.probe_us = PROBE_US
     cluster.start_all()
     cluster.wait_up_on_best("web", "alpha")
@@ -73,9 +83,17 @@ def measure_cost(options):
     for timing in "fast", "lan":
         with both(options, timing) as clusters:
             rows += compared(f"processor, {timing}", idle_percent(clusters, options), "% core")
-            rows += compared(f"resident memory, {timing}",
-                             [list(map(max, of_members(clusters, resident_mib)))], "MiB")
     return rows
+
+
+def measure_memory(options):
+    """Each start places the program elsewhere, which changes by 64 KiB what is mapped of it."""
+    pairs = []
+    for _ in range(options.runs or 10):
+        with both(options, "fast") as clusters:
+            clusters[0].pass_time(2)
+            pairs.append(list(map(max, of_members(clusters, resident_mib))))
+    return compared("resident memory, fast", pairs, "MiB")
 
 
 def measure_many(options):
@@ -110,6 +128,7 @@ BESIDE_MEASUREMENTS = {
     "takeover": lambda o: compared("takeover, fast", in_turns(o, "fast", power_off_once), "ms"),
     "move": lambda o: compared("planned move", in_turns(o, "lan", move_once), "ms"),
     "cost": measure_cost,
+    "memory": measure_memory,
     "many-roles": measure_many,
     "flood": measure_flood,
 }
