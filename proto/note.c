@@ -136,7 +136,7 @@ static void file_voters_differ(const struct words *w, char *out, size_t size)
 	(void)w;
 	snprintf(out, size,
 	         "the configuration file has a different voter set than this cluster was started "
-	         "with; keeping the old one (to change it: adopt-voters)");
+	         "with; keeping the old one (to change it: set-voters)");
 }
 
 static void quorum_seen(const struct words *w, char *out, size_t size)

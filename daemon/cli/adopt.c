@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd adopt-voters`: writes the set of voters of the configuration file into the stored
+ * `failoverd set-voters`: writes the set of voters of the configuration file into the stored
  * state of this stopped member. The one way to change who votes, and the one way for a member that
  * lost its state to vote again when those it should learn from are gone for good.
  */
@@ -97,13 +97,13 @@ static enum code adopt(const struct options *options, const struct config *confi
 	return code;
 }
 
-enum exit_code command_adopt_voters(const struct options *options)
+enum exit_code command_set_voters(const struct options *options)
 {
 	struct host *host = NULL;
 	struct error error;
 	enum exit_code result = host_open(&host, options);
 	if (result == EXIT_DONE && adopt(options, &host->config, &error) != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: adopt-voters: %s\n", error.text);
+		(void)fprintf(stderr, "failoverd: set-voters: %s\n", error.text);
 		result = EXIT_REFUSED;
 	}
 	host_close(host);

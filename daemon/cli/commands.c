@@ -157,7 +157,7 @@ static const struct subcommand table[] = {
      "This program checks the configuration first; then the installed binary replaces the daemon "
      "and\nkeeps its roles, and services keep running. Prints what has changed; with --dry-run, "
      "what would:\nexit code 0: it would be accepted. SIGHUP to the daemon reloads, too."},
-    {"adopt-voters", "", TAKES_HOST, 0, 0, command_adopt_voters,
+    {"set-voters", "", TAKES_HOST, 0, 0, command_set_voters,
      "make the voters of the file the voter set of this stopped member",
      "A member stores the voter set and does not reread it. To change it: stop every member, copy "
      "the\nnew file to each, run this on each, start them. Never do it while any member runs: two "
@@ -270,6 +270,17 @@ static void print_command(const struct subcommand *command)
 
 static const struct subcommand *command_find(const char *name)
 {
+	/* What people type from habit, and scripts from earlier versions. */
+	static const char *const aliases[][2] = {{"--help", "help"},
+	                                         {"-h", "help"},
+	                                         {"--version", "version"},
+	                                         {"-V", "version"},
+	                                         {"adopt-voters", "set-voters"}};
+
+	for (size_t i = 0; i < sizeof aliases / sizeof aliases[0]; i++) {
+		if (strcmp(name, aliases[i][0]) == 0)
+			name = aliases[i][1];
+	}
 	for (size_t i = 0; i < COMMANDS; i++) {
 		if (strcmp(table[i].name, name) == 0)
 			return &table[i];
@@ -302,24 +313,15 @@ const struct subcommand *commands_table(size_t *count)
 
 int commands_main(int argc, char **argv)
 {
-	/* What people type from habit. */
-	static const char *const aliases[][2] = {
-	    {"--help", "help"}, {"-h", "help"}, {"--version", "version"}, {"-V", "version"}};
 	const struct subcommand *command;
 	struct options options;
 	struct error error;
-	const char *name;
 
 	if (argc < 2) {
 		print_usage(stderr);
 		return EXIT_USAGE;
 	}
-	name = argv[1];
-	for (size_t i = 0; i < sizeof aliases / sizeof aliases[0]; i++) {
-		if (strcmp(name, aliases[i][0]) == 0)
-			name = aliases[i][1];
-	}
-	command = command_find(name);
+	command = command_find(argv[1]);
 	if (command == NULL) {
 		(void)fprintf(stderr, "failoverd: unknown command %s; see `failoverd help`\n",
 		              argv[1]);

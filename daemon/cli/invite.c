@@ -30,7 +30,7 @@ static enum code compose(void *context, const struct inviter_guests *guests, str
 			return error_set(error, CODE_INVALID,
 			                 "a witness does nothing but vote, and voters are changed "
 			                 "only while every member is stopped: see `failoverd help "
-			                 "adopt-voters`");
+			                 "set-voters`");
 		compose_member(text, &guests->items[i], false);
 		work->guest = guests->items[i];
 	}

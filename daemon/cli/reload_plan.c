@@ -230,7 +230,7 @@ static void add_rest(struct plan *plan, const cJSON *facts)
 	if (!is_digest(facts, "voters", voters_digest(&file)))
 		buffer_add(plan->lines,
 		           "voters: not changed by a reload: the file has other voters than the "
-		           "cluster, see `failoverd help adopt-voters`\n");
+		           "cluster, see `failoverd help set-voters`\n");
 }
 
 /* The document of the daemon here, which the caller frees with *found. */

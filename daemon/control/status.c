@@ -207,7 +207,7 @@ static void judge_quorum(const struct status_verdict *verdict, const struct memb
 	} else if (is_last && view->file_voters_differ) {
 		(void)snprintf(sentence, sizeof sentence,
 		               "losing one voter loses quorum: all %u are needed until the voters "
-		               "of the configuration count, see `failoverd help adopt-voters`",
+		               "of the configuration count, see `failoverd help set-voters`",
 		               view->votes_needed);
 		json_sentence(verdict->risks, sentence);
 	}

@@ -25,7 +25,7 @@ def test_help_lists_every_command_on_stdout(words):
     result = failoverd(*words)
     assert result.code == DONE and not result.err
     for name in ["run", "keygen", "check", "status", "move", "stop", "start", "pause", "resume",
-                 "clear", "reload", "adopt-voters", "cleanup", "version", "help"]:
+                 "clear", "reload", "set-voters", "cleanup", "version", "help"]:
         assert f"\n  {name}" in result.out
 
 
@@ -55,6 +55,12 @@ def test_help_of_a_command_tells_its_operands_and_options(words):
     assert result.code == DONE
     assert "usage: failoverd move ROLE [NODE]" in result.out
     assert "--wait" in result.out and "--run-dir DIR" in result.out
+
+
+@pytest.mark.parametrize("words", [["help", "adopt-voters"], ["adopt-voters", "--help"]])
+def test_the_older_name_of_set_voters_still_works(words):
+    result = failoverd(*words)
+    assert result.code == DONE and "usage: failoverd set-voters" in result.out
 
 
 @pytest.mark.parametrize("words", [["version"], ["--version"], ["-V"]])

@@ -75,10 +75,10 @@ def foreign(alpha):
     return [str(place) for place in places if place.lstat().st_uid != NOBODY.pw_uid]
 
 
-def test_adopt_voters_typed_as_root_leaves_the_daemon_its_state(alpha):
+def test_set_voters_typed_as_root_leaves_the_daemon_its_state(alpha):
     start(alpha, *DROP)
     stop(alpha)
-    result = as_root(alpha, "adopt-voters")
+    result = as_root(alpha, "set-voters")
     assert result.returncode == DONE, result.stderr
     assert foreign(alpha) == []
     start(alpha, *DROP)
@@ -251,7 +251,7 @@ def test_root_neither_writes_nor_bundles_through_a_link(alpha, victim, majority,
 @pytest.mark.parametrize("plant", PLANTS)
 @pytest.mark.parametrize("command, name", [
     ("cleanup", "run/lock"), ("cleanup", "run/left.process.app"), ("run", "run/lock"),
-    ("run", "run/memory"), ("adopt-voters", "state/state")])
+    ("run", "run/memory"), ("set-voters", "state/state")])
 def test_root_refuses_a_link_in_place_of_a_file_it_needs(alpha, victim, command, name, plant):
     PLANTS[plant](victim, alpha.path / name)
     result = as_root(alpha, command)

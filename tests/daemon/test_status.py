@@ -112,7 +112,7 @@ def test_failures_are_shown_with_their_time_and_the_command_that_clears_them(clu
 
 
 def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
-    """Until adopt-voters was typed, two of two are needed."""
+    """Until set-voters was typed, two of two are needed."""
     whole = cluster.config.read_text()
     begin = whole.index("[witness w1]")
     cluster.config.write_text(whole[:begin] + whole[whole.index("[role web]"):])
@@ -127,7 +127,7 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
     until(lambda: cluster.alpha.status()["members"][2]["state"] == "up", "w1 is there")
     risk, = cluster.alpha.status()["risks"]
     assert risk.startswith("losing one voter loses quorum: all 2 are needed until ")
-    assert "adopt-voters" in risk
+    assert "set-voters" in risk
 
 
 # --- the overview

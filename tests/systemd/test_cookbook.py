@@ -144,7 +144,7 @@ def change_voters(cluster, text):
         cluster.shell(name, "systemctl stop failoverd")
     for name in cluster.nodes:
         cluster.copy(text, name)
-        cluster.shell(name, COOKBOOK.block("adopt-voters && systemctl start"))
+        cluster.shell(name, COOKBOOK.block("set-voters && systemctl start"))
     cluster.agree(*cluster.nodes)
     return text
 
@@ -188,7 +188,7 @@ def rescue(cluster, text):
     cluster.power_off("gamma")
     cluster.wait_for(lambda: not cluster.status("alpha").has_quorum, "alpha misses the others")
     cluster.copy(without(text, "beta", "gamma"), "alpha")
-    cluster.shell("alpha", COOKBOOK.block("stop failoverd", "adopt-voters", "status"))
+    cluster.shell("alpha", COOKBOOK.block("stop failoverd", "set-voters", "status"))
     assert cluster.agree("alpha") == "alpha"
 
 

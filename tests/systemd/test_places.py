@@ -84,7 +84,7 @@ def test_the_key_may_be_a_credential_that_only_root_can_read(web):
 
 
 COMMANDS = [("check",), ("status",), ("status", "--json"), ("version",), ("help",),
-            ("adopt-voters",), ("cleanup", "--expired"), ("cleanup",), ("reload", "--binary"),
+            ("set-voters",), ("cleanup", "--expired"), ("cleanup",), ("reload", "--binary"),
             ("move", "web", "beta"), ("stop", "web"), ("start", "web"), ("pause", "beta"),
             ("resume", "beta"), ("keygen", "--out", "/var/lib/failoverd/another.key"), ("run",)]
 
