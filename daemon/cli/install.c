@@ -9,6 +9,7 @@
 #include "daemon/cli/host.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/services.h"
+#include "daemon/resource/resource.h"
 
 static enum exit_code finish(enum code code, const struct error *error, const char *verb,
                              const char *done)
@@ -31,7 +32,7 @@ static enum exit_code fix_start_types(const struct options *options)
 		const struct config_resource *resource = &host->config.resources[i];
 		struct error error;
 
-		if (resource->type != RESOURCE_SERVICE)
+		if (resource_kind(resource->type)->basis != BASIS_UNIT)
 			continue;
 		const enum code code = services_set_manual(resource->unit, &error);
 		if (code == CODE_OK)

@@ -128,6 +128,13 @@ extern const struct resource_part probe_parts[];
 /* Of the hook of a role (hook.h): `before-start` and `after-stop`, in this order. */
 extern const struct resource_part hook_parts[];
 
+/* What has to be installed on a node for a resource, and can be looked for while it is down. */
+enum resource_basis {
+	BASIS_NONE,
+	BASIS_AGENT, /* the file that is the first word of `start` */
+	BASIS_UNIT,  /* `unit`, of the host's service manager */
+};
+
 /*
  * All but `sweep` and `check` are called from the loop and do not block. None of them is called
  * before open or after close.
@@ -167,6 +174,9 @@ struct resource_ops {
 	/* News about the network; NULL: does not care. */
 	void (*network)(struct resource *resource, const struct network_change *change);
 
+	enum resource_basis basis;
+	/* Its start may install, unmask or mount the basis of the resources that follow it. */
+	bool may_provide;
 	/* Of a kind whose resources are scripts (script.h). NULL: of any other. */
 	const struct dialect *dialect;
 	/* The first is the resource itself. */

@@ -13,6 +13,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/program.h"
 #include "daemon/resource/output_lines.h"
+#include "daemon/resource/resource.h"
 #include "daemon/resource/service/acts.h"
 #include "daemon/resource/timers.h"
 
@@ -137,8 +138,9 @@ static void seek_next(struct standby *standby, struct instant now)
 		return;
 	standby->sought = next;
 	next->due = instant_plus(now, span_ms(TIME_LIMIT_MS));
-	if (next->resource->type == RESOURCE_OCF ? !seek_agent(standby, next->resource->start.words)
-	                                         : !seek_unit(standby, next->resource->unit))
+	if (resource_kind(next->resource->type)->basis == BASIS_AGENT
+	        ? !seek_agent(standby, next->resource->start.words)
+	        : !seek_unit(standby, next->resource->unit))
 		conclude(standby, "");
 }
 
@@ -189,12 +191,6 @@ static void on_tick(void *context)
 
 /* --- opening */
 
-/* It may install, unmask or mount what follows it. */
-static bool may_provide(const struct config_resource *resource)
-{
-	return resource->type == RESOURCE_SCRIPT || resource->type == RESOURCE_OCF;
-}
-
 /* Returns how many there are. `subjects` NULL: only counts. */
 static unsigned list_subjects(const struct config *config, struct subject *subjects)
 {
@@ -208,16 +204,16 @@ static unsigned list_subjects(const struct config *config, struct subject *subje
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 			const struct config_resource *resource =
 			    &config->resources[config->roles[r].resources[i]];
+			const struct resource_ops *kind = resource_kind(resource->type);
 
-			if (i > 0 &&
-			    may_provide(&config->resources[config->roles[r].resources[i - 1]]))
+			if (kind->basis != BASIS_NONE && config_is_critical(config, r, i)) {
+				if (subjects != NULL)
+					subjects[count] =
+					    (struct subject){.resource = resource, .role = r};
+				count++;
+			}
+			if (kind->may_provide)
 				break;
-			if (!config_is_critical(config, r, i) ||
-			    (resource->type != RESOURCE_OCF && resource->type != RESOURCE_SERVICE))
-				continue;
-			if (subjects != NULL)
-				subjects[count] = (struct subject){.resource = resource, .role = r};
-			count++;
 		}
 	}
 	return count;

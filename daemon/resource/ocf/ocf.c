@@ -169,6 +169,6 @@ static void ocf_close(struct resource *resource)
 }
 
 const struct resource_ops ocf_ops = {
-    SCRIPT_OPS_ONCE_STARTED, .open = ocf_open,    .close = ocf_close,
-    .start = ocf_start,      .dialect = &dialect, .check = ocf_check,
+    SCRIPT_OPS_ONCE_STARTED, .open = ocf_open,   .close = ocf_close,   .start = ocf_start,
+    .dialect = &dialect,     .check = ocf_check, .basis = BASIS_AGENT, .may_provide = true,
 };

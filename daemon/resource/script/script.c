@@ -340,6 +340,7 @@ static const struct dialect dialect = {.verdict = verdict_of_status};
 
 const struct resource_ops script_ops = {
     SCRIPT_OPS,
+    .may_provide = true,
     .dialect = &dialect,
     .check = script_check,
 };

@@ -23,6 +23,7 @@ static const struct dialect dialect = {.is_plain = true, .verdict = verdict};
 
 const struct resource_ops service_ops = {
     SCRIPT_OPS,
+    .basis = BASIS_UNIT,
     .dialect = &dialect,
     .check = service_check,
 };
