@@ -58,3 +58,83 @@ bool cut_off_is(const struct config *before, const struct config *after, uint8_t
 		return false;
 	return true;
 }
+
+static bool tell_renamed(const char *then, const char *now, char why[CUT_OFF_WHY_BYTES])
+{
+	(void)snprintf(why, CUT_OFF_WHY_BYTES,
+	               "%s is renamed to %s, and a member cannot keep its state or its vote under "
+	               "another name: see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)",
+	               then, now);
+	return true;
+}
+
+bool cut_off_loses_state(const struct config *before, const struct config *after, const char *self,
+                         char why[CUT_OFF_WHY_BYTES])
+{
+	const struct setup *setup = &after->setup;
+
+	if (before->setup.cluster_id != setup->cluster_id) {
+		(void)snprintf(
+		    why, CUT_OFF_WHY_BYTES,
+		    "the cluster is renamed from %s to %s, and its members cannot keep their state "
+		    "under another name: see RENAME THE CLUSTER OR A MEMBER in "
+		    "failoverd-cookbook(7)",
+		    before->cluster, after->cluster);
+		return true;
+	}
+	if (setup->self != NO_MEMBER)
+		return setup->members[setup->self].id != name_id(self) &&
+		       tell_renamed(self, setup->members[setup->self].name, why);
+	if (setup_member_of(setup, name_id(self)) != NO_MEMBER)
+		return false;
+	(void)snprintf(
+	    why, CUT_OFF_WHY_BYTES,
+	    "%s: the new file does not have this member: stop its daemon to remove it, or "
+	    "see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)",
+	    self);
+	return true;
+}
+
+bool cut_off_is_dropped(const struct config *before, const struct config *after, uint8_t member,
+                        struct cut_off_stake stake, char why[CUT_OFF_WHY_BYTES])
+{
+	const char *name = before->setup.members[member].name;
+
+	if (setup_member_of(&after->setup, before->setup.members[member].id) != NO_MEMBER)
+		return false;
+	for (uint8_t i = 0; i < after->setup.member_count; i++)
+		if (keeps_key(&before->members[member], &after->members[i]))
+			return tell_renamed(name, after->setup.members[i].name, why);
+	if (stake.may_vote)
+		(void)snprintf(
+		    why, CUT_OFF_WHY_BYTES,
+		    "%s: the new file does not have this voter, whose vote is in use and "
+		    "would be lost: see `failoverd help set-voters`",
+		    name);
+	else if (stake.owns)
+		(void)snprintf(
+		    why, CUT_OFF_WHY_BYTES,
+		    "%s: the new file does not have this node, whose leases would expire: "
+		    "`failoverd drain %s` first",
+		    name, name);
+	return stake.may_vote || stake.owns;
+}
+
+bool cut_off_changes_vote(const struct config *before, const struct config *after,
+                          char why[CUT_OFF_WHY_BYTES])
+{
+	for (uint8_t i = 0; i < after->setup.member_count; i++) {
+		const struct setup_member *now = &after->setup.members[i];
+		const uint8_t was = setup_member_of(&before->setup, now->id);
+
+		if (was == NO_MEMBER || before->setup.members[was].votes == now->votes)
+			continue;
+		(void)snprintf(
+		    why, CUT_OFF_WHY_BYTES,
+		    "%s: its vote changes, and voters are changed only while every member "
+		    "is stopped: see `failoverd help set-voters`",
+		    now->name);
+		return true;
+	}
+	return false;
+}

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Whether members that use one configuration and members that use another one hear each other, as
- * they have to while a cluster changes from one to the other. Knows no cluster.
+ * they have to while a cluster changes from one to the other, and what else cannot change while it
+ * runs. Knows no cluster.
  */
 #pragma once
 
@@ -16,3 +17,23 @@ enum { CUT_OFF_WHY_BYTES = 400 };
  * that `before` does not have is not cut off: it was not heard. */
 bool cut_off_is(const struct config *before, const struct config *after, uint8_t member,
                 char why[CUT_OFF_WHY_BYTES]);
+
+/* Whether the member called `self` would refuse its stored state with `after`, because it or the
+ * cluster has another name there. after->setup.self is NO_MEMBER where its key cannot be read. */
+bool cut_off_loses_state(const struct config *before, const struct config *after, const char *self,
+                         char why[CUT_OFF_WHY_BYTES]);
+
+/* What the cluster loses with a member. */
+struct cut_off_stake {
+	bool may_vote; /* it may be in the stored voter set */
+	bool owns;     /* a role */
+};
+
+/* Whether `after` has `member` (an index of `before`) under another name, or lacks it although
+ * something is at stake. */
+bool cut_off_is_dropped(const struct config *before, const struct config *after, uint8_t member,
+                        struct cut_off_stake stake, char why[CUT_OFF_WHY_BYTES]);
+
+/* Whether a member of both gains or loses its vote, which no running daemon follows. */
+bool cut_off_changes_vote(const struct config *before, const struct config *after,
+                          char why[CUT_OFF_WHY_BYTES]);

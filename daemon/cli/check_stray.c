@@ -53,10 +53,11 @@ bool check_is_down(const struct check *check, const struct config_resource *reso
 /* Whether `reload` would refuse. */
 static void check_order(struct check *check, const cJSON *status)
 {
+	const char *run_dir = check->options->run_dir;
 	char why[RELOAD_WHY_BYTES];
 
-	if (status != NULL &&
-	    reload_is_too_early(check->options->run_dir, check->config, status, why))
+	if (status != NULL && (reload_cuts_off(run_dir, check->config, status, why) ||
+	                       reload_is_too_early(run_dir, check->config, status, why)))
 		check_warn(check, "reload", why);
 }
 

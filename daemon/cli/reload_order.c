@@ -212,16 +212,51 @@ static bool is_heard(const cJSON *status, const char *name)
 	return false;
 }
 
+static bool owns_role(const cJSON *status, const char *name)
+{
+	const cJSON *role;
+
+	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	{
+		if (strcmp(view_text(role, "owner", ""), name) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool cuts_off(const struct config *before, const struct config *after, const cJSON *status,
+                     char why[RELOAD_WHY_BYTES])
+{
+	/* Then the file in use does not tell who votes, and the new one may be the way back. */
+	const bool has_other_voters = view_is(status, "file_voters_differ");
+
+	if (cut_off_loses_state(before, after, view_text(status, "self", ""), why))
+		return true;
+	for (uint8_t i = 0; i < before->setup.member_count; i++) {
+		const struct setup_member *member = &before->setup.members[i];
+		const struct cut_off_stake stake = {.may_vote = member->votes || has_other_voters,
+		                                    .owns = owns_role(status, member->name)};
+
+		if (is_heard(status, member->name) &&
+		    cut_off_is_dropped(before, after, i, stake, why))
+			return true;
+	}
+	for (uint8_t i = 0; i < after->setup.member_count; i++)
+		if (is_heard(status, after->setup.members[i].name) &&
+		    cut_off_is(before, after, i, why))
+			return true;
+	return !has_other_voters && cut_off_changes_vote(before, after, why);
+}
+
 bool reload_cuts_off(const char *run_dir, const struct config *after, const cJSON *status,
                      char why[RELOAD_WHY_BYTES])
 {
 	struct running *running = malloc(sizeof *running);
-	bool is_cut = false;
+	/* An answer without a name is no status of a member. */
+	const bool is_cut = view_text(status, "self", NULL) != NULL && running != NULL &&
+	                    read_running(run_dir, running) &&
+	                    cuts_off(&running->config, after, status, why);
 
-	if (running != NULL && read_running(run_dir, running))
-		for (uint8_t i = 0; i < after->setup.member_count && !is_cut; i++)
-			is_cut = is_heard(status, after->setup.members[i].name) &&
-			         cut_off_is(&running->config, after, i, why);
 	free(running);
 	return is_cut;
 }

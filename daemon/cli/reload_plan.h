@@ -16,7 +16,7 @@
 struct reload_plan {
 	bool is_current; /* the daemon has this configuration already */
 	bool is_too_early;
-	bool cuts_off;              /* members that are heard now */
+	bool cuts_off;              /* see reload_cuts_off */
 	char why[RELOAD_WHY_BYTES]; /* of the two before */
 	struct buffer changes;      /* a line each, or "nothing changes" */
 };

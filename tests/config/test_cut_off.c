@@ -7,6 +7,7 @@
 #include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "config/value.h"
 #include "tests/suite.h"
@@ -95,11 +96,30 @@ START_TEST(a_member_keeps_its_port_an_address_and_a_key)
 }
 END_TEST
 
+/* Under systemd the key may be a credential, which `reload` cannot read. */
+START_TEST(a_member_that_cannot_read_its_key_looks_for_its_name)
+{
+	struct config *before = make(), *after = make();
+	char why[CUT_OFF_WHY_BYTES] = "";
+
+	after->setup.self = NO_MEMBER;
+	ck_assert(!cut_off_loses_state(before, after, "beta", why));
+	replace_member(after);
+	ck_assert(cut_off_loses_state(before, after, "beta", why));
+	ck_assert_ptr_nonnull(strstr(why, "beta: the new file does not have this member"));
+	free(before);
+	free(after);
+}
+END_TEST
+
 int main(void)
 {
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_member_that_cannot_read_its_key_looks_for_its_name,
+	};
 	const struct suite suite = {
 	    .name = "cut_off",
 	    .loops = {{a_member_keeps_its_port_an_address_and_a_key, 5}},
 	};
-	return suite_run(&suite, NULL);
+	return suite_run(&suite, tests);
 }

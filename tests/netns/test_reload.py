@@ -3,6 +3,7 @@
 
 import copy
 import re
+import signal
 
 import pytest
 
@@ -128,14 +129,22 @@ def test_a_reload_does_not_cut_this_member_off(make):
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
     file = cluster.members["beta"].directory / "failoverd.ini"
     before = file.read_text()
+    witness = re.search(r"\[witness w1\]\n(.+\n)+", before)[0]
     for edit, says in ((("name = lab", "name = lab\nport = 7444"), "its port changes from 7360"),
                        (("10.77.0.12", "10.77.0.99"), "it keeps none of its addresses"),
                        ((cluster.keys["alpha"][0], cluster.make_key("beta", "other.key")),
-                        "it keeps none of its keys")):
+                        "it keeps none of its keys"),
+                       (("name = lab", "name = other"), "the cluster is renamed from lab to other"),
+                       (("beta", "gamma"), "beta is renamed to gamma"),
+                       (("witness w1", "witness w2"), "w1 is renamed to w2"),
+                       ((witness, ""), "w1: the new file does not have this voter"),
+                       ((witness, witness + "votes = 0\n"), "w1: its vote changes")):
         file.write_text(before.replace(*edit))
         for words in (["--binary"], ["--dry-run"]):
             code, _, text = cluster.command("beta", "reload", *words)
             assert code == 1 and says in text and "--force" in text, text
+        rows = cluster.command("beta", "check")[1]
+        assert re.search(f"^warning  reload: .*{says}", rows, re.M), rows
     assert cluster.status("beta").heard() >= {"alpha", "w1"}
 
     file.write_text(before.replace("name = lab", "name = lab\nport = 7444"))
@@ -146,3 +155,64 @@ def test_a_reload_does_not_cut_this_member_off(make):
     file.write_text(before)
     cluster.must("beta", "reload", "--binary")  # the way back cuts nobody off
     cluster.wait_all_agree()
+
+
+def test_a_member_that_hears_nobody_keeps_its_name_and_that_of_its_cluster(make):
+    """Nobody would be cut off, but the next worker would refuse the state."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    cluster.start("beta")
+    cluster.wait_for(lambda: cluster.status("beta"), "beta answers")
+    file = cluster.members["beta"].directory / "failoverd.ini"
+    for edit in (("name = lab", "name = other"), ("beta", "gamma")):
+        file.write_text(cluster.configuration.replace(*edit))
+        code, _, text = cluster.command("beta", "reload")
+        assert code == 1 and "RENAME THE CLUSTER OR A MEMBER" in text, text
+
+
+def test_a_member_leaves_the_file_once_it_neither_votes_nor_owns(make):
+    cluster = make(timing="lan", nodes=3, roles=[Role("web", VIP)])
+    whole = cluster.configuration.replace("[node gamma]", "[node gamma]\nvotes = 0")
+    for member in cluster.members.values():
+        (member.directory / "failoverd.ini").write_text(whole)
+    cluster.boot()
+
+    def without(*names):
+        text = re.sub(rf"\[\w+ ({'|'.join(names)})\]\n(.+\n)+", "", whole).replace(", gamma", "")
+        (cluster.members["beta"].directory / "failoverd.ini").write_text(text)
+        return cluster.command("beta", "reload", "--dry-run")
+
+    cluster.wait_up_on_best("web", "gamma")
+    cluster.wait_all_agree()
+    code, _, text = without("gamma")
+    assert code == 1 and "`failoverd drain gamma`" in text, text
+    cluster.wait_up_on_best("web", "alpha")
+    cluster.wait_all_agree()
+    assert without("gamma")[0] == 0
+    assert without("gamma", "w1")[0] == 1
+    cluster.end_daemon("w1", signal.SIGTERM)
+    cluster.wait_for(lambda: "w1" not in cluster.status("beta").heard(), "w1 is missed")
+    assert without("gamma", "w1")[0] == 0
+
+
+@pytest.mark.parametrize("edit, anew", [(("name = lab", "name = other"), ("alpha", "beta", "w1")),
+                                        (("witness w1", "witness w2"), ("w1",))],
+                         ids=["cluster", "member"])
+def test_a_name_is_changed_as_the_cookbook_says(make, edit, anew):
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    for name in cluster.members:
+        cluster.end_daemon(name, signal.SIGTERM)
+    for name, member in cluster.members.items():
+        (member.directory / "failoverd.ini").write_text(cluster.configuration.replace(*edit))
+        if name in anew:
+            (member.directory / "state").rename(member.directory / "state.before")
+            (member.directory / "state").mkdir()
+        else:
+            cluster.must(name, "set-voters", *member.options("config", "key", "state-dir"))
+    cluster.start_all()
+    cluster.probe("web").wait_owner(cluster.wait_up("web"))
+
+    def all_vote():
+        seen = [cluster.status(name) for name in cluster.members]
+        return all(status and status.json["quorum"]["voters_heard"] == 3
+                   and not status.is_abstaining for status in seen)
+    cluster.wait_for(all_vote, "all three vote")

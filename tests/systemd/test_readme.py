@@ -156,7 +156,9 @@ def extend(fresh, text):
     keys = dict(re.findall(r"^\[\w+ (\w+)\]\naddress = .*\nkey     = (.*)", own, re.M))
     fresh.containers["alpha"].must("tee", "/root/readme.ini", text=with_keys(text, keys))
     out = fresh.shell("alpha", "failoverd check --config readme.ini")
-    assert "0 missing, 0 warnings" in out, out
+    # These members may have joined at other addresses than the README has for them.
+    cuts = re.findall("^warning  reload: .*keeps none of its addresses", out, re.M)
+    assert f"0 missing, {len(cuts)} warning" in out, out
     text = own[:own.index("[role web]")] + text[text.index("[role web]"):]
     for name in FIRST:
         fresh.containers[name].must("tee", CONFIGURATION, text=text)
