@@ -107,6 +107,7 @@ store_tests = [] # run again by tests/witness
 foreach name : daemon_tests
   program = executable('test_daemon_' + name, 'test_' + name + '.c',
     include_directories: root, link_with: [daemon_fixtures, plain_fixtures],
+    link_args: name == 'address' ? ['-Wl,--wrap=mnl_socket_sendto'] : [],
     dependencies: [daemon, check])
   if name in ['vote_store', 'witness']
     store_tests += program

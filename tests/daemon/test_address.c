@@ -7,6 +7,7 @@
 
 #include <arpa/inet.h>
 #include <check.h>
+#include <linux/rtnetlink.h>
 #include <netinet/in.h>
 #include <sched.h>
 #include <stdio.h>
@@ -147,6 +148,46 @@ START_TEST(removing_an_address_somebody_else_added_first_leaves_the_hosts_own)
 	must_remove(network, &address);
 	ck_assert(net_fixture_ip_says("address show dev left0", "10.9.0.1/24"));
 	ck_assert(net_fixture_ip_says("route show", "10.9.0.0/24"));
+	network_close(network);
+}
+END_TEST
+
+static bool are_settings_ignored;
+
+ssize_t __real_mnl_socket_sendto(const void *socket, const void *request, size_t length);
+ssize_t __wrap_mnl_socket_sendto(const void *socket, void *request, size_t length);
+
+/* A kernel that acknowledges a setting of an interface and does not have it afterwards. */
+ssize_t __wrap_mnl_socket_sendto(const void *socket, void *request, size_t length)
+{
+	struct nlmsghdr *message = request;
+	if (are_settings_ignored && message->nlmsg_type == RTM_SETLINK)
+		length = message->nlmsg_len = NLMSG_LENGTH(sizeof(struct ifinfomsg));
+	return __real_mnl_socket_sendto(socket, request, length);
+}
+
+START_TEST(addresses_that_go_with_that_of_a_role_are_put_back_and_reported)
+{
+	struct network *network = open_lab();
+	struct network_address address = address_on_left("10.9.0.100/24");
+	struct error error;
+	net_fixture_ip("address add 10.9.0.100/24 dev left0");
+	net_fixture_ip("address add 10.9.0.1/24 brd + dev left0");
+	net_fixture_ip("address add 10.9.0.7/24 dev left0 label left0:a");
+	are_settings_ignored = true;
+	ck_assert_int_eq(network_remove(network, &address, &error), CODE_DAMAGED);
+	ck_assert_ptr_nonnull(strstr(error.text, "promote_secondaries"));
+	ck_assert_ptr_nonnull(strstr(error.text, "2 of 2 are restored"));
+	ck_assert(!address_is_present(network, &address));
+	ck_assert(net_fixture_ip_says("address show dev left0", "10.9.0.1/24 brd 10.9.0.255"));
+	ck_assert(net_fixture_ip_says("address show dev left0", "secondary left0:a"));
+	ck_assert(net_fixture_ip_says("route show", "10.9.0.0/24"));
+
+	/* Alone in its network it takes nothing along. */
+	address = address_on_left("10.8.0.100/24");
+	net_fixture_ip("address add 10.8.0.100/24 dev left0");
+	must_remove(network, &address);
+	are_settings_ignored = false;
 	network_close(network);
 }
 END_TEST
@@ -292,6 +333,7 @@ int main(void)
 	    the_host_never_talks_from_the_address_of_a_role,
 	    the_network_of_an_address_is_reached_where_the_host_has_no_other,
 	    removing_an_address_somebody_else_added_first_leaves_the_hosts_own,
+	    addresses_that_go_with_that_of_a_role_are_put_back_and_reported,
 	    an_address_is_removed_under_whatever_name_its_interface_has,
 	    an_interface_has_the_same_index_under_its_alternative_name,
 	    a_part_of_a_bridge_is_known_as_such,

@@ -42,6 +42,7 @@ if get_option('fuzzers')
       '../../daemon/platform/linux/path.c',
       '../../daemon/platform/linux/procfs.c',
       '../../daemon/platform/linux/route.c',
+      '../../daemon/platform/linux/secondaries.c',
       '../../daemon/platform/linux/self.c',
       '../../daemon/platform/linux/settings.c',
       '../../daemon/platform/linux/shared.c',

@@ -260,35 +260,51 @@ enum code network_extend(struct network *network, const struct network_address *
 }
 
 /* The first of its network would take all others of it along, the host's own among them. None that
- * this file added is, but somebody else may have put it there. */
+ * this file added is, but somebody else may have put it there. It goes in any case: another node
+ * may be about to have it. */
 static int remove_one(struct network *network, const struct network_address *address,
-                      const struct search *search, unsigned i)
+                      const struct search *search, unsigned i, struct netlink_loss *loss)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
 	struct network_address found = *address;
 	unsigned index = search->found[i].index;
 	found.prefix = search->found[i].prefix;
-	if (found.address.family == AF_INET && found.prefix < SINGLE_BITS &&
-	    (search->found[i].flags & IFA_F_SECONDARY) == 0)
-		netlink_keep_secondaries(network, index);
-	int reason = netlink_ask(
-	    network, begin_address(buffer, RTM_DELADDR, NLM_F_ACK, &found, index), NULL, NULL);
+	struct nlmsghdr *request = begin_address(buffer, RTM_DELADDR, NLM_F_ACK, &found, index);
+	const bool is_first = found.address.family == AF_INET && found.prefix < SINGLE_BITS &&
+	                      (search->found[i].flags & IFA_F_SECONDARY) == 0;
+	int reason = is_first ? netlink_remove_first(network, request, index, loss)
+	                      : netlink_ask(network, request, NULL, NULL);
 	return reason == EADDRNOTAVAIL || reason == ENODEV ? 0 : reason;
+}
+
+static enum code tell_loss(const struct network_address *address, struct netlink_loss loss,
+                           struct error *error)
+{
+	char text[ADDRESS_TEXT_BYTES];
+	address_format(&address->address, text);
+	return error_set(
+	    error, CODE_DAMAGED,
+	    "promote_secondaries cannot be set, so removing %s affected other addresses "
+	    "of this host: %u of %u are restored; check its addresses and routes",
+	    text, loss.restored, loss.lost);
 }
 
 enum code network_remove(struct network *network, const struct network_address *address,
                          struct error *error)
 {
 	struct search search = {.address = &address->address};
+	struct netlink_loss loss = {0};
 	int reason;
 	do {
 		reason = look_up(network, &search);
 		for (unsigned i = 0; reason == 0 && i < search.count; i++)
-			reason = remove_one(network, address, &search, i);
+			reason = remove_one(network, address, &search, i, &loss);
 	} while (reason == 0 && search.count == FOUND_MAX);
 	if (reason == 0 && network_is_apart(address))
 		reason = netlink_silence(network, address);
-	return reason == 0 ? CODE_OK : failure(address, "remove", reason, error);
+	if (reason != 0)
+		return failure(address, "remove", reason, error);
+	return loss.lost == 0 ? CODE_OK : tell_loss(address, loss, error);
 }
 
 enum code network_present(struct network *network, const struct network_address *address,

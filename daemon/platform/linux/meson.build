@@ -45,6 +45,7 @@ platform_sources = files(
   'readiness.c',
   'reboot.c',
   'sandbox.c',
+  'secondaries.c',
   'secret.c',
   'self.c',
   'service_group.c',

@@ -59,9 +59,16 @@ int netlink_is_silent(struct network *network, const struct network_address *add
 /* Whether the interface has an address; true if it cannot be read. */
 bool netlink_has_address(struct network *network, unsigned index);
 
-/* From now on an IPv4 address that goes leaves the others of its network at the interface. A
- * failure is not told: nobody would leave an address up because of it. */
-void netlink_keep_secondaries(struct network *network, unsigned index);
+/* Other addresses that went with one that was removed, and those of them that are back. */
+struct netlink_loss {
+	unsigned lost, restored;
+};
+
+/* Sends `request`, which removes the first IPv4 address of its network at the interface, so that
+ * the others stay. Where they cannot be made to, it is sent all the same, they are added again, and
+ * `loss` grows. Returns as netlink_ask. */
+int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsigned index,
+                         struct netlink_loss *loss);
 
 /* For how many seconds the host still reaches the neighbours of an IPv6 address over the interface
  * without a gateway; 0: it does not, or for ever. */

@@ -84,11 +84,6 @@ int netlink_set(struct network *network, unsigned index, unsigned number, uint32
 	return netlink_ask(network, message, NULL, NULL);
 }
 
-void netlink_keep_secondaries(struct network *network, unsigned index)
-{
-	(void)netlink_set(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES, 1);
-}
-
 /* A number of /proc/sys; 0 where there is none. */
 static uint32_t read_number(const char *path)
 {

@@ -40,6 +40,18 @@ static bool is_adopted(const struct resource_site *site, const struct config_res
 	         network_index(site->network, asked.interface) == found->index));
 }
 
+static enum code remove_and_tell(const struct cleaning *cleaning, const char *resource,
+                                 const struct network_address *address, struct error *error)
+{
+	struct error why;
+	enum code code = network_remove(cleaning->site.network, address, &why);
+	if (code != CODE_DAMAGED)
+		return code == CODE_OK ? code : error_set(error, code, "%s", why.text);
+	(void)error_wrap(&why, "the first address of a network");
+	clean_report(cleaning, resource, why.text);
+	return CODE_OK;
+}
+
 /* Wherever it is: its interface may have another name by now, or be another one. */
 static enum code remove_address(const struct cleaning *cleaning, const char *resource,
                                 const struct network_address *address, struct error *error)
@@ -56,7 +68,7 @@ static enum code remove_address(const struct cleaning *cleaning, const char *res
 		snprintf(place.interface, sizeof place.interface, "that is gone");
 	address_format(&address->address, text);
 	snprintf(detail, sizeof detail, "%s on interface %s: removed", text, place.interface);
-	code = network_remove(cleaning->site.network, address, error);
+	code = remove_and_tell(cleaning, resource, address, error);
 	if (code == CODE_OK)
 		code = network_present(cleaning->site.network, address, &is_here, error);
 	if (code == CODE_OK && is_here)

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A virtual address that somebody else removes: when it may be put back, and what is reported.
- * The limits are in repairs.h.
+ * A virtual address that somebody else removes: when it may be put back, and what is reported,
+ * also of addresses that go with it. The limits are in repairs.h.
  */
 #include "daemon/resource/vip/vip.h"
+
+#include "daemon/resource/vip/address_lifetime.h"
 
 bool vip_pauses(struct vip *vip)
 {
@@ -52,4 +54,16 @@ void vip_put_back(struct vip *vip, bool ran_out)
 	else if (instant_before(now, repairs_tell_at(repairs)) &&
 	         instant_before(repairs_tell_at(repairs), INSTANT_NEVER))
 		timer_set(vip->counter, instant_since(repairs_tell_at(repairs), now));
+}
+
+enum code vip_remove(struct vip *vip, struct error *error)
+{
+	const struct resource_site *site = vip->resource->site;
+	enum code code =
+	    address_lifetime_remove(site->lifetime, site->network, &vip->address, error);
+	if (code != CODE_DAMAGED)
+		return code;
+	log_write(site->log, LEVEL_ERROR, "resource %s: %s", vip->resource->config->name,
+	          error->text);
+	return CODE_OK;
 }

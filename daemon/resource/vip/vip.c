@@ -52,8 +52,7 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	vip->stands = code == CODE_OK && *had_right;
 	if (vip->stands)
 		vip_rouse(vip);
-	else if (address_lifetime_remove(site->lifetime, site->network, &vip->address, NULL) !=
-	         CODE_OK)
+	else if (vip_remove(vip, &(struct error){0}) != CODE_OK)
 		code = error_set(error, CODE_SYSTEM, "%s may be partly added", vip->text);
 	return code;
 }
@@ -114,8 +113,7 @@ static void leave(struct vip *vip)
 	struct error error;
 	bool is_here = true;
 	const struct resource_site *site = resource->site;
-	enum code code =
-	    address_lifetime_remove(site->lifetime, site->network, &vip->address, &error);
+	enum code code = vip_remove(vip, &error);
 	if (code == CODE_OK)
 		code = network_present(site->network, &vip->address, &is_here, &error);
 	if (code == CODE_OK && is_here)
@@ -156,8 +154,7 @@ static void put_back(struct vip *vip)
 	if (vip_waits(vip) || vip_pauses(vip))
 		return;
 	if (resource_may_act(vip->resource))
-		code =
-		    address_lifetime_remove(site->lifetime, site->network, &vip->address, &error);
+		code = vip_remove(vip, &error);
 	if (code == CODE_OK)
 		code = add(vip, &had_right, &error);
 	if ((code == CODE_OK && !had_right) ||

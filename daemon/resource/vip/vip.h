@@ -76,6 +76,8 @@ bool vip_has_own(const struct vip *vip);
 bool vip_waits(struct vip *vip);
 /* Whether its repairs are to be further apart; comes back by itself. */
 bool vip_pauses(struct vip *vip);
+/* Removes the address; logs it if others of the host went along. `error` is not NULL. */
+enum code vip_remove(struct vip *vip, struct error *error);
 /* It is here again after it was gone; `ran_out`: by itself. */
 void vip_put_back(struct vip *vip, bool ran_out);
 void vip_tell_repairs(void *vip);
