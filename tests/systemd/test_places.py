@@ -2,8 +2,12 @@
 """The unit on hosts that lack something: it starts, without a restart, and says what is missing.
 And commands that root types between two starts of it."""
 
+import re
+import subprocess
+
 import pytest
 
+from lab import paths
 from nodes import PROGRAM, UNIT
 
 #: What a kernel without a BPF file system shows: no /sys/fs/bpf. The control groups stay.
@@ -83,16 +87,88 @@ def test_the_key_may_be_a_credential_that_only_root_can_read(web):
     restart(web, "beta")
 
 
+USAGE = 2
+CONFIGURATION = "/etc/failoverd/failoverd.ini"
+#: Typed while the unit is stopped, with a start after each.
 COMMANDS = [("check",), ("status",), ("status", "--json"), ("version",), ("help",),
             ("set-voters",), ("cleanup", "--expired"), ("cleanup",), ("reload", "--binary"),
             ("move", "web", "beta"), ("stop", "web"), ("start", "web"), ("pause", "beta"),
             ("resume", "beta"), ("keygen", "--out", "/var/lib/failoverd/another.key"), ("run",)]
+#: Likewise, with one start after all: they only read, or ask a daemon.
+READERS = ["quorum", "history", "timeline", "why web", "drain beta", "clear web", "explain web",
+           "maintenance web --for 1s", "what-if alpha", "disarm --for 1s", "arm", "signal app HUP",
+           "am-i web", "polkit", "unit status failoverd", "probe tcp 127.0.0.1:9", "replay",
+           "audit", "dns stop a.example.org 10.0.0.1 --server 127.0.0.1", "complete -- sta",
+           "import-keepalived /dev/null", "import-wsfc /dev/null", "bundle /root/made/stopped.tar"]
+STAGE = (f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
+         "digest=$(failoverd config send --config /root/made/new.ini | awk '{print $2; exit}')\n"
+         "failoverd config receive $digest </root/made/new.ini\n")
+#: Typed while it runs, and each succeeds: they write files, or may. `config push` types `receive`
+#: and `switch` on each member.
+WRITERS = {
+    "key rotate": "failoverd key rotate\n"
+                  "runuser -u failoverd -- test -r /etc/failoverd/node.key.new",
+    "config push": STAGE + "failoverd config switch $digest",
+    "config rollback": STAGE + "failoverd config switch $digest\nfailoverd config rollback",
+    "bundle": "failoverd bundle /root/made/running.tar",
+    "witness-init": "install -d -o failoverd-services /srv/failoverd-witness\n"
+                    "failoverd witness-init /srv/failoverd-witness",
+    "rehearse": "failoverd rehearse web --hold 100ms",
+    "roll": "failoverd roll -- true",
+}
+EXCUSED = {
+    **dict.fromkeys(["init", "invite", "join"], "test_readme.py types it before the unit starts"),
+    **dict.fromkeys(["install", "uninstall"], "for Windows"),
+    "web": "test_readme.py starts it under a unit of its own",
+    "witness-store": "the daemon runs it, and so does witness-init",
+}
+
+
+def test_every_command_is_tried_or_excused():
+    listed = subprocess.run([paths.FAILOVERD, "help"], capture_output=True, text=True, check=True)
+    tried = {words[0] for words in COMMANDS} | {line.split()[0] for line in READERS}
+    tried |= set(re.findall(r"\bfailoverd ([a-z][\w-]*)", "\n".join(WRITERS.values())))
+    assert tried | set(EXCUSED) == set(re.findall(r"^  (\S+)", listed.stdout, re.M))
+    assert not tried & set(EXCUSED)
 
 
 @pytest.mark.parametrize("words", COMMANDS, ids=" ".join)
 def test_the_unit_starts_after_root_typed_this_while_it_was_stopped(web, words):
     shell = web.containers["beta"]
     web.systemctl("beta", "stop", UNIT)
-    shell.run("timeout", "3", PROGRAM, *words)
+    assert shell.run("timeout", "3", PROGRAM, *words)[0] != USAGE
     restart(web, "beta")
     shell.run("rm", "-f", "/var/lib/failoverd/another.key")
+
+
+@pytest.fixture
+def beta(web):
+    """Other tests get its files back, however this one ends."""
+    shell = web.containers["beta"]
+    shell.must("sh", "-ec", "mkdir /root/made; cp -a /etc/failoverd /root/made/before")
+    yield shell
+    shell.must("sh", "-ec", "find /etc/failoverd -mindepth 1 -delete\n"
+               "cp -a /root/made/before/. /etc/failoverd\nrm -rf /root/made /srv/failoverd-witness")
+    restart(web, "beta")
+
+
+def closed_to_the_daemon(shell):
+    """What root has left in its directories, and it cannot read."""
+    return shell.must("runuser", "-u", "failoverd", "--", "env", "-C", "/", "find",
+                      "/var/lib/failoverd", "/run/failoverd", "-user", "root", "!", "-readable")
+
+
+def test_the_unit_starts_after_root_typed_all_that_only_reads(web, beta):
+    web.systemctl("beta", "stop", UNIT)
+    for line in READERS:
+        code, out, err = beta.run(PROGRAM, *line.split())
+        assert code != USAGE, (line, out, err)
+        assert closed_to_the_daemon(beta) == "", line
+    restart(web, "beta")
+
+
+@pytest.mark.parametrize("script", WRITERS.values(), ids=WRITERS)
+def test_the_unit_starts_again_after_root_typed_this_while_it_ran(web, beta, script):
+    beta.must("sh", "-ec", "umask 077\n" + script)
+    assert closed_to_the_daemon(beta) == ""
+    restart(web, "beta")
