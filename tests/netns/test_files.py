@@ -3,6 +3,7 @@
 other. Whatever is edited, nothing runs twice, nothing is killed that could be stopped, and the end
 is what the new file says."""
 
+import os
 import pathlib
 
 from lab import Role, boottime
@@ -32,10 +33,15 @@ def take_over(cluster, *names):
 
 
 def test_an_owner_that_is_taken_out_of_nodes_hands_over(make, tmp_path):
-    """Fault 56: the owner is not among the nodes any more."""
+    """Fault 56: the owner is not among the nodes any more, which is no reason for a reboot."""
     file = tmp_path / "said"
-    cluster = make(nodes=3, witnesses=0, timing="lan",
-                   roles=[Role("web", WEB, resources={"app": worker(file)})]).boot()
+    cluster = make(nodes=3, witnesses=0, timing="lan", settings={"escalate": "reboot"},
+                   roles=[Role("web", WEB, resources={"app": worker(file)})])
+    # A reboot in a PID namespace ends that namespace, and nothing else.
+    for member in cluster.members.values():
+        _, told = member.host.run(["readlink", "/proc/self/ns/pid"])
+        assert "pid:[" in told and os.readlink("/proc/self/ns/pid") not in told
+    cluster.boot()
     cluster.roles[0].nodes = ["beta", "gamma"]
     cluster.write_configuration()
     since = boottime()
@@ -48,6 +54,7 @@ def test_an_owner_that_is_taken_out_of_nodes_hands_over(make, tmp_path):
     cluster.wait_up("web", after="alpha")
     cluster.wait_all_agree()
     assert cluster.said_anywhere("may run on two nodes", since) == []
+    assert cluster.said_anywhere("rebooting this host") == []
     assert cluster.end_daemon("alpha", 15) == 0
 
 
