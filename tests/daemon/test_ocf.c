@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+#include <sys/stat.h>
 
 #include "config/act.h"
 #include "config/option.h"
@@ -264,6 +266,60 @@ START_TEST(a_release_during_the_start_of_a_missing_agent_needs_no_stop)
 }
 END_TEST
 
+/* The worker dies, and the next one cleans up, or adopts the role and releases it. */
+static void replace_worker(struct stage *stage, uint64_t adopted_epoch)
+{
+	const uint64_t adopted[STAGE_ROLES] = {adopted_epoch};
+	char report[STAGE_REPORT_BYTES];
+	struct error error;
+	stage_forget(stage);
+	ck_assert_msg(stage_clean(stage, adopted, report, &error) == CODE_OK, "%s", error.text);
+	stage_again(stage);
+	if (adopted_epoch == 0)
+		return;
+	ck_assert_int_eq(runner_adopt(stage->runner, 0, adopted_epoch, &error), CODE_OK);
+	stage_release(stage, 0, adopted_epoch, false);
+	ck_assert(!has_doubts(stage));
+}
+
+START_TEST(the_next_worker_does_not_stop_what_could_not_be_executed)
+{
+	struct stage *stage = stage_new();
+	stage_ocf(stage, 0, "data", HONEST)->restarts = 0;
+	stage_remove(stage, "agent-data");
+	stage_open(stage);
+	stage_start_fails(stage, 0, 1);
+	replace_worker(stage, 0);
+	stage_start_fails(stage, 0, 2);
+	replace_worker(stage, 2);
+	stage_close(stage);
+}
+END_TEST
+
+/* Without a record there is no moment at which the death of the worker leaves one. */
+START_TEST(an_agent_that_cannot_be_asked_for_its_times_fails_without_a_record)
+{
+	struct stage *stage = stage_new();
+	struct config_resource *data = stage_ocf(stage, 0, "data", HONEST);
+	char path[128], away[128];
+	data->restarts = 0;
+	data->start_timeout = (struct span){0};
+	snprintf(away, sizeof away, "%s/away", stage->directory);
+	ck_assert_int_eq(rename(data->start.words, away), 0);
+	snprintf(path, sizeof path, "%s/new-left", stage->directory);
+	ck_assert_int_eq(mkdir(path, 0700), 0); /* to write a record is another failure */
+	stage_open(stage);
+	stage_start_fails(stage, 0, 1);
+	ck_assert_int_eq(rmdir(path), 0);
+	ck_assert_msg(strstr(stage->now->why, "start cannot run") != NULL, "%s", stage->now->why);
+	stage_release(stage, 0, 1, false);
+	ck_assert_int_eq(rename(away, data->start.words), 0);
+	stage_start(stage, 0, 2);
+	stage_release(stage, 0, 2, false);
+	stage_close(stage);
+}
+END_TEST
+
 static bool has_begun(struct stage *stage)
 {
 	char text[8];
@@ -383,6 +439,8 @@ int main(void)
 	    probes_get_their_time_on_top_of_the_advice,
 	    a_release_does_not_wait_for_meta_data,
 	    a_release_during_the_start_of_a_missing_agent_needs_no_stop,
+	    the_next_worker_does_not_stop_what_could_not_be_executed,
+	    an_agent_that_cannot_be_asked_for_its_times_fails_without_a_record,
 	    an_agent_that_is_removed_during_its_start_is_not_taken_for_down,
 	    an_agent_gets_what_it_needs,
 	    a_resource_that_is_not_running_is_restarted,

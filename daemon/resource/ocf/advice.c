@@ -5,6 +5,7 @@
 #include "daemon/resource/ocf/advice.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "daemon/buffer.h"
 #include "daemon/resource/ocf/ask.h"
@@ -16,7 +17,7 @@ static const struct span STAGGER = {20 * 1000000LL};
 struct advice {
 	struct resource *resource; /* borrowed, as is the next */
 	const struct user *user;
-	void (*done)(struct resource *resource);
+	void (*done)(struct resource *resource, const char *problem);
 	struct timer *timer;     /* owned */
 	struct program *program; /* owned; NULL: none runs */
 	struct buffer answer;    /* empty unless one runs */
@@ -42,13 +43,15 @@ static void take_answer(struct advice *advice)
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct advice *advice = context;
-	if (end->problem[0] == '\0' && end->child.exited)
+	char problem[sizeof end->problem]; /* `end` goes with the program */
+	memcpy(problem, end->problem, sizeof problem);
+	if (problem[0] == '\0' && end->child.exited)
 		take_answer(advice);
 	timer_stop(advice->timer);
 	buffer_clear(&advice->answer);
 	program_close(advice->program);
 	advice->program = NULL;
-	advice->done(advice->resource);
+	advice->done(advice->resource, problem[0] == '\0' ? NULL : problem);
 }
 
 bool advice_ask(struct advice *advice)
@@ -86,7 +89,7 @@ static void on_timer(void *context)
 }
 
 struct advice *advice_open(struct resource *resource, const struct user *user,
-                           void (*done)(struct resource *resource))
+                           void (*done)(struct resource *resource, const char *problem))
 {
 	struct advice *advice = malloc(sizeof *advice);
 	if (advice == NULL)

@@ -126,11 +126,21 @@ static const struct dialect dialect = {
     .not_installed = OCF_NOT_INSTALLED,
 };
 
-static void on_advice(struct resource *resource)
+/* Before there is a record: a worker that died in an attempt would leave one, and the next could
+ * not tell a missing agent from one that was removed after its start. */
+static void fail_unstarted(struct script *script, const char *problem)
 {
-	const struct script *script = resource->kind;
+	script->phase = SCRIPT_STARTING;
+	resource_report_problem(script->resource, REPORT_FAILED, "start %s", problem);
+}
+
+static void on_advice(struct resource *resource, const char *problem)
+{
+	struct script *script = resource->kind;
 	resource->listener->retimed(resource);
-	if (script->phase == SCRIPT_PREPARING)
+	if (script->phase == SCRIPT_PREPARING && problem != NULL)
+		fail_unstarted(script, problem);
+	else if (script->phase == SCRIPT_PREPARING)
 		script_start(resource);
 	else if (script->phase == SCRIPT_HERE) /* adopted; `cleanup` finds the times there */
 		(void)script_task_record(resource, SCRIPT_IS_UP, NULL);

@@ -78,6 +78,9 @@ static void start_ended(struct script *script, const char *problem)
 	/* Also of a start that was cut short: the way down depends on it. */
 	script->never_started = end.never_began;
 	script->not_installed = says_not_installed(script, &end);
+	/* A later life would insist on a `stop`, whose program may be just as missing. */
+	if (script->never_started)
+		run_tracking_forget(script->resource, "script");
 	if (script->phase != SCRIPT_STARTING)
 		return;
 	if (problem != NULL) {
@@ -198,8 +201,10 @@ void script_start(struct resource *resource)
 	if (code == CODE_OK)
 		code = run(script, COMMAND_START, &error);
 	script->never_started = code != CODE_OK;
-	if (code != CODE_OK)
-		resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
+	if (code == CODE_OK)
+		return;
+	run_tracking_forget(resource, "script");
+	resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
 }
 
 bool script_continues(const struct config_resource *config, const struct leftover *record)
