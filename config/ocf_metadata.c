@@ -174,6 +174,8 @@ static void take_action(struct ocf_metadata *metadata, struct piece tag, unsigne
 		metadata->advised.stop = span_of(attribute(tag, "timeout"));
 	else if (is_word(name, "monitor"))
 		take_monitor(metadata, tag, depth);
+	else if (is_word(name, "promote"))
+		metadata->is_promotable = true;
 }
 
 void ocf_metadata_read(const char *text, size_t length, unsigned depth,

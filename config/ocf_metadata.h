@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What an OCF resource agent says of itself in XML (ra-api-1.dtd): which parameters and which
- * time-outs it wants. A tolerant reader of these few attributes; knows no other XML.
+ * time-outs it wants, and whether it can be promoted. A tolerant reader of these few attributes;
+ * knows no other XML.
  */
 #pragma once
 
@@ -24,6 +25,7 @@ struct ocf_metadata {
 	} parameters[METADATA_PARAMETERS_MAX];
 	struct action_times advised; /* 0: nothing */
 	unsigned depth;              /* of the monitor that this advice is for */
+	bool is_promotable;          /* it has an action `promote` */
 };
 
 /* Never fails: what cannot be understood is skipped, and of too much the first counts. Of several

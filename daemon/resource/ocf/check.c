@@ -123,6 +123,24 @@ static void show_times(const struct talk *talk)
 	check_fine(talk->row, text);
 }
 
+/* Only a warning: meta-data does not tell whether an agent needs promotion or merely offers it.
+ * Those that are known to need it are refused with the configuration. */
+static void check_promotion(struct talk *talk)
+{
+	static const char *const can_do_without[] = {
+	    "ocf:heartbeat:SAPInstance", "ocf:heartbeat:db2",   "ocf:heartbeat:mysql",
+	    "ocf:heartbeat:pgsql",       "ocf:heartbeat:redis",
+	};
+	if (!talk->metadata.is_promotable)
+		return;
+	for (size_t i = 0; i < sizeof can_do_without / sizeof *can_do_without; i++)
+		if (strcmp(talk->resource->agent, can_do_without[i]) == 0)
+			return;
+	check_warn(talk->check, talk->row,
+	           "the agent has an action promote, which failoverd never runs: use it only if "
+	           "start alone makes its service usable, and not a replica");
+}
+
 static void check_metadata(struct talk *talk)
 {
 	const struct config_resource *resource = talk->resource;
@@ -134,6 +152,7 @@ static void check_metadata(struct talk *talk)
 	}
 	ocf_metadata_read(talk->answer.text, talk->answer.length, resource->status_depth,
 	                  &talk->metadata);
+	check_promotion(talk);
 	if (metadata->parameter_count == 0 && metadata->advised.start.ns == 0) {
 		check_warn(talk->check, talk->row, "the agent has no meta-data");
 		return;
