@@ -128,6 +128,7 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	const struct runner_settings settings = {
 	    .config = &daemon->config,
 	    .run_dir = daemon->run_dir,
+	    .state_dir = daemon->state_dir,
 	    .log = daemon->log,
 	    .memory = daemon->self_fencing.memory,
 	};

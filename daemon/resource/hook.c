@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 #include "config/hook.h"
@@ -20,6 +21,11 @@
 
 /* Without the right to act: it comes back within a round trip, or a release comes instead. */
 static const struct span REFUSED_DELAY = {20 * 1000000LL};
+/* How long a start waits until its debt is on the disk: a role matters more than its hook. */
+static const struct span DISK_LIMIT = {1000 * 1000000LL};
+/* Before a failed `after-stop` is repeated. The node is not ready meanwhile, so the pause stays
+ * short enough for a person who mends the cause and waits. */
+static const struct span REST_FIRST = {1000 * 1000000LL}, REST_LIMIT = {30000 * 1000000LL};
 
 enum hook_event { BEFORE_START, AFTER_STOP }; /* index of hook_parts */
 
@@ -36,6 +42,10 @@ struct hook {
 	uint64_t wanted; /* the epoch of a start that waits for its answer; 0: none */
 	bool is_awaited; /* a release waits for its answer */
 	bool is_forced;
+	bool is_unbegun;           /* `before-start` waits for the disk: nothing is owed yet */
+	struct instant not_before; /* the end of that wait, or of the rest after a failure */
+	struct span rest;
+	char failure[DETAIL_BYTES]; /* of the `after-stop` that is due; "": none */
 	struct occasion occasions[AFTER_STOP + 1];
 
 	struct task *task;          /* owned; NULL: nothing is left of the last run */
@@ -53,12 +63,14 @@ static struct span limit_of(const struct hook *hook)
 
 static void set_debt(struct hook *hook, struct hook_debt debt)
 {
-	const struct resource_site *site = hook->options.site;
-	struct error error;
 	hook->debt = debt;
-	hook->is_due = false;
-	if (hook_debt_record(debt, site->run_dir, hook->resource.role, &error) != CODE_OK)
-		log_write(site->log, LEVEL_WARNING, "%s", error.text);
+	hook->is_due = hook->is_unbegun = false;
+	hook_debt_record(hook->options.debts, hook->options.role, debt);
+}
+
+static bool has_failed(const struct hook *hook)
+{
+	return hook->failure[0] != '\0';
 }
 
 static void answer_start(struct hook *hook, const char *problem)
@@ -71,8 +83,9 @@ static void answer_start(struct hook *hook, const char *problem)
 static void settle(struct hook *hook)
 {
 	const bool acts_as_owner = hook->task != NULL && hook->event == BEFORE_START;
+	const bool is_first_run_due = hook->is_due && !has_failed(hook);
 	timer_set(hook->next, (struct span){0});
-	if (!hook->is_awaited || acts_as_owner || (hook->is_due && !hook->is_forced))
+	if (!hook->is_awaited || acts_as_owner || (is_first_run_due && !hook->is_forced))
 		return;
 	hook->is_awaited = false;
 	hook->options.released(hook->options.context);
@@ -84,6 +97,39 @@ static void end_run(struct hook *hook)
 	hook->is_over = true;
 	if (hook->task != NULL)
 		task_kill(hook->task);
+}
+
+static void after_stop_succeeded(struct hook *hook)
+{
+	set_debt(hook, (struct hook_debt){0});
+	if (!has_failed(hook))
+		return;
+	log_write(hook->options.site->log, LEVEL_INFO, "%s: hook after-stop has succeeded",
+	          hook->resource.role);
+	hook->failure[0] = '\0';
+	hook->options.fitness(hook->options.context);
+}
+
+/* It stays due. Not in the queue of notifications: from there it could run after the next
+ * `before-start`, and undo that. */
+static void after_stop_failed(struct hook *hook, const char *problem)
+{
+	char failure[DETAIL_BYTES], refusal[DETAIL_BYTES + 16];
+	(void)snprintf(failure, sizeof failure, "hook after-stop: %.140s", problem);
+	hook->rest = has_failed(hook) ? span_times(hook->rest, 2) : REST_FIRST;
+	if (hook->rest.ns > REST_LIMIT.ns)
+		hook->rest = REST_LIMIT;
+	hook->not_before = instant_plus(platform_now(), hook->rest);
+	if (strcmp(failure, hook->failure) != 0) {
+		log_write(hook->options.site->log, LEVEL_ERROR,
+		          "%s: %s; the role cannot start here until a repetition succeeds",
+		          hook->resource.role, failure);
+		memcpy(hook->failure, failure, sizeof failure);
+		hook->options.fitness(hook->options.context);
+	}
+	(void)snprintf(refusal, sizeof refusal, "has to follow %s", failure);
+	if (hook->wanted != 0)
+		answer_start(hook, refusal);
 }
 
 static void on_ended(void *context, const char *problem)
@@ -98,9 +144,9 @@ static void on_ended(void *context, const char *problem)
 		return;
 	}
 	if (problem != NULL)
-		log_write(hook->options.site->log, LEVEL_ERROR, "%s: hook after-stop: %s",
-		          hook->resource.role, problem);
-	set_debt(hook, (struct hook_debt){0});
+		after_stop_failed(hook, problem);
+	else
+		after_stop_succeeded(hook);
 	settle(hook);
 }
 
@@ -156,7 +202,7 @@ static void run(struct hook *hook, enum hook_event event)
 	const struct task_events events = {.context = hook, .ended = on_ended, .gone = on_gone};
 	struct error error = hook->no_user;
 	hook->event = event;
-	hook->is_over = false;
+	hook->is_over = hook->is_unbegun = false;
 	hook->resource.epoch = hook->debt.epoch;
 	hook->resource.occasion = hook->occasions[event];
 	log_write(hook->options.site->log, LEVEL_INFO, "%s: running hook %s", hook->resource.role,
@@ -167,6 +213,34 @@ static void run(struct hook *hook, enum hook_event event)
 		on_ended(hook, error.text);
 }
 
+/* True: `proceed` is called again by then. */
+static bool is_too_early(struct hook *hook)
+{
+	const struct instant now = platform_now();
+	if (!instant_before(now, hook->not_before))
+		return false;
+	timer_set(hook->next, instant_since(hook->not_before, now));
+	return true;
+}
+
+/* The debt is on the disk first, or a power cut would lose it. */
+static void begin(struct hook *hook)
+{
+	if (hook->debt.epoch != hook->wanted) {
+		set_debt(hook, (struct hook_debt){.epoch = hook->wanted});
+		hook->is_unbegun = true;
+		hook->not_before = instant_plus(platform_now(), DISK_LIMIT);
+	}
+	if (hook->is_unbegun && hook_debt_is_pending(hook->options.debts, hook->options.role)) {
+		if (is_too_early(hook))
+			return;
+		log_write(hook->options.site->log, LEVEL_WARNING,
+		          "%s: the disk is slow: starting although a power cut may lose after-stop",
+		          hook->resource.role);
+	}
+	run(hook, BEFORE_START);
+}
+
 static void proceed(void *context)
 {
 	struct hook *hook = context;
@@ -174,10 +248,10 @@ static void proceed(void *context)
 	if (hook->task != NULL || (!hook->is_due && hook->wanted == 0))
 		return;
 	if (hook->is_due) {
-		run(hook, AFTER_STOP);
+		if (!has_failed(hook) || hook->wanted != 0 || !is_too_early(hook))
+			run(hook, AFTER_STOP);
 	} else if (daemon->may_act(daemon->context, hook->options.role)) {
-		set_debt(hook, (struct hook_debt){.epoch = hook->wanted});
-		run(hook, BEFORE_START);
+		begin(hook);
 	} else {
 		timer_set(hook->next, REFUSED_DELAY);
 	}
@@ -207,7 +281,10 @@ void hook_release(struct hook *hook, struct occasion occasion, bool forced)
 {
 	hook->wanted = 0;
 	hook->is_forced = hook->is_forced || forced;
-	hook->occasions[AFTER_STOP] = occasion;
+	if (!hook->is_due) /* else it is that of an earlier release */
+		hook->occasions[AFTER_STOP] = occasion;
+	if (hook->is_unbegun)
+		set_debt(hook, (struct hook_debt){0});
 	if (hook->event == BEFORE_START)
 		end_run(hook);
 }
@@ -221,7 +298,11 @@ void hook_down(struct hook *hook)
 
 const char *hook_obstacle(const struct hook *hook)
 {
-	return hook != NULL && hook->no_user.code != CODE_OK ? hook->no_user.text : NULL;
+	if (hook == NULL)
+		return NULL;
+	if (hook->no_user.code != CODE_OK)
+		return hook->no_user.text;
+	return has_failed(hook) ? hook->failure : NULL;
 }
 
 static void make_resource(struct hook *hook)
@@ -256,7 +337,8 @@ enum code hook_open(struct hook **hook, const struct hook_options *options, stru
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}
 	make_resource(made);
-	made->debt = hook_debt_find(site->run_dir, made->resource.role);
+	made->debt = hook_debt_find(options->debts, options->role);
+	hook_debt_watch(options->debts, options->role, made->next);
 	made->is_due = made->debt.epoch != 0;
 	made->occasions[AFTER_STOP] = (struct occasion){"cleanup", ""};
 	settle(made);
@@ -270,6 +352,7 @@ void hook_close(struct hook *hook)
 		return;
 	end_run(hook);
 	task_close(hook->task);
+	hook_debt_watch(hook->options.debts, hook->options.role, NULL);
 	timer_close(hook->next);
 	timer_close(hook->limit);
 	free(hook);

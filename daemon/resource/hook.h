@@ -1,27 +1,32 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The hook of one role (config/hook.h): runs for `before-start` and `after-stop`, never twice at a
- * time, and follows each of the former with the latter, also over a restart of the daemon. Knows no
- * resource of the role.
+ * time, and follows each of the former with the latter, also over a reboot. Knows no resource of
+ * the role.
  *
  * `before-start` acts as the owner: it needs the lease, the guard kills it when that expires, and a
  * release waits until it is gone. `after-stop` is no part of what must be down: only an orderly
- * release waits for it, and only for its time.
+ * release waits for it, and only for its first run. It is repeated until it succeeds, and no
+ * `before-start` overtakes it.
  */
 #pragma once
 
 #include "daemon/resource/resource.h"
 
 struct hook;
+struct hook_debts;
 
 struct hook_options {
-	const struct resource_site *site; /* borrowed until hook_close, as is the next */
+	const struct resource_site *site; /* borrowed until hook_close, as are the next two */
+	struct hook_debts *debts;
 	void *context;
 	uint8_t role;
 	/* Answers hook_start, from the loop. `problem` NULL: the resources may start. */
 	void (*prepared)(void *context, const char *problem);
 	/* Answers hook_down, also from inside it. */
 	void (*released)(void *context);
+	/* hook_obstacle has another answer; from the loop. */
+	void (*fitness)(void *context);
 };
 
 /* *hook stays NULL if the role has none. Runs an `after-stop` that an earlier life of the daemon
@@ -30,7 +35,7 @@ enum code hook_open(struct hook **hook, const struct hook_options *options, stru
 /* Kills what runs; the next life repeats it. Accepts NULL. */
 void hook_close(struct hook *hook);
 
-/* Why it cannot run on this host; NULL: it can. Accepts NULL. */
+/* Why `before-start` cannot run on this host; NULL: it can. Accepts NULL. */
 const char *hook_obstacle(const struct hook *hook);
 
 /* The role is to start. */

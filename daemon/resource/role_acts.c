@@ -125,13 +125,22 @@ static void on_prepared(void *context, const char *problem)
 	role_carry_out(role);
 }
 
+static void on_hook_fitness(void *context)
+{
+	struct role *role = context;
+	role->untold.fitness = true;
+	role->site->tell_soon(role->site);
+}
+
 enum code role_open_hook(struct role *role, struct error *error)
 {
 	const struct hook_options options = {.site = &role->site->resources,
+	                                     .debts = role->site->debts,
 	                                     .context = role,
 	                                     .role = role->index,
 	                                     .prepared = on_prepared,
-	                                     .released = on_released};
+	                                     .released = on_released,
+	                                     .fitness = on_hook_fitness};
 	return hook_open(&role->hook, &options, error);
 }
 

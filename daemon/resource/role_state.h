@@ -29,6 +29,7 @@ struct role_site {
 	const struct config *config;
 	struct resource_site resources;
 	struct runner_hooks hooks;
+	struct hook_debts *debts; /* owned by the runner; NULL: no role has a hook */
 	void (*tell_soon)(struct role_site *site); /* has role_tell called from the loop */
 };
 

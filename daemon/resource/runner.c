@@ -12,6 +12,7 @@
 
 #include "config/hook.h"
 #include "config/type.h"
+#include "daemon/resource/hook_debt.h"
 #include "daemon/resource/role.h"
 #include "daemon/resource/shared.h"
 #include "daemon/resource/vip/address_lifetime.h"
@@ -259,7 +260,10 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	made->site.resources.memory = settings->memory;
 	made->site.resources.shared = &made->shared;
 	made->site.resources.node = setup->members[setup->self].name;
-	enum code code = open_all(made, error);
+	enum code code =
+	    hook_debts_open(&made->site.debts, &made->site.resources, settings->state_dir, error);
+	if (code == CODE_OK)
+		code = open_all(made, error);
 	if (code != CODE_OK)
 		runner_close(made, NULL, NULL);
 	else
@@ -290,6 +294,7 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 	for (uint8_t i = 0; i < runner->role_count; i++)
 		role_close(&runner->roles[i]);
 	runner->role_count = 0;
+	hook_debts_close(runner->site.debts);
 	network_listener_close(runner->listener);
 	if (runner->is_open)
 		uv_close((uv_handle_t *)&runner->teller, on_handle_closed);

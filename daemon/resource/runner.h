@@ -30,6 +30,7 @@ struct runner;
 struct runner_settings {
 	const struct config *config; /* this and the others: borrowed until closed */
 	const char *run_dir;
+	const char *state_dir;
 	struct log *log;
 	struct shared_memory
 	    *memory; /* what is up is entered in its ledger; NULL: there is no guard */

@@ -203,6 +203,7 @@ void stage_again(struct stage *stage)
 	const struct runner_settings settings = {
 	    .config = &stage->config,
 	    .run_dir = stage->directory,
+	    .state_dir = stage->directory,
 	    .log = stage->log,
 	    .memory = stage->memory,
 	};

@@ -29,7 +29,7 @@ struct stage {
 	uv_loop_t loop;
 	uv_timer_t clock;
 	struct config config;
-	char directory[64]; /* the run directory; tests may put files there */
+	char directory[64]; /* the run and state directory; tests may put files there */
 	struct log *log;
 	int log_fd;
 	struct shared_memory *memory; /* NULL: no ledger; unmapped by stage_close */

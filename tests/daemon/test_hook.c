@@ -10,7 +10,7 @@
 #include "tests/daemon/stage.h"
 #include "tests/suite.h"
 
-enum { LONG_MS = 60000, TEXT_BYTES = 256 };
+enum { LONG_MS = 60000, TEXT_BYTES = 256, THREADS = 4 };
 
 /* Fails while the file fail-EVENT exists, and hangs while hang-EVENT does. */
 static const char HOOK[] = "cd ${0%/*}; trap '' TERM; e=$FAILOVERD_EVENT\n"
@@ -186,6 +186,119 @@ START_TEST(the_next_daemon_runs_after_stop_for_a_role_that_it_cleaned_up)
 }
 END_TEST
 
+/* The run directory is in memory. */
+static void reboot(struct stage *stage)
+{
+	stage_remove(stage, "hook.role0");
+	restart(stage, 0);
+}
+
+START_TEST(after_stop_is_owed_over_a_reboot_until_it_has_run)
+{
+	struct stage *stage = hooked(LONG_MS, NULL);
+	stage_start(stage, 0, 1);
+	reboot(stage);
+	stage_until(stage, has_lived_once, "the hook has run");
+	stage_start(stage, 0, 2);
+	stage_release(stage, 0, 2, false);
+	stage_write(stage, "order", "");
+	reboot(stage);
+	stage_start(stage, 0, 3);
+	ck_assert_str_eq(text_of(stage, "order"), "before-start 3\nstart\n");
+	stage_release(stage, 0, 3, false);
+	stage_close(stage);
+}
+END_TEST
+
+START_TEST(an_after_stop_that_failed_is_repeated_until_it_succeeds)
+{
+	struct stage *stage = hooked(LONG_MS, "fail-after-stop");
+	stage_start(stage, 0, 1);
+	stage_release(stage, 0, 1, false);
+	stage_until(stage, stage_is_unfit, "it is not ready");
+	reboot(stage);
+	stage->roles[0].is_fit = true;
+	stage_until(stage, stage_is_unfit, "it has failed again");
+	ck_assert_str_eq(stage->roles[0].unfit_why,
+	                 "hook after-stop: exited with status 3: no checkpoint");
+	stage_remove(stage, "fail-after-stop");
+	stage_until(stage, stage_is_fit, "it is ready");
+	ck_assert_str_eq(text_of(stage, "order"), ONE_LIFE);
+	stage_close(stage);
+}
+END_TEST
+
+START_TEST(no_start_overtakes_an_after_stop_that_failed)
+{
+	struct stage *stage = hooked(LONG_MS, "fail-after-stop");
+	stage_start(stage, 0, 1);
+	stage_release(stage, 0, 1, false);
+	stage_start_fails(stage, 0, 2);
+	ck_assert_ptr_nonnull(strstr(stage->now->why, "hook after-stop: exited with status 3"));
+	stage_release(stage, 0, 2, false);
+	stage_remove(stage, "fail-after-stop");
+	stage_start(stage, 0, 3);
+	ck_assert_str_eq(text_of(stage, "order"),
+	                 "before-start 1\nstart\nstop\nafter-stop 1\nbefore-start 3\nstart\n");
+	stage_release(stage, 0, 3, false);
+	stage_close(stage);
+}
+END_TEST
+
+static uv_sem_t disk;
+
+static void wait_for_disk(uv_work_t *work)
+{
+	(void)work;
+	uv_sem_wait(&disk);
+}
+
+/* No file is written while all threads of libuv are taken. */
+static void hang_disk(struct stage *stage)
+{
+	static uv_work_t works[THREADS];
+	ck_assert_int_eq(uv_sem_init(&disk, 0), 0);
+	for (int i = 0; i < THREADS; i++)
+		ck_assert_int_eq(uv_queue_work(&stage->loop, &works[i], wait_for_disk, NULL), 0);
+}
+
+static void mend_disk(void)
+{
+	for (int i = 0; i < THREADS; i++)
+		uv_sem_post(&disk);
+}
+
+START_TEST(a_disk_that_hangs_delays_a_start_but_does_not_prevent_it)
+{
+	struct stage *stage = hooked(LONG_MS, NULL);
+	hang_disk(stage);
+	stage_start(stage, 0, 1);
+	ck_assert(stage_logged(stage, "role0: the disk is slow"));
+	stage_release(stage, 0, 1, false);
+	ck_assert_str_eq(text_of(stage, "order"), ONE_LIFE);
+	mend_disk();
+	stage_close(stage);
+}
+END_TEST
+
+static bool has_a_record(struct stage *stage)
+{
+	return *text_of(stage, "hook.role0") != '\0';
+}
+
+START_TEST(nothing_is_owed_for_a_start_that_only_waited_for_the_disk)
+{
+	struct stage *stage = hooked(LONG_MS, NULL);
+	hang_disk(stage);
+	runner_start(stage->runner, 0, 1);
+	stage_until(stage, has_a_record, "the start waits");
+	stage_release(stage, 0, 1, false);
+	ck_assert_str_eq(text_of(stage, "order"), "");
+	mend_disk();
+	stage_close(stage);
+}
+END_TEST
+
 START_TEST(a_node_without_its_user_is_not_ready)
 {
 	struct stage *stage = hooked(LONG_MS, NULL);
@@ -211,6 +324,11 @@ int main(void)
 	    a_node_without_its_user_is_not_ready,
 	    the_next_daemon_repeats_a_run_that_was_interrupted,
 	    the_next_daemon_runs_after_stop_for_a_role_that_it_cleaned_up,
+	    after_stop_is_owed_over_a_reboot_until_it_has_run,
+	    an_after_stop_that_failed_is_repeated_until_it_succeeds,
+	    no_start_overtakes_an_after_stop_that_failed,
+	    a_disk_that_hangs_delays_a_start_but_does_not_prevent_it,
+	    nothing_is_owed_for_a_start_that_only_waited_for_the_disk,
 	};
 	return suite_run(&(struct suite){.name = "hook", .seconds = 30}, tests);
 }

@@ -31,6 +31,14 @@ def test_hooks_of_two_nodes_run_in_the_order_of_a_move(make, tmp_path):
                       "beta before-start move alpha", "alpha before-start takeover beta"]
 
 
+def test_after_stop_follows_a_power_cut(make, tmp_path):
+    cluster, done = boot(make, tmp_path)
+    cluster.power_off("alpha")
+    cluster.wait_up("web", "beta")
+    cluster.power_on("alpha")
+    cluster.wait_for(lambda: "alpha after-stop cleanup" in done(), "after-stop follows")
+
+
 def test_a_hook_that_hangs_does_not_delay_the_end_of_a_lease(make, tmp_path):
     cluster, _ = boot(make, tmp_path)
     (tmp_path / "alpha-after-stop").touch()
