@@ -189,6 +189,27 @@ def test_a_shared_service_runs_once_where_any_of_its_roles_is(examples):
         examples.wait_for(lambda e=expected: hosts() == e, f"the broker runs on {expected}")
 
 
+def test_a_shared_service_keeps_running_when_its_other_role_is_taken_over(examples):
+    """Fault 1: both roles end up on one node, whose service notices nothing."""
+    for role, node in (("orders", "alpha"), ("invoices", "beta")):
+        examples.bring(role, node)
+    examples.wait_for(lambda: all(examples.is_beating(name, "broker") for name in examples.nodes),
+                      "the broker runs on both nodes")
+    _, before = examples.beats("beta", "broker")[-1]
+    since = examples.power_off("alpha")
+    try:
+        for role in ("orders", "invoices"):
+            examples.wait_up(role, "beta", seen_by="beta", timeout=PATIENCE)
+        up = boottime()
+        examples.wait_for(lambda: examples.beats("beta", "broker")[-1][0] > up, "the broker runs")
+        assert {who for when, who in examples.beats("beta", "broker") if when > since} == {before}
+        for address in ("10.0.0.105", "10.0.0.106"):
+            assert f" {address}/" in examples.shell("beta", "ip -o addr show dev eth0")
+    finally:
+        examples.power_on("alpha")
+        connect_disk(examples, "alpha", examples.disk)
+
+
 def test_a_service_follows_the_address_of_another_cluster(examples):
     address = re.search(r"address = (\S+)", CONFIGURATION.block("[role ssis]")).group(1)
     unit = "ssis-scaleout-master"
