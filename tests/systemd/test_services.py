@@ -9,6 +9,7 @@ import contextlib
 import re
 import shutil
 import signal
+import sys
 
 import pytest
 
@@ -20,6 +21,8 @@ from nodes import BEACON, PATIENCE, Beacons, UnitCluster, make_base
 GRACE = 4
 #: Of an ExecStop that does not fit into `release`.
 SLOW = 6
+#: What a busy machine may add to `release`; together well below SLOW.
+BUSY = 2.5
 RUN = f"ExecStart={BEACON}\n"
 UNITS = {
     "plain": RUN,
@@ -40,6 +43,14 @@ SWITCH = """#!/bin/sh
 if grep -q action=status; then test -e /var/tmp/is-off && exit 2; exit 0; fi
 touch /var/tmp/asked
 until test -e /var/tmp/is-off; do sleep 0.05; done
+"""
+LISTENER = """
+import os, socket
+with socket.socket(type=socket.SOCK_DGRAM) as listener:
+    listener.bind(("", 5432))
+    os.write(1, b"ready\\n")
+    while True:
+        os.write(1, listener.recv(65536))
 """
 
 
@@ -296,23 +307,66 @@ def test_a_service_that_others_stop_is_started_after_its_grace(services):
     services.must("alpha", "clear", "plain")
 
 
-def test_services_of_a_frozen_host_end_when_it_thaws(shared_services):
-    """Fault 28: until the guard runs again, they do."""
-    services = shared_services
-    put_all_on_alpha(services)
+def talk_from(services, unit):
+    """Adds a process to that unit of alpha which sends the lines of a beacon to the witness; what
+    returns the times in those that have arrived."""
+    host = services.members["w1"].host
+    listener = host.start("listener", [sys.executable, "-c", LISTENER])
+    services.wait_for(lambda: "ready" in listener.text(), "the witness listens")
+    address = services.switch.ports["w1"][0].ipv4
+    services.containers["alpha"].must("bash", "-c", f"""
+        echo $$ >/sys/fs/cgroup/system.slice/{unit}.service/cgroup.procs
+        (trap '' TERM; /usr/local/bin/beacon /dev/stdout | cat >/dev/udp/{address}/5432) \\
+            </dev/null &>/dev/null &""")
+    return lambda: [float(when) for when in re.findall(r"(?m)^([\d.]+) ", listener.text())]
+
+
+@contextlib.contextmanager
+def frozen_and_replaced(services):
+    """Alpha thaws at the end, eight seconds after it froze."""
     services.containers["alpha"].freeze()
     try:
         for unit in UNITS:
             services.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
         services.pass_time(8 - services.promise)
+        yield
     finally:
-        thaw = boottime()
         services.containers["alpha"].thaw()
+
+
+def assert_ended_in_time(services, thaw):
     services.wait_well()
     for unit in UNITS:
         assert services.owner(unit) == "beta"
         last, _ = services.beats("alpha", unit)[-1]
-        print(f"{unit}: ended {1000 * (last - thaw):.0f} ms after the thaw")
+        print(f"{unit}: last ran {1000 * (last - thaw):.0f} ms after the thaw")
+        assert last - thaw < services.release + BUSY, unit
+
+
+def test_services_of_a_frozen_host_end_when_it_thaws(shared_services):
+    """Fault 28: until the guard runs again, they do."""
+    put_all_on_alpha(shared_services)
+    with frozen_and_replaced(shared_services):
+        thaw = boottime()
+    assert_ended_in_time(shared_services, thaw)
+
+
+def test_services_that_thaw_before_the_daemon_are_silent(shared_services):
+    """Fault 28: as a rule the guard is first, and leaves the gate nothing to do. Here they run
+    until the watchdog of systemd has ended the daemon, and its cleanup them."""
+    services = shared_services
+    if not services.rely_on_gate():
+        pytest.skip(NO_GATE)
+    put_all_on_alpha(services)
+    sent = talk_from(services, "slow")
+    services.wait_for(sent, "the service is heard")
+    daemon = services.guard("alpha"), services.worker("alpha")
+    with frozen_and_replaced(services):
+        services.signal("alpha", signal.SIGSTOP, *daemon)
+        thaw = boottime()
+    assert_ended_in_time(services, thaw)
+    assert services.beats("alpha", "slow")[-1][0] > thaw, "it never ran beside that of beta"
+    assert max(sent()) < thaw
 
 
 def test_services_do_not_notice_that_systemd_starts_anew(services):
