@@ -38,22 +38,30 @@ def told(cluster, line, since):
             if words.split(":")[0] in ("alpha", "beta")]
 
 
+def flagged(cluster, flag, name):
+    """Whether the status of an honest member says this of that one."""
+    return any(cluster.status(honest).member(name)[flag] for honest in ("alpha", "beta"))
+
+
 # Of what is not believed of one member, a line is logged once a minute.
-@pytest.mark.parametrize("name, lie, line", [
-    ("w1", "claims", "web: w1 claims it, but is not among its nodes"),
-    ("gamma", "claims", "web: gamma claims it, but is not among its nodes"),
-    ("gamma", "sender", "refused: bad-tag"),
-    ("gamma", "values", "datagrams from gamma refused: malformed"),
-    ("gamma", "lease", "datagrams from gamma refused: malformed"),
-    ("gamma", "roles", "gamma claims more than"),
-    ("w1", "epochs", "w1 reports epoch"),
-    ("gamma", "lives", "gamma reports incarnation"),
+@pytest.mark.parametrize("name, lie, line, flag", [
+    ("w1", "claims", "web: w1 claims it, but is not among its nodes", "disbelieved"),
+    ("gamma", "claims", "web: gamma claims it, but is not among its nodes", "disbelieved"),
+    ("gamma", "sender", "refused: bad-tag", None),
+    ("gamma", "values", "datagrams from gamma refused: malformed", None),
+    ("gamma", "lease", "datagrams from gamma refused: malformed", None),
+    ("gamma", "roles", "gamma claims more than", "too_many_roles"),
+    ("w1", "epochs", "w1 reports epoch", "disbelieved"),
+    ("gamma", "lives", "gamma reports incarnation", "disbelieved"),
 ])
-def test_a_lie_is_told_and_moves_nothing(robbed, calm, steal, name, lie, line):
+def test_a_lie_is_told_and_moves_nothing(robbed, calm, steal, name, lie, line, flag):
     """Fault 71: a member says what its key lets it, and what is not true."""
     since = boottime()
     with calm(robbed, seconds=2 * robbed.promise):
         steal(name, lie)
         robbed.wait_for(lambda: told(robbed, line, since), f"the line '{line}'", 75)
+        if flag is not None:
+            robbed.wait_for(lambda: flagged(robbed, flag, name), f"'{flag}' in a status")
+    assert not any(flagged(robbed, "disbelieved", honest) for honest in ("alpha", "beta"))
     assert len(told(robbed, line, since)) <= 2 * 3, "no flood of lines"
     assert told(robbed, "lease expired", since) == []

@@ -17,6 +17,7 @@ proto_tests = [
   'join',
   'lease',
   'liar',
+  'liar_can',
   'match',
   'member',
   'member_check',
