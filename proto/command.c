@@ -106,7 +106,7 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 {
 	struct role *role = &step->m->roles[r];
 	enum wanted wanted = asked->request->kind == REQUEST_STOP ? WANTED_STOPPED : WANTED_STARTED;
-	if (role->claim.state == CLAIM_RELEASING)
+	if (role->claim.state == CLAIM_RELEASING || record_is_last(&role->record))
 		return; /* the next owner will do it */
 	if (role->operation.active) {
 		give_verdict(step, asked, VERDICT_BUSY, 0, 0);
@@ -115,7 +115,7 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 	bool already = role->record.wanted == wanted;
 	/* A decision of a later owner is known already: this one must not write over it. */
 	if (role->record.epoch > role->claim.epoch ||
-	    (!already && asked->request->follows != role->record.counter)) {
+	    (!already && !record_is_followed(&role->record, asked->request->follows))) {
 		give_verdict(step, asked, VERDICT_SUPERSEDED, 0, 0);
 		return;
 	}

@@ -38,7 +38,7 @@ bool record_newer(const struct record *a, const struct record *than)
 static enum code check_timing(struct timing timing, struct error *error)
 {
 	/* No file may ask for more, and a vote is promised for as long as both. */
-	const int64_t longest = span_ms(600 * 1000).ns;
+	const int64_t longest = span_ms(TIMING_MAX_MS).ns;
 
 	if (timing.heartbeat.ns <= 0 || timing.heartbeat.ns > timing.lease.ns)
 		return error_set(error, CODE_INVALID,

@@ -52,6 +52,8 @@ enum {
 	/* A lease of an owner whose program is about to be changed, at least. A busy host takes a
 	 * few hundred milliseconds to end one process and start two. */
 	CHANGE_LEASE_MS = 2000,
+	/* The longest lease, and the longest release, that a file may have and a page declare. */
+	TIMING_MAX_MS = 600 * 1000,
 	/* Sequence numbers over which loss of a path is counted. */
 	LOSS_WINDOW = 64,
 	/* A vote of a passive witness binds it for so long at most: after that time a witness that

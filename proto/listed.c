@@ -7,7 +7,7 @@
 
 enum {
 	SINCE_MINOR = 4,
-	UNHEARD_MS = 600 * 1000, /* the longest lease that a page may declare: heartbeat.c */
+	UNHEARD_MS = TIMING_MAX_MS, /* the longest lease that a page may declare */
 };
 
 /*
@@ -36,9 +36,8 @@ bool listed_is_true(const struct member *m, uint8_t role, const struct role_repo
 	if (role >= m->setup->role_count)
 		return false;
 	const struct identities *listed = &m->setup->roles[role].identities;
-	return report->claim == CLAIM_NONE ||
-	       (identities_cover(listed, &report->identities) &&
-	        identities_cover(&report->identities, listed));
+	return report->claim == CLAIM_NONE || (identities_cover(listed, &report->identities) &&
+	                                       identities_cover(&report->identities, listed));
 }
 
 static bool is_known(const struct member *m, const struct heartbeat *page,

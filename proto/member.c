@@ -71,7 +71,8 @@ static void init_peers(struct member *m, uint8_t count)
 		m->peers[p].fencing.not_before = INSTANT_PAST;
 		m->peers[p].fencing.doubted_at = INSTANT_PAST;
 		m->peers[p].credit_full_at = m->peers[p].disbelieved_until = INSTANT_PAST;
-		m->peers[p].crowds_until = INSTANT_PAST;
+		m->peers[p].records_full_at = m->peers[p].lone_word_at = INSTANT_PAST;
+		m->peers[p].crowds_until = m->peers[p].remembers_since = INSTANT_PAST;
 		m->peers[p].notes_full_at = m->peers[p].left_out_until = INSTANT_PAST;
 	}
 }

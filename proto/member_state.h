@@ -212,9 +212,10 @@ struct member {
 	uint64_t incarnation_generation, longest_generation, paused_generation;
 	struct operation pausing; /* a pause or resume waiting for the disk */
 
-	uint64_t epoch_followed; /* highest that another was followed to; see credible.c */
-	uint64_t epoch_floor;    /* top of roles that were forgotten */
-	uint64_t epoch_jump;     /* up to here any may have been used; 0: known; see epochs.c */
+	uint64_t epoch_followed;   /* highest that another was followed to; see credible.c */
+	uint64_t epoch_approached; /* the last step towards one that is too far; likewise */
+	uint64_t epoch_floor;      /* top of roles that were forgotten */
+	uint64_t epoch_jump;       /* up to here any may have been used; 0: known; see epochs.c */
 	uint8_t role_count;
 	struct role roles[ROLES_MAX]; /* those of setup first */
 	uint8_t order[ROLES_MAX];     /* in which those decide; see placement_begin */

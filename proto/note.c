@@ -242,6 +242,14 @@ static void life_disbelieved(const struct words *w, char *out, size_t size)
 	         w->peer, w->note->epoch);
 }
 
+static void record_disbelieved(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "%s: %s reports new commands all the time: only one a second is believed; does "
+	         "somebody else have the key of %s?",
+	         w->role, w->peer, w->peer);
+}
+
 static void left_out(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
@@ -357,6 +365,7 @@ static const struct sentence {
     [NOTE_PROVEN_DOWN] = {LEVEL_WARNING, note_proven_down},
     [NOTE_DISBELIEVED] = {LEVEL_ERROR, disbelieved},
     [NOTE_LIFE_DISBELIEVED] = {LEVEL_ERROR, life_disbelieved},
+    [NOTE_RECORD_DISBELIEVED] = {LEVEL_ERROR, record_disbelieved},
     [NOTE_LEFT_OUT] = {LEVEL_ERROR, left_out},
     [NOTE_UNLISTED] = {LEVEL_ERROR, unlisted},
     [NOTE_TOO_MANY_ROLES] = {LEVEL_ERROR, too_many_roles},

@@ -93,8 +93,9 @@ enum note_kind {
 	NOTE_FLAPS,       /* role, count: failovers in a row; span: until the next one at least */
 	NOTE_QUARANTINED, /* peer, which may be this member; count: dropouts; span: so long */
 	NOTE_QUARANTINE_CLEARED, /* peer, likewise */
+	NOTE_RECORD_DISBELIEVED, /* role, peer: who has a newer record too often */
 };
-enum { NOTES = NOTE_QUARANTINE_CLEARED + 1 };
+enum { NOTES = NOTE_RECORD_DISBELIEVED + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {

@@ -64,6 +64,7 @@ static const char *const note_words[NOTES] = {
     [NOTE_PROVEN_DOWN] = "confirmed-down",
     [NOTE_DISBELIEVED] = "epoch-disbelieved",
     [NOTE_LIFE_DISBELIEVED] = "incarnation-disbelieved",
+    [NOTE_RECORD_DISBELIEVED] = "commands-disbelieved",
     [NOTE_LEFT_OUT] = "member-noisy",
     [NOTE_UNLISTED] = "claim-ignored",
     [NOTE_TOO_MANY_ROLES] = "too-many-roles",

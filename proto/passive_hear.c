@@ -124,8 +124,7 @@ static void hear_nothing(struct step *step, uint8_t w, uint8_t r, struct span pr
 static bool is_credible(struct step *step, uint8_t w, const struct witness_vote *vote)
 {
 	struct role_report report = report_of(vote);
-	credible_role(step, w, &report);
-	return report.top == vote->top && report.record.epoch == vote->record.epoch;
+	return credible_role(step, w, &report);
 }
 
 /* A role that only others have in their files may be made of the same as one of this member: see
@@ -156,6 +155,14 @@ static void hear_votes(struct step *step, uint8_t w)
 	}
 }
 
+static bool has_disbelieved_vote(const struct member *m)
+{
+	for (uint8_t r = 0; r < m->role_count; r++)
+		if (passive_is_missing(m, r) && find(&m->passive.votes, m->roles[r].id) != NULL)
+			return true;
+	return false;
+}
+
 /* It vouches for epochs and commands like a member that was heard whole: see epochs.c. `asked_at`:
  * what it says was true at that moment or later. A role that it knows nothing of for long is new
  * there, or never had an owner since the witness was started anew; to wait on would be in vain,
@@ -164,6 +171,8 @@ static void vouch(struct step *step, uint8_t w, struct instant asked_at)
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[w];
+	if (m->relearning && has_disbelieved_vote(m))
+		return;
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
 		if (passive_is_missing(m, r) &&
 		    !step_reached(step, instant_plus(m->passive.missing_since[r],

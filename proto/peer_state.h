@@ -91,7 +91,10 @@ struct peer {
 	uint64_t needed_epoch;          /* the same as far as it is believed */
 	uint32_t remembers; /* the latest life of this member, if later than the present one */
 	struct instant credit_full_at, disbelieved_until; /* see credible.c */
-	struct instant notes_full_at, left_out_until;     /* see step_note_of */
+	struct instant records_full_at, lone_word_at;     /* likewise */
+	struct instant remembers_since;
+	uint64_t highest_said; /* in its present life, of the epochs that were not near then */
+	struct instant notes_full_at, left_out_until; /* see step_note_of */
 	bool is_left_out;
 	struct instant crowds_until; /* that it claims too many roles was said; see roles.c */
 	uint32_t pause_counter;

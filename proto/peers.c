@@ -33,10 +33,6 @@ uint8_t member_index(const struct member *m, uint64_t id)
 	return setup_member_of(m->setup, id);
 }
 
-/* A member that loses the number of its life again within this time loses it to another machine.
- */
-enum { OUTBID_MS = 60000 };
-
 /* A member that is there is heard within one heartbeat, and hears within another. */
 enum { EXPECTED_HEARTBEATS = 3 };
 
@@ -61,54 +57,6 @@ bool peer_counts(const struct member *m, uint8_t peer, struct instant now)
 {
 	return (peer_is_fresh(m, peer, now) || passive_answers(m, peer, now)) &&
 	       peer_same_voters(m, peer) && voters_contain(&m->voters, m->setup->members[peer].id);
-}
-
-/* What else is stored here is no newer than the number of this life: an old copy was put back, of
- * the disk or of the whole machine. It is as good as lost, and a floor for what is learned again.
- */
-static void distrust_state(struct step *step)
-{
-	struct member *m = step->m;
-	if (m->relearning)
-		return;
-	m->relearning = m->state_lost = true;
-	m->relearned_generation = 0;
-	m->relearned_at = INSTANT_NEVER;
-	/* What was heard before was not taken for more than this member knew itself. */
-	epochs_doubt(m);
-	m->abstaining = true;
-	m->abstain_until =
-	    instant_later(m->abstain_until, instant_plus(step->now, m->longest_promise));
-	if (m->persisted != 0) /* else it is said when this member joins */
-		step_note(step, (struct note){.kind = NOTE_STATE_LOST, .peer = NO_MEMBER});
-}
-
-/* Peers remember a later life of this member than it does itself: its stored state was lost or
- * rolled back. Without a claim there is nothing that the old number still stands for. Two machines
- * that are the same member outbid each other for ever, so each is given a lease to be heard. */
-static void take_incarnation(struct step *step, uint8_t sender, struct stamp heard)
-{
-	struct member *m = step->m;
-	struct stamp own = {m->incarnation, m->seq};
-	if (!stamp_newer(heard, own) || heard.incarnation >= INCARNATION_MAX ||
-	    !credible_life(step, sender, heard.incarnation) ||
-	    instant_before(step->now, instant_plus(m->outbid_at, m->timing.lease)))
-		return;
-	for (uint8_t r = 0; r < m->role_count; r++)
-		if (m->roles[r].claim.state != CLAIM_NONE)
-			return;
-	bool again = instant_before(step->now, instant_plus(m->outbid_at, span_ms(OUTBID_MS)));
-	m->outbid_count = again ? m->outbid_count + 1 : 1;
-	m->outbid_at = step->now;
-	m->incarnation = heard.incarnation + 1;
-	m->incarnation_generation = step_persist(step);
-	m->pages_due = false; /* nothing is said in it until that is on disk */
-	step_changed(step);
-	step_note(step, (struct note){.kind = NOTE_INCARNATION_TAKEN,
-	                              .count = m->outbid_count,
-	                              .peer = NO_MEMBER,
-	                              .epoch = m->incarnation});
-	distrust_state(step);
 }
 
 static bool is_same_grant(const struct peer_role_report *before, const struct role_report *report)
@@ -171,22 +119,25 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 	role->successor_until = instant_plus(step->now, span_times(step->m->timing.heartbeat, 3));
 }
 
-static void hear_role(struct step *step, uint8_t sender, const struct heartbeat *page,
+/* False: something was left out that a member without memory has to learn. */
+static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat *page,
                       const struct role_report *said, struct instant fresh_until)
 {
 	struct member *m = step->m;
 	struct role_report believed;
 	const struct role_report *report = &believed;
 	if (!listed_in_full(m, page, said, &believed))
-		return;
-	credible_role(step, sender, &believed);
+		return true;
+	const bool has_epochs = credible_role(step, sender, &believed);
 	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
 	uint8_t r = roles_place(step, sender, report);
 	if (r >= m->role_count)
-		return;
+		return has_epochs;
 	struct peer_role_report *heard = &m->peers[sender].roles[r];
+	/* What the newer page said in its place may not have been believed. */
 	if (heard->known && !stamp_newer(page->stamp, heard->stamp))
-		return;
+		return has_epochs && report->top <= m->roles[r].voter.top &&
+		       !record_newer(&report->record, &m->roles[r].record);
 	struct instant since = is_same_grant(heard, report) ? heard->same_since : step->now;
 	struct instant free_at = vote_free_at(step, heard, report, page, since);
 	overdue_hear(step, sender, heard, report);
@@ -201,7 +152,9 @@ static void hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	    .vote_free_at = free_at,
 	    .failed_at = peer_role_failed_at(heard, report, step->now),
 	};
-	record_hear(step, r, &report->record);
+	const bool has_record = credible_record(step, sender, r, &report->record);
+	if (has_record)
+		record_hear(step, r, &report->record);
 	/* A voter without memory cannot tell which of the epochs it hears of it granted itself. */
 	if (m->relearning)
 		voter_raise_top(&m->roles[r].voter, report->top);
@@ -215,6 +168,7 @@ static void hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	else if (report->is_candidate && report->claim == CLAIM_NONE &&
 	         (is_fresh || fresh_since_grant(m, r, page)))
 		hear_none(step, r, report, page);
+	return has_epochs && has_record;
 }
 
 static void note_differences(struct step *step, uint8_t sender, struct peer *peer)
@@ -299,10 +253,12 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		path_arrival(&peer->paths[path], page->stamp, step->now);
 	const struct echo *echo = fresh_echo(page, m->self_id);
 	if (echo != NULL)
-		take_incarnation(step, sender, echo->stamp);
+		relearn_life(step, sender, echo->stamp);
 	struct instant echoed = fresh_echoed_at(step, peer, page);
 	struct instant fresh_until = fresh_until_of(step, page, echoed);
 	if (newest) {
+		if (page->stamp.incarnation != peer->heard.incarnation)
+			peer->highest_said = 0;
 		peer->heard = page->stamp;
 		peer->heard_at = step->now;
 		peer->fresh_until = fresh_until;
@@ -315,10 +271,12 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	}
 	if (page->has_requests && stamp_newer(page->stamp, peer->requests_from))
 		hear_requests(step, sender, page);
+	bool is_taken_whole = true;
 	for (uint8_t i = 0; i < page->role_count; i++)
-		hear_role(step, sender, page, &page->roles[i], fresh_until);
+		is_taken_whole &= hear_role(step, sender, page, &page->roles[i], fresh_until);
 	if (instant_before(step->now, fresh_until)) {
-		epochs_hear(step, sender, page, echoed);
+		if (is_taken_whole || !m->relearning)
+			epochs_hear(step, sender, page, echoed);
 		disarm_hear(step, page);
 	}
 }

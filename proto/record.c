@@ -26,8 +26,23 @@ static void adopt(struct step *step, uint8_t r, struct record record)
 
 void record_hear(struct step *step, uint8_t r, const struct record *record)
 {
-	if (record_newer(record, &step->m->roles[r].record))
-		adopt(step, r, *record);
+	if (!record_newer(record, &step->m->roles[r].record))
+		return;
+	adopt(step, r, *record);
+	/* Whatever `top` came with it: an owner at a lower epoch would have to give up at once. */
+	voter_raise_seen(&step->m->roles[r].voter, record->epoch);
+}
+
+/* No operator gives so many commands, but a liar can say that one did. A record after this one
+ * needs a new epoch: the owner gives up, and the next one counts from 0. */
+bool record_is_last(const struct record *record)
+{
+	return record->counter == UINT32_MAX;
+}
+
+bool record_is_followed(const struct record *record, uint64_t follows)
+{
+	return follows == record->counter || (follows == UINT32_MAX && record->counter == 0);
 }
 
 void record_write(struct step *step, uint8_t r, enum wanted wanted)
@@ -35,6 +50,7 @@ void record_write(struct step *step, uint8_t r, enum wanted wanted)
 	const struct role *role = &step->m->roles[r];
 	assert(role->claim.state == CLAIM_HOLDING);
 	assert(role->record.epoch <= role->claim.epoch);
+	assert(!record_is_last(&role->record));
 	adopt(step, r, (struct record){role->claim.epoch, role->record.counter + 1, wanted});
 }
 
@@ -45,6 +61,8 @@ void record_restamp(struct step *step, uint8_t r)
 	struct record record = step->m->roles[r].record;
 	if (record.epoch > step->m->roles[r].claim.epoch)
 		return; /* of a later owner: this one is about to hear of it */
+	if (record_is_last(&record) && record.epoch < step->m->roles[r].claim.epoch)
+		record.counter = 0;
 	record.epoch = step->m->roles[r].claim.epoch;
 	adopt(step, r, record);
 }

@@ -11,6 +11,10 @@
 #include "proto/step.h"
 
 void record_hear(struct step *step, uint8_t role, const struct record *record);
+/* None can follow it at its epoch. */
+bool record_is_last(const struct record *record);
+/* Whether nothing was decided since a command was typed with this request.follows. */
+bool record_is_followed(const struct record *record, uint64_t follows);
 void record_write(struct step *step, uint8_t role, enum wanted wanted);
 void record_restamp(struct step *step, uint8_t role);
 /* On the disks of a majority. */

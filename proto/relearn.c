@@ -1,13 +1,69 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When a member that lost its memory has learned enough from the others to vote again.
+ * How a member finds out that it lost its memory, and when it has learned enough from the others to
+ * vote again.
  */
 #include "proto/relearn.h"
 
+#include "proto/credible.h"
 #include "proto/epochs.h"
 #include "proto/peers.h"
 #include "proto/record.h"
 #include "proto/step.h"
+
+/* A member that loses the number of its life again within this time loses it to another machine.
+ */
+enum { OUTBID_MS = 60000 };
+
+/* What else is stored here is no newer than the number of this life: an old copy was put back, of
+ * the disk or of the whole machine. It is as good as lost, and a floor for what is learned again.
+ */
+static void distrust_state(struct step *step)
+{
+	struct member *m = step->m;
+	if (m->relearning)
+		return;
+	m->relearning = m->state_lost = true;
+	m->relearned_generation = 0;
+	m->relearned_at = INSTANT_NEVER;
+	/* What was heard before was not taken for more than this member knew itself. */
+	epochs_doubt(m);
+	m->abstaining = true;
+	m->abstain_until =
+	    instant_later(m->abstain_until, instant_plus(step->now, m->longest_promise));
+	if (m->persisted != 0) /* else it is said when this member joins */
+		step_note(step, (struct note){.kind = NOTE_STATE_LOST, .peer = NO_MEMBER});
+}
+
+/* Peers remember a later life of this member than it does itself: its stored state was lost or
+ * rolled back. Without a claim there is nothing that the old number still stands for. Two machines
+ * that are the same member outbid each other for ever, so each is given a lease to be heard. */
+void relearn_life(struct step *step, uint8_t sender, struct stamp heard)
+{
+	struct member *m = step->m;
+	struct stamp own = {m->incarnation, m->seq};
+	if (!stamp_newer(heard, own) || heard.incarnation >= INCARNATION_MAX ||
+	    !credible_life(step, sender, heard.incarnation) ||
+	    instant_before(step->now, instant_plus(m->outbid_at, m->timing.lease)))
+		return;
+	for (uint8_t r = 0; r < m->role_count; r++)
+		if (m->roles[r].claim.state != CLAIM_NONE)
+			return;
+	if (!credible_new_life(step, sender))
+		return;
+	bool again = instant_before(step->now, instant_plus(m->outbid_at, span_ms(OUTBID_MS)));
+	m->outbid_count = again ? m->outbid_count + 1 : 1;
+	m->outbid_at = step->now;
+	m->incarnation = heard.incarnation + 1;
+	m->incarnation_generation = step_persist(step);
+	m->pages_due = false; /* nothing is said in it until that is on disk */
+	step_changed(step);
+	step_note(step, (struct note){.kind = NOTE_INCARNATION_TAKEN,
+	                              .count = m->outbid_count,
+	                              .peer = NO_MEMBER,
+	                              .epoch = m->incarnation});
+	distrust_state(step);
+}
 
 /* A member without memory votes again when so many others were heard that what it promised, granted
  * and stored before is known to one of them; see epochs.c. Of each it has to hear a whole
@@ -18,8 +74,10 @@ void relearn_update(struct step *step)
 	if (!m->relearning || m->relearned_generation != 0)
 		return;
 	uint8_t heard = 0, also_relearning = 0, late = 0;
+	bool some_remember = false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer *peer = &m->peers[p];
+		some_remember |= credible_is_ahead(m, p);
 		if (p == m->setup->self || !peer->is_learned || !peer_same_voters(m, p) ||
 		    !voters_contain(&m->voters, m->setup->members[p].id))
 			continue;
@@ -36,7 +94,7 @@ void relearn_update(struct step *step)
 	    heard >= (quorum < others ? quorum : others) && epochs_suffice(m, heard, late);
 	/* A cluster that starts for the first time: nobody knows anything, so nothing can be missed
 	 * unless a majority lost its disks at once. */
-	bool all_new = heard == also_relearning && heard + self_votes >= quorum;
+	bool all_new = !some_remember && heard == also_relearning && heard + self_votes >= quorum;
 	if (!is_enough && !all_new)
 		return;
 	/* What was learned must be on disk before it is relied on: the same snapshot says both. */
@@ -56,6 +114,7 @@ void relearn_promise(struct step *step, struct span longest)
 	if (!m->state_lost)
 		return;
 	struct instant before = m->abstain_until;
+	longest = promise_capped(longest);
 	record_need_promise(step, longest);
 	m->abstain_until = instant_later(before, instant_plus(m->started_at, longest));
 	if (instant_before(before, m->abstain_until))

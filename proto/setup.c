@@ -52,6 +52,13 @@ struct span timing_promise(struct timing timing)
 	return (struct span){(covered * fast + slow - 1) / slow};
 }
 
+struct span promise_capped(struct span promise)
+{
+	const struct span most = span_ms(TIMING_MAX_MS);
+	const struct span cap = timing_promise((struct timing){.lease = most, .release = most});
+	return promise.ns < cap.ns ? promise : cap;
+}
+
 uint8_t setup_member_of(const struct setup *setup, uint64_t id)
 {
 	for (uint8_t i = 0; i < setup->member_count; i++)

@@ -29,6 +29,8 @@ struct timing {
 /* How long a voter's grant to a claimant with this timing binds it, on the voter's own clock:
  * (lease + release) * (1 + drift) / (1 - drift), rounded up. */
 struct span timing_promise(struct timing timing);
+/* No longer than that of the longest timing. Not an error: older versions store and repeat any. */
+struct span promise_capped(struct span promise);
 
 struct setup_member {
 	char name[NAME_BYTES];

@@ -225,6 +225,7 @@ static const struct field member_fields[] = {
     {.kind = FIELD_PART, .at = offsetof(struct member, passive), .shape = &passive_shape},
     {.kind = FIELD_U64, .at = offsetof(struct member, roles_id)},
     {.kind = FIELD_U8, .at = offsetof(struct member, next_dropouts)},
+    {.kind = FIELD_U64, .at = offsetof(struct member, epoch_approached)},
 };
 const struct shape member_shape = {sizeof(struct member), member_fields,
                                    sizeof member_fields / sizeof member_fields[0]};

@@ -177,6 +177,10 @@ static const struct field peer_fields[] = {
      .count = ROLES_MAX},
     {.kind = FIELD_U64, .at = offsetof(struct peer, roles_id)},
     {.kind = FIELD_PART, .at = offsetof(struct peer, dropouts), .shape = &dropouts_shape},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct peer, records_full_at)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct peer, lone_word_at)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct peer, remembers_since)},
+    {.kind = FIELD_U64, .at = offsetof(struct peer, highest_said)},
 };
 const struct shape peer_shape = {sizeof(struct peer), peer_fields,
                                  sizeof peer_fields / sizeof peer_fields[0]};

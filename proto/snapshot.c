@@ -32,7 +32,7 @@ void snapshot_take_durable(struct member *m, const struct durable *durable)
 {
 	m->incarnation = durable->incarnation;
 	m->reserved_epoch = durable->reserved_epoch;
-	m->longest_promise = m->longest_on_disk = durable->longest_promise;
+	m->longest_promise = m->longest_on_disk = promise_capped(durable->longest_promise);
 	m->reserved_on_disk = durable->reserved_epoch;
 	m->paused = durable->paused;
 	m->pause_counter = durable->pause_counter;

@@ -16,6 +16,7 @@ struct step {
 	struct member *m;
 	struct instant now;
 	struct effects *out;
+	bool has_paid_for_records; /* those of one page are one write; see credible.c */
 };
 
 /* `member` was off at some moment after `off_after`, in this life or a later one. */

@@ -6,6 +6,7 @@
 #include "proto/superseded.h"
 
 #include "proto/cause.h"
+#include "proto/record.h"
 
 /*
  * Somebody owns the role at a later epoch. No majority grants that while this lease runs, by clocks
@@ -30,8 +31,9 @@ void superseded_update(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];
 	uint8_t owner = superseded_by(step->m, r);
-	/* Only an owner writes a record: a later one is as good as its claim. */
-	if (role->record.epoch > role->claim.epoch)
+	/* Only an owner writes a record: a later one is as good as its claim. And after the last of
+	 * an epoch this owner could carry out no command. */
+	if (role->record.epoch > role->claim.epoch || record_is_last(&role->record))
 		role->claim.lease_end = instant_earlier(role->claim.lease_end, step->now);
 	if (owner == NO_MEMBER)
 		return;

@@ -8,6 +8,7 @@ from mutant import Mutant
 from table_files import FILES
 from table_host import HOST
 from table_layers import LAYERS
+from table_lies import LIES
 from table_matches import MATCHES
 from table_networks import NETWORKS
 from table_passive import PASSIVE
@@ -264,7 +265,7 @@ MUTANTS = [
         killers=("scenario/state-lost-long-promise",)),
     Mutant(
         "command-follows-nothing", "proto/command.c",
-        "(!already && asked->request->follows != role->record.counter)) {",
+        "(!already && !record_is_followed(&role->record, asked->request->follows))) {",
         "(!already && asked->request->id == 0)) {",
         "a stop or start that follows another command than it knew of is not carried out",
         killers=("scenario/stop-carried-out-once",)),
@@ -275,7 +276,7 @@ MUTANTS = [
         "a pause or resume that follows another command than it knew of is not carried out",
         killers=("scenario/pause-carried-out-once",)),
     Mutant(
-        "old-copy-trusted", "proto/peers.c",
+        "old-copy-trusted", "proto/relearn.c",
         "\tdistrust_state(step);\n", "",
         "state that is older than what others remember of this member is as good as lost",
         killers=("scenario/state-put-back",)),
@@ -363,7 +364,7 @@ MUTANTS = [
         "the owner's own disk counts only if it votes",
         killers=("proto/record",)),
     Mutant(
-        "no-abstention-after-old-copy", "proto/peers.c",
+        "no-abstention-after-old-copy", "proto/relearn.c",
         "instant_later(m->abstain_until, instant_plus(step->now, m->longest_promise));",
         "instant_later(m->abstain_until, step->now);",
         "who was put back to an old state abstains from when it is found out",
@@ -460,5 +461,5 @@ MUTANTS = [
         "a role is not stopped before those that are with it",
         killers=("scenario/with",)),
 ]
-MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + PASSIVE
+MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE
 MUTANTS += POLICY + QUESTIONS + STORES + VOTES

@@ -46,11 +46,11 @@ VOTES = [
         "a witness gets no vote, whatever it says", killers=("proto/liar",)),
     Mutant(
         "any-epoch-believed", "proto/credible.c",
-        "epoch - near > EPOCH_LEAP || ", "",
+        "if (epoch <= near_epoch(m))", "if (epoch <= EPOCH_MAX)",
         "one member cannot lead the others to the last epoch", killers=("proto/liar",)),
     Mutant(
         "epochs-followed-at-any-rate", "proto/credible.c",
-        " || !pay(step, &m->peers[sender])", "",
+        "!is_in_reach || !pay(step, peer)", "!is_in_reach || (!pay(step, peer) && epoch == 0)",
         "epochs that rise with each page keep no disk busy", killers=("proto/liar",)),
     Mutant(
         "invented-roles-fill-the-table", "proto/roles.c",

@@ -18,6 +18,7 @@ proto_tests = [
   'lease',
   'liar',
   'liar_can',
+  'liar_numbers',
   'match',
   'member',
   'member_check',

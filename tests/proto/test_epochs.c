@@ -62,7 +62,7 @@ START_TEST(who_is_asked_for_a_vote_at_an_epoch_it_may_have_used_says_so_at_once)
 	struct role_report report = {
 	    .role = c->members[THIRD].roles[0].id, .is_candidate = true, .claim = CLAIM_SEEKING};
 	reboot(c, THIRD);
-	struct step step = {&c->members[THIRD], c->now, &c->out};
+	struct step step = {.m = &c->members[THIRD], .now = c->now, .out = &c->out};
 	report.claim_epoch = c->members[THIRD].epoch_jump + 1;
 	epochs_hear_role(&step, &report, true);
 	ck_assert_uint_lt(top(c, THIRD), EPOCH_BLOCK);

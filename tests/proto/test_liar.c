@@ -4,6 +4,7 @@
  * cannot, stands in failoverd-protocol(7).
  */
 #include <check.h>
+#include <string.h>
 
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
@@ -151,6 +152,18 @@ static unsigned places_of(const struct cluster *c, uint8_t member)
 	return count;
 }
 
+START_TEST(a_witness_gets_no_vote_for_a_role_that_nobody_else_knows)
+{
+	struct cluster *c = owned_by_alpha(claim_unknown_roles);
+	cluster_run(c, span_ms(1000));
+	for (uint8_t r = 0; r < c->members[ALPHA].role_count; r++)
+		ck_assert_uint_ne(c->members[ALPHA].roles[r].voter.holder,
+		                  c->members[THIRD].self_id);
+	ck_assert(cluster_noted(c, ALPHA, NOTE_UNLISTED));
+	cluster_free(c);
+}
+END_TEST
+
 START_TEST(roles_that_one_member_invents_leave_room_for_those_of_others)
 {
 	struct cluster *c = lied_to(true, claim_others_each_time);
@@ -247,6 +260,104 @@ START_TEST(nor_does_a_file_help_that_only_it_has)
 }
 END_TEST
 
+static const struct identities ADDRESS = {.count = 1, .ids = {77}};
+
+/* The role is an address, and a second one that is nothing lists only the third. */
+static struct cluster *with_two_roles(void)
+{
+	struct cluster *c = cluster_new(true);
+	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
+		struct setup *setup = &c->setups[i];
+		setup->roles[0].node_count = 2;
+		setup->roles[0].identities = ADDRESS;
+		setup->roles[setup->role_count++] = (struct setup_role){
+		    .name = "other", .id = name_id("other"), .node_count = 1, .nodes = {THIRD}};
+		cluster_boot(c, i, NULL, NULL);
+	}
+	/* The fixture knows the resources of one role only. */
+	cluster_step(c, THIRD, (struct event){.kind = EVENT_FITNESS, .as.fitness = {1, false}});
+	cluster_run(c, span_ms(6000));
+	ck_assert_uint_eq(cluster_owner(c), ALPHA);
+	return c;
+}
+
+static void claim_the_address(struct cluster *c, struct heartbeat *page)
+{
+	if (c->lied == name_id("other"))
+		page->role_count--;
+	page->roles[page->role_count++] = (struct role_report){.role = c->lied,
+	                                                       .is_candidate = true,
+	                                                       .claim = CLAIM_HOLDING,
+	                                                       .claim_epoch = 1,
+	                                                       .identities = ADDRESS};
+}
+
+START_TEST(a_node_keeps_nobody_from_a_role_by_claiming_its_resources_under_another_name)
+{
+	const uint64_t names[] = {UNKNOWN_ROLE, name_id("other")};
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		struct cluster *c = with_two_roles();
+		c->lie = claim_the_address;
+		c->liar = THIRD;
+		c->lied = names[i];
+		cluster_run(c, span_ms(1000));
+		cluster_kill(c, ALPHA);
+		cluster_run(c, span_ms(4000));
+		ck_assert_uint_eq(cluster_owner(c), BETA);
+		ck_assert(cluster_noted(c, BETA, NOTE_UNLISTED));
+		cluster_free(c);
+	}
+}
+END_TEST
+
+/* A rolling edit: beta alone has read that the address has another name and other nodes. */
+START_TEST(an_owner_keeps_the_vote_for_resources_that_the_file_gives_to_other_nodes)
+{
+	struct cluster *c = with_two_roles();
+	struct durable durable;
+	struct kept kept;
+	cluster_kill(c, THIRD);
+	c->setups[BETA].config_digest = 2;
+	c->setups[BETA].roles[0].id = name_id("journal");
+	c->setups[BETA].roles[0].nodes[0] = THIRD;
+	member_durable(&c->members[BETA], &durable);
+	member_keep(&c->members[BETA], &kept);
+	cluster_boot(c, BETA, &durable, &kept);
+	cluster_run(c, span_ms(10000));
+	ck_assert_uint_eq(cluster_owner(c), ALPHA);
+	ck_assert_uint_eq(c->starts[ALPHA], 1);
+	cluster_free(c);
+}
+END_TEST
+
+static void have_another_cluster(struct cluster *c, struct heartbeat *page)
+{
+	claim_unknown_roles(c, page);
+	page->config = page->voters = page->roles_id = 2;
+	page->timing = (struct timing){span_ms(20), span_ms(200), span_ms(50)};
+}
+
+START_TEST(no_page_changes_the_configuration_or_the_voters)
+{
+	static struct setup before;
+	struct cluster *c = lied_to(true, have_another_cluster);
+	const struct member *alpha = &c->members[ALPHA];
+	struct durable disk;
+	memcpy(&before, alpha->setup, sizeof before);
+	cluster_run(c, span_ms(10000));
+	ck_assert(cluster_noted(c, ALPHA, NOTE_CONFIG_DIFFERS));
+	ck_assert(cluster_noted(c, ALPHA, NOTE_VOTERS_DIFFER));
+	ck_assert_mem_eq(alpha->setup, &before, sizeof before);
+	ck_assert_mem_eq(&alpha->timing, &before.timing, sizeof before.timing);
+	const struct voters voters = setup_voters(&before);
+	member_durable(alpha, &disk);
+	ck_assert_uint_eq(voters_digest(&disk.voters), voters_digest(&voters));
+	ck_assert_uint_eq(alpha->voters_id, voters_digest(&voters));
+	ck_assert_uint_eq(cluster_owner(c), ALPHA);
+	cluster_free(c);
+}
+END_TEST
+
 static void seek_anew(struct cluster *c, struct heartbeat *page)
 {
 	c->lied++;
@@ -318,11 +429,15 @@ int main(void)
 	    epochs_that_rise_with_each_page_keep_no_disk_busy,
 	    one_member_alone_cannot_use_up_the_lives_of_another,
 	    a_witness_gets_no_vote_and_keeps_no_node_from_a_role,
+	    a_witness_gets_no_vote_for_a_role_that_nobody_else_knows,
 	    roles_that_one_member_invents_leave_room_for_those_of_others,
 	    roles_that_nobody_has_any_more_give_their_places_back,
 	    a_node_gets_no_vote_for_a_role_that_does_not_list_it,
 	    a_new_node_gets_the_vote_of_those_with_the_older_file,
 	    nor_does_a_file_help_that_only_it_has,
+	    a_node_keeps_nobody_from_a_role_by_claiming_its_resources_under_another_name,
+	    an_owner_keeps_the_vote_for_resources_that_the_file_gives_to_other_nodes,
+	    no_page_changes_the_configuration_or_the_voters,
 	    a_claim_that_changes_with_each_page_fills_no_log,
 	    pages_at_a_high_rate_are_not_answered_one_by_one,
 	};
