@@ -48,10 +48,11 @@ static enum code find_link(struct network *network, const struct network_address
 	struct ifreq request;
 	memset(&request, 0, sizeof request);
 	link->index = netlink_place(network, address);
-	if (if_indextoname(link->index, link->name) != NULL)
-		snprintf(request.ifr_name, sizeof request.ifr_name, "%s", link->name);
+	request.ifr_ifindex = (int)link->index;
+	const bool is_named = ioctl(network->control, SIOCGIFNAME, &request) == 0;
+	memcpy(link->name, request.ifr_name, sizeof link->name);
 	/* Its name may have become another one's meanwhile. */
-	if (ioctl(network->control, SIOCGIFHWADDR, &request) != 0 ||
+	if (!is_named || ioctl(network->control, SIOCGIFHWADDR, &request) != 0 ||
 	    network_index(network, link->name) != link->index)
 		return error_set(error, CODE_NOT_FOUND, "interface %s does not exist",
 		                 address->interface);

@@ -8,9 +8,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <linux/openat2.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 static int close_with(int fd, int reason)
@@ -44,10 +46,33 @@ static bool descend(struct path *path, const char *name)
 	return !is_link || stranger == 0 || facts.st_uid == stranger;
 }
 
+/* The usual way has no link at all, and the kernel can walk it in one call, which a takeover waits
+ * for. False, with *path as it was: take it step by step. */
+static bool descend_at_once(struct path *path)
+{
+	const struct open_how how = {.flags = O_PATH | O_DIRECTORY | O_CLOEXEC,
+	                             .resolve = RESOLVE_NO_SYMLINKS};
+	const char *slash = strrchr(path->name, '/');
+	char directory[PATH_MAX];
+	struct stat facts;
+	if (slash == NULL || slash[1] == '\0' || slash - path->name >= PATH_MAX - 1)
+		return false;
+	(void)snprintf(directory, sizeof directory, "%.*s/", (int)(slash - path->name), path->name);
+	const int fd = (int)syscall(SYS_openat2, AT_FDCWD, directory, &how, sizeof how);
+	if (fd < 0)
+		return false;
+	if (fstat(fd, &facts) != 0) {
+		(void)close(fd);
+		return false;
+	}
+	*path = (struct path){.directory = fd, .name = slash + 1, .stranger = facts.st_uid};
+	return true;
+}
+
 bool path_resolve(struct path *path, const char *text)
 {
 	*path = (struct path){.directory = AT_FDCWD, .name = text};
-	if (geteuid() != 0)
+	if (geteuid() != 0 || descend_at_once(path))
 		return true;
 	if (!descend(path, text[0] == '/' ? "/" : "."))
 		return false;
