@@ -13,6 +13,7 @@
 
 #include "config/print.h"
 #include "daemon/door.h"
+#include "daemon/effects.h"
 #include "daemon/events.h"
 #include "daemon/file.h"
 #include "daemon/journal/events.h"
@@ -305,6 +306,7 @@ bool daemon_run(struct daemon *daemon)
 	if (hands_over)
 		hand_over(daemon);
 	(void)uv_run(&daemon->loop, UV_RUN_DEFAULT);
+	effects_wake_writers(daemon);
 	note_end(daemon);
 	return daemon->shutdown.stage == LEAVE_DONE || daemon->guard_link.is_replacing;
 }

@@ -186,16 +186,19 @@ static bool has_act(const struct effects *effects)
 	return false;
 }
 
-static void apply_first(struct daemon *daemon)
+/* A thread that is woken to write takes the processor from the loop. */
+static void defer_writers(struct daemon *daemon, bool is_deferred)
 {
-	/* Nobody who writes is woken before an address is up. */
-	log_defer(daemon->log, true);
-	if (!is_closing(daemon))
-		journal_defer(daemon->journal, true);
-	apply_turn(daemon, 0);
-	if (!is_closing(daemon))
-		journal_defer(daemon->journal, false);
-	log_defer(daemon->log, false);
+	if (is_deferred == daemon->are_writers_deferred || is_closing(daemon))
+		return;
+	daemon->are_writers_deferred = is_deferred;
+	log_defer(daemon->log, is_deferred);
+	journal_defer(daemon->journal, is_deferred);
+}
+
+void effects_wake_writers(struct daemon *daemon)
+{
+	defer_writers(daemon, false);
 }
 
 void effects_apply(struct daemon *daemon)
@@ -207,7 +210,8 @@ void effects_apply(struct daemon *daemon)
 	if (!has_acts && !is_about_to_change(daemon))
 		effects_send(daemon);
 	if (daemon->effects.count > 0)
-		apply_first(daemon);
+		defer_writers(daemon, true);
+	apply_turn(daemon, 0);
 	if (daemon->effects.persist) {
 		uint64_t generation = member_durable(&daemon->member, &daemon->durable);
 

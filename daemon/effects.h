@@ -11,3 +11,6 @@ void effects_apply(struct daemon *daemon);
 /* Sends the heartbeat that waited for what was about to change, if there is one. Before the loop
  * sleeps. */
 void effects_send(struct daemon *daemon);
+/* Log and journal wait from the first effect until this, so that addresses and heartbeats do not.
+ * Before the loop waits, and when it has ended. */
+void effects_wake_writers(struct daemon *daemon);

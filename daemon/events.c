@@ -250,6 +250,7 @@ static void follow_deadline(uv_prepare_t *prepare)
 	if (!instant_before(daemon->rang, daemon->due))
 		daemon->due = instant_plus(daemon->rang, span_ms(1));
 	wakeup_set(daemon->wakeup, daemon->due);
+	effects_wake_writers(daemon);
 }
 
 enum code events_open(struct daemon *daemon, struct error *error)

@@ -87,7 +87,8 @@ struct daemon {
 	struct admission admission;
 	struct effects effects; /* of the step under way */
 	bool stepping;
-	bool owes_pages;        /* a heartbeat is due and not sent: see effects.c */
+	bool owes_pages; /* a heartbeat is due and not sent: see effects.c */
+	bool are_writers_deferred;
 	struct heartbeat page;  /* scratch: the page that comes in or goes out */
 	struct durable durable; /* scratch: the snapshot on its way to the store */
 	struct host_role roles[ROLES_MAX];
