@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Suites: unit (one module), scenario (text with narration), sim (seeds), golden (config), tidy
-# (style and layering). Each part adds its own.
+# Suites: unit (one module), program (failoverd on loopback), scenario (text with narration), sim
+# (seeds), golden (config), tidy (style and layering). Each part adds its own.
 
 # Each program made with Check begins with suite_run.
 check = declare_dependency(dependencies: dependency('check'),

@@ -133,8 +133,8 @@ def failed_programs(file):
 
 
 def repeat_meson(file):
-    """Only the suite of units has tests with real clocks."""
-    return [name for suite, name in failed_programs(file) if suite == "unit"]
+    """Only these suites have tests with real clocks."""
+    return [name for suite, name in failed_programs(file) if suite in ("unit", "program")]
 
 
 def repeat_wine(file):

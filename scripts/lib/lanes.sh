@@ -26,7 +26,7 @@ lanes_of() {
 	case $1 in
 	systemd | mixed) printf 'machines' ;;
 	services) printf 'machines clocks' ;;
-	unit | netns | vm | versions | agents | stores) printf 'clocks' ;;
+	unit | program | netns | vm | versions | agents | stores) printf 'clocks' ;;
 	*) printf 'computing' ;;
 	esac
 }

@@ -36,5 +36,5 @@ test('roles', python3,
 test('sentences', python3, args: [files('test_sentences.py'), meson.project_source_root()],
   suite: 'golden')
 metadata = executable('metadata', 'metadata.c', include_directories: root, dependencies: config)
-test('agents', python3, args: [files('test_agents.py'), metadata], suite: 'unit', timeout: 300,
-  priority: 1)
+test('agents', python3, args: [files('test_agents.py'), metadata], suite: 'program',
+  timeout: 300, priority: 1)

@@ -145,7 +145,7 @@ foreach name : ['bundle', 'check', 'check_html', 'check_ocf', 'cleanup', 'cli', 
     args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', at_once, files('test_' + name + '.py')],
     env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',
       'FLOOD=' + meson.project_build_root() / 'tests/netns/flood'],
-    depends: failoverd_exe, suite: 'unit', timeout: 300, priority: 1)
+    depends: failoverd_exe, suite: 'program', timeout: 300, priority: 1)
 endforeach
 
 if has_web
@@ -156,7 +156,7 @@ if has_web
     args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('test_web.py')],
     env: ['FAILOVERD=' + failoverd_exe.full_path(), 'FAILOVERD_WEB=' + web_exe.full_path(),
       'PYTHONDONTWRITEBYTECODE=1'],
-    depends: [failoverd_exe, web_exe], suite: 'unit', timeout: 300, priority: 1)
+    depends: [failoverd_exe, web_exe], suite: 'program', timeout: 300, priority: 1)
 endif
 
 # The packet gate, where this build has one.

@@ -4,4 +4,4 @@ test('stores', daemon_python,
   args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('test_stores.py')],
   env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',
     'FAILOVERD_BUILD=' + meson.project_build_root()],
-  depends: [failoverd_exe, store_tests], suite: 'unit', timeout: 300, priority: 1)
+  depends: [failoverd_exe, store_tests], suite: 'program', timeout: 300, priority: 1)
