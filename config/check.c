@@ -13,8 +13,8 @@
 
 struct trial {
 	const struct rule *rule;
+	const struct row *rows[RULE_KEYS_MAX]; /* of its keys; NULL: not looked up yet */
 	struct subject on;
-	struct evidence evidence;
 };
 
 static bool has_row(const struct section *section, const struct row *row)
@@ -22,57 +22,55 @@ static bool has_row(const struct section *section, const struct row *row)
 	return section != NULL && row_is_in(row, section->kind);
 }
 
-/* A key of the sections on trial is looked up there; another key, in all sections that have it. */
-static bool judges(const struct trial *trial, const struct section *section, const struct row *row)
+static const struct row *rule_row(struct trial *trial, size_t index)
 {
-	if (!row_is_in(row, section->kind))
-		return false;
-	if (has_row(trial->on.a, row) || has_row(trial->on.b, row))
-		return section == trial->on.a || section == trial->on.b;
-	return true;
-}
-
-static const struct row *rule_row(const struct rule *rule, size_t index)
-{
+	const struct rule *rule = trial->rule;
 	if (index == RULE_KEYS_MAX || rule->keys[index].key == NULL)
 		return NULL;
-	return row_find(rule->keys[index].kind, rule->keys[index].key);
+	if (trial->rows[index] == NULL)
+		trial->rows[index] = row_find(rule->keys[index].kind, rule->keys[index].key);
+	return trial->rows[index];
 }
 
-/* False where something that the rule rests on was refused, or is in no section. */
-static bool can_be_tried(const struct trial *trial)
+/* A key of the sections on trial is looked up there; another key, in all sections that have it.
+ * False where it was refused, or none has it. */
+static bool is_sound(const struct subject *on, const struct row *row)
 {
-	const struct draft *draft = trial->on.draft;
-	const struct row *row;
-	if ((trial->rule->traits & RULE_COUNTS) != 0 && draft->is_partial)
-		return false;
-	for (size_t i = 0; (row = rule_row(trial->rule, i)) != NULL; i++) {
-		bool judged = false;
-		for (unsigned j = 0; j < draft->section_count; j++) {
-			if (!judges(trial, &draft->sections[j], row))
-				continue;
-			if (draft_refused(&draft->sections[j], row))
-				return false;
-			judged = true;
-		}
-		if (!judged)
+	const bool in_a = has_row(on->a, row), in_b = has_row(on->b, row);
+	bool judged = false;
+	if (in_a || in_b)
+		return !(in_a && draft_refused(on->a, row)) && !(in_b && draft_refused(on->b, row));
+	for (unsigned i = 0; i < on->draft->section_count; i++) {
+		if (!has_row(&on->draft->sections[i], row))
+			continue;
+		if (draft_refused(&on->draft->sections[i], row))
 			return false;
+		judged = true;
 	}
+	return judged;
+}
+
+static bool can_be_tried(struct trial *trial)
+{
+	const struct row *row;
+	for (size_t i = 0; (row = rule_row(trial, i)) != NULL; i++)
+		if (!is_sound(&trial->on, row))
+			return false;
 	return true;
 }
 
 /* The later section is blamed before the earlier, a key before its section; 0 is the file. */
-static unsigned blamed_line(const struct trial *trial)
+static unsigned blamed_line(struct trial *trial)
 {
 	const struct section *section = trial->on.b != NULL ? trial->on.b : trial->on.a;
 	const struct row *row;
-	for (size_t i = 0; (row = rule_row(trial->rule, i)) != NULL; i++) {
+	for (size_t i = 0; (row = rule_row(trial, i)) != NULL; i++) {
 		for (unsigned j = trial->on.draft->section_count; j > 0; j--) {
 			const struct section *candidate = &trial->on.draft->sections[j - 1];
 			bool on_trial = candidate == section;
 			if (section == NULL)
 				on_trial = candidate->kind == SECTION_CLUSTER;
-			if (on_trial && judges(trial, candidate, row) &&
+			if (on_trial && has_row(candidate, row) &&
 			    candidate->key_lines[row_index(row)] != 0)
 				return draft_line(candidate, row);
 		}
@@ -81,13 +79,15 @@ static unsigned blamed_line(const struct trial *trial)
 }
 
 /* The sentence with its {a}, {b}, {x}, {y}, {z} filled in. */
-static void fill(const struct trial *trial, struct text *out)
+static void fill(const struct trial *trial, const struct evidence *evidence, struct text *out)
 {
 	char title[SECTION_TITLE_BYTES];
 	text_clear(out);
 	for (const char *at = trial->rule->sentence; *at != '\0'; at++) {
 		if (*at != '{') {
-			text_add_char(out, *at);
+			const size_t length = strcspn(at, "{");
+			text_add_part(out, at, length);
+			at += length - 1;
 			continue;
 		}
 		char slot = at[1];
@@ -97,23 +97,29 @@ static void fill(const struct trial *trial, struct text *out)
 			            title);
 			text_add(out, title);
 		} else {
-			text_add(out, trial->evidence.text[slot - 'x']);
+			text_add(out, evidence->text[slot - 'x']);
 		}
 	}
 }
 
-static void try_rule(const struct draft *draft, const struct rule *rule, const struct section *a,
-                     const struct section *b)
+static void try_rule(struct trial *trial, const struct section *a, const struct section *b)
 {
-	struct trial trial = {.rule = rule, .on = {.draft = draft, .a = a, .b = b}};
+	struct findings *findings = trial->on.draft->findings;
+	struct evidence evidence;
 	struct text sentence;
-	if (!can_be_tried(&trial) || !rule->is_broken(&trial.on, &trial.evidence))
+	trial->on.a = a;
+	trial->on.b = b;
+	if (!can_be_tried(trial))
 		return;
-	fill(&trial, &sentence);
-	if ((rule->traits & RULE_ERROR) != 0)
-		findings_error(draft->findings, blamed_line(&trial), "%s", sentence.bytes);
+	for (size_t i = 0; i < EVIDENCE_MAX; i++)
+		*evidence.text[i] = '\0';
+	if (!trial->rule->is_broken(&trial->on, &evidence))
+		return;
+	fill(trial, &evidence, &sentence);
+	if ((trial->rule->traits & RULE_ERROR) != 0)
+		findings_error(findings, blamed_line(trial), "%s", sentence.bytes);
 	else
-		findings_warning(draft->findings, blamed_line(&trial), "%s", sentence.bytes);
+		findings_warning(findings, blamed_line(trial), "%s", sentence.bytes);
 }
 
 /* `only` counts for resources; NULL: whatever type they are. */
@@ -127,15 +133,22 @@ static bool is_among(unsigned kinds, const enum resource_type *only, const struc
 static void try_on_sections(const struct draft *draft, const struct rule *rule,
                             const enum resource_type *only)
 {
+	struct trial trial = {.rule = rule, .on = {.draft = draft}};
+	if ((rule->traits & RULE_COUNTS) != 0 && draft->is_partial)
+		return;
+	if (rule->a == 0)
+		try_rule(&trial, NULL, NULL);
 	for (unsigned i = 0; i < draft->section_count; i++) {
 		const struct section *a = &draft->sections[i];
 		if (!is_among(rule->a, only, a))
 			continue;
-		if (rule->b == 0)
-			try_rule(draft, rule, a, NULL);
+		if (rule->b == 0) {
+			try_rule(&trial, a, NULL);
+			continue;
+		}
 		for (unsigned j = rule->a == rule->b ? i + 1 : 0; j < draft->section_count; j++)
 			if (is_among(rule->b, only, &draft->sections[j]))
-				try_rule(draft, rule, a, &draft->sections[j]);
+				try_rule(&trial, a, &draft->sections[j]);
 	}
 }
 
@@ -148,12 +161,8 @@ static void check_type(const struct draft *draft, enum resource_type type)
 
 void check_rules(const struct draft *draft)
 {
-	for (size_t i = 0; i < rules_count(); i++) {
-		if (rules_at(i)->a == 0)
-			try_rule(draft, rules_at(i), NULL, NULL);
-		else
-			try_on_sections(draft, rules_at(i), NULL);
-	}
+	for (size_t i = 0; i < rules_count(); i++)
+		try_on_sections(draft, rules_at(i), NULL);
 	for (enum resource_type i = 0; i < RESOURCE_TYPES; i++)
 		check_type(draft, i);
 }

@@ -32,7 +32,7 @@ struct draft {
 	bool may_lack_id; /* a witness */
 	bool is_partial;  /* a header was refused: what all sections together lack is not judged */
 	unsigned section_count;
-	struct section sections[DRAFT_SECTIONS_MAX];
+	struct section sections[]; /* room for all of the text, DRAFT_SECTIONS_MAX at most */
 };
 
 /* The line of a key, or of its section when it is not set. */

@@ -18,15 +18,16 @@ static const char *const ready_words[] = {"running", "notify"};
 static enum code choose(const char *text, const char *const words[], size_t count, uint8_t *choice,
                         struct error *error)
 {
-	struct guess guess = guess_of(text);
 	for (uint8_t i = 0; i < count; i++) {
-		guess_offer(&guess, words[i]);
 		if (strcmp(text, words[i]) == 0) {
 			*choice = i;
 			return CODE_OK;
 		}
 	}
+	struct guess guess = guess_of(text);
 	char sentence[GUESS_SENTENCE_BYTES];
+	for (size_t i = 0; i < count; i++)
+		guess_offer(&guess, words[i]);
 	guess_sentence(&guess, sentence);
 	return error_set(error, CODE_INVALID, "'%s' is unknown; %s", excerpt_of(text).text,
 	                 sentence);
@@ -74,7 +75,7 @@ bool format_type(const void *at, const struct config *config, struct text *out)
 enum code take_use(const struct field *field, void *at, const char *text, struct error *error)
 {
 	const char *const words[] = {use_word(USE_OFF), use_word(USE_AUTO), use_word(USE_REQUIRED)};
-	uint8_t choice;
+	uint8_t choice = 0;
 	(void)field;
 	enum code code = choose(text, words, sizeof words / sizeof *words, &choice, error);
 	if (code == CODE_OK)
@@ -92,7 +93,7 @@ bool format_use(const void *at, const struct config *config, struct text *out)
 enum code take_escalate(const struct field *field, void *at, const char *text, struct error *error)
 {
 	const char *const words[] = {escalate_word(ESCALATE_NONE), escalate_word(ESCALATE_REBOOT)};
-	uint8_t choice;
+	uint8_t choice = 0;
 	(void)field;
 	enum code code = choose(text, words, sizeof words / sizeof *words, &choice, error);
 	if (code == CODE_OK)
@@ -130,7 +131,7 @@ bool format_witness_type(const void *at, const struct config *config, struct tex
 static enum code choose_second(const char *text, const char *const words[2], void *at,
                                struct error *error)
 {
-	uint8_t choice;
+	uint8_t choice = 0;
 	enum code code = choose(text, words, 2, &choice, error);
 	if (code == CODE_OK)
 		*(bool *)at = choice == 1;
@@ -220,7 +221,7 @@ static const char *const compare_words[COMPARES] = {
 
 enum code take_compare(const struct field *field, void *at, const char *text, struct error *error)
 {
-	uint8_t choice, *set = at;
+	uint8_t choice = 0, *set = at;
 	(void)field;
 	const enum code code = choose(text, compare_words, COMPARES, &choice, error);
 	if (code == CODE_OK && (*set >> choice & 1) != 0)

@@ -13,53 +13,50 @@
 static void remove_at(struct findings *findings, unsigned at)
 {
 	findings->count--;
-	memmove(&findings->items[at], &findings->items[at + 1],
-	        (findings->count - at) * sizeof *findings->items);
+	for (; at < findings->count; at++)
+		findings->items[at] = findings->items[at + 1];
 }
 
 /* Makes room by dropping the last warning, or for an error of an earlier line the last error. */
-static bool make_room(struct findings *findings, const struct finding *finding)
+static bool make_room(struct findings *findings, bool is_error, unsigned line)
 {
 	if (findings->count < FINDINGS_MAX)
 		return true;
 	for (unsigned at = findings->count; at > 0; at--) {
 		if (findings->items[at - 1].is_error)
 			continue;
-		if (!finding->is_error && findings->items[at - 1].line <= finding->line)
+		if (!is_error && findings->items[at - 1].line <= line)
 			return false;
 		remove_at(findings, at - 1);
 		return true;
 	}
-	if (!finding->is_error || findings->items[findings->count - 1].line <= finding->line)
+	if (!is_error || findings->items[findings->count - 1].line <= line)
 		return false;
 	remove_at(findings, findings->count - 1);
 	return true;
 }
 
 /* The place for one more finding, behind those of the same line; NULL when it is not kept. */
-static struct finding *place(struct findings *findings, const struct finding *finding)
+static struct finding *place(struct findings *findings, bool is_error, unsigned line)
 {
-	if (!make_room(findings, finding))
+	if (!make_room(findings, is_error, line))
 		return NULL;
-	unsigned at = findings->count;
-	while (at > 0 && findings->items[at - 1].line > finding->line)
-		at--;
-	memmove(&findings->items[at + 1], &findings->items[at],
-	        (findings->count - at) * sizeof *findings->items);
-	findings->count++;
+	unsigned at = findings->count++;
+	for (; at > 0 && findings->items[at - 1].line > line; at--)
+		findings->items[at] = findings->items[at - 1];
+	findings->items[at] = (struct finding){.is_error = is_error, .line = line};
 	return &findings->items[at];
 }
 
-static void add(struct findings *findings, struct finding finding, const char *format, va_list args)
-    __attribute__((format(__printf__, 3, 0)));
+static void add(struct findings *findings, bool is_error, unsigned line, const char *format,
+                va_list args) __attribute__((format(__printf__, 4, 0)));
 
-static void add(struct findings *findings, struct finding finding, const char *format, va_list args)
+static void add(struct findings *findings, bool is_error, unsigned line, const char *format,
+                va_list args)
 {
-	struct finding *free_place = place(findings, &finding);
-	if (free_place == NULL)
-		return;
-	*free_place = finding;
-	vsnprintf(free_place->text, sizeof free_place->text, format, args);
+	struct finding *finding = place(findings, is_error, line);
+	if (finding != NULL)
+		vsnprintf(finding->text, sizeof finding->text, format, args);
 }
 
 void findings_error(struct findings *findings, unsigned line, const char *format, ...)
@@ -67,7 +64,7 @@ void findings_error(struct findings *findings, unsigned line, const char *format
 	va_list args;
 	va_start(args, format);
 	findings->errors++;
-	add(findings, (struct finding){.is_error = true, .line = line}, format, args);
+	add(findings, true, line, format, args);
 	va_end(args);
 }
 
@@ -76,7 +73,7 @@ void findings_warning(struct findings *findings, unsigned line, const char *form
 	va_list args;
 	va_start(args, format);
 	findings->warnings++;
-	add(findings, (struct finding){.is_error = false, .line = line}, format, args);
+	add(findings, false, line, format, args);
 	va_end(args);
 }
 

@@ -11,6 +11,7 @@
 
 #include <assert.h>
 #include <ini.h>
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -45,28 +46,50 @@ static bool is_blank(char c)
 	return c == ' ' || c == '\t';
 }
 
-static void fault(const struct reading *reading, const char *text)
+static void fault(const struct reading *reading, const char *format, ...)
+    __attribute__((format(__printf__, 2, 3)));
+
+static void fault(const struct reading *reading, const char *format, ...)
 {
-	reading->user->fault(reading->user->context, reading->number, text);
+	char sentence[FAULT_BYTES];
+	va_list args;
+	if (reading->user->fault == NULL)
+		return;
+	va_start(args, format);
+	vsnprintf(sentence, sizeof sentence, format, args);
+	va_end(args);
+	reading->user->fault(reading->user->context, reading->number, sentence);
+}
+
+/* Eight bytes at a time, as long as each is from ' ' to '~': nearly all are. */
+static const uint8_t *skip_printable(const uint8_t *at, const uint8_t *end)
+{
+	const uint64_t each = UINT64_MAX / 0xff;
+	for (uint64_t word; end - at >= (ptrdiff_t)sizeof word; at += sizeof word) {
+		memcpy(&word, at, sizeof word);
+		/* The lowest byte of another kind gets its top bit set by one of the two. */
+		if ((((word + each) | (word - each * ' ')) & each * 0x80) != 0)
+			break;
+	}
+	while (at < end && *at >= ' ' && *at <= '~')
+		at++;
+	return at;
 }
 
 static bool is_text(const struct reading *reading, const char *line, size_t length)
 {
 	const uint8_t *at = (const uint8_t *)line, *end = at + length;
-	char sentence[FAULT_BYTES];
-	while (at < end) {
+	while ((at = skip_printable(at, end)) < end) {
 		size_t step = plain_character(at, end);
 		bool control = *at == 0x7f || (*at < ' ' && *at != '\t');
 		if (step > 0 && !control) {
 			at += step;
 			continue;
 		}
-		snprintf(
-		    sentence, sizeof sentence,
-		    "the byte 0x%02x at column %zu is %s; the file must be plain text in UTF-8",
-		    *at, (size_t)(at - (const uint8_t *)line) + 1,
-		    control ? "a control character" : "not UTF-8");
-		fault(reading, sentence);
+		fault(reading,
+		      "the byte 0x%02x at column %zu is %s; the file must be plain text in UTF-8",
+		      *at, (size_t)(at - (const uint8_t *)line) + 1,
+		      control ? "a control character" : "not UTF-8");
 		return false;
 	}
 	return true;
@@ -87,11 +110,8 @@ static bool take_line(struct reading *reading)
 	if (length > 0 && line[length - 1] == '\r')
 		length--;
 	if (length >= CONFIG_LINE_BYTES) {
-		char sentence[FAULT_BYTES];
-		snprintf(sentence, sizeof sentence,
-		         "the line has %zu bytes; at most %d are allowed", length,
-		         CONFIG_LINE_BYTES - 1);
-		fault(reading, sentence);
+		fault(reading, "the line has %zu bytes; at most %d are allowed", length,
+		      CONFIG_LINE_BYTES - 1);
 		return true;
 	}
 	if (!is_text(reading, line, length))
@@ -108,10 +128,12 @@ static bool take_line(struct reading *reading)
 /* Returns the comment, without its sign; NULL: there is none. */
 static const char *cut_comment(char *line)
 {
-	char *at = line;
-	while (*at != '\0' && !(*at == ';' && (at == line || is_blank(at[-1]))))
-		at++;
-	const char *comment = *at == '\0' ? NULL : at + 1;
+	char *at = strchr(line, ';');
+	while (at != NULL && at != line && !is_blank(at[-1]))
+		at = strchr(at + 1, ';');
+	const char *comment = at == NULL ? NULL : at + 1;
+	if (at == NULL)
+		at = line + strlen(line);
 	while (at > line && is_blank(at[-1]))
 		at--;
 	*at = '\0';
@@ -149,11 +171,9 @@ static bool is_entry(struct reading *reading)
 	reading->comment = cut_comment(line);
 	/* inih takes a colon for an equals sign. */
 	size_t length = strcspn(line, "=:");
-	char sentence[FAULT_BYTES];
 	if (line[length] != '=') {
-		snprintf(sentence, sizeof sentence, "'%s' is neither a [section] nor `key = value`",
-		         excerpt_of(line).text);
-		fault(reading, sentence);
+		fault(reading, "'%s' is neither a [section] nor `key = value`",
+		      excerpt_of(line).text);
 		return false;
 	}
 	if (length == 0) {
@@ -161,9 +181,7 @@ static bool is_entry(struct reading *reading)
 		return false;
 	}
 	if (length >= KEY_BYTES) {
-		snprintf(sentence, sizeof sentence, "'%s' is too long for a key",
-		         excerpt_of(line).text);
-		fault(reading, sentence);
+		fault(reading, "'%s' is too long for a key", excerpt_of(line).text);
 		return false;
 	}
 	return true;
@@ -178,7 +196,8 @@ static void hand_piece(struct reading *reading, char *out, size_t room)
 	if (first)
 		reading->in_pieces = length > room;
 	if (!reading->in_pieces) {
-		snprintf(out, room + 2, "%s\n", reading->rest);
+		memcpy(out, reading->rest, length);
+		memcpy(out + length, "\n", sizeof "\n");
 		reading->rest = NULL;
 		return;
 	}
@@ -228,7 +247,9 @@ static int take_piece(void *stream, const char *section, const char *key, const 
 	if (!first && strcmp(key, reading->key) != 0)
 		return 0; /* built without continuation lines: it took a piece for a new key */
 	if (first) {
-		snprintf(reading->key, sizeof reading->key, "%s", key);
+		const size_t size = strlen(key) + 1;
+		assert(size <= sizeof reading->key); /* is_entry has seen to it */
+		memcpy(reading->key, key, size);
 		*reading->value = '\0';
 	}
 	size_t length = strlen(value), used = strlen(reading->value);
@@ -256,7 +277,7 @@ bool lines_are_utf16(const char *text, size_t length)
 	       (text[0] == '\0') != (text[1] == '\0');
 }
 
-void lines_read(const char *text, size_t length, const struct lines_user *user)
+bool lines_read(const char *text, size_t length, const struct lines_user *user)
 {
 	static const char mark[] = "\xef\xbb\xbf"; /* some editors put it before UTF-8 */
 	struct reading reading;
@@ -266,10 +287,11 @@ void lines_read(const char *text, size_t length, const struct lines_user *user)
 	reading.end = text + length;
 	if (length >= strlen(mark) && memcmp(text, mark, strlen(mark)) == 0)
 		reading.text += strlen(mark);
-	int failed = ini_parse_stream(next_line, &reading, take_piece, &reading);
-	reading.number = 0;
-	/* Every line that inih gets has a key and fits; what is left is a build that cannot go on.
-	 */
-	if (failed != 0)
-		fault(&reading, "the INI library failed; it must be built with multi-line entries");
+	if (user->entry == NULL) {
+		while (take_line(&reading))
+			(void)is_entry(&reading);
+		return true;
+	}
+	/* Every line that inih gets has a key and fits; what is left is a build that cannot go on. */
+	return ini_parse_stream(next_line, &reading, take_piece, &reading) == 0;
 }

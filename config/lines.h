@@ -16,14 +16,17 @@ struct lines_user {
 	void *context;
 	/* Text between the brackets. */
 	void (*section)(void *context, unsigned line, const char *inside);
-	/* The value may be empty. Borrowed until the function returns, like every text here. */
+	/* The value may be empty. Borrowed until the function returns, like every text here.
+	 * NULL: only sections and faults are wanted. */
 	void (*entry)(void *context, unsigned line, const char *key, const char *value);
 	/* What stands behind the `;` of the entry that follows; only where there is one. */
 	void (*comment)(void *context, unsigned line, const char *text);
+	/* NULL: a line with a fault is passed over without a word. */
 	void (*fault)(void *context, unsigned line, const char *text);
 };
 
 /* Whether it is in UTF-16, with or without a byte order mark: then no line of it can be read. */
 bool lines_are_utf16(const char *text, size_t length);
 
-void lines_read(const char *text, size_t length, const struct lines_user *user);
+/* False: inih was built without multi-line entries, and a line needed them. */
+bool lines_read(const char *text, size_t length, const struct lines_user *user);

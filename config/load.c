@@ -49,34 +49,11 @@ static void outline_header(void *context, unsigned line, const char *inside)
 	outline_section(context, line, inside);
 }
 
-static void outline_entry(void *context, unsigned line, const char *key, const char *value)
-{
-	(void)context;
-	(void)line;
-	(void)key;
-	(void)value;
-}
-
-static void outline_comment(void *context, unsigned line, const char *text)
-{
-	(void)context;
-	(void)line;
-	(void)text;
-}
-
 static void keys_comment(void *context, unsigned line, const char *text)
 {
 	struct pass *pass = context;
 	(void)line;
 	pass->comment = excerpt_of(text + strspn(text, " \t"));
-}
-
-/* Told in the first reading. */
-static void keys_fault(void *context, unsigned line, const char *text)
-{
-	(void)context;
-	(void)line;
-	(void)text;
 }
 
 static void keys_header(void *context, unsigned line, const char *inside)
@@ -85,6 +62,13 @@ static void keys_header(void *context, unsigned line, const char *inside)
 	(void)inside;
 	pass->in_section = true;
 	pass->section = draft_section_at(pass->draft, line);
+}
+
+static void offer_keys(struct guess *guess, enum section_kind kind)
+{
+	const struct row *row = NULL;
+	while ((row = row_next(kind, row)) != NULL)
+		guess_offer(guess, row->key);
 }
 
 /* The nearest key counts as refused, so that it is not reported as missing, too. */
@@ -96,9 +80,7 @@ static void unknown_key(struct pass *pass, unsigned line, const char *key)
 		pass->draft->findings->errors++; /* not kept, so not worth a guess */
 		return;
 	}
-	for (size_t i = 0; i < ROWS; i++)
-		if (row_is_in(schema_row(i), pass->section->kind))
-			guess_offer(&guess, schema_row(i)->key);
+	offer_keys(&guess, pass->section->kind);
 	guess_sentence(&guess, sentence);
 	draft_title(pass->draft, pass->section, title);
 	findings_error(pass->draft->findings, line, "there is no key '%s' in %s; %s", key, title,
@@ -132,9 +114,7 @@ static void fence_option(struct pass *pass, unsigned line, const char *key, cons
 		else if (doubt.code != CODE_OK)
 			findings_warning(findings, line, "%s: %s", key, doubt.text);
 	}
-	for (size_t i = 0; i < ROWS; i++)
-		if (row_is_in(schema_row(i), SECTION_FENCE))
-			guess_offer(&guess, schema_row(i)->key);
+	offer_keys(&guess, SECTION_FENCE);
 	if (*guess.best != '\0')
 		findings_warning(findings, line,
 		                 "the option '%s' is passed to the agent; did you mean '%s'?", key,
@@ -273,11 +253,9 @@ static void complete_row(struct draft *draft, struct section *section, const str
  */
 static void complete_section(struct draft *draft, struct section *section)
 {
-	for (size_t i = 0; i < ROWS; i++) {
-		const struct row *row = schema_row(i);
-		if (!row_is_in(row, section->kind))
-			continue;
-		if (row_is_typed(row) && draft_refused(section, row_find(SECTION_RESOURCE, "type")))
+	const struct row *type = row_find(SECTION_RESOURCE, "type"), *row = NULL;
+	while ((row = row_next(section->kind, row)) != NULL) {
+		if (row_is_typed(row) && draft_refused(section, type))
 			continue;
 		if (row_has_type(row, (enum resource_type)section->variant))
 			complete_row(draft, section, row);
@@ -328,21 +306,36 @@ static void find_self(struct config *config, const struct public_key *self)
 static void read_text(const char *text, size_t length, struct draft *draft)
 {
 	struct pass pass = {.draft = draft};
-	const struct lines_user outline = {draft, outline_header, outline_entry, outline_comment,
-	                                   outline_fault};
-	const struct lines_user keys = {&pass, keys_header, keys_entry, keys_comment, keys_fault};
-	lines_read(text, length, &outline);
+	const struct lines_user outline = {
+	    .context = draft, .section = outline_header, .fault = outline_fault};
+	const struct lines_user keys = {&pass, keys_header, keys_entry, keys_comment, NULL};
+	(void)lines_read(text, length, &outline);
 	outline_finish(draft);
-	lines_read(text, length, &keys);
+	if (!lines_read(text, length, &keys))
+		findings_error(draft->findings, 0,
+		               "the INI library failed; it must be built with multi-line entries");
 	for (unsigned i = 0; i < draft->section_count; i++)
 		complete_section(draft, &draft->sections[i]);
 	local_check(draft);
 }
 
+/* Not on the stack, whose pages a daemon would keep for as long as it runs. There are no more
+ * sections than brackets, and outline.c keeps no more than DRAFT_SECTIONS_MAX. */
+static struct draft *new_draft(const char *text, size_t length)
+{
+	size_t room = 0;
+	for (size_t at = 0; at < length && room < DRAFT_SECTIONS_MAX; room++) {
+		const char *bracket = memchr(text + at, '[', length - at);
+		if (bracket == NULL)
+			break;
+		at = (size_t)(bracket - text) + 1;
+	}
+	return calloc(1, sizeof(struct draft) + room * sizeof(struct section));
+}
+
 static enum code load(const char *text, size_t length, const struct public_key *self,
                       bool may_lack_id, struct config *config, struct findings *findings)
 {
-	memset(config, 0, sizeof *config);
 	memset(findings, 0, sizeof *findings);
 	config->setup.self = NO_MEMBER;
 	if (length > CONFIG_FILE_BYTES) {
@@ -356,8 +349,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 		               "UTF-8");
 		return CODE_INVALID;
 	}
-	/* Not on the stack, whose pages a daemon would keep for as long as it runs. */
-	struct draft *draft = calloc(1, sizeof *draft);
+	struct draft *draft = new_draft(text, length);
 	if (draft == NULL) {
 		findings_error(findings, 0, "not enough memory to read the file");
 		return CODE_INVALID;
@@ -385,11 +377,19 @@ static enum code load(const char *text, size_t length, const struct public_key *
 enum code config_load(const char *text, size_t length, const struct public_key *self,
                       struct config *config, struct findings *findings)
 {
+	memset(config, 0, sizeof *config);
+	return load(text, length, self, false, config, findings);
+}
+
+enum code config_load_into_zeroes(const char *text, size_t length, const struct public_key *self,
+                                  struct config *config, struct findings *findings)
+{
 	return load(text, length, self, false, config, findings);
 }
 
 enum code config_load_without_id(const char *text, size_t length, const struct public_key *self,
                                  struct config *config, struct findings *findings)
 {
+	memset(config, 0, sizeof *config);
 	return load(text, length, self, true, config, findings);
 }

@@ -34,6 +34,10 @@ struct findings {
 enum code config_load(const char *text, size_t length, const struct public_key *self,
                       struct config *config, struct findings *findings);
 
+/* The same into memory that is all zero, of which it touches only what the text needs. */
+enum code config_load_into_zeroes(const char *text, size_t length, const struct public_key *self,
+                                  struct config *config, struct findings *findings);
+
 /* The same of a file whose witness may lack an `id`, as it has none yet: for the command that gives
  * it one. */
 enum code config_load_without_id(const char *text, size_t length, const struct public_key *self,

@@ -6,11 +6,14 @@
 #pragma once
 
 #include <stddef.h>
+#include <stdint.h>
 
 enum { GUESS_WORD_BYTES = 48, GUESS_LIST_BYTES = 176, GUESS_SENTENCE_BYTES = 192 };
 
 struct guess {
 	const char *word;            /* borrowed from the caller of guess_of */
+	size_t typed, listed;        /* the lengths of `word` and `list` */
+	uint64_t letters;            /* of `word`, as a set in which some share a bit */
 	unsigned distance;           /* of `best`: letters added, left out, changed or swapped */
 	char best[GUESS_WORD_BYTES]; /* "": nothing is near */
 	char list[GUESS_LIST_BYTES]; /* all that was offered, as far as it fits */

@@ -5,6 +5,7 @@
  */
 #include "config/outline.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -89,12 +90,12 @@ static int kind_of(struct draft *draft, unsigned line, const char *word)
 	struct guess guess = guess_of(word);
 	char sentence[GUESS_SENTENCE_BYTES];
 	int kind = 0;
-	for (int i = 0; i < SECTIONS; i++)
-		guess_offer(&guess, section_word((enum section_kind)i));
 	while (kind < SECTIONS && strcmp(section_word((enum section_kind)kind), word) != 0)
 		kind++;
 	if (kind < SECTIONS)
 		return kind;
+	for (int i = 0; i < SECTIONS; i++)
+		guess_offer(&guess, section_word((enum section_kind)i));
 	guess_sentence(&guess, sentence);
 	findings_error(draft->findings, line, "there is no section [%s]; %s", excerpt_of(word).text,
 	               sentence);
@@ -193,7 +194,9 @@ void outline_section(struct draft *draft, unsigned line, const char *inside)
 	size_t length = strlen(inside);
 	while (length > 0 && strchr(" \t", inside[length - 1]) != NULL)
 		length--;
-	snprintf(text, sizeof text, "%.*s", (int)length, inside);
+	assert(length < sizeof text);
+	memcpy(text, inside, length);
+	text[length] = '\0';
 	char *word = text + strspn(text, " \t");
 	char *rest = word + strcspn(word, " \t");
 	if (*rest != '\0')

@@ -78,11 +78,9 @@ static bool format_advised(const struct row *row, const struct config_resource *
 static void write_keys(const struct sink *sink, const struct config *config, enum section_kind kind,
                        uint8_t index)
 {
-	for (size_t i = 0; i < ROWS; i++) {
-		const struct row *row = schema_row(i);
+	const struct row *row = NULL;
+	while ((row = row_next(kind, row)) != NULL) {
 		struct text value;
-		if (!row_is_in(row, kind))
-			continue;
 		if (kind == SECTION_RESOURCE && !row_has_type(row, config->resources[index].type))
 			continue;
 		if (kind == SECTION_RESOURCE && is_idle(config, row, index))

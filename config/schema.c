@@ -19,6 +19,8 @@ enum {
 	IN_RESOURCE = 1 << SECTION_RESOURCE,
 	IN_FENCE = 1 << SECTION_FENCE,
 	IN_MATCH = 1 << SECTION_MATCH,
+	/* Of every resource. A row that is only IN_RESOURCE is of the types that name it. */
+	IN_ANY_TYPE = IN_RESOURCE | 1 << SECTIONS,
 
 	/* Strides. */
 	ONCE = 0,
@@ -31,6 +33,7 @@ enum {
 	MATCH = sizeof(struct config_match),
 };
 
+/* In the order of the kinds of sections; those of nodes and witnesses are mixed. */
 static const struct row rows[ROWS] = {
     {"name", IN_CLUSTER, VALUE_NAME, true, offsetof(struct config, cluster), ONCE,
      .help = "the name of the cluster"},
@@ -165,46 +168,46 @@ static const struct row rows[ROWS] = {
      SETUP_ROLE, .otherwise = "0", .low = "0", .high = "10000",
      .help = "which role stays where not all can run"},
 
-    {"type", IN_RESOURCE, VALUE_TYPE, true, offsetof(struct config, resources[0].type), RESOURCE,
+    {"type", IN_ANY_TYPE, VALUE_TYPE, true, offsetof(struct config, resources[0].type), RESOURCE,
      .help = "the type of the resource"},
-    {"critical", IN_RESOURCE, VALUE_BOOL, false, offsetof(struct config, resources[0].critical),
+    {"critical", IN_ANY_TYPE, VALUE_BOOL, false, offsetof(struct config, resources[0].critical),
      RESOURCE, .defaults = {"yes"}, .help = "whether its failure fails the role"},
-    {"start_timeout", IN_RESOURCE, VALUE_SPAN, false,
+    {"start_timeout", IN_ANY_TYPE, VALUE_SPAN, false,
      offsetof(struct config, resources[0].start_timeout), RESOURCE, .defaults = {"30s"},
      .low = "100ms", .high = "24h", .help = "how long its start may take"},
-    {"stop_timeout", IN_RESOURCE, VALUE_SPAN, false,
+    {"stop_timeout", IN_ANY_TYPE, VALUE_SPAN, false,
      offsetof(struct config, resources[0].stop_timeout), RESOURCE, .defaults = {"30s"},
      .low = "100ms", .high = "24h", .help = "how long its stop may take before it is killed"},
-    {"restart", IN_RESOURCE, VALUE_RESTART, false, offsetof(struct config, resources[0]), RESOURCE,
+    {"restart", IN_ANY_TYPE, VALUE_RESTART, false, offsetof(struct config, resources[0]), RESOURCE,
      .defaults = {"3/15m"}, .help = "how often it is restarted in place before the role moves"},
-    {"needs", IN_RESOURCE, VALUE_NEEDS, false, offsetof(struct config, resources[0]), RESOURCE,
+    {"needs", IN_ANY_TYPE, VALUE_NEEDS, false, offsetof(struct config, resources[0]), RESOURCE,
      .otherwise = "all that precede it in the role",
      .help = "the resources that are up before it starts"},
-    {"probe", IN_RESOURCE, VALUE_PROBE, false, 0, ONCE, .otherwise = "none",
+    {"probe", IN_ANY_TYPE, VALUE_PROBE, false, 0, ONCE, .otherwise = "none",
      .help = "a question that it answers while it works"},
-    {"probe_delay", IN_RESOURCE, VALUE_SPAN, false,
+    {"probe_delay", IN_ANY_TYPE, VALUE_SPAN, false,
      offsetof(struct config, resources[0].probe_delay), RESOURCE, .otherwise = "none",
      .low = "100ms", .high = "1h", .help = "how long after its start it is first asked"},
-    {"probe_interval", IN_RESOURCE, VALUE_SPAN, false,
+    {"probe_interval", IN_ANY_TYPE, VALUE_SPAN, false,
      offsetof(struct config, resources[0].probe_interval), RESOURCE, .defaults = {"5s"},
      .low = "100ms", .high = "1h", .help = "how often it is asked"},
-    {"probe_timeout", IN_RESOURCE, VALUE_SECONDS, false,
+    {"probe_timeout", IN_ANY_TYPE, VALUE_SECONDS, false,
      offsetof(struct config, resources[0].probe_timeout), RESOURCE,
      .otherwise = "a part of the interval", .low = "1s", .high = "1h",
      .help = "how long an answer may take"},
-    {"probe_rise", IN_RESOURCE, VALUE_NUMBER, false,
+    {"probe_rise", IN_ANY_TYPE, VALUE_NUMBER, false,
      offsetof(struct config, resources[0].probe_rise), RESOURCE, .defaults = {"1"}, .low = "1",
      .high = "100", .help = "how many answers in a row complete its start"},
-    {"probe_fall", IN_RESOURCE, VALUE_NUMBER, false,
+    {"probe_fall", IN_ANY_TYPE, VALUE_NUMBER, false,
      offsetof(struct config, resources[0].probe_fall), RESOURCE, .defaults = {"3"}, .low = "1",
      .high = "100", .help = "how many failures in a row are a failure of the resource"},
-    {"probe_standby", IN_RESOURCE, VALUE_BOOL, false,
+    {"probe_standby", IN_ANY_TYPE, VALUE_BOOL, false,
      offsetof(struct config, resources[0].probe_standby), RESOURCE, .defaults = {"no"},
      .help = "whether a node owns the role only if its probes succeed before the start"},
-    {"probe_lease", IN_RESOURCE, VALUE_BOOL, false,
+    {"probe_lease", IN_ANY_TYPE, VALUE_BOOL, false,
      offsetof(struct config, resources[0].probe_lease), RESOURCE, .defaults = {"no"},
      .help = "whether the role needs its probes to succeed in order to keep its lease"},
-    {"probe_user", IN_RESOURCE, VALUE_ACCOUNT, false,
+    {"probe_user", IN_ANY_TYPE, VALUE_ACCOUNT, false,
      offsetof(struct config, resources[0].probe_user), RESOURCE,
      .otherwise = "user, or failoverd-services",
      .help = "the user its exec and file probes run as"},
@@ -340,6 +343,30 @@ size_t row_index(const struct row *row)
 	return (size_t)(row - rows);
 }
 
+/* The first row of a section of this kind or a later one. */
+static const struct row *first_from(unsigned kind)
+{
+	size_t low = 0, high = ROWS;
+	while (low < high) {
+		const size_t middle = (low + high) / 2;
+		if ((rows[middle].sections & ((1U << SECTIONS) - 1)) >> kind == 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return rows + low;
+}
+
+const struct row *row_next(enum section_kind kind, const struct row *row)
+{
+	const unsigned in = 1U << kind, near = (in & IN_MEMBER) != 0 ? IN_MEMBER : in;
+	row = row != NULL ? row + 1 : first_from(near == IN_MEMBER ? SECTION_NODE : kind);
+	for (; row < rows + ROWS && (row->sections & near) != 0; row++)
+		if ((row->sections & in) != 0)
+			return row;
+	return NULL;
+}
+
 bool row_is_in(const struct row *row, enum section_kind kind)
 {
 	return (row->sections >> kind & 1) != 0;
@@ -347,10 +374,7 @@ bool row_is_in(const struct row *row, enum section_kind kind)
 
 bool row_is_typed(const struct row *row)
 {
-	for (enum resource_type i = 0; row_is_in(row, SECTION_RESOURCE) && i < RESOURCE_TYPES; i++)
-		if (type_key(i, row->key) != NULL)
-			return true;
-	return false;
+	return (row->sections & IN_ANY_TYPE) == IN_RESOURCE;
 }
 
 bool row_has_type(const struct row *row, enum resource_type type)
@@ -387,9 +411,10 @@ const char *row_free_part(const struct row *row, const char *key)
 
 const struct row *row_find(enum section_kind kind, const char *key)
 {
-	for (size_t i = 0; i < ROWS; i++)
-		if (*rows[i].key == *key && row_is_in(&rows[i], kind) &&
-		    (strcmp(rows[i].key, key) == 0 || row_free_part(&rows[i], key) != NULL))
-			return &rows[i];
+	const char first = *key;
+	for (const struct row *row = row_next(kind, NULL); row < rows + ROWS; row++)
+		if (*row->key == first && row_is_in(row, kind) &&
+		    (strcmp(row->key, key) == 0 || row_free_part(row, key) != NULL))
+			return row;
 	return NULL;
 }

@@ -108,6 +108,8 @@ struct row {
 enum { ROWS = 116 };
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
+/* The rows of one kind of section, in that order: NULL before the first and after the last. */
+const struct row *row_next(enum section_kind kind, const struct row *row);
 
 /* The word of a section, a preset, and of other choices. */
 const char *section_word(enum section_kind kind);

@@ -20,9 +20,11 @@ static const char *const parts[] = {
  * it. */
 static const char *const elsewhere[] = {"_file", "-file", "_script", "_path", "-path"};
 
+/* `part` begins with a small letter. */
 static bool has_part(const char *name, const char *part)
 {
-	for (; *name != '\0'; name++)
+	const char initials[] = {*part, (char)(*part - 'a' + 'A'), '\0'};
+	for (; (name = strpbrk(name, initials)) != NULL; name++)
 		if (strncasecmp(name, part, strlen(part)) == 0)
 			return true;
 	return false;

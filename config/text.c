@@ -13,17 +13,22 @@ void text_clear(struct text *text)
 	*text->bytes = '\0';
 }
 
+void text_add_part(struct text *text, const char *piece, size_t length)
+{
+	assert(text->length + length < sizeof text->bytes);
+	memcpy(text->bytes + text->length, piece, length);
+	text->length += length;
+	text->bytes[text->length] = '\0';
+}
+
 void text_add(struct text *text, const char *piece)
 {
-	size_t length = strlen(piece);
-	assert(text->length + length < sizeof text->bytes);
-	memcpy(text->bytes + text->length, piece, length + 1);
-	text->length += length;
+	text_add_part(text, piece, strlen(piece));
 }
 
 void text_add_char(struct text *text, char c)
 {
-	text_add(text, (const char[]){c, '\0'});
+	text_add_part(text, &c, c != '\0');
 }
 
 void text_add_item(struct text *text, size_t start, const char *item)

@@ -16,6 +16,7 @@ struct text {
 
 void text_clear(struct text *text);
 void text_add(struct text *text, const char *piece);
+void text_add_part(struct text *text, const char *piece, size_t length);
 void text_add_char(struct text *text, char c);
 /* ", " before every item but the first of a list that began at `start`. */
 void text_add_item(struct text *text, size_t start, const char *item);

@@ -141,7 +141,7 @@ const char *type_default(enum resource_type type, const char *key)
 {
 	const struct type_default *defaults = type_at(type)->defaults;
 	for (size_t i = 0; i < TYPE_DEFAULTS_MAX && defaults[i].key != NULL; i++)
-		if (strcmp(defaults[i].key, key) == 0)
+		if (*defaults[i].key == *key && strcmp(defaults[i].key, key) == 0)
 			return defaults[i].text;
 	return NULL;
 }

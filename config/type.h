@@ -33,7 +33,7 @@ struct type {
 	void (*add_commands)(struct config_resource *resource, const struct config_member *self);
 	/* Tried on resources of this type only. The last has no sentence. NULL: none. */
 	const struct rule *rules;
-	/* Rows of schema.h. What no type names, every resource has. */
+	/* Rows of schema.h. Those that every resource has are not named. */
 	struct type_key {
 		const char *key; /* NULL: the list ends */
 		bool is_required;

@@ -61,13 +61,16 @@ static const struct lookalike {
 static const char *sign_at(const char *at)
 {
 	for (size_t i = 0; i < sizeof shell_signs / sizeof *shell_signs; i++)
-		if (strncmp(at, shell_signs[i], strlen(shell_signs[i])) == 0)
+		if (*at == *shell_signs[i] &&
+		    strncmp(at, shell_signs[i], strlen(shell_signs[i])) == 0)
 			return shell_signs[i];
 	return NULL;
 }
 
 static const char *lookalike_at(const char *at)
 {
+	if ((unsigned char)*at < 0x80)
+		return NULL;
 	for (size_t i = 0; i < sizeof lookalikes / sizeof *lookalikes; i++) {
 		const size_t length = strlen(lookalikes[i].first);
 

@@ -67,28 +67,14 @@ static void look_at_section(void *context, unsigned line, const char *inside)
 		offer(names->begun, name, kind);
 }
 
-static void skip_entry(void *context, unsigned line, const char *key, const char *value)
-{
-	(void)context, (void)line, (void)key, (void)value;
-}
-
-static void skip_text(void *context, unsigned line, const char *text)
-{
-	(void)context, (void)line, (void)text;
-}
-
 static void offer_names(const char *config, struct names *names)
 {
-	const struct lines_user user = {.context = names,
-	                                .section = look_at_section,
-	                                .entry = skip_entry,
-	                                .comment = skip_text,
-	                                .fault = skip_text};
+	const struct lines_user user = {.context = names, .section = look_at_section};
 	uint8_t *bytes = malloc(CONFIG_BYTES_MAX);
 	size_t length;
 
 	if (bytes != NULL && file_read(config, bytes, CONFIG_BYTES_MAX, &length, NULL) == CODE_OK)
-		lines_read((const char *)bytes, length, &user);
+		(void)lines_read((const char *)bytes, length, &user);
 	free(bytes);
 }
 

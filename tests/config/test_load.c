@@ -337,7 +337,8 @@ END_TEST
 START_TEST(members_and_roles_with_equal_ids_are_refused)
 {
 	struct load *load = load_parts(members, role);
-	struct draft *draft = calloc(1, sizeof *draft);
+	struct draft *draft =
+	    calloc(1, sizeof *draft + DRAFT_SECTIONS_MAX * sizeof *draft->sections);
 	ck_assert_ptr_nonnull(draft);
 	load->config.setup.members[1].id = load->config.setup.members[0].id;
 	load->config.setup.roles[1] = load->config.setup.roles[0];

@@ -45,13 +45,42 @@ START_TEST(every_type_has_keys_and_defaults_of_rows_that_there_are)
 }
 END_TEST
 
+START_TEST(a_row_is_typed_if_a_type_names_it)
+{
+	const struct row *row = schema_row((size_t)_i);
+	bool is_named = false;
+	for (enum resource_type type = 0; type < RESOURCE_TYPES; type++)
+		is_named = is_named || type_key(type, row->key) != NULL;
+	ck_assert_msg(row_is_typed(row) == (is_named && row_is_in(row, SECTION_RESOURCE)), "%s",
+	              row->key);
+}
+END_TEST
+
+/* The look-ups rely on the order of the table. */
+START_TEST(every_row_of_a_section_is_found)
+{
+	const enum section_kind kind = (enum section_kind)_i;
+	const struct row *row = NULL;
+	for (size_t i = 0; i < ROWS; i++) {
+		if (!row_is_in(schema_row(i), kind))
+			continue;
+		row = row_next(kind, row);
+		ck_assert_msg(row == schema_row(i), "%s is out of order", schema_row(i)->key);
+		ck_assert_ptr_eq(row_find(kind, row->key), row);
+	}
+	ck_assert_ptr_null(row_next(kind, row));
+}
+END_TEST
+
 int main(void)
 {
 	const struct suite suite = {
 	    .name = "type",
 	    .loops = {{every_type_has_a_word_of_its_own, RESOURCE_TYPES},
 	              {every_type_has_an_identity, RESOURCE_TYPES},
-	              {every_type_has_keys_and_defaults_of_rows_that_there_are, RESOURCE_TYPES}},
+	              {every_type_has_keys_and_defaults_of_rows_that_there_are, RESOURCE_TYPES},
+	              {a_row_is_typed_if_a_type_names_it, ROWS},
+	              {every_row_of_a_section_is_found, SECTIONS}},
 	};
 	return suite_run(&suite, NULL);
 }
