@@ -15,7 +15,8 @@ if get_option('fuzzers')
   # Of a text the fuzzer learns the words that strcmp sees. To report each comparison of numbers as
   # well, mostly of counters, would take longer than all the rest.
   fuzzed_text = static_library('fuzzed_text', config_sources, include_directories: root,
-    dependencies: fuzz_dependencies, c_args: [sanitized, '-fno-sanitize-coverage=trace-cmp'])
+    dependencies: fuzz_dependencies, c_args: [sanitized, '-fno-sanitize-coverage=trace-cmp'],
+    override_options: ['optimization=2'])
   fuzzed = static_library('fuzzed', proto_sources, control_sources, import_sources,
     files('game.c', 'game_step.c', 'imported.c', '../proto/pages.c', '../proto/random.c',
       '../proto/sealed.c',
@@ -63,11 +64,15 @@ if get_option('fuzzers')
       '../../daemon/witness/seal.c'),
     include_directories: root, dependencies: fuzz_dependencies, c_args: sanitized,
     link_whole: fuzzed_text)
+  # Calls that a fuzzer takes over.
+  wrapped = {
+    'config': ['-Wl,--wrap=crypto_core_ed25519_is_valid_point,--wrap=crypto_sign_seed_keypair'],
+  }
   foreach name : ['admission', 'certificate', 'config', 'control', 'dns', 'door', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
       'recording', 'records', 'says', 'state', 'store', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,
-      c_args: sanitized, link_args: '-fsanitize=fuzzer,address,undefined',
-      dependencies: fuzz_dependencies)
+      c_args: sanitized, dependencies: fuzz_dependencies,
+      link_args: ['-fsanitize=fuzzer,address,undefined', wrapped.get(name, [])])
   endforeach
 endif
