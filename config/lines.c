@@ -292,6 +292,6 @@ bool lines_read(const char *text, size_t length, const struct lines_user *user)
 			(void)is_entry(&reading);
 		return true;
 	}
-	/* Every line that inih gets has a key and fits; what is left is a build that cannot go on. */
+	/* Each line that inih gets has a key and fits, so only the way it was built can fail. */
 	return ini_parse_stream(next_line, &reading, take_piece, &reading) == 0;
 }

@@ -42,6 +42,7 @@ config_sources = files(
   'print.c',
   'probe.c',
   'retire.c',
+  'row.c',
   'rules.c',
   'rules_address.c',
   'rules_key.c',

@@ -13,8 +13,8 @@ static unsigned least(unsigned a, unsigned b)
 	return a < b ? a : b;
 }
 
-/* Both shorter than GUESS_WORD_BYTES. Three rows of the usual table are enough. No row has a smaller
- * number than the one above it, so the search ends as soon as the distance is at least `enough`. */
+/* Both shorter than GUESS_WORD_BYTES. Three rows of the usual table are enough. The least number of
+ * a row never falls, so the search ends as soon as the distance is at least `enough`. */
 static unsigned distance(const char *a, size_t a_length, const char *b, size_t b_length,
                          unsigned enough)
 {

@@ -6,7 +6,6 @@
 #include "config/schema.h"
 
 #include <assert.h>
-#include <string.h>
 
 #include "config/type.h"
 
@@ -343,35 +342,6 @@ size_t row_index(const struct row *row)
 	return (size_t)(row - rows);
 }
 
-/* The first row of a section of this kind or a later one. */
-static const struct row *first_from(unsigned kind)
-{
-	size_t low = 0, high = ROWS;
-	while (low < high) {
-		const size_t middle = (low + high) / 2;
-		if ((rows[middle].sections & ((1U << SECTIONS) - 1)) >> kind == 0)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return rows + low;
-}
-
-const struct row *row_next(enum section_kind kind, const struct row *row)
-{
-	const unsigned in = 1U << kind, near = (in & IN_MEMBER) != 0 ? IN_MEMBER : in;
-	row = row != NULL ? row + 1 : first_from(near == IN_MEMBER ? SECTION_NODE : kind);
-	for (; row < rows + ROWS && (row->sections & near) != 0; row++)
-		if ((row->sections & in) != 0)
-			return row;
-	return NULL;
-}
-
-bool row_is_in(const struct row *row, enum section_kind kind)
-{
-	return (row->sections >> kind & 1) != 0;
-}
-
 bool row_is_typed(const struct row *row)
 {
 	return (row->sections & IN_ANY_TYPE) == IN_RESOURCE;
@@ -397,24 +367,4 @@ const char *row_default(const struct row *row, unsigned variant)
 	                      ? type_default((enum resource_type)variant, row->key)
 	                      : row->defaults[variant];
 	return own == NULL ? row->defaults[0] : own;
-}
-
-const char *row_free_part(const struct row *row, const char *key)
-{
-	if (row->value != VALUE_PARAMETER)
-		return NULL;
-	const size_t length = strcspn(row->key, ".") + 1;
-	if (strncmp(row->key, key, length) != 0)
-		return NULL;
-	return key[length] == '\0' ? NULL : key + length;
-}
-
-const struct row *row_find(enum section_kind kind, const char *key)
-{
-	const char first = *key;
-	for (const struct row *row = row_next(kind, NULL); row < rows + ROWS; row++)
-		if (*row->key == first && row_is_in(row, kind) &&
-		    (strcmp(row->key, key) == 0 || row_free_part(row, key) != NULL))
-			return row;
-	return NULL;
 }

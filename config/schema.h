@@ -118,7 +118,11 @@ const char *use_word(enum config_use use);
 const char *escalate_word(enum config_escalate escalate);
 const char *witness_type_word(enum witness_type type);
 
-bool row_is_in(const struct row *row, enum section_kind kind);
+static inline bool row_is_in(const struct row *row, enum section_kind kind)
+{
+	return (row->sections >> kind & 1) != 0;
+}
+
 /* Only resources of some types have it. */
 bool row_is_typed(const struct row *row);
 bool row_has_type(const struct row *row, enum resource_type type);

@@ -23,11 +23,13 @@ const char *__asan_default_options(void)
 	return "quarantine_size_mb=1";
 }
 
-/* A text has thousands of features, and to weigh inputs by the rare ones takes a quarter of the time.
- * The flag stands first, so that the command line can undo it. */
+/* A text has thousands of features, and to weigh inputs by the rare ones takes a quarter of the
+ * time. The flag stands first, so that the command line can undo it. */
 int LLVMFuzzerInitialize(int *argc, char ***argv)
 {
 	static char flag[] = "-entropic=0", *words[64];
+	if (sodium_init() < 0)
+		abort();
 	if ((size_t)*argc + 2 > sizeof words / sizeof *words)
 		return 0;
 	words[0] = **argv;

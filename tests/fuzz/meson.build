@@ -13,10 +13,10 @@ if get_option('fuzzers')
   sanitized = ['-fsanitize=fuzzer-no-link,address,undefined', '-fno-sanitize-recover=all',
     '-fno-omit-frame-pointer']
   # Of a text the fuzzer learns the words that strcmp sees. To report each comparison of numbers as
-  # well, mostly of counters, would take longer than all the rest.
+  # well, mostly of counters, would take longer than all the rest. Nothing there is recursive.
   fuzzed_text = static_library('fuzzed_text', config_sources, include_directories: root,
-    dependencies: fuzz_dependencies, c_args: [sanitized, '-fno-sanitize-coverage=trace-cmp'],
-    override_options: ['optimization=2'])
+    dependencies: fuzz_dependencies, override_options: ['optimization=2'],
+    c_args: [sanitized, '-fno-sanitize-coverage=trace-cmp,stack-depth,indirect-calls'])
   fuzzed = static_library('fuzzed', proto_sources, control_sources, import_sources,
     files('game.c', 'game_step.c', 'imported.c', '../proto/pages.c', '../proto/random.c',
       '../proto/sealed.c',
