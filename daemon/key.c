@@ -9,11 +9,12 @@
 #include <string.h>
 
 #include "daemon/file.h"
+#include "daemon/platform/secret.h"
 
 enum {
 	SEED_BYTES = crypto_sign_SEEDBYTES,
 	SEED_TEXT_BYTES = sodium_base64_ENCODED_LEN(SEED_BYTES, sodium_base64_VARIANT_ORIGINAL),
-	/* The line, its end in either style, and a byte to notice more. */
+	/* The line, its end in either style, and a byte to spare. */
 	KEY_FILE_BYTES = SEED_TEXT_BYTES + 2,
 };
 
@@ -52,7 +53,7 @@ enum code key_write(const char *path, const struct secret_key *secret, struct er
 	return code;
 }
 
-static enum code decode(const char *path, const uint8_t *text, size_t length,
+static enum code decode(const char *path, const char *text, size_t length,
                         struct secret_key *secret, struct public_key *public, struct error *error)
 {
 	uint8_t seed[SEED_BYTES];
@@ -62,9 +63,9 @@ static enum code decode(const char *path, const uint8_t *text, size_t length,
 
 	while (length > 0 && (text[length - 1] == '\n' || text[length - 1] == '\r'))
 		length--;
-	failed = sodium_base642bin(seed, sizeof seed, (const char *)text, length, NULL,
-	                           &seed_length, &end, sodium_base64_VARIANT_ORIGINAL);
-	if (failed != 0 || seed_length != sizeof seed || end != (const char *)text + length) {
+	failed = sodium_base642bin(seed, sizeof seed, text, length, NULL, &seed_length, &end,
+	                           sodium_base64_VARIANT_ORIGINAL);
+	if (failed != 0 || seed_length != sizeof seed || end != text + length) {
 		sodium_memzero(seed, sizeof seed);
 		return error_set(
 		    error, CODE_INVALID,
@@ -80,15 +81,15 @@ static enum code decode(const char *path, const uint8_t *text, size_t length,
 enum code key_read(const char *path, struct secret_key *secret, struct public_key *public,
                    struct error *error)
 {
-	uint8_t text[KEY_FILE_BYTES];
+	char text[KEY_FILE_BYTES + 1];
 	size_t length = 0;
-	enum code code = file_read(path, text, sizeof text, &length, error);
+	enum code code = platform_secret_bytes(path, text, sizeof text, &length, error);
 
 	if (code == CODE_NOT_FOUND)
 		return error_set(error, code,
 		                 "%s: there is no secret key; generate one with `failoverd keygen`",
 		                 path);
-	if (code == CODE_TOO_LARGE)
+	if (code == CODE_OK && length > KEY_FILE_BYTES)
 		code = error_set(error, CODE_INVALID, "%s: too long for a secret key", path);
 	if (code == CODE_OK)
 		code = decode(path, text, length, secret, public, error);

@@ -16,7 +16,7 @@ void key_make(struct secret_key *secret, struct public_key *public);
  * when anything has that name. */
 enum code key_write(const char *path, const struct secret_key *secret, struct error *error);
 
-/* Reads the secret. CODE_NOT_FOUND, CODE_DENIED, CODE_INVALID (not a key). Who else may read the
- * file is platform_check_secret's question. */
+/* Reads the secret, from the very file whose owner and rights it has judged. CODE_NOT_FOUND.
+ * CODE_DENIED: it cannot be opened, or others may read or replace it. CODE_INVALID: not a key. */
 enum code key_read(const char *path, struct secret_key *secret, struct public_key *public,
                    struct error *error);

@@ -49,20 +49,25 @@ static void explain_denied(const char *path, const char *owner, const char *mode
 		                path, owner, path, mode, path);
 }
 
+/* This second look only chooses the advice: the file is refused either way. */
+static void explain_key_denied(const char *path, struct error *error)
+{
+	if (platform_check_secret(path, error) == CODE_OK)
+		explain_denied(path, "chgrp failoverd", "chmod 640", error);
+}
+
 static enum code read_key(struct host *host, const char *path)
 {
 	struct error error;
-	enum code code = platform_check_secret(path, &error);
+	enum code code;
 
 	host->secret = sodium_malloc(sizeof *host->secret);
 	if (host->secret == NULL)
 		code = error_set(&error, CODE_SYSTEM, "no memory for the secret key");
-	/* key_read says better what to do about a missing file. */
-	if (code == CODE_OK || code == CODE_NOT_FOUND) {
+	else
 		code = key_read(path, host->secret, &host->public, &error);
-		if (code == CODE_DENIED)
-			explain_denied(path, "chgrp failoverd", "chmod 640", &error);
-	}
+	if (code == CODE_DENIED)
+		explain_key_denied(path, &error);
 	if (code != CODE_OK)
 		(void)fprintf(stderr, "failoverd: %s\n", error.text);
 	return code;

@@ -72,7 +72,8 @@ enum right {
 enum code platform_check_right(int64_t pid, enum right right, struct error *error);
 /* CODE_EXISTS: somebody uses the port. CODE_NOT_FOUND: the address is not on this host. */
 enum code platform_check_port(const struct address *address, uint16_t port, struct error *error);
-/* CODE_NOT_FOUND: no such file. CODE_DENIED: others may read or replace it. */
+/* CODE_NOT_FOUND: no such file. CODE_DENIED: others may read or replace it. For advice only:
+ * what reads a secret judges the file that it has opened (secret.h). */
 enum code platform_check_secret(const char *path, struct error *error);
 /* Whether the system can keep all processes of a resource together, also those that take
  * leave of their parent. CODE_UNSUPPORTED: it cannot; the sentence names the consequence. */

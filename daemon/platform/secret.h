@@ -20,6 +20,10 @@
 enum code platform_secret_read(const char *path, char *secret, size_t size, size_t *length,
                                struct error *error);
 
+/* The same, but the first `size` bytes as they stand, whatever they are. */
+enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
+                                struct error *error);
+
 /* Lets the daemon of this host read a secret that the administrator has just made, where it runs as
  * another user. CODE_OK also where there is no such user yet. */
 enum code platform_secret_share(const char *path, struct error *error);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One line of printable text.
+ * A secret as one line of printable text: the half of secret.h that is the same on every system.
  */
-#include "daemon/platform/secret_line.h"
+#include "daemon/platform/secret.h"
 
 #include <sodium.h>
 
@@ -17,7 +17,8 @@ static enum code check_line(const char *path, const char *line, size_t length, s
 	return CODE_OK;
 }
 
-enum code secret_line_take(const char *path, char *secret, size_t size, size_t got, size_t *length,
+/* `got` == `size`: there may be more. */
+static enum code take_line(const char *path, char *secret, size_t size, size_t got, size_t *length,
                            struct error *error)
 {
 	size_t end = got;
@@ -34,4 +35,16 @@ enum code secret_line_take(const char *path, char *secret, size_t size, size_t g
 	sodium_memzero(secret + end, size - end);
 	*length = end;
 	return CODE_OK;
+}
+
+enum code platform_secret_read(const char *path, char *secret, size_t size, size_t *length,
+                               struct error *error)
+{
+	size_t got = 0;
+	enum code code = platform_secret_bytes(path, secret, size, &got, error);
+	if (code == CODE_OK)
+		code = take_line(path, secret, size, got, length, error);
+	if (code != CODE_OK)
+		sodium_memzero(secret, size);
+	return code;
 }

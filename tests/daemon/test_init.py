@@ -153,3 +153,12 @@ def test_the_service_is_not_started_with_files_that_it_would_not_read(words, tmp
     result = failoverd(*words, *files(tmp_path / "alpha"), "--start")
     assert result.code == USAGE and "the service reads" in result.err
     assert list((tmp_path / "alpha").iterdir()) == []
+
+
+def test_a_key_that_others_can_read_is_not_taken_into_a_new_cluster(tmp_path):
+    key = tmp_path / "node.key"
+    assert failoverd("keygen", "--out", key).code == DONE
+    key.chmod(0o644)
+    done = failoverd("init", *files(tmp_path), *FIRST, "--members", "1")
+    assert done.code == REFUSED and "other users can read the secret" in done.err
+    assert not (tmp_path / "failoverd.ini").exists()

@@ -15,7 +15,6 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/credentials.h"
-#include "daemon/platform/secret_line.h"
 
 /* As whom the unit of systemd runs: both its user and its group. */
 static const char UNIT_NAME[] = "failoverd";
@@ -106,17 +105,18 @@ static ssize_t read_all(int fd, char *bytes, size_t size)
 	return (ssize_t)length;
 }
 
-static enum code read_line(const char *path, int fd, char *secret, size_t size, size_t *length,
-                           struct error *error)
+static enum code read_bytes(const char *path, int fd, char *secret, size_t size, size_t *length,
+                            struct error *error)
 {
 	ssize_t got = read_all(fd, secret, size);
 	if (got < 0)
 		return error_set(error, CODE_SYSTEM, "%s: %s", path, strerror(errno));
-	return secret_line_take(path, secret, size, (size_t)got, length, error);
+	*length = (size_t)got;
+	return CODE_OK;
 }
 
-enum code platform_secret_read(const char *path, char *secret, size_t size, size_t *length,
-                               struct error *error)
+enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
+                                struct error *error)
 {
 	/* Not to wait for a writer where somebody put a pipe there. */
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
@@ -128,7 +128,7 @@ enum code platform_secret_read(const char *path, char *secret, size_t size, size
 	}
 	enum code code = check_file(path, fd, error);
 	if (code == CODE_OK)
-		code = read_line(path, fd, secret, size, length, error);
+		code = read_bytes(path, fd, secret, size, length, error);
 	close(fd);
 	if (code != CODE_OK)
 		sodium_memzero(secret, size);

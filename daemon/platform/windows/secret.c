@@ -13,7 +13,6 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "daemon/platform/secret_line.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
 
@@ -84,8 +83,8 @@ enum code platform_check_secret(const char *path, struct error *error)
 }
 
 /* Reads one byte more than fits, if there is one. */
-static enum code read_line(const char *path, HANDLE file, char *secret, size_t size, size_t *length,
-                           struct error *error)
+static enum code read_bytes(const char *path, HANDLE file, char *secret, size_t size,
+                            size_t *length, struct error *error)
 {
 	size_t have = 0;
 	DWORD got = 0;
@@ -94,11 +93,12 @@ static enum code read_line(const char *path, HANDLE file, char *secret, size_t s
 			return system_failure(error, GetLastError(), "%s", path);
 		have += got;
 	} while (got > 0 && have < size);
-	return secret_line_take(path, secret, size, have, length, error);
+	*length = have;
+	return CODE_OK;
 }
 
-enum code platform_secret_read(const char *path, char *secret, size_t size, size_t *length,
-                               struct error *error)
+enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
+                                struct error *error)
 {
 	HANDLE file;
 	enum code code = open_secret(path, &file, error);
@@ -106,7 +106,7 @@ enum code platform_secret_read(const char *path, char *secret, size_t size, size
 		return code;
 	code = judge(path, file, error);
 	if (code == CODE_OK)
-		code = read_line(path, file, secret, size, length, error);
+		code = read_bytes(path, file, secret, size, length, error);
 	CloseHandle(file);
 	if (code != CODE_OK)
 		sodium_memzero(secret, size);
