@@ -20,9 +20,13 @@ EVERYWHERE = {
     "a canary on the stack": r"__stack_chk_fail",
     "buffers of known size (_FORTIFY_SOURCE)": r"__(?:mem\w+|v?snprintf)_chk",
 }
-#: The first instruction of main. The headers tell of it only where the C library has it, too.
+#: The first instruction of main. The headers tell of it only where the C library has it, too. Of
+#: stack-clash protection they never tell: a large frame grows by a page at a time, and touches it.
 OF_THE_PROCESSOR = {
-    "x86_64": {"places that may be jumped to (CET)": r"<main>:\n.*\bendbr64\b"},
+    "x86_64": {
+        "places that may be jumped to (CET)": r"<main>:\n.*\bendbr64\b",
+        "stack-clash protection": r"sub +\$0x1000,%rsp\n.*\b(or|mov)q +\$0x0,\(%rsp\)",
+    },
     "aarch64": {"places that may be jumped to (BTI)": r"<main>:\n.*\b(bti|paciasp)\b"},
 }
 
@@ -31,7 +35,7 @@ def main(binary):
     text = "".join(
         subprocess.run([*command, binary], check=True, capture_output=True, text=True).stdout
         for command in (["readelf", "--wide", "--dynamic", "--segments", "--dyn-syms"],
-                        ["objdump", "--disassemble=main"]))
+                        ["objdump", "--disassemble", "--no-show-raw-insn"]))
     wanted = EVERYWHERE | OF_THE_PROCESSOR.get(platform.machine(), {})
     missing = [what for what, pattern in wanted.items() if not re.search(pattern, text)]
     for what in missing:
