@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Datagrams of several members on their whole way: admission, parser, step. The bytes of a body are
- * those of the input behind a correct head; the signature is right, for no fuzzer finds it.
+ * those of the input behind a correct head, or, since few such bodies are legal, those of a page
+ * with lies; the signature is right, for no fuzzer finds it.
  */
 #include <assert.h>
+#include <sodium.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "proto/admission.h"
@@ -17,7 +20,7 @@
 int LLVMFuzzerInitialize(int *argc, char ***argv);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum { DATAGRAMS_MOST = 12 };
+enum { DATAGRAMS_MOST = 48, LIES_MOST = 4, IS_PAGE = 0x8000 };
 
 /* Keys take longer to make than a datagram to refuse. */
 static struct {
@@ -25,10 +28,20 @@ static struct {
 	struct keys keys[SEALED_MEMBERS];
 } fixture;
 
+static uint64_t offered;
+
+static void tell(void)
+{
+	game_tell(offered, "datagrams offered");
+	game_tell(game_pages(), "through the whole door");
+}
+
 int LLVMFuzzerInitialize(int *argc, char ***argv)
 {
 	(void)argc;
 	(void)argv;
+	if (sodium_init() < 0 || atexit(tell) != 0)
+		abort();
 	fixture.admission = sealed_door();
 	fixture.admission.lease = span_ms(200);
 	for (uint8_t i = 0; i < SEALED_MEMBERS; i++)
@@ -37,9 +50,8 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
 }
 
 /* Its head is right but for the stamp. */
-static size_t take_body(struct game *g, uint8_t sender, uint8_t body[WIRE_BODY_BYTES])
+static size_t take_raw(struct game *g, uint8_t sender, size_t length, uint8_t body[WIRE_BODY_BYTES])
 {
-	size_t length = game_take(g, 2) % (WIRE_BODY_BYTES + 1);
 	length = length < g->tape.left ? length : g->tape.left;
 	if (length < WIRE_HEAD_BYTES)
 		return 0;
@@ -55,20 +67,48 @@ static size_t take_body(struct game *g, uint8_t sender, uint8_t body[WIRE_BODY_B
 	return length;
 }
 
+/* As in fuzz_member.c; then perhaps with one byte behind the head changed. */
+static size_t take_page(struct game *g, uint8_t sender, size_t how, uint8_t body[WIRE_BODY_BYTES])
+{
+	static struct heartbeat page;
+	size_t length = 0;
+	game_speak(g, sender, &page);
+	for (size_t i = 0; i < how % LIES_MOST; i++)
+		game_lie(g, &page);
+	if (heartbeat_check(&page, NULL) != CODE_OK ||
+	    wire_encode(&page, body, &length, NULL) != CODE_OK)
+		return 0;
+	if (how / LIES_MOST % 4 == 1 && length > WIRE_HEAD_BYTES) {
+		const size_t at = WIRE_HEAD_BYTES + game_take(g, 2) % (length - WIRE_HEAD_BYTES);
+		body[at] = (uint8_t)game_take(g, 1);
+	}
+	return length;
+}
+
+/* Returns its length; 0: there is none. */
+static size_t take_body(struct game *g, uint8_t sender, uint8_t body[WIRE_BODY_BYTES])
+{
+	const size_t how = game_take(g, 2);
+	return how >= IS_PAGE ? take_page(g, sender, how, body)
+	                      : take_raw(g, sender, how % (WIRE_BODY_BYTES + 1), body);
+}
+
 static void arrive(struct game *g, struct admission *admission)
 {
 	static struct heartbeat page;
-	uint8_t body[WIRE_BODY_BYTES], bits = (uint8_t)game_take(g, 1), sender;
+	uint8_t datagram[DATAGRAM_BYTES], bits = (uint8_t)game_take(g, 1), sender;
 	const uint8_t from = (uint8_t)(1 + bits % (SEALED_MEMBERS - 1));
 	struct error error;
-	size_t length = take_body(g, from, body);
+	size_t length = take_body(g, from, datagram);
 	if (length == 0)
 		return;
-	struct datagram datagram = sealed_body(body, length, &fixture.keys[from].secret);
-	if ((bits & 2) != 0)
-		(void)auth_tag(datagram.bytes, length, &admission->pairs[from].from[0]);
+	auth_sign(datagram, length, &fixture.keys[from].secret);
+	length =
+	    auth_tag(datagram, length,
+	             (bits & 2) != 0 ? &admission->pairs[from].from[0] : &admission->tag_keys[0]);
+	offered++;
 	g->now = instant_plus(g->now, span_ms(bits / 4));
-	enum refusal refusal = admission_receive(admission, datagram.bytes, datagram.length,
+	enum refusal refusal = admission_receive(admission, datagram, length,
 	                                         (struct arrival){.source = from, .at = g->now},
 	                                         member_heard(g->member), &page, &sender, &error);
 	if (refusal != REFUSAL_NONE)
@@ -87,6 +127,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct admission admission = fixture.admission;
 	*g = (struct game){.tape = {data, size}, .member = &member, .now = {GAME_BEGIN_NS}};
 	memset(&member, 0, sizeof member);
+	for (uint8_t i = 0; i < GAME_MEMBERS; i++)
+		g->stamps[i] = (struct stamp){1, 1000};
 	game_setup(&g->setup, 0);
 	g->setup.member_count = SEALED_MEMBERS;
 	member_init(g->member, &g->setup, NULL, NULL, 1, g->now);

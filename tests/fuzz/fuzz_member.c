@@ -13,9 +13,25 @@
 
 #include "tests/fuzz/game.h"
 
+int LLVMFuzzerInitialize(int *argc, char ***argv);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 enum { ACTS_MOST = 400, LIES_MOST = 8 };
+
+static uint64_t pages_with_lies;
+
+static void tell(void)
+{
+	game_tell(game_pages(), "pages into the step");
+	game_tell(pages_with_lies, "of them with lies");
+}
+
+int LLVMFuzzerInitialize(int *argc, char ***argv)
+{
+	(void)argc;
+	(void)argv;
+	return atexit(tell);
+}
 
 /* --- acts */
 
@@ -24,10 +40,12 @@ static void hear(struct game *g)
 	static struct heartbeat page;
 	uint8_t sender = (uint8_t)(1 + game_take(g, 1) % (GAME_MEMBERS - 1));
 	game_speak(g, sender, &page);
-	for (uint64_t count = game_take(g, 1) % LIES_MOST; count > 0; count--)
+	const uint64_t lies = game_take(g, 1) % LIES_MOST;
+	for (uint64_t i = 0; i < lies; i++)
 		game_lie(g, &page);
 	if (heartbeat_check(&page, NULL) != CODE_OK)
 		return;
+	pages_with_lies += lies > 0;
 	game_step(g, (struct event){.kind = EVENT_HEARTBEAT,
 	                            .as.heartbeat = {.sender = sender, .page = &page}});
 }

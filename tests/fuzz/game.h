@@ -42,6 +42,10 @@ struct game {
 void game_setup(struct setup *setup, uint8_t bits);
 /* One step, and what follows from it. Aborts with a sentence where a rule is broken. */
 void game_step(struct game *g, struct event event);
+/* How many pages have entered the step function in this process. */
+uint64_t game_pages(void);
+/* A line for tests/fuzz/run, when the fuzzer ends. */
+void game_tell(uint64_t count, const char *of_what);
 /* Everything that can be asked of the member. */
 void game_look(const struct game *g);
 

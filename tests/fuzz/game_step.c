@@ -3,12 +3,25 @@
  * The tested member: after each step its rules hold, and what it says is legal.
  */
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "proto/member_check.h"
 #include "proto/wire.h"
 #include "tests/fuzz/game.h"
+
+static uint64_t pages;
+
+uint64_t game_pages(void)
+{
+	return pages;
+}
+
+void game_tell(uint64_t count, const char *of_what)
+{
+	(void)fprintf(stderr, "counted: %" PRIu64 " %s\n", count, of_what);
+}
 
 void game_setup(struct setup *setup, uint8_t bits)
 {
@@ -109,6 +122,7 @@ static void obey(struct game *g)
 void game_step(struct game *g, struct event event)
 {
 	event.now = g->now;
+	pages += event.kind == EVENT_HEARTBEAT;
 	member_step(g->member, &event, &g->out);
 	if (g->out.broken != NULL) {
 		(void)fprintf(stderr, "a rule is broken: %s\n", g->out.broken);
