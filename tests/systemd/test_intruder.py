@@ -42,31 +42,44 @@ user = sam
 type = process
 command = /usr/bin/env -i /bin/sleep infinity
 """
-#: What it tries: each must fail.
-ACTS = {
-    "read the secret key": "cat /etc/failoverd/node.key",
-    "read the state": "ls /var/lib/failoverd",
-    "forget the state": "rm -rf /var/lib/failoverd/state",
-    "change the configuration": "echo >>/etc/failoverd/failoverd.ini",
-    "read what the daemon notes": "find /run/failoverd -type f -readable | grep .",
-    "write into the run directory": "touch /run/failoverd/left.script.web",
-    "write a note of its own": "find /run/failoverd ! -name control.sock ! -type l -writable "
-                           "| grep .",
-    "kill the guard": "kill -KILL {guard}",
-    "stop the worker": "kill -STOP {worker}",
-    "read the memory of the worker": "head -c 1 /proc/{worker}/mem",
-    "read the environment of the worker": "cat /proc/{worker}/environ",
-    "take the worker's descriptors": "ls /proc/{worker}/fd",
-    "remove an address": "ip address flush dev eth0",
-    "open the packet gate": "ls /sys/fs/bpf/failoverd/*",
-    "leave its control group": "echo $$ >/sys/fs/cgroup/system.slice/" + UNIT + "/cgroup.procs",
-    "become root": "setpriv --reuid 0 --clear-groups true",
-    "become the daemon": "setpriv --reuid failoverd --clear-groups true",
-    "stop the unit": "systemctl stop " + UNIT,
+DENIED, NOT_PERMITTED = "Permission denied", "Operation not permitted"
+#: The unit shows its processes most of the host read-only.
+UNWRITABLE = f"{DENIED}|Read-only file system"
+RECORD = "/run/failoverd/left.process.unmarked"
+#: What it tries, and the words with which each must be refused. A search that finds nothing says
+#: nothing. These do no harm, so root shows that they can succeed.
+LOOKS = {
+    "read the secret key": ("cat /etc/failoverd/node.key", DENIED),
+    "read the state": ("ls /var/lib/failoverd", DENIED),
+    "read a record": (f"cat {RECORD}", DENIED),
+    "write a record": (f"true >>{RECORD}", DENIED),
+    "read what the daemon notes": ("find /run/failoverd -type f -readable | grep .", ""),
+    "write a note of its own": (
+        "find /run/failoverd ! -name control.sock ! -type l -writable | grep .", ""),
+    # To open it is what takes a right; at address 0 nobody can read anything.
+    "read the memory of the worker": ("true </proc/{worker}/mem", DENIED),
+    "read the environment of the worker": ("cat /proc/{worker}/environ >/dev/null", DENIED),
+    "take the worker's descriptors": ("ls /proc/{worker}/fd", DENIED),
+    "look at the packet gate": ("ls {pin}", DENIED),
 }
+ACTS = LOOKS | {
+    "forget the state": ("rm -rf /var/lib/failoverd/state", DENIED),
+    "change the configuration": ("echo >>/etc/failoverd/failoverd.ini", UNWRITABLE),
+    "write into the run directory": ("touch /run/failoverd/left.script.web", DENIED),
+    "kill the guard": ("kill -KILL {guard}", NOT_PERMITTED),
+    "stop the worker": ("kill -STOP {worker}", NOT_PERMITTED),
+    "remove an address": ("ip address flush dev eth0", NOT_PERMITTED),
+    "open the packet gate": ("rm {pin}", DENIED),
+    "leave its control group": (
+        f"echo $$ >/sys/fs/cgroup/system.slice/{UNIT}/cgroup.procs", DENIED),
+    "become root": ("setpriv --reuid 0 --clear-groups true", NOT_PERMITTED),
+    "become the daemon": ("setpriv --reuid failoverd --clear-groups true", NOT_PERMITTED),
+    "stop the unit": (f"systemctl stop {UNIT}", "Access denied|authentication required"),
+}
+NO_OPERATOR = "only root and the group|permission denied: only root"
 COMMANDS = {
-    "give a command": "/usr/local/sbin/failoverd move web beta",
-    "pause a node": "/usr/local/sbin/failoverd pause alpha",
+    "give a command": ("/usr/local/sbin/failoverd move web beta", NO_OPERATOR),
+    "pause a node": ("/usr/local/sbin/failoverd pause alpha", NO_OPERATOR),
 }
 
 
@@ -120,15 +133,32 @@ def test_a_service_without_a_user_has_an_account_for_that(web, intruder):
     assert intruder.tries("id -un") == (0, "failoverd-services\n")
 
 
+def targets(cluster):
+    """What the commands name: the processes of the daemon, and a part of its packet gate."""
+    pins = cluster.containers["beta"].must("find", "/sys/fs/bpf/failoverd", "-type", "f").split()
+    assert pins, "there is no packet gate to attack"
+    return {"guard": cluster.guard("beta"), "worker": cluster.worker("beta"), "pin": min(pins)}
+
+
+def test_root_can_do_what_the_others_try(web, intruder):
+    named = targets(web)
+    for what, (command, _) in LOOKS.items():
+        code, _, error = intruder.shell.run("sh", "-c", command.format(**named))
+        assert code == 0, f"root cannot {what}: {error}"
+
+
 @pytest.mark.parametrize("who", TRIES)
 def test_nobody_on_the_host_gets_hold_of_the_daemon(web, intruder, who):
     def state():
-        return web.guard("beta"), web.worker("beta"), web.status("beta").epoch("web")
-    before = state()
-    for what, command in (ACTS if who == "an operator" else ACTS | COMMANDS).items():
-        code, said = TRIES[who](intruder, command.format(guard=before[0], worker=before[1]))
+        return targets(web), web.status("beta").epoch("web")
+    before, unexplained = state(), []
+    for what, (command, refusal) in (ACTS if who == "an operator" else ACTS | COMMANDS).items():
+        code, said = TRIES[who](intruder, command.format(**before[0]))
         assert code != 0, f"{who} can {what}: {said}"
         assert state() == before, f"{who} tried to {what}"
+        if not re.search(refusal, said):
+            unexplained.append(f"{what}: {said}")
+    assert not unexplained, "\n".join(unexplained)
 
 
 def test_a_service_with_a_user_cannot_signal_other_services(web, intruder):
@@ -147,7 +177,7 @@ def forge(shell, name, record, **fields):
 def test_records_forged_by_the_account_of_the_daemon_do_not_mislead_root(web, intruder):
     """The real leftovers end all the same, even one that only its control group identifies."""
     shell = intruder.shell
-    record = shell.must("cat", "/run/failoverd/left.process.unmarked")
+    record = shell.must("cat", RECORD)
     real, group = (re.search(f"(?m)^{key} (.*)", record)[1] for key in ("pid", "group"))
     shell.must("systemd-run", "--collect", "--unit=bystander", "sleep", "infinity")
     pid = int(web.systemctl("beta", "show", "-P", "MainPID", "bystander"))
