@@ -131,12 +131,21 @@ bool __wrap_member_next_page(struct member *m, struct instant now, struct heartb
 	return __real_member_next_page(m, now, page);
 }
 
+static bool is_own(const struct heartbeat *page)
+{
+	const struct setup *setup = thief.member == NULL ? NULL : thief.member->setup;
+	return setup != NULL && page->sender == setup->members[setup->self].id;
+}
+
 enum code __wrap_wire_encode(const struct heartbeat *heartbeat, uint8_t *body, size_t *length,
                              struct error *error)
 {
 	static struct heartbeat page;
 	const char *name = getenv("THIEF_LIE");
 	size_t lie = 0;
+	/* The pages of others are encoded as well, to tell renewals: renewal.c. */
+	if (!is_own(heartbeat))
+		return __real_wire_encode(heartbeat, body, length, error);
 	while (name == NULL || strcmp(lies[lie].name, name) != 0) {
 		lie++;
 		assert(lie < sizeof lies / sizeof *lies);
