@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """Floods that last, of datagrams that pass every cheap check, in the names of members.
 
-FAILOVERD_FLOOD_SECONDS is how long each goes on: 10 seconds, if it is not set.
+FAILOVERD_FLOOD_SECONDS is how long each goes on: 10 seconds, if it is not set. Each test
+prints the rate that it reached. From 60 seconds on it is a measurement, for a machine that does
+nothing else, and fails unless that is the whole rate.
 """
 
 import json
 import os
+from pathlib import Path
 
 import pytest
 
@@ -17,6 +20,9 @@ PORT = 7360
 ATTACKER_INDEX = 66
 RATE, SIGNED_RATE = 100_000, 10_000
 SECONDS = int(os.environ.get("FAILOVERD_FLOOD_SECONDS", "10"))
+IS_MEASUREMENT = SECONDS >= 60
+#: So much more is offered: a sender that was kept waiting does not make all of it up.
+SURPLUS = 1.05
 #: Headers of Ethernet, IPv4 and UDP in a recorded frame.
 HEADERS = 14 + 20 + 8
 
@@ -28,6 +34,30 @@ def attacked(make, request):
     attacker = cluster.lab.host("attacker")
     cluster.switch.connect(attacker, ATTACKER_INDEX)
     return cluster, attacker
+
+
+def udp(pid):
+    """What the kernel has counted on the host of this process."""
+    names, numbers = (line.split()[1:] for line in Path(f"/proc/{pid}/net/snmp").read_text()
+                      .splitlines() if line.startswith("Udp:"))
+    return dict(zip(names, map(int, numbers)))
+
+
+def arrived(pid):
+    """Datagrams that were read there, or dropped from the full queue of a socket."""
+    counted = udp(pid)
+    return counted["InDatagrams"] + counted["RcvbufErrors"]
+
+
+@pytest.fixture
+def reached(request, capsys):
+    """`reached(WANTED, ASIDE, what=RATE...)` prints rates; a measurement needs each in full."""
+    def judge(wanted, aside, **rates):
+        told = ", ".join(f"{rate:.0f} a second {what}" for what, rate in rates.items())
+        with capsys.disabled():
+            print(f"\n{request.node.name}, {SECONDS} s: {told}; {aside}")
+        assert not IS_MEASUREMENT or min(rates.values()) >= wanted, told
+    return judge
 
 
 def page_of(cluster, name):
@@ -54,23 +84,34 @@ def page_of(cluster, name):
 
 
 @pytest.mark.alone
-@pytest.mark.parametrize("sources", [("beta",), ("alpha", "beta", "w1")], ids=["one", "all"])
+@pytest.mark.parametrize("sources, target", [
+    pytest.param(("beta",), "alpha", id="one"),
+    pytest.param(("beta", "w1"), "alpha", id="all"),
+    pytest.param(("alpha", "beta"), "w1", id="all-at-the-witness")])
 @pytest.mark.parametrize("attacked", ["lan", "fast"], indirect=True)
-def test_a_flood_in_the_names_of_members_ends_no_lease(attacked, calm, sources):
-    """Fault 60: with the right start, cluster and address, and wrong tags, at owner and witness."""
+def test_a_flood_in_the_names_of_members_ends_no_lease(attacked, calm, reached, sources, target):
+    """Fault 60: with the right start, cluster and address, and wrong tags, all at one member. Its
+    own address is left out: the kernel drops what comes in with that."""
     cluster, attacker = attacked
     address = {name: cluster.switch.ports[name][0].ipv4 for name in cluster.members}
-    since = boottime()
+    page, worker = page_of(cluster, "beta"), cluster.members[target].daemon.worker
+    since, before = boottime(), arrived(worker)
     with calm(cluster, seconds=1):
         program = attacker.start("flood", [
-            tool("flood"), RATE, SECONDS, page_of(cluster, "beta"),
-            ",".join(address[name] for name in sources),
-            *(f"{address[name]}:{PORT}" for name in ("alpha", "w1"))])
+            tool("flood"), int(RATE * SURPLUS), SECONDS, page,
+            ",".join(address[name] for name in sources), f"{address[target]}:{PORT}"])
         program.is_expected_to_end = True
         program.wait_end(SECONDS * 10)
-    assert json.loads(program.text())["sent"] > 0.5 * RATE * SECONDS
-    assert cluster.status("alpha").refused("bad-tag") > 0
+        end, after = boottime(), arrived(worker)
+    usual = (arrived(worker) - after) / (boottime() - end)    # of clients and members
+    count = after - before - usual * (end - since)
+    flood, refused = json.loads(program.text()), cluster.status(target).refused("bad-tag")
+    reached(RATE, f"{target} has checked and refused {refused}", sent=flood["per_second"],
+            arrived=count / flood["seconds"])
+    assert flood["sent"] > 0.5 * RATE * SECONDS
+    assert refused > 0
     assert cluster.said_anywhere("lease expired", since) == []
+    cluster.wait_log(target, "datagrams from beta refused: bad-tag (", timeout=30)
 
 
 def flood_the_owner_alone(cluster, processors):
@@ -82,14 +123,15 @@ def flood_the_owner_alone(cluster, processors):
         os.sched_setaffinity(cluster.members[name].daemon.worker, processors[-1:])
         address = cluster.switch.ports[name][0].ipv4
         cluster.inside("gamma", ["ip", "route", "add", "blackhole", address])
-    cluster.give_key_to_thief("gamma", "seeks", SIGNED_RATE, THIEF_YIELDS="yes")
+    cluster.give_key_to_thief("gamma", "seeks", int(SIGNED_RATE * SURPLUS), THIEF_YIELDS="yes")
     os.sched_setaffinity(cluster.members["gamma"].daemon.wait_both()[1], processors[-1:])
 
 
 @pytest.mark.alone
 @pytest.mark.parametrize("timing", ["lan", "fast"])
-def test_a_member_that_floods_ends_no_lease_of_others(make, calm, timing):
-    """Fault 60: with its own key, and each page asks for another vote."""
+def test_a_member_that_floods_ends_no_lease_of_others(make, calm, reached, timing):
+    """Fault 60: with its own key, and each page asks for another vote: none is a renewal, so
+    each that is let in costs a node a signature."""
     cluster = make(nodes=3, timing=timing,
                    roles=[Role("web", VIP, nodes=["alpha", "beta"])]).boot()
     since = boottime()
@@ -97,12 +139,21 @@ def test_a_member_that_floods_ends_no_lease_of_others(make, calm, timing):
         processors = sorted(os.sched_getaffinity(0))
         if timing == "fast" and len(processors) < len(cluster.members):
             flood_the_owner_alone(cluster, processors)
+            victims = 1
         else:
-            cluster.give_key_to_thief("gamma", "seeks", SIGNED_RATE)
+            cluster.give_key_to_thief("gamma", "seeks", int(SIGNED_RATE * SURPLUS))
+            victims = len(cluster.members) - 1
         cluster.wait_log("alpha", "gamma changes what it reports all the time")
-    assert cluster.status("alpha").refused("too-many") > 0.2 * SIGNED_RATE * SECONDS
+        thief = cluster.members["gamma"].daemon.wait_both()[1]
+        begin, before = boottime(), udp(thief)["OutDatagrams"]
+    sent = (udp(thief)["OutDatagrams"] - before) / victims / (boottime() - begin)
+    refused = cluster.status("alpha").refused("too-many")
+    reached(SIGNED_RATE, f"to each of {victims}; alpha has refused {refused} as too many",
+            sent=sent)
+    assert refused > 0.2 * SIGNED_RATE * SECONDS
     for name in ("alpha", "beta", "w1"):
         assert [line for line in cluster.said_anywhere("lease expired", since)
                 if line.startswith(name)] == []
         # What it may cause at once, and then one line a second.
         assert len(cluster.members[name].daemon.said("gamma", since)) < 300 + 2 * SECONDS
+    cluster.wait_log("alpha", "datagrams from gamma refused: too-many (", timeout=30)

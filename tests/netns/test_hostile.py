@@ -55,12 +55,25 @@ def frames(path):
 
 
 def flood(cluster, attacker, template, source):
-    """RATE datagrams a second at the owner and at the witness together."""
+    """RATE datagrams a second at the owner and at the witness together; test_flood.py has the
+    whole rate at one."""
     targets = [f"{cluster.switch.ports[name][0].ipv4}:{PORT}" for name in ("alpha", "w1")]
     program = attacker.start("flood", [tool("flood"), RATE, SECONDS, template, source, *targets])
     program.is_expected_to_end = True
     program.wait_end(SECONDS * 10)
     return json.loads(program.text())
+
+
+def wait_told(cluster, name, whose, reason):
+    """The line of the log that sums up what was refused; it comes every ten seconds."""
+    cluster.wait_log(name, f"datagrams from {whose} refused: {reason} (", timeout=30)
+
+
+def play(attacker, tape):
+    """Several times: a few stale datagrams are what networks make, and worth no line."""
+    for _ in range(6):
+        code, _ = attacker.run([tool("tape"), "play", "eth0", tape, "2000"])
+        assert code == 0
 
 
 def test_a_flood_of_random_bytes_moves_nothing(attacked, calm):
@@ -69,6 +82,13 @@ def test_a_flood_of_random_bytes_moves_nothing(attacked, calm):
     with calm(cluster, seconds=1):
         sent = flood(cluster, attacker, "random", "own")
     assert sent["sent"] > 0.5 * RATE * SECONDS
+    # The filter of the socket drops it without a word. Junk that begins like ours is told of.
+    assert cluster.status("alpha").refused("junk") < 10
+    ready = cluster.lab.directory / "ready"
+    ready.write_bytes(struct.pack(">H", 8) + b"FOVDjunk")
+    attacker.run([tool("flood"), "100", "1", f"ready:{ready}", "own",
+                  f"{cluster.switch.ports['alpha'][0].ipv4}:{PORT}"])
+    wait_told(cluster, "alpha", "strangers", "junk")
 
 
 def test_a_flood_with_a_right_start_and_a_wrong_tag_moves_nothing(attacked, calm):
@@ -80,6 +100,7 @@ def test_a_flood_with_a_right_start_and_a_wrong_tag_moves_nothing(attacked, calm
         sent = flood(cluster, attacker, str(template), cluster.switch.ports["beta"][0].ipv4)
     assert sent["sent"] > 0.5 * RATE * SECONDS
     assert cluster.status("alpha").refused("bad-tag") > 0
+    wait_told(cluster, "alpha", "beta", "bad-tag")
 
 
 def forged(page, cluster, receiver, count):
@@ -116,6 +137,7 @@ def test_a_flood_by_who_has_the_configuration_ends_no_lease(make, calm):
     assert json.loads(program.text())["sent"] > 0.5 * SIGNED_RATE * SECONDS
     status = cluster.status("alpha")
     assert status.refused("bad-tag") > 1000 * status.refused("bad-signature"), "none was checked"
+    wait_told(cluster, "alpha", "beta", "bad-tag")
 
 
 def test_heartbeats_played_again_at_once_move_nothing(attacked, calm):
@@ -123,10 +145,11 @@ def test_heartbeats_played_again_at_once_move_nothing(attacked, calm):
     cluster, attacker = attacked
     tape = record(cluster, "alpha", 2)
     with calm(cluster, seconds=1):
-        code, _ = attacker.run([tool("tape"), "play", "eth0", tape, "2000"])
-        assert code == 0
+        play(attacker, tape)
     assert cluster.status("alpha").refused("replay") > 0
     assert cluster.status("beta").refused("replay") > 0
+    wait_told(cluster, "alpha", "beta", "replay")
+    wait_told(cluster, "beta", "alpha", "replay")
 
 
 def test_heartbeats_of_a_dead_owner_do_not_bring_it_back(attacked, calm):
@@ -139,10 +162,11 @@ def test_heartbeats_of_a_dead_owner_do_not_bring_it_back(attacked, calm):
     cluster.wait_for(lambda: "alpha" not in cluster.status("beta").heard(), "alpha is missed")
 
     with calm(cluster, seconds=1):
-        for _ in range(3):
+        for _ in range(6):
             attacker.run([tool("tape"), "play", "eth0", tape, "2000"])
             assert "alpha" not in cluster.status("beta").heard()
     assert cluster.status("beta").refused("replay") > 0
+    wait_told(cluster, "beta", "alpha", "replay")
 
 
 def test_heartbeats_of_an_earlier_life_change_nothing(attacked, calm):
@@ -154,8 +178,8 @@ def test_heartbeats_of_an_earlier_life_change_nothing(attacked, calm):
     cluster.wait_all_agree()
     before = {name: cluster.status(name).refused("replay") for name in ("alpha", "w1")}
     with calm(cluster, seconds=1):
-        code, _ = attacker.run([tool("tape"), "play", "eth0", tape, "2000"])
-        assert code == 0
+        play(attacker, tape)
     for name, count in before.items():
         assert cluster.status(name).refused("replay") > count
+        wait_told(cluster, name, "beta", "replay")
     cluster.wait_all_agree()
