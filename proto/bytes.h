@@ -25,6 +25,7 @@ static inline char byte_of_text(uint64_t byte)
 
 /* The low `width` bytes (1 to 8) of value, most significant first. */
 void writer_put(struct writer *writer, uint64_t value, size_t width);
+void writer_append(struct writer *writer, const uint8_t *bytes, size_t length);
 /* Replaces what stands at `offset`, if that was written. */
 void writer_patch(struct writer *writer, size_t offset, uint64_t value, size_t width);
 

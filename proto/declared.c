@@ -15,9 +15,10 @@ static bool has_lease(const struct claim *claim, struct instant now)
 	       instant_before(now, claim->lease_end);
 }
 
+/* Of their promises, which grow with this sum. */
 static bool is_longer(struct timing a, struct timing b)
 {
-	return timing_promise(a).ns > timing_promise(b).ns;
+	return a.lease.ns + a.release.ns > b.lease.ns + b.release.ns;
 }
 
 struct timing declared_timing(const struct member *m, struct instant now)

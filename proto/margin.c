@@ -24,6 +24,9 @@ static void count(struct margin *margin, struct span age)
 {
 	unsigned class = 0;
 
+	while (class + CLASSES_PER_DOUBLING < MARGIN_CLASSES &&
+	       margin_limit(class + CLASSES_PER_DOUBLING).ns < age.ns)
+		class += CLASSES_PER_DOUBLING;
 	while (class < MARGIN_CLASSES - 1 && margin_limit(class).ns < age.ns)
 		class ++;
 	margin->classes[class]++;

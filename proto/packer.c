@@ -28,7 +28,7 @@ struct packer packer_read(const uint8_t *bytes, size_t size)
 	    .bytes = (uint8_t *)(uintptr_t)bytes, .size = size, .is_reading = true};
 }
 
-void pack_bytes(struct packer *packer, void *bytes, size_t length)
+static inline void copy(struct packer *packer, void *bytes, size_t length)
 {
 	if (packer->has_failed || length > packer->size - packer->at) {
 		packer->has_failed = true;
@@ -43,12 +43,21 @@ void pack_bytes(struct packer *packer, void *bytes, size_t length)
 	packer->at += length;
 }
 
+/* Most calls are for one byte, which needs no call of memcpy. */
+void pack_bytes(struct packer *packer, void *bytes, size_t length)
+{
+	if (length == 1)
+		copy(packer, bytes, 1);
+	else
+		copy(packer, bytes, length);
+}
+
 static void write_number(struct packer *packer, uint64_t value)
 {
 	do {
 		uint8_t byte = (uint8_t)((value & (MORE - 1)) | (value >= MORE ? MORE : 0));
 
-		pack_bytes(packer, &byte, 1);
+		copy(packer, &byte, 1);
 		value >>= 7;
 	} while (value > 0);
 }
@@ -61,7 +70,7 @@ static uint64_t read_number(struct packer *packer)
 	for (unsigned shift = 0; (byte & MORE) != 0; shift += 7) {
 		if (shift >= NUMBER_BITS)
 			packer->has_failed = true;
-		pack_bytes(packer, &byte, 1);
+		copy(packer, &byte, 1);
 		value |= shift < NUMBER_BITS ? (uint64_t)(byte & (MORE - 1)) << shift : 0;
 	}
 	return packer->has_failed ? 0 : value;

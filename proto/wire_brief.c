@@ -163,8 +163,7 @@ void wire_put_brief_role(struct writer *writer, const struct heartbeat *page,
 	struct packer packer = packer_write(bytes, sizeof bytes);
 	struct role_report said = *report;
 	pack_report(&packer, page, &said);
-	for (size_t i = 0; i < packer.at; i++)
-		writer_put(writer, bytes[i], 1);
+	writer_append(writer, bytes, packer.at);
 }
 
 void wire_put_brief(struct writer *writer, const struct heartbeat *heartbeat)
@@ -183,8 +182,7 @@ enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, str
 	struct packer packer = packer_read(reader->bytes, reader->left);
 	while (packer.at < packer.size && !packer.has_failed) {
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
-			return error_set(error, CODE_INVALID, "more than %d roles",
-			                 PAGE_ROLES_MAX);
+			return error_set(error, CODE_INVALID, "more than %d roles", PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
 		pack_report(&packer, heartbeat, report);
 		packer.has_failed |= report->number == 0;
