@@ -82,6 +82,17 @@ static bool is_free_soon(struct step *step, struct instant free_at)
 	                    instant_minus(free_at, span_divided(step->m->timing.heartbeat, 2)));
 }
 
+/* A member with a longer lease counts as reachable for that long. If this node has gone deaf
+ * meanwhile, it would be given votes of which it never hears, again and again, and nobody else
+ * could have them. So after a claim it asks only those that it has heard since, or lately. */
+static bool may_be_unheard(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct instant heard_at = m->peers[p].heard_at;
+	return !m->setup->members[p].is_passive &&
+	       instant_before(heard_at, m->roles[r].claim.since) &&
+	       instant_before(heard_at, instant_minus(now, m->timing.lease));
+}
+
 /* To ask a majority that is promised would only disturb. */
 static enum obstacle votes_of_others(struct step *step, uint8_t r)
 {
@@ -93,7 +104,7 @@ static enum obstacle votes_of_others(struct step *step, uint8_t r)
 		if (p == m->setup->self || !peer_counts(m, p, step->now))
 			continue;
 		reachable++;
-		if (peer->abstaining || peer->relearning)
+		if (peer->abstaining || peer->relearning || may_be_unheard(m, r, p, step->now))
 			continue;
 		if (!peer->roles[r].known || is_free_soon(step, peer->roles[r].vote_free_at))
 			votes++;

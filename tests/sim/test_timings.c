@@ -121,12 +121,10 @@ static int64_t bound(const struct world *world, uint8_t owner)
 	       world->plan.start_max + 5 * MS;
 }
 
-static struct world *cluster(uint64_t seed, uint8_t *owner)
+static struct world *cluster_of(const struct plan *plan, uint64_t seed, uint8_t *owner)
 {
-	struct plan plan;
 	struct world *world = world_open();
-	draw(seed, &plan);
-	world_reset(world, &plan);
+	world_reset(world, plan);
 	/* All abstain at first, each for its own promise. */
 	int64_t first = 2 * world_longest_promise(world).ns;
 	await_owner(world, seed, NO_MEMBER, 3 * first);
@@ -134,6 +132,13 @@ static struct world *cluster(uint64_t seed, uint8_t *owner)
 	*owner = other_owner(world, NO_MEMBER);
 	ck_assert_msg(*owner != NO_MEMBER, "seed %" PRIu64 ": the owner is gone again", seed);
 	return world;
+}
+
+static struct world *cluster(uint64_t seed, uint8_t *owner)
+{
+	struct plan plan;
+	draw(seed, &plan);
+	return cluster_of(&plan, seed, owner);
 }
 
 /* Fault 55: the settings of the members differ. */
@@ -170,11 +175,32 @@ START_TEST(a_lost_owner_is_followed_within_the_promise_that_it_was_given)
 }
 END_TEST
 
+/* To it the others seem reachable for their own, longer lease, and it ranks first. */
+START_TEST(a_fast_owner_that_hears_nothing_does_not_keep_the_votes_of_slow_members)
+{
+	for (uint64_t seed = 1; seed <= CLUSTERS / 3; seed++) {
+		uint8_t owner;
+		struct plan plan;
+		draw(seed, &plan);
+		for (uint8_t h = 0; h < plan.member_count; h++)
+			plan.members[h].timing = presets[h == 0 ? 0 : 1];
+		plan.roles[0].node_count = 2;
+		plan.boot_wait = span_ms(5000);
+		struct world *world = cluster_of(&plan, seed, &owner);
+		ck_assert_uint_eq(owner, 0);
+		lose(world, owner, LOSS_DEAF);
+		await_owner(world, seed, owner, bound(world, owner));
+		world_close(world);
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    an_owner_stays_whatever_the_timings_of_the_others,
 	    a_lost_owner_is_followed_within_the_promise_that_it_was_given,
+	    a_fast_owner_that_hears_nothing_does_not_keep_the_votes_of_slow_members,
 	};
 	return suite_run(&(struct suite){.name = "timings", .seconds = 300}, tests);
 }
