@@ -85,12 +85,7 @@ static enum code adopt(const struct options *options, const struct config *confi
 		                 "of the file on its own",
 		                 options->state_dir);
 	print_set("previous voters", &durable.voters, setup);
-	durable.voters = setup_voters(setup);
-	/* All members are stopped, and have released what they ran: no promise protects anything.
-	 */
-	durable.longest_promise = timing_promise(setup->timing);
-	durable.relearning = false;
-	durable.witness_version = 0; /* it may be another witness */
+	durable_set_voters(&durable, setup);
 	code = write_state(options, &owner, &durable, error);
 	if (code == CODE_OK)
 		print_set("new voters", &durable.voters, setup);
