@@ -137,6 +137,24 @@ VOTES = [
         "a member that distrusts its disk does so also after a restart of its process",
         killers=("proto/snapshot",)),
     Mutant(
+        "new-voters-forget-epochs", "proto/snapshot.c",
+        "durable->witness_version = 0;",
+        "durable->witness_version = durable->reserved_epoch = 0;",
+        "a change of the voters keeps the epochs that were used",
+        killers=("sim:set-voters",)),
+    Mutant(
+        "new-voters-forget-commands", "proto/snapshot.c",
+        "durable->witness_version = 0;",
+        "durable->witness_version = durable->role_count = 0;",
+        "a change of the voters keeps the commands that were acknowledged",
+        killers=("sim:set-voters",)),
+    Mutant(
+        "deaf-goes-on-asking", "proto/candidacy.c",
+        "|| may_be_unheard(m, r, p, step->now))",
+        "|| (may_be_unheard(m, r, p, step->now) && 0))",
+        "a node that hears nothing does not keep the votes of members with a longer lease",
+        killers=("sim/timings",)),
+    Mutant(
         "not-waited-for", "proto/candidacy.c",
         "\t\t    peer_role->report.claim_epoch < m->roles[r].voter.seen)\n",
         "\t\t    peer_role->report.claim_epoch <= m->roles[r].voter.seen)\n",

@@ -10,6 +10,9 @@
 uint8_t chaos_host(struct run *run);
 uint8_t chaos_owner(struct run *run);
 
+/* One of the presets of this world: draw.c. */
+struct timing chaos_preset(struct run *run);
+
 void chaos_power(struct run *run, uint8_t host);
 void chaos_kill(struct run *run, uint8_t host);
 void chaos_freeze(struct run *run, uint8_t host);
@@ -48,6 +51,10 @@ void chaos_draw_fencing(struct run *run, struct plan *plan);
 /* Everything works again; how long those who failed still wait at most. */
 void chaos_heal_agents(struct world *world);
 int64_t chaos_fence_wait(const struct world *world);
+
+/* A change of the voters, between all being told to stop and all starting: chaos_voters.c. */
+void chaos_voters_begin(struct run *run);
+void chaos_voters_end(struct run *run);
 
 /* Plots: plots.c. Each step returns the time until the next. */
 void plot_begin(struct run *run);

@@ -169,16 +169,21 @@ void chaos_disk_put_back(struct run *run)
 		(void)disk_put_back(world, h);
 }
 
+static struct timing other_timing(struct run *run)
+{
+	if (run->fastest != run->slowest)
+		return chaos_preset(run);
+	const int64_t lease = run->lease * rng_between(&run->rng, 1, 4) / 2;
+	const int64_t heartbeat = run->lease / rng_between(&run->rng, 8, 20);
+	return (struct timing){{heartbeat}, {lease}, {rng_between(&run->rng, lease / 10, lease)}};
+}
+
 void chaos_timing(struct run *run)
 {
 	struct world *world = run->world;
 	uint8_t h = rng_chance(&run->rng, 600) ? chaos_owner(run) : chaos_host(run);
-	int64_t lease = run->lease * rng_between(&run->rng, 1, 4) / 2;
-	struct timing timing = {
-	    .heartbeat = {run->lease / rng_between(&run->rng, 8, 20)},
-	    .lease = {lease},
-	    .release = {rng_between(&run->rng, lease / 10, lease)},
-	};
+	const struct timing timing = other_timing(run);
+	const int64_t lease = timing.lease.ns;
 	story_tell(world, h, "(reload: lease %" PRId64 " ms, release %" PRId64 " ms)",
 	           timing.lease.ns / 1000000, timing.release.ns / 1000000);
 	if (lease > world->check.grace)
@@ -193,14 +198,14 @@ void chaos_drift(struct run *run)
 	host_drift(world, chaos_host(run), rng_between(&run->rng, -PPM_BOUND, PPM_BOUND));
 }
 
-/* As far as the default limit of chrony; a third of the time the clock goes as its oscillator. */
+/* A third of the time the clock goes as its oscillator. */
 void chaos_slew(struct run *run)
 {
-	enum { SLEW_MAX = 83000 };
 	struct world *world = run->world;
 	uint8_t h = chaos_host(run);
 	bool ends = rng_chance(&run->rng, 333);
-	int64_t ppm = ends ? 0 : rng_between(&run->rng, -SLEW_MAX, SLEW_MAX);
+	int64_t ppm =
+	    ends ? 0 : rng_between(&run->rng, -world->plan.slew_max, world->plan.slew_max);
 	story_tell(world, h, "(its clock is slewed by %" PRId64 " ppm)", ppm);
 	host_slew(world, h, ppm);
 }

@@ -6,7 +6,8 @@
 #include "tests/sim/constraints.h"
 
 /* From so many roles on a heartbeat of older members has several pages. */
-enum { MS = 1000000, PPM_BOUND = DRIFT_PER_MILLE * 1000, MANY_ROLES = 12 };
+enum { MS = 1000000, PPM_BOUND = DRIFT_PER_MILLE * 1000, MANY_ROLES = 12, PRESETS = 4 };
+enum { SLEW_MAX = 83000 }; /* the default limit of chrony */
 
 static const struct profile *draw_profile(struct rng *rng)
 {
@@ -30,8 +31,7 @@ static uint8_t draw_count(struct rng *rng)
 	return counts[rng_below(rng, sizeof counts)];
 }
 
-/* Members may have different leases, but even the shortest must hold four of the longest
- * heartbeats, or a quiet member would already look unreachable. */
+/* Even the shortest lease that a reload may bring holds four of these heartbeats. */
 static struct timing draw_timing(struct rng *rng, int64_t lease, int64_t shortest)
 {
 	int64_t heartbeat = shortest / rng_between(rng, 4, 10);
@@ -76,6 +76,30 @@ static void draw_members(struct run *run, struct plan *plan)
 		    .ppm = drifts ? draw_ppm(rng, ppm) : 0,
 		};
 	run->lease = lease;
+}
+
+struct timing chaos_preset(struct run *run)
+{
+	static const struct timing presets[PRESETS] = {
+	    {{5 * MS}, {36 * MS}, {8 * MS}},
+	    {{20 * MS}, {200 * MS}, {50 * MS}},
+	    {{200 * MS}, {2000 * MS}, {500 * MS}},
+	    {{1000 * MS}, {INT64_C(10000) * MS}, {2000 * MS}},
+	};
+	return presets[rng_between(&run->rng, run->fastest, run->slowest)];
+}
+
+/* Each member has one of ultra, fast, lan and wan. A world lasts some of its longest promises and
+ * costs a step for each of its shortest heartbeats, so those far apart are rare. */
+static void draw_presets(struct run *run, struct plan *plan)
+{
+	const uint8_t apart = !rng_chance(&run->rng, 150) ? 1 : !rng_chance(&run->rng, 200) ? 2 : 3;
+	const uint8_t fastest = (uint8_t)rng_below(&run->rng, PRESETS - (unsigned)apart);
+	run->fastest = run->slowest = fastest;
+	run->lease = chaos_preset(run).lease.ns;
+	run->slowest = (uint8_t)(fastest + apart);
+	for (uint8_t i = 0; i < plan->member_count; i++)
+		plan->members[i].timing = chaos_preset(run);
 }
 
 /* In the place of the last member, mostly of two nodes. */
@@ -246,6 +270,8 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	    .edgy = rng_chance(rng, 500),
 	};
 	draw_members(run, plan);
+	if (run->profile->has_mixed_timing && rng_chance(rng, 500))
+		draw_presets(run, plan);
 	if (run->profile->has_passive)
 		draw_passive(run, plan);
 	draw_layers(run, plan);
@@ -262,6 +288,7 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	plan->write_max = rng_between(rng, MS / 10, rng_chance(rng, 200) ? run->lease : 5 * MS);
 	if (run->profile->is_slow_to_write)
 		plan->write_max = rng_between(rng, run->lease, 3 * run->lease);
+	plan->slew_max = run->profile->faults[FAULT_SLEW] > 0 ? SLEW_MAX : 0;
 	plan->tells_early = run->profile->tells_early;
 	plan->work_holds = run->profile->work_holds;
 	plan->timer_late_max = rng_between(rng, 0, MS);
@@ -269,4 +296,6 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	/* Where it takes no further number of the seed. */
 	plan->older = plan->role_count >= MANY_ROLES && plan->seed % 2 == 0;
 	run->gap = run->lease / 10 * rng_between(rng, 2, 20);
+	/* Or the slow ones would abstain from the first fault to the last. */
+	run->gap <<= run->slowest - run->fastest;
 }

@@ -9,6 +9,7 @@
 #include "proto/retry.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/constraints.h"
+#include "tests/sim/takeover.h"
 
 /*
  * The liveness bound. A promise that stands, or an abstention that begins, at the moment of healing
@@ -23,7 +24,7 @@
  */
 enum { ROUNDS = 2, SEEK_HEARTBEATS = 40, WRITES = 6, QUIET_PROMISES = 3 };
 
-static int64_t longest_heartbeat(const struct world *world)
+int64_t heal_longest_heartbeat(const struct world *world)
 {
 	int64_t longest = 0;
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
@@ -40,7 +41,7 @@ static int64_t settle_bound(const struct world *world)
 	promise += promise / 50;
 	int64_t round = promise + world->plan.stop_max + world->plan.script_max +
 	                world->plan.start_max + WRITES * world->plan.write_max +
-	                SEEK_HEARTBEATS * longest_heartbeat(world);
+	                SEEK_HEARTBEATS * heal_longest_heartbeat(world);
 	return ROUNDS * round + 4 * world->check.grace;
 }
 
@@ -209,6 +210,22 @@ static bool agreed_wanted(const struct run *run, uint8_t role, enum wanted *want
 	return world->check.known[role] == KNOWN_NOT || *wanted == WANTED_STOPPED;
 }
 
+/* How long a running host still waits out failures of the role. */
+static int64_t back_off_on(const struct world *world, uint8_t h, uint8_t role)
+{
+	const struct host *host = &world->hosts[h];
+	const struct role *its = &host->member->roles[role];
+	struct instant at = instant_later(its->retry_at, its->lease_retry_at);
+	if (its->failures >= RETRY_SHARED_FAILURES) /* it may wait for the last owner */
+		at = instant_later(at, instant_plus(its->failed_at, span_ms(RETRY_LIMIT_S * 1000)));
+	return instant_since(at, clock_show(&host->clock, world->now)).ns;
+}
+
+bool heal_is_ready(const struct run *run, uint8_t h, uint8_t role)
+{
+	return can_own(run, h, role) && back_off_on(run->world, h, role) <= 0;
+}
+
 /* How long the role still waits out failures everywhere; INT64_MAX: nobody could own it. Where
  * roles keep each other from nodes, the last node may be the only one. */
 static int64_t back_off(const struct run *run, uint8_t role)
@@ -219,13 +236,7 @@ static int64_t back_off(const struct run *run, uint8_t role)
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
 		if (!can_own(run, h, role))
 			continue;
-		const struct host *host = &world->hosts[h];
-		const struct role *its = &host->member->roles[role];
-		struct instant at = instant_later(its->retry_at, its->lease_retry_at);
-		if (its->failures >= RETRY_SHARED_FAILURES) /* it may wait for the last owner */
-			at = instant_later(
-			    at, instant_plus(its->failed_at, span_ms(RETRY_LIMIT_S * 1000)));
-		int64_t left = instant_since(at, clock_show(&host->clock, world->now)).ns;
+		int64_t left = back_off_on(world, h, role);
 		if (found == INT64_MAX || (left > found) == counts_last)
 			found = left < 0 ? 0 : left;
 	}
@@ -406,14 +417,10 @@ static bool come_to_rest(struct run *run, unsigned starts)
 	return stay(run, false) && constraints_check_moves(world, starts);
 }
 
-bool run_heal(struct run *run)
+static bool heal_core(struct run *run)
 {
 	struct world *world = run->world;
-	run->is_over = true;
 	run->healed_at = world->now;
-	if (!choose_core(run))
-		return true; /* too many lost their memory: then nothing is promised */
-	story_tell(world, NO_MEMBER, "(a majority heals)");
 	heal_links(run);
 	chaos_heal_agents(world);
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
@@ -423,4 +430,41 @@ bool run_heal(struct run *run)
 			heal_host(run, h);
 	const unsigned starts = constraints_starts(world);
 	return settle(run) && let_pauses_show(run) && stay(run, true) && come_to_rest(run, starts);
+}
+
+static bool is_majority_without(const struct run *run, uint8_t lost)
+{
+	const struct world *world = run->world;
+	unsigned voters = 0, left = 0;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		voters += world->plan.members[h].votes;
+		left += h != lost && run->in_core[h] && counts_for_core(world, h);
+	}
+	return left > voters / 2;
+}
+
+/* Most cores can spare nobody, so the others return first. */
+static bool lose_an_owner(struct run *run)
+{
+	struct world *world = run->world;
+	uint8_t owner = chaos_owner(run);
+	if (!is_majority_without(run, owner)) {
+		story_tell(world, NO_MEMBER, "(all heal)");
+		for (uint8_t h = 0; h < world->plan.member_count; h++)
+			run->in_core[h] = true;
+		if (!heal_core(run))
+			return false;
+		owner = chaos_owner(run);
+	}
+	return !is_majority_without(run, owner) || takeover_is_in_time(run, owner);
+}
+
+bool run_heal(struct run *run)
+{
+	run->is_over = true;
+	run->healed_at = run->world->now;
+	if (!choose_core(run))
+		return true; /* too many lost their memory: then nothing is promised */
+	story_tell(run->world, NO_MEMBER, "(a majority heals)");
+	return heal_core(run) && lose_an_owner(run);
 }

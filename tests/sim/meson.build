@@ -5,12 +5,14 @@ simulation_lib = static_library('simulation',
   'chaos_layers.c',
   'chaos_fence.c',
   'chaos_orders.c',
+  'chaos_voters.c',
   'constraints.c',
   'draw.c',
   'heal.c',
   'plots.c',
   'profiles.c',
   'run.c',
+  'takeover.c',
   dependencies: world)
 simulation = declare_dependency(link_with: simulation_lib, dependencies: world)
 

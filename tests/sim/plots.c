@@ -196,10 +196,12 @@ static void reload(struct run *run, bool longer)
 	struct timing timing = world->hosts[run->plot.owner].setup.timing;
 	timing.lease.ns = longer ? 2 * run->lease : run->lease / 2;
 	timing.release.ns = longer ? run->lease : run->lease / 10;
+	if (run->fastest != run->slowest)
+		timing = chaos_preset(run);
 	if (timing.lease.ns > world->check.grace)
 		world->check.grace = timing.lease.ns;
-	story_tell(world, run->plot.owner, "(reload with %s timing)",
-	           longer ? "longer" : "shorter");
+	story_tell(world, run->plot.owner, "(reload: lease %d ms)",
+	           (int)(timing.lease.ns / 1000000));
 	host_set_timing(world, run->plot.owner, timing);
 }
 

@@ -52,6 +52,7 @@ enum fault_kind {
 	FAULT_HALT,    /* a machine is paused as a whole, often that of an owner */
 	FAULT_AGENT,   /* the fence agent of a host fails, or works again */
 	FAULT_VERSION, /* a host gets another version of failoverd */
+	FAULT_VOTERS,  /* all are stopped, and start with other voters */
 	FAULT_STORE,   /* the passive witness loses what it had, or gets an old copy back */
 };
 enum { FAULTS = FAULT_STORE + 1 };
@@ -112,9 +113,12 @@ struct run {
 	struct world *world; /* borrowed */
 	const struct profile *profile;
 	struct rng rng;
-	int64_t lease; /* of the plan's first member: the unit of everything below */
-	int64_t gap;   /* between faults, on average */
-	bool is_over;  /* the time of faults */
+	int64_t lease;       /* of the plan's first member: the unit of everything below */
+	int64_t gap;         /* between faults, on average */
+	bool is_over;        /* the time of faults */
+	bool changes_voters; /* all were told to stop */
+	bool has_timed_takeover;
+	uint8_t fastest, slowest; /* presets that members have; equal: they have none */
 	struct plot plot;
 	bool in_core[MEMBERS_MAX];
 	int64_t healed_at, settled_after, bound;

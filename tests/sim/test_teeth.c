@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "tests/sim/run.h"
+#include "tests/sim/takeover.h"
 #include "tests/suite.h"
 
 /* The rarest fault shows in one of some hundreds. */
@@ -123,6 +124,19 @@ static void expect(struct world *world, const char *words)
 	              world->check.violation);
 	world_close(world);
 }
+
+START_TEST(a_takeover_that_is_later_than_the_manual_says_is_reported)
+{
+	uint8_t owner;
+	struct world *world = owned_world(&owner);
+	struct run run = {.world = world, .in_core = {true, true, true}};
+	/* The witness is away for two heartbeats longer than its promise. */
+	host_freeze(world, 2,
+	            timing_promise(world->hosts[owner].setup.timing).ns + span_ms(200).ns);
+	ck_assert(!takeover_is_in_time(&run, owner));
+	expect(world, "is not taken over");
+}
+END_TEST
 
 START_TEST(a_second_owner_is_reported)
 {
@@ -339,6 +353,7 @@ int main(void)
 	    a_memory_that_is_written_after_what_a_step_asks_for_is_reported,
 	};
 	const TTest *const by_hand[SUITE_TESTS_MAX] = {
+	    a_takeover_that_is_later_than_the_manual_says_is_reported,
 	    a_second_owner_is_reported,
 	    an_epoch_that_is_used_again_is_reported,
 	    a_start_on_a_member_that_is_no_candidate_is_reported,
@@ -353,8 +368,7 @@ int main(void)
 	    a_memory_that_does_not_know_what_is_up_is_reported,
 	    an_address_that_answers_on_two_hosts_is_reported_even_where_services_are_excused,
 	};
-	const int result =
-	    suite_run(&(struct suite){.name = "teeth", .seconds = 300}, planted);
+	const int result = suite_run(&(struct suite){.name = "teeth", .seconds = 300}, planted);
 	const int other = suite_run(&(struct suite){.name = "teeth"}, by_hand);
 	return result == EXIT_SUCCESS ? other : result;
 }

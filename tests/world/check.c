@@ -174,18 +174,32 @@ void check_start(struct world *world, uint8_t h, uint8_t role, uint64_t epoch)
 		                where);
 }
 
+static bool another_seeks(const struct world *world, uint8_t h, uint8_t role)
+{
+	for (uint8_t i = 0; i < world->plan.member_count; i++) {
+		const struct host *host = &world->hosts[i];
+		if (i != h && host_is_up(host) && role < host->setup.role_count &&
+		    host->member->roles[role].claim.state == CLAIM_SEEKING)
+			return true;
+	}
+	return false;
+}
+
 void check_note(struct world *world, uint8_t h, const struct note *note)
 {
 	struct check *check = &world->check;
 	uint8_t role = setup_role_of(&world->setup, note->role);
+	check->lapses += note->kind == NOTE_PROMISE_LAPSED;
 	if (role >= world->plan.role_count)
 		return;
 	if (note->kind == NOTE_RELEASING && note->detail == RELEASE_STOP &&
 	    check->known[role] == KNOWN_STARTED)
 		check_violation(world, "%s is stopped on %s after an acknowledged start",
 		                story_role(world, role), story_host(world, h));
-	if (note->kind == NOTE_SEEKING)
+	if (note->kind == NOTE_SEEKING) {
 		remember(world, h, role);
+		check->contests[role] += another_seeks(world, h, role);
+	}
 	if (note->kind != NOTE_TAKEN)
 		return;
 	if (note->epoch <= check->taken_epoch[role] && !check->forgotten[role])

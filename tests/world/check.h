@@ -60,8 +60,9 @@ struct check {
 	uint64_t taken_epoch[WORLD_ROLES_MAX];
 	uint8_t taken_by[WORLD_ROLES_MAX];
 	int64_t taken_at[WORLD_ROLES_MAX];
-	int64_t up_at[WORLD_ROLES_MAX];  /* the last moment that it was */
-	bool forgotten[WORLD_ROLES_MAX]; /* a voter forgot that somebody must be off first */
+	int64_t up_at[WORLD_ROLES_MAX];     /* the last moment that it was */
+	bool forgotten[WORLD_ROLES_MAX];    /* a voter forgot that somebody must be off first */
+	unsigned contests[WORLD_ROLES_MAX]; /* somebody asked for votes while another did */
 	enum known known[WORLD_ROLES_MAX];
 	bool known_paused[MEMBERS_MAX];
 	bool lost[MEMBERS_MAX];     /* its disk was lost and it has not learned again */
@@ -69,7 +70,8 @@ struct check {
 	uint64_t next_handle;
 	unsigned request_count; /* entries used, the oldest is overwritten */
 	struct check_request requests[CHECK_REQUESTS_MAX];
-	int64_t grace; /* a command nobody waits for any more may take effect this long */
+	int64_t grace;   /* a command nobody waits for any more may take effect this long */
+	unsigned lapses; /* a voter forgot a longer promise than its own */
 	uint64_t starts;
 	uint64_t acknowledged;
 };

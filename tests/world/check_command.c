@@ -58,6 +58,8 @@ void check_request(struct world *world, uint8_t h, const struct happening *item)
 		check_violation(world, "the check has no room for so many open commands");
 	}
 	int64_t limit = item->as.request.limit.ns;
+	/* The limit is measured by the clock of the host. */
+	int64_t slewed = limit * world->plan.slew_max / (1000000 - world->plan.slew_max);
 	*entry = (struct check_request){
 	    .open = true,
 	    .handle = item->as.request.handle,
@@ -67,7 +69,7 @@ void check_request(struct world *world, uint8_t h, const struct happening *item)
 	    .kind = item->as.request.kind,
 	    .limit = item->as.request.limit,
 	    .typed_at = world->now,
-	    .due_at = world->now + limit + limit / 50 + LATE_NS,
+	    .due_at = world->now + limit + limit / 50 + slewed + LATE_NS,
 	    .dead_at = INT64_MAX,
 	};
 	bool of_node = entry->kind == REQUEST_PAUSE || entry->kind == REQUEST_RESUME;

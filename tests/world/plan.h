@@ -98,6 +98,7 @@ struct plan {
 	unsigned store_stale_permille; /* what is read there is not the newest */
 	bool edgy;                     /* durations are often exactly at a bound */
 	unsigned copy_steps; /* after so many a member is replaced by a copy: copy.h; 0: never */
+	int64_t slew_max;    /* time daemons slew clocks by up to so many ppm */
 	bool edits;          /* files are edited, so it counts what each resource is: file.h */
 	int64_t change_max;  /* the next process, which reads another, begins within this */
 };

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The time that a takeover may take, and what that has to know of healing. Private to tests/sim.
+ */
+#pragma once
+
+#include "tests/sim/run.h"
+
+/* Loses `owner`, without which the core is a majority at rest; false: a promise was broken. */
+bool takeover_is_in_time(struct run *run, uint8_t owner);
+
+/* heal.c */
+int64_t heal_longest_heartbeat(const struct world *world);
+/* It is of the core, may own the role, and waits out no failure. */
+bool heal_is_ready(const struct run *run, uint8_t host, uint8_t role);
