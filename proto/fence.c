@@ -128,17 +128,37 @@ static void look_for_owner(const struct step *step, uint8_t r, struct hope *hope
 	}
 }
 
+/* A passive witness counts as reachable for long after its last answer. That proves no majority:
+ * this node may have been cut off from it together with the target. So it must have answered in the
+ * last third of the lease for which the target still counted as reachable, or later. That costs
+ * one read at most, as passive.c reads it as often once a member is missed. */
+static bool answered_since(const struct member *m, uint8_t witness, uint8_t target)
+{
+	const struct peer *peer = &m->peers[target];
+	const struct span third = span_divided(peer->timing.lease, 3);
+	return instant_before(peer->fresh_until, instant_plus(m->peers[witness].heard_at, third));
+}
+
 static uint8_t target_of(struct step *step, uint8_t r)
 {
 	struct hope hope = {.target = NO_MEMBER};
+	uint8_t witness = NO_MEMBER; /* a passive one whose vote is hoped for */
 	if (!hope_for_own(step, r, &hope))
 		return NO_MEMBER;
-	for (uint8_t p = 0; p < step->m->setup->member_count; p++)
+	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
+		const unsigned before = hope.votes;
 		if (p != step->m->setup->self)
 			hope_for(step, r, p, &hope);
+		if (hope.votes > before && step->m->setup->members[p].is_passive)
+			witness = p;
+	}
 	if (hope.votes < quorum_of(step->m->voters.count))
 		return NO_MEMBER;
 	look_for_owner(step, r, &hope);
+	if (hope.target != NO_MEMBER && witness != NO_MEMBER &&
+	    hope.votes == quorum_of(step->m->voters.count) &&
+	    !answered_since(step->m, witness, hope.target))
+		return NO_MEMBER;
 	return hope.target;
 }
 

@@ -149,6 +149,12 @@ VOTES = [
         "a change of the voters keeps the commands that were acknowledged",
         killers=("sim:set-voters",)),
     Mutant(
+        "fences-by-an-old-read", "proto/fence.c",
+        "!answered_since(step->m, witness, hope.target))",
+        "!answered_since(step->m, witness, hope.target) && 0)",
+        "a node that is cut off from a passive witness, too, fences nobody",
+        killers=("scenario/passive-fence-isolated",)),
+    Mutant(
         "deaf-goes-on-asking", "proto/candidacy.c",
         "|| may_be_unheard(m, r, p, step->now))",
         "|| (may_be_unheard(m, r, p, step->now) && 0))",

@@ -90,6 +90,7 @@ foreach name : [
   'owner-power-off',
   'owner-power-off-of-five',
   'owner-power-off-with-witness',
+  'passive-fence-isolated',
   'passive-owner-dies',
   'passive-partition',
   'passive-unreachable',
