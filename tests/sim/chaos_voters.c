@@ -52,8 +52,9 @@ static bool is_current(const struct world *world, uint8_t h)
 	return disk->has;
 }
 
-/* Any set, also one that shares nobody with the old. What none of a majority of it has stored is
- * not promised to survive, so most of it must be current. A bit per host; 0: none was found. */
+/* Any set with a node, also one that shares nobody with the old. What none of a majority of it has
+ * stored is not promised to survive, so most of it must be current. A bit per host; 0: none was
+ * found. */
 static unsigned draw_voters(struct run *run)
 {
 	enum { TRIES = 8 };
@@ -61,14 +62,16 @@ static unsigned draw_voters(struct run *run)
 	for (unsigned i = 0; i < TRIES; i++) {
 		unsigned set = 0;
 		uint8_t count = 0, current = 0;
+		bool has_node = false;
 		for (uint8_t h = 0; h < world->plan.member_count; h++) {
 			if (world->plan.members[h].is_node && !rng_chance(&run->rng, 700))
 				continue;
 			set |= 1u << h;
 			count++;
+			has_node |= world->plan.members[h].is_node;
 			current = (uint8_t)(current + is_current(world, h));
 		}
-		if (count > 0 && current >= quorum_of(count))
+		if (has_node && current >= quorum_of(count))
 			return set;
 	}
 	return 0;

@@ -11,7 +11,7 @@
 #include "tests/sim/chaos.h"
 
 /* A request for votes that fails is withdrawn after four heartbeats, and repeated within four. */
-enum { ROUND_TRIPS = 10, RETRY_HEARTBEATS = 8, CONTESTS_MAX = 4 };
+enum { ROUND_TRIPS = 10, RETRY_HEARTBEATS = 8, CONTESTS_MAX = 4, POLL_MS = 1000 };
 
 enum loss_kind { LOSS_POWER, LOSS_ISOLATED, LOSS_DEAF, LOSS_MUTE };
 enum { LOSSES = LOSS_MUTE + 1 };
@@ -66,13 +66,32 @@ static int64_t fencing(const struct world *world, uint8_t owner)
 	return world->plan.fence_max + longer(confirming, 0) + again - world->now;
 }
 
+/* A vote of a passive witness that a node does not know to be free is waited for from its next
+ * read on. */
+static int64_t polling(const struct run *run, uint8_t owner)
+{
+	const struct world *world = run->world;
+	const uint8_t w = setup_passive(&world->setup);
+	for (uint8_t h = 0; w != NO_MEMBER && h < world->plan.member_count; h++) {
+		const struct host *host = &world->hosts[h];
+		if (h == owner || !run->in_core[h] || !host_is_up(host))
+			continue;
+		for (uint8_t r = 0; r < host->setup.role_count; r++)
+			if (!host->member->passive.is_known ||
+			    instant_before(host->member->now,
+			                   host->member->peers[w].roles[r].vote_free_at))
+				return clock_true_span(&host->clock, span_ms(POLL_MS));
+	}
+	return 0;
+}
+
 /* What is known at the moment of the loss. */
 static int64_t bound_of(const struct run *run, uint8_t owner)
 {
 	const struct world *world = run->world;
 	const int64_t round_trip = 2 * (world->net.plan.delay + world->net.plan.delay_tail);
 	return promise_and_heartbeat(run, owner) + ROUND_TRIPS * round_trip +
-	       fencing(world, owner) + chaos_disarm_wait(world);
+	       fencing(world, owner) + polling(run, owner) + chaos_disarm_wait(world);
 }
 
 /* A role that is tied to others also waits for those to stop or to start. */
