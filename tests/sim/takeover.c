@@ -24,14 +24,19 @@ struct loss {
 	int64_t at, due_at;
 };
 
-static int64_t retry(const struct world *world)
-{
-	return RETRY_HEARTBEATS * heal_longest_heartbeat(world);
-}
-
 static int64_t longer(int64_t a, int64_t b)
 {
 	return a > b ? a : b;
+}
+
+/* Who has asked a passive witness waits two leases before it withdraws. */
+static int64_t retry(const struct world *world)
+{
+	const bool has_passive = setup_passive(&world->setup) != NO_MEMBER;
+	int64_t lease = 0;
+	for (uint8_t h = 0; has_passive && h < world->plan.member_count; h++)
+		lease = longer(lease, world->hosts[h].setup.timing.lease.ns);
+	return RETRY_HEARTBEATS * heal_longest_heartbeat(world) + 2 * lease;
 }
 
 /* The promise of the owner and the longest heartbeat, as long as the slowest clock makes them. */
