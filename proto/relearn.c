@@ -73,7 +73,7 @@ void relearn_update(struct step *step)
 	struct member *m = step->m;
 	if (!m->relearning || m->relearned_generation != 0)
 		return;
-	uint8_t heard = 0, also_relearning = 0, late = 0;
+	uint8_t heard = 0, also_relearning = 0, late = 0, empty = 0;
 	bool some_remember = false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer *peer = &m->peers[p];
@@ -83,12 +83,16 @@ void relearn_update(struct step *step)
 			continue;
 		heard++;
 		also_relearning += peer->new_with_us;
-		/* Two that lost their disks have nothing to tell each other, ever. */
-		late = (uint8_t)(late + (peer->vouches_late || peer->relearning));
+		late = (uint8_t)(late + peer->vouches_late);
+		empty = (uint8_t)(empty + (peer->relearning && !peer->vouches_late));
 	}
 	bool self_votes = voters_contain(&m->voters, m->self_id);
 	uint8_t others = (uint8_t)(m->voters.count - self_votes);
 	uint8_t quorum = quorum_of(m->voters.count);
+	/* Another that lost its disk stands in for nobody who is away: that one may be the last who
+	 * knows. Only where nobody is away is there nothing to wait for. */
+	if (heard == others)
+		late = (uint8_t)(late + empty);
 	/* An acknowledged command is on the disks of a quorum, so of one of as many others. */
 	bool is_enough =
 	    heard >= (quorum < others ? quorum : others) && epochs_suffice(m, heard, late);

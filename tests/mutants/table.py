@@ -171,6 +171,10 @@ MUTANTS = [
         "a command is acknowledged when a majority has it on disk",
         killers=("proto/record", "sim")),
     Mutant(
+        "relearned-from-the-empty", "proto/relearn.c", "if (heard == others)", "if (heard > 0)",
+        "two members that lost their disks do not recover from each other",
+        killers=("scenario/state-lost-two-of-five",)),
+    Mutant(
         "relearned-from-one", "proto/relearn.c",
         "if (!is_enough && !all_new)", "if (heard == 0)",
         "a member that lost its disk votes only after hearing so many that nothing is missed",

@@ -129,6 +129,7 @@ foreach name : [
   'state-lost-alone',
   'state-lost-long-promise',
   'state-lost-many-roles',
+  'state-lost-two-of-five',
   'state-put-back',
   'stop-and-start',
   'stop-carried-out-once',
