@@ -118,6 +118,7 @@ struct run {
 	bool is_over;        /* the time of faults */
 	bool changes_voters; /* all were told to stop */
 	bool has_timed_takeover;
+	bool met_plain_bound;     /* promise, heartbeat and round trips, without any further term */
 	uint8_t fastest, slowest; /* presets that members have; equal: they have none */
 	struct plot plot;
 	bool in_core[MEMBERS_MAX];

@@ -27,7 +27,7 @@ struct options {
 };
 
 struct total {
-	uint64_t seeds, takeovers, events, pages, acknowledged, timed;
+	uint64_t seeds, takeovers, events, pages, acknowledged, timed, plain;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
 
@@ -106,6 +106,7 @@ static void add(struct total *total, const struct run *run)
 	total->takeovers += world->check.starts;
 	total->acknowledged += world->check.acknowledged;
 	total->timed += run->has_timed_takeover;
+	total->plain += run->met_plain_bound;
 	total->events += world->steps;
 	total->pages += world->net.delivered;
 	total->virtual_ns += world->now;
@@ -175,8 +176,9 @@ static void report(const struct total *total, bool violated, struct timespec sin
 		printf("sim: slowest to settle after healing: %" PRId64 " ms of %" PRId64
 		       " ms allowed\n",
 		       total->slowest_settled_ms, total->slowest_bound_ms);
-	printf("sim: in %" PRIu64 " worlds the last takeover was held to the bound of the manual\n",
-	       total->timed);
+	printf("sim: in %" PRIu64 " worlds the last takeover was held to the bound of the manual; "
+	       "%" PRIu64 " of them needed none of its exceptions\n",
+	       total->timed, total->plain);
 }
 
 int main(int argc, char **argv)

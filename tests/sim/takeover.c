@@ -90,13 +90,18 @@ static int64_t polling(const struct run *run, uint8_t owner)
 	return 0;
 }
 
-/* What is known at the moment of the loss. */
-static int64_t bound_of(const struct run *run, uint8_t owner)
+static int64_t plain_bound(const struct run *run, uint8_t owner)
 {
 	const struct world *world = run->world;
 	const int64_t round_trip = 2 * (world->net.plan.delay + world->net.plan.delay_tail);
-	return promise_and_heartbeat(run, owner) + ROUND_TRIPS * round_trip +
-	       fencing(world, owner) + polling(run, owner) + chaos_disarm_wait(world);
+	return promise_and_heartbeat(run, owner) + ROUND_TRIPS * round_trip;
+}
+
+/* What is known at the moment of the loss. */
+static int64_t bound_of(const struct run *run, uint8_t owner)
+{
+	return plain_bound(run, owner) + fencing(run->world, owner) + polling(run, owner) +
+	       chaos_disarm_wait(run->world);
 }
 
 /* A role that is tied to others also waits for those to stop or to start. */
@@ -202,6 +207,14 @@ static int64_t next_due(struct world *world, const struct loss *loss)
 	return next;
 }
 
+static bool have_followed(const struct world *world, const struct loss *loss)
+{
+	for (uint8_t r = 0; r < world->plan.role_count; r++)
+		if ((loss->roles >> r & 1) != 0 && world->check.last_owner[r] == loss->owner)
+			return false;
+	return true;
+}
+
 bool takeover_is_in_time(struct run *run, uint8_t owner)
 {
 	struct world *world = run->world;
@@ -213,12 +226,16 @@ bool takeover_is_in_time(struct run *run, uint8_t owner)
 	    .at = world->now,
 	    .due_at = world->now + bound_of(run, owner),
 	};
+	const int64_t plain_at = world->now + plain_bound(run, owner);
 	if (loss.roles == 0)
 		return true;
 	run->has_timed_takeover = true;
 	memset(world->check.contests, 0, sizeof world->check.contests);
 	world->check.lapses = 0;
 	lose(run, &loss);
+	if (!world_run(world, plain_at))
+		return false;
+	run->met_plain_bound = have_followed(world, &loss);
 	for (int64_t due; (due = next_due(world, &loss)) != INT64_MAX;)
 		if (!world_run(world, due))
 			return false;
