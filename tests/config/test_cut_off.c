@@ -106,7 +106,72 @@ START_TEST(a_member_that_cannot_read_its_key_looks_for_its_name)
 	ck_assert(!cut_off_loses_state(before, after, "beta", why));
 	replace_member(after);
 	ck_assert(cut_off_loses_state(before, after, "beta", why));
-	ck_assert_ptr_nonnull(strstr(why, "beta: the new file does not have this member"));
+	ck_assert_str_eq(why, "beta: the new file does not have this member: stop its daemon to "
+	                      "remove it, or see RENAME THE CLUSTER OR A MEMBER in "
+	                      "failoverd-cookbook(7)");
+	free(before);
+	free(after);
+}
+END_TEST
+
+START_TEST(neither_a_member_nor_the_cluster_gets_another_name)
+{
+	static const char renamed[] =
+	    "beta is renamed to gamma, and a member cannot keep its state or its vote under "
+	    "another "
+	    "name: see RENAME THE CLUSTER OR A MEMBER in failoverd-cookbook(7)";
+	struct config *before = make(), *after = make();
+	char why[CUT_OFF_WHY_BYTES] = "", why_dropped[CUT_OFF_WHY_BYTES] = "";
+
+	replace_member(after);
+	(void)snprintf(after->setup.members[0].name, NAME_BYTES, "gamma");
+	ck_assert(cut_off_loses_state(before, after, "beta", why));
+	ck_assert_str_eq(why, renamed);
+	ck_assert(cut_off_is_dropped(before, after, 0, (struct cut_off_stake){0}, why_dropped));
+	ck_assert_str_eq(why_dropped, renamed);
+
+	(void)snprintf(before->cluster, NAME_BYTES, "old");
+	(void)snprintf(after->cluster, NAME_BYTES, "new");
+	after->setup.cluster_id = name_id("new");
+	ck_assert(cut_off_loses_state(before, after, "beta", why));
+	ck_assert_str_eq(why, "the cluster is renamed from old to new, and its members cannot keep "
+	                      "their state under another name: see RENAME THE CLUSTER OR A MEMBER "
+	                      "in failoverd-cookbook(7)");
+	free(before);
+	free(after);
+}
+END_TEST
+
+START_TEST(a_member_is_dropped_only_without_vote_and_roles)
+{
+	struct config *before = make(), *after = make();
+	char why[CUT_OFF_WHY_BYTES] = "";
+
+	replace_member(after);
+	change_keys(after);
+	ck_assert(!cut_off_is_dropped(before, after, 0, (struct cut_off_stake){0}, why));
+	ck_assert(cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.owns = true}, why));
+	ck_assert_str_eq(why, "beta: the new file does not have this node, whose leases would "
+	                      "expire: `failoverd drain beta` first");
+	ck_assert(
+	    cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.may_vote = true}, why));
+	ck_assert_str_eq(why, "beta: the new file does not have this voter, whose vote is in use "
+	                      "and would be lost: see `failoverd help set-voters`");
+	free(before);
+	free(after);
+}
+END_TEST
+
+START_TEST(a_member_keeps_its_vote)
+{
+	struct config *before = make(), *after = make();
+	char why[CUT_OFF_WHY_BYTES] = "";
+
+	ck_assert(!cut_off_changes_vote(before, after, why));
+	before->setup.members[0].votes = true;
+	ck_assert(cut_off_changes_vote(before, after, why));
+	ck_assert_str_eq(why, "beta: its vote changes, and voters are changed only while every "
+	                      "member is stopped: see `failoverd help set-voters`");
 	free(before);
 	free(after);
 }
@@ -116,6 +181,9 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_member_that_cannot_read_its_key_looks_for_its_name,
+	    neither_a_member_nor_the_cluster_gets_another_name,
+	    a_member_is_dropped_only_without_vote_and_roles,
+	    a_member_keeps_its_vote,
 	};
 	const struct suite suite = {
 	    .name = "cut_off",
