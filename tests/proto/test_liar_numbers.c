@@ -66,6 +66,41 @@ static void reboot_without_state(struct cluster *c, uint8_t member)
 
 /* --- incarnations */
 
+static void use_the_last_life(struct cluster *c, struct heartbeat *page)
+{
+	(void)c;
+	page->stamp.incarnation = INCARNATION_MAX;
+}
+
+static bool hears(const struct cluster *c, uint8_t member, uint8_t peer)
+{
+	struct peer_view view;
+	member_view_peer(&c->members[member], peer, c->now, &view);
+	return view.fresh;
+}
+
+START_TEST(a_member_whose_lives_a_thief_used_up_is_heard_after_reboots_of_the_others)
+{
+	struct cluster *c = cluster_settled(false);
+	const uint64_t epoch = epoch_of_owner(c);
+	lie_for(c, use_the_last_life, 1000);
+	reboot_without_state(c, THIRD);
+	cluster_run(c, span_ms(10000));
+	ck_assert(!hears(c, ALPHA, THIRD) && !hears(c, BETA, THIRD));
+	ck_assert_uint_eq(epoch_of_owner(c), epoch);
+	for (uint8_t member = ALPHA; member <= BETA; member++) {
+		struct durable disk;
+		member_durable(&c->members[member], &disk);
+		reboot_with_epoch(c, member, disk.reserved_epoch);
+		cluster_run(c, span_ms(10000));
+	}
+	ck_assert(hears(c, ALPHA, THIRD) && hears(c, BETA, THIRD));
+	ck_assert(!c->members[THIRD].relearning);
+	ck_assert_uint_gt(epoch_of_owner(c), epoch);
+	cluster_free(c);
+}
+END_TEST
+
 static void remember_one_life_more(struct cluster *c, struct heartbeat *page)
 {
 	for (uint8_t i = 0; i < page->echo_count; i++)
@@ -398,6 +433,7 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_member_whose_lives_a_thief_used_up_is_heard_after_reboots_of_the_others,
 	    one_member_alone_cannot_make_another_abstain_again_and_again,
 	    a_member_that_is_needed_for_a_majority_is_believed_each_time,
 	    the_first_of_two_that_report_a_clone_is_not_called_a_liar,
