@@ -213,14 +213,19 @@ enum code network_announce(struct network *network, const struct network_address
 
 struct network_rivals;
 
+struct rival_hooks {
+	void *context; /* borrowed until network_rivals_close */
+	/* False: what has arrived is dropped unseen, which is far cheaper. */
+	bool (*cares)(const void *context);
+	void (*heard)(void *context, const uint8_t station[6]);
+};
+
 /*
  * Calls `heard` from the loop when another station says that it has the address; echoes of this
- * one, and answers by another interface of this host, do not count. `network`, `address` and
- * `context` are borrowed until network_rivals_close. CODE_UNSUPPORTED: such signs cannot be seen on
- * this link.
+ * one, and answers by another interface of this host, do not count. `network` and `address` are
+ * borrowed until network_rivals_close. CODE_UNSUPPORTED: such signs cannot be seen on this link.
  */
 enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
                               uv_loop_t *loop, const struct network_address *address,
-                              void (*heard)(void *context, const uint8_t station[6]), void *context,
-                              struct error *error);
+                              const struct rival_hooks *hooks, struct error *error);
 void network_rivals_close(struct network_rivals *rivals); /* accepts NULL */

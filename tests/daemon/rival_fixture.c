@@ -7,6 +7,12 @@
 #include <check.h>
 #include <string.h>
 
+static bool cares(const void *context)
+{
+	(void)context;
+	return true;
+}
+
 static void hear(void *context, const uint8_t station[6])
 {
 	struct rival_fixture *ear = context;
@@ -19,9 +25,9 @@ void rival_fixture_open(struct rival_fixture *ear, struct network *network,
 {
 	memset(ear, 0, sizeof *ear);
 	loop_fixture_open(&ear->loop);
-	ck_assert_int_eq(
-	    network_rivals_open(&ear->rivals, network, &ear->loop.loop, address, hear, ear, NULL),
-	    CODE_OK);
+	ck_assert_int_eq(network_rivals_open(&ear->rivals, network, &ear->loop.loop, address,
+	                                     &(struct rival_hooks){ear, cares, hear}, NULL),
+	                 CODE_OK);
 }
 
 bool rival_fixture_hears(struct rival_fixture *ear, int64_t ms)

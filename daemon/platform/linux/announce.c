@@ -209,10 +209,9 @@ static bool is_own_station(const struct network *network, const uint8_t station[
 }
 
 struct network_rivals {
-	struct network *network; /* borrowed, as are the next and the context */
+	struct network *network; /* borrowed, as is the next */
 	const struct network_address *address;
-	void (*heard)(void *context, const uint8_t station[6]);
-	void *context;
+	struct rival_hooks hooks;
 	int fd; /* of the watch */
 	struct watch *watch;
 };
@@ -221,7 +220,8 @@ static bool read_ear(const struct network_rivals *rivals, uint8_t station[ETH_AL
 {
 	struct link link;
 	const struct network_address *address = rivals->address;
-	bool is_known = find_link(rivals->network, address, &link, NULL) == CODE_OK;
+	bool is_judged = rivals->hooks.cares(rivals->hooks.context) &&
+	                 find_link(rivals->network, address, &link, NULL) == CODE_OK;
 	bool is_rival = false;
 	for (int i = 0; i < 64; i++) {
 		uint8_t packet[PACKET_BYTES];
@@ -234,7 +234,7 @@ static bool read_ear(const struct network_rivals *rivals, uint8_t station[ETH_AL
 		const uint8_t *said = from.sll_addr;
 		if (address->address.family == AF_INET && got >= ARP_SENDER_IP)
 			said = packet + ARP_SENDER_MAC;
-		if (is_known && from.sll_pkttype != PACKET_OUTGOING &&
+		if (is_judged && from.sll_pkttype != PACKET_OUTGOING &&
 		    memcmp(said, link.station, ETH_ALEN) != 0 &&
 		    !is_own_station(rivals->network, said)) {
 			memcpy(station, said, ETH_ALEN);
@@ -249,13 +249,12 @@ static void on_ear(void *context)
 	const struct network_rivals *rivals = context;
 	uint8_t station[ETH_ALEN];
 	if (read_ear(rivals, station))
-		rivals->heard(rivals->context, station);
+		rivals->hooks.heard(rivals->hooks.context, station);
 }
 
 enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
                               uv_loop_t *loop, const struct network_address *address,
-                              void (*heard)(void *context, const uint8_t station[6]), void *context,
-                              struct error *error)
+                              const struct rival_hooks *hooks, struct error *error)
 {
 	int fd = -1;
 	enum code code = open_ear(network, address, &fd, error);
@@ -264,7 +263,7 @@ enum code network_rivals_open(struct network_rivals **rivals, struct network *ne
 	struct network_rivals *made = calloc(1, sizeof *made);
 	int failed = UV_ENOMEM;
 	if (made != NULL) {
-		*made = (struct network_rivals){network, address, heard, context, fd, NULL};
+		*made = (struct network_rivals){network, address, *hooks, fd, NULL};
 		failed = watch_open(&made->watch, loop, fd, on_ear, made);
 	}
 	if (failed != 0) {

@@ -159,15 +159,13 @@ enum code network_announce(struct network *network, const struct network_address
 
 enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
                               uv_loop_t *loop, const struct network_address *address,
-                              void (*heard)(void *context, const uint8_t station[6]), void *context,
-                              struct error *error)
+                              const struct rival_hooks *hooks, struct error *error)
 {
 	(void)rivals;
 	(void)network;
 	(void)loop;
 	(void)address;
-	(void)heard;
-	(void)context;
+	(void)hooks;
 	return error_set(error, CODE_UNSUPPORTED,
 	                 "programs cannot hear others who claim an address on Windows; it logs "
 	                 "them itself (event 4199 of Tcpip)");

@@ -17,15 +17,21 @@ static const struct span REFRESH = {60 * 1000000000LL};
 
 static void hear_rival(void *context, const uint8_t who[STATION_BYTES]);
 
+static bool is_here(const void *context)
+{
+	return ((const struct vip *)context)->state == VIP_HERE;
+}
+
 /* Closing such a socket holds the loop up for milliseconds (the kernel waits for every processor to
  * have seen it go), which would stand between a release and the word that the role is free. So it
  * stays open; while the address is not here, what it hears is read and forgotten. */
 void vip_open_ear(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
+	const struct rival_hooks hooks = {.context = vip, .cares = is_here, .heard = hear_rival};
 	if (vip->ear == NULL)
 		(void)network_rivals_open(&vip->ear, site->network, site->loop, &vip->address,
-		                          hear_rival, vip, NULL);
+		                          &hooks, NULL);
 }
 
 /* Tells it when the system would not answer who asks for the address. With the second announcement,
@@ -108,8 +114,7 @@ static void hear_rival(void *context, const uint8_t who[STATION_BYTES])
 	char station[STATION_TEXT_BYTES];
 	struct resource *resource = vip->resource;
 	const struct resource_site *site = resource->site;
-	if (vip->state != VIP_HERE ||
-	    !address_conflict_hear(&resource->conflict, who, platform_now()))
+	if (!address_conflict_hear(&resource->conflict, who, platform_now()))
 		return;
 	address_conflict_station(&resource->conflict, station);
 	log_write(site->log, LEVEL_WARNING,
