@@ -296,9 +296,9 @@ void address_lifetime_follow(struct address_lifetime *lifetime, uint8_t role,
 	lifetime->leases[role] = lease;
 	lifetime->has_moved = true;
 	struct instant again = instant_plus(lifetime->passed, span_ms(EXTEND_EVERY_MS));
+	uv_mutex_unlock(&lifetime->mutex);
 	if (instant_reached(platform_now(), again))
 		uv_cond_signal(&lifetime->changed);
-	uv_mutex_unlock(&lifetime->mutex);
 }
 
 static bool is_same(const struct network_address *a, const struct network_address *b)

@@ -149,8 +149,10 @@ void strays_follow(struct strays *strays)
 
 void strays_hear(struct strays *strays, const struct network_change *change)
 {
+	/* An owner hears each renewal of its addresses, and looks anyway when its claim ends. */
 	bool is_due = change->news == NEWS_MISSED ||
-	              (change->news != NEWS_LINK && is_of_a_role(strays, &change->address, false));
+	              (change->news != NEWS_LINK && is_of_a_role(strays, &change->address, false) &&
+	               !is_of_a_role(strays, &change->address, true));
 	if (is_due && strays->is_open)
 		(void)uv_timer_start(&strays->look, look, LOOK_SOON_MS, 0);
 }
