@@ -306,7 +306,7 @@ bool daemon_run(struct daemon *daemon)
 	if (hands_over)
 		hand_over(daemon);
 	(void)uv_run(&daemon->loop, UV_RUN_DEFAULT);
-	effects_wake_writers(daemon);
+	effects_wake_writers(daemon, true);
 	note_end(daemon);
 	return daemon->shutdown.stage == LEAVE_DONE || daemon->guard_link.is_replacing;
 }

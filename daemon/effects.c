@@ -14,6 +14,10 @@
 #include "proto/auth.h"
 #include "proto/wire.h"
 
+/* About what a role needs to change hands. The journal waits for that, or until it has started here:
+ * then one write and one sync are enough for all of it. */
+enum { HAND_OVER_MS = 3 };
+
 /* Then the runner and the journal are, too. */
 static bool is_closing(const struct daemon *daemon)
 {
@@ -38,6 +42,7 @@ static void apply_start(struct daemon *daemon, const struct effect *effect)
 
 	role->active = true;
 	role->epoch = effect->as.resources.epoch;
+	daemon->writers.has_started = true;
 	explain(daemon, effect);
 	runner_start(daemon->runner, effect->as.resources.role, effect->as.resources.epoch);
 }
@@ -187,18 +192,35 @@ static bool has_act(const struct effects *effects)
 }
 
 /* A thread that is woken to write takes the processor from the loop. */
-static void defer_writers(struct daemon *daemon, bool is_deferred)
+static void defer_writers(struct daemon *daemon)
 {
-	if (is_deferred == daemon->are_writers_deferred || is_closing(daemon))
+	if (is_closing(daemon))
 		return;
-	daemon->are_writers_deferred = is_deferred;
-	log_defer(daemon->log, is_deferred);
-	journal_defer(daemon->journal, is_deferred);
+	daemon->writers.are_deferred = true;
+	log_defer(daemon->log, true);
+	journal_defer(daemon->journal, true);
 }
 
-void effects_wake_writers(struct daemon *daemon)
+static void wake_journal(uv_timer_t *timer)
 {
-	defer_writers(daemon, false);
+	const struct daemon *daemon = timer->data;
+
+	journal_defer(daemon->journal, false);
+}
+
+void effects_wake_writers(struct daemon *daemon, bool is_urgent)
+{
+	uv_timer_t *timer = &daemon->writers.timer;
+
+	if (daemon->writers.are_deferred)
+		log_defer(daemon->log, false);
+	if (is_urgent || daemon->writers.has_started) {
+		(void)uv_timer_stop(timer);
+		wake_journal(timer);
+	} else if (daemon->writers.are_deferred && !uv_is_active((uv_handle_t *)timer)) {
+		(void)uv_timer_start(timer, wake_journal, HAND_OVER_MS, 0);
+	}
+	daemon->writers.are_deferred = daemon->writers.has_started = false;
 }
 
 void effects_apply(struct daemon *daemon)
@@ -210,7 +232,7 @@ void effects_apply(struct daemon *daemon)
 	if (!has_acts && !is_about_to_change(daemon))
 		effects_send(daemon);
 	if (daemon->effects.count > 0)
-		defer_writers(daemon, true);
+		defer_writers(daemon);
 	apply_turn(daemon, 0);
 	if (daemon->effects.persist) {
 		uint64_t generation = member_durable(&daemon->member, &daemon->durable);

@@ -4,6 +4,8 @@
  */
 #pragma once
 
+#include <stdbool.h>
+
 struct daemon;
 
 /* Applies daemon->effects. Nothing here steps the member: answers come later, as events. */
@@ -12,5 +14,5 @@ void effects_apply(struct daemon *daemon);
  * sleeps. */
 void effects_send(struct daemon *daemon);
 /* Log and journal wait from the first effect until this, so that addresses and heartbeats do not.
- * Before the loop waits, and when it has ended. */
-void effects_wake_writers(struct daemon *daemon);
+ * Before the loop waits; and when it has ended, which is urgent. */
+void effects_wake_writers(struct daemon *daemon, bool is_urgent);

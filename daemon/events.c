@@ -250,7 +250,7 @@ static void follow_deadline(uv_prepare_t *prepare)
 	if (!instant_before(daemon->rang, daemon->due))
 		daemon->due = instant_plus(daemon->rang, span_ms(1));
 	wakeup_set(daemon->wakeup, daemon->due);
-	effects_wake_writers(daemon);
+	effects_wake_writers(daemon, false);
 }
 
 enum code events_open(struct daemon *daemon, struct error *error)
@@ -261,7 +261,8 @@ enum code events_open(struct daemon *daemon, struct error *error)
 	reannounce_init(&daemon->reannounce, &reannounce);
 	daemon->rang = INSTANT_PAST;
 	(void)uv_prepare_init(&daemon->loop, &daemon->prepare);
-	daemon->prepare.data = daemon;
+	(void)uv_timer_init(&daemon->loop, &daemon->writers.timer);
+	daemon->prepare.data = daemon->writers.timer.data = daemon;
 	(void)uv_prepare_start(&daemon->prepare, follow_deadline);
 	return wakeup_open(&daemon->wakeup, &daemon->loop, wake_up, daemon, error);
 }
@@ -270,6 +271,8 @@ void events_close(struct daemon *daemon)
 {
 	wakeup_close(daemon->wakeup);
 	daemon->wakeup = NULL;
-	if (daemon->prepare.data != NULL) /* else it was never open */
-		uv_close((uv_handle_t *)&daemon->prepare, NULL);
+	if (daemon->prepare.data == NULL) /* it was never open */
+		return;
+	uv_close((uv_handle_t *)&daemon->prepare, NULL);
+	uv_close((uv_handle_t *)&daemon->writers.timer, NULL);
 }

@@ -87,8 +87,7 @@ struct daemon {
 	struct admission admission;
 	struct effects effects; /* of the step under way */
 	bool stepping;
-	bool owes_pages; /* a heartbeat is due and not sent: see effects.c */
-	bool are_writers_deferred;
+	bool owes_pages;        /* a heartbeat is due and not sent: see effects.c */
 	struct heartbeat page;  /* scratch: the page that comes in or goes out */
 	struct durable durable; /* scratch: the snapshot on its way to the store */
 	struct host_role roles[ROLES_MAX];
@@ -100,6 +99,11 @@ struct daemon {
 	bool loop_open;
 	struct wakeup *wakeup; /* owned */
 	uv_prepare_t prepare;
+	struct {
+		bool are_deferred;
+		bool has_started; /* a role, meanwhile */
+		uv_timer_t timer;
+	} writers;           /* of log and journal: see effects.c */
 	struct instant due;  /* what wakeup is set for */
 	struct instant rang; /* it did so last */
 	struct reannounce reannounce;
