@@ -14,6 +14,7 @@ void door_open(struct admission *admission, const struct config *config,
 	admission->cluster = config->setup.cluster_id;
 	admission->self = config->setup.self;
 	admission->lease = config->setup.timing.lease;
+	admission->trusts_pairs = !config->setup.members[config->setup.self].is_node;
 	admission->member_count = config->setup.member_count;
 	for (uint8_t i = 0; i < config->setup.member_count; i++) {
 		admission->ids[i] = config->setup.members[i].id;

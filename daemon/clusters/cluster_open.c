@@ -31,7 +31,6 @@ static struct life *make_life(const struct cluster_site *site, const struct conf
 	memcpy(life->setup.roles, config->setup.roles,
 	       config->setup.role_count * sizeof config->setup.roles[0]);
 	door_open(&life->admission, config, site->secret);
-	life->admission.trusts_pairs = true;
 	for (uint8_t i = 0; i < config->setup.member_count; i++) {
 		const struct config_member *member = &config->members[i];
 		struct peer_place *peer = &life->peers[i];
