@@ -116,7 +116,8 @@ def test_what_somebody_else_changes_is_put_right(cluster, server):
     server.start()
     add_name(cluster, server)
     owner, _ = owner_of(cluster.start())
-    until_it_leads_to(server, ("A", owner.address))
+    # A change before the start has read its own result would fail the start.
+    until(lambda: resource(owner, "name")["state"] == "up", "the name is up")
     for line in (f"update add {NAME} 30 AAAA 2001:db8::1", f"update delete {NAME}"):
         server.update(line)
         until_it_leads_to(server, ("A", owner.address))
