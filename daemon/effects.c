@@ -14,8 +14,8 @@
 #include "proto/auth.h"
 #include "proto/wire.h"
 
-/* About what a role needs to change hands. The journal waits for that, or until it has started here:
- * then one write and one sync are enough for all of it. */
+/* About what a role needs to change hands. The journal waits that long, or until the role has
+ * started here: then one write and one sync are enough for all of it. */
 enum { HAND_OVER_MS = 3 };
 
 /* Then the runner and the journal are, too. */

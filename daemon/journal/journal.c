@@ -28,8 +28,8 @@ struct journal {
 	int64_t lost;                                    /* since a line said so */
 	bool is_failing; /* the last write failed, and the log has it */
 	bool is_deferred;
-	bool is_ended;   /* the last entry was added */
-	bool is_closed;  /* freed when the thread is done */
+	bool is_ended;  /* the last entry was added */
+	bool is_closed; /* freed when the thread is done */
 
 	uv_work_t work;
 	bool is_writing; /* `work` is with its thread, which alone uses the rest */
@@ -250,7 +250,7 @@ void journal_write(struct journal *journal, const struct journal_entry *entry)
 		journal->lost++;
 	else
 		add(journal, entry);
-	if (!journal->is_deferred)
+	if (!journal->is_deferred || journal->waiting->count >= JOURNAL_WAITING_MAX / 2)
 		follow(journal);
 }
 

@@ -48,7 +48,7 @@ void journal_set_incarnation(struct journal *journal, uint32_t incarnation);
  * NULL. */
 void journal_write(struct journal *journal, const struct journal_entry *entry);
 /* While true, entries only wait: no thread is woken for them, because something else is urgent. For
- * a moment. Accepts NULL. */
+ * a moment, or until half of the room is used. Accepts NULL. */
 void journal_defer(struct journal *journal, bool is_deferred);
 /* The same for the last one: what comes after it is not written. */
 void journal_write_last(struct journal *journal, const struct journal_entry *entry);

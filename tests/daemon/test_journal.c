@@ -254,6 +254,23 @@ START_TEST(what_is_lost_is_counted)
 }
 END_TEST
 
+/* As when 64 roles change hands at once. */
+START_TEST(a_burst_is_not_lost_because_it_was_deferred)
+{
+	const int many = JOURNAL_WAITING_MAX + JOURNAL_WAITING_MAX / 4;
+	struct journal_entry last;
+	struct bench bench;
+	unsigned damaged;
+	open_bench(&bench);
+	journal_defer(bench.journal, true);
+	for (int i = 0; i < many; i++)
+		write_text(&bench, "burst");
+	finish(&bench);
+	ck_assert_uint_eq(read_all(&bench, &last, &damaged), (unsigned)many);
+	close_bench(&bench);
+}
+END_TEST
+
 /* Nor does a pipe without a reader, to which a write would wait for ever. */
 START_TEST(a_pipe_in_its_place_stops_nothing)
 {
@@ -340,11 +357,17 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    what_is_written_comes_back,      the_longest_entry_fits_a_line,
-	    every_altered_byte_is_noticed,   a_torn_end_costs_one_line,
-	    a_line_without_end_is_skipped,   a_full_file_becomes_the_older_one,
-	    what_is_lost_is_counted,         a_pipe_in_its_place_stops_nothing,
-	    a_disk_that_fails_stops_nothing, without_a_journal_there_is_nothing_to_read,
+	    what_is_written_comes_back,
+	    the_longest_entry_fits_a_line,
+	    every_altered_byte_is_noticed,
+	    a_torn_end_costs_one_line,
+	    a_line_without_end_is_skipped,
+	    a_full_file_becomes_the_older_one,
+	    a_burst_is_not_lost_because_it_was_deferred,
+	    what_is_lost_is_counted,
+	    a_pipe_in_its_place_stops_nothing,
+	    a_disk_that_fails_stops_nothing,
+	    without_a_journal_there_is_nothing_to_read,
 	};
 	const struct suite suite = {
 	    .name = "journal",

@@ -7,6 +7,10 @@ from mutant import Mutant
 
 HOST = [
     Mutant(
+        "journal-deferred-until-full", "daemon/journal/journal.c",
+        " || journal->waiting->count >= JOURNAL_WAITING_MAX / 2", "",
+        "a deferred journal loses no more than another", killers=("daemon/journal",)),
+    Mutant(
         "lease-before-claim", "daemon/shared_memory.c",
         "\tbool wakes = false;\n\tshared_memory_keep(memory, kept);\n",
         "\tbool wakes = false;\n\tfor (size_t i = 0; i < count; i++)\n"
