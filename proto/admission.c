@@ -69,6 +69,7 @@ struct offer {
 	size_t length;
 	struct instant at;
 	uint8_t sender;
+	bool is_known_life; /* of the incarnation that was heard last */
 	uint8_t key; /* as pair_key says; when the signature was checked, as signing_key says */
 };
 
@@ -83,9 +84,9 @@ static bool decodes(const struct offer *offer, struct heartbeat *page, struct er
  *
  * That tag covers the same bytes, and only the two can make it. So it proves who sent a page as the
  * signature does, for a fiftieth of the cost, but for one case: who has stolen the key of this
- * member can make such tags in the name of the others. That changes nothing for a witness: he can
- * vote in its place anyway. A node would be made to believe that a role is free, so it checks the
- * signature, too, of all but renewals.
+ * member can make such tags in the name of the others. In place of a witness he can vote anyway, so
+ * that checks only a new incarnation, which it would remember beyond the theft. A node would be
+ * made to believe that a role is free, so it checks the signature of all but renewals.
  */
 static enum refusal check_content(struct admission *admission, struct offer *offer,
                                   struct heartbeat *page, struct error *error)
@@ -94,7 +95,7 @@ static enum refusal check_content(struct admission *admission, struct offer *off
 	const bool is_paired = offer->key != SEAL_KEYS_MAX;
 	const bool is_decoded = is_paired && decodes(offer, page, error);
 
-	if (is_paired && admission->trusts_pairs)
+	if (is_paired && admission->trusts_pairs && offer->is_known_life)
 		return is_decoded ? REFUSAL_NONE : REFUSAL_MALFORMED;
 	if (is_decoded && renewal_covers(renewal, page, offer->at))
 		return REFUSAL_NONE;
@@ -211,7 +212,13 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 	const bool is_paired = paired != SEAL_KEYS_MAX;
 	if (!pairing_may_check(pairing, is_paired, arrival.at))
 		return refuse(admission, from, REFUSAL_TOO_MANY);
-	struct offer offer = {datagram, length, arrival.at, from, paired};
+	struct offer offer = {.bytes = datagram,
+	                      .length = length,
+	                      .at = arrival.at,
+	                      .sender = from,
+	                      .is_known_life =
+	                          head.stamp.incarnation == heard[from].newest.incarnation,
+	                      .key = paired};
 	struct heartbeat page;
 	reason = check_content(admission, &offer, &page, error);
 	if (reason != REFUSAL_BAD_SIGNATURE)

@@ -17,6 +17,9 @@ VOTES = [
         "if (pairing->key_count == 0)",
         "signatures of one member are checked at a limited rate", killers=("proto/admission",)),
     Mutant(
+        "witness-believes-any-life", "proto/admission.c", " && offer->is_known_life", "",
+        "a thief of a witness's key cannot silence the nodes there", killers=("proto/renewal",)),
+    Mutant(
         "renewals-for-ever", "proto/renewal.c",
         "instant_before(now, renewal->until) &&", "now.ns != 0 &&",
         "a signature covers renewals for one lease", killers=("proto/renewal",)),

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The nodes of thousands of clusters, as their common witness hears them: real pages at the pace of
- * the timing `lan`, with the tags of each pair, and roles that move from node to node. Its
- * signatures are not right, which a witness of many clusters does not look at.
+ * the timing `lan`, with the tags of each pair, and roles that move from node to node. A node
+ * signs only until the witness knows it: after that, the witness does not look at signatures.
  *
  * usage: crowd write DIRECTORY CLUSTERS KEY PORT      the configuration files
  *        crowd run CLUSTERS KEY PORT SECONDS MOVES    MOVES roles move each second
@@ -42,6 +42,8 @@ struct node {
 	struct stamp heard;      /* of it */
 	int64_t heard_ns;
 	uint64_t seq;
+	struct secret_key secret;
+	bool is_known; /* the witness echoes it */
 };
 
 struct group {
@@ -144,6 +146,7 @@ static void make_group(struct group *group, unsigned number, const char *key, un
 		struct secret_key secret;
 		struct public_key public;
 		make_key(number, i, &secret, &public);
+		group->nodes[i].secret = secret;
 		group->nodes[i].id = setup->members[i].id;
 		auth_pair_keys(config.cluster, &secret, &config.members[NODES].keys[0],
 		               &group->nodes[i].to, &group->nodes[i].from);
@@ -213,7 +216,10 @@ static void send_page(struct crowd *crowd, struct group *group, unsigned number)
 	page.clock = (struct instant){now / 1000 * 1000};
 	if (wire_encode(&page, datagram, &length, &error) != CODE_OK)
 		die(error.text);
-	memcpy(datagram + length, &page.stamp.seq, sizeof page.stamp.seq); /* for a signature */
+	if (node->is_known)
+		memcpy(datagram + length, &page.stamp.seq, sizeof page.stamp.seq);
+	else
+		auth_sign(datagram, length, &node->secret);
 	length = auth_tag(datagram, length, &node->to);
 	if (sendto(crowd->sockets[number], datagram, length, 0, (struct sockaddr *)&crowd->witness,
 	           sizeof crowd->witness) < 0)
@@ -237,6 +243,16 @@ static void follow_vote(struct crowd *crowd, struct group *group, const struct r
 		crowd->moves_ms[crowd->move_count++] =
 		    (double)(now_ns() - group->asked_ns) / NS_PER_MS;
 	group->asked_ns = 0;
+}
+
+static void follow_echoes(const struct crowd *crowd, struct group *group,
+                          const struct heartbeat *page)
+{
+	for (uint8_t i = 0; i < page->echo_count; i++)
+		for (unsigned n = 0; n < NODES; n++)
+			if (page->echoes[i].member == group->nodes[n].id)
+				group->nodes[n].is_known =
+				    page->echoes[i].stamp.incarnation == crowd->incarnation;
 }
 
 static int by_id(const void *key, const void *group)
@@ -269,10 +285,12 @@ static void receive(struct crowd *crowd, unsigned number)
 		node->heard = head.stamp;
 		node->heard_ns = now_ns();
 		/* Both nodes get the same page. */
-		if (number == group->owner &&
-		    wire_decode(datagram, (size_t)length - WIRE_TRAILER_BYTES, &page, NULL) ==
-		        CODE_OK &&
-		    page.role_count > 0)
+		if (number != group->owner ||
+		    wire_decode(datagram, (size_t)length - WIRE_TRAILER_BYTES, &page, NULL) !=
+		        CODE_OK)
+			continue;
+		follow_echoes(crowd, group, &page);
+		if (page.role_count > 0)
 			follow_vote(crowd, group, &page.roles[0]);
 	}
 }

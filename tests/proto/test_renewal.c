@@ -196,10 +196,26 @@ START_TEST(under_an_open_tag_each_page_needs_a_signature)
 }
 END_TEST
 
+/* A later incarnation would silence the real member here, even after the key was replaced. */
+START_TEST(a_witness_needs_a_signature_only_for_a_new_incarnation)
+{
+	struct scene s = scene_of(0);
+	s.admission.trusts_pairs = true;
+	ck_assert_int_eq(forge(&s, 0), REFUSAL_BAD_SIGNATURE);
+	sign(&s, 0);
+	s.page.paused = true;
+	ck_assert_int_eq(forge(&s, 10 * LEASE_MS), REFUSAL_NONE);
+	s.page.stamp.incarnation++;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_BAD_SIGNATURE);
+	sign(&s, 1);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_command_needs_a_signature,
+	    a_witness_needs_a_signature_only_for_a_new_incarnation,
 	    a_number_far_ahead_needs_a_signature,
 	    under_an_open_tag_each_page_needs_a_signature,
 	};
