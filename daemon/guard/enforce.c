@@ -38,13 +38,22 @@ static bool is_due(const struct shared_memory *memory, const struct ledger_entry
 	                                                     (enum ledger_kind)entry->kind));
 }
 
+static bool removes(const struct ledger_entry *entry, struct network *network)
+{
+	struct error error;
+	const enum code code = network_remove(network, &entry->address, &error);
+	if (code == CODE_DAMAGED) /* it is gone, and took others along */
+		guard_say(LEVEL_ERROR, "guard: resource %s: %s", entry->resource, error.text);
+	return code == CODE_OK || code == CODE_DAMAGED;
+}
+
 /* True: it was seen to be down, an address on no interface of this host. */
 static bool bring_down(const struct ledger_entry *entry, struct network *network)
 {
 	bool is_here = true;
 	if (entry->kind != LEDGER_ADDRESS)
 		return guard_host_strike(&entry->child);
-	return network_remove(network, &entry->address, NULL) == CODE_OK &&
+	return removes(entry, network) &&
 	       network_present(network, &entry->address, &is_here, NULL) == CODE_OK && !is_here;
 }
 
