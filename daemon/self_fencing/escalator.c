@@ -77,6 +77,7 @@ static void escalate(struct escalator *escalator, uint8_t role, struct instant n
 		return;
 	}
 	log_write(settings->log, LEVEL_ERROR, "%s; rebooting this host", why);
+	log_defer(settings->log, false); /* the loop does not turn again */
 	if (reboot_reason_and_reboot(escalator->path, why, &error) == CODE_OK)
 		return;
 	log_write(settings->log, LEVEL_ERROR, "%s; killing %s again", error.text, name);
