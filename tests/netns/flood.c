@@ -8,6 +8,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/in.h>
+#include <netinet/udp.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -33,6 +34,7 @@ struct flood {
 	uint64_t random;       /* state of xorshift */
 	size_t template_bytes; /* 0: random bytes */
 	uint8_t template[DATAGRAM_MAX];
+	bool is_segmented;
 	unsigned ready_count, next; /* of the file; each behind its length in two bytes */
 	size_t ready_bytes[READY_MAX];
 	uint8_t ready[READY_MAX][DATAGRAM_MAX];
@@ -100,6 +102,23 @@ static void send_batch(struct flood *flood, int fd)
 		flood->refused += (uint64_t)(BATCH - (sent > 0 ? sent : 0));
 }
 
+/* One packet to the first target, which the kernel cuts into datagrams before they reach a socket:
+ * udp(7). One by one, a processor cannot carry 100,000 a second over veth and a bridge. */
+static void send_segments(struct flood *flood, int fd)
+{
+	uint8_t bytes[BATCH * DATAGRAM_MAX];
+	const int size = (int)flood->template_bytes;
+	size_t length = 0;
+	for (unsigned i = 0; i < BATCH; i++)
+		length += make(flood, bytes + length);
+	if (setsockopt(fd, SOL_UDP, UDP_SEGMENT, &size, sizeof size) == 0 &&
+	    sendto(fd, bytes, length, 0, (const struct sockaddr *)flood->targets,
+	           sizeof flood->targets[0]) > 0)
+		flood->sent += BATCH;
+	else
+		flood->refused += BATCH;
+}
+
 static uint64_t clock_ns(void)
 {
 	struct timespec now;
@@ -120,7 +139,11 @@ static void run(struct flood *flood, uint64_t per_second, uint64_t seconds)
 			                               .tv_nsec = (long)(due % NS_PER_S)};
 			(void)clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, NULL);
 		}
-		send_batch(flood, flood->sources[batch % flood->source_count]);
+		const int fd = flood->sources[batch % flood->source_count];
+		if (flood->is_segmented)
+			send_segments(flood, fd);
+		else
+			send_batch(flood, fd);
 	}
 	const double took = (double)(clock_ns() - start) / NS_PER_S;
 	(void)printf("{\"event\":\"flood\",\"t\":0,\"sent\":%llu,\"refused\":%llu,\"seconds\":%.3f,"
@@ -163,12 +186,13 @@ static bool read_ready(struct flood *flood, const char *path)
 
 static bool read_template(struct flood *flood, const char *path)
 {
-	static const char as_they_stand[] = "ready:";
+	static const char as_they_stand[] = "ready:", segmented[] = "segments:";
 	if (strcmp(path, "random") == 0)
 		return true;
 	if (strncmp(path, as_they_stand, sizeof as_they_stand - 1) == 0)
 		return read_ready(flood, path + sizeof as_they_stand - 1);
-	FILE *file = fopen(path, "rb");
+	flood->is_segmented = strncmp(path, segmented, sizeof segmented - 1) == 0;
+	FILE *file = fopen(flood->is_segmented ? path + sizeof segmented - 1 : path, "rb");
 	if (file == NULL)
 		return false;
 	flood->template_bytes = fread(flood->template, 1, sizeof flood->template, file);
@@ -204,7 +228,7 @@ int main(int argc, char **argv)
 {
 	static struct flood flood = {.random = 0x9e3779b97f4a7c15U};
 	if (argc < 6) {
-		(void)fputs("usage: flood PER_SECOND SECONDS random|TEMPLATE|ready:FILE "
+		(void)fputs("usage: flood PER_SECOND SECONDS random|[segments:]TEMPLATE|ready:FILE "
 		            "own|SOURCE[,SOURCE...] ADDRESS:PORT...\n",
 		            stderr);
 		return 2;

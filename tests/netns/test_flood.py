@@ -98,7 +98,7 @@ def test_a_flood_in_the_names_of_members_ends_no_lease(attacked, calm, reached, 
     since, before = boottime(), arrived(worker)
     with calm(cluster, seconds=1):
         program = attacker.start("flood", [
-            tool("flood"), int(RATE * SURPLUS), SECONDS, page,
+            tool("flood"), int(RATE * SURPLUS), SECONDS, f"segments:{page}",
             ",".join(address[name] for name in sources), f"{address[target]}:{PORT}"])
         program.is_expected_to_end = True
         program.wait_end(SECONDS * 10)
