@@ -211,7 +211,7 @@ static bool may_own(const struct member *m, uint8_t sender, uint64_t id)
 	       shares_another_file(m, sender);
 }
 
-/* The role whose nodes alone may have this resource by the own file; 0: `sender` may, too. */
+/* Returns the role that reserves this resource for other nodes, or 0 if `sender` may claim it. */
 static uint64_t kept_for(const struct member *m, uint8_t sender, uint64_t claimed, uint32_t id)
 {
 	uint64_t found = 0;

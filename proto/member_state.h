@@ -213,7 +213,7 @@ struct member {
 	struct operation pausing; /* a pause or resume waiting for the disk */
 
 	uint64_t epoch_followed;   /* highest that another was followed to; see credible.c */
-	uint64_t epoch_approached; /* the last step towards one that is too far; likewise */
+	uint64_t epoch_approached; /* last step towards a distant epoch; see credible.c */
 	uint64_t epoch_floor;      /* top of roles that were forgotten */
 	uint64_t epoch_jump;       /* up to here any may have been used; 0: known; see epochs.c */
 	uint8_t role_count;

@@ -262,7 +262,7 @@ END_TEST
 
 static const struct identities ADDRESS = {.count = 1, .ids = {77}};
 
-/* The role is an address, and a second one that is nothing lists only the third. */
+/* The first role has an address. The second has no resources and lists only the third node. */
 static struct cluster *with_two_roles(void)
 {
 	struct cluster *c = cluster_new(true);

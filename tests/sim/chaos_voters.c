@@ -52,9 +52,8 @@ static bool is_current(const struct world *world, uint8_t h)
 	return disk->has;
 }
 
-/* Any set with a node, also one that shares nobody with the old. What none of a majority of it has
- * stored is not promised to survive, so most of it must be current. A bit per host; 0: none was
- * found. */
+/* Draws a voter set that contains a node; it need not overlap the old set. Most of its members must
+ * be up to date, or stored state could be lost. Returns a bit per host, or 0 if there is none. */
 static unsigned draw_voters(struct run *run)
 {
 	enum { TRIES = 8 };

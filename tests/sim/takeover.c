@@ -151,8 +151,8 @@ static void lose(struct run *run, const struct loss *loss)
 	}
 }
 
-/* An owner that only hears nothing goes on renewing its votes for a lease, and gives them up when
- * the role is down. If it cannot say so in time, the promise counts from the last renewal. */
+/* A deaf owner renews its votes for one more lease and frees them once the role is down. If it
+ * cannot report that in time, the promise runs from the last renewal. */
 static int64_t deafness(const struct world *world, const struct loss *loss)
 {
 	const struct host *host = &world->hosts[loss->owner];

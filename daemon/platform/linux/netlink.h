@@ -59,7 +59,7 @@ int netlink_is_silent(struct network *network, const struct network_address *add
 /* Whether the interface has an address; true if it cannot be read. */
 bool netlink_has_address(struct network *network, unsigned index);
 
-/* Other addresses that went with one that was removed, and those of them that are back. */
+/* How many secondary addresses a removal deleted, and how many of them were restored. */
 struct netlink_loss {
 	unsigned lost, restored;
 };

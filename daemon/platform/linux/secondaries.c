@@ -66,7 +66,7 @@ static int remove_and_restore(struct network *network, struct nlmsghdr *request,
 int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsigned index,
                          struct netlink_loss *loss)
 {
-	/* What counts is that it holds, not that this request was the one that set it. */
+	/* The request may fail although the setting is on, so read it back. */
 	(void)netlink_set(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES, 1);
 	if (netlink_setting(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES) == 0)
 		return remove_and_restore(network, request, index, loss);

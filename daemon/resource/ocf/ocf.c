@@ -126,8 +126,8 @@ static const struct dialect dialect = {
     .not_installed = OCF_NOT_INSTALLED,
 };
 
-/* Before there is a record: a worker that died in an attempt would leave one, and the next could
- * not tell a missing agent from one that was removed after its start. */
+/* Fails the start without writing a record. After a crash, a record would make the next worker
+ * try to stop an agent that never ran. */
 static void fail_unstarted(struct script *script, const char *problem)
 {
 	script->phase = SCRIPT_STARTING;
