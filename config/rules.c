@@ -31,7 +31,6 @@ enum {
 
 	LEASE_HEARTBEATS = 4, /* so that three heartbeats may be lost in a row */
 	SHORT_LEASE_MS = 200,
-	LONG_LEASE_MS = 60000,
 };
 
 static unsigned count_kind(const struct draft *draft, unsigned kinds)

@@ -142,8 +142,7 @@ bool candidacy_is_heir(const struct step *step, uint8_t r)
 	       instant_before(step->now, role->successor_until);
 }
 
-/* Epoch and record as this member's disk has them: what it says of itself must be true. */
-static bool disk_is_ready(const struct member *m, uint8_t r)
+bool candidacy_disk_is_ready(const struct member *m, uint8_t r)
 {
 	const struct role *role = &m->roles[r];
 	uint64_t used = role->voter.seen > role->claim.epoch ? role->voter.seen : role->claim.epoch;
@@ -160,7 +159,7 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 	if (!has_reason(step, r, to_run))
 		return why_not(step, r);
 	/* An agent at work is not disturbed by a write that does not take long. */
-	bool disk_is_late = !disk_is_ready(m, r);
+	bool disk_is_late = !candidacy_disk_is_ready(m, r);
 	if (disk_is_late && !fence_is_under_way(m))
 		return OBSTACLE_DISK;
 	if (m->roles[r].phase != PHASE_DOWN)

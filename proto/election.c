@@ -16,6 +16,7 @@
 #include "proto/ballot.h"
 #include "proto/candidacy.h"
 #include "proto/cause.h"
+#include "proto/contest.h"
 #include "proto/disarm.h"
 #include "proto/epochs.h"
 #include "proto/failback.h"
@@ -102,27 +103,16 @@ static void withdraw(struct step *step, uint8_t r)
 	role->claim.candidacy_after = instant_plus(step->now, backoff);
 }
 
-/* Somebody else has the majority, or should rather have it. */
-static bool is_outbid(struct step *step, uint8_t r)
+/* As part of the same attempt, so that no other node can keep this one asking. */
+static void seek_again(struct step *step, uint8_t r)
 {
-	const struct member *m = step->m;
-	const struct claim *claim = &m->roles[r].claim;
-	uint8_t own_rank = rank_of(m, r, m->setup->self, step->now);
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct peer_role_report *heard = &m->peers[p].roles[r];
-		if (p == m->setup->self || !heard->known || !heard->report.is_candidate ||
-		    !instant_before(step->now, heard->fresh_until))
-			continue;
-		if (heard->report.claim == CLAIM_HOLDING)
-			return true;
-		/* Both sought: the worse one gives way after a moment in which it could have won.
-		 */
-		if (heard->report.claim == CLAIM_SEEKING &&
-		    rank_of(m, r, p, step->now) < own_rank &&
-		    step_reached(step, instant_plus(claim->since, m->timing.heartbeat)))
-			return true;
-	}
-	return false;
+	struct claim *claim = &step->m->roles[r].claim;
+	const struct instant since = claim->since, deadline = claim->candidacy_deadline;
+	enter(step, r, CLAIM_NONE);
+	seek(step, r);
+	claim->since = since;
+	claim->candidacy_deadline = deadline;
+	lease_update(step, r);
 }
 
 static void take(struct step *step, uint8_t r)
@@ -150,9 +140,12 @@ static void take(struct step *step, uint8_t r)
 static void seeking_update(struct step *step, uint8_t r)
 {
 	struct claim *claim = &step->m->roles[r].claim;
+	if (!instant_before(step->now, claim->lease_end) && contest_has_spent_epoch(step, r) &&
+	    candidacy_disk_is_ready(step->m, r))
+		seek_again(step, r);
 	if (instant_before(step->now, claim->lease_end))
 		take(step, r);
-	else if (is_outbid(step, r) || step_reached(step, claim->candidacy_deadline))
+	else if (contest_is_lost(step, r) || step_reached(step, claim->candidacy_deadline))
 		withdraw(step, r);
 }
 

@@ -54,6 +54,9 @@ enum {
 	CHANGE_LEASE_MS = 2000,
 	/* The longest lease, and the longest release, that a file may have and a page declare. */
 	TIMING_MAX_MS = 600 * 1000,
+	/* A longer lease is more likely a mistake than meant: `check` warns of it, and voters do
+	 * not prepare for it. */
+	LONG_LEASE_MS = 60 * 1000,
 	/* Sequence numbers over which loss of a path is counted. */
 	LOSS_WINDOW = 64,
 	/* A vote of a passive witness binds it for so long at most: after that time a witness that

@@ -7,6 +7,7 @@ proto_sources = files(
   'claim_check.c',
   'command.c',
   'constraint.c',
+  'contest.c',
   'credible.c',
   'admission.c',
   'declared.c',

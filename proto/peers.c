@@ -224,6 +224,8 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	note_differences(step, sender, peer);
 	relearn_promise(step, timing_promise(page->timing));
 	relearn_promise(step, page->longest_promise);
+	if (m->setup->members[sender].is_node && instant_before(step->now, peer->fresh_until))
+		record_expect_promise(step, page->timing);
 }
 
 static void hear_requests(struct step *step, uint8_t sender, const struct heartbeat *page)

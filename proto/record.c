@@ -158,3 +158,11 @@ void record_need_promise(struct step *step, struct span promise)
 	m->longest_promise = promise;
 	m->longest_generation = step_persist(step);
 }
+
+/* A lease that is long by mistake binds the reboots of others only once its node claims a role. */
+void record_expect_promise(struct step *step, struct timing timing)
+{
+	if (timing.lease.ns <= span_ms(LONG_LEASE_MS).ns &&
+	    timing.release.ns <= span_ms(LONG_LEASE_MS).ns)
+		record_need_promise(step, timing_promise(timing));
+}

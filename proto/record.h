@@ -22,3 +22,5 @@ bool record_is_decided(const struct member *m, uint8_t role, struct instant now)
 void record_persisted(struct step *step);
 void record_reserve(struct step *step);
 void record_need_promise(struct step *step, struct span promise);
+/* A node has this timing. Its promise is stored ahead, so that no takeover waits for a disk. */
+void record_expect_promise(struct step *step, struct timing timing);

@@ -185,4 +185,19 @@ VOTES = [
         "until = instant_later(until, claim->proven_until);",
         "a proof that the resources work is no vote",
         killers=("proto/lease",)),
+    Mutant(
+        "nobody-gives-way", "proto/contest.c",
+        "if (its.mismatch && rank_is_ready(its) == rank_is_ready(own))", "if (0)",
+        "of two nodes that request votes, one gives way also where their files differ",
+        killers=("scenario/split-votes",)),
+    Mutant(
+        "stays-at-a-spent-epoch", "proto/election.c",
+        "\t\tseek_again(step, r);", "\t\t(void)seek_again;",
+        "the other one then requests the next epoch at once",
+        killers=("scenario/split-votes",)),
+    Mutant(
+        "promise-stored-late", "proto/peers.c",
+        "record_expect_promise(step, page->timing);", "(void)0;",
+        "the promise that a standby would need is stored before the takeover",
+        killers=("scenario/timing-stored-ahead",)),
 ]

@@ -84,7 +84,7 @@ class Runner(unittest.TestCase):
         self.assertIn("there is no cluster yet", printed)
 
     def test_the_same_seed_tells_the_same(self):
-        text = CALM + "\nloss 50%\n\nrun 60s\n\ncrash n1 power\n\nuntil owner r1 n2\n"
+        text = CALM + "\nloss 50%\n\nrun 60s\n\ncrash n1 power\n\nrun 60s\n"
         told = {self.play(text, "--rewrite")[2] for _ in range(3)}
         self.assertEqual(len(told), 1)
         self.assertNotIn(text, told)

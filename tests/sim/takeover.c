@@ -164,29 +164,18 @@ static int64_t deafness(const struct world *world, const struct loss *loss)
 	return clock_true_span(&host->clock, host->setup.timing.lease);
 }
 
-/* Voters store a promise before they give it, perhaps behind a write that is under way: one that
- * is longer than the owner's, or that they have forgotten since the owner fell silent. */
-static int64_t storing(const struct world *world, const struct loss *loss)
-{
-	const struct span given = timing_promise(world->hosts[loss->owner].setup.timing);
-	bool is_needed = world->check.lapses > 0;
-	for (uint8_t h = 0; h < world->plan.member_count; h++)
-		is_needed |= world->plan.members[h].is_node &&
-		             timing_promise(world->hosts[h].setup.timing).ns > given.ns;
-	return is_needed ? 2 * world->plan.write_max + retry(world) : 0;
-}
-
-/* Nodes that ask at the same time may split the votes, and then ask again at random. */
+/* Nodes that have asked a passive witness at the same time may have split the votes. */
 static int64_t split_votes(const struct world *world, uint8_t role)
 {
 	const unsigned contests = world->check.contests[role];
+	if (setup_passive(&world->setup) == NO_MEMBER)
+		return 0;
 	return (contests < CONTESTS_MAX ? contests : CONTESTS_MAX) * retry(world);
 }
 
 static int64_t due_at(const struct world *world, const struct loss *loss, uint8_t role)
 {
-	return loss->due_at + deafness(world, loss) + storing(world, loss) +
-	       split_votes(world, role);
+	return loss->due_at + deafness(world, loss) + split_votes(world, role);
 }
 
 /* When the next of the roles is due that has not begun to start elsewhere; INT64_MAX: all have. */
@@ -231,7 +220,6 @@ bool takeover_is_in_time(struct run *run, uint8_t owner)
 		return true;
 	run->has_timed_takeover = true;
 	memset(world->check.contests, 0, sizeof world->check.contests);
-	world->check.lapses = 0;
 	lose(run, &loss);
 	if (!world_run(world, plain_at))
 		return false;

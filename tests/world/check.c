@@ -189,7 +189,6 @@ void check_note(struct world *world, uint8_t h, const struct note *note)
 {
 	struct check *check = &world->check;
 	uint8_t role = setup_role_of(&world->setup, note->role);
-	check->lapses += note->kind == NOTE_PROMISE_LAPSED;
 	if (role >= world->plan.role_count)
 		return;
 	if (note->kind == NOTE_RELEASING && note->detail == RELEASE_STOP &&

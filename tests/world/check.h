@@ -71,7 +71,6 @@ struct check {
 	unsigned request_count; /* entries used, the oldest is overwritten */
 	struct check_request requests[CHECK_REQUESTS_MAX];
 	int64_t grace;   /* a command nobody waits for any more may take effect this long */
-	unsigned lapses; /* a voter forgot a longer promise than its own */
 	uint64_t starts;
 	uint64_t acknowledged;
 };

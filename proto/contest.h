@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Nodes that request votes for a role at the same time: what contest.c offers to election.c.
+ * Private to proto/. Both functions are for a role that this member seeks.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/step.h"
+
+/* Another node has the majority, or should rather have it. */
+bool contest_is_lost(const struct step *step, uint8_t role);
+/* Another node has requested this epoch, or a later one, and has given way. */
+bool contest_has_spent_epoch(const struct step *step, uint8_t role);
