@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Opening and closing of the root object, in the order its header draws. What must be true before
- * the first heartbeat (a lock, state on disk, nothing left of an earlier life) is made true here.
+ * the first heartbeat (a lock, state on disk, nothing left of an earlier incarnation) is made true
+ * here.
  */
 #include "daemon/daemon.h"
 
@@ -12,12 +13,12 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/door.h"
 #include "daemon/effects.h"
 #include "daemon/events.h"
 #include "daemon/file.h"
 #include "daemon/journal/events.h"
 #include "daemon/journal/tail.h"
+#include "daemon/member_keys.h"
 #include "daemon/parts.h"
 #include "daemon/platform/pages.h"
 #include "daemon/platform/platform.h"
@@ -189,7 +190,7 @@ static enum code open_loop(struct daemon *daemon, const struct daemon_settings *
 	if (failed != 0)
 		return error_set(error, CODE_SYSTEM, "event loop: %s", uv_strerror(failed));
 	daemon->loop_open = true;
-	door_open(&daemon->admission, &daemon->config, daemon->secret);
+	member_keys_load(&daemon->admission, &daemon->config, daemon->secret);
 	parts_open_retire(daemon, settings, kept);
 	code = parts_open_shutdown(daemon, error);
 	if (code == CODE_OK)

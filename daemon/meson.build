@@ -16,7 +16,7 @@ install_data('control/status.schema.json', install_dir: get_option('datadir') / 
 running_sources = files(
   'buffer.c',
   'daemon.c',
-  'door.c',
+  'member_keys.c',
   'effects.c',
   'endpoint.c',
   'events.c',

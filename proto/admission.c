@@ -69,7 +69,7 @@ struct offer {
 	size_t length;
 	struct instant at;
 	uint8_t sender;
-	bool is_known_life; /* of the incarnation that was heard last */
+	bool is_known_incarnation; /* of the incarnation that was heard last */
 	uint8_t key; /* as pair_key says; when the signature was checked, as signing_key says */
 };
 
@@ -95,7 +95,7 @@ static enum refusal check_content(struct admission *admission, struct offer *off
 	const bool is_paired = offer->key != SEAL_KEYS_MAX;
 	const bool is_decoded = is_paired && decodes(offer, page, error);
 
-	if (is_paired && admission->trusts_pairs && offer->is_known_life)
+	if (is_paired && admission->trusts_pairs && offer->is_known_incarnation)
 		return is_decoded ? REFUSAL_NONE : REFUSAL_MALFORMED;
 	if (is_decoded && renewal_covers(renewal, page, offer->at))
 		return REFUSAL_NONE;
@@ -216,7 +216,7 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 	                      .length = length,
 	                      .at = arrival.at,
 	                      .sender = from,
-	                      .is_known_life =
+	                      .is_known_incarnation =
 	                          head.stamp.incarnation == heard[from].newest.incarnation,
 	                      .key = paired};
 	struct heartbeat page;

@@ -135,7 +135,7 @@ static bool successor_goes_first(struct step *step, uint8_t r)
 	       !step_reached(step, role->successor_until);
 }
 
-bool candidacy_is_heir(const struct step *step, uint8_t r)
+bool candidacy_is_successor(const struct step *step, uint8_t r)
 {
 	const struct role *role = &step->m->roles[r];
 	return role->successor == step->m->self_id &&
@@ -177,11 +177,11 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 		obstacle = OBSTACLE_DISK;
 	if (obstacle == OBSTACLE_NONE && flapping_holds_back(step, r))
 		obstacle = OBSTACLE_FLAPPING;
-	if (obstacle == OBSTACLE_NONE && !candidacy_is_heir(step, r) &&
+	if (obstacle == OBSTACLE_NONE && !candidacy_is_successor(step, r) &&
 	    !request_is_pending(m, r, REQUEST_START, step->now) && retry_holds_back(step, r))
 		obstacle = OBSTACLE_RETRIED;
 	if (obstacle == OBSTACLE_NONE && successor_goes_first(step, r))
-		obstacle = OBSTACLE_HEIR;
+		obstacle = OBSTACLE_SUCCESSOR;
 	return obstacle;
 }
 
@@ -235,7 +235,8 @@ static struct span turn(struct step *step, uint8_t r, bool to_run)
 {
 	const struct member *m = step->m;
 	struct span slot = span_divided(m->timing.heartbeat, 2);
-	uint8_t rank = candidacy_is_heir(step, r) ? 0 : rank_of(m, r, m->setup->self, step->now);
+	uint8_t rank =
+	    candidacy_is_successor(step, r) ? 0 : rank_of(m, r, m->setup->self, step->now);
 	struct span delay = span_times(slot, rank);
 	if (rank > 0)
 		delay = span_plus(delay, step_jitter(step, span_divided(slot, 2)));
@@ -285,8 +286,8 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 		       step_reached(step, role->fence_retry_at) &&
 		       step_reached(step, role->lease_retry_at));
 	role->obstacle = obstacle_of(step, r, &to_run);
-	bool is_heir = candidacy_is_heir(step, r);
-	if (role->obstacle == OBSTACLE_NONE && !is_heir && better_is_still_starting(step, r))
+	bool is_successor = candidacy_is_successor(step, r);
+	if (role->obstacle == OBSTACLE_NONE && !is_successor && better_is_still_starting(step, r))
 		role->obstacle = OBSTACLE_BOOT;
 	explain(step, r);
 	if (role->obstacle != OBSTACLE_NONE) {
@@ -297,7 +298,7 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 		claim->open_since = step->now;
 		claim->turn_delay = turn(step, r, to_run);
 	}
-	if (!is_heir && !step_reached(step, claim->candidacy_after))
+	if (!is_successor && !step_reached(step, claim->candidacy_after))
 		return false;
 	return step_reached(step, instant_plus(claim->open_since, claim->turn_delay));
 }

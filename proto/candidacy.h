@@ -12,6 +12,6 @@
 
 bool candidacy_is_due(struct step *step, uint8_t role);
 /* The owner before has named this member, a moment ago. */
-bool candidacy_is_heir(const struct step *step, uint8_t role);
+bool candidacy_is_successor(const struct step *step, uint8_t role);
 /* The disk has the next epoch, the record and the promise: what a claim says must be true. */
 bool candidacy_disk_is_ready(const struct member *m, uint8_t role);

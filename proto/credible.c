@@ -37,7 +37,7 @@ enum {
 	CATCH_UP_LEAPS = 1024,
 	RECORD_CREDIT = 64, /* pages: more than a heartbeat has */
 	TELL_MS = 60000,
-	LIVES_LEAP = 100,
+	INCARNATIONS_LEAP = 100,
 	/* Long beside the 20 minutes for which a member may have to abstain each time. */
 	LONE_WORD_MS = 24 * 3600 * 1000,
 };
@@ -131,32 +131,33 @@ static void take_out_claim(struct role_report *report)
 
 /* A member that lost its disk, or got an old copy of it back, goes on from what others remember. A
  * little more than it knows itself is believed of one, and anything of two: one alone could lead it
- * to its last life. */
-bool credible_life(struct step *step, uint8_t sender, uint32_t incarnation)
+ * to its last incarnation. */
+bool credible_incarnation(struct step *step, uint8_t sender, uint32_t incarnation)
 {
 	struct member *m = step->m;
 	uint8_t agree = 0, others = (uint8_t)(m->setup->member_count - 1);
 	if (m->peers[sender].remembers < m->incarnation)
 		m->peers[sender].remembers_since = step->now;
 	m->peers[sender].remembers = incarnation;
-	if (incarnation - m->incarnation <= LIVES_LEAP)
+	if (incarnation - m->incarnation <= INCARNATIONS_LEAP)
 		return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		agree = (uint8_t)(agree + (m->peers[p].remembers >= incarnation - LIVES_LEAP));
+		agree =
+		    (uint8_t)(agree + (m->peers[p].remembers >= incarnation - INCARNATIONS_LEAP));
 	if (agree >= (others < 2 ? others : 2))
 		return true;
-	tell(step,
-	     (struct note){.kind = NOTE_LIFE_DISBELIEVED, .epoch = incarnation, .peer = sender});
+	tell(step, (struct note){
+		       .kind = NOTE_INCARNATION_DISBELIEVED, .epoch = incarnation, .peer = sender});
 	return false;
 }
 
 /*
- * Each new life costs an abstention, so the word of one member alone counts once in a long while.
- * After that it does not count against a majority that hears this life and knows of no later one.
- * Without such a majority this member is of no use until the sender hears it again, and a sender
- * that lies could as well withhold its vote.
+ * Each new incarnation costs an abstention, so the word of one member alone counts once in a long
+ * while. After that it does not count against a majority that hears this incarnation and knows of
+ * no later one. Without such a majority this member is of no use until the sender hears it again,
+ * and a sender that lies could as well withhold its vote.
  */
-bool credible_new_life(struct step *step, uint8_t sender)
+bool credible_new_incarnation(struct step *step, uint8_t sender)
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[sender];
@@ -174,7 +175,7 @@ bool credible_new_life(struct step *step, uint8_t sender)
 		return true;
 	/* Of a clone one member is always the first to tell. */
 	if (instant_reached(step->now, instant_plus(peer->remembers_since, m->timing.lease)))
-		tell(step, (struct note){.kind = NOTE_LIFE_DISBELIEVED,
+		tell(step, (struct note){.kind = NOTE_INCARNATION_DISBELIEVED,
 		                         .epoch = peer->remembers,
 		                         .peer = sender});
 	return false;

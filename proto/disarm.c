@@ -49,7 +49,7 @@ static bool owned_it_last(const struct role *role)
 bool disarm_holds_back(const struct step *step, uint8_t r)
 {
 	return disarm_is_on(step->m, step->now) && !owned_it_last(&step->m->roles[r]) &&
-	       !candidacy_is_heir(step, r);
+	       !candidacy_is_successor(step, r);
 }
 
 bool disarm_keeps(const struct member *m, struct instant now)

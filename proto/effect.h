@@ -44,7 +44,7 @@ struct effect {
 		struct note note;
 		struct {
 			uint8_t member;       /* index */
-			uint32_t incarnation; /* highest of its lives that was heard of */
+			uint32_t incarnation; /* highest of its incarnations that was heard of */
 			uint8_t role;         /* that waits for it: index in setup.roles */
 		} fence;
 	} as;

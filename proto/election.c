@@ -71,8 +71,8 @@ static void seek(struct step *step, uint8_t r)
 	claim->lease_end = INSTANT_PAST;
 	claim->confirmed_at = INSTANT_PAST;
 	claim->successor = 0;
-	claim->placed =
-	    role->successor_placed && candidacy_is_heir(step, r) && !rank_is_home(m, r, step->now);
+	claim->placed = role->successor_placed && candidacy_is_successor(step, r) &&
+	                !rank_is_home(m, r, step->now);
 	claim->forced = false;
 	claim->waits_noted = 0;
 	claim->is_held = false;
@@ -123,7 +123,7 @@ static void take(struct step *step, uint8_t r)
 	role->claim.won = role->claim.epoch;
 	role->better_since = INSTANT_NEVER;
 	failback_taken(step, r);
-	if (role->successor_placed && candidacy_is_heir(step, r))
+	if (role->successor_placed && candidacy_is_successor(step, r))
 		(void)quarantine_clear(step);
 	flapping_see_owner(step, r, m->self_id);
 	cause_take(m, r);

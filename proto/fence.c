@@ -208,8 +208,8 @@ static struct span again_after(uint8_t failures)
 	return span_ms((seconds < AGAIN_LIMIT_S ? seconds : AGAIN_LIMIT_S) * 1000);
 }
 
-/* The newest life of the member that anybody reachable speaks of. */
-static uint32_t newest_life(const struct member *m, uint8_t member)
+/* The newest incarnation of the member that anybody reachable speaks of. */
+static uint32_t newest_incarnation(const struct member *m, uint8_t member)
 {
 	uint64_t id = m->setup->members[member].id;
 	uint32_t newest = m->peers[member].heard.incarnation;
@@ -233,7 +233,7 @@ static void ask(struct step *step, uint8_t member, uint8_t r)
 	struct fencing *fencing = &m->peers[member].fencing;
 	fencing->asked = true;
 	fencing->asked_at = step->now;
-	fencing->incarnation = newest_life(m, member);
+	fencing->incarnation = newest_incarnation(m, member);
 	assert(fencing->incarnation > 0);
 	step_fence(step, EFFECT_FENCE, member, r);
 	step_note(step, (struct note){.kind = NOTE_FENCING,
@@ -355,5 +355,5 @@ void fence_ended(struct step *step, const struct event *event)
 	                                       .incarnation = fencing->incarnation,
 	                                       .off_after = fencing->asked_at});
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		peers_votes_come_free(step, r, m->setup->members[member].id, ANY_LIFE);
+		peers_votes_come_free(step, r, m->setup->members[member].id, ANY_INCARNATION);
 }

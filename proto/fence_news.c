@@ -8,7 +8,7 @@
  * it or not: voters free what they promised it before (voter_hear_off). They compare with their own
  * clocks: the page that says it was made after one of their own that it echoes, so the request was
  * later than the sending of that page less the age which the page names, stretched by the drift.
- * What was promised later than that may be to a life after the power came back, and stands.
+ * What was promised later than that may be to an incarnation after the power came back, and stands.
  */
 #include "proto/fence_news.h"
 
@@ -49,7 +49,7 @@ static void was_freed(struct step *step, uint8_t r, const struct fence_news *new
 {
 	const struct setup_member *members = step->m->setup->members;
 	struct role *role = &step->m->roles[r];
-	peers_votes_come_free(step, r, members[news->member].id, ANY_LIFE);
+	peers_votes_come_free(step, r, members[news->member].id, ANY_INCARNATION);
 	role->successor = members[news->teller].id;
 	role->successor_placed = false;
 	role->successor_until =
@@ -129,16 +129,16 @@ static void doubt(struct step *step, enum note_kind kind, uint8_t peer)
 	step_note(step, (struct note){.kind = kind, .peer = peer});
 }
 
-/* The sender lives: in a new life, or it was never off. `echoed_at`: it has heard what this member
- * sent then. */
-static void hear_life(struct step *step, uint8_t sender, const struct heartbeat *page,
-                      struct instant echoed_at)
+/* The sender lives: in a new incarnation, or it was never off. `echoed_at`: it has heard what this
+ * member sent then. */
+static void hear_incarnation(struct step *step, uint8_t sender, const struct heartbeat *page,
+                             struct instant echoed_at)
 {
 	struct member *m = step->m;
 	struct fencing *fencing = &m->peers[sender].fencing;
 	struct instant until = instant_plus(step->now, timing_promise(page->timing));
 	for (uint8_t r = 0; r < m->role_count; r++)
-		voter_hear_life(&m->roles[r].voter, page->sender, page->stamp, until);
+		voter_hear_incarnation(&m->roles[r].voter, page->sender, page->stamp, until);
 	if (fencing->off_at.ns == INSTANT_PAST.ns || !instant_before(fencing->off_at, echoed_at))
 		return;
 	fencing->off_at = fencing->said_until = INSTANT_PAST;
@@ -151,7 +151,7 @@ void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
                 struct instant echoed_at)
 {
 	struct member *m = step->m;
-	hear_life(step, sender, page, echoed_at);
+	hear_incarnation(step, sender, page, echoed_at);
 	if (!peer_same_voters(m, sender))
 		return;
 	for (uint8_t i = 0; i < page->fenced_count; i++) {

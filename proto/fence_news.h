@@ -12,7 +12,7 @@
 
 void fence_learn(struct step *step, const struct fence_news *news);
 /* A page that is fresh: what it says of others that were switched off, and what it shows of the
- * life of its sender. `echoed_at`: it has heard what this member sent then. */
+ * incarnation of its sender. `echoed_at`: it has heard what this member sent then. */
 void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
                 struct instant echoed_at);
 bool fence_has_news(const struct member *m, struct instant now);

@@ -83,7 +83,7 @@ bool flapping_holds_back(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	const struct role *role = &m->roles[r];
-	const bool is_placed = candidacy_is_heir(step, r) && role->successor_placed;
+	const bool is_placed = candidacy_is_successor(step, r) && role->successor_placed;
 	return is_limited(m, r) && role->last_owner != m->self_id && !is_placed &&
 	       is_lost(step, r) && !request_is_pending(m, r, REQUEST_START, step->now) &&
 	       !step_reached(step, free_at(m, r));

@@ -70,9 +70,9 @@ struct instant fresh_until_of(const struct step *step, const struct heartbeat *p
  * Who says `none` after it was given this vote has let go of it, however long ago it heard this
  * member last: an owner that is heard and hears nobody releases at the end of its lease, and says
  * so on pages that are not fresh any more, or just not. That they were made after the vote was
- * given, by the life that it was given to, shows in what they echo: a page which this member sent
- * later. A recording of an earlier life with the same numbers, or of a time before, cannot echo
- * that.
+ * given, by the incarnation that it was given to, shows in what they echo: a page which this member
+ * sent later. A recording of an earlier incarnation with the same numbers, or of a time before,
+ * cannot echo that.
  */
 bool fresh_since_grant(const struct member *m, uint8_t r, const struct heartbeat *page)
 {

@@ -12,8 +12,8 @@
 
 /* NULL: the page echoes nothing of `member`. */
 const struct echo *fresh_echo(const struct heartbeat *page, uint64_t member);
-/* When this very life sent what the page of `peer` echoes, INSTANT_PAST if it echoes nothing of it;
- * notes the round trips. */
+/* When this very incarnation sent what the page of `peer` echoes, INSTANT_PAST if it echoes nothing
+ * of it; notes the round trips. */
 struct instant fresh_echoed_at(struct step *step, struct peer *peer, const struct heartbeat *page);
 /* Until when the page is fresh. */
 struct instant fresh_until_of(const struct step *step, const struct heartbeat *page,

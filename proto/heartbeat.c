@@ -55,7 +55,7 @@ static enum code check_timing(struct timing timing, struct error *error)
 }
 
 /* One that no member reaches would be repeated by all who heard it, on pages that nobody takes. */
-static bool is_life(uint32_t incarnation)
+static bool is_incarnation(uint32_t incarnation)
 {
 	return incarnation > 0 && incarnation <= INCARNATION_MAX;
 }
@@ -67,7 +67,7 @@ static enum code check_echo(const struct heartbeat *heartbeat, uint8_t index, st
 	if (echo->member == 0 || echo->member == heartbeat->sender)
 		return error_set(error, CODE_INVALID, "echo %u: of nobody or of the sender itself",
 		                 index);
-	if (!is_life(echo->stamp.incarnation))
+	if (!is_incarnation(echo->stamp.incarnation))
 		return error_set(error, CODE_INVALID, "echo %u: incarnation %u", index,
 		                 echo->stamp.incarnation);
 	if (echo->path_count > PATHS_MAX)
@@ -183,7 +183,8 @@ static enum code check_role(const struct heartbeat *heartbeat, uint8_t index, st
 	    report->claim_epoch > EPOCH_MAX || report->record.epoch > EPOCH_MAX)
 		return error_set(error, CODE_INVALID, "role %u: an epoch that no cluster reaches",
 		                 index);
-	if (report->holder != 0 && (report->granted == 0 || !is_life(report->by.incarnation)))
+	if (report->holder != 0 &&
+	    (report->granted == 0 || !is_incarnation(report->by.incarnation)))
 		return error_set(error, CODE_INVALID, "role %u: grant at epoch 0 or by nothing",
 		                 index);
 	if (report->holder == 0 && (report->granted != 0 || report->by.incarnation != 0 ||
@@ -207,7 +208,7 @@ static enum code check_fenced(const struct heartbeat *heartbeat, uint8_t index, 
 	if (fenced->member == 0 || fenced->member == heartbeat->sender)
 		return error_set(error, CODE_INVALID, "fenced %u: nobody or the sender itself",
 		                 index);
-	if (!is_life(fenced->incarnation))
+	if (!is_incarnation(fenced->incarnation))
 		return error_set(error, CODE_INVALID, "fenced %u: incarnation %u", index,
 		                 fenced->incarnation);
 	for (uint8_t i = 0; i < index; i++)
@@ -253,7 +254,7 @@ enum code heartbeat_check(const struct heartbeat *heartbeat, struct error *error
 		return error_set(error, CODE_INVALID, "unsure epoch: too large");
 	if (heartbeat->cluster == 0 || heartbeat->sender == 0)
 		return error_set(error, CODE_INVALID, "cluster or sender is 0");
-	if (!is_life(heartbeat->stamp.incarnation))
+	if (!is_incarnation(heartbeat->stamp.incarnation))
 		return error_set(error, CODE_INVALID, "incarnation %u",
 		                 heartbeat->stamp.incarnation);
 	if (heartbeat->has_clock && (heartbeat->clock.ns < 0 || heartbeat->clock.ns > CLOCK_MAX_NS))

@@ -15,8 +15,8 @@ void lease_update(struct step *step, uint8_t role);
 /* Until when a majority supports the claim without the vote of `voter`. */
 struct instant lease_without(const struct step *step, uint8_t role, uint8_t voter);
 uint32_t lease_votes(const struct step *step, uint8_t role);
-/* Whether a majority supports the claim for this page of this life, or later ones. If so, the lease
- * rests on them alone from now on. */
+/* Whether a majority supports the claim for this page of this incarnation, or later ones. If so,
+ * the lease rests on them alone from now on. */
 bool lease_rests_on(struct step *step, uint8_t role, uint64_t seq);
 /* EVENT_WORKS. It can end the lease earlier than a majority allows, and never later. */
 void lease_prove(struct step *step, uint8_t role, uint64_t epoch, struct instant at);

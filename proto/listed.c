@@ -14,8 +14,8 @@ enum {
  * An older member that finds no roles on a fresh page believes that this member knows nothing of
  * them, and may take epochs for free that were used (epochs.c). A page is fresh only for whom it
  * echoes, and until a lease after that one sent what is echoed. So everybody counts who was heard
- * since the longest lease that there can be, or may have been heard by an earlier life of this
- * process, whose echoes are kept.
+ * since the longest lease that there can be, or may have been heard by an earlier incarnation of
+ * this process, whose echoes are kept.
  */
 bool listed_by_all(const struct member *m, struct instant now)
 {

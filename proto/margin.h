@@ -15,8 +15,9 @@
 enum { MARGIN_CLASSES = 192 };
 
 struct margin {
-	struct instant answered[MEMBERS_MAX]; /* the newest page of this life that each has heard */
-	struct instant majority;              /* the same of a majority; 0: not yet */
+	struct instant
+	    answered[MEMBERS_MAX]; /* the newest page of this incarnation that each has heard */
+	struct instant majority;   /* the same of a majority; 0: not yet */
 	uint64_t count;
 	uint32_t classes[MARGIN_CLASSES];
 };

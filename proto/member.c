@@ -96,8 +96,8 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	m->roles_id = roles_digest(setup);
 	m->random = seed;
 	m->sent.is_short = !setup->members[setup->self].is_node;
-	/* Where its numbers start differs from life to life, so that an old echo cannot be taken
-	 * for one of this life even if the incarnation was lost with the disk. */
+	/* Its numbers start elsewhere each time, so that an old echo cannot be taken for one of
+	 * this process even if the incarnation was lost with the disk. */
 	m->seq = seed >> 24;
 	m->request_counter = (uint32_t)seed;
 	m->joined_at = INSTANT_NEVER;
@@ -255,7 +255,7 @@ static void leave(struct step *step)
 	step_changed(step);
 }
 
-/* The last word of this life: others must not take silence for an end. */
+/* The last word of this incarnation: others must not take silence for an end. */
 static void give_up(struct step *step)
 {
 	for (uint8_t r = 0; r < step->m->role_count; r++)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What is true of a member between two steps, with its votes and claims, and of the memory that one
- * life leaves to the next. Finds the first rule that is broken and says its name; changes nothing
- * and repairs nothing: a state that cannot be right shows a fault of this program, and nothing that
- * is decided on it can be trusted.
+ * incarnation leaves to the next. Finds the first rule that is broken and says its name; changes
+ * nothing and repairs nothing: a state that cannot be right shows a fault of this program, and
+ * nothing that is decided on it can be trusted.
  */
 #pragma once
 

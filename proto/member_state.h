@@ -45,7 +45,7 @@ struct claim {
 	struct instant candidacy_after; /* back-off */
 	struct instant open_since; /* all conditions for seeking hold since; INSTANT_NEVER: no */
 	struct span turn_delay;
-	bool release_due;    /* it is still to be asked for: an earlier life began it, or a role
+	bool release_due; /* it is still to be asked for: an earlier incarnation began it, or a role
 	                     that is only here with this one has to be down first */
 	uint8_t waits_noted; /* that its start waits for another role, and that it waited in vain */
 	bool forced;         /* the lease ended before the resources were down */
@@ -78,7 +78,8 @@ struct operation {
 struct role {
 	uint64_t id;
 	struct voter voter;
-	/* The newest page of this member when it gave that vote; 0: of an earlier life of it. */
+	/* The newest page of this member when it gave that vote; 0: of an earlier incarnation of
+	 * it. */
 	uint64_t granted_at_seq;
 	uint64_t refused_claimant, refused_epoch; /* last refusal that was noted */
 
@@ -87,7 +88,7 @@ struct role {
 	enum role_phase phase;
 	bool resources_fit;
 	uint8_t failures;
-	struct instant failed_at; /* the last time in this life; INSTANT_PAST: not yet */
+	struct instant failed_at; /* the last time in this incarnation; INSTANT_PAST: not yet */
 	struct instant retry_at;
 	uint8_t short_reigns;          /* leases in a row that ended soon after they were won */
 	struct instant lease_retry_at; /* not before, after such a one */
@@ -191,7 +192,7 @@ struct member {
 	bool abstaining;
 	struct instant abstain_until;
 	bool relearning;
-	struct instant relearned_at;   /* INSTANT_NEVER: not in this life */
+	struct instant relearned_at;   /* INSTANT_NEVER: not in this incarnation */
 	uint64_t relearned_generation; /* snapshot that says it is over; 0: not yet */
 	bool paused;
 	uint32_t pause_counter;

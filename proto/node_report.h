@@ -6,7 +6,8 @@
 
 #include <stdint.h>
 
-/* A member that was off at some moment after it was last heard in this life or an earlier one. */
+/* A member that was off at some moment after it was last heard in this incarnation or an earlier
+ * one. */
 struct fenced {
 	uint64_t member;
 	uint32_t incarnation;

@@ -234,7 +234,7 @@ static void disbelieved(const struct words *w, char *out, size_t size)
 	         w->peer, w->note->epoch, w->peer);
 }
 
-static void life_disbelieved(const struct words *w, char *out, size_t size)
+static void incarnation_disbelieved(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
 	         "%s reports incarnation %" PRIu64
@@ -364,7 +364,7 @@ static const struct sentence {
     [NOTE_MAY_RUN] = {LEVEL_ERROR, note_may_run},
     [NOTE_PROVEN_DOWN] = {LEVEL_WARNING, note_proven_down},
     [NOTE_DISBELIEVED] = {LEVEL_ERROR, disbelieved},
-    [NOTE_LIFE_DISBELIEVED] = {LEVEL_ERROR, life_disbelieved},
+    [NOTE_INCARNATION_DISBELIEVED] = {LEVEL_ERROR, incarnation_disbelieved},
     [NOTE_RECORD_DISBELIEVED] = {LEVEL_ERROR, record_disbelieved},
     [NOTE_LEFT_OUT] = {LEVEL_ERROR, left_out},
     [NOTE_UNLISTED] = {LEVEL_ERROR, unlisted},

@@ -60,9 +60,9 @@ enum note_kind {
 	NOTE_FENCE_FAILED,    /* peer, count: failures in a row, span: back-off */
 	NOTE_FENCE_CANCELLED, /* peer */
 	NOTE_FREED_BY_OFF,    /* role, epoch: of the grant, peer: to whom, other: who says so */
-	NOTE_NOT_OFF,         /* peer was confirmed to be off, and is heard in the same life */
-	NOTE_CALLED_OFF,      /* peer says that this member was off, and it was not */
-	NOTE_CLOCK_STOOD,     /* span: that the clocks of the others went on meanwhile */
+	NOTE_NOT_OFF,     /* peer was confirmed to be off, and is heard in the same incarnation */
+	NOTE_CALLED_OFF,  /* peer says that this member was off, and it was not */
+	NOTE_CLOCK_STOOD, /* span: that the clocks of the others went on meanwhile */
 	NOTE_LEASE_SHORT, /* role, epoch: its lease ended soon after it was won; span: back-off */
 	NOTE_TOO_FAR,     /* span: lease; the voters answer too slowly for it */
 	NOTE_NEAR_ENOUGH, /* they do not any more */
@@ -73,18 +73,18 @@ enum note_kind {
 	               */
 	/* count: number of the path; peer: to whom, NO_MEMBER: to all; span: for so long */
 	NOTE_PATH_SILENT,
-	NOTE_PATH_HEARD,       /* likewise; is heard again */
-	NOTE_PROVEN_DOWN,      /* role, peer: where it might have run until now */
-	NOTE_DISBELIEVED,      /* role or 0, epoch, peer: who says it */
-	NOTE_LIFE_DISBELIEVED, /* epoch: of this member, peer: who alone says it */
-	NOTE_LEFT_OUT,         /* peer: of whom there would be too much to say */
-	NOTE_UNLISTED,         /* role, peer: claims it, although it is not among its nodes */
-	NOTE_TOO_MANY_ROLES,   /* peer: of whom no more than count are taken up */
-	NOTE_WAITS,            /* role, constraint: what for; span: so long at most */
-	NOTE_WAITED,           /* the same; it starts without */
-	NOTE_HELD,             /* role, epoch: kept without a majority, as configured */
-	NOTE_DISARMED,         /* peer: where it was typed; span: for so long; text: why */
-	NOTE_ARMED,            /* peer: where it was typed; NO_MEMBER: the time has passed */
+	NOTE_PATH_HEARD,              /* likewise; is heard again */
+	NOTE_PROVEN_DOWN,             /* role, peer: where it might have run until now */
+	NOTE_DISBELIEVED,             /* role or 0, epoch, peer: who says it */
+	NOTE_INCARNATION_DISBELIEVED, /* epoch: of this member, peer: who alone says it */
+	NOTE_LEFT_OUT,                /* peer: of whom there would be too much to say */
+	NOTE_UNLISTED,       /* role, peer: claims it, although it is not among its nodes */
+	NOTE_TOO_MANY_ROLES, /* peer: of whom no more than count are taken up */
+	NOTE_WAITS,          /* role, constraint: what for; span: so long at most */
+	NOTE_WAITED,         /* the same; it starts without */
+	NOTE_HELD,           /* role, epoch: kept without a majority, as configured */
+	NOTE_DISARMED,       /* peer: where it was typed; span: for so long; text: why */
+	NOTE_ARMED,          /* peer: where it was typed; NO_MEMBER: the time has passed */
 	/* peer: the passive witness; see passive.c */
 	NOTE_WITNESS_NEEDED, /* role, epoch: members alone are no majority for its lease */
 	NOTE_WITNESS_SPARE,  /* role, epoch: they are again */
@@ -135,13 +135,13 @@ enum obstacle {
 	OBSTACLE_RELEASING,  /* its resources are not down here yet */
 	OBSTACLE_ABSTAINING,
 	OBSTACLE_RELEARNING,
-	OBSTACLE_PROMISED, /* this node's own vote is promised to another */
-	OBSTACLE_CLAIMED,  /* somebody reachable claims it */
-	OBSTACLE_SHARED,   /* something of it may be up in another role, as another file has it */
-	OBSTACLE_QUORUM,   /* too few voters are reachable */
-	OBSTACLE_VOTES,    /* enough are reachable, but their votes are promised */
-	OBSTACLE_HEIR,     /* another was named to go first */
-	OBSTACLE_BOOT,     /* a preferred node may still be booting */
+	OBSTACLE_PROMISED,  /* this node's own vote is promised to another */
+	OBSTACLE_CLAIMED,   /* somebody reachable claims it */
+	OBSTACLE_SHARED,    /* something of it may be up in another role, as another file has it */
+	OBSTACLE_QUORUM,    /* too few voters are reachable */
+	OBSTACLE_VOTES,     /* enough are reachable, but their votes are promised */
+	OBSTACLE_SUCCESSOR, /* another was named to go first */
+	OBSTACLE_BOOT,      /* a preferred node may still be booting */
 	/* The last owner has to be off first: */
 	OBSTACLE_FENCING,      /* this node sees to it */
 	OBSTACLE_FENCE_TURN,   /* a better one should */

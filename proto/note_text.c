@@ -59,7 +59,7 @@ const char *obstacle_text(enum obstacle obstacle)
 	    [OBSTACLE_QUORUM] = "too few voters are reachable",
 	    [OBSTACLE_VOTES] = "the other voters have promised or withhold their votes",
 	    [OBSTACLE_BOOT] = "a preferred node may still be booting",
-	    [OBSTACLE_HEIR] = "the node it was handed to has precedence",
+	    [OBSTACLE_SUCCESSOR] = "the node it was handed to has precedence",
 	    [OBSTACLE_FENCING] = "the last owner is being fenced first",
 	    [OBSTACLE_FENCE_TURN] = "a higher-ranked node has to fence the last owner first",
 	    [OBSTACLE_FENCE_FAILED] = "the last owner could not be fenced from here",

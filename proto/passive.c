@@ -56,7 +56,7 @@ void passive_begin(struct member *m, uint64_t version)
 	m->passive.highest = version;
 	m->passive.older_since = INSTANT_NEVER;
 	m->passive.asked_at = INSTANT_PAST;
-	/* Unlike those of an earlier life, if the incarnation was lost with the disk. */
+	/* Unlike those of an earlier incarnation, if the incarnation was lost with the disk. */
 	m->passive.requests = m->random >> 1;
 }
 
@@ -113,7 +113,7 @@ static bool is_shared(struct step *step, uint8_t w, uint8_t r)
 }
 
 /* Whether this very process gave the vote, and not another machine with the same key. */
-static bool is_of_this_life(const struct member *m, struct stamp by)
+static bool is_of_this_incarnation(const struct member *m, struct stamp by)
 {
 	return stamp_continues((struct stamp){m->incarnation, m->seq}, by);
 }
@@ -124,7 +124,7 @@ static bool is_for_claim(const struct member *m, uint8_t r, const struct role_re
 {
 	const struct claim *claim = &m->roles[r].claim;
 	return report->holder == m->self_id && report->granted == claim->epoch &&
-	       (claim->state != CLAIM_SEEKING || is_of_this_life(m, report->by));
+	       (claim->state != CLAIM_SEEKING || is_of_this_incarnation(m, report->by));
 }
 
 /* The rules of voter.c, for a vote that this member gives to itself. */
@@ -134,7 +134,7 @@ static bool may_take(struct step *step, uint8_t w, uint8_t r)
 	const struct role *role = &m->roles[r];
 	const struct peer_role_report *heard = &m->peers[w].roles[r];
 	const struct role_report *report = &heard->report;
-	bool is_own = report->holder == m->self_id && is_of_this_life(m, report->by);
+	bool is_own = report->holder == m->self_id && is_of_this_incarnation(m, report->by);
 	/* The promise to an earlier owner ends by time once there is a later one: see voter.c. */
 	bool is_succeeded = role->claim.state == CLAIM_HOLDING &&
 	                    role->claim.epoch > report->granted &&
@@ -188,13 +188,13 @@ static bool is_renewed(struct step *step, uint8_t w, uint8_t r)
 }
 
 /* This member has no claim, so its resources are down; but it finds its own name. A vote of another
- * life may be that of another machine, and ends by time only: see voter.c. */
+ * incarnation may be that of another machine, and ends by time only: see voter.c. */
 static bool is_left_over(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
 	const struct peer_role_report *heard = &m->peers[w].roles[r];
 	return m->roles[r].claim.state == CLAIM_NONE && heard->report.holder == m->self_id &&
-	       (is_of_this_life(m, heard->report.by) ||
+	       (is_of_this_incarnation(m, heard->report.by) ||
 	        step_reached(step, instant_plus(heard->same_since, heard->promise)));
 }
 

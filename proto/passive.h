@@ -10,7 +10,7 @@
 
 #include "proto/step.h"
 
-/* `version`: the highest that an earlier life of this member read, as its disk has it. */
+/* `version`: the highest that an earlier incarnation of this member read, as its disk has it. */
 void passive_begin(struct member *m, uint64_t version);
 /* Whether `peer` is the passive witness, and its vote could be had now. */
 bool passive_answers(const struct member *m, uint8_t peer, struct instant now);

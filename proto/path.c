@@ -15,7 +15,7 @@ static uint8_t bits_of(uint64_t window)
 	return bits;
 }
 
-/* A new life of the peer starts its sequence again, and so the window. */
+/* A new incarnation of the peer starts its sequence again, and so the window. */
 static void start_window(struct path *path, struct stamp stamp)
 {
 	path->newest = stamp;

@@ -32,7 +32,7 @@ enum link { PEER_SILENT, PEER_ONE_WAY, PEER_UP };
 struct fencing {
 	bool asked; /* the shell is at it */
 	struct instant asked_at;
-	uint32_t incarnation;      /* the highest of its lives that was heard of then */
+	uint32_t incarnation;      /* the highest of its incarnations that was heard of then */
 	uint8_t failures;          /* in a row */
 	struct instant not_before; /* the next time */
 	struct instant off_at; /* when it was confirmed; INSTANT_PAST: it lives since, or was not */
@@ -89,11 +89,13 @@ struct peer {
 	uint64_t disarmed, disarmed_by; /* counter and by of the suspension that it confirms */
 	uint64_t unsure_epoch;          /* as page->unsure_epoch */
 	uint64_t needed_epoch;          /* the same as far as it is believed */
-	uint32_t remembers; /* the latest life of this member, if later than the present one */
+	uint32_t
+	    remembers; /* the latest incarnation of this member, if later than the present one */
 	struct instant credit_full_at, disbelieved_until; /* see credible.c */
 	struct instant records_full_at, lone_word_at;     /* likewise */
 	struct instant remembers_since;
-	uint64_t highest_said; /* in its present life, of the epochs that were not near then */
+	uint64_t
+	    highest_said; /* in its present incarnation, of the epochs that were not near then */
 	struct instant notes_full_at, left_out_until; /* see step_note_of */
 	bool is_left_out;
 	struct instant crowds_until; /* that it claims too many roles was said; see roles.c */

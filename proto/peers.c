@@ -96,7 +96,8 @@ void peers_votes_come_free(struct step *step, uint8_t r, uint64_t holder, uint32
 		struct peer_role_report *other = &step->m->peers[p].roles[r];
 		if (!step->m->setup->members[p].is_passive && other->known &&
 		    other->report.holder == holder &&
-		    (incarnation == ANY_LIFE || other->report.by.incarnation == incarnation) &&
+		    (incarnation == ANY_INCARNATION ||
+		     other->report.by.incarnation == incarnation) &&
 		    instant_before(step->now, other->vote_free_at))
 			other->vote_free_at = step->now;
 	}
@@ -161,7 +162,8 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	else
 		voter_raise_seen(&m->roles[r].voter, report->top);
 	/* Only a page of the present moves votes, also for `none`: a sender whose disk was lost may
-	 * have used its numbers before, and a recording of that life may be newer by number. */
+	 * have used its numbers before, and a recording of that incarnation may be newer by
+	 * number. */
 	bool is_fresh = instant_before(step->now, fresh_until);
 	if (report->is_candidate && report->claim != CLAIM_NONE && is_fresh)
 		ballot_hear(step, r, sender);
@@ -255,7 +257,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		path_arrival(&peer->paths[path], page->stamp, step->now);
 	const struct echo *echo = fresh_echo(page, m->self_id);
 	if (echo != NULL)
-		relearn_life(step, sender, echo->stamp);
+		relearn_incarnation(step, sender, echo->stamp);
 	struct instant echoed = fresh_echoed_at(step, peer, page);
 	struct instant fresh_until = fresh_until_of(step, page, echoed);
 	if (newest) {

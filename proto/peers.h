@@ -21,6 +21,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 void peers_twin(struct step *step, uint8_t sender, uint8_t path, struct stamp stamp);
 void peers_update(struct step *step);
 uint8_t member_index(const struct member *m, uint64_t id);
-/* The promises to this life of `holder`, or to ANY_LIFE of it, are seen to end at once. */
-enum { ANY_LIFE = 0 };
+/* The promises to this incarnation of `holder`, or to ANY_INCARNATION of it, are seen to end at
+ * once. */
+enum { ANY_INCARNATION = 0 };
 void peers_votes_come_free(struct step *step, uint8_t role, uint64_t holder, uint32_t incarnation);

@@ -51,9 +51,10 @@ enum question_kind { QUESTION_ASKS = 1, QUESTION_ANSWERS = 2 };
 
 struct question {
 	struct stamp stamp; /* of the asker: a question counts once */
-	uint32_t receiver;  /* its incarnation: a question of its earlier life does not count */
-	uint8_t document;   /* also one that this version does not know */
-	uint64_t edition;   /* of the pieces before; 0: none was received yet */
+	uint32_t
+	    receiver; /* its incarnation: a question of its earlier incarnation does not count */
+	uint8_t document; /* also one that this version does not know */
+	uint64_t edition; /* of the pieces before; 0: none was received yet */
 	uint16_t first;
 	uint16_t wanted; /* bit i: piece first + i */
 };

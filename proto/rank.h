@@ -18,7 +18,7 @@ struct standing {
 	bool has_other_voters; /* then there is a mismatch, too */
 	uint8_t failures;
 };
-/* When a peer's count of failures was last seen to grow; INSTANT_PAST: not in this life. */
+/* When a peer's count of failures was last seen to grow; INSTANT_PAST: not in this incarnation. */
 struct instant peer_role_failed_at(const struct peer_role_report *before,
                                    const struct role_report *report, struct instant now);
 struct standing rank_standing(const struct member *m, uint8_t role, uint8_t member,

@@ -11,13 +11,13 @@
 #include "proto/record.h"
 #include "proto/step.h"
 
-/* A member that loses the number of its life again within this time loses it to another machine.
- */
+/* A member that loses the number of its incarnation again within this time loses it to another
+ * machine. */
 enum { OUTBID_MS = 60000 };
 
-/* What else is stored here is no newer than the number of this life: an old copy was put back, of
- * the disk or of the whole machine. It is as good as lost, and a floor for what is learned again.
- */
+/* What else is stored here is no newer than the number of this incarnation: an old copy was put
+ * back, of the disk or of the whole machine. It is as good as lost, and a floor for what is learned
+ * again. */
 static void distrust_state(struct step *step)
 {
 	struct member *m = step->m;
@@ -35,21 +35,22 @@ static void distrust_state(struct step *step)
 		step_note(step, (struct note){.kind = NOTE_STATE_LOST, .peer = NO_MEMBER});
 }
 
-/* Peers remember a later life of this member than it does itself: its stored state was lost or
- * rolled back. Without a claim there is nothing that the old number still stands for. Two machines
- * that are the same member outbid each other for ever, so each is given a lease to be heard. */
-void relearn_life(struct step *step, uint8_t sender, struct stamp heard)
+/* Peers remember a later incarnation of this member than it does itself: its stored state was lost
+ * or rolled back. Without a claim there is nothing that the old number still stands for. Two
+ * machines that are the same member outbid each other for ever, so each is given a lease to be
+ * heard. */
+void relearn_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 {
 	struct member *m = step->m;
 	struct stamp own = {m->incarnation, m->seq};
 	if (!stamp_newer(heard, own) || heard.incarnation >= INCARNATION_MAX ||
-	    !credible_life(step, sender, heard.incarnation) ||
+	    !credible_incarnation(step, sender, heard.incarnation) ||
 	    instant_before(step->now, instant_plus(m->outbid_at, m->timing.lease)))
 		return;
 	for (uint8_t r = 0; r < m->role_count; r++)
 		if (m->roles[r].claim.state != CLAIM_NONE)
 			return;
-	if (!credible_new_life(step, sender))
+	if (!credible_new_incarnation(step, sender))
 		return;
 	bool again = instant_before(step->now, instant_plus(m->outbid_at, span_ms(OUTBID_MS)));
 	m->outbid_count = again ? m->outbid_count + 1 : 1;

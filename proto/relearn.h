@@ -8,7 +8,7 @@
 #include "proto/step.h"
 
 /* `sender` echoes this stamp of this member. */
-void relearn_life(struct step *step, uint8_t sender, struct stamp heard);
+void relearn_incarnation(struct step *step, uint8_t sender, struct stamp heard);
 void relearn_update(struct step *step);
 /* Somebody knows of a promise that long: a member without memory may have given it, too. */
 void relearn_promise(struct step *step, struct span longest);

@@ -25,8 +25,8 @@ void replay_window_add(struct replay_window *heard, struct stamp stamp)
 		heard->window |= (uint64_t)1 << (heard->newest.seq - stamp.seq);
 		return;
 	}
-	bool same_life = stamp.incarnation == heard->newest.incarnation;
-	uint64_t ahead = same_life ? stamp.seq - heard->newest.seq : LOSS_WINDOW;
+	bool same_incarnation = stamp.incarnation == heard->newest.incarnation;
+	uint64_t ahead = same_incarnation ? stamp.seq - heard->newest.seq : LOSS_WINDOW;
 	heard->window = ahead < LOSS_WINDOW ? heard->window << ahead | 1 : 1;
 	heard->newest = stamp;
 }

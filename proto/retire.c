@@ -61,7 +61,7 @@ static uint8_t successor_of(const struct member *m, uint8_t r, struct instant no
 {
 	const struct setup_role *role = &m->setup->roles[r];
 	/* It may have another name in the file. */
-	if (sharing_has_heir(m, r, now))
+	if (sharing_has_successor(m, r, now))
 		return m->setup->self;
 	uint8_t best = rank_best_other(m, r, now);
 	for (uint8_t i = 0; i < role->node_count && best == NO_MEMBER; i++)

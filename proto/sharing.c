@@ -105,7 +105,7 @@ bool sharing_hinders(struct step *step, uint8_t r)
 	return voter->endless || !step_reached(step, voter->until);
 }
 
-bool sharing_has_heir(const struct member *m, uint8_t r, struct instant now)
+bool sharing_has_successor(const struct member *m, uint8_t r, struct instant now)
 {
 	for (uint8_t o = 0; o < m->setup->role_count; o++)
 		if (o != r && election_unfit(m, o, now) == UNFIT_NOT &&

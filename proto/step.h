@@ -19,7 +19,7 @@ struct step {
 	bool has_paid_for_records; /* those of one page are one write; see credible.c */
 };
 
-/* `member` was off at some moment after `off_after`, in this life or a later one. */
+/* `member` was off at some moment after `off_after`, in this incarnation or a later one. */
 struct fence_news {
 	uint8_t member, teller;
 	uint32_t incarnation;

@@ -8,8 +8,8 @@
  * All of that trusts the first one's host to bring everything down when its lease ends. Where an
  * operator does not trust it so far (`fence = before-takeover`), the promise has no end by time:
  * time proves nothing about a host that nobody hears. It ends when the claimant itself says `none`;
- * when it lives on in a new life, which adopts what it finds, with a claim, or brings it down,
- * before it says its first word; or when it was off after this vote was last renewed. Two
+ * when it lives on in a new incarnation, which adopts what it finds, with a claim, or brings it
+ * down, before it says its first word; or when it was off after this vote was last renewed. Two
  * majorities still share a voter, so nobody is owner before one of the three is true of the owner
  * before.
  */
@@ -41,7 +41,7 @@ static bool is_succeeded(const struct voter *voter, const struct bid *bid, struc
 }
 
 /* An owner keeps its votes when its process is replaced. Who seeks begins anew, and what was
- * promised to an earlier life may be in use by another machine with the same key. */
+ * promised to an earlier incarnation may be in use by another machine with the same key. */
 static bool is_own(const struct voter *voter, const struct bid *bid)
 {
 	return voter->holder == bid->claimant &&
@@ -122,11 +122,11 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 }
 
 /*
- * A promise to an earlier life of the claimant ends by time only. The new life may be a clone, with
- * the key and the address of the host that has the role up and is not heard any more now, because
- * its numbers are lower: that the clone has no claim says nothing about that host. A host that
- * really begins anew has lost its kept memory with it, so mostly it was off for longer than the
- * promise. (Nor can the clone seek earlier: it does not know what it promised itself.)
+ * A promise to an earlier incarnation of the claimant ends by time only. The new incarnation may be
+ * a clone, with the key and the address of the host that has the role up and is not heard any more
+ * now, because its numbers are lower: that the clone has no claim says nothing about that host. A
+ * host that really begins anew has lost its kept memory with it, so mostly it was off for longer
+ * than the promise. (Nor can the clone seek earlier: it does not know what it promised itself.)
  */
 bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said)
 {
@@ -138,10 +138,11 @@ bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said)
 }
 
 /*
- * What the claimant had when it was heard last is gone: its power was cut after that. The life that
- * was off is the one that said it or a later one; a life after that would have to be heard anew,
- * and then `renewed_at` is later. The incarnation alone would not do: a host whose disk was lost
- * begins to count again. The moment alone would; that both must agree costs nothing.
+ * What the claimant had when it was heard last is gone: its power was cut after that. The
+ * incarnation that was off is the one that said it or a later one; an incarnation after that would
+ * have to be heard anew, and then `renewed_at` is later. The incarnation alone would not do: a host
+ * whose disk was lost begins to count again. The moment alone would; that both must agree costs
+ * nothing.
  */
 bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation,
                     struct instant off_after)
@@ -156,8 +157,8 @@ bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation
 
 /* Not free at once: this may be the first of several pages, and a later one may tell of a claim. A
  * machine that lost its disk may have the same incarnation again; and a page may come late. */
-void voter_hear_life(struct voter *voter, uint64_t claimant, struct stamp said,
-                     struct instant until)
+void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp said,
+                            struct instant until)
 {
 	assert(claimant != 0);
 	if (voter->holder != claimant || !voter->endless ||

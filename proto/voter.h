@@ -62,15 +62,15 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 /* `claimant` says on the fresh page `said` that it has no claim. True if that freed this vote. */
 bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said);
 
-/* `claimant` was off at some moment after `off_after`, in its life `incarnation` or a later one.
- * True if that freed this vote. */
+/* `claimant` was off at some moment after `off_after`, in its incarnation `incarnation` or a later
+ * one. True if that freed this vote. */
 bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation,
                     struct instant off_after);
 
-/* `claimant` said `said`, until now without a claim: a promise without an end to an earlier life of
- * it ends at `until`. */
-void voter_hear_life(struct voter *voter, uint64_t claimant, struct stamp said,
-                     struct instant until);
+/* `claimant` said `said`, until now without a claim: a promise without an end to an earlier
+ * incarnation of it ends at `until`. */
+void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp said,
+                            struct instant until);
 
 /* Epochs up to here were used by owners; or at least heard of. */
 void voter_raise_top(struct voter *voter, uint64_t epoch);

@@ -46,10 +46,10 @@ static void set_timer(struct cluster *cluster, struct instant due, struct instan
 /* Most steps put the deadline off: then the timer stays, and looks again when it is due. */
 static void follow_deadline(struct cluster *cluster)
 {
-	const struct instant due = member_deadline(&cluster->life->member);
+	const struct instant due = member_deadline(&cluster->incarnation->member);
 
 	if (instant_before(due, cluster->armed))
-		set_timer(cluster, due, cluster->life->member.now);
+		set_timer(cluster, due, cluster->incarnation->member.now);
 }
 
 /* --- effects */
@@ -57,16 +57,16 @@ static void follow_deadline(struct cluster *cluster)
 static void send_to_all(struct cluster *cluster, uint8_t *datagram, size_t body_length,
                         struct instant now)
 {
-	struct life *life = cluster->life;
+	struct incarnation *incarnation = cluster->incarnation;
 
-	for (uint8_t i = 0; i < life->setup.member_count; i++) {
-		const struct peer_place *peer = &life->peers[i];
+	for (uint8_t i = 0; i < incarnation->setup.member_count; i++) {
+		const struct peer_place *peer = &incarnation->peers[i];
 		size_t length;
 
 		if (peer->path_count == 0)
 			continue;
-		length =
-		    auth_tag(datagram, body_length, pairing_tag(&life->admission.pairs[i], now));
+		length = auth_tag(datagram, body_length,
+		                  pairing_tag(&incarnation->admission.pairs[i], now));
 		for (uint8_t path = 0; path < peer->path_count; path++)
 			port_send(cluster->ports[path], &peer->addresses[path], peer->port,
 			          datagram, length);
@@ -85,7 +85,7 @@ static void send_pages(struct cluster *cluster)
 	for (;;) {
 		const struct instant now = platform_now();
 
-		if (!member_next_page(&cluster->life->member, now, &site->page))
+		if (!member_next_page(&cluster->incarnation->member, now, &site->page))
 			return;
 		host_say(&own, &site->page);
 		if (wire_encode(&site->page, datagram, &length, &error) != CODE_OK) {
@@ -101,7 +101,7 @@ static void send_pages(struct cluster *cluster)
 void cluster_write_state(struct cluster *cluster)
 {
 	struct durable *durable = &cluster->site->durable;
-	const uint64_t generation = member_durable(&cluster->life->member, durable);
+	const uint64_t generation = member_durable(&cluster->incarnation->member, durable);
 
 	store_write(cluster->store, durable, cluster->earlier_generations + generation);
 }
@@ -127,9 +127,9 @@ static void apply(struct cluster *cluster)
 
 		/* A witness has nothing to start, to release or to fence, and nobody asks it. */
 		if (effect->kind != EFFECT_NOTE ||
-		    is_told(cluster->site, &effect->as.note, cluster->life->member.now))
+		    is_told(cluster->site, &effect->as.note, cluster->incarnation->member.now))
 			continue;
-		note_format(&cluster->life->setup, &effect->as.note, text, sizeof text);
+		note_format(&cluster->incarnation->setup, &effect->as.note, text, sizeof text);
 		log_write(cluster->site->log, note_level(&effect->as.note), "%s: %s", cluster->name,
 		          text);
 	}
@@ -159,7 +159,7 @@ static void step(struct cluster *cluster, struct event event)
 	event.behind = platform_behind();
 	event.minute = platform_minute();
 	event.now = platform_now();
-	member_step(&cluster->life->member, &event, effects);
+	member_step(&cluster->incarnation->member, &event, effects);
 	if (effects->broken != NULL) {
 		end_broken(cluster, event.kind);
 		return;
@@ -179,10 +179,10 @@ static uint8_t path_of(const struct cluster *cluster, const struct port *port)
 	return path;
 }
 
-static uint8_t member_at(const struct life *life, const struct sockaddr *from)
+static uint8_t member_at(const struct incarnation *incarnation, const struct sockaddr *from)
 {
-	for (uint8_t i = 0; i < life->setup.member_count; i++) {
-		const struct peer_place *peer = &life->peers[i];
+	for (uint8_t i = 0; i < incarnation->setup.member_count; i++) {
+		const struct peer_place *peer = &incarnation->peers[i];
 
 		for (uint8_t path = 0; path < peer->path_count; path++) {
 			if (endpoint_is_at(from, &peer->addresses[path]))
@@ -195,9 +195,10 @@ static uint8_t member_at(const struct life *life, const struct sockaddr *from)
 void cluster_receive(struct cluster *cluster, const struct port *port, const struct sockaddr *from,
                      const uint8_t *bytes, size_t length)
 {
-	struct life *life = cluster->life;
-	const struct arrival arrival = {
-	    .source = member_at(life, from), .path = path_of(cluster, port), .at = platform_now()};
+	struct incarnation *incarnation = cluster->incarnation;
+	const struct arrival arrival = {.source = member_at(incarnation, from),
+	                                .path = path_of(cluster, port),
+	                                .at = platform_now()};
 	struct heartbeat *page = &cluster->site->page;
 	struct event event = {.kind = EVENT_HEARTBEAT};
 	uint8_t sender = NO_MEMBER;
@@ -205,8 +206,8 @@ void cluster_receive(struct cluster *cluster, const struct port *port, const str
 
 	if (!cluster->has_begun || cluster->is_broken || arrival.path == cluster->path_count)
 		return;
-	refusal = admission_receive(&life->admission, bytes, length, arrival,
-	                            member_heard(&life->member), page, &sender, NULL);
+	refusal = admission_receive(&incarnation->admission, bytes, length, arrival,
+	                            member_heard(&incarnation->member), page, &sender, NULL);
 	if (refusal == REFUSAL_NONE) {
 		event.as.heartbeat.page = page;
 		event.as.heartbeat.sender = sender;
@@ -269,7 +270,7 @@ static void on_timer(uv_timer_t *timer)
 			set_timer(cluster, instant_plus(now, span_ms(ANEW_AFTER_MS)), now);
 		return;
 	}
-	due = member_deadline(&cluster->life->member);
+	due = member_deadline(&cluster->incarnation->member);
 	cluster->armed = INSTANT_NEVER;
 	if (instant_before(now, due))
 		set_timer(cluster, due, now);
@@ -293,9 +294,9 @@ const char *cluster_name(const struct cluster *cluster)
 struct cluster_sources cluster_sources(const struct cluster *cluster)
 {
 	return (struct cluster_sources){
-	    .setup = &cluster->life->setup,
-	    .member = &cluster->life->member,
-	    .admission = &cluster->life->admission,
+	    .setup = &cluster->incarnation->setup,
+	    .member = &cluster->incarnation->member,
+	    .admission = &cluster->incarnation->admission,
 	    .trouble = cluster->is_broken ? "this member begins anew after an internal error"
 	                                  : store_trouble(cluster->store),
 	};

@@ -13,27 +13,28 @@
 #include "daemon/clusters/cluster_state.h"
 #include "daemon/clusters/ports.h"
 #include "daemon/clusters/site.h"
-#include "daemon/door.h"
 #include "daemon/file.h"
 #include "daemon/log.h"
+#include "daemon/member_keys.h"
 #include "daemon/platform/pages.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/recall.h"
 
-static struct life *make_life(const struct cluster_site *site, const struct config *config)
+static struct incarnation *make_incarnation(const struct cluster_site *site,
+                                            const struct config *config)
 {
 	const struct config_member *self = &config->members[config->setup.self];
-	struct life *life = platform_pages_take(sizeof *life);
+	struct incarnation *incarnation = platform_pages_take(sizeof *incarnation);
 
-	if (life == NULL)
+	if (incarnation == NULL)
 		return NULL;
-	memcpy(&life->setup, &config->setup, offsetof(struct setup, roles));
-	memcpy(life->setup.roles, config->setup.roles,
+	memcpy(&incarnation->setup, &config->setup, offsetof(struct setup, roles));
+	memcpy(incarnation->setup.roles, config->setup.roles,
 	       config->setup.role_count * sizeof config->setup.roles[0]);
-	door_open(&life->admission, config, site->secret);
+	member_keys_load(&incarnation->admission, config, site->secret);
 	for (uint8_t i = 0; i < config->setup.member_count; i++) {
 		const struct config_member *member = &config->members[i];
-		struct peer_place *peer = &life->peers[i];
+		struct peer_place *peer = &incarnation->peers[i];
 
 		if (i == config->setup.self)
 			continue;
@@ -44,40 +45,41 @@ static struct life *make_life(const struct cluster_site *site, const struct conf
 		memcpy(peer->addresses, member->addresses,
 		       peer->path_count * sizeof peer->addresses[0]);
 	}
-	return life;
+	return incarnation;
 }
 
-static void end_life(struct life *life)
+static void end_incarnation(struct incarnation *incarnation)
 {
-	if (life != NULL)
-		sodium_memzero(&life->admission, offsetof(struct admission, recent));
-	platform_pages_return(life, sizeof *life);
+	if (incarnation != NULL)
+		sodium_memzero(&incarnation->admission, offsetof(struct admission, recent));
+	platform_pages_return(incarnation, sizeof *incarnation);
 }
 
 /* Nothing is heard or said in it before its first state is on disk. */
-static void begin_life(struct cluster *cluster, struct life *life, const struct durable *durable,
-                       const struct kept *kept)
+static void begin_incarnation(struct cluster *cluster, struct incarnation *incarnation,
+                              const struct durable *durable, const struct kept *kept)
 {
 	const struct instant now = platform_now();
 	uint64_t seed;
 
 	randombytes_buf(&seed, sizeof seed);
-	member_init(&life->member, &life->setup, durable, kept, seed, now);
-	end_life(cluster->life);
-	cluster->life = life;
+	member_init(&incarnation->member, &incarnation->setup, durable, kept, seed, now);
+	end_incarnation(cluster->incarnation);
+	cluster->incarnation = incarnation;
 	cluster->has_begun = cluster->is_broken = false;
 	cluster->armed = INSTANT_NEVER;
 	(void)uv_timer_stop(&cluster->timer);
 	cluster_write_state(cluster);
 }
 
-static enum code recall(const struct cluster *cluster, const struct life *life, bool *remembered,
-                        struct error *error)
+static enum code recall(const struct cluster *cluster, const struct incarnation *incarnation,
+                        bool *remembered, struct error *error)
 {
 	char directory[FILE_PATH_BYTES], head[NAME_BYTES + 2];
 	const struct recall recall = {
 	    .directory = directory,
-	    .owner = {life->setup.cluster_id, life->setup.members[life->setup.self].id},
+	    .owner = {incarnation->setup.cluster_id,
+	              incarnation->setup.members[incarnation->setup.self].id},
 	    .log = cluster->site->log,
 	    .head = head,
 	};
@@ -90,20 +92,21 @@ static enum code recall(const struct cluster *cluster, const struct life *life, 
 
 bool cluster_begin_anew(struct cluster *cluster)
 {
-	struct life *life = platform_pages_take(sizeof *life);
+	struct incarnation *incarnation = platform_pages_take(sizeof *incarnation);
 	bool remembered = false;
 	struct error error = {.text = "out of memory"};
 
-	if (life == NULL || recall(cluster, cluster->life, &remembered, &error) != CODE_OK) {
-		platform_pages_return(life, sizeof *life);
+	if (incarnation == NULL ||
+	    recall(cluster, cluster->incarnation, &remembered, &error) != CODE_OK) {
+		platform_pages_return(incarnation, sizeof *incarnation);
 		log_write(cluster->site->log, LEVEL_ERROR, "%s: %s", cluster->name, error.text);
 		return false;
 	}
-	life->setup = cluster->life->setup;
-	life->admission = cluster->life->admission;
-	memcpy(life->peers, cluster->life->peers, sizeof life->peers);
-	cluster->earlier_generations += cluster->life->member.generation;
-	begin_life(cluster, life, remembered ? &cluster->site->durable : NULL, NULL);
+	incarnation->setup = cluster->incarnation->setup;
+	incarnation->admission = cluster->incarnation->admission;
+	memcpy(incarnation->peers, cluster->incarnation->peers, sizeof incarnation->peers);
+	cluster->earlier_generations += cluster->incarnation->member.generation;
+	begin_incarnation(cluster, incarnation, remembered ? &cluster->site->durable : NULL, NULL);
 	return true;
 }
 
@@ -130,13 +133,14 @@ static enum code take_ports(const struct cluster_site *site, const struct config
 
 /* The sockets and tables of a configuration; on failure there are none. */
 static enum code prepare(const struct cluster_site *site, const struct config *config,
-                         struct port *ports[PATHS_MAX], struct life **life, struct error *error)
+                         struct port *ports[PATHS_MAX], struct incarnation **incarnation,
+                         struct error *error)
 {
 	enum code code = take_ports(site, config, ports, error);
 
 	if (code == CODE_OK) {
-		*life = make_life(site, config);
-		if (*life == NULL)
+		*incarnation = make_incarnation(site, config);
+		if (*incarnation == NULL)
 			code = error_set(error, CODE_SYSTEM, "out of memory");
 	}
 	if (code != CODE_OK)
@@ -151,10 +155,11 @@ static void use_ports(struct cluster *cluster, const struct config *config,
 	cluster->path_count = config->members[config->setup.self].address_count;
 }
 
-static enum code open_store(struct cluster *cluster, const struct life *life, struct error *error)
+static enum code open_store(struct cluster *cluster, const struct incarnation *incarnation,
+                            struct error *error)
 {
-	const struct state_owner owner = {life->setup.cluster_id,
-	                                  life->setup.members[life->setup.self].id};
+	const struct state_owner owner = {incarnation->setup.cluster_id,
+	                                  incarnation->setup.members[incarnation->setup.self].id};
 	const struct store_hooks hooks = cluster_store_hooks(cluster);
 	char directory[FILE_PATH_BYTES];
 	enum code code = file_path(directory, cluster->site->state_dir, cluster->name, error);
@@ -180,7 +185,7 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 {
 	struct cluster *made = calloc(1, sizeof *made);
 	struct port *ports[PATHS_MAX] = {NULL};
-	struct life *life = NULL;
+	struct incarnation *incarnation = NULL;
 	bool remembered = false;
 	enum code code;
 
@@ -193,40 +198,40 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 	}
 	made->site = site;
 	memcpy(made->name, config->cluster, sizeof made->name);
-	code = prepare(site, config, ports, &life, error);
+	code = prepare(site, config, ports, &incarnation, error);
 	if (code != CODE_OK) {
 		free(made);
 		return code;
 	}
-	code = recall(made, life, &remembered, error);
+	code = recall(made, incarnation, &remembered, error);
 	if (code == CODE_OK)
-		code = open_store(made, life, error);
+		code = open_store(made, incarnation, error);
 	if (code != CODE_OK) {
 		leave_ports(ports);
-		end_life(life);
+		end_incarnation(incarnation);
 		free(made);
 		return code;
 	}
 	(void)uv_timer_init(site->loop, &made->timer);
 	made->timer.data = made;
 	use_ports(made, config, ports);
-	begin_life(made, life, remembered ? &site->durable : NULL, NULL);
+	begin_incarnation(made, incarnation, remembered ? &site->durable : NULL, NULL);
 	*cluster = made;
 	return CODE_OK;
 }
 
-/* What the new life knows of the one before. As when a daemon is replaced on a running host: `kept`
- * has what was promised, and the newest snapshot, written or not, has no less than the disk. Of a
- * life that broke a rule nothing is believed but its state file. */
-static enum code take_over(const struct cluster *cluster, const struct life *next, bool *remembered,
-                           struct error *error)
+/* What the new incarnation knows of the one before. As when a daemon is replaced on a running host:
+ * `kept` has what was promised, and the newest snapshot, written or not, has no less than the disk.
+ * Of an incarnation that broke a rule nothing is believed but its state file. */
+static enum code take_over(const struct cluster *cluster, const struct incarnation *next,
+                           bool *remembered, struct error *error)
 {
 	struct cluster_site *site = cluster->site;
 
 	if (cluster->is_broken)
 		return recall(cluster, next, remembered, error);
-	(void)member_durable(&cluster->life->member, &site->durable);
-	member_keep(&cluster->life->member, &site->kept);
+	(void)member_durable(&cluster->incarnation->member, &site->durable);
+	member_keep(&cluster->incarnation->member, &site->kept);
 	*remembered = true;
 	return CODE_OK;
 }
@@ -234,14 +239,14 @@ static enum code take_over(const struct cluster *cluster, const struct life *nex
 static bool is_as_before(const struct cluster *cluster, const struct config *config)
 {
 	return !cluster->is_broken &&
-	       cluster->life->setup.config_digest == config->setup.config_digest;
+	       cluster->incarnation->setup.config_digest == config->setup.config_digest;
 }
 
 /* With the new content this witness is silent until its state is on disk. */
 static enum code may_change(const struct cluster *cluster, const struct config *config,
                             struct error *error)
 {
-	const struct setup *before = &cluster->life->setup, *after = &config->setup;
+	const struct setup *before = &cluster->incarnation->setup, *after = &config->setup;
 	const struct setup_member *was = &before->members[before->self];
 	const char *trouble = store_trouble(cluster->store);
 
@@ -251,15 +256,17 @@ static enum code may_change(const struct cluster *cluster, const struct config *
 		                 "voter: keep the name, or remove the file and %s/%s first",
 		                 was->name, cluster->site->state_dir, cluster->name);
 	return trouble == NULL ? CODE_OK
-	                       : error_set(error, CODE_SYSTEM, "it changes when its state can be "
-	                                                       "written: %s", trouble);
+	                       : error_set(error, CODE_SYSTEM,
+	                                   "it changes when its state can be "
+	                                   "written: %s",
+	                                   trouble);
 }
 
 enum code cluster_change(struct cluster *cluster, const struct config *config, struct error *error)
 {
 	struct cluster_site *site = cluster->site;
 	struct port *ports[PATHS_MAX] = {NULL};
-	struct life *life = NULL;
+	struct incarnation *incarnation = NULL;
 	bool remembered = false;
 	enum code code;
 
@@ -267,20 +274,20 @@ enum code cluster_change(struct cluster *cluster, const struct config *config, s
 		return CODE_OK;
 	code = may_change(cluster, config, error);
 	if (code == CODE_OK)
-		code = prepare(site, config, ports, &life, error);
+		code = prepare(site, config, ports, &incarnation, error);
 	if (code != CODE_OK)
 		return code;
-	code = take_over(cluster, life, &remembered, error);
+	code = take_over(cluster, incarnation, &remembered, error);
 	if (code != CODE_OK) {
 		leave_ports(ports);
-		end_life(life);
+		end_incarnation(incarnation);
 		return code;
 	}
 	leave_ports(cluster->ports);
 	use_ports(cluster, config, ports);
-	cluster->earlier_generations += cluster->life->member.generation;
-	begin_life(cluster, life, remembered ? &site->durable : NULL,
-	           cluster->is_broken ? NULL : &site->kept);
+	cluster->earlier_generations += cluster->incarnation->member.generation;
+	begin_incarnation(cluster, incarnation, remembered ? &site->durable : NULL,
+	                  cluster->is_broken ? NULL : &site->kept);
 	return CODE_OK;
 }
 
@@ -294,7 +301,7 @@ static void handle_closed(struct cluster *cluster)
 	while (*place != cluster)
 		place = &(*place)->next;
 	*place = cluster->next;
-	end_life(cluster->life);
+	end_incarnation(cluster->incarnation);
 	free(cluster);
 	if (!site->is_awaited)
 		return;

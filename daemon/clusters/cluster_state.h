@@ -22,8 +22,9 @@ struct peer_place {
 	struct address addresses[PATHS_MAX];
 };
 
-/* One life of the member. Has room for the largest cluster, of which a small one touches little. */
-struct life {
+/* One incarnation of the member. Has room for the largest cluster, of which a small one touches
+ * little. */
+struct incarnation {
 	struct member member;
 	struct admission admission;
 	struct peer_place peers[MEMBERS_MAX];
@@ -33,9 +34,10 @@ struct life {
 struct cluster {
 	struct cluster_site *site; /* borrowed */
 	char name[NAME_BYTES];
-	struct life *life;   /* owned */
-	struct store *store; /* owned */
-	/* Of the lives before this one: what the store has written up to here is not of it. */
+	struct incarnation *incarnation; /* owned */
+	struct store *store;             /* owned */
+	/* Of the incarnations before this one: what the store has written up to here is not of
+	 * it. */
 	uint64_t earlier_generations;
 	bool has_begun; /* its state is on disk */
 	bool is_broken; /* a step broke a rule; it begins anew soon */

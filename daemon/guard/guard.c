@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The life of the worker, with enforcement (enforce.h) before every wait.
+ * The life cycle of the worker, with enforcement (enforce.h) before every wait.
  */
 #include "daemon/guard/guard.h"
 
@@ -58,7 +58,7 @@ struct guard {
 	struct last_resort last_resort;
 };
 
-/* --- the life of the worker */
+/* --- the life cycle of the worker */
 
 /* One that an earlier guard left is ended first: two would write the same memory. */
 static bool orphan_is_gone(struct guard *guard)
@@ -193,8 +193,8 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 	return true;
 }
 
-/* One that is not ready yet releases what an earlier life left, which takes as long as it takes,
- * unless somebody waits for the end. */
+/* One that is not ready yet releases what an earlier incarnation left, which takes as long as it
+ * takes, unless somebody waits for the end. */
 static void check_worker(struct guard *guard, struct instant now)
 {
 	uint64_t turns = atomic_load(&guard->memory->worker_turns);

@@ -39,7 +39,8 @@ void dates_stamp(struct journal_entry *entry, int64_t boot)
 	entry->boot = boot;
 }
 
-/* Entries of earlier versions do not name their boot: for them a life of the daemon is one. */
+/* Entries of earlier versions do not name their boot: for them an incarnation of the daemon is
+ * one. */
 static bool is_same_boot(const struct dates_boot *boot, const struct journal_entry *entry)
 {
 	return entry->clock_ms >= boot->clock_ms && entry->boot == boot->boot &&

@@ -96,7 +96,7 @@ static const struct evidence {
     [NOTE_CLEARED] = {.is_asked = true},
     [NOTE_REQUEST_REFUSED] = {.reason = word_of_verdict, .is_asked = true},
     [NOTE_INCARNATION_TAKEN] = {.is_incarnation = true},
-    [NOTE_LIFE_DISBELIEVED] = {.is_incarnation = true},
+    [NOTE_INCARNATION_DISBELIEVED] = {.is_incarnation = true},
     [NOTE_PAUSE_NOTICED] = {.span = "pause_ms"},
     [NOTE_UNOWNED] = {.span = "down_ms", .reason = word_of_obstacle},
     [NOTE_FENCING] = {.span = "limit_ms", .is_incarnation = true},

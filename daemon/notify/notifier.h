@@ -30,8 +30,8 @@ struct notifier_settings {
 	const char *state_dir;
 };
 
-/* Goes on with what an earlier life of the daemon left. *notifier is NULL where nothing is to be
- * told. Blocks for reading a file. */
+/* Goes on with what an earlier incarnation of the daemon left. *notifier is NULL where nothing is
+ * to be told. Blocks for reading a file. */
 enum code notifier_open(struct notifier **notifier, const struct notifier_settings *settings,
                         struct error *error);
 /* Why the role starts or is released here, and which node owned it before, for the notices that

@@ -12,7 +12,7 @@
 
 struct spool;
 
-/* Blocks for reading what an earlier life of the daemon left. Borrows its arguments until
+/* Blocks for reading what an earlier incarnation of the daemon left. Borrows its arguments until
  * closed. */
 enum code spool_open(struct spool **spool, uv_loop_t *loop, struct log *log, const char *state_dir,
                      struct error *error);

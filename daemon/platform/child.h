@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What an operating system must provide, part three: child processes that can be held, watched and
- * killed with everything they started, also by a later life of the daemon. Knows nothing of
+ * killed with everything they started, also by a later incarnation of the daemon. Knows nothing of
  * resources. Nothing here logs; nothing blocks except platform_child_end.
  */
 #pragma once
@@ -104,7 +104,7 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 /* Whether this host can keep such limits of children of this process. */
 enum code platform_child_can_limit(const struct child_limits *limits, struct error *error);
 
-/* A child that an earlier life of the daemon started on this boot, as that recorded it. */
+/* A child that an earlier incarnation of the daemon started on this boot, as that recorded it. */
 struct child_before {
 	const struct child_id *id;
 	const char *mark;        /* as for platform_child_end, shorter than CHILD_MARK_BYTES */
@@ -148,10 +148,11 @@ bool platform_child_kill(struct child *child);
 void platform_child_close(struct child *child); /* accepts NULL */
 
 /*
- * Kills what an earlier life of the daemon started on this boot. `mark` is a word of the child's
- * environment that proves whose it is where the child itself is gone. Blocks for at most `limit`.
- * CODE_OK: nothing is left; *was_there: there had been something. CODE_TIMEOUT: something does not
- * die. CODE_DENIED: something is there that may be somebody else's; it is named and lives on.
+ * Kills what an earlier incarnation of the daemon started on this boot. `mark` is a word of the
+ * child's environment that proves whose it is where the child itself is gone. Blocks for at most
+ * `limit`. CODE_OK: nothing is left; *was_there: there had been something. CODE_TIMEOUT: something
+ * does not die. CODE_DENIED: something is there that may be somebody else's; it is named and lives
+ * on.
  */
 enum code platform_child_end(const struct child_id *id, const char *mark, struct span limit,
                              bool *was_there, struct error *error);

@@ -77,9 +77,9 @@ enum code gate_guard_processes(struct gate *gate, const struct gate_processes *p
 bool gate_slot_of(const struct gate *gate, const struct address *address, unsigned *slot);
 /* The address passes again. CODE_OK also when it was not guarded. */
 enum code gate_unguard(struct gate *gate, const struct address *address, struct error *error);
-/* Lets go of addresses and interfaces that only an earlier life of this gate guarded and covered,
- * and of interfaces that are gone: to be called after everything of the present configuration was
- * guarded and covered. */
+/* Lets go of addresses and interfaces that only an earlier incarnation of this gate guarded and
+ * covered, and of interfaces that are gone: to be called after everything of the present
+ * configuration was guarded and covered. */
 enum code gate_forget_rest(struct gate *gate, struct error *error);
 
 /*

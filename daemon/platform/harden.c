@@ -23,5 +23,5 @@ void harden(char *lacking, size_t size)
 		harden_lack(lacking, size, error.text);
 	if (platform_hold_processor(HOLD_GUARD, &error) != CODE_OK)
 		harden_lack(lacking, size, error.text);
-	platform_hold_life();
+	platform_spare_from_oom();
 }

@@ -51,5 +51,6 @@ enum code platform_watchdog_pet(struct watchdog_device *device, struct error *er
 /* Stops it and closes it. CODE_SYSTEM: it counts on, and will reset the host unless it is armed
  * again and fed. */
 enum code platform_watchdog_disarm(struct watchdog_device *device, struct error *error);
-/* Lets it go as it is: it counts on, for a later life of the daemon to take over or for nobody. */
+/* Lets it go as it is: it counts on, for a later incarnation of the daemon to take over or for
+ * nobody. */
 void platform_watchdog_abandon(struct watchdog_device *device);

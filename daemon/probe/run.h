@@ -44,7 +44,7 @@ struct probe_run_options {
 
 /* NULL: out of memory. */
 struct probe_run *probe_run_open(const struct probe_run_options *options);
-/* What runs is left to the next life of the daemon, which ends it. Accepts NULL. */
+/* What runs is left to the next incarnation of the daemon, which ends it. Accepts NULL. */
 void probe_run_close(struct probe_run *run);
 
 /* From now on. `is_up`: it answered until now; else the first run waits for probe_delay, failures

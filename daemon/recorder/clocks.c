@@ -4,11 +4,11 @@
  */
 #include "daemon/recorder/clocks.h"
 
-static void note_life(struct clocks *clocks, const struct player *player)
+static void note_offset(struct clocks *clocks, const struct player *player)
 {
-	if (clocks->life_count == CLOCKS_LIVES_MAX)
+	if (clocks->offset_count == CLOCKS_OFFSETS_MAX)
 		return;
-	clocks->lives[clocks->life_count++] = (struct clocks_life){
+	clocks->offsets[clocks->offset_count++] = (struct clocks_offset){
 	    .member = player->member.self_id,
 	    .incarnation = player->member.incarnation,
 	    .utc_less_clock = player->utc_ns - player->entry.now.ns,
@@ -44,7 +44,7 @@ static void note_heartbeat(struct clocks *clocks, const struct player *player)
 void clocks_look(struct clocks *clocks, const struct player *player)
 {
 	if (player->entry.kind == ENTRY_IMAGE)
-		note_life(clocks, player);
+		note_offset(clocks, player);
 	else if (player->entry.kind == ENTRY_STEP && player->entry.event.kind == EVENT_HEARTBEAT)
 		note_heartbeat(clocks, player);
 }
@@ -57,12 +57,12 @@ static int64_t quickest(const struct clocks *clocks, uint64_t from, uint64_t to)
 	for (unsigned i = 0; i < clocks->link_count; i++) {
 		const struct clocks_link *link = &clocks->links[i];
 
-		for (unsigned j = 0; j < clocks->life_count; j++) {
-			const struct clocks_life *life = &clocks->lives[j];
-			const int64_t took = link->utc_less_clock - life->utc_less_clock;
+		for (unsigned j = 0; j < clocks->offset_count; j++) {
+			const struct clocks_offset *offset = &clocks->offsets[j];
+			const int64_t took = link->utc_less_clock - offset->utc_less_clock;
 
-			if (link->from == from && link->to == to && life->member == from &&
-			    life->incarnation == link->incarnation && took < least)
+			if (link->from == from && link->to == to && offset->member == from &&
+			    offset->incarnation == link->incarnation && took < least)
 				least = took;
 		}
 	}

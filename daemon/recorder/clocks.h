@@ -10,16 +10,16 @@
 
 #include "daemon/recorder/player.h"
 
-enum { CLOCKS_LIVES_MAX = 256, CLOCKS_LINKS_MAX = 1024 };
+enum { CLOCKS_OFFSETS_MAX = 256, CLOCKS_LINKS_MAX = 1024 };
 
-/* One life of a daemon, with the difference between UTC on its host and its lease clock. */
-struct clocks_life {
+/* One incarnation of a daemon, with the difference between UTC on its host and its lease clock. */
+struct clocks_offset {
 	uint64_t member;
 	uint32_t incarnation;
 	int64_t utc_less_clock;
 };
 
-/* The quickest heartbeat of one life of `from` that `to` heard. */
+/* The quickest heartbeat of one incarnation of `from` that `to` heard. */
 struct clocks_link {
 	uint64_t from, to;
 	uint32_t incarnation;
@@ -28,8 +28,8 @@ struct clocks_link {
 
 /* All zero at first. What does not fit is left out. */
 struct clocks {
-	unsigned life_count, link_count;
-	struct clocks_life lives[CLOCKS_LIVES_MAX];
+	unsigned offset_count, link_count;
+	struct clocks_offset offsets[CLOCKS_OFFSETS_MAX];
 	struct clocks_link links[CLOCKS_LINKS_MAX];
 };
 

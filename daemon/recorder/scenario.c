@@ -47,19 +47,20 @@ static int64_t lease_of(const struct scenario *scenario)
 
 /* --- links */
 
-static bool ran(const struct scenario_life *life, int64_t from_ns, int64_t to_ns)
+static bool ran(const struct scenario_member *seen, int64_t from_ns, int64_t to_ns)
 {
-	return life->incarnation != 0 && life->since_ns <= from_ns && life->last_ns >= to_ns;
+	return seen->incarnation != 0 && seen->since_ns <= from_ns && seen->last_ns >= to_ns;
 }
 
 /* Whether the link was cut from the last heartbeat on until `to_ns`: both ran all the time. */
 static bool was_cut(const struct scenario *scenario, uint8_t from, uint8_t to, int64_t to_ns)
 {
-	const int64_t last = scenario->lives[to].heard_ns[from];
+	const int64_t last = scenario->members[to].heard_ns[from];
 	const int64_t lease = lease_of(scenario);
 
-	return last != 0 && to_ns - last > lease && ran(&scenario->lives[to], last, last + lease) &&
-	       ran(&scenario->lives[from], last, last + lease);
+	return last != 0 && to_ns - last > lease &&
+	       ran(&scenario->members[to], last, last + lease) &&
+	       ran(&scenario->members[from], last, last + lease);
 }
 
 /* Until now, if it was cut at all. */
@@ -70,7 +71,7 @@ static void heal(struct scenario *scenario, uint8_t from, uint8_t to, int64_t si
 
 	if (!was_cut(scenario, from, to, silent_until_ns))
 		return;
-	add(scenario, scenario->lives[to].heard_ns[from], "cut %s > %s", one.text, other.text);
+	add(scenario, scenario->members[to].heard_ns[from], "cut %s > %s", one.text, other.text);
 	add(scenario, scenario->now_ns, "heal %s > %s", one.text, other.text);
 }
 
@@ -94,54 +95,54 @@ static void begin(struct scenario *scenario, uint8_t self, const struct member *
  * it took longer, the host may have lost its power or not: to the others that is the same. */
 static void begin_next(struct scenario *scenario, uint8_t self)
 {
-	struct scenario_life *life = &scenario->lives[self];
+	struct scenario_member *seen = &scenario->members[self];
 	const struct scenario_name name = scenario_name(scenario, self);
-	const int64_t ended_ns = life->sign_ns;
+	const int64_t ended_ns = seen->sign_ns;
 
-	if (!life->has_left)
+	if (!seen->has_left)
 		add(scenario, ended_ns, "crash %s%s", name.text,
 		    scenario->now_ns - ended_ns < lease_of(scenario) ? "" : " power");
 	add(scenario, scenario->now_ns, "boot %s", name.text);
 	for (uint8_t from = 0; from < scenario->setup.member_count; from++)
-		heal(scenario, from, self, life->last_ns);
-	memset(life->heard_ns, 0, sizeof life->heard_ns);
-	memset(life->is_unfit, 0, sizeof life->is_unfit);
-	life->has_left = false;
+		heal(scenario, from, self, seen->last_ns);
+	memset(seen->heard_ns, 0, sizeof seen->heard_ns);
+	memset(seen->is_unfit, 0, sizeof seen->is_unfit);
+	seen->has_left = false;
 }
 
-static void follow_life(struct scenario *scenario, uint8_t self, const struct player *player)
+static void follow_member(struct scenario *scenario, uint8_t self, const struct player *player)
 {
-	struct scenario_life *life = &scenario->lives[self];
+	struct scenario_member *seen = &scenario->members[self];
 	const struct scenario_name name = scenario_name(scenario, self);
-	const int64_t gap = scenario->now_ns - life->last_ns;
+	const int64_t gap = scenario->now_ns - seen->last_ns;
 
-	if (player->entry.kind == ENTRY_IMAGE && life->incarnation != player->member.incarnation) {
-		if (life->incarnation == 0)
+	if (player->entry.kind == ENTRY_IMAGE && seen->incarnation != player->member.incarnation) {
+		if (seen->incarnation == 0)
 			begin(scenario, self, &player->member);
 		else
 			begin_next(scenario, self);
-		life->incarnation = player->member.incarnation;
-		life->since_ns = scenario->now_ns;
+		seen->incarnation = player->member.incarnation;
+		seen->since_ns = scenario->now_ns;
 	} else if (gap > lease_of(scenario) / 2) {
-		add(scenario, life->last_ns, "freeze %s %" PRId64 "ms", name.text, gap / NS_PER_MS);
-		life->since_ns = scenario->now_ns;
+		add(scenario, seen->last_ns, "freeze %s %" PRId64 "ms", name.text, gap / NS_PER_MS);
+		seen->since_ns = scenario->now_ns;
 	}
-	life->last_ns = life->sign_ns = scenario->now_ns;
+	seen->last_ns = seen->sign_ns = scenario->now_ns;
 }
 
 /* What has not returned when the recordings end. */
 static void end(struct scenario *scenario)
 {
 	for (uint8_t i = 0; i < scenario->setup.member_count; i++) {
-		const struct scenario_life *life = &scenario->lives[i];
+		const struct scenario_member *seen = &scenario->members[i];
 
-		if (life->incarnation != 0 && !life->has_left &&
-		    life->last_ns < scenario->now_ns - lease_of(scenario))
-			add(scenario, life->sign_ns, "crash %s power",
+		if (seen->incarnation != 0 && !seen->has_left &&
+		    seen->last_ns < scenario->now_ns - lease_of(scenario))
+			add(scenario, seen->sign_ns, "crash %s power",
 			    scenario_name(scenario, i).text);
 		for (uint8_t from = 0; from < scenario->setup.member_count; from++)
 			if (was_cut(scenario, from, i, scenario->now_ns))
-				add(scenario, life->heard_ns[from], "cut %s > %s",
+				add(scenario, seen->heard_ns[from], "cut %s > %s",
 				    scenario_name(scenario, from).text,
 				    scenario_name(scenario, i).text);
 	}
@@ -165,10 +166,10 @@ static void add_request(struct scenario *scenario, const char *name, const struc
 /* A killed daemon has not recorded its last moments, in which others heard it. */
 static void hear(struct scenario *scenario, const struct heartbeat *page, uint8_t from, uint8_t to)
 {
-	struct scenario_life *sender = &scenario->lives[from];
+	struct scenario_member *sender = &scenario->members[from];
 
 	heal(scenario, from, to, scenario->now_ns);
-	scenario->lives[to].heard_ns[from] = scenario->now_ns;
+	scenario->members[to].heard_ns[from] = scenario->now_ns;
 	if (page->stamp.incarnation == sender->incarnation)
 		sender->sign_ns = scenario->now_ns;
 }
@@ -176,14 +177,14 @@ static void hear(struct scenario *scenario, const struct heartbeat *page, uint8_
 static void look_at_event(struct scenario *scenario, uint8_t self, const struct event *event)
 {
 	const struct scenario_name name = scenario_name(scenario, self);
-	struct scenario_life *life = &scenario->lives[self];
+	struct scenario_member *seen = &scenario->members[self];
 
 	if (event->kind == EVENT_HEARTBEAT) {
 		hear(scenario, event->as.heartbeat.page, event->as.heartbeat.sender, self);
 	} else if (event->kind == EVENT_REQUEST) {
 		add_request(scenario, name.text, event);
-	} else if (event->kind == EVENT_LEAVE && !life->has_left) {
-		life->has_left = true;
+	} else if (event->kind == EVENT_LEAVE && !seen->has_left) {
+		seen->has_left = true;
 		add(scenario, scenario->now_ns, "leave %s", name.text);
 	} else if (event->kind == EVENT_FAILED) {
 		add(scenario, scenario->now_ns, "resource %s r%u fails", name.text,
@@ -192,8 +193,8 @@ static void look_at_event(struct scenario *scenario, uint8_t self, const struct 
 		add(scenario, scenario->now_ns, "disarm %s %" PRId64 "ms", name.text,
 		    event->as.disarm.limit.ns / NS_PER_MS);
 	} else if (event->kind == EVENT_FITNESS &&
-	           life->is_unfit[event->as.fitness.role] == event->as.fitness.fit) {
-		life->is_unfit[event->as.fitness.role] = !event->as.fitness.fit;
+	           seen->is_unfit[event->as.fitness.role] == event->as.fitness.fit) {
+		seen->is_unfit[event->as.fitness.role] = !event->as.fitness.fit;
 		add(scenario, scenario->now_ns, "resource %s r%u %s", name.text,
 		    event->as.fitness.role + 1U, event->as.fitness.fit ? "fit" : "unfit");
 	}
@@ -212,10 +213,10 @@ static void look_at_note(struct scenario *scenario, uint8_t self, const struct n
 	if (role == scenario->setup.role_count)
 		return;
 	if (note->kind == NOTE_RELEASED)
-		keep_longest(&scenario->lives[self].stop_ms[role], note->span);
+		keep_longest(&scenario->members[self].stop_ms[role], note->span);
 	if (note->kind != NOTE_UP)
 		return;
-	keep_longest(&scenario->lives[self].start_ms[role], note->span);
+	keep_longest(&scenario->members[self].start_ms[role], note->span);
 	add(scenario, scenario->now_ns, "until owner r%u %s", role + 1U,
 	    scenario_name(scenario, self).text);
 }
@@ -227,7 +228,7 @@ void scenario_look(struct scenario *scenario, const struct player *player, int64
 	scenario->now_ns = now_ns;
 	if (scenario->setup.member_count == 0)
 		scenario->setup = player->setup;
-	follow_life(scenario, self, player);
+	follow_member(scenario, self, player);
 	if (player->entry.kind != ENTRY_STEP)
 		return;
 	look_at_event(scenario, self, &player->entry.event);

@@ -26,7 +26,7 @@ struct scenario_act {
 };
 
 /* One member, as its recordings have it. */
-struct scenario_life {
+struct scenario_member {
 	uint32_t incarnation;      /* 0: not seen yet */
 	int64_t since_ns, last_ns; /* it ran without a pause */
 	int64_t sign_ns;           /* the same, or others heard it soon after */
@@ -39,7 +39,7 @@ struct scenario_life {
 /* All zero at first. */
 struct scenario {
 	struct setup setup; /* of the first image */
-	struct scenario_life lives[MEMBERS_MAX];
+	struct scenario_member members[MEMBERS_MAX];
 	int64_t now_ns;
 	unsigned count;
 	struct scenario_act acts[SCENARIO_ACTS_MAX];

@@ -68,8 +68,8 @@ static void print_slow_resources(FILE *out, const struct scenario *scenario)
 {
 	for (uint8_t i = 0; i < scenario->setup.member_count; i++) {
 		for (uint8_t r = 0; r < scenario->setup.role_count; r++) {
-			const int64_t start_ms = scenario->lives[i].start_ms[r];
-			const int64_t stop_ms = scenario->lives[i].stop_ms[r];
+			const int64_t start_ms = scenario->members[i].start_ms[r];
+			const int64_t stop_ms = scenario->members[i].stop_ms[r];
 
 			if (start_ms <= SLOW_MS && stop_ms <= SLOW_MS)
 				continue;

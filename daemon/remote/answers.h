@@ -41,8 +41,8 @@ struct answers {
 
 /* `answers` has its hooks already. CODE_SYSTEM: no memory. */
 enum code answers_open(struct answers *answers, uv_loop_t *loop, struct error *error);
-/* Takes a question that is authentic and for this life of the daemon. False: it is a replay. A
- * member that asks again before it was answered takes back what it asked before. */
+/* Takes a question that is authentic and for this incarnation of the daemon. False: it is a replay.
+ * A member that asks again before it was answered takes back what it asked before. */
 bool answers_take(struct answers *answers, const struct answers_way *way,
                   const struct question *question);
 void answers_close(struct answers *answers); /* accepts one that is not open */

@@ -2,7 +2,8 @@
 /*
  * What strangers send costs the comparison of a few bytes; what comes from the address of a member,
  * a decryption at a limited rate. A question counts once: it has a stamp that grows, and names the
- * life of the daemon that it is for, so that a recorded one means nothing to a later life.
+ * incarnation of the daemon that it is for, so that a recorded one means nothing to a later
+ * incarnation.
  */
 #include "daemon/remote/remote.h"
 

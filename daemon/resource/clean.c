@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Releases what an earlier life of this daemon left on this host, before the loop runs. Addresses
- * first, as in every release. How anything ends is its kind's.
+ * Releases what an earlier incarnation of this daemon left on this host, before the loop runs.
+ * Addresses first, as in every release. How anything ends is its kind's.
  */
 #include "daemon/resource/clean.h"
 

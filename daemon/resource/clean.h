@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the kinds are given to end what an earlier life of this daemon left on this host, before the
- * loop runs. The order is that of clean.c; runner.h says when it happens and what is left alone.
+ * What the kinds are given to end what an earlier incarnation of this daemon left on this host,
+ * before the loop runs. The order is that of clean.c; runner.h says when it happens and what is
+ * left alone.
  */
 #pragma once
 

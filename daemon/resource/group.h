@@ -51,7 +51,8 @@ enum group_report {
 	REPORT_DOWN,    /* answers ACT_STOP and ACT_KILL: nothing is left */
 };
 
-/* What is there of a resource when the group takes over from an earlier life of the daemon. */
+/* What is there of a resource when the group takes over from an earlier incarnation of the
+ * daemon. */
 enum group_found {
 	FOUND_NOTHING,
 	FOUND_UP,

@@ -29,10 +29,10 @@ struct hook_options {
 	void (*fitness)(void *context);
 };
 
-/* *hook stays NULL if the role has none. Runs an `after-stop` that an earlier life of the daemon
- * owes, unless hook_adopt follows before the loop runs. */
+/* *hook stays NULL if the role has none. Runs an `after-stop` that an earlier incarnation of the
+ * daemon owes, unless hook_adopt follows before the loop runs. */
 enum code hook_open(struct hook **hook, const struct hook_options *options, struct error *error);
-/* Kills what runs; the next life repeats it. Accepts NULL. */
+/* Kills what runs; the next incarnation repeats it. Accepts NULL. */
 void hook_close(struct hook *hook);
 
 /* Why `before-start` cannot run on this host; NULL: it can. Accepts NULL. */
@@ -40,7 +40,7 @@ const char *hook_obstacle(const struct hook *hook);
 
 /* The role is to start. */
 void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion);
-/* The role goes on from an earlier life; `has_begun`: something of it was started. True: as
+/* The role goes on from an earlier incarnation; `has_begun`: something of it was started. True: as
  * hook_start. False: `before-start` is over, and there is no answer. */
 bool hook_adopt(struct hook *hook, uint64_t epoch, struct occasion occasion, bool has_begun);
 /* A release begins, or becomes a forced one. hook_start is not answered any more. */

@@ -147,7 +147,7 @@ struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
 	    file_read_own(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK ||
 	    sscanf(line, "failoverd-hook 1 %" SCNu64 " %c", &epoch, &digit) != 2)
 		return (struct hook_debt){.epoch = debts->entries[role].epoch};
-	store(debts, role, epoch); /* the last life may have ended before its write */
+	store(debts, role, epoch); /* the last incarnation may have ended before its write */
 	return (struct hook_debt){epoch, digit == '1'};
 }
 

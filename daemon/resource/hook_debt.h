@@ -16,8 +16,8 @@ struct hook_debt {
 
 struct hook_debts;
 
-/* *debts stays NULL if no role has a hook. Blocks for reading what an earlier life of the daemon
- * left. Borrows `site` until closed, and its log until the loop ends. */
+/* *debts stays NULL if no role has a hook. Blocks for reading what an earlier incarnation of the
+ * daemon left. Borrows `site` until closed, and its log until the loop ends. */
 enum code hook_debts_open(struct hook_debts **debts, const struct resource_site *site,
                           const char *state_dir, struct error *error);
 /* Ends with the loop's next turns, once its file is written. Accepts NULL. */

@@ -23,8 +23,8 @@ struct maintenance {
 	char note[MAINTENANCE_NOTE_BYTES];
 };
 
-/* What an earlier life of the daemon left on this boot. Blocks for a read of a file system in
- * memory. `subject` is the name of the role or of the resource. */
+/* What an earlier incarnation of the daemon left on this boot. Blocks for a read of a file system
+ * in memory. `subject` is the name of the role or of the resource. */
 struct maintenance maintenance_find(const char *run_dir, const struct boot *boot,
                                     const char *subject);
 /* Without the record it ends when the daemon is replaced. */

@@ -107,8 +107,8 @@ struct probing;
 
 /*
  * Something of a resource that can outlive the daemon: it has a record in the run directory, and
- * where the guard is to know of it an entry in the ledger. What an earlier life left is taken over
- * by `adopt` or ended before the loop runs, see clean.h.
+ * where the guard is to know of it an entry in the ledger. What an earlier incarnation left is
+ * taken over by `adopt` or ended before the loop runs, see clean.h.
  */
 struct resource_part {
 	const char *what; /* of the record; no other part has the same. NULL: the list ends */
@@ -145,9 +145,9 @@ struct resource_ops {
 	/* Forgets the resource as it is: what runs goes on. */
 	void (*close)(struct resource *resource);
 	/*
-	 * Instead of a first start: takes over what an earlier life of the daemon left up under
-	 * resource->epoch, without a change that anybody outside notices, and without asking for
-	 * the right to act. What is up is reported like anything that is; that it ended or went
+	 * Instead of a first start: takes over what an earlier incarnation of the daemon left up
+	 * under resource->epoch, without a change that anybody outside notices, and without asking
+	 * for the right to act. What is up is reported like anything that is; that it ended or went
 	 * while nobody watched is reported from the loop, as what broke. Answers by *found, not by
 	 * a report. On failure it is not known what is up, and nothing may be started.
 	 */

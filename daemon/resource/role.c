@@ -20,7 +20,7 @@
 
 /* What resources say. */
 
-static bool is_covered(const struct role *role, uint8_t slot)
+static bool is_covered(const struct local_role *role, uint8_t slot)
 {
 	return role_is_maintained(role, MAINTENANCE_ROLE) || role_is_maintained(role, slot);
 }
@@ -30,13 +30,14 @@ static const char *scope_kind(uint8_t scope)
 	return scope == MAINTENANCE_ROLE ? "role" : "resource";
 }
 
-static const char *scope_name(const struct role *role, uint8_t scope)
+static const char *scope_name(const struct local_role *role, uint8_t scope)
 {
 	return scope == MAINTENANCE_ROLE ? role_name(role) : role->resources[scope].config->name;
 }
 
 /* A failure in a time of maintenance has no consequences before its end. */
-static bool is_spared(struct role *role, const struct resource *resource, enum group_report report)
+static bool is_spared(struct local_role *role, const struct resource *resource,
+                      enum group_report report)
 {
 	if (report != REPORT_FAILED || !is_covered(role, resource->slot) ||
 	    role->group.slots[resource->slot].state != SLOT_UP)
@@ -53,7 +54,7 @@ static bool is_spared(struct role *role, const struct resource *resource, enum g
 
 static void hear_report(struct resource *resource, enum group_report report)
 {
-	struct role *role = resource->owner;
+	struct local_role *role = resource->owner;
 	const struct group_slot before = role->group.slots[resource->slot];
 	if (is_spared(role, resource, report))
 		return;
@@ -65,34 +66,34 @@ static void hear_report(struct resource *resource, enum group_report report)
 
 static void hear_fitness(struct resource *resource)
 {
-	struct role *role = resource->owner;
+	struct local_role *role = resource->owner;
 	role->untold.fitness = true;
 	role->site->tell_soon(role->site);
 }
 
 static uint8_t index_of_role(const struct resource *resource)
 {
-	const struct role *role = resource->owner;
+	const struct local_role *role = resource->owner;
 	return role->index;
 }
 
 static bool may_act(const struct resource *resource)
 {
-	const struct role *role = resource->owner;
+	const struct local_role *role = resource->owner;
 	const struct runner_hooks *hooks = &role->site->hooks;
 	return hooks->may_act(hooks->context, role->index);
 }
 
 static void hear_proven(struct resource *resource)
 {
-	struct role *role = resource->owner;
+	struct local_role *role = resource->owner;
 	role->untold.proven = true;
 	role->site->tell_soon(role->site);
 }
 
 static void hear_times(struct resource *resource)
 {
-	struct role *role = resource->owner;
+	struct local_role *role = resource->owner;
 	const struct action_times times = resource_times(resource);
 	group_slot_retime(&role->group.slots[resource->slot], times.start, times.stop);
 	role_set_alarm(role);
@@ -111,7 +112,7 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .retimed = hear_times,
                                                   .proven = hear_proven};
 
-static void end_maintenance(struct role *role, uint8_t scope)
+static void end_maintenance(struct local_role *role, uint8_t scope)
 {
 	role->maintenance[scope].until = INSTANT_PAST;
 	role->untold.proven = true;
@@ -133,7 +134,7 @@ static void end_maintenance(struct role *role, uint8_t scope)
 	}
 }
 
-void role_maintain(struct role *role, uint8_t scope, const struct maintenance *maintenance)
+void role_maintain(struct local_role *role, uint8_t scope, const struct maintenance *maintenance)
 {
 	const struct resource_site *site = &role->site->resources;
 	struct error error;
@@ -166,7 +167,7 @@ static void explain_late(struct resource *resource)
 
 static void on_alarm(void *context)
 {
-	struct role *role = context;
+	struct local_role *role = context;
 	struct instant now = platform_now();
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
 		if (role_is_maintained(role, scope) &&
@@ -186,7 +187,7 @@ static void on_alarm(void *context)
 	role_carry_out(role);
 }
 
-unsigned role_announce(struct role *role)
+unsigned role_announce(struct local_role *role)
 {
 	unsigned count = 0;
 	for (uint8_t i = 0; i < role->group.count; i++)
@@ -195,7 +196,7 @@ unsigned role_announce(struct role *role)
 	return count;
 }
 
-void role_hear(struct role *role, const struct network_change *change)
+void role_hear(struct local_role *role, const struct network_change *change)
 {
 	for (uint8_t i = 0; i < role->group.count; i++)
 		if (role->resources[i].ops->network != NULL)
@@ -211,7 +212,7 @@ static bool take(bool *flag)
 	return was_set;
 }
 
-static void tell_fitness(struct role *role)
+static void tell_fitness(struct local_role *role)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
 	const char *unfit = hook_obstacle(role->hook);
@@ -221,7 +222,7 @@ static void tell_fitness(struct role *role)
 }
 
 /* In a time of maintenance nothing has to work. */
-static void tell_proven(const struct role *role)
+static void tell_proven(const struct local_role *role)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
 	struct instant at = INSTANT_NEVER;
@@ -232,7 +233,7 @@ static void tell_proven(const struct role *role)
 		hooks->proven(hooks->context, role->index, role->group.epoch, at);
 }
 
-void role_tell(struct role *role)
+void role_tell(struct local_role *role)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
 	if (take(&role->untold.proven))
@@ -249,7 +250,7 @@ void role_tell(struct role *role)
 		hooks->released(hooks->context, role->index, role->untold.epoch);
 }
 
-void role_start(struct role *role, uint64_t epoch)
+void role_start(struct local_role *role, uint64_t epoch)
 {
 	assert(role->is_listed);
 	role->untold.released = false;
@@ -264,7 +265,7 @@ void role_start(struct role *role, uint64_t epoch)
 }
 
 /* A role that is not this node's any more has nothing to adopt, and is up until it is released. */
-enum code role_adopt(struct role *role, uint64_t epoch, struct error *error)
+enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *error)
 {
 	enum group_found found[GROUP_SLOTS_MAX] = {FOUND_NOTHING};
 	bool has_begun = false;
@@ -290,7 +291,7 @@ enum code role_adopt(struct role *role, uint64_t epoch, struct error *error)
 	return CODE_OK;
 }
 
-void role_release(struct role *role, uint64_t epoch, bool forced, struct span limit)
+void role_release(struct local_role *role, uint64_t epoch, bool forced, struct span limit)
 {
 	role->untold.started = role->untold.failed = role->untold.dropped = false;
 	role->is_dropping = false;
@@ -324,7 +325,7 @@ bool role_is_listed(const struct setup *setup, uint8_t role)
 }
 
 /* The record of a role is not that of a resource with the same name. */
-static void find_maintenance(struct role *role, uint8_t scope)
+static void find_maintenance(struct local_role *role, uint8_t scope)
 {
 	const struct resource_site *site = &role->site->resources;
 	const char *name = scope_name(role, scope);
@@ -334,7 +335,7 @@ static void find_maintenance(struct role *role, uint8_t scope)
 	role->maintenance[scope] = maintenance_find(site->run_dir, &site->boot, name);
 }
 
-static enum code open_resource(struct role *role, uint8_t slot, struct error *error)
+static enum code open_resource(struct local_role *role, uint8_t slot, struct error *error)
 {
 	struct resource *resource = &role->resources[slot];
 	const struct config *config = role->site->config;
@@ -353,7 +354,8 @@ static enum code open_resource(struct role *role, uint8_t slot, struct error *er
 	return code == CODE_OK ? CODE_OK : error_wrap(error, "resource %s", resource->config->name);
 }
 
-enum code role_open(struct role *role, struct role_site *site, uint8_t index, struct error *error)
+enum code role_open(struct local_role *role, struct role_site *site, uint8_t index,
+                    struct error *error)
 {
 	const struct config_role *config = &site->config->roles[index];
 	struct group_slot_options options[CONFIG_ROLE_RESOURCES_MAX];
@@ -386,7 +388,7 @@ enum code role_open(struct role *role, struct role_site *site, uint8_t index, st
 	return code;
 }
 
-void role_close(struct role *role)
+void role_close(struct local_role *role)
 {
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->resources[i].ops->close(&role->resources[i]);

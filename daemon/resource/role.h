@@ -11,15 +11,16 @@
 bool role_is_listed(const struct setup *setup, uint8_t role);
 
 /* *role is all zero before. On failure what was opened is closed again. */
-enum code role_open(struct role *role, struct role_site *site, uint8_t index, struct error *error);
-void role_close(struct role *role);
+enum code role_open(struct local_role *role, struct role_site *site, uint8_t index,
+                    struct error *error);
+void role_close(struct local_role *role);
 
-void role_start(struct role *role, uint64_t epoch);
-enum code role_adopt(struct role *role, uint64_t epoch, struct error *error);
-void role_release(struct role *role, uint64_t epoch, bool forced, struct span limit);
-unsigned role_announce(struct role *role);
+void role_start(struct local_role *role, uint64_t epoch);
+enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *error);
+void role_release(struct local_role *role, uint64_t epoch, bool forced, struct span limit);
+unsigned role_announce(struct local_role *role);
 /* Replaces the one before; one whose end has passed ends it now. */
-void role_maintain(struct role *role, uint8_t scope, const struct maintenance *maintenance);
-void role_hear(struct role *role, const struct network_change *change);
+void role_maintain(struct local_role *role, uint8_t scope, const struct maintenance *maintenance);
+void role_hear(struct local_role *role, const struct network_change *change);
 /* Calls the hooks with what there is to tell. */
-void role_tell(struct role *role);
+void role_tell(struct local_role *role);

@@ -9,30 +9,30 @@
 
 #include "config/print.h"
 
-const char *role_name(const struct role *role)
+const char *role_name(const struct local_role *role)
 {
 	return role->site->config->setup.roles[role->index].name;
 }
 
-struct log *role_log(const struct role *role)
+struct log *role_log(const struct local_role *role)
 {
 	return role->site->resources.log;
 }
 
-bool role_is_maintained(const struct role *role, uint8_t scope)
+bool role_is_maintained(const struct local_role *role, uint8_t scope)
 {
 	return role->maintenance[scope].until.ns != INSTANT_PAST.ns;
 }
 
 /* The word of those that start or stop although their role does not. */
-static void explain(const struct role *role, struct resource *resource, const char *alone)
+static void explain(const struct local_role *role, struct resource *resource, const char *alone)
 {
 	resource->occasion = role->occasion;
 	if (alone != NULL)
 		resource->occasion.reason = alone;
 }
 
-static void explain_end(const struct role *role, struct resource *resource)
+static void explain_end(const struct local_role *role, struct resource *resource)
 {
 	const bool is_released =
 	    role->group.phase == GROUP_STOPPING || role->group.phase == GROUP_FORCING;
@@ -40,7 +40,7 @@ static void explain_end(const struct role *role, struct resource *resource)
 	explain(role, resource, is_released ? NULL : has_failed ? "failed" : "restart");
 }
 
-static void act_start(struct role *role, const struct group_act *act)
+static void act_start(struct local_role *role, const struct group_act *act)
 {
 	struct resource *resource = &role->resources[act->slot];
 	resource->epoch = act->epoch;
@@ -48,14 +48,14 @@ static void act_start(struct role *role, const struct group_act *act)
 	resource->ops->start(resource);
 }
 
-static void act_stop(struct role *role, const struct group_act *act)
+static void act_stop(struct local_role *role, const struct group_act *act)
 {
 	struct resource *resource = &role->resources[act->slot];
 	explain_end(role, resource);
 	resource->ops->stop(resource);
 }
 
-static void act_kill(struct role *role, const struct group_act *act)
+static void act_kill(struct local_role *role, const struct group_act *act)
 {
 	struct resource *resource = &role->resources[act->slot];
 	if (role->group.phase != GROUP_FORCING) {
@@ -69,7 +69,7 @@ static void act_kill(struct role *role, const struct group_act *act)
 	resource->ops->kill(resource, act->limit);
 }
 
-static void act_stuck(struct role *role, const struct group_act *act)
+static void act_stuck(struct local_role *role, const struct group_act *act)
 {
 	const struct resource *resource = &role->resources[act->slot];
 	log_write(role_log(role), LEVEL_ERROR,
@@ -78,14 +78,14 @@ static void act_stuck(struct role *role, const struct group_act *act)
 	          resource->detail);
 }
 
-static void act_started(struct role *role, const struct group_act *act)
+static void act_started(struct local_role *role, const struct group_act *act)
 {
 	(void)act;
 	role->untold.started = true;
 	role->site->tell_soon(role->site);
 }
 
-static void act_failed(struct role *role, const struct group_act *act)
+static void act_failed(struct local_role *role, const struct group_act *act)
 {
 	const struct resource *resource = &role->resources[act->slot];
 	snprintf(role->untold.why, sizeof role->untold.why, "resource %s: %s",
@@ -96,12 +96,12 @@ static void act_failed(struct role *role, const struct group_act *act)
 
 static void on_released(void *context)
 {
-	struct role *role = context;
+	struct local_role *role = context;
 	role->untold.released = true;
 	role->site->tell_soon(role->site);
 }
 
-static void act_released(struct role *role, const struct group_act *act)
+static void act_released(struct local_role *role, const struct group_act *act)
 {
 	role->untold.epoch = act->epoch;
 	if (role->hook != NULL)
@@ -112,7 +112,7 @@ static void act_released(struct role *role, const struct group_act *act)
 
 static void on_prepared(void *context, const char *problem)
 {
-	struct role *role = context;
+	struct local_role *role = context;
 	if (problem != NULL) {
 		snprintf(role->untold.why, sizeof role->untold.why, "hook before-start: %s",
 		         problem);
@@ -127,12 +127,12 @@ static void on_prepared(void *context, const char *problem)
 
 static void on_hook_fitness(void *context)
 {
-	struct role *role = context;
+	struct local_role *role = context;
 	role->untold.fitness = true;
 	role->site->tell_soon(role->site);
 }
 
-enum code role_open_hook(struct role *role, struct error *error)
+enum code role_open_hook(struct local_role *role, struct error *error)
 {
 	const struct hook_options options = {.site = &role->site->resources,
 	                                     .debts = role->site->debts,
@@ -144,7 +144,7 @@ enum code role_open_hook(struct role *role, struct error *error)
 	return hook_open(&role->hook, &options, error);
 }
 
-void role_set_alarm(struct role *role)
+void role_set_alarm(struct local_role *role)
 {
 	struct instant deadline = group_deadline(&role->group);
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
@@ -158,7 +158,7 @@ void role_set_alarm(struct role *role)
 
 /* What was not adopted at all was ended before the loop began (clean.c); what was, although the
  * file describes it otherwise, is being stopped. */
-static void note_dropped(struct role *role)
+static void note_dropped(struct local_role *role)
 {
 	for (uint8_t i = 0; role->is_dropping && i < role->group.count; i++) {
 		enum slot_state state = role->group.slots[i].state;
@@ -173,9 +173,9 @@ static void note_dropped(struct role *role)
 }
 
 /* Carries out what the group asks for. Resources may answer from inside, which adds to the list. */
-void role_carry_out(struct role *role)
+void role_carry_out(struct local_role *role)
 {
-	static void (*const acts[])(struct role *, const struct group_act *) = {
+	static void (*const acts[])(struct local_role *, const struct group_act *) = {
 	    [ACT_START] = act_start,       [ACT_STOP] = act_stop,       [ACT_KILL] = act_kill,
 	    [ACT_STUCK] = act_stuck,       [ACT_STARTED] = act_started, [ACT_FAILED] = act_failed,
 	    [ACT_RELEASED] = act_released,

@@ -7,14 +7,14 @@
 
 #include "daemon/resource/role_state.h"
 
-const char *role_name(const struct role *role);
-struct log *role_log(const struct role *role);
+const char *role_name(const struct local_role *role);
+struct log *role_log(const struct local_role *role);
 /* Whether failures of its resources have no consequences now. */
-bool role_is_maintained(const struct role *role, uint8_t scope);
+bool role_is_maintained(const struct local_role *role, uint8_t scope);
 
 /* Does all that the group asks for. Resources may answer from inside, which adds to the list. */
-void role_carry_out(struct role *role);
+void role_carry_out(struct local_role *role);
 /* For the next time at which the group, or a maintenance, wants to be woken. */
-void role_set_alarm(struct role *role);
+void role_set_alarm(struct local_role *role);
 /* Its hook, if it has one, which holds up starts and releases. */
-enum code role_open_hook(struct role *role, struct error *error);
+enum code role_open_hook(struct local_role *role, struct error *error);

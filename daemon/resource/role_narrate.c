@@ -19,7 +19,7 @@ static bool is_news(const struct group_slot *slot, struct resource *resource)
 	       refrain_is_due(&resource->failures, resource->detail);
 }
 
-static void tell_change(const struct role *role, const struct resource *resource,
+static void tell_change(const struct local_role *role, const struct resource *resource,
                         enum change_kind kind, struct span took, const char *text)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
@@ -33,7 +33,8 @@ static void tell_change(const struct role *role, const struct resource *resource
 		hooks->changed(hooks->context, &change);
 }
 
-static void narrate_failure(const struct role *role, struct resource *resource, const char *name)
+static void narrate_failure(const struct local_role *role, struct resource *resource,
+                            const char *name)
 {
 	const struct group_slot *slot = &role->group.slots[resource->slot];
 	const char *why = resource->detail;
@@ -57,7 +58,7 @@ static void narrate_failure(const struct role *role, struct resource *resource, 
 	resource->silent_for = (struct span){0};
 }
 
-void role_narrate(const struct role *role, struct resource *resource,
+void role_narrate(const struct local_role *role, struct resource *resource,
                   const struct group_slot *before)
 {
 	const enum slot_state state = role->group.slots[resource->slot].state;
@@ -81,7 +82,8 @@ void role_narrate(const struct role *role, struct resource *resource,
 	tell_change(role, resource, CHANGE_UP, took, text);
 }
 
-void role_narrate_probe(const struct role *role, const struct resource *resource, unsigned fall)
+void role_narrate_probe(const struct local_role *role, const struct resource *resource,
+                        unsigned fall)
 {
 	char text[NARRATED_BYTES];
 	snprintf(text, sizeof text, "resource %s: %s; %u are a failure", resource->config->name,

@@ -7,7 +7,8 @@
 #include "daemon/resource/role_state.h"
 
 /* Its slot is in another state than `before`. */
-void role_narrate(const struct role *role, struct resource *resource,
+void role_narrate(const struct local_role *role, struct resource *resource,
                   const struct group_slot *before);
 /* A probe of it failed; `fall` in a row are a failure of the resource. */
-void role_narrate_probe(const struct role *role, const struct resource *resource, unsigned fall);
+void role_narrate_probe(const struct local_role *role, const struct resource *resource,
+                        unsigned fall);

@@ -33,7 +33,7 @@ struct role_site {
 	void (*tell_soon)(struct role_site *site); /* has role_tell called from the loop */
 };
 
-struct role {
+struct local_role {
 	struct role_site *site; /* borrowed */
 	uint8_t index;          /* in config->roles */
 	bool is_listed;         /* this node may own it; if not, there are no resources */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Records, in the run directory, of what the resources of this host have running, so that a later
- * life of the daemon can end it before it says anything. One small text file each, replaced as a
- * whole. Knows neither how to end a process nor what a resource is.
+ * incarnation of the daemon can end it before it says anything. One small text file each, replaced
+ * as a whole. Knows neither how to end a process nor what a resource is.
  */
 #pragma once
 

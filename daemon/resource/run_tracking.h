@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What tells of a resource's part that is up on this host, from before it is up until it is known
- * to be down: a record in the run directory, by which a later life of the daemon takes it over or
- * ends it, and an entry of the ledger, by which the guard brings it down in time. Knows no kind.
+ * to be down: a record in the run directory, by which a later incarnation of the daemon takes it
+ * over or ends it, and an entry of the ledger, by which the guard brings it down in time. Knows no
+ * kind.
  */
 #pragma once
 
@@ -16,8 +17,8 @@ void run_tracking_begin(const struct resource *resource, enum leftover_kind kind
 /* On failure there is no trail, and the thing must not be up: nobody would find it. */
 enum code run_tracking_leave(const struct resource *resource, const char *what,
                              const struct leftover *leftover, struct error *error);
-/* It is up, and not only started. Where that cannot be recorded, the next life of the daemon starts
- * it again. */
+/* It is up, and not only started. Where that cannot be recorded, the next incarnation of the daemon
+ * starts it again. */
 void run_tracking_mark_up(const struct resource *resource, const char *what);
 /* With the pipe of its output. */
 void run_tracking_forget(const struct resource *resource, const char *what);
@@ -31,10 +32,10 @@ enum code run_tracking_find(const struct resource *resource, const char *what,
 /* A record of the resource, whatever role it was up for. False: there is none. */
 bool run_tracking_last(const struct resource *resource, struct leftover *leftover);
 /* Its role and epoch are others now, and what is up of it goes on for these. Where the record
- * cannot be written, the next life of the daemon ends it. */
+ * cannot be written, the next incarnation of the daemon ends it. */
 void run_tracking_hand_over(const struct resource *resource);
-/* Where the output of a task goes, for a later life to read on: a path in a directory that is open
- * to nobody else, and made if it is missing. */
+/* Where the output of a task goes, for a later incarnation to read on: a path in a directory that
+ * is open to nobody else, and made if it is missing. */
 enum code run_tracking_output(const struct resource *resource, const char *what,
                               char path[FILE_PATH_BYTES], struct error *error);
 /* Whether the guard brought down something of its role. */

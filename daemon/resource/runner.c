@@ -27,7 +27,7 @@ struct runner {
 	void (*closed)(void *context);
 	void *closed_context;
 	uint8_t role_count;
-	struct role roles[]; /* those of config, in its order */
+	struct local_role roles[]; /* those of config, in its order */
 };
 
 static void on_tell(uv_idle_t *teller)
@@ -130,7 +130,7 @@ struct role_times runner_times(const struct runner *runner, uint8_t role)
 	return all;
 }
 
-static void view_slot(const struct role *role, uint8_t slot, struct resource_view *view)
+static void view_slot(const struct local_role *role, uint8_t slot, struct resource_view *view)
 {
 	static const enum resource_state states[SLOT_STATES] = {
 	    [SLOT_DOWN] = RESOURCE_DOWN,         [SLOT_WAITING] = RESOURCE_STARTING,
@@ -166,7 +166,7 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 	memset(view, 0, sizeof *view);
 	view->state = RESOURCE_DOWN;
 	for (uint8_t i = 0; i < runner->role_count && view->state == RESOURCE_DOWN; i++) {
-		const struct role *role = &runner->roles[i];
+		const struct local_role *role = &runner->roles[i];
 		for (uint8_t j = 0; j < role->group.count; j++)
 			if (role->resources[j].config == wanted)
 				view_slot(role, j, view);
@@ -182,7 +182,7 @@ enum code runner_signal(struct runner *runner, uint8_t resource, const char *sig
 		                 "%s is of type %s; only those of type process get signals",
 		                 wanted->name, type_word(wanted->type));
 	for (uint8_t i = 0; i < runner->role_count; i++) {
-		struct role *role = &runner->roles[i];
+		struct local_role *role = &runner->roles[i];
 		for (uint8_t j = 0; j < role->group.count; j++)
 			if (role->resources[j].config == wanted &&
 			    role->resources[j].ops->signal(&role->resources[j], signal))
@@ -193,7 +193,7 @@ enum code runner_signal(struct runner *runner, uint8_t resource, const char *sig
 
 void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_t size)
 {
-	const struct role *role = &runner->roles[index];
+	const struct local_role *role = &runner->roles[index];
 	size_t length = 0;
 	out[0] = '\0';
 	for (uint8_t i = 0; i < role->group.count && length < size; i++) {
@@ -247,7 +247,8 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
                       struct error *error)
 {
 	const struct setup *setup = &settings->config->setup;
-	struct runner *made = calloc(1, sizeof *made + setup->role_count * sizeof(struct role));
+	struct runner *made =
+	    calloc(1, sizeof *made + setup->role_count * sizeof(struct local_role));
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->site.config = settings->config;

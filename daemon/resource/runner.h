@@ -62,7 +62,7 @@ struct runner_cleaning {
 };
 
 /*
- * Ends what an earlier life of this daemon left on this host: every virtual address of the
+ * Ends what an earlier incarnation of this daemon left on this host: every virtual address of the
  * configuration on its interface, every process or script resource recorded in the run directory.
  * Left alone is what is to be adopted and can be: of that role and epoch, and the same address, or
  * the same start of a script, as the configuration says now. (A process that is another now is left
@@ -88,10 +88,10 @@ void runner_explain(struct runner *runner, uint8_t role, const char *reason,
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
 /*
  * Instead of runner_start, right after runner_open and before anything is asked of the role: goes
- * on with what an earlier life left up of it under this epoch, unchanged: no address is touched, no
- * process started or stopped that is as it should be. What is missing is started. Answered like
- * runner_start. On failure something may be up that nobody looks after: the caller must end, and
- * leave the rest to the guard.
+ * on with what an earlier incarnation left up of it under this epoch, unchanged: no address is
+ * touched, no process started or stopped that is as it should be. What is missing is started.
+ * Answered like runner_start. On failure something may be up that nobody looks after: the caller
+ * must end, and leave the rest to the guard.
  */
 enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error);
 /* Answered by released. forced: addresses are removed before this returns, processes killed at

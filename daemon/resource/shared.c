@@ -34,7 +34,7 @@ enum state { IS_DOWN, IS_STARTING, IS_UP, IS_BROKEN, IS_STOPPING };
 struct shared {
 	struct resource behind;
 	enum state state;
-	bool is_adopted; /* it was looked for what an earlier life left */
+	bool is_adopted; /* it was looked for what an earlier incarnation left */
 	struct face *faces;
 	struct shared *next;
 };
@@ -245,8 +245,8 @@ static void shared_kill(struct resource *resource, struct span limit)
 	shared->behind.ops->kill(&shared->behind, limit);
 }
 
-/* What an earlier life left up was up for one of the roles, and is that one's still; if that role
- * had not gone on here, clean.c would have ended it. */
+/* What an earlier incarnation left up was up for one of the roles, and is that one's still; if that
+ * role had not gone on here, clean.c would have ended it. */
 static enum code adopt_behind(struct shared *shared, struct error *error)
 {
 	static const enum state states[] = {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * One command of one resource as a child process: its environment, its lines in the log, its record
- * for a later life of the daemon, and killing it until nothing is left. Knows neither what the
- * command means nor how long it may take.
+ * for a later incarnation of the daemon, and killing it until nothing is left. Knows neither what
+ * the command means nor how long it may take.
  */
 #pragma once
 
@@ -53,9 +53,9 @@ void task_user(struct resource *resource, struct user *user, bool *has_user);
 
 enum code task_start(struct task **task, const struct task_options *options,
                      const struct task_events *events, struct error *error);
-/* Goes on with one that an earlier life of the daemon started, as its record says. `ended` comes
- * from the loop, also when it has ended already. Of the options only `resource` and `what` count.
- * On failure it is as it was. */
+/* Goes on with one that an earlier incarnation of the daemon started, as its record says. `ended`
+ * comes from the loop, also when it has ended already. Of the options only `resource` and `what`
+ * count. On failure it is as it was. */
 enum code task_adopt(struct task **task, const struct task_options *options,
                      const struct leftover *record, const struct task_events *events,
                      struct error *error);

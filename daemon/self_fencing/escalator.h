@@ -2,7 +2,7 @@
 /*
  * The last resort of the worker, where a role is still up here although others may start it: says
  * so and kills again, or reboots this host. When that is, escalation.h decides; the guard does the
- * same in the worker's place. Shows what an earlier life had to do.
+ * same in the worker's place. Shows what an earlier incarnation had to do.
  */
 #pragma once
 
@@ -37,12 +37,12 @@ struct escalator {
 	uv_timer_t timer;
 	bool reboots;
 	char path[FILE_PATH_BYTES];
-	struct reboot_reason last; /* of an earlier life */
+	struct reboot_reason last; /* of an earlier incarnation */
 	struct escalation roles[ROLES_MAX];
 	struct instant again_at[ROLES_MAX]; /* what was done did not help: not before */
 };
 
-/* Blocks: reads what an earlier life left, and logs what nobody has logged yet. */
+/* Blocks: reads what an earlier incarnation left, and logs what nobody has logged yet. */
 enum code escalator_open(struct escalator *escalator, const struct escalator_settings *settings,
                          struct error *error);
 /* After each step of the member. */

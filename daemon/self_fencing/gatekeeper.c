@@ -168,8 +168,8 @@ static bool cover_others(struct gatekeeper *keeper, struct instant until)
 	return true;
 }
 
-/* An earlier life with another configuration may have given the address to another slot. Then no
- * slot is believed until all addresses are where they belong. */
+/* An earlier incarnation with another configuration may have given the address to another slot.
+ * Then no slot is believed until all addresses are where they belong. */
 static bool has_moved(const struct gatekeeper *keeper)
 {
 	const struct config *config = config_of(keeper);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Why this daemon rebooted its host: written before it does, told by the next life. Knows the file
- * last-escalation in the state directory, and not what is a reason.
+ * Why this daemon rebooted its host: written before it does, told by the next incarnation. Knows
+ * the file last-escalation in the state directory, and not what is a reason.
  */
 #pragma once
 
@@ -24,10 +24,10 @@ enum code reboot_reason_path(char path[FILE_PATH_BYTES], const char *state_dir,
  */
 enum code reboot_reason_and_reboot(const char *path, const char *why, struct error *error);
 
-/* What an earlier life left. */
+/* What an earlier incarnation left. */
 struct reboot_reason {
 	bool known;
-	bool fresh;         /* not told by any life so far: to be logged */
+	bool fresh;         /* not told by any incarnation so far: to be logged */
 	int64_t written_at; /* seconds since 1970, for people */
 	char date[32];      /* the same, "2026-11-21T12:00:00Z" */
 	char text[LASTWORDS_TEXT_BYTES];

@@ -50,16 +50,18 @@ struct watchdog_feeder {
 /* Touches no device yet. */
 void watchdog_feeder_open(struct watchdog_feeder *feeder,
                           const struct watchdog_feeder_settings *settings);
-/* Stops the device if nothing is owned; else leaves it counting, for the next life of the worker to
- * take over, or to reset this host. Accepts one that was never opened, if it is all zero. */
+/* Stops the device if nothing is owned; else leaves it counting, for the next incarnation of the
+ * worker to take over, or to reset this host. Accepts one that was never opened, if it is all
+ * zero. */
 void watchdog_feeder_close(struct watchdog_feeder *feeder);
 
 /* This node has the role until then, with this release; INSTANT_PAST: it does not, and all of the
  * role is down. Cheap, at any time. */
 void watchdog_feeder_follow(struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end,
                             struct span release);
-/* Does what is due now. The first time it takes over whatever an earlier life left, and stops it
- * again where nothing is owned: which shows whether the device works, before it is needed. */
+/* Does what is due now. The first time it takes over whatever an earlier incarnation left, and
+ * stops it again where nothing is owned: which shows whether the device works, before it is
+ * needed. */
 void watchdog_feeder_turn(struct watchdog_feeder *feeder);
 /* When to call watchdog_feeder_turn again if nothing happens before. */
 struct instant watchdog_feeder_deadline(const struct watchdog_feeder *feeder);

@@ -61,8 +61,8 @@ struct watchdog {
 	struct instant reset_by[ROLES_MAX]; /* where owned: the device must have fired by then */
 };
 
-/* `left_running`: an earlier life of the daemon may have left the device counting, or whether it
- * works is to be seen: where nothing is owned it is armed and stopped at once. */
+/* `left_running`: an earlier incarnation of the daemon may have left the device counting, or
+ * whether it works is to be seen: where nothing is owned it is armed and stopped at once. */
 void watchdog_init(struct watchdog *watchdog, struct span timeout, bool left_running);
 
 /* This node owns the role until `lease_end`, as a majority just confirmed, with the `release` which

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a member remembers of its earlier lives, and what the log says of that.
+ * What a member remembers of its earlier incarnations, and what the log says of that.
  */
 #pragma once
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The roles that an earlier life of this daemon owns and that the configuration does not let this
- * member own any more. What they are made of stands in the configuration of that life, which is
- * kept in the run directory for it. Knows no votes; how such a role is given up is in
+ * The roles that an earlier incarnation of this daemon owns and that the configuration does not let
+ * this member own any more. What they are made of stands in the configuration of that incarnation,
+ * which is kept in the run directory for it. Knows no votes; how such a role is given up is in
  * proto/retire.c.
  */
 #pragma once
@@ -38,8 +38,8 @@ struct retire {
 void retire_open(struct retire *retire, const struct retire_settings *settings,
                  const struct config *file, const struct kept *kept);
 
-/* After each step: once all retired roles are down here, the next life begins with `file` as its
- * earlier configuration. */
+/* After each step: once all retired roles are down here, the next incarnation begins with `file` as
+ * its earlier configuration. */
 void retire_follow(struct retire *retire);
 void retire_close(struct retire *retire);
 

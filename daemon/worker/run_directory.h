@@ -2,8 +2,8 @@
 /*
  * Whether what this daemon left in its run directory is still there. Somebody may empty it: a
  * script that cleans up, or one who took it for rubbish. Without it no command reaches the daemon,
- * and a next life would know neither what it promised nor what runs here. Knows nothing of roles,
- * and mends nothing.
+ * and a next incarnation would know neither what it promised nor what runs here. Knows nothing of
+ * roles, and mends nothing.
  */
 #pragma once
 

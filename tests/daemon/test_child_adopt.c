@@ -379,7 +379,7 @@ static bool has_score(const char *expected)
 /* Of a daemon that is not root and may not be looked at, as one with secrets is. */
 START_TEST(a_child_is_not_spared_where_memory_runs_out)
 {
-	platform_hold_life();
+	platform_spare_from_oom();
 	if (geteuid() != 0 || !has_score("-900\n"))
 		return;
 	pid_t daemon = fork();

@@ -30,7 +30,7 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
 {
 	(void)argc;
 	(void)argv;
-	fixture.admission = sealed_door();
+	fixture.admission = sealed_admission();
 	fixture.keys = sealed_keys(1);
 	return 0;
 }

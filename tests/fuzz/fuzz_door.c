@@ -42,7 +42,7 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
 	(void)argv;
 	if (sodium_init() < 0 || atexit(tell) != 0)
 		abort();
-	fixture.admission = sealed_door();
+	fixture.admission = sealed_admission();
 	fixture.admission.lease = span_ms(200);
 	for (uint8_t i = 0; i < SEALED_MEMBERS; i++)
 		fixture.keys[i] = sealed_keys(i);

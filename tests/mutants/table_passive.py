@@ -61,7 +61,7 @@ PASSIVE = [
         "a member that starts waits for what it reads first", killers=("proto/passive_harm",)),
     Mutant(
         "witness-frees-earlier-life", "proto/passive.c",
-        "(is_of_this_life(m, heard->report.by) ||",
+        "(is_of_this_incarnation(m, heard->report.by) ||",
         "(heard->report.by.incarnation != 0 ||",
         "a vote of an earlier life ends by time only", killers=("proto/passive_copy",)),
     Mutant(
@@ -72,7 +72,7 @@ PASSIVE = [
         killers=("proto/passive_copy",)),
     Mutant(
         "witness-takes-own-name", "proto/passive.c",
-        "report->holder == m->self_id && is_of_this_life(m, report->by);",
+        "report->holder == m->self_id && is_of_this_incarnation(m, report->by);",
         "report->holder == m->self_id;",
         "a claimant waits for the promise to another machine with its key",
         killers=("proto/passive_copy",)),

@@ -17,7 +17,7 @@ VOTES = [
         "if (pairing->key_count == 0)",
         "signatures of one member are checked at a limited rate", killers=("proto/admission",)),
     Mutant(
-        "witness-believes-any-life", "proto/admission.c", " && offer->is_known_life", "",
+        "witness-believes-any-life", "proto/admission.c", " && offer->is_known_incarnation", "",
         "a thief of a witness's key cannot silence the nodes there", killers=("proto/renewal",)),
     Mutant(
         "renewals-for-ever", "proto/renewal.c",

@@ -24,7 +24,7 @@ static struct tag_key tag_key_of_first(void)
 	return auth_tag_key("test", &keys.public);
 }
 
-struct admission sealed_door(void)
+struct admission sealed_admission(void)
 {
 	struct admission admission = {.cluster = 1, .self = 0, .member_count = SEALED_MEMBERS};
 

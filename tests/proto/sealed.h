@@ -29,7 +29,7 @@ struct datagram {
 struct keys sealed_keys(uint8_t number);
 
 /* Admission of member 0 of cluster "test" (id 1). Member i has id 10 + i and sealed_keys(i). */
-struct admission sealed_door(void);
+struct admission sealed_admission(void);
 
 /* Signs body bytes with `secret` and tags them for admission above. */
 struct datagram sealed_body(const uint8_t *body, size_t length, const struct secret_key *secret);

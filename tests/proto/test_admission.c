@@ -25,7 +25,7 @@ struct scene {
 static struct scene scene(void)
 {
 	return (struct scene){
-	    .admission = sealed_door(), .now = {INT64_C(1000000000000)}, .sender = NO_MEMBER};
+	    .admission = sealed_admission(), .now = {INT64_C(1000000000000)}, .sender = NO_MEMBER};
 }
 
 static void give_keys(struct scene *scene, uint8_t member, const struct public_key *keys,

@@ -321,7 +321,7 @@ START_TEST(an_off_of_an_owner_that_asked_for_fencing_needs_no_agent_here)
 }
 END_TEST
 
-/* It was switched on again since, and owns the role in its new life. */
+/* It was switched on again since, and owns the role in its new incarnation. */
 START_TEST(an_off_before_the_last_renewal_frees_nothing)
 {
 	struct cluster *c = settled(false);

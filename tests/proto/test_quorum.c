@@ -59,7 +59,7 @@ START_TEST(loss_counts_the_missing_of_the_window)
 	for (uint64_t seq = 102; seq <= 300; seq += 2)
 		path_arrival(&path, (struct stamp){1, seq}, at((int64_t)seq));
 	ck_assert_uint_eq(path_loss(&path, path.newest), 50);
-	/* A late one counts, a new life starts again. */
+	/* A late one counts, a new incarnation starts again. */
 	path_arrival(&path, (struct stamp){1, 299}, at(301));
 	ck_assert_uint_lt(path_loss(&path, path.newest), 50);
 	path_arrival(&path, (struct stamp){2, 7}, at(302));

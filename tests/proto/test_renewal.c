@@ -25,7 +25,7 @@ struct scene {
 /* The voter's page for an owner with id 10; `number` 0: with its role in full. */
 static struct scene scene_of(uint8_t number)
 {
-	struct scene s = {.admission = sealed_door(), .now = {INT64_C(1000000000000)}};
+	struct scene s = {.admission = sealed_admission(), .now = {INT64_C(1000000000000)}};
 	s.admission.lease = span_ms(LEASE_MS);
 	s.page = page_plain();
 	s.page.sender = 10 + SENDER;

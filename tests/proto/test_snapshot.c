@@ -20,7 +20,7 @@ static void restart(struct cluster *c, uint8_t i)
 	cluster_boot(c, i, &disk, &kept);
 }
 
-/* A datagram that waited in the socket of the life before. */
+/* A datagram that waited in the socket of the incarnation before. */
 START_TEST(a_page_from_before_the_restart_is_no_news)
 {
 	struct cluster *c = cluster_settled(false);

@@ -111,7 +111,7 @@ START_TEST(a_used_epoch_is_not_granted_again)
 }
 END_TEST
 
-/* Fault 61: a clone is another life of the same member, while the first one still owns. */
+/* Fault 61: a clone is another incarnation of the same member, while the first one still owns. */
 START_TEST(another_life_of_the_holder_does_not_free_its_vote)
 {
 	struct voter voter = {0};
@@ -237,18 +237,18 @@ START_TEST(an_off_ends_the_wait_for_a_promise_by_time_too)
 }
 END_TEST
 
-/* The second one has lost its disk, and with it its count of lives. */
+/* The second one has lost its disk, and with it its count of incarnations. */
 START_TEST(a_new_life_of_the_holder_makes_its_promise_one_by_time)
 {
 	const struct stamp lives[] = {{2, 1}, {1, UINT64_C(1) << 39}};
 	struct voter voter = {0};
 	put(&voter, fenced(bid(ALPHA, CLAIM_SEEKING, 5, 1)), &open_terms, 0);
-	voter_hear_life(&voter, BETA, (struct stamp){2, 1}, at(6000));
-	voter_hear_life(&voter, ALPHA, (struct stamp){1, 9}, at(6000));
-	voter_hear_life(&voter, ALPHA, (struct stamp){1, 0}, at(6000)); /* came late */
+	voter_hear_incarnation(&voter, BETA, (struct stamp){2, 1}, at(6000));
+	voter_hear_incarnation(&voter, ALPHA, (struct stamp){1, 9}, at(6000));
+	voter_hear_incarnation(&voter, ALPHA, (struct stamp){1, 0}, at(6000)); /* came late */
 	ck_assert(!voter_is_free(&voter, at(100000)));
 	/* It may still say, on a later page, that it goes on with its claim. */
-	voter_hear_life(&voter, ALPHA, lives[_i], at(6000));
+	voter_hear_incarnation(&voter, ALPHA, lives[_i], at(6000));
 	ck_assert(!voter_is_free(&voter, at(5999)));
 	ck_assert(voter_is_free(&voter, at(6000)));
 }

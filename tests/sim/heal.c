@@ -60,8 +60,8 @@ static bool has_not_learned(const struct world *world, uint8_t h)
 	                                    (is_up && host->member->relearning));
 }
 
-/* Somebody remembers a later life of it: an old copy of its disk was put back, and it loses its
- * trust in that as soon as it is told. */
+/* Somebody remembers a later incarnation of it: an old copy of its disk was put back, and it loses
+ * its trust in that as soon as it is told. */
 static bool has_old_copy(const struct world *world, uint8_t h)
 {
 	const struct host *host = &world->hosts[h];

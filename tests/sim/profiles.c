@@ -263,7 +263,8 @@ const struct profile run_profiles[] = {
                    [FAULT_REPLAY] = 2},
     },
     {
-	/* Nobody else forgets meanwhile: an old copy is noticed by who remembers a later life. */
+	/* Nobody else forgets meanwhile: an old copy is noticed by who remembers a later
+	 * incarnation. */
 	.name = "copies",
 	.weight = 6,
 	.keeps = true,

@@ -45,7 +45,7 @@ struct happening {
 	uint8_t host;
 	uint8_t role;  /* OFF, FENCED: the host that is meant */
 	uint8_t path;  /* PAGE */
-	uint32_t life; /* of the process it is for; what is for an earlier life is dropped */
+	uint32_t life; /* of the process it is for; what is for an earlier incarnation is dropped */
 	uint32_t
 	    serial; /* WAKE, UP, DOWN, WRITTEN: of the act it ends; an older act was called off */
 	uint32_t page; /* PAGE: index in the pool; one reference is owned by the happening */

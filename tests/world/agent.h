@@ -32,5 +32,5 @@ void agent_start(struct world *world, uint8_t host, const struct effect *effect)
 void agent_cancel(struct world *world, uint8_t host, uint8_t target);
 /* HAPPEN_OFF: the deed. */
 void agent_deed(struct world *world, const struct happening *item);
-/* HAPPEN_FENCED: the end of a run of this life of the daemon. */
+/* HAPPEN_FENCED: the end of a run of this incarnation of the daemon. */
 void agent_ended(struct world *world, uint8_t host, const struct happening *item);

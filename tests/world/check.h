@@ -70,7 +70,7 @@ struct check {
 	uint64_t next_handle;
 	unsigned request_count; /* entries used, the oldest is overwritten */
 	struct check_request requests[CHECK_REQUESTS_MAX];
-	int64_t grace;   /* a command nobody waits for any more may take effect this long */
+	int64_t grace; /* a command nobody waits for any more may take effect this long */
 	uint64_t starts;
 	uint64_t acknowledged;
 };
@@ -93,7 +93,7 @@ void check_forgets(struct world *world, uint8_t host); /* its memory is lost */
 /* After a step of a daemon some of whose roles the guard has ended. */
 void check_belief(struct world *world, uint8_t host);
 void check_left(struct world *world, uint8_t host);
-/* A member was made from what an earlier life had kept. */
+/* A member was made from what an earlier incarnation had kept. */
 void check_adoption(struct world *world, uint8_t host);
 /* After every event. */
 void check_turn(struct world *world);

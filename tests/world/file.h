@@ -21,6 +21,6 @@ void file_replace(struct world *world, uint8_t host, const struct setup *file);
 /* HAPPEN_CHANGE: it looked so often before whether they do. */
 void file_change(struct world *world, uint8_t host, uint64_t looks);
 
-/* A process begins: its setup becomes what the file says, and beside it roles that an earlier life
- * has left and may not own any more, as they were. */
+/* A process begins: its setup becomes what the file says, and beside it roles that an earlier
+ * incarnation has left and may not own any more, as they were. */
 void file_follow(struct world *world, uint8_t host);

@@ -228,7 +228,7 @@ static bool lacks_leader(const struct host *host, uint8_t role)
 }
 
 /* What a member believes that goes on with a claim, and what is really up, may differ by the step
- * in which its earlier life died. A start that stopped half way goes on or has failed. */
+ * in which its earlier incarnation died. A start that stopped half way goes on or has failed. */
 static void adopt_one(struct world *world, uint8_t h, uint8_t r)
 {
 	struct host *host = &world->hosts[h];

@@ -71,7 +71,7 @@ struct host {
 	struct agent_run runs[MEMBERS_MAX]; /* of fence agents, by whom they are against */
 	struct halt halt;
 	uint32_t wake_serial; /* of the one timer of a process; what was planned before is void */
-	int64_t wake_at;      /* a WAKE of this life is planned for then; INT64_MAX: none */
+	int64_t wake_at;      /* a WAKE of this incarnation is planned for then; INT64_MAX: none */
 	struct happening *inbox; /* owned: what waits for a frozen process */
 	size_t inbox_count;
 	enum doom doom;
@@ -99,7 +99,7 @@ void host_notices_ends(struct world *world, uint8_t host);
 
 /* What is for the process: handled, or put into the inbox of a frozen one, or dropped. */
 void host_tell(struct world *world, uint8_t host, const struct happening *item);
-/* The last leftover of an earlier life is gone? Then the daemon begins. */
+/* The last leftover of an earlier incarnation is gone? Then the daemon begins. */
 void host_cleaned(struct world *world, uint8_t host);
 
 /* One event: stamped with the host's clock here. */

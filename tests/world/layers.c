@@ -14,9 +14,9 @@ enum { WATCHDOG_SHARE = 2 };
 
 void layers_reset(struct layers *layers)
 {
-	uint32_t life = layers->guard_life;
+	uint32_t life = layers->guard_incarnation;
 	memset(layers, 0, sizeof *layers);
-	layers->guard_life = life + 1;
+	layers->guard_incarnation = life + 1;
 	for (uint8_t r = 0; r < WORLD_ROLES_MAX; r++)
 		layers->roles[r] = (struct layer_role){.lease_end = INSTANT_PAST,
 		                                       .gate_end = INSTANT_PAST,
@@ -165,7 +165,7 @@ void layers_attend(struct world *world, uint8_t h)
 	}
 }
 
-/* --- the guard's own life */
+/* --- the guard's own incarnation */
 
 static void guard_look_at_all(struct world *world, uint8_t h)
 {
@@ -181,7 +181,7 @@ void guard_start(struct world *world, uint8_t h)
 	if (!world->plan.guard || layers->guard != GUARD_NONE)
 		return;
 	layers->guard = GUARD_RUNNING;
-	layers->guard_life++;
+	layers->guard_incarnation++;
 	layers_attend(world, h);
 	guard_look_at_all(world, h);
 }
@@ -190,7 +190,7 @@ static void plan_guard(struct world *world, uint8_t h, enum happening_kind kind,
 {
 	world_plan(world, after,
 	           &(struct happening){
-		       .kind = kind, .host = h, .life = world->hosts[h].layers.guard_life});
+		       .kind = kind, .host = h, .life = world->hosts[h].layers.guard_incarnation});
 }
 
 void guard_kill(struct world *world, uint8_t h, int64_t back_after)
@@ -200,7 +200,7 @@ void guard_kill(struct world *world, uint8_t h, int64_t back_after)
 		return;
 	story_tell(world, h, "(guard killed)");
 	layers->guard = GUARD_NONE;
-	layers->guard_life++;
+	layers->guard_incarnation++;
 	layers_attend(world, h);
 	if (back_after != INT64_MAX)
 		plan_guard(world, h, HAPPEN_GUARD_BOOT, back_after);

@@ -36,7 +36,7 @@ struct layer_role {
 
 struct layers {
 	enum guard_state guard;
-	uint32_t guard_life;
+	uint32_t guard_incarnation;
 	bool has_kept;
 	struct kept kept; /* the newest whole slot of the memory, while no process writes it */
 	bool unattended;  /* neither worker nor guard can do anything */

@@ -66,7 +66,7 @@ void stub_start_on(struct world *world, uint8_t host, uint8_t role);
 bool stub_differs(const struct world *world, uint8_t host, uint8_t role);
 void stub_adapt(struct world *world, uint8_t host, uint8_t role);
 
-/* Kills what is left of an earlier life; true if there was anything. */
+/* Kills what is left of an earlier incarnation; true if there was anything. */
 bool stub_clean(struct world *world, uint8_t host, uint8_t role);
 /* The process that did the acts is gone; with the power gone too nothing is up any more. */
 void stub_crash(struct world *world, uint8_t host, uint8_t role, bool power);

@@ -179,7 +179,7 @@ void world_plan(struct world *world, int64_t after, const struct happening *item
 }
 
 /* A process has one timer: what it was set to before is void. */
-static bool is_of_this_life(const struct world *world, const struct happening *item)
+static bool is_of_this_incarnation(const struct world *world, const struct happening *item)
 {
 	const struct host *host = &world->hosts[item->host];
 	return item->life == host->life &&
@@ -208,7 +208,7 @@ static void written(struct world *world, const struct happening *item)
 	if (!disk_written(&world->hosts[item->host].disk, item->serial))
 		return;
 	check_written(world, item->host);
-	if (is_of_this_life(world, item))
+	if (is_of_this_incarnation(world, item))
 		host_tell(world, item->host, item);
 }
 
@@ -230,7 +230,7 @@ static void happen(struct world *world, struct happening *item)
 	case HAPPEN_UP:
 	case HAPPEN_FENCED:
 	case HAPPEN_STORED:
-		if (is_of_this_life(world, item))
+		if (is_of_this_incarnation(world, item))
 			host_tell(world, h, item);
 		break;
 	case HAPPEN_WRITTEN:
@@ -250,7 +250,7 @@ static void happen(struct world *world, struct happening *item)
 		break;
 	case HAPPEN_GUARD_BOOT:
 	case HAPPEN_GUARD_THAW:
-		if (item->life == host->layers.guard_life)
+		if (item->life == host->layers.guard_incarnation)
 			(item->kind == HAPPEN_GUARD_BOOT ? guard_boot : guard_thaw)(world, h);
 		break;
 	case HAPPEN_RESUME:
@@ -265,7 +265,7 @@ static void happen(struct world *world, struct happening *item)
 		break;
 	case HAPPEN_THAW:
 	case HAPPEN_CHANGE:
-		if (is_of_this_life(world, item))
+		if (is_of_this_incarnation(world, item))
 			go_on(world, item);
 		break;
 	case HAPPEN_FAULT:

@@ -32,7 +32,7 @@ static enum type type_of(const struct wsfc_object *group)
 
 /* --- which parts are resources */
 
-static bool has_fate(const struct role *role, enum fate fate)
+static bool has_fate(const struct wsfc_role *role, enum fate fate)
 {
 	for (unsigned i = 0; i < role->part_count; i++)
 		if (role->parts[i].kind->fate == fate)
@@ -40,7 +40,7 @@ static bool has_fate(const struct role *role, enum fate fate)
 	return false;
 }
 
-static bool has_program(const struct role *role)
+static bool has_program(const struct wsfc_role *role)
 {
 	return has_fate(role, FATE_SERVICE) || has_fate(role, FATE_PROCESS);
 }
@@ -62,7 +62,7 @@ static const char *name_service(struct import *import, struct part *part)
 }
 
 /* The first address that each of the nodes can have; NULL: there is none. */
-static const struct part *find_address(const struct import *import, const struct role *role)
+static const struct part *find_address(const struct import *import, const struct wsfc_role *role)
 {
 	for (unsigned i = 0; i < role->part_count; i++)
 		if (role->parts[i].kind->fate == FATE_ADDRESS &&
@@ -72,7 +72,7 @@ static const struct part *find_address(const struct import *import, const struct
 }
 
 /* Without an address that can follow the role, its name leads to the owner. */
-static bool is_resource(const struct import *import, const struct role *role,
+static bool is_resource(const struct import *import, const struct wsfc_role *role,
                         const struct part *part, const struct part *address)
 {
 	const enum fate fate = part->kind->fate;
@@ -83,7 +83,7 @@ static bool is_resource(const struct import *import, const struct role *role,
 	return fate == FATE_SERVICE || fate == FATE_PROCESS;
 }
 
-static bool has_name(const struct role *role, const char *name)
+static bool has_name(const struct wsfc_role *role, const char *name)
 {
 	for (unsigned i = 0; i < role->part_count; i++)
 		if (role->parts[i].name == name)
@@ -92,7 +92,7 @@ static bool has_name(const struct role *role, const char *name)
 }
 
 /* Names those that come into the configuration, as many as a role may have. */
-static void name_parts(struct import *import, struct role *role)
+static void name_parts(struct import *import, struct wsfc_role *role)
 {
 	const struct part *address = find_address(import, role);
 	unsigned count = 0;
@@ -116,7 +116,7 @@ static void name_parts(struct import *import, struct role *role)
 
 /* --- the section of the role */
 
-static void write_nodes(struct import *import, const struct role *role)
+static void write_nodes(struct import *import, const struct wsfc_role *role)
 {
 	struct text list = {0};
 	const char *preferred = role->group->owners;
@@ -130,7 +130,7 @@ static void write_nodes(struct import *import, const struct role *role)
 		                                                  : "");
 }
 
-static void write_resources(struct import *import, const struct role *role)
+static void write_resources(struct import *import, const struct wsfc_role *role)
 {
 	struct text list = {0};
 	if (role->follow != NULL)
@@ -141,7 +141,7 @@ static void write_resources(struct import *import, const struct role *role)
 	sheet_key(&import->sheet, "resources", "%s", list.bytes);
 }
 
-static void write_failback(struct import *import, const struct role *role)
+static void write_failback(struct import *import, const struct wsfc_role *role)
 {
 	const struct wsfc_setting *of = role->group->settings;
 	const double start = wsfc_number(of, "FailbackWindowStart", NULL, -1);
@@ -163,7 +163,7 @@ static double priority_of(const struct wsfc_object *group)
 }
 
 /* It matters only where it differs. */
-static void write_priority(struct import *import, const struct role *role)
+static void write_priority(struct import *import, const struct wsfc_role *role)
 {
 	const double priority = priority_of(role->group);
 	for (const struct wsfc_object *at = import->wsfc->groups; at != NULL; at = at->next)
@@ -191,7 +191,7 @@ static bool are_apart(const struct wsfc_object *one, const struct wsfc_object *o
 	return false;
 }
 
-static void write_apart(struct import *import, const struct role *role)
+static void write_apart(struct import *import, const struct wsfc_role *role)
 {
 	struct text list = {0};
 	const bool is_enforced = wsfc_number(import->wsfc->cluster.settings,
@@ -214,7 +214,7 @@ static void write_apart(struct import *import, const struct role *role)
 		          "%s ; AntiAffinityClassNames", list.bytes);
 }
 
-static void write_role(struct import *import, struct role *role)
+static void write_role(struct import *import, struct wsfc_role *role)
 {
 	struct sheet *sheet = &import->sheet;
 	const char *description = wsfc_text(role->group->settings, "Description");
@@ -241,7 +241,7 @@ static void write_role(struct import *import, struct role *role)
 /* --- groups */
 
 /* What stays in the Windows cluster, in one remark. */
-static void remark_staying(struct import *import, const struct role *role)
+static void remark_staying(struct import *import, const struct wsfc_role *role)
 {
 	char list[LIST_BYTES] = "";
 	size_t used = 0;
@@ -253,7 +253,7 @@ static void remark_staying(struct import *import, const struct role *role)
 	             role->group->name, list);
 }
 
-static void remark_all(struct import *import, const struct role *role)
+static void remark_all(struct import *import, const struct wsfc_role *role)
 {
 	if (role->is_beside) {
 		remark_staying(import, role);
@@ -267,7 +267,7 @@ static void remark_all(struct import *import, const struct role *role)
 		             role->group->name);
 }
 
-static void write_follow(struct import *import, const struct role *role)
+static void write_follow(struct import *import, const struct wsfc_role *role)
 {
 	struct sheet *sheet = &import->sheet;
 	sheet_gap(sheet);
@@ -277,7 +277,7 @@ static void write_follow(struct import *import, const struct role *role)
 }
 
 /* The sections of its resources. What another role has written already has only its settings. */
-static void write_parts(struct import *import, const struct role *role)
+static void write_parts(struct import *import, const struct wsfc_role *role)
 {
 	if (role->follow != NULL)
 		write_follow(import, role);
@@ -296,7 +296,7 @@ static void write_parts(struct import *import, const struct role *role)
 	}
 }
 
-static void import_role(struct import *import, struct role *role)
+static void import_role(struct import *import, struct wsfc_role *role)
 {
 	char subject[128];
 	role_find_nodes(import, role);
@@ -317,7 +317,7 @@ static void import_role(struct import *import, struct role *role)
 
 void import_group(struct import *import, const struct wsfc_object *group)
 {
-	struct role role;
+	struct wsfc_role role;
 	role_collect(import->wsfc, group, &role);
 	role.is_beside = has_fate(&role, FATE_STAYS);
 	if (type_of(group) == CORE && !has_program(&role))

@@ -25,7 +25,8 @@ enum {
 	MAY_FAIL_OVER = 2,
 };
 
-static void name_subject(const struct role *role, const struct part *part, char out[SUBJECT_BYTES])
+static void name_subject(const struct wsfc_role *role, const struct part *part,
+                         char out[SUBJECT_BYTES])
 {
 	(void)snprintf(out, SUBJECT_BYTES, "\"%.100s\" (%.60s) of \"%.100s\"", part->source->name,
 	               wsfc_text(part->source->settings, "ResourceType"), role->group->name);
@@ -66,7 +67,8 @@ static void format_network(struct address address, unsigned bits, char out[NETWO
 }
 
 /* An interface may be called by an IPv4 network in which it has an address. */
-static void write_address(struct import *import, const struct role *role, const struct part *part)
+static void write_address(struct import *import, const struct wsfc_role *role,
+                          const struct part *part)
 {
 	struct sheet *sheet = &import->sheet;
 	const struct wsfc_setting *parameters = part->source->parameters;
@@ -121,7 +123,7 @@ static void write_name(struct import *import, const struct part *part)
 }
 
 /* The first address of the role, for people. */
-static const char *address_of(const struct role *role)
+static const char *address_of(const struct wsfc_role *role)
 {
 	for (unsigned i = 0; i < role->part_count; i++) {
 		const struct part *part = &role->parts[i];
@@ -211,7 +213,7 @@ static void remark_checkpoints(struct import *import, const char *subject,
 		             subject, checkpoints->name);
 }
 
-void part_write(struct import *import, const struct role *role, const struct part *part)
+void part_write(struct import *import, const struct wsfc_role *role, const struct part *part)
 {
 	struct sheet *sheet = &import->sheet;
 	const struct wsfc_object *source = part->source;
@@ -249,7 +251,7 @@ void part_write(struct import *import, const struct role *role, const struct par
 
 /* --- what has no section */
 
-static const char *instead_of(const struct import *import, const struct role *role,
+static const char *instead_of(const struct import *import, const struct wsfc_role *role,
                               const struct part *part)
 {
 	if (role->name == NULL || part->kind->fate != FATE_ADDRESS)
@@ -260,7 +262,7 @@ static const char *instead_of(const struct import *import, const struct role *ro
 	             "owner";
 }
 
-void part_remark(struct import *import, const struct role *role, const struct part *part)
+void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part)
 {
 	struct sheet *sheet = &import->sheet;
 	const struct wsfc_object *source = part->source;

@@ -9,10 +9,10 @@
 
 /* --- resources */
 
-static void add_part(struct role *role, struct part *all, unsigned count, struct part *part);
+static void add_part(struct wsfc_role *role, struct part *all, unsigned count, struct part *part);
 
 /* Those in brackets, such as "([IP Address]) and ([Cluster Disk 1])". */
-static void add_needs(struct role *role, struct part *all, unsigned count, const char *needs)
+static void add_needs(struct wsfc_role *role, struct part *all, unsigned count, const char *needs)
 {
 	size_t length;
 	for (const char *at = strchr(needs, '['); at != NULL; at = strchr(at + 1 + length, '[')) {
@@ -25,7 +25,7 @@ static void add_needs(struct role *role, struct part *all, unsigned count, const
 }
 
 /* Marked before what it needs is looked at, so that a circle ends. */
-static void add_part(struct role *role, struct part *all, unsigned count, struct part *part)
+static void add_part(struct wsfc_role *role, struct part *all, unsigned count, struct part *part)
 {
 	if (part->is_seen)
 		return;
@@ -35,11 +35,11 @@ static void add_part(struct role *role, struct part *all, unsigned count, struct
 	role->parts[role->part_count++] = *part;
 }
 
-void role_collect(const struct wsfc *wsfc, const struct wsfc_object *group, struct role *role)
+void role_collect(const struct wsfc *wsfc, const struct wsfc_object *group, struct wsfc_role *role)
 {
 	struct part all[ROLE_PARTS_MAX] = {0};
 	unsigned count = 0;
-	*role = (struct role){.group = group};
+	*role = (struct wsfc_role){.group = group};
 	for (const struct wsfc_object *at = wsfc->resources; at != NULL; at = at->next) {
 		if (strcasecmp(at->group, group->name) != 0)
 			continue;
@@ -55,7 +55,7 @@ void role_collect(const struct wsfc *wsfc, const struct wsfc_object *group, stru
 
 /* --- nodes */
 
-static bool is_possible(const struct role *role, const char *node)
+static bool is_possible(const struct wsfc_role *role, const char *node)
 {
 	for (unsigned i = 0; i < role->part_count; i++) {
 		const char *owners = role->parts[i].source->owners;
@@ -65,7 +65,7 @@ static bool is_possible(const struct role *role, const char *node)
 	return true;
 }
 
-static void add_node(const struct import *import, struct role *role, unsigned node,
+static void add_node(const struct import *import, struct wsfc_role *role, unsigned node,
                      bool is_left[MEMBERS_MAX])
 {
 	if (is_left[node])
@@ -73,7 +73,7 @@ static void add_node(const struct import *import, struct role *role, unsigned no
 	is_left[node] = false;
 }
 
-static void add_preferred(const struct import *import, struct role *role, const char *owners,
+static void add_preferred(const struct import *import, struct wsfc_role *role, const char *owners,
                           bool is_left[MEMBERS_MAX])
 {
 	static const char between[] = "\n ,";
@@ -89,7 +89,7 @@ static void add_preferred(const struct import *import, struct role *role, const 
 	}
 }
 
-void role_find_nodes(const struct import *import, struct role *role)
+void role_find_nodes(const struct import *import, struct wsfc_role *role)
 {
 	bool is_left[MEMBERS_MAX];
 	for (unsigned i = 0; i < import->node_count; i++)
@@ -100,7 +100,8 @@ void role_find_nodes(const struct import *import, struct role *role)
 		add_node(import, role, i, is_left);
 }
 
-bool role_reaches(const struct import *import, const struct role *role, const struct part *part)
+bool role_reaches(const struct import *import, const struct wsfc_role *role,
+                  const struct part *part)
 {
 	const char *network = wsfc_text(part->source->parameters, "Network");
 	for (unsigned i = 0; i < role->node_count; i++)

@@ -18,7 +18,7 @@ struct part {
 	bool is_seen;     /* while they are put in order */
 };
 
-struct role {
+struct wsfc_role {
 	const struct wsfc_object *group;
 	const char *name;
 	bool is_beside;     /* a part of it stays in the Windows cluster, and the role follows it */
@@ -30,13 +30,14 @@ struct role {
 };
 
 /* The resources of a group, those first that others need. */
-void role_collect(const struct wsfc *wsfc, const struct wsfc_object *group, struct role *role);
+void role_collect(const struct wsfc *wsfc, const struct wsfc_object *group, struct wsfc_role *role);
 /* Preferred owners first, without those that are no possible owners of a resource. */
-void role_find_nodes(const struct import *import, struct role *role);
+void role_find_nodes(const struct import *import, struct wsfc_role *role);
 /* Whether each of its nodes can have the address. */
-bool role_reaches(const struct import *import, const struct role *role, const struct part *part);
+bool role_reaches(const struct import *import, const struct wsfc_role *role,
+                  const struct part *part);
 
 /* The section of one resource, with remarks on what is lost. */
-void part_write(struct import *import, const struct role *role, const struct part *part);
+void part_write(struct import *import, const struct wsfc_role *role, const struct part *part);
 /* Only a remark: what to do instead. */
-void part_remark(struct import *import, const struct role *role, const struct part *part);
+void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part);

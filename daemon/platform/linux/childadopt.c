@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A child that an earlier life of the daemon started becomes an object of the loop again. It is not
- * our child any more, so nothing but its pid and the time of its start tells that it is the one;
- * both are looked at after the descriptor was opened, which from then on means that process alone.
+ * A child that an earlier incarnation of the daemon started becomes an object of the loop again. It
+ * is not our child any more, so nothing but its pid and the time of its start tells that it is the
+ * one; both are looked at after the descriptor was opened, which from then on means that process
+ * alone.
  */
 #include <assert.h>
 #include <errno.h>

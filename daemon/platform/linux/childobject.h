@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A child as an object of the loop, for those who make one: childstart.c, from a program, and
- * childadopt.c, from what an earlier life of the daemon started. What is done with it afterwards is
- * child.c's.
+ * childadopt.c, from what an earlier incarnation of the daemon started. What is done with it
+ * afterwards is child.c's.
  */
 #pragma once
 

@@ -37,7 +37,7 @@ struct gate {
 	struct gate_load load;   /* owned */
 	struct gate_slot *slots; /* mapped */
 	int64_t clock_offset_ns; /* what this process' boot clock is ahead of the host's */
-	/* What this life asked for; the rest is of earlier ones. */
+	/* What this incarnation asked for; the rest is of earlier ones. */
 	size_t guarded_count, covered_count;
 	struct gate_key guarded[GATE_ADDRESSES_MAX];
 	unsigned covered[GATE_INTERFACES_MAX];
@@ -210,7 +210,7 @@ static struct gate_key key_of(const struct address *address)
 	return key;
 }
 
-/* Where the key is among those of this life, or behind them. */
+/* Where the key is among those of this incarnation, or behind them. */
 static size_t place_of(const struct gate *gate, const struct gate_key *key)
 {
 	size_t i = 0;

@@ -114,7 +114,7 @@ static enum code take(const struct bpf_object *object, struct gate_load *load, s
 	return CODE_OK;
 }
 
-/* --- what an earlier life loaded */
+/* --- what an earlier incarnation loaded */
 
 static int obtain(const char *path)
 {
@@ -179,10 +179,11 @@ static bool obtain_all(const char *directory, struct gate_load *load)
 	return false;
 }
 
-/* For the next life. Without it, that one loads them again, and nothing else is different. */
+/* For the next incarnation. Without it, that one loads them again, and nothing else is
+ * different. */
 static void leave_programs(const char *directory, const struct gate_load *load)
 {
-	/* Those come last without which the next life loads all again. */
+	/* Those come last without which the next incarnation loads all again. */
 	const struct {
 		const char *way;
 		int fd;

@@ -19,10 +19,10 @@ static const struct gate_load GATE_LOAD_NONE = {-1, -1, -1, -1, -1, -1};
 
 /*
  * Loads the programs with the maps that are in the directory, which it makes if there are none;
- * `directory` NULL: with maps for a trial. What an earlier life loaded from the very same program
- * is taken from the directory: the kernel takes milliseconds to verify one, in which this process
- * gives way to nobody. CODE_DENIED: no privilege. CODE_UNSUPPORTED: this kernel
- * does not take them. CODE_DAMAGED: the maps in the directory are of another shape.
+ * `directory` NULL: with maps for a trial. What an earlier incarnation loaded from the very same
+ * program is taken from the directory: the kernel takes milliseconds to verify one, in which this
+ * process gives way to nobody. CODE_DENIED: no privilege. CODE_UNSUPPORTED: this kernel does not
+ * take them. CODE_DAMAGED: the maps in the directory are of another shape.
  */
 enum code gate_load(struct gate_load *load, const char *directory, struct error *error);
 void gate_unload(struct gate_load *load);

@@ -44,12 +44,12 @@ enum code platform_hold_memory(struct error *error)
 	return CODE_OK;
 }
 
-void platform_hold_life(void)
+void platform_spare_from_oom(void)
 {
 	int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
 	if (fd < 0)
 		return;
-	(void)!write(fd, HOLD_LIFE_SCORE, sizeof HOLD_LIFE_SCORE - 1);
+	(void)!write(fd, HOLD_OOM_SCORE, sizeof HOLD_OOM_SCORE - 1);
 	(void)close(fd);
 }
 

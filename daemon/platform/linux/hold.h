@@ -6,4 +6,4 @@
 
 /* In /proc/PID/oom_score_adj (proc(5)): the last but those that are never ended. The unit of
  * systemd has the same number. */
-#define HOLD_LIFE_SCORE "-900"
+#define HOLD_OOM_SCORE "-900"

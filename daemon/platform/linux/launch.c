@@ -123,19 +123,20 @@ static void lift_limit(void)
 	setrlimit(RLIMIT_RTTIME, &limit);
 }
 
-/* Being the last to be ended where memory runs out is theirs, too (platform_hold_life). Who may not
- * be looked at owns none of its files in /proc; the secrets, for which that was so, are not in this
- * process (platform_keep_from_children). Fails silently: then it is spared longer than others. */
+/* Being the last to be ended where memory runs out is theirs, too (platform_spare_from_oom). Who
+ * may not be looked at owns none of its files in /proc; the secrets, for which that was so, are not
+ * in this process (platform_keep_from_children). Fails silently: then it is spared longer than
+ * others. */
 static void be_first_to_end(void)
 {
-	char score[sizeof HOLD_LIFE_SCORE] = "";
+	char score[sizeof HOLD_OOM_SCORE] = "";
 	if (prctl(PR_SET_DUMPABLE, 1, 0, 0, 0) != 0)
 		return;
 	int fd = open("/proc/self/oom_score_adj", O_RDWR | O_CLOEXEC);
 	if (fd < 0)
 		return;
 	if (read(fd, score, sizeof score - 1) == sizeof score - 1 &&
-	    memcmp(score, HOLD_LIFE_SCORE, sizeof score) == 0)
+	    memcmp(score, HOLD_OOM_SCORE, sizeof score) == 0)
 		(void)!pwrite(fd, "0", 1, 0);
 	(void)close(fd);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Ends what an earlier life of the daemon started. Its processes are not our children any more, so
- * nothing but /proc and the control group tells which they are.
+ * Ends what an earlier incarnation of the daemon started. Its processes are not our children any
+ * more, so nothing but /proc and the control group tells which they are.
  */
 #include "daemon/platform/child.h"
 

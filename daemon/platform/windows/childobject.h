@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A child as an object of the loop, for those who make one: childstart.c, from a program, and
- * child.c, from what an earlier life of the daemon started.
+ * child.c, from what an earlier incarnation of the daemon started.
  */
 #pragma once
 

@@ -33,7 +33,7 @@ enum code platform_hold_memory(struct error *error)
 }
 
 /* Windows ends no process when memory runs out. */
-void platform_hold_life(void)
+void platform_spare_from_oom(void)
 {
 }
 

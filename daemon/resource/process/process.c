@@ -121,7 +121,7 @@ static void add_variables(void *context, struct task_environment *environment)
 		task_environment_add(environment, "%s", readiness_variable(process->readiness));
 }
 
-/* --- its life */
+/* --- its incarnation */
 
 static void on_ended(void *context, const char *problem)
 {

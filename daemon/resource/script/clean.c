@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs the `stop` of a script that an earlier life of the daemon started, as its record says it.
- * What its commands say is read as their type has it, whatever the configuration says now.
+ * Runs the `stop` of a script that an earlier incarnation of the daemon started, as its record says
+ * it. What its commands say is read as their type has it, whatever the configuration says now.
  */
 #include "daemon/resource/script/script.h"
 

@@ -78,7 +78,7 @@ static void start_ended(struct script *script, const char *problem)
 	/* Also of a start that was cut short: the way down depends on it. */
 	script->never_started = end.never_began;
 	script->not_installed = says_not_installed(script, &end);
-	/* A later life would insist on a `stop`, whose program may be just as missing. */
+	/* A later incarnation would insist on a `stop`, whose program may be just as missing. */
 	if (script->never_started)
 		run_tracking_forget(script->resource, "script");
 	if (script->phase != SCRIPT_STARTING)
@@ -87,7 +87,7 @@ static void start_ended(struct script *script, const char *problem)
 		report_failure(script, COMMAND_START, problem);
 		return;
 	}
-	/* Without it a later life stops it and starts it again. */
+	/* Without it a later incarnation stops it and starts it again. */
 	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
 	come_here(script);
 	resource_report(script->resource, REPORT_UP);
@@ -213,7 +213,8 @@ bool script_continues(const struct config_resource *config, const struct leftove
 }
 
 /* What `start` left running is killed after `stop`, as ever. A start or stop under way ended with
- * the earlier life, or runner_clean ended it; how far it came nobody knows: stopped, started. */
+ * the earlier incarnation, or runner_clean ended it; how far it came nobody knows: stopped,
+ * started. */
 enum code script_adopt(struct resource *resource, enum group_found *found, struct error *error)
 {
 	struct script *script = resource->kind;

@@ -26,8 +26,9 @@ extern const struct resource_part script_parts[];
 #define SCRIPT_OPS                                                                                 \
 	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 
-/* Runs the `stop` of one that an earlier life of the daemon left, for as long as its stop_timeout,
- * and reads what it says in the dialect of that time. On failure it may still be up. */
+/* Runs the `stop` of one that an earlier incarnation of the daemon left, for as long as its
+ * stop_timeout, and reads what it says in the dialect of that time. On failure it may still be
+ * up. */
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
                        struct error *error);
 

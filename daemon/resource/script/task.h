@@ -45,7 +45,7 @@ struct dialect {
 };
 
 enum code script_task_run(struct script_task *task, struct error *error);
-/* What an earlier life of the daemon ran and what is left of it, if there is something. */
+/* What an earlier incarnation of the daemon ran and what is left of it, if there is something. */
 enum code script_task_adopt(struct script_task *task, struct error *error);
 /* True when nothing of it is left; otherwise `gone` is called. */
 bool script_task_kill(struct script_task *task);
@@ -53,8 +53,8 @@ void script_task_close(struct script_task *task);
 
 enum script_moment { SCRIPT_BEGINS, SCRIPT_IS_UP, SCRIPT_ENDS };
 
-/* What a later life of the daemon must know of a script: how to stop it, and whether it is as
- * `start` left it. Replaces what was written before. */
+/* What a later incarnation of the daemon must know of a script: how to stop it, and whether it is
+ * as `start` left it. Replaces what was written before. */
 enum code script_task_record(const struct resource *resource, enum script_moment moment,
                              struct error *error);
 

@@ -356,7 +356,7 @@ enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct netwo
                                  uint8_t role, const struct network_address *address,
                                  struct error *error)
 {
-	/* An earlier life with another timing may have given it an end. */
+	/* An earlier incarnation with another timing may have given it an end. */
 	if (!lifetime->is_possible)
 		return network_extend(network, address, NETWORK_FOR_EVER, error);
 	put(lifetime, role, address, INSTANT_PAST);

@@ -66,7 +66,7 @@ void address_lifetime_follow(struct address_lifetime *lifetime, uint8_t role,
 enum code address_lifetime_add(struct address_lifetime *lifetime, struct network *network,
                                uint8_t role, const struct network_address *address,
                                struct error *error);
-/* The same for an address that an earlier life of the daemon has added. */
+/* The same for an address that an earlier incarnation of the daemon has added. */
 enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct network *network,
                                  uint8_t role, const struct network_address *address,
                                  struct error *error);

@@ -12,7 +12,7 @@
 
 enum { LIST_BYTES = 128 };
 
-/* An address that is here although nobody runs the role: from an earlier life, or another
+/* An address that is here although nobody runs the role: from an earlier incarnation, or another
  * program's. */
 static void check_leftover(struct check *check, struct network *network,
                            const struct config_resource *resource)

@@ -20,7 +20,7 @@ static void clear(uv_work_t *work)
 {
 	const struct clearing *clearing = work->data;
 	struct network *network = NULL;
-	/* What stays is switched off, and removed by the next life of the daemon. */
+	/* What stays is switched off, and removed by the next incarnation of the daemon. */
 	if (network_open_deaf(&network, NULL) == CODE_OK)
 		(void)network_clear(network, &clearing->address, NULL);
 	network_close(network);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An address that an earlier life of the daemon left: taken over or removed. There need not be a
- * record of it: what is here of the configuration before the daemon has added anything is nobody
- * else's.
+ * An address that an earlier incarnation of the daemon left: taken over or removed. There need not
+ * be a record of it: what is here of the configuration before the daemon has added anything is
+ * nobody else's.
  */
 #include "daemon/resource/vip/vip.h"
 
@@ -101,7 +101,7 @@ enum code vip_adopt(struct resource *resource, enum group_found *found, struct e
 		return CODE_OK;
 	if (code == CODE_OK)
 		code = network_present(site->network, &vip->address, &is_here, error);
-	/* It has the end that the life before gave it, which nobody puts off any more. */
+	/* It has the end that the incarnation before gave it, which nobody puts off any more. */
 	if (code == CODE_OK && is_here)
 		code = address_lifetime_adopt(site->lifetime, site->network,
 		                              resource_role(resource), &vip->address, error);

@@ -41,7 +41,7 @@ struct vip {
 /* On the interface of its name; its index is not known yet. */
 struct network_address vip_address(const struct config_resource *config);
 
-/* What an earlier life of the daemon left: the members of struct resource_ops. */
+/* What an earlier incarnation of the daemon left: the members of struct resource_ops. */
 extern const struct resource_part vip_parts[];
 enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error);
 enum code vip_sweep(const struct cleaning *cleaning, const struct config_resource *config,

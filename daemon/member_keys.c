@@ -2,12 +2,12 @@
 /*
  * Each member's identity and keys, and one pairing with each of the others.
  */
-#include "daemon/door.h"
+#include "daemon/member_keys.h"
 
 #include <string.h>
 
-void door_open(struct admission *admission, const struct config *config,
-               const struct secret_key *secret)
+void member_keys_load(struct admission *admission, const struct config *config,
+                      const struct secret_key *secret)
 {
 	const struct config_member *self = &config->members[config->setup.self];
 

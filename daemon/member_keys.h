@@ -8,5 +8,5 @@
 #include "proto/admission.h"
 
 /* Into memory that is all zero. Keeps nothing of `config` and `secret` but what is derived. */
-void door_open(struct admission *admission, const struct config *config,
-               const struct secret_key *secret);
+void member_keys_load(struct admission *admission, const struct config *config,
+                      const struct secret_key *secret);
