@@ -213,15 +213,24 @@ START_TEST(lost_news_is_reported)
 		address_must_add(network, &address);
 		ck_assert_int_eq(network_remove(network, &address, NULL), CODE_OK);
 	}
-	await(network, NEWS_MISSED, LINK_UP);
-	/* And later ones are heard again. */
+	struct awaited wanted = {.news = NEWS_MISSED};
+	struct loop_fixture loop;
+	struct network_listener *listener = NULL;
+	loop_fixture_open(&loop);
+	ck_assert_int_eq(network_listen(&listener, network, &loop.loop, compare, &wanted, NULL),
+	                 CODE_OK);
+	ck_assert(loop_fixture_run(&loop, &wanted.seen, PATIENCE_MS));
+	/* And later ones are heard again, by the same listener. */
 	unsigned heard;
 	do {
 		heard = 0;
 		network_news_read(network, count, &heard);
 	} while (heard > 0);
 	address_must_add(network, &address);
-	await(network, NEWS_ADDRESS_HERE, LINK_UP);
+	wanted = (struct awaited){.news = NEWS_ADDRESS_HERE};
+	ck_assert(loop_fixture_run(&loop, &wanted.seen, PATIENCE_MS));
+	network_listener_close(listener);
+	loop_fixture_close(&loop);
 	network_close(network);
 }
 END_TEST
@@ -382,6 +391,16 @@ START_TEST(another_station_that_claims_the_address_is_heard)
 	net_fixture_send("right0", frame, sizeof frame);
 	ck_assert(!rival_fixture_hears(&ear, SILENCE_MS));
 	frame[31] = 100;
+	net_fixture_ip("link set left0 down"); /* an error of the socket, which passes */
+	ck_assert(!rival_fixture_hears(&ear, SILENCE_MS));
+	net_fixture_ip("link set left0 up");
+	bool is_heard = false;
+	for (int i = 0; i < PATIENCE_MS / SILENCE_MS && !is_heard; i++) {
+		/* Lost until the other end has noticed the carrier. */
+		net_fixture_send("right0", frame, sizeof frame);
+		is_heard = rival_fixture_hears(&ear, SILENCE_MS);
+	}
+	ck_assert(is_heard);
 	net_fixture_station("left0", frame + 22); /* an echo of its own */
 	net_fixture_send("right0", frame, sizeof frame);
 	ck_assert(!rival_fixture_hears(&ear, SILENCE_MS));

@@ -25,8 +25,11 @@ static void on_closed(uv_handle_t *handle)
 static void on_readable(uv_poll_t *poll, int status, int events)
 {
 	struct watch *watch = poll->data;
-	(void)status; /* an error shows when the owner reads */
 	(void)events;
+	/* libuv stops watching a socket that has an error, such as news that were lost or an
+	 * interface that was down. But the error is over once the owner has read it. */
+	if (status < 0)
+		(void)uv_poll_start(poll, UV_READABLE, on_readable);
 	watch->readable(watch->context);
 }
 

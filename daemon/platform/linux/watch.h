@@ -10,7 +10,8 @@
 
 struct watch;
 
-/* Calls `readable` whenever `fd` is. 0, or an error of libuv: then `fd` is as it was. */
+/* Calls `readable` whenever `fd` is, or has an error; after one that lasts it has to close the
+ * watch. 0, or an error of libuv: then `fd` is as it was. */
 int watch_open(struct watch **watch, uv_loop_t *loop, int fd, void (*readable)(void *context),
                void *context);
 /* Accepts NULL. The descriptor stays open. */
