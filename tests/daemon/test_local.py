@@ -323,6 +323,7 @@ def test_a_disarmed_owner_that_keeps_its_roles_gets_no_second_one(cluster):
     for other in (cluster.beta, cluster.w1):
         other.kill()
     until(lambda: "web: held without a majority" in alone.log, "alpha keeps it")
+    assert any("web is held without a majority" in line for line in alone.status()["problems"])
     until(lambda: "beta is unreachable" in alone.log, "beta is missed")
     result = alone.ask("arm")
     assert result.returncode == REFUSED and "refused: beta cannot be" in result.stderr, result

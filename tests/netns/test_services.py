@@ -55,6 +55,8 @@ def test_a_role_that_fails_everywhere_is_tried_until_it_runs(make, tmp_path):
                                  for n in cluster.nodes), "it failed on every node", 30)
     code, _, _ = cluster.command("w1", "status")
     assert code == 3
+    cluster.wait_for(lambda: "next attempt on this node in "
+                     in cluster.command("alpha", "status", "web")[1], "the wait is counted down")
 
     good.touch()
     cluster.wait_up("web", timeout=60)
@@ -206,6 +208,7 @@ def test_a_service_follows_an_address_that_another_system_moves(make):
     assert code != 0 and "alpha cannot acquire ssis" in error, error
 
     cluster.members["beta"].host.ip("address del 10.77.0.51/24 dev eth0")
+    cluster.wait_for(lambda: cluster.status("beta").process("ssis") is None, "it is down meanwhile")
     cluster.members["alpha"].host.ip("address add 10.77.0.51/24 dev eth0")
     cluster.wait_up("ssis", "alpha")
     assert cluster.status("beta").process("ssis") is None
