@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tests/sim/constraints.h"
 #include "tests/sim/run.h"
 #include "tests/sim/takeover.h"
 #include "tests/suite.h"
@@ -135,6 +136,52 @@ START_TEST(a_takeover_that_is_later_than_the_manual_says_is_reported)
 	            timing_promise(world->hosts[owner].setup.timing).ns + span_ms(200).ns);
 	ck_assert(!takeover_is_in_time(&run, owner));
 	expect(world, "is not taken over");
+}
+END_TEST
+
+START_TEST(a_role_that_is_left_off_although_it_could_run_is_reported)
+{
+	uint8_t owner;
+	struct world *world = owned_world(&owner);
+	struct run run = {
+	    .world = world, .profile = run_profile("constraints"), .lease = span_ms(500).ns};
+	/* The members see no room for it; the plan has room everywhere. */
+	for (uint8_t h = 0; h < 3; h++) {
+		struct setup *setup = &world->hosts[h].setup;
+		setup->roles[0].load = 2;
+		setup->members[0].capacity = setup->members[1].capacity = 1;
+	}
+	ck_assert(!run_heal(&run));
+	expect(world, "is not settled");
+}
+END_TEST
+
+START_TEST(a_load_above_the_capacity_is_reported)
+{
+	uint8_t owner;
+	struct world *world = owned_world(&owner);
+	const uint8_t other = owner == 0 ? 1 : 0;
+	world->plan.has_constraints = true;
+	world->plan.roles[0].load = 2;
+	world->plan.members[other].capacity = 1; /* of which the members know nothing */
+	world_request(world, owner, REQUEST_MOVE, 0, other);
+	ck_assert(!world_run(world, world->now + INT64_C(1000) * 1000000));
+	expect(world, "a load of 2");
+}
+END_TEST
+
+START_TEST(more_starts_than_the_manual_says_are_reported)
+{
+	uint8_t owner;
+	struct world *world = owned_world(&owner);
+	const unsigned before = constraints_starts(world);
+	for (unsigned moves = 1; moves <= 4; moves++) {
+		owner = owner == 0 ? 1 : 0;
+		world_request(world, 2, REQUEST_MOVE, 0, owner);
+		ck_assert(world_run(world, world->now + INT64_C(1000) * 1000000));
+		ck_assert(constraints_check_moves(world, before) == (moves <= 3));
+	}
+	expect(world, "4 starts of 1 roles");
 }
 END_TEST
 
@@ -354,6 +401,9 @@ int main(void)
 	};
 	const TTest *const by_hand[SUITE_TESTS_MAX] = {
 	    a_takeover_that_is_later_than_the_manual_says_is_reported,
+	    a_role_that_is_left_off_although_it_could_run_is_reported,
+	    a_load_above_the_capacity_is_reported,
+	    more_starts_than_the_manual_says_are_reported,
 	    a_second_owner_is_reported,
 	    an_epoch_that_is_used_again_is_reported,
 	    a_start_on_a_member_that_is_no_candidate_is_reported,
