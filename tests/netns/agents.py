@@ -14,7 +14,7 @@ _WHY_NOT = {
         " azure-events-az gcp-pd-move gcp-vpc-move-ip gcp-vpc-move-route gcp-vpc-move-vip ocivip"
         " openstack-cinder-volume openstack-floating-ip openstack-info openstack-virtual-ip",
     "needs a hypervisor below the kernel": "Xen",
-    "its program is not in Debian":
+    "its program is not in Debian 12":
         "EvmsSCC Evmsd ManageVE SAPDatabase SAPInstance WAS WAS6 asterisk clvm db2 eDir88 ids jboss"
         " jira minio mysql-proxy oraasm oracle oralsnr pound rkt sybaseASE vdo-vol vmware",
     "needs another cluster manager: its database or its locks":
