@@ -179,6 +179,16 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	return CODE_OK;
 }
 
+static enum code open_address_use(struct daemon *daemon, struct error *error)
+{
+	const struct address_use_settings settings = {.config = &daemon->config,
+	                                              .member = &daemon->member,
+	                                              .log = daemon->log,
+	                                              .loop = &daemon->loop};
+
+	return address_use_open(&daemon->address_use, &settings, error);
+}
+
 static enum code open_loop(struct daemon *daemon, const struct daemon_settings *settings,
                            struct error *error)
 {
@@ -222,6 +232,8 @@ static enum code open_loop(struct daemon *daemon, const struct daemon_settings *
 		code = parts_open_notifier(daemon, error);
 	if (code == CODE_OK)
 		code = parts_open_self_check(daemon, settings, error);
+	if (code == CODE_OK)
+		code = open_address_use(daemon, error);
 	if (code == CODE_OK)
 		code = rehearsals_open(&daemon->rehearsals, &daemon->config.setup, &daemon->loop,
 		                       daemon->log, daemon->state_dir, error);
@@ -333,6 +345,8 @@ static void close_loop(struct daemon *daemon)
 	self_check_close(&daemon->self_check);
 	standby_close(daemon->standby);
 	daemon->standby = NULL;
+	address_use_close(daemon->address_use);
+	daemon->address_use = NULL;
 	parts_close_news(daemon);
 	if (daemon->runner != NULL)
 		runner_close(daemon->runner, one_closed, NULL);

@@ -100,6 +100,7 @@ running_sources = files(
   'state/state_file.c',
   'state/store.c',
   'witness/witness.c',
+  'worker/address_use.c',
   'worker/guard_link.c',
   'worker/realtime.c',
   'worker/reannounce.c',

@@ -64,6 +64,7 @@ struct status_sources parts_sources(void *context)
 	    .store = daemon->store,
 	    .runner = daemon->runner,
 	    .strays = &daemon->strays,
+	    .address_use = daemon->address_use,
 	    .resource_news = &daemon->resource_news,
 	    .matcher = daemon->matcher,
 	    .hosts = &daemon->hosts,

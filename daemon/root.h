@@ -29,6 +29,7 @@
  *   │  ├─ notifier             runs the commands of `notify`
  *   │  ├─ self_check           what `check` finds here now
  *   │  ├─ standby              whether the units and agents of roles are here
+ *   │  ├─ address_use          whether the addresses of roles that are down are free
  *   │  ├─ remote               questions to other members, and answers to theirs
  *   │  └─ control              the socket for commands; verbs answers what comes in
  *
@@ -62,6 +63,7 @@
 #include "daemon/state/rehearsals.h"
 #include "daemon/state/store.h"
 #include "daemon/witness/witness.h"
+#include "daemon/worker/address_use.h"
 #include "daemon/worker/guard_link.h"
 #include "daemon/worker/realtime.h"
 #include "daemon/worker/reannounce.h"
@@ -128,6 +130,7 @@ struct daemon {
 	struct notifier *notifier; /* owned; NULL: there are no such commands */
 	struct self_check self_check;
 	struct standby *standby;
+	struct address_use *address_use; /* owned; NULL: no role of this node has an address */
 	struct remote remote;
 	struct journal_tail *journal_tail; /* owned */
 	struct control *control;           /* owned */

@@ -95,10 +95,23 @@ static void warn_of_conflicts(cJSON *warnings, const struct status_sources *from
 		if (view.conflict.signs == 0 ||
 		    instant_since(now, view.conflict.heard_at).ns > span_ms(CONFLICT_WARNS_MS).ns)
 			continue;
-		address_conflict_station(&view.conflict, station);
+		station_format(view.conflict.station, station);
 		(void)snprintf(sentence, sizeof sentence,
 		               "%s: station %s claims the address (seen %u times)",
 		               config->resources[i].name, station, (unsigned)view.conflict.signs);
+		json_sentence(warnings, sentence);
+	}
+}
+
+static void warn_of_use(cJSON *warnings, const struct status_sources *from)
+{
+	for (uint8_t i = 0; i < from->config->resource_count; i++) {
+		char use[ADDRESS_USE_TEXT_BYTES], sentence[SENTENCE_BYTES];
+
+		if (!address_use_find(from->address_use, i, use))
+			continue;
+		(void)snprintf(sentence, sizeof sentence, "%s: %s while its role has no owner",
+		               from->config->resources[i].name, use);
 		json_sentence(warnings, sentence);
 	}
 }
@@ -186,6 +199,7 @@ void status_host(cJSON *json, const struct status_verdict *verdict,
 	add_guard(json, warnings, from);
 	add_senses(json, from, now);
 	warn_of_conflicts(warnings, from, now);
+	warn_of_use(warnings, from);
 	add_strays(verdict->problems, from);
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);

@@ -36,7 +36,7 @@ static void add_conflicts(cJSON *to, const struct address_conflict *conflict, st
 	cJSON *json = cJSON_AddObjectToObject(to, "conflicts");
 	char station[STATION_TEXT_BYTES];
 
-	address_conflict_station(conflict, station);
+	station_format(conflict->station, station);
 	json_number(json, "signs", conflict->signs);
 	json_text(json, "station", station, conflict->signs > 0);
 	if (conflict->signs > 0)
@@ -157,6 +157,19 @@ static void add_resource(cJSON *list, cJSON *warnings, const struct status_sourc
 	warn_of_repairs(warnings, config, &view.repairs, now);
 	if (!config_is_critical(from->config, role, place))
 		warn_of_failure(warnings, config, &view);
+}
+
+void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t role)
+{
+	const struct host_role *own = &from->roles[role];
+	const struct config_role *config = &from->config->roles[role];
+	const char *detail = host_role_why(own)[0] != '\0' ? host_role_why(own) : own->failure;
+	char use[ADDRESS_USE_TEXT_BYTES];
+
+	for (uint8_t i = 0; detail[0] == '\0' && i < config->resource_count; i++)
+		if (address_use_find(from->address_use, config->resources[i], use))
+			detail = use;
+	json_text(to, "detail", detail, true);
 }
 
 void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *from,

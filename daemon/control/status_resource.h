@@ -13,6 +13,9 @@ struct status_sources;
 /* Adds "resources" to the document, and to `warnings` what an operator should know of them. */
 void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *from,
                       struct instant now);
+/* Adds "detail" to the object of this node in a role, an index of the configuration: why it is not
+ * ready, how the role failed here, or who uses its address. */
+void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t role);
 /* Adds "resources" to the object of a role, an index of the configuration: those of its owner, as
  * far as this member knows. */
 void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, uint8_t owner,

@@ -22,7 +22,6 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 	cJSON *json = cJSON_CreateObject();
 	const bool is_self = view->member == from->config->setup.self;
 	const char *reason = candidate_word(view);
-	const struct host_role *own = &from->roles[role];
 	char constraint[CONSTRAINT_TEXT_BYTES];
 
 	(void)cJSON_AddItemToArray(list, json);
@@ -32,12 +31,10 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 		return;
 	json_text(json, "reason", reason, true);
 	constraint_text(&from->config->setup, view->constraint, constraint);
-	if (constraint[0] != '\0')
+	if (constraint[0] != '\0' || !is_self)
 		json_text(json, "detail", constraint, true);
 	else
-		json_text(json, "detail",
-		          host_role_why(own)[0] != '\0' ? host_role_why(own) : own->failure,
-		          is_self);
+		status_own_detail(json, from, role);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
 	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
 	json_number(json, "failures", view->failures);

@@ -19,6 +19,7 @@
 #include "daemon/state/rehearsals.h"
 #include "daemon/state/store.h"
 #include "daemon/witness/witness.h"
+#include "daemon/worker/address_use.h"
 #include "daemon/worker/guard_link.h"
 #include "daemon/worker/reannounce.h"
 #include "daemon/worker/resource_news.h"
@@ -37,6 +38,7 @@ struct status_sources {
 	const struct store *store;
 	const struct runner *runner;
 	const struct strays *strays;
+	const struct address_use *address_use; /* may be NULL */
 	const struct resource_news *resource_news;
 	const struct matcher *matcher; /* may be NULL where nothing is compared */
 	const struct hosts *hosts;

@@ -211,6 +211,11 @@ void network_news_read(struct network *network,
 enum code network_announce(struct network *network, const struct network_address *address,
                            struct error *error);
 
+/* Only asks who has it, as a host does that has something to send there: the question claims
+ * nothing, and disturbs no host that is just adding the address. Who answers is heard by
+ * network_rivals_open. CODE_OK: the question was sent. */
+enum code network_inquire(struct network *network, const struct network_address *address);
+
 struct network_rivals;
 
 struct rival_hooks {

@@ -21,7 +21,7 @@ START_TEST(the_first_sign_is_answered_at_once)
 	char text[STATION_TEXT_BYTES];
 	ck_assert(address_conflict_hear(&conflict, OTHER, at_s(7)));
 	ck_assert_uint_eq(conflict.signs, 1);
-	address_conflict_station(&conflict, text);
+	station_format(conflict.station, text);
 	ck_assert_str_eq(text, "02:00:5e:00:53:01");
 }
 END_TEST

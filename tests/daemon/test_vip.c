@@ -136,7 +136,7 @@ START_TEST(a_rival_is_answered_by_a_burst_and_never_by_a_storm)
 	ck_assert_uint_le(count, 3 * (1 + (uv_hrtime() - begin) / 900000000));
 	struct address_conflict conflict = stage_view(stage, "ip").conflict;
 	char station[STATION_TEXT_BYTES];
-	address_conflict_station(&conflict, station);
+	station_format(conflict.station, station);
 	ck_assert_str_eq(station, "02:02:03:04:05:06");
 	ck_assert_uint_ge(conflict.signs, 10);
 	ck_assert_uint_le(conflict.signs, 50);

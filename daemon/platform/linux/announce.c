@@ -23,6 +23,7 @@
 #include "daemon/platform/linux/filter.h"
 #include "daemon/platform/linux/frame.h"
 #include "daemon/platform/linux/netlink.h"
+#include "daemon/platform/linux/sockaddr.h"
 #include "daemon/platform/linux/watch.h"
 
 /* Offsets in a packet without its Ethernet header. */
@@ -140,6 +141,51 @@ enum code network_announce(struct network *network, const struct network_address
 	address_format(&address->address, text);
 	return error_set(error, CODE_SYSTEM, "announcement of %s on %s was lost: %s", text,
 	                 address->interface, strerror(reason));
+}
+
+/* The address from which the kernel itself would ask. Unlike a list of the interface's addresses,
+ * this does not wait for the kernel's network lock. Nothing is sent. */
+static bool find_sender(const struct link *link, const struct address *to, uint8_t sender[4])
+{
+	enum { DISCARD_PORT = 9 };
+	struct sockaddr_storage peer;
+	struct sockaddr_in own;
+	socklen_t length = sizeof own;
+	const socklen_t peer_length = sockaddr_fill(to, DISCARD_PORT, &peer);
+	const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return false;
+	const bool is_found =
+	    setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, link->name, sizeof link->name) == 0 &&
+	    connect(fd, (const struct sockaddr *)&peer, peer_length) == 0 &&
+	    getsockname(fd, (struct sockaddr *)&own, &length) == 0;
+	close(fd);
+	if (!is_found || own.sin_addr.s_addr == INADDR_ANY)
+		return false;
+	memcpy(sender, &own.sin_addr, sizeof own.sin_addr);
+	/* If somebody has put the address on this host, the request would announce it. */
+	return memcmp(sender, to->bytes, sizeof own.sin_addr) != 0;
+}
+
+/* No ARP probe: a host that is adding the address takes one for a conflict and gives the address up
+ * (RFC 5227, section 2.1.1), and the packet gate lets none leave a host without a claim. */
+enum code network_inquire(struct network *network, const struct network_address *address)
+{
+	struct link link;
+	struct frame frame;
+	uint8_t sender[4];
+	enum code code = find_link(network, address, &link, NULL);
+	if (code == CODE_OK)
+		code = link.type == ARPHRD_ETHER ? open_frames(network, NULL) : CODE_UNSUPPORTED;
+	if (code != CODE_OK)
+		return code;
+	if (address->address.family != AF_INET)
+		frame_solicitation(&frame, link.station, address->address.bytes);
+	else if (find_sender(&link, &address->address, sender))
+		frame_arp_request(&frame, link.station, address->address.bytes, sender);
+	else
+		return CODE_NOT_FOUND;
+	return send_frame(network, &link, &frame) == 0 ? CODE_OK : CODE_SYSTEM;
 }
 
 /* Who says it is checked in user space, where the own link address is known as it is at that

@@ -85,8 +85,14 @@ void frame_arp(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t station[6]
 
 void frame_arp_probe(struct frame *frame, const uint8_t station[6], const uint8_t address[4])
 {
-	static const uint8_t nobody[STATION_BYTES];
-	const struct arp arp = {ARP_REQUEST, nobody, nobody};
+	frame_arp_request(frame, station, address, (const uint8_t[4]){0});
+}
+
+void frame_arp_request(struct frame *frame, const uint8_t station[6], const uint8_t address[4],
+                       const uint8_t sender[4])
+{
+	static const uint8_t unknown[STATION_BYTES];
+	const struct arp arp = {ARP_REQUEST, sender, unknown};
 	put_arp(frame, station, address, &arp);
 }
 

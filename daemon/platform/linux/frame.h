@@ -27,6 +27,10 @@ void frame_arp(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t station[6]
  */
 void frame_arp_probe(struct frame *frame, const uint8_t station[6], const uint8_t address[4]);
 
+/* The same as an ordinary request, from an address that the station has. */
+void frame_arp_request(struct frame *frame, const uint8_t station[6], const uint8_t address[4],
+                       const uint8_t sender[4]);
+
 /* Unsolicited neighbour advertisement with Override, to all nodes, which corrects entries that
  * exist; and to all routers, which make an entry from it (RFC 9131). */
 void frame_advertisement(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t station[6],

@@ -157,6 +157,13 @@ enum code network_announce(struct network *network, const struct network_address
 	           : announce_v6(network, address, &link, error);
 }
 
+enum code network_inquire(struct network *network, const struct network_address *address)
+{
+	(void)network;
+	(void)address;
+	return CODE_UNSUPPORTED; /* the answer could not be heard */
+}
+
 enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
                               uv_loop_t *loop, const struct network_address *address,
                               const struct rival_hooks *hooks, struct error *error)

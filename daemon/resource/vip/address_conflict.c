@@ -28,10 +28,9 @@ bool address_conflict_hear(struct address_conflict *conflict, const uint8_t stat
 	return true;
 }
 
-void address_conflict_station(const struct address_conflict *conflict,
-                              char text[STATION_TEXT_BYTES])
+void station_format(const uint8_t station[STATION_BYTES], char text[STATION_TEXT_BYTES])
 {
-	const uint8_t *s = conflict->station;
+	const uint8_t *s = station;
 	(void)snprintf(text, STATION_TEXT_BYTES, "%02x:%02x:%02x:%02x:%02x:%02x", s[0], s[1], s[2],
 	               s[3], s[4], s[5]);
 }

@@ -27,6 +27,5 @@ struct address_conflict {
 /* True: to be answered, and told. */
 bool address_conflict_hear(struct address_conflict *conflict, const uint8_t station[STATION_BYTES],
                            struct instant now);
-/* The last one, "02:00:5e:00:53:01". */
-void address_conflict_station(const struct address_conflict *conflict,
-                              char text[STATION_TEXT_BYTES]);
+/* "02:00:5e:00:53:01" */
+void station_format(const uint8_t station[STATION_BYTES], char text[STATION_TEXT_BYTES]);

@@ -116,7 +116,7 @@ static void hear_rival(void *context, const uint8_t who[STATION_BYTES])
 	const struct resource_site *site = resource->site;
 	if (!address_conflict_hear(&resource->conflict, who, platform_now()))
 		return;
-	address_conflict_station(&resource->conflict, station);
+	station_format(resource->conflict.station, station);
 	log_write(site->log, LEVEL_WARNING,
 	          "resource %s: station %s claims %s (seen %u times); announcing it again",
 	          resource->config->name, station, vip->text, (unsigned)resource->conflict.signs);

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Whether the addresses of roles that are down everywhere are free: asks the neighbours, and
+ * reports who answers. Under an owner nothing is asked: its answer cannot be told from that of a
+ * stranger, and it asks itself.
+ *
+ * This only reads the member, and so cannot delay or prevent a takeover. Nor should it: who answers
+ * may be a former owner that is frozen, or a router with proxy ARP, and a stranger is in the way of
+ * every node alike.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <uv.h>
+
+#include "config/config.h"
+#include "daemon/log.h"
+#include "proto/error.h"
+#include "proto/member.h"
+
+enum { ADDRESS_USE_TEXT_BYTES = 128 };
+
+struct address_use;
+
+struct address_use_settings {
+	const struct config *config; /* this and the others: borrowed until closed */
+	const struct member *member;
+	struct log *log;
+	uv_loop_t *loop;
+};
+
+/* Leaves *use alone if no role of this node has an address. */
+enum code address_use_open(struct address_use **use, const struct address_use_settings *settings,
+                           struct error *error);
+/* "10.0.0.100 is in use by station 02:00:5e:00:53:01". False: nothing of the kind is known of that
+ * resource. Accepts NULL. */
+bool address_use_find(const struct address_use *use, uint8_t resource,
+                      char text[ADDRESS_USE_TEXT_BYTES]);
+void address_use_close(struct address_use *use); /* accepts NULL */
