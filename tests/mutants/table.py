@@ -254,7 +254,7 @@ MUTANTS = [
         "if (heard->known && !stamp_newer(page->stamp, heard->stamp))",
         "if (heard->known && page->sender == 0)",
         "what a page says of a role counts only if no newer one spoke of it",
-        killers=("proto/peers", "sim")),
+        killers=("proto/peers",)),
     Mutant(
         "all-are-new", "proto/peers.c",
         "peer->new_with_us = page->relearning || overlapped;",

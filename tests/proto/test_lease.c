@@ -33,6 +33,20 @@ START_TEST(the_own_vote_lasts_no_longer_than_its_own_promise)
 }
 END_TEST
 
+/* As when it is not renewed because the claim has grown by what was promised to another node. */
+START_TEST(an_own_vote_that_runs_out_supports_no_lease_beyond_it)
+{
+	struct cluster *c = cluster_settled(false);
+	struct member *m = &c->members[ALPHA];
+	const struct step step = {.m = m, .now = c->now, .out = &c->out};
+	const struct instant soon = instant_plus(c->now, span_ms(100));
+	ck_assert(instant_before(soon, lease_without(&step, 0, BETA)));
+	m->roles[0].voter.until = instant_plus(soon, m->timing.release);
+	ck_assert_int_eq(lease_without(&step, 0, BETA).ns, soon.ns);
+	cluster_free(c);
+}
+END_TEST
+
 /* Voters promise no more than their disks know of, and a disk may take longer than a lease. */
 START_TEST(a_raised_setting_costs_no_lease_while_the_disks_of_others_are_slow)
 {
@@ -251,6 +265,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    the_own_vote_lasts_no_longer_than_its_own_promise,
+	    an_own_vote_that_runs_out_supports_no_lease_beyond_it,
 	    the_own_vote_counts_for_no_more_than_it_was_given_for,
 	    a_raised_setting_costs_no_lease_while_the_disks_of_others_are_slow,
 	    a_longer_timing_costs_no_lease_after_a_restart_either,

@@ -146,6 +146,9 @@ START_TEST(a_page_that_others_overtook_says_nothing_of_a_role)
 	ck_assert_uint_gt(c->members[ALPHA].seq, late);
 	hear_none(c, late, c->members[THIRD].seq);
 	ck_assert_uint_eq(role->voter.holder, c->members[ALPHA].self_id);
+	struct role_view view;
+	member_view_role(&c->members[THIRD], 0, c->now, &view);
+	ck_assert_uint_eq(view.owner, ALPHA);
 	hear_none(c, ++c->members[ALPHA].seq, c->members[THIRD].seq);
 	ck_assert_uint_eq(role->voter.holder, 0);
 	cluster_free(c);
