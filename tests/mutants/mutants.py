@@ -105,7 +105,8 @@ class Build:
 
     def link(self, program: str, changed: pathlib.Path, place: pathlib.Path) -> pathlib.Path:
         """Before the libraries, so that what the object defines is not looked for in them."""
-        words, target = self.link_of(program), place / pathlib.Path(program).name
+        words = [word for word in self.link_of(program) if word != "-Wl,--whole-archive"]
+        target = place / pathlib.Path(program).name
         at = words.index("-o") + 1
         words[at:at + 1] = [str(target), str(changed)]
         made = run(words, self.directory)
