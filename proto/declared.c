@@ -74,6 +74,10 @@ bool member_may_be_replaced(const struct member *m, struct instant now)
 		bool moves = role->phase == PHASE_STARTING || role->phase == PHASE_STOPPING;
 		if (has_lease(&role->claim, now) && (is_short || moves))
 			return false;
+		/* The next process would seek anew, and the prolonged promises that this one was
+		 * given would keep everybody from the role until they run out (voter.c). */
+		if (role->claim.state == CLAIM_SEEKING)
+			return false;
 	}
 	return true;
 }

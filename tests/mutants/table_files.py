@@ -45,4 +45,9 @@ FILES = [
         "if (before.setup->role_count == 0 &&",
         "who moves a resource into a role with a new name waits for the owner of the old one",
         killers=("proto/order", "sim/rolling")),
+    Mutant(
+        "replaced-while-it-seeks", "proto/declared.c",
+        "if (role->claim.state == CLAIM_SEEKING)\n\t\t\treturn false;", "",
+        "a process that asks for votes does not end for the next one",
+        killers=("proto/lease", "sim/rolling")),
 ]

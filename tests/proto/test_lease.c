@@ -97,6 +97,23 @@ START_TEST(a_member_that_asks_for_it_gets_leases_that_outlast_a_change_of_its_pr
 }
 END_TEST
 
+/* The next process would seek anew, and wait for the long promises that this one was given. */
+START_TEST(a_member_that_seeks_is_not_replaced)
+{
+	struct cluster *c = cluster_settled(false);
+	struct member *beta = &c->members[BETA];
+	cluster_kill(c, ALPHA);
+	while (beta->roles[0].claim.state == CLAIM_NONE)
+		cluster_run(c, span_ms(1));
+	ck_assert_int_eq(beta->roles[0].claim.state, CLAIM_SEEKING);
+	ck_assert(!member_may_be_replaced(beta, c->now));
+	cluster_run(c, span_ms(1000));
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	ck_assert(member_may_be_replaced(beta, c->now));
+	cluster_free(c);
+}
+END_TEST
+
 /* What the file adds may have been promised to another owner in the step in which the claim began
  * to grow. With beta down it takes both other votes. */
 START_TEST(the_own_vote_counts_for_no_more_than_it_was_given_for)
@@ -270,6 +287,7 @@ int main(void)
 	    a_raised_setting_costs_no_lease_while_the_disks_of_others_are_slow,
 	    a_longer_timing_costs_no_lease_after_a_restart_either,
 	    a_member_that_asks_for_it_gets_leases_that_outlast_a_change_of_its_program,
+	    a_member_that_seeks_is_not_replaced,
 	    a_raised_setting_lengthens_the_lease_once_it_is_stored_and_heard,
 	    a_lowered_setting_does_not_lengthen_anything,
 	    a_lease_that_is_over_does_not_come_back,

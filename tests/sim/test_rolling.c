@@ -457,8 +457,8 @@ START_TEST(rolling_edits_end_in_the_new_file_and_nothing_is_up_twice)
 	/* 838: two roles changed places, and each waited for the other. 6816: a vote for what a
 	 * claim covered before counted for what the file added. 1941 and 2433: a role was released
 	 * before a majority had heard the new process, so that its promises had to run out. 3629: a
-	 * process ended for the next one in the middle of a start. */
-	static const uint64_t once_red[] = {838, 6816, 1941, 2433, 3629};
+	 * process ended for the next one in the middle of a start; 1166: while it sought. */
+	static const uint64_t once_red[] = {838, 6816, 1941, 2433, 3629, 1166};
 	for (size_t i = 0; i < sizeof once_red / sizeof once_red[0]; i++)
 		ck_assert(many(once_red[i], 1, false));
 }
