@@ -34,6 +34,7 @@ resource_sources = files(
   'vip/address_lifetime.c',
   'vip/check.c',
   'vip/clearing.c',
+  'vip/expiry.c',
   'vip/footing.c',
   'vip/leftover.c',
   'vip/link.c',

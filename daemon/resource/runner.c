@@ -106,7 +106,8 @@ void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lea
 	struct error error;
 	address_lifetime_follow(site->lifetime, role, lease);
 	if (address_lifetime_trouble(site->lifetime, &error))
-		log_write(site->log, LEVEL_WARNING, "address lifetimes: %s", error.text);
+		log_write(site->log, error.code == CODE_DAMAGED ? LEVEL_ERROR : LEVEL_WARNING,
+		          "address lifetimes: %s", error.text);
 }
 
 unsigned runner_announce(struct runner *runner, uint8_t role)

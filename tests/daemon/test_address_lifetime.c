@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/platform.h"
+#include "daemon/resource/vip/expiry.h"
 #include "tests/daemon/address_fixture.h"
 #include "tests/daemon/loop_fixture.h"
 #include "tests/daemon/net_fixture.h"
@@ -124,8 +125,7 @@ START_TEST(whole_seconds_end_before_the_time_left_does)
 	} rows[] = {{-1000, 0}, {0, 0},    {1399, 0}, {1400, 1},   {2399, 1},  {2400, 2},
 	            {2500, 2},  {3524, 2}, {3525, 3}, {12000, 10}, {62000, 54}};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
-		ck_assert_uint_eq(address_lifetime_before(span_ms(rows[i].left_ms)),
-		                  rows[i].seconds);
+		ck_assert_uint_eq(expiry_before(span_ms(rows[i].left_ms)), rows[i].seconds);
 }
 END_TEST
 
@@ -137,8 +137,7 @@ START_TEST(behind_a_gate_whole_seconds_reach_the_lease_end)
 	} rows[] = {{-1000, 0}, {50, 0},   {51, 1},   {1050, 1},
 	            {1051, 2},  {2000, 2}, {2051, 3}, {10000, 10}};
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
-		ck_assert_uint_eq(address_lifetime_reaching(span_ms(rows[i].left_ms)),
-		                  rows[i].seconds);
+		ck_assert_uint_eq(expiry_reaching(span_ms(rows[i].left_ms)), rows[i].seconds);
 }
 END_TEST
 

@@ -29,6 +29,8 @@ static struct kernel {
 	uint32_t seconds[EXTENSIONS_MAX]; /* each of them asked for */
 	_Atomic bool is_extending, is_there;
 	_Atomic bool removed_meanwhile;
+	enum code removal; /* what comes of it */
+	sem_t removed;
 	sem_t asked;   /* the first extension has begun */
 	sem_t arrived; /* who removes an address waits, or does not */
 } kernel;
@@ -85,13 +87,15 @@ enum code network_extend(struct network *network, const struct network_address *
 enum code network_remove(struct network *network, const struct network_address *address,
                          struct error *error)
 {
-	(void)network, (void)address, (void)error;
+	(void)network, (void)address;
 	atomic_store(&kernel.is_there, false);
 	if (atomic_load(&kernel.is_extending)) {
 		atomic_store(&kernel.removed_meanwhile, true);
 		(void)sem_post(&kernel.arrived);
 	}
-	return CODE_OK;
+	(void)sem_post(&kernel.removed);
+	return kernel.removal == CODE_OK ? CODE_OK
+	                                 : error_set(error, kernel.removal, "it did harm");
 }
 
 /* In place of libuv's: tells that somebody waits for the end of an extension. */
@@ -140,6 +144,7 @@ static void extend(void (*meanwhile)(const struct network_address *))
 	kernel.now = span_ms(1000000).ns;
 	ck_assert_int_eq(sem_init(&kernel.asked, 0, 0), 0);
 	ck_assert_int_eq(sem_init(&kernel.arrived, 0, 0), 0);
+	ck_assert_int_eq(sem_init(&kernel.removed, 0, 0), 0);
 	ck_assert_int_eq(address_lifetime_open(&lifetime, true, NULL), CODE_OK);
 	adopt(&address);
 	confirm();
@@ -182,6 +187,28 @@ START_TEST(an_address_that_the_guard_removed_meanwhile_does_not_come_back)
 	extend(be_removed_by_the_guard);
 	end();
 	ck_assert(!atomic_load(&kernel.is_there));
+}
+END_TEST
+
+static void take_others_along(const struct network_address *extended)
+{
+	be_removed_by_the_guard(extended);
+	kernel.removal = CODE_DAMAGED;
+}
+
+/* Nobody else can: whoever removes it next finds it gone. */
+START_TEST(what_the_thread_harms_by_a_removal_is_told_once)
+{
+	struct error error;
+	extend(take_others_along);
+	ck_assert_int_eq(sem_wait(&kernel.removed), 0);
+	/* This waits until the thread has done with the address. */
+	(void)address_lifetime_remove(lifetime, &kernel.network, &address, NULL);
+	ck_assert(address_lifetime_trouble(lifetime, &error));
+	ck_assert_int_eq(error.code, CODE_DAMAGED);
+	ck_assert_str_eq(error.text, "it did harm");
+	ck_assert(!address_lifetime_trouble(lifetime, &error));
+	end();
 }
 END_TEST
 
@@ -238,6 +265,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    an_extension_that_took_long_is_taken_back_to_what_is_left,
 	    an_address_that_the_guard_removed_meanwhile_does_not_come_back,
+	    what_the_thread_harms_by_a_removal_is_told_once,
 	    an_address_whose_lease_was_confirmed_meanwhile_stays,
 	    an_address_is_removed_after_its_extension_and_stays_away,
 	    what_is_extended_does_not_change_under_the_request,

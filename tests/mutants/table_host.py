@@ -113,8 +113,8 @@ HOST = [
         killers=("daemon/lifetime_race",)),
     Mutant(
         "comes-back-behind-the-guard", "daemon/address_lifetime.c",
-        "if (instant_reached(after, lifetime->leases[lifetime->entries[i].role].end)) {",
-        "if (lifetime->is_closing && code != CODE_OK) {",
+        "if (instant_reached(after, lifetime->leases[lifetime->entries[i].role].end))",
+        "if (lifetime->is_closing && code != CODE_OK)",
         "an address that the guard removed during an extension does not come back",
         killers=("daemon/lifetime_race",)),
 ]

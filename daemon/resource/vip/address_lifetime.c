@@ -11,14 +11,11 @@
 #include <uv.h>
 
 #include "daemon/platform/platform.h"
+#include "daemon/resource/vip/expiry.h"
 
 enum {
 	LEAST_MS = 2000, /* lease + release */
 	SECOND_MS = 1000,
-	KERNEL_LATE_MS = 400, /* for up to two seconds */
-	EXACT_SECONDS = 2,
-	COARSER = 8,   /* what is more than that may be late by an eighth */
-	SHORT_MS = 50, /* of the lease end, where it is as good as reached */
 	KERNEL_EARLY_MS = 20,
 	/* Every program of the host that follows addresses hears of each extension. Less than two
 	 * heartbeats of 200 ms, to take the second one. */
@@ -56,6 +53,7 @@ struct address_lifetime {
 	struct entry entries[CONFIG_RESOURCES_MAX];
 	struct error trouble; /* CODE_OK: none */
 	bool is_trouble_new;
+	struct error removal; /* what came of the thread's own, until it is told */
 };
 
 bool address_lifetime_is_possible(struct timing timing)
@@ -64,30 +62,10 @@ bool address_lifetime_is_possible(struct timing timing)
 	       span_plus(timing.lease, timing.release).ns >= span_ms(LEAST_MS).ns;
 }
 
-static uint32_t whole_seconds(int64_t ns)
-{
-	return ns < 0 ? 0 : (uint32_t)(ns / span_ms(SECOND_MS).ns);
-}
-
-uint32_t address_lifetime_before(struct span left)
-{
-	int64_t exact = span_ms(EXACT_SECONDS * SECOND_MS).ns;
-	int64_t ns = left.ns - span_ms(KERNEL_LATE_MS).ns;
-	if (ns <= exact)
-		return whole_seconds(ns);
-	return whole_seconds(exact + (ns - exact) * COARSER / (COARSER + 1));
-}
-
-uint32_t address_lifetime_reaching(struct span left)
-{
-	int64_t ns = left.ns - span_ms(SHORT_MS).ns;
-	return ns <= 0 ? 0 : whole_seconds(ns - 1) + 1;
-}
-
 static uint32_t seconds_under(const struct lifetime_lease *lease, struct instant now)
 {
-	return lease->is_silent_after ? address_lifetime_reaching(instant_since(lease->end, now))
-	                              : address_lifetime_before(instant_since(lease->gone_by, now));
+	return lease->is_silent_after ? expiry_reaching(instant_since(lease->end, now))
+	                              : expiry_before(instant_since(lease->gone_by, now));
 }
 
 static struct instant earliest_end(struct instant now, uint32_t seconds)
@@ -102,6 +80,17 @@ static void note_trouble(struct address_lifetime *lifetime, const struct error *
 {
 	lifetime->is_trouble_new = strcmp(lifetime->trouble.text, error->text) != 0;
 	lifetime->trouble = *error;
+}
+
+/* Whoever removes it next finds it gone, and cannot tell what went with it. */
+static void take_back(struct address_lifetime *lifetime, const struct network_address *address)
+{
+	struct error error;
+	uv_mutex_unlock(&lifetime->mutex);
+	const enum code code = network_remove(lifetime->network, address, &error);
+	uv_mutex_lock(&lifetime->mutex);
+	if (code != CODE_OK)
+		lifetime->removal = error;
 }
 
 /* What the call took counts from its end, in case the kernel counts from there. True: done. */
@@ -120,11 +109,8 @@ static bool extend_once(struct address_lifetime *lifetime, int i, struct lifetim
 	struct instant after = platform_now();
 	uv_mutex_lock(&lifetime->mutex);
 	/* The guard may have removed it at the lease end, before this request put it back. */
-	if (instant_reached(after, lifetime->leases[lifetime->entries[i].role].end)) {
-		uv_mutex_unlock(&lifetime->mutex);
-		(void)network_remove(lifetime->network, &address, NULL);
-		uv_mutex_lock(&lifetime->mutex);
-	}
+	if (instant_reached(after, lifetime->leases[lifetime->entries[i].role].end))
+		take_back(lifetime, &address);
 	lifetime->busy = NOBODY;
 	uv_cond_broadcast(&lifetime->rested);
 	/* One that is not there is put back by its resource, with an end. */
@@ -167,7 +153,7 @@ static struct instant best_moment(const struct entry *entry, const struct lifeti
 	struct span whole = span_ms(SECOND_MS);
 	struct instant last = instant_minus(entry->ends, span_ms(LAST_MOMENT_MS));
 	/* Whole seconds before this one. */
-	struct instant sums = instant_minus(lease->gone_by, span_ms(KERNEL_LATE_MS));
+	struct instant sums = instant_minus(lease->gone_by, span_ms(EXPIRY_LATE_MS));
 	int64_t before = (instant_since(sums, last).ns + whole.ns - 1) / whole.ns;
 	struct instant best = instant_minus(sums, span_times(whole, before < 1 ? 1 : before));
 	best = instant_minus(best, span_ms(AHEAD_MS));
@@ -181,7 +167,7 @@ static struct instant due_of(const struct entry *entry, const struct lifetime_le
 {
 	if (entry->ends.ns == INSTANT_PAST.ns)
 		return seconds_under(lease, now) > 0 ? now : INSTANT_NEVER;
-	if (!instant_before(instant_plus(entry->ends, span_ms(SHORT_MS + KERNEL_EARLY_MS)),
+	if (!instant_before(instant_plus(entry->ends, span_ms(EXPIRY_SHORT_MS + KERNEL_EARLY_MS)),
 	                    lease->end))
 		return INSTANT_NEVER;
 	struct instant due = instant_minus(entry->ends, span_ms(LAST_MOMENT_MS));
@@ -392,8 +378,14 @@ bool address_lifetime_trouble(struct address_lifetime *lifetime, struct error *e
 {
 	uv_mutex_lock(&lifetime->mutex);
 	bool is_new = lifetime->is_trouble_new && lifetime->trouble.code != CODE_OK;
-	*error = lifetime->trouble;
-	lifetime->is_trouble_new = false;
+	if (lifetime->removal.code != CODE_OK) {
+		is_new = true;
+		*error = lifetime->removal;
+		lifetime->removal.code = CODE_OK;
+	} else {
+		*error = lifetime->trouble;
+		lifetime->is_trouble_new = false;
+	}
 	uv_mutex_unlock(&lifetime->mutex);
 	return is_new;
 }

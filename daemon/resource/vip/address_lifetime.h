@@ -39,10 +39,6 @@ struct address_lifetime;
 /* Whether this system removes addresses by itself, and whole seconds are fine enough for this
  * timing: lease + release of 2 s or more. */
 bool address_lifetime_is_possible(struct timing timing);
-/* What the kernel is told when so much time is left until lease end + release; 0: too little. */
-uint32_t address_lifetime_before(struct span left);
-/* The same for an address that is silent from its lease end on, until that. */
-uint32_t address_lifetime_reaching(struct span left);
 
 /* `is_possible` false: addresses get no end, and the functions below do what is left of their work.
  */
@@ -77,5 +73,6 @@ enum code address_lifetime_remove(struct address_lifetime *lifetime, struct netw
 /* Whether the kernel may have removed the address because nobody put its end off in time. */
 bool address_lifetime_ran_out(struct address_lifetime *lifetime,
                               const struct network_address *address);
-/* True: since the last call, an address could not be extended for this new reason. */
+/* True: since the last call, an address could not be extended for this new reason; or the thread
+ * removed one whose lease had ended, and network_remove said this. */
 bool address_lifetime_trouble(struct address_lifetime *lifetime, struct error *error);
