@@ -37,18 +37,12 @@ struct search {
 	} found[FOUND_MAX];
 };
 
-static struct nlmsghdr *begin(void *buffer, uint16_t type, uint16_t flags)
+static struct nlmsghdr *begin_address(void *buffer, uint16_t type, uint16_t flags,
+                                      const struct network_address *address, unsigned index)
 {
 	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
 	message->nlmsg_type = type;
 	message->nlmsg_flags = (uint16_t)(NLM_F_REQUEST | flags);
-	return message;
-}
-
-static struct nlmsghdr *begin_address(void *buffer, uint16_t type, uint16_t flags,
-                                      const struct network_address *address, unsigned index)
-{
-	struct nlmsghdr *message = begin(buffer, type, flags);
 	struct ifaddrmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
 	body->ifa_family = address->address.family;
 	body->ifa_prefixlen = address->prefix;
@@ -109,14 +103,9 @@ static int collect(const struct nlmsghdr *message, void *context)
 
 static int look_up(struct network *network, struct search *search)
 {
-	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct nlmsghdr *message = begin(buffer, RTM_GETADDR, NLM_F_DUMP);
-	struct ifaddrmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
-	body->ifa_family = search->address->family;
-	body->ifa_index = search->index;
 	search->count = 0;
-	int reason = netlink_ask(network, message, collect, search);
-	return reason == ENODEV ? 0 : reason;
+	return netlink_each_address(network, search->address->family, search->index, collect,
+	                            search);
 }
 
 static enum code interface_missing(const struct network_address *address, struct error *error)

@@ -163,6 +163,20 @@ int netlink_ask(struct network *network, struct nlmsghdr *request, mnl_cb_t each
 	return result;
 }
 
+int netlink_each_address(struct network *network, uint8_t family, unsigned index, mnl_cb_t each,
+                         void *context)
+{
+	char buffer[NLMSG_SPACE(sizeof(struct ifaddrmsg))] __attribute__((aligned(8)));
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_GETADDR;
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	struct ifaddrmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->ifa_family = family;
+	body->ifa_index = index;
+	const int reason = netlink_ask(network, message, each, context);
+	return reason == ENODEV ? 0 : reason;
+}
+
 int netlink_take_ifa(const struct nlattr *attribute, void *context)
 {
 	const struct nlattr **table = context;

@@ -25,6 +25,11 @@ struct network {
  * whether it acted. */
 int netlink_ask(struct network *network, struct nlmsghdr *request, mnl_cb_t each, void *context);
 
+/* Asks for the addresses of a family on the interface, or on all (0). Old kernels answer for all
+ * interfaces, so `each` has to look. Returns as netlink_ask; an interface that is gone has none. */
+int netlink_each_address(struct network *network, uint8_t family, unsigned index, mnl_cb_t each,
+                         void *context);
+
 /* For mnl_attr_parse of a message about an address; the context is an array of IFA_MAX + 1
  * `const struct nlattr *`, all NULL. */
 int netlink_take_ifa(const struct nlattr *attribute, void *context);

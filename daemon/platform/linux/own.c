@@ -2,15 +2,12 @@
 /*
  * The host's own addresses, as opposed to those of roles: whether there are any.
  */
-#include <errno.h>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
 
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockaddr.h"
-
-enum { REQUEST_BYTES = 128 };
 
 struct own {
 	unsigned index;
@@ -67,15 +64,7 @@ static int look_for_any(const struct nlmsghdr *message, void *context)
 
 static int find_own(struct network *network, uint8_t family, mnl_cb_t each, struct own *own)
 {
-	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
-	message->nlmsg_type = RTM_GETADDR;
-	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-	struct ifaddrmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
-	body->ifa_family = family;
-	body->ifa_index = own->index;
-	int reason = netlink_ask(network, message, each, own);
-	return reason == ENODEV ? 0 : reason;
+	return netlink_each_address(network, family, own->index, each, own);
 }
 
 enum code network_has_own(struct network *network, unsigned index, uint8_t family, bool *has,

@@ -32,14 +32,7 @@ static int collect_secondary(const struct nlmsghdr *message, void *context)
 
 static void list_secondaries(struct network *network, struct secondaries *all)
 {
-	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
-	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
-	message->nlmsg_type = RTM_GETADDR;
-	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
-	struct ifaddrmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
-	body->ifa_family = AF_INET;
-	body->ifa_index = all->index;
-	(void)netlink_ask(network, message, collect_secondary, all);
+	(void)netlink_each_address(network, AF_INET, all->index, collect_secondary, all);
 }
 
 /* Brings back no address that this daemon added for a role: a /32 is never secondary. */
