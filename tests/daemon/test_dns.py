@@ -116,12 +116,15 @@ def test_what_somebody_else_changes_is_put_right(cluster, server):
     server.start()
     add_name(cluster, server)
     owner, _ = owner_of(cluster.start())
-    # A change before the start has read its own result would fail the start.
+    # A start or a repair fails if the name changes again before it has read its own result.
     until(lambda: resource(owner, "name")["state"] == "up", "the name is up")
-    for line in (f"update add {NAME} 30 AAAA 2001:db8::1", f"update delete {NAME}"):
+    record = f"A {owner.address}"
+    for line, before in ((f"update add {NAME} 30 AAAA 2001:db8::1", f"{record}, AAAA 2001:db8::1"),
+                         (f"update delete {NAME}", "nothing")):
         server.update(line)
-        until_it_leads_to(server, ("A", owner.address))
-    assert f"{NAME} leads to A {owner.address}; before, to nothing" in owner.log
+        says = f"{NAME} leads to {record}; before, to {before}"
+        until(lambda says=says: says in owner.log, says)
+        assert server.leads_to() == [("A", owner.address)]
     assert resource(owner, "name")["restarts"] == 0
 
 
