@@ -33,6 +33,14 @@ def test_check_of_a_short_lease_says_what_it_takes(host):
     assert "whether this host can keep 36ms is not measured yet" in result.out
 
 
+def test_the_last_line_counts_the_rows_and_is_good_english(host):
+    for more in ("", "\nwatchdog = auto\nwatchdog_device = /nowhere/dog"):
+        host.write(host.good().replace("port = 7399", "port = 7399" + more))
+        lines = host.check().out.splitlines()
+        count = sum(line.startswith("warning ") for line in lines)
+        assert lines[-1] == f"0 missing, {count} {'warning' if count == 1 else 'warnings'}"
+
+
 def test_a_name_cannot_steer_the_terminal(host):
     directory = host.path / "a\x1b[2Jb"
     directory.mkdir()

@@ -173,15 +173,25 @@ static int class_of(int from, int family)
 	return *(const unsigned char *)CMSG_DATA(CMSG_FIRSTHDR(&message));
 }
 
+static int priority_of(int fd)
+{
+	int priority = -1;
+	socklen_t length = sizeof priority;
+	ck_assert_int_eq(getsockopt(fd, SOL_SOCKET, SO_PRIORITY, &priority, &length), 0);
+	return priority;
+}
+
 START_TEST(a_datagram_asks_networks_for_its_class)
 {
 	static const char *const loopbacks[] = {"127.0.0.1", "::1"};
 	static const uint8_t classes[] = {DSCP_DEFAULT, 0, 46, DSCP_MAX};
+	static const int priorities[] = {6, 0, 5, 6}; /* in the queues of this host */
 	struct address loopback = address_of(loopbacks[_i]);
 	for (size_t i = 0; i < sizeof classes; i++) {
 		struct open_socket socket;
 		ck_assert_int_eq(open_socket(&socket, &loopback, 0, classes[i], NULL), CODE_OK);
 		ck_assert_int_eq(class_of(socket.fd, loopback.family), classes[i] << 2);
+		ck_assert_int_eq(priority_of(socket.fd), priorities[i]);
 		close_socket(&socket);
 	}
 }

@@ -205,6 +205,24 @@ def test_the_host_keeps_its_own_source_whatever_order_addresses_come_in(make):
     assert alpha.ipv4 in cluster.inside("alpha", ["ip", "addr"])
 
 
+def test_a_move_leaves_the_host_its_own_address_where_kernel_settings_are_read_only(make):
+    """Fault 35: as in a container. Linux removes all addresses of a network with the first one."""
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24")])
+    for setting in ("all", "eth0"):
+        cluster.inside("alpha", ["sysctl", "-qw", f"net.ipv4.conf.{setting}.promote_secondaries=0"])
+    cluster.inside("alpha", ["mount", "-o", "bind,ro", "/proc/sys", "/proc/sys"])
+    host, own = cluster.members["alpha"].host, cluster.switch.ports["alpha"][0].ipv4
+    cluster.boot()
+    host.ip(f"addr del {own}/24 dev eth0")
+    cluster.wait_for(lambda: "10.77.0.100/" in cluster.inside("alpha", ["ip", "addr"]),
+                     "the address of the role is the first")
+    host.ip(f"addr add {own}/24 dev eth0")
+    cluster.wait_all_agree()
+    cluster.command("alpha", "move", "web", "beta", "--wait")
+    cluster.wait_up("web", "beta", seen_by="beta")
+    assert f" {own}/24 " in cluster.inside("alpha", ["ip", "addr"])
+
+
 def test_a_link_local_address_is_taken_over(make):
     """Fault 1: as gateway of a network, routers have such addresses."""
     cluster = make(roles=[Role("web", "fe80::100/64")]).boot()

@@ -11,6 +11,8 @@ from lab.stories import capture
 
 VIP = "10.77.0.100/24"
 AGENT = pathlib.Path(__file__).with_name("agent.sh")
+#: Reads its options as the library of the fence agents does.
+FAKE = pathlib.Path(__file__).parents[1] / "daemon" / "fence_fake.py"
 
 
 class Plugs:
@@ -88,6 +90,19 @@ def test_a_confirmed_off_ends_the_wait_for_a_silent_owner(plugs):
     status = lab.cluster.status("beta")
     last = status.member("alpha")["fencing"]["last"]
     assert last["off"] and "powered off" in last["text"]
+
+
+@pytest.mark.parametrize("secret", ['"in quotes"', "a blank "])
+def test_a_secret_reaches_the_agent_as_it_stands_in_its_file(make, tmp_path, secret):
+    (tmp_path / "secret").touch(0o600)
+    (tmp_path / "secret").write_text(secret + "\n")
+    agent = {"agent": FAKE, "place": tmp_path, "behave": "repeat",
+             "password_file": tmp_path / "secret"}
+    cluster = make(roles=[Role("web", VIP, fence="before-takeover")],
+                   sections={("fence", name): agent for name in ("alpha", "beta")})
+    cluster.boot().power_off("alpha")
+    cluster.wait_up("web", "beta")
+    assert f"password [{secret}]\n" in (tmp_path / "journal").read_text()
 
 
 def test_a_failed_agent_leaves_the_role_where_it_was(plugs):

@@ -40,15 +40,14 @@ def test_a_new_timing_is_rolled_out_without_a_restart(make, tmp_path, calm, befo
     began = starts(file)
     cluster.timing = after
     cluster.write_configuration()
-    since = boottime()
-    for name in ("alpha", "beta", "gamma"):
-        cluster.must(name, "reload", "--binary")
-        # A promise and a half of `lan`: whatever cannot be renewed has run out.
-        cluster.pass_time(4)
-        assert starts(file) == began, file.read_text()
-    cluster.wait_all_agree()
-    assert cluster.owner("web") == "alpha" and prober.changes(since) == []
-    calm(prober, since)
+    with calm(cluster, seconds=0):
+        for name in ("alpha", "beta", "gamma"):
+            cluster.must(name, "reload", "--binary")
+            # A promise and a half of `lan`: whatever cannot be renewed has run out.
+            cluster.pass_time(4)
+            assert starts(file) == began, file.read_text()
+        cluster.wait_all_agree()
+    assert cluster.owner("web") == "alpha"
 
 
 @pytest.mark.parametrize("timings", [
