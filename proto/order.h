@@ -21,19 +21,22 @@ struct order_role {
 struct order_view {
 	const struct setup *setup;
 	const struct order_role *roles; /* parallel to setup->roles; owners as in the new file */
+	/* Only of the new file. A bit for each member that has another file than this one. */
+	uint32_t have_read_another;
 };
 
 struct order_wait {
 	const struct setup_role *gets;  /* of the new file: will have the resource */
-	const struct setup_role *moves; /* what its owner has now, of either file */
+	const struct setup_role *moves; /* what its owner has now, of either file; NULL: nothing */
 	uint8_t owner;                  /* who is to be first */
 };
 
 /*
  * Whether the member `after.setup->self`, which has the resource `identity` up for the role called
  * `from`, should wait with reading the new file. A role that is new in it, as one with a new name,
- * is taken when everything it has in common with roles of the file before is free: then those are
- * what the owners of which are to be first.
+ * is taken when everything it has in common with roles of the file before is free: then the owners
+ * of those are to be first. Otherwise, if this member could not start the resource again by itself,
+ * another member must be first. `before.setup->self` is not used.
  */
 bool order_waits_for(struct order_view before, struct order_view after, uint64_t from,
                      uint32_t identity, struct order_wait *wait);

@@ -18,6 +18,7 @@
 struct order {
 	const struct config *before, *after;
 	struct order_role had[ROLES_MAX], have[ROLES_MAX];
+	uint32_t have_read_another; /* as in struct order_view */
 };
 
 /* Why a member has to wait: something that is up there. */
@@ -55,16 +56,27 @@ static void look(const struct setup *file, const struct setup *after, const cJSO
 
 static void look_around(struct order *order, const cJSON *status)
 {
-	look(&order->before->setup, &order->after->setup, status, order->had);
-	look(&order->after->setup, &order->after->setup, status, order->have);
+	const struct setup *after = &order->after->setup;
+
+	look(&order->before->setup, after, status, order->had);
+	look(after, after, status, order->have);
+	for (uint8_t i = 0; i < after->member_count; i++) {
+		const cJSON *member =
+		    view_named(view_get(status, "members"), after->members[i].name);
+
+		/* A member that only the new file names can have no other. */
+		if (member == NULL || view_is(member, "config_differs"))
+			order->have_read_another |= UINT32_C(1) << i;
+	}
 }
 
 /* Whether after->setup.self has to wait. */
 static bool has_to_wait(const struct order *order, struct delay *delay)
 {
 	const struct config *before = order->before;
-	const struct order_view then = {&before->setup, order->had},
-				now = {&order->after->setup, order->have};
+	const struct order_view then = {&before->setup, order->had, 0};
+	const struct order_view now = {&order->after->setup, order->have, order->have_read_another};
+
 	for (uint8_t r = 0; r < before->setup.role_count; r++) {
 		delay->role = before->setup.roles[r].name;
 		if (order->had[r].owner != order->after->setup.self)
@@ -79,6 +91,16 @@ static bool has_to_wait(const struct order *order, struct delay *delay)
 		}
 	}
 	return false;
+}
+
+static void tell_no_successor(const struct config *after, const struct delay *delay,
+                              char why[RELOAD_WHY_BYTES])
+{
+	(void)snprintf(why, RELOAD_WHY_BYTES,
+	               "resource %s, which is up here in role %s, would stay down until another "
+	               "member has the new file: change the file and reload %s first, to avoid an "
+	               "outage",
+	               delay->resource, delay->role, after->setup.members[delay->wait.owner].name);
 }
 
 static void tell_delay(const struct config *after, const struct delay *delay,
@@ -127,7 +149,9 @@ bool reload_is_too_early(const char *run_dir, const struct config *after, const 
 		look_around(&order, status);
 		early = has_to_wait(&order, &delay);
 	}
-	if (early)
+	if (early && delay.wait.moves == NULL)
+		tell_no_successor(after, &delay, why);
+	else if (early)
 		tell_delay(after, &delay, why);
 	free(running);
 	return early;
@@ -135,6 +159,7 @@ bool reload_is_too_early(const char *run_dir, const struct config *after, const 
 
 static void note_switch(struct order *order, uint8_t member)
 {
+	order->have_read_another |= UINT32_C(1) << member;
 	for (uint8_t r = 0; r < order->before->setup.role_count; r++)
 		order->had[r].has_read_another |= order->had[r].owner == member;
 	for (uint8_t r = 0; r < order->after->setup.role_count; r++)
@@ -185,7 +210,14 @@ bool reload_is_circle(const char *run_dir, struct config *after, const cJSON *st
 		stuck = find_stuck(&order, &after->setup, &delay);
 		after->setup.self = self;
 	}
-	if (stuck != NO_MEMBER)
+	if (stuck != NO_MEMBER && delay.wait.moves == NULL)
+		(void)snprintf(
+		    why, RELOAD_WHY_BYTES,
+		    "role %s goes from %s to %s, and each node would have to switch first: "
+		    "list the old and the new nodes in one change, and remove the old ones "
+		    "in the next",
+		    delay.role, members[stuck].name, members[delay.wait.owner].name);
+	else if (stuck != NO_MEMBER)
 		(void)snprintf(
 		    why, RELOAD_WHY_BYTES,
 		    "roles %s on %s and %s on %s exchange resources, and each node would "

@@ -106,6 +106,31 @@ def test_an_address_that_moves_to_another_role_is_never_up_twice(make):
     assert cluster.status("beta").epoch("mail") == epoch, "nothing else was moved"
 
 
+def test_a_role_that_gets_only_new_nodes_is_not_stopped_before_one_can_take_it(make):
+    """Fault 55: the only node of a role would read the new file first."""
+    cluster = make(timing="lan", roles=[Role("web", WEB, nodes=["alpha"])]).boot()
+    cluster.roles[0].nodes = ["beta"]
+    cluster.write_configuration()
+    code, _, err = cluster.command("alpha", "reload")
+    assert code == 1 and "reload beta first" in err, err
+    take_over(cluster, "beta")
+    cluster.wait_log("alpha", "beta has a different configuration", 0)
+    assert list(cluster.watch.standing(cluster.roles[0].address)) == ["alpha"]
+    take_over(cluster, "alpha")
+    cluster.wait_for(lambda: list(cluster.watch.standing(cluster.roles[0].address)) == ["beta"],
+                     "the address is on its new node")
+    assert cluster.watch.overlaps(cluster.roles[0].address) == []
+
+
+def test_the_owner_may_be_the_first_to_read_a_new_name_of_its_role(make):
+    cluster = make(timing="lan", roles=[Role("web", WEB)]).boot()
+    cluster.roles[0] = Role("site", WEB)
+    cluster.write_configuration()
+    take_over(cluster, "alpha")
+    cluster.wait_log("alpha", "site: up at epoch", 0)
+    assert cluster.watch.overlaps(cluster.roles[0].address) == []
+
+
 def test_a_role_with_a_new_name_is_never_up_twice(make):
     """Fault 55: one member has read the file in which the role has another name."""
     cluster = make(timing="lan", roles=[Role("web", WEB)]).boot()

@@ -118,6 +118,17 @@ def test_a_command_that_runs_nothing_there_is_explained(cluster):
     assert code == 1 and "beta: not accepted: the command succeeded, but" in text, text
 
 
+def test_roles_that_exchange_their_only_nodes_are_refused_at_once(make):
+    web, mail = Role("web", VIP, nodes=["alpha"]), Role("mail", OTHER, nodes=["beta"])
+    cluster = make(timing="lan", roles=[web, mail]).boot()
+    web.nodes, mail.nodes = mail.nodes, web.nodes
+    cluster.write_configuration("w1")
+    with Remote(cluster) as remote:
+        code, text = remote.config("w1", "push")
+        assert code == 1 and "role mail goes from beta to alpha" in text, text
+        assert "list the old and the new nodes" in text and remote.calls == [], text
+
+
 def test_roles_that_exchange_resources_are_refused_at_once(make):
     """Each of the two nodes would wait for the other; the advice leads out of it."""
     one, two = ({"type": "vip", "address": f"10.77.0.{last}/24", "interface": "eth0"}

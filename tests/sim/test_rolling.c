@@ -193,6 +193,17 @@ static void look(const struct host *host, const struct world *world, struct orde
 	}
 }
 
+static uint32_t with_another_file(const struct host *host, const struct world *world)
+{
+	uint32_t members = 0;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		struct peer_view view;
+		member_view_peer(host->member, h, clock_show(&host->clock, world->now), &view);
+		members |= (uint32_t)view.config_differs << h;
+	}
+	return members;
+}
+
 static uint8_t role_called(const struct setup *setup, uint64_t id)
 {
 	uint8_t role = 0;
@@ -201,7 +212,7 @@ static uint8_t role_called(const struct setup *setup, uint64_t id)
 	return role;
 }
 
-/* What `reload` says; *to: the role that is to be moved here instead. */
+/* What `reload` says; *to: the role that is to be moved here instead, or ROLES. */
 static bool is_refused(const struct roll *roll, uint8_t h, uint8_t *to)
 {
 	const struct host *host = &roll->world->hosts[h];
@@ -212,14 +223,16 @@ static bool is_refused(const struct roll *roll, uint8_t h, uint8_t *to)
 	struct setup after = roll->after;
 	after.self = h;
 	look(host, roll->world, roles);
+	const struct order_view then = {&host->setup, roles, 0};
+	const struct order_view now = {&after, roles, with_another_file(host, roll->world)};
 	for (uint8_t r = 0; r < ROLES; r++)
 		for (uint8_t i = 0; i < host->setup.roles[r].identities.count; i++)
 			if (roles[r].owner == h &&
-			    order_waits_for((struct order_view){&host->setup, roles},
-			                    (struct order_view){&after, roles},
-			                    host->setup.roles[r].id,
+			    order_waits_for(then, now, host->setup.roles[r].id,
 			                    host->setup.roles[r].identities.ids[i], &wait)) {
-				*to = role_called(&host->setup, wait.moves->id);
+				*to = wait.moves == NULL
+				          ? ROLES
+				          : role_called(&host->setup, wait.moves->id);
 				return true;
 			}
 	return false;
@@ -251,7 +264,7 @@ static bool roll_over(struct roll *roll)
 	for (unsigned tries = 0; left > 0; tries++) {
 		uint8_t pick = (uint8_t)rng_below(rng, left), h = order[pick], to = 0;
 		bool refused = is_refused(roll, h, &to);
-		if (refused && tries >= TRIES / 2)
+		if (refused && to < ROLES && tries >= TRIES / 2)
 			world_request(roll->world, h, REQUEST_MOVE, to, h);
 		if (!refused || tries > TRIES * (unsigned)n) {
 			roll->is_forced |= refused;
@@ -457,8 +470,9 @@ START_TEST(rolling_edits_end_in_the_new_file_and_nothing_is_up_twice)
 	/* 838: two roles changed places, and each waited for the other. 6816: a vote for what a
 	 * claim covered before counted for what the file added. 1941 and 2433: a role was released
 	 * before a majority had heard the new process, so that its promises had to run out. 3629: a
-	 * process ended for the next one in the middle of a start; 1166: while it sought. */
-	static const uint64_t once_red[] = {838, 6816, 1941, 2433, 3629, 1166};
+	 * process ended for the next one in the middle of a start; 1166: while it sought. 558: a
+	 * resource was dropped for a role that nobody could get yet. */
+	static const uint64_t once_red[] = {838, 6816, 1941, 2433, 3629, 1166, 558};
 	for (size_t i = 0; i < sizeof once_red / sizeof once_red[0]; i++)
 		ck_assert(many(once_red[i], 1, false));
 }
