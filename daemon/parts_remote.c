@@ -37,7 +37,7 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 
 static char *make_document(void *context, enum question_document document, bool *is_later)
 {
-	const struct daemon *daemon = context;
+	struct daemon *daemon = context;
 	const struct status_sources sources = parts_sources(context);
 	cJSON *json = NULL;
 	char *text;
@@ -56,6 +56,12 @@ static char *make_document(void *context, enum question_document document, bool 
 		text = journal_tail_take(daemon->journal_tail);
 		*is_later = text == NULL;
 		return text;
+	case DOCUMENT_CHECKED:
+		*is_later = !self_check_refresh(&daemon->self_check);
+		if (*is_later)
+			return NULL;
+		json = cJSON_CreateObject();
+		break;
 	}
 	text = cJSON_PrintUnformatted(json);
 	cJSON_Delete(json);

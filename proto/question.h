@@ -44,8 +44,9 @@ enum question_document {
 	DOCUMENT_FACTS = 2,   /* what `check --all` compares */
 	DOCUMENT_CONFIG = 3,  /* the lines of the configuration that is in use, without secrets */
 	DOCUMENT_JOURNAL = 4, /* the last lines of the journal */
+	DOCUMENT_CHECKED = 5, /* empty; it comes once the facts have a recent `check` of the host */
 };
-enum { DOCUMENTS = DOCUMENT_JOURNAL + 1 };
+enum { DOCUMENTS = DOCUMENT_CHECKED + 1 };
 
 enum question_kind { QUESTION_ASKS = 1, QUESTION_ANSWERS = 2 };
 

@@ -9,25 +9,37 @@
 #include "daemon/cli/check_columns.h"
 #include "daemon/cli/check_disk.h"
 #include "daemon/cli/check_html.h"
+#include "daemon/cli/client.h"
 #include "daemon/cli/config_diff.h"
 #include "daemon/cli/findings_all.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/paint.h"
 #include "daemon/cli/view_values.h"
+#include "daemon/platform/platform.h"
 #include "proto/limits.h"
 
 enum {
 	NAME_WIDTH = 16,
 	TEXT_BYTES = 1024,
-	/* For each of two questions: all of it takes less than three seconds. */
-	LIMIT_MS = 1400,
+	/* For all three questions, so that the command takes less than three seconds. */
+	LIMIT_MS = 2800,
+	/* For the first: the checks of the hosts. The others share what it leaves. */
+	REFRESH_MS = 800,
 };
 
+/* For the next of so many questions. */
+static struct span share_of(struct instant end, int questions)
+{
+	const struct span share = span_divided(instant_since(end, platform_now()), questions);
+
+	return share.ns > span_ms(REFRESH_MS).ns ? share : span_ms(REFRESH_MS);
+}
+
 /* Adds "differences" to each member with another configuration. */
-static void add_differences(const struct options *options, cJSON *found)
+static void add_differences(const struct options *options, cJSON *found, struct span limit)
 {
 	char names[MEMBERS_MAX * NAME_BYTES] = "";
-	const struct gather_question question = {"check", "config", names, span_ms(LIMIT_MS)};
+	const struct gather_question question = {"check", "config", names, limit};
 	cJSON *configs = NULL, *member;
 	size_t used = 0;
 
@@ -174,14 +186,19 @@ static void print(const cJSON *found)
 
 enum exit_code command_check_all(const struct options *options)
 {
-	const struct gather_question question = {"check", "facts", NULL, span_ms(LIMIT_MS)};
+	const struct instant end = instant_plus(platform_now(), span_ms(LIMIT_MS));
 	cJSON *found = NULL;
+	struct error error;
+
+	if (gather_refresh(options->run_dir, NULL, span_ms(REFRESH_MS), &error) != CODE_OK)
+		return client_failed("check", &error);
+	const struct gather_question question = {"check", "facts", NULL, share_of(end, 2)};
 	enum exit_code result = gather(options, &question, &found);
 
 	if (result != EXIT_DONE)
 		return result;
 	findings_all(found);
-	add_differences(options, found);
+	add_differences(options, found, share_of(end, 1));
 	if (options->html) {
 		check_html(found);
 	} else if (options->json) {

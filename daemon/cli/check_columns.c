@@ -67,12 +67,12 @@ static void hears_text(const cJSON *found, const cJSON *member, char out[VIEW_CE
 	int heard = 0, all = 0;
 
 	(void)found;
-	cJSON_ArrayForEach(other, view_get(view_get(member, "document"), "hears")){
-	    cJSON_ArrayForEach(path, view_get(other, "paths")){heard += cJSON_IsTrue(path);
-	all++;
-}
-}
-(void)snprintf(out, VIEW_CELL_BYTES, "%d/%d", heard, all);
+	cJSON_ArrayForEach(other, view_get(view_get(member, "document"), "hears"))
+	{
+		all += cJSON_GetArraySize(view_get(other, "paths"));
+		cJSON_ArrayForEach(path, view_get(other, "paths")) heard += cJSON_IsTrue(path);
+	}
+	(void)snprintf(out, VIEW_CELL_BYTES, "%d/%d", heard, all);
 }
 
 static void config_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What only the daemon that runs knows: what of its roles is down here, whether an address of a
- * role stands on this host without a claim to the role, whether the file may be taken over now, and
- * which versions the members run.
+ * role stands on this host without a claim to the role or on another station, whether the file may
+ * be taken over now, and which versions the members run.
  */
 #include <stdio.h>
 #include <string.h>
@@ -89,6 +89,26 @@ static void check_version(struct check *check, const cJSON *status)
 	check_warn(check, "version", text.text);
 }
 
+/* The owner asks its neighbours every minute, so an older answer says nothing about now. */
+static void check_conflicts(struct check *check, const cJSON *status)
+{
+	enum { RECENT_MS = 90 * 1000 };
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, view_get(status, "resources"))
+	{
+		const cJSON *conflicts = view_get(resource, "conflicts");
+		const char *station = view_text(conflicts, "station", NULL);
+		struct error text;
+
+		if (station == NULL || view_number(conflicts, "ago_ms") > RECENT_MS)
+			continue;
+		(void)error_set(&text, CODE_EXISTS, "that of %s is not free: station %s claims it",
+		                view_text(resource, "name", "?"), station);
+		check_warn(check, "address", text.text);
+	}
+}
+
 void check_strays(struct check *check)
 {
 	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
@@ -113,6 +133,7 @@ void check_strays(struct check *check)
 		    cJSON_IsString(network) ? network->valuestring : "");
 		check_warn(check, name->valuestring, text.text);
 	}
+	check_conflicts(check, status);
 	check_order(check, status);
 	check_version(check, status);
 	cJSON_Delete(status);

@@ -20,6 +20,8 @@ enum {
 	CLOCK_WARNS_US = 1000000,
 	/* Half of what leases allow for. */
 	RATE_WARNS_PPM = 5000,
+	/* An older check of a host was not made for this command. */
+	CHECK_WARNS_MS = 10000,
 };
 
 struct judge {
@@ -205,6 +207,12 @@ static void judge_check(const struct judge *judge, const char *name, const cJSON
 {
 	const cJSON *check = view_get(document, "check"), *item;
 
+	if (cJSON_IsNull(view_get(check, "ago_ms")))
+		add(judge->warnings, name,
+		    "the host has not been checked yet: type `failoverd check` there");
+	else if (view_number(check, "ago_ms") > CHECK_WARNS_MS)
+		add(judge->warnings, name,
+		    "the host was not checked just now, but earlier: type `failoverd check` there");
 	cJSON_ArrayForEach(item, view_get(check, "missing"))
 	{
 		if (cJSON_IsString(item))

@@ -97,6 +97,17 @@ enum code gather_quietly(const char *run_dir, const struct gather_question *ques
 	return code;
 }
 
+enum code gather_refresh(const char *run_dir, const char *members, struct span limit,
+                         struct error *error)
+{
+	const struct gather_question question = {"check", "checked", members, limit};
+	cJSON *found = NULL;
+	const enum code code = gather_quietly(run_dir, &question, &found, error);
+
+	cJSON_Delete(found);
+	return code == CODE_INVALID ? CODE_OK : code; /* the daemon has refused */
+}
+
 enum exit_code gather(const struct options *options, const struct gather_question *question,
                       cJSON **found)
 {

@@ -21,6 +21,12 @@ struct gather_question {
 enum code gather_quietly(const char *run_dir, const struct gather_question *question, cJSON **found,
                          struct error *error);
 
+/* Has this member and those in `members` check their hosts, so that their facts are those of now;
+ * blocks for `limit` at most. Whoever is too slow or too old for that, or all if the user may not
+ * ask for it, keeps the facts that it has. Fails only if the daemon here cannot be asked at all. */
+enum code gather_refresh(const char *run_dir, const char *members, struct span limit,
+                         struct error *error);
+
 /* Asks this member and those in `members`, separated by commas, or all if that is NULL, at once;
  * blocks for `limit` at most. EXIT_DONE: *found, which the caller frees, is {"cluster": NAME,
  * "self": NAME, "members": [...]}, with an object for each in the order of the configuration:

@@ -10,15 +10,15 @@
 #include "config/config.h"
 #include "daemon/control/names.h"
 
-/* By name, as clients know them. Some tell more than those who may only read the status know. */
+/* By name, as clients know them. Some tell more than those who may only read the status know, and
+ * one starts a program. */
 static const struct {
 	const char *word;
 	bool needs_admin;
 } table[DOCUMENTS] = {
-    [DOCUMENT_STATUS] = {"status", false},
-    [DOCUMENT_FACTS] = {"facts", false},
-    [DOCUMENT_CONFIG] = {"config", true},
-    [DOCUMENT_JOURNAL] = {"journal", true},
+    [DOCUMENT_STATUS] = {"status", false},  [DOCUMENT_FACTS] = {"facts", false},
+    [DOCUMENT_CONFIG] = {"config", true},   [DOCUMENT_JOURNAL] = {"journal", true},
+    [DOCUMENT_CHECKED] = {"checked", true},
 };
 
 /* 0: there is none of this name. */
@@ -102,7 +102,7 @@ void ask_members(const struct config *config, struct remote *remote, struct cont
 	if (document == 0) {
 		control_refuse(client,
 		               "ask: \"document\" is missing or unknown; expected status, facts, "
-		               "config or journal");
+		               "config, journal or checked");
 		return;
 	}
 	if (table[document].needs_admin && !control_is_admin(client)) {

@@ -152,12 +152,26 @@ bool remote_receive(struct remote *remote, struct arrival arrival, const uint8_t
 
 /* --- asking */
 
+/* Whether pages came in its name that were made with other keys or another configuration. */
+static bool was_refused(const struct remote *remote, uint8_t member)
+{
+	const uint64_t *refused = remote->settings.admission->refused[member];
+
+	return refused[REFUSAL_BAD_TAG] > 0 || refused[REFUSAL_BAD_SIGNATURE] > 0 ||
+	       refused[REFUSAL_UNKNOWN_KEY] > 0 || refused[REFUSAL_WRONG_CLUSTER] > 0;
+}
+
 static enum code check_peer(void *context, uint8_t member, struct error *error)
 {
 	const struct remote_peer peer = peer_of(context, member);
 
 	if (peer.is_expected)
 		return CODE_OK;
+	if (!peer.is_heard && was_refused(context, member))
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "nothing is heard from it, and datagrams in its name were refused: if "
+		    "its daemon runs, compare keys and names in the two configurations");
 	if (!peer.is_heard)
 		return error_set(error, CODE_NOT_FOUND,
 		                 "nothing is heard from it: is its daemon running, and the UDP "

@@ -17,6 +17,10 @@ enum {
 	FIRST_AFTER_MS = 10 * 1000,
 	EVERY_MS = 10 * 60 * 1000,
 	TIME_LIMIT_MS = 60 * 1000,
+	/* Longer than a member waits between two questions, see fetches.c. */
+	RECENT_MS = 2000,
+	/* The exit status of `check` if it cannot use the configuration or the key. */
+	STATUS_UNUSABLE = 5,
 };
 
 static bool is_of_resource(const struct config *config, const char *what)
@@ -38,6 +42,30 @@ static bool is_in(const struct self_check_list *list, const char *text)
 	return false;
 }
 
+/* In a full list, what is missing takes the place of a warning. NULL: there is no place. */
+static struct self_check_finding *find_place(struct self_check_list *list, bool is_lack)
+{
+	if (list->count < SELF_CHECK_FINDINGS)
+		return &list->items[list->count++];
+	for (unsigned i = list->count; is_lack && i-- > 0;)
+		if (!list->items[i].is_lack)
+			return &list->items[i];
+	return NULL;
+}
+
+static void add_finding(struct self_check *check, bool is_lack, bool of_resource, const char *text)
+{
+	struct self_check_finding *finding = find_place(&check->next, is_lack);
+
+	if (finding == NULL)
+		return;
+	finding->is_lack = is_lack;
+	finding->is_of_resource = of_resource;
+	(void)snprintf(finding->text, sizeof finding->text, "%s", text);
+	if (of_resource && !is_in(&check->told, text))
+		log_write(check->settings.log, LEVEL_WARNING, "check: %s", text);
+}
+
 /* "VERDICT  WHAT: TEXT" */
 static void take_line(struct self_check *check)
 {
@@ -45,15 +73,8 @@ static void take_line(struct self_check *check)
 	const char *text = check->line + strcspn(check->line, " ");
 
 	text += strspn(text, " ");
-	if (check->next.count == SELF_CHECK_FINDINGS ||
-	    (!is_lack && strncmp(check->line, "warning ", 8) != 0))
-		return;
-	struct self_check_finding *finding = &check->next.items[check->next.count++];
-	finding->is_lack = is_lack;
-	finding->is_of_resource = is_of_resource(check->settings.config, text);
-	(void)snprintf(finding->text, sizeof finding->text, "%s", text);
-	if (finding->is_of_resource && !is_in(&check->told, text))
-		log_write(check->settings.log, LEVEL_WARNING, "check: %s", text);
+	if (is_lack || strncmp(check->line, "warning ", 8) == 0)
+		add_finding(check, is_lack, is_of_resource(check->settings.config, text), text);
 }
 
 /* output_lines.h leaves lines out when there are many, which would lose findings. */
@@ -63,7 +84,7 @@ static void on_output(void *context, const char *bytes, size_t length)
 
 	for (size_t i = 0; i < length; i++) {
 		if (bytes[i] != '\n') {
-			if (check->length < sizeof check->line - 1)
+			if (bytes[i] != '\r' && check->length < sizeof check->line - 1)
 				check->line[check->length++] = bytes[i];
 			continue;
 		}
@@ -84,9 +105,14 @@ static void on_ended(void *context, const struct program_end *end)
 
 	program_close(check->program);
 	check->program = NULL;
+	check->tried_at = platform_now();
+	if (end->child.exited && end->child.status == STATUS_UNUSABLE)
+		add_finding(check, true, false,
+		            "the configuration file or the key cannot be used, so the daemon would "
+		            "not start again: see `failoverd check` there");
 	if (end->child.exited) {
 		check->told = check->next;
-		check->ended_at = platform_now();
+		check->ended_at = check->tried_at;
 	}
 	timer_set(check->timer, span_ms(EVERY_MS));
 }
@@ -138,8 +164,20 @@ static void on_timer(void *context)
 		timer_set(check->timer, span_ms(TIME_LIMIT_MS));
 	} else {
 		log_write(check->settings.log, LEVEL_DEBUG, "check: %s", error.text);
+		check->tried_at = platform_now();
 		timer_set(check->timer, span_ms(EVERY_MS));
 	}
+}
+
+bool self_check_refresh(struct self_check *check)
+{
+	if (check->timer == NULL ||
+	    (check->tried_at.ns != 0 &&
+	     instant_since(platform_now(), check->tried_at).ns < span_ms(RECENT_MS).ns))
+		return true;
+	if (check->program == NULL)
+		on_timer(check);
+	return false;
 }
 
 enum code self_check_open(struct self_check *check, const struct self_check_settings *settings,

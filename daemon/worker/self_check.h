@@ -47,6 +47,7 @@ struct self_check {
 	struct program *program; /* owned; NULL: none runs */
 	struct self_check_list told; /* by the last run that ended in time, */
 	struct instant ended_at;     /* which was then; 0: there was none */
+	struct instant tried_at;     /* end of the last run, however it ended; 0: there was none */
 	struct self_check_list next; /* by the one under way */
 	char line[SELF_CHECK_TEXT_BYTES];
 	size_t length; /* of the line so far, also beyond what fits */
@@ -54,5 +55,8 @@ struct self_check {
 
 enum code self_check_open(struct self_check *check, const struct self_check_settings *settings,
                           struct error *error);
+/* True: a run has ended a moment ago, or there are no runs. Otherwise one is under way now: ask
+ * again. However often that is done, there are two seconds between runs. */
+bool self_check_refresh(struct self_check *check);
 /* Kills a running command. Does nothing if the check is not open. */
 void self_check_close(struct self_check *check);

@@ -47,6 +47,7 @@ def facts(config):
 
 #: What a daemon says when it is asked for a document of all members.
 ANSWERS = {
+    "checked": [{"member": "alpha", "ok": True, "text": "{}"}],
     "facts": [{"member": "alpha", "ok": True, "text": json.dumps(facts("a"))},
               {"member": "beta", "ok": True, "text": json.dumps(facts("b"))},
               {"member": "gamma", "ok": False, "error": MARKUP}],
@@ -56,7 +57,7 @@ ANSWERS = {
 
 @pytest.fixture(name="run_dir")
 def make_daemon(tmp_path):
-    """The control socket of a daemon that is asked for both, each time after a greeting."""
+    """The control socket of a daemon that is asked for each, each time after a greeting."""
     listener = socket.socket(socket.AF_UNIX)
     listener.bind(str(tmp_path / "control.sock"))
     listener.listen()

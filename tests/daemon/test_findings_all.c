@@ -90,6 +90,18 @@ START_TEST(a_slow_or_full_disk_is_named)
 }
 END_TEST
 
+#define CHECKED                                                                                    \
+	"\"ok\":true,\"document\":{\"version\":\"1.0\",\"config\":\"c\",\"voters\":\"v\","         \
+	"\"check\":{\"ago_ms\":"
+
+START_TEST(a_host_without_a_recent_check_is_named)
+{
+	finds(CHECKED "2000}}", CHECKED "null}}", "",
+	      "gamma the host has not been checked yet: type `fai|");
+	finds(CHECKED "60000}}", FINE, "", "beta the host was not checked just now, but earli|");
+}
+END_TEST
+
 START_TEST(what_should_be_the_same_is_compared)
 {
 	finds("\"ok\":true,\"document\":{\"version\":\"1.1\",\"config\":\"d\",\"voters\":\"w\"}",
@@ -167,15 +179,11 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    members_that_are_alike_are_fine,
-	    what_is_wrong_on_several_members_is_said_once,
-	    what_should_be_the_same_is_compared,
-	    a_version_that_is_too_new_for_most_is_named,
-	    a_slow_or_full_disk_is_named,
-	    clocks_may_differ_a_little,
-	    a_member_that_is_off_a_network_is_named_once,
-	    a_member_may_answer_anything,
-	    only_lines_with_another_meaning_differ,
+	    members_that_are_alike_are_fine,     what_is_wrong_on_several_members_is_said_once,
+	    what_should_be_the_same_is_compared, a_version_that_is_too_new_for_most_is_named,
+	    a_slow_or_full_disk_is_named,        a_host_without_a_recent_check_is_named,
+	    clocks_may_differ_a_little,          a_member_that_is_off_a_network_is_named_once,
+	    a_member_may_answer_anything,        only_lines_with_another_meaning_differ,
 	};
 	return suite_run(&(struct suite){.name = "findings_all"}, tests);
 }

@@ -67,6 +67,27 @@ def test_a_member_with_another_file_and_clock_is_found(asked):
     assert code == 1 and "    + watchdog_device = /dev/other\n" in out
 
 
+def test_each_host_is_checked_as_it_is_now(asked):
+    """Not as it was ten minutes ago; and what is missing is not lost among many warnings."""
+    gamma = asked.members["gamma"]
+    file = gamma.directory / "failoverd.ini"
+    text = file.read_text()
+    gamma.host.ip("link add unplugged type veth")
+    roles = [Role(f"r{i}", f"10.99.0.{i + 1}/24", vip_keys={"interface": interface})
+             for i, interface in enumerate(30 * ["unplugged"] + ["absent"])]
+
+    def problems():
+        return "".join(found(check_all(asked, "alpha")[1], "problems"))
+    try:
+        file.write_text(text + "".join(role.text(asked.nodes) for role in roles))
+        asked.wait_for(lambda: "gamma: r30-ip: interface absent" in problems(), problems)
+        file.write_text(text + "[nonsense]\n")
+        asked.wait_for(lambda: "gamma: the configuration file or the key" in problems(), problems)
+    finally:
+        file.write_text(text)
+    asked.wait_for(lambda: problems() == "", problems)
+
+
 @pytest.mark.parametrize("words", [("status",), ("quorum",), ("config", "diff", "alpha"),
                                    ("check", "--all")], ids=" ".join)
 def test_a_command_right_after_a_reload_sees_the_whole_cluster(asked, words):
@@ -136,6 +157,20 @@ def test_the_journals_of_all_members_become_one(asked):
     assert [line["member"] for line in taken if line["event"] == "up"][-2:] == ["beta", "alpha"]
     assert epochs == sorted(epochs)
     assert {line["member"] for line in lines} >= {"alpha", "beta"}
+
+
+def test_a_member_with_another_key_is_not_taken_for_one_behind_a_firewall(make):
+    cluster = make(timing="lan")
+    other = cluster.make_key("beta", "other.key")
+    (cluster.members["beta"].directory / "other.key").rename(
+        cluster.members["beta"].directory / "node.key")
+    cluster.write_configuration("beta", keys=cluster.keys | {"beta": [other]})
+    cluster.start_all()
+
+    def problems():
+        return "".join(found(check_all(cluster, "alpha")[1], "problems"))
+    cluster.wait_for(lambda: re.search("beta: .* were refused: .* compare keys", problems()),
+                     problems)
 
 
 def test_a_flood_of_questions_delays_no_takeover(make):

@@ -78,8 +78,9 @@ def test_the_key_may_be_a_credential_that_only_root_can_read(web):
         restart(web, "beta")
         web.systemctl("beta", "reload", UNIT)
         web.wait_active("beta")
-        code, out, err = web.command("beta", "check")
-        assert code == 0, out + err
+        for words in ("check",), ("check", "--all"):
+            code, out, err = web.command("beta", *words)
+            assert code == 0, out + err
     finally:
         shell.must("chmod", "640", "/etc/failoverd/node.key")
         shell.must("rm", place + "/credential.conf")
