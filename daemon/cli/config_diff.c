@@ -118,6 +118,18 @@ void config_diff_print(const cJSON *lines, const struct paint *paint)
 		             "because it is secret)\n");
 }
 
+/* The lines hide secrets, and have what each host makes of the file: its own values and default
+ * users. So the digests of the files decide; an older version sends none. */
+static bool are_same(const cJSON *here, const cJSON *there, const cJSON *lines)
+{
+	const char *ours = view_text(view_get(here, "document"), "digest", NULL);
+	const char *theirs = view_text(view_get(there, "document"), "digest", NULL);
+
+	if (ours == NULL || theirs == NULL)
+		return cJSON_GetArraySize(lines) == 0;
+	return strcmp(ours, theirs) == 0;
+}
+
 /* `found` has both members, in any order. */
 static enum exit_code compare(const cJSON *found, const char *name)
 {
@@ -133,10 +145,9 @@ static enum exit_code compare(const cJSON *found, const char *name)
 		return EXIT_REFUSED;
 	}
 	lines = config_diff(view_get(here, "document"), view_get(there, "document"));
-	const bool is_same = cJSON_GetArraySize(lines) == 0;
+	const bool is_same = are_same(here, there, lines);
 	if (is_same)
-		(void)printf("%s and %s have the same configuration, but for what is secret\n",
-		             self, name);
+		(void)printf("%s and %s have the same configuration\n", self, name);
 	else
 		(void)printf("- is on %s, + is on %s\n", self, name);
 	if (!is_same)

@@ -430,3 +430,15 @@ def test_clients_that_come_and_go_in_the_middle_do_no_harm(cluster):
             client.sendall(b"{\"verb\":\"follow\",\"role\":\"web\"}\n{\"verb\":\"move\","
                            b"\"role\":\"web\"}\n"[:20 + 2 * i])
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "alpha is healthy")
+
+
+def test_configurations_that_differ_only_in_a_secret_are_not_the_same(cluster):
+    text = cluster.config.read_text()
+    for member in cluster.alpha, cluster.beta:
+        notify = f"notify = /bin/true --password=secret-of-{member.name}\n"
+        cluster.config.write_text(text.replace("[cluster]\n", "[cluster]\n" + notify))
+        member.start().ready()
+    result = until(lambda: (r := cluster.alpha.ask("config", "diff", "beta")).stdout and r,
+                   "beta answers")
+    assert result.returncode == REFUSED and "a value that is hidden" in result.stdout
+    assert "secret-of" not in result.stdout
