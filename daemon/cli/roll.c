@@ -10,6 +10,7 @@
 #include <uv.h>
 
 #include "daemon/cli/client.h"
+#include "daemon/cli/gather.h"
 #include "daemon/cli/roll_alone.h"
 #include "daemon/cli/roll_progress.h"
 #include "daemon/cli/transport.h"
@@ -21,6 +22,8 @@ enum {
 	ASK_AGAIN_MS = 500,
 	/* All members have to be well for this long. */
 	SETTLED_MS = 5000,
+	FACTS_MS = 2000,
+	LACK_BYTES = 256,
 };
 
 struct roll {
@@ -160,6 +163,48 @@ static bool wait_until_well(const struct options *options, const char *member)
 	return false;
 }
 
+/* The first reason why the member could not run one of its roles, as it finds now; "": none. */
+static void find_lack(const struct options *options, const char *member, char out[LACK_BYTES])
+{
+	const struct gather_question question = {"roll", "facts", member, span_ms(FACTS_MS)};
+	cJSON *found = NULL;
+	struct error error;
+
+	if (gather_refresh(options->run_dir, member, options->timeout, &error) != CODE_OK ||
+	    gather_quietly(options->run_dir, &question, &found, &error) != CODE_OK) {
+		(void)snprintf(out, LACK_BYTES, "%.*s", LACK_BYTES - 1, error.text);
+		return;
+	}
+	const cJSON *answer = view_named(view_get(found, "members"), member);
+	const cJSON *facts = view_get(answer, "document");
+	const cJSON *lack = cJSON_GetArrayItem(view_get(view_get(facts, "check"), "missing"), 0);
+
+	if (lack == NULL)
+		lack = cJSON_GetArrayItem(view_get(facts, "unfit"), 0);
+	(void)snprintf(out, LACK_BYTES, "%s",
+	               cJSON_IsString(lack) ? lack->valuestring : view_text(answer, "error", ""));
+	cJSON_Delete(found);
+}
+
+/* A command that breaks what a standby does not run disturbs nothing in the status, and would go on
+ * to break every other node. */
+static bool wait_until_ready(const struct options *options, const char *member)
+{
+	const uint64_t end = uv_hrtime() + (uint64_t)options->timeout.ns;
+	char lack[LACK_BYTES];
+
+	for (;;) {
+		find_lack(options, member, lack);
+		if (lack[0] == '\0')
+			return true;
+		if (uv_hrtime() >= end)
+			break;
+		uv_sleep(ASK_AGAIN_MS);
+	}
+	(void)fprintf(stderr, "failoverd: roll: %s is not ready: %s\n", member, lack);
+	return false;
+}
+
 /* Whether an earlier roll already ran the command for this member. It may have rebooted this host,
  * and the roll ended with it. */
 static bool has_run(const struct roll *roll, const struct member_turn *turn)
@@ -235,7 +280,8 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 	     record(roll, turn, ROLL_COMMAND) && run(roll->options, turn->name));
 
 	if (!is_ready || !record(roll, turn, ROLL_SETTLE) ||
-	    !wait_until_well(roll->options, turn->name)) {
+	    !wait_until_well(roll->options, turn->name) ||
+	    !wait_until_ready(roll->options, turn->name)) {
 		if (turn->is_node && strcmp(roll->progress.turn, turn->name) == 0)
 			(void)fprintf(
 			    stderr,

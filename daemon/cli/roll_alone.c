@@ -11,6 +11,7 @@
 #include <uv.h>
 
 #include "daemon/cli/gather.h"
+#include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
 
 enum {
@@ -25,11 +26,17 @@ enum {
 enum finding { ALONE, UNKNOWN, RIVAL, RIVAL_BEFORE_US };
 
 struct search {
-	const char *absent;
+	const char *absent, *without;
 	/* When the first document of each member was made, as it says; 0: there was none. */
 	double first_ms[MEMBERS_MAX];
 	char name[NAME_BYTES]; /* whom the finding is about */
 };
+
+/* A witness of many clusters never answers: the operator has to leave it out. */
+static bool may_be_silent(const struct search *search, const char *name)
+{
+	return strcmp(name, search->absent) == 0 || turns_is_listed(search->without, name);
+}
 
 static enum finding judge(struct search *search, const cJSON *member, unsigned place)
 {
@@ -37,8 +44,7 @@ static enum finding judge(struct search *search, const cJSON *member, unsigned p
 	const double made_ms = view_number(document, "uptime_ms") + 1;
 
 	if (document == NULL)
-		return strcmp(view_text(member, "name", "?"), search->absent) == 0 ? ALONE
-		                                                                   : UNKNOWN;
+		return may_be_silent(search, view_text(member, "name", "?")) ? ALONE : UNKNOWN;
 	if (search->first_ms[place] == 0)
 		search->first_ms[place] = made_ms;
 	if (search->first_ms[place] == made_ms)
@@ -80,7 +86,7 @@ bool roll_is_alone(const struct options *options, const char *absent, bool has_b
 	const struct gather_question question = {"roll", "facts", NULL, span_ms(ANSWER_MS)};
 	const int patience_ms = has_begun ? ROLL_PATIENCE_MS : BEGINNER_PATIENCE_MS;
 	const uint64_t end = uv_hrtime() + (uint64_t)patience_ms * NS_PER_MS;
-	struct search search = {.absent = absent};
+	struct search search = {.absent = absent, .without = options->without};
 	enum finding finding;
 
 	for (;;) {

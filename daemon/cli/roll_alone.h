@@ -14,7 +14,8 @@
 enum { ROLL_PATIENCE_MS = 20000 };
 
 /* Returns true if no roll runs on another host; otherwise prints a message on stderr. The caller
- * holds the lock. `absent` names a member that need not answer; "": all must answer. Set
- * `has_begun` if this roll has already worked on a member: it then does not give way to a new roll.
+ * holds the lock. `absent` names a member that need not answer, or is ""; nor need those of
+ * --without. Set `has_begun` if this roll has already worked on a member: it then does not give way
+ * to a new roll.
  * Blocks for a second or two, and for up to ROLL_PATIENCE_MS if another roll runs. */
 bool roll_is_alone(const struct options *options, const char *absent, bool has_begun);

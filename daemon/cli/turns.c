@@ -68,8 +68,7 @@ void turns_put_first(struct turns *turns, const char *name)
 	}
 }
 
-/* Whether the name is one of a list with commas. */
-static bool is_listed(const char *list, const char *name)
+bool turns_is_listed(const char *list, const char *name)
 {
 	const size_t length = strlen(name);
 
@@ -90,7 +89,7 @@ bool turns_leave_out(struct turns *turns, const char *verb, const char *list)
 	for (const char *at = list; at != NULL && *at != '\0'; at++)
 		listed += *at == ',';
 	for (unsigned i = 0; i < turns->count; i++) {
-		turns->items[i].is_left_out = is_listed(list, turns->items[i].name);
+		turns->items[i].is_left_out = turns_is_listed(list, turns->items[i].name);
 		found += turns->items[i].is_left_out;
 	}
 	if (found != listed)

@@ -30,3 +30,5 @@ void turns_put_first(struct turns *turns, const char *name);
 bool turns_leave_out(struct turns *turns, const char *verb, const char *list);
 /* Whether the member is this host or heard by it, as its state in the status document says. */
 bool turns_is_up(const cJSON *member);
+/* Whether the name is in a list like that of --without. */
+bool turns_is_listed(const char *list, const char *name);

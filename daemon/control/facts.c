@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "config/openly.h"
 #include "daemon/control/json.h"
@@ -120,6 +121,28 @@ static void add_roles(cJSON *json, const struct config *config, const struct run
 	}
 }
 
+/* What this host cannot run, even if it is paused. That it differs from other members is left out:
+ * in an upgrade, one has to be the first. */
+static void add_unfit(cJSON *json, const struct status_sources *from)
+{
+	const struct setup *setup = &from->config->setup;
+	cJSON *list = cJSON_AddArrayToObject(json, "unfit");
+
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		const struct setup_role *role = &setup->roles[r];
+		struct host_role own = from->roles[r];
+		char sentence[NAME_BYTES + HOST_ROLE_WHY_BYTES + sizeof ": "];
+
+		own.unfit[FIT_MATCH][0] = own.unfit[FIT_VERSION][0] = '\0';
+		if (host_role_why(&own)[0] == '\0' ||
+		    memchr(role->nodes, setup->self, role->node_count) == NULL)
+			continue;
+		(void)snprintf(sentence, sizeof sentence, "%.*s: %.*s", NAME_BYTES, role->name,
+		               HOST_ROLE_WHY_BYTES, host_role_why(&own));
+		json_sentence(list, sentence);
+	}
+}
+
 cJSON *facts_json(const struct status_sources *from, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
@@ -137,6 +160,7 @@ cJSON *facts_json(const struct status_sources *from, struct instant now)
 	add_layers(json, from);
 	add_disk(json, from);
 	add_check(json, from->self_check, now);
+	add_unfit(json, from);
 	(void)cJSON_AddBoolToObject(json, "rolls", roll_lock_is_taken(from->state_dir));
 	return json;
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What differs between the nodes of a role is reported before a takeover fails because of it."""
 
+import json
 import shutil
 import subprocess
 
@@ -28,6 +29,12 @@ def write(cluster, text, *names):
 
 def risks(cluster, name):
     return cluster.status(name).json["risks"]
+
+
+def unfit(cluster, name):
+    """What keeps a roll from going on after this member."""
+    document = json.loads(cluster.command(name, "check", "--all", "--json")[1])
+    return next(m for m in document["members"] if m["name"] == name)["document"]["unfit"]
 
 
 def wait_told(cluster, *words):
@@ -59,6 +66,7 @@ def test_a_file_that_differs_is_reported_everywhere_until_it_is_repaired(make, p
                      "alpha knows that beta is not ready")
     assert cluster.command("alpha", "move", "web", "beta")[0] != 0
     assert cluster.status("alpha").is_ready("web", "alpha")
+    assert unfit(cluster, "beta") == []
     write(cluster, "secret = 1\n", "beta")
     wait_quiet(cluster)
     for name in cluster.members:
@@ -152,6 +160,7 @@ def test_a_clock_that_is_off_is_reported_everywhere(make):
     wait_told(cluster, "the clock of beta is", "ahead of the others")
     cluster.wait_for(lambda: not cluster.status("alpha").is_ready("web", "beta"),
                      "alpha knows that beta is not ready")
+    assert "web: the clock of this host" in "".join(unfit(cluster, "beta"))
     cluster.set_wall_clock("beta", 0)
     wait_quiet(cluster)
     cluster.must("alpha", "move", "web", "beta", "--wait")

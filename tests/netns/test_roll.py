@@ -180,6 +180,21 @@ def test_no_command_runs_while_another_member_is_gone_or_paused(roll):
     assert roll.seen() == ["beta", "gamma"]
 
 
+def test_a_roll_stops_at_the_first_node_that_its_command_has_broken(make, tmp_path):
+    """A standby does not run the program, so all members stay well without it."""
+    program = tmp_path / "program"
+    program.symlink_to("/bin/sleep")
+    app = {"type": "process", "command": f"{program} 1000"}
+    cluster = make(nodes=3, witnesses=0, roles=[Role("web", VIP, resources={"app": app})]).boot()
+    roll = Roll(cluster, tmp_path)
+    roll.options = ["--timeout", "10s"]
+
+    code, text = roll.finish(f'rm -f "$0/program"; {COMMAND}')
+
+    assert code == 1 and f"beta is not ready: app command: {program}" in text, text
+    assert "beta stays paused" in text and roll.seen() == ["beta"]
+
+
 #: Fails if another one runs; takes long enough to meet it.
 ALONE = ('mkdir "$0/busy" || { echo "$1" >> "$0/met"; exit 9; }; sleep 1; rmdir "$0/busy"; '
          + COMMAND)
