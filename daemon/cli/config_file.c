@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Every user may read the file, as the daemon has to; it has no secrets.
+ * Every user may read a new file, as the daemon has to; it has no secrets. One that is replaced may
+ * have some in its commands, and keeps its rights.
  */
 #include "daemon/cli/config_file.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <uv.h>
 
 #include "config/load.h"
+#include "daemon/cli/config_versions.h"
 #include "daemon/file.h"
 
 enum { MODE = 0644 };
@@ -56,15 +57,24 @@ enum code config_file_create(const char *path, const uint8_t *bytes, size_t leng
 enum code config_file_replace(const char *path, const uint8_t *bytes, size_t length,
                               struct error *error)
 {
-	uv_fs_t request;
-	const enum code code = file_replace(path, bytes, length, error);
+	struct versions versions;
+	char fresh[FILE_PATH_BYTES + 4], old[FILE_PATH_BYTES + 4];
+	enum code code = versions_name(&versions, path, error); /* follows a symbolic link */
 	if (code != CODE_OK)
 		return code;
-	const int failed = uv_fs_chmod(NULL, &request, path, MODE, NULL);
-	uv_fs_req_cleanup(&request);
-	return failed == 0
-	           ? CODE_OK
-	           : error_set(error, CODE_SYSTEM, "%s: chmod 644: %s", path, uv_strerror(failed));
+	(void)snprintf(fresh, sizeof fresh, "%s.new", versions.file);
+	(void)snprintf(old, sizeof old, "%s.old", versions.file);
+	file_remove(fresh);
+	file_remove(old);
+	(void)file_link(versions.file, old, NULL); /* not every file system has links */
+	code = file_create(fresh, 0600, bytes, length, error);
+	if (code == CODE_OK)
+		code = file_take_rights(fresh, versions.file, MODE, error);
+	if (code == CODE_OK)
+		code = file_rename(fresh, versions.file, error);
+	if (code != CODE_OK)
+		file_remove(fresh);
+	return code;
 }
 
 void config_file_print_copy(const char *path, const struct address *to, const char *name)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The configuration as commands write it: tried before, readable for every user, never half there.
+ * The configuration as commands write it: tried before, readable for the daemon, never half there.
  * Knows nothing of what is in it.
  */
 #pragma once
@@ -21,7 +21,7 @@ enum code config_file_try(const char *text, size_t length, const struct public_k
 /* CODE_EXISTS: nothing is written. */
 enum code config_file_create(const char *path, const uint8_t *bytes, size_t length,
                              struct error *error);
-/* Keeps the one before with the ending .old. */
+/* Keeps the one before with the ending .old, and gives the new one its owner and mode. */
 enum code config_file_replace(const char *path, const uint8_t *bytes, size_t length,
                               struct error *error);
 

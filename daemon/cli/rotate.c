@@ -6,7 +6,7 @@
  *   node.key.new is missing      make it, and list both keys in the configuration
  *   node.key.new is there        once every member knows both keys, sign with the new one, and list
  *                                only that
- *   node.key.old is there, too   once no member lists the old key any more, remove it
+ *   node.key.old is there        once no member lists the old key any more, remove it
  *
  * Members accept both keys between the first step and the last, so none is ever unheard.
  */
@@ -17,13 +17,17 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "daemon/cli/client.h"
 #include "daemon/cli/config_file.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/host.h"
 #include "daemon/cli/invitation.h"
+#include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/file.h"
 #include "daemon/key.h"
+
+enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES };
 
 struct rotation {
 	const struct options *options;
@@ -59,14 +63,36 @@ static bool lists(const cJSON *document, const char *key)
 	return false;
 }
 
+/* This member, and all of which heartbeats do not say that they use its configuration. A witness of
+ * many clusters says that, but answers no question. */
+static enum exit_code list_unknown(const struct options *options, char out[NAMES_BYTES])
+{
+	cJSON *status = NULL;
+	const cJSON *member;
+	const enum exit_code result = client_status(options, &status);
+	size_t used = (size_t)snprintf(out, NAMES_BYTES, "%s", view_text(status, "self", ""));
+	cJSON_ArrayForEach(member, view_get(status, "members"))
+	{
+		const bool is_same = turns_is_up(member) && !view_is(member, "config_differs");
+		if (!is_same && !view_is_passive(member) && used < NAMES_BYTES)
+			used += (size_t)snprintf(out + used, NAMES_BYTES - used, ",%s",
+			                         view_text(member, "name", "?"));
+	}
+	cJSON_Delete(status);
+	return result;
+}
+
 /* Whether the daemon of every member has read a configuration with this key, or without it. Names
  * those that have not. */
 static enum exit_code ask_all(const struct options *options, const char *key, bool is_wanted)
 {
-	const struct gather_question question = {"key", "config", NULL, options->timeout};
+	char names[NAMES_BYTES];
+	const struct gather_question question = {"key", "config", names, options->timeout};
 	cJSON *found = NULL;
 	const cJSON *member;
-	enum exit_code result = gather(options, &question, &found);
+	enum exit_code result = list_unknown(options, names);
+	if (result == EXIT_DONE)
+		result = gather(options, &question, &found);
 	if (result != EXIT_DONE)
 		return result;
 	cJSON_ArrayForEach(member, view_get(found, "members"))
@@ -191,24 +217,6 @@ static enum code read_public(const char *path, struct public_key *public, char t
 	return code;
 }
 
-static enum exit_code change(struct rotation *rotation)
-{
-	struct error error;
-	struct public_key public;
-	char fresh[KEY_TEXT_BYTES], old[KEY_TEXT_BYTES];
-	if (read_public(rotation->fresh, &public, fresh, &error) != CODE_OK)
-		return fail(&error);
-	const enum exit_code result = ask_all(rotation->options, fresh, true);
-	if (result != EXIT_DONE)
-		return result;
-	if (put(rotation->fresh, rotation->options->key, rotation->old, &error) != CODE_OK)
-		return fail(&error);
-	memcpy(old, rotation->own_key, sizeof old);
-	memcpy(rotation->own_key, fresh, sizeof fresh);
-	rotation->own = public;
-	return settle(rotation, old);
-}
-
 static bool is_listed(const struct config *config, const char *key)
 {
 	const struct config_member *self = &config->members[config->setup.self];
@@ -219,6 +227,26 @@ static bool is_listed(const struct config *config, const char *key)
 			return true;
 	}
 	return false;
+}
+
+static enum exit_code change(struct rotation *rotation)
+{
+	struct error error;
+	struct public_key public;
+	char fresh[KEY_TEXT_BYTES], old[KEY_TEXT_BYTES];
+	if (read_public(rotation->fresh, &public, fresh, &error) != CODE_OK)
+		return fail(&error);
+	if (!is_listed(&rotation->host->config, fresh))
+		return begin(rotation); /* it was interrupted, or the file was put back */
+	const enum exit_code result = ask_all(rotation->options, fresh, true);
+	if (result != EXIT_DONE)
+		return result;
+	if (put(rotation->fresh, rotation->options->key, rotation->old, &error) != CODE_OK)
+		return fail(&error);
+	memcpy(old, rotation->own_key, sizeof old);
+	memcpy(rotation->own_key, fresh, sizeof fresh);
+	rotation->own = public;
+	return settle(rotation, old);
 }
 
 static enum exit_code end(const struct rotation *rotation)
@@ -241,12 +269,25 @@ static enum exit_code end(const struct rotation *rotation)
 	return EXIT_DONE;
 }
 
+/* Whether put() was interrupted after it gave the key in use its second name. */
+static bool is_half_put(const struct rotation *rotation)
+{
+	struct public_key public;
+	char old[KEY_TEXT_BYTES];
+	struct error error;
+	return is_there(rotation->fresh) &&
+	       read_public(rotation->old, &public, old, &error) == CODE_OK &&
+	       strcmp(old, rotation->own_key) == 0;
+}
+
 static enum exit_code rotate(const struct options *options, struct host *host)
 {
 	struct rotation rotation = {.options = options, .host = host, .own = host->public};
 	(void)snprintf(rotation.fresh, sizeof rotation.fresh, "%s.new", options->key);
 	(void)snprintf(rotation.old, sizeof rotation.old, "%s.old", options->key);
 	key_format(&host->public, rotation.own_key);
+	if (is_half_put(&rotation))
+		file_remove(rotation.old);
 	if (is_there(rotation.old))
 		return end(&rotation);
 	return is_there(rotation.fresh) ? change(&rotation) : begin(&rotation);

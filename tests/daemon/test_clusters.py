@@ -236,3 +236,49 @@ def test_nothing_but_nodes_missing(witness, pair):
           "it says so")
     assert witness.ask("status").returncode == UNHEALTHY
     assert witness.ask("move", "web").returncode != DONE
+
+
+@pytest.fixture(name="red")
+def _red(witness, pair):
+    """Its witness answers no questions."""
+    red = pair("red")
+    red.join()
+    witness.start().ready()
+    red.start()
+    until(lambda: witness.all() == {"red": ("healthy", None)}, "red is healthy")
+    return red
+
+
+def test_a_node_replaces_its_key_once_the_witness_has_the_file(red):
+    """Also after an interruption in the middle of the second step."""
+    def rotate():
+        done = red.alpha.command("key", "rotate", *red.alpha.options(), "--timeout", "3s")
+        return done.stdout + done.stderr
+
+    def reload_nodes():
+        for node in red.nodes:
+            assert node.command("reload", *node.options()).returncode == DONE
+        red.text = red.config.read_text()
+
+    def wait_same():
+        until(lambda: not any(m["config_differs"] for m in red.alpha.status()["members"]),
+              "all have the same file")
+
+    assert "Step 1 of 3" in rotate()
+    reload_nodes()
+    assert "w1: no answer" in rotate()
+    red.join()
+    wait_same()
+    os.link(red.alpha.path / "key", red.alpha.path / "key.old")
+    assert "Step 2 of 3" in rotate()
+    reload_nodes()
+    red.join()
+    wait_same()
+    assert "Step 3 of 3" in rotate()
+
+
+def test_a_roll_needs_no_answer_of_a_member_that_it_leaves_out(red):
+    until(lambda: red.alpha.ask("status").returncode == DONE, "alpha finds all well")
+    done = red.alpha.ask("roll", "--state-dir", red.alpha.path / "state", "--without",
+                         "w1,alpha,beta", "true")
+    assert done.returncode == DONE, done.stderr

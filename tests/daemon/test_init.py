@@ -85,6 +85,25 @@ def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
     assert (tmp_path / "beta/failoverd.ini").read_text() == text
 
 
+def test_a_new_key_leaves_the_file_its_place_and_its_rights(tmp_path):
+    """Its commands may have a password. Where the file was put back, the step is repeated."""
+    first = files(tmp_path)
+    assert failoverd("init", *first, *FIRST, "--members", "1").code == DONE
+    link, real = tmp_path / "failoverd.ini", tmp_path / "real.ini"
+    link.rename(real)
+    link.symlink_to(real)
+    real.chmod(0o640)
+    before = real.read_text()
+
+    assert "Step 1 of 3" in failoverd("key", "rotate", *first).out
+
+    after = real.read_text()
+    assert link.is_symlink() and after != before and real.stat().st_mode & 0o777 == 0o640
+    real.write_text(before)
+    assert "Step 1 of 3" in failoverd("key", "rotate", *first).out
+    assert real.read_text() == after
+
+
 def test_a_recorded_greeting_opens_nothing_and_ends_nothing(invite, tmp_path):
     """Of somebody who heard it, and who hangs up before the answer."""
     process, (line,) = invite("init", *files(tmp_path / "alpha"), *FIRST, "--members", "2")
