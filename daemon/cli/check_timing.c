@@ -2,7 +2,8 @@
 /*
  * Whether leases would have lasted here, judged by the delays that the daemon measures
  * (proto/margin.h). `failoverd check --timing` judges every preset of `timing`, `failoverd check`
- * only the configured lease, if it is short.
+ * only the configured lease, if it is short. Heartbeats show only the part of a pause that delays
+ * one of them, so while it waits, the command watches for pauses of this host itself.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -17,6 +18,8 @@
 #include "daemon/cli/gather.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/platform/latency.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/self.h"
 #include "daemon/worker/realtime.h"
 #include "proto/margin.h"
 
@@ -30,12 +33,23 @@ enum {
 	HEARTBEAT_LEAST_MS = 5,
 	/* For the answers of all members. */
 	FACTS_MS = 1000,
+	/* Between two looks at the clock. */
+	WATCH_MS = 1,
+	PAUSES_SHOWN = 3,
 };
 
 struct sample {
+	double incarnation;
 	struct span heartbeat;
 	uint64_t count;
 	uint64_t classes[MARGIN_CLASSES];
+};
+
+/* How late this command woke up: the renewals of a member without a heartbeat or a network. */
+struct pauses {
+	struct sample sample;
+	struct span longest[PAUSES_SHOWN]; /* the longest first */
+	bool is_ordinary;                  /* it lacked the priority of the daemon */
 };
 
 static unsigned class_of(double ms)
@@ -52,6 +66,7 @@ static struct sample sample_of(const cJSON *status)
 	const cJSON *class, *timing = view_get(status, "timing");
 	const cJSON *renewals = view_get(timing, "renewals");
 	struct sample sample = {
+	    .incarnation = view_number(status, "incarnation"),
 	    .heartbeat = {(int64_t)(view_number(timing, "heartbeat_ms") * 1e6)},
 	    .count = (uint64_t)view_number(renewals, "count"),
 	};
@@ -76,6 +91,38 @@ static enum exit_code take(const struct options *options, struct sample *sample)
 		*sample = sample_of(status);
 	cJSON_Delete(status);
 	return result;
+}
+
+static void add_pause(struct pauses *pauses, struct span pause)
+{
+	pauses->sample.count++;
+	pauses->sample.classes[class_of((double)pause.ns / 1e6)]++;
+	for (unsigned i = 0; i < PAUSES_SHOWN; i++) {
+		const struct span shown = pauses->longest[i];
+
+		if (pause.ns <= shown.ns)
+			continue;
+		pauses->longest[i] = pause;
+		pause = shown;
+	}
+}
+
+static void watch(struct pauses *pauses, struct span time)
+{
+	struct error error;
+
+	pauses->is_ordinary = platform_hold_processor(HOLD_WORKER, &error) != CODE_OK;
+	struct instant now = platform_now();
+	const struct instant end = instant_plus(now, time);
+
+	while (instant_before(now, end)) {
+		const struct instant due = instant_plus(now, span_ms(WATCH_MS));
+
+		uv_sleep(WATCH_MS);
+		now = platform_now();
+		add_pause(pauses, instant_since(instant_later(now, due), due));
+	}
+	platform_let_processor_go();
 }
 
 static void subtract(struct sample *from, const struct sample *what)
@@ -149,28 +196,51 @@ static struct span heartbeat_for(struct span lease)
 	return longer(span_divided(lease, HEARTBEATS_OF_LEASE), span_ms(HEARTBEAT_LEAST_MS));
 }
 
-static void print(const struct sample *sample, struct span time)
+/* A pause delays a renewal, too: the two counts are not added. */
+static void print_preset(const struct sample *sample, const struct pauses *pauses,
+                         enum timing_preset preset)
 {
-	char text[SPAN_TEXT_BYTES], lease_text[SPAN_TEXT_BYTES];
-	const struct span worst = slowest(sample);
-	const struct span shortest = shortest_lease(sample);
+	const struct span heartbeat = preset_span("heartbeat", preset);
+	const struct span lease = preset_span("lease", preset);
+	const bool is_known = !is_too_coarse(sample, lease);
+	const uint64_t late = is_known ? losses(sample, heartbeat, lease) : 0;
+	const uint64_t paused = losses(&pauses->sample, heartbeat, lease);
+	const uint64_t lost = late > paused ? late : paused;
+	char text[SPAN_TEXT_BYTES];
+
+	span_text(lease, text);
+	(void)printf("  %-7s  %-7s  ", preset_word(preset), text);
+	if (!is_known && lost == 0)
+		(void)printf("unknown: measure it with a shorter heartbeat\n");
+	else
+		(void)printf("%" PRIu64 " time%s%s\n", lost, lost == 1 ? "" : "s",
+		             is_known ? "" : " or more");
+}
+
+static void print_pauses(const struct pauses *pauses)
+{
+	if (pauses->sample.count == 0)
+		return;
+	(void)printf("The longest pauses of this host:");
+	for (unsigned i = 0; i < PAUSES_SHOWN; i++)
+		(void)printf("%s %.1f ms", i == 0 ? "" : ",", (double)pauses->longest[i].ns / 1e6);
+	(void)printf("%s\n", pauses->is_ordinary ? " (without real-time priority)" : "");
+}
+
+static void print(const struct sample *sample, const struct pauses *pauses, struct span time)
+{
+	char text[SPAN_TEXT_BYTES];
+	const struct span shortest =
+	    longer(shortest_lease(sample), shortest_lease(&pauses->sample));
 
 	span_text(time, text);
-	(void)printf("%" PRIu64 " renewals of a lease %s %s, the slowest within %.0f ms\n\n"
-	             "  timing   lease    would have been lost\n",
+	(void)printf("%" PRIu64 " renewals of a lease %s %s, the slowest within %.0f ms\n",
 	             sample->count, time.ns > 0 ? "in" : "since",
-	             time.ns > 0 ? text : "the daemon started", (double)worst.ns / 1e6);
-	for (unsigned i = 0; i < PRESETS; i++) {
-		const struct span lease = preset_span("lease", i);
-		const uint64_t lost = losses(sample, preset_span("heartbeat", i), lease);
-
-		span_text(lease, lease_text);
-		(void)printf("  %-7s  %-7s  ", preset_word(i), lease_text);
-		if (is_too_coarse(sample, lease))
-			(void)printf("unknown: measure it with a shorter heartbeat\n");
-		else
-			(void)printf("%" PRIu64 " time%s\n", lost, lost == 1 ? "" : "s");
-	}
+	             time.ns > 0 ? text : "the daemon started", (double)slowest(sample).ns / 1e6);
+	print_pauses(pauses);
+	(void)printf("\n  timing   lease    would have been lost\n");
+	for (unsigned i = 0; i < PRESETS; i++)
+		print_preset(sample, pauses, i);
 	(void)printf("\nThe shortest to recommend here: lease = %.0fms, heartbeat = %.0fms\n",
 	             (double)shortest.ns / 1e6, (double)heartbeat_for(shortest).ns / 1e6);
 }
@@ -250,16 +320,21 @@ void check_short_lease(struct check *check)
 enum exit_code check_timing(const struct options *options)
 {
 	struct sample before = {0}, now;
-	enum exit_code result = EXIT_DONE;
+	struct pauses pauses = {0};
+	const bool waits = options->timing.ns > 0;
+	enum exit_code result = waits ? take(options, &before) : EXIT_DONE;
 
-	if (options->timing.ns > 0) {
-		result = take(options, &before);
-		uv_sleep((unsigned)(options->timing.ns / 1000000));
-	}
+	if (result == EXIT_DONE && waits)
+		watch(&pauses, options->timing);
 	if (result == EXIT_DONE)
 		result = take(options, &now);
 	if (result != EXIT_DONE)
 		return result;
+	if (waits && now.incarnation != before.incarnation) {
+		(void)fputs("failoverd: check: the daemon was restarted meanwhile; measure again\n",
+		            stderr);
+		return EXIT_REFUSED;
+	}
 	if (now.count <= before.count) {
 		(void)fputs("failoverd: check: no lease could have been renewed: this member hears "
 		            "no majority, or its daemon has just started\n",
@@ -267,7 +342,7 @@ enum exit_code check_timing(const struct options *options)
 		return EXIT_REFUSED;
 	}
 	subtract(&now, &before);
-	print(&now, options->timing);
+	print(&now, &pauses, options->timing);
 	print_disks(options);
 	return EXIT_DONE;
 }

@@ -140,7 +140,7 @@ static const struct option table[OPTIONS] = {
                                "only roles start the services that they have",
                                offsetof(struct options, fix_start_type)},
     [OPTION_TIMING] = {"--timing", "TIME", set_timing,
-                       "how short a lease can be, measured so long; 0: so far", 0},
+                       "how short a lease can be, measured so long (60s); 0: so far", 0},
     [OPTION_SINCE] = {"--since", "TIME", NULL, "only what happened since then: 10m, 03:12",
                       offsetof(struct options, moment)},
     [OPTION_AT] = {"--at", "TIME", NULL, "the last one before that: 10m, 03:12",
@@ -223,6 +223,12 @@ static enum code take(const struct option *option, struct options *options, cons
 	return CODE_OK;
 }
 
+/* What the option means where no value follows it; NULL: it needs one, or takes none. */
+static const char *implied_value(unsigned option)
+{
+	return option == OPTION_TIMING ? "60s" : NULL;
+}
+
 /* Applies the option at argv[*at]; *at moves on to a value that stands in the next word. */
 static enum code apply(int argc, char **argv, int *at, uint64_t accepts, struct options *options,
                        struct error *error)
@@ -240,6 +246,8 @@ static enum code apply(int argc, char **argv, int *at, uint64_t accepts, struct 
 		value++;
 	if (table[found].value == NULL && value != NULL)
 		return error_set(error, CODE_INVALID, "%s takes no value", table[found].name);
+	if (value == NULL && (*at + 1 == argc || argv[*at + 1][0] == '-'))
+		value = implied_value(found);
 	if (table[found].value != NULL && value == NULL) {
 		if (*at + 1 == argc)
 			return error_set(error, CODE_INVALID, "%s needs a %s", table[found].name,

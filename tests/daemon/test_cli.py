@@ -85,6 +85,7 @@ def test_version_names_version_and_protocol(words):
     (["move", "a", "--timeout", "0s"], "out of range"),
     (["run", "--log-level", "loud"], "\"loud\" is not a log level"),
     (["keygen", "--out", ""], "--out needs a FILE"),
+    (["check", "--timing", "--jsno"], "unknown option --jsno"),
     (["check", "--json"], "--json needs --all"),
     (["config", "show", "a"], "expected diff MEMBER, push -- COMMAND WORD..., or rollback"),
     (["config", "push"], "expected diff MEMBER, push -- COMMAND WORD..."),

@@ -2,10 +2,13 @@
 """Members whose timing differs: while a new one is rolled out, and for good."""
 
 import pathlib
+import re
+import signal
+import subprocess
 
 import pytest
 
-from lab import Role, boottime
+from lab import Role, boottime, paths
 
 VIP = "10.77.0.100/24"
 #: Said by each start and each stop in order, in the file that is its first argument.
@@ -94,6 +97,23 @@ def test_a_lease_that_is_too_short_for_this_host_shows_before_it_is_chosen(make)
     lost = {words[0]: int(words[2]) for words in map(str.split, text.splitlines())
             if words[3:] in (["time"], ["times"])}
     assert lost["fast"] > 0 and lost["lan"] == lost["wan"] == 0, text
+
+
+def test_pauses_of_the_host_count_although_no_heartbeat_was_late(make):
+    """Only the command stands still here, as a host may between two heartbeats of `lan`."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    check = subprocess.Popen([paths.FAILOVERD, "check", "--timing", "2s",
+                              *cluster.members["beta"].options("run-dir")],
+                             stdout=subprocess.PIPE, text=True)
+    while check.poll() is None:
+        for number in signal.SIGSTOP, signal.SIGCONT:
+            check.send_signal(number)
+            cluster.pass_time(0.3)
+    text = check.communicate()[0]
+    assert float(re.search(r"pauses of this host: ([\d.]+) ms", text)[1]) > 250, text
+    assert re.search(r"fast +200ms +[1-9]\d* times?$", text, re.M), text
+    assert re.search(r"ultra +36ms +[1-9]\d* times? or more$", text, re.M), text
+    assert float(re.search(r"lease = (\d+)ms", text)[1]) > 250, text
 
 
 def worst_renewal_ms(cluster, name):
