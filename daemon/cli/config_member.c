@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <uv.h>
 
 #include "daemon/cli/config_acts.h"
 #include "daemon/cli/config_here.h"
@@ -170,6 +171,27 @@ enum exit_code config_discard(const struct options *options)
 	return EXIT_DONE;
 }
 
+/* Past the C library, which changes the ends of lines on Windows, and so the digest. */
+static enum code write_output(struct version *version, struct error *error)
+{
+	enum { STANDARD_OUTPUT = 1 };
+
+	(void)fflush(stdout);
+	for (size_t done = 0; done < version->length;) {
+		uv_buf_t rest =
+		    uv_buf_init(version->text + done, (unsigned)(version->length - done));
+		uv_fs_t request;
+		const int written =
+		    uv_fs_write(NULL, &request, STANDARD_OUTPUT, &rest, 1, -1, NULL);
+
+		uv_fs_req_cleanup(&request);
+		if (written < 0)
+			return file_failure(error, "standard output", "write", written);
+		done += (size_t)written;
+	}
+	return CODE_OK;
+}
+
 enum exit_code config_send(const struct options *options)
 {
 	struct versions versions;
@@ -182,7 +204,7 @@ enum exit_code config_send(const struct options *options)
 		code = version_read(versions.file, version, &error);
 	if (code == CODE_OK) {
 		(void)printf(ANSWER_TEXT "%s\n", version->digest);
-		(void)fwrite(version->text, 1, version->length, stdout);
+		code = write_output(version, &error);
 	}
 	free(version);
 	return code == CODE_OK ? EXIT_DONE : fail(&error);

@@ -6,6 +6,8 @@ test('one_file', python, args: [files('one_file.py'), find_program('objdump').fu
 test('check', python, args: [files('check.py'), failoverd_exe], suite: 'unit')
 test('service', python, args: [files('service.py'), failoverd_exe, has_web ? web_exe : []],
   suite: 'unit', timeout: 120)
+test('operating', python, args: [files('operating.py'), failoverd_exe], suite: 'unit',
+  is_parallel: false, timeout: 240)
 test('same', python, args: [files('same.py'), meson.project_source_root(), sim, failoverd_exe],
   suite: 'unit', timeout: 120)
 
