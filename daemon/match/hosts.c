@@ -124,13 +124,15 @@ static void log_clocks(struct hosts *hosts)
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		struct host_heard *heard = &hosts->heard[i];
 		const bool is_off = hosts_clock_sentence(hosts, i, sentence);
+		/* Of a member that has gone, the last comparison stays. */
+		const bool is_right = !is_beyond(heard->off_ms, warn_from(hosts->settings.config));
 
 		if (is_off && !heard->is_told)
 			log_write(hosts->settings.log, LEVEL_WARNING, "%s", sentence);
-		else if (!is_off && heard->is_told)
+		else if (is_right && heard->is_told)
 			log_write(hosts->settings.log, LEVEL_INFO, "the clock of %s is right again",
 			          setup->members[i].name);
-		heard->is_told = is_off;
+		heard->is_told = is_off || (heard->is_told && !is_right);
 	}
 }
 

@@ -157,6 +157,24 @@ START_TEST(a_clock_that_is_far_off_is_named_at_once_where_all_members_are_reacha
 }
 END_TEST
 
+START_TEST(a_wrong_clock_does_not_become_right_by_the_loss_of_its_member)
+{
+	struct scene *scene = scene_new();
+	const struct host_heard *beta = &scene->hosts.heard[1];
+	hear(scene, 1, "1", -90);
+	hear(scene, 2, "1", 0);
+	while (!beta->is_told)
+		compare(scene);
+	scene->hosts.heard[1].at = INSTANT_PAST;
+	compare(scene);
+	ck_assert(beta->is_told);
+	hear(scene, 1, "1", 0);
+	compare(scene);
+	ck_assert(!beta->is_told);
+	scene_free(scene);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -164,6 +182,7 @@ int main(void)
 	    a_member_that_is_too_old_or_too_new_is_named_once_it_was_seen_several_times,
 	    a_clock_that_is_off_is_named_once_it_was_seen_several_times,
 	    a_clock_that_is_far_off_is_named_at_once_where_all_members_are_reachable,
+	    a_wrong_clock_does_not_become_right_by_the_loss_of_its_member,
 	};
 	return suite_run(&(struct suite){.name = "hosts"}, tests);
 }
