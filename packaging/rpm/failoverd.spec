@@ -73,8 +73,10 @@ install -D -m 755 -t %{buildroot}%{_sysconfdir}/needrestart/restart.d \
 %post web
 %systemd_post failoverd-web.service
 
+# Anything that an earlier daemon left running needs this program to be stopped.
 %preun
 %systemd_preun failoverd.service
+[ "$1" -gt 0 ] || %{_sbindir}/failoverd cleanup >/dev/null 2>&1 || :
 
 %preun witness
 %systemd_preun failoverd.service

@@ -31,6 +31,10 @@ def test_they_have_the_files_of_the_packages_for_debian(rpms, unpacked):
         assert plain(files_in(package)) == plain(files_of(unpacked[name])), name
 
 
+def test_a_removal_stops_what_a_dead_daemon_has_left(rpms):
+    assert "failoverd cleanup" in run("rpm", "-qp", "--queryformat", "%{PREUN}", rpms["failoverd"])
+
+
 def test_no_upgrade_restarts_the_daemon(rpms):
     for name in ("failoverd", "failoverd-witness"):
         scripts = run("rpm", "-qp", "--scripts", rpms[name])
