@@ -28,7 +28,7 @@ extern const char PLATFORM_SEPARATORS[];
  * administrator and the user of this process, and others can read what has another mode. Returns
  * the number of the open file, or an error of libuv. */
 int platform_file_make(const char *path, int mode);
-/* The same for a directory, and for what is made in it. Returns 0 or an error of libuv. */
+/* The same for a directory. Returns 0 or an error of libuv. */
 int platform_directory_make(const char *path, int mode);
 
 /* Opens an existing file, or with UV_FS_O_DIRECTORY a directory, and never waits. Returns

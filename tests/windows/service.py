@@ -14,12 +14,14 @@ import os
 import re
 import shutil
 import socket
+import stat
 import subprocess
 import sys
 import time
 from pathlib import Path
 
 REFUSED, NOT_RUNNING = 1, 4
+OTHER_USER = 1
 PATIENCE_S = 60
 CONFIG = """[cluster]
 name = ledger
@@ -95,9 +97,24 @@ def look_at_pages(*programs):
     wait_for(lambda: get(port, "/") is None, "it has ended")
 
 
+def what_others_could_change_is_not_installed(program):
+    """Every user may make the directory before the installer does. Only root can be another."""
+    place = Path(os.environ["WINEPREFIX"]) / "drive_c" / "ProgramData" / "failoverd"
+    (place / "run").mkdir(parents=True, exist_ok=True)
+    for taken in (place, place / "run") if os.geteuid() == 0 else ():
+        os.chown(taken, OTHER_USER, -1)
+        try:
+            assert "belongs to" in run(program, "install", expected=REFUSED)
+        finally:
+            os.chown(taken, 0, -1)
+    place.chmod(0o777)
+    run(program, "install")
+    assert not place.stat().st_mode & stat.S_IWOTH
+
+
 def main(program, web=None):
     assert "failoverd install" in run(program, "start", expected=REFUSED)
-    run(program, "install")
+    what_others_could_change_is_not_installed(program)
     place = prepare(program)
     try:
         run(program, "start")

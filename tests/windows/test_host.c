@@ -16,7 +16,11 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/secret.h"
 #include "daemon/platform/self.h"
+#include "daemon/platform/windows/accounts.h"
+#include "daemon/platform/windows/rights.h"
 #include "tests/suite.h"
+
+#include <sddl.h>
 
 enum { PATH_BYTES = 512, SECRET_BYTES = 64, LINE_BYTES = 16 };
 
@@ -110,6 +114,45 @@ START_TEST(a_secret_that_others_can_read_is_refused_with_advice)
 	ck_assert_int_eq(platform_check_secret(path, &error), CODE_DENIED);
 	ck_assert_ptr_nonnull(strstr(error.text, "icacls"));
 	ck_assert_int_eq(platform_check_secret(path_of("none"), &error), CODE_NOT_FOUND);
+}
+END_TEST
+
+/* Wine keeps no such list with a file. */
+static void expect_rights(const wchar_t *path, int mode, bool is_directory, const char *expected)
+{
+	PSECURITY_DESCRIPTOR rights = NULL;
+	char *text = NULL;
+	ck_assert(rights_for(path, mode, is_directory, &rights));
+	ck_assert(ConvertSecurityDescriptorToStringSecurityDescriptorA(
+	    rights, SDDL_REVISION_1, OWNER_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION, &text,
+	    NULL));
+	ck_assert_str_eq(text, expected);
+	LocalFree(text);
+	LocalFree(rights);
+}
+
+#define SERVICE "S-1-5-80-758118525-4063947972-906590411-3616279749-1373630723"
+
+/* Under wine all are one user. On Windows the service refuses a key that names another. */
+START_TEST(what_an_administrator_makes_names_no_person)
+{
+	PSID service = NULL;
+	expect_rights(L"C:\\key", 0600, false,
+	              "O:BAD:P(A;;FA;;;SY)(A;;FA;;;BA)(A;;FA;;;" SERVICE ")");
+	expect_rights(L"C:\\run", 0755, true,
+	              "O:BAD:P(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;FA;;;" SERVICE
+	              ")(A;;0x1200a9;;;WD)");
+	ck_assert(ConvertStringSidToSidA(SERVICE, &service) && account_is_trusted(service));
+	LocalFree(service);
+}
+END_TEST
+
+START_TEST(a_witness_on_a_share_has_the_rights_of_its_directory)
+{
+	PSECURITY_DESCRIPTOR rights = NULL;
+	ck_assert(rights_for(L"//server/share/vote", 0644, false, &rights) && rights == NULL);
+	ck_assert(rights_for(L"//server/share/key", 0600, false, &rights) && rights != NULL);
+	LocalFree(rights);
 }
 END_TEST
 
@@ -274,6 +317,8 @@ int main(void)
 	    a_boot_has_one_identity,
 	    a_secret_that_was_made_private_can_be_read,
 	    a_secret_that_others_can_read_is_refused_with_advice,
+	    what_an_administrator_makes_names_no_person,
+	    a_witness_on_a_share_has_the_rights_of_its_directory,
 	    a_file_is_replaced_as_a_whole,
 	    this_user_may_give_commands,
 	    without_a_daemon_nobody_answers,

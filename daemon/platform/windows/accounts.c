@@ -22,6 +22,8 @@
 enum { ACCOUNT_CHARACTERS = 256 };
 static_assert(SECURITY_MAX_SID_SIZE <= USER_IDENTITY_WORDS * sizeof(uint64_t), "it has room");
 
+const char ACCOUNT_DAEMON[] = "S-1-5-80-758118525-4063947972-906590411-3616279749-1373630723";
+
 void *account_sid(const struct user *user)
 {
 	return (void *)(uintptr_t)user->identity; /* functions of Windows take no const */
@@ -91,11 +93,30 @@ static bool is_well_known(PSID sid, WELL_KNOWN_SID_TYPE type)
 	return IsWellKnownSid(sid, type) != 0;
 }
 
+bool account_is_in(const char *group)
+{
+	PSID sid = NULL;
+	BOOL is_member = FALSE;
+	if (ConvertStringSidToSidA(group, &sid))
+		(void)CheckTokenMembership(NULL, sid, &is_member);
+	LocalFree(sid);
+	return is_member != FALSE;
+}
+
+static bool is_daemon(PSID sid)
+{
+	PSID daemon = NULL;
+	const bool is_same =
+	    ConvertStringSidToSidA(ACCOUNT_DAEMON, &daemon) && EqualSid(sid, daemon);
+	LocalFree(daemon);
+	return is_same;
+}
+
 bool account_is_trusted(void *sid)
 {
 	return is_well_known(sid, WinLocalSystemSid) ||
-	       is_well_known(sid, WinBuiltinAdministratorsSid) || is_own(sid, TokenUser) ||
-	       is_own(sid, TokenOwner);
+	       is_well_known(sid, WinBuiltinAdministratorsSid) || is_daemon(sid) ||
+	       is_own(sid, TokenUser) || is_own(sid, TokenOwner);
 }
 
 /* Entries of other kinds than this deny, or only log. */
@@ -176,28 +197,48 @@ enum code platform_user(const char *name, struct user *user, struct error *error
 	return system_failure(error, GetLastError(), "cannot look up user %s", name);
 }
 
-/* Administrators can do here whatever the owner of a directory can, so only another owner counts.
- */
-enum code platform_lesser_writer(const char *directory, struct user *user, struct error *error)
+static enum code find_owner(const char *path, struct user *user, struct error *error)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
 	PSECURITY_DESCRIPTOR facts = NULL;
 	PSID owner = NULL;
 	memset(user, 0, sizeof *user);
-	if (!text_to_wide(directory, wide, TEXT_PATH_UNITS))
-		return error_set(error, CODE_INVALID, "%s: no path", directory);
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return error_set(error, CODE_INVALID, "%s: no path", path);
 	const DWORD failed = GetNamedSecurityInfoW(wide, SE_FILE_OBJECT, OWNER_SECURITY_INFORMATION,
 	                                           &owner, NULL, NULL, NULL, &facts);
 	if (failed != ERROR_SUCCESS)
-		return system_failure(error, failed, "%s", directory);
-	const bool is_trusted = account_is_trusted(owner);
-	if (!is_trusted) {
-		const struct account_name name = account_name_of(owner);
-		(void)keep_sid(owner, user);
-		if (strlen(name.text) < sizeof user->name)
-			(void)snprintf(user->name, sizeof user->name, "%.*s",
-			               (int)sizeof user->name - 1, name.text);
-	}
+		return system_failure(error, failed, "%s", path);
+	(void)keep_sid(owner, user);
 	LocalFree(facts);
-	return is_trusted ? CODE_NOT_FOUND : CODE_OK;
+	return CODE_OK;
+}
+
+enum code account_check_owner(const char *path, struct error *error)
+{
+	struct user owner;
+	const enum code code = find_owner(path, &owner, error);
+	if (code != CODE_OK || account_is_trusted(account_sid(&owner)) ||
+	    account_is_of_service(account_sid(&owner)))
+		return code;
+	return error_set(error, CODE_DENIED,
+	                 "%s belongs to %s, who could run programs as the service: remove it", path,
+	                 account_name_of(account_sid(&owner)).text);
+}
+
+/* Administrators can do here whatever the owner of a directory can, so only another owner counts.
+ * The service is the owner only where it is no administrator. */
+enum code platform_lesser_writer(const char *directory, struct user *user, struct error *error)
+{
+	const enum code code = find_owner(directory, user, error);
+	PSID owner = account_sid(user);
+	if (code != CODE_OK)
+		return code;
+	if (is_daemon(owner) ? account_is_in(ACCOUNT_DAEMON) : account_is_trusted(owner))
+		return CODE_NOT_FOUND;
+	const struct account_name name = account_name_of(owner);
+	if (strlen(name.text) < sizeof user->name)
+		(void)snprintf(user->name, sizeof user->name, "%.*s", (int)sizeof user->name - 1,
+		               name.text);
+	return CODE_OK;
 }

@@ -13,9 +13,20 @@
 /* The SID of the user; borrowed from `user`. */
 void *account_sid(const struct user *user);
 
-/* Whether it is SYSTEM, the group Administrators, or the user of this process: all of them can read
- * and change what they want anyway. */
+/* The SID of "NT SERVICE\failoverd" in text. Windows derives it from the name, so it is the same on
+ * every host; the service has it whatever user it runs as. */
+extern const char ACCOUNT_DAEMON[];
+
+/* Whether this process has the rights of a group, named as in SDDL. */
+bool account_is_in(const char *group);
+
+/* Whether it is SYSTEM, the group Administrators, the service, or the user of this process: all of
+ * them can read and change the files of the daemon anyway. */
 bool account_is_trusted(void *sid);
+
+/* CODE_DENIED: the file or directory belongs to somebody else, who can give themselves any right
+ * to it. CODE_NOT_FOUND. */
+enum code account_check_owner(const char *path, struct error *error);
 
 /* Whether the service failoverd runs as this user. Asks the service control manager. */
 bool account_is_of_service(void *sid);

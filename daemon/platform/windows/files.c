@@ -13,16 +13,14 @@
 #include <aclapi.h>
 #include <fcntl.h>
 #include <io.h>
-#include <sddl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <uv.h>
 
 #include "daemon/file.h"
+#include "daemon/platform/windows/rights.h"
 #include "daemon/platform/windows/text.h"
-
-enum { LIST_BYTES = 320 };
 
 const char PLATFORM_SEPARATORS[] = "\\/";
 
@@ -77,41 +75,18 @@ const struct platform_places *platform_places(void)
 
 /* --- what is made */
 
-/* `inherit` is "OICI" for a directory, whose files get the same. */
-static PSECURITY_DESCRIPTOR rights_of(int mode, const char *inherit)
-{
-	char list[LIST_BYTES], *self = NULL;
-	struct user user;
-	PSECURITY_DESCRIPTOR rights = NULL;
-	if (platform_self(&user, NULL) != CODE_OK ||
-	    !ConvertSidToStringSidA(account_sid(&user), &self))
-		return NULL;
-	(void)snprintf(list, sizeof list, "D:P(A;%s;FA;;;SY)(A;%s;FA;;;BA)(A;%s;FA;;;%s)", inherit,
-	               inherit, inherit, self);
-	if ((mode & 0004) != 0)
-		(void)snprintf(list + strlen(list), sizeof list - strlen(list), "(A;%s;FRFX;;;WD)",
-		               inherit);
-	LocalFree(self);
-	(void)ConvertStringSecurityDescriptorToSecurityDescriptorA(list, SDDL_REVISION_1, &rights,
-	                                                           NULL);
-	return rights;
-}
-
 int platform_file_make(const char *path, int mode)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
-	SECURITY_ATTRIBUTES attributes = {.nLength = sizeof attributes,
-	                                  .lpSecurityDescriptor = rights_of(mode, "")};
-	if (attributes.lpSecurityDescriptor == NULL)
+	SECURITY_ATTRIBUTES attributes = {.nLength = sizeof attributes};
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return UV_ENOENT;
+	if (!rights_for(wide, mode, false, &attributes.lpSecurityDescriptor))
 		return UV_EPERM;
-	HANDLE made = INVALID_HANDLE_VALUE;
-	DWORD reason = ERROR_INVALID_NAME;
-	if (text_to_wide(path, wide, TEXT_PATH_UNITS)) {
-		made = CreateFileW(wide, GENERIC_WRITE | READ_CONTROL | FILE_READ_ATTRIBUTES,
-		                   FILE_SHARE_READ | FILE_SHARE_DELETE, &attributes, CREATE_NEW,
-		                   FILE_ATTRIBUTE_NORMAL, NULL);
-		reason = GetLastError();
-	}
+	HANDLE made = CreateFileW(wide, GENERIC_WRITE | READ_CONTROL | FILE_READ_ATTRIBUTES,
+	                          FILE_SHARE_READ | FILE_SHARE_DELETE, &attributes, CREATE_NEW,
+	                          FILE_ATTRIBUTE_NORMAL, NULL);
+	const DWORD reason = GetLastError();
 	LocalFree(attributes.lpSecurityDescriptor);
 	if (made == INVALID_HANDLE_VALUE)
 		return uv_translate_sys_error((int)reason);
@@ -124,13 +99,12 @@ int platform_file_make(const char *path, int mode)
 int platform_directory_make(const char *path, int mode)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
-	SECURITY_ATTRIBUTES attributes = {.nLength = sizeof attributes,
-	                                  .lpSecurityDescriptor = rights_of(mode, "OICI")};
-	if (attributes.lpSecurityDescriptor == NULL)
+	SECURITY_ATTRIBUTES attributes = {.nLength = sizeof attributes};
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return UV_ENOENT;
+	if (!rights_for(wide, mode, true, &attributes.lpSecurityDescriptor))
 		return UV_EPERM;
-	DWORD reason = ERROR_INVALID_NAME;
-	if (text_to_wide(path, wide, TEXT_PATH_UNITS))
-		reason = CreateDirectoryW(wide, &attributes) ? ERROR_SUCCESS : GetLastError();
+	const DWORD reason = CreateDirectoryW(wide, &attributes) ? ERROR_SUCCESS : GetLastError();
 	LocalFree(attributes.lpSecurityDescriptor);
 	return reason == ERROR_SUCCESS ? 0 : uv_translate_sys_error((int)reason);
 }

@@ -4,19 +4,22 @@
  * beyond starting and stopping it is wished for, not needed: some systems refuse parts of it.
  */
 #include "daemon/platform/installation.h"
+#include "daemon/platform/windows/accounts.h"
 
 #include <winsock2.h>
 #include <windows.h>
 
+#include <accctrl.h>
+#include <aclapi.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "daemon/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/windows/accounts.h"
 #include "daemon/platform/windows/arguments.h"
 #include "daemon/platform/windows/event_log.h"
+#include "daemon/platform/windows/rights.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
 
@@ -24,6 +27,7 @@ const char PLATFORM_START[] = "failoverd install && failoverd start";
 
 enum {
 	WORDS_MAX = 24,
+	PLACE_MODE = 0755,
 	ACCOUNT_UNITS = 256,
 	CONFIG_BYTES = 8192,
 	PAUSE_MS = 50,
@@ -181,13 +185,51 @@ static void wish(struct installation *installation, SC_HANDLE service)
 		lack(installation, "texts in the Event Log");
 }
 
-/* The directory of configuration and key: all others are made in it. */
+/* What inherits its rights from the directory follows. */
+static enum code tighten(const char *directory, struct error *error)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	PSECURITY_DESCRIPTOR rights = NULL;
+	BOOL has_list = FALSE, is_default = FALSE;
+	PACL list = NULL;
+	DWORD reason = ERROR_INVALID_SECURITY_DESCR;
+	if (text_to_wide(directory, wide, TEXT_PATH_UNITS) &&
+	    rights_for(wide, PLACE_MODE, true, &rights) && rights != NULL &&
+	    GetSecurityDescriptorDacl(rights, &has_list, &list, &is_default))
+		reason = SetNamedSecurityInfoW(wide, SE_FILE_OBJECT,
+		                               DACL_SECURITY_INFORMATION |
+		                                   PROTECTED_DACL_SECURITY_INFORMATION,
+		                               NULL, NULL, list, NULL);
+	LocalFree(rights);
+	return reason == ERROR_SUCCESS
+	           ? CODE_OK
+	           : system_failure(error, reason, "%s: set its access rights", directory);
+}
+
+/*
+ * The directory of configuration and key: all others are made in it. Every user may make one in
+ * ProgramData, and add files to one that an administrator has made by hand. So it is closed first,
+ * and then what is in it is looked at.
+ */
 static enum code make_place(struct error *error)
 {
+	const struct platform_places *places = platform_places();
+	const char *const inside[] = {places->config, places->state_dir, places->run_dir};
 	char directory[TEXT_PATH_UNITS];
-	(void)snprintf(directory, sizeof directory, "%s", platform_places()->config);
+	const char *advice;
+	(void)snprintf(directory, sizeof directory, "%s", places->config);
 	*strrchr(directory, PLATFORM_SEPARATORS[0]) = '\0';
-	return file_make_directory(directory, 0755, error);
+	enum code code = file_make_directory(directory, PLACE_MODE, error);
+	if (code == CODE_OK)
+		code = account_check_owner(directory, error);
+	if (code == CODE_OK && platform_writers(directory, &advice) == WRITERS_ALL)
+		code = tighten(directory, error);
+	for (size_t i = 0; code == CODE_OK && i < sizeof inside / sizeof *inside; i++) {
+		code = account_check_owner(inside[i], error);
+		if (code == CODE_NOT_FOUND)
+			code = CODE_OK;
+	}
+	return code;
 }
 
 /* Words with spaces get quotes: without them, who can write C:\Program.exe could run it as SYSTEM.

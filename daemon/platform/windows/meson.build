@@ -42,6 +42,7 @@ platform_sources = files(
   'readiness.c',
   'reboot.c',
   'registry.c',
+  'rights.c',
   'route.c',
   'sandbox.c',
   'secret.c',

@@ -113,7 +113,7 @@ enum code platform_secret_bytes(const char *path, char *secret, size_t size, siz
 	return code;
 }
 
-/* The directory hands its rights on: the service can read what is made in it. */
+/* The service can read all that this program makes: rights.c. */
 enum code platform_secret_share(const char *path, struct error *error)
 {
 	(void)path;
