@@ -203,36 +203,48 @@ static BOOL WINAPI stay(DWORD event)
 	return event == CTRL_C_EVENT;
 }
 
-static BOOL CALLBACK ignore_interrupts(INIT_ONCE *once, void *parameter, void **context)
+/* Joining or leaving a console drops the handlers of a process, but not this setting. */
+static void ignore_interrupts(BOOL is_ignored)
 {
-	(void)once;
-	(void)parameter;
-	(void)context;
-	return SetConsoleCtrlHandler(stay, TRUE);
+	(void)SetConsoleCtrlHandler(NULL, is_ignored);
+}
+
+/* Children inherit that setting, also from whoever started the daemon. */
+void child_allow_interrupts(void)
+{
+	ignore_interrupts(FALSE);
+}
+
+static void interrupt(const int64_t *pids, unsigned count)
+{
+	(void)FreeConsole(); /* the place of one, which some systems count */
+	for (unsigned i = 0; i < count; i++) {
+		if (!AttachConsole((DWORD)pids[i]))
+			continue;
+		ignore_interrupts(TRUE);
+		(void)GenerateConsoleCtrlEvent(CTRL_C_EVENT, 0);
+		(void)FreeConsole();
+		return;
+	}
 }
 
 /*
  * Every child has a console of its own, without a window; what it starts shares it, unless it wants
  * otherwise. Who is in a console can interrupt all that are, as Ctrl+C does, so this process joins
- * it for a moment; it has none itself when a guard started it. The event may reach this process
- * after that moment: it is ignored from the first time on.
+ * it for a moment; it has none itself when a guard started it. The event reaches this process, too,
+ * perhaps after the next child was started: by then only the handler keeps it alive.
  */
 void platform_child_ask(struct child *child, const char *way)
 {
-	static INIT_ONCE once = INIT_ONCE_STATIC_INIT; /* of this process, as the handler is */
 	int64_t pids[JOB_PROCESSES_MAX];
 	const unsigned count = child->job == NULL ? 0 : job_list(child->job, pids);
 	(void)way;
-	if (GetConsoleCP() != 0 || !InitOnceExecuteOnce(&once, ignore_interrupts, NULL, NULL))
+	if (GetConsoleCP() != 0)
 		return;
-	(void)FreeConsole(); /* the place of one, which some systems count */
-	for (unsigned i = 0; i < count; i++) {
-		if (!AttachConsole((DWORD)pids[i]))
-			continue;
-		(void)GenerateConsoleCtrlEvent(CTRL_C_EVENT, 0);
-		(void)FreeConsole();
-		return;
-	}
+	ignore_interrupts(TRUE);
+	(void)SetConsoleCtrlHandler(stay, FALSE);
+	interrupt(pids, count);
+	(void)SetConsoleCtrlHandler(stay, TRUE);
 }
 
 bool platform_child_signal(struct child *child, const char *signal)

@@ -34,6 +34,9 @@ struct child *child_new(const struct child_events *events);
 enum code child_watch(struct child *child, uv_loop_t *loop, struct error *error);
 /* Where its output goes. */
 struct output_events child_output_events(struct child *child);
+/* To be called before a child is made, or it might ignore platform_child_ask. */
+void child_allow_interrupts(void);
+
 /* When a process began, as child_id has it. 0: it cannot be told. */
 uint64_t child_time_of(HANDLE process);
 /* How the process ended, which has. */

@@ -121,6 +121,7 @@ static enum code create(struct start *start, struct child *child,
 	PROCESS_INFORMATION made;
 	for (int i = 0; i < KEEPERS && start->keepers.processes[i] != NULL; i++)
 		launch.more[launch.more_count++] = start->keepers.processes[i];
+	child_allow_interrupts();
 	if (!launch_process(&launch, &made))
 		return fail(options, error);
 	child->process = made.hProcess;

@@ -51,6 +51,9 @@ static HANDLE the_asked;
 /* When the console is closed, Windows ends the process as soon as this returns, or after 5 s. */
 static BOOL WINAPI on_console(DWORD event)
 {
+	/* Only services get this one, and it is about somebody else. */
+	if (event == CTRL_LOGOFF_EVENT)
+		return TRUE;
 	(void)SetEvent(the_asked);
 	if (event != CTRL_C_EVENT && event != CTRL_BREAK_EVENT)
 		Sleep(INFINITE);
