@@ -79,6 +79,9 @@ static struct command actor(const char *what)
 	return command;
 }
 
+/* As `input` of start: the child keeps reading. */
+static const char LISTENS[] = "";
+
 static struct act *start(const struct command *command, const char *input, const char *output_path)
 {
 	struct error error;
@@ -89,7 +92,8 @@ static struct act *start(const struct command *command, const char *input, const
 	                                      .directory = "",
 	                                      .name = "test",
 	                                      .output_path = output_path,
-	                                      .input = input,
+	                                      .input = input == LISTENS ? NULL : input,
+	                                      .listens = input == LISTENS,
 	                                      .input_length = input == NULL ? 0 : strlen(input)};
 	const struct child_events events = events_of(act);
 	const enum code code =
@@ -188,6 +192,20 @@ START_TEST(a_child_is_held_until_it_may_go)
 	ck_assert(act->has_begun && act->end.known && act->end.exited);
 	ck_assert_int_eq(act->end.status, 7);
 	ck_assert_str_eq(act->output, "one two");
+	finish(act);
+}
+END_TEST
+
+START_TEST(a_child_that_does_not_read_holds_nobody_up)
+{
+	static const char bytes[CHILD_SAY_BYTES];
+	const struct command command = actor("sleep");
+	struct act *act = start(&command, LISTENS, NULL);
+	platform_child_go(act->child);
+	ck_assert(platform_child_say(act->child, bytes, sizeof bytes));
+	while (platform_child_say(act->child, bytes, sizeof bytes))
+		;
+	ck_assert(!platform_child_is_gone(act->child));
 	finish(act);
 }
 END_TEST
@@ -311,13 +329,10 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    a_program_gets_its_words_as_they_are,
-	    a_child_is_held_until_it_may_go,
-	    a_program_that_is_not_there_is_named,
-	    what_is_killed_is_reported_as_killed,
-	    a_child_is_asked_as_by_a_console,
-	    what_a_child_leaves_behind_is_found,
-	    a_child_goes_on_and_is_adopted,
+	    a_program_gets_its_words_as_they_are,       a_child_is_held_until_it_may_go,
+	    a_child_that_does_not_read_holds_nobody_up, a_program_that_is_not_there_is_named,
+	    what_is_killed_is_reported_as_killed,       a_child_is_asked_as_by_a_console,
+	    what_a_child_leaves_behind_is_found,        a_child_goes_on_and_is_adopted,
 	    what_a_dead_child_left_is_adopted,
 	};
 	return suite_run(&(struct suite){.name = "children of Windows"}, tests);

@@ -179,7 +179,7 @@ void platform_child_go(struct child *child)
 	watch_again(child->end);
 }
 
-/* The pipe has room for what may be said at once, so writing does not wait. */
+/* The pipe takes what it has room for, and does not wait. */
 bool platform_child_say(struct child *child, const void *bytes, size_t length)
 {
 	DWORD written;

@@ -40,10 +40,14 @@ static enum code fail(const struct child_options *options, struct error *error)
 static HANDLE open_listener(struct child *child, SECURITY_ATTRIBUTES *inherited)
 {
 	HANDLE input;
+	DWORD mode = PIPE_NOWAIT;
 	if (!CreatePipe(&input, &child->input, inherited, 2 * CHILD_SAY_BYTES))
 		return INVALID_HANDLE_VALUE;
 	(void)SetHandleInformation(child->input, HANDLE_FLAG_INHERIT, 0);
-	return input;
+	if (SetNamedPipeHandleState(child->input, &mode, NULL, NULL))
+		return input;
+	CloseHandle(input);
+	return INVALID_HANDLE_VALUE;
 }
 
 /* All of it fits into the pipe before anybody reads: writing cannot block. */

@@ -188,6 +188,8 @@ void output_close(struct output *output)
 	if (output == NULL)
 		return;
 	output->is_closing = true;
+	/* First, or the thread that waits could take the signal that is waited for below. */
+	watch_stop(output->watch);
 	/* Until the second has returned, the system may write to this memory. */
 	if (output->is_pending) {
 		(void)CancelIoEx(output->pipe, &output->reading);
@@ -196,8 +198,7 @@ void output_close(struct output *output)
 	if (output->holders != NULL)
 		(void)fclose(output->holders);
 	CloseHandle(output->pipe);
-	HANDLE arrived = output->reading.hEvent;
+	if (output->reading.hEvent != NULL)
+		CloseHandle(output->reading.hEvent);
 	watch_close(output->watch, output);
-	if (arrived != NULL)
-		CloseHandle(arrived);
 }

@@ -65,6 +65,15 @@ void watch_again(struct watch *watch)
 	(void)uv_async_send(&watch->wakeup);
 }
 
+void watch_stop(struct watch *watch)
+{
+	if (watch == NULL || watch->wait == NULL)
+		return;
+	/* Waits for a call under way, which blocks nowhere. */
+	(void)UnregisterWaitEx(watch->wait, INVALID_HANDLE_VALUE);
+	watch->wait = NULL;
+}
+
 void watch_close(struct watch *watch, void *owned)
 {
 	if (watch == NULL) {
@@ -72,8 +81,6 @@ void watch_close(struct watch *watch, void *owned)
 		return;
 	}
 	watch->owned = owned;
-	/* Waits for a call under way, which blocks nowhere. */
-	if (watch->wait != NULL)
-		(void)UnregisterWaitEx(watch->wait, INVALID_HANDLE_VALUE);
+	watch_stop(watch);
 	uv_close((uv_handle_t *)&watch->wakeup, on_closed);
 }

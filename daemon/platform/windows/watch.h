@@ -21,6 +21,9 @@ int watch_open(struct watch **watch, uv_loop_t *loop, HANDLE object, enum watch_
                void (*signalled)(void *context), void *context);
 /* Has `signalled` called once more. */
 void watch_again(struct watch *watch);
+/* Nobody waits for the object any more: it is the caller's again. Accepts NULL. */
+void watch_stop(struct watch *watch);
+
 /* No more calls; the watch is freed in the loop, and `owned` with it: so a call under way can close
  * what it was called for. Accepts NULL for both. */
 void watch_close(struct watch *watch, void *owned);
