@@ -10,7 +10,9 @@
 #include <wchar.h>
 #include <windows.h>
 
-enum { PATIENCE_MS = 60000, BEAT_MS = 2, BEAT_BYTES = 64 };
+#include <sddl.h>
+
+enum { PATIENCE_MS = 60000, SLOW_MS = 300, BEAT_MS = 2, BEAT_BYTES = 64 };
 static const uint64_t TICKS_A_SECOND = 10000000; /* of 100 ns, since 1601 */
 
 /* Prints each of the others as numbers, for a console would change them. */
@@ -68,6 +70,7 @@ struct service {
 	HANDLE stop;
 	SERVICE_STATUS_HANDLE handle;
 	bool is_stuck;       /* it never gets ready */
+	bool is_slow;        /* it says nothing of a stop until that is done */
 	HANDLE beats;        /* the file of a beacon; NULL: it is none */
 	uint64_t ahead;      /* of a beacon: the ticks by which the wall clock is ahead */
 	const wchar_t *hang; /* a beacon takes this file away and hangs; NULL: never */
@@ -123,7 +126,18 @@ static void WINAPI serve(DWORD count, LPWSTR *words)
 	       WaitForSingleObject(service.stop, BEAT_MS) == WAIT_TIMEOUT)
 		;
 	(void)WaitForSingleObject(service.stop, INFINITE);
+	if (service.is_slow)
+		Sleep(SLOW_MS);
 	report(SERVICE_STOPPED);
+}
+
+/* Others may wait for this process, and nothing else. */
+static bool protect(void)
+{
+	PSECURITY_DESCRIPTOR rights = NULL;
+	return ConvertStringSecurityDescriptorToSecurityDescriptorW(
+		   L"D:(A;;0x100000;;;WD)", SDDL_REVISION_1, &rights, NULL) &&
+	       SetKernelObjectSecurity(GetCurrentProcess(), DACL_SECURITY_INFORMATION, rights);
 }
 
 static int run_service(int count, wchar_t **words)
@@ -131,6 +145,9 @@ static int run_service(int count, wchar_t **words)
 	wchar_t name[] = L"";
 	const SERVICE_TABLE_ENTRYW table[] = {{name, serve}, {NULL, NULL}};
 	service.is_stuck = count > 2 && wcscmp(words[2], L"stuck") == 0;
+	service.is_slow = count > 2 && wcscmp(words[2], L"slow") == 0;
+	if (count > 2 && wcscmp(words[2], L"protected") == 0 && !protect())
+		return 1;
 	return StartServiceCtrlDispatcherW(table) ? 0 : 1;
 }
 

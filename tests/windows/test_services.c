@@ -12,6 +12,7 @@
 
 #include "daemon/platform/platform.h"
 #include "daemon/platform/services.h"
+#include "daemon/platform/windows/service_group.h"
 #include "tests/suite.h"
 
 enum { PATIENCE_MS = 20000, DEATH_MS = 100 };
@@ -149,6 +150,43 @@ START_TEST(what_needs_a_service_is_stopped_before_it)
 }
 END_TEST
 
+/* One more word for the actor of the first service. */
+static void behave(const char *manner)
+{
+	const DWORD same = SERVICE_NO_CHANGE;
+	char line[MAX_PATH + 32];
+	SC_HANDLE service = OpenServiceW(scm, titles[0], SERVICE_ALL_ACCESS);
+	line_of_actor(line);
+	ck_assert_int_eq(strcat_s(line, sizeof line, manner), 0);
+	ck_assert(ChangeServiceConfigA(service, same, same, same, line, NULL, NULL, NULL, NULL,
+	                               NULL, NULL));
+	CloseServiceHandle(service);
+}
+
+START_TEST(a_stop_is_waited_for_although_the_service_says_that_it_runs)
+{
+	behave(" slow");
+	struct service_manager *manager = open_manager(UNIT);
+	order(manager, ORDER_START);
+	order(manager, ORDER_STOP);
+	ck_assert_int_eq(look(manager).state, SERVICE_DOWN);
+	service_manager_close(manager);
+}
+END_TEST
+
+START_TEST(a_service_that_cannot_be_killed_is_not_taken_for_gone)
+{
+	behave(" protected");
+	struct service_manager *manager = open_manager(UNIT);
+	order(manager, ORDER_START);
+	ck_assert_int_eq(look(manager).state, SERVICE_UP);
+	ck_assert(!service_is_empty(UNIT));
+	order(manager, ORDER_STOP);
+	until_empty(UNIT);
+	service_manager_close(manager);
+}
+END_TEST
+
 /* By this process, as the guard does it, while another one waits. */
 static DWORD WINAPI strike_soon(void *context)
 {
@@ -192,6 +230,10 @@ START_TEST(a_service_that_stays_pending_is_killed)
 {
 	struct service_manager *starts = open_manager(STUCK), *manager = open_manager(STUCK);
 	HANDLE thread = CreateThread(NULL, 0, start_stuck, starts, 0, NULL);
+	/* Nobody else has looked yet: who starts it puts it into its job. */
+	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+	for (; service_group_is_empty(STUCK); Sleep(1))
+		ck_assert(instant_before(platform_now(), end));
 	until(manager, SERVICE_STARTING);
 	ck_assert_uint_eq(WaitForSingleObject(thread, DEATH_MS), WAIT_TIMEOUT);
 	while (!service_strike(STUCK))
@@ -270,6 +312,8 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_service_is_started_and_stopped,
 	    what_needs_a_service_is_stopped_before_it,
+	    a_stop_is_waited_for_although_the_service_says_that_it_runs,
+	    a_service_that_cannot_be_killed_is_not_taken_for_gone,
 	    a_service_that_is_not_there_is_absent,
 	    what_windows_starts_by_itself_is_found,
 	    a_service_can_be_left_to_its_role,

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/unit.h"
+#include "daemon/platform/windows/privilege.h"
 #include "daemon/platform/windows/text.h"
 
 static const char ENDING[] = ".service";
@@ -55,11 +56,21 @@ bool scm_query(SC_HANDLE service, SERVICE_STATUS_PROCESS *status)
 	                            &size);
 }
 
+/* That of another account takes a privilege, which only SYSTEM has switched on from the start. */
+static HANDLE open_process(DWORD pid, DWORD access)
+{
+	HANDLE process = OpenProcess(access, FALSE, pid);
+	if (process != NULL || GetLastError() != ERROR_ACCESS_DENIED)
+		return process;
+	(void)privilege_take(SE_DEBUG_NAME);
+	return OpenProcess(access, FALSE, pid);
+}
+
 bool scm_has_died(const SERVICE_STATUS_PROCESS *status)
 {
 	if (status->dwProcessId == 0)
 		return false;
-	HANDLE process = OpenProcess(SYNCHRONIZE, FALSE, status->dwProcessId);
+	HANDLE process = open_process(status->dwProcessId, SYNCHRONIZE);
 	if (process == NULL)
 		return GetLastError() == ERROR_INVALID_PARAMETER;
 	const bool has_died = WaitForSingleObject(process, 0) == WAIT_OBJECT_0;
@@ -75,7 +86,7 @@ HANDLE scm_process(SC_HANDLE service, const SERVICE_STATUS_PROCESS *status, DWOR
 	if (status->dwProcessId == 0 ||
 	    (status->dwServiceType & SERVICE_WIN32_SHARE_PROCESS) == SERVICE_WIN32_SHARE_PROCESS)
 		return NULL;
-	HANDLE process = OpenProcess(access, FALSE, status->dwProcessId);
+	HANDLE process = open_process(status->dwProcessId, access);
 	if (process == NULL ||
 	    (scm_query(service, &again) && again.dwProcessId == status->dwProcessId))
 		return process;

@@ -110,9 +110,11 @@ static enum heard answer_of(const struct question *question)
 	SC_HANDLE service = OpenServiceW(manager, question->name, SERVICE_QUERY_STATUS);
 	const bool is_known = service != NULL ? scm_query(service, &status)
 	                                      : GetLastError() == ERROR_SERVICE_DOES_NOT_EXIST;
-	HANDLE process = service == NULL ? NULL : scm_process(service, &status, ACCESS);
-	const bool runs = process != NULL && WaitForSingleObject(process, 0) == WAIT_TIMEOUT;
-	if (runs && question->is_order)
+	/* Also where the process cannot be killed, because it is protected or shared. */
+	const bool runs = status.dwProcessId != 0 && !scm_has_died(&status);
+	HANDLE process =
+	    runs && question->is_order ? scm_process(service, &status, PROCESS_TERMINATE) : NULL;
+	if (process != NULL)
 		(void)TerminateProcess(process, JOB_KILLED);
 	if (process != NULL)
 		CloseHandle(process);

@@ -18,6 +18,7 @@
 
 /* What the manager does not tell is seen this soon. */
 static const struct span LOOK_AGAIN = {500 * 1000000LL};
+static const struct span LOOK_AT_START = {5 * 1000000LL};
 
 struct service_manager {
 	SC_HANDLE manager;
@@ -214,12 +215,24 @@ void service_wait(struct service_manager *manager, struct span limit)
 
 /* --- ordering */
 
+/* A start can take minutes. The first look puts the process into the job, so that it ends with
+ * guard and worker during that time, too. */
+static enum code start(struct service_manager *manager, struct error *error)
+{
+	struct service_view view;
+	const enum code code = service_order_start(manager->manager, manager->name, error);
+	while (code == CODE_OK && service_look(manager, &view, NULL) == CODE_OK &&
+	       view.state == SERVICE_STARTING)
+		service_wait(manager, LOOK_AT_START);
+	return code;
+}
+
 enum code service_order(struct service_manager *manager, enum service_order order,
                         struct error *error)
 {
 	if (manager->service == NULL)
 		return error_set(error, CODE_SYSTEM, "%s: there is no such service", manager->unit);
-	return order == ORDER_START ? service_order_start(manager->manager, manager->name, error)
+	return order == ORDER_START ? start(manager, error)
 	                            : service_order_stop(manager->manager, manager->name, error);
 }
 

@@ -72,12 +72,12 @@ enum code service_order_start(SC_HANDLE manager, const wchar_t *name, struct err
 	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_START | SERVICE_QUERY_STATUS);
 	if (service == NULL)
 		return refuse(name, "start", error);
+	/* One that is still stopping counts as running already. */
+	wait_while(service, SERVICE_STOP_PENDING);
 	enum code code = check_process(service, name, error);
 	if (code == CODE_OK && !StartServiceW(service, 0, NULL) &&
 	    GetLastError() != ERROR_SERVICE_ALREADY_RUNNING)
 		code = refuse(name, "start", error);
-	if (code == CODE_OK)
-		wait_while(service, SERVICE_START_PENDING);
 	CloseServiceHandle(service);
 	return code;
 }
@@ -91,15 +91,27 @@ static bool is_down(SC_HANDLE service)
 	        status.dwCurrentState == SERVICE_STOP_PENDING || scm_has_died(&status));
 }
 
+/* A service may take the order and still say that it runs, for as long as it likes. Another process
+ * means that somebody has started it again. */
+static void wait_for_end(SC_HANDLE service, DWORD pid)
+{
+	SERVICE_STATUS_PROCESS status;
+	while (scm_query(service, &status) && status.dwCurrentState != SERVICE_STOPPED &&
+	       status.dwProcessId == pid && !scm_has_died(&status))
+		Sleep(LOOK_MS);
+}
+
 static enum code stop_one(SC_HANDLE manager, const wchar_t *name, struct error *error)
 {
 	SERVICE_STATUS status;
+	SERVICE_STATUS_PROCESS before;
 	enum code code = CODE_OK;
 	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_STOP | SERVICE_QUERY_STATUS);
 	if (service == NULL)
 		return refuse(name, "stop", error);
 	/* What is starting takes no orders until it runs. */
 	wait_while(service, SERVICE_START_PENDING);
+	(void)scm_query(service, &before);
 	if (!is_down(service) && !ControlService(service, SERVICE_CONTROL_STOP, &status)) {
 		const DWORD reason = GetLastError();
 		const bool is_late = is_down(service);
@@ -107,7 +119,7 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, struct error *
 		code = is_late ? CODE_OK : refuse(name, "stop", error);
 	}
 	if (code == CODE_OK)
-		wait_while(service, SERVICE_STOP_PENDING);
+		wait_for_end(service, before.dwProcessId);
 	CloseServiceHandle(service);
 	return code;
 }

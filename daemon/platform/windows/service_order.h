@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Start and stop of a service with all that this takes. Each waits until the service control
- * manager has carried it out.
+ * Start and stop of a service with all that this takes.
  */
 #pragma once
 
@@ -9,9 +8,9 @@
 
 #include "proto/error.h"
 
-/* The manager starts what it needs. */
+/* The manager starts what it needs. Returns when it has a process, which may still be starting. */
 enum code service_order_start(SC_HANDLE manager, const wchar_t *name, struct error *error);
-/* What needs it is stopped before, those first that nobody needs. */
+/* What needs it is stopped before, those first that nobody needs. Waits for all. */
 enum code service_order_stop(SC_HANDLE manager, const wchar_t *name, struct error *error);
 /* CODE_DENIED, with what would help. */
 enum code service_order_denied(const wchar_t *name, struct error *error);
