@@ -22,6 +22,7 @@ from pathlib import Path
 
 REFUSED, NOT_RUNNING = 1, 4
 OTHER_USER = 1
+SERVICE_SPECIFIC_ERROR = 1066
 PATIENCE_S = 60
 CONFIG = """[cluster]
 name = ledger
@@ -59,6 +60,10 @@ def prepare(program, more="", timing="lan"):
     config = CONFIG.format(key=key, port=free_port(), timing=timing)
     (place / "failoverd.ini").write_text(config + more)
     return place
+
+
+def exit_code():
+    return int(re.search(r"WIN32_EXIT_CODE\s*: (\d+)", run("sc", "query", "failoverd"))[1])
 
 
 def get(port, path):
@@ -112,17 +117,29 @@ def what_others_could_change_is_not_installed(program):
     assert not place.stat().st_mode & stat.S_IWOTH
 
 
+def an_end_that_nobody_asked_for_is_a_failure(program, place):
+    """Only after that does Windows start it again."""
+    port = int(re.search(r"port = (\d+)", (place / "failoverd.ini").read_text())[1])
+    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as taken:
+        taken.bind(("127.0.0.1", port))
+        run(program, "start", expected=REFUSED)
+    assert exit_code() == SERVICE_SPECIFIC_ERROR
+
+
 def main(program, web=None):
     assert "failoverd install" in run(program, "start", expected=REFUSED)
     what_others_could_change_is_not_installed(program)
     place = prepare(program)
     try:
+        an_end_that_nobody_asked_for_is_a_failure(program, place)
         run(program, "start")
         assert "healthy" in run(program, "status")
         assert "alpha of cluster ledger" in (place / "failoverd.log").read_text()
         assert "it runs" in run(program, "uninstall", expected=REFUSED)
         if web is not None:
             look_at_pages(program, web)
+        run(program, "stop")
+        assert exit_code() == 0
     finally:
         run(program, "stop")
         run(program, "uninstall")

@@ -145,7 +145,8 @@ void manager_tell(struct manager *manager, enum manager_word word)
 {
 	if (manager == NULL)
 		return;
-	if (word == MANAGER_READY)
+	/* A new worker can get ready while the service is stopping. */
+	if (word == MANAGER_READY && manager->status.dwCurrentState != SERVICE_STOP_PENDING)
 		report(manager, SERVICE_RUNNING);
 	else if (word == MANAGER_STOPPING)
 		report(manager, SERVICE_STOP_PENDING);
@@ -162,6 +163,11 @@ void manager_close(struct manager *manager)
 {
 	if (manager == NULL)
 		return;
+	/* Nobody asked for this end. Without an error the manager would not start it again. */
+	if (manager->status.dwCurrentState != SERVICE_STOP_PENDING) {
+		manager->status.dwWin32ExitCode = ERROR_SERVICE_SPECIFIC_ERROR;
+		manager->status.dwServiceSpecificExitCode = EXIT_FAILURE;
+	}
 	report(manager, SERVICE_STOPPED);
 	if (WaitForSingleObject(manager->thread, CLOSE_MS) == WAIT_OBJECT_0)
 		free_manager(manager); /* else its thread still has it */
