@@ -176,6 +176,27 @@ START_TEST(a_file_is_replaced_as_a_whole)
 }
 END_TEST
 
+static void CALLBACK let_go(ULONG_PTR file)
+{
+	CloseHandle((HANDLE)file);
+}
+
+/* As a virus scanner does. It lets go during the first pause. */
+START_TEST(a_file_that_somebody_has_open_for_a_moment_is_replaced)
+{
+	const char *path = path_of("scanned");
+	struct error error = {.text = ""};
+	ck_assert_int_eq(file_replace(path, (const uint8_t *)"1", 1, &error), CODE_OK);
+	HANDLE held =
+	    CreateFileA(path, GENERIC_READ, FILE_SHARE_READ, NULL, OPEN_EXISTING, 0, NULL);
+	ck_assert_ptr_ne(held, INVALID_HANDLE_VALUE);
+	ck_assert_int_eq(file_replace(path, (const uint8_t *)"2", 1, &error), CODE_DENIED);
+	ck_assert(QueueUserAPC(let_go, GetCurrentThread(), (ULONG_PTR)held));
+	ck_assert_msg(file_replace(path, (const uint8_t *)"3", 1, &error) == CODE_OK, "%s",
+	              error.text);
+}
+END_TEST
+
 START_TEST(a_lock_is_seen_by_others_and_names_its_holder)
 {
 	const char *path = path_of("lock");
@@ -320,6 +341,7 @@ int main(void)
 	    what_an_administrator_makes_names_no_person,
 	    a_witness_on_a_share_has_the_rights_of_its_directory,
 	    a_file_is_replaced_as_a_whole,
+	    a_file_that_somebody_has_open_for_a_moment_is_replaced,
 	    this_user_may_give_commands,
 	    without_a_daemon_nobody_answers,
 	    users_and_groups_are_found_by_name,

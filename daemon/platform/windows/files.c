@@ -22,6 +22,10 @@
 #include "daemon/platform/windows/rights.h"
 #include "daemon/platform/windows/text.h"
 
+/* A virus scanner, an indexer or a backup opens each new file for a moment. Meanwhile it can be
+ * neither renamed nor replaced, and perhaps not written. */
+enum { BUSY_TRIES = 20, BUSY_PAUSE_MS = 5 };
+
 const char PLATFORM_SEPARATORS[] = "\\/";
 
 /* --- places */
@@ -117,12 +121,33 @@ int platform_file_open(const char *path, int flags)
 	return result;
 }
 
+/* After a failure: true if the call is worth repeating now. Leaves the last error as it is. */
+static bool wait_for_others(int *tries)
+{
+	const DWORD reason = GetLastError();
+	if ((reason != ERROR_SHARING_VIOLATION && reason != ERROR_ACCESS_DENIED) ||
+	    ++*tries > BUSY_TRIES)
+		return false;
+	(void)SleepEx(BUSY_PAUSE_MS, TRUE);
+	return true;
+}
+
+static int move(const char *from, const char *to, DWORD how)
+{
+	wchar_t source[TEXT_PATH_UNITS], target[TEXT_PATH_UNITS];
+	int tries = 0;
+	if (!text_to_wide(from, source, TEXT_PATH_UNITS) ||
+	    !text_to_wide(to, target, TEXT_PATH_UNITS))
+		return UV_EINVAL;
+	while (!MoveFileExW(source, target, how))
+		if (!wait_for_others(&tries))
+			return uv_translate_sys_error((int)GetLastError());
+	return 0;
+}
+
 int platform_file_rename(const char *from, const char *to)
 {
-	uv_fs_t request;
-	const int result = uv_fs_rename(NULL, &request, from, to, NULL);
-	uv_fs_req_cleanup(&request);
-	return result;
+	return move(from, to, MOVEFILE_REPLACE_EXISTING);
 }
 
 int platform_file_link(const char *from, const char *to)
@@ -145,12 +170,16 @@ int platform_file_remove(const char *path)
 int platform_sync_name(const char *path, const char *directory)
 {
 	wchar_t wide[TEXT_PATH_UNITS];
+	HANDLE file;
+	int tries = 0;
 	(void)directory;
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return UV_EINVAL;
-	HANDLE file =
-	    CreateFileW(wide, GENERIC_WRITE, FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE,
-	                NULL, OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, NULL);
+	do
+		file = CreateFileW(wide, GENERIC_WRITE,
+		                   FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
+		                   OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, NULL);
+	while (file == INVALID_HANDLE_VALUE && wait_for_others(&tries));
 	if (file == INVALID_HANDLE_VALUE)
 		return uv_translate_sys_error((int)GetLastError());
 	const DWORD reason = FlushFileBuffers(file) ? ERROR_SUCCESS : GetLastError();
@@ -160,13 +189,7 @@ int platform_sync_name(const char *path, const char *directory)
 
 int platform_file_claim(const char *from, const char *to)
 {
-	wchar_t source[TEXT_PATH_UNITS], target[TEXT_PATH_UNITS];
-	if (!text_to_wide(from, source, TEXT_PATH_UNITS) ||
-	    !text_to_wide(to, target, TEXT_PATH_UNITS))
-		return UV_EINVAL;
-	if (MoveFileExW(source, target, MOVEFILE_WRITE_THROUGH))
-		return 0;
-	return uv_translate_sys_error((int)GetLastError());
+	return move(from, to, MOVEFILE_WRITE_THROUGH);
 }
 
 /* --- who may change what is there */
