@@ -17,5 +17,6 @@ int main(int argc, char **argv)
 		(void)fprintf(stderr, "failoverd: %s\n", error.text);
 		return EXIT_REFUSED;
 	}
+	argv = platform_words(&argc, argv);
 	return commands_main(argc, argv);
 }

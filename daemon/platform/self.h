@@ -17,6 +17,10 @@
  * nothing. */
 enum code platform_open_standard(struct error *error);
 
+/* The words of the command line in UTF-8, from those that main was given. They last as long as this
+ * process. */
+char **platform_words(int *count, char **given);
+
 /* Keeps the memory of this process, which holds the secret key, out of core dumps and away from
  * debuggers of other users. Fails silently: it is a second line of defence. */
 void platform_no_core_dumps(void);

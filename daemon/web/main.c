@@ -57,6 +57,7 @@ int main(int argc, char **argv)
 	struct web web = {.heard = INSTANT_PAST};
 	struct error error;
 
+	argv = platform_words(&argc, argv);
 	if (platform_open_standard(&error) != CODE_OK ||
 	    options_parse(argc - 1, argv + 1, accepts, &options, &error) != CODE_OK)
 		return complain(&error);

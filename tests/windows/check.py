@@ -4,11 +4,14 @@
 
 usage: check.py FAILOVERD.EXE
 """
+import os
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
+#: No code page of Windows has all of these letters.
+KEY = "schl\u00fcssel-\u043a\u043b\u044e\u0447.key"
 INI = """[cluster]
 name = ledger
 [node alpha]
@@ -40,12 +43,13 @@ def main(binary):
 
     def run(*arguments):
         return subprocess.run(["wine", binary, *arguments], cwd=place, capture_output=True,
-                              stdin=subprocess.DEVNULL, text=True)
+                              stdin=subprocess.DEVNULL, text=True, errors="replace",
+                              env=os.environ | {"LC_ALL": "C.UTF-8"})
 
     with tempfile.TemporaryDirectory() as place:
-        made = run("keygen", "--out", "node.key")
+        made = run("keygen", "--out", KEY)
         (Path(place) / "ok.ini").write_text(INI.format(key=made.stdout.strip()))
-        checked = run("check", "--config", "ok.ini", "--key", "node.key", "--state-dir", ".",
+        checked = run("check", "--config", "ok.ini", "--key", KEY, "--state-dir", ".",
                       "--run-dir", ".")
     missing = [line for line in WANTED if line not in checked.stdout]
     # The address is of no interface here, and one program is not there.

@@ -12,6 +12,7 @@
 #include <windows.h>
 
 #include "daemon/platform/platform.h"
+#include "daemon/platform/windows/arguments.h"
 #include "tests/daemon/loop_fixture.h"
 #include "tests/suite.h"
 
@@ -179,6 +180,35 @@ START_TEST(a_program_gets_its_words_as_they_are)
 }
 END_TEST
 
+START_TEST(a_program_finds_no_slash_in_its_own_path)
+{
+	static struct arguments arguments;
+	struct command command = {0};
+	add_word(&command, "C:/Windows/System32/cmd.exe");
+	add_word(&command, "/c");
+	ck_assert_int_eq(arguments_of(&command, &arguments, NULL), CODE_OK);
+	ck_assert_int_eq(wcscmp(arguments.line, L"C:\\Windows\\System32\\cmd.exe /c"), 0);
+}
+END_TEST
+
+START_TEST(a_batch_file_gets_words_and_no_commands)
+{
+	static struct arguments arguments;
+	struct command command = {0};
+	add_word(&command, "C:/a b/start.CMD");
+	add_word(&command, "x&y");
+	ck_assert_int_eq(arguments_of(&command, &arguments, NULL), CODE_OK);
+	ck_assert_int_eq(wcscmp(arguments.line,
+	                        L"cmd.exe /d /e:on /v:off /c \"\"C:\\a b\\start.CMD\" \"x&y\"\""),
+	                 0);
+	for (const char *bad = "\"%\n"; *bad != '\0'; bad++) {
+		struct command refused = command;
+		add_word(&refused, (const char[]){'a', *bad, '\0'});
+		ck_assert_int_eq(arguments_of(&refused, &arguments, NULL), CODE_INVALID);
+	}
+}
+END_TEST
+
 /* --- life and death */
 
 START_TEST(a_child_is_held_until_it_may_go)
@@ -329,7 +359,8 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    a_program_gets_its_words_as_they_are,       a_child_is_held_until_it_may_go,
+	    a_program_gets_its_words_as_they_are,       a_program_finds_no_slash_in_its_own_path,
+	    a_batch_file_gets_words_and_no_commands,    a_child_is_held_until_it_may_go,
 	    a_child_that_does_not_read_holds_nobody_up, a_program_that_is_not_there_is_named,
 	    what_is_killed_is_reported_as_killed,       a_child_is_asked_as_by_a_console,
 	    what_a_child_leaves_behind_is_found,        a_child_goes_on_and_is_adopted,

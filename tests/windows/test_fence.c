@@ -91,7 +91,7 @@ START_TEST(a_script_is_given_to_powershell_as_a_file)
 	ck_assert_ptr_nonnull(wcsstr(arguments.program, L"\\powershell.exe"));
 	ck_assert(GetFileAttributesW(arguments.program) != INVALID_FILE_ATTRIBUTES);
 	ck_assert(wcscmp(arguments.line, L"powershell.exe -NoProfile -NonInteractive -File "
-	                                 L"\"C:/a b/off.PS1\" \"x; y\"") == 0);
+	                                 L"\"C:\\a b\\off.PS1\" \"x; y\"") == 0);
 }
 END_TEST
 

@@ -31,6 +31,12 @@ enum code platform_open_standard(struct error *error)
 	return CODE_OK;
 }
 
+char **platform_words(int *count, char **given)
+{
+	(void)count;
+	return given;
+}
+
 void platform_no_core_dumps(void)
 {
 	/* Not the resource limit, which the services would inherit. */

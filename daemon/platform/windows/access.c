@@ -94,7 +94,8 @@ void platform_access_close(struct access *access)
 }
 
 /* Pipes are in a place of their own, without directories. */
-static bool pipe_name(const char *path, char name[PIPE_NAME_CHARACTERS])
+static bool pipe_name(const char *path, char name[PIPE_NAME_CHARACTERS],
+                      wchar_t wide[PIPE_NAME_CHARACTERS])
 {
 	static const char place[] = "\\\\.\\pipe\\";
 	if (strlen(place) + strlen(path) >= PIPE_NAME_CHARACTERS)
@@ -103,7 +104,7 @@ static bool pipe_name(const char *path, char name[PIPE_NAME_CHARACTERS])
 	for (char *at = name + strlen(place); *at != '\0'; at++)
 		if (strchr("\\/:", *at) != NULL)
 			*at = '-';
-	return true;
+	return text_to_wide(name, wide, PIPE_NAME_CHARACTERS);
 }
 
 /* libuv makes a pipe to which everybody may connect to read. All its instances get the rights of
@@ -126,17 +127,17 @@ static DWORD set_rights(const struct access *access, const uv_pipe_t *pipe)
  * served: that could be all. So there is another one, to which nobody can connect, because its
  * client was sent away. For that somebody has to be connected: as many try as there are instances.
  */
-static DWORD set_anchor(struct access *access, const char *name)
+static DWORD set_anchor(struct access *access, const wchar_t *name)
 {
 	enum { INSTANCES = 2 };
 	HANDLE clients[INSTANCES];
-	HANDLE anchor = CreateNamedPipeA(name, PIPE_ACCESS_DUPLEX, PIPE_TYPE_BYTE,
+	HANDLE anchor = CreateNamedPipeW(name, PIPE_ACCESS_DUPLEX, PIPE_TYPE_BYTE,
 	                                 PIPE_UNLIMITED_INSTANCES, 0, 0, 0, NULL);
 	if (anchor == INVALID_HANDLE_VALUE)
 		return GetLastError();
 	access->anchor = anchor;
 	for (int i = 0; i < INSTANCES; i++)
-		clients[i] = CreateFileA(name, CLIENT_RIGHTS, 0, NULL, OPEN_EXISTING, 0, NULL);
+		clients[i] = CreateFileW(name, CLIENT_RIGHTS, 0, NULL, OPEN_EXISTING, 0, NULL);
 	const DWORD failed = DisconnectNamedPipe(anchor) ? ERROR_SUCCESS : GetLastError();
 	for (int i = 0; i < INSTANCES; i++)
 		if (clients[i] != INVALID_HANDLE_VALUE)
@@ -148,7 +149,8 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
                                  uv_connection_cb connected, struct error *error)
 {
 	char name[PIPE_NAME_CHARACTERS];
-	if (!pipe_name(path, name))
+	wchar_t wide[PIPE_NAME_CHARACTERS];
+	if (!pipe_name(path, name, wide))
 		return error_set(error, CODE_TOO_LARGE,
 		                 "%s: too long for a named pipe: choose a shorter --run-dir", path);
 	int failed = uv_pipe_bind(pipe, name);
@@ -157,7 +159,7 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 		                 name);
 	DWORD refused = failed == 0 ? set_rights(access, pipe) : ERROR_SUCCESS;
 	if (failed == 0 && refused == ERROR_SUCCESS)
-		refused = set_anchor(access, name);
+		refused = set_anchor(access, wide);
 	if (refused != ERROR_SUCCESS)
 		return system_failure(error, refused, "%s: set its access rights", name);
 	if (failed == 0)
@@ -213,15 +215,15 @@ static bool is_trusted(HANDLE pipe)
 }
 
 /* The maker of the pipe learns who connects, but may not act in that name. */
-static int open_pipe(const char *name, int *fd)
+static int open_pipe(const wchar_t *name, int *fd)
 {
 	HANDLE opened;
 	do
-		opened = CreateFileA(
+		opened = CreateFileW(
 		    name, CLIENT_RIGHTS, 0, NULL, OPEN_EXISTING,
 		    FILE_FLAG_OVERLAPPED | SECURITY_SQOS_PRESENT | SECURITY_IDENTIFICATION, NULL);
 	while (opened == INVALID_HANDLE_VALUE && GetLastError() == ERROR_PIPE_BUSY &&
-	       WaitNamedPipeA(name, BUSY_MS));
+	       WaitNamedPipeW(name, BUSY_MS));
 	if (opened == INVALID_HANDLE_VALUE)
 		return uv_translate_sys_error((int)GetLastError());
 	*fd = is_trusted(opened) ? _open_osfhandle((intptr_t)opened, 0) : -1;
@@ -254,6 +256,7 @@ void platform_access_connect(uv_connect_t *connect, uv_pipe_t *pipe, const char 
                              uv_connect_cb connected)
 {
 	char name[PIPE_NAME_CHARACTERS];
+	wchar_t wide[PIPE_NAME_CHARACTERS];
 	struct connecting *made = calloc(1, sizeof *made);
 	int fd = -1;
 	connect->handle = (uv_stream_t *)pipe;
@@ -263,7 +266,7 @@ void platform_access_connect(uv_connect_t *connect, uv_pipe_t *pipe, const char 
 	}
 	made->connect = connect;
 	made->connected = connected;
-	made->failed = pipe_name(path, name) ? open_pipe(name, &fd) : UV_ENAMETOOLONG;
+	made->failed = pipe_name(path, name, wide) ? open_pipe(wide, &fd) : UV_ENAMETOOLONG;
 	if (made->failed == 0)
 		made->failed = uv_pipe_open(pipe, fd);
 	(void)uv_timer_init(pipe->loop, &made->at_once); /* cannot fail */

@@ -150,17 +150,29 @@ static enum code join_for_batch(const char *const *words, struct arguments *argu
 	                     : error_set(error, CODE_TOO_LARGE, "%s: too many words", words[0]);
 }
 
+/* Programs such as cmd.exe take a slash for an option even in their own path. */
+static const char *with_backslashes(const char *path, char *room)
+{
+	memcpy(room, path, strlen(path) + 1);
+	for (char *at = strchr(room, '/'); at != NULL; at = strchr(at, '/'))
+		*at = '\\';
+	return room;
+}
+
 enum code arguments_of(const struct command *command, struct arguments *arguments,
                        struct error *error)
 {
 	const char *words[CONFIG_WORDS_MAX + 1];
 	const char *word = command->words;
+	char program[sizeof command->words];
 	for (unsigned i = 0; i < command->word_count; i++, word += strlen(word) + 1)
 		words[i] = word;
 	words[command->word_count] = NULL;
-	const bool is_found = strcmp(words[0], COMMAND_SELF) == 0
-	                          ? arguments_own_program(arguments->program)
-	                          : text_to_wide(words[0], arguments->program, TEXT_PATH_UNITS);
+	const bool is_self = strcmp(words[0], COMMAND_SELF) == 0;
+	if (!is_self)
+		words[0] = with_backslashes(words[0], program);
+	const bool is_found = is_self ? arguments_own_program(arguments->program)
+	                              : text_to_wide(words[0], arguments->program, TEXT_PATH_UNITS);
 	if (is_found && is_batch(words[0]))
 		return join_for_batch(words, arguments, error);
 	if (is_found && (has_ending(words[0], ".ps1") ? join_for_powershell(words, arguments)

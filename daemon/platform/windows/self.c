@@ -64,6 +64,35 @@ enum code platform_open_standard(struct error *error)
 	return CODE_OK;
 }
 
+/* Of the C library, which has no header for it: what a wmain would be given. */
+int __wgetmainargs(int *count, wchar_t ***words, wchar_t ***environment, int expands, int *startup);
+
+static char *copy_word(const wchar_t *word)
+{
+	const size_t size = 3 * wcslen(word) + 1;
+	char *copy = malloc(size);
+	if (copy != NULL)
+		(void)text_from_wide(word, copy, size);
+	return copy;
+}
+
+/* Those of main are in the code page of the host, which lacks most characters and puts similar ones
+ * in their place. They have to do if memory is short. */
+char **platform_words(int *count, char **given)
+{
+	wchar_t **wide = NULL, **environment = NULL;
+	int found = 0, startup = 0, copied = 0;
+	if (__wgetmainargs(&found, &wide, &environment, 0, &startup) != 0)
+		return given;
+	char **words = calloc((size_t)found + 1, sizeof *words);
+	while (words != NULL && copied < found && (words[copied] = copy_word(wide[copied])) != NULL)
+		copied++;
+	if (words == NULL || copied < found)
+		return given;
+	*count = found;
+	return words;
+}
+
 /* Windows writes what is left of a process that fails into a file (Windows Error Reporting), unless
  * the process handles that itself. */
 void platform_no_core_dumps(void)

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <uv.h>
 
+#include "daemon/file.h"
 #include "daemon/resource/account.h"
 #include "daemon/resource/check/subject.h"
 
@@ -32,14 +33,21 @@ static bool is_of_kind(const char *path, unsigned kind)
 /* The first line without its end; false: the file cannot be read, which a program need not be. */
 static bool read_header(const char *path, char header[HEADER_BYTES])
 {
-	FILE *file = fopen(path, "re");
-	const bool got = file != NULL && fgets(header, HEADER_BYTES, file) != NULL;
+	uv_fs_t request;
+	uv_buf_t buffer = uv_buf_init(header, HEADER_BYTES - 1);
+	const int fd = file_open_named(path);
 
-	if (file != NULL)
-		(void)fclose(file);
-	if (got)
-		header[strcspn(header, "\n")] = '\0';
-	return got;
+	if (fd < 0)
+		return false;
+	const int got = uv_fs_read(NULL, &request, fd, &buffer, 1, -1, NULL);
+	uv_fs_req_cleanup(&request);
+	(void)uv_fs_close(NULL, &request, fd, NULL);
+	uv_fs_req_cleanup(&request);
+	if (got <= 0)
+		return false;
+	header[got] = '\0';
+	header[strcspn(header, "\n")] = '\0';
+	return true;
 }
 
 /* The kernel takes everything behind #! up to a blank for a path, a carriage return, too. */
