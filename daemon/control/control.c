@@ -320,7 +320,8 @@ static void on_connection(uv_stream_t *listener, int status)
 	(void)uv_pipe_init(control->loop, &client->pipe, 0);
 	client->pipe.data = client;
 	control->handles++;
-	if (uv_accept(listener, (uv_stream_t *)&client->pipe) != 0) {
+	if (uv_accept(listener, (uv_stream_t *)&client->pipe) != 0 ||
+	    !platform_access_is_local(&client->pipe)) {
 		uv_close((uv_handle_t *)&client->pipe, client_closed);
 		return;
 	}

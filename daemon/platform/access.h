@@ -24,6 +24,9 @@ void platform_access_close(struct access *access); /* accepts NULL */
  * name. CODE_DENIED: this process may not let the group in. CODE_SYSTEM. */
 enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const char *path,
                                  uv_connection_cb connected, struct error *error);
+/* False: the connection comes from another host, and is to be closed unanswered. */
+bool platform_access_is_local(const uv_pipe_t *connection);
+
 /* Whether the one who connected may give commands, as the system vouches for it. Does not block. */
 bool platform_access_has(const struct access *access, const uv_pipe_t *connection);
 /* Who connected, as the system identifies a user; "": it does not tell. Where it keeps track of who

@@ -57,9 +57,9 @@ function Test-RemoteClient {
     if ($answer -notmatch 'needs a') { return 'WRONG', "an administrator here gets: $answer" }
     try { $remote = Connect-Pipe $env:COMPUTERNAME }
     catch { return 'OK', "not even connected: $($_.Exception.Message)" }
-    $answer = Send-Start $remote
+    try { $answer = Send-Start $remote } catch { $answer = $null }
     $remote.Dispose()
-    if ($answer -match 'permission denied') { return 'OK', 'may not give commands' }
+    if (-not $answer) { return 'OK', 'disconnected without an answer' }
     'WRONG', "gets: $answer"
 }
 

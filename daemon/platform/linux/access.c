@@ -111,6 +111,13 @@ static bool who_connected(const uv_pipe_t *connection, struct ucred *peer, uv_os
 	       getsockopt(*fd, SOL_SOCKET, SO_PEERCRED, peer, &length) == 0;
 }
 
+/* A socket in the file system cannot be reached from elsewhere. */
+bool platform_access_is_local(const uv_pipe_t *connection)
+{
+	(void)connection;
+	return true;
+}
+
 bool platform_access_has(const struct access *access, const uv_pipe_t *connection)
 {
 	struct ucred peer;

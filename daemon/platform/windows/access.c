@@ -170,19 +170,24 @@ enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const c
 }
 
 /* Windows lets administrators of other hosts connect, too. */
-bool platform_access_has(const struct access *access, const uv_pipe_t *connection)
+bool platform_access_is_local(const uv_pipe_t *connection)
 {
 	typedef BOOL(WINAPI * get_computer)(HANDLE pipe, wchar_t * name, ULONG size);
 	const get_computer get =
 	    (get_computer)system_function("kernel32.dll", "GetNamedPipeClientComputerNameW");
 	wchar_t name[MAX_PATH];
 	uv_os_fd_t handle;
-	(void)access;
 	if (uv_fileno((const uv_handle_t *)connection, &handle) != 0)
 		return false;
 	/* A system without the function has no pipes over the network. */
 	return get == NULL ||
 	       (!get(handle, name, sizeof name) && GetLastError() == ERROR_PIPE_LOCAL);
+}
+
+bool platform_access_has(const struct access *access, const uv_pipe_t *connection)
+{
+	(void)access;
+	return platform_access_is_local(connection);
 }
 
 void platform_access_user(const uv_pipe_t *connection, char *user, size_t size)
