@@ -72,7 +72,7 @@ function Test-ServiceSid {
 function Test-EventTexts {
     $last = Get-Told @{ LogName = 'Application'; ProviderName = $Service } | Select-Object -First 1
     if (-not $last) { return 'OPEN', 'no event yet: move a role' }
-    if ($last.Message -and $last.Message.Trim() -eq $last.Properties[0].Value) {
+    if ($last.Message -and $last.Message.StartsWith($last.Properties[0].Value)) {
         return 'OK', "event $($last.Id): $($last.Message.Trim())"
     }
     'WRONG', "event $($last.Id) shows: $($last.Message)"

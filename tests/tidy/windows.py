@@ -12,6 +12,7 @@ from pathlib import Path
 MANUAL = ("man/failoverd.8", r"^\.Sh WINDOWS\n(.*?)^\.Sh ")
 LISTS = [
     ("daemon/platform/host_log.h", r"EVENT_ID_(?!MAX)\w+ = (\d+)", r"^\.It (\d+) Ta "),
+    ("daemon/platform/windows/meson.build", r"'(\d+)': (\d+)", r"^\.It (\d+) Ta .* Ta (\d+)$"),
     ("scripts/windows/verify.ps1", r"^    '([^']+)' += 'Test-", r"^\.It\n(.*)$"),
 ]
 

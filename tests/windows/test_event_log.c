@@ -24,7 +24,10 @@ START_TEST(every_number_has_the_line_as_its_text)
 		                   module, id, 0, text, sizeof text, (va_list *)lines);
 		ck_assert_msg(length > 2, "event %lu has no text", id);
 		text[length - 2] = '\0'; /* the end of the line */
-		ck_assert_str_eq(text, line);
+		ck_assert_mem_eq(text, line, sizeof line - 1);
+		if (id == EVENT_ID_OTHER || id == EVENT_ID_RESOURCE_FAILED)
+			ck_assert_str_eq(text + sizeof line - 1,
+			                 id == EVENT_ID_OTHER ? "" : " (WSFC event 1069)");
 	}
 	ck_assert_uint_eq(FormatMessageA(FORMAT_MESSAGE_FROM_HMODULE, module, EVENT_ID_MAX + 1, 0,
 	                                 text, sizeof text, NULL),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The log is opened again for each event, because its service may have been restarted. Every event
- * id has the same text in the message table of the program: the log line.
+ * id has a text in the message table of the program, which begins with the log line.
  */
 #include "daemon/platform/windows/event_log.h"
 

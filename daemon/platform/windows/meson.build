@@ -72,9 +72,14 @@ foreach library : ['advapi32', 'iphlpapi', 'winmm', 'ws2_32']
 endforeach
 
 # A text for each number that host_log.h has, or will have.
+# It names the event of Windows Server Failover Clustering that means the same.
+wsfc_events = {'3': 1146, '10': 1201, '11': 1204, '12': 1205, '16': 1069, '20': 1135, '30': 1177,
+  '32': 1127}
 messages = ''
 foreach number : range(1, 100)
-  messages += 'MessageId=@0@\nLanguage=English\n%1\n.\n'.format(number)
+  wsfc = wsfc_events.get(number.to_string(), 0)
+  messages += 'MessageId=@0@\nLanguage=English\n%1@1@\n.\n'.format(number,
+    wsfc == 0 ? '' : ' (WSFC event @0@)'.format(wsfc))
 endforeach
 messages_mc = configure_file(input: 'messages.mc.in', output: 'messages.mc',
   configuration: {'MESSAGES': messages})
