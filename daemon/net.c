@@ -248,11 +248,21 @@ enum code net_open(struct net **net, uv_loop_t *loop, const struct config *confi
 	return CODE_OK;
 }
 
+/* On Windows libuv stops reading after an error, such as a network that is down. Reading begins
+ * again at the pace of heartbeats, not at once, for the error may last. */
+static void keep_receiving(struct net *net)
+{
+	for (uint8_t path = 0; path < net->path_count; path++)
+		if (!uv_is_active((uv_handle_t *)&net->sockets[path].udp))
+			(void)uv_udp_recv_start(&net->sockets[path].udp, lend_batch, on_datagram);
+}
+
 void net_send(struct net *net, uint8_t *datagram, size_t body_length,
               struct pairing pairs[MEMBERS_MAX])
 {
 	const struct instant now = platform_now();
 
+	keep_receiving(net);
 	for (uint8_t i = 0; i < net->config->setup.member_count; i++) {
 		struct net_peer *peer = &net->peers[i];
 		uv_buf_t buffer;

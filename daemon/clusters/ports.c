@@ -156,6 +156,9 @@ void port_send(struct port *port, const struct address *to, uint16_t number, con
 	const uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)bytes, (unsigned)length);
 	struct sockaddr_storage there;
 
+	/* On Windows libuv stops reading after an error. */
+	if (!uv_is_active((uv_handle_t *)&port->udp))
+		(void)uv_udp_recv_start(&port->udp, lend_batch, on_datagram);
 	endpoint_fill(&there, to, number);
 	(void)uv_udp_try_send(&port->udp, &buffer, 1, (const struct sockaddr *)&there);
 }

@@ -130,6 +130,29 @@ START_TEST(a_flood_from_one_address_pushes_out_no_datagram_of_others)
 }
 END_TEST
 
+static void stop_reading(uv_handle_t *handle, void *unused)
+{
+	(void)unused;
+	if (handle->type == UV_UDP)
+		ck_assert_int_eq(uv_udp_recv_stop((uv_udp_t *)handle), 0);
+}
+
+/* As libuv does on Windows after an error. */
+START_TEST(a_socket_that_stopped_reading_reads_again_with_the_next_heartbeat)
+{
+	static struct pairing pairs[MEMBERS_MAX];
+	uint8_t datagram[DATAGRAM_BYTES] = {0};
+	struct ear ear;
+	enter();
+	ck_assert_int_eq(ear_open(&ear, 0), CODE_OK);
+	uv_walk(&ear.loop.loop, stop_reading, NULL);
+	net_send(ear.net, datagram, DATAGRAM_BYTES / 2, pairs);
+	say(0, STRANGER, "FOVD!", 1);
+	ck_assert(loop_fixture_run(&ear.loop, &ear.has_last, PATIENCE_MS));
+	ear_close(&ear);
+}
+END_TEST
+
 START_TEST(everybody_is_heard)
 {
 	struct ear ear;
@@ -166,6 +189,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_second_daemon_of_the_same_user_does_not_share_the_port,
+	    a_socket_that_stopped_reading_reads_again_with_the_next_heartbeat,
 	};
 	const struct suite suite = {
 	    .name = "net",
