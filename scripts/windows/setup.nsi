@@ -26,7 +26,8 @@ UninstPage instfiles
 Var Place ; of the configuration
 Var Old   ; the file of the program that runs
 
-; $0: the exit code of failoverd. What it says is in setup.log beside it, for who asked for silence.
+; $0: the exit code of failoverd, or "error", which as a number would be 0. What it says is in
+; setup.log beside it, for who asked for silence.
 !macro failoverd WORDS
 	nsExec::ExecToStack '"$INSTDIR\failoverd.exe" ${WORDS}'
 	Pop $0
@@ -132,12 +133,12 @@ FunctionEnd
 
 Function Begin
 	!insertmacro failoverd "install"
-	${If} $0 <> 0
+	${If} $0 != 0
 		!insertmacro fail "The service could not be installed."
 	${EndIf}
 	${If} ${FileExists} "$Place\failoverd.ini"
 		!insertmacro failoverd "start"
-		${If} $0 <> 0
+		${If} $0 != 0
 			!insertmacro fail "The service is installed, but it does not start."
 		${EndIf}
 	${Else}
@@ -152,7 +153,7 @@ Function Upgrade
 		Return
 	${EndIf}
 	!insertmacro failoverd "reload --binary"
-	${If} $0 <> 0
+	${If} $0 != 0
 		Delete "$INSTDIR\failoverd.exe"
 		Rename $Old "$INSTDIR\failoverd.exe"
 		!insertmacro fail "The daemon continues with the old program."
@@ -180,10 +181,10 @@ Section
 		!insertmacro fail "The program could not be written."
 	${EndIf}
 	; Datagrams of others; a port of your own needs a rule of your own.
-	nsExec::Exec 'netsh advfirewall firewall show rule name=failoverd'
+	nsExec::Exec '"$SYSDIR\netsh.exe" advfirewall firewall show rule name=failoverd'
 	Pop $0
-	${If} $0 <> 0
-		nsExec::Exec 'netsh advfirewall firewall add rule name=failoverd dir=in action=allow protocol=UDP localport=7360'
+	${If} $0 != 0
+		nsExec::Exec '"$SYSDIR\netsh.exe" advfirewall firewall add rule name=failoverd dir=in action=allow protocol=UDP localport=7360'
 		Pop $0
 	${EndIf}
 	Call AddToPath
@@ -211,13 +212,13 @@ Section Uninstall
 	!insertmacro read_service
 	${If} $0 != ""
 		!insertmacro failoverd "stop" ; hands the roles over
-		${If} $0 <> 0
+		${If} $0 != 0
 			!insertmacro fail "The service does not stop: nothing was removed."
 		${EndIf}
 		!insertmacro failoverd "uninstall"
 	${EndIf}
 	!insertmacro failoverd "cleanup" ; of what an earlier daemon left
-	nsExec::Exec 'netsh advfirewall firewall delete rule name=failoverd'
+	nsExec::Exec '"$SYSDIR\netsh.exe" advfirewall firewall delete rule name=failoverd'
 	Pop $0
 	Call un.RemoveFromPath
 	DeleteRegKey HKLM "${ENTRY}"

@@ -162,6 +162,15 @@ function Test-Link {
     'OPEN', 'by hand: unplug the adapter of a virtual address; the log should say so within 1 s'
 }
 
+# The daemon can only have Windows ask for the first address of the network, in the name of the role.
+function Test-Announcement {
+    'OPEN', 'by hand: ping a virtual address from this network and from another, and move its role'
+}
+
+function Test-Interrupt {
+    'OPEN', 'by hand: move a role with type = process; it should end at once, the worker should stay'
+}
+
 $points = [ordered]@{
     'rights of the control pipe'     = 'Test-PipeRights'
     'clients of other hosts'         = 'Test-RemoteClient'
@@ -174,6 +183,8 @@ $points = [ordered]@{
     'updates of the DNS'             = 'Test-Dns'
     'fencing by Hyper-V'             = 'Test-HyperV'
     'loss of a link'                 = 'Test-Link'
+    'announcement of an address'     = 'Test-Announcement'
+    'Ctrl+C for a process'           = 'Test-Interrupt'
 }
 "failoverd on $((Get-CimInstance Win32_OperatingSystem).Caption), $(Get-Date -Format u)"
 foreach ($point in $points.Keys) {

@@ -26,7 +26,6 @@ static BOOL CALLBACK look_up(PINIT_ONCE once, void *context, void **unused)
 	    {"GetIpInterfaceEntry", offsetof(struct ip_api, get_interface)},
 	    {"SetIpInterfaceEntry", offsetof(struct ip_api, set_interface)},
 	    {"ResolveIpNetEntry2", offsetof(struct ip_api, resolve)},
-	    {"GetIpNetTable2", offsetof(struct ip_api, get_neighbours)},
 	    {"GetBestRoute2", offsetof(struct ip_api, get_route)},
 	    {"NotifyIpInterfaceChange", offsetof(struct ip_api, tell_links)},
 	    {"NotifyUnicastIpAddressChange", offsetof(struct ip_api, tell_addresses)},

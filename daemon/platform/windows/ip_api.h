@@ -29,7 +29,6 @@ struct ip_api {
 	DWORD(WINAPI *get_interface)(MIB_IPINTERFACE_ROW *row);
 	DWORD(WINAPI *set_interface)(MIB_IPINTERFACE_ROW *row);
 	DWORD(WINAPI *resolve)(MIB_IPNET_ROW2 *row, const SOCKADDR_INET *source);
-	DWORD(WINAPI *get_neighbours)(ADDRESS_FAMILY family, MIB_IPNET_TABLE2 **table);
 	DWORD(WINAPI *get_route)
 	(NET_LUID *luid, NET_IFINDEX index, const SOCKADDR_INET *from, const SOCKADDR_INET *to,
 	 ULONG options, MIB_IPFORWARD_ROW2 *route, SOCKADDR_INET *source);
