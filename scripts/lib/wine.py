@@ -16,6 +16,8 @@ sys.path.append(str(ROOT / "tests" / "mixed"))
 from windows import ACTOR, WindowsNodes, why_impossible  # noqa: E402
 
 PATIENCE = 60
+#: A daemon checks its host ten seconds after its start, and then only every ten minutes.
+FIRST_CHECK_S = 12
 ROLES = [
     Role("a", nodes=["alpha"], resources={"actor": {"type": "service", "unit": "actor"}}),
     Role("b", nodes=["beta"],
@@ -46,6 +48,7 @@ def measure_idle(cluster, seconds):
 
     def used():
         return [sum(map(processor_seconds, pids)) for pids in both]
+    cluster.pass_time(FIRST_CHECK_S)
     before = used()
     cluster.pass_time(seconds)
     wine, linux = (100 * (new - old) / seconds for new, old in zip(used(), before))
