@@ -3,10 +3,12 @@
 with one service, a beacon.
 """
 
+import os
 import shutil
 import time
 
 from lab import Role, boottime, paths
+from lab.cluster import DRIFT
 from nodes import BEACON, PATIENCE, Beacons, UnitCluster
 
 from windows import ACTOR, WindowsNodes
@@ -15,6 +17,11 @@ WINDOWS = ("alpha", "beta")
 ROLE = "ledger"
 SERVICE = {"type": "service", "unit": "beacon.service",
            **{f"unit.{name}": "beacon" for name in WINDOWS}}
+#: Many runs take less time with a shorter one. The defaults are those of `lan`.
+LEASE_MS = int(os.environ.get("FAILOVERD_LEASE_MS", "2000"))
+RELEASE_MS = 500
+PROMISE_MS = (LEASE_MS + RELEASE_MS) * (1 + DRIFT) / (1 - DRIFT)
+TIMES = {"heartbeat": f"{LEASE_MS // 10}ms", "lease": f"{LEASE_MS}ms", "release": f"{RELEASE_MS}ms"}
 #: The clock of Windows counts steps of 100 ns since 1601.
 TICKS, TICKS_TO_1970 = 10_000_000, 116_444_736_000_000_000
 
@@ -23,7 +30,7 @@ class MixedCluster(WindowsNodes, Beacons, UnitCluster):
     with_windows = WINDOWS
 
     def __init__(self, lab, base, product):
-        super().__init__(lab, base, product, nodes=3, timing="lan",
+        super().__init__(lab, base, product, nodes=3, timing="lan", settings=TIMES,
                          roles=[Role(ROLE, resources={"beacon": SERVICE})])
         for name in self.nodes:
             (self.upper(name) / "srv/beacon").mkdir(parents=True)

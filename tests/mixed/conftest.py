@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 
 OPEN_CLUSTERS = []
+#: How much longer than Linux a takeover by Windows may take.
+ALLOWANCE_MS = 100
 TESTS = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "netns"), str(TESTS / "systemd")]
 
@@ -18,7 +20,7 @@ from lab import Lab, stalls, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402
 from nodes import make_base, make_product, why_impossible  # noqa: E402
 
-from cluster import MixedCluster  # noqa: E402
+from cluster import PROMISE_MS, WINDOWS, MixedCluster  # noqa: E402
 from windows import why_impossible as why_no_windows  # noqa: E402
 
 
@@ -36,16 +38,31 @@ def pytest_collection_modifyitems(items):
             item.add_marker(pytest.mark.skip(reason=reason))
 
 
+def judge(times, fault):
+    """The bound of Linux is the promise and the start of the service, as long as that took here."""
+    def worst(is_windows):
+        return max((max(values) for (what, _, new), values in times.items()
+                    if what == fault and (new in WINDOWS) == is_windows), default=None)
+    if fault == "move" or None in (worst(True), worst(False)):
+        return None
+    bound = max(PROMISE_MS, worst(False))
+    return (f"{fault}: Windows {worst(True):.0f} ms, Linux {bound:.0f} + {ALLOWANCE_MS} ms: "
+            f"{'ok' if worst(True) <= bound + ALLOWANCE_MS else 'MISSED'}")
+
+
 def pytest_terminal_summary(terminalreporter):
-    """The time from each fault to the first sign of the service on the next node."""
+    """The time from each fault to the first sign of the service on the next node. No test fails for
+    it: most of it is the time that wine takes to start a program, which depends on the load."""
     times = {}
     for report in terminalreporter.getreports("passed"):
         for name, value in report.user_properties:
             if isinstance(value, float):
-                times.setdefault(name, []).append(value)
-    for name, values in times.items():
-        terminalreporter.line(f"{name}: {statistics.median(values):.0f} ms median, "
-                              f"{max(values):.0f} ms worst of {len(values)}")
+                times.setdefault(tuple(name.split(", ")), []).append(value)
+    for (fault, old, new), values in times.items():
+        terminalreporter.line(f"{fault}, {old} to {new}: {statistics.median(values):.0f} ms "
+                              f"median, {max(values):.0f} ms worst of {len(values)}")
+    for line in filter(None, (judge(times, fault) for fault in sorted({key[0] for key in times}))):
+        terminalreporter.line(f"promise {PROMISE_MS:.0f} ms; {line}")
 
 
 @pytest.fixture(scope="session")

@@ -38,7 +38,7 @@ def wait_taken(shared, way, record_property):
             lambda: next((when for when, _ in shared.beats(new, ROLE) if when > since), None),
             f"it runs on {new}", PATIENCE)
         shared.wait_up(ROLE, new, PATIENCE, seen_by="w1")
-        record_property(f"{fault}, {old} to {new}", 1000 * (first - since))
+        record_property(f"{fault}, {old}, {new}", 1000 * (first - since))
         assert shared.meetings(ROLE, since) == []
     return wait
 
