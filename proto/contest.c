@@ -46,8 +46,11 @@ bool contest_is_lost(const struct step *step, uint8_t r)
 	return false;
 }
 
+/* Once in an attempt, or a liar could keep this member from ever waiting for its votes. */
 bool contest_has_spent_epoch(const struct step *step, uint8_t r)
 {
+	if (step->m->roles[r].claim.is_repeated)
+		return false;
 	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
 		const struct role_report *report = report_of(step, r, p);
 		if (report != NULL && report->claim == CLAIM_NONE &&

@@ -76,6 +76,7 @@ static void seek(struct step *step, uint8_t r)
 	claim->forced = false;
 	claim->waits_noted = 0;
 	claim->is_held = false;
+	claim->is_repeated = false;
 	claim->candidacy_deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
 	enter(step, r, CLAIM_SEEKING);
 	step_note(step, (struct note){.kind = NOTE_SEEKING,
@@ -103,15 +104,11 @@ static void withdraw(struct step *step, uint8_t r)
 	role->claim.candidacy_after = instant_plus(step->now, backoff);
 }
 
-/* As part of the same attempt, so that no other node can keep this one asking. */
 static void seek_again(struct step *step, uint8_t r)
 {
-	struct claim *claim = &step->m->roles[r].claim;
-	const struct instant since = claim->since, deadline = claim->candidacy_deadline;
 	enter(step, r, CLAIM_NONE);
 	seek(step, r);
-	claim->since = since;
-	claim->candidacy_deadline = deadline;
+	step->m->roles[r].claim.is_repeated = true;
 	lease_update(step, r);
 }
 

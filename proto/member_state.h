@@ -65,6 +65,7 @@ struct claim {
 	uint8_t grow_refused;   /* attempts, one after the other */
 	uint64_t grow_seq;      /* first page that said `grown`; 0: the pages say `covers` */
 	struct instant grow_at; /* the present attempt ends, or the next begins */
+	bool is_repeated;       /* this attempt has gone on to a second epoch: see contest.c */
 };
 
 /* A command being carried out by this member as owner. */

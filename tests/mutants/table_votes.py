@@ -196,6 +196,11 @@ VOTES = [
         "the other one then requests the next epoch at once",
         killers=("scenario/split-votes",)),
     Mutant(
+        "asks-again-for-ever", "proto/contest.c",
+        "if (step->m->roles[r].claim.is_repeated)", "if (0)",
+        "but only once in an attempt",
+        killers=("proto/liar_numbers",)),
+    Mutant(
         "promise-stored-late", "proto/peers.c",
         "record_expect_promise(step, page->timing);", "(void)0;",
         "the promise that a standby would need is stored before the takeover",

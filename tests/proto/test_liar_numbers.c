@@ -430,6 +430,26 @@ START_TEST(nor_for_one_that_an_older_version_has_stored)
 }
 END_TEST
 
+/* --- contests */
+
+static void say_given_way(struct cluster *c, struct heartbeat *page)
+{
+	(void)c;
+	for (uint8_t i = 0; i < page->role_count; i++)
+		page->roles[i].claim_epoch = HIGH;
+}
+
+START_TEST(a_node_that_pretends_to_have_given_way_does_not_keep_another_asking)
+{
+	struct cluster *c = cluster_settled(true);
+	c->lie = say_given_way;
+	c->liar = THIRD;
+	expect_takeover(c);
+	ck_assert_uint_le(epoch_of_owner(c), 3);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -452,6 +472,7 @@ int main(void)
 	    a_record_of_an_epoch_to_come_does_not_end_each_lease_until_then,
 	    nobody_abstains_for_a_longer_promise_than_there_can_be,
 	    nor_for_one_that_an_older_version_has_stored,
+	    a_node_that_pretends_to_have_given_way_does_not_keep_another_asking,
 	};
 	return suite_run(&(struct suite){.name = "liar_numbers"}, tests);
 }
