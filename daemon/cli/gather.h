@@ -22,8 +22,8 @@ enum code gather_quietly(const char *run_dir, const struct gather_question *ques
                          struct error *error);
 
 /* Has this member and those in `members` check their hosts, so that their facts are those of now;
- * blocks for `limit` at most. Whoever is too slow or too old for that, or all if the user may not
- * ask for it, keeps the facts that it has. Fails only if the daemon here cannot be asked at all. */
+ * blocks for `limit` at most. A member that is too slow or too old keeps the facts that it has; so
+ * do all if the user lacks the right. Fails only if the daemon here cannot be asked at all. */
 enum code gather_refresh(const char *run_dir, const char *members, struct span limit,
                          struct error *error);
 

@@ -23,6 +23,8 @@ enum {
 	/* All members have to be well for this long. */
 	SETTLED_MS = 5000,
 	FACTS_MS = 2000,
+	/* A daemon ends the check of its host after a minute; an older one does not answer. */
+	CHECK_MS = 65000,
 	LACK_BYTES = 256,
 };
 
@@ -167,10 +169,12 @@ static bool wait_until_well(const struct options *options, const char *member)
 static void find_lack(const struct options *options, const char *member, char out[LACK_BYTES])
 {
 	const struct gather_question question = {"roll", "facts", member, span_ms(FACTS_MS)};
+	const struct span limit =
+	    options->timeout.ns < span_ms(CHECK_MS).ns ? options->timeout : span_ms(CHECK_MS);
 	cJSON *found = NULL;
 	struct error error;
 
-	if (gather_refresh(options->run_dir, member, options->timeout, &error) != CODE_OK ||
+	if (gather_refresh(options->run_dir, member, limit, &error) != CODE_OK ||
 	    gather_quietly(options->run_dir, &question, &found, &error) != CODE_OK) {
 		(void)snprintf(out, LACK_BYTES, "%.*s", LACK_BYTES - 1, error.text);
 		return;

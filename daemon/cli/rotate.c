@@ -63,8 +63,8 @@ static bool lists(const cJSON *document, const char *key)
 	return false;
 }
 
-/* This member, and all of which heartbeats do not say that they use its configuration. A witness of
- * many clusters says that, but answers no question. */
+/* This member, and those whose heartbeats do not confirm that they have its configuration. A
+ * witness of many clusters confirms that, but answers no question. */
 static enum exit_code list_unknown(const struct options *options, char out[NAMES_BYTES])
 {
 	cJSON *status = NULL;

@@ -10,5 +10,5 @@
 #include <stdbool.h>
 
 /* For what is to be made at `path`, with `mode` as in files.h. *rights is for LocalFree; NULL: it
- * takes those of its directory. False: they cannot be told. */
+ * takes those of its directory. False: they cannot be determined. */
 bool rights_for(const wchar_t *path, int mode, bool is_directory, PSECURITY_DESCRIPTOR *rights);
