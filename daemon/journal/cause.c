@@ -125,7 +125,7 @@ static void say_failure(struct cause *cause, const struct incident *incident,
 		return;
 	if (journal_number(failed, "silent_ms") > 0)
 		cause->loss = failed;
-	if (incident_last(incident, index_of(incident, failed), "resource-failed", NULL) != NULL)
+	if (incident_failed_before(incident, failed))
 		say(cause, ", and its restarts were used up");
 	say(cause, ": %s", failed->text);
 }
@@ -195,9 +195,10 @@ static void say_lease_over(struct cause *cause, const struct incident *incident,
 	const struct journal_entry *lost = incident_next(incident, end, "member-lost", NULL);
 	const struct journal_entry *one_way = incident_next(incident, end, "member-one-way", NULL);
 	const struct journal_entry *votes = incident_next(incident, end, "last-votes", NULL);
-	/* A pause before the last renewal did no harm. */
-	const bool was_paused = is_near(paused, loss, journal_number(loss, "silent_ms"));
-	if (is_near(started, loss, NEAR_MS)) {
+	/* A start or a pause before the last renewal did no harm. */
+	const int64_t silent_ms = journal_number(loss, "silent_ms");
+	const bool was_paused = is_near(paused, loss, silent_ms);
+	if (is_near(started, loss, silent_ms < NEAR_MS ? silent_ms : NEAR_MS)) {
 		say_start(cause, incident, started);
 	} else if (was_paused || is_near(stood, loss, NEAR_MS)) {
 		say(cause, "%s stood still: %s", incident->self,
@@ -211,8 +212,7 @@ static void say_lease_over(struct cause *cause, const struct incident *incident,
 	} else if (one_way != NULL && (back == NULL || one_way < back)) {
 		say(cause,
 		    "the network of %s worked one way only: the others did not hear it, although "
-		    "it "
-		    "heard them",
+		    "it heard them",
 		    incident->self);
 	} else if (is_near(incident_last(incident, end, "member-lost", NULL), loss, NEAR_MS) ||
 	           (lost != NULL && (back == NULL || lost < back))) {

@@ -196,6 +196,16 @@ bool incident_find(const struct journal_entry *entries, size_t count, const char
 	return true;
 }
 
+bool incident_failed_before(const struct incident *incident, const struct journal_entry *failed)
+{
+	const struct journal_entry *before = failed;
+	do
+		before = incident_last(incident, (size_t)(before - incident->entries),
+		                       "resource-failed", NULL);
+	while (before != NULL && strcmp(before->resource, failed->resource) != 0);
+	return before != NULL;
+}
+
 bool incident_crash_loop(const struct incident *incident, const struct journal_entry *entry)
 {
 	while (entry > incident->entries && !entry_is(entry, "daemon-started"))

@@ -43,6 +43,8 @@ const struct journal_entry *incident_next(const struct incident *incident, size_
                                           const char *event, const char *peer);
 /* What an owner does that loses the role, and what is said of a role without one. */
 bool incident_is_loss(const struct incident *incident, const struct journal_entry *entry);
+/* Whether the resource of this `resource-failed` had failed before, since the role was up. */
+bool incident_failed_before(const struct incident *incident, const struct journal_entry *failed);
 /* Whether the daemon that wrote this entry was started only to hand its roles over. */
 bool incident_crash_loop(const struct incident *incident, const struct journal_entry *entry);
 /* The first time that the role really had no owner; NULL: never. */

@@ -21,6 +21,7 @@ enum {
 enum about {
 	ABOUT_ROLE,  /* that role */
 	ABOUT_OWNER, /* the owner before */
+	ABOUT_BACK,  /* the same, if it was missed since it had the role */
 	ABOUT_SELF,  /* this member, where it was the owner */
 	ABOUT_BOTH,  /* this member, or the role if one is named */
 	ABOUT_NEXT,  /* the owner after, if that is another member */
@@ -45,7 +46,7 @@ static const struct told {
     {"quorum-lost", ABOUT_SELF, LEAD_MS},
     {"member-lost", ABOUT_OWNER, LEAD_MS},
     {"last-heartbeats", ABOUT_OWNER, LEAD_MS},
-    {"member-back", ABOUT_OWNER, LEAD_MS},
+    {"member-back", ABOUT_BACK, LEAD_MS},
     {"member-one-way", ABOUT_OWNER, LEAD_MS},
     {"member-leaving", ABOUT_OWNER, LEAD_MS},
     {"fencing", ABOUT_ROLE, FAILURES_MS},
@@ -73,6 +74,14 @@ static const struct told {
     {"unowned", ABOUT_ROLE, FAILURES_MS},
 };
 
+static bool was_missed(const struct incident *incident, const struct journal_entry *back)
+{
+	const size_t end = (size_t)(back - incident->entries);
+	return incident_last(incident, end, "member-lost", back->peer) != NULL ||
+	       incident_last(incident, end, "member-one-way", back->peer) != NULL ||
+	       incident_last(incident, end, "member-leaving", back->peer) != NULL;
+}
+
 static bool is_told(const struct incident *incident, const struct journal_entry *entry)
 {
 	const bool was_here = strcmp(incident->from, incident->self) == 0;
@@ -88,6 +97,8 @@ static bool is_told(const struct incident *incident, const struct journal_entry 
 		return is_role;
 	case ABOUT_OWNER:
 		return strcmp(entry->peer, incident->from) == 0;
+	case ABOUT_BACK:
+		return strcmp(entry->peer, incident->from) == 0 && was_missed(incident, entry);
 	case ABOUT_NEXT:
 		return is_role && strcmp(entry->peer, incident->to) == 0 &&
 		       strcmp(incident->to, incident->self) != 0;

@@ -17,6 +17,7 @@ struct row {
 	int64_t ms;
 	const char *event, *peer, *reason, *asked_on, *text;
 	int64_t number; /* silent_ms, or the incarnation of `peer` */
+	const char *resource;
 };
 
 static const struct story {
@@ -175,6 +176,27 @@ static const struct story {
                  {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
 	.cause = "web went from alpha to beta: alpha was cut off from the other members",
     },
+    {
+	/* The new daemon had renewed the lease. */
+	.rows = {{.ms = 0, .event = "acquired"},
+                 {.ms = 9, .event = "up"},
+                 {1000, "daemon-started", .reason = "killed"},
+                 {5000, "member-lost", "beta", .number = 200},
+                 {5000, "lease-over", .number = 200},
+                 {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
+	.cause = "web went from alpha to beta: alpha was cut off from the other members",
+    },
+    {
+	/* What was restarted is another resource. */
+	.rows = {{.ms = 0, .event = "acquired"},
+                 {.ms = 9, .event = "up"},
+                 {70, "resource-failed", .text = "resource app: exited", .resource = "app"},
+                 {90, "resource-up", .resource = "app"},
+                 {5000, "resource-failed", .text = "resource db: exited", .resource = "db"},
+                 {5001, "releasing", "beta", .reason = "failed"},
+                 {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
+	.cause = "web went from alpha to beta: it failed on alpha: resource db: exited",
+    },
 };
 
 static size_t make_entries(const struct row *rows, struct journal_entry entries[ROWS_MAX])
@@ -199,6 +221,8 @@ static size_t make_entries(const struct row *rows, struct journal_entry entries[
 		journal_set(entry->asked_on, sizeof entry->asked_on,
 		            row->asked_on == NULL ? "" : row->asked_on);
 		journal_set(entry->text, sizeof entry->text, row->text == NULL ? "" : row->text);
+		journal_set(entry->resource, sizeof entry->resource,
+		            row->resource == NULL ? "" : row->resource);
 		journal_add_number(entry, "silent_ms", row->number);
 	}
 	return count;
