@@ -155,8 +155,6 @@ void site_publish(struct site *site, cJSON *status)
 
 void site_lose(struct site *site, const char *why)
 {
-	if (site->status == NULL && strcmp(site->why, why) == 0)
-		return;
 	set_time(&site->history);
 	if (site->status != NULL)
 		history_note(&site->history, true, "the daemon of this host does not answer");

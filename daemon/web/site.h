@@ -16,7 +16,8 @@ struct site;
 enum code site_open(struct site **site, struct error *error);
 /* What the daemon says now. The site owns `status` from now on. */
 void site_publish(struct site *site, cJSON *status);
-/* The daemon does not answer, and why. */
+/* The daemon does not answer, and why. Call it as long as that lasts: a browser that hears nothing
+ * blames its connection, and only sending shows that a browser has gone. */
 void site_lose(struct site *site, const char *why);
 
 /* Answers a request for `path`, from any thread. */

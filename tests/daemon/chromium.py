@@ -33,7 +33,8 @@ class Page:
             self.rest += more
         text, self.rest = self.rest.split(b"\0", 1)
         message = json.loads(text)
-        if message.get("method") in ("Runtime.exceptionThrown", "Log.entryAdded"):
+        if message.get("method") in ("Runtime.exceptionThrown", "Runtime.consoleAPICalled",
+                                     "Log.entryAdded"):
             self.complaints.append(message["params"])
         return message
 

@@ -41,6 +41,12 @@ class Web:
             answer = client.getresponse()
             return answer.status, answer.read().decode()
 
+    def events(self, count):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, 20)) as client:
+            client.request("GET", "/events")
+            lines = (line for line in client.getresponse() if line.startswith(b"data: "))
+            return [json.loads(next(lines)[len(b"data: "):]) for _ in range(count)]
+
     def samples(self):
         return dict(line.rsplit(" ", 1) for line in self.get("/metrics")[1].splitlines()
                     if not line.startswith("#"))
@@ -146,7 +152,11 @@ def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
         page.until(f"!{row}.open")
         page.size(900, 680)
         page.picture(pathlib.Path(WEB).with_name("dashboard.png"))
+        page.until("document.querySelector('[data-member=alpha] polyline')")    # round trips
+        colour = "getComputedStyle(document.body).color"
+        light = page.value(colour)
         page.size(400, 800, dark=True)
+        page.until(f"{colour} !== {json.dumps(light)}")
         shared.alpha.kill()
         try:
             page.until(f"{row}.innerText.includes('up on beta')")
@@ -196,5 +206,7 @@ def test_nothing_old_is_told_of_a_daemon_that_hangs_or_ends(webs, shared):
     until(lambda: web.get("/healthz")[0] == 200, "it is back")
     alpha.end()
     until(lambda: web.samples() == {"failoverd_up": "0"}, "it has ended")
+    # A browser that hears nothing more blames its connection.
+    assert all(event["lost"] and "status" not in event for event in web.events(4))
     alpha.start()
     until(lambda: web.samples()["failoverd_up"] == "1", "it has started")
