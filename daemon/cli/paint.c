@@ -38,9 +38,20 @@ static void ask_size(struct paint *paint)
 	(void)uv_loop_close(&loop);
 }
 
+/* Consoles of Windows have no TERM; of them, libuv has found it out in ask_size. */
+static bool has_escapes(void)
+{
+	const char *term = getenv("TERM");
+	uv_tty_vtermstate_t state = UV_TTY_UNSUPPORTED;
+
+	if (term != NULL)
+		return strcmp(term, "dumb") != 0;
+	return uv_tty_get_vterm_state(&state) == 0 && state == UV_TTY_SUPPORTED;
+}
+
 struct paint paint_stdout(void)
 {
-	const char *no_colour = getenv("NO_COLOR"), *term = getenv("TERM");
+	const char *no_colour = getenv("NO_COLOR");
 	struct paint paint = {0};
 
 	if (uv_guess_handle(1) != UV_TTY)
@@ -48,8 +59,8 @@ struct paint paint_stdout(void)
 	paint.columns = COLUMNS_LEAST;
 	paint.rows = ROWS_LEAST;
 	ask_size(&paint);
-	paint.colour = (no_colour == NULL || no_colour[0] == '\0') && term != NULL &&
-	               strcmp(term, "dumb") != 0;
+	paint.has_escapes = has_escapes();
+	paint.colour = paint.has_escapes && (no_colour == NULL || no_colour[0] == '\0');
 	return paint;
 }
 
@@ -65,6 +76,12 @@ void paint_text(const struct paint *paint, const char *format, ...)
 	va_end(words);
 }
 
+/* Reverse video is no colour, and nothing else shows what is chosen. */
+static bool is_shown(const struct paint *paint, enum paint_colour colour)
+{
+	return colour == PAINT_CHOSEN ? paint->has_escapes : paint->colour && colour != PAINT_PLAIN;
+}
+
 static void begin(const struct paint *paint, enum paint_colour colour)
 {
 	static const char *const codes[] = {
@@ -72,13 +89,13 @@ static void begin(const struct paint *paint, enum paint_colour colour)
 	    [PAINT_BAD] = "\033[1;31m", [PAINT_HEAD] = "\033[1m",  [PAINT_CHOSEN] = "\033[7m",
 	};
 
-	if (paint->colour)
+	if (is_shown(paint, colour))
 		paint_text(paint, "%s", codes[colour]);
 }
 
 static void end(const struct paint *paint, enum paint_colour colour)
 {
-	if (paint->colour && colour != PAINT_PLAIN)
+	if (is_shown(paint, colour))
 		paint_text(paint, "%s", "\033[0m");
 }
 

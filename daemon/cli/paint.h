@@ -12,6 +12,7 @@ struct buffer;
 enum paint_colour { PAINT_PLAIN, PAINT_GOOD, PAINT_WARN, PAINT_BAD, PAINT_HEAD, PAINT_CHOSEN };
 
 struct paint {
+	bool has_escapes; /* the terminal understands those of ECMA-48 */
 	bool colour;
 	int columns;         /* 0: nothing is wrapped or cut */
 	int rows;            /* 0: without limit */

@@ -55,7 +55,7 @@ void role_order_apply(cJSON *status, enum role_order order)
 	}
 }
 
-void role_order_step(const cJSON *status, char name[NAME_BYTES], int by)
+int role_order_place(const cJSON *status, const char *name)
 {
 	const cJSON *roles = view_get(status, "roles");
 	const int count = cJSON_GetArraySize(roles);
@@ -64,6 +64,15 @@ void role_order_step(const cJSON *status, char name[NAME_BYTES], int by)
 	while (place < count &&
 	       strcmp(view_text(cJSON_GetArrayItem(roles, place), "name", ""), name) != 0)
 		place++;
+	return place;
+}
+
+void role_order_step(const cJSON *status, char name[NAME_BYTES], int by)
+{
+	const cJSON *roles = view_get(status, "roles");
+	const int count = cJSON_GetArraySize(roles);
+	int place = role_order_place(status, name);
+
 	place = place == count ? 0 : place + by;
 	if (place >= 0 && place < count)
 		(void)snprintf(name, NAME_BYTES, "%s",

@@ -17,3 +17,5 @@ const char *role_order_name(enum role_order order);
 void role_order_apply(cJSON *status, enum role_order order);
 /* Makes `name` the role that is so many places behind it: the first one if there is no such. */
 void role_order_step(const cJSON *status, char name[NAME_BYTES], int by);
+/* How many roles stand before this one; all of them if there is none of that name. */
+int role_order_place(const cJSON *status, const char *name);

@@ -78,15 +78,18 @@ static void wait_for_daemon(void *context)
 
 /* --- drawing */
 
-static void write_status(struct screen *screen, const struct error *error,
-                         const struct paint *paint)
+/* Returns how many of its last lines are roles to choose from. */
+static int write_status(struct screen *screen, const struct error *error, const struct paint *paint)
 {
-	if (error->code != CODE_OK)
+	if (error->code != CODE_OK) {
 		paint_sentence(paint, PAINT_BAD, '!', error->text);
-	else if (screen->status == NULL)
+	} else if (screen->status == NULL) {
 		paint_text(paint, "\n");
-	else if (!screen->is_open || !view_detail(screen->status, screen->chosen, paint))
+	} else if (!screen->is_open || !view_detail(screen->status, screen->chosen, paint)) {
 		view_overview(screen->status, paint);
+		return cJSON_GetArraySize(view_get(screen->status, "roles"));
+	}
+	return 0;
 }
 
 /* As many lines from `top` on as there is room for. */
@@ -110,27 +113,43 @@ static int count_lines(const char *text)
 	return lines;
 }
 
+/* What stands above the roles stays, and they scroll as far as it takes to show the chosen one. */
+static void copy_overview(struct buffer *out, const struct screen *screen, const char *text,
+                          int roles, int rows)
+{
+	const int above = count_lines(text) - roles;
+	const int fixed = above < rows ? above : rows - 1, room = rows - fixed;
+	const int place = role_order_place(screen->status, screen->chosen);
+
+	copy_lines(out, text, 0, fixed);
+	copy_lines(out, text, above + (place < room || place == roles ? 0 : place - room + 1),
+	           room);
+}
+
 static void draw(struct screen *screen)
 {
 	struct buffer text = {0}, out = {0};
 	struct paint paint = paint_stdout();
 	const int rows = paint.rows - 1; /* the last one is for the keys */
 	struct error error;
-	int most;
+	int most, roles;
 
 	uv_mutex_lock(&screen->lock);
 	error = screen->error;
 	uv_mutex_unlock(&screen->lock);
 	paint.into = &text;
 	paint.chosen = screen->chosen;
-	write_status(screen, &error, &paint);
+	roles = write_status(screen, &error, &paint);
 	if (text.has_failed || text.text == NULL)
 		return;
 	most = count_lines(text.text) - rows;
 	if (screen->top > most)
 		screen->top = most > 0 ? most : 0;
 	buffer_add(&out, TOP);
-	copy_lines(&out, text.text, screen->top, rows);
+	if (roles > 0)
+		copy_overview(&out, screen, text.text, roles, rows);
+	else
+		copy_lines(&out, text.text, screen->top, rows);
 	buffer_add(&out, REST "\033[%d;1H%s", paint.rows,
 	           screen->is_open ? "q quit   esc back   up, down scroll"
 	                           : "q quit   up, down, enter: a role   s sort: ");
@@ -255,10 +274,7 @@ static void on_request(void *context, enum host_request request)
 
 bool screen_is_possible(void)
 {
-	const char *terminal = getenv("TERM"); /* consoles of Windows have none */
-
-	return uv_guess_handle(0) == UV_TTY && uv_guess_handle(1) == UV_TTY && terminal != NULL &&
-	       strcmp(terminal, "dumb") != 0;
+	return uv_guess_handle(0) == UV_TTY && paint_stdout().has_escapes;
 }
 
 static bool open_screen(struct screen *screen)

@@ -81,6 +81,23 @@ def test_a_small_terminal_shows_the_top_and_scrolls(terminal):
     until(lambda: terminal.shown().startswith("vote of this member"), "it scrolls")
 
 
+def test_the_chosen_role_is_in_sight_also_where_not_all_fit(terminal):
+    terminal.run("resize-window", "-x", "80", "-y", "11")
+    terminal.press("Down")
+    until(lambda: is_chosen(terminal, "mail") and not re.search("^web ", terminal.shown(), re.M),
+          "the last role has taken the place of the first")
+    assert terminal.shown().startswith("cluster local") and "ROLE" in terminal.shown()
+    terminal.press("Up")
+    until(lambda: is_chosen(terminal, "web"), "the first role is back")
+
+
+def test_the_chosen_role_stands_out_without_colours(cluster, tmp_path):
+    words = ["NO_COLOR=1", BINARY, "status", "--watch", "--run-dir", cluster.alpha.path / "run"]
+    with Terminal(tmp_path, words) as terminal:
+        until(lambda: is_chosen(terminal, "web"), "the first role is chosen")
+        assert not re.search(r"\033\[(\d+;)*3[1-7]m", terminal.shown("-e"))
+
+
 @pytest.mark.parametrize("key", ["C-c", "q"])
 def test_the_terminal_is_left_as_it_was(terminal, key):
     terminal.press(key)
