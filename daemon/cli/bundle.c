@@ -16,6 +16,7 @@
 #include "daemon/cli/tar.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/journal/read.h"
+#include "daemon/platform/files.h"
 #include "daemon/recorder/chunk.h"
 #include "daemon/recorder/recorder.h"
 #include "daemon/version.h"
@@ -193,9 +194,15 @@ static void add_here(struct bundle *bundle)
 /* The archive unpacks into a directory that has its name. */
 static void name_directory(struct bundle *bundle, const char *path)
 {
-	const char *slash = strrchr(path, '/');
-	const char *name = slash == NULL ? path : slash + 1;
+	const char *name = path;
 
+	for (const char *at = path; *at != '\0'; at++)
+		if (strchr(PLATFORM_SEPARATORS, *at) != NULL)
+			name = at + 1;
+	/* Without one, the names in the archive would begin at the root. */
+	name += strspn(name, ".");
+	if (name[0] == '\0')
+		name = "bundle";
 	(void)snprintf(bundle->directory, sizeof bundle->directory, "%.*s", (int)strcspn(name, "."),
 	               name);
 }

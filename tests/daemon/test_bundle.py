@@ -41,6 +41,17 @@ def test_what_cannot_be_read_is_named(bundle, tmp_path):
         assert tar.getnames() == ["incident/here/host.txt", "incident/here/recording"]
 
 
+def test_it_has_no_password_and_no_key(bundle, cluster, tmp_path):
+    """The file of the cluster is the one that is bundled."""
+    text = cluster.config.read_text()
+    cluster.config.write_text(text.replace("/bin/sleep", "/bin/sleep --password=s3cr3t"))
+    (tmp_path / "state" / "node.key").write_bytes(key := (cluster.alpha.path / "key").read_bytes())
+    assert bundle().returncode == DONE
+    archive = (tmp_path / "incident.tar").read_bytes()
+    assert b"[resource app]" in archive
+    assert b"s3cr3t" not in archive and key.strip() not in archive
+
+
 def test_a_full_disk_leaves_no_part_of_an_archive(bundle, tmp_path):
     (tmp_path / "state" / "recording").write_text("recorded" * 1000)
     result = bundle(limit=4096)
