@@ -177,6 +177,8 @@ Section
 	File "/oname=example.ini" "${EXAMPLE}"
 	File "/oname=verify.ps1" "${VERIFY}"
 	File "/oname=fence_hyperv.ps1" "${HYPERV}"
+	; Under the name failoverd.ps1, PowerShell would run it in place of the program.
+	File "/oname=completion.ps1" "${COMPLETION}"
 	${If} ${Errors}
 		!insertmacro fail "The program could not be written."
 	${EndIf}
@@ -228,6 +230,7 @@ Section Uninstall
 	Delete "$INSTDIR\example.ini"
 	Delete "$INSTDIR\verify.ps1"
 	Delete "$INSTDIR\fence_hyperv.ps1"
+	Delete "$INSTDIR\completion.ps1"
 	Delete "$INSTDIR\uninstall.exe"
 	RMDir "$INSTDIR"
 	Delete "$Place\failoverd*.log"

@@ -15,6 +15,9 @@ CONFIG = "[role web]\nnodes = alpha\n[role mail]\n[node alpha]\n[witness w1]\n"
 BASH = """. "$1"; shift
 COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _failoverd; printf '%s\\n' "${COMPREPLY[@]}" """
 FISH = "source $argv[1]; complete -C (string join ' ' -- $argv[2..-1])"
+#: With stand-ins for the functions that show the offers.
+ZSH = """_describe() { print -l -- ${${(P)2}%%:*} }; _files() { }
+script=$1; shift; words=("$@"); CURRENT=$#; . $script"""
 
 
 def complete(*words, config):
@@ -48,12 +51,16 @@ def test_words_go_on_as_the_command_expects(config, words, expected):
 
 @pytest.mark.parametrize("shell, command", [
     ("bash", ["bash", "-c", BASH, "bash", SCRIPTS / "failoverd.bash"]),
-    ("fish", ["fish", "-c", FISH, SCRIPTS / "failoverd.fish"])])
+    ("fish", ["fish", "-c", FISH, SCRIPTS / "failoverd.fish"]),
+    ("zsh", ["zsh", "-fc", ZSH, "zsh", SCRIPTS / "_failoverd"])])
 def test_a_shell_offers_what_failoverd_says(tmp_path, shell, command):
     if shutil.which(shell) is None:
         pytest.skip(f"{shell} is not installed")
     os.symlink(FAILOVERD, tmp_path / "failoverd")
-    done = subprocess.run([*command, "failoverd", "move", "--w"], capture_output=True, text=True,
-                          check=True, env={**os.environ, "HOME": str(tmp_path),
-                                           "PATH": f"{tmp_path}:{os.environ['PATH']}"})
-    assert done.stdout.split()[0] == "--wait"
+
+    def offers(*words):
+        return subprocess.run([*command, "failoverd", *words], capture_output=True, text=True,
+                              check=True, env={**os.environ, "HOME": str(tmp_path), "PATH":
+                                               f"{tmp_path}:{os.environ['PATH']}"}).stdout.split()
+    assert offers("move", "--w")[0] == "--wait"
+    assert "move" not in offers("move", ""), "a word that is not begun yet is a word"

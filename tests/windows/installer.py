@@ -62,7 +62,7 @@ def first_time(setup, path):
     assert read_path() == path + r";C:\Program Files\failoverd"
     assert "key-of-alpha" in (PLACE / "failoverd.ini").read_text()
     run(PROGRAM, "status", expected=NOT_RUNNING)
-    assert (PROGRAMS / "fence_hyperv.ps1").exists()
+    assert (PROGRAMS / "fence_hyperv.ps1").exists() and (PROGRAMS / "completion.ps1").exists()
     assert "usage" in run(PROGRAMS / "failoverd-web.exe", "--help")
 
 
