@@ -157,6 +157,10 @@ def test_the_journals_of_all_members_become_one(asked):
     assert [line["member"] for line in taken if line["event"] == "up"][-2:] == ["beta", "alpha"]
     assert epochs == sorted(epochs)
     assert {line["member"] for line in lines} >= {"alpha", "beta"}
+    text = asked.must("w1", "timeline", "web")
+    ups = re.findall(r"(\d+):(\d+):(\d+)\.\d+  \w+ +web: up at", text)
+    on_beta, on_alpha = (int(h) * 3600 + int(m) * 60 + int(s) for h, m, s in ups[-2:])
+    assert (on_alpha - on_beta + 30) % (24 * 3600) < 90, "both by one clock"
 
 
 def test_a_member_with_another_key_is_not_taken_for_one_behind_a_firewall(make):
