@@ -43,6 +43,23 @@ static void print(const struct audit *audit, unsigned files)
 	             audit->acknowledged.count == 1 ? "" : "s");
 }
 
+/* Nobody may take the verdict for one about the whole cluster. A witness without a host records
+ * nothing. */
+static void tell_missing(const struct audit *audit, const struct setup *setup)
+{
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		bool is_covered = setup->members[i].is_passive;
+
+		for (unsigned known = 0; known < audit->member_count; known++)
+			is_covered |= audit->members[known] == setup->members[i].id;
+		if (!is_covered)
+			(void)fprintf(stderr,
+			              "failoverd: audit: no recording of %s: its decisions are not "
+			              "checked\n",
+			              setup->members[i].name);
+	}
+}
+
 enum exit_code command_audit(const struct options *options)
 {
 	struct audit *audit = calloc(1, sizeof *audit);
@@ -55,10 +72,12 @@ enum exit_code command_audit(const struct options *options)
 		return recordings_failed("audit", &error);
 	}
 	is_sound = look_through(&merge, audit, &error);
-	if (is_sound)
+	if (is_sound) {
 		print(audit, merge.count);
-	else if (audit->violation[0] != '\0')
+		tell_missing(audit, &merge.players[0]->setup);
+	} else if (audit->violation[0] != '\0') {
 		recordings_tell(audit->to_ns, "VIOLATED", audit->violation);
+	}
 	recordings_tell_damage("audit", &merge);
 	merge_close(&merge);
 	free(audit);

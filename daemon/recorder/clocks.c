@@ -6,12 +6,15 @@
 
 static void note_offset(struct clocks *clocks, const struct player *player)
 {
-	if (clocks->offset_count == CLOCKS_OFFSETS_MAX)
+	clocks->is_full = clocks->offset_count == CLOCKS_OFFSETS_MAX;
+	if (clocks->is_full)
 		return;
 	clocks->offsets[clocks->offset_count++] = (struct clocks_offset){
 	    .member = player->member.self_id,
 	    .incarnation = player->member.incarnation,
 	    .utc_less_clock = player->utc_ns - player->entry.now.ns,
+	    .since = player->entry.now,
+	    .until = player->entry.now,
 	};
 }
 
@@ -47,6 +50,8 @@ void clocks_look(struct clocks *clocks, const struct player *player)
 		note_offset(clocks, player);
 	else if (player->entry.kind == ENTRY_STEP && player->entry.event.kind == EVENT_HEARTBEAT)
 		note_heartbeat(clocks, player);
+	else if (player->entry.kind == ENTRY_PAGE && clocks->offset_count > 0 && !clocks->is_full)
+		clocks->offsets[clocks->offset_count - 1].until = player->entry.now;
 }
 
 /* How long the quickest heartbeat took by the clocks of both hosts; INT64_MAX: there was none. */
@@ -75,4 +80,24 @@ int64_t clocks_shift(const struct clocks *clocks, uint64_t member, uint64_t refe
 	const int64_t back = quickest(clocks, reference, member);
 
 	return there == INT64_MAX || back == INT64_MAX ? 0 : (there - back) / 2;
+}
+
+/* A member that has lost its state may use an incarnation again. Then the earliest time is taken:
+ * it is the one that cannot be too late. */
+bool clocks_sent(const struct clocks *clocks, const struct heartbeat *page, int64_t *utc_ns)
+{
+	bool is_found = false;
+
+	for (unsigned i = 0; page->has_clock && i < clocks->offset_count; i++) {
+		const struct clocks_offset *offset = &clocks->offsets[i];
+
+		if (offset->member != page->sender ||
+		    offset->incarnation != page->stamp.incarnation ||
+		    page->clock.ns < offset->since.ns || page->clock.ns > offset->until.ns)
+			continue;
+		if (!is_found || offset->utc_less_clock + page->clock.ns < *utc_ns)
+			*utc_ns = offset->utc_less_clock + page->clock.ns;
+		is_found = true;
+	}
+	return is_found;
 }

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "daemon/recorder/player.h"
@@ -17,6 +18,8 @@ struct clocks_offset {
 	uint64_t member;
 	uint32_t incarnation;
 	int64_t utc_less_clock;
+	/* On its lease clock: its image, and the last page after that. */
+	struct instant since, until;
 };
 
 /* The quickest heartbeat of one incarnation of `from` that `to` heard. */
@@ -29,6 +32,7 @@ struct clocks_link {
 /* All zero at first. What does not fit is left out. */
 struct clocks {
 	unsigned offset_count, link_count;
+	bool is_full; /* the image that was seen last is not among them */
 	struct clocks_offset offsets[CLOCKS_OFFSETS_MAX];
 	struct clocks_link links[CLOCKS_LINKS_MAX];
 };
@@ -38,3 +42,5 @@ void clocks_look(struct clocks *clocks, const struct player *player);
 /* What has to be added to a time of `member` to compare it with those of `reference`; 0 where they
  * did not hear each other. */
 int64_t clocks_shift(const struct clocks *clocks, uint64_t member, uint64_t reference);
+/* When the page was made, since 1970 by the clock of its sender. False: no recording has that. */
+bool clocks_sent(const struct clocks *clocks, const struct heartbeat *page, int64_t *utc_ns);

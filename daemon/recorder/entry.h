@@ -45,6 +45,9 @@ struct entry {
 
 	/* PAGE and STEP: a digest of the result, to notice a copy that decides differently. */
 	uint8_t outcome;
+	/* STEP: a digest of its effects, where it has any. Early recordings lack it. */
+	bool has_effects;
+	uint64_t effects;
 };
 
 struct entry_body {
@@ -68,5 +71,6 @@ struct entry_history {
 void entry_pack(struct packer *packer, struct entry_history *history, struct entry *entry);
 
 uint8_t entry_step_outcome(struct instant deadline, const struct effects *effects);
+uint64_t entry_effects_digest(const struct effects *effects);
 /* NULL: there was no more page. */
 uint8_t entry_page_outcome(const struct heartbeat *page);

@@ -8,7 +8,6 @@
 
 #include "daemon/file.h"
 #include "daemon/recorder/chunk.h"
-#include "daemon/recorder/clocks.h"
 
 static enum code read_through(struct player *player, struct clocks *clocks, struct error *error)
 {
@@ -21,13 +20,18 @@ static enum code read_through(struct player *player, struct clocks *clocks, stru
 			clocks_look(clocks, player);
 	}
 	player->only_reads = false;
+	if (code != CODE_OK && !player->is_of_this_version)
+		return error_set(error, code,
+		                 "failoverd %s cannot read what failoverd %s recorded: use that "
+		                 "version",
+		                 FAILOVERD_VERSION, player->version);
 	return code;
 }
 
 static enum code compare_clocks(struct merge *merge, struct error *error)
 {
-	struct clocks *clocks = calloc(1, sizeof *clocks);
-	uint64_t members[MERGE_FILES_MAX];
+	struct clocks *clocks = merge->clocks = calloc(1, sizeof *clocks);
+	uint64_t *members = merge->members;
 	enum code code = clocks == NULL ? error_set(error, CODE_SYSTEM, "out of memory") : CODE_OK;
 
 	for (unsigned i = 0; code == CODE_OK && i < merge->count; i++) {
@@ -38,7 +42,6 @@ static enum code compare_clocks(struct merge *merge, struct error *error)
 	}
 	for (unsigned i = 0; code == CODE_OK && i < merge->count; i++)
 		merge->shifts_ns[i] = clocks_shift(clocks, members[i], members[0]);
-	free(clocks);
 	return code;
 }
 
@@ -77,6 +80,32 @@ enum code merge_open(struct merge *merge, const char *const *paths, unsigned cou
 	return code;
 }
 
+/*
+ * Clocks drift, so no single shift fits a recording of hours, and a planned move leaves only a
+ * millisecond between two owners. But the new owner has heard that the old one let go. So a member
+ * that hears a heartbeat before it was sent has its clock put forward (Lamport: Time, clocks, and
+ * the ordering of events in a distributed system, 1978). That only restores the true order, and
+ * hides no violation.
+ */
+static void keep_causes_first(struct merge *merge, const struct player *player)
+{
+	const struct event *event = &player->entry.event;
+	int64_t sent_ns = 0;
+	unsigned sender = 0;
+
+	if (player->entry.kind != ENTRY_STEP || event->kind != EVENT_HEARTBEAT ||
+	    !clocks_sent(merge->clocks, event->as.heartbeat.page, &sent_ns))
+		return;
+	while (sender < merge->count && merge->members[sender] != event->as.heartbeat.page->sender)
+		sender++;
+	if (sender == merge->count)
+		return;
+	const int64_t early_ns = sent_ns + merge->shifts_ns[sender] - merge_time(merge, player);
+	for (unsigned i = 0; early_ns > 0 && i < merge->count; i++)
+		if (merge->members[i] == player->member.self_id)
+			merge->shifts_ns[i] += early_ns;
+}
+
 const struct player *merge_turn(struct merge *merge, struct error *error)
 {
 	struct player *first = NULL;
@@ -92,8 +121,9 @@ const struct player *merge_turn(struct merge *merge, struct error *error)
 		first = player;
 		first_ns = at;
 	}
-	if (first != NULL && player_turn(first, error) != CODE_OK)
+	if (first == NULL || player_turn(first, error) != CODE_OK)
 		return NULL;
+	keep_causes_first(merge, first);
 	return first;
 }
 
@@ -110,4 +140,6 @@ void merge_close(struct merge *merge)
 	for (unsigned i = 0; i < merge->count; i++)
 		player_close(merge->players[i]);
 	merge->count = 0;
+	free(merge->clocks);
+	merge->clocks = NULL;
 }

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/plain.h"
 #include "daemon/recorder/chunk.h"
 #include "proto/image.h"
 
@@ -116,9 +117,17 @@ enum code player_open(struct player **player, const uint8_t *bytes, size_t lengt
 	return CODE_OK;
 }
 
+/* Another version may give other evidence for the same decisions. */
+static bool has_other_effects(const struct player *player)
+{
+	return player->entry.has_effects && player->is_of_this_version &&
+	       entry_effects_digest(&player->effects) != player->entry.effects;
+}
+
 static void compare(struct player *player, uint8_t outcome)
 {
-	player->differs = outcome != player->entry.outcome && !player->has_differed;
+	player->differs = (outcome != player->entry.outcome || has_other_effects(player)) &&
+	                  !player->has_differed;
 	player->has_differed |= player->differs;
 }
 
@@ -127,6 +136,8 @@ static enum code play_image(struct player *player, struct error *error)
 	memset(&player->setup, 0, sizeof player->setup);
 	memset(&player->member, 0, sizeof player->member);
 	memcpy(player->version, player->entry.version, sizeof player->version);
+	plain_make(player->version);
+	player->is_of_this_version = strcmp(player->version, FAILOVERD_VERSION) == 0;
 	player->has_differed = false;
 	return image_read(player->entry.image, (size_t)player->entry.image_length, &player->setup,
 	                  &player->member, error);

@@ -27,6 +27,7 @@ struct player {
 	struct member member;
 	struct effects effects;            /* of ENTRY_STEP */
 	char version[ENTRY_VERSION_BYTES]; /* of the program that recorded it */
+	bool is_of_this_version;
 	/* The first decision since the last image that differs from the recorded one. */
 	bool differs;
 	bool has_differed;

@@ -275,6 +275,8 @@ void recorder_step(struct recorder *recorder, const struct event *event,
 	entry.body = recorder->body;
 	entry.body_length = recorder->body_length;
 	entry.outcome = entry_step_outcome(member_deadline(recorder->settings.member), effects);
+	entry.has_effects = effects->count > 0;
+	entry.effects = entry_effects_digest(effects);
 	put(recorder, &entry);
 	recorder->has_decision |= effects->count > 0;
 	follow(recorder, event->now);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`failoverd replay`: parts of recordings, step by step, and where a promise was broken."""
 import datetime
+import hashlib
 import pathlib
 import subprocess
 
@@ -45,6 +46,27 @@ def test_a_step_waits_for_enter():
             seen.append(replay.stdout.readline())
         replay.stdin.close()  # nobody is there any more: the rest comes at once
         assert "".join(seen) + replay.stdout.read() == "\n".join(whole) + "\n"
+
+
+def test_an_audit_names_the_members_that_it_does_not_cover():
+    assert failoverd("audit", *RECORDINGS).err == ""
+    result = failoverd("audit", INCIDENT / "alpha.recording", INCIDENT / "gamma.recording")
+    assert result.code == DONE
+    assert result.err == "failoverd: audit: no recording of beta: its decisions are not checked\n"
+
+
+@pytest.mark.parametrize("command", ["replay", "audit"])
+def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
+    """Its first chunk, with another version and an entry of a kind that does not exist."""
+    whole = RECORDINGS[0].read_bytes()
+    body = whole[24:24 + int.from_bytes(whole[8:12], "big")]
+    body = body.replace(b"0.1.0\0", b"9.9.9\0", 1) + b"\x7f"
+    head = len(body).to_bytes(4, "big") + whole[12:16]
+    checksum = hashlib.blake2b(head + body, digest_size=16).digest()[:8]
+    (tmp_path / "recording").write_bytes(whole[:8] + head + checksum + body)
+    result = failoverd(command, tmp_path / "recording")
+    assert result.code == REFUSED
+    assert "cannot read what failoverd 9.9.9 recorded: use that version" in result.err
 
 
 @pytest.mark.parametrize("option", ["--since", "--until"])

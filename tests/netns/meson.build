@@ -20,7 +20,8 @@ if host_machine.system() == 'linux'
   netns_tools += executable('crowd', 'crowd.c', include_directories: root, dependencies: config)
   # The daemon itself, but for what it says.
   netns_tools += executable('thief', 'thief.c', '../../daemon/main.c', dependencies: daemon,
-    include_directories: root, link_args: ['-Wl,--wrap=member_next_page',
+    include_directories: root, link_args: ['-Wl,--wrap=member_step',
+      '-Wl,--wrap=member_next_page',
       '-Wl,--wrap=wire_encode', '-Wl,--wrap=auth_sign', '-Wl,--wrap=net_open',
       '-Wl,--wrap=net_send', '-Wl,--wrap=net_close'])
   netns_tools += executable('distant', 'distant.c', '../../daemon/main.c', dependencies: daemon,

@@ -9,6 +9,8 @@ import signal
 import subprocess
 import tarfile
 
+import pytest
+
 from lab import Role, paths, recordings
 
 VIP = "10.77.0.100/24"
@@ -71,11 +73,13 @@ def test_an_audit_finds_two_owners(make):
     assert any("acquired" in line for line in before), "although they are not in that time"
 
 
-def test_a_clock_that_is_set_looks_like_no_violation(make):
-    """Fault 26: the recording of beta begins with a time of day that is hours ahead."""
+@pytest.mark.parametrize("ahead_s", [3 * 3600, 0.5])
+def test_a_clock_that_is_set_looks_like_no_violation(make, ahead_s):
+    """Fault 26: the recording of beta begins with a time of day that is ahead. By half a second, it
+    looks like a clock that has drifted: no single offset fits the whole recording."""
     cluster = make(roles=[Role("web", VIP)])
     cluster.give_wall_clock("beta")
-    cluster.set_wall_clock("beta", 3 * 3600)
+    cluster.set_wall_clock("beta", ahead_s)
     cluster.boot()
     cluster.must("w1", "move", "web", "beta", "--wait")
     cluster.must("w1", "move", "web", "alpha", "--wait")
@@ -101,6 +105,18 @@ def test_an_audit_finds_a_member_with_a_changed_program(make):
 
     assert code == 1 and "gamma decided otherwise" in text
     assert run("audit", *files_of(cluster, "alpha", "beta"))[0] == 0
+
+
+def test_an_audit_compares_what_was_decided_in_full(make):
+    """The changed program decides as much as it should, and at the right times."""
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    cluster.give_key_to_thief("w1", "notes")
+    cluster.wait_all_agree()
+    cluster.end_daemon("w1", signal.SIGTERM)
+
+    code, text = run("audit", *files_of(cluster, "alpha", "beta", "w1"))
+
+    assert code == 1 and "w1 decided otherwise" in text, text
 
 
 def test_a_damaged_recording_replays_from_the_next_image_on(make):

@@ -3,7 +3,7 @@
  * A member whose key is in other hands: the daemon itself, with lies in what it sends. The linker
  * puts the functions below in front of those that make, sign and send its pages. THIEF_LIE in the
  * environment names the lie; with THIEF_RATE it sends so many further pages a second, or questions
- * for the largest document with the lie `asks`, which is none.
+ * for the largest document with the lie `asks`, which is none. The lie `notes` is in its log only.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -105,9 +105,11 @@ static const struct lie {
     {"epochs", say_the_last_epoch}, {"lives", remember_many_lives}, {"lease", ask_for_an_hour},
     {"claims", claim_all},          {"roles", invent_roles},        {"seeks", seek_anew},
     {"sender", be_another},         {"values", say_the_impossible}, {"none", say_the_truth},
-    {"asks", say_the_truth},
+    {"asks", say_the_truth},        {"notes", say_the_truth},
 };
 
+void __real_member_step(struct member *m, const struct event *event, struct effects *out);
+void __wrap_member_step(struct member *m, const struct event *event, struct effects *out);
 bool __real_member_next_page(struct member *m, struct instant now, struct heartbeat *page);
 bool __wrap_member_next_page(struct member *m, struct instant now, struct heartbeat *page);
 enum code __real_wire_encode(const struct heartbeat *heartbeat, uint8_t *body, size_t *length,
@@ -124,6 +126,16 @@ void __real_net_send(struct net *net, uint8_t *datagram, size_t length, struct p
 void __wrap_net_send(struct net *net, uint8_t *datagram, size_t length, struct pairing *pairs);
 void __real_net_close(struct net *net, void (*closed)(void *context), void *context);
 void __wrap_net_close(struct net *net, void (*closed)(void *context), void *context);
+
+void __wrap_member_step(struct member *m, const struct event *event, struct effects *out)
+{
+	__real_member_step(m, event, out);
+	for (uint16_t i = 0; i < out->count; i++) {
+		const char *name = getenv("THIEF_LIE");
+		if (out->items[i].kind == EFFECT_NOTE && name != NULL && strcmp(name, "notes") == 0)
+			out->items[i].as.note.epoch++;
+	}
+}
 
 bool __wrap_member_next_page(struct member *m, struct instant now, struct heartbeat *page)
 {

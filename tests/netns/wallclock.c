@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A wall clock that a test sets: preloaded into a daemon, it adds the seconds that stand in the
+ * A wall clock that a test sets: preloaded into a daemon, it adds the nanoseconds that stand in the
  * file WALL_CLOCK_FILE (a signed number of eight bytes, changed at any time) to CLOCK_REALTIME.
  * Every other clock is left alone, as it is when a real wall clock is set.
  */
@@ -12,8 +12,10 @@
 #include <time.h>
 #include <unistd.h>
 
+enum { SECOND_NS = 1000000000 };
+
 /* Read each time: no state, and a daemon asks for the wall clock a few times a second only. */
-static int64_t offset_s(void)
+static int64_t offset_ns(void)
 {
 	int64_t offset = 0;
 	const char *path = getenv("WALL_CLOCK_FILE");
@@ -29,8 +31,10 @@ static int64_t offset_s(void)
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
 	int failed = (int)syscall(SYS_clock_gettime, clock, now);
-	if (failed == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE))
-		now->tv_sec += offset_s();
+	if (failed == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)) {
+		const int64_t ns = (int64_t)now->tv_sec * SECOND_NS + now->tv_nsec + offset_ns();
+		*now = (struct timespec){.tv_sec = ns / SECOND_NS, .tv_nsec = ns % SECOND_NS};
+	}
 	return failed;
 }
 

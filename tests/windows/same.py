@@ -15,6 +15,8 @@ from pathlib import Path
 
 SKIPPED = 77
 REFUSED = "tests/config/golden/035-commands.ini"
+RECORDINGS = [f"tests/recorded/owner-loses-power/{name}.recording"
+              for name in ("alpha", "beta", "gamma")]
 #: Program below the build for Linux, its number on the command line, arguments.
 ROWS = [
     ("tests/sim/sim", 0, ["--seeds", "6", "--verbose"]),
@@ -23,6 +25,8 @@ ROWS = [
     ("daemon/failoverd", 1, ["help"]),
     ("daemon/failoverd", 1, ["check", "--config", REFUSED, "--key", "no.key"]),
     ("daemon/failoverd", 1, ["mvoe"]),
+    ("daemon/failoverd", 1, ["replay", *RECORDINGS]),
+    ("daemon/failoverd", 1, ["audit", *RECORDINGS]),
 ]
 TIMES = re.compile(rb"\d+ ms: \d+ takeovers/s, \d+ events/s")
 

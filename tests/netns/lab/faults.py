@@ -59,7 +59,7 @@ class Faults:
 
     def set_wall_clock(self, name, seconds):
         with open(self.members[name].directory / "wall-clock", "r+b") as file:
-            file.write(struct.pack("=q", seconds))
+            file.write(struct.pack("=q", round(seconds * 10**9)))
 
     def alive(self, name):
         """Names of the programs that run in the machine."""
