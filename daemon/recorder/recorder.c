@@ -2,6 +2,9 @@
 /*
  * Two buffers: the loop fills one while a worker thread writes the other. When both are full,
  * entries are dropped, and the recording continues with a new image once there is room.
+ *
+ * Heartbeats, deadlines and pages that decide nothing are only copied at first, and packed some
+ * dozen at a time: after a sleep the caches are cold, and packing one takes ten times as long.
  */
 #include "daemon/recorder/recorder.h"
 
@@ -27,6 +30,15 @@ enum {
 	QUIET_FLUSH_MS = 4000,
 	FINISH_MS = 1000,
 	FILE_MODE = 0600,
+	COPIES_BYTES = 8 * 1024,
+};
+
+/* An entry that is not packed yet. The body of a heartbeat follows it. */
+struct copy {
+	struct event event; /* of a page, only `now` */
+	enum entry_kind kind;
+	uint16_t body_length;
+	uint8_t outcome;
 };
 
 struct buffer {
@@ -37,7 +49,6 @@ struct buffer {
 
 struct recorder {
 	struct recorder_settings settings;
-	struct entry_history history;
 	struct buffer *filling; /* owned, as is the next */
 	struct buffer *writing;
 	struct instant flushed_at;
@@ -47,6 +58,9 @@ struct recorder {
 	uint64_t file_bytes;
 	const uint8_t *body; /* borrowed for the next step */
 	size_t body_length;
+	size_t copied;
+	uint8_t copies[COPIES_BYTES];
+	struct entry_history history;
 
 	uv_work_t work;
 	bool is_writing; /* the thread alone uses `writing` and the next three */
@@ -125,6 +139,43 @@ static void put(struct recorder *recorder, struct entry *entry)
 		packer->at = before;
 		recorder->has_gap = true;
 	}
+}
+
+/* False: there is no room. */
+static bool keep_copy(struct recorder *recorder, const struct copy *copy)
+{
+	uint8_t *at = recorder->copies + recorder->copied;
+
+	if (sizeof *copy + copy->body_length > COPIES_BYTES - recorder->copied)
+		return false;
+	memcpy(at, copy, sizeof *copy);
+	if (copy->body_length > 0)
+		memcpy(at + sizeof *copy, recorder->body, copy->body_length);
+	recorder->copied += sizeof *copy + copy->body_length;
+	return true;
+}
+
+/* Before any other entry, and before the buffer is written. */
+static void put_copies(struct recorder *recorder)
+{
+	struct copy copy;
+
+	for (size_t at = 0; at < recorder->copied; at += sizeof copy + copy.body_length) {
+		memcpy(&copy, recorder->copies + at, sizeof copy);
+		put(recorder, &(struct entry){.kind = copy.kind,
+		                              .now = copy.event.now,
+		                              .event = copy.event,
+		                              .body = recorder->copies + at + sizeof copy,
+		                              .body_length = copy.body_length,
+		                              .outcome = copy.outcome});
+	}
+	recorder->copied = 0;
+}
+
+static void put_next(struct recorder *recorder, struct entry *entry)
+{
+	put_copies(recorder);
+	put(recorder, entry);
 }
 
 /* The member as it is now; only at the beginning of a buffer. */
@@ -208,13 +259,17 @@ static void written(uv_work_t *work, int status)
 	recorder->is_in_trouble = true;
 }
 
-/* Between two steps. */
-static void follow(struct recorder *recorder, struct instant now)
+static bool is_due(const struct recorder *recorder, struct instant now)
 {
 	const int patience_ms = recorder->has_decision ? FLUSH_MS : QUIET_FLUSH_MS;
-	const bool is_due = instant_since(now, recorder->flushed_at).ns >= span_ms(patience_ms).ns;
 
-	if (is_due || recorder->filling->packer.at >= FLUSH_BYTES) {
+	return instant_since(now, recorder->flushed_at).ns >= span_ms(patience_ms).ns;
+}
+
+/* Between two steps, with no copies left. */
+static void follow(struct recorder *recorder, struct instant now)
+{
+	if (is_due(recorder, now) || recorder->filling->packer.at >= FLUSH_BYTES) {
 		flush(recorder);
 		recorder->flushed_at = now;
 		recorder->has_decision = false;
@@ -268,46 +323,57 @@ void recorder_hear(struct recorder *recorder, const uint8_t *body, size_t length
 void recorder_step(struct recorder *recorder, const struct event *event,
                    const struct effects *effects)
 {
-	struct entry entry = {.kind = ENTRY_STEP, .event = *event};
+	const bool is_heard = event->kind == EVENT_HEARTBEAT;
+	/* Some other events point to memory that is used again. */
+	const bool is_quiet = effects->count == 0 && (is_heard || event->kind == EVENT_TWIN ||
+	                                              event->kind == EVENT_DEADLINE);
 
 	if (recorder == NULL)
 		return;
-	entry.body = recorder->body;
-	entry.body_length = recorder->body_length;
-	entry.outcome = entry_step_outcome(member_deadline(recorder->settings.member), effects);
-	entry.has_effects = effects->count > 0;
-	entry.effects = entry_effects_digest(effects);
-	put(recorder, &entry);
+	const struct copy copy = {
+	    *event, ENTRY_STEP, (uint16_t)(is_heard ? recorder->body_length : 0),
+	    entry_step_outcome(member_deadline(recorder->settings.member), effects)};
+	if (is_quiet && !recorder->has_gap && !is_due(recorder, event->now) &&
+	    keep_copy(recorder, &copy))
+		return;
+	put_next(recorder, &(struct entry){.kind = ENTRY_STEP,
+	                                   .event = *event,
+	                                   .body = recorder->body,
+	                                   .body_length = copy.body_length,
+	                                   .outcome = copy.outcome,
+	                                   .has_effects = effects->count > 0,
+	                                   .effects = entry_effects_digest(effects)});
 	recorder->has_decision |= effects->count > 0;
 	follow(recorder, event->now);
 }
 
 void recorder_page(struct recorder *recorder, struct instant now, const struct heartbeat *page)
 {
-	struct entry entry = {.kind = ENTRY_PAGE, .now = now};
-
 	if (recorder == NULL)
 		return;
-	entry.outcome = entry_page_outcome(page);
-	put(recorder, &entry);
+	const struct copy copy = {{.now = now}, ENTRY_PAGE, 0, entry_page_outcome(page)};
+	if (!keep_copy(recorder, &copy))
+		put_next(recorder,
+		         &(struct entry){.kind = ENTRY_PAGE, .now = now, .outcome = copy.outcome});
 }
 
 void recorder_timing(struct recorder *recorder, struct timing timing)
 {
 	if (recorder != NULL)
-		put(recorder, &(struct entry){.kind = ENTRY_TIMING, .timing = timing});
+		put_next(recorder, &(struct entry){.kind = ENTRY_TIMING, .timing = timing});
 }
 
 void recorder_prolong(struct recorder *recorder, struct span lease)
 {
 	if (recorder != NULL)
-		put(recorder, &(struct entry){.kind = ENTRY_PROLONG, .lease = lease});
+		put_next(recorder, &(struct entry){.kind = ENTRY_PROLONG, .lease = lease});
 }
 
 void recorder_finish(struct recorder *recorder)
 {
 	if (recorder == NULL)
 		return;
+	put_copies(recorder);
 	for (unsigned ms = 0; recorder->is_writing && ms < FINISH_MS; ms++) {
 		if (atomic_load(&recorder->is_written))
 			recorder->is_writing = false;
