@@ -104,7 +104,7 @@ static void configure(const char *layers)
 	snprintf(config, sizeof config,
 	         "[cluster]\nname = vm\ntiming = lan\n%s\n%s"
 	         "[role web]\nnodes = alpha\nresources = app\n"
-	         "[resource app]\ntype = process\ncommand = /init app\n",
+	         "[resource app]\ntype = process\ncommand = /init app\nuser = root\n",
 	         layers, members);
 	write_file(CONFIG, config);
 }
