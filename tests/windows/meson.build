@@ -4,6 +4,7 @@ python = find_program('python3')
 test('one_file', python, args: [files('one_file.py'), find_program('objdump').full_path(),
   find_program('strip').full_path(), failoverd_exe], suite: 'unit')
 test('check', python, args: [files('check.py'), failoverd_exe], suite: 'unit')
+test('start', python, args: [files('start.py'), failoverd_exe], suite: 'unit')
 test('service', python, args: [files('service.py'), failoverd_exe, has_web ? web_exe : []],
   suite: 'unit', timeout: 120)
 test('operating', python, args: [files('operating.py'), failoverd_exe], suite: 'unit',
@@ -11,8 +12,9 @@ test('operating', python, args: [files('operating.py'), failoverd_exe], suite: '
 test('same', python, args: [files('same.py'), meson.project_source_root(), sim, failoverd_exe],
   suite: 'unit', timeout: 120)
 
-# What the others start.
-actor = executable('actor', 'actor.c', link_args: '-municode')
+# What the others start. Its own start counts as part of each takeover, so it is kept short, too.
+actor = executable('actor', 'actor.c', '../../daemon/platform/windows/canary.c',
+  link_args: '-municode')
 foreach name : ['access', 'child', 'dependants', 'dns', 'fence', 'guard', 'host', 'log_file',
     'network', 'registry', 'services']
   test(name, executable('test_windows_' + name, 'test_' + name + '.c', '../daemon/loop_fixture.c',

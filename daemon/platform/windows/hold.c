@@ -9,8 +9,6 @@
 #include <winsock2.h>
 #include <windows.h>
 
-#include <timeapi.h>
-
 #include "daemon/platform/windows/privilege.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
@@ -23,6 +21,8 @@ enum {
 
 enum code platform_hold_memory(struct error *error)
 {
+	/* Now, for reboot.c must not wait for a disk. */
+	(void)system_function("user32.dll", "ExitWindowsEx");
 	(void)privilege_take(SE_INC_WORKING_SET_NAME);
 	if (SetProcessWorkingSetSizeEx(GetCurrentProcess(), KEPT_BYTES, MOST_BYTES,
 	                               QUOTA_LIMITS_HARDWS_MIN_ENABLE |
@@ -52,13 +52,22 @@ static void refuse_economy(void)
 		(void)set(GetCurrentProcess(), POWER_THROTTLING, &economy, sizeof economy);
 }
 
+/* Looked up, for the reason in imports.c. */
+static void sharpen_timers(void)
+{
+	typedef UINT(WINAPI * begin_period)(UINT ms);
+	const begin_period begin = (begin_period)system_function("winmm.dll", "timeBeginPeriod");
+	if (begin != NULL)
+		(void)begin(TIMER_MS);
+}
+
 /* The class is that of the whole process, and children do not inherit it. It is below that of the
  * system's own work, and Windows lets others run from time to time, too. */
 enum code platform_hold_processor(enum hold_rank rank, struct error *error)
 {
 	(void)rank;
 	refuse_economy();
-	(void)timeBeginPeriod(TIMER_MS);
+	sharpen_timers();
 	if (SetPriorityClass(GetCurrentProcess(), HIGH_PRIORITY_CLASS))
 		return CODE_OK;
 	return error_set(error, CODE_DENIED, "a busy host may delay it (priority class: %s)",

@@ -11,6 +11,7 @@ platform_sources = files(
   'announce.c',
   'apart.c',
   'arguments.c',
+  'canary.c',
   'child.c',
   'childstart.c',
   'clock.c',
@@ -24,6 +25,7 @@ platform_sources = files(
   'guard_host.c',
   'hold.c',
   'host.c',
+  'imports.c',
   'installation.c',
   'host_requests.c',
   'ip_api.c',
@@ -67,7 +69,7 @@ platform_sources = files(
 
 platform_headers = ['platform/windows/precompiled.h']
 platform_dependencies = [dependency('threads')]
-foreach library : ['advapi32', 'iphlpapi', 'winmm', 'ws2_32']
+foreach library : ['advapi32', 'iphlpapi', 'ws2_32']
   platform_dependencies += cc.find_library(library)
 endforeach
 

@@ -72,11 +72,13 @@ static DWORD WINAPI reboot_orderly(void *unused)
 {
 	enum { REBOOT = 1 };
 	typedef NTSTATUS(NTAPI * shut_down)(int action);
+	typedef BOOL(WINAPI * exit_windows)(UINT how, DWORD reason);
 	const shut_down now = (shut_down)system_function("ntdll.dll", "NtShutdownSystem");
 	(void)unused;
 	if (now != NULL)
 		(void)now(REBOOT);
-	return ExitWindowsEx(EWX_REBOOT | EWX_FORCE, SHTDN_REASON_MAJOR_APPLICATION)
+	const exit_windows ask = (exit_windows)system_function("user32.dll", "ExitWindowsEx");
+	return ask != NULL && ask(EWX_REBOOT | EWX_FORCE, SHTDN_REASON_MAJOR_APPLICATION)
 	           ? ERROR_SUCCESS
 	           : GetLastError();
 }
