@@ -99,7 +99,8 @@ def test_owner_on_a_slow_clock_releases_by_the_time_that_passed(cluster):
         _, said, _ = vm.until("says", "ended after", 3 * LONG)
         took = int(str(said).split("ended after ")[1].split()[0])
         print(f"released {took} ms after the majority was lost, lease 10000 ms")
-        assert 9500 - 1000 * SLACK < took < 10000 + 1000 * SLACK
+        # The lease counts from a heartbeat that was answered with the next: two of 500 ms.
+        assert 9000 - 1000 * SLACK < took < 10000 + 1000 * SLACK
 
 
 def test_a_clock_that_runs_fast_and_right_again_is_told(cluster):
