@@ -366,6 +366,7 @@ static enum code load(const char *text, size_t length, const struct public_key *
 	if (findings->errors > 0)
 		return CODE_INVALID;
 	address_list_expand(config);
+	config->setup.has_watchdog = config->watchdog == USE_REQUIRED;
 	config->setup.config_digest = digest_config(config);
 	digest_identities(config);
 	paths_find(config);

@@ -13,6 +13,7 @@
 #include "proto/peers.h"
 #include "proto/rank.h"
 #include "proto/record.h"
+#include "proto/retract.h"
 #include "proto/sharing.h"
 #include "proto/step.h"
 
@@ -64,9 +65,12 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 		return;
 	}
 	record_need_promise(step, bid->promise);
+	const struct voter before = role->voter;
 	enum vote vote = voter_consider(&role->voter, bid, &terms, step->now, &reason);
-	if (vote != VOTE_REFUSED)
+	if (vote != VOTE_REFUSED) {
 		role->promised = *what;
+		retract_note_vote(role, &before, bid);
+	}
 	switch (vote) {
 	case VOTE_REFUSED:
 		note_refusal(step, r, bid, reason);
@@ -204,6 +208,7 @@ void ballot_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	const struct voter *voter = &m->roles[r].voter;
+	retract_update(step, r);
 	if (voter->holder != 0 && !step_reached(step, voter->until))
 		return;
 	if (m->abstaining || m->relearning || voter->holder == m->self_id)

@@ -20,6 +20,7 @@
 #include "proto/clock_pause.h"
 
 #include "proto/peers.h"
+#include "proto/retract.h"
 #include "proto/step.h"
 
 enum {
@@ -89,6 +90,7 @@ static void count_as_earlier(struct instant *t, struct span missed)
 
 static void go_on_without(struct member *m, struct span missed)
 {
+	retract_note_correction(m, m->now, missed);
 	sent_count_as_earlier(&m->sent, missed);
 	for (uint8_t r = 0; r < m->role_count; r++)
 		if (r < m->setup->role_count)

@@ -32,6 +32,7 @@
 #include "proto/record.h"
 #include "proto/request.h"
 #include "proto/retire.h"
+#include "proto/retract.h"
 #include "proto/retry.h"
 #include "proto/sharing.h"
 #include "proto/step.h"
@@ -221,6 +222,8 @@ static void lease_over(struct step *step, uint8_t r)
 	role->operation.active = false;
 	if (claim->state == CLAIM_HOLDING)
 		enter(step, r, CLAIM_RELEASING);
+	if (retract_is_offered(step->m, r, step->now))
+		step_changed(step);
 	step_release(step, r);
 }
 

@@ -145,7 +145,8 @@ struct role_report {
 	uint8_t number;
 
 	/* The sender as claimant. */
-	bool is_candidate; /* the sender lists itself for the role; the next eight mean something */
+	bool
+	    is_candidate; /* the sender lists itself for the role; the rest of the group counts */
 	enum claim_state claim;
 	uint64_t claim_epoch; /* the last used; kept after `none` for people to read */
 	enum unfit unfit;
@@ -155,6 +156,7 @@ struct role_report {
 	uint64_t successor;  /* with CLAIM_NONE after a move: who should seek now; else 0 */
 	bool fences;         /* its claim binds a vote until it frees it, or was switched off */
 	bool may_run;        /* releasing, and nothing proved in time that its resources are down */
+	bool expired;        /* releasing, and it counts no further vote: see retract.c */
 	bool placed;         /* where it is, or goes, an operator decided: no failback undoes it */
 
 	/* The sender as voter. */

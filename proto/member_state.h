@@ -82,6 +82,10 @@ struct role {
 	/* The newest page of this member when it gave that vote; 0: of an earlier incarnation of
 	 * it. */
 	uint64_t granted_at_seq;
+	/* See retract.c. */
+	struct instant firm_until; /* the promise is not shortened to less */
+	struct span last_promise;
+	bool is_retracted; /* it was shortened, and its end is still to be announced */
 	uint64_t refused_claimant, refused_epoch; /* last refusal that was noted */
 
 	/* Only for roles of setup that list this member among their nodes: */
@@ -209,8 +213,10 @@ struct member {
 	uint64_t generation, persisted;
 	uint64_t reserved_epoch, reserved_on_disk, reserved_generation;
 	struct span longest_promise, longest_on_disk;
-	struct span longest_needed;  /* of the promises asked for ... */
-	struct instant needed_since; /* ... from then on */
+	struct span longest_needed;     /* of the promises asked for ... */
+	struct instant needed_since;    /* ... from then on */
+	struct span corrected;          /* the clock was, by so much of late; see retract.c */
+	struct instant corrected_until; /* which concerns no promise any more from then on */
 	uint64_t incarnation_generation, longest_generation, paused_generation;
 	struct operation pausing; /* a pause or resume waiting for the disk */
 

@@ -62,6 +62,7 @@ proto_sources = files(
   'renewal.c',
   'request.c',
   'retire.c',
+  'retract.c',
   'retry.c',
   'roles.c',
   'auth.c',

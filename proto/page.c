@@ -13,6 +13,7 @@
 #include "proto/listed.h"
 #include "proto/quarantine.h"
 #include "proto/retire.h"
+#include "proto/retract.h"
 #include "proto/sharing.h"
 #include "proto/step.h"
 #include "proto/wire.h"
@@ -93,6 +94,7 @@ static void say_candidate(const struct member *m, uint8_t r, struct instant now,
 	report->definition = m->setup->roles[r].definition;
 	report->fences = m->setup->roles[r].fences;
 	report->may_run = role->claim.may_run;
+	report->expired = retract_is_offered(m, r, now);
 	report->successor = role->claim.state == CLAIM_NONE ? role->claim.successor : 0;
 	report->placed = role->claim.placed;
 }

@@ -25,6 +25,7 @@
 #include "proto/record.h"
 #include "proto/relearn.h"
 #include "proto/request.h"
+#include "proto/retract.h"
 #include "proto/roles.h"
 #include "proto/step.h"
 
@@ -122,9 +123,10 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 
 /* False: something was left out that a member without memory has to learn. */
 static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat *page,
-                      const struct role_report *said, struct instant fresh_until)
+                      const struct role_report *said, struct instant echoed)
 {
 	struct member *m = step->m;
+	const struct instant fresh_until = fresh_until_of(step, page, echoed);
 	struct role_report believed;
 	const struct role_report *report = &believed;
 	if (!listed_in_full(m, page, said, &believed))
@@ -170,6 +172,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	else if (report->is_candidate && report->claim == CLAIM_NONE &&
 	         (is_fresh || fresh_since_grant(m, r, page)))
 		hear_none(step, r, report, page);
+	retract_hear(step, r, sender, echoed);
 	return has_epochs && has_record;
 }
 
@@ -277,7 +280,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		hear_requests(step, sender, page);
 	bool is_taken_whole = true;
 	for (uint8_t i = 0; i < page->role_count; i++)
-		is_taken_whole &= hear_role(step, sender, page, &page->roles[i], fresh_until);
+		is_taken_whole &= hear_role(step, sender, page, &page->roles[i], echoed);
 	if (instant_before(step->now, fresh_until)) {
 		if (is_taken_whole || !m->relearning)
 			epochs_hear(step, sender, page, echoed);

@@ -80,6 +80,7 @@ struct setup {
 	uint64_t config_digest; /* of the whole file's meaning */
 	struct timing timing;
 	struct span boot_wait; /* after its start a member waits so long for better ones */
+	bool has_watchdog;     /* every owner has one; see retract.c */
 	uint8_t self;          /* index of this member */
 	uint8_t member_count;
 	struct setup_member members[MEMBERS_MAX];

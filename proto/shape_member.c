@@ -226,6 +226,8 @@ static const struct field member_fields[] = {
     {.kind = FIELD_U64, .at = offsetof(struct member, roles_id)},
     {.kind = FIELD_U8, .at = offsetof(struct member, next_dropouts)},
     {.kind = FIELD_U64, .at = offsetof(struct member, epoch_approached)},
+    {.kind = FIELD_I64, .at = offsetof(struct member, corrected)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct member, corrected_until)},
 };
 const struct shape member_shape = {sizeof(struct member), member_fields,
                                    sizeof member_fields / sizeof member_fields[0]};

@@ -125,6 +125,9 @@ static const struct field role_fields[] = {
     {.kind = FIELD_PART, .at = offsetof(struct role, promised), .shape = &identities_shape},
     {.kind = FIELD_U64, .at = offsetof(struct role, lost_epoch)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct role, failovers_full_at)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct role, firm_until)},
+    {.kind = FIELD_I64, .at = offsetof(struct role, last_promise)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct role, is_retracted)},
 };
 const struct shape role_shape = {sizeof(struct role), role_fields,
                                  sizeof role_fields / sizeof role_fields[0]};

@@ -84,6 +84,7 @@ static const struct field setup_fields[] = {
      .at = offsetof(struct setup, roles),
      .shape = &setup_role_shape,
      .count = ROLES_MAX},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup, has_watchdog)},
 };
 const struct shape setup_shape = {sizeof(struct setup), setup_fields,
                                   sizeof setup_fields / sizeof setup_fields[0]};

@@ -21,6 +21,7 @@
 #include "proto/slew.h"
 
 #include "proto/passive.h"
+#include "proto/retract.h"
 #include "proto/step.h"
 
 enum {
@@ -38,6 +39,7 @@ enum {
 
 static void count_lost(struct member *m, struct span lost)
 {
+	retract_note_correction(m, m->now, lost);
 	sent_count_as_earlier(&m->sent, lost);
 	for (uint8_t r = 0; r < m->role_count; r++)
 		m->roles[r].claim.lease_end = instant_shift(m->roles[r].claim.lease_end, -lost.ns);
@@ -58,6 +60,7 @@ static void count_gained(struct member *m, struct span gained)
 {
 	for (uint8_t r = 0; r < m->role_count; r++)
 		m->roles[r].voter.until = instant_shift(m->roles[r].voter.until, gained.ns);
+	retract_note_correction(m, m->now, gained);
 	passive_count_gained(m, gained);
 	/* What was over at the step before does not come back to life. */
 	if (m->abstaining)

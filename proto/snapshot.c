@@ -70,7 +70,7 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	role->voter.holder = kept->holder;
 	role->voter.granted = kept->granted;
 	role->voter.by = kept->by;
-	role->voter.until = kept->until;
+	role->voter.until = role->firm_until = kept->until;
 	role->voter.renewed_at = kept->renewed_at;
 	/* A host that is no member any more cannot be switched off by one; the operator who took it
 	 * out of the file answers for it. */

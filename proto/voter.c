@@ -97,7 +97,7 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 		/* After a reboot this member abstains for the longest promise its disk knows of. */
 		*reason = REFUSED_NOT_STORED;
 	} else if (renews(voter, bid, now)) {
-		/* Never shortened: the holder may have lowered its lease since. */
+		/* Not shortened: the holder may have lowered its lease since. */
 		voter->until = instant_later(voter->until, until);
 		voter->by = bid->by;
 		voter->renewed_at = now;
@@ -134,6 +134,18 @@ bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said)
 	if (voter->holder != claimant || !stamp_continues(said, voter->by))
 		return false;
 	voter->holder = 0;
+	return true;
+}
+
+bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struct stamp said,
+                   struct instant needed)
+{
+	assert(claimant != 0);
+	needed = instant_later(needed, voter->renewed_at);
+	if (voter->holder != claimant || voter->granted != epoch ||
+	    !stamp_continues(said, voter->by) || !instant_before(needed, voter->until))
+		return false;
+	voter->until = needed;
 	return true;
 }
 

@@ -62,6 +62,11 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 /* `claimant` says on the fresh page `said` that it has no claim. True if that freed this vote. */
 bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said);
 
+/* `claimant` says on the page `said` that its lease at `epoch` has expired; the renewals that it
+ * has heard of end at `needed`. See retract.c. True if that shortened the promise. */
+bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struct stamp said,
+                   struct instant needed);
+
 /* `claimant` was off at some moment after `off_after`, in its incarnation `incarnation` or a later
  * one. True if that freed this vote. */
 bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation,

@@ -191,6 +191,7 @@ static void lie_of_a_claim(struct game *g, struct heartbeat *page)
 	if (report->claim == CLAIM_NONE && (bits & 64) != 0)
 		report->successor = take_member(g);
 	report->placed = (bits & 128) != 0;
+	report->expired = (bits & 64) != 0 && report->claim == CLAIM_RELEASING;
 }
 
 static void lie_of_a_vote(struct game *g, struct heartbeat *page)

@@ -201,6 +201,36 @@ VOTES = [
         "but only once in an attempt",
         killers=("proto/liar_numbers",)),
     Mutant(
+        "nothing-is-retracted", "proto/voter.c",
+        "\tvoter->until = needed;\n", "",
+        "renewals that an owner has not heard of do not delay its successor",
+        killers=("scenario/owner-deaf-reset",)),
+    Mutant(
+        "retracts-what-was-heard", "proto/retract.c",
+        "instant_plus(echoed, role->last_promise)", "echoed",
+        "those that it has heard of stand",
+        killers=("sim:watchdogs",)),
+    Mutant(
+        "retracts-before-the-end", "proto/retract.c",
+        "claim->forced &&\n\t       instant_reached(now, claim->lease_end);", "now.ns != 0;",
+        "and so do all while it may still count them",
+        killers=("proto/retract",)),
+    Mutant(
+        "retracts-a-longer-promise", "proto/retract.c",
+        "role->last_promise.ns != bid->promise.ns", "0",
+        "and those for a longer timing",
+        killers=("proto/retract",)),
+    Mutant(
+        "retracts-a-correction", "proto/slew.c",
+        "\tretract_note_correction(m, m->now, gained);\n", "",
+        "and what was added for a clock that ran fast",
+        killers=("proto/retract",)),
+    Mutant(
+        "expiry-is-said-late", "proto/election.c",
+        "if (retract_is_offered(step->m, r, step->now))", "if (0)",
+        "an owner says at once that its lease has expired",
+        killers=("proto/retract",)),
+    Mutant(
         "promise-stored-late", "proto/peers.c",
         "record_expect_promise(step, page->timing);", "(void)0;",
         "the promise that a standby would need is stored before the takeover",

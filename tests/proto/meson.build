@@ -39,6 +39,7 @@ proto_tests = [
   'quorum',
   'record',
   'renewal',
+  'retract',
   'retire',
   'auth',
   'setup',

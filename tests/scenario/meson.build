@@ -88,6 +88,7 @@ foreach name : [
   'never-with-later',
   'nine-clogged',
   'owner-deaf',
+  'owner-deaf-reset',
   'owner-mute',
   'owner-power-off',
   'owner-power-off-of-five',

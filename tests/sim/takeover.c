@@ -19,7 +19,6 @@ enum { LOSSES = LOSS_MUTE + 1 };
 struct loss {
 	enum loss_kind kind;
 	uint8_t owner;
-	uint32_t life;  /* of its process */
 	uint64_t roles; /* that have to follow: a bit for each */
 	int64_t at, due_at;
 };
@@ -141,6 +140,7 @@ static void lose(struct run *run, const struct loss *loss)
 	struct world *world = run->world;
 	story_tell(world, loss->owner, "(is lost: %s)", words[loss->kind]);
 	world->plan.fenced_return_max = 0;
+	world->plan.reset_stays_off = true;
 	if (loss->kind == LOSS_POWER)
 		host_crash(world, loss->owner, true, false);
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
@@ -151,15 +151,14 @@ static void lose(struct run *run, const struct loss *loss)
 	}
 }
 
-/* A deaf owner renews its votes for one more lease and frees them once the role is down. If it
- * cannot report that in time, the promise runs from the last renewal. */
+/* A deaf owner renews its votes for one more lease and frees them once the role is down. If a
+ * script keeps it up for longer, the promise runs from the last renewal. */
 static int64_t deafness(const struct world *world, const struct loss *loss)
 {
 	const struct host *host = &world->hosts[loss->owner];
-	const bool says_it_in_time = host->life == loss->life && host_is_up(host) &&
-	                             world->plan.script_max == 0 &&
-	                             setup_passive(&world->setup) == NO_MEMBER;
-	if (loss->kind != LOSS_DEAF || says_it_in_time)
+	const bool may_wait =
+	    world->plan.script_max > 0 || setup_passive(&world->setup) != NO_MEMBER;
+	if (loss->kind != LOSS_DEAF || !may_wait)
 		return 0;
 	return clock_true_span(&host->clock, host->setup.timing.lease);
 }
@@ -210,7 +209,6 @@ bool takeover_is_in_time(struct run *run, uint8_t owner)
 	const struct loss loss = {
 	    .kind = (enum loss_kind)rng_below(&run->rng, LOSSES),
 	    .owner = owner,
-	    .life = world->hosts[owner].life,
 	    .roles = roles_to_follow(run, owner),
 	    .at = world->now,
 	    .due_at = world->now + bound_of(run, owner),

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Voters take back the renewals that an owner has not heard of, and no others.
+ */
+#include "proto/retract.h"
+
+#include <check.h>
+
+#include "proto/slew.h"
+#include "tests/proto/cluster.h"
+#include "tests/suite.h"
+
+enum { ALPHA, BETA, THIRD };
+enum { PROMISE_MS = 2551, RELEASE_MS = 500, STEP_MS = 10 };
+
+static struct cluster *with_slow_release(bool has_watchdog)
+{
+	struct cluster *c = cluster_settled(false);
+	c->setups[ALPHA].has_watchdog = has_watchdog;
+	c->slow_stop = c->unproven[ALPHA] = true;
+	return c;
+}
+
+static struct instant promise_end(const struct cluster *c)
+{
+	return c->members[THIRD].roles[0].voter.until;
+}
+
+/* Without beta, the lease rests on the vote of the third. */
+static void run_covered(struct cluster *c, int64_t ms)
+{
+	c->dead[BETA] = true;
+	for (; ms > 0; ms -= STEP_MS) {
+		cluster_run(c, span_ms(STEP_MS));
+		const struct instant end = member_lease_end(&c->members[ALPHA], 0);
+		ck_assert(instant_reached(promise_end(c), instant_plus(end, span_ms(RELEASE_MS))));
+	}
+}
+
+/* Returns when the owner went deaf. */
+static struct instant go_deaf(struct cluster *c)
+{
+	run_covered(c, 1000);
+	c->deaf[ALPHA] = true;
+	return c->now;
+}
+
+static int64_t promised_ms(const struct cluster *c, struct instant since)
+{
+	return instant_since(promise_end(c), since).ns / 1000000;
+}
+
+START_TEST(the_promise_to_a_deaf_owner_runs_from_what_it_heard_last)
+{
+	struct cluster *c = with_slow_release(true);
+	const struct instant cut = go_deaf(c);
+	run_covered(c, 2400);
+	ck_assert_int_le(promised_ms(c, cut), PROMISE_MS);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(an_owner_without_a_watchdog_keeps_every_renewal)
+{
+	struct cluster *c = with_slow_release(false);
+	const struct instant cut = go_deaf(c);
+	run_covered(c, 2400);
+	ck_assert_int_gt(promised_ms(c, cut), PROMISE_MS + 1000);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(an_owner_that_stops_in_order_keeps_every_renewal)
+{
+	struct cluster *c = with_slow_release(true);
+	cluster_request(c, ALPHA, REQUEST_MOVE, BETA);
+	cluster_run(c, span_ms(100));
+	ck_assert_int_eq(c->members[ALPHA].roles[0].claim.state, CLAIM_RELEASING);
+	go_deaf(c);
+	run_covered(c, 500);
+	c->deaf[ALPHA] = false;
+	run_covered(c, 3000);
+	ck_assert(instant_before(c->now, member_lease_end(&c->members[ALPHA], 0)));
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(an_owner_that_was_stopping_reports_the_end_of_its_lease_at_once)
+{
+	struct cluster *c = with_slow_release(true);
+	const struct member *owner = &c->members[ALPHA];
+	cluster_request(c, ALPHA, REQUEST_MOVE, BETA);
+	cluster_run(c, span_ms(100));
+	go_deaf(c);
+	member_set_timing(&c->members[ALPHA],
+	                  (struct timing){span_ms(330), span_ms(2000), span_ms(RELEASE_MS)});
+	while (!owner->roles[0].claim.forced)
+		cluster_run(c, span_ms(1));
+	ck_assert(c->members[THIRD].peers[ALPHA].roles[0].report.expired);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(a_longer_promise_of_before_stands_in_full)
+{
+	struct cluster *c = with_slow_release(true);
+	go_deaf(c);
+	member_set_timing(&c->members[ALPHA],
+	                  (struct timing){span_ms(20), span_ms(200), span_ms(50)});
+	run_covered(c, 2400);
+	ck_assert(c->members[THIRD].peers[ALPHA].roles[0].report.expired);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(what_was_added_for_a_clock_that_ran_fast_stands)
+{
+	struct cluster *c = with_slow_release(true);
+	const struct instant cut = go_deaf(c);
+	struct step step = {.m = &c->members[THIRD], .now = c->now, .out = &c->out};
+	slew_update(&step, span_ms(-300));
+	step.m->slew.known = false; /* the next steps, with another reading, correct nothing */
+	const struct instant lengthened = promise_end(c);
+	ck_assert_int_gt(promised_ms(c, cut), PROMISE_MS);
+	run_covered(c, 2400);
+	ck_assert(instant_reached(promise_end(c), lengthened));
+	ck_assert_int_le(promised_ms(c, cut), PROMISE_MS + 300);
+	cluster_free(c);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    the_promise_to_a_deaf_owner_runs_from_what_it_heard_last,
+	    an_owner_without_a_watchdog_keeps_every_renewal,
+	    an_owner_that_stops_in_order_keeps_every_renewal,
+	    an_owner_that_was_stopping_reports_the_end_of_its_lease_at_once,
+	    a_longer_promise_of_before_stands_in_full,
+	    what_was_added_for_a_clock_that_ran_fast_stands,
+	};
+	return suite_run(&(struct suite){.name = "retract"}, tests);
+}
