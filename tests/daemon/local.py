@@ -168,6 +168,12 @@ command = /bin/sleep 1000
         until(owner, f"web is up on {by or 'some node'}")
         return self
 
+    def all_ready(self):
+        """A node that started a moment after the owner may still abstain."""
+        until(lambda: all(node["ready"] for node in self.w1.status()["roles"][0]["nodes"]),
+              "every node is ready")
+        return self
+
 
 def owner_of(cluster):
     """Who has the role, and the node that has not."""

@@ -242,7 +242,7 @@ def test_a_node_with_another_file_is_a_standby_all_the_same(cluster):
 
 
 def test_a_rehearsal_takes_a_role_to_every_node_and_home(cluster):
-    cluster.start().owned("alpha")
+    cluster.start().owned("alpha").all_ready()
     result = cluster.w1.ask("rehearse", "web")
     assert result.returncode == DONE, result
     assert re.fullmatch(r"alpha -> beta: [\d.]+ ms\nbeta -> alpha: [\d.]+ ms\n"
@@ -272,7 +272,7 @@ def test_a_role_that_waits_for_a_preferred_node_says_so_and_can_be_started(clust
 
 
 def test_a_rehearsal_ends_when_somebody_else_moves_the_role(cluster):
-    cluster.start().owned("alpha")
+    cluster.start().owned("alpha").all_ready()
     words = [BINARY, "rehearse", "web", "--hold", "3s", "--run-dir", str(cluster.w1.path / "run")]
     with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                           text=True) as rehearsal:
