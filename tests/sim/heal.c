@@ -223,7 +223,10 @@ static int64_t back_off_on(const struct world *world, uint8_t h, uint8_t role)
 
 bool heal_is_ready(const struct run *run, uint8_t h, uint8_t role)
 {
-	return can_own(run, h, role) && back_off_on(run->world, h, role) <= 0;
+	const struct host *host = &run->world->hosts[h];
+	return can_own(run, h, role) && back_off_on(run->world, h, role) <= 0 &&
+	       instant_reached(clock_show(&host->clock, run->world->now),
+	                       host->member->roles[role].fence_retry_at);
 }
 
 /* How long the role still waits out failures everywhere; INT64_MAX: nobody could own it. Where
