@@ -10,7 +10,7 @@
 
 #include "proto/step.h"
 
-/* Another node has the majority, or should rather have it. */
+/* Another node owns the role, or seeks it and takes precedence. */
 bool contest_is_lost(const struct step *step, uint8_t role);
 /* Another node has requested this epoch, or a later one, and has given way. */
 bool contest_has_spent_epoch(const struct step *step, uint8_t role);

@@ -215,8 +215,8 @@ struct member {
 	struct span longest_promise, longest_on_disk;
 	struct span longest_needed;     /* of the promises asked for ... */
 	struct instant needed_since;    /* ... from then on */
-	struct span corrected;          /* the clock was, by so much of late; see retract.c */
-	struct instant corrected_until; /* which concerns no promise any more from then on */
+	struct span corrected;          /* sum of recent clock corrections; see retract.c */
+	struct instant corrected_until; /* after this they affect no promise */
 	uint64_t incarnation_generation, longest_generation, paused_generation;
 	struct operation pausing; /* a pause or resume waiting for the disk */
 

@@ -82,8 +82,8 @@ int64_t clocks_shift(const struct clocks *clocks, uint64_t member, uint64_t refe
 	return there == INT64_MAX || back == INT64_MAX ? 0 : (there - back) / 2;
 }
 
-/* A member that has lost its state may use an incarnation again. Then the earliest time is taken:
- * it is the one that cannot be too late. */
+/* A member that has lost its state may reuse an incarnation. If several match, use the earliest
+ * time, which is never later than the true one. */
 bool clocks_sent(const struct clocks *clocks, const struct heartbeat *page, int64_t *utc_ns)
 {
 	bool is_found = false;

@@ -40,8 +40,9 @@ const char *hook_obstacle(const struct hook *hook);
 
 /* The role is to start. */
 void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion);
-/* The role goes on from an earlier incarnation; `has_begun`: something of it was started. True: as
- * hook_start. False: `before-start` is over, and there is no answer. */
+/* Adopts the role from an earlier incarnation. `has_begun`: some of its resources were started.
+ * Returns true if `prepared` will be called, as after hook_start; false if `before-start` has
+ * already finished. */
 bool hook_adopt(struct hook *hook, uint64_t epoch, struct occasion occasion, bool has_begun);
 /* A release begins, or becomes a forced one. hook_start is not answered any more. */
 void hook_release(struct hook *hook, struct occasion occasion, bool forced);

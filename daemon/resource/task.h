@@ -53,9 +53,9 @@ void task_user(struct resource *resource, struct user *user, bool *has_user);
 
 enum code task_start(struct task **task, const struct task_options *options,
                      const struct task_events *events, struct error *error);
-/* Goes on with one that an earlier incarnation of the daemon started, as its record says. `ended`
- * comes from the loop, also when it has ended already. Of the options only `resource` and `what`
- * count. On failure it is as it was. */
+/* Adopts the task in `record`, which an earlier incarnation started. `ended` is called from the
+ * loop, even if the task has already ended. Only the options `resource` and `what` are used. On
+ * failure the task is left alone. */
 enum code task_adopt(struct task **task, const struct task_options *options,
                      const struct leftover *record, const struct task_events *events,
                      struct error *error);

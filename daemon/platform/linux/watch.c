@@ -26,8 +26,8 @@ static void on_readable(uv_poll_t *poll, int status, int events)
 {
 	struct watch *watch = poll->data;
 	(void)events;
-	/* libuv stops watching a socket that has an error, such as news that were lost or an
-	 * interface that was down. But the error is over once the owner has read it. */
+	/* libuv stops polling a socket after an error, such as a netlink overflow or an interface
+	 * that went down. Reading clears the error, so resume. */
 	if (status < 0)
 		(void)uv_poll_start(poll, UV_READABLE, on_readable);
 	watch->readable(watch->context);

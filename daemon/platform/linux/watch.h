@@ -10,8 +10,8 @@
 
 struct watch;
 
-/* Calls `readable` whenever `fd` is, or has an error; after one that lasts it has to close the
- * watch. 0, or an error of libuv: then `fd` is as it was. */
+/* Calls `readable` when `fd` is readable or has an error. If the error persists, the callback must
+ * close the watch. Returns 0, or a libuv error and leaves `fd` unchanged. */
 int watch_open(struct watch **watch, uv_loop_t *loop, int fd, void (*readable)(void *context),
                void *context);
 /* Accepts NULL. The descriptor stays open. */

@@ -209,7 +209,8 @@ static void ignore_interrupts(BOOL is_ignored)
 	(void)SetConsoleCtrlHandler(NULL, is_ignored);
 }
 
-/* Children inherit that setting, also from whoever started the daemon. */
+/* A process that ignores Ctrl+C passes that on to its children, so clear the setting, which the
+ * daemon may itself have inherited. */
 void child_allow_interrupts(void)
 {
 	ignore_interrupts(FALSE);

@@ -207,9 +207,9 @@ static enum code tighten(const char *directory, struct error *error)
 }
 
 /*
- * The directory of configuration and key: all others are made in it. Every user may make one in
- * ProgramData, and add files to one that an administrator has made by hand. So it is closed first,
- * and then what is in it is looked at.
+ * Creates the directory for the configuration and the key, which also holds the other directories.
+ * Any user can create a directory in ProgramData, or add files to one that an administrator created
+ * by hand. So restrict access first, then check the contents.
  */
 static enum code make_place(struct error *error)
 {

@@ -26,9 +26,8 @@ extern const struct resource_part script_parts[];
 #define SCRIPT_OPS                                                                                 \
 	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 
-/* Runs the `stop` of one that an earlier incarnation of the daemon left, for as long as its
- * stop_timeout, and reads what it says in the dialect of that time. On failure it may still be
- * up. */
+/* Stops a script resource left by an earlier incarnation. Blocks for up to its stop_timeout, and
+ * interprets the result in the dialect it was started with. On failure it may still be up. */
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
                        struct error *error);
 
