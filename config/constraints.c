@@ -145,7 +145,7 @@ static bool compare_nodes(const struct subject *on, struct evidence *evidence, b
 	note(evidence, 'x', setup->roles[leader].name);
 	for (uint8_t i = 0; i < setup->roles[leader].node_count; i++) {
 		const uint8_t node = setup->roles[leader].nodes[i];
-		if (memchr(role->nodes, node, role->node_count) != NULL)
+		if (setup_role_lists(role, node))
 			common++;
 		else
 			note(evidence, 'y', setup->members[node].name);

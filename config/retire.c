@@ -8,11 +8,6 @@
 #include <assert.h>
 #include <string.h>
 
-static bool lists(const struct setup_role *role, uint8_t member)
-{
-	return memchr(role->nodes, member, role->node_count) != NULL;
-}
-
 /* The nodes of before that are members still. */
 static void translate_nodes(const struct setup *setup, const struct setup *before,
                             struct setup_role *role)
@@ -59,7 +54,7 @@ bool config_retire(struct config *config, const struct config *before, uint8_t i
 	const struct setup_role *was = &before->setup.roles[index];
 	uint8_t at = setup_role_of(setup, was->id);
 	bool is_known = at < setup->role_count;
-	if (is_known && lists(&setup->roles[at], setup->self))
+	if (is_known && setup_role_lists(&setup->roles[at], setup->self))
 		return true;
 	if (at == ROLES_MAX ||
 	    config->resource_count + before->roles[index].resource_count > CONFIG_RESOURCES_MAX)

@@ -61,18 +61,14 @@ bool fence_turn_is_missing(const struct subject *on, struct evidence *evidence)
 	return true;
 }
 
-static bool role_has_node(const struct setup_role *role, uint8_t member)
-{
-	return memchr(role->nodes, member, role->node_count) != NULL;
-}
-
 bool fence_is_unused(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
 	uint8_t member = config->fences[on->a->index].member;
 	note(evidence, 'x', config->setup.members[member].name);
 	for (uint8_t i = 0; i < config->setup.role_count; i++)
-		if (config->setup.roles[i].fences && role_has_node(&config->setup.roles[i], member))
+		if (config->setup.roles[i].fences &&
+		    setup_role_lists(&config->setup.roles[i], member))
 			return false;
 	return true;
 }

@@ -4,7 +4,7 @@
  */
 #include "proto/order.h"
 
-#include <string.h>
+#include <stddef.h>
 
 /* The role that has it; role_count: none. */
 static uint8_t role_with(const struct setup *setup, uint32_t identity)
@@ -24,17 +24,12 @@ static bool is_behind(struct order_view view, uint8_t role, uint8_t self, struct
 	return owner != NO_MEMBER && owner != self && !view.roles[role].has_read_another;
 }
 
-static bool lists(const struct setup_role *role, uint8_t member)
-{
-	return memchr(role->nodes, member, role->node_count) != NULL;
-}
-
 /* The role `from` leaves this member whole, for a node that has it in the file before. */
 static bool is_handed_over(const struct setup *before, const struct setup *after, uint64_t from)
 {
 	const uint8_t was = setup_role_of(before, from), is = setup_role_of(after, from);
 	return before->roles[was].node_count > 1 &&
-	       (is == after->role_count || !lists(&after->roles[is], after->self));
+	       (is == after->role_count || !setup_role_lists(&after->roles[is], after->self));
 }
 
 /* By the file before, the role or something of it is for other nodes. Members with that file
@@ -45,7 +40,7 @@ static bool is_for_others(const struct setup *before, const struct setup *after,
 	const uint8_t self = setup_member_of(before, after->members[after->self].id);
 	for (uint8_t r = 0; r < before->role_count; r++) {
 		const struct setup_role *role = &before->roles[r];
-		if (!lists(role, self) &&
+		if (!setup_role_lists(role, self) &&
 		    (role->id == gets->id || identities_meet(&role->identities, &gets->identities)))
 			return true;
 	}
@@ -102,7 +97,7 @@ bool order_waits_for(struct order_view before, struct order_view after, uint64_t
 		return is_behind(after, to, self, wait);
 	if (after.roles[to].owner == NO_MEMBER && waits_for_owners(before, self, wait))
 		return true;
-	if (!lists(wait->gets, self))
+	if (!setup_role_lists(wait->gets, self))
 		return !is_handed_over(before.setup, after.setup, from) &&
 		       waits_for_node(after, wait);
 	return after.roles[to].owner == NO_MEMBER &&

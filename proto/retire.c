@@ -18,13 +18,7 @@
 
 bool election_is_candidate(const struct member *m, uint8_t r)
 {
-	if (r >= m->setup->role_count)
-		return false;
-	const struct setup_role *role = &m->setup->roles[r];
-	for (uint8_t i = 0; i < role->node_count; i++)
-		if (role->nodes[i] == m->setup->self)
-			return true;
-	return false;
+	return r < m->setup->role_count && setup_role_lists(&m->setup->roles[r], m->setup->self);
 }
 
 enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)

@@ -75,6 +75,11 @@ uint8_t setup_role_of(const struct setup *setup, uint64_t id)
 	return role;
 }
 
+bool setup_role_lists(const struct setup_role *role, uint8_t member)
+{
+	return memchr(role->nodes, member, role->node_count) != NULL;
+}
+
 uint8_t setup_passive(const struct setup *setup)
 {
 	for (uint8_t i = 0; i < setup->member_count; i++)

@@ -93,6 +93,8 @@ static_assert(ROLES_MAX <= 64, "a set of roles fits 64 bits");
 /* Index of the member or role with this id; NO_MEMBER, or role_count, when there is none. */
 uint8_t setup_member_of(const struct setup *setup, uint64_t id);
 uint8_t setup_role_of(const struct setup *setup, uint64_t id);
+/* Whether the member with this index is among the nodes of the role. */
+bool setup_role_lists(const struct setup_role *role, uint8_t member);
 /* The passive witness; NO_MEMBER: this cluster has none. */
 uint8_t setup_passive(const struct setup *setup);
 

@@ -4,7 +4,6 @@
  * are there. Whether the others have the same, `status` says.
  */
 #include <stdio.h>
-#include <string.h>
 
 #include "config/act.h"
 #include "config/match.h"
@@ -62,7 +61,7 @@ void check_matches(struct check *check)
 		const struct setup_role *role = &config->setup.roles[match->role];
 		char what[WHAT_BYTES];
 
-		if (memchr(role->nodes, config->setup.self, role->node_count) == NULL ||
+		if (!setup_role_lists(role, config->setup.self) ||
 		    (match_is_of_windows(match) && !platform_has_registry()))
 			continue;
 		(void)snprintf(what, sizeof what, "match %s", match->name);

@@ -5,7 +5,6 @@
 #include "daemon/cli/probes.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "config/fit.h"
 #include "config/print.h"
@@ -85,17 +84,12 @@ enum code probe_watchdog(const struct config *config, bool daemon_runs, struct e
 	return CODE_OK;
 }
 
-static bool is_listed(const struct setup_role *role, uint8_t member)
-{
-	return memchr(role->nodes, member, role->node_count) != NULL;
-}
-
 /* This node may have to switch off that one. */
 static bool may_fence(const struct setup *setup, uint8_t member)
 {
 	for (uint8_t r = 0; r < setup->role_count && member != setup->self; r++)
-		if (setup->roles[r].fences && is_listed(&setup->roles[r], setup->self) &&
-		    is_listed(&setup->roles[r], member))
+		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self) &&
+		    setup_role_lists(&setup->roles[r], member))
 			return true;
 	return false;
 }

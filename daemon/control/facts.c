@@ -6,7 +6,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "config/openly.h"
 #include "daemon/control/json.h"
@@ -134,8 +133,7 @@ static void add_unfit(cJSON *json, const struct status_sources *from)
 		char sentence[NAME_BYTES + HOST_ROLE_WHY_BYTES + sizeof ": "];
 
 		own.unfit[FIT_MATCH][0] = own.unfit[FIT_VERSION][0] = '\0';
-		if (host_role_why(&own)[0] == '\0' ||
-		    memchr(role->nodes, setup->self, role->node_count) == NULL)
+		if (host_role_why(&own)[0] == '\0' || !setup_role_lists(role, setup->self))
 			continue;
 		(void)snprintf(sentence, sizeof sentence, "%.*s: %.*s", NAME_BYTES, role->name,
 		               HOST_ROLE_WHY_BYTES, host_role_why(&own));

@@ -147,7 +147,7 @@ static void open_item(struct matcher *matcher, uint8_t index)
 
 	item->match = &config->matches[index];
 	item->id = name_id(item->match->name);
-	item->is_ours = memchr(role->nodes, config->setup.self, role->node_count) != NULL &&
+	item->is_ours = setup_role_lists(role, config->setup.self) &&
 	                (!match_is_of_windows(item->match) || platform_has_registry());
 	item->due = item->said_at = INSTANT_PAST;
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)

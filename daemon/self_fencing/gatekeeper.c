@@ -36,8 +36,7 @@ static bool is_required(const struct gatekeeper *keeper)
 
 static bool lists_self(const struct setup *setup, uint8_t role)
 {
-	const struct setup_role *listed = &setup->roles[role];
-	return memchr(listed->nodes, setup->self, listed->node_count) != NULL;
+	return setup_role_lists(&setup->roles[role], setup->self);
 }
 
 /* The next address of the role from *at on, *at moves behind it; false: there is none. */

@@ -216,8 +216,7 @@ static unsigned list_sought(const struct config *config, struct sought *sought)
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		const struct setup_role *role = &config->setup.roles[r];
 
-		if (role->forgotten ||
-		    memchr(role->nodes, config->setup.self, role->node_count) == NULL)
+		if (role->forgotten || !setup_role_lists(role, config->setup.self))
 			continue;
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 			const uint8_t resource = config->roles[r].resources[i];

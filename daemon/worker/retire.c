@@ -39,8 +39,7 @@ static bool has_claim(const struct kept_role *role)
 static bool is_listed(const struct setup *setup, uint64_t id)
 {
 	uint8_t r = setup_role_of(setup, id);
-	return r < setup->role_count &&
-	       memchr(setup->roles[r].nodes, setup->self, setup->roles[r].node_count) != NULL;
+	return r < setup->role_count && setup_role_lists(&setup->roles[r], setup->self);
 }
 
 static enum code read_before(struct work *work, const char *run_dir, struct error *error)

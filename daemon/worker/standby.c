@@ -7,7 +7,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "config/act.h"
 #include "daemon/platform/platform.h"
@@ -199,7 +198,7 @@ static unsigned list_subjects(const struct config *config, struct subject *subje
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		const struct setup_role *role = &config->setup.roles[r];
 
-		if (memchr(role->nodes, config->setup.self, role->node_count) == NULL)
+		if (!setup_role_lists(role, config->setup.self))
 			continue;
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 			const struct config_resource *resource =
