@@ -120,12 +120,18 @@ def test_a_worker_that_hangs_is_killed_and_followed_by_another(alpha):
     assert alpha.end() == DONE
 
 
+def times_asleep(pid):
+    status = pathlib.Path(f"/proc/{pid}/status").read_text()
+    return int(re.search(r"^voluntary_ctxt_switches:\s+(\d+)", status, re.MULTILINE)[1])
+
+
 def test_a_host_that_sleeps_is_no_hanging_worker(alpha):
     for pid in (alpha.first, alpha.guard):
         os.kill(pid, signal.SIGSTOP)
     time.sleep(HANG_LIMIT + 1)
+    before = times_asleep(alpha.guard)
     os.kill(alpha.guard, signal.SIGCONT) # awake before its worker, as it may be
-    time.sleep(0.5)
+    until(lambda: times_asleep(alpha.guard) > before + 1, "the guard has looked at its worker")
     os.kill(alpha.first, signal.SIGCONT)
     answers(alpha, alpha.first)
     assert alpha.worker == alpha.first
