@@ -103,7 +103,8 @@ static void check_conflicts(struct check *check, const cJSON *status)
 
 		if (station == NULL || view_number(conflicts, "ago_ms") > RECENT_MS)
 			continue;
-		(void)error_set(&text, CODE_EXISTS, "that of %s is not free: station %s claims it",
+		(void)error_set(&text, CODE_EXISTS,
+		                "%s is not free: station %s claims it; remove the address there",
 		                view_text(resource, "name", "?"), station);
 		check_warn(check, "address", text.text);
 	}

@@ -124,8 +124,9 @@ static void report(const struct address_use *use, const struct sought *sought)
 
 	describe(sought, text);
 	if (sought->finding.is_in_use)
-		log_write(use->settings.log, LEVEL_WARNING, "resource %s: %s while %s has no owner",
-		          name, text, config->setup.roles[sought->role].name);
+		log_write(use->settings.log, LEVEL_WARNING,
+		          "resource %s: %s while %s has no owner: remove the address there", name,
+		          text, config->setup.roles[sought->role].name);
 	else
 		log_write(use->settings.log, LEVEL_INFO,
 		          "resource %s: no station answers for its address any more", name);
