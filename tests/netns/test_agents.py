@@ -33,7 +33,7 @@ TABLE = {
     "delay": ("Delay", {"startdelay": "0", "stopdelay": "0", "mondelay": "0"},
               "test -e /run/resource-agents/Delay_delay"),
     "program": ("anything", {"binfile": "/bin/sleep", "cmdline_options": "1000"},
-                "pgrep -x sleep"),
+                "pgrep -xf '/bin/sleep 1000'"),
     "bound": ("Filesystem", {"device": "{shared}", "directory": "/mnt/bound", "fstype": "none",
                              "options": "bind"}, "mountpoint -q /mnt/bound"),
     "memory": ("Filesystem", {"device": "tmpfs", "directory": "/mnt/memory", "fstype": "tmpfs"},
