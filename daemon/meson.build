@@ -49,6 +49,7 @@ running_sources = files(
   'control/status_host.c',
   'control/status_journal.c',
   'control/status_match.c',
+  'control/status_nodes.c',
   'control/status_resource.c',
   'control/status_role.c',
   'control/status_timing.c',

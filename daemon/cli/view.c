@@ -208,12 +208,14 @@ static void list_standbys(const cJSON *role, char out[REST_BYTES])
 	out[0] = '\0';
 	cJSON_ArrayForEach(node, view_get(role, "nodes"))
 	{
-		const char *name = view_text(node, "member", "?");
+		const bool is_ready = cJSON_IsString(node) || view_is(node, "ready");
+		const char *name =
+		    cJSON_IsString(node) ? node->valuestring : view_text(node, "member", "?");
 
 		if (strcmp(name, owner) == 0)
 			continue;
 		/* The next one need not be ready for a planned move. */
-		if ((view_is(node, "ready") || strcmp(name, next) == 0) && used < REST_BYTES)
+		if ((is_ready || strcmp(name, next) == 0) && used < REST_BYTES)
 			used += (size_t)snprintf(out + used, REST_BYTES - used, "%s%s",
 			                         used > 0 ? ", " : "", name);
 		else if (told < sizeof reasons)

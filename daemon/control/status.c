@@ -300,8 +300,6 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 		warn_of_path(verdict.warnings, from, path, now);
 	status_roles(json, &verdict, from, now);
 	status_resources(json, verdict.warnings, from, now);
-	if (from->is_overview) /* their warnings stay */
-		cJSON_DeleteItemFromObjectCaseSensitive(json, "resources");
 	status_matches(json, &verdict, from, now);
 	status_host(json, &verdict, from, now);
 	status_journal(json, from->journal);

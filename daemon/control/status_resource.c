@@ -123,8 +123,22 @@ static void json_since(cJSON *to, uint32_t seconds)
 		json_number(to, "since_ms", (uint64_t)seconds * 1000);
 }
 
-static void add_resource(cJSON *list, cJSON *warnings, const struct status_sources *from,
-                         uint8_t role, uint8_t place, struct instant now)
+static void warn_of_resource(cJSON *warnings, const struct status_sources *from, uint8_t role,
+                             uint8_t place, struct instant now)
+{
+	const uint8_t resource = from->config->roles[role].resources[place];
+	const struct config_resource *config = &from->config->resources[resource];
+	struct resource_view view;
+
+	runner_view(from->runner, resource, &view);
+	warn_of_stop_time(warnings, config, &view.stop_time, from->config->setup.timing);
+	warn_of_repairs(warnings, config, &view.repairs, now);
+	if (!config_is_critical(from->config, role, place))
+		warn_of_failure(warnings, config, &view);
+}
+
+static void add_resource(cJSON *list, const struct status_sources *from, uint8_t role,
+                         uint8_t place, struct instant now)
 {
 	const uint8_t resource = from->config->roles[role].resources[place];
 	const struct config_resource *config = &from->config->resources[resource];
@@ -152,11 +166,7 @@ static void add_resource(cJSON *list, cJSON *warnings, const struct status_sourc
 	json_text(json, "stray_network", stray != NULL ? stray->swallowed : "", true);
 	add_conflicts(json, &view.conflict, now);
 	add_stop_time(json, &view.stop_time);
-	warn_of_stop_time(warnings, config, &view.stop_time, from->config->setup.timing);
 	add_repairs(json, &view.repairs, now);
-	warn_of_repairs(warnings, config, &view.repairs, now);
-	if (!config_is_critical(from->config, role, place))
-		warn_of_failure(warnings, config, &view);
 }
 
 void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t role)
@@ -176,13 +186,16 @@ void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *f
                       struct instant now)
 {
 	const struct config *config = from->config;
-	cJSON *list = cJSON_AddArrayToObject(to, "resources");
+	cJSON *list = from->is_overview ? NULL : cJSON_AddArrayToObject(to, "resources");
 
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
 		if (!is_ours(from, r, now))
 			continue;
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
-			add_resource(list, warnings, from, r, i, now);
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
+			warn_of_resource(warnings, from, r, i, now);
+			if (list != NULL)
+				add_resource(list, from, r, i, now);
+		}
 	}
 }
 

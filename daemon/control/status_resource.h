@@ -10,7 +10,8 @@
 
 struct status_sources;
 
-/* Adds "resources" to the document, and to `warnings` what an operator should know of them. */
+/* Adds "resources" to the document, unless it is the overview, and to `warnings` what an operator
+ * should know of them. */
 void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *from,
                       struct instant now);
 /* Adds "detail" to the object of this node in a role, an index of the configuration: why it is not

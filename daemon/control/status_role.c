@@ -10,40 +10,12 @@
 
 #include "config/print.h"
 #include "daemon/control/json.h"
+#include "daemon/control/status_nodes.h"
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/resource/vip/address_lifetime.h"
 
 enum { SENTENCE_BYTES = 512, SECOND_NS = 1000000000 };
-
-static void add_candidate(cJSON *list, const struct status_sources *from, uint8_t role,
-                          const struct candidate_view *view)
-{
-	cJSON *json = cJSON_CreateObject();
-	const bool is_self = view->member == from->config->setup.self;
-	const char *reason = candidate_word(view);
-	char constraint[CONSTRAINT_TEXT_BYTES];
-
-	(void)cJSON_AddItemToArray(list, json);
-	json_member(json, "member", &from->config->setup, view->member);
-	(void)cJSON_AddBoolToObject(json, "ready", candidate_is_ready(view));
-	if (from->is_overview && reason[0] == '\0')
-		return;
-	json_text(json, "reason", reason, true);
-	constraint_text(&from->config->setup, view->constraint, constraint);
-	if (constraint[0] != '\0' || !is_self)
-		json_text(json, "detail", constraint, true);
-	else
-		status_own_detail(json, from, role);
-	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
-	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
-	json_number(json, "failures", view->failures);
-	if (view->failed_known)
-		json_ms(json, "failed_ago_ms", view->failed_ago);
-	else
-		(void)cJSON_AddNullToObject(json, "failed_ago_ms");
-	(void)cJSON_AddBoolToObject(json, "may_still_run", view->may_run);
-}
 
 /* Two may have it at this moment: nothing is worse, whatever an operator wants of the role. */
 static void warn_of_second(cJSON *problems, const struct status_sources *from, const char *name,
@@ -347,7 +319,6 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	const bool configured = is_configured(from, view);
 	char name[NAME_BYTES];
 	cJSON *json = cJSON_CreateObject();
-	cJSON *candidates;
 
 	if (view->setup_role < setup->role_count)
 		(void)snprintf(name, sizeof name, "%s", setup->roles[view->setup_role].name);
@@ -366,9 +337,7 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	add_maintenance(json, verdict, from, name, view, now);
 	if (!from->is_overview)
 		add_details(json, from, view, now);
-	candidates = cJSON_AddArrayToObject(json, "nodes");
-	for (uint8_t i = 0; i < view->candidate_count; i++)
-		add_candidate(candidates, from, view->setup_role, &view->candidates[i]);
+	status_nodes(json, from, view);
 	if (!configured)
 		return;
 	judge_role(verdict, from, name, view, quorum);

@@ -52,7 +52,8 @@ struct status_sources {
 	const struct guard_link *guard_link;
 	const char *state_dir;
 	struct instant started;
-	/* Of roles, only what the overview of `failoverd status` shows: in a large cluster the rest
-	 * takes longer to write and to read than to find out. */
+	/* Only what the overview of `failoverd status` shows; a node that is ready for a role is
+	 * just its name. In a large cluster the rest takes longer to write and to read than to
+	 * find out. */
 	bool is_overview;
 };

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One entry for each node of a role. Draws no conclusion about the role.
+ */
+#include "daemon/control/status_nodes.h"
+
+#include "config/print.h"
+#include "daemon/control/json.h"
+#include "daemon/control/status_resource.h"
+#include "daemon/control/status_sources.h"
+
+static void add_candidate(cJSON *list, const struct status_sources *from, uint8_t role,
+                          const struct candidate_view *view)
+{
+	cJSON *json = cJSON_CreateObject();
+	const bool is_self = view->member == from->config->setup.self;
+	const char *reason = candidate_word(view);
+	char constraint[CONSTRAINT_TEXT_BYTES];
+
+	(void)cJSON_AddItemToArray(list, json);
+	json_member(json, "member", &from->config->setup, view->member);
+	(void)cJSON_AddBoolToObject(json, "ready", candidate_is_ready(view));
+	json_text(json, "reason", reason, true);
+	constraint_text(&from->config->setup, view->constraint, constraint);
+	if (constraint[0] != '\0' || !is_self)
+		json_text(json, "detail", constraint, true);
+	else
+		status_own_detail(json, from, role);
+	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
+	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
+	json_number(json, "failures", view->failures);
+	if (view->failed_known)
+		json_ms(json, "failed_ago_ms", view->failed_ago);
+	else
+		(void)cJSON_AddNullToObject(json, "failed_ago_ms");
+	(void)cJSON_AddBoolToObject(json, "may_still_run", view->may_run);
+}
+
+void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view)
+{
+	cJSON *list = cJSON_AddArrayToObject(to, "nodes");
+
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+		const char *name = from->config->setup.members[node->member].name;
+
+		if (from->is_overview && candidate_word(node)[0] == '\0')
+			(void)cJSON_AddItemToArray(list, cJSON_CreateString(name));
+		else
+			add_candidate(list, from, view->setup_role, node);
+	}
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What the status document says of the nodes that a role lists.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+
+struct role_view;
+struct status_sources;
+
+/* Adds "nodes" to the object of a role: whether each is ready, and why not. */
+void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view);
