@@ -5,9 +5,9 @@ when it loses its power, with one role and with as many as fit, and what the mem
 import statistics
 from pathlib import Path
 
-from measure import Row, own_processor, processor_seconds, typed_ms, verdict_of
+from measure import Row, Stopwatch, nearest_rank, own_processor, processor_seconds, verdict_of
 
-from lab import WAIT, Cluster, Lab, LabError, Role, boottime, paths
+from lab import Cluster, Lab, Role, boottime, paths
 from lab.cluster import NODE_NAMES
 
 NODES = 5
@@ -71,18 +71,21 @@ class Meter:
 
 
 def outage_once(cluster, roles):
-    """(milliseconds until all roles were up again, longest `failoverd status`,
+    """(milliseconds until all roles were up again, those of each `failoverd status` and
     datagrams a second meanwhile)."""
     owners = list(owned(cluster).values())
     busiest = max(set(owners), key=owners.count)
     meter = Meter(cluster, [name for name in cluster.running() if name != busiest])
-    since, slowest = cluster.power_off(busiest), 0.0
+    since = cluster.power_off(busiest)
     asked = cluster.running()[0]
     with own_processor(cluster, asked):
-        while len(ups(cluster, since)) < owners.count(busiest):
-            if boottime() > since + WAIT:
-                raise LabError(f"the roles of {busiest} are not back")
-            slowest = max(slowest, typed_ms(cluster, asked, "status", codes=ANSWERED))
+        stopwatch = Stopwatch(cluster, asked, "status")
+        try:
+            cluster.wait_for(lambda: len(ups(cluster, since)) >= owners.count(busiest),
+                             f"the roles of {busiest} are back")
+        finally:
+            stopwatch.stop()
+        status = stopwatch.times_ms(ANSWERED)
     datagrams = meter.read()[0]
     cluster.wait_for(lambda: len(now := owned(cluster)) == roles and busiest not in now.values(),
                      "all roles are up")
@@ -91,7 +94,7 @@ def outage_once(cluster, roles):
     cluster.wait_all_agree()
     cluster.wait_for(lambda: not any(cluster.status(name).is_abstaining
                                      for name in cluster.members), "everyone votes again", 60)
-    return outage * 1000, slowest, datagrams
+    return outage * 1000, status, datagrams
 
 
 def measure_many(options):
@@ -103,10 +106,13 @@ def measure_many(options):
             verdict_of(cluster)
     one = statistics.median(run[0] for run in found[1])
     many = [run[0] for run in found[ROLES]]
+    status = [ms for run in found[ROLES] for ms in run[1]]
     return [Row("power-off of one of 5 nodes, 1 role: median", one, "ms"),
             Row(f"the same, {ROLES} roles: median", statistics.median(many), "ms", one * 1.2),
             Row(f"the same, {ROLES} roles: worst", max(many), "ms"),
-            Row("status meanwhile: slowest", max(run[1] for run in found[ROLES]), "ms", 20)]
+            Row("status meanwhile: median", statistics.median(status), "ms"),
+            Row("status meanwhile: 99 of 100", nearest_rank(status, 99), "ms"),
+            Row("status meanwhile: slowest", max(status), "ms", 20, {"calls": len(status)})]
 
 
 def measure_storm(options, timing="fast", witnesses=0, bound_ms=None, bound_percent=None):
@@ -126,4 +132,4 @@ def measure_storm(options, timing="fast", witnesses=0, bound_ms=None, bound_perc
             Row(f"{name}: power-off, worst", max(outages), "ms", bound_ms,
                 {"runs": [round(outage, 1) for outage in outages]}),
             Row(f"{name}: datagrams meanwhile, most", max(run[2] for run in runs), "/s", 3 * idle),
-            Row(f"{name}: status meanwhile, slowest", max(run[1] for run in runs), "ms", 20)]
+            Row(f"{name}: status meanwhile, slowest", max(max(run[1]) for run in runs), "ms", 20)]

@@ -6,6 +6,7 @@ import contextlib
 import math
 import os
 import statistics
+import subprocess
 import sys
 from pathlib import Path
 
@@ -19,6 +20,8 @@ VIP = "10.77.0.100/24"
 PORT = 7360
 #: How often the client asks whose outages are measured: each is known to that.
 PROBE_US = 200
+#: Of a stopwatch that nobody stops: about an hour.
+RUNS_MAX = 1_000_000
 
 
 class Row:
@@ -86,17 +89,32 @@ def wait_all_vote(cluster):
                                      for name in cluster.members), "everyone votes again")
 
 
-def typed_ms(cluster, name, *words, codes=(0,)):
-    """From before the program starts until it has ended, as a shell runs it."""
-    argv = [str(word) for word in (paths.FAILOVERD, *words,
-                                   *cluster.members[name].options("run-dir"))]
-    since = boottime()
-    pid = os.posix_spawn(argv[0], argv, {},
-                         file_actions=[(os.POSIX_SPAWN_OPEN, 1, os.devnull, os.O_WRONLY, 0)])
-    code = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
-    if code not in codes:
-        raise LabError(f"failoverd {' '.join(words)}: exit code {code}")
-    return (boottime() - since) * 1000
+class Stopwatch:
+    """Types a command on a member, again and again, and times it from before the program starts
+    until it has ended. It begins at once; `runs` None: until `stop`."""
+
+    def __init__(self, cluster, name, *words, runs=None):
+        self.words = words
+        self.output = (cluster.lab.directory / "stopwatch").open("w+")
+        argv = (paths.tool("stopwatch"), runs or RUNS_MAX, paths.FAILOVERD, *words,
+                *cluster.members[name].options("run-dir"))
+        self.process = subprocess.Popen([str(word) for word in argv], stdin=subprocess.PIPE,
+                                        stdout=self.output)
+
+    def stop(self):
+        self.process.stdin.close()
+
+    def times_ms(self, codes=(0,)):
+        """Waits for the last run. Each must have ended with one of the exit codes."""
+        with self.process, self.output:
+            if self.process.wait() != 0:
+                raise LabError(f"failoverd {' '.join(self.words)} could not be run")
+            self.output.seek(0)
+            runs = [[int(word) for word in line.split()] for line in self.output]
+        for _, code in runs:
+            if code not in codes:
+                raise LabError(f"failoverd {' '.join(self.words)}: exit code {code}")
+        return [ns / 1e6 for ns, _ in runs]
 
 
 @contextlib.contextmanager
@@ -109,8 +127,9 @@ def own_processor(cluster, name):
     def give(to_it, to_others):
         os.sched_setaffinity(0, to_it)
         for member in cluster.running():
-            os.sched_setaffinity(cluster.members[member].daemon.worker,
-                                 to_it if member == name else to_others)
+            for pid in cluster.members[member].daemon.wait_both():
+                for thread in os.listdir(f"/proc/{pid}/task"):
+                    os.sched_setaffinity(int(thread), to_it if member == name else to_others)
     give(own, every - own or own)
     try:
         yield

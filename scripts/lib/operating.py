@@ -10,7 +10,7 @@ import sys
 import time
 
 from many import ROLES, many_cluster
-from measure import VIP, Row, median_and_worst, nearest_rank, own_processor, typed_ms, verdict_of
+from measure import VIP, Row, Stopwatch, median_and_worst, nearest_rank, own_processor, verdict_of
 
 from lab import Cluster, Lab, LabError, Role, boottime, paths
 from lab.own_files import give_place, make_certificate
@@ -36,8 +36,9 @@ def measure_commands(options):
     with Lab() as lab:
         cluster = many_cluster(lab, ROLES, nodes=MEMBERS)
         with own_processor(cluster, "alpha"):
-            status = [typed_ms(cluster, "alpha", "status") for _ in range(options.runs or 500)]
-        check = [typed_ms(cluster, name, "check", "--all") for name in cluster.members]
+            status = Stopwatch(cluster, "alpha", "status", runs=options.runs or 500).times_ms()
+        check = [ms for name in cluster.members
+                 for ms in Stopwatch(cluster, name, "check", "--all", runs=1).times_ms()]
         verdict_of(cluster)
     name = f"status, {ROLES} roles, {MEMBERS} nodes"
     return [*median_and_worst(name, status, "ms", median=10),
