@@ -260,6 +260,14 @@ def test_a_rehearsal_takes_a_role_to_every_node_and_home(cluster):
     assert result.returncode == REFUSED and "there is no such role" in result.stderr
 
 
+def test_an_outage_in_a_rehearsal_lasts_until_the_probes_have_succeeded(cluster):
+    cluster.config.write_text(cluster.config.read_text() + "probe = exec /bin/sleep 0.3\n")
+    cluster.start().owned("alpha").all_ready()
+    result = cluster.w1.ask("rehearse", "web")
+    outages = [float(ms) for ms in re.findall(r"-> \w+: ([\d.]+) ms", result.stdout)]
+    assert len(outages) == 2 and min(outages) > 200, result
+
+
 def test_a_role_that_waits_for_a_preferred_node_says_so_and_can_be_started(cluster):
     text = cluster.config.read_text()
     cluster.config.write_text(text.replace("[node alpha]", "boot_wait = 1h\n[node alpha]"))
