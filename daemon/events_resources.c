@@ -63,6 +63,15 @@ static void proven(void *context, uint8_t role, uint64_t epoch, struct instant a
 	events_step(context, event);
 }
 
+static void stuck(void *context, uint8_t role)
+{
+	struct daemon *daemon = context;
+	struct member_view view;
+
+	member_view(&daemon->member, platform_now(), &view);
+	escalator_stuck(&daemon->self_fencing.escalator, role, view.disarmed_for.ns > 0);
+}
+
 void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source source,
                     const char *why)
 {
@@ -144,6 +153,7 @@ struct runner_hooks events_runner_hooks(struct daemon *daemon)
 	    .failed = failed,
 	    .fitness = fitness,
 	    .proven = proven,
+	    .stuck = stuck,
 	    .may_act = may_act,
 	    .changed = changed,
 	    .silence = silence,

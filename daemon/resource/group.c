@@ -49,21 +49,12 @@ static bool delay_is_over(const struct group *group, const struct group_slot *sl
 	return instant_reached(group->now, slot->until);
 }
 
-static uint8_t restarts_in_window(const struct group *group, const struct group_slot *slot)
-{
-	uint8_t count = 0;
-	struct instant begin = instant_minus(group->now, slot->options.window);
-	for (uint8_t i = 0; i < slot->recent_count; i++)
-		count += instant_before(begin, slot->recent[i]);
-	return count;
-}
-
 /* A critical resource that never came up since the role was started is no better after a second try
  * here; another node may do. */
 static bool may_restart(const struct group *group, const struct group_slot *slot)
 {
 	return (slot->was_up || !slot->options.critical) &&
-	       restarts_in_window(group, slot) < slot->options.restarts;
+	       group_slot_restarts(slot, group->now) < slot->options.restarts;
 }
 
 static bool is_critical(const struct group *group, const struct group_slot *slot)
@@ -89,31 +80,14 @@ static void begin_kill(struct group *group, struct group_slot *slot)
 	bool is_forced = group->phase == GROUP_FORCING;
 	struct span limit = is_forced ? group->limit : (struct span){0};
 	slot->until = after(group, limit.ns > 0 ? limit : STUCK_INTERVAL);
+	slot->times_stuck = 0;
 	emit(group, ACT_KILL, slot);
 	group->acts[group->act_count - 1].limit = limit;
 }
 
-static void tell_stuck(struct group *group, struct group_slot *slot)
-{
-	slot->until = after(group, STUCK_INTERVAL);
-	emit(group, ACT_STUCK, slot);
-}
-
-static void spend_one(struct group *group, struct group_slot *slot)
-{
-	if (slot->recent_count == CONFIG_TIMES_MAX) {
-		memmove(slot->recent, slot->recent + 1,
-		        (CONFIG_TIMES_MAX - 1) * sizeof slot->recent[0]);
-		slot->recent_count--;
-	}
-	slot->recent[slot->recent_count++] = group->now;
-	slot->restarts++;
-	slot->has_failed = true;
-}
-
 static void mend(struct group *group, struct group_slot *slot)
 {
-	spend_one(group, slot);
+	group_slot_count_restart(slot, group->now);
 	begin_stop(group, slot);
 }
 
@@ -124,14 +98,35 @@ static void give_up(struct group *group, struct group_slot *slot)
 	begin_stop(group, slot);
 }
 
-static void fail_role(struct group *group, struct group_slot *slot)
+static void report_failure(struct group *group, const struct group_slot *slot)
 {
-	slot->has_failed = true;
-	slot->until = INSTANT_NEVER;
 	if (group->phase != GROUP_STARTING && group->phase != GROUP_UP)
 		return;
 	group->phase = GROUP_FAILED;
 	emit(group, ACT_FAILED, slot);
+}
+
+static void fail_role(struct group *group, struct group_slot *slot)
+{
+	slot->has_failed = true;
+	slot->until = INSTANT_NEVER;
+	report_failure(group, slot);
+}
+
+static void tell_stuck(struct group *group, struct group_slot *slot)
+{
+	slot->until = after(group, STUCK_INTERVAL);
+	if (slot->times_stuck < UINT16_MAX)
+		slot->times_stuck++;
+	emit(group, ACT_STUCK, slot);
+	if (!group_slot_is_hopeless(slot, STUCK_INTERVAL))
+		return;
+	/* Else the role would count as up for as long as its restart hangs. */
+	if (slot->options.critical)
+		report_failure(group, slot);
+	/* What never came up may be misconfigured, and would take down one host after the other. */
+	if (group->phase == GROUP_STOPPING && slot->was_up)
+		emit(group, ACT_ESCALATE, slot);
 }
 
 static void come_up(struct group *group, struct group_slot *slot)
@@ -151,7 +146,7 @@ static void wait_again(struct group *group, struct group_slot *slot)
 		                                          : after(group, slot->options.window);
 		return;
 	}
-	for (uint8_t i = restarts_in_window(group, slot); i > 1; i--)
+	for (uint8_t i = group_slot_restarts(slot, group->now); i > 1; i--)
 		delay = span_times(delay, delay.ns < RESTART_DELAY_MAX.ns ? 2 : 1);
 	if (delay.ns > RESTART_DELAY_MAX.ns)
 		delay = RESTART_DELAY_MAX;

@@ -28,6 +28,7 @@ enum group_act_kind {
 	ACT_STOP,     /* slot */
 	ACT_KILL,     /* slot; limit: what an orderly end may still take, 0 for none */
 	ACT_STUCK,    /* slot does not die; only to be told */
+	ACT_ESCALATE, /* after ACT_STUCK: slot has held up an orderly release for too long */
 	ACT_STARTED,  /* all critical resources are up */
 	ACT_FAILED,   /* slot is why the role cannot run here */
 	ACT_RELEASED, /* everything is down */

@@ -4,6 +4,8 @@
  */
 #include "daemon/resource/group_slot.h"
 
+#include <string.h>
+
 /* Whether those that need it have to wait. A resource that is not critical holds up the others only
  * until it has failed once. */
 static bool holds_up(const struct group_slot *slot)
@@ -27,6 +29,35 @@ uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count)
 	for (uint8_t i = 0; i < count; i++)
 		needed |= slots[i].state != SLOT_DOWN ? slots[i].options.needs : 0;
 	return needed;
+}
+
+uint8_t group_slot_restarts(const struct group_slot *slot, struct instant now)
+{
+	uint8_t count = 0;
+	struct instant begin = instant_minus(now, slot->options.window);
+	for (uint8_t i = 0; i < slot->recent_count; i++)
+		count += instant_before(begin, slot->recent[i]);
+	return count;
+}
+
+void group_slot_count_restart(struct group_slot *slot, struct instant now)
+{
+	if (slot->recent_count == CONFIG_TIMES_MAX) {
+		memmove(slot->recent, slot->recent + 1,
+		        (CONFIG_TIMES_MAX - 1) * sizeof slot->recent[0]);
+		slot->recent_count--;
+	}
+	slot->recent[slot->recent_count++] = now;
+	slot->restarts++;
+	slot->has_failed = true;
+}
+
+/* A script whose stop was killed counts as down only after a second stop, which may use up its
+ * time-out as well. */
+bool group_slot_is_hopeless(const struct group_slot *slot, struct span interval)
+{
+	return span_times(interval, slot->times_stuck).ns >=
+	       span_times(slot->options.stop_timeout, 2).ns;
 }
 
 void group_slot_retime(struct group_slot *slot, struct span start, struct span stop)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What a group knows of each of its resources, and which of them wait for which. Pure. Knows no act
- * and no time. For group.h.
+ * and no clock. For group.h.
  */
 #pragma once
 
@@ -49,6 +49,7 @@ struct group_slot {
 	bool given_up;        /* not critical, restarts used up: tried again after a window */
 	uint32_t restarts;    /* since the role was started */
 	uint8_t recent_count;
+	uint16_t times_stuck;                    /* told to be, since it was last killed */
 	struct instant recent[CONFIG_TIMES_MAX]; /* the last restarts, oldest first */
 };
 
@@ -56,5 +57,10 @@ struct group_slot {
 uint16_t group_slots_missing(const struct group_slot *slots, uint8_t count);
 /* Slots, as bits, that one which is not down needs: they must not be stopped yet. */
 uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count);
+/* Within the window that ends now. */
+uint8_t group_slot_restarts(const struct group_slot *slot, struct instant now);
+void group_slot_count_restart(struct group_slot *slot, struct instant now);
+/* Whether it is pointless to wait for its end; times_stuck grows once in each `interval`. */
+bool group_slot_is_hopeless(const struct group_slot *slot, struct span interval);
 /* Other time-outs, also for a start under way. */
 void group_slot_retime(struct group_slot *slot, struct span start, struct span stop);

@@ -78,6 +78,15 @@ static void act_stuck(struct local_role *role, const struct group_act *act)
 	          resource->detail);
 }
 
+/* In a time of maintenance somebody is at work on it. */
+static void act_escalate(struct local_role *role, const struct group_act *act)
+{
+	const struct runner_hooks *hooks = &role->site->hooks;
+	if (hooks->stuck != NULL && !role_is_maintained(role, MAINTENANCE_ROLE) &&
+	    !role_is_maintained(role, act->slot))
+		hooks->stuck(hooks->context, role->index);
+}
+
 static void act_started(struct local_role *role, const struct group_act *act)
 {
 	(void)act;
@@ -176,9 +185,9 @@ static void note_dropped(struct local_role *role)
 void role_carry_out(struct local_role *role)
 {
 	static void (*const acts[])(struct local_role *, const struct group_act *) = {
-	    [ACT_START] = act_start,       [ACT_STOP] = act_stop,       [ACT_KILL] = act_kill,
-	    [ACT_STUCK] = act_stuck,       [ACT_STARTED] = act_started, [ACT_FAILED] = act_failed,
-	    [ACT_RELEASED] = act_released,
+	    [ACT_START] = act_start,       [ACT_STOP] = act_stop,         [ACT_KILL] = act_kill,
+	    [ACT_STUCK] = act_stuck,       [ACT_STARTED] = act_started,   [ACT_FAILED] = act_failed,
+	    [ACT_RELEASED] = act_released, [ACT_ESCALATE] = act_escalate,
 	};
 	struct group_act act;
 	if (role->is_busy)

@@ -24,7 +24,7 @@ struct resource_change {
 	uint64_t epoch;
 	const char *resource; /* its name */
 	struct span took; /* the start, the stop, or the silence that a probe found; 0: unknown */
-	const char *text;     /* for people */
+	const char *text; /* for people */
 };
 
 /* Called from the loop, never from inside a runner_ function. `why` is a sentence part for the log
@@ -41,6 +41,9 @@ struct runner_hooks {
 	/* The resources of the role last proved at `at` that they work, and its lease depends on
 	 * that from the first time on. INSTANT_NEVER: not any more. May be NULL. */
 	void (*proven)(void *context, uint8_t role, uint64_t epoch, struct instant at);
+	/* An orderly release does not end, although what holds it up was killed long ago. Repeated
+	 * every few seconds. Called from anywhere. May be NULL. */
+	void (*stuck)(void *context, uint8_t role);
 	/* Whether the lease of role is valid right now; read before every act of a start. */
 	bool (*may_act)(void *context, uint8_t role);
 	/* For the record: to be written down, and nothing else. Called from anywhere, also from

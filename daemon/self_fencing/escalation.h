@@ -3,11 +3,11 @@
  * When a role that does not go down is a reason to end this host. Pure: for the worker, and for the
  * guard in its place. Knows neither what is up nor how it is brought down.
  *
- * As long as the lease is valid nothing is a reason, however badly a stop may go: nobody else
- * starts the role. When the lease is over, everything of the role is killed, and may take the
- * `release` that the others wait for. What is still here then may be up on two hosts a moment
- * later. A host that was frozen meanwhile comes to killing only later; it gets half of `release`
- * for that, for as a rule nothing is left then.
+ * As long as the lease is valid nobody else starts the role, and there is no hurry: a stop that
+ * never ends is escalator_stuck's business. When the lease is over, everything of the role is
+ * killed, and may take the `release` that the others wait for. What is still here then may be up on
+ * two hosts a moment later. A host that was frozen meanwhile comes to killing only later; it gets
+ * half of `release` for that, for as a rule nothing is left then.
  *
  *     lease end                        lease end + release: others may start
  *     |------------ killing ----------------|

@@ -55,6 +55,14 @@ static void schedule(struct escalator *escalator, struct instant now)
 	                     left <= 0 ? 0 : (uint64_t)(left / 1000000) + 1, 0);
 }
 
+static enum code reboot_host(const struct escalator *escalator, const char *why,
+                             struct error *error)
+{
+	log_write(escalator->settings.log, LEVEL_ERROR, "%s; rebooting this host", why);
+	log_defer(escalator->settings.log, false); /* the loop does not turn again */
+	return reboot_reason_and_reboot(escalator->path, why, error);
+}
+
 static void escalate(struct escalator *escalator, uint8_t role, struct instant now)
 {
 	const struct escalator_settings *settings = &escalator->settings;
@@ -76,9 +84,7 @@ static void escalate(struct escalator *escalator, uint8_t role, struct instant n
 		settings->kill_again(settings->context, role);
 		return;
 	}
-	log_write(settings->log, LEVEL_ERROR, "%s; rebooting this host", why);
-	log_defer(settings->log, false); /* the loop does not turn again */
-	if (reboot_reason_and_reboot(escalator->path, why, &error) == CODE_OK)
+	if (reboot_host(escalator, why, &error) == CODE_OK)
 		return;
 	log_write(settings->log, LEVEL_ERROR, "%s; killing %s again", error.text, name);
 	settings->kill_again(settings->context, role);
@@ -127,6 +133,32 @@ void escalator_follow(struct escalator *escalator)
 		return; /* closed: the loop ends */
 	look(escalator, now);
 	schedule(escalator, now);
+}
+
+/*
+ * The lease is not given up: the others learn of it as of a power cut, so a reboot that fails makes
+ * no second copy. It is tried once, because each attempt blocks the renewals. While the cluster is
+ * disarmed nobody would take over, neither this role nor the others of this host.
+ */
+void escalator_stuck(struct escalator *escalator, uint8_t role, bool is_disarmed)
+{
+	const struct escalator_settings *settings = &escalator->settings;
+	char up[LASTWORDS_TEXT_BYTES / 2], why[LASTWORDS_TEXT_BYTES];
+	struct error error;
+
+	if (!escalator->is_open || !escalator->reboots || escalator->cannot_reboot)
+		return;
+	settings->list_up(settings->context, role, up, sizeof up);
+	(void)snprintf(why, sizeof why,
+	               "%s: cannot be stopped, so no other node can take it over: %s",
+	               settings->config->setup.roles[role].name, up);
+	if (is_disarmed) {
+		log_write(settings->log, LEVEL_ERROR,
+		          "%s; this host would reboot if the cluster were not disarmed", why);
+	} else if (reboot_host(escalator, why, &error) != CODE_OK) {
+		escalator->cannot_reboot = true;
+		log_write(settings->log, LEVEL_ERROR, "%s", error.text);
+	}
 }
 
 void escalator_close(struct escalator *escalator)

@@ -36,6 +36,7 @@ struct escalator {
 	bool is_open;
 	uv_timer_t timer;
 	bool reboots;
+	bool cannot_reboot; /* escalator_stuck has tried */
 	char path[FILE_PATH_BYTES];
 	struct reboot_reason last; /* of an earlier incarnation */
 	struct escalation roles[ROLES_MAX];
@@ -47,5 +48,8 @@ enum code escalator_open(struct escalator *escalator, const struct escalator_set
                          struct error *error);
 /* After each step of the member. */
 void escalator_follow(struct escalator *escalator);
+/* The role cannot be stopped although its lease is renewed, so it is down and cannot move. Reboots
+ * the host where that is configured. */
+void escalator_stuck(struct escalator *escalator, uint8_t role, bool is_disarmed);
 /* Its handle ends with the loop's next turn. */
 void escalator_close(struct escalator *escalator);

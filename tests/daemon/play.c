@@ -58,9 +58,9 @@ static void tell(struct play *play, const char *word, int slot)
 static void drain(struct play *play)
 {
 	static const char *const words[] = {
-	    [ACT_START] = "start",       [ACT_STOP] = "stop",  [ACT_KILL] = "kill",
-	    [ACT_STUCK] = "stuck",       [ACT_STARTED] = "up", [ACT_FAILED] = "failed",
-	    [ACT_RELEASED] = "released",
+	    [ACT_START] = "start",       [ACT_STOP] = "stop",         [ACT_KILL] = "kill",
+	    [ACT_STUCK] = "stuck",       [ACT_STARTED] = "up",        [ACT_FAILED] = "failed",
+	    [ACT_RELEASED] = "released", [ACT_ESCALATE] = "escalate",
 	};
 	struct group_act act;
 	while (group_next(&play->group, &act)) {

@@ -57,6 +57,12 @@ static void on_fitness(void *context, uint8_t role, bool fit, const char *why)
 	snprintf(stage->roles[role].unfit_why, sizeof stage->roles[role].unfit_why, "%s", why);
 }
 
+static void on_stuck(void *context, uint8_t role)
+{
+	struct stage *stage = context;
+	stage->roles[role].stuck++;
+}
+
 static bool may_act(void *context, uint8_t role)
 {
 	const struct stage *stage = context;
@@ -198,6 +204,7 @@ void stage_again(struct stage *stage)
 	    .released = on_released,
 	    .failed = on_failed,
 	    .fitness = on_fitness,
+	    .stuck = on_stuck,
 	    .may_act = may_act,
 	};
 	const struct runner_settings settings = {

@@ -79,10 +79,41 @@ START_TEST(a_stop_that_takes_too_long_is_followed_by_a_kill)
 	play_pass(&play, 1);
 	play_expect(&play, "kill 1");
 	play_pass(&play, 10000);
-	play_expect(&play, "stuck 1, stuck 1"); /* told, and never taken for down */
+	play_expect(&play, "stuck 1, escalate 1, stuck 1, escalate 1"); /* never taken for down */
 	play_report(&play, 1, REPORT_DOWN);
 	play_report(&play, 0, REPORT_DOWN);
 	play_expect(&play, "stop 0, released");
+}
+END_TEST
+
+START_TEST(only_what_outlives_two_more_stop_timeouts_is_escalated)
+{
+	struct play play;
+	struct group_slot_options slow = play_critical();
+	slow.stop_timeout = span_ms(7000);
+	play_begin(&play, &slow, 1);
+	for (int round = 0; round < 2; round++) {
+		play_start(&play);
+		play_report(&play, 0, REPORT_UP);
+		play_release(&play, false);
+		play_pass(&play, 7000 + 14999);
+		play_expect(&play, "start 0, up, stop 0, kill 0, stuck 0, stuck 0");
+		play_pass(&play, 1);
+		play_report(&play, 0, REPORT_DOWN);
+		play_expect(&play, "stuck 0, escalate 0, released");
+	}
+}
+END_TEST
+
+START_TEST(what_never_came_up_is_not_escalated)
+{
+	struct play play;
+	play_begin(&play, (struct group_slot_options[]){play_critical()}, 1);
+	play_start(&play);
+	play_report(&play, 0, REPORT_FAILED);
+	play_release(&play, false);
+	play_pass(&play, 11000);
+	play_expect(&play, "start 0, failed 0, stop 0, kill 0, stuck 0, stuck 0");
 }
 END_TEST
 
@@ -321,6 +352,8 @@ int main(void)
 	    a_release_with_nothing_up_is_answered_at_once,
 	    a_start_that_takes_too_long_is_a_failure,
 	    a_stop_that_takes_too_long_is_followed_by_a_kill,
+	    only_what_outlives_two_more_stop_timeouts_is_escalated,
+	    what_never_came_up_is_not_escalated,
 	    a_forced_release_kills_everything_at_once_addresses_first,
 	    a_forced_release_cuts_a_graceful_one_short_and_is_never_softened,
 	    nothing_is_restarted_while_the_role_comes_down,

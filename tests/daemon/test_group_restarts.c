@@ -212,6 +212,39 @@ START_TEST(a_restart_whose_stop_takes_too_long_kills_as_well)
 }
 END_TEST
 
+static void hang_in_a_restart(struct play *play, struct group_slot_options options)
+{
+	play_begin(play, &options, 1);
+	play_start(play);
+	play_report(play, 0, REPORT_UP);
+	play_report(play, 0, REPORT_FAILED);
+	play_pass(play, 1000);
+	play->story[0] = '\0';
+}
+
+START_TEST(a_restart_whose_stop_never_ends_fails_the_role)
+{
+	struct play play;
+	hang_in_a_restart(&play, play_critical());
+	play_pass(&play, 5000);
+	play_expect(&play, "stuck 0, failed 0");
+	play_release(&play, false);
+	play_pass(&play, 5000);
+	play_expect(&play, "stuck 0, escalate 0");
+	play_report(&play, 0, REPORT_DOWN);
+	play_expect(&play, "released");
+}
+END_TEST
+
+START_TEST(a_role_goes_on_without_a_resource_that_is_stuck_and_not_critical)
+{
+	struct play play;
+	hang_in_a_restart(&play, play_optional());
+	play_pass(&play, 10000);
+	play_expect(&play, "stuck 0, stuck 0");
+}
+END_TEST
+
 START_TEST(a_restart_waits_for_what_stands_before_it)
 {
 	struct play play;
@@ -246,6 +279,8 @@ int main(void)
 	    a_resource_that_is_not_critical_is_given_up_and_tried_again_after_a_window,
 	    a_resource_that_is_not_critical_and_never_restarts_stays_down,
 	    a_restart_whose_stop_takes_too_long_kills_as_well,
+	    a_restart_whose_stop_never_ends_fails_the_role,
+	    a_role_goes_on_without_a_resource_that_is_stuck_and_not_critical,
 	    a_restart_waits_for_what_stands_before_it,
 	};
 	return suite_run(&(struct suite){.name = "group"}, tests);

@@ -155,6 +155,29 @@ START_TEST(maintenance_of_another_boot_is_over)
 }
 END_TEST
 
+static bool are_both_stuck(struct stage *stage)
+{
+	return stage->roles[1].stuck > 0 && stage_logged(stage, "resource db: cannot be stopped");
+}
+
+START_TEST(a_stop_that_never_ends_is_not_escalated_meanwhile)
+{
+	struct stage *stage = stage_new();
+	stage_script(stage, 0, "db", "/bin/true", "/bin/false")->stop_timeout = span_ms(100);
+	stage_script(stage, 1, "web", "/bin/true", "/bin/false")->stop_timeout = span_ms(100);
+	stage_open(stage);
+	stage_start(stage, 0, 1);
+	stage_start(stage, 1, 1);
+	maintain(stage, 3600 * 1000);
+	runner_release(stage->runner, 0, 1, false, (struct span){0});
+	runner_release(stage->runner, 1, 1, false, (struct span){0});
+	stage_for(stage, 4000); /* it takes longer than stage_until waits */
+	stage_until(stage, are_both_stuck, "both are stuck");
+	ck_assert_uint_eq(stage->roles[0].stuck, 0);
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -163,6 +186,7 @@ int main(void)
 	    maintenance_of_a_resource_spares_no_other_and_ends_at_its_own_time,
 	    the_next_daemon_goes_on_with_it,
 	    maintenance_of_another_boot_is_over,
+	    a_stop_that_never_ends_is_not_escalated_meanwhile,
 	};
 	return suite_run(&(struct suite){.name = "maintenance", .seconds = 20}, tests);
 }

@@ -74,7 +74,7 @@ def test_a_process_that_does_not_die_is_told_loudly_and_killed_again(cluster):
     until(lambda: cluster.alpha.status()["roles"][0]["claim"] == "none", "it is down at last")
 
 
-def test_a_stop_that_takes_long_under_a_valid_lease_is_no_reason_to_escalate(cluster):
+def test_a_stop_that_takes_long_keeps_the_lease(cluster):
     configure(cluster)
     cluster.config.write_text(cluster.config.read_text() + "stop_timeout = 100ms\n")
     cluster.start().owned("alpha")

@@ -101,6 +101,36 @@ def test_what_cannot_be_stopped_keeps_its_role_from_running_twice(make, tmp_path
     assert [path.name for path in tmp_path.glob("up-on-*")] == ["up-on-beta"]
 
 
+def test_a_host_that_cannot_stop_a_failed_resource_reboots_unless_disarmed(make, tmp_path):
+    """Fault 44: the disk of the owner hangs, and with it status and stop, while its lease is
+    renewed."""
+    hang = f"test -e {tmp_path}/hangs-on-$(uname -n) && exec sleep 1000; exit 0"
+    app = script(stop=hang, status=hang, status_interval="100ms", status_timeout="1s",
+                 stop_timeout="300ms")
+    cluster = make(timing="lan", settings={"escalate": "reboot"},
+                   roles=[Role("web", VIP, resources={"app": app})])
+    alpha = cluster.members["alpha"]
+    # A reboot in a PID namespace ends that namespace, and nothing else.
+    _, told = alpha.host.run(["readlink", "/proc/self/ns/pid"])
+    assert "pid:[" in told and os.readlink("/proc/self/ns/pid") not in told
+    cluster.boot()
+    cluster.must("w1", "disarm")
+    (tmp_path / "hangs-on-alpha").touch()
+    cluster.wait_for(lambda: "web is not down yet: stopping on alpha"
+                     in cluster.status("w1").json["problems"], "every member tells", 30)
+    cluster.wait_for(lambda: "would reboot if the cluster were not disarmed"
+                     in cluster.log("alpha"), "alpha holds still", 30)
+
+    alpha.daemon.is_expected_to_end = True
+    cluster.must("w1", "arm")
+    cluster.wait_for(lambda: not alpha.daemon.is_running(), "alpha reboots", 30)
+    cluster.power_off("alpha")
+    cluster.wait_up("web", "beta")
+    assert (alpha.directory / "state" / "last-escalation").read_text().startswith(
+        "web: cannot be stopped, so no other node can take it over: ")
+    assert cluster.said_anywhere("lease expired") == []
+
+
 def test_a_status_that_fails_or_hangs_is_a_failure_of_the_resource(make, tmp_path):
     """Fault 47: a check fails or hangs."""
     for name, sick in (("fails", "exit 1"), ("hangs", "exec sleep 1000")):
