@@ -227,7 +227,8 @@ struct rival_hooks {
 
 /*
  * Calls `heard` from the loop when another station says that it has the address; echoes of this
- * one, and answers by another interface of this host, do not count. `network` and `address` are
+ * one, and answers by another interface of this host, do not count. It follows the address to
+ * another interface. All of one `network` use the same loop. `network` and `address` are
  * borrowed until network_rivals_close. CODE_UNSUPPORTED: such signs cannot be seen on this link.
  */
 enum code network_rivals_open(struct network_rivals **rivals, struct network *network,

@@ -65,20 +65,13 @@ static void heard(void *context, const uint8_t station[STATION_BYTES])
 	memcpy(finding->station, station, STATION_BYTES);
 }
 
-/* The ear stays open while its interface exists: to close it holds the loop up for milliseconds,
- * and that would be just when the role starts. */
 static bool ask(struct address_use *use, struct sought *sought)
 {
 	const struct rival_hooks hooks = {.context = sought, .cares = cares, .heard = heard};
 
 	if (use->network == NULL && network_open_deaf(&use->network, NULL) != CODE_OK)
 		return false;
-	const unsigned index = network_index(use->network, sought->address.interface);
-	if (index != sought->address.index) {
-		network_rivals_close(sought->ear);
-		sought->ear = NULL;
-		sought->address.index = index;
-	}
+	sought->address.index = network_index(use->network, sought->address.interface);
 	if (sought->ear == NULL &&
 	    network_rivals_open(&sought->ear, use->network, use->settings.loop, &sought->address,
 	                        &hooks, NULL) != CODE_OK)

@@ -391,7 +391,7 @@ START_TEST(another_station_that_claims_the_address_is_heard)
 	net_fixture_send("right0", frame, sizeof frame);
 	ck_assert(!rival_fixture_hears(&ear, SILENCE_MS));
 	frame[31] = 100;
-	net_fixture_ip("link set left0 down"); /* an error of the socket, which passes */
+	net_fixture_ip("link set left0 down");
 	ck_assert(!rival_fixture_hears(&ear, SILENCE_MS));
 	net_fixture_ip("link set left0 up");
 	bool is_heard = false;
@@ -432,7 +432,9 @@ START_TEST(another_station_that_advertises_the_ipv6_address_is_heard)
 	struct rival_fixture ear, other_ear;
 	rival_fixture_open(&ear, network, &address);
 	other.address.bytes[15] = 2; /* nobody advertises that one */
-	rival_fixture_open(&other_ear, network, &other);
+	struct network *other_network = NULL; /* each fixture has a loop of its own */
+	ck_assert_int_eq(network_open_deaf(&other_network, NULL), CODE_OK);
+	rival_fixture_open(&other_ear, other_network, &other);
 	net_fixture_station("right0", expected);
 	int host = net_fixture_part(advertise_neighbour);
 	ck_assert(rival_fixture_hears(&ear, PATIENCE_MS));
@@ -441,6 +443,7 @@ START_TEST(another_station_that_advertises_the_ipv6_address_is_heard)
 	net_fixture_switch_off(host);
 	rival_fixture_close(&ear);
 	rival_fixture_close(&other_ear);
+	network_close(other_network);
 	network_close(network);
 }
 END_TEST

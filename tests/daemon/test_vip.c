@@ -146,6 +146,36 @@ START_TEST(a_rival_is_answered_by_a_burst_and_never_by_a_storm)
 }
 END_TEST
 
+static bool has_sign(struct stage *stage)
+{
+	return stage_view(stage, "one").conflict.signs + stage_view(stage, "two").conflict.signs >
+	       0;
+}
+
+/* The kernel's filter cannot tell these two apart. */
+START_TEST(a_rival_counts_for_the_address_that_it_claims_and_no_other)
+{
+	static const char *const names[] = {"one", "two"};
+	net_fixture_enter();
+	struct stage *stage = stage_new();
+	stage_vip(stage, 0, "one", "fd00:9::100/64");
+	stage_vip(stage, 0, "two", "fd00:9::1:0:100/64");
+	stage_open(stage);
+	uint8_t frame[86] = {0x33, 0x33, 0, 0, 0, 1, 2, 2, 3, 4, 5, 6, 0x86, 0xdd, 0x60};
+	frame[19] = 32;
+	frame[20] = 58;
+	frame[54] = 136;
+	memcpy(frame + 62, stage->config.resources[_i].address.bytes, 16);
+	stage_start(stage, 0, 1);
+	net_fixture_send("right0", frame, sizeof frame);
+	stage_until(stage, has_sign, "a rival is heard");
+	ck_assert_uint_eq(stage_view(stage, names[_i]).conflict.signs, 1);
+	ck_assert_uint_eq(stage_view(stage, names[1 - _i]).conflict.signs, 0);
+	stage_release(stage, 0, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 START_TEST(a_rival_of_an_ipv6_address_is_counted_while_it_is_here)
 {
 	net_fixture_enter();
@@ -206,6 +236,7 @@ int main(void)
 	    .name = "vip",
 	    .seconds = 20,
 	    .is_possible = net_fixture_is_possible,
+	    .loops = {{a_rival_counts_for_the_address_that_it_claims_and_no_other, 2}},
 	};
 	return suite_run(&suite, tests);
 }

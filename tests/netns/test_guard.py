@@ -4,6 +4,7 @@ and is never up twice."""
 
 import contextlib
 import math
+from pathlib import Path
 
 import pytest
 
@@ -64,6 +65,36 @@ def test_a_killed_worker_of_the_owner_is_not_noticed(cluster, tmp_path):
             daemon.kill_worker()
             assert daemon.wait_both(other_than=[worker])[0] == guard
             cluster.pass_time(2 * cluster.promise)
+
+
+def packet_sockets(pid):
+    inodes = {f"socket:[{line.split()[-1]}]"
+              for line in Path(f"/proc/{pid}/net/packet").read_text().splitlines()[1:]}
+    found = []
+    for descriptor in Path(f"/proc/{pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            found.append(str(descriptor.readlink()))
+    return [name for name in found if name in inodes]
+
+
+def test_an_owner_of_many_addresses_keeps_them_when_its_worker_is_killed(make):
+    """Fault 33. The kernel takes 10 to 25 ms to close each packet socket of the dead."""
+    roles = [Role(f"r{i}", f"10.77.0.{100 + i}/24") for i in range(32)]
+    cluster = make(timing="lan", roles=roles)
+    cluster.start_all()  # without probers: so many would take the whole machine
+    for role in roles:
+        cluster.wait_up_on_best(role.name, "alpha")
+    cluster.wait_all_agree()
+    daemon, before = cluster.members["alpha"].daemon, cluster.status("alpha")
+    _, worker = daemon.wait_both()
+    # One to announce them, and one to ask for those that had no owner yet.
+    assert 1 <= len(packet_sockets(worker)) <= 2
+    daemon.kill_worker()
+    daemon.wait_both(other_than=[worker])
+    cluster.wait_all_agree()
+    now = cluster.status("alpha")
+    for role in roles:
+        assert (now.owner(role.name), now.epoch(role.name)) == ("alpha", before.epoch(role.name))
 
 
 def test_a_killed_guard_of_the_owner_is_not_noticed(cluster, tmp_path):

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The frames by which neighbours learn where an address is now, the question whether somebody else
- * has it, and the ear for those who say that it is theirs. Knows no schedule: when to speak is
- * decided above.
+ * The frames by which neighbours learn where an address is now, and the question whether somebody
+ * else has it. Knows no schedule: when to speak is decided above.
  */
+#include "daemon/platform/linux/announce.h"
+
 #include <errno.h>
 #include <fcntl.h>
 
@@ -13,38 +14,18 @@
 #include <net/if_arp.h>
 #include <netinet/in.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "config/print.h"
-#include "daemon/platform/linux/filter.h"
 #include "daemon/platform/linux/frame.h"
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockaddr.h"
-#include "daemon/platform/linux/watch.h"
 
-/* Offsets in a packet without its Ethernet header. */
-enum {
-	ARP_SENDER_MAC = 8,
-	ARP_SENDER_IP = 14,
-	IPV6_NEXT_HEADER = 6,
-	ND_TYPE = 40,
-	ND_TARGET = 48,
-	PACKET_BYTES = 128,
-};
-
-struct link {
-	unsigned index;
-	char name[IF_NAMESIZE]; /* now */
-	unsigned short type;
-	uint8_t station[6];
-};
-
-static enum code find_link(struct network *network, const struct network_address *address,
-                           struct link *link, struct error *error)
+enum code announce_find_link(struct network *network, const struct network_address *address,
+                             struct link *link, struct error *error)
 {
 	struct ifreq request;
 	memset(&request, 0, sizeof request);
@@ -76,25 +57,30 @@ static bool routes(const char *interface)
 	return is_router;
 }
 
-static enum code open_frames(struct network *network, struct error *error)
+enum code announce_open(struct network_frames *frames, struct error *error)
 {
-	if (network->frames >= 0)
+	if (frames->fd >= 0)
 		return CODE_OK;
-	/* Protocol 0: it receives nothing. */
-	network->frames = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (network->frames >= 0)
+	/* Protocol 0: it receives nothing until it is bound. */
+	frames->fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (frames->fd >= 0)
 		return CODE_OK;
 	return error_set(error, errno == EPERM ? CODE_DENIED : CODE_SYSTEM,
 	                 "cannot announce addresses: %s%s", strerror(errno),
 	                 errno == EPERM ? " (the daemon needs CAP_NET_RAW)" : "");
 }
 
-static int send_frame(struct network *network, const struct link *link, const struct frame *frame)
+struct network_frames *announce_frames(struct network *network, const struct address *address)
+{
+	return address->family == AF_INET ? &network->arp : &network->ipv6;
+}
+
+static int send_frame(int fd, const struct link *link, const struct frame *frame)
 {
 	struct sockaddr_ll to = {
 	    .sll_family = AF_PACKET, .sll_ifindex = (int)link->index, .sll_halen = ETH_ALEN};
 	memcpy(to.sll_addr, frame->bytes, ETH_ALEN);
-	ssize_t sent = sendto(network->frames, frame->bytes, frame->length, MSG_DONTWAIT,
+	ssize_t sent = sendto(fd, frame->bytes, frame->length, MSG_DONTWAIT,
 	                      (const struct sockaddr *)&to, sizeof to);
 	return sent == (ssize_t)frame->length ? 0 : errno;
 }
@@ -117,7 +103,7 @@ enum code network_announce(struct network *network, const struct network_address
                            struct error *error)
 {
 	struct link link;
-	enum code code = find_link(network, address, &link, error);
+	enum code code = announce_find_link(network, address, &link, error);
 	if (code != CODE_OK || link.type == ARPHRD_LOOPBACK)
 		return code;
 	if (link.type != ARPHRD_ETHER)
@@ -125,14 +111,15 @@ enum code network_announce(struct network *network, const struct network_address
 		    error, CODE_UNSUPPORTED,
 		    "interface %s is not Ethernet: addresses cannot be announced on it",
 		    address->interface);
-	code = open_frames(network, error);
+	struct network_frames *out = announce_frames(network, &address->address);
+	code = announce_open(out, error);
 	if (code != CODE_OK)
 		return code;
 	struct frame frames[ANNOUNCEMENT_FRAMES];
 	make_frames(frames, &link, address);
 	int reason = 0;
 	for (int i = 0; i < ANNOUNCEMENT_FRAMES; i++) {
-		int failed = send_frame(network, &link, &frames[i]);
+		int failed = send_frame(out->fd, &link, &frames[i]);
 		reason = failed != 0 ? failed : reason;
 	}
 	if (reason == 0)
@@ -174,9 +161,10 @@ enum code network_inquire(struct network *network, const struct network_address 
 	struct link link;
 	struct frame frame;
 	uint8_t sender[4];
-	enum code code = find_link(network, address, &link, NULL);
+	struct network_frames *out = announce_frames(network, &address->address);
+	enum code code = announce_find_link(network, address, &link, NULL);
 	if (code == CODE_OK)
-		code = link.type == ARPHRD_ETHER ? open_frames(network, NULL) : CODE_UNSUPPORTED;
+		code = link.type == ARPHRD_ETHER ? announce_open(out, NULL) : CODE_UNSUPPORTED;
 	if (code != CODE_OK)
 		return code;
 	if (address->address.family != AF_INET)
@@ -185,147 +173,5 @@ enum code network_inquire(struct network *network, const struct network_address 
 		frame_arp_request(&frame, link.station, address->address.bytes, sender);
 	else
 		return CODE_NOT_FOUND;
-	return send_frame(network, &link, &frame) == 0 ? CODE_OK : CODE_SYSTEM;
-}
-
-/* Who says it is checked in user space, where the own link address is known as it is at that
- * moment. */
-static enum code attach_ear(int fd, const struct address *address, struct error *error)
-{
-	static const uint8_t icmpv6 = 58, advertisement = 136;
-	struct filter filter;
-	filter_begin(&filter);
-	if (address->family == AF_INET) {
-		filter_require(&filter, ARP_SENDER_IP, address->bytes, 4);
-	} else {
-		filter_require(&filter, IPV6_NEXT_HEADER, &icmpv6, 1);
-		filter_require(&filter, ND_TYPE, &advertisement, 1);
-		filter_require(&filter, ND_TARGET, address->bytes, 16);
-	}
-	return filter_attach(&filter, fd, error);
-}
-
-static enum code open_ear(struct network *network, const struct network_address *address, int *fd,
-                          struct error *error)
-{
-	struct link link;
-	enum code code = find_link(network, address, &link, error);
-	if (code != CODE_OK)
-		return code;
-	if (link.type != ARPHRD_ETHER)
-		return error_set(error, CODE_UNSUPPORTED, "interface %s is not Ethernet",
-		                 address->interface);
-	/* Bound only after the filter stands, so that it never receives anything else. */
-	int made = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (made < 0)
-		return error_set(error, errno == EPERM ? CODE_DENIED : CODE_SYSTEM,
-		                 "cannot watch for address conflicts on %s: %s", address->interface,
-		                 strerror(errno));
-	code = attach_ear(made, &address->address, error);
-	struct sockaddr_ll at = {.sll_family = AF_PACKET, .sll_ifindex = (int)link.index};
-	at.sll_protocol = htons(address->address.family == AF_INET ? ETH_P_ARP : ETH_P_IPV6);
-	if (code == CODE_OK && bind(made, (const struct sockaddr *)&at, sizeof at) != 0)
-		code = error_set(error, CODE_SYSTEM, "cannot watch interface %s: %s",
-		                 address->interface, strerror(errno));
-	if (code != CODE_OK) {
-		close(made);
-		return code;
-	}
-	*fd = made;
-	return CODE_OK;
-}
-
-/* Of two interfaces at one switch each answers for the addresses of the other. Asked only when
- * somebody else seems to speak. */
-static bool is_own_station(const struct network *network, const uint8_t station[ETH_ALEN])
-{
-	struct if_nameindex *all = if_nameindex();
-	bool is_own = false;
-	const struct if_nameindex *at = all;
-	for (; at != NULL && at->if_index != 0 && !is_own; at++) {
-		struct ifreq request;
-		memset(&request, 0, sizeof request);
-		snprintf(request.ifr_name, sizeof request.ifr_name, "%s", at->if_name);
-		is_own = ioctl(network->control, SIOCGIFHWADDR, &request) == 0 &&
-		         memcmp(request.ifr_hwaddr.sa_data, station, ETH_ALEN) == 0;
-	}
-	if (all != NULL)
-		if_freenameindex(all);
-	return is_own;
-}
-
-struct network_rivals {
-	struct network *network; /* borrowed, as is the next */
-	const struct network_address *address;
-	struct rival_hooks hooks;
-	int fd; /* of the watch */
-	struct watch *watch;
-};
-
-static bool read_ear(const struct network_rivals *rivals, uint8_t station[ETH_ALEN])
-{
-	struct link link;
-	const struct network_address *address = rivals->address;
-	bool is_judged = rivals->hooks.cares(rivals->hooks.context) &&
-	                 find_link(rivals->network, address, &link, NULL) == CODE_OK;
-	bool is_rival = false;
-	for (int i = 0; i < 64; i++) {
-		uint8_t packet[PACKET_BYTES];
-		struct sockaddr_ll from;
-		socklen_t length = sizeof from;
-		ssize_t got = recvfrom(rivals->fd, packet, sizeof packet, MSG_DONTWAIT,
-		                       (struct sockaddr *)&from, &length);
-		if (got < 0)
-			break;
-		const uint8_t *said = from.sll_addr;
-		if (address->address.family == AF_INET && got >= ARP_SENDER_IP)
-			said = packet + ARP_SENDER_MAC;
-		if (is_judged && from.sll_pkttype != PACKET_OUTGOING &&
-		    memcmp(said, link.station, ETH_ALEN) != 0 &&
-		    !is_own_station(rivals->network, said)) {
-			memcpy(station, said, ETH_ALEN);
-			is_rival = true;
-		}
-	}
-	return is_rival;
-}
-
-static void on_ear(void *context)
-{
-	const struct network_rivals *rivals = context;
-	uint8_t station[ETH_ALEN];
-	if (read_ear(rivals, station))
-		rivals->hooks.heard(rivals->hooks.context, station);
-}
-
-enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
-                              uv_loop_t *loop, const struct network_address *address,
-                              const struct rival_hooks *hooks, struct error *error)
-{
-	int fd = -1;
-	enum code code = open_ear(network, address, &fd, error);
-	if (code != CODE_OK)
-		return code;
-	struct network_rivals *made = calloc(1, sizeof *made);
-	int failed = UV_ENOMEM;
-	if (made != NULL) {
-		*made = (struct network_rivals){network, address, *hooks, fd, NULL};
-		failed = watch_open(&made->watch, loop, fd, on_ear, made);
-	}
-	if (failed != 0) {
-		free(made);
-		close(fd);
-		return error_set(error, CODE_SYSTEM, "cannot watch interface %s: %s",
-		                 address->interface, uv_strerror(failed));
-	}
-	*rivals = made;
-	return CODE_OK;
-}
-
-void network_rivals_close(struct network_rivals *rivals)
-{
-	if (rivals == NULL)
-		return;
-	watch_close_all(rivals->watch);
-	free(rivals);
+	return send_frame(out->fd, &link, &frame) == 0 ? CODE_OK : CODE_SYSTEM;
 }

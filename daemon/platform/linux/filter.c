@@ -10,8 +10,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { WORD_BYTES = 4 };
-
 static void append(struct filter *filter, struct sock_filter step)
 {
 	assert(filter->length < FILTER_STEPS_MAX);
@@ -76,19 +74,40 @@ enum code filter_attach(struct filter *filter, int fd, struct error *error)
 	return attach(filter, fd, SO_ATTACH_FILTER, UINT32_MAX, error);
 }
 
+void filter_look_at(struct filter *filter, uint32_t offset)
+{
+	append(filter, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset));
+}
+
+bool filter_pass_if(struct filter *filter, const uint8_t word[FILTER_WORD_BYTES])
+{
+	/* And one for the end. */
+	if (filter->length + 3 > FILTER_STEPS_MAX)
+		return false;
+	append(filter, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K,
+	                                            big_endian(word, FILTER_WORD_BYTES), 0, 1));
+	append(filter, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, UINT32_MAX));
+	return true;
+}
+
+enum code filter_attach_strict(struct filter *filter, int fd, struct error *error)
+{
+	return attach(filter, fd, SO_ATTACH_FILTER, 0, error);
+}
+
 void filter_choose(struct filter *filter, uint32_t offset, const uint8_t *bytes, size_t length,
                    uint32_t chosen)
 {
-	assert(length % WORD_BYTES == 0);
-	for (; length > 0; length -= WORD_BYTES) {
+	assert(length % FILTER_WORD_BYTES == 0);
+	for (; length > 0; length -= FILTER_WORD_BYTES) {
 		/* Over what is left of this choice. */
-		const uint8_t next = (uint8_t)((length / WORD_BYTES - 1) * 2 + 1);
+		const uint8_t next = (uint8_t)((length / FILTER_WORD_BYTES - 1) * 2 + 1);
 		append(filter, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset));
 		append(filter,
 		       (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K,
-		                                    big_endian(bytes, WORD_BYTES), 0, next));
-		offset += WORD_BYTES;
-		bytes += WORD_BYTES;
+		                                    big_endian(bytes, FILTER_WORD_BYTES), 0, next));
+		offset += FILTER_WORD_BYTES;
+		bytes += FILTER_WORD_BYTES;
 	}
 	append(filter, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, chosen));
 }

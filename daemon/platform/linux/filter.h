@@ -6,13 +6,14 @@
 #pragma once
 
 #include <linux/filter.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include "proto/error.h"
 
-/* A choice among as many IPv6 addresses as a cluster has members is the longest. */
-enum { FILTER_STEPS_MAX = 160 };
+/* Two for each address of a configuration and of the one before it, and some to begin with. */
+enum { FILTER_STEPS_MAX = 528, FILTER_WORD_BYTES = 4 };
 
 struct filter {
 	struct sock_filter steps[FILTER_STEPS_MAX];
@@ -26,6 +27,13 @@ void filter_at_most(struct filter *filter, uint32_t length);
 void filter_require(struct filter *filter, uint32_t offset, const uint8_t *bytes, size_t length);
 /* What is left passes. */
 enum code filter_attach(struct filter *filter, int fd, struct error *error);
+
+/* Takes the word at `offset` for filter_pass_if; packets too short to have it are dropped. */
+void filter_look_at(struct filter *filter, uint32_t offset);
+/* Packets with this word there pass. False: the filter is full. */
+bool filter_pass_if(struct filter *filter, const uint8_t word[FILTER_WORD_BYTES]);
+/* What is left is dropped. */
+enum code filter_attach_strict(struct filter *filter, int fd, struct error *error);
 
 /* Packets with these bytes, whole words of four, at `offset` go to socket number `chosen`. */
 void filter_choose(struct filter *filter, uint32_t offset, const uint8_t *bytes, size_t length,

@@ -40,6 +40,7 @@ platform_sources = files(
   'path.c',
   'procfs.c',
   'registry.c',
+  'rivals.c',
   'route.c',
   'programs.c',
   'readiness.c',

@@ -63,7 +63,7 @@ static enum code open_network(struct network **network, bool is_deaf, struct err
 	struct network *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	made->frames = -1;
+	made->arp.fd = made->ipv6.fd = -1;
 	made->control = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	made->requests = open_requests();
 	made->news = is_deaf ? NULL : open_news();
@@ -97,8 +97,10 @@ void network_close(struct network *network)
 		mnl_socket_close(network->news);
 	if (network->control >= 0)
 		close(network->control);
-	if (network->frames >= 0)
-		close(network->frames);
+	if (network->arp.fd >= 0)
+		close(network->arp.fd);
+	if (network->ipv6.fd >= 0)
+		close(network->ipv6.fd);
 	free(network);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The inside of struct network: one socket to ask the kernel, one for its news, one for frames.
+ * The inside of struct network: one socket to ask the kernel, one for its news, two for frames.
  */
 #pragma once
 
@@ -12,11 +12,23 @@
 
 enum { NETLINK_BUFFER_BYTES = 32768 };
 
+/*
+ * The packet socket of an address family, for announcements and rivals. Closing such a socket waits
+ * for a grace period of RCU, 10 to 25 ms (packet_release in Linux 7.3), and a process that was
+ * killed is not gone before it has closed them all, one after the other. With one for each address,
+ * the next worker would come too late for the leases.
+ */
+struct network_frames {
+	int fd;                        /* -1: not opened yet, or not allowed */
+	struct network_rivals *rivals; /* the first of a list; each is owned by who opened it */
+	struct watch *watch;           /* owned; NULL: the list is empty */
+};
+
 struct network {
 	struct mnl_socket *requests;
 	struct mnl_socket *news; /* NULL: deaf */
 	int control;             /* any socket, for questions by ioctl */
-	int frames;              /* sends announcements; -1: not opened yet, or not allowed */
+	struct network_frames arp, ipv6;
 	uint32_t sequence;
 };
 

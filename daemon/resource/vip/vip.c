@@ -99,8 +99,6 @@ static void vip_start(struct resource *resource)
 	    network_index(resource->site->network, vip->address.interface) != vip->address.index)
 		(void)vip_look_at_link(vip);
 	vip->said_at = INSTANT_PAST; /* somebody else may have had it meanwhile */
-	if (network_is_apart(&vip->address))
-		vip_close_ear(vip); /* its interface went with the address */
 	come(vip);
 	vip_tell_fitness(vip);
 }
@@ -236,7 +234,7 @@ static void complete(struct vip *vip)
 /* The interface may be another one by now. */
 static void restore(struct vip *vip)
 {
-	vip_reopen_ear(vip);
+	vip_open_ear(vip);
 	look_for_address(vip);
 	complete(vip);
 }

@@ -63,8 +63,6 @@ void vip_begin_burst(struct vip *vip);
 void vip_rouse(struct vip *vip);
 /* For rivals, where the link has such signs. */
 void vip_open_ear(struct vip *vip);
-void vip_close_ear(struct vip *vip);
-void vip_reopen_ear(struct vip *vip); /* on another interface */
 
 /* The interface of its name, as it is now or as news tell; returns enum footing_change. */
 unsigned vip_look_at_link(struct vip *vip);

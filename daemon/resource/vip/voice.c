@@ -22,9 +22,8 @@ static bool is_here(const void *context)
 	return ((const struct vip *)context)->state == VIP_HERE;
 }
 
-/* Closing such a socket holds the loop up for milliseconds (the kernel waits for every processor to
- * have seen it go), which would stand between a release and the word that the role is free. So it
- * stays open; while the address is not here, what it hears is read and forgotten. */
+/* It stays open, off the path of the next start; while the address is not here, what it hears is
+ * read and forgotten. */
 void vip_open_ear(struct vip *vip)
 {
 	const struct resource_site *site = vip->resource->site;
@@ -46,18 +45,6 @@ static void doubt_answers(struct vip *vip)
 		          "resource %s: %s is up, but this host does not answer ARP requests for "
 		          "it on interface %s: %s",
 		          vip->resource->config->name, vip->text, vip->address.interface, why);
-}
-
-void vip_close_ear(struct vip *vip)
-{
-	network_rivals_close(vip->ear);
-	vip->ear = NULL;
-}
-
-void vip_reopen_ear(struct vip *vip)
-{
-	vip_close_ear(vip);
-	vip_open_ear(vip);
 }
 
 void vip_say(void *context)
