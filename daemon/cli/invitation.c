@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "daemon/cli/config_file.h"
+#include "daemon/cli/prompt.h"
 #include "daemon/join/compose.h"
 #include "daemon/key.h"
 #include "daemon/platform/secret.h"
@@ -74,11 +75,21 @@ static enum code write_file(const struct invitation *invitation,
 	return code;
 }
 
+/* The question blocks the loop, so no other guest can take the place of one that is confirmed. */
 static const char *complete(void *context, const struct inviter_guests *guests, size_t *length)
 {
 	struct waiting *waiting = context;
+	if (!prompt_confirm("Does each of these hosts show its words?")) {
+		(void)fprintf(stderr,
+		              "failoverd: %s: not confirmed; nothing was written: begin again, and "
+		              "let nobody else see the new tokens\n",
+		              waiting->invitation->command);
+		return NULL;
+	}
 	if (write_file(waiting->invitation, guests, &waiting->text) != CODE_OK)
 		return NULL;
+	(void)puts("Waiting until the other hosts have stored it");
+	(void)fflush(stdout);
 	*length = waiting->text.length;
 	return waiting->text.text;
 }

@@ -19,12 +19,20 @@ struct joining {
 	enum exit_code result;
 };
 
+/* The configuration names programs that will run here. While the question blocks the loop, none
+ * is read. */
 static void accepted(void *context, const char *words)
 {
-	(void)context;
-	(void)printf("Accepted. The other host must show the words %s\n"
-	             "Waiting for the others\n",
-	             words);
+	struct joining *joining = context;
+	(void)printf("Accepted. The other host must show the words %s\n", words);
+	if (!prompt_confirm("Does it show them?")) {
+		(void)fputs("failoverd: join: not confirmed; somebody else may have the token: end "
+		            "the command that printed it, and begin again\n",
+		            stderr);
+		guest_close(joining->guest);
+		return;
+	}
+	(void)puts("Waiting for the other host");
 	(void)fflush(stdout);
 }
 

@@ -58,6 +58,25 @@ enum code prompt_answer(const struct prompt *prompt, char answer[ANSWER_BYTES], 
 	return code == CODE_OK ? code : error_wrap(error, "%s", prompt->text);
 }
 
+static enum code answer_is_yes_or_no(const char *answer, struct error *error)
+{
+	return strcmp(answer, "yes") == 0 || strcmp(answer, "no") == 0
+	           ? CODE_OK
+	           : error_set(error, CODE_INVALID, "expected yes or no");
+}
+
+bool prompt_confirm(const char *question)
+{
+	char text[ANSWER_BYTES], answer[ANSWER_BYTES];
+	const struct prompt prompt = {NULL, text, "", answer_is_yes_or_no};
+	struct error error;
+
+	if (uv_guess_handle(0) != UV_TTY)
+		return true;
+	(void)snprintf(text, sizeof text, "%s (yes or no)", question);
+	return ask(&prompt, answer, &error) == CODE_OK && strcmp(answer, "yes") == 0;
+}
+
 enum code answer_is_name(const char *answer, struct error *error)
 {
 	char name[NAME_BYTES];

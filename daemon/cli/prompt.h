@@ -22,6 +22,8 @@ struct prompt {
 /* Asks again until the answer can be used. CODE_INVALID: the option or the proposal cannot. */
 enum code prompt_answer(const struct prompt *prompt, char answer[ANSWER_BYTES],
                         struct error *error);
+/* Asks for "yes" or "no"; the end of the input is no. Without a terminal it is true at once. */
+bool prompt_confirm(const char *question);
 
 enum code answer_is_name(const char *answer, struct error *error);
 /* One or several, with commas. */

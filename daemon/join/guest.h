@@ -15,6 +15,7 @@
 
 struct guest_hooks {
 	void *context; /* borrowed until the end */
+	/* May block, and may call guest_close: then no other hook is called. */
 	void (*accepted)(void *context, const char *words);
 	/* Stores the configuration, which is borrowed for the call. */
 	enum code (*store)(void *context, const char *text, size_t length, struct error *error);

@@ -17,7 +17,7 @@ enum {
 	BACKLOG = 64,
 	LOOK_EVERY_MS = 100,
 	HANDSHAKE_MS = 10000, /* from the connection to the request */
-	STORE_MS = 20000,     /* until the last guest has written the file */
+	STORE_MS = 20000,     /* at least, until the last guest has written the file */
 	LONGEST = JOIN_KEY_BYTES + JOIN_SEALED_BYTES + JOIN_GUEST_BYTES,
 };
 
@@ -129,7 +129,10 @@ static void send_file(struct inviter *inviter)
 		return;
 	}
 	inviter->is_complete = true;
-	inviter->until = instant_plus(platform_now(), span_ms(STORE_MS));
+	/* A guest may still wait for a person to confirm its words. */
+	const struct instant stored = instant_plus(platform_now(), span_ms(STORE_MS));
+	if (instant_before(inviter->until, stored))
+		inviter->until = stored;
 	for (uint8_t token = 0; token < inviter->settings.count; token++)
 		say(guest_with(inviter, token), JOIN_FILE, text, length);
 }

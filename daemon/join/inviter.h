@@ -41,7 +41,8 @@ struct inviter_hooks {
 	void (*joined)(void *context, const struct join_guest *guest, const char *words);
 	/* Before the file was complete: its token is valid again. */
 	void (*left)(void *context, const struct join_guest *guest);
-	/* All are here. Returns the configuration, borrowed until the end; NULL: it failed. */
+	/* All are here. Returns the configuration, borrowed until the end; NULL: it failed. May
+	 * block. */
 	const char *(*complete)(void *context, const struct inviter_guests *guests, size_t *length);
 	/* Of a guest that did not say that it stored the file. */
 	void (*missed)(void *context, const struct join_guest *guest);

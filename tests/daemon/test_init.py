@@ -8,6 +8,7 @@ import time
 
 import pytest
 
+from local import until
 from terminal import Terminal
 from typed import BINARY, DONE, REFUSED, USAGE, failoverd
 
@@ -143,23 +144,56 @@ def test_an_answer_that_cannot_be_used_is_named(tmp_path, words, said):
 def test_a_person_is_asked_for_the_rest_and_again_after_a_mistake(tmp_path):
     words = [BINARY, "init", *files(tmp_path), *FIRST, "--members", "1"]
     with Terminal(tmp_path, words) as terminal:
-        def until(text):
+        def wait(text):
             end = time.monotonic() + 20
             while text not in terminal.shown():
                 assert time.monotonic() < end, terminal.shown()
-        until("Timing: lan, fast, ultra or wan [lan]:")
+        wait("Timing: lan, fast, ultra or wan [lan]:")
         terminal.press("soon", "Enter")
-        until("'soon' is not a timing")
+        wait("'soon' is not a timing")
         terminal.press("fast", "Enter")
-        until("or none:")
+        wait("or none:")
         terminal.press("10.0.0.100/24", "Enter")
-        until("network interface")
+        wait("network interface")
         terminal.press("eth7", "Enter")
-        until("[web]:")
+        wait("[web]:")
         terminal.press("Enter")
-        until("Now, on each host")
+        wait("Now, on each host")
     text = (tmp_path / "failoverd.ini").read_text()
     assert "timing = fast" in text and "interface = eth7" in text and "[role web]" in text
+
+
+def shown_words(terminal):
+    """Those of the other host, as soon as it asks about them."""
+    until(lambda: "(yes or no)" in terminal.shown("-J") or terminal.has_ended(), "it asks")
+    assert not terminal.has_ended(), terminal.shown()
+    return re.search(r"the words (\S+)", terminal.shown("-J"))[1]
+
+
+@pytest.mark.parametrize("of_alpha, of_beta", [("yes", "yes"), ("no", "yes"), ("yes", "no")])
+def test_no_host_writes_a_file_before_a_person_has_confirmed_the_words(tmp_path, of_alpha, of_beta):
+    """Else the last host would have joined, and started, before anybody could compare them."""
+    alpha, beta = tmp_path / "alpha", tmp_path / "beta"
+    with Terminal(alpha, [BINARY, "init", *files(alpha), *FIRST, "--members", "2", "--timing",
+                          "lan", "--virtual-address", "10.0.0.100/24", "--interface", "eth0",
+                          "--role", "db"]) as first:
+        until(lambda: "Waiting" in first.shown(), "it waits")
+        line = re.search(r"failoverd (join .*)", first.shown())[1]
+        with Terminal(beta, [BINARY, line, *files(beta), "--name", "beta",
+                             "--address", "127.0.73.2"]) as second:
+            assert shown_words(first) == shown_words(second)
+            first.press("Enter")
+            until(lambda: first.shown("-J").count("(yes or no)") == 2, "Enter is no answer")
+            assert not list(tmp_path.glob("*/failoverd.ini"))
+            first.press(of_alpha, "Enter")
+            until(lambda: first.has_ended() or "is written" in first.shown("-J"), "it goes on")
+            second.press(of_beta, "Enter")
+            until(lambda: first.has_ended() and second.has_ended(), "both end")
+    is_joined = of_alpha == of_beta == "yes"
+    assert (alpha / "failoverd.ini").exists() == (of_alpha == "yes")
+    assert (beta / "failoverd.ini").exists() == is_joined
+    assert {int(host.done.read_text()) for host in (first, second)} == {
+        DONE if is_joined else REFUSED}
 
 
 def test_what_is_no_token_is_told_before_anything_is_sent(tmp_path):
