@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 enum { FIRST_BYTES = 4096 };
 
@@ -49,6 +50,17 @@ void buffer_add(struct buffer *buffer, const char *format, ...)
 	va_start(words, format);
 	buffer_add_list(buffer, format, words);
 	va_end(words);
+}
+
+void buffer_add_bytes(struct buffer *buffer, const void *bytes, size_t length)
+{
+	if (buffer->has_failed || !grow(buffer, length)) {
+		buffer->has_failed = true;
+		return;
+	}
+	memcpy(buffer->text + buffer->length, bytes, length);
+	buffer->length += length;
+	buffer->text[buffer->length] = '\0';
 }
 
 void buffer_clear(struct buffer *buffer)

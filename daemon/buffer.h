@@ -21,5 +21,7 @@ void buffer_add(struct buffer *buffer, const char *format, ...)
 /* As vprintf. */
 void buffer_add_list(struct buffer *buffer, const char *format, va_list words)
     __attribute__((format(__printf__, 2, 0)));
+/* Any bytes, also zeros. */
+void buffer_add_bytes(struct buffer *buffer, const void *bytes, size_t length);
 /* Frees the text and makes the buffer empty. */
 void buffer_clear(struct buffer *buffer);

@@ -2,6 +2,9 @@
 /*
  * `failoverd bundle`: one archive with what helps to understand an incident, for those who were not
  * there. No secrets: keys are not in it, and configurations have those of fence agents taken out.
+ *
+ * Recordings are too large for the heartbeat port, which is needed in an incident. Those of other
+ * members come through the operator's command, which runs `failoverd bundle -` there.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,8 +16,11 @@
 #include "daemon/cli/client.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/gather.h"
+#include "daemon/cli/host.h"
 #include "daemon/cli/tar.h"
+#include "daemon/cli/transport.h"
 #include "daemon/cli/view_values.h"
+#include "daemon/journal/journal.h"
 #include "daemon/journal/read.h"
 #include "daemon/platform/files.h"
 #include "daemon/recorder/chunk.h"
@@ -25,6 +31,10 @@ enum { NAME_BYTES_MAX = 100, CONFIG_BYTES_MAX = 256 * 1024, GATHER_MS = 10000 };
 
 /* What the members are asked for, and what it is called in the archive. */
 static const char *const documents[] = {"status", "facts", "config", "journal"};
+/* What is taken from the state directory, here and on other members; each with its predecessor. */
+static const char *const state_files[] = {JOURNAL_FILE, RECORDING};
+/* In place of the name of the archive, and the directory that it then has. */
+static const char TO_OUTPUT[] = "-", UNNAMED[] = "bundle";
 
 struct bundle {
 	const struct options *options;
@@ -178,18 +188,83 @@ static void add_host(struct bundle *bundle)
 
 static void add_here(struct bundle *bundle)
 {
-	const char *const files[] = {JOURNAL_FILE, RECORDING};
-
 	add_host(bundle);
 	add_config(bundle);
-	for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
+	for (size_t i = 0; i < sizeof state_files / sizeof state_files[0]; i++) {
 		char old[32];
 
-		(void)snprintf(old, sizeof old, "%s.old", files[i]);
+		(void)snprintf(old, sizeof old, "%s.old", state_files[i]);
 		add_file(bundle, old);
-		add_file(bundle, files[i]);
+		add_file(bundle, state_files[i]);
 	}
 }
+
+/* --- what stands on other members */
+
+/* The names are those that are asked for, never those that the member sent: it does not choose
+ * where a file lands when the archive is unpacked. */
+static bool add_sent(struct bundle *bundle, const char *member, const struct buffer *sent,
+                     const char *name)
+{
+	char path[NAME_BYTES_MAX];
+	size_t length = 0;
+
+	(void)snprintf(path, sizeof path, "%s/here/%s", UNNAMED, name);
+	const char *bytes = tar_find(sent->text, sent->length, path, &length);
+	if (bytes != NULL)
+		add(bundle, member, name, bytes, length);
+	return bytes != NULL;
+}
+
+/* False: its latest recording did not come. */
+static bool fetch(struct bundle *bundle, const struct transport *transport, const char *member)
+{
+	const char *const words[] = {"failoverd", "bundle", TO_OUTPUT, NULL};
+	struct buffer sent = {0}, problems = {0};
+	const struct transport_pipes pipes = {.output = &sent,
+	                                      .problems = &problems,
+	                                      .more_bytes =
+	                                          2 * (RECORDING_FILE_BYTES + JOURNAL_FILE_BYTES)};
+	bool has_recording = false;
+
+	/* Also after a failure: the files that came whole are of use. */
+	(void)transport_run(transport, member, words, &pipes, bundle->options->timeout);
+	transport_print(stderr, member, problems.text, '\0');
+	(void)add_sent(bundle, member, &sent, "host.txt");
+	for (size_t i = 0; i < sizeof state_files / sizeof state_files[0]; i++) {
+		char old[32];
+
+		(void)snprintf(old, sizeof old, "%s.old", state_files[i]);
+		(void)add_sent(bundle, member, &sent, old);
+		if (add_sent(bundle, member, &sent, state_files[i]))
+			has_recording |= strcmp(state_files[i], RECORDING) == 0;
+	}
+	if (!has_recording)
+		(void)fprintf(stderr, "failoverd: bundle: left out: the recordings of %s\n",
+		              member);
+	buffer_clear(&sent);
+	buffer_clear(&problems);
+	return has_recording;
+}
+
+/* Of the members in the file, for no daemon may run here. False: some are missing. */
+static bool fetch_all(struct bundle *bundle, const struct transport *transport)
+{
+	struct host *host = NULL;
+	const bool is_open = host_open(&host, bundle->options) == EXIT_DONE;
+	bool has_all = is_open;
+
+	for (uint8_t i = 0; is_open && i < host->config.setup.member_count; i++) {
+		const struct setup *setup = &host->config.setup;
+
+		if (i != setup->self && !setup->members[i].is_passive)
+			has_all &= fetch(bundle, transport, setup->members[i].name);
+	}
+	host_close(host);
+	return has_all;
+}
+
+/* --- the whole */
 
 /* The archive unpacks into a directory that has its name. */
 static void name_directory(struct bundle *bundle, const char *path)
@@ -202,35 +277,77 @@ static void name_directory(struct bundle *bundle, const char *path)
 	/* Without one, the names in the archive would begin at the root. */
 	name += strspn(name, ".");
 	if (name[0] == '\0')
-		name = "bundle";
+		name = UNNAMED;
 	(void)snprintf(bundle->directory, sizeof bundle->directory, "%.*s", (int)strcspn(name, "."),
 	               name);
 }
 
-enum exit_code command_bundle(const struct options *options)
+/* False after a message. */
+static bool finish(struct bundle *bundle)
+{
+	struct error error;
+	const enum code closed = tar_close(&bundle->tar, &error);
+
+	if (bundle->code == CODE_OK && closed == CODE_OK)
+		return true;
+	(void)fprintf(stderr, "failoverd: bundle: %s\n",
+	              bundle->code != CODE_OK ? bundle->error.text : error.text);
+	return false;
+}
+
+static enum exit_code refuse_usage(const char *why)
+{
+	(void)fprintf(stderr, "failoverd: bundle: %s\n", why);
+	return EXIT_USAGE;
+}
+
+static enum exit_code send_here(const struct options *options)
 {
 	struct bundle bundle = {.options = options};
-	struct error error;
-	enum code closed;
-	bool is_complete;
 
-	bundle.code = tar_open(&bundle.tar, options->operands[0], &bundle.error);
+	if (options->operand_count > 1)
+		return refuse_usage("a command needs a file to collect in, not -");
+	if (uv_guess_handle(1) == UV_TTY)
+		return refuse_usage("an archive is not written to a terminal");
+	tar_open_output(&bundle.tar);
+	name_directory(&bundle, UNNAMED);
+	add_here(&bundle);
+	return finish(&bundle) ? EXIT_DONE : EXIT_REFUSED;
+}
+
+enum exit_code command_bundle(const struct options *options)
+{
+	const struct transport transport = {"bundle", options->operands + 1,
+	                                    options->operand_count - 1};
+	const char *path = options->operands[0];
+	struct bundle bundle = {.options = options};
+
+	if (strcmp(path, TO_OUTPUT) == 0)
+		return send_here(options);
+	if (transport.count > 0 && !transport_names_member(&transport))
+		return refuse_usage(
+		    "the command needs %m where the name of each member goes, as in "
+		    "-- ssh root@%m");
+	bundle.code = tar_open(&bundle.tar, path, &bundle.error);
 	if (bundle.code != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: bundle: %s\n", bundle.error.text);
 		return EXIT_REFUSED;
 	}
-	name_directory(&bundle, options->operands[0]);
-	is_complete = add_members(&bundle);
+	name_directory(&bundle, path);
+	const bool is_answered = add_members(&bundle);
 	add_here(&bundle);
-	closed = tar_close(&bundle.tar, &error);
-	if (bundle.code != CODE_OK || closed != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: bundle: %s\n",
-		              bundle.code != CODE_OK ? bundle.error.text : error.text);
+	const bool has_all = transport.count > 0 && fetch_all(&bundle, &transport);
+	if (!finish(&bundle))
 		return EXIT_REFUSED;
-	}
-	(void)printf("%s: %s\n", options->operands[0],
-	             is_complete ? "what all members answered, and the recordings of this host"
-	                         : "only what stands on this host");
-	(void)printf("For `failoverd audit`, add the recordings of the others.\n");
+	(void)printf("%s: %s the recordings of %s\n", path,
+	             is_answered ? "what the members answered, and"
+	                         : "no daemon answers here; only journals and",
+	             has_all               ? "all members"
+	             : transport.count > 0 ? "some members"
+	                                   : "this host");
+	if (!has_all)
+		(void)printf(
+		    "`failoverd audit` needs those of all members, which keep them for hours or "
+		    "days:\n    failoverd bundle FILE -- ssh root@%%m\n");
 	return EXIT_DONE;
 }

@@ -212,11 +212,12 @@ static const struct subcommand table[] = {
      "print a configuration that does what a Windows cluster did",
      "FILE is what scripts/windows/export-wsfc.ps1 wrote there; - is standard input. What "
      "has no\nequivalent is listed at the end, with what to do instead. Changes nothing."},
-    {"bundle", "FILE", TAKES_CLIENT | 1U << OPTION_CONFIG | 1U << OPTION_STATE_DIR, 1, 1,
-     command_bundle, "collect what helps others to understand an incident",
+    {"bundle", "FILE [-- COMMAND WORD...]", TAKES_CLIENT | TAKES_FILES | 1U << OPTION_STATE_DIR, 1,
+     OPERANDS_MAX, command_bundle, "collect what helps others to understand an incident",
      "Makes a tar archive with the status, facts, configurations and journals of all members "
-     "that\nanswer, and the recordings of this host. Without secrets. Works when no daemon runs, "
-     "too."},
+     "that\nanswer, and the recordings of this host. With a command such as `ssh root@%m`, also "
+     "the\n"
+     "recordings of the others. Without secrets. Works when no daemon runs, too."},
     {"replay", "[RECORDING...]",
      1U << OPTION_STATE_DIR | 1U << OPTION_SINCE | UINT64_C(1) << OPTION_UNTIL |
          UINT64_C(1) << OPTION_ABOUT | UINT64_C(1) << OPTION_STEP | UINT64_C(1) << OPTION_SCENARIO,

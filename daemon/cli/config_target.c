@@ -16,7 +16,7 @@
 #include "daemon/cli/gather.h"
 #include "daemon/cli/view_values.h"
 
-enum { ASK_AGAIN_MS = 200, LINE_BYTES = 2048 };
+enum { ASK_AGAIN_MS = 200 };
 
 struct talk {
 	struct buffer output, problems;
@@ -70,25 +70,9 @@ static bool has_answered(const struct target_site *site, const struct talk *talk
 	return digest != NULL && strncmp(digest, expected, strlen(expected)) == 0;
 }
 
-/* Each line, with the name of the member before it, and nothing in it that steers a terminal.
- * `leaves_out`: the begin of lines to leave out; '\0': none. */
-static void print_lines(FILE *out, const struct target *target, const char *text, char leaves_out)
-{
-	while (text != NULL && *text != '\0') {
-		const size_t length = strcspn(text, "\n");
-		char line[LINE_BYTES];
-
-		(void)snprintf(line, sizeof line, "%.*s", (int)length, text);
-		plain_make(line);
-		if (leaves_out == '\0' || line[0] != leaves_out)
-			(void)fprintf(out, "%s: %s\n", target->name, line);
-		text += length + (text[length] == '\n');
-	}
-}
-
 static void print_failure(const struct target *target, const char *what, const struct talk *talk)
 {
-	print_lines(stderr, target, talk->problems.text, '\0');
+	transport_print(stderr, target->name, talk->problems.text, '\0');
 	(void)fprintf(stderr, "%s: %s", target->name, what);
 	if (talk->code > 0)
 		(void)fprintf(stderr, ": exit code %d", talk->code);
@@ -110,8 +94,8 @@ bool target_stage(const struct target_site *site, struct target *target)
 		target->state = TARGET_STAGED;
 		(void)printf("%s: accepts it\n", target->name);
 		/* Settings are the same for all: one tells them. */
-		print_lines(stdout, target, rest == NULL ? "" : rest + 1,
-		            target->is_self ? '\0' : '[');
+		transport_print(stdout, target->name, rest == NULL ? "" : rest + 1,
+		                target->is_self ? '\0' : '[');
 	} else {
 		print_failure(target, "not accepted", &talk);
 	}

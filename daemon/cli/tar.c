@@ -8,6 +8,7 @@
 #include <assert.h>
 #include <stddef.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <uv.h>
@@ -15,6 +16,7 @@
 #include "daemon/platform/files.h"
 
 enum { BLOCK_BYTES = 512, END_BLOCKS = 2, MODE = 0600, CHECKSUM_AT = 148, CHECKSUM_BYTES = 8 };
+enum { STANDARD_OUTPUT = 1 };
 
 /* Numbers are octal text. */
 struct head {
@@ -40,11 +42,17 @@ static enum code put(struct tar *tar, const void *bytes, size_t length, struct e
 
 enum code tar_open(struct tar *tar, const char *path, struct error *error)
 {
-	*tar = (struct tar){platform_file_make(path, MODE), (int64_t)time(NULL), path, false};
+	*tar =
+	    (struct tar){platform_file_make(path, MODE), (int64_t)time(NULL), path, false, false};
 	if (tar->file >= 0)
 		return CODE_OK;
 	return error_set(error, tar->file == UV_EEXIST ? CODE_EXISTS : CODE_SYSTEM, "%s: %s", path,
 	                 uv_strerror(tar->file));
+}
+
+void tar_open_output(struct tar *tar)
+{
+	*tar = (struct tar){STANDARD_OUTPUT, (int64_t)time(NULL), "standard output", false, true};
 }
 
 static void make_head(struct head *head, const struct tar *tar, const char *name, size_t length)
@@ -92,6 +100,8 @@ enum code tar_close(struct tar *tar, struct error *error)
 	const enum code code = put(tar, end, sizeof end, error);
 	uv_fs_t request;
 
+	if (tar->is_output)
+		return code;
 	(void)uv_fs_close(NULL, &request, tar->file, NULL);
 	uv_fs_req_cleanup(&request);
 	if (tar->has_failed) {
@@ -99,4 +109,29 @@ enum code tar_close(struct tar *tar, struct error *error)
 		uv_fs_req_cleanup(&request);
 	}
 	return code;
+}
+
+const char *tar_find(const char *archive, size_t archive_length, const char *name, size_t *length)
+{
+	for (size_t at = 0; at + BLOCK_BYTES <= archive_length;) {
+		struct head head;
+
+		if (memcmp(archive + at + offsetof(struct head, magic), "ustar",
+		           sizeof head.magic) != 0) {
+			at++;
+			continue;
+		}
+		memcpy(&head, archive + at, sizeof head);
+		at += BLOCK_BYTES;
+		head.size[sizeof head.size - 1] = '\0';
+		const unsigned long long size = strtoull(head.size, NULL, 8);
+		if (size > archive_length - at)
+			return NULL;
+		if (strncmp(head.name, name, sizeof head.name) == 0) {
+			*length = (size_t)size;
+			return archive + at;
+		}
+		at += ((size_t)size + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+	}
+	return NULL;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <uv.h>
 
+#include "config/plain.h"
 #include "daemon/cli/options.h"
 #include "daemon/platform/self.h"
 
@@ -17,8 +18,9 @@ enum {
 	WORDS_MAX = OPERANDS_MAX + MORE_MAX,
 	STREAMS = 3,
 	CHUNK_BYTES = 4096,
-	/* What a command prints beyond this is dropped. */
+	/* What a command prints beyond this is dropped, unless the caller expects more. */
 	OUTPUT_BYTES_MAX = 1024 * 1024,
+	LINE_BYTES = 2048,
 	ASK_TO_END = 15, /* for uv_process_kill, on every system */
 };
 
@@ -31,6 +33,7 @@ struct run {
 	uv_timer_t timer;
 	uv_pipe_t pipes[STREAMS];
 	struct buffer *taken[STREAMS];
+	size_t bytes_max; /* of each of them */
 	uv_write_t write;
 	char chunk[CHUNK_BYTES]; /* what is read is copied before the next read */
 	int64_t code;
@@ -112,8 +115,8 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *bytes)
 
 	if (length < 0)
 		close_once((uv_handle_t *)stream);
-	else if (taken->length < OUTPUT_BYTES_MAX)
-		buffer_add(taken, "%.*s", (int)length, bytes->base);
+	else if (taken->length < run->bytes_max)
+		buffer_add_bytes(taken, bytes->base, (size_t)length);
 }
 
 /* A command that does not read all of it says itself what was wrong. */
@@ -146,6 +149,7 @@ static void talk(struct run *run, const struct transport_pipes *pipes)
 
 	run->taken[1] = pipes->output;
 	run->taken[2] = pipes->problems;
+	run->bytes_max = OUTPUT_BYTES_MAX + pipes->more_bytes;
 	for (int i = 1; i < STREAMS; i++)
 		(void)uv_read_start((uv_stream_t *)&run->pipes[i], lend, on_read);
 	if (pipes->length == 0 ||
@@ -210,4 +214,18 @@ int transport_run(const struct transport *transport, const char *member, const c
 		              "--timeout\n",
 		              transport->verb, member);
 	return failed != 0 || run.is_late ? -1 : (int)run.code;
+}
+
+void transport_print(FILE *out, const char *member, const char *text, char leaves_out)
+{
+	while (text != NULL && *text != '\0') {
+		const size_t length = strcspn(text, "\n");
+		char line[LINE_BYTES];
+
+		(void)snprintf(line, sizeof line, "%.*s", (int)length, text);
+		plain_make(line);
+		if (leaves_out == '\0' || line[0] != leaves_out)
+			(void)fprintf(out, "%s: %s\n", member, line);
+		text += length + (text[length] == '\n');
+	}
 }

@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 
 #include "daemon/buffer.h"
 #include "proto/clock.h"
@@ -25,6 +26,7 @@ struct transport_pipes {
 	const char *input; /* all of its standard input */
 	size_t length;
 	struct buffer *output, *problems; /* standard output and error; the caller clears them */
+	size_t more_bytes;                /* that are kept of them, beyond the first MiB */
 };
 
 /* Runs the command for the member, with the words of `more` behind its own; NULL ends them, and
@@ -33,3 +35,8 @@ struct transport_pipes {
  * -1 after a message if it could not be started or took too long. */
 int transport_run(const struct transport *transport, const char *member, const char *const *more,
                   const struct transport_pipes *pipes, struct span limit);
+
+/* Prints what a command has printed: each line with the name of the member before it, and nothing
+ * in it that steers a terminal. `text` may be NULL. Lines that begin with `leaves_out` are left
+ * out; '\0': none. */
+void transport_print(FILE *out, const char *member, const char *text, char leaves_out);

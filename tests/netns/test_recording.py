@@ -159,6 +159,22 @@ def test_a_bundle_has_what_all_members_know(make, tmp_path):
     assert run("replay", str(tmp_path / "recording"))[0] == 0
 
 
+def test_one_bundle_is_enough_for_an_audit(make, tmp_path):
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    recordings.wait_all_found(cluster)
+    login = (f'shift; cd {cluster.lab.directory}/$0 && exec {paths.FAILOVERD} "$@" '
+             "--config failoverd.ini --state-dir state")
+
+    code, _ = run("bundle", tmp_path / "incident.tar",
+                  *cluster.members["beta"].options("config", "key", "state-dir", "run-dir"),
+                  "--", "sh", "-c", login, "%m")
+
+    subprocess.run(["tar", "-xf", "incident.tar"], cwd=tmp_path, check=True)
+    assert code == 0
+    code, text = run("audit", *tmp_path.glob("incident/*/recording*"))
+    assert code == 0 and "3 recordings of 3 members" in text, text
+
+
 def test_an_incident_becomes_a_scenario(make, tmp_path):
     """In which each role has the owners that it had here, as the conditions of the file say."""
     cluster = make(roles=[Role("web", VIP)]).boot()
