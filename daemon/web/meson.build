@@ -9,7 +9,7 @@ if has_web
     input: ['dashboard.html', 'dashboard.css', 'elements.js', 'dashboard.js'],
     output: 'dashboard.c', capture: true, command: [find_program('page.py'), '@INPUT@'])
   web_exe = executable('failoverd-web', 'events.c', 'history.c', 'main.c', 'metrics.c',
-    'server.c', 'site.c', 'verdicts.c', dashboard,
+    'openmetrics.c', 'server.c', 'site.c', 'verdicts.c', dashboard,
     dependencies: [daemon, microhttpd, dependency('threads')],
     install: true, install_dir: get_option('sbindir'))
 endif

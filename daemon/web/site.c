@@ -17,17 +17,24 @@
 #include "daemon/web/events.h"
 #include "daemon/web/history.h"
 #include "daemon/web/metrics.h"
+#include "daemon/web/openmetrics.h"
 #include "daemon/web/verdicts.h"
 
 enum { WHY_BYTES = 256 };
+
+/* The same series in each format. Both are owned; NULL: there was no memory. */
+struct metrics_pages {
+	struct MHD_Response *plain, *open;
+};
 
 struct site {
 	uv_mutex_t lock; /* of what follows, up to the blank line; only one thread publishes */
 	cJSON *status;   /* owned; NULL: the daemon does not answer */
 	struct instant valid_until;
-	struct MHD_Response *metrics; /* of `status` */
+	struct metrics_pages metrics; /* of `status` */
 
-	struct MHD_Response *dashboard, *no_metrics;
+	struct MHD_Response *dashboard;
+	struct metrics_pages no_metrics;
 	struct events *events;
 	cJSON *last; /* owned, or `status`: to compare the next one with */
 	char why[WHY_BYTES];
@@ -58,12 +65,31 @@ static struct MHD_Response *make_response(struct buffer *buffer, const char *typ
 	return response;
 }
 
-static struct MHD_Response *make_metrics(const cJSON *status)
+static struct MHD_Response *make_format(struct buffer *buffer, const char *type)
 {
-	struct buffer buffer = {0};
+	struct MHD_Response *response = make_response(buffer, type);
 
-	metrics_write(&buffer, status);
-	return make_response(&buffer, "text/plain; version=0.0.4; charset=utf-8");
+	if (response != NULL)
+		set_header(response, "Vary", "Accept");
+	return response;
+}
+
+static struct metrics_pages make_metrics(const cJSON *status)
+{
+	struct buffer plain = {0}, open = {0};
+
+	metrics_write(&plain, status);
+	open.has_failed = plain.has_failed;
+	if (!plain.has_failed)
+		openmetrics_write(&open, plain.text);
+	return (struct metrics_pages){
+	    make_format(&plain, "text/plain; version=0.0.4; charset=utf-8"),
+	    make_format(&open, "application/openmetrics-text; version=1.0.0; charset=utf-8")};
+}
+
+static bool is_made(struct metrics_pages pages)
+{
+	return pages.plain != NULL && pages.open != NULL;
 }
 
 static struct MHD_Response *make_dashboard(void)
@@ -89,7 +115,7 @@ enum code site_open(struct site **site, struct error *error)
 	if (made == NULL || uv_mutex_init(&made->lock) != 0 ||
 	    (made->events = events_open()) == NULL ||
 	    (made->dashboard = make_dashboard()) == NULL ||
-	    (made->no_metrics = make_metrics(NULL)) == NULL)
+	    !is_made(made->no_metrics = make_metrics(NULL)))
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	*site = made;
 	return CODE_OK;
@@ -106,7 +132,9 @@ static void set_time(struct history *history)
 /* `status` and what goes with it replace what was there. */
 static void replace(struct site *site, cJSON *status)
 {
-	struct MHD_Response *metrics = status != NULL ? make_metrics(status) : NULL, *old;
+	const struct metrics_pages metrics =
+	    status != NULL ? make_metrics(status) : (struct metrics_pages){0};
+	struct metrics_pages old;
 
 	uv_mutex_lock(&site->lock);
 	old = site->metrics;
@@ -117,8 +145,10 @@ static void replace(struct site *site, cJSON *status)
 	    instant_plus((struct instant){0}, span_ms((int64_t)view_number(status, "clock_ms") +
 	                                              3 * WATCHERS_REPEAT_MS));
 	uv_mutex_unlock(&site->lock);
-	if (old != NULL)
-		MHD_destroy_response(old);
+	if (old.plain != NULL)
+		MHD_destroy_response(old.plain);
+	if (old.open != NULL)
+		MHD_destroy_response(old.open);
 }
 
 static void tell_browsers(struct site *site)
@@ -208,9 +238,13 @@ static bool answer_status(struct site *site, struct MHD_Connection *connection, 
 	struct buffer text = {0};
 
 	if (strcmp(path, "/metrics") == 0) {
-		*result = MHD_queue_response(
-		    connection, MHD_HTTP_OK,
-		    status != NULL && site->metrics != NULL ? site->metrics : site->no_metrics);
+		const struct metrics_pages pages =
+		    status != NULL && is_made(site->metrics) ? site->metrics : site->no_metrics;
+		const bool is_open = openmetrics_is_preferred(
+		    MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept"));
+
+		*result =
+		    MHD_queue_response(connection, MHD_HTTP_OK, is_open ? pages.open : pages.plain);
 	} else if (strcmp(path, "/healthz") == 0) {
 		const unsigned code = verdicts_health(status, &text);
 

@@ -22,6 +22,7 @@ ROOT = pathlib.Path(__file__).parents[2]
 MANUAL = ROOT / "man/failoverd-web.8"
 EXAMPLES = ROOT / "examples/monitoring"
 MARKUP = "<img src=x onerror=alert(1)>\"&"
+OPEN = "application/openmetrics-text"
 
 
 class Web:
@@ -40,6 +41,14 @@ class Web:
             client.request(method, path)
             answer = client.getresponse()
             return answer.status, answer.read().decode()
+
+    def metrics(self, accept):
+        """Type and text."""
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, 20)) as client:
+            client.request("GET", "/metrics", headers={"Accept": accept})
+            answer = client.getresponse()
+            assert answer.getheader("Vary") == "Accept"
+            return answer.getheader("Content-Type"), answer.read().decode()
 
     def events(self, count):
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, 20)) as client:
@@ -73,6 +82,37 @@ def test_metrics_are_clean_and_in_the_manual(webs):
     names = set(re.findall(r"^# TYPE (\S+)", text, re.M))
     told = set(re.findall(r"^\.It Va (.*)$", MANUAL.read_text(encoding="utf-8"), re.M))
     assert names == {name for item in told for name in item.split(" , ")}
+
+
+@pytest.mark.parametrize("accept, kind", [
+    (f"{OPEN};version=1.0.0,{OPEN};version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1",
+     OPEN),
+    (f"text/plain; q=0.2, {OPEN.upper()} ; version=1.0.0 ; q=0.3", OPEN),
+    (OPEN, OPEN),
+    (f"{OPEN};q=0.5,text/plain", "text/plain"),
+    (f"{OPEN};q=0", "text/plain"),
+    (f"{OPEN}s", "text/plain"),
+    ("*/*", "text/plain"),
+    (",;q=,;", "text/plain"),
+])
+def test_a_scraper_gets_the_format_that_it_prefers(webs, accept, kind):
+    told, text = webs[0].metrics(accept)
+    assert told.startswith(f"{kind}; version=") and text.endswith("\n# EOF\n") == (kind == OPEN)
+
+
+def test_openmetrics_has_the_same_series(webs, tmp_path):
+    """The parser of Prometheus for this format reads a file only if its samples have a time."""
+    text = webs[0].metrics(OPEN)[1]
+    families = dict(re.findall(r"^# TYPE (\S+) (\S+)", text, re.M))
+    assert list(families) == re.findall(r"^# HELP (\S+)", text, re.M)
+    endings = {"gauge": [""], "counter": ["_total"], "histogram": ["_bucket", "_sum", "_count"]}
+    names = [name + ending for name, kind in families.items() for ending in endings[kind]]
+    assert set(re.findall(r"^\w+", text, re.M)) <= set(names) and len(names) == len(set(names))
+    assert set(re.findall(r"^(\w.*) ", text, re.M)) == set(webs[0].samples())
+    (tmp_path / "metrics").write_text(re.sub(r"^\w.*", r"\g<0> 1700000000", text, flags=re.M))
+    done = subprocess.run(["promtool", "tsdb", "create-blocks-from", "openmetrics", "metrics"],
+                          cwd=tmp_path, capture_output=True, text=True, timeout=60, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
 
 
 def test_alerts_and_the_dashboard_of_grafana_use_metrics_that_exist(webs):
@@ -206,6 +246,7 @@ def test_nothing_old_is_told_of_a_daemon_that_hangs_or_ends(webs, shared):
     until(lambda: web.get("/healthz")[0] == 200, "it is back")
     alpha.end()
     until(lambda: web.samples() == {"failoverd_up": "0"}, "it has ended")
+    assert web.metrics(OPEN)[1].endswith("\nfailoverd_up 0\n# EOF\n")
     # A browser that hears nothing more blames its connection.
     assert all(event["lost"] and "status" not in event for event in web.events(4))
     alpha.start()
