@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands of the README, as they stand there, typed on fresh machines: packages are installed,
-a cluster begins, grows, is upgraded and removed."""
+a cluster begins, grows, is upgraded, and a member is removed and restored."""
 
 import re
 
@@ -12,6 +12,7 @@ from nodes import UNIT, FreshCluster, make_fresh
 
 PATIENCE = 60
 THREE_MINUTES = 180
+COMMANDS_MAX = 8
 FIRST = ("alpha", "beta", "w1")
 CONFIGURATION = "/etc/failoverd/failoverd.ini"
 README = (paths.ROOT / "README.md").read_text()
@@ -124,19 +125,25 @@ def test_the_readme_makes_a_cluster_that_is_kept_grown_upgraded_and_removed(fres
     upgrade(fresh)
     upgrade_library(fresh)
     stop(fresh)
+    fresh.shell("beta", block("-cf failoverd.tar"))
     remove(fresh)
+    restore(fresh)
 
 
 def begin(fresh):
-    """From nothing to a cluster that is up, with six commands."""
-    since = boottime()
+    """From nothing to a cluster that is up, with few commands."""
+    since, typed = boottime(), []
     for name in FIRST:
         install = block("apt install ./failoverd_*.deb\n")
         if name == "w1":
             install = install.replace("failoverd_", re.search(r"`(failoverd-witness_)", README)[1])
         fresh.shell(name, install)
+        typed.append(install)
         assert fresh.containers[name].run("systemctl", "is-active", UNIT)[1].strip() == "inactive"
-    join(fresh, "alpha", block("failoverd init"), *FIRST[1:])
+    typed.append(block("failoverd init"))
+    told = join(fresh, "alpha", typed[-1], *FIRST[1:])
+    typed += re.findall("^    (failoverd join .*)", told, re.M)
+    assert sum(len(re.split(r"\n|&&|;", text.strip())) for text in typed) <= COMMANDS_MAX, typed
     assert len({file_of(fresh, name) for name in FIRST}) == 1
     for name in FIRST:
         out = fresh.shell(name, f"systemctl is-enabled {UNIT}; cat typed")
@@ -297,3 +304,17 @@ def remove(fresh):
                   "/sys/fs/bpf/failoverd", "/usr/sbin/failoverd"):
         assert shell.run("test", "-e", place)[0] == 1, place
     assert shell.run("systemctl", "cat", UNIT)[0] != 0
+
+
+def restore(fresh):
+    """From its backup, where its group has another number now. It votes and owns again."""
+    epoch = fresh.status("alpha").epoch("web")
+    assert fresh.shell("beta", "stat -c %a failoverd.tar").strip() == "600", "it has the key"
+    fresh.shell("beta", "groupmod --gid 4711 failoverd")
+    fresh.shell("beta", block("apt install ./failoverd_*.deb\n"))
+    fresh.shell("beta", block("-xf failoverd.tar"))
+    assert agree(fresh, *FIRST) == "alpha"
+    assert fresh.status("beta").epoch("web") == epoch
+    fresh.shell("alpha", "systemctl stop failoverd")
+    assert agree(fresh, "beta", "w1") == "beta"
+    assert fresh.status("beta").epoch("web") > epoch
