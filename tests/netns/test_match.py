@@ -7,11 +7,13 @@ import subprocess
 
 import pytest
 
-from lab import Role, boottime
+from lab import Role, boottime, paths
 from lab.own_files import give_place, make_certificate
 
 WEB = "10.77.0.100/24"
 DEGRADED = 6
+#: Seconds in which a busy machine asks all members for their status.
+LOOKING = 0.5
 
 
 @pytest.fixture
@@ -164,3 +166,37 @@ def test_a_clock_that_is_off_is_reported_everywhere(make):
     cluster.set_wall_clock("beta", 0)
     wait_quiet(cluster)
     cluster.must("alpha", "move", "web", "beta", "--wait")
+
+
+def test_each_difference_is_reported_everywhere_within_two_heartbeats(make, place):
+    """And before any failover. A heartbeat is a second here, so that a third one would show. A
+    clock may need both in full: one to be sent, and one to be compared."""
+    cluster = make(timing="wan", settings={"lease": "4s", "release": "500ms"},
+                   roles=[Role("web", WEB)], sections={
+        ("match", "keys"): {"role": "web", "file": place / "app.conf"},
+        ("match", "tls"): {"role": "web", "certificate": place / "app.pem", "compare": "subject"}})
+    give_place(cluster, place)
+    cluster.give_wall_clock("beta")
+    write(cluster, "same", "alpha", "beta")
+    for name in cluster.nodes:
+        make_certificate(cluster, name, 90)
+    cluster.boot()
+    wait_quiet(cluster)
+    epoch = cluster.status("alpha").epoch("web")
+
+    def reporters(text):
+        return [name for name in cluster.members if (status := cluster.status(name)) and
+                any(text in line for line in status.json["risks"] + status.json["warnings"])]
+
+    for text, make_differ in {
+            "match keys": lambda: write(cluster, "other", "beta"),
+            "ends within 5 days on beta": lambda: make_certificate(cluster, "beta", 5),
+            "the clock of beta": lambda: cluster.set_wall_clock("beta", 90),
+            "runs failoverd": lambda: cluster.restart_with("beta", paths.tool("distant"))}.items():
+        assert reporters(text) == []
+        make_differ()
+        cluster.wait_for(lambda text=text: reporters(text) == list(cluster.members),
+                         lambda text=text: f"all say '{text}', not only {reporters(text)}",
+                         2 * cluster.heartbeat + LOOKING)
+    status = cluster.status("alpha")
+    assert (status.owner("web"), status.epoch("web")) == ("alpha", epoch)

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Every manual page in a directory is clean under mandoc's lint. Skipped without mandoc.
+# Every manual page in a directory is clean under mandoc's lint, and has examples. Skipped without
+# mandoc.
 command -v mandoc >/dev/null || { echo "skipped: no mandoc"; exit 77; }
 status=0
 for page in "$1"/*.[1-9]; do
@@ -10,5 +11,14 @@ for page in "$1"/*.[1-9]; do
 		echo "$page: write \\&No, \\&An, ... at the start of an item"
 		status=1
 	fi
+	case $page in
+	*-cookbook.7 | *-examples.7) ;; # they are nothing else
+	*)
+		if ! grep -qx '.Sh EXAMPLES' "$page"; then
+			echo "$page: no section EXAMPLES"
+			status=1
+		fi
+		;;
+	esac
 done
 exit $status
