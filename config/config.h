@@ -144,6 +144,7 @@ struct config_fence {
 	char agent[CONFIG_PATH_BYTES]; /* the name of a program, or its absolute path */
 	struct span timeout;           /* of the agent, with the question whether it was right */
 	bool verify;                   /* ask whether the node is off */
+	bool early_status;             /* and ask that of a silent node, before it is fenced */
 	struct agent_options options;  /* passed to the agent */
 };
 

@@ -38,7 +38,7 @@ static const char *const value_words[VALUES] = {
     [VALUE_SIZE] = "size",
     [VALUE_NEEDS] = "none, or list of resources",
     [VALUE_READY] = "running or notify",
-    [VALUE_FENCES] = "never or before-takeover",
+    [VALUE_FENCES] = "never, on-proof or before-takeover",
     [VALUE_AGENT] = "program name or absolute path",
     [VALUE_ENVIRONMENT] = "list of NAME=value",
     [VALUE_SIGNAL] = "name of a signal",

@@ -11,7 +11,9 @@
 #include "config/type.h"
 #include "config/value.h"
 
-static const char *const fences_words[] = {"never", "before-takeover"};
+enum { FENCE_NEVER, FENCE_ON_PROOF, FENCE_BEFORE_TAKEOVER, FENCE_CHOICES };
+
+static const char *const fences_words[FENCE_CHOICES] = {"never", "on-proof", "before-takeover"};
 static const char *const ready_words[] = {"running", "notify"};
 
 /* Which of the words it is. */
@@ -140,14 +142,23 @@ static enum code choose_second(const char *text, const char *const words[2], voi
 
 enum code take_fences(const struct field *field, void *at, const char *text, struct error *error)
 {
+	struct setup_role *role = at;
+	uint8_t choice = FENCE_NEVER;
 	(void)field;
-	return choose_second(text, fences_words, at, error);
+	const enum code code = choose(text, fences_words, FENCE_CHOICES, &choice, error);
+	if (code != CODE_OK)
+		return code;
+	role->fences = choice == FENCE_BEFORE_TAKEOVER;
+	role->on_proof = choice == FENCE_ON_PROOF;
+	return CODE_OK;
 }
 
 bool format_fences(const void *at, const struct config *config, struct text *out)
 {
+	const struct setup_role *role = at;
+	const int otherwise = role->on_proof ? FENCE_ON_PROOF : FENCE_NEVER;
 	(void)config;
-	text_add(out, fences_words[*(const bool *)at ? 1 : 0]);
+	text_add(out, fences_words[role->fences ? FENCE_BEFORE_TAKEOVER : otherwise]);
 	return true;
 }
 

@@ -16,6 +16,7 @@
 #include "config/constraints.h"
 #include "config/digest.h"
 #include "config/draft.h"
+#include "config/fences.h"
 #include "config/field.h"
 #include "config/lines.h"
 #include "config/local.h"
@@ -287,12 +288,7 @@ static void complete_config(struct config *config)
 		if (type_at(resource->type)->add_commands != NULL)
 			type_at(resource->type)->add_commands(resource, self);
 	}
-	for (uint8_t i = 0; i < config->fence_count; i++) {
-		const struct config_fence *fence = &config->fences[i];
-		if (fence->member != NO_MEMBER)
-			setup->members[fence->member].fence_limit =
-			    span_plus(setup->members[fence->member].fence_limit, fence->timeout);
-	}
+	fences_complete(config);
 }
 
 static void find_self(struct config *config, const struct public_key *self)

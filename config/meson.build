@@ -14,6 +14,7 @@ config_sources = files(
   'draft.c',
   'evidence.c',
   'facts.c',
+  'fences.c',
   'field.c',
   'field_choice.c',
   'field_dns.c',

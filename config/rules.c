@@ -165,13 +165,6 @@ static bool node_is_single(const struct subject *on, struct evidence *evidence)
 	return true;
 }
 
-static bool witness_is_idle(const struct subject *on, struct evidence *evidence)
-{
-	const struct setup_member *member = &on->draft->config->setup.members[on->a->index];
-	(void)evidence;
-	return !member->votes && !member->is_passive;
-}
-
 static bool lease_is_risky(const struct subject *on, struct evidence *evidence)
 {
 	struct span lease = on->draft->config->setup.timing.lease;
@@ -360,6 +353,8 @@ static const struct rule rules[] = {
      .sentence = "watchdog = auto has no effect: {x}"},
     {RULE_WARNING | RULE_COUNTS, fence_is_unused, .a = FENCE, .keys = {{SECTION_ROLE, "fence"}},
      .sentence = "{a} is never used: no role that {x} may own has fence = before-takeover"},
+    {RULE_WARNING | RULE_COUNTS, proof_is_missing, .a = ROLE, .keys = {{SECTION_ROLE, "fence"}},
+     .sentence = "{a} has fence = on-proof, but no agent may be asked for the status of {x}"},
     {RULE_WARNING, has_fewer_addresses, .a = NODE, .keys = {{SECTION_NODE, "address"}},
      .sentence = "only {x} of the {y} paths of '{z}' lead to {a}, which has fewer addresses"},
     {RULE_WARNING, witness_password_is_open, .a = WITNESS, .keys = {{SECTION_WITNESS, "url"}},

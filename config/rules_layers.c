@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/fences.h"
 #include "config/fit.h"
 #include "config/probe.h"
 
@@ -66,10 +67,13 @@ bool fence_is_unused(const struct subject *on, struct evidence *evidence)
 	const struct config *config = on->draft->config;
 	uint8_t member = config->fences[on->a->index].member;
 	note(evidence, 'x', config->setup.members[member].name);
-	for (uint8_t i = 0; i < config->setup.role_count; i++)
-		if (config->setup.roles[i].fences &&
-		    setup_role_lists(&config->setup.roles[i], member))
+	const bool is_asked = fences_for_status(config, member) == &config->fences[on->a->index];
+	for (uint8_t i = 0; i < config->setup.role_count; i++) {
+		const struct setup_role *role = &config->setup.roles[i];
+		if ((role->fences || (role->on_proof && is_asked)) &&
+		    setup_role_lists(role, member))
 			return false;
+	}
 	return true;
 }
 
@@ -81,6 +85,16 @@ bool fence_is_missing(const struct subject *on, struct evidence *evidence)
 		return false;
 	for (uint8_t i = 0; i < role->node_count; i++)
 		if (!has_fence(config, role->nodes[i], 1))
+			note(evidence, 'x', config->setup.members[role->nodes[i]].name);
+	return *evidence->text[0] != '\0';
+}
+
+bool proof_is_missing(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const struct setup_role *role = &config->setup.roles[on->a->index];
+	for (uint8_t i = 0; role->on_proof && i < role->node_count; i++)
+		if (fences_for_status(config, role->nodes[i]) == NULL)
 			note(evidence, 'x', config->setup.members[role->nodes[i]].name);
 	return *evidence->text[0] != '\0';
 }

@@ -67,6 +67,13 @@ static bool is_set(const struct section *section, const char *key)
 	return section->key_lines[row_index(row_find(SECTION_WITNESS, key))] != 0;
 }
 
+bool witness_is_idle(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup_member *member = &on->draft->config->setup.members[on->a->index];
+	(void)evidence;
+	return !member->votes && !member->is_passive;
+}
+
 bool witness_lacks_key(const struct subject *on, struct evidence *evidence)
 {
 	const unsigned type = 1U << member_of(on->draft, on->a)->type;

@@ -7,6 +7,7 @@
 #include "config/field.h"
 #include "config/rules.h"
 
+bool witness_is_idle(const struct subject *on, struct evidence *evidence);
 bool witness_lacks_key(const struct subject *on, struct evidence *evidence);
 bool witness_has_foreign_key(const struct subject *on, struct evidence *evidence);
 bool witness_has_half_a_pair(const struct subject *on, struct evidence *evidence);

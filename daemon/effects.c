@@ -91,6 +91,11 @@ static void apply_fence_cancel(struct daemon *daemon, const struct effect *effec
 	fencer_cancel(&daemon->fencer, effect->as.fence.member);
 }
 
+static void apply_status(struct daemon *daemon, const struct effect *effect)
+{
+	fencer_ask(&daemon->fencer, effect);
+}
+
 static const struct applier {
 	unsigned turn; /* in which pass over the effects */
 	void (*apply)(struct daemon *daemon, const struct effect *effect);
@@ -102,6 +107,7 @@ static const struct applier {
     [EFFECT_LEFT] = {1, apply_left},
     [EFFECT_FENCE] = {1, apply_fence},
     [EFFECT_FENCE_CANCEL] = {1, apply_fence_cancel},
+    [EFFECT_STATUS] = {1, apply_status},
 };
 
 static void apply_turn(struct daemon *daemon, unsigned turn)

@@ -224,6 +224,16 @@ void events_fenced(void *context, uint8_t member, uint32_t incarnation, bool is_
 	events_step(context, event);
 }
 
+void events_status(void *context, uint8_t member, uint32_t number, enum power power)
+{
+	struct event event = {.kind = EVENT_STATUS};
+
+	event.as.status.member = member;
+	event.as.status.number = number;
+	event.as.status.power = power;
+	events_step(context, event);
+}
+
 /* --- time */
 
 static void wake_up(void *context)

@@ -33,6 +33,7 @@ struct self_fencing_hooks events_self_fencing_hooks(struct daemon *daemon);
 
 /* For the fencer; `context` is the daemon. */
 void events_fenced(void *context, uint8_t member, uint32_t incarnation, bool is_off);
+void events_status(void *context, uint8_t member, uint32_t number, enum power power);
 
 /* Wakes the member at its deadlines from now on. */
 enum code events_open(struct daemon *daemon, struct error *error);

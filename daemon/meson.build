@@ -82,6 +82,7 @@ running_sources = files(
   'notify/notifier.c',
   'recorder/chunk.c',
   'recorder/entry.c',
+  'recorder/entry_digest.c',
   'recorder/recorder.c',
   'remote/answers.c',
   'remote/documents.c',

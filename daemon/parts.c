@@ -290,6 +290,7 @@ enum code parts_open_fencer(struct daemon *daemon, struct error *error)
 	    .loop = &daemon->loop,
 	    .context = daemon,
 	    .ended = events_fenced,
+	    .answered = events_status,
 	};
 
 	return fencer_open(&daemon->fencer, &settings, error);

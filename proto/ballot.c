@@ -178,6 +178,7 @@ bool ballot_off(struct step *step, uint8_t r, const struct fence_news *news)
 	                              .role = role->id,
 	                              .epoch = epoch,
 	                              .peer = news->member,
+	                              .count = peer_is_heard(step->m, news->member, step->now),
 	                              .other = news->teller});
 	return true;
 }

@@ -17,7 +17,8 @@ void cause_see_owner(struct role *role, uint64_t member, uint64_t epoch)
 static bool has_released(const struct member *m, uint8_t r, uint8_t peer)
 {
 	const struct peer_role_report *heard = &m->peers[peer].roles[r];
-	return heard->known && heard->report.claim_epoch >= m->roles[r].noted_owner_epoch &&
+	return heard->known && !heard->was_off &&
+	       heard->report.claim_epoch >= m->roles[r].noted_owner_epoch &&
 	       (heard->report.claim == CLAIM_NONE || heard->report.claim == CLAIM_SEEKING);
 }
 

@@ -23,6 +23,9 @@ enum effect_kind {
 	EFFECT_LEFT,    /* answers EVENT_LEAVE: nothing is owned any more, the process may end */
 	EFFECT_FENCE,   /* switch a member off; answer FENCED */
 	EFFECT_FENCE_CANCEL, /* never mind; not to be answered any more */
+	/* Ask whether a member is off, and switch nothing; answer STATUS, unless an EFFECT_FENCE
+	 * against that member comes first. */
+	EFFECT_STATUS,
 };
 
 struct effect {
@@ -47,6 +50,10 @@ struct effect {
 			uint32_t incarnation; /* highest of its incarnations that was heard of */
 			uint8_t role;         /* that waits for it: index in setup.roles */
 		} fence;
+		struct {
+			uint8_t member; /* index */
+			uint32_t number;
+		} status;
 	} as;
 };
 

@@ -30,7 +30,12 @@ enum event_kind {
 	EVENT_FENCED,    /* answers EFFECT_FENCE */
 	EVENT_DISARM,    /* an operator suspends failover in the whole cluster, or resumes it */
 	EVENT_WITNESS,   /* the passive witness answered, or did not; see member_witness_request */
+	EVENT_STATUS,    /* answers EFFECT_STATUS */
 };
+
+/* What a fence agent says of a node. */
+enum power { POWER_UNKNOWN, POWER_ON, POWER_OFF };
+enum { POWERS = POWER_OFF + 1 };
 
 struct event {
 	enum event_kind kind;
@@ -74,6 +79,11 @@ struct event {
 			uint32_t incarnation; /* of the effect */
 			bool is_off; /* at some moment since then it was; false: nobody knows */
 		} fenced;
+		struct {
+			uint8_t member;
+			uint32_t number;  /* of the effect */
+			enum power power; /* at some moment since then */
+		} status;
 		struct {
 			struct span limit; /* at most DISARM_MAX_MS; 0: resumed */
 			const char *note;  /* why; borrowed for the step, what fits is kept */

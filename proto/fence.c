@@ -200,7 +200,7 @@ enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle obstacl
 
 /* --- asking for it */
 
-static struct span again_after(uint8_t failures)
+struct span fence_again_after(uint8_t failures)
 {
 	int64_t seconds = AGAIN_FIRST_S;
 	for (uint8_t i = 1; i < failures && seconds < AGAIN_LIMIT_S; i++)
@@ -231,6 +231,9 @@ static void ask(struct step *step, uint8_t member, uint8_t r)
 {
 	struct member *m = step->m;
 	struct fencing *fencing = &m->peers[member].fencing;
+	/* What is still said of an earlier time would be taken for the answer to this request. */
+	fencing->said_until = INSTANT_PAST;
+	fencing->was_found = false;
 	fencing->asked = true;
 	fencing->asked_at = step->now;
 	fencing->incarnation = newest_incarnation(m, member);
@@ -315,7 +318,7 @@ static void failed(struct step *step, uint8_t member)
 	struct fencing *fencing = &m->peers[member].fencing;
 	if (fencing->failures < UINT8_MAX)
 		fencing->failures++;
-	fencing->not_before = instant_plus(step->now, again_after(fencing->failures));
+	fencing->not_before = instant_plus(step->now, fence_again_after(fencing->failures));
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		if (m->roles[r].fence_target != member)
 			continue;
@@ -323,6 +326,23 @@ static void failed(struct step *step, uint8_t member)
 		m->roles[r].fence_retry_at = fencing->not_before;
 	}
 	step_changed(step);
+}
+
+void fence_confirm(struct step *step, uint8_t member, uint32_t incarnation, struct instant asked_at)
+{
+	struct member *m = step->m;
+	struct fencing *fencing = &m->peers[member].fencing;
+	fencing->incarnation = incarnation;
+	fencing->asked_at = asked_at;
+	fencing->off_at = step->now;
+	fencing->said_until = instant_plus(step->now, span_times(m->timing.lease, SAID_LEASES));
+	step_changed(step);
+	fence_learn(step, &(struct fence_news){.member = member,
+	                                       .teller = m->setup->self,
+	                                       .incarnation = incarnation,
+	                                       .off_after = asked_at});
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		peers_votes_come_free(step, r, m->setup->members[member].id, ANY_INCARNATION);
 }
 
 void fence_ended(struct step *step, const struct event *event)
@@ -339,21 +359,13 @@ void fence_ended(struct step *step, const struct event *event)
 		step_note(step, (struct note){.kind = NOTE_FENCE_FAILED,
 		                              .peer = member,
 		                              .count = fencing->failures,
-		                              .span = again_after(fencing->failures)});
+		                              .span = fence_again_after(fencing->failures)});
 		return;
 	}
-	fencing->off_at = step->now;
-	fencing->not_before = instant_plus(step->now, again_after(0));
-	fencing->said_until = instant_plus(step->now, span_times(m->timing.lease, SAID_LEASES));
-	step_changed(step);
+	fencing->not_before = instant_plus(step->now, fence_again_after(0));
 	step_note(step, (struct note){.kind = NOTE_FENCED,
 	                              .peer = member,
 	                              .epoch = fencing->incarnation,
 	                              .span = instant_since(step->now, fencing->asked_at)});
-	fence_learn(step, &(struct fence_news){.member = member,
-	                                       .teller = m->setup->self,
-	                                       .incarnation = fencing->incarnation,
-	                                       .off_after = fencing->asked_at});
-	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		peers_votes_come_free(step, r, m->setup->members[member].id, ANY_INCARNATION);
+	fence_confirm(step, member, fencing->incarnation, fencing->asked_at);
 }

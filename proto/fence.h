@@ -16,5 +16,11 @@ enum obstacle fence_obstacle(struct step *step, uint8_t role, enum obstacle obst
 void fence_update(struct step *step);
 bool fence_is_under_way(const struct member *m);
 void fence_ended(struct step *step, const struct event *event);
+/* An agent that was asked at `asked_at` says that `member` is off, which was in this incarnation
+ * then: frees the votes, and tells the others. */
+void fence_confirm(struct step *step, uint8_t member, uint32_t incarnation,
+                   struct instant asked_at);
+/* How long an agent is left alone after so many failures in a row. */
+struct span fence_again_after(uint8_t failures);
 /* `member` blocks nothing any more: a node that could not switch it off need not wait. */
 void fence_forgive(struct step *step, uint8_t member);

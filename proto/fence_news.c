@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Who was switched off: told to the others, and believed of them. Whom to switch off stands in
- * fence.c.
+ * fence.c, and who is found to be off already in fence_status.c.
  *
  * What is said of a member that was off: at some moment after it was asked for, that member had no
  * power. So whatever it said before that moment is void, in every role, whether that role asks for
@@ -44,16 +44,37 @@ static bool can_be_off(const struct member *m, uint8_t r, uint8_t member)
 	       (heard->known && heard->report.fences);
 }
 
-/* All wake up at this moment; the one that fenced goes first, as after a move. */
+/* All wake up at this moment; the one that fenced goes first, as after a move. One that only asked
+ * does not: it asks for all roles, and each has its own order of nodes. */
 static void was_freed(struct step *step, uint8_t r, const struct fence_news *news)
 {
 	const struct setup_member *members = step->m->setup->members;
 	struct role *role = &step->m->roles[r];
 	peers_votes_come_free(step, r, members[news->member].id, ANY_INCARNATION);
+	if (peer_is_heard(step->m, news->member, step->now))
+		return;
 	role->successor = members[news->teller].id;
 	role->successor_placed = false;
 	role->successor_until =
 	    instant_plus(step->now, span_times(step->m->timing.heartbeat, HEIR_HEARTBEATS));
+}
+
+/* A member that is found off early would keep its rank, and be handed roles, for the rest of a
+ * lease. */
+static void end_freshness(struct step *step, const struct fence_news *news)
+{
+	struct peer *peer = &step->m->peers[news->member];
+	if (!instant_before(step->now, peer->fresh_until) ||
+	    peer->heard.incarnation > news->incarnation ||
+	    !instant_before(peer->heard_at, news->off_after))
+		return;
+	peer->fresh_until = step->now;
+	if (news->teller != step->m->setup->self)
+		step_note_of(step, (struct note){.kind = NOTE_FOUND_OFF,
+		                                 .peer = news->member,
+		                                 .other = news->teller,
+		                                 .epoch = news->incarnation,
+		                                 .span = instant_since(step->now, peer->heard_at)});
 }
 
 void fence_learn(struct step *step, const struct fence_news *news)
@@ -65,11 +86,14 @@ void fence_learn(struct step *step, const struct fence_news *news)
 		if (!can_be_off(m, r, news->member))
 			continue;
 		struct peer_role_report *heard = &m->peers[news->member].roles[r];
+		end_freshness(step, news);
 		if (ballot_off(step, r, news))
 			was_freed(step, r, news);
 		passive_hear_off(step, r, news);
 		if (heard->known && heard->stamp.incarnation <= news->incarnation &&
 		    instant_before(heard->at, news->off_after)) {
+			heard->was_off |= heard->report.claim == CLAIM_HOLDING ||
+			                  heard->report.claim == CLAIM_RELEASING;
 			heard->report.claim = CLAIM_NONE;
 			heard->report.phase = PHASE_DOWN;
 		}
@@ -114,7 +138,10 @@ bool fence_covers(const struct member *m, const struct role_report *report, stru
 	if (holder == NO_MEMBER || holder == m->setup->self)
 		return false;
 	const struct fencing *fencing = &m->peers[holder].fencing;
-	return is_said(fencing, now) && report->by.incarnation <= fencing->incarnation &&
+	/* A question follows the last renewal so closely that a voter may not be able to tell which
+	 * came first. To wait for that vote would put off the fencing. */
+	return is_said(fencing, now) && !fencing->was_found &&
+	       report->by.incarnation <= fencing->incarnation &&
 	       instant_before(since, fencing->asked_at);
 }
 
@@ -144,6 +171,7 @@ static void hear_incarnation(struct step *step, uint8_t sender, const struct hea
 	fencing->off_at = fencing->said_until = INSTANT_PAST;
 	if (page->stamp.incarnation > fencing->incarnation)
 		return;
+	m->peers[sender].status.is_disproved = true;
 	doubt(step, NOTE_NOT_OFF, sender);
 }
 

@@ -63,7 +63,7 @@ enum {
 	 * forgot its votes has promised nothing any more. Longer timings have none. */
 	WITNESS_PROMISE_MS = 60000,
 	/* Effects of one step that are no notes: every role may release and start, and every
-	 * member be switched off. */
+	 * member be switched off and asked about. */
 	ACTS_MAX = ROLES_MAX * 2 + MEMBERS_MAX * 2,
 	/* With what is to be said of them. */
 	EFFECTS_MAX = ACTS_MAX + ROLES_MAX * 4 + MEMBERS_MAX * 2 + 16,

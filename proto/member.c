@@ -15,6 +15,7 @@
 #include "proto/epochs.h"
 #include "proto/fence.h"
 #include "proto/fence_news.h"
+#include "proto/fence_status.h"
 #include "proto/hearing.h"
 #include "proto/lease.h"
 #include "proto/member_check.h"
@@ -70,6 +71,7 @@ static void init_peers(struct member *m, uint8_t count)
 		m->peers[p].fencing.off_at = m->peers[p].fencing.said_until = INSTANT_PAST;
 		m->peers[p].fencing.not_before = INSTANT_PAST;
 		m->peers[p].fencing.doubted_at = INSTANT_PAST;
+		m->peers[p].status.tested_at = m->peers[p].status.missed_at = INSTANT_PAST;
 		m->peers[p].credit_full_at = m->peers[p].disbelieved_until = INSTANT_PAST;
 		m->peers[p].records_full_at = m->peers[p].lone_word_at = INSTANT_PAST;
 		m->peers[p].crowds_until = m->peers[p].remembers_since = INSTANT_PAST;
@@ -240,6 +242,7 @@ static void update(struct step *step)
 	}
 	declared_update(step);
 	fence_update(step);
+	fence_status_update(step);
 	record_reserve(step);
 	leave_update(step);
 	heartbeat_update(step);
@@ -325,6 +328,9 @@ static void dispatch(struct step *step, const struct event *event)
 		break;
 	case EVENT_FENCED:
 		fence_ended(step, event);
+		break;
+	case EVENT_STATUS:
+		fence_status_hear(step, event);
 		break;
 	case EVENT_WITNESS:
 		passive_hear(step, event);

@@ -19,6 +19,7 @@ proto_sources = files(
   'flapping.c',
   'fence.c',
   'fence_news.c',
+  'fence_status.c',
   'forecast.c',
   'fresh.c',
   'hearing.c',

@@ -283,14 +283,6 @@ static void pause_noticed(const struct words *w, char *out, size_t size)
 	    w->span);
 }
 
-static void clock_stood(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "the clock of this host stopped for %s, as in a paused virtual machine; every "
-	         "lease expires that much earlier",
-	         w->span);
-}
-
 static void quarantined(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size,
@@ -356,7 +348,7 @@ static const struct sentence {
     [NOTE_FREED_BY_OFF] = {LEVEL_WARNING, note_freed_by_off},
     [NOTE_NOT_OFF] = {LEVEL_ERROR, note_not_off},
     [NOTE_CALLED_OFF] = {LEVEL_ERROR, note_called_off},
-    [NOTE_CLOCK_STOOD] = {LEVEL_WARNING, clock_stood},
+    [NOTE_CLOCK_STOOD] = {LEVEL_WARNING, note_clock_stood},
     [NOTE_CLOCK_SLEWED] = {LEVEL_WARNING, note_clock_slewed},
     [NOTE_CLOCK_STEADY] = {LEVEL_INFO, note_clock_steady},
     [NOTE_PATH_SILENT] = {LEVEL_WARNING, path_silent},
@@ -366,6 +358,9 @@ static const struct sentence {
     [NOTE_DISBELIEVED] = {LEVEL_ERROR, disbelieved},
     [NOTE_INCARNATION_DISBELIEVED] = {LEVEL_ERROR, incarnation_disbelieved},
     [NOTE_RECORD_DISBELIEVED] = {LEVEL_ERROR, record_disbelieved},
+    [NOTE_FOUND_OFF] = {LEVEL_WARNING, note_found_off},
+    [NOTE_STATUS_WORKS] = {LEVEL_INFO, note_status_works},
+    [NOTE_STATUS_FAILS] = {LEVEL_WARNING, note_status_fails},
     [NOTE_LEFT_OUT] = {LEVEL_ERROR, left_out},
     [NOTE_UNLISTED] = {LEVEL_ERROR, unlisted},
     [NOTE_TOO_MANY_ROLES] = {LEVEL_ERROR, too_many_roles},

@@ -59,7 +59,8 @@ enum note_kind {
 	NOTE_FENCED,  /* peer, epoch: its incarnation, span: took */
 	NOTE_FENCE_FAILED,    /* peer, count: failures in a row, span: back-off */
 	NOTE_FENCE_CANCELLED, /* peer */
-	NOTE_FREED_BY_OFF,    /* role, epoch: of the grant, peer: to whom, other: who says so */
+	NOTE_FREED_BY_OFF,    /* role, epoch: of the grant, peer: to whom, other: who says so;
+	                         count: 1 sooner than anybody is fenced */
 	NOTE_NOT_OFF,     /* peer was confirmed to be off, and is heard in the same incarnation */
 	NOTE_CALLED_OFF,  /* peer says that this member was off, and it was not */
 	NOTE_CLOCK_STOOD, /* span: that the clocks of the others went on meanwhile */
@@ -94,8 +95,12 @@ enum note_kind {
 	NOTE_QUARANTINED, /* peer, which may be this member; count: dropouts; span: so long */
 	NOTE_QUARANTINE_CLEARED, /* peer, likewise */
 	NOTE_RECORD_DISBELIEVED, /* role, peer: who has a newer record too often */
+	/* peer: whose fence agent was asked for its status; see fence_status.c */
+	NOTE_FOUND_OFF,    /* epoch: its incarnation; other: who asked; span: since last heard */
+	NOTE_STATUS_WORKS, /* it said "on" in a test; span: took */
+	NOTE_STATUS_FAILS, /* it did not; count: 1 it said "off" */
 };
-enum { NOTES = NOTE_RECORD_DISBELIEVED + 1 };
+enum { NOTES = NOTE_STATUS_FAILS + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {

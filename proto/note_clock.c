@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What is said of a clock that a time daemon slews. Decides nothing.
+ * What is said of a clock that a time daemon slews, or that stood still. Decides nothing.
  */
 #include "proto/note_clock.h"
 
@@ -24,4 +24,12 @@ void note_clock_steady(const struct words *w, char *out, size_t size)
 {
 	(void)w;
 	snprintf(out, size, "the clock of this host runs at its own rate again");
+}
+
+void note_clock_stood(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "the clock of this host stopped for %s, as in a paused virtual machine; every "
+	         "lease expires that much earlier",
+	         w->span);
 }

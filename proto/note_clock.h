@@ -10,3 +10,4 @@
 
 void note_clock_slewed(const struct words *w, char *out, size_t size);
 void note_clock_steady(const struct words *w, char *out, size_t size);
+void note_clock_stood(const struct words *w, char *out, size_t size);

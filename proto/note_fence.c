@@ -41,8 +41,9 @@ void note_fence_cancelled(const struct words *w, char *out, size_t size)
 
 void note_freed_by_off(const struct words *w, char *out, size_t size)
 {
-	snprintf(out, size, "%s: vote for %s at epoch %" PRIu64 " is free: %s had that node fenced",
-	         w->role, w->peer, w->note->epoch, w->other);
+	snprintf(out, size, "%s: vote for %s at epoch %" PRIu64 " is free: %s %s", w->role, w->peer,
+	         w->note->epoch, w->other,
+	         w->note->count != 0 ? "reports that node powered off" : "had that node fenced");
 }
 
 void note_not_off(const struct words *w, char *out, size_t size)
@@ -60,4 +61,28 @@ void note_called_off(const struct words *w, char *out, size_t size)
 	         "host had no effect, or controls another host; fencing protects no role until "
 	         "that is repaired",
 	         w->peer);
+}
+
+void note_found_off(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "%s is powered off: no heartbeat for %s, and its fence agent confirms it to %s",
+	         w->peer, w->span, w->other);
+}
+
+void note_status_works(const struct words *w, char *out, size_t size)
+{
+	snprintf(
+	    out, size,
+	    "the fence agent of %s reports it on after %s: it will be asked if %s falls silent",
+	    w->peer, w->span, w->peer);
+}
+
+void note_status_fails(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "the fence agent of %s %s: its status shortens no takeover until it reports it on",
+	         w->peer,
+	         w->note->count != 0 ? "reports it off, although it was heard just before"
+	                             : "reports no status");
 }

@@ -24,3 +24,6 @@ void note_fence_cancelled(const struct words *w, char *out, size_t size);
 void note_freed_by_off(const struct words *w, char *out, size_t size);
 void note_not_off(const struct words *w, char *out, size_t size);
 void note_called_off(const struct words *w, char *out, size_t size);
+void note_found_off(const struct words *w, char *out, size_t size);
+void note_status_works(const struct words *w, char *out, size_t size);
+void note_status_fails(const struct words *w, char *out, size_t size);

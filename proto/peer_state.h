@@ -16,6 +16,7 @@
 /* The newest that a peer said about one role. */
 struct peer_role_report {
 	bool known;
+	bool was_off; /* its claim is `none` because it was off since, not because it said so */
 	struct role_report report;
 	struct stamp stamp; /* of the page that said it */
 	struct instant at;
@@ -30,7 +31,8 @@ enum link { PEER_SILENT, PEER_ONE_WAY, PEER_UP };
 
 /* What this member does about switching a peer off; see fence.c. */
 struct fencing {
-	bool asked; /* the shell is at it */
+	bool asked;     /* the shell is at it */
+	bool was_found; /* off, by a question alone: that is what is said of it */
 	struct instant asked_at;
 	uint32_t incarnation;      /* the highest of its incarnations that was heard of then */
 	uint8_t failures;          /* in a row */
@@ -38,6 +40,20 @@ struct fencing {
 	struct instant off_at; /* when it was confirmed; INSTANT_PAST: it lives since, or was not */
 	struct instant said_until; /* the others are told; INSTANT_PAST: there is nothing to tell */
 	struct instant doubted_at; /* when it was last said to be off and is not */
+};
+
+/* What this member asks the fence agent of a peer; see fence_status.c. */
+struct status_query {
+	bool is_open;         /* the shell is at it */
+	bool is_test;         /* the peer was heard when it was asked */
+	bool is_disproved;    /* the peer was called off, and was not */
+	uint8_t failures;     /* tests in a row */
+	uint32_t number;      /* of the last question */
+	uint32_t incarnation; /* of the peer at that time */
+	uint32_t on_in;       /* the incarnation of which the last test said "on"; 0: it did not */
+	struct instant asked_at;
+	struct instant tested_at; /* the last test ended; INSTANT_PAST: there was none */
+	struct instant missed_at; /* the last question that was no test; INSTANT_PAST: none */
 };
 
 /* How far the own clock is behind that of a peer, as its pages show; see clock_pause.c. */
@@ -107,6 +123,7 @@ struct peer {
 	uint8_t silent_paths;       /* bits, as last said; see silent_paths.c */
 	uint8_t hears[MEMBERS_MAX]; /* bits: on which paths it hears each member; see hearing.c */
 	struct fencing fencing;
+	struct status_query status;
 	struct lag lag;
 	struct dropouts dropouts;                 /* also of this member itself */
 	struct peer_role_report roles[ROLES_MAX]; /* by index of member.roles */

@@ -49,6 +49,12 @@ bool peer_is_fresh(const struct member *m, uint8_t peer, struct instant now)
 	       (instant_before(now, m->peers[peer].fresh_until) && !m->peers[peer].leaving);
 }
 
+bool peer_is_heard(const struct member *m, uint8_t peer, struct instant now)
+{
+	const struct peer *other = &m->peers[peer];
+	return instant_before(now, instant_plus(other->heard_at, other->timing.lease));
+}
+
 bool peer_same_voters(const struct member *m, uint8_t peer)
 {
 	return peer == m->setup->self || m->peers[peer].voters == m->voters_id;

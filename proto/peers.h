@@ -11,6 +11,8 @@
 #include "proto/step.h"
 
 bool peer_is_fresh(const struct member *m, uint8_t peer, struct instant now);
+/* Within its lease, fresh or not: it is too early to fence it. */
+bool peer_is_heard(const struct member *m, uint8_t peer, struct instant now);
 /* Fresh, and counts votes over the same set: only such a member's grants count. */
 bool peer_counts(const struct member *m, uint8_t peer, struct instant now);
 /* The set does not have to be fresh for a grant that is dated by itself. */

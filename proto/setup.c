@@ -80,6 +80,11 @@ bool setup_role_lists(const struct setup_role *role, uint8_t member)
 	return memchr(role->nodes, member, role->node_count) != NULL;
 }
 
+bool setup_role_uses_agents(const struct setup_role *role)
+{
+	return role->fences || role->on_proof;
+}
+
 uint8_t setup_passive(const struct setup *setup)
 {
 	for (uint8_t i = 0; i < setup->member_count; i++)

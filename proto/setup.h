@@ -37,6 +37,7 @@ struct setup_member {
 	uint64_t id;
 	bool is_node; /* may own roles; false: a witness */
 	bool votes;
+	bool has_status;    /* its fence agent may be asked whether it is off; see fence_status.c */
 	bool is_passive;    /* a witness without a process; see passive.c. One at most */
 	uint16_t capacity;  /* sum of the loads of its roles at most; 0: any */
 	uint8_t path_count; /* addresses; path i to a peer exists while both have an address i */
@@ -58,8 +59,9 @@ struct setup_role {
 	/* It fails over so often within that time, and then more slowly; 0: any. See flapping.c. */
 	uint8_t failovers;
 	struct span failover_window;
-	bool holds;  /* its owner keeps it without a majority: see hold_alone in lease.c */
-	bool fences; /* the old owner is switched off before this role starts elsewhere */
+	bool holds;    /* its owner keeps it without a majority: see hold_alone in lease.c */
+	bool fences;   /* the old owner is switched off before this role starts elsewhere */
+	bool on_proof; /* it is not; but the role need not wait for one that is found to be off */
 	/* Sets of other roles of this setup, a bit for each index; both ways. See placement.c. */
 	uint64_t never_with; /* it is never on a node with one of them */
 	uint64_t avoid;      /* and not with one of these while there is another node */
@@ -95,6 +97,8 @@ uint8_t setup_member_of(const struct setup *setup, uint64_t id);
 uint8_t setup_role_of(const struct setup *setup, uint64_t id);
 /* Whether the member with this index is among the nodes of the role. */
 bool setup_role_lists(const struct setup_role *role, uint8_t member);
+/* Whether fence agents are run for the role, if only to ask them. */
+bool setup_role_uses_agents(const struct setup_role *role);
 /* The passive witness; NO_MEMBER: this cluster has none. */
 uint8_t setup_passive(const struct setup *setup);
 

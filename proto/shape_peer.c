@@ -49,9 +49,26 @@ static const struct field fencing_fields[] = {
     {.kind = FIELD_INSTANT, .at = offsetof(struct fencing, off_at)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct fencing, said_until)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct fencing, doubted_at)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct fencing, was_found)},
 };
 static const struct shape fencing_shape = {sizeof(struct fencing), fencing_fields,
                                            sizeof fencing_fields / sizeof fencing_fields[0]};
+
+static const struct field status_query_fields[] = {
+    {.kind = FIELD_BOOL, .at = offsetof(struct status_query, is_open)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct status_query, is_test)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct status_query, is_disproved)},
+    {.kind = FIELD_U8, .at = offsetof(struct status_query, failures)},
+    {.kind = FIELD_U32, .at = offsetof(struct status_query, number)},
+    {.kind = FIELD_U32, .at = offsetof(struct status_query, incarnation)},
+    {.kind = FIELD_U32, .at = offsetof(struct status_query, on_in)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct status_query, asked_at)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct status_query, tested_at)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct status_query, missed_at)},
+};
+static const struct shape status_query_shape = {sizeof(struct status_query), status_query_fields,
+                                                sizeof status_query_fields /
+                                                    sizeof status_query_fields[0]};
 
 static const struct field lag_fields[] = {
     {.kind = FIELD_U32, .at = offsetof(struct lag, incarnation)},
@@ -117,6 +134,7 @@ static const struct field peer_role_report_fields[] = {
     {.kind = FIELD_I64, .at = offsetof(struct peer_role_report, promise)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct peer_role_report, vote_free_at)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct peer_role_report, failed_at)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct peer_role_report, was_off)},
 };
 static const struct shape peer_role_report_shape = {
     sizeof(struct peer_role_report), peer_role_report_fields,
@@ -182,6 +200,7 @@ static const struct field peer_fields[] = {
     {.kind = FIELD_INSTANT, .at = offsetof(struct peer, lone_word_at)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct peer, remembers_since)},
     {.kind = FIELD_U64, .at = offsetof(struct peer, highest_said)},
+    {.kind = FIELD_PART, .at = offsetof(struct peer, status), .shape = &status_query_shape},
 };
 const struct shape peer_shape = {sizeof(struct peer), peer_fields,
                                  sizeof peer_fields / sizeof peer_fields[0]};

@@ -23,6 +23,7 @@ static const struct field setup_member_fields[] = {
     {.kind = FIELD_U8, .at = offsetof(struct setup_member, path_count), .below = PATHS_MAX + 1},
     {.kind = FIELD_I64, .at = offsetof(struct setup_member, fence_limit)},
     {.kind = FIELD_BOOL, .at = offsetof(struct setup_member, is_passive)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup_member, has_status)},
 };
 static const struct shape setup_member_shape = {sizeof(struct setup_member), setup_member_fields,
                                                 sizeof setup_member_fields /
@@ -63,6 +64,7 @@ static const struct field setup_role_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct setup_role, forgotten)},
     {.kind = FIELD_U8, .at = offsetof(struct setup_role, failovers)},
     {.kind = FIELD_I64, .at = offsetof(struct setup_role, failover_window)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup_role, on_proof)},
 };
 static const struct shape setup_role_shape = {sizeof(struct setup_role), setup_role_fields,
                                               sizeof setup_role_fields /

@@ -107,6 +107,13 @@ void step_fence(struct step *step, enum effect_kind kind, uint8_t member, uint8_
 	effect->as.fence.role = role;
 }
 
+void step_status(struct step *step, uint8_t member)
+{
+	struct effect *effect = add(step, EFFECT_STATUS);
+	effect->as.status.member = member;
+	effect->as.status.number = step->m->peers[member].status.number;
+}
+
 uint64_t step_persist(struct step *step)
 {
 	return ++step->m->generation;

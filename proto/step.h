@@ -39,6 +39,7 @@ void step_answer(struct step *step, uint64_t handle, struct answer answer);
 void step_left(struct step *step);
 /* EFFECT_FENCE or EFFECT_FENCE_CANCEL. */
 void step_fence(struct step *step, enum effect_kind kind, uint8_t member, uint8_t role);
+void step_status(struct step *step, uint8_t member);
 
 /* Something the others should hear at once. */
 void step_changed(struct step *step);

@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 
+#include "config/fences.h"
 #include "config/fit.h"
 #include "config/print.h"
 #include "daemon/fence/agent_stdin.h"
@@ -84,28 +85,33 @@ enum code probe_watchdog(const struct config *config, bool daemon_runs, struct e
 	return CODE_OK;
 }
 
-/* This node may have to switch off that one. */
-static bool may_fence(const struct setup *setup, uint8_t member)
+/* This node may have to switch off that one, or to ask about it. */
+static bool may_need(const struct setup *setup, uint8_t member, enum fence_purpose purpose)
 {
-	for (uint8_t r = 0; r < setup->role_count && member != setup->self; r++)
-		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self) &&
-		    setup_role_lists(&setup->roles[r], member))
+	for (uint8_t r = 0; r < setup->role_count && member != setup->self; r++) {
+		const struct setup_role *role = &setup->roles[r];
+		if ((purpose == FENCE_TO_ASK ? setup_role_uses_agents(role) : role->fences) &&
+		    setup_role_lists(role, setup->self) && setup_role_lists(role, member))
 			return true;
+	}
 	return false;
 }
 
-static enum code look_at_fence(const struct config_fence *fence, struct error *text)
+static enum code look_at_fence(const struct config_fence *fence, enum fence_purpose purpose,
+                               bool is_asked, struct error *text)
 {
 	struct fence_commands commands;
 	struct agent_stdin *input = NULL;
-	enum code code = fence_commands_find(fence, &commands, text);
+	enum code code = fence_commands_find(fence, purpose, &commands, text);
 
 	if (code == CODE_OK)
 		code = agent_stdin_open(&input, fence, text);
 	if (code != CODE_OK)
 		return code;
 	agent_stdin_close(input);
-	(void)error_set(text, CODE_OK, "%s", commands.off.words);
+	(void)error_set(text, CODE_OK, "%s%s",
+	                purpose == FENCE_TO_ASK ? commands.status.words : commands.off.words,
+	                is_asked ? "; asked as soon as the node is silent" : "");
 	return CODE_OK;
 }
 
@@ -119,10 +125,14 @@ void probe_fences(const struct config *config,
 		char name[FENCE_NAME_BYTES + 8];
 		struct error text;
 
-		if (!may_fence(&config->setup, fence->member))
+		const bool switches = may_need(&config->setup, fence->member, FENCE_TO_SWITCH);
+		const bool is_asked = may_need(&config->setup, fence->member, FENCE_TO_ASK) &&
+		                      fences_for_status(config, fence->member) == fence;
+		if (!switches && !is_asked)
 			continue;
 		(void)snprintf(name, sizeof name, "fence %s", fence->name);
-		enum code code = look_at_fence(fence, &text);
+		enum code code = look_at_fence(fence, switches ? FENCE_TO_SWITCH : FENCE_TO_ASK,
+		                               is_asked, &text);
 		tell(context, name, code, &text);
 	}
 }

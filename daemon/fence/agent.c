@@ -32,11 +32,13 @@ static const char *const stage_words[] = {
 struct agent {
 	uv_loop_t *loop;
 	struct config_fence fence;
+	enum fence_purpose purpose;
 	struct agent_events events;
 	enum stage stage;
 	struct timer *timeout;   /* owned, like the next */
 	struct program *program; /* NULL: none runs */
 	bool is_late;            /* the time-out rang while it ran */
+	bool is_on;              /* its status said so */
 	bool is_over;            /* the result was told */
 	/* Of one program's output. */
 	struct redact mask;
@@ -57,7 +59,8 @@ struct agent {
 static void prepare(uv_work_t *work)
 {
 	struct agent *agent = work->data;
-	agent->prepared = fence_commands_find(&agent->fence, &agent->commands, &agent->why);
+	agent->prepared =
+	    fence_commands_find(&agent->fence, agent->purpose, &agent->commands, &agent->why);
 	if (agent->prepared == CODE_OK)
 		agent->prepared = agent_stdin_open(&agent->input, &agent->fence, &agent->why);
 	if (platform_self(&agent->self, NULL) != CODE_OK)
@@ -76,7 +79,7 @@ static void let_go(struct agent *agent)
  * afterwards. */
 static void finish(struct agent *agent, bool is_off, const char *text)
 {
-	struct agent_result result = {.is_off = is_off};
+	struct agent_result result = {.is_off = is_off, .is_on = agent->is_on};
 	agent->is_over = true;
 	timer_stop(agent->timeout);
 	snprintf(result.text, sizeof result.text, "%s", text);
@@ -217,12 +220,18 @@ static void judge_status(struct agent *agent, int status)
 {
 	char text[AGENT_TEXT_BYTES];
 	const char *word = agent->commands.word;
+	const bool only_asks = agent->purpose == FENCE_TO_ASK;
 	if (status == agent->commands.says_off &&
 	    (word == NULL || strcmp(agent->last_line, word) == 0)) {
-		finish(agent, true, "powered off and verified");
+		finish(agent, true, only_asks ? "status: off" : "powered off and verified");
 		return;
 	}
-	if (status == agent->commands.says_on)
+	/* A command may exit with 0 whatever it finds, and say it in words. */
+	agent->is_on = status == agent->commands.says_on ||
+	               (word != NULL && status == 0 && strcmp(agent->last_line, "on") == 0);
+	if (agent->is_on && only_asks)
+		snprintf(text, sizeof text, "status: on");
+	else if (status == agent->commands.says_on)
 		snprintf(text, sizeof text, "off: reported success, but its status is on");
 	else if (status == agent->commands.says_off)
 		snprintf(text, sizeof text, "status: its last line is not \"%s\"", word);
@@ -275,19 +284,21 @@ static void prepare_done(uv_work_t *work, int status)
 	if (agent->is_over)
 		return;
 	if (agent->prepared == CODE_OK)
-		agent->prepared = run(agent, STAGE_OFF, &agent->why);
+		agent->prepared = run(
+		    agent, agent->purpose == FENCE_TO_ASK ? STAGE_STATUS : STAGE_OFF, &agent->why);
 	if (agent->prepared != CODE_OK)
 		finish(agent, false, agent->why.text);
 }
 
 struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
-                          const struct agent_events *events)
+                          enum fence_purpose purpose, const struct agent_events *events)
 {
 	struct agent *agent = calloc(1, sizeof *agent);
 	if (agent == NULL)
 		return NULL;
 	agent->loop = loop;
 	agent->fence = *fence;
+	agent->purpose = purpose;
 	agent->events = *events;
 	agent->work.data = agent;
 	agent->timeout = timer_open(loop, on_timeout, agent);

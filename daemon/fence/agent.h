@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One fence agent switching one node off, and then asked whether it is off. Knows the programming
- * interface of the fence-agents package and nothing of other agents, roles or leases.
+ * One fence agent switching one node off, and then asked whether it is off; or only asked. Knows
+ * the programming interface of the fence-agents package and nothing of other agents, roles or
+ * leases.
  *
  * An agent is a program that reads key=value lines from its standard input. Nothing is ever said on
  * its command line or in its environment, where everybody could read it. Exit status 0 of `off`
@@ -16,12 +17,14 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/fence/commands.h"
 #include "proto/error.h"
 
 enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 
 struct agent_result {
 	bool is_off; /* confirmed; false: it may be off or not */
+	bool is_on;  /* its status says so */
 	/* A sentence part that follows the agent's name: "switched it off, and says that it is
 	 * off", "off: exited with status 1: cannot log in". */
 	char text[AGENT_TEXT_BYTES];
@@ -41,7 +44,7 @@ struct agent;
 
 /* Begins at once; the options are copied. NULL: out of memory. */
 struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
-                          const struct agent_events *events);
+                          enum fence_purpose purpose, const struct agent_events *events);
 /* No more events; what it runs is killed. It may have switched the node off by then, or still do
  * so. Accepts NULL. */
 void agent_close(struct agent *agent);

@@ -49,12 +49,14 @@ static enum code find_command(const struct config_fence *fence, const char *key,
 	return error_set(error, CODE_INVALID, "`%s = COMMAND` is missing in its section", key);
 }
 
-enum code fence_commands_find(const struct config_fence *fence, struct fence_commands *commands,
-                              struct error *error)
+enum code fence_commands_find(const struct config_fence *fence, enum fence_purpose purpose,
+                              struct fence_commands *commands, struct error *error)
 {
 	if (strcmp(fence->agent, "command") != 0)
 		return find_agent(fence->agent, commands, error);
 	*commands = (struct fence_commands){.says_off = 0, .says_on = 1, .word = "off"};
+	if (purpose == FENCE_TO_ASK)
+		return find_command(fence, "is_off", &commands->status, error);
 	const enum code code = find_command(fence, "off", &commands->off, error);
 	return code == CODE_OK && fence->verify
 	           ? find_command(fence, "is_off", &commands->status, error)

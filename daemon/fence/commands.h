@@ -14,7 +14,12 @@ struct fence_commands {
 	const char *word;      /* which it must also print last for "off"; NULL: none */
 };
 
+enum fence_purpose {
+	FENCE_TO_SWITCH, /* `off`, and `status` to verify it */
+	FENCE_TO_ASK,    /* `status` alone */
+};
+
 /* CODE_NOT_FOUND: a program is missing. CODE_INVALID: an option is missing, or is no command. May
  * block on the disk; callable from any thread. */
-enum code fence_commands_find(const struct config_fence *fence, struct fence_commands *commands,
-                              struct error *error);
+enum code fence_commands_find(const struct config_fence *fence, enum fence_purpose purpose,
+                              struct fence_commands *commands, struct error *error);

@@ -16,6 +16,12 @@ static void tell_member(struct fencer *fencer, uint8_t member, bool is_off)
 	                       is_off);
 }
 
+static void tell_power(struct fencer *fencer, uint8_t member, enum power power)
+{
+	fencer->settings.answered(fencer->settings.context, member, fencer->runs[member].question,
+	                          power);
+}
+
 static void said(void *context, const char *node, const char *agent, const char *line,
                  uint64_t left_out)
 {
@@ -36,6 +42,18 @@ static void remember(struct fencer_run *run, bool is_off, struct span took, cons
 	(void)snprintf(run->text, sizeof run->text, "%s", text);
 }
 
+/* The member logs what it makes of an answer. */
+static void answered(struct fencer *fencer, uint8_t member, const struct fence_result *result)
+{
+	const enum power otherwise = result->is_on ? POWER_ON : POWER_UNKNOWN;
+
+	if (!result->is_off && !result->is_on)
+		log_write(fencer->settings.log, LEVEL_WARNING,
+		          "fence %s: no status after %" PRId64 " ms: %s", result->node,
+		          result->took.ns / 1000000, result->text);
+	tell_power(fencer, member, result->is_off ? POWER_OFF : otherwise);
+}
+
 static void ended(void *context, const struct fence_result *result)
 {
 	struct fencer *fencer = context;
@@ -45,6 +63,10 @@ static void ended(void *context, const struct fence_result *result)
 
 	if (member == NO_MEMBER)
 		return;
+	if (result->purpose == FENCE_TO_ASK) {
+		answered(fencer, member, result);
+		return;
+	}
 	run = &fencer->runs[member];
 	run->is_running = false;
 	remember(run, is_off, result->took, result->text);
@@ -60,6 +82,10 @@ static void tell_failures(uv_timer_t *timer)
 	struct fencer *fencer = timer->data;
 
 	for (uint8_t i = 0; i < fencer->settings.config->setup.member_count; i++) {
+		if (fencer->runs[i].was_not_asked) {
+			fencer->runs[i].was_not_asked = false;
+			tell_power(fencer, i, POWER_UNKNOWN);
+		}
 		if (!fencer->runs[i].has_failed)
 			continue;
 		fencer->runs[i].has_failed = false;
@@ -99,7 +125,7 @@ void fencer_start(struct fencer *fencer, const struct effect *effect)
 	struct error error;
 
 	run->incarnation = effect->as.fence.incarnation;
-	run->has_failed = false;
+	run->has_failed = run->was_not_asked = false;
 	run->is_running = fence_start(fencer->fence, config, member, &error) == CODE_OK;
 	if (run->is_running)
 		return;
@@ -119,4 +145,20 @@ void fencer_cancel(struct fencer *fencer, uint8_t member)
 		log_write(fencer->settings.log, LEVEL_WARNING, "fence %s: killing its agent",
 		          fencer->settings.config->setup.members[member].name);
 	run->is_running = run->has_failed = false;
+}
+
+void fencer_ask(struct fencer *fencer, const struct effect *effect)
+{
+	const uint8_t member = effect->as.status.member;
+	const struct config *config = fencer->settings.config;
+	struct fencer_run *run = &fencer->runs[member];
+	struct error error;
+
+	run->was_not_asked = fence_ask(fencer->fence, config, member, &error) != CODE_OK;
+	run->question = effect->as.status.number;
+	if (!run->was_not_asked)
+		return;
+	log_write(fencer->settings.log, LEVEL_WARNING, "fence %s: no status: %s",
+	          config->setup.members[member].name, error.text);
+	(void)uv_timer_start(&fencer->told, tell_failures, 0, 0);
 }

@@ -12,6 +12,7 @@
 #include "config/config.h"
 #include "daemon/fence/levels.h"
 #include "proto/effect.h"
+#include "proto/event.h"
 
 struct log;
 
@@ -23,6 +24,8 @@ struct fencer_settings {
 	/* Whether the node is off, as far as its agents say. Called from the loop, outside of a
 	 * step of the member. */
 	void (*ended)(void *context, uint8_t member, uint32_t incarnation, bool is_off);
+	/* Likewise, of a question. */
+	void (*answered)(void *context, uint8_t member, uint32_t number, enum power power);
 };
 
 /* What this daemon has done about one node. */
@@ -30,6 +33,8 @@ struct fencer_run {
 	bool is_running;
 	bool has_failed;      /* to begin; the member is told when its step is over */
 	uint32_t incarnation; /* as the member asked for it */
+	bool was_not_asked;   /* like has_failed, of a question */
+	uint32_t question;    /* its number */
 	bool is_known;        /* the rest means something: of the last run that ended */
 	bool is_off;
 	struct instant ended;
@@ -53,3 +58,5 @@ void fencer_close(struct fencer *fencer);
 /* EFFECT_FENCE and EFFECT_FENCE_CANCEL. */
 void fencer_start(struct fencer *fencer, const struct effect *effect);
 void fencer_cancel(struct fencer *fencer, uint8_t member);
+/* EFFECT_STATUS. */
+void fencer_ask(struct fencer *fencer, const struct effect *effect);

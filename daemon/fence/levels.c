@@ -11,11 +11,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/fences.h"
 #include "daemon/platform/platform.h"
 
 struct run {
 	struct fence *fence;
 	uint64_t member; /* 0: nothing runs here */
+	enum fence_purpose purpose;
 	char node[NAME_BYTES];
 	struct instant began;
 	unsigned count, turn; /* of the agents; `turn` is the one that runs */
@@ -84,7 +86,9 @@ static void on_said(void *context, const char *line, uint64_t left_out)
 {
 	const struct run *run = context;
 	const struct fence_events *events = &run->fence->events;
-	events->said(events->context, run->node, run->agents[run->turn].agent, line, left_out);
+	if (run->purpose == FENCE_TO_SWITCH)
+		events->said(events->context, run->node, run->agents[run->turn].agent, line,
+		             left_out);
 }
 
 static void add_text(struct run *run, const char *text)
@@ -99,7 +103,7 @@ static void on_ended(void *context, const struct agent_result *result);
 static bool start_agent(struct run *run)
 {
 	const struct agent_events events = {.context = run, .said = on_said, .ended = on_ended};
-	run->agent = agent_start(run->fence->loop, &run->agents[run->turn], &events);
+	run->agent = agent_start(run->fence->loop, &run->agents[run->turn], run->purpose, &events);
 	return run->agent != NULL;
 }
 
@@ -109,7 +113,7 @@ static void on_ended(void *context, const struct agent_result *result)
 	struct fence *fence = run->fence;
 	char node[NAME_BYTES], text[FENCE_TEXT_BYTES];
 	add_text(run, result->text);
-	bool is_off = result->is_off;
+	const bool is_off = result->is_off, is_on = result->is_on;
 	agent_close(run->agent);
 	run->agent = NULL;
 	if (!is_off && ++run->turn < run->count && start_agent(run))
@@ -117,7 +121,9 @@ static void on_ended(void *context, const struct agent_result *result)
 	struct fence_result outcome = {
 	    .node = node,
 	    .member = run->member,
+	    .purpose = run->purpose,
 	    .is_off = is_off,
+	    .is_on = is_on,
 	    .took = instant_since(platform_now(), run->began),
 	    .text = text,
 	};
@@ -140,10 +146,19 @@ static unsigned collect(const struct config *config, uint8_t index,
 	return count;
 }
 
-enum code fence_start(struct fence *fence, const struct config *config, uint8_t index,
-                      struct error *error)
+/* The one agent that is asked for the status. */
+static unsigned choose(const struct config *config, uint8_t index, struct config_fence *agent)
 {
-	assert(index < config->setup.member_count);
+	const struct config_fence *chosen = fences_for_status(config, index);
+	if (chosen == NULL)
+		return 0;
+	*agent = *chosen;
+	return 1;
+}
+
+static enum code begin(struct fence *fence, const struct config *config, uint8_t index,
+                       enum fence_purpose purpose, struct error *error)
+{
 	const struct setup_member *member = &config->setup.members[index];
 	if (fence_is_running(fence, member->id))
 		return error_set(error, CODE_EXISTS, "%s is being fenced already", member->name);
@@ -154,11 +169,13 @@ enum code fence_start(struct fence *fence, const struct config *config, uint8_t 
 		                 "configuration",
 		                 MEMBERS_MAX);
 	struct run *run = &fence->runs[place];
-	run->count = collect(config, index, run->agents);
+	run->count = purpose == FENCE_TO_ASK ? choose(config, index, run->agents)
+	                                     : collect(config, index, run->agents);
 	if (run->count == 0)
 		return error_set(error, CODE_NOT_FOUND, "there is no section [fence %s]",
 		                 member->name);
 	run->fence = fence;
+	run->purpose = purpose;
 	run->turn = 0;
 	run->text[0] = '\0';
 	run->began = platform_now();
@@ -167,6 +184,24 @@ enum code fence_start(struct fence *fence, const struct config *config, uint8_t 
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	run->member = member->id;
 	return CODE_OK;
+}
+
+enum code fence_start(struct fence *fence, const struct config *config, uint8_t index,
+                      struct error *error)
+{
+	assert(index < config->setup.member_count);
+	/* A question may hang until its time-out, and hold the only session of the device. */
+	const size_t place = find_run(fence, config->setup.members[index].id);
+	if (place < MEMBERS_MAX && fence->runs[place].purpose == FENCE_TO_ASK)
+		end_run(&fence->runs[place]);
+	return begin(fence, config, index, FENCE_TO_SWITCH, error);
+}
+
+enum code fence_ask(struct fence *fence, const struct config *config, uint8_t index,
+                    struct error *error)
+{
+	assert(index < config->setup.member_count);
+	return begin(fence, config, index, FENCE_TO_ASK, error);
 }
 
 struct span fence_limit(const struct config *config, uint8_t index)

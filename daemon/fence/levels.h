@@ -20,7 +20,9 @@ enum { FENCE_TEXT_BYTES = CONFIG_NODE_FENCES_MAX * (AGENT_TEXT_BYTES + CONFIG_PA
 struct fence_result {
 	const char *node; /* its name; borrowed until the call returns, like `text` */
 	uint64_t member;  /* its id */
-	bool is_off;      /* confirmed; false: it may be off or not */
+	enum fence_purpose purpose;
+	bool is_off; /* confirmed; false: it may be off or not */
+	bool is_on;  /* the status of the last agent says so */
 	struct span took;
 	/* What each agent that was tried did, "; " between them: "fence_ipmilan off: exited with
 	 * status 1: cannot log in; fence_apc switched it off, and says that it is off". */
@@ -30,7 +32,8 @@ struct fence_result {
 /* Called from the loop, never from inside a fence_ function. */
 struct fence_events {
 	void *context; /* borrowed until fence_close */
-	/* A line of an agent's output, without secrets, and how many were left out before it. */
+	/* A line of the output of an agent that switches, without secrets, and how many were left
+	 * out before it. */
 	void (*said)(void *context, const char *node, const char *agent, const char *line,
 	             uint64_t left_out);
 	/* The run is over. May start another. */
@@ -47,10 +50,14 @@ void fence_close(struct fence *fence);
 /*
  * Begins to switch off member `index` of the configuration, which is not needed afterwards.
  * CODE_EXISTS: a run against it is under way, and its result will do. CODE_NOT_FOUND: it has no
- * fence section.
+ * fence section. A question about it is ended without a result.
  */
 enum code fence_start(struct fence *fence, const struct config *config, uint8_t index,
                       struct error *error);
+/* Begins to ask for its status, and switches nothing. CODE_EXISTS as above. CODE_NOT_FOUND: it has
+ * no agent that may be asked. */
+enum code fence_ask(struct fence *fence, const struct config *config, uint8_t index,
+                    struct error *error);
 /* `member` is an id, which a reload does not change. */
 bool fence_is_running(const struct fence *fence, uint64_t member);
 /* No result; the agent is killed. The node may have been switched off by then, or still be. */

@@ -271,14 +271,6 @@ static void explain_as_owner(struct cause *cause, const struct incident *inciden
 
 /* --- as another member saw it */
 
-/* The word of `list_candidates` for a node, as in "web: nodes: alpha paused, beta ready". */
-static bool node_was(const struct journal_entry *candidates, const char *node, const char *word)
-{
-	char said[2 * NAME_BYTES + JOURNAL_WORD_BYTES];
-	(void)snprintf(said, sizeof said, " %s %s", node, word);
-	return candidates != NULL && strstr(candidates->text, said) != NULL;
-}
-
 static void say_silence(struct cause *cause, const struct incident *incident,
                         const struct journal_entry *lost)
 {
@@ -322,7 +314,7 @@ static void say_hand_over(struct cause *cause, const struct incident *incident)
 		return;
 	}
 	for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
-		if (!node_was(candidates, incident->from, reasons[i].word))
+		if (!entry_calls_node(candidates, incident->from, reasons[i].word))
 			continue;
 		const char *gap = strstr(reasons[i].text, "%s");
 		say(cause, "%.*s%s%s", (int)(gap - reasons[i].text), reasons[i].text,
@@ -350,9 +342,14 @@ static void explain_as_other(struct cause *cause, const struct incident *inciden
 	/* It was fenced because of what is explained here: later, as a rule. */
 	const struct journal_entry *fenced =
 	    incident_last(incident, incident->turn, "fenced", from);
+	const struct journal_entry *off =
+	    incident_last(incident, incident->turn, "found-off", from);
 	if (is_later(leaving, back)) {
 		cause->knows_more = from;
 		say(cause, "the daemon on %s was shut down", from);
+	} else if (is_later(off, back)) {
+		cause->loss = off;
+		say(cause, "%s fell silent, and its fence agent found it powered off", from);
 	} else if (is_later(lost, back)) {
 		say_silence(cause, incident, lost);
 		if (is_later(fenced, lost))

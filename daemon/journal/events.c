@@ -103,6 +103,8 @@ static const struct evidence {
     [NOTE_FENCED] = {.span = "fence_ms", .is_incarnation = true},
     [NOTE_FENCE_FAILED] = {.count = "failures", .span = "retry_ms"},
     [NOTE_CLOCK_STOOD] = {.span = "pause_ms"},
+    [NOTE_FOUND_OFF] = {.span = "silent_ms", .is_incarnation = true},
+    [NOTE_STATUS_WORKS] = {.span = "fence_ms"},
     [NOTE_CLOCK_SLEWED] = {.count = "ppm"},
     [NOTE_PATH_SILENT] = {.count = "path", .span = "silent_ms", .wsfc = WSFC_INTERFACE_FAILED},
     [NOTE_PATH_HEARD] = {.count = "path"},

@@ -4,6 +4,7 @@
  */
 #include "daemon/journal/incident.h"
 
+#include <stdio.h>
 #include <string.h>
 
 bool entry_is(const struct journal_entry *entry, const char *event)
@@ -30,6 +31,13 @@ static bool is_about(const struct incident *incident, const struct journal_entry
 	return entry_is(entry, event) &&
 	       (entry->role[0] == '\0' || strcmp(entry->role, incident->role) == 0) &&
 	       (peer == NULL || strcmp(entry->peer, peer) == 0);
+}
+
+bool entry_calls_node(const struct journal_entry *candidates, const char *node, const char *word)
+{
+	char said[2 * NAME_BYTES + JOURNAL_WORD_BYTES];
+	(void)snprintf(said, sizeof said, " %s %s", node, word);
+	return candidates != NULL && strstr(candidates->text, said) != NULL;
 }
 
 const struct journal_entry *incident_last(const struct incident *incident, size_t end,

@@ -34,6 +34,8 @@ bool incident_find(const struct journal_entry *entries, size_t count, const char
                    int64_t at_ms, struct incident *incident);
 
 bool entry_is(const struct journal_entry *entry, const char *event);
+/* The word of `list_candidates` for a node, as in "web: nodes: alpha paused, beta ready". */
+bool entry_calls_node(const struct journal_entry *candidates, const char *node, const char *word);
 /* The last entry of this event between `first` and `end`, which is left out; about the role of the
  * incident or none, and about `peer` unless it is NULL. NULL: there is none. */
 const struct journal_entry *incident_last(const struct incident *incident, size_t end,

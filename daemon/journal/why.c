@@ -52,6 +52,7 @@ static const struct told {
     {"fencing", ABOUT_ROLE, FAILURES_MS},
     {"fenced", ABOUT_OWNER, FAILURES_MS},
     {"fence-failed", ABOUT_OWNER, FAILURES_MS},
+    {"found-off", ABOUT_OWNER, LEAD_MS},
     {"lease-over", ABOUT_ROLE, LEAD_MS},
     {"last-votes", ABOUT_ROLE, LEAD_MS},
     {"stalled", ABOUT_ROLE, LEAD_MS},

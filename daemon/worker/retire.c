@@ -146,7 +146,7 @@ static enum code retire_save(const struct config *config, const struct retire_se
 	work->config = *config;
 	work->config.fence_count = 0;
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		work->config.setup.roles[r].fences = false;
+		work->config.setup.roles[r].fences = work->config.setup.roles[r].on_proof = false;
 	code = config_print(&work->config, work->text, sizeof work->text, &work->length, error);
 	if (code == CODE_OK) {
 		warn_of_cuts(config, settings, work);

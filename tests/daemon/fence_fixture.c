@@ -91,7 +91,7 @@ struct config_fence *fence_fixture_agent(struct fence_fixture *lab, uint8_t memb
 		fence->turn = (uint8_t)(fence->turn + (other->member == member ? 1 : 0));
 	snprintf(fence->agent, sizeof fence->agent, "%s", agent);
 	fence->timeout = span_ms(timeout_ms);
-	fence->verify = true;
+	fence->verify = fence->early_status = true;
 	return fence;
 }
 
@@ -143,6 +143,13 @@ void fence_fixture_start(struct fence_fixture *lab, uint8_t member)
 {
 	struct error error;
 	enum code code = fence_start(lab->fence, &lab->config, member, &error);
+	ck_assert_msg(code == CODE_OK, "%s", error.text);
+}
+
+void fence_fixture_ask(struct fence_fixture *lab, uint8_t member)
+{
+	struct error error;
+	enum code code = fence_ask(lab->fence, &lab->config, member, &error);
 	ck_assert_msg(code == CODE_OK, "%s", error.text);
 }
 

@@ -45,6 +45,7 @@ const char *fence_fixture_file(struct fence_fixture *lab, const char *name, cons
 const char *fence_fixture_read(struct fence_fixture *lab, const char *name);
 
 void fence_fixture_start(struct fence_fixture *lab, uint8_t member);
+void fence_fixture_ask(struct fence_fixture *lab, uint8_t member);
 /* Until this many runs have ended; fails the test after `patience_ms`. */
 void fence_fixture_until_ended(struct fence_fixture *lab, unsigned count, unsigned patience_ms);
 /* Until the file has this text in it. */

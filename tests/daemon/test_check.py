@@ -262,6 +262,15 @@ def test_check_looks_at_the_agents_that_this_node_would_use(host):
     assert "fence alpha" not in result.out      # nobody switches itself off
 
 
+def test_check_needs_only_the_status_for_a_role_that_never_fences(host):
+    agents = "".join(f"[fence {node}]\nagent = command\nis_off = /bin/false\n"
+                     for node in ("alpha", "beta"))
+    host.write(host.good().replace("[role web]\n", "[role web]\nfence = on-proof\n") + agents)
+    result = host.check()
+    assert result.code == DONE, result.out
+    assert "ok       fence beta: /bin/false; asked as soon as the node is silent" in result.out
+
+
 def test_check_misses_an_agent_that_is_not_installed(host):
     fenced(host, "/opt/no-such-agent")
     result = host.check()

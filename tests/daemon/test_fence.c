@@ -388,6 +388,54 @@ START_TEST(node_without_a_section_is_refused)
 }
 END_TEST
 
+START_TEST(question_switches_nothing_and_tells_on_from_off)
+{
+	struct fence_fixture *lab = fence_fixture_open();
+	fence_fixture_fake(lab, BETA, "well", PLENTY_MS);
+	fence_fixture_ask(lab, BETA);
+	fence_fixture_until_ended(lab, 1, PATIENCE_MS);
+	expect(lab, false, "status: on");
+	ck_assert(lab->result.is_on && lab->result.purpose == FENCE_TO_ASK);
+	fence_fixture_file(lab, "off", "", 0600);
+	fence_fixture_ask(lab, BETA);
+	fence_fixture_until_ended(lab, 2, PATIENCE_MS);
+	expect(lab, true, "status: off");
+	ck_assert_uint_eq(count(fence_fixture_read(lab, "journal"), "off argv"), 0);
+	fence_fixture_close(lab);
+}
+END_TEST
+
+START_TEST(question_goes_to_one_agent_that_may_be_asked)
+{
+	struct fence_fixture *lab = fence_fixture_open();
+	fence_fixture_fake(lab, BETA, "misunderstand", PLENTY_MS)->verify = false;
+	fence_fixture_option(fence_fixture_fake(lab, BETA, "misunderstand", PLENTY_MS),
+	                     "missing_as_off", "1");
+	fence_fixture_fake(lab, BETA, "fail", PLENTY_MS);
+	fence_fixture_fake(lab, BETA, "misunderstand", PLENTY_MS);
+	fence_fixture_ask(lab, BETA);
+	fence_fixture_until_ended(lab, 1, PATIENCE_MS);
+	expect(lab, false, "status: exited with status 1");
+	ck_assert(!lab->result.is_on);
+	ck_assert_uint_eq(count(fence_fixture_read(lab, "journal"), "argv"), 1);
+	fence_fixture_close(lab);
+}
+END_TEST
+
+START_TEST(question_that_hangs_gives_way_to_fencing)
+{
+	struct fence_fixture *lab = fence_fixture_open();
+	struct config_fence *fence = fence_fixture_fake(lab, BETA, "hang-status", PLENTY_MS);
+	fence_fixture_ask(lab, BETA);
+	fence_fixture_until_text(lab, "journal", "status argv");
+	fence->verify = false;
+	run(lab, BETA);
+	expect(lab, true, "not verified");
+	ck_assert(lab->ended == 1 && lab->result.purpose == FENCE_TO_SWITCH);
+	fence_fixture_close(lab);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -411,6 +459,9 @@ int main(void)
 	    cancelled_run_ends_its_agent_and_says_nothing,
 	    run_can_be_cancelled_before_its_agent_is_started,
 	    node_without_a_section_is_refused,
+	    question_switches_nothing_and_tells_on_from_off,
+	    question_goes_to_one_agent_that_may_be_asked,
+	    question_that_hangs_gives_way_to_fencing,
 	};
 	const struct suite suite = {
 	    .name = "fence",

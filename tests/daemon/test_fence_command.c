@@ -43,13 +43,39 @@ START_TEST(a_node_is_off_only_if_both_commands_succeed)
 }
 END_TEST
 
+static const struct {
+	const char *is_off;
+	bool says_off, says_on;
+} answers[] = {
+    {"/bin/echo off", true, false},
+    {"/bin/echo on", false, true},
+    {"/bin/false", false, true},
+    {"/bin/echo no route", false, false},
+    {"/bin/sh -c 'echo off; exit 2'", false, false},
+};
+
+START_TEST(a_question_needs_no_command_that_switches)
+{
+	struct fence_fixture *lab = fence_fixture_open();
+	struct config_fence *fence = fence_fixture_agent(lab, BETA, "command", PATIENCE_MS);
+	fence_fixture_option(fence, "is_off", answers[_i].is_off);
+	fence_fixture_ask(lab, BETA);
+	fence_fixture_until_ended(lab, 1, PATIENCE_MS);
+	ck_assert_msg(lab->result.is_off == answers[_i].says_off, "%s", lab->text);
+	ck_assert_msg(lab->result.is_on == answers[_i].says_on, "%s", lab->text);
+	fence_fixture_close(lab);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {NULL};
 	const struct suite suite = {
 	    .name = "fence by commands",
 	    .seconds = 60,
-	    .loops = {{a_node_is_off_only_if_both_commands_succeed, sizeof rows / sizeof *rows}},
+	    .loops = {{a_node_is_off_only_if_both_commands_succeed, sizeof rows / sizeof *rows},
+	              {a_question_needs_no_command_that_switches,
+	               sizeof answers / sizeof *answers}},
 	};
 	return suite_run(&suite, tests);
 }

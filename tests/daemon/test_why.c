@@ -97,6 +97,18 @@ static const struct story {
 		  "was up.",
     },
     {
+	/* It is reported as lost only when its lease would have ended. */
+	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
+                 {5000, "found-off", "beta", .number = 700},
+                 {.ms = 5010, .event = "acquired"},
+                 {.ms = 5020, .event = "up"},
+                 {6300, "member-lost", "beta", .number = 2000}},
+	.cause = "web went from beta to alpha: beta fell silent, and its fence agent found it "
+		 "powered off",
+	.outage = "web was down for 720 ms, as seen from alpha: from the last heartbeat until it "
+		  "was up.",
+    },
+    {
 	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
                  {5000, "member-lost", "beta", .number = 200},
                  {.ms = 5001, .event = "quorum-lost"},
@@ -209,6 +221,7 @@ static size_t make_entries(const struct row *rows, struct journal_entry entries[
 		                      strncmp(row->event, "daemon-", 7) != 0 &&
 		                      strncmp(row->event, "process-", 8) != 0 &&
 		                      strncmp(row->event, "quorum-", 7) != 0 &&
+		                      strcmp(row->event, "found-off") != 0 &&
 		                      strcmp(row->event, "fenced") != 0;
 		*entry = (struct journal_entry){
 		    .time_ms = row->ms, .clock_ms = row->ms, .epoch = (int64_t)count + 1};

@@ -124,8 +124,12 @@ static void type_a_command(struct game *g)
 static void end_fencing(struct game *g)
 {
 	uint8_t bits = (uint8_t)game_take(g, 1), member = bits % GAME_MEMBERS;
-	if (!g->fences[member])
+	if (!g->fences[member]) {
+		const enum power power = (enum power)(bits / 64 % POWERS);
+		game_step(g, (struct event){.kind = EVENT_STATUS,
+		                            .as.status = {member, g->questions[member], power}});
 		return;
+	}
 	g->fences[member] = false;
 	game_step(g, (struct event){.kind = EVENT_FENCED,
 	                            .as.fenced = {member, g->lives[member], bits >= 128}});

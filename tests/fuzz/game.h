@@ -33,7 +33,8 @@ struct game {
 		uint64_t epoch;
 	} roles[GAME_ROLES];
 	bool fences[GAME_MEMBERS];
-	uint32_t lives[GAME_MEMBERS]; /* as of the last order to switch it off */
+	uint32_t questions[GAME_MEMBERS]; /* the number of the last about each */
+	uint32_t lives[GAME_MEMBERS];     /* as of the last order to switch it off */
 	bool has_left;
 };
 

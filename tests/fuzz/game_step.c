@@ -35,6 +35,7 @@ void game_setup(struct setup *setup, uint8_t bits)
 		                                          .is_node = i < GAME_NODES,
 		                                          .votes = i != 1 || (bits & 1) == 0,
 		                                          .path_count = 1,
+		                                          .has_status = true,
 		                                          .fence_limit = span_ms(10000)};
 	setup->role_count = GAME_ROLES;
 	for (uint8_t r = 0; r < GAME_ROLES; r++) {
@@ -108,6 +109,9 @@ static void obey(struct game *g)
 		case EFFECT_FENCE_CANCEL:
 			g->fences[effect->as.fence.member] = effect->kind == EFFECT_FENCE;
 			g->lives[effect->as.fence.member] = effect->as.fence.incarnation;
+			break;
+		case EFFECT_STATUS:
+			g->questions[effect->as.status.member] = effect->as.status.number;
 			break;
 		case EFFECT_LEFT:
 			g->has_left = true;

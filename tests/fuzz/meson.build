@@ -51,6 +51,7 @@ if get_option('fuzzers')
       '../../daemon/platform/linux/watch.c',
       '../../daemon/recorder/chunk.c',
       '../../daemon/recorder/entry.c',
+      '../../daemon/recorder/entry_digest.c',
       '../../daemon/recorder/player.c',
       '../../daemon/resource/dns/answer.c',
       '../../daemon/resource/dns/update.c',

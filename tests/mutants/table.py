@@ -13,6 +13,7 @@ from table_matches import MATCHES
 from table_networks import NETWORKS
 from table_passive import PASSIVE
 from table_policy import POLICY
+from table_proofs import PROOFS
 from table_questions import QUESTIONS
 from table_stores import STORES
 from table_votes import VOTES
@@ -466,4 +467,4 @@ MUTANTS = [
         killers=("scenario/with",)),
 ]
 MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE
-MUTANTS += POLICY + QUESTIONS + STORES + VOTES
+MUTANTS += POLICY + PROOFS + QUESTIONS + STORES + VOTES

@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A fence agent for tests: asks for a machine to be switched off by a file in the directory `place`,
-# and waits for the one that says it was. The file `mode` there makes it fail, or lie.
+# and waits for the one that says it was. The file `mode` there makes it fail, lie, or
+# hang over the status of a machine that is on.
 set -u
 
 while IFS='=' read -r name value; do
@@ -25,6 +26,7 @@ lie)
 esac
 if [ "$action" = status ]; then
 	[ -e "$place/$plug.off" ] && exit 2
+	[ "$mode" = hang ] && exec sleep 60
 	exit 0
 fi
 : >"$place/$plug.asked"

@@ -18,13 +18,14 @@ FAKE = pathlib.Path(__file__).parents[1] / "daemon" / "fence_fake.py"
 class Plugs:
     """The agents of all nodes, and who pulls for them."""
 
-    def __init__(self, make, place, nodes=2, witnesses=1, settings=None):
+    def __init__(self, make, place, nodes=2, witnesses=1, settings=None, fence="before-takeover",
+                 early_status="no"):
         self.place = place
         place.mkdir()
         sections = {("fence", name): {"agent": AGENT, "timeout": "20s", "place": place,
-                                      "plug": name}
+                                      "plug": name, "early_status": early_status}
                     for name in ("alpha", "beta", "gamma", "delta", "epsilon")[:nodes]}
-        role = Role("web", VIP, fence="before-takeover")
+        role = Role("web", VIP, fence=fence)
         self.cluster = make(nodes=nodes, witnesses=witnesses, roles=[role], sections=sections,
                             settings=settings)
         self.cluster.boot()
@@ -90,6 +91,34 @@ def test_a_confirmed_off_ends_the_wait_for_a_silent_owner(plugs):
     status = lab.cluster.status("beta")
     last = status.member("alpha")["fencing"]["last"]
     assert last["off"] and "powered off" in last["text"]
+
+
+@pytest.mark.parametrize("fence", ["before-takeover", "on-proof"])
+def test_an_owner_that_is_found_off_is_replaced_long_before_its_promise_ends(plugs, fence):
+    lab = plugs(fence=fence, early_status="yes", settings={"heartbeat": "100ms", "lease": "4s"})
+    lab.cluster.wait_log("beta", "the fence agent of alpha reports it on")
+    (lab.place / "alpha.off").touch()
+    off = lab.cluster.power_off("alpha")
+    lab.prober.wait_owner("beta", after=off)
+
+    assert boottime() - off < 2
+    assert lab.journal() == ["status alpha ", "status alpha "]
+    assert lab.prober.changes() == ["alpha", "beta"]
+    for member in ("beta", "w1"):
+        lab.cluster.wait_for(lambda: "its fence agent found it powered off" in lab.why(member),
+                             lambda: lab.why(member))
+
+
+def test_a_status_that_hangs_does_not_keep_the_owner_from_being_fenced(plugs):
+    lab = plugs(early_status="yes", settings={"heartbeat": "150ms", "lease": "1500ms"})
+    lab.cluster.wait_log("beta", "the fence agent of alpha reports it on")
+    lab.set_mode("hang")
+    lab.cluster.isolate("alpha")
+    lab.wait_asked("alpha")
+    assert lab.journal()[1:] == ["status alpha hang", "off alpha hang"]
+    lab.pull("alpha")
+    lab.cluster.wait_up("web", "beta")
+    assert "no status" not in lab.cluster.log("beta")
 
 
 @pytest.mark.parametrize("secret", ['"in quotes"', "a blank "])

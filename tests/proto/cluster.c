@@ -204,6 +204,10 @@ static void apply(struct cluster *c, uint8_t i, const struct effect *effect)
 	case EFFECT_FENCE_CANCEL:
 		c->fence.cancelled++;
 		break;
+	case EFFECT_STATUS:
+		c->status = (struct status_asked){c->status.count + 1, i, effect->as.status.member,
+		                                  effect->as.status.number};
+		break;
 	case EFFECT_LEFT:
 		break;
 	}
@@ -347,6 +351,13 @@ void cluster_fenced(struct cluster *c, bool is_off)
 	                            .as.fenced = {.member = member,
 	                                          .incarnation = c->fence.incarnation,
 	                                          .is_off = is_off}});
+}
+
+void cluster_status(struct cluster *c, enum power power)
+{
+	cluster_step(c, c->status.by,
+	             (struct event){.kind = EVENT_STATUS,
+	                            .as.status = {c->status.member, c->status.number, power}});
 }
 
 bool cluster_noted(const struct cluster *c, uint8_t member, enum note_kind kind)

@@ -48,6 +48,11 @@ struct cluster {
 		uint8_t by, member;
 		uint32_t incarnation;
 	} fence;
+	struct status_asked { /* the last time an agent was only asked */
+		unsigned count;
+		uint8_t by, member;
+		uint32_t number;
+	} status;
 	struct cluster_store store;
 	bool up[CLUSTER_MEMBERS];
 	unsigned starts[CLUSTER_MEMBERS];
@@ -56,7 +61,7 @@ struct cluster {
 		uint8_t previous;
 	} causes[CLUSTER_MEMBERS];
 	bool paused[CLUSTER_MEMBERS]; /* runs nothing; `missed` is the test's to set */
-	uint16_t minute; /* of the day */
+	uint16_t minute;              /* of the day */
 	/* The clock of a member shows so much less than `now`: it stood still. */
 	struct span missed[CLUSTER_MEMBERS];
 	/* Changes what `liar` says; NULL: nobody lies. */
@@ -98,4 +103,6 @@ struct cluster *cluster_settled(bool third_is_node);
 void cluster_request(struct cluster *c, uint8_t member, enum request_kind kind, uint8_t target);
 /* The answer to the last EFFECT_FENCE; `is_off` takes the power of that member. */
 void cluster_fenced(struct cluster *c, bool is_off);
+/* The answer to the last EFFECT_STATUS. */
+void cluster_status(struct cluster *c, enum power power);
 bool cluster_noted(const struct cluster *c, uint8_t member, enum note_kind kind);

@@ -11,6 +11,7 @@ proto_tests = [
   'error',
   'failback',
   'fence',
+  'fence_status',
   'replay_window',
   'hearing',
   'heartbeat',

@@ -30,6 +30,8 @@ const struct verb verbs[] = {
      "mismatch=n2                   its file defines r1 differently\n"
      "passive                       the last witness is a store, which has votes\n"
      "fence                         the old owner is switched off before a role is taken\n"
+     "early-status                  with fence: its agent is asked as soon as it is silent\n"
+     "on-proof                      with both: and it is never switched off\n"
      "older                         all speak minor version 3: many roles take several pages\n"
      "late                          of ten pages one comes twice, and one up to 5 s late\n"
      "bare                          no guard, and no memory survives the daemon\n"
@@ -74,8 +76,8 @@ const struct verb verbs[] = {
     {"halt", "MEMBER DURATION [clock]",
      "its machine is paused: nothing runs on it, not even the guard; nor does its clock", true,
      verb_halt},
-    {"agent", "NODE works|fails [time=1s]", "what its fence agent does from now on", true,
-     verb_agent},
+    {"agent", "NODE works|fails|says-off [time=1s] [status=100ms]",
+     "what its fence agent does from now on", true, verb_agent},
     {"thaw", "MEMBER", "it goes on before its time", true, verb_thaw},
     {"slew", "MEMBER [-]PPM", "a time daemon makes its clock too fast by this", true, verb_slew},
     {"drift", "MEMBER [-]PPM", "its clock is too fast by this", true, verb_drift},

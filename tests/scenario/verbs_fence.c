@@ -9,10 +9,14 @@
 static bool set_agent(struct agent *agent, const char *word)
 {
 	const char *time = word_value(word, "time");
+	const char *status = word_value(word, "status");
+	if (status != NULL)
+		return word_duration(status, &agent->status_time);
 	if (time != NULL)
 		return word_duration(time, &agent->time);
 	agent->fails = strcmp(word, "fails") == 0;
-	return agent->fails || strcmp(word, "works") == 0;
+	agent->says_off = strcmp(word, "says-off") == 0;
+	return agent->fails || agent->says_off || strcmp(word, "works") == 0;
 }
 
 bool verb_agent(struct stage *stage, const struct words *words)

@@ -15,6 +15,7 @@ enum {
 	BOOT_STEP_MS = 10,
 	FENCE_MS = 3000,
 	AGENT_MS = 1000,
+	STATUS_MS = 100,
 	STORE_MS = 2
 };
 
@@ -27,7 +28,7 @@ struct draft {
 	int64_t failback, failover_window;
 	uint64_t failovers;
 	const char *off, *mismatch;
-	bool together, on_second, holds, passive;
+	bool together, on_second, holds, passive, on_proof;
 };
 
 /* "n1,n3" to a bit for each member; 0: a name is wrong. Counts before members have names. */
@@ -60,7 +61,8 @@ static bool role_fill(struct draft *draft, uint8_t r, const char *list)
 	                           .failovers = (uint8_t)draft->failovers,
 	                           .failover_window = {draft->failover_window},
 	                           .holds = draft->holds,
-	                           .fences = draft->plan.fence_max > 0,
+	                           .fences = draft->plan.fence_max > 0 && !draft->on_proof,
+	                           .on_proof = draft->on_proof,
 	                           .paths = draft->on_second ? 2 : 0};
 	if (list == NULL) {
 		for (uint8_t i = 0; i < draft->nodes; i++)
@@ -119,6 +121,10 @@ static bool take_flag(struct draft *draft, const char *word)
 		draft->passive = true;
 	else if (strcmp(word, "fence") == 0)
 		draft->plan.fence_max = (int64_t)FENCE_MS * MS;
+	else if (strcmp(word, "early-status") == 0)
+		draft->plan.status_max = (int64_t)STATUS_MS * MS;
+	else if (strcmp(word, "on-proof") == 0)
+		draft->on_proof = true;
 	else if (strcmp(word, "bare") == 0)
 		draft->plan.guard = draft->plan.keeps = false;
 	else
@@ -245,6 +251,7 @@ static void begin(struct stage *stage, const struct draft *draft)
 	stage->told_at = 0;
 	for (uint8_t h = 0; h < draft->plan.member_count; h++) {
 		world->agents[h].time = (int64_t)AGENT_MS * MS;
+		world->agents[h].status_time = (int64_t)STATUS_MS * MS;
 		for (uint8_t r = 0; r < draft->plan.role_count; r++) {
 			struct stub *stub = &world->hosts[h].stubs[r];
 			stub->start_time = 20 * MS;

@@ -23,6 +23,16 @@ void chaos_agent(struct run *run)
 	           agent->fails ? "(its agents fail from now on)" : "(its agents work)");
 }
 
+/* Answers come within a heartbeat, or when the machine has long been on again. */
+static void draw_status(struct run *run, struct plan *plan)
+{
+	static const int64_t tenths[] = {1, 1, 3, 10, 50};
+	plan->status_max = 1 + run->lease / 10 * tenths[rng_below(&run->rng, 5)];
+	for (uint8_t h = 0; h < plan->member_count; h++)
+		if (rng_chance(&run->rng, 150))
+			plan->says_off |= (uint16_t)(1u << h);
+}
+
 void chaos_draw_fencing(struct run *run, struct plan *plan)
 {
 	if (!run->profile->fences)
@@ -31,8 +41,13 @@ void chaos_draw_fencing(struct run *run, struct plan *plan)
 	plan->keeps = true;
 	plan->fence_max = rng_between(&run->rng, 1, 2 * run->lease);
 	plan->fenced_return_max = rng_between(&run->rng, 1, 10 * run->lease);
-	for (uint8_t r = 0; r < plan->role_count; r++)
-		plan->roles[r].fences = true;
+	if (run->profile->has_proofs || rng_chance(&run->rng, 500))
+		draw_status(run, plan);
+	for (uint8_t r = 0; r < plan->role_count; r++) {
+		const uint64_t mode = run->profile->has_proofs ? rng_below(&run->rng, 4) : 0;
+		plan->roles[r].fences = mode == 0;
+		plan->roles[r].on_proof = mode >= 2;
+	}
 }
 
 void chaos_heal_agents(struct world *world)

@@ -79,6 +79,7 @@ struct profile {
 	unsigned severed_permille; /* worlds with links that are down in one direction for good */
 	int64_t ppm_max;           /* 0: the bound that is promised */
 	bool fences;           /* owners are switched off before somebody takes over from them */
+	bool has_proofs;       /* each role has any of the three values of `fence` */
 	bool work_holds;       /* as plan.work_holds; no operator ends that early */
 	bool lies;             /* planted fault: disks that forget what they said is written */
 	enum lack lack;        /* planted fault */

@@ -43,7 +43,7 @@ static void expect(struct config_fence *fence, const char *text)
 	fence->verify = true;
 	ck_assert_int_ge(sodium_init(), 0);
 	loop_fixture_open(&loop);
-	struct agent *agent = agent_start(&loop.loop, fence, &events);
+	struct agent *agent = agent_start(&loop.loop, fence, FENCE_TO_SWITCH, &events);
 	ck_assert(loop_fixture_run(&loop, &outcome.has_ended, PATIENCE_MS));
 	agent_close(agent);
 	loop_fixture_close(&loop);

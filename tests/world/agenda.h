@@ -33,7 +33,8 @@ enum happening_kind {
 	HAPPEN_CHANGE,     /* a process may end for one with another file; as.number: tried */
 	HAPPEN_FAULT,      /* the driver of the world decides what goes wrong next */
 	HAPPEN_OFF,        /* a fence agent that `host` runs switches host `role` off */
-	HAPPEN_FENCED,     /* that run is over; as.fit: it succeeded */
+	HAPPEN_FENCED,     /* that run or question is over; as.fit: it succeeded */
+	HAPPEN_LOOK,       /* one that is only asked reads the power of host `role` */
 	HAPPEN_STORE,      /* a request of host `role` arrives at the passive witness */
 	HAPPEN_STORED,     /* its answer arrives there */
 };
@@ -43,7 +44,7 @@ struct happening {
 	uint64_t order;
 	enum happening_kind kind;
 	uint8_t host;
-	uint8_t role;  /* OFF, FENCED: the host that is meant */
+	uint8_t role;  /* OFF, FENCED, LOOK: the host that is meant */
 	uint8_t path;  /* PAGE */
 	uint32_t life; /* of the process it is for; what is for an earlier incarnation is dropped */
 	uint32_t

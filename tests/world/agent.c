@@ -20,6 +20,7 @@ void agent_start(struct world *world, uint8_t h, const struct effect *effect)
 	                         .serial = ++run->serial,
 	                         .as.fit = !agent->fails};
 	run->is_on = true;
+	run->is_question = false;
 	run->incarnation = effect->as.fence.incarnation;
 	/* One that fails may have done it all the same. */
 	if (!agent->fails || (agent->time < 0 && rng_chance(&world->rng, 300))) {
@@ -52,9 +53,25 @@ void agent_deed(struct world *world, const struct happening *item)
 		           &(struct happening){.kind = HAPPEN_BOOT, .host = item->role});
 }
 
+static void answer(struct world *world, uint8_t h, const struct happening *item)
+{
+	static const char *const words[POWERS] = {
+	    [POWER_UNKNOWN] = "unknown", [POWER_ON] = "on", [POWER_OFF] = "off"};
+	const struct agent_run *run = &world->hosts[h].runs[item->role];
+	story_tell(world, h, "(the status of %s is %s)", story_host(world, item->role),
+	           words[run->power]);
+	host_step(world, h,
+	          &(struct event){.kind = EVENT_STATUS,
+	                          .as.status = {item->role, run->number, run->power}});
+}
+
 void agent_ended(struct world *world, uint8_t h, const struct happening *item)
 {
 	struct agent_run *run = &world->hosts[h].runs[item->role];
+	if (run->serial == item->serial && run->is_question) {
+		answer(world, h, item);
+		return;
+	}
 	if (run->serial != item->serial || !run->is_on)
 		return;
 	run->is_on = false;
@@ -66,4 +83,38 @@ void agent_ended(struct world *world, uint8_t h, const struct happening *item)
 	                          .as.fenced = {.member = item->role,
 	                                        .incarnation = run->incarnation,
 	                                        .is_off = item->as.fit}});
+}
+
+void agent_ask(struct world *world, uint8_t h, const struct effect *effect)
+{
+	const uint8_t target = effect->as.status.member;
+	struct agent_run *run = &world->hosts[h].runs[target];
+	int64_t takes = world->agents[target].status_time;
+	struct happening item = {.kind = HAPPEN_LOOK,
+	                         .host = h,
+	                         .role = target,
+	                         .life = world->hosts[h].life,
+	                         .serial = ++run->serial};
+	if (run->is_on)
+		check_violation(world, "%s asks about %s while it has it switched off",
+		                story_host(world, h), story_host(world, target));
+	story_tell(world, h, "(asks for the status of %s)", story_host(world, target));
+	if (takes < 0)
+		takes = rng_between(&world->rng, 0, world->plan.status_max);
+	run->is_question = true;
+	run->number = effect->as.status.number;
+	world_plan(world, rng_between(&world->rng, 0, takes), &item);
+	item.kind = HAPPEN_FENCED;
+	world_plan(world, takes, &item);
+}
+
+void agent_look(struct world *world, const struct happening *item)
+{
+	struct agent_run *run = &world->hosts[item->host].runs[item->role];
+	const struct agent *agent = &world->agents[item->role];
+	if (run->serial != item->serial)
+		return;
+	run->power = world->hosts[item->role].powered && !agent->says_off ? POWER_ON : POWER_OFF;
+	if (agent->fails)
+		run->power = POWER_UNKNOWN;
 }

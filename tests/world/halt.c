@@ -69,6 +69,7 @@ bool halt_defers(struct world *world, const struct happening *item)
 	case HAPPEN_FAULT:
 	case HAPPEN_OFF:
 	case HAPPEN_FENCED:
+	case HAPPEN_LOOK:
 	case HAPPEN_STORE:
 	case HAPPEN_STORED:
 		break;

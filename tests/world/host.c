@@ -83,6 +83,9 @@ static void apply_one(struct world *world, uint8_t h, const struct effect *effec
 	case EFFECT_FENCE_CANCEL:
 		agent_cancel(world, h, effect->as.fence.member);
 		break;
+	case EFFECT_STATUS:
+		agent_ask(world, h, effect);
+		break;
 	case EFFECT_NOTE:
 	case EFFECT_LEFT:
 		break;

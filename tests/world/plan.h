@@ -24,7 +24,7 @@ struct plan_role {
 	uint8_t failovers;                   /* as in setup_role */
 	struct span failover_window;
 	bool holds;
-	bool fences;
+	bool fences, on_proof;
 	uint8_t paths; /* as setup_role.paths */
 	uint64_t never_with, avoid, with, after;
 	struct span after_timeout;
@@ -94,6 +94,8 @@ struct plan {
 	bool tells_early;       /* and says that it is through at its beginning, which is wrong */
 	int64_t timer_late_max; /* timers fire up to this late */
 	int64_t fence_max;      /* switching a node off takes up to this; 0: nobody can */
+	int64_t status_max; /* an answer of its agent takes up to this; 0: none is asked early */
+	uint16_t says_off;  /* a bit for each host whose agent calls it off whatever it is */
 	int64_t fenced_return_max;     /* within this it is switched on again; 0: it is not */
 	int64_t store_delay;           /* about what the passive witness takes for an answer */
 	unsigned store_stale_permille; /* what is read there is not the newest */

@@ -195,6 +195,7 @@ void process_handle(struct world *world, uint8_t h, const struct happening *item
 	case HAPPEN_CHANGE:
 	case HAPPEN_FAULT:
 	case HAPPEN_OFF:
+	case HAPPEN_LOOK:
 	case HAPPEN_STORE:
 		assert(item->kind == HAPPEN_PAGE); /* these are not for a daemon */
 	}

@@ -65,6 +65,7 @@ static void setup_members(const struct plan *plan, struct setup *setup, bool oth
 		out->is_passive = member->is_passive;
 		out->path_count = member->is_passive ? 0 : plan->path_count;
 		out->capacity = member->capacity;
+		out->has_status = member->is_node && plan->status_max > 0;
 		if (member->is_node)
 			out->fence_limit = (struct span){plan->fence_max};
 	}
@@ -91,6 +92,7 @@ static void setup_roles(const struct plan *plan, struct setup *setup, uint8_t co
 		out->failover_window = role->failover_window;
 		out->holds = role->holds;
 		out->fences = role->fences;
+		out->on_proof = role->on_proof;
 		out->never_with = role->never_with;
 		out->avoid = role->avoid;
 		out->with = role->with;
@@ -159,7 +161,8 @@ void world_reset(struct world *world, const struct plan *plan)
 	setup_members(plan, &world->setup, false);
 	setup_roles(plan, &world->setup, plan->role_count, false);
 	for (uint8_t h = 0; h < MEMBERS_MAX; h++)
-		world->agents[h] = (struct agent){.time = -1};
+		world->agents[h] = (struct agent){
+		    .time = -1, .status_time = -1, .says_off = (plan->says_off >> h & 1) != 0};
 	check_reset(world);
 	for (uint8_t h = 0; h < plan->member_count; h++) {
 		host_reset(world, h);
@@ -200,6 +203,8 @@ static void go_on_elsewhere(struct world *world, const struct happening *item)
 {
 	if (item->kind == HAPPEN_STORE)
 		store_land(world, item);
+	else if (item->kind == HAPPEN_LOOK)
+		agent_look(world, item);
 	else
 		agent_deed(world, item);
 }
@@ -261,6 +266,7 @@ static void happen(struct world *world, struct happening *item)
 		host_boot(world, h);
 		break;
 	case HAPPEN_OFF:
+	case HAPPEN_LOOK:
 	case HAPPEN_STORE:
 		go_on_elsewhere(world, item);
 		break;

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Only one agent of a node is asked for its status. The others are there for the case that it
+ * fails, and by the time that is known the lease is over; and of several answers the "off" of one
+ * outlet would have to be weighed against the "on" of another.
+ */
+#include "config/fences.h"
+
+#include <strings.h>
+
+#include "config/option.h"
+
+/* Such an agent says "off" of a machine that has just migrated to another host. */
+static bool calls_missing_off(const struct config_fence *fence)
+{
+	const char *name = NULL, *value = NULL;
+	while (option_next(&fence->options, &name, &value))
+		if (strcasecmp(name, "missing_as_off") == 0 ||
+		    strcasecmp(name, "missing-as-off") == 0)
+			return true;
+	return false;
+}
+
+const struct config_fence *fences_for_status(const struct config *config, uint8_t member)
+{
+	const struct config_fence *first = NULL;
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+		/* Without `verify` it may not know the question, and act on it. */
+		if (fence->member == member && fence->verify && fence->early_status &&
+		    !calls_missing_off(fence) && (first == NULL || fence->turn < first->turn))
+			first = fence;
+	}
+	return first;
+}
+
+void fences_complete(struct config *config)
+{
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+		if (fence->member == NO_MEMBER)
+			continue;
+		struct setup_member *member = &config->setup.members[fence->member];
+		member->fence_limit = span_plus(member->fence_limit, fence->timeout);
+		member->has_status = fences_for_status(config, fence->member) != NULL;
+	}
+}
