@@ -136,16 +136,18 @@ static_assert(CONFIG_ROLE_RESOURCES_MAX <= 16, "a set of them fits `optional`");
 
 extern const char COMMAND_SELF[];
 
+enum config_early { EARLY_AUTO, EARLY_YES, EARLY_NO };
+
 /* One way to switch a node off. */
 struct config_fence {
-	char name[FENCE_NAME_BYTES];   /* of the section: "beta", "beta 2" */
-	uint8_t member;                /* whom: index of members */
-	uint8_t turn;                  /* 1: tried first */
-	char agent[CONFIG_PATH_BYTES]; /* the name of a program, or its absolute path */
-	struct span timeout;           /* of the agent, with the question whether it was right */
-	bool verify;                   /* ask whether the node is off */
-	bool early_status;             /* and ask that of a silent node, before it is fenced */
-	struct agent_options options;  /* passed to the agent */
+	char name[FENCE_NAME_BYTES];    /* of the section: "beta", "beta 2" */
+	uint8_t member;                 /* whom: index of members */
+	uint8_t turn;                   /* 1: tried first */
+	char agent[CONFIG_PATH_BYTES];  /* the name of a program, or its absolute path */
+	struct span timeout;            /* of the agent, with the question whether it was right */
+	bool verify;                    /* ask whether the node is off */
+	enum config_early early_status; /* and ask that of a silent node, before it is fenced */
+	struct agent_options options;   /* passed to the agent */
 };
 
 /* A value that a resource has on one node only; see local.h. */

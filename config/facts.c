@@ -35,6 +35,7 @@ static const char *const value_words[VALUES] = {
     [VALUE_USE] = "off, auto or required",
     [VALUE_SECONDS] = "duration in whole seconds",
     [VALUE_ESCALATE] = "none or reboot",
+    [VALUE_EARLY] = "auto, yes or no",
     [VALUE_SIZE] = "size",
     [VALUE_NEEDS] = "none, or list of resources",
     [VALUE_READY] = "running or notify",

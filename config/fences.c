@@ -6,6 +6,7 @@
  */
 #include "config/fences.h"
 
+#include <string.h>
 #include <strings.h>
 
 #include "config/option.h"
@@ -21,14 +22,37 @@ static bool calls_missing_off(const struct config_fence *fence)
 	return false;
 }
 
+/* These ask the management controller of a physical machine for the power of its chassis. Those of
+ * hypervisors may call a machine off that is only paused, those of outlets see one power supply,
+ * and for those of storage "off" is not about power at all. */
+static bool reads_chassis_power(const char *agent)
+{
+	static const char *const families[] = {"fence_ipmilan", "fence_redfish", "fence_ilo",
+	                                       "fence_idrac",   "fence_drac",    "fence_imm"};
+	const char *slash = strrchr(agent, '/');
+	const char *name = slash == NULL ? agent : slash + 1;
+	for (size_t i = 0; i < sizeof families / sizeof *families; i++)
+		if (strncmp(name, families[i], strlen(families[i])) == 0)
+			return true;
+	return false;
+}
+
+static bool may_be_asked(const struct config_fence *fence)
+{
+	/* Without `verify` it may not know the question, and act on it. */
+	if (!fence->verify || calls_missing_off(fence))
+		return false;
+	return fence->early_status == EARLY_YES ||
+	       (fence->early_status == EARLY_AUTO && reads_chassis_power(fence->agent));
+}
+
 const struct config_fence *fences_for_status(const struct config *config, uint8_t member)
 {
 	const struct config_fence *first = NULL;
 	for (uint8_t i = 0; i < config->fence_count; i++) {
 		const struct config_fence *fence = &config->fences[i];
-		/* Without `verify` it may not know the question, and act on it. */
-		if (fence->member == member && fence->verify && fence->early_status &&
-		    !calls_missing_off(fence) && (first == NULL || fence->turn < first->turn))
+		if (fence->member == member && may_be_asked(fence) &&
+		    (first == NULL || fence->turn < first->turn))
 			first = fence;
 	}
 	return first;

@@ -223,6 +223,7 @@ static const struct form {
     [VALUE_USE] = {false, take_use, format_use},
     [VALUE_SECONDS] = {false, take_seconds, format_span_if_set},
     [VALUE_ESCALATE] = {false, take_escalate, format_escalate},
+    [VALUE_EARLY] = {false, take_early, format_early},
     [VALUE_FENCES] = {false, take_fences, format_fences},
     [VALUE_AGENT] = {false, take_agent, format_word},
     [VALUE_ENVIRONMENT] = {false, take_environment, format_command},

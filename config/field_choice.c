@@ -92,6 +92,27 @@ bool format_use(const void *at, const struct config *config, struct text *out)
 	return true;
 }
 
+static const char *const early_words[] = {
+    [EARLY_AUTO] = "auto", [EARLY_YES] = "yes", [EARLY_NO] = "no"};
+
+enum code take_early(const struct field *field, void *at, const char *text, struct error *error)
+{
+	uint8_t choice = 0;
+	(void)field;
+	enum code code =
+	    choose(text, early_words, sizeof early_words / sizeof *early_words, &choice, error);
+	if (code == CODE_OK)
+		*(enum config_early *)at = (enum config_early)choice;
+	return code;
+}
+
+bool format_early(const void *at, const struct config *config, struct text *out)
+{
+	(void)config;
+	text_add(out, early_words[*(const enum config_early *)at]);
+	return true;
+}
+
 enum code take_escalate(const struct field *field, void *at, const char *text, struct error *error)
 {
 	const char *const words[] = {escalate_word(ESCALATE_NONE), escalate_word(ESCALATE_REBOOT)};

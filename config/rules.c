@@ -354,7 +354,8 @@ static const struct rule rules[] = {
     {RULE_WARNING | RULE_COUNTS, fence_is_unused, .a = FENCE, .keys = {{SECTION_ROLE, "fence"}},
      .sentence = "{a} is never used: no role that {x} may own has fence = before-takeover"},
     {RULE_WARNING | RULE_COUNTS, proof_is_missing, .a = ROLE, .keys = {{SECTION_ROLE, "fence"}},
-     .sentence = "{a} has fence = on-proof, but no agent may be asked for the status of {x}"},
+     .sentence = "{a} has fence = on-proof, but no agent may be asked for the status of {x}; "
+                 "see early_status"},
     {RULE_WARNING, has_fewer_addresses, .a = NODE, .keys = {{SECTION_NODE, "address"}},
      .sentence = "only {x} of the {y} paths of '{z}' lead to {a}, which has fewer addresses"},
     {RULE_WARNING, witness_password_is_open, .a = WITNESS, .keys = {{SECTION_WITNESS, "url"}},

@@ -294,8 +294,8 @@ static const struct row rows[ROWS] = {
      .defaults = {"60s"}, .low = "1s", .high = "1h", .help = "how long the agent may take"},
     {"verify", IN_FENCE, VALUE_BOOL, false, offsetof(struct config, fences[0].verify), FENCE,
      .defaults = {"yes"}, .help = "whether the agent is then asked for the node's status"},
-    {"early_status", IN_FENCE, VALUE_BOOL, false, offsetof(struct config, fences[0].early_status),
-     FENCE, .defaults = {"yes"}, .is_newer = true,
+    {"early_status", IN_FENCE, VALUE_EARLY, false, offsetof(struct config, fences[0].early_status),
+     FENCE, .defaults = {"auto"}, .is_newer = true,
      .help = "whether it is asked as soon as the node is silent"},
 
     {"role", IN_MATCH, VALUE_OWNED_ROLE, true, offsetof(struct config, matches[0].role), MATCH,

@@ -19,7 +19,8 @@
  *     the owner was heard after the question.
  *   - One whose "off" was followed by a page of the same incarnation is not asked again.
  * No test finds an agent that calls a suspended machine off, or one that has migrated. That defeats
- * fencing as well, as agents do not switch off what they take to be off; the manual warns of it.
+ * fencing as well, as agents do not switch off what they take to be off. Agents of hypervisors are
+ * therefore asked only where the configuration says so.
  *
  * Nothing waits for an answer. Without one the promise expires, or the owner is fenced, exactly
  * when it would have been anyway.

@@ -91,7 +91,8 @@ struct config_fence *fence_fixture_agent(struct fence_fixture *lab, uint8_t memb
 		fence->turn = (uint8_t)(fence->turn + (other->member == member ? 1 : 0));
 	snprintf(fence->agent, sizeof fence->agent, "%s", agent);
 	fence->timeout = span_ms(timeout_ms);
-	fence->verify = fence->early_status = true;
+	fence->verify = true;
+	fence->early_status = EARLY_YES;
 	return fence;
 }
 

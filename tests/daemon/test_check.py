@@ -263,7 +263,7 @@ def test_check_looks_at_the_agents_that_this_node_would_use(host):
 
 
 def test_check_needs_only_the_status_for_a_role_that_never_fences(host):
-    agents = "".join(f"[fence {node}]\nagent = command\nis_off = /bin/false\n"
+    agents = "".join(f"[fence {node}]\nagent = command\nis_off = /bin/false\nearly_status = yes\n"
                      for node in ("alpha", "beta"))
     host.write(host.good().replace("[role web]\n", "[role web]\nfence = on-proof\n") + agents)
     result = host.check()
