@@ -33,7 +33,7 @@ static const struct datagram_match match_magic = {
 struct net_socket {
 	struct net *net; /* the owner */
 	uint8_t path;
-	uv_udp_t udp;
+	struct udp_reader reader;
 };
 
 struct net_peer {
@@ -108,8 +108,10 @@ static struct net_socket *add_handle(struct net *net, uv_loop_t *loop, uint8_t p
 	assert(net->socket_count < SOCKETS_MAX);
 	socket->net = net;
 	socket->path = path;
-	socket->udp.data = socket;
-	failed = uv_udp_init_ex(loop, &socket->udp, AF_UNSPEC | UV_UDP_RECVMMSG);
+	socket->reader.udp.data = socket;
+	socket->reader.lend = lend_batch;
+	socket->reader.received = on_datagram;
+	failed = uv_udp_init_ex(loop, &socket->reader.udp, AF_UNSPEC | UV_UDP_RECVMMSG);
 	if (failed != 0) {
 		(void)refuse(failed, error);
 		return NULL;
@@ -123,8 +125,8 @@ static enum code receive_from(struct net_socket *socket, struct error *error)
 	int failed;
 
 	/* Only an economy; without it admission refuses the same datagrams. */
-	(void)platform_udp_filter(&socket->udp, &match_magic, 1, DATAGRAM_BYTES, NULL);
-	failed = uv_udp_recv_start(&socket->udp, lend_batch, on_datagram);
+	(void)platform_udp_filter(&socket->reader.udp, &match_magic, 1, DATAGRAM_BYTES, NULL);
+	failed = platform_udp_read(&socket->reader);
 	return failed == 0 ? CODE_OK : refuse(failed, error);
 }
 
@@ -136,7 +138,7 @@ static enum code listen_to_all(struct net *net, uv_loop_t *loop, struct error *e
 		struct net_socket *socket = add_handle(net, loop, i, error);
 		enum code code = socket == NULL
 		                     ? CODE_SYSTEM
-		                     : platform_udp_open(&socket->udp, &self->addresses[i],
+		                     : platform_udp_open(&socket->reader.udp, &self->addresses[i],
 		                                         self->port, net->config->dscp, error);
 
 		if (code == CODE_OK)
@@ -176,7 +178,7 @@ static enum code listen_to_each(struct net *net, uv_loop_t *loop, uint8_t path, 
 {
 	struct address sources[MEMBERS_MAX];
 	const size_t count = sources_of(net->config, path, sources);
-	const uv_udp_t *open = &net->sockets[path].udp;
+	const uv_udp_t *open = &net->sockets[path].reader.udp;
 
 	for (size_t i = 0; i < count; i++) {
 		struct net_socket *socket = add_handle(net, loop, path, error);
@@ -184,7 +186,8 @@ static enum code listen_to_each(struct net *net, uv_loop_t *loop, uint8_t path, 
 
 		if (socket == NULL)
 			return CODE_SYSTEM;
-		if (platform_udp_join(&socket->udp, open, net->config->dscp, NULL) != CODE_OK)
+		if (platform_udp_join(&socket->reader.udp, open, net->config->dscp, NULL) !=
+		    CODE_OK)
 			return CODE_OK;
 		code = receive_from(socket, error);
 		if (code != CODE_OK)
@@ -253,8 +256,8 @@ enum code net_open(struct net **net, uv_loop_t *loop, const struct config *confi
 static void keep_receiving(struct net *net)
 {
 	for (uint8_t path = 0; path < net->path_count; path++)
-		if (!uv_is_active((uv_handle_t *)&net->sockets[path].udp))
-			(void)uv_udp_recv_start(&net->sockets[path].udp, lend_batch, on_datagram);
+		if (!uv_is_active((uv_handle_t *)&net->sockets[path].reader.udp))
+			(void)platform_udp_read(&net->sockets[path].reader);
 }
 
 void net_send(struct net *net, uint8_t *datagram, size_t body_length,
@@ -273,7 +276,7 @@ void net_send(struct net *net, uint8_t *datagram, size_t body_length,
 		    uv_buf_init((char *)datagram, (unsigned)auth_tag(datagram, body_length,
 		                                                     pairing_tag(&pairs[i], now)));
 		for (uint8_t path = 0; path < peer->path_count; path++) {
-			int sent = uv_udp_try_send(&net->sockets[path].udp, &buffer, 1,
+			int sent = uv_udp_try_send(&net->sockets[path].reader.udp, &buffer, 1,
 			                           (const struct sockaddr *)&peer->addresses[path]);
 
 			if (sent < 0) {
@@ -291,7 +294,7 @@ void net_send_one(struct net *net, uint8_t member, uint8_t path, const uint8_t *
 	uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)datagram, (unsigned)length);
 
 	if (path < peer->path_count)
-		(void)uv_udp_try_send(&net->sockets[path].udp, &buffer, 1,
+		(void)uv_udp_try_send(&net->sockets[path].reader.udp, &buffer, 1,
 		                      (const struct sockaddr *)&peer->addresses[path]);
 }
 
@@ -311,6 +314,7 @@ static void socket_closed(uv_handle_t *handle)
 	struct net_socket *socket = handle->data;
 	struct net *net = socket->net;
 
+	platform_udp_closed(&socket->reader);
 	if (--net->closing_count > 0)
 		return;
 	net->closed(net->closed_context);
@@ -328,5 +332,5 @@ void net_close(struct net *net, void (*closed)(void *context), void *context)
 		return;
 	}
 	for (uint8_t i = 0; i < net->socket_count; i++)
-		uv_close((uv_handle_t *)&net->sockets[i].udp, socket_closed);
+		uv_close((uv_handle_t *)&net->sockets[i].reader.udp, socket_closed);
 }

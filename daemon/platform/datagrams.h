@@ -52,3 +52,17 @@ enum { DATAGRAM_MATCHES_MAX = 4 };
  * cannot; everything passes then. CODE_TOO_LARGE: too many matches. */
 enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *matches,
                               size_t count, size_t longest, struct error *error);
+
+/* A socket, and who reads it. The caller fills in the first three; the rest is zero at first. */
+struct udp_reader {
+	uv_udp_t udp;
+	uv_alloc_cb lend;
+	uv_udp_recv_cb received;
+	struct udp_inbox *inbox; /* of the system, where it keeps one; owned */
+};
+
+/* As uv_udp_recv_start, also after reading has stopped, but in the way that costs this system least
+ * when datagrams come one by one. A datagram need not be in what `lend` gave. */
+int platform_udp_read(struct udp_reader *reader);
+/* From the callback of uv_close: until then the system may write to the inbox. */
+void platform_udp_closed(struct udp_reader *reader);

@@ -174,3 +174,13 @@ enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *
 		               matches[i].bytes, matches[i].length);
 	return filter_attach(&filter, fd, error);
 }
+
+int platform_udp_read(struct udp_reader *reader)
+{
+	return uv_udp_recv_start(&reader->udp, reader->lend, reader->received);
+}
+
+void platform_udp_closed(struct udp_reader *reader)
+{
+	(void)reader;
+}

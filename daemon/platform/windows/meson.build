@@ -26,6 +26,7 @@ platform_sources = files(
   'hold.c',
   'host.c',
   'imports.c',
+  'inbox.c',
   'installation.c',
   'host_requests.c',
   'ip_api.c',
