@@ -117,12 +117,29 @@ START_TEST(the_worker_of_another_guard_is_ended)
 }
 END_TEST
 
+START_TEST(a_wait_ends_at_its_time_and_hides_no_news)
+{
+	struct worker_end end;
+	start();
+	const struct instant at = in(HELD_MS);
+	while (instant_before(platform_now(), at))
+		ck_assert_uint_eq(guard_host_wait(host, at, &end), WAKE_TIME);
+	ck_assert_uint_eq(guard_host_wait(host, INSTANT_PAST, &end), WAKE_TIME);
+	guard_host_kill_worker(host);
+	const struct instant limit = in(PATIENCE_MS);
+	while (guard_host_worker_lives(&worker))
+		ck_assert(instant_before(platform_now(), limit));
+	ck_assert_uint_eq(guard_host_wait(host, INSTANT_PAST, &end), WAKE_TIME | WAKE_WORKER_ENDED);
+}
+END_TEST
+
 int main(int count, char **words)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_worker_ends_when_it_is_asked,
 	    a_worker_that_is_killed_did_not_exit,
 	    the_worker_of_another_guard_is_ended,
+	    a_wait_ends_at_its_time_and_hides_no_news,
 	};
 	const struct suite suite = {
 	    .name = "guard of Windows", .setup = open_guard, .teardown = close_guard};

@@ -20,6 +20,7 @@
 #include "daemon/platform/windows/job.h"
 #include "daemon/platform/windows/launch.h"
 #include "daemon/platform/windows/manager.h"
+#include "daemon/platform/windows/power.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/terminal.h"
 
@@ -28,12 +29,13 @@ enum {
 	FAILED_PAUSE_MS = 5,
 	TICK_NS = 100, /* of timers */
 	STANDARD_ERROR = 2,
-	TIMERS = 2,
+	NS_PER_MS = 1000000,
 };
 
 struct guard_host {
 	HANDLE shared[GUARD_HANDLES]; /* the worker inherits them */
-	HANDLE timers[TIMERS];
+	HANDLE timer;
+	HANDLE power;  /* NULL: nobody tells of sleep */
 	HANDLE asked;  /* to end, by a console or the service manager */
 	HANDLE worker; /* NULL: none */
 	bool is_ready;
@@ -73,13 +75,10 @@ static bool open_handles(struct guard_host *host)
 		host->shared[i] = CreateEventW(&inherited, i == GUARD_GO, FALSE, NULL);
 		is_done = is_done && host->shared[i] != NULL;
 	}
-	for (int i = 0; i < TIMERS; i++) {
-		host->timers[i] = CreateWaitableTimerW(NULL, FALSE, NULL);
-		is_done = is_done && host->timers[i] != NULL;
-	}
+	host->timer = CreateWaitableTimerW(NULL, FALSE, NULL);
 	the_asked = host->asked = CreateEventW(NULL, FALSE, FALSE, NULL);
 	host->arguments = calloc(1, sizeof *host->arguments);
-	return is_done && host->asked != NULL && host->arguments != NULL &&
+	return is_done && host->timer != NULL && host->asked != NULL && host->arguments != NULL &&
 	       SetConsoleCtrlHandler(on_console, TRUE);
 }
 
@@ -93,6 +92,9 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 		guard_host_close(made);
 		return system_failure(error, reason, "guard");
 	}
+	/* Leases expire in sleep, and the time of day that wakes the guard then may be wrong. libuv
+	 * wakes the worker in the same way. */
+	made->power = power_open(made->shared[GUARD_LOOK]);
 	made->terminal = terminal_open();
 	made->manager = manager_open(made->asked);
 	event_log_begin();
@@ -109,12 +111,12 @@ void guard_host_close(struct guard_host *host)
 	host_log_finish();
 	manager_close(host->manager);
 	terminal_close(host->terminal);
+	power_close(host->power);
 	for (int i = 0; i < GUARD_HANDLES; i++)
 		if (host->shared[i] != NULL)
 			CloseHandle(host->shared[i]);
-	for (int i = 0; i < TIMERS; i++)
-		if (host->timers[i] != NULL)
-			CloseHandle(host->timers[i]);
+	if (host->timer != NULL)
+		CloseHandle(host->timer);
 	if (host->worker != NULL)
 		CloseHandle(host->worker);
 	free(host->arguments);
@@ -185,22 +187,23 @@ void guard_host_go(struct guard_host *host)
 
 /* --- waiting */
 
-/* One timer counts from now, and stands still while the host sleeps; the other is due at a time of
- * day, which passes meanwhile, but may be set. Whichever is early only has the guard look again. */
-static void set_timers(struct guard_host *host, struct instant until)
+/* Returns the limit of the wait. That counts from now, and stands still while the host sleeps; the
+ * timer is due at a time of day, which passes meanwhile, but may be set. Whichever is early only
+ * has the guard look again. */
+static DWORD set_timer(struct guard_host *host, struct instant until)
 {
 	FILETIME time;
-	const int64_t left = instant_since(until, platform_now()).ns / TICK_NS;
-	const int64_t ticks = left > 0 ? left : 0;
-	LARGE_INTEGER from_now = {.QuadPart = -ticks - 1}, at;
-	for (int i = 0; i < TIMERS && until.ns >= INSTANT_NEVER.ns; i++)
-		(void)CancelWaitableTimer(host->timers[i]);
-	if (until.ns >= INSTANT_NEVER.ns)
-		return;
+	LARGE_INTEGER at;
+	if (until.ns >= INSTANT_NEVER.ns) {
+		(void)CancelWaitableTimer(host->timer);
+		return INFINITE;
+	}
+	const int64_t left = instant_since(until, platform_now()).ns, ns = left > 0 ? left : 0;
+	const int64_t ms = (ns + NS_PER_MS - 1) / NS_PER_MS;
 	GetSystemTimePreciseAsFileTime(&time);
-	at.QuadPart = ((int64_t)time.dwHighDateTime << 32 | time.dwLowDateTime) + ticks;
-	(void)SetWaitableTimer(host->timers[0], &from_now, 0, NULL, NULL, FALSE);
-	(void)SetWaitableTimer(host->timers[1], &at, 0, NULL, NULL, FALSE);
+	at.QuadPart = ((int64_t)time.dwHighDateTime << 32 | time.dwLowDateTime) + ns / TICK_NS + 1;
+	(void)SetWaitableTimer(host->timer, &at, 0, NULL, NULL, FALSE);
+	return ms < INFINITE ? (DWORD)ms : INFINITE - 1;
 }
 
 static bool is_set(HANDLE event)
@@ -225,26 +228,29 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 		HANDLE object;
 		unsigned wake;
 	} events[] = {
-	    {host->timers[0], WAKE_TIME},
-	    {host->timers[1], WAKE_TIME},
 	    {host->asked, WAKE_ASKED_TO_END},
 	    {host->shared[GUARD_READY], host->is_ready ? 0 : WAKE_WORKER_READY},
 	    {host->shared[GUARD_REPLACE], WAKE_WORKER_REPLACE},
 	    {host->shared[GUARD_LOOK], 0}, /* to be awake is all it takes */
 	};
 	enum { EVENTS = sizeof events / sizeof *events };
-	HANDLE waited[EVENTS + 1];
-	unsigned wake = 0;
-	for (DWORD i = 0; i < EVENTS; i++)
-		waited[i] = events[i].object;
-	waited[EVENTS] = host->worker;
-	set_timers(host, until);
-	const DWORD first = WaitForMultipleObjects(host->worker == NULL ? EVENTS : EVENTS + 1,
-	                                           waited, FALSE, INFINITE);
+	HANDLE waited[EVENTS + 2];
+	DWORD count = 0;
+	for (; count < EVENTS; count++)
+		waited[count] = events[count].object;
+	if (host->worker != NULL)
+		waited[count++] = host->worker;
+	waited[count] = host->timer;
+	const DWORD first =
+	    WaitForMultipleObjects(count + 1, waited, FALSE, set_timer(host, until));
 	if (first == WAIT_FAILED) {
 		Sleep(FAILED_PAUSE_MS);
 		return 0;
 	}
+	/* Windows names the first that is set, so none of the others is. */
+	if (first == WAIT_TIMEOUT || first == WAIT_OBJECT_0 + count)
+		return WAKE_TIME;
+	unsigned wake = instant_reached(platform_now(), until) ? WAKE_TIME : 0;
 	/* Before the events: what the worker said last must be known when its end is. */
 	const bool has_ended = host->worker != NULL && is_set(host->worker);
 	for (DWORD i = 0; i < EVENTS; i++)

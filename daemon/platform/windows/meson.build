@@ -40,6 +40,7 @@ platform_sources = files(
   'news.c',
   'output.c',
   'pages.c',
+  'power.c',
   'privilege.c',
   'programs.c',
   'readiness.c',
