@@ -86,14 +86,9 @@ static int look_at(const char *path, uv_stat_t *facts)
 /* What somebody put there since it was looked at counts, too. */
 static int keep_regular(int fd)
 {
-	uv_fs_t request;
-	int failed = fd < 0 ? fd : uv_fs_fstat(NULL, &request, fd, NULL);
-
 	if (fd < 0)
 		return fd;
-	if (failed == 0 && !S_ISREG(request.statbuf.st_mode))
-		failed = UV_EFTYPE;
-	uv_fs_req_cleanup(&request);
+	const int failed = platform_file_check(fd);
 	if (failed == 0)
 		return fd;
 	close_file(fd);
@@ -233,7 +228,7 @@ void file_keep_owner(int fd, const char *path)
 	uv_fs_t request;
 
 	directory_of(path, directory);
-	if (look_at(directory, &there) != 0)
+	if (!PLATFORM_GIVES_FILES || look_at(directory, &there) != 0)
 		return;
 	int failed = uv_fs_fstat(NULL, &request, fd, NULL);
 	const uv_stat_t made = request.statbuf;

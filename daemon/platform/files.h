@@ -9,6 +9,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "proto/error.h"
 
@@ -22,6 +23,8 @@ const struct platform_places *platform_places(void);
 
 /* What stands between the names in a path: any of these characters, as a rule the first. */
 extern const char PLATFORM_SEPARATORS[];
+/* Whether a file can be given to another user with uv_fs_fchown. */
+extern const bool PLATFORM_GIVES_FILES;
 
 /* Makes a file that must not exist (no symbolic link either) and opens it for writing, for
  * uv_fs_write. `mode` as in Unix; where a system has no such thing, 0600 leaves the file to the
@@ -34,6 +37,11 @@ int platform_directory_make(const char *path, int mode);
 /* Opens an existing file, or with UV_FS_O_DIRECTORY a directory, and never waits. Returns
  * the number of the open file, or an error of libuv. */
 int platform_file_open(const char *path, int flags);
+/* 0: the open file is a regular one. Else UV_EFTYPE, or another error of libuv. */
+int platform_file_check(int file);
+/* What tells the file itself from another of the same name; no link is followed. 0: there is none,
+ * or it cannot be told. */
+uint64_t platform_file_number(const char *path);
 /* As rename(2), link(2) and unlink(2). Return 0 or an error of libuv. */
 int platform_file_rename(const char *from, const char *to);
 int platform_file_link(const char *from, const char *to);

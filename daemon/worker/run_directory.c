@@ -6,21 +6,11 @@
 
 #include <string.h>
 
+#include "daemon/platform/files.h"
+
 enum { LOOK_EVERY_MS = 2000 };
 
 static const char *const names[RUN_DIRECTORY_FILES] = {"memory", "control.sock"};
-
-/* 0: there is none, or it cannot be told. */
-static uint64_t number_of(const char *path)
-{
-	uv_fs_t request;
-	uint64_t number = 0;
-
-	if (uv_fs_lstat(NULL, &request, path, NULL) == 0)
-		number = request.statbuf.st_ino;
-	uv_fs_req_cleanup(&request);
-	return number;
-}
 
 static void look(uv_timer_t *timer)
 {
@@ -29,7 +19,7 @@ static void look(uv_timer_t *timer)
 	for (size_t i = 0; i < RUN_DIRECTORY_FILES; i++) {
 		const struct run_directory_file *file = &directory->files[i];
 
-		if (file->number == 0 || number_of(file->path) == file->number)
+		if (file->number == 0 || platform_file_number(file->path) == file->number)
 			continue;
 		(void)uv_timer_stop(timer);
 		directory->settings.lost(directory->settings.context, file->name);
@@ -49,7 +39,7 @@ enum code run_directory_open(struct run_directory *directory,
 		if (code != CODE_OK)
 			return code;
 		file->name = names[i];
-		file->number = number_of(file->path);
+		file->number = platform_file_number(file->path);
 	}
 	(void)uv_timer_init(settings->loop, &directory->look); /* cannot fail */
 	directory->look.data = directory;

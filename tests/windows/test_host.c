@@ -176,6 +176,22 @@ START_TEST(a_file_is_replaced_as_a_whole)
 }
 END_TEST
 
+START_TEST(a_file_is_told_from_another_of_its_name_and_from_a_device)
+{
+	const char *path = path_of("numbered");
+	const uint8_t content[] = {'v'};
+	ck_assert_int_eq(file_replace(path, content, sizeof content, NULL), CODE_OK);
+	const uint64_t first = platform_file_number(path);
+	ck_assert_uint_ne(first, 0);
+	ck_assert_uint_eq(platform_file_number(path), first);
+	ck_assert_int_eq(file_replace(path, content, sizeof content, NULL), CODE_OK);
+	ck_assert_uint_ne(platform_file_number(path), first);
+	ck_assert_uint_eq(platform_file_number(path_of("missing")), 0);
+	ck_assert_int_eq(file_open_to_read("NUL"), UV_EFTYPE);
+	ck_assert_int_eq(file_open_to_read("C:\\windows"), UV_EFTYPE);
+}
+END_TEST
+
 static void CALLBACK let_go(ULONG_PTR file)
 {
 	CloseHandle((HANDLE)file);
@@ -341,6 +357,7 @@ int main(void)
 	    what_an_administrator_makes_names_no_person,
 	    a_witness_on_a_share_has_the_rights_of_its_directory,
 	    a_file_is_replaced_as_a_whole,
+	    a_file_is_told_from_another_of_its_name_and_from_a_device,
 	    a_file_that_somebody_has_open_for_a_moment_is_replaced,
 	    this_user_may_give_commands,
 	    without_a_daemon_nobody_answers,

@@ -14,6 +14,7 @@
 #include "daemon/platform/linux/path.h"
 
 const char PLATFORM_SEPARATORS[] = "/";
+const bool PLATFORM_GIVES_FILES = true;
 
 const struct platform_places *platform_places(void)
 {
@@ -67,6 +68,20 @@ static int give_name(const char *from, const char *to, bool keeps_old)
 		                   : renameat(old.directory, old.name, fresh.directory, fresh.name);
 	path_close(&old);
 	return finish(&fresh, result);
+}
+
+int platform_file_check(int file)
+{
+	struct stat facts;
+	if (fstat(file, &facts) != 0)
+		return uv_translate_sys_error(errno);
+	return S_ISREG(facts.st_mode) ? 0 : UV_EFTYPE;
+}
+
+uint64_t platform_file_number(const char *path)
+{
+	struct stat facts;
+	return lstat(path, &facts) == 0 ? facts.st_ino : 0;
 }
 
 int platform_file_rename(const char *from, const char *to)

@@ -20,6 +20,7 @@
 
 #include "daemon/file.h"
 #include "daemon/platform/windows/rights.h"
+#include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
 
 /* A virus scanner, an indexer or a backup opens each new file for a moment. Meanwhile it can be
@@ -27,6 +28,7 @@
 enum { BUSY_TRIES = 20, BUSY_PAUSE_MS = 5 };
 
 const char PLATFORM_SEPARATORS[] = "\\/";
+const bool PLATFORM_GIVES_FILES = false;
 
 /* --- places */
 
@@ -119,6 +121,43 @@ int platform_file_open(const char *path, int flags)
 	const int result = uv_fs_open(NULL, &request, path, flags, 0, NULL);
 	uv_fs_req_cleanup(&request);
 	return result;
+}
+
+/* Not by uv_fs_fstat, here and below: that asks for much more, also about the volume. */
+int platform_file_check(int file)
+{
+	FILE_STANDARD_INFO facts;
+	HANDLE handle = (HANDLE)_get_osfhandle(file);
+	if (GetFileType(handle) != FILE_TYPE_DISK)
+		return UV_EFTYPE;
+	if (!GetFileInformationByHandleEx(handle, FileStandardInfo, &facts, sizeof facts))
+		return uv_translate_sys_error((int)GetLastError());
+	return facts.Directory ? UV_EFTYPE : 0;
+}
+
+/* FileInternalInformation, of NtQueryInformationFile. */
+uint64_t platform_file_number(const char *path)
+{
+	enum { INTERNAL_INFORMATION = 6 };
+	typedef LONG(NTAPI * query_file)(HANDLE file, void *answer, void *facts, ULONG size,
+	                                 int what);
+	static _Atomic(query_file) found;
+	ULONG_PTR answer[2];
+	uint64_t number = 0;
+	wchar_t wide[TEXT_PATH_UNITS];
+	if (found == NULL)
+		found = (query_file)system_function("ntdll.dll", "NtQueryInformationFile");
+	const query_file query = found;
+	if (query == NULL || !text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return 0;
+	HANDLE file = CreateFileW(
+	    wide, FILE_READ_ATTRIBUTES, FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE,
+	    NULL, OPEN_EXISTING, FILE_FLAG_BACKUP_SEMANTICS | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+	if (file == INVALID_HANDLE_VALUE)
+		return 0;
+	const LONG status = query(file, answer, &number, sizeof number, INTERNAL_INFORMATION);
+	CloseHandle(file);
+	return status == 0 ? number : 0;
 }
 
 /* After a failure: true if the call is worth repeating now. Leaves the last error as it is. */
