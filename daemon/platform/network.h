@@ -194,6 +194,8 @@ enum code network_listen(struct network_listener **listener, struct network *net
                          uv_loop_t *loop,
                          void (*heard)(void *context, const struct network_change *change),
                          void *context, struct error *error);
+/* No address depends on the news: a system that has to look for what it has missed need not. */
+void network_listener_rest(struct network_listener *listener);
 void network_listener_close(struct network_listener *listener); /* accepts NULL */
 
 /* The same without a loop: hands over what has arrived, in order; returns when there is no more, or

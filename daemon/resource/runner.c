@@ -209,14 +209,26 @@ void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_
 	}
 }
 
+/* Also of a role that is never here: its address may be here by mistake. */
+static bool follows_network(const struct config *config)
+{
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if (resource_kind(config->resources[i].type)->network != NULL)
+			return true;
+	return false;
+}
+
 static enum code open_handles(struct runner *runner, struct error *error)
 {
 	uv_loop_t *loop = runner->site.resources.loop;
 	uv_idle_init(loop, &runner->teller); /* cannot fail */
 	runner->teller.data = runner;
 	runner->is_open = true;
-	return network_listen(&runner->listener, runner->site.resources.network, loop, hear, runner,
-	                      error);
+	const enum code code = network_listen(&runner->listener, runner->site.resources.network,
+	                                      loop, hear, runner, error);
+	if (code == CODE_OK && !follows_network(runner->site.config))
+		network_listener_rest(runner->listener);
+	return code;
 }
 
 static enum code open_all(struct runner *runner, struct error *error)

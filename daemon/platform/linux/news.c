@@ -149,6 +149,12 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	return CODE_OK;
 }
 
+/* The kernel says when it has dropped news, so nobody looks for them. */
+void network_listener_rest(struct network_listener *listener)
+{
+	(void)listener;
+}
+
 void network_listener_close(struct network_listener *listener)
 {
 	if (listener == NULL)

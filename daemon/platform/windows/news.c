@@ -257,6 +257,11 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	return CODE_OK;
 }
 
+void network_listener_rest(struct network_listener *listener)
+{
+	(void)uv_timer_stop(&listener->look);
+}
+
 static void on_closed(uv_handle_t *handle)
 {
 	struct network_listener *listener = handle->data;
