@@ -9,6 +9,7 @@
 #include "config/plain.h"
 #include "daemon/journal/events.h"
 #include "daemon/notify/notice.h"
+#include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/root.h"
 #include "proto/auth.h"
@@ -17,6 +18,8 @@
 /* About what a role needs to change hands. The journal waits that long, or until the role has
  * started here: then one write and one sync are enough for all of it. */
 enum { HAND_OVER_MS = 3 };
+/* Beyond its release time, for votes and for the resources before the one that is prepared. */
+enum { EXPECTED_FOR_MS = 5000 };
 
 /* Then the runner and the journal are, too. */
 static bool is_closing(const struct daemon *daemon)
@@ -63,6 +66,26 @@ static void apply_answer(struct daemon *daemon, const struct effect *effect)
 	verbs_answer(&daemon->verbs, effect->as.answer.handle, &effect->as.answer.answer);
 }
 
+/* When a member has been silent for a lease, the promises to it last for the release time more.
+ * That is used to prepare the start of the roles that will come here. */
+static void expect_roles(struct daemon *daemon, uint8_t silent)
+{
+	const struct setup *setup = &daemon->config.setup;
+	const struct instant now = platform_now();
+	const struct span limit = span_plus(setup->timing.release, span_ms(EXPECTED_FOR_MS));
+	struct role_view view;
+
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		member_view_role(&daemon->member, r, now, &view);
+		if (view.wanted != WANTED_STARTED || view.next != setup->self ||
+		    (view.owner != silent && view.owner != NO_MEMBER))
+			continue;
+		runner_expect(daemon->runner, r, limit);
+		standby_pause(daemon->standby, instant_plus(now, limit));
+		self_check_pause(&daemon->self_check, instant_plus(now, limit));
+	}
+}
+
 static void apply_note(struct daemon *daemon, const struct effect *effect)
 {
 	char text[NOTE_TEXT_BYTES];
@@ -73,6 +96,8 @@ static void apply_note(struct daemon *daemon, const struct effect *effect)
 	          text);
 	notifier_tell(daemon->notifier, &effect->as.note, text);
 	journal_note(daemon->journal, &daemon->member, &effect->as.note, text);
+	if (CHILD_IS_SLOW && effect->as.note.kind == NOTE_PEER_SILENT && !is_closing(daemon))
+		expect_roles(daemon, effect->as.note.peer);
 }
 
 static void apply_left(struct daemon *daemon, const struct effect *effect)

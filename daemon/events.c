@@ -49,6 +49,7 @@ void events_step(struct daemon *daemon, struct event event)
 		reannounce_follow(&daemon->reannounce, &daemon->effects, daemon->runner);
 	retire_follow(&daemon->retire);
 	realtime_follow(&daemon->realtime, &daemon->leases);
+	standby_follow(daemon->standby, &daemon->leases);
 	daemon->stepping = false;
 	followers_after_step(&daemon->verbs.followers);
 }

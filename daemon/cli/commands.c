@@ -176,9 +176,9 @@ static const struct subcommand table[] = {
      "For resources of type service with a user other than root. Exit code 1: there are none."},
     {"unit", "ACT UNIT", 1U << OPTION_TIMEOUT, 2, 2, command_unit,
      "start, stop, watch or ask for a service, as the daemon does",
-     "For resources of type service. ACT is start, stop, status, find or watch; none asks the\n"
-     "cluster. With watch, --timeout is how long the unit may be down when somebody else "
-     "restarts\nit. Exit code 0: done, and it is up; 1: not done; 3: it is down; 4: systemd does "
+     "For resources of type service. ACT is start, await, stop, status, find or watch; none asks\n"
+     "the cluster. With watch, --timeout is how long the unit may be down when somebody else\n"
+     "restarts it. Exit code 0: done, and it is up; 1: not done; 3: it is down; 4: systemd does\n"
      "not tell."},
     {"probe", "KIND WORD...", 0, 1, OPERANDS_MAX, command_probe,
      "run one probe, as the daemon does for a resource",

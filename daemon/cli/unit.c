@@ -15,6 +15,7 @@ enum exit_code command_unit(const struct options *options)
 		const char *word;
 		enum service_result (*act)(const char *name);
 	} acts[] = {{"start", service_start},
+	            {"await", service_await},
 	            {"stop", service_stop},
 	            {"status", service_status},
 	            {"find", service_find}};
@@ -26,6 +27,7 @@ enum exit_code command_unit(const struct options *options)
 		if (strcmp(word, acts[i].word) == 0)
 			return (enum exit_code)acts[i].act(name);
 	(void)fprintf(
-	    stderr, "failoverd: unit: expected start, stop, status, find or watch, not %s\n", word);
+	    stderr, "failoverd: unit: expected start, await, stop, status, find or watch, not %s\n",
+	    word);
 	return EXIT_USAGE;
 }

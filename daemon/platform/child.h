@@ -25,6 +25,8 @@ enum {
 
 /* PATH of programs whose configuration does not say otherwise. */
 extern const char CHILD_PATH[];
+/* Whether a program takes so long to begin that one of a takeover is better started ahead. */
+extern const bool CHILD_IS_SLOW;
 
 /* Enough to find the processes of a child again, and never to mistake others for them. */
 struct child_id {

@@ -158,6 +158,9 @@ struct resource_ops {
 	/* Answers up, failed or refused. Only called when nothing of the resource is left from
 	 * before. */
 	void (*start)(struct resource *resource);
+	/* `start` is likely to be called within `limit`: prepares what nobody outside notices, and
+	 * what takes no lease. NULL: there is no such thing. */
+	void (*expect)(struct resource *resource, struct span limit);
 	/* An orderly end, also of a start under way and of what is broken. Answers down. */
 	void (*stop)(struct resource *resource);
 	/* An end at once, also during stop. `limit` is what an orderly end may still take; 0: none.

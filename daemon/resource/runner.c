@@ -67,6 +67,19 @@ void runner_explain(struct runner *runner, uint8_t role, const char *reason,
 	runner->roles[role].occasion = (struct occasion){reason, previous_owner};
 }
 
+/* One resource only: the loop waits while a process is made. */
+void runner_expect(struct runner *runner, uint8_t role, struct span limit)
+{
+	assert(role < runner->role_count);
+	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
+		struct resource *resource = &runner->roles[role].resources[i];
+		if (resource->ops->expect != NULL) {
+			resource->ops->expect(resource, limit);
+			return;
+		}
+	}
+}
+
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch)
 {
 	assert(role < runner->role_count);

@@ -42,6 +42,7 @@ struct task {
 	struct timer *alarm; /* owned */
 	struct output_lines lines;
 	char problem[PROBLEM_BYTES];
+	bool is_waiting; /* for task_begin: a record of its name is another task's */
 	bool never_began;
 	struct child_end end;
 	bool has_ended;
@@ -67,6 +68,8 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 	const char *name = task->resource->config->name;
 	if (task->is_quiet || task->resource->site->log == NULL)
 		return; /* the latter: before the daemon has one */
+	if (task->events.heard != NULL && line[0] == '\0' && left_out == 0)
+		return;
 	if (left_out > 0)
 		log_write(task->resource->site->log, LEVEL_WARNING,
 		          "resource %s: %" PRIu64
@@ -80,7 +83,8 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 static void forget(struct task *task)
 {
 	task->is_gone = true;
-	run_tracking_forget(task->resource, task->what);
+	if (!task->is_waiting)
+		run_tracking_forget(task->resource, task->what);
 }
 
 /* Looks whether everything is gone, and tells; else comes again. */
@@ -125,6 +129,8 @@ static void on_output(void *context, const char *bytes, size_t length)
 {
 	struct task *task = context;
 	output_lines_feed(&task->lines, bytes, length, platform_now());
+	if (task->events.heard != NULL)
+		task->events.heard(task->events.context);
 }
 
 /* As a rule the last line says why. */
@@ -196,7 +202,8 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	                      options->user != NULL ? options->user : resource->site->self);
 	if (options->add_variables != NULL)
 		options->add_variables(options->context, &environment);
-	enum code code = run_tracking_output(resource, task->what, output, error);
+	const enum code code =
+	    task->is_waiting ? CODE_OK : run_tracking_output(resource, task->what, output, error);
 	if (code != CODE_OK)
 		return code;
 	const struct child_options child = {
@@ -205,7 +212,8 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	    .directory = resource->config->directory,
 	    .user = options->user,
 	    .name = resource->config->name,
-	    .output_path = output,
+	    .output_path = task->is_waiting ? NULL : output,
+	    .listens = task->is_waiting,
 	    .limits = options->limits,
 	};
 	const struct child_events events = child_events_of(task);
@@ -214,18 +222,17 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 
 /* Recorded while it is held: a daemon that dies between the two leaves either a process that ends
  * by itself or one that is found. What cannot be recorded does not run. */
-static void go(struct task *task)
+static bool record_child(struct task *task)
 {
 	struct leftover leftover;
 	struct error error;
 	run_tracking_begin(task->resource, LEFTOVER_CHILD, &leftover);
 	leftover.child = *platform_child_id(task->child);
-	if (run_tracking_leave(task->resource, task->what, &leftover, &error) == CODE_OK) {
-		platform_child_go(task->child);
-		return;
-	}
+	if (run_tracking_leave(task->resource, task->what, &leftover, &error) == CODE_OK)
+		return true;
 	snprintf(task->problem, sizeof task->problem, "%.*s", PROBLEM_BYTES - 1, error.text);
 	platform_child_kill(task->child); /* its end tells the problem */
+	return false;
 }
 
 static struct task *task_new(const struct task_options *options, const struct task_events *events)
@@ -237,6 +244,7 @@ static struct task *task_new(const struct task_options *options, const struct ta
 	made->what = options->what;
 	made->meaning = options->meaning;
 	made->is_quiet = options->is_quiet;
+	made->is_waiting = options->waits;
 	made->refrain = options->refrain;
 	made->events = *events;
 	output_lines_init(&made->lines, show_line, made);
@@ -258,9 +266,23 @@ enum code task_start(struct task **task, const struct task_options *options,
 		task_close(made);
 		return code;
 	}
-	go(made);
+	if (made->is_waiting || record_child(made))
+		platform_child_go(made->child);
 	*task = made;
 	return CODE_OK;
+}
+
+/* The line does what platform_child_go does for others: the record is there before it. */
+bool task_begin(struct task *task, const struct task_events *events)
+{
+	assert(task->is_waiting);
+	if (task->has_ended || task->ending != ENDING_NOT || platform_child_is_gone(task->child))
+		return false;
+	task->is_waiting = false;
+	task->events = *events;
+	if (record_child(task) && !platform_child_say(task->child, "\n", 1))
+		platform_child_kill(task->child); /* its end tells that it failed */
+	return true;
 }
 
 static enum code take_over(struct task *task, const struct leftover *record, struct error *error)

@@ -25,6 +25,8 @@ struct task_events {
 	void (*ended)(void *context, const char *problem);
 	/* After task_ask or task_kill: nothing is left of it. NULL: does not matter. */
 	void (*gone)(void *context);
+	/* It has written something. Empty lines are only that, and not logged. NULL: they are. */
+	void (*heard)(void *context);
 };
 
 struct task_options {
@@ -45,6 +47,9 @@ struct task_options {
 	const char *(*meaning)(int status);
 	/* What it writes is not for the log: only the last line counts, if it fails. */
 	bool is_quiet;
+	/* The command does nothing until it reads an empty line, and ends when its input does,
+	 * which is with this daemon at the latest. So it has no record before task_begin. */
+	bool waits;
 };
 
 /* Looks up the user whose rights the resource's commands have, when it is opened: a name service
@@ -53,6 +58,9 @@ void task_user(struct resource *resource, struct user *user, bool *has_user);
 
 enum code task_start(struct task **task, const struct task_options *options,
                      const struct task_events *events, struct error *error);
+/* Records a task that waits and lets it go on, with these events from now on. False, and nothing
+ * has changed: it has ended, or is being ended. */
+bool task_begin(struct task *task, const struct task_events *events);
 /* Adopts the task in `record`, which an earlier incarnation started. `ended` is called from the
  * loop, even if the task has already ended. Only the options `resource` and `what` are used. On
  * failure the task is left alone. */

@@ -153,20 +153,35 @@ static enum code start(struct self_check *check, struct error *error)
 	return program_start(&check->program, check->settings.loop, &options, &events, error);
 }
 
-static void on_timer(void *context)
+static void run(struct self_check *check)
 {
-	struct self_check *check = context;
 	struct error error;
 
-	if (check->program != NULL) {
-		(void)program_kill(check->program);
-	} else if (start(check, &error) == CODE_OK) {
+	if (start(check, &error) == CODE_OK) {
 		timer_set(check->timer, span_ms(TIME_LIMIT_MS));
 	} else {
 		log_write(check->settings.log, LEVEL_DEBUG, "check: %s", error.text);
 		check->tried_at = platform_now();
 		timer_set(check->timer, span_ms(EVERY_MS));
 	}
+}
+
+static void on_timer(void *context)
+{
+	struct self_check *check = context;
+	const struct span pause = instant_since(check->calm_at, platform_now());
+
+	if (check->program != NULL)
+		(void)program_kill(check->program);
+	else if (pause.ns > 0)
+		timer_set(check->timer, pause);
+	else
+		run(check);
+}
+
+void self_check_pause(struct self_check *check, struct instant until)
+{
+	check->calm_at = until;
 }
 
 bool self_check_refresh(struct self_check *check)
@@ -176,7 +191,7 @@ bool self_check_refresh(struct self_check *check)
 	     instant_since(platform_now(), check->tried_at).ns < span_ms(RECENT_MS).ns))
 		return true;
 	if (check->program == NULL)
-		on_timer(check);
+		run(check);
 	return false;
 }
 

@@ -48,6 +48,7 @@ struct self_check {
 	struct self_check_list told; /* by the last run that ended in time, */
 	struct instant ended_at;     /* which was then; 0: there was none */
 	struct instant tried_at;     /* end of the last run, however it ended; 0: there was none */
+	struct instant calm_at;      /* no run begins by itself before */
 	struct self_check_list next; /* by the one under way */
 	char line[SELF_CHECK_TEXT_BYTES];
 	size_t length; /* of the line so far, also beyond what fits */
@@ -58,5 +59,7 @@ enum code self_check_open(struct self_check *check, const struct self_check_sett
 /* True: a run has ended a moment ago, or there are no runs. Otherwise one is under way now: ask
  * again. However often that is done, there are two seconds between runs. */
 bool self_check_refresh(struct self_check *check);
+/* No run begins before `until`, unless somebody asks for it: it would hold up a takeover. */
+void self_check_pause(struct self_check *check, struct instant until);
 /* Kills a running command. Does nothing if the check is not open. */
 void self_check_close(struct self_check *check);

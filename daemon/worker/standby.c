@@ -40,6 +40,7 @@ struct standby {
 	struct program *program; /* owned; NULL: none runs */
 	struct output_lines lines;
 	uv_fs_t request;
+	bool is_resting;                          /* the timer: every role is owned here */
 	bool is_closed;                           /* freed when the request ends */
 	const struct subject *barring[ROLES_MAX]; /* why the node is not ready; NULL: it is */
 	unsigned count;
@@ -155,7 +156,8 @@ static bool may_bar(const struct role_view *view, bool is_barred)
 	return view->owner != NO_MEMBER;
 }
 
-static void judge(struct standby *standby, struct subject *subject, struct instant now)
+/* True: this node owns the role. */
+static bool judge(struct standby *standby, struct subject *subject, struct instant now)
 {
 	const struct standby_settings *settings = &standby->settings;
 	const struct subject **barring = &standby->barring[subject->role];
@@ -167,25 +169,47 @@ static void judge(struct standby *standby, struct subject *subject, struct insta
 		subject->due = instant_plus(now, span_ms(TICK_MS));
 	}
 	const bool bars = subject->lack[0] != '\0' && may_bar(&view, *barring != NULL);
-	if (bars ? *barring != NULL : *barring != subject)
-		return;
-	*barring = bars ? subject : NULL;
-	settings->fitness(settings->context, subject->role, FIT_STANDBY,
-	                  bars ? subject->lack : NULL);
+	if (bars ? *barring == NULL : *barring == subject) {
+		*barring = bars ? subject : NULL;
+		settings->fitness(settings->context, subject->role, FIT_STANDBY,
+		                  bars ? subject->lack : NULL);
+	}
+	return view.claim == CLAIM_HOLDING;
 }
 
 static void on_tick(void *context)
 {
 	struct standby *standby = context;
 	const struct instant now = platform_now();
+	bool owns_all = true;
 
-	timer_set(standby->timer, span_ms(TICK_MS));
 	for (unsigned i = 0; i < standby->count; i++)
-		judge(standby, &standby->subjects[i], now);
+		owns_all = judge(standby, &standby->subjects[i], now) && owns_all;
+	standby->is_resting = owns_all && standby->sought == NULL;
+	if (standby->is_resting)
+		return;
+	timer_set(standby->timer, span_ms(TICK_MS));
 	if (standby->sought == NULL)
 		seek_next(standby, now);
 	else if (standby->program != NULL && instant_reached(now, standby->sought->due))
 		(void)program_kill(standby->program);
+}
+
+void standby_follow(struct standby *standby, const struct leases *leases)
+{
+	for (unsigned i = 0; standby != NULL && standby->is_resting && i < standby->count; i++) {
+		if (leases->end[standby->subjects[i].role].ns != INSTANT_PAST.ns)
+			continue;
+		standby->is_resting = false;
+		timer_set(standby->timer, span_ms(TICK_MS));
+	}
+}
+
+void standby_pause(struct standby *standby, struct instant until)
+{
+	for (unsigned i = 0; standby != NULL && i < standby->count; i++)
+		if (&standby->subjects[i] != standby->sought)
+			standby->subjects[i].due = instant_later(standby->subjects[i].due, until);
 }
 
 /* --- opening */

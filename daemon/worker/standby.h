@@ -10,6 +10,7 @@
 
 #include "config/config.h"
 #include "daemon/host_role.h"
+#include "daemon/leases.h"
 #include "proto/error.h"
 #include "proto/member.h"
 
@@ -27,5 +28,10 @@ struct standby_settings {
 /* Leaves *standby alone if no role of this node has a unit or an agent. */
 enum code standby_open(struct standby **standby, const struct standby_settings *settings,
                        struct error *error);
+/* After each step of the member: a node that owns all its roles has nothing to look for until it
+ * loses one. Accepts NULL. */
+void standby_follow(struct standby *standby, const struct leases *leases);
+/* No search begins before `until`: it would hold up a takeover. Accepts NULL. */
+void standby_pause(struct standby *standby, struct instant until);
 /* Kills a search that is under way. Accepts NULL. */
 void standby_close(struct standby *standby);

@@ -25,6 +25,7 @@
 #include "daemon/platform/linux/procfs.h"
 
 const char CHILD_PATH[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const bool CHILD_IS_SLOW = false;
 
 /* What the parent has open before there is a child; all close-on-exec. */
 struct ends {

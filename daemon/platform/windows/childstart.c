@@ -16,6 +16,7 @@
 #include "daemon/platform/windows/text.h"
 
 const char CHILD_PATH[] = ""; /* that of its user */
+const bool CHILD_IS_SLOW = true;
 
 /* What only the start needs. */
 struct start {

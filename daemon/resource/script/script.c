@@ -134,6 +134,14 @@ static struct span status_limit(const struct script *script)
 	                                    : resource_times(script->resource).status;
 }
 
+static void on_watch_heard(void *context)
+{
+	struct script *script = context;
+	const struct task *task = script->commands[COMMAND_STATUS].task;
+	if (script->phase == SCRIPT_HERE && !task_has_ended(task))
+		timer_set(script->limit, status_limit(script));
+}
+
 static void on_next(void *context)
 {
 	struct script *script = context;
@@ -317,6 +325,8 @@ enum code script_open(struct resource *resource, struct error *error)
 		                                           .ended = on_command_ended,
 		                                           .gone = on_command_gone,
 		                                           .context = script};
+	if (dialect_of(script)->watch_goes_on)
+		script->commands[COMMAND_STATUS].heard = on_watch_heard;
 	return CODE_OK;
 }
 

@@ -40,6 +40,12 @@ static void on_gone(void *context)
 	task->gone(task->context);
 }
 
+static void on_heard(void *context)
+{
+	struct script_task *task = context;
+	task->heard(task->context);
+}
+
 static void add_variables(void *context, struct task_environment *environment)
 {
 	const struct script_task *task = context;
@@ -72,14 +78,58 @@ static struct task_options options_of(struct script_task *task)
 
 static struct task_events events_of(struct script_task *task)
 {
-	return (struct task_events){.context = task, .ended = on_ended, .gone = on_gone};
+	return (struct task_events){.context = task,
+	                            .ended = on_ended,
+	                            .gone = on_gone,
+	                            .heard = task->heard != NULL ? on_heard : NULL};
 }
 
 enum code script_task_run(struct script_task *task, struct error *error)
 {
 	const struct task_options options = options_of(task);
 	const struct task_events events = events_of(task);
-	return task_start(&task->task, &options, &events, error);
+	if (task->spare == NULL || !task_begin(task->spare, &events))
+		return task_start(&task->task, &options, &events, error);
+	task->task = task->spare;
+	task->spare = NULL;
+	return CODE_OK;
+}
+
+static void end_spare(void *context)
+{
+	struct script_task *task = context;
+	if (task->spare != NULL)
+		task_kill(task->spare);
+}
+
+static void on_spare_ended(void *context, const char *problem)
+{
+	(void)problem;
+	end_spare(context);
+}
+
+static void on_spare_gone(void *context)
+{
+	struct script_task *task = context;
+	task_close(task->spare);
+	task->spare = NULL;
+}
+
+void script_task_prepare(struct script_task *task, const struct command *command, struct span limit)
+{
+	const struct task_events events = {
+	    .context = task, .ended = on_spare_ended, .gone = on_spare_gone};
+	struct task_options options = options_of(task);
+	struct error error;
+	options.command = command;
+	options.waits = true;
+	if (task->spare_limit == NULL)
+		task->spare_limit = timer_open(task->resource->site->loop, end_spare, task);
+	if (task->spare_limit == NULL)
+		return;
+	timer_set(task->spare_limit, limit);
+	if (task->spare == NULL)
+		(void)task_start(&task->spare, &options, &events, &error);
 }
 
 enum code script_task_adopt(struct script_task *task, struct error *error)
@@ -103,6 +153,10 @@ bool script_task_kill(struct script_task *task)
 
 void script_task_close(struct script_task *task)
 {
+	end_spare(task);
+	on_spare_gone(task);
+	timer_close(task->spare_limit);
+	task->spare_limit = NULL;
 	task_close(task->task);
 	task->task = NULL;
 }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "daemon/resource/task.h"
+#include "daemon/resource/timers.h"
 #include "daemon/resource/verdict.h"
 
 enum which { COMMAND_START, COMMAND_STATUS, COMMAND_STOP };
@@ -14,13 +15,16 @@ enum { COMMANDS = COMMAND_STOP + 1 };
 struct script_task {
 	struct resource *resource; /* borrowed */
 	enum which which;
-	bool is_probe;           /* a `status` after `stop`, when it should be down */
-	struct task *task;       /* owned; NULL: nothing is left of it */
-	struct refrain refrain;  /* of what it writes, in the background */
-	const struct user *user; /* borrowed; NULL: as the daemon */
+	bool is_probe;             /* a `status` after `stop`, when it should be down */
+	struct task *task;         /* owned; NULL: nothing is left of it */
+	struct task *spare;        /* owned: waits to be the next `task`; NULL: none does */
+	struct timer *spare_limit; /* owned; NULL: there never was one */
+	struct refrain refrain;    /* of what it writes, in the background */
+	const struct user *user;   /* borrowed; NULL: as the daemon */
 	/* From the loop. `problem` as in struct task_events. */
 	void (*ended)(void *context, enum which which, const char *problem);
 	void (*gone)(void *context);
+	void (*heard)(void *context); /* as in struct task_events */
 	void *context;
 };
 
@@ -30,6 +34,8 @@ struct dialect {
 	void (*add_variables)(struct task_environment *environment, const struct script_task *task);
 	/* The last line of what they write says all that there is to say of a failure. */
 	bool is_plain;
+	/* `watch` need not end: its time-out counts from what it wrote last. */
+	bool watch_goes_on;
 	/* What their exit statuses mean: see struct task_options. */
 	const char *(*meanings[COMMANDS])(int status);
 	/* The status by which `start` says that what it needs is not on this host. When `status`
@@ -45,6 +51,10 @@ struct dialect {
 };
 
 enum code script_task_run(struct script_task *task, struct error *error);
+/* Starts `command`, which waits (task.h) and then does what the task's own command does, for a
+ * script_task_run within `limit`. Only saves time: a failure is not told. */
+void script_task_prepare(struct script_task *task, const struct command *command,
+                         struct span limit);
 /* What an earlier incarnation of the daemon ran and what is left of it, if there is something. */
 enum code script_task_adopt(struct script_task *task, struct error *error);
 /* True when nothing of it is left; otherwise `gone` is called. */

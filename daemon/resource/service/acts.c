@@ -10,11 +10,13 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/services.h"
 #include "daemon/resource/service/judge.h"
 
-/* A process that watches is replaced this often, in case it hangs. */
+/* A process that watches is replaced this often, in case it hangs; where that is costly, it shows
+ * this often that it does not. */
 static const struct span WATCH_FOR = {30 * 1000000000LL};
 /* For what the manager does not tell: that a program begins, or that what it left alone ends. */
 static const struct span LOOK_AGAIN = {10 * 1000000LL};
@@ -31,12 +33,12 @@ static enum service_result say(enum service_result result, const char *text)
 	return result;
 }
 
-/* SERVICE_IS_FINE: connected, and `view` is filled in. */
+/* SERVICE_IS_FINE: connected, if it was not yet, and `view` is filled in. */
 static enum service_result begin(struct service_manager **manager, const char *name,
                                  struct service_view *view)
 {
 	struct error error;
-	enum code code = service_manager_open(manager, name, &error);
+	enum code code = *manager != NULL ? CODE_OK : service_manager_open(manager, name, &error);
 	if (code == CODE_OK)
 		code = service_look(*manager, view, &error);
 	if (code == CODE_OK)
@@ -77,9 +79,9 @@ static bool has_right_name(const char *name, const struct service_view *view)
 	return false;
 }
 
-enum service_result service_start(const char *name)
+/* Closes `manager`, which is NULL if there is no connection yet. */
+static enum service_result start(struct service_manager *manager, const char *name)
 {
-	struct service_manager *manager = NULL;
 	struct service_view view;
 	char remedy[SERVICE_REMEDY_BYTES];
 	enum service_result result = begin(&manager, name, &view);
@@ -100,6 +102,24 @@ enum service_result service_start(const char *name)
 	if (result == SERVICE_IS_FINE)
 		result = carry_out(manager, ORDER_START, service_judge_start, &view);
 	return end(manager, result);
+}
+
+enum service_result service_start(const char *name)
+{
+	return start(NULL, name);
+}
+
+/* What is wrong now may be mended by then: only a connection that works is kept. */
+enum service_result service_await(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	if (service_manager_open(&manager, name, NULL) == CODE_OK &&
+	    (service_look(manager, &view, NULL) != CODE_OK || view.state == SERVICE_ABSENT)) {
+		service_manager_close(manager);
+		manager = NULL;
+	}
+	return getchar() == '\n' ? start(manager, name) : end(manager, SERVICE_IS_NOT);
 }
 
 enum service_result service_stop(const char *name)
@@ -182,7 +202,7 @@ enum service_result service_watch(const char *name, struct span grace)
 	struct service_view view;
 	struct error error;
 	struct absence absence = {.since = INSTANT_NEVER, .grace = grace};
-	const struct instant until = instant_plus(platform_now(), WATCH_FOR);
+	struct instant until = instant_plus(platform_now(), WATCH_FOR);
 	const enum service_result begun = begin(&manager, name, &view);
 	if (begun != SERVICE_IS_FINE)
 		return watch_alone(name, end(manager, begun));
@@ -191,8 +211,12 @@ enum service_result service_watch(const char *name, struct span grace)
 		const struct instant now = platform_now();
 		if (judgement == JUDGED_FINE)
 			note_return(&absence, name, now);
-		if (judgement == JUDGED_FINE && instant_reached(now, until))
-			return end(manager, SERVICE_IS_FINE);
+		if (judgement == JUDGED_FINE && instant_reached(now, until)) {
+			if (!CHILD_IS_SLOW)
+				return end(manager, SERVICE_IS_FINE);
+			(void)say(SERVICE_IS_FINE, "");
+			until = instant_plus(now, WATCH_FOR);
+		}
 		if (judgement == JUDGED_FAILED ||
 		    (judgement == JUDGED_WAIT && note_absence(&absence, name, now)))
 			return end(manager, say(SERVICE_IS_NOT, view.text));

@@ -19,6 +19,9 @@ enum service_result {
 
 /* Returns when it is up, or not on its way there any more. */
 enum service_result service_start(const char *name);
+/* The same, once an empty line has come on standard input. After anything else, or at the end of
+ * the input, it orders nothing. */
+enum service_result service_await(const char *name);
 /* Returns when nothing of it runs: also what its manager leaves alone has to end. */
 enum service_result service_stop(const char *name);
 enum service_result service_status(const char *name);
@@ -26,6 +29,7 @@ enum service_result service_status(const char *name);
 enum service_result service_find(const char *name);
 /*
  * Returns as soon as it has failed; else SERVICE_IS_FINE after half a minute, to be called again.
+ * Where programs are slow to begin (child.h) it prints an empty line then, and goes on.
  * If somebody stops or restarts it, that is no failure as long as it is up again within `grace`.
  */
 enum service_result service_watch(const char *name, struct span grace);

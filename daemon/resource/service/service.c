@@ -4,7 +4,9 @@
  * this program (service_acts.h); and since its processes can be found without asking anybody, what
  * does not end in time is killed.
  */
+#include "config/act.h"
 #include "daemon/resource/kinds.h"
+#include "daemon/resource/script/down.h"
 #include "daemon/resource/script/script.h"
 #include "daemon/resource/service/acts.h"
 #include "daemon/resource/service/check.h"
@@ -19,11 +21,19 @@ static enum verdict_of_status verdict(bool exited, int number, const char *last_
 	           : STATUS_PROVES_NOTHING;
 }
 
-static const struct dialect dialect = {.is_plain = true, .verdict = verdict};
+static void expect(struct resource *resource, struct span limit)
+{
+	struct script *script = resource->kind;
+	struct command command;
+	if (script->phase != SCRIPT_AWAY || resource->config->unit[0] == '\0')
+		return;
+	act_begin(&command, "unit", "await");
+	act_add(&command, resource->config->unit);
+	script_task_prepare(&script->commands[COMMAND_START], &command, limit);
+}
+
+static const struct dialect dialect = {.is_plain = true, .watch_goes_on = true, .verdict = verdict};
 
 const struct resource_ops service_ops = {
-    SCRIPT_OPS,
-    .basis = BASIS_UNIT,
-    .dialect = &dialect,
-    .check = service_check,
+    SCRIPT_OPS, .expect = expect, .basis = BASIS_UNIT, .dialect = &dialect, .check = service_check,
 };
