@@ -9,6 +9,7 @@ import time
 
 from lab import Role, boottime, paths
 from lab.cluster import DRIFT
+from lab.daemon import read
 from nodes import BEACON, PATIENCE, Beacons, UnitCluster
 
 from windows import ACTOR, WindowsNodes
@@ -17,6 +18,8 @@ WINDOWS = ("alpha", "beta")
 ROLE = "ledger"
 SERVICE = {"type": "service", "unit": "beacon.service",
            **{f"unit.{name}": "beacon" for name in WINDOWS}}
+#: In the run directory; a service has no other way to learn the epoch of its start.
+RECORD = "left.script.beacon"
 #: Many runs take less time with a shorter one. The defaults are those of `lan`.
 LEASE_MS = int(os.environ.get("FAILOVERD_LEASE_MS", "2000"))
 RELEASE_MS = 500
@@ -39,11 +42,25 @@ class MixedCluster(WindowsNodes, Beacons, UnitCluster):
             (upper / place).mkdir(parents=True)
         shutil.copy(paths.tool("beacon"), upper / "usr/local/bin/beacon")
         (upper / "etc/systemd/system/beacon.service").write_text(
-            f"[Service]\nExecStart={BEACON.format(ROLE)}\n")
+            f"[Service]\nExecStart={BEACON.format(ROLE)} /run/failoverd/{RECORD}\n")
 
     def service_of(self, name):
-        return ("beacon", ACTOR, "beacon", self.upper(name) / "srv/beacon" / ROLE,
-                round((time.time() - boottime()) * TICKS) + TICKS_TO_1970)
+        return ("beacon", ACTOR, "member", self.upper(name) / "srv/beacon" / ROLE,
+                round((time.time() - boottime()) * TICKS) + TICKS_TO_1970,
+                self.members[name].directory / "run" / RECORD)
+
+    def epoch_of(self, name):
+        """That which the service wrote there last."""
+        _, (_, _, epoch) = self.beats(name, ROLE)[-1]
+        return int(epoch)
+
+    def awaiting(self, name):
+        """The processes there that wait to start the service."""
+        return {pid for pid in self.members[name].host.pids()
+                if b"\0unit\0await\0" in read(f"/proc/{pid}/cmdline")}
+
+    def audited(self):
+        return super().audited() + [self.members[name].directory / "state" for name in WINDOWS]
 
     def forget_beats(self):
         """All but the last: looking through those of many runs would slow the machines down."""

@@ -7,7 +7,7 @@ import os
 import pytest
 
 from cluster import ROLE
-from lab import boottime
+from lab import boottime, recordings
 from nodes import PATIENCE
 
 #: How often each is done; once shows that it works.
@@ -40,6 +40,7 @@ def wait_taken(shared, way, record_property):
         shared.wait_up(ROLE, new, PATIENCE, seen_by="w1")
         record_property(f"{fault}, {old}, {new}", 1000 * (first - since))
         assert shared.meetings(ROLE, since) == []
+        assert shared.epoch_of(new) > shared.epoch_of(old)
     return wait
 
 
@@ -80,6 +81,35 @@ def test_a_service_of_a_machine_that_stood_still_ends_when_it_goes_on(shared, wa
     print(f"{old}: ended {1000 * (last - thawed):.0f} ms after it went on")
 
 
+@pytest.mark.parametrize("way", [("gamma", "alpha")], indirect=True, ids="-".join)
+def test_the_start_of_a_service_of_windows_is_prepared_but_waits_for_the_lease(shared, way):
+    """Cut off itself, the next owner expects the role in vain."""
+    old, new = way
+    since = boottime()
+    shared.isolate(new)
+    try:
+        shared.wait_for(lambda: shared.awaiting(new), f"{new} prepares the start", PATIENCE)
+        shared.wait_for(lambda: not shared.awaiting(new), f"{new} gives that up", PATIENCE)
+    finally:
+        shared.heal()
+    assert [when for when, _ in shared.beats(new, ROLE) if when > since] == []
+    assert shared.is_beating(old, ROLE)
+
+
+@pytest.mark.parametrize("way", [("gamma", "alpha")], indirect=True, ids="-".join)
+def test_a_prepared_start_of_a_service_of_windows_ends_with_its_worker(shared, way):
+    _, new = way
+    since = boottime()
+    shared.isolate(new)
+    try:
+        prepared = shared.wait_for(lambda: shared.awaiting(new), "it is prepared", PATIENCE)
+        shared.members[new].daemon.kill_worker()
+        shared.wait_for(lambda: not prepared & shared.awaiting(new), "it ends", PATIENCE)
+    finally:
+        shared.heal()
+    assert [when for when, _ in shared.beats(new, ROLE) if when > since] == []
+
+
 @pytest.mark.parametrize("way", [("alpha", "beta")], indirect=True, ids="-".join)
 def test_a_service_of_windows_does_not_notice_that_the_daemon_is_killed(shared, way):
     """Fault 33: the worker alone, and the guard alone."""
@@ -102,3 +132,9 @@ def test_a_service_of_windows_ends_with_guard_and_worker(shared, way, wait_taken
     finally:
         shared.start_daemon(owner)
     print(f"it ran on for {1000 * (shared.end(ROLE, since) - since):.0f} ms")
+
+
+def test_the_recordings_of_all_members_pass_the_audit(shared):
+    """The last test, so that they tell of the others."""
+    recordings.wait_all_found(shared)
+    assert recordings.violations(shared.audited()) == []

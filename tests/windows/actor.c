@@ -12,7 +12,7 @@
 
 #include <sddl.h>
 
-enum { PATIENCE_MS = 60000, SLOW_MS = 300, BEAT_MS = 2, BEAT_BYTES = 64 };
+enum { PATIENCE_MS = 60000, SLOW_MS = 300, BEAT_MS = 2, BEAT_BYTES = 96, EPOCH_BYTES = 24 };
 static const uint64_t TICKS_A_SECOND = 10000000; /* of 100 ns, since 1601 */
 
 /* Prints each of the others as numbers, for a console would change them. */
@@ -69,11 +69,12 @@ static int echo(int count, wchar_t **words)
 struct service {
 	HANDLE stop;
 	SERVICE_STATUS_HANDLE handle;
-	bool is_stuck;       /* it never gets ready */
-	bool is_slow;        /* it says nothing of a stop until that is done */
-	HANDLE beats;        /* the file of a beacon; NULL: it is none */
-	uint64_t ahead;      /* of a beacon: the ticks by which the wall clock is ahead */
-	const wchar_t *hang; /* a beacon takes this file away and hangs; NULL: never */
+	bool is_stuck;           /* it never gets ready */
+	bool is_slow;            /* it says nothing of a stop until that is done */
+	HANDLE beats;            /* the file of a beacon; NULL: it is none */
+	uint64_t ahead;          /* of a beacon: the ticks by which the wall clock is ahead */
+	const wchar_t *hang;     /* a beacon takes this file away and hangs; NULL: never */
+	char epoch[EPOCH_BYTES]; /* of a beacon, after a blank; "": it knows none */
 };
 
 static struct service service;
@@ -97,9 +98,9 @@ static DWORD WINAPI on_control(DWORD control, DWORD type, void *data, void *cont
 	return NO_ERROR;
 }
 
-/* Appends "SECONDS PROCESS", as tests/netns/beacon.c does on Linux, by the lease clock of the test
- * machine. A program for Windows cannot read that clock, so it subtracts `ahead` from the wall
- * clock. */
+/* Appends "SECONDS PROCESS [EPOCH]", as tests/netns/beacon.c does on Linux, by the lease clock of
+ * the test machine. A program for Windows cannot read that clock, so it subtracts `ahead` from the
+ * wall clock. */
 static bool beat(void)
 {
 	char line[BEAT_BYTES];
@@ -109,8 +110,8 @@ static bool beat(void)
 	const uint64_t ticks =
 	    ((uint64_t)time.dwHighDateTime << 32 | time.dwLowDateTime) - service.ahead;
 	const int length = snprintf(
-	    line, sizeof line, "%llu.%07llu %lu\n", (unsigned long long)(ticks / TICKS_A_SECOND),
-	    (unsigned long long)(ticks % TICKS_A_SECOND), GetCurrentProcessId());
+	    line, sizeof line, "%llu.%07llu %lu%s\n", (unsigned long long)(ticks / TICKS_A_SECOND),
+	    (unsigned long long)(ticks % TICKS_A_SECOND), GetCurrentProcessId(), service.epoch);
 	return WriteFile(service.beats, line, (DWORD)length, &written, NULL);
 }
 
@@ -163,6 +164,22 @@ static int run_beacon(int count, wchar_t **words)
 	return service.beats == INVALID_HANDLE_VALUE ? 1 : run_service(count, words);
 }
 
+/* member FILE TICKS RECORD: a beacon that takes its epoch from the daemon's record of it. */
+static int run_member(int count, wchar_t **words)
+{
+	char line[BEAT_BYTES];
+	FILE *record = count == 5 ? _wfopen(words[4], L"r") : NULL;
+	if (record == NULL)
+		return 2;
+	while (service.epoch[0] == '\0' && fgets(line, sizeof line, record) != NULL)
+		if (strncmp(line, "epoch ", 6) == 0)
+			(void)snprintf(service.epoch, EPOCH_BYTES, " %.*s",
+			               (int)strcspn(line + 6, "\n"), line + 6);
+	(void)fclose(record);
+	words[4] = NULL;
+	return run_beacon(4, words);
+}
+
 /* Not CommandLineToArgvW: the time to load shell32.dll would count as part of each takeover. */
 int wmain(int count, wchar_t **words);
 int wmain(int count, wchar_t **words)
@@ -173,7 +190,7 @@ int wmain(int count, wchar_t **words)
 	} acts[] = {
 	    {L"say", say},           {L"words", print_words}, {L"sleep", sleep_on},
 	    {L"leave", leave_child}, {L"echo", echo},         {L"service", run_service},
-	    {L"beacon", run_beacon},
+	    {L"beacon", run_beacon}, {L"member", run_member},
 	};
 	for (size_t i = 0; count > 1 && i < sizeof acts / sizeof *acts; i++)
 		if (wcscmp(words[1], acts[i].word) == 0)

@@ -23,8 +23,8 @@ class Tape:
                 file.seek(self._place)
                 whole, newline, _ = file.read().rpartition(b"\n")
             self._place += len(whole + newline)
-            self._beats += [(float(when), (self._machine, pid.decode()))
-                            for when, pid in map(bytes.split, whole.splitlines())]
+            self._beats += [(float(when), (self._machine, *writer))
+                            for when, *writer in map(str.split, whole.decode().splitlines())]
         return self._beats
 
 
