@@ -14,6 +14,7 @@
 
 #include "proto/ballot.h"
 #include "proto/fence.h"
+#include "proto/fence_status.h"
 #include "proto/passive.h"
 #include "proto/peers.h"
 #include "proto/rank.h"
@@ -180,6 +181,7 @@ void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
 {
 	struct member *m = step->m;
 	hear_incarnation(step, sender, page, echoed_at);
+	fence_status_hear_page(step, sender, page->stamp.incarnation, echoed_at);
 	if (!peer_same_voters(m, sender))
 		return;
 	for (uint8_t i = 0; i < page->fenced_count; i++) {

@@ -230,8 +230,21 @@ void fence_status_hear(struct step *step, const struct event *event)
 	if (!query->is_open || query->number != event->as.status.number)
 		return;
 	query->is_open = false;
+	if (event->as.status.power == POWER_OFF) {
+		query->off_in = query->incarnation;
+		query->off_at = step->now;
+	}
 	if (query->is_test)
 		tested(step, member, event->as.status.power);
 	else if (event->as.status.power == POWER_OFF)
 		found_off(step, member);
+}
+
+/* The page was sent after the answer had come, for it echoes a later one of this member. */
+void fence_status_hear_page(struct step *step, uint8_t sender, uint32_t incarnation,
+                            struct instant echoed_at)
+{
+	struct status_query *query = &step->m->peers[sender].status;
+	if (incarnation == query->off_in && instant_before(query->off_at, echoed_at))
+		query->is_disproved = true;
 }

@@ -80,9 +80,12 @@ void note_status_works(const struct words *w, char *out, size_t size)
 
 void note_status_fails(const struct words *w, char *out, size_t size)
 {
-	snprintf(out, size,
-	         "the fence agent of %s %s: its status shortens no takeover until it reports it on",
-	         w->peer,
-	         w->note->count != 0 ? "reports it off, although it was heard just before"
-	                             : "reports no status");
+	snprintf(
+	    out, size,
+	    w->note->count != 0
+		? "the fence agent of %s reports it off, although it was heard just before: its "
+		  "status shortens no takeover; check the agent, then reload"
+		: "the fence agent of %s reports no status: its status shortens no takeover "
+		  "until it reports it on",
+	    w->peer);
 }

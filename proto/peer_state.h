@@ -44,13 +44,15 @@ struct fencing {
 
 /* What this member asks the fence agent of a peer; see fence_status.c. */
 struct status_query {
-	bool is_open;         /* the shell is at it */
-	bool is_test;         /* the peer was heard when it was asked */
-	bool is_disproved;    /* the peer was called off, and was not */
-	uint8_t failures;     /* tests in a row */
-	uint32_t number;      /* of the last question */
-	uint32_t incarnation; /* of the peer at that time */
-	uint32_t on_in;       /* the incarnation of which the last test said "on"; 0: it did not */
+	bool is_open;          /* the shell is at it */
+	bool is_test;          /* the peer was heard when it was asked */
+	bool is_disproved;     /* the peer was called off, and was not */
+	uint8_t failures;      /* tests in a row */
+	uint32_t number;       /* of the last question */
+	uint32_t incarnation;  /* of the peer at that time */
+	uint32_t on_in;        /* the incarnation of which the last test said "on"; 0: it did not */
+	uint32_t off_in;       /* the incarnation of which it last said "off"; 0: none */
+	struct instant off_at; /* when that answer came */
 	struct instant asked_at;
 	struct instant tested_at; /* the last test ended; INSTANT_PAST: there was none */
 	struct instant missed_at; /* the last question that was no test; INSTANT_PAST: none */

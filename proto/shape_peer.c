@@ -62,6 +62,8 @@ static const struct field status_query_fields[] = {
     {.kind = FIELD_U32, .at = offsetof(struct status_query, number)},
     {.kind = FIELD_U32, .at = offsetof(struct status_query, incarnation)},
     {.kind = FIELD_U32, .at = offsetof(struct status_query, on_in)},
+    {.kind = FIELD_U32, .at = offsetof(struct status_query, off_in)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct status_query, off_at)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct status_query, asked_at)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct status_query, tested_at)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct status_query, missed_at)},

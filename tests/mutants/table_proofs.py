@@ -24,14 +24,14 @@ PROOFS = [
         killers=("proto/fence_status",)),
     Mutant(
         "status-on-is-proof", "proto/fence_status.c",
-        "event->as.status.power == POWER_OFF",
-        "event->as.status.power != POWER_UNKNOWN",
+        "else if (event->as.status.power == POWER_OFF)",
+        "else if (event->as.status.power != POWER_UNKNOWN)",
         "only `off` is a proof",
         killers=("sim:proofs",)),
     Mutant(
         "status-failure-is-proof", "proto/fence_status.c",
-        "event->as.status.power == POWER_OFF",
-        "event->as.status.power != POWER_ON",
+        "else if (event->as.status.power == POWER_OFF)",
+        "else if (event->as.status.power != POWER_ON)",
         "an agent that fails proves nothing",
         killers=("proto/fence_status",)),
     Mutant(
@@ -75,6 +75,12 @@ PROOFS = [
         "status.is_disproved = true;",
         "status.is_disproved = false;",
         "an agent that was wrong once is not asked again",
+        killers=("proto/fence_status",)),
+    Mutant(
+        "status-after-a-false-test", "proto/fence_status.c",
+        "query->is_disproved = true;",
+        "query->is_disproved = false;",
+        "an agent that called a living owner off in a test is not asked again",
         killers=("proto/fence_status",)),
     Mutant(
         "proof-answers-later-fencing", "proto/fence.c",

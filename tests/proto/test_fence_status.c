@@ -161,10 +161,28 @@ START_TEST(an_agent_is_tested_again_rarely_and_may_lose_its_credit)
 		ck_assert_uint_eq(c->status.count, i);
 		cluster_run(c, span_ms(201));
 		ck_assert_uint_eq(c->status.count, i + 1);
-		cluster_status(c, POWER_OFF);
+		cluster_status(c, POWER_UNKNOWN);
 	}
 	power_off(c);
 	ck_assert_uint_eq(c->status.count, 4);
+	cluster_free(c);
+}
+END_TEST
+
+/* In a test, or in an answer that was dropped. A later "on" would not make it right. */
+START_TEST(an_agent_that_called_a_living_owner_off_gets_no_second_chance)
+{
+	struct cluster *c = _i == 0 ? untested(ON_PROOF, false) : tested(ON_PROOF, false);
+	if (_i == 1) {
+		isolate(c, ALPHA, true);
+		cluster_run(c, span_ms(SILENCE_MS));
+		isolate(c, ALPHA, false);
+		cluster_run(c, span_ms(400));
+	}
+	ck_assert_uint_eq(c->status.count, 1);
+	cluster_status(c, POWER_OFF);
+	cluster_run(c, span_ms(60000));
+	ck_assert_uint_eq(c->status.count, 1);
 	cluster_free(c);
 }
 END_TEST
@@ -402,6 +420,7 @@ int main(void)
 	    .loops = {{an_owner_that_is_off_is_replaced_at_once_and_not_fenced, 2},
 	              {without_a_proof_the_promise_expires_and_nobody_is_fenced, 2},
 	              {an_agent_that_never_said_on_is_not_believed, 2},
+	              {an_agent_that_called_a_living_owner_off_gets_no_second_chance, 2},
 	              {nobody_asks_unless_a_majority_misses_the_owner, 2},
 	              {no_proof_counts_while_failover_is_suspended, 2}},
 	};
