@@ -66,10 +66,8 @@ static void proven(void *context, uint8_t role, uint64_t epoch, struct instant a
 static void stuck(void *context, uint8_t role)
 {
 	struct daemon *daemon = context;
-	struct member_view view;
 
-	member_view(&daemon->member, platform_now(), &view);
-	escalator_stuck(&daemon->self_fencing.escalator, role, view.disarmed_for.ns > 0);
+	escalator_stuck(&daemon->self_fencing.escalator, &daemon->member, role);
 }
 
 void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source source,

@@ -17,10 +17,13 @@
 enum code platform_last_words(const char *path, const char *text, struct span limit,
                               struct error *error);
 
+enum { PLATFORM_REBOOT_MS = 1000 };
+
 /*
  * Reboots this host now; returns only when that is not possible: CODE_DENIED, CODE_SYSTEM. Nothing
  * is stopped and no file system is synced before: to sync waits for the disks, and one that hangs
  * may be why this was called. In a container it is the container that ends. Where the orderly call
- * itself hangs, because a driver does, the host is reset without it after a second.
+ * itself hangs, because a driver does, the host is reset without it after
+ * PLATFORM_REBOOT_MS.
  */
 enum code platform_reboot_now(struct error *error);

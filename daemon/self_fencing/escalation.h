@@ -32,3 +32,21 @@ void escalation_follow(struct escalation *escalation, struct instant lease_end, 
 /* From when on it is time, if nothing changes before; INSTANT_NEVER: there is no reason. `release`
  * is what was promised together with the lease end. */
 struct instant escalation_due(const struct escalation *escalation, struct span release);
+
+/* A role cannot be stopped although its lease is renewed: it is down, and cannot move. */
+struct stuck_role {
+	bool is_disarmed;
+	bool is_wanted;         /* no operator has stopped it */
+	bool has_successor;     /* another node is ready for it */
+	bool has_vote_to_spare; /* the others have a quorum without this member */
+	bool was_rebooted;      /* this daemon rebooted the host less than STUCK_AGAIN_S ago */
+	bool fences;            /* nobody starts it before this host is off */
+	struct span lease_left;
+	struct span reboot_limit; /* for so long a reboot that hangs keeps the lease from renewal */
+};
+
+/* What a reboot did not cure the last time is shared by all nodes, or a mistake in the file. */
+enum { STUCK_AGAIN_S = 3600 };
+
+/* Why a reboot would do more harm than good, to follow "not rebooting: "; NULL: it would not. */
+const char *escalation_objection(const struct stuck_role *role);

@@ -7,10 +7,12 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 #include "config/print.h"
 #include "daemon/log.h"
 #include "daemon/platform/platform.h"
+#include "proto/member.h"
 
 enum { AGAIN_MS = 5000 };
 
@@ -135,12 +137,46 @@ void escalator_follow(struct escalator *escalator)
 	schedule(escalator, now);
 }
 
-/*
- * The lease is not given up: the others learn of it as of a power cut, so a reboot that fails makes
- * no second copy. It is tried once, because each attempt blocks the renewals. While the cluster is
- * disarmed nobody would take over, neither this role nor the others of this host.
- */
-void escalator_stuck(struct escalator *escalator, uint8_t role, bool is_disarmed)
+/* By the time of day, for nothing else outlives a reboot. A clock set back counts as yes. */
+static bool was_rebooted(const struct reboot_reason *last)
+{
+	return last->known && (int64_t)time(NULL) - last->written_at < STUCK_AGAIN_S;
+}
+
+static bool has_successor(const struct role_view *view, uint8_t self)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].member != self && candidate_is_ready(&view->candidates[i]))
+			return true;
+	return false;
+}
+
+static const char *objection_to_reboot(const struct escalator *escalator,
+                                       const struct member *member, uint8_t role)
+{
+	const struct setup *setup = &escalator->settings.config->setup;
+	const struct instant now = platform_now();
+	struct member_view self;
+	struct role_view view;
+
+	member_view(member, now, &self);
+	member_view_role(member, role, now, &view);
+	return escalation_objection(&(struct stuck_role){
+	    .is_disarmed = self.disarmed_for.ns > 0,
+	    .is_wanted = view.wanted == WANTED_STARTED,
+	    .has_successor = has_successor(&view, setup->self),
+	    .has_vote_to_spare =
+		self.voters_heard >= self.votes_needed + setup->members[setup->self].votes,
+	    .was_rebooted = was_rebooted(&escalator->last),
+	    .fences = setup->roles[role].fences,
+	    .lease_left = view.lease_left,
+	    .reboot_limit = reboot_reason_limit(),
+	});
+}
+
+/* The lease is not given up: the others learn of the reboot as of a power cut. It is tried once,
+ * because each attempt blocks the renewals. */
+void escalator_stuck(struct escalator *escalator, const struct member *member, uint8_t role)
 {
 	const struct escalator_settings *settings = &escalator->settings;
 	char up[LASTWORDS_TEXT_BYTES / 2], why[LASTWORDS_TEXT_BYTES];
@@ -152,9 +188,9 @@ void escalator_stuck(struct escalator *escalator, uint8_t role, bool is_disarmed
 	(void)snprintf(why, sizeof why,
 	               "%s: cannot be stopped, so no other node can take it over: %s",
 	               settings->config->setup.roles[role].name, up);
-	if (is_disarmed) {
-		log_write(settings->log, LEVEL_ERROR,
-		          "%s; this host would reboot if the cluster were not disarmed", why);
+	const char *objection = objection_to_reboot(escalator, member, role);
+	if (objection != NULL) {
+		log_write(settings->log, LEVEL_ERROR, "%s; not rebooting: %s", why, objection);
 	} else if (reboot_host(escalator, why, &error) != CODE_OK) {
 		escalator->cannot_reboot = true;
 		log_write(settings->log, LEVEL_ERROR, "%s", error.text);

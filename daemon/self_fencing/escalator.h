@@ -17,6 +17,7 @@
 #include "proto/limits.h"
 
 struct log;
+struct member;
 
 struct escalator_settings {
 	const struct config *config; /* borrowed until escalator_close, as are all pointers */
@@ -49,7 +50,7 @@ enum code escalator_open(struct escalator *escalator, const struct escalator_set
 /* After each step of the member. */
 void escalator_follow(struct escalator *escalator);
 /* The role cannot be stopped although its lease is renewed, so it is down and cannot move. Reboots
- * the host where that is configured. */
-void escalator_stuck(struct escalator *escalator, uint8_t role, bool is_disarmed);
+ * the host where that is configured, and where it helps (escalation_objection). */
+void escalator_stuck(struct escalator *escalator, const struct member *member, uint8_t role);
 /* Its handle ends with the loop's next turn. */
 void escalator_close(struct escalator *escalator);

@@ -21,6 +21,11 @@ enum code reboot_reason_path(char path[FILE_PATH_BYTES], const char *state_dir, 
 	return file_path(path, state_dir, NAME, error);
 }
 
+struct span reboot_reason_limit(void)
+{
+	return span_ms(DISK_MS + PLATFORM_REBOOT_MS);
+}
+
 enum code reboot_reason_and_reboot(const char *path, const char *why, struct error *error)
 {
 	struct error unwritten;

@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "daemon/file.h"
+#include "proto/clock.h"
 #include "proto/error.h"
 
 enum { LASTWORDS_TEXT_BYTES = 512 };
@@ -23,6 +24,9 @@ enum code reboot_reason_path(char path[FILE_PATH_BYTES], const char *state_dir,
  * protects data. Allocates nothing; for the worker and the guard alike.
  */
 enum code reboot_reason_and_reboot(const char *path, const char *why, struct error *error);
+
+/* How long that blocks at most. */
+struct span reboot_reason_limit(void);
 
 /* What an earlier incarnation left. */
 struct reboot_reason {

@@ -77,6 +77,39 @@ START_TEST(another_lease_begins_anew)
 }
 END_TEST
 
+static struct stuck_role curable(void)
+{
+	return (struct stuck_role){.is_wanted = true,
+	                           .has_successor = true,
+	                           .has_vote_to_spare = true,
+	                           .lease_left = span_ms(1201),
+	                           .reboot_limit = span_ms(1200)};
+}
+
+START_TEST(a_stuck_role_reboots_its_host_only_where_that_helps)
+{
+	struct stuck_role role = curable();
+	bool *const facts[] = {&role.is_disarmed, &role.is_wanted, &role.has_successor,
+	                       &role.has_vote_to_spare, &role.was_rebooted};
+	ck_assert_ptr_null(escalation_objection(&role));
+	for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++) {
+		role = curable();
+		*facts[i] = !*facts[i];
+		ck_assert_ptr_nonnull(escalation_objection(&role));
+	}
+}
+END_TEST
+
+START_TEST(a_reboot_that_may_outlast_the_lease_needs_fencing)
+{
+	struct stuck_role role = curable();
+	role.lease_left = role.reboot_limit;
+	ck_assert_ptr_nonnull(escalation_objection(&role));
+	role.fences = true;
+	ck_assert_ptr_null(escalation_objection(&role));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -86,6 +119,8 @@ int main(void)
 	    what_goes_down_in_time_is_no_reason,
 	    a_host_that_was_frozen_gets_half_a_release_to_kill,
 	    another_lease_begins_anew,
+	    a_stuck_role_reboots_its_host_only_where_that_helps,
+	    a_reboot_that_may_outlast_the_lease_needs_fencing,
 	};
 	return suite_run(&(struct suite){.name = "escalation"}, tests);
 }

@@ -101,7 +101,7 @@ def test_what_cannot_be_stopped_keeps_its_role_from_running_twice(make, tmp_path
     assert [path.name for path in tmp_path.glob("up-on-*")] == ["up-on-beta"]
 
 
-def test_a_host_that_cannot_stop_a_failed_resource_reboots_unless_disarmed(make, tmp_path):
+def test_a_host_that_cannot_stop_a_failed_resource_reboots_if_that_helps(make, tmp_path):
     """Fault 44: the disk of the owner hangs, and with it status and stop, while its lease is
     renewed."""
     hang = f"test -e {tmp_path}/hangs-on-$(uname -n) && exec sleep 1000; exit 0"
@@ -118,11 +118,14 @@ def test_a_host_that_cannot_stop_a_failed_resource_reboots_unless_disarmed(make,
     (tmp_path / "hangs-on-alpha").touch()
     cluster.wait_for(lambda: "web is not down yet: stopping on alpha"
                      in cluster.status("w1").json["problems"], "every member tells", 30)
-    cluster.wait_for(lambda: "would reboot if the cluster were not disarmed"
+    cluster.wait_for(lambda: "not rebooting: the cluster is disarmed"
                      in cluster.log("alpha"), "alpha holds still", 30)
+    cluster.must("w1", "pause", "beta")
+    cluster.must("w1", "arm")
+    cluster.wait_log("alpha", "not rebooting: no other node is ready for the role", timeout=30)
 
     alpha.daemon.is_expected_to_end = True
-    cluster.must("w1", "arm")
+    cluster.must("w1", "resume", "beta")
     cluster.wait_for(lambda: not alpha.daemon.is_running(), "alpha reboots", 30)
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")

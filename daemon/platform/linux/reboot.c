@@ -19,7 +19,7 @@
 
 #include "daemon/file.h"
 
-enum { REPLY_FD = 3, DESCRIPTORS = 1024, REBOOT_MS = 1000, NS_PER_MS = 1000000 };
+enum { REPLY_FD = 3, DESCRIPTORS = 1024, NS_PER_MS = 1000000 };
 
 /* The descriptors of the parent would live on with a child that hangs. */
 static void close_all_but_reply(void)
@@ -124,7 +124,7 @@ static bool press_key(void)
 enum code platform_reboot_now(struct error *error)
 {
 	int reason = 0;
-	enum code code = delegate(reboot_orderly, NULL, span_ms(REBOOT_MS), &reason);
+	enum code code = delegate(reboot_orderly, NULL, span_ms(PLATFORM_REBOOT_MS), &reason);
 	if (code == CODE_SYSTEM && reason != EPERM)
 		reason = reboot_orderly(NULL); /* no child could be made */
 	if (!is_container() && press_key())

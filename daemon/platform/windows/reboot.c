@@ -15,7 +15,7 @@
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
 
-enum { NS_PER_MS = 1000000, REBOOT_MS = 1000, WORDS_BYTES = 512 };
+enum { NS_PER_MS = 1000000, WORDS_BYTES = 512 };
 
 /* What the caller lends until `is_taken`; the thread works with its own copy. */
 struct words {
@@ -105,7 +105,7 @@ enum code platform_reboot_now(struct error *error)
 		                 "\"Shut down the system\"");
 	HANDLE thread = CreateThread(NULL, 0, reboot_orderly, NULL, 0, NULL);
 	if (thread != NULL)
-		(void)WaitForSingleObject(thread, REBOOT_MS);
+		(void)WaitForSingleObject(thread, PLATFORM_REBOOT_MS);
 	stop_system();
 	return error_set(error, CODE_SYSTEM, "this host does not reboot");
 }
