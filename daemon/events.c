@@ -158,6 +158,11 @@ static void watchdog_fitness(void *context, uint8_t role, const char *why)
 	events_fitness(context, role, FIT_WATCHDOG, why);
 }
 
+static void watchdog_works(void *context, bool works)
+{
+	events_step(context, (struct event){.kind = EVENT_WATCHDOG, .as.has_watchdog = works});
+}
+
 static void gate_fitness(void *context, uint8_t role, const char *why)
 {
 	events_fitness(context, role, FIT_GATE, why);
@@ -204,6 +209,7 @@ struct self_fencing_hooks events_self_fencing_hooks(struct daemon *daemon)
 	return (struct self_fencing_hooks){
 	    .context = daemon,
 	    .watchdog_fitness = watchdog_fitness,
+	    .watchdog_works = watchdog_works,
 	    .gate_fitness = gate_fitness,
 	    .keep = keep,
 	    .wake_guard = wake_guard,

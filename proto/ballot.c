@@ -107,6 +107,7 @@ static struct bid bid_of(const struct member *m, uint8_t r, uint8_t peer)
 	    .by = peer_role->stamp,
 	    .promise = peer_role->promise,
 	    .fences = peer_role->report.fences || role_fences(m, r),
+	    .is_expired = peer_role->report.expired,
 	    .record = peer_role->report.record,
 	};
 }

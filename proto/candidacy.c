@@ -104,7 +104,8 @@ static enum obstacle votes_of_others(struct step *step, uint8_t r)
 		if (p == m->setup->self || !peer_counts(m, p, step->now))
 			continue;
 		reachable++;
-		if (peer->abstaining || peer->relearning || may_be_unheard(m, r, p, step->now))
+		if (peer->abstaining || peer->relearning || peer->roles[r].is_put_off ||
+		    may_be_unheard(m, r, p, step->now))
 			continue;
 		if (!peer->roles[r].known || is_free_soon(step, peer->roles[r].vote_free_at))
 			votes++;
@@ -131,8 +132,11 @@ static enum obstacle own_vote(struct step *step, uint8_t r)
 static bool successor_goes_first(struct step *step, uint8_t r)
 {
 	const struct role *role = &step->m->roles[r];
-	return role->successor != 0 && role->successor != step->m->self_id &&
-	       !step_reached(step, role->successor_until);
+	if (role->successor == 0 || role->successor == step->m->self_id ||
+	    step_reached(step, role->successor_until))
+		return false;
+	const uint8_t p = member_index(step->m, role->successor);
+	return p == NO_MEMBER || !step->m->peers[p].roles[r].is_put_off;
 }
 
 bool candidacy_is_successor(const struct step *step, uint8_t r)
@@ -273,6 +277,16 @@ static bool better_is_still_starting(struct step *step, uint8_t r)
 	return m->roles[r].noted_owner_epoch == 0 &&
 	       !request_is_pending(m, r, REQUEST_START, step->now) &&
 	       !step_reached(step, instant_plus(m->started_at, wait));
+}
+
+/* A request that failed because the last owner still had the votes is no reason to wait once that
+ * has given them up. */
+void candidacy_hear(struct step *step, uint8_t r, const struct peer_role_report *before,
+                    const struct role_report *report)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (before->report.claim == CLAIM_RELEASING && report->claim == CLAIM_NONE)
+		claim->candidacy_after = instant_earlier(claim->candidacy_after, step->now);
 }
 
 bool candidacy_is_due(struct step *step, uint8_t r)

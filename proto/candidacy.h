@@ -15,3 +15,6 @@ bool candidacy_is_due(struct step *step, uint8_t role);
 bool candidacy_is_successor(const struct step *step, uint8_t role);
 /* The disk has the next epoch, the record and the promise: what a claim says must be true. */
 bool candidacy_disk_is_ready(const struct member *m, uint8_t role);
+/* A peer's `report` on the role is about to replace `before`. */
+void candidacy_hear(struct step *step, uint8_t role, const struct peer_role_report *before,
+                    const struct role_report *report);

@@ -31,6 +31,7 @@ enum event_kind {
 	EVENT_DISARM,    /* an operator suspends failover in the whole cluster, or resumes it */
 	EVENT_WITNESS,   /* the passive witness answered, or did not; see member_witness_request */
 	EVENT_STATUS,    /* answers EFFECT_STATUS */
+	EVENT_WATCHDOG,  /* whether a watchdog will reset this host if a release takes too long */
 };
 
 /* What a fence agent says of a node. */
@@ -65,6 +66,7 @@ struct event {
 			bool fit;
 		} fitness;
 		bool is_stray;
+		bool has_watchdog;
 		uint64_t generation; /* PERSISTED */
 		struct {
 			enum request_kind kind;

@@ -162,6 +162,21 @@ static uint8_t target_of(struct step *step, uint8_t r)
 	return hope.target;
 }
 
+/* A node that has returned since the target was last heard has to watch the votes for a whole lease
+ * before it may ask. Nobody waits for that. */
+static uint8_t rank_for(const struct step *step, uint8_t r, uint8_t target)
+{
+	const struct member *m = step->m;
+	const struct instant heard_at = m->peers[target].heard_at;
+	uint8_t rank = rank_of(m, r, m->setup->self, step->now);
+	for (uint8_t p = 0; heard_at.ns != INSTANT_PAST.ns && p < m->setup->member_count; p++)
+		if (p != m->setup->self && rank_lists(m, r, p) && peer_is_fresh(m, p, step->now) &&
+		    instant_before(heard_at, m->peers[p].link_since) &&
+		    rank_is_better(m, r, p, m->setup->self, step->now))
+			rank--;
+	return rank;
+}
+
 /* The best node asks when it was so for a heartbeat, in which all who can be reached have spoken
  * again: a machine that was paused with its clock believes for a moment what was true before. Each
  * further one asks when the one before it must have failed. One that failed is unfit until it may
@@ -169,7 +184,7 @@ static uint8_t target_of(struct step *step, uint8_t r)
 static bool is_its_turn(struct step *step, uint8_t r, struct span limit)
 {
 	struct role *role = &step->m->roles[r];
-	uint8_t rank = rank_of(step->m, r, step->m->setup->self, step->now);
+	uint8_t rank = rank_for(step, r, role->fence_target);
 	if (role->fence_since.ns == INSTANT_NEVER.ns || rank != role->fence_rank)
 		role->fence_since = step->now;
 	role->fence_rank = rank;

@@ -314,6 +314,9 @@ static void dispatch(struct step *step, const struct event *event)
 		step->m->stray = event->as.is_stray;
 		step_changed(step);
 		break;
+	case EVENT_WATCHDOG:
+		step->m->has_watchdog = event->as.has_watchdog;
+		break;
 	case EVENT_PERSISTED:
 		persisted(step, event->as.generation);
 		break;

@@ -108,6 +108,8 @@ struct role {
 	bool successor_placed;          /* an operator chose it */
 	uint64_t noted_owner_epoch;
 	uint64_t last_owner;              /* at that epoch; 0: not known */
+	struct instant owner_heard_at;    /* another member last said that it holds the role, */
+	struct span owner_stored;         /* and its longest promise then; see latecomer.c */
 	uint64_t lost_epoch;              /* the last at which an owner was lost; see flapping.c */
 	struct instant failovers_full_at; /* see credit.h */
 	enum obstacle obstacle;           /* to seeking it, as of the last step without a claim */
@@ -202,7 +204,8 @@ struct member {
 	bool paused;
 	uint32_t pause_counter;
 	bool leaving, left;
-	bool stray; /* as page->stray */
+	bool stray;        /* as page->stray */
+	bool has_watchdog; /* one works here, required or not; see retract.c */
 	bool quorum_seen;
 	uint8_t dead_paths;              /* bits: nobody is heard on it; see silent_paths.c */
 	struct instant paths_changed_at; /* and is not said yet; INSTANT_NEVER: all is */

@@ -28,6 +28,7 @@ proto_sources = files(
   'identities.c',
   'image.c',
   'join.c',
+  'latecomer.c',
   'lease.c',
   'listed.c',
   'margin.c',

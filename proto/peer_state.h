@@ -25,6 +25,7 @@ struct peer_role_report {
 	struct span promise;         /* what a grant to its claim binds for */
 	struct instant vote_free_at; /* estimate: when the peer's vote can be had by this member */
 	struct instant failed_at;    /* its count of failures was seen to grow; INSTANT_PAST: no */
+	bool is_put_off;             /* see latecomer.c */
 };
 
 enum link { PEER_SILENT, PEER_ONE_WAY, PEER_UP };
@@ -93,6 +94,7 @@ struct peer {
 	struct instant first_heard_at; /* since the link was last silent */
 	struct instant fresh_until;
 	enum link link;
+	struct instant link_since;
 	/* Of its pages those that were fresh and made by somebody who knew his own epochs; of these
 	 * those of one that was not relearning; of these those made after this member's abstention.
 	 * And whether a whole heartbeat of each was heard; see epochs.c. */

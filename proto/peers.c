@@ -9,6 +9,7 @@
 #include <stddef.h>
 
 #include "proto/ballot.h"
+#include "proto/candidacy.h"
 #include "proto/clock_pause.h"
 #include "proto/credible.h"
 #include "proto/disarm.h"
@@ -17,6 +18,7 @@
 #include "proto/flapping.h"
 #include "proto/fresh.h"
 #include "proto/hearing.h"
+#include "proto/latecomer.h"
 #include "proto/listed.h"
 #include "proto/margin.h"
 #include "proto/overdue.h"
@@ -116,6 +118,7 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 	struct role *role = &step->m->roles[r];
 	peers_votes_come_free(step, r, page->sender, page->stamp.incarnation);
 	ballot_none(step, r, page->sender, page->stamp);
+	retract_hear_none(step, r, page);
 	passive_hear_none(step, r, page);
 	if (report->unfit == UNFIT_FAILED || report->unfit == UNFIT_RESOURCE)
 		flapping_lose(role, report->claim_epoch);
@@ -150,6 +153,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	struct instant since = is_same_grant(heard, report) ? heard->same_since : step->now;
 	struct instant free_at = vote_free_at(step, heard, report, page, since);
 	overdue_hear(step, sender, heard, report);
+	candidacy_hear(step, r, heard, report);
 	*heard = (struct peer_role_report){
 	    .known = true,
 	    .report = *report,
@@ -164,10 +168,11 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	const bool has_record = credible_record(step, sender, r, &report->record);
 	if (has_record)
 		record_hear(step, r, &report->record);
+	const bool is_put_off = latecomer_hear(step, r, sender, page);
 	/* A voter without memory cannot tell which of the epochs it hears of it granted itself. */
 	if (m->relearning)
 		voter_raise_top(&m->roles[r].voter, report->top);
-	else
+	else if (!is_put_off)
 		voter_raise_seen(&m->roles[r].voter, report->top);
 	/* Only a page of the present moves votes, also for `none`: a sender whose disk was lost may
 	 * have used its numbers before, and a recording of that incarnation may be newer by
@@ -329,6 +334,7 @@ static void link_update(struct step *step, uint8_t p)
 	if (link == peer->link)
 		return;
 	peer->link = link;
+	peer->link_since = step->now;
 	if (peer->leaving)
 		return; /* said already */
 	step_note_of(step, (struct note){.kind = notes[link],

@@ -4,8 +4,8 @@
  * before those whose differs, those where it did not fail before those where it did, those where no
  * other role has to go or stay behind for it before those where one has to, those not in quarantine
  * before those that are, those without a role that it avoids before those with one, and then the
- * order of `nodes`. Every node computes this from the same heartbeats; when two disagree, both seek
- * and one of them gets the majority.
+ * order of `nodes`. A latecomer (latecomer.c) ranks as if it were not ready. Every node computes
+ * this from the same heartbeats; when two disagree, both seek and one of them gets the majority.
  */
 #include "proto/rank.h"
 
@@ -115,6 +115,7 @@ static unsigned key_with(const struct member *m, uint8_t r, uint8_t member, uint
 static unsigned key_of(const struct member *m, uint8_t r, uint8_t member, struct instant now)
 {
 	return key_with(m, r, member, m->setup->roles[r].avoid, now) |
+	       (unsigned)m->peers[member].roles[r].is_put_off << 13 |
 	       (unsigned)is_costly(m, r, member, now) << 10 |
 	       (unsigned)is_quarantined(m, member, now) << 9;
 }

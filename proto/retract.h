@@ -20,5 +20,7 @@ void retract_note_correction(struct member *m, struct instant now, struct span b
 /* The newest report of `peer` on the role has arrived, on a page that echoes what this member sent
  * at `echoed`; INSTANT_PAST: it echoes nothing. */
 void retract_hear(struct step *step, uint8_t role, uint8_t peer, struct instant echoed);
+/* `page` says that its sender has no claim to the role. */
+void retract_hear_none(struct step *step, uint8_t role, const struct heartbeat *page);
 /* In every step, for each role. */
 void retract_update(struct step *step, uint8_t role);

@@ -137,6 +137,7 @@ static const struct field peer_role_report_fields[] = {
     {.kind = FIELD_INSTANT, .at = offsetof(struct peer_role_report, vote_free_at)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct peer_role_report, failed_at)},
     {.kind = FIELD_BOOL, .at = offsetof(struct peer_role_report, was_off)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct peer_role_report, is_put_off)},
 };
 static const struct shape peer_role_report_shape = {
     sizeof(struct peer_role_report), peer_role_report_fields,
@@ -203,6 +204,7 @@ static const struct field peer_fields[] = {
     {.kind = FIELD_INSTANT, .at = offsetof(struct peer, remembers_since)},
     {.kind = FIELD_U64, .at = offsetof(struct peer, highest_said)},
     {.kind = FIELD_PART, .at = offsetof(struct peer, status), .shape = &status_query_shape},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct peer, link_since)},
 };
 const struct shape peer_shape = {sizeof(struct peer), peer_fields,
                                  sizeof peer_fields / sizeof peer_fields[0]};

@@ -128,6 +128,8 @@ static const struct field role_fields[] = {
     {.kind = FIELD_INSTANT, .at = offsetof(struct role, firm_until)},
     {.kind = FIELD_I64, .at = offsetof(struct role, last_promise)},
     {.kind = FIELD_BOOL, .at = offsetof(struct role, is_retracted)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct role, owner_heard_at)},
+    {.kind = FIELD_I64, .at = offsetof(struct role, owner_stored)},
 };
 const struct shape role_shape = {sizeof(struct role), role_fields,
                                  sizeof role_fields / sizeof role_fields[0]};

@@ -92,7 +92,7 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
 	assert(bid->claim != CLAIM_NONE);
 	assert(bid->claimant != 0);
 	enum vote vote = VOTE_REFUSED;
-	struct instant until = instant_plus(now, bid->promise);
+	struct instant until = bid->is_expired ? now : instant_plus(now, bid->promise);
 	if (bid->promise.ns > terms->longest_promise.ns) {
 		/* After a reboot this member abstains for the longest promise its disk knows of. */
 		*reason = REFUSED_NOT_STORED;
@@ -137,16 +137,21 @@ bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said)
 	return true;
 }
 
+static bool shorten(struct voter *voter, struct instant needed)
+{
+	needed = instant_later(needed, voter->renewed_at);
+	if (!instant_before(needed, voter->until))
+		return false;
+	voter->until = needed;
+	return true;
+}
+
 bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struct stamp said,
                    struct instant needed)
 {
 	assert(claimant != 0);
-	needed = instant_later(needed, voter->renewed_at);
-	if (voter->holder != claimant || voter->granted != epoch ||
-	    !stamp_continues(said, voter->by) || !instant_before(needed, voter->until))
-		return false;
-	voter->until = needed;
-	return true;
+	return voter->holder == claimant && voter->granted == epoch &&
+	       stamp_continues(said, voter->by) && shorten(voter, needed);
 }
 
 /*
@@ -179,6 +184,14 @@ void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp
 		return;
 	voter->endless = false;
 	voter->until = instant_later(voter->until, until);
+}
+
+bool voter_hear_return(struct voter *voter, uint64_t claimant, struct stamp said,
+                       struct instant needed)
+{
+	assert(claimant != 0);
+	return voter->holder == claimant && said.incarnation > voter->by.incarnation &&
+	       shorten(voter, needed);
 }
 
 void voter_raise_top(struct voter *voter, uint64_t epoch)

@@ -34,6 +34,7 @@ struct bid {
 	struct stamp by;
 	struct span promise; /* timing_promise of what that page declared */
 	bool fences;         /* the next owner has to switch the claimant off first */
+	bool is_expired;     /* its lease has, for good: see retract.c */
 	struct record record;
 };
 
@@ -76,6 +77,11 @@ bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation
  * incarnation of it ends at `until`. */
 void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp said,
                             struct instant until);
+
+/* `claimant` says on the page `said` that it has no claim; what was promised to its earlier
+ * incarnations ends at `needed`. See retract.c. True if that shortened the promise. */
+bool voter_hear_return(struct voter *voter, uint64_t claimant, struct stamp said,
+                       struct instant needed);
 
 /* Epochs up to here were used by owners; or at least heard of. */
 void voter_raise_top(struct voter *voter, uint64_t epoch);

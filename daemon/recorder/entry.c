@@ -105,6 +105,12 @@ static void pack_stray(struct packer *packer, struct entry_history *history, str
 	pack_flag(packer, &entry->event.as.is_stray);
 }
 
+static void pack_watchdog(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_flag(packer, &entry->event.as.has_watchdog);
+}
+
 static void pack_persisted(struct packer *packer, struct entry_history *history,
                            struct entry *entry)
 {
@@ -207,6 +213,7 @@ static pack_event *const events[] = {
     [EVENT_LEAVE] = pack_nothing,       [EVENT_GIVE_UP] = pack_nothing,
     [EVENT_FENCED] = pack_fenced,       [EVENT_DISARM] = pack_disarm,
     [EVENT_WITNESS] = pack_witness,     [EVENT_STATUS] = pack_status,
+    [EVENT_WATCHDOG] = pack_watchdog,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

@@ -50,6 +50,7 @@ static void open_watchdog(struct self_fencing *self_fencing)
 	    .loop = own->loop,
 	    .context = own->hooks.context,
 	    .fitness = own->hooks.watchdog_fitness,
+	    .works = own->hooks.watchdog_works,
 	};
 
 	watchdog_layer_open(&self_fencing->watchdog, &settings);

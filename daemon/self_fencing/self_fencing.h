@@ -24,6 +24,7 @@ struct self_fencing_hooks {
 	void *context; /* borrowed until self_fencing_close */
 	/* As in the settings of the watchdog and the gatekeeper. */
 	void (*watchdog_fitness)(void *context, uint8_t role, const char *why);
+	void (*watchdog_works)(void *context, bool works);
 	void (*gate_fitness)(void *context, uint8_t role, const char *why);
 	/* From self_fencing_follow: what the member wants kept for the next worker. */
 	void (*keep)(void *context, struct kept *kept);

@@ -45,7 +45,8 @@ static const char *obstacle(const struct watchdog_layer *layer)
 
 static void schedule(struct watchdog_layer *layer)
 {
-	const bool untold = strcmp(obstacle(layer), layer->told) != 0;
+	const bool untold = strcmp(obstacle(layer), layer->told) != 0 ||
+	                    watchdog_feeder_works(&layer->feeder) != layer->told_works;
 	const struct instant due = watchdog_feeder_deadline(&layer->feeder);
 	const int64_t left = instant_since(due, platform_now()).ns;
 
@@ -74,12 +75,21 @@ static void tell_fitness(struct watchdog_layer *layer)
 	}
 }
 
+static void tell_works(struct watchdog_layer *layer)
+{
+	if (watchdog_feeder_works(&layer->feeder) == layer->told_works)
+		return;
+	layer->told_works = !layer->told_works;
+	layer->settings.works(layer->settings.context, layer->told_works);
+}
+
 static void wake_up(uv_timer_t *timer)
 {
 	struct watchdog_layer *layer = timer->data;
 
 	watchdog_feeder_turn(&layer->feeder);
 	tell_fitness(layer);
+	tell_works(layer);
 	schedule(layer);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The watchdog as a layer: tells the feeder (watchdog_feeder.h) of every lease end, wakes it at its
- * deadlines, and tells the member when a watchdog that is required cannot be used.
+ * deadlines, and tells the member whether it works, and when one that is required cannot be used.
  */
 #pragma once
 
@@ -25,6 +25,8 @@ struct watchdog_layer_settings {
 	/* Whether the role can run here as far as the watchdog is concerned; `why` NULL: it can.
 	 * Called from the loop. */
 	void (*fitness)(void *context, uint8_t role, const char *why);
+	/* The device has begun or ceased to work. Called from the loop. */
+	void (*works)(void *context, bool works);
 };
 
 struct watchdog_layer {
@@ -33,6 +35,7 @@ struct watchdog_layer {
 	struct watchdog_feeder feeder;
 	uv_timer_t timer;
 	char told[ERROR_TEXT_BYTES]; /* what the member was told is the obstacle, "" for none */
+	bool told_works;
 };
 
 void watchdog_layer_open(struct watchdog_layer *layer,

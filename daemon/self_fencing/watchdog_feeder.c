@@ -247,6 +247,11 @@ struct instant watchdog_feeder_deadline(const struct watchdog_feeder *feeder)
 	return feeder->in_use ? watchdog_deadline(&feeder->policy) : INSTANT_NEVER;
 }
 
+bool watchdog_feeder_works(const struct watchdog_feeder *feeder)
+{
+	return feeder->proven && feeder->trouble[0] == '\0';
+}
+
 bool watchdog_feeder_allows(const struct watchdog_feeder *feeder, uint8_t role)
 {
 	if (!feeder->required)

@@ -66,6 +66,8 @@ void watchdog_feeder_turn(struct watchdog_feeder *feeder);
 /* When to call watchdog_feeder_turn again if nothing happens before. */
 struct instant watchdog_feeder_deadline(const struct watchdog_feeder *feeder);
 
+/* Whether the device did what it should the last time. */
+bool watchdog_feeder_works(const struct watchdog_feeder *feeder);
 /* Whether something of the role may be started as far as the watchdog goes. */
 bool watchdog_feeder_allows(const struct watchdog_feeder *feeder, uint8_t role);
 /* What makes every role impossible on this node; NULL: nothing. */

@@ -184,6 +184,7 @@ START_TEST(a_watchdog_that_is_off_is_never_touched)
 	watchdog_feeder_close(&host.feeder);
 	ck_assert_uint_eq(host.armings, 0);
 	ck_assert(watchdog_feeder_allows(&host.feeder, 0));
+	ck_assert(!watchdog_feeder_works(&host.feeder));
 	ck_assert_int_eq(watchdog_feeder_deadline(&host.feeder).ns, INSTANT_NEVER.ns);
 	said("");
 }
@@ -197,6 +198,7 @@ START_TEST(a_device_that_works_is_tried_and_named_once_and_stopped_until_it_is_n
 	     "armed while this node owns a role\n");
 	ck_assert_uint_eq(host.armings, 1);
 	ck_assert(!host.is_counting);
+	ck_assert(watchdog_feeder_works(&host.feeder));
 	pass(60000);
 	ck_assert_uint_eq(host.armings, 1);
 	said("");
@@ -257,6 +259,7 @@ START_TEST(a_device_that_is_required_and_fails_allows_nothing)
 	     "resource busy\n");
 	ck_assert_str_eq(watchdog_feeder_obstacle(&host.feeder),
 	                 "/dev/dog: cannot open it: Device or resource busy");
+	ck_assert(!watchdog_feeder_works(&host.feeder));
 	confirm(0);
 	ck_assert(!watchdog_feeder_allows(&host.feeder, 0));
 	release(0);

@@ -90,6 +90,7 @@ inline forget_link(x, v)
 	OF_PAGE(op, page_left); \
 	OF_PAGE(op, page_void); \
 	OF_RELOAD(op); \
+	OF_RETRACT(op); \
 	OF_ECHO(op)
 #define OF_LINK(op, of) \
 	op(of[LINK(A, W)], of[LINK(B, W)]); \
@@ -105,6 +106,13 @@ inline forget_link(x, v)
 #define OF_RELOAD(op) op(lease[A], lease[B]); OF_PAGE(op, page_lease)
 #else
 #define OF_RELOAD(op) skip
+#endif
+#ifdef RETRACT
+#define OF_RETRACT(op) \
+	op(counted[LINK(W, A)], counted[LINK(W, B)]); \
+	op(counted[LINK(B, A)], counted[LINK(A, B)])
+#else
+#define OF_RETRACT(op) skip
 #endif
 #ifdef ECHO
 #define OF_ECHO(op) OF_LINK(op, heard); OF_LINK(op, page_echo)

@@ -155,6 +155,8 @@ inline tick(missing)
 #endif
 		AGE(page_left[LINK(A, i)], TICKS(A));
 		AGE(page_left[LINK(B, i)], TICKS(B));
+		AGE_COUNTED(i, A);
+		AGE_COUNTED(i, B);
 		AGE_ECHO(A, i);
 		AGE_ECHO(B, i)
 	};
@@ -184,6 +186,7 @@ inline tick(missing)
 	DO(page_claim[LINK(n, m)] != lost, hear(m, n, LINK(n, m))) \
 	DO_TWO_PAGES(n, m) \
 	DO_NO_BY(n, m) \
+	DO_RETRACT(n, m) \
 	DO_ECHO(n, m)
 #ifdef TWO_PAGES
 #define DO_TWO_PAGES(n, m) \

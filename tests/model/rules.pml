@@ -87,6 +87,29 @@ inline set_free(v, x)
 	fi
 }
 
+/* --- retract.c */
+
+#ifdef RETRACT_EARLY
+#define has_expired(n) (claim[n] == releasing)
+#else
+#define has_expired(n) (claim[n] == releasing && !valid(n))
+#endif
+
+#ifdef RETRACT_ALL
+#define STANDS(v, x) 0
+#else
+#define STANDS(v, x) counted[LINK(v, x)]
+#endif
+
+/* At any moment after the lease of x has expired, and again after each renewal. */
+#ifdef RETRACT
+inline retract(v, x)
+{
+	printf("%c takes back the renewals that %c has not heard of\n", NAME(v), NAME(x));
+	until[v] = STANDS(v, x)
+}
+#endif
+
 /* --- lease.c */
 
 /* What was sent until now dates no vote: the claim is over, or it was in another incarnation. */
@@ -115,6 +138,8 @@ inline count_votes(n, of_other, of_witness)
 {
 	own = (holder[n] == n && granted[n] == epoch[n] && until[n] > RELEASE ->
 	       MIN(LEASE_OF(n), until[n] - RELEASE) : 0);
+	COUNT(OTHER(n), n, of_other);
+	COUNT(W, n, of_witness);
 	most = COUNTED(n, MAX(of_other, of_witness));
 	least = COUNTED(n, MIN(of_other, of_witness));
 	if
@@ -159,6 +184,7 @@ inline end_claim(n)
 {
 	printf("%c: none\n", NAME(n));
 	void_votes(n);
+	UNCOUNT(n);
 	claim[n] = none;
 	epoch[n] = 0;
 	life[n] = (up[n] -> life[n] : 0)

@@ -145,6 +145,24 @@ byte page_echo[LINKS]; /* and when the page went out; on the voter's clock */
 #define goes_stale(p) (page_left[p] == 0)
 #endif
 
+/* --- -DRETRACT: voters take back renewals. Of the promise for the last vote that a node has
+ * counted, at least this much is left: the voter keeps more, for it goes by a later moment. */
+#ifdef RETRACT
+byte counted[VOTERS * VOTERS];
+#define COUNT(v, n, left) \
+	counted[LINK(v, n)] = MAX(counted[LINK(v, n)], ((left) > 0 -> (left) + RELEASE : 0))
+#define UNCOUNT(n) counted[LINK(OTHER(n), n)] = 0; counted[LINK(W, n)] = 0
+#define AGE_COUNTED(v, n) AGE(counted[LINK(v, n)], TICKS(v))
+#define DO_RETRACT(n, v) \
+	DO(has_expired(n) && holder[v] == n && granted[v] == epoch[n] && until[v] > STANDS(v, n), \
+	   retract(v, n))
+#else
+#define COUNT(v, n, left) skip
+#define UNCOUNT(n) skip
+#define AGE_COUNTED(v, n) skip
+#define DO_RETRACT(n, v)
+#endif
+
 /* Of the lease which a page declared, since it was sent. */
 #ifdef TODAYS_LEASE
 #define SHORTER(p) 0

@@ -159,8 +159,8 @@ VOTES = [
         killers=("scenario/passive-fence-isolated",)),
     Mutant(
         "deaf-goes-on-asking", "proto/candidacy.c",
-        "|| may_be_unheard(m, r, p, step->now))",
-        "|| (may_be_unheard(m, r, p, step->now) && 0))",
+        "may_be_unheard(m, r, p, step->now))",
+        "(may_be_unheard(m, r, p, step->now) && 0))",
         "a node that hears nothing does not keep the votes of members with a longer lease",
         killers=("sim/timings",)),
     Mutant(
@@ -207,7 +207,7 @@ VOTES = [
         killers=("scenario/owner-deaf-reset",)),
     Mutant(
         "retracts-what-was-heard", "proto/retract.c",
-        "instant_plus(echoed, role->last_promise)", "echoed",
+        "instant_plus(last, role->last_promise)", "last",
         "those that it has heard of stand",
         killers=("sim:watchdogs",)),
     Mutant(
@@ -230,6 +230,71 @@ VOTES = [
         "if (retract_is_offered(step->m, r, step->now))", "if (0)",
         "an owner says at once that its lease has expired",
         killers=("proto/retract",)),
+    Mutant(
+        "only-required-watchdogs", "proto/retract.c",
+        " || m->has_watchdog;", ";",
+        "a watchdog that works counts, whether it is required or not",
+        killers=("proto/retract",)),
+    Mutant(
+        "retracts-without-a-watchdog", "proto/retract.c",
+        "return is_reset && ", "return (is_reset || 1) && ",
+        "without one, no successor starts at once beside a script that still stops",
+        killers=("proto/retract",)),
+    Mutant(
+        "retracts-what-may-run", "proto/retract.c",
+        " && !claim->may_run", "",
+        "nor beside a host that its watchdog failed to reset",
+        killers=("proto/retract",)),
+    Mutant(
+        "expired-renews", "proto/voter.c",
+        "bid->is_expired ? now : ", "",
+        "a lease that has expired prolongs no promise",
+        killers=("proto/retract",)),
+    Mutant(
+        "backs-off-after-release", "proto/candidacy.c",
+        "before->report.claim == CLAIM_RELEASING &&", "before == NULL &&",
+        "a successor asks as soon as the last owner has released the role",
+        killers=("proto/retract",)),
+    Mutant(
+        "rebooted-owner-waited-for", "proto/peers.c",
+        "\tretract_hear_none(step, r, page);\n", "",
+        "an owner that is back without a claim adds no promise to a fenced takeover",
+        killers=("proto/fence",)),
+    Mutant(
+        "clone-ends-the-promise", "proto/retract.c",
+        "promised_until(step, role, role->voter.renewed_at)", "step->now",
+        "but it ends none early either",
+        killers=("proto/fence",)),
+    Mutant(
+        "fencing-waits-for-latecomer", "proto/fence.c",
+        "\t\t\trank--;", "\t\t\tcontinue;",
+        "a node that has just returned does not hold up fencing",
+        killers=("scenario/fence-not-held-up-by-returning-node",)),
+    Mutant(
+        "leap-followed-at-once", "proto/peers.c",
+        "else if (!is_put_off)", "else if (!is_put_off || 1)",
+        "the epochs of a latecomer do not make a takeover wait for disks",
+        killers=("proto/latecomer",)),
+    Mutant(
+        "longer-lease-goes-first", "proto/latecomer.c",
+        "heard->promise.ns > role->owner_stored.ns", "0",
+        "nor does its longer lease",
+        killers=("proto/latecomer",)),
+    Mutant(
+        "needed-latecomer-put-off", "proto/latecomer.c",
+        " && votes >= quorum_of(m->voters.count)", " && votes > 0",
+        "a latecomer whose vote is needed is not put off",
+        killers=("proto/latecomer",)),
+    Mutant(
+        "only-node-put-off", "proto/latecomer.c",
+        "bool has_node = false;", "bool has_node = true;",
+        "nor is the only node that is ready",
+        killers=("proto/latecomer",)),
+    Mutant(
+        "put-off-for-ever", "proto/latecomer.c",
+        "PATIENCE_PROMISES = 2", "PATIENCE_PROMISES = 2000",
+        "and none for long",
+        killers=("proto/latecomer",)),
     Mutant(
         "promise-stored-late", "proto/peers.c",
         "record_expect_promise(step, page->timing);", "(void)0;",

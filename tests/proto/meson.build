@@ -16,6 +16,7 @@ proto_tests = [
   'hearing',
   'heartbeat',
   'join',
+  'latecomer',
   'lease',
   'liar',
   'liar_can',

@@ -321,6 +321,25 @@ START_TEST(an_off_of_an_owner_that_asked_for_fencing_needs_no_agent_here)
 }
 END_TEST
 
+/* The new incarnation may be a clone, so not before the promise ends either. */
+START_TEST(an_owner_that_is_back_from_a_reboot_is_succeeded_when_its_promise_ends)
+{
+	struct cluster *c = settled(false);
+	const struct instant end = c->members[THIRD].roles[0].voter.until;
+	struct durable disk;
+	member_durable(&c->members[ALPHA], &disk);
+	cluster_kill(c, ALPHA);
+	cluster_run(c, span_ms(1000));
+	cluster_boot(c, ALPHA, &disk, NULL);
+	cluster_run(c, instant_since(instant_minus(end, span_ms(10)), c->now));
+	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+	cluster_run(c, span_ms(200));
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	ck_assert_uint_eq(c->fence.count, 0);
+	cluster_free(c);
+}
+END_TEST
+
 /* It was switched on again since, and owns the role in its new incarnation. */
 START_TEST(an_off_before_the_last_renewal_frees_nothing)
 {
@@ -396,6 +415,7 @@ int main(void)
 	    an_off_after_the_last_renewal_frees_the_vote,
 	    an_off_of_a_member_without_an_agent_frees_nothing,
 	    an_off_of_an_owner_that_asked_for_fencing_needs_no_agent_here,
+	    an_owner_that_is_back_from_a_reboot_is_succeeded_when_its_promise_ends,
 	    an_off_before_the_last_renewal_frees_nothing,
 	    an_off_reported_by_a_witness_frees_nothing,
 	    an_off_reported_by_a_member_with_other_voters_frees_nothing,

@@ -70,6 +70,68 @@ START_TEST(an_owner_without_a_watchdog_keeps_every_renewal)
 }
 END_TEST
 
+START_TEST(a_watchdog_that_is_not_required_counts_while_it_works)
+{
+	for (int works = 0; works <= 1; works++) {
+		struct cluster *c = with_slow_release(false);
+		cluster_step(c, ALPHA,
+		             (struct event){.kind = EVENT_WATCHDOG, .as.has_watchdog = true});
+		cluster_step(c, ALPHA,
+		             (struct event){.kind = EVENT_WATCHDOG, .as.has_watchdog = works});
+		const struct instant cut = go_deaf(c);
+		run_covered(c, 2400);
+		ck_assert_int_eq(promised_ms(c, cut) <= PROMISE_MS, works);
+		cluster_free(c);
+	}
+}
+END_TEST
+
+/* Returns when it went deaf. */
+static struct instant hear_again_too_late(struct cluster *c)
+{
+	const struct instant cut = go_deaf(c);
+	while (!c->members[ALPHA].roles[0].claim.forced)
+		cluster_run(c, span_ms(1));
+	c->deaf[ALPHA] = false;
+	return cut;
+}
+
+START_TEST(an_owner_that_hears_again_after_its_lease_gains_no_time)
+{
+	struct cluster *c = with_slow_release(true);
+	const struct instant cut = hear_again_too_late(c);
+	run_covered(c, RELEASE_MS - 2 * STEP_MS);
+	ck_assert_int_le(promised_ms(c, cut), PROMISE_MS);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(unless_its_watchdog_fails_to_reset_it)
+{
+	struct cluster *c = with_slow_release(true);
+	hear_again_too_late(c);
+	run_covered(c, 2 * PROMISE_MS);
+	ck_assert(instant_before(c->now, promise_end(c)));
+	cluster_free(c);
+}
+END_TEST
+
+/* Even if its last request for votes has just failed. */
+START_TEST(the_successor_of_a_deaf_owner_starts_when_the_script_has_stopped)
+{
+	struct cluster *c = cluster_settled(false);
+	c->deaf[ALPHA] = c->unproven[ALPHA] = true;
+	cluster_run(c, span_ms(PROMISE_MS + 1000));
+	ck_assert_uint_eq(c->starts[BETA], 0);
+	c->members[BETA].roles[0].claim.candidacy_after = instant_plus(c->now, span_ms(600));
+	const uint64_t epoch = c->members[ALPHA].roles[0].claim.epoch;
+	cluster_step(c, ALPHA, (struct event){.kind = EVENT_RELEASED, .as.resources.epoch = epoch});
+	cluster_run(c, span_ms(STEP_MS));
+	ck_assert_uint_eq(c->starts[BETA], 1);
+	cluster_free(c);
+}
+END_TEST
+
 START_TEST(an_owner_that_stops_in_order_keeps_every_renewal)
 {
 	struct cluster *c = with_slow_release(true);
@@ -107,8 +169,9 @@ START_TEST(a_longer_promise_of_before_stands_in_full)
 	go_deaf(c);
 	member_set_timing(&c->members[ALPHA],
 	                  (struct timing){span_ms(20), span_ms(200), span_ms(50)});
-	run_covered(c, 2400);
+	run_covered(c, 2100);
 	ck_assert(c->members[THIRD].peers[ALPHA].roles[0].report.expired);
+	run_covered(c, 300);
 	cluster_free(c);
 }
 END_TEST
@@ -134,6 +197,10 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    the_promise_to_a_deaf_owner_runs_from_what_it_heard_last,
 	    an_owner_without_a_watchdog_keeps_every_renewal,
+	    a_watchdog_that_is_not_required_counts_while_it_works,
+	    an_owner_that_hears_again_after_its_lease_gains_no_time,
+	    unless_its_watchdog_fails_to_reset_it,
+	    the_successor_of_a_deaf_owner_starts_when_the_script_has_stopped,
 	    an_owner_that_stops_in_order_keeps_every_renewal,
 	    an_owner_that_was_stopping_reports_the_end_of_its_lease_at_once,
 	    a_longer_promise_of_before_stands_in_full,

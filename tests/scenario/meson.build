@@ -51,6 +51,7 @@ foreach name : [
   'fence-fails',
   'fence-found-off',
   'fence-move',
+  'fence-not-held-up-by-returning-node',
   'fence-on-proof',
   'fence-one-link',
   'fence-power-off',

@@ -243,6 +243,7 @@ static void draw_layers(struct run *run, struct plan *plan)
 	plan->gate = !bare && rng_chance(rng, 500);
 	plan->lifetime = !bare && (!plan->gate || rng_chance(rng, 500));
 	plan->watchdog = run->profile->has_watchdog;
+	plan->watchdog_is_auto = plan->seed % 4 < 2;
 	plan->keeps = plan->keeps || run->profile->keeps;
 	if (run->profile->has_scripts) {
 		plan->restarts = true; /* nobody else can end it */

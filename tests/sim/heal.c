@@ -170,6 +170,21 @@ static void heal_links(struct run *run)
 	world->store.stale_permille = 0;
 }
 
+void heal_return(struct run *run, uint8_t h)
+{
+	struct world *world = run->world;
+	for (uint8_t i = 0; i < world->plan.member_count; i++) {
+		if (!run->in_core[i])
+			continue;
+		net_cut(&world->net, h, i, false);
+		net_cut(&world->net, i, h, false);
+		net_mend(&world->net, h, i);
+		net_mend(&world->net, i, h);
+	}
+	heal_host(run, h);
+	host_boot(world, h);
+}
+
 static bool can_own(const struct run *run, uint8_t h, uint8_t role)
 {
 	const struct world *world = run->world;
@@ -446,15 +461,16 @@ static bool is_majority_without(const struct run *run, uint8_t lost)
 	return left > voters / 2;
 }
 
-/* Most cores can spare nobody, so the others return first. */
+/* Most cores can spare nobody, so others return first: all, or only as many as it takes. */
 static bool lose_an_owner(struct run *run)
 {
 	struct world *world = run->world;
 	uint8_t owner = chaos_owner(run);
 	if (!is_majority_without(run, owner)) {
-		story_tell(world, NO_MEMBER, "(all heal)");
+		const bool is_for_all = rng_chance(&run->rng, 300);
+		story_tell(world, NO_MEMBER, is_for_all ? "(all heal)" : "(more heal)");
 		for (uint8_t h = 0; h < world->plan.member_count; h++)
-			run->in_core[h] = true;
+			run->in_core[h] |= is_for_all || !is_majority_without(run, owner);
 		if (!heal_core(run))
 			return false;
 		owner = chaos_owner(run);

@@ -110,17 +110,21 @@ struct plot {
 	struct cue cues[PLOT_ACTS_MAX];
 };
 
+/* Why a takeover took longer than a promise, a heartbeat and ten round trips. */
+enum delay { DELAY_NONE, DELAY_FENCING, DELAY_DISARM, DELAY_PASSIVE, DELAY_SCRIPT };
+enum { DELAYS = DELAY_SCRIPT + 1 };
+
 struct run {
 	struct world *world; /* borrowed */
 	const struct profile *profile;
 	struct rng rng;
-	int64_t lease;       /* of the plan's first member: the unit of everything below */
-	int64_t gap;         /* between faults, on average */
-	bool is_over;        /* the time of faults */
-	bool changes_voters; /* all were told to stop */
-	bool has_timed_takeover;
-	bool met_plain_bound;     /* promise, heartbeat and round trips, without any further term */
-	uint8_t fastest, slowest; /* presets that members have; equal: they have none */
+	int64_t lease;               /* of the plan's first member: the unit of everything below */
+	int64_t gap;                 /* between faults, on average */
+	bool is_over;                /* the time of faults */
+	bool changes_voters;         /* all were told to stop */
+	unsigned timed[DELAYS];      /* takeovers of takeover.c */
+	unsigned timed_with_returns; /* of those */
+	uint8_t fastest, slowest;    /* presets that members have; equal: they have none */
 	struct plot plot;
 	bool in_core[MEMBERS_MAX];
 	int64_t healed_at, settled_after, bound;

@@ -27,7 +27,7 @@ struct options {
 };
 
 struct total {
-	uint64_t seeds, takeovers, events, pages, acknowledged, timed, plain;
+	uint64_t seeds, takeovers, events, pages, acknowledged, timed[DELAYS], timed_with_returns;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
 
@@ -105,8 +105,9 @@ static void add(struct total *total, const struct run *run)
 	total->seeds++;
 	total->takeovers += world->check.starts;
 	total->acknowledged += world->check.acknowledged;
-	total->timed += run->has_timed_takeover;
-	total->plain += run->met_plain_bound;
+	for (unsigned i = 0; i < DELAYS; i++)
+		total->timed[i] += run->timed[i];
+	total->timed_with_returns += run->timed_with_returns;
 	total->events += world->steps;
 	total->pages += world->net.delivered;
 	total->virtual_ns += world->now;
@@ -159,6 +160,23 @@ static void report_violation(const struct options *options, struct run *run, uin
 	       options->no_wire ? " --no-wire" : "");
 }
 
+static void report_timed(const struct total *total)
+{
+	const uint64_t *timed = total->timed;
+	uint64_t all = 0;
+	for (unsigned i = 0; i < DELAYS; i++)
+		all += timed[i];
+	printf("sim: %" PRIu64 " timed takeovers, %" PRIu64
+	       " of them while members returned: %" PRIu64
+	       " within promise + heartbeat + 10 round trips\n",
+	       all, total->timed_with_returns, timed[DELAY_NONE]);
+	printf("sim: the others waited: %" PRIu64 " for fencing, %" PRIu64
+	       " for the end of disarm, %" PRIu64 " for a passive witness, %" PRIu64
+	       " for a script that was heard to be still stopping\n",
+	       timed[DELAY_FENCING], timed[DELAY_DISARM], timed[DELAY_PASSIVE],
+	       timed[DELAY_SCRIPT]);
+}
+
 static void report(const struct total *total, bool violated, struct timespec since)
 {
 	struct timespec now;
@@ -176,9 +194,7 @@ static void report(const struct total *total, bool violated, struct timespec sin
 		printf("sim: slowest to settle after healing: %" PRId64 " ms of %" PRId64
 		       " ms allowed\n",
 		       total->slowest_settled_ms, total->slowest_bound_ms);
-	printf("sim: in %" PRIu64 " worlds the last takeover was held to the bound of the manual; "
-	       "%" PRIu64 " of them needed none of its exceptions\n",
-	       total->timed, total->plain);
+	report_timed(total);
 }
 
 int main(int argc, char **argv)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The end of a run: in a world at rest an owner is lost, and each of its roles that another node
- * may have starts there within the time that failoverd.ini(5) gives under TIMING.
+ * may have starts there within the time that failoverd.ini(5) gives under TIMING. Meanwhile the
+ * owner may return, and so may any member that was away.
  */
 #include "tests/sim/takeover.h"
 
@@ -12,6 +13,7 @@
 
 /* A request for votes that fails is withdrawn after four heartbeats, and repeated within four. */
 enum { ROUND_TRIPS = 10, RETRY_HEARTBEATS = 8, CONTESTS_MAX = 4, POLL_MS = 1000 };
+enum { FENCE_AGAIN_MS = 10000 };
 
 enum loss_kind { LOSS_POWER, LOSS_ISOLATED, LOSS_DEAF, LOSS_MUTE };
 enum { LOSSES = LOSS_MUTE + 1 };
@@ -19,13 +21,25 @@ enum { LOSSES = LOSS_MUTE + 1 };
 struct loss {
 	enum loss_kind kind;
 	uint8_t owner;
-	uint64_t roles; /* that have to follow: a bit for each */
-	int64_t at, due_at;
+	uint64_t roles;                   /* that still have to follow: a bit for each */
+	uint64_t epochs[WORLD_ROLES_MAX]; /* at which they ran */
+	int64_t at;
+	int64_t election;                 /* a heartbeat and ten round trips */
+	int64_t plain_at;                 /* a promise and that after `at` */
+	int64_t fencing, disarm, polling; /* waits that are known at that moment */
+	int64_t return_at[MEMBERS_MAX];   /* INT64_MAX: it does not */
+	bool has_returns;
+	int64_t back_at; /* when the owner did; INT64_MAX: it has not */
 };
 
 static int64_t longer(int64_t a, int64_t b)
 {
 	return a > b ? a : b;
+}
+
+static int64_t shorter(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
 }
 
 /* Who has asked a passive witness waits two leases before it withdraws. */
@@ -38,17 +52,17 @@ static int64_t retry(const struct world *world)
 	return RETRY_HEARTBEATS * heal_longest_heartbeat(world) + 2 * lease;
 }
 
-/* The promise of the owner and the longest heartbeat, as long as the slowest clock makes them. */
-static int64_t promise_and_heartbeat(const struct run *run, uint8_t owner)
+/* `span` and the longest heartbeat, on the slowest clock, and ten round trips. */
+static int64_t bound_after(const struct run *run, struct span span)
 {
 	const struct world *world = run->world;
-	struct span span = timing_promise(world->hosts[owner].setup.timing);
+	const int64_t round_trip = 2 * (world->net.plan.delay + world->net.plan.delay_tail);
 	int64_t slowest = 0;
 	span.ns += heal_longest_heartbeat(world);
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		if (run->in_core[h])
 			slowest = longer(slowest, clock_true_span(&world->hosts[h].clock, span));
-	return slowest;
+	return slowest + ROUND_TRIPS * round_trip;
 }
 
 /* The agent, the heartbeats in which voters confirm the silence, and the pause of a node that has
@@ -89,20 +103,6 @@ static int64_t polling(const struct run *run, uint8_t owner)
 	return 0;
 }
 
-static int64_t plain_bound(const struct run *run, uint8_t owner)
-{
-	const struct world *world = run->world;
-	const int64_t round_trip = 2 * (world->net.plan.delay + world->net.plan.delay_tail);
-	return promise_and_heartbeat(run, owner) + ROUND_TRIPS * round_trip;
-}
-
-/* What is known at the moment of the loss. */
-static int64_t bound_of(const struct run *run, uint8_t owner)
-{
-	return plain_bound(run, owner) + fencing(run->world, owner) + polling(run, owner) +
-	       chaos_disarm_wait(run->world);
-}
-
 /* A role that is tied to others also waits for those to stop or to start. */
 static bool is_tied(const struct world *world, uint8_t role)
 {
@@ -139,8 +139,6 @@ static void lose(struct run *run, const struct loss *loss)
 	                                          "is not heard"};
 	struct world *world = run->world;
 	story_tell(world, loss->owner, "(is lost: %s)", words[loss->kind]);
-	world->plan.fenced_return_max = 0;
-	world->plan.reset_stays_off = true;
 	if (loss->kind == LOSS_POWER)
 		host_crash(world, loss->owner, true, false);
 	for (uint8_t h = 0; h < world->plan.member_count; h++) {
@@ -151,79 +149,184 @@ static void lose(struct run *run, const struct loss *loss)
 	}
 }
 
-/* A deaf owner renews its votes for one more lease and frees them once the role is down. If a
- * script keeps it up for longer, the promise runs from the last renewal. */
-static int64_t deafness(const struct world *world, const struct loss *loss)
+/* --- members that return meanwhile */
+
+/* Often at once, so that an abstention ends during the election, or in the election itself. */
+static int64_t draw_return(struct run *run, const struct loss *loss)
+{
+	const int64_t moment = loss->election;
+	switch (rng_below(&run->rng, 4)) {
+	case 0:
+		return INT64_MAX;
+	case 1:
+		return loss->at + rng_between(&run->rng, 0, moment);
+	case 2:
+		return longer(loss->at, loss->plain_at - rng_between(&run->rng, 0, 3 * moment));
+	}
+	return rng_between(&run->rng, loss->at, loss->plain_at);
+}
+
+static void plan_returns(struct run *run, struct loss *loss)
+{
+	for (uint8_t h = 0; h < run->world->plan.member_count; h++) {
+		const bool is_away = h == loss->owner || !run->in_core[h];
+		loss->return_at[h] = is_away ? draw_return(run, loss) : INT64_MAX;
+	}
+}
+
+/* An owner that returns before its lease ends was not lost. */
+static bool still_owns(const struct world *world, const struct loss *loss)
 {
 	const struct host *host = &world->hosts[loss->owner];
-	const bool may_wait =
-	    world->plan.script_max > 0 || setup_passive(&world->setup) != NO_MEMBER;
-	if (loss->kind != LOSS_DEAF || !may_wait)
-		return 0;
-	return clock_true_span(&host->clock, host->setup.timing.lease);
+	for (uint8_t r = 0; host_is_up(host) && r < host->setup.role_count; r++)
+		if (host->member->roles[r].claim.state == CLAIM_HOLDING)
+			return true;
+	return false;
 }
 
-/* Nodes that have asked a passive witness at the same time may have split the votes. */
-static int64_t split_votes(const struct world *world, uint8_t role)
+static void let_return(struct run *run, struct loss *loss, uint8_t h)
 {
-	const unsigned contests = world->check.contests[role];
-	if (setup_passive(&world->setup) == NO_MEMBER)
-		return 0;
-	return (contests < CONTESTS_MAX ? contests : CONTESTS_MAX) * retry(world);
+	struct world *world = run->world;
+	if (h == loss->owner && still_owns(world, loss)) {
+		loss->return_at[h] = world->now + rng_between(&run->rng, 1, loss->election);
+		return;
+	}
+	story_tell(world, h, "(returns)");
+	loss->return_at[h] = INT64_MAX;
+	loss->has_returns = true;
+	if (h == loss->owner)
+		loss->back_at = world->now;
+	heal_return(run, h);
+	for (uint8_t i = 0; loss->back_at == INT64_MAX && i < world->plan.member_count; i++) {
+		net_cut(&world->net, loss->owner, i, loss->kind != LOSS_DEAF);
+		net_cut(&world->net, i, loss->owner, loss->kind != LOSS_MUTE);
+	}
 }
 
-static int64_t due_at(const struct world *world, const struct loss *loss, uint8_t role)
-{
-	return loss->due_at + deafness(world, loss) + split_votes(world, role);
-}
-
-/* When the next of the roles is due that has not begun to start elsewhere; INT64_MAX: all have. */
-static int64_t next_due(struct world *world, const struct loss *loss)
+/* Returns when the next one does; INT64_MAX: none will. */
+static int64_t follow_returns(struct run *run, struct loss *loss)
 {
 	int64_t next = INT64_MAX;
-	for (uint8_t r = 0; r < world->plan.role_count; r++) {
-		if ((loss->roles >> r & 1) == 0 || world->check.last_owner[r] != loss->owner)
-			continue;
-		const int64_t due = due_at(world, loss, r);
-		if (due <= world->now)
-			check_violation(world,
-			                "%s is not taken over %" PRId64 " us after %s was lost",
-			                story_role(world, r), (due - loss->at) / 1000,
-			                story_host(world, loss->owner));
-		next = due < next ? due : next;
+	for (uint8_t h = 0; h < run->world->plan.member_count; h++) {
+		if (loss->return_at[h] <= run->world->now)
+			let_return(run, loss, h);
+		next = shorter(next, loss->return_at[h]);
 	}
 	return next;
 }
 
-static bool have_followed(const struct world *world, const struct loss *loss)
+/* --- when a role is due */
+
+/* An agent that is under way may power off an owner that has returned. That is a new loss, and the
+ * node that ran the agent pauses before it does so again. */
+static int64_t fencing_wait(const struct world *world, const struct loss *loss)
 {
-	for (uint8_t r = 0; r < world->plan.role_count; r++)
-		if ((loss->roles >> r & 1) != 0 && world->check.last_owner[r] == loss->owner)
-			return false;
-	return true;
+	const int64_t off_at = world->agents[loss->owner].off_at;
+	if (off_at < loss->back_at)
+		return loss->fencing;
+	return off_at - loss->at + world->plan.fence_max + span_ms(FENCE_AGAIN_MS).ns +
+	       loss->fencing;
+}
+
+/* Nodes that have asked a passive witness at the same time may have split the votes. And it takes
+ * no renewal back that a deaf owner has written. */
+static int64_t passive_wait(const struct world *world, const struct loss *loss, uint8_t role)
+{
+	const struct host *host = &world->hosts[loss->owner];
+	const int64_t contests = shorter(world->check.contests[role], CONTESTS_MAX);
+	if (setup_passive(&world->setup) == NO_MEMBER)
+		return 0;
+	return loss->polling + contests * retry(world) +
+	       (loss->kind == LOSS_DEAF ? clock_true_span(&host->clock, host->setup.timing.lease)
+	                                : 0);
+}
+
+/* An owner that is heard while its script still stops keeps the votes until that has ended. One
+ * that hears nothing keeps them for one more lease at most. */
+static int64_t script_wait(const struct world *world, const struct loss *loss, uint8_t role)
+{
+	const struct host *host = &world->hosts[loss->owner];
+	const bool is_back = loss->back_at != INT64_MAX;
+	if (world->plan.script_max == 0 || loss->kind == LOSS_POWER ||
+	    (loss->kind != LOSS_DEAF && !is_back))
+		return 0;
+	const int64_t wait = longer(host->stubs[role].ends_at - loss->plain_at + loss->election, 0);
+	return is_back ? wait
+	               : shorter(wait, clock_true_span(&host->clock, host->setup.timing.lease));
+}
+
+/* How much later than the plain bound the role may start. *reason: the largest part of that. */
+static int64_t allowance(const struct world *world, const struct loss *loss, uint8_t role,
+                         enum delay *reason)
+{
+	const int64_t waits[DELAYS] = {
+	    [DELAY_FENCING] = fencing_wait(world, loss),
+	    [DELAY_DISARM] = loss->disarm,
+	    [DELAY_PASSIVE] = passive_wait(world, loss, role),
+	    [DELAY_SCRIPT] = script_wait(world, loss, role),
+	};
+	int64_t sum = 0;
+	*reason = DELAY_NONE;
+	for (unsigned i = 0; i < DELAYS; i++) {
+		sum += waits[i];
+		if (waits[i] > waits[*reason])
+			*reason = (enum delay)i;
+	}
+	return sum;
+}
+
+/* Counts the role if it has started anew, on whichever node. Returns when it is due otherwise. */
+static int64_t follow_role(struct run *run, struct loss *loss, uint8_t role)
+{
+	struct world *world = run->world;
+	enum delay reason;
+	const int64_t due = loss->plain_at + allowance(world, loss, role, &reason);
+	if (world->check.last_epoch[role] != loss->epochs[role]) {
+		loss->roles &= ~(UINT64_C(1) << role);
+		run->timed[world->now <= loss->plain_at ? DELAY_NONE : reason]++;
+		run->timed_with_returns += loss->has_returns;
+		return INT64_MAX;
+	}
+	if (due <= world->now)
+		check_violation(world, "%s is not taken over %" PRId64 " us after %s was lost",
+		                story_role(world, role), (due - loss->at) / 1000,
+		                story_host(world, loss->owner));
+	return world->now < loss->plain_at ? loss->plain_at : due;
+}
+
+static int64_t follow_roles(struct run *run, struct loss *loss)
+{
+	int64_t next = INT64_MAX;
+	for (uint8_t r = 0; r < run->world->plan.role_count; r++)
+		if ((loss->roles >> r & 1) != 0)
+			next = shorter(next, follow_role(run, loss, r));
+	return next;
 }
 
 bool takeover_is_in_time(struct run *run, uint8_t owner)
 {
 	struct world *world = run->world;
-	const struct loss loss = {
+	struct loss loss = {
 	    .kind = (enum loss_kind)rng_below(&run->rng, LOSSES),
 	    .owner = owner,
 	    .roles = roles_to_follow(run, owner),
 	    .at = world->now,
-	    .due_at = world->now + bound_of(run, owner),
+	    .back_at = INT64_MAX,
+	    .plain_at =
+		world->now + bound_after(run, timing_promise(world->hosts[owner].setup.timing)),
+	    .election = bound_after(run, (struct span){0}),
+	    .fencing = fencing(world, owner),
+	    .disarm = chaos_disarm_wait(world),
+	    .polling = polling(run, owner),
 	};
-	const int64_t plain_at = world->now + plain_bound(run, owner);
 	if (loss.roles == 0)
 		return true;
-	run->has_timed_takeover = true;
+	memcpy(loss.epochs, world->check.last_epoch, sizeof loss.epochs);
 	memset(world->check.contests, 0, sizeof world->check.contests);
 	lose(run, &loss);
-	if (!world_run(world, plain_at))
-		return false;
-	run->met_plain_bound = have_followed(world, &loss);
-	for (int64_t due; (due = next_due(world, &loss)) != INT64_MAX;)
-		if (!world_run(world, due))
+	plan_returns(run, &loss);
+	for (int64_t due; (due = follow_roles(run, &loss)) != INT64_MAX;)
+		if (!world_run(world, shorter(due, follow_returns(run, &loss))))
 			return false;
 	return true;
 }

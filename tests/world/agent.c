@@ -43,9 +43,11 @@ void agent_deed(struct world *world, const struct happening *item)
 	/* Whoever asked is gone or has thought better of it: perhaps in time. */
 	if (called_off && rng_chance(&world->rng, 500))
 		return;
-	if (world->hosts[item->role].powered)
+	if (world->hosts[item->role].powered) {
 		story_tell(world, item->role, "(switched off by %s)",
 		           story_host(world, item->host));
+		world->agents[item->role].off_at = world->now;
+	}
 	host_crash(world, item->role, true, false);
 	/* People switch it on again. */
 	if (world->plan.fenced_return_max > 0)

@@ -22,6 +22,7 @@ struct agent {
 	int64_t time;        /* of a run; -1: at random up to plan.fence_max */
 	int64_t status_time; /* of a question; -1: at random up to plan.status_max */
 	bool says_off;
+	int64_t off_at; /* when one last took the power of the host */
 };
 
 /* A run that a daemon waits for. */

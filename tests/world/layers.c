@@ -128,8 +128,6 @@ void layers_watchdog_looks(struct world *world, uint8_t h, uint8_t role)
 	}
 	story_tell(world, h, "(the watchdog resets the host)");
 	host_crash(world, h, true, false);
-	if (world->plan.reset_stays_off)
-		return;
 	world_plan(world, rng_between(&world->rng, 0, layer->limit.ns + 1),
 	           &(struct happening){.kind = HAPPEN_BOOT, .host = h});
 }

@@ -85,7 +85,7 @@ struct plan {
 	bool gate;                   /* packets of an address pass until the lease end */
 	bool lifetime;               /* an address has left by the end of lease and release */
 	bool watchdog;               /* a host is reset by the middle of `release` */
-	bool reset_stays_off;        /* otherwise it is back within another `release` */
+	bool watchdog_is_auto;       /* the daemon finds that out; its file does not require one */
 	bool services_too; /* demand what without a watchdog cannot be had: see layers_excuse */
 	int64_t start_max, stop_max; /* start and graceful stop of a role take up to this */
 	/* Only its `stop` brings a role down, which takes up to this; 0: a kill does. */

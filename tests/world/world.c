@@ -111,7 +111,7 @@ static void setup_fill(const struct plan *plan, struct setup *setup, uint8_t sel
 	setup->config_digest = 1u + member->has_other_file + 2u * member->other_definition;
 	setup->timing = member->timing;
 	setup->boot_wait = plan->boot_wait;
-	setup->has_watchdog = plan->watchdog;
+	setup->has_watchdog = plan->watchdog && !plan->watchdog_is_auto;
 	setup->self = self;
 	setup_members(plan, setup, member->has_other_file);
 	setup_roles(plan, setup, member->role_count, member->other_definition);
