@@ -181,6 +181,7 @@ void heal_return(struct run *run, uint8_t h)
 		net_mend(&world->net, h, i);
 		net_mend(&world->net, i, h);
 	}
+	run->in_core[h] = true;
 	heal_host(run, h);
 	host_boot(world, h);
 }
