@@ -26,11 +26,14 @@
 enum { PATIENCE_PROMISES = 2 };
 
 /* Every member has reserved at least half a block beyond what it has seen. Only a node that may own
- * the role asks for a promise. */
+ * the role asks for a promise. A request counts by its own epoch: the sender may have heard of a
+ * higher one since, and votes that it has already would be lost to the others. */
 static bool needs_disks(const struct role *role, const struct peer_role_report *heard)
 {
-	return heard->report.top >= role->voter.seen + EPOCH_BLOCK / 2 ||
-	       (heard->report.is_candidate && heard->promise.ns > role->owner_stored.ns);
+	const struct role_report *report = &heard->report;
+	const uint64_t epoch = report->claim == CLAIM_SEEKING ? report->claim_epoch : report->top;
+	return epoch >= role->voter.seen + EPOCH_BLOCK / 2 ||
+	       (report->is_candidate && heard->promise.ns > role->owner_stored.ns);
 }
 
 /* Nothing has to be written before it votes, or asks for votes, at the next epoch. */

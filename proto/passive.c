@@ -159,6 +159,13 @@ static bool is_short_of_members(const struct member *m, uint8_t w, struct instan
 	return count < quorum_of(m->voters.count);
 }
 
+/* The last owner is back from a reboot: it is there, but grants nothing yet. */
+static bool has_rebooted(const struct member *m, uint8_t r)
+{
+	const uint8_t owner = member_index(m, m->roles[r].last_owner);
+	return owner != NO_MEMBER && m->peers[owner].abstaining;
+}
+
 static bool is_needed(struct step *step, uint8_t w, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -166,7 +173,7 @@ static bool is_needed(struct step *step, uint8_t w, uint8_t r)
 	if (claim->state == CLAIM_NONE)
 		return false;
 	if (claim->state == CLAIM_SEEKING)
-		return is_short_of_members(m, w, step->now) ||
+		return is_short_of_members(m, w, step->now) || has_rebooted(m, r) ||
 		       step_reached(step, instant_plus(claim->since, m->timing.heartbeat));
 	struct instant until = lease_without(step, r, w);
 	return step_reached(step, instant_minus(until, span_divided(m->timing.lease, 2)));

@@ -183,4 +183,9 @@ PASSIVE = [
         "if (timing_promise(m->timing).ns > span_ms(WITNESS_PROMISE_MS).ns)", "if (false)",
         "no vote is written whose promise outlasts the wait for a new start",
         killers=("proto/passive_wait",)),
+    Mutant(
+        "witness-asked-late", "proto/passive.c",
+        "|| has_rebooted(m, r) ||", "|| (has_rebooted(m, r) && 0) ||",
+        "an owner that has rebooted does not delay the request to the witness",
+        killers=("proto/passive_wait",)),
 ]

@@ -281,6 +281,11 @@ VOTES = [
         "nor does its longer lease",
         killers=("proto/latecomer",)),
     Mutant(
+        "harmless-request-put-off", "proto/latecomer.c",
+        "? report->claim_epoch :", "? report->top :",
+        "a request at an epoch that is reserved already is heeded",
+        killers=("proto/latecomer",)),
+    Mutant(
         "needed-latecomer-put-off", "proto/latecomer.c",
         " && votes >= quorum_of(m->voters.count)", " && votes > 0",
         "a latecomer whose vote is needed is not put off",

@@ -105,6 +105,26 @@ START_TEST(a_node_that_returns_with_a_longer_lease_does_not_go_first)
 }
 END_TEST
 
+static void ask_at_a_low_epoch(struct cluster *c, struct heartbeat *page)
+{
+	page->roles[0].claim = CLAIM_SEEKING;
+	page->roles[0].claim_epoch = c->lied;
+}
+
+START_TEST(a_request_that_needs_no_disk_is_heeded_whatever_its_sender_has_seen)
+{
+	struct cluster *c = cluster_settled(false);
+	return_with_a_leap(c, ALPHA);
+	c->lied = seen(c, THIRD) + 1;
+	c->liar = ALPHA;
+	c->lie = ask_at_a_low_epoch;
+	cluster_run(c, span_ms(PROMISE_MS + HEARTBEAT_MS - ALONE_MS));
+	ck_assert_uint_eq(c->members[THIRD].roles[0].voter.granted, c->lied);
+	ck_assert_uint_eq(c->members[THIRD].roles[0].voter.holder, c->members[ALPHA].self_id);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -114,6 +134,7 @@ int main(void)
 	    so_is_the_only_node_that_can_run_the_role,
 	    a_latecomer_gets_the_role_if_nobody_else_asks_for_it,
 	    a_node_that_returns_with_a_longer_lease_does_not_go_first,
+	    a_request_that_needs_no_disk_is_heeded_whatever_its_sender_has_seen,
 	};
 	return suite_run(&(struct suite){.name = "latecomer"}, tests);
 }

@@ -109,6 +109,22 @@ START_TEST(no_vote_outlasts_the_wait_for_a_new_start)
 }
 END_TEST
 
+/* It is reachable, but abstains. */
+START_TEST(an_owner_that_has_rebooted_does_not_delay_the_request_to_the_witness)
+{
+	struct cluster *c = cluster_new_with_votes();
+	struct durable disk;
+	member_durable(&c->members[ALPHA], &disk);
+	cluster_kill(c, ALPHA);
+	cluster_run(c, span_ms(1000));
+	cluster_boot(c, ALPHA, &disk, NULL);
+	const struct instant end = c->members[BETA].roles[0].voter.until;
+	cluster_run(c, instant_since(instant_plus(end, span_ms(10)), c->now));
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -118,6 +134,7 @@ int main(void)
 	    a_backup_is_noticed_by_a_node_that_was_off_when_it_was_put_back,
 	    a_new_start_is_newer_than_what_any_node_has_read,
 	    no_vote_outlasts_the_wait_for_a_new_start,
+	    an_owner_that_has_rebooted_does_not_delay_the_request_to_the_witness,
 	};
 	return suite_run(&(struct suite){.name = "passive wait"}, tests);
 }

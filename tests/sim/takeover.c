@@ -84,6 +84,14 @@ static int64_t fencing(const struct world *world, uint8_t owner)
 	return world->plan.fence_max + longer(confirming, 0) + again - world->now;
 }
 
+static bool has_read_last(const struct world *world, const struct host *host)
+{
+	const struct store *store = &world->store;
+	return store->count == 0 ||
+	       host->member->passive.votes.mark.version ==
+	           store->history[(store->count - 1) % STORE_HISTORY].mark.version;
+}
+
 /* A vote of a passive witness that a node does not know to be free is waited for from its next
  * read on. */
 static int64_t polling(const struct run *run, uint8_t owner)
@@ -95,7 +103,7 @@ static int64_t polling(const struct run *run, uint8_t owner)
 		if (h == owner || !run->in_core[h] || !host_is_up(host))
 			continue;
 		for (uint8_t r = 0; r < host->setup.role_count; r++)
-			if (!host->member->passive.is_known ||
+			if (!host->member->passive.is_known || !has_read_last(world, host) ||
 			    instant_before(host->member->now,
 			                   host->member->peers[w].roles[r].vote_free_at))
 				return clock_true_span(&host->clock, span_ms(POLL_MS));
