@@ -46,7 +46,7 @@ const char *obstacle_text(enum obstacle obstacle)
 	    [OBSTACLE_NONE] = "nothing",
 	    [OBSTACLE_UNWANTED] = "stopped by an operator",
 	    [OBSTACLE_DISARMED] = "the cluster is disarmed, and another node owned it last",
-	    [OBSTACLE_UNFIT] = "a resource cannot run here",
+	    [OBSTACLE_UNFIT] = "it is not ready",
 	    [OBSTACLE_CONSTRAINT] = "another role does not allow it here",
 	    [OBSTACLE_DISK] = "it has not stored on disk what a claim needs",
 	    [OBSTACLE_RELEASING] = "its own resources are not down yet",
