@@ -278,6 +278,13 @@ static void fitness(struct step *step, uint8_t r, bool fit)
 	                              .detail = UNFIT_RESOURCE});
 }
 
+static void hear_page(struct step *step, const struct event *event)
+{
+	peers_receive(step, event->as.heartbeat.sender, event->as.heartbeat.path,
+	              event->as.heartbeat.page);
+	quarantine_hear(step, event->as.heartbeat.sender, event->as.heartbeat.page);
+}
+
 static void dispatch(struct step *step, const struct event *event)
 {
 	uint8_t role = event->as.resources.role;
@@ -285,9 +292,7 @@ static void dispatch(struct step *step, const struct event *event)
 	case EVENT_DEADLINE:
 		break;
 	case EVENT_HEARTBEAT:
-		peers_receive(step, event->as.heartbeat.sender, event->as.heartbeat.path,
-		              event->as.heartbeat.page);
-		quarantine_hear(step, event->as.heartbeat.sender, event->as.heartbeat.page);
+		hear_page(step, event);
 		break;
 	case EVENT_TWIN:
 		peers_twin(step, event->as.twin.sender, event->as.twin.path, event->as.twin.stamp);
