@@ -55,11 +55,22 @@ static bool runs_it_if_it_can(const struct step *step, uint8_t r)
 	        request_is_pending(m, r, REQUEST_START, step->now));
 }
 
+/* However late it is, and whatever the voters remember: a fenced role starts only when its last
+ * owner has let go or is off. If that falls silent, it is fenced (fence.c). */
+static bool is_awaited(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[p].roles[r];
+	return fence_is_last_owner(m, r, p) && peer_is_fresh(m, p, now) &&
+	       instant_before(now, instant_plus(heard->at, heard->promise));
+}
+
 static bool others_claim(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer_role_report *peer_role = &m->peers[p].roles[r];
+		if (is_awaited(m, r, p, step->now))
+			return true;
 		if (p == m->setup->self || !peer_role->known || !peer_role->report.is_candidate ||
 		    peer_role->report.claim == CLAIM_NONE || m->peers[p].leaving)
 			continue;
@@ -279,8 +290,7 @@ static bool better_is_still_starting(struct step *step, uint8_t r)
 	       !step_reached(step, instant_plus(m->started_at, wait));
 }
 
-/* A request that failed because the last owner still had the votes is no reason to wait once that
- * has given them up. */
+/* Skips the back-off once the last owner has released its votes. */
 void candidacy_hear(struct step *step, uint8_t r, const struct peer_role_report *before,
                     const struct role_report *report)
 {

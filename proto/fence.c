@@ -109,23 +109,27 @@ static void hope_for(struct step *step, uint8_t r, uint8_t peer, struct hope *ho
 	is_in_the_way(hope, holder, heard->report.granted);
 }
 
-/* The newest owner this member has heard itself, which has not said since that it let go: for the
- * case that those who voted for it have lost their memory. What is newer is what this member has
- * heard or granted itself; `top` would not do, as it starts beyond every epoch that is in use when
- * this member was rebooted, too. */
+/* What is newer is what this member has heard or granted itself; `top` would not do, as it starts
+ * beyond every epoch that is in use when this member was rebooted, too. */
+bool fence_is_last_owner(const struct member *m, uint8_t r, uint8_t p)
+{
+	const struct role *role = &m->roles[r];
+	const struct peer_role_report *heard = &m->peers[p].roles[r];
+	const struct role_report *report = &heard->report;
+	return p != m->setup->self && heard->known && report->fences &&
+	       (report->claim == CLAIM_HOLDING || report->claim == CLAIM_RELEASING) &&
+	       report->claim_epoch >= role->noted_owner_epoch &&
+	       report->claim_epoch >= role->voter.granted;
+}
+
+/* For the case that those who voted for the owner have lost their memory. While it is heard, it is
+ * waited for instead (candidacy.c). */
 static void look_for_owner(const struct step *step, uint8_t r, struct hope *hope)
 {
 	const struct member *m = step->m;
-	const struct role *role = &m->roles[r];
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct peer_role_report *heard = &m->peers[p].roles[r];
-		const struct role_report *report = &heard->report;
-		if (p != m->setup->self && heard->known && report->fences &&
-		    (report->claim == CLAIM_HOLDING || report->claim == CLAIM_RELEASING) &&
-		    report->claim_epoch >= role->noted_owner_epoch &&
-		    report->claim_epoch >= role->voter.granted && !peer_is_fresh(m, p, step->now))
-			is_in_the_way(hope, p, report->claim_epoch);
-	}
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (fence_is_last_owner(m, r, p) && !peer_is_fresh(m, p, step->now))
+			is_in_the_way(hope, p, m->peers[p].roles[r].report.claim_epoch);
 }
 
 /* A passive witness counts as reachable for long after its last answer. That proves no majority:

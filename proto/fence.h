@@ -13,6 +13,9 @@
 /* What keeps this member from seeking a role that it wants to run, when nothing does but votes, or
  * `obstacle` is NONE. */
 enum obstacle fence_obstacle(struct step *step, uint8_t role, enum obstacle obstacle);
+/* `peer` is the newest owner of a fenced role that this member has heard itself, and has not said
+ * since that it let go. */
+bool fence_is_last_owner(const struct member *m, uint8_t role, uint8_t peer);
 void fence_update(struct step *step);
 bool fence_is_under_way(const struct member *m);
 void fence_ended(struct step *step, const struct event *event);

@@ -3,8 +3,8 @@
  * An owner that is heard but hears nothing has its votes renewed for one more lease, in vain. As a
  * rule it frees them when its role is down. But its watchdog may reset the host first, and then the
  * takeover would wait for a lease and a promise. So such an owner says when its lease has expired,
- * and voters take back the renewals that it has not heard of. Nor does a page that says so prolong
- * a promise or hold back a candidate, in case the owner hears again before it is reset.
+ * and voters take back the renewals that it has not heard of. Such a page also neither prolongs
+ * a promise nor holds back a candidate, in case the owner hears again before it is reset.
  *
  * Voters cannot simply stop renewing for an owner whose echoes grow old. It may hear the next
  * answer, and then its lease goes on by that renewal: every short outage would cost a lease.

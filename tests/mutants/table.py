@@ -395,6 +395,11 @@ MUTANTS = [
         "an owner that was heard is switched off although its voters have forgotten it",
         killers=("proto/fence",)),
     Mutant(
+        "forgotten-owner-not-awaited", "proto/candidacy.c",
+        "if (is_awaited(m, r, p, step->now))", "if (is_awaited(m, r, p, step->now) && 0)",
+        "a fenced role waits for an owner that is heard stopping, whatever its voters remember",
+        killers=("proto/fence",)),
+    Mutant(
         "owner-before-a-reboot", "proto/fence.c",
         "report->claim_epoch >= role->noted_owner_epoch &&",
         "report->claim_epoch >= role->voter.top &&",

@@ -395,6 +395,29 @@ START_TEST(an_owner_whose_voters_have_forgotten_it_is_switched_off_all_the_same)
 }
 END_TEST
 
+/* It thaws before the agent has answered, with its role still up; with and without a watchdog. */
+START_TEST(an_owner_whose_voters_have_forgotten_it_is_waited_for_while_it_stops)
+{
+	struct cluster *c = settled(false);
+	struct durable disk;
+	c->setups[ALPHA].has_watchdog = _i == 0;
+	for (uint8_t i = BETA; i <= THIRD; i++) {
+		member_durable(&c->members[i], &disk);
+		cluster_boot(c, i, &disk, NULL);
+	}
+	cluster_run(c, span_ms(300));
+	pause_machine(c, ALPHA);
+	while (c->fence.count == 0)
+		cluster_run(c, span_ms(10));
+	c->slow_stop = c->unproven[ALPHA] = true;
+	c->dead[ALPHA] = false;
+	cluster_run(c, span_ms(10000));
+	ck_assert_int_eq(c->members[ALPHA].roles[0].claim.state, CLAIM_RELEASING);
+	ck_assert_uint_eq(c->starts[BETA], 0);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -421,5 +444,9 @@ int main(void)
 	    an_off_reported_by_a_member_with_other_voters_frees_nothing,
 	    an_owner_whose_voters_have_forgotten_it_is_switched_off_all_the_same,
 	};
-	return suite_run(&(struct suite){.name = "fence"}, tests);
+	const struct suite suite = {
+	    .name = "fence",
+	    .loops = {{an_owner_whose_voters_have_forgotten_it_is_waited_for_while_it_stops, 2}},
+	};
+	return suite_run(&suite, tests);
 }
