@@ -9,6 +9,7 @@
 #include "proto/disarm.h"
 #include "proto/fence.h"
 #include "proto/flapping.h"
+#include "proto/latecomer.h"
 #include "proto/passive.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
@@ -115,8 +116,8 @@ static enum obstacle votes_of_others(struct step *step, uint8_t r)
 		if (p == m->setup->self || !peer_counts(m, p, step->now))
 			continue;
 		reachable++;
-		if (peer->abstaining || peer->relearning || peer->roles[r].is_put_off ||
-		    may_be_unheard(m, r, p, step->now))
+		if (peer->abstaining || peer->relearning ||
+		    latecomer_is_put_off(m, r, p, step->now) || may_be_unheard(m, r, p, step->now))
 			continue;
 		if (!peer->roles[r].known || is_free_soon(step, peer->roles[r].vote_free_at))
 			votes++;
@@ -143,11 +144,8 @@ static enum obstacle own_vote(struct step *step, uint8_t r)
 static bool successor_goes_first(struct step *step, uint8_t r)
 {
 	const struct role *role = &step->m->roles[r];
-	if (role->successor == 0 || role->successor == step->m->self_id ||
-	    step_reached(step, role->successor_until))
-		return false;
-	const uint8_t p = member_index(step->m, role->successor);
-	return p == NO_MEMBER || !step->m->peers[p].roles[r].is_put_off;
+	return role->successor != 0 && role->successor != step->m->self_id &&
+	       !step_reached(step, role->successor_until);
 }
 
 bool candidacy_is_successor(const struct step *step, uint8_t r)

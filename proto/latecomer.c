@@ -7,7 +7,7 @@
  * majority.
  *
  * So the owner goes first. Until its pages have that epoch and that promise, too, the others only
- * store them: they go on with their own epochs, rank the latecomer last, and pay no heed to its
+ * store them: they go on with their own epochs, rank the latecomer last, and ignore its
  * request for votes. That holds while they are a majority without it and without the last owner,
  * and have a node that is ready. It ends two promises after that owner was last heard, in case the
  * node does not ask after all.
@@ -73,6 +73,11 @@ static bool may_be_taken_over(const struct member *m, uint8_t r, struct instant 
 	return role->record.wanted == WANTED_STARTED &&
 	       role->handed_epoch < role->noted_owner_epoch &&
 	       instant_before(now, instant_plus(role->owner_heard_at, patience));
+}
+
+bool latecomer_is_put_off(const struct member *m, uint8_t r, uint8_t peer, struct instant now)
+{
+	return m->peers[peer].roles[r].is_put_off && may_be_taken_over(m, r, now);
 }
 
 bool latecomer_hear(struct step *step, uint8_t r, uint8_t peer, const struct heartbeat *page)

@@ -11,6 +11,7 @@
 
 #include <stddef.h>
 
+#include "proto/latecomer.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
 #include "proto/quarantine.h"
@@ -115,7 +116,7 @@ static unsigned key_with(const struct member *m, uint8_t r, uint8_t member, uint
 static unsigned key_of(const struct member *m, uint8_t r, uint8_t member, struct instant now)
 {
 	return key_with(m, r, member, m->setup->roles[r].avoid, now) |
-	       (unsigned)m->peers[member].roles[r].is_put_off << 13 |
+	       (unsigned)latecomer_is_put_off(m, r, member, now) << 13 |
 	       (unsigned)is_costly(m, r, member, now) << 10 |
 	       (unsigned)is_quarantined(m, member, now) << 9;
 }
