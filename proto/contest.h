@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Nodes that request votes for a role at the same time: what contest.c offers to election.c.
- * Private to proto/. Both functions are for a role that this member seeks.
+ * Private to proto/. All functions are for a role that this member seeks.
  */
 #pragma once
 
@@ -10,6 +10,8 @@
 
 #include "proto/step.h"
 
+/* In every step, before the other two. */
+void contest_update(struct step *step, uint8_t role);
 /* Another node owns the role, or seeks it and takes precedence. */
 bool contest_is_lost(const struct step *step, uint8_t role);
 /* Another node has requested this epoch, or a later one, and has given way. */

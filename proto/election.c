@@ -77,7 +77,7 @@ static void seek(struct step *step, uint8_t r)
 	claim->forced = false;
 	claim->waits_noted = 0;
 	claim->is_held = false;
-	claim->is_repeated = false;
+	claim->is_repeated = claim->was_split = false;
 	claim->candidacy_deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
 	enter(step, r, CLAIM_SEEKING);
 	step_note(step, (struct note){.kind = NOTE_SEEKING,
@@ -138,6 +138,7 @@ static void take(struct step *step, uint8_t r)
 static void seeking_update(struct step *step, uint8_t r)
 {
 	struct claim *claim = &step->m->roles[r].claim;
+	contest_update(step, r);
 	if (!instant_before(step->now, claim->lease_end) && contest_has_spent_epoch(step, r) &&
 	    candidacy_disk_is_ready(step->m, r))
 		seek_again(step, r);

@@ -66,6 +66,7 @@ struct claim {
 	uint64_t grow_seq;      /* first page that said `grown`; 0: the pages say `covers` */
 	struct instant grow_at; /* the present attempt ends, or the next begins */
 	bool is_repeated;       /* this attempt has gone on to a second epoch: see contest.c */
+	bool was_split;         /* a node that is not heard here had the votes that it needs */
 };
 
 /* A command being carried out by this member as owner. */

@@ -79,6 +79,7 @@ static const struct field claim_fields[] = {
     {.kind = FIELD_U64, .at = offsetof(struct claim, grow_seq)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct claim, grow_at)},
     {.kind = FIELD_BOOL, .at = offsetof(struct claim, is_repeated)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct claim, was_split)},
 };
 static const struct shape claim_shape = {sizeof(struct claim), claim_fields,
                                          sizeof claim_fields / sizeof claim_fields[0]};

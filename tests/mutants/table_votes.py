@@ -196,6 +196,11 @@ VOTES = [
         "the other one then requests the next epoch at once",
         killers=("scenario/split-votes",)),
     Mutant(
+        "unheard-rivals-both-stay", "proto/contest.c",
+        "rival != 0 && rival < step->m->self_id", "rival != 0 && rival == step->m->self_id",
+        "of two nodes that split the votes and do not hear each other, one gives way",
+        killers=("scenario/split-votes-unheard",)),
+    Mutant(
         "asks-again-for-ever", "proto/contest.c",
         "if (step->m->roles[r].claim.is_repeated)", "if (0)",
         "but only once in an attempt",

@@ -128,6 +128,7 @@ foreach name : [
   'slewed-clocks',
   'slow-stop-cut-short',
   'split-votes',
+  'split-votes-unheard',
   'spread',
   'start-after-failures',
   'start-together',

@@ -181,7 +181,8 @@ void heal_return(struct run *run, uint8_t h)
 		net_mend(&world->net, h, i);
 		net_mend(&world->net, i, h);
 	}
-	run->in_core[h] = true;
+	/* Else those that return later reach the core, but perhaps not this one. */
+	run->in_core[h] = run->in_core[h] || rng_below(&run->rng, 2) == 0;
 	heal_host(run, h);
 	host_boot(world, h);
 }

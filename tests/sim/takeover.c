@@ -258,7 +258,10 @@ static int64_t script_wait(const struct world *world, const struct loss *loss, u
 	if (world->plan.script_max == 0 || loss->kind == LOSS_POWER ||
 	    (loss->kind != LOSS_DEAF && !is_back))
 		return 0;
-	const int64_t wait = longer(host->stubs[role].ends_at - loss->plain_at + loss->election, 0);
+	/* One whose end is not known yet has not ended. */
+	const int64_t ends_at = host->stubs[role].ends_at;
+	const int64_t end = ends_at == INT64_MAX ? world->now : ends_at;
+	const int64_t wait = longer(end - loss->plain_at + loss->election, 0);
 	return is_back ? wait
 	               : shorter(wait, clock_true_span(&host->clock, host->setup.timing.lease));
 }

@@ -13,5 +13,5 @@ bool takeover_is_in_time(struct run *run, uint8_t owner);
 int64_t heal_longest_heartbeat(const struct world *world);
 /* It is of the core, may own the role, and waits out no failure. */
 bool heal_is_ready(const struct run *run, uint8_t host, uint8_t role);
-/* A member that was away joins the core again, and boots if it is off. */
+/* A member that was away is linked to the core again, and boots if it is off. */
 void heal_return(struct run *run, uint8_t host);
