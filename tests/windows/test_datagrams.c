@@ -11,7 +11,7 @@
 #include "tests/daemon/loop_fixture.h"
 #include "tests/suite.h"
 
-enum { PATIENCE_MS = 20000, BURST = 100, LONGEST = 65507 };
+enum { PATIENCE_MS = 20000, BURST = 100, BURST_TURNS = 5, LONGEST = 65507 };
 
 static struct ear {
 	struct loop_fixture loop;
@@ -21,6 +21,7 @@ static struct ear {
 	unsigned heard, wanted, lent;
 	size_t length; /* of the last */
 	bool has_all, is_closed;
+	bool stops; /* at the next datagram */
 } ear;
 
 static void lend(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
@@ -37,7 +38,6 @@ static void received(uv_udp_t *udp, ssize_t length, const uv_buf_t *buffer,
 {
 	struct sockaddr_in mouth;
 	int size = sizeof mouth;
-	(void)udp;
 	if (from == NULL)
 		return;
 	ck_assert_int_eq(getsockname(ear.mouth, (struct sockaddr *)&mouth, &size), 0);
@@ -47,6 +47,8 @@ static void received(uv_udp_t *udp, ssize_t length, const uv_buf_t *buffer,
 		ck_assert_int_eq(buffer->base[length - 1], (int)ear.heard);
 	ear.length = (size_t)length;
 	ear.has_all = ++ear.heard == ear.wanted;
+	if (ear.stops)
+		ck_assert_int_eq(uv_udp_recv_stop(udp), 0);
 }
 
 static void open_ear(void)
@@ -114,11 +116,36 @@ START_TEST(a_burst_arrives_once_and_in_order)
 }
 END_TEST
 
+static uint64_t turns(void)
+{
+	uv_metrics_t metrics;
+	ck_assert_int_eq(uv_metrics_info(&ear.loop.loop, &metrics), 0);
+	return metrics.loop_count;
+}
+
+START_TEST(a_backlog_is_read_in_batches_and_what_follows_is_not)
+{
+	for (int i = 0; i < BURST; i++)
+		say(100);
+	hear_all();
+	ck_assert_uint_le(turns(), BURST_TURNS);
+	ear.lent = 0;
+	say(100);
+	hear_all();
+	ck_assert_uint_eq(ear.lent, 0);
+}
+END_TEST
+
+/* As after an error: libuv stops when a read has ended, and posts no other. */
 START_TEST(reading_begins_again_after_it_has_stopped)
 {
-	ck_assert_int_eq(uv_udp_recv_stop(&ear.reader.udp), 0);
-	ck_assert_int_eq(platform_udp_read(&ear.reader), 0);
+	ear.stops = true;
 	say(100);
+	hear_all();
+	ear.stops = false;
+	for (int i = 0; i < BURST; i++)
+		say(100);
+	ck_assert_int_eq(platform_udp_read(&ear.reader), 0);
 	hear_all();
 }
 END_TEST
@@ -128,6 +155,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    the_read_that_waits_gets_the_datagram_whatever_its_length,
 	    a_burst_arrives_once_and_in_order,
+	    a_backlog_is_read_in_batches_and_what_follows_is_not,
 	    reading_begins_again_after_it_has_stopped,
 	};
 	const struct suite suite = {
