@@ -187,6 +187,37 @@ START_TEST(a_service_that_cannot_be_killed_is_not_taken_for_gone)
 }
 END_TEST
 
+/* No job can be made while an event has its name. The job of an earlier test may still have it. */
+static HANDLE block_job(void)
+{
+	static const char name[] = "Global\\failoverd.service.failoverd/x24test.service";
+	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+	HANDLE event;
+	while ((event = CreateEventA(NULL, TRUE, FALSE, name)) == NULL)
+		ck_assert(instant_before(platform_now(), end));
+	return event;
+}
+
+START_TEST(a_service_that_could_not_be_put_into_its_job_is_put_there_later)
+{
+	HANDLE block = block_job();
+	struct service_manager *manager = open_manager(UNIT);
+	order(manager, ORDER_START);
+	until(manager, SERVICE_UP);
+	CloseHandle(block);
+	ck_assert(service_group_is_empty(UNIT));
+	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+	while (service_group_is_empty(UNIT)) {
+		ck_assert(instant_before(platform_now(), end));
+		service_wait(manager, span_ms(PATIENCE_MS));
+		(void)look(manager);
+	}
+	order(manager, ORDER_STOP);
+	until_empty(UNIT);
+	service_manager_close(manager);
+}
+END_TEST
+
 /* By this process, as the guard does it, while another one waits. */
 static DWORD WINAPI strike_soon(void *context)
 {
@@ -314,6 +345,7 @@ int main(void)
 	    what_needs_a_service_is_stopped_before_it,
 	    a_stop_is_waited_for_although_the_service_says_that_it_runs,
 	    a_service_that_cannot_be_killed_is_not_taken_for_gone,
+	    a_service_that_could_not_be_put_into_its_job_is_put_there_later,
 	    a_service_that_is_not_there_is_absent,
 	    what_windows_starts_by_itself_is_found,
 	    a_service_can_be_left_to_its_role,

@@ -52,22 +52,32 @@ static bool is_child(const struct family *family, const PROCESSENTRY32W *entry, 
 	return false;
 }
 
-static void take_child(struct family *family, const PROCESSENTRY32W *entry, const char *job)
+/* False: it is a child, and stays outside. */
+static bool take_child(struct family *family, const PROCESSENTRY32W *entry, const char *job)
 {
 	HANDLE process = OpenProcess(ACCESS, FALSE, entry->th32ProcessID);
 	if (process == NULL)
-		return;
+		return true;
 	const uint64_t started = child_time_of(process);
-	if (family->count < FAMILY_MAX && is_child(family, entry, started) &&
-	    keepers_join(job, process)) {
+	const bool belongs = is_child(family, entry, started);
+	const bool is_taken = belongs && family->count < FAMILY_MAX && keepers_join(job, process);
+	if (is_taken) {
 		family->pids[family->count] = entry->th32ProcessID;
 		family->started[family->count++] = started;
 	}
 	CloseHandle(process);
+	return is_taken || !belongs;
+}
+
+bool service_group_keep(const char *unit, HANDLE process)
+{
+	char job[CHILD_GROUP_BYTES];
+	job_name_of(unit, job);
+	return keepers_join(job, process);
 }
 
 /* A list of processes has parents before their children, as a rule. */
-void service_group_take(const char *unit, HANDLE process)
+bool service_group_take(const char *unit, HANDLE process)
 {
 	char job[CHILD_GROUP_BYTES];
 	PROCESSENTRY32W entry = {.dwSize = sizeof entry};
@@ -75,13 +85,16 @@ void service_group_take(const char *unit, HANDLE process)
 	    .pids = {GetProcessId(process)}, .started = {child_time_of(process)}, .count = 1};
 	job_name_of(unit, job);
 	if (!keepers_join(job, process))
-		return;
+		return false;
 	HANDLE all = CreateToolhelp32Snapshot(TH32CS_SNAPPROCESS, 0);
+	if (all == INVALID_HANDLE_VALUE)
+		return false;
+	bool has_all = true;
 	for (BOOL has = Process32FirstW(all, &entry); has; has = Process32NextW(all, &entry))
 		if (entry.th32ParentProcessID != 0)
-			take_child(&family, &entry, job);
-	if (all != INVALID_HANDLE_VALUE)
-		CloseHandle(all);
+			has_all = take_child(&family, &entry, job) && has_all;
+	CloseHandle(all);
+	return has_all;
 }
 
 /* --- asking the manager */

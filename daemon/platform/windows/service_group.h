@@ -8,7 +8,9 @@
 #include <windows.h>
 
 /* Puts the process into the job of the service, and what it has started until now. Each later child
- * is in it by itself. */
-void service_group_take(const char *unit, HANDLE process);
+ * is in it by itself. False: some may be outside; try again. */
+bool service_group_take(const char *unit, HANDLE process);
+/* The same without the costly search for children; gives the job to each keeper that lacks it. */
+bool service_group_keep(const char *unit, HANDLE process);
 /* Whether nothing runs in that job; asks nobody. */
 bool service_group_is_empty(const char *unit);

@@ -19,6 +19,9 @@
 /* What the manager does not tell is seen this soon. */
 static const struct span LOOK_AGAIN = {500 * 1000000LL};
 static const struct span LOOK_AT_START = {5 * 1000000LL};
+/* Between attempts to put a service into its job; doubles, for some failures last. */
+static const struct span TAKE_AGAIN_FIRST = {500 * 1000000LL};
+static const struct span TAKE_AGAIN_LAST = {32 * 1000000000LL};
 
 struct service_manager {
 	SC_HANDLE manager;
@@ -26,6 +29,9 @@ struct service_manager {
 	wchar_t name[SCM_NAME_UNITS];
 	char unit[SERVICE_ID_BYTES];
 	HANDLE process; /* of the service when it was last up; NULL: none */
+	bool is_taken;  /* that process is in the job, with its children */
+	struct instant take_at;
+	struct span take_again;
 	bool was_ordered;
 	SERVICE_NOTIFYW notice;
 	bool is_told; /* a notice is on its way */
@@ -122,18 +128,34 @@ static void judge_process(const SERVICE_STATUS_PROCESS *status, struct service_v
 	(void)snprintf(view->text, sizeof view->text, "stopped: its process has ended");
 }
 
-static void follow_process(struct service_manager *manager, const SERVICE_STATUS_PROCESS *status)
+static void open_process(struct service_manager *manager, const SERVICE_STATUS_PROCESS *status)
 {
-	if (status->dwProcessId == 0 ||
-	    (manager->process != NULL && GetProcessId(manager->process) == status->dwProcessId))
-		return;
 	if (manager->process != NULL)
 		CloseHandle(manager->process);
 	manager->process = scm_process(manager->service, status,
 	                               PROCESS_TERMINATE | PROCESS_QUERY_INFORMATION |
 	                                   PROCESS_SET_QUOTA | PROCESS_DUP_HANDLE | SYNCHRONIZE);
-	if (manager->process != NULL)
-		service_group_take(manager->unit, manager->process);
+	manager->is_taken = false;
+	manager->take_at = INSTANT_PAST;
+	manager->take_again = TAKE_AGAIN_FIRST;
+}
+
+/* Outside its job a service would outlive guard and worker. */
+static void follow_process(struct service_manager *manager, const SERVICE_STATUS_PROCESS *status)
+{
+	const struct instant now = platform_now();
+	if (status->dwProcessId == 0)
+		return;
+	if (manager->process == NULL || GetProcessId(manager->process) != status->dwProcessId)
+		open_process(manager, status);
+	if (manager->process == NULL || instant_before(now, manager->take_at))
+		return;
+	manager->is_taken = manager->is_taken ? service_group_keep(manager->unit, manager->process)
+	                                      : service_group_take(manager->unit, manager->process);
+	manager->take_at =
+	    instant_plus(now, manager->is_taken ? TAKE_AGAIN_LAST : manager->take_again);
+	if (manager->take_again.ns < TAKE_AGAIN_LAST.ns)
+		manager->take_again = span_times(manager->take_again, 2);
 }
 
 /*
