@@ -67,13 +67,26 @@ void runner_explain(struct runner *runner, uint8_t role, const char *reason,
 	runner->roles[role].occasion = (struct occasion){reason, previous_owner};
 }
 
+static bool may_expect(const struct runner *runner, uint8_t role, struct instant now)
+{
+	unsigned others = 0;
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		if (i != role && instant_before(now, runner->roles[i].expected_until))
+			others++;
+	return others < RUNNER_EXPECTED_MAX;
+}
+
 /* One resource only: the loop waits while a process is made. */
 void runner_expect(struct runner *runner, uint8_t role, struct span limit)
 {
+	const struct instant now = platform_now();
 	assert(role < runner->role_count);
+	if (!may_expect(runner, role, now))
+		return;
 	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
 		struct resource *resource = &runner->roles[role].resources[i];
 		if (resource->ops->expect != NULL) {
+			runner->roles[role].expected_until = instant_plus(now, limit);
 			resource->ops->expect(resource, limit);
 			return;
 		}

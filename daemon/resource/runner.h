@@ -84,6 +84,9 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
  * the environment of its commands (task_environment.h). Both are borrowed until runner_close. */
 void runner_explain(struct runner *runner, uint8_t role, const char *reason,
                     const char *previous_owner);
+/* Each costs a process, and no lease is renewed while one is made: tens of milliseconds on Windows,
+ * and more under a virus scanner. Further roles start unprepared. */
+enum { RUNNER_EXPECTED_MAX = 2 };
 /* The role is likely to be started here within `limit`; starts nothing of it. */
 void runner_expect(struct runner *runner, uint8_t role, struct span limit);
 /* Answered by one of started, failed; never if a release comes first. */

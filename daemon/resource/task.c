@@ -278,10 +278,14 @@ bool task_begin(struct task *task, const struct task_events *events)
 	assert(task->is_waiting);
 	if (task->has_ended || task->ending != ENDING_NOT || platform_child_is_gone(task->child))
 		return false;
+	if (record_child(task) && !platform_child_say(task->child, "\n", 1)) {
+		/* It has not got the one byte, so it does nothing: another may take its name. */
+		run_tracking_forget(task->resource, task->what);
+		task_kill(task);
+		return false;
+	}
 	task->is_waiting = false;
 	task->events = *events;
-	if (record_child(task) && !platform_child_say(task->child, "\n", 1))
-		platform_child_kill(task->child); /* its end tells that it failed */
 	return true;
 }
 

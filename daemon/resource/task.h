@@ -58,8 +58,8 @@ void task_user(struct resource *resource, struct user *user, bool *has_user);
 
 enum code task_start(struct task **task, const struct task_options *options,
                      const struct task_events *events, struct error *error);
-/* Records a task that waits and lets it go on, with these events from now on. False, and nothing
- * has changed: it has ended, or is being ended. */
+/* Records a task that waits and lets it go on, with these events from now on. False: it has
+ * ended or is being ended, without having done anything; it has no record, and keeps its events. */
 bool task_begin(struct task *task, const struct task_events *events);
 /* Adopts the task in `record`, which an earlier incarnation started. `ended` is called from the
  * loop, even if the task has already ended. Only the options `resource` and `what` are used. On

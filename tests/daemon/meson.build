@@ -83,6 +83,7 @@ daemon_tests = [
   'reboot',
   'runner',
   'script',
+  'service',
   'store',
   'run_tracking',
   'task_environment',

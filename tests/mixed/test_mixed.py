@@ -6,7 +6,7 @@ import os
 
 import pytest
 
-from cluster import ROLE
+from cluster import ROLE, WINDOWS
 from lab import boottime, recordings
 from nodes import PATIENCE
 
@@ -54,6 +54,8 @@ def test_a_service_of_a_machine_without_power_starts_elsewhere(shared, way, wait
     since = shared.power_off(way[0])
     try:
         wait_taken("power-off", since)
+        if way[1] in WINDOWS:
+            shared.wait_log(way[1], "resource beacon: its start was prepared", since, PATIENCE)
     finally:
         shared.power_on(way[0])
 

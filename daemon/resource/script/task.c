@@ -90,6 +90,8 @@ enum code script_task_run(struct script_task *task, struct error *error)
 	const struct task_events events = events_of(task);
 	if (task->spare == NULL || !task_begin(task->spare, &events))
 		return task_start(&task->task, &options, &events, error);
+	log_write(task->resource->site->log, LEVEL_DEBUG, "resource %s: its start was prepared",
+	          task->resource->config->name);
 	task->task = task->spare;
 	task->spare = NULL;
 	return CODE_OK;
