@@ -4,8 +4,8 @@
 #
 # Run it as an administrator, in Windows PowerShell, on a node whose service runs. It changes
 # nothing but for an address of the documentation (192.0.2.77), which is on the loopback interface
-# for some seconds. Then restart the host while it owns a role, let it sleep once, and run the
-# script again: it finds both in the logs.
+# for some seconds, and it sends the daemon datagrams to refuse. Then restart the host while it owns
+# a role, let it sleep once, and run the script again: it finds both in the logs.
 #
 # OK: as it should be. WRONG: please report it. OPEN: not seen yet; the line says what is missing.
 #Requires -RunAsAdministrator
@@ -118,6 +118,7 @@ function Test-Lifetime {
     'WRONG', 'Windows keeps an address whose lifetime is over, as failoverd expects'
 }
 
+# A message of the worker is enough for this: it says nothing about the guard.
 function Test-Suspend {
     $wake = Get-Told @{ LogName = 'System'; Id = 1
         ProviderName = 'Microsoft-Windows-Power-Troubleshooter' } | Select-Object -First 1
@@ -127,6 +128,30 @@ function Test-Suspend {
         Where-Object Message -Match 'not scheduled|lease' | Select-Object -Last 1
     if ($told) { return 'OK', "after the last sleep: $($told.Message.Trim())" }
     'WRONG', "the daemon did not notice that this host slept until $($wake.TimeCreated)"
+}
+
+# The guard also has a timer for the time of day, and no log shows which of the two woke it.
+function Test-PowerNews {
+    'OPEN', 'not checked: it matters only if the clock is set back while this host sleeps'
+}
+
+# The worker relies on Windows completing each read once, as long as no datagram is truncated.
+function Test-Datagrams {
+    $end = Get-NetUDPEndpoint | Where-Object OwningProcess -in (Get-Process $Service).Id |
+        Where-Object LocalAddress -notin '0.0.0.0', '::' | Select-Object -First 1
+    if (-not $end) { return 'OPEN', 'the daemon has no socket: start the service' }
+    $to = [Net.IPEndPoint]::new([Net.IPAddress]$end.LocalAddress, $end.LocalPort)
+    $client = [Net.Sockets.UdpClient]::new($to.AddressFamily)
+    $bytes = [byte[]]::new(65507)
+    foreach ($length in @(0, 1, $bytes.Length) * 10 + @(100) * 500) {
+        $client.Send($bytes, $length, $to) | Out-Null
+    }
+    $client.Dispose()
+    Start-Sleep -Seconds 2
+    if (Get-Process -Id $end.OwningProcess -ErrorAction SilentlyContinue) {
+        return 'OK', "the worker has outlived 530 datagrams to $to"
+    }
+    'WRONG', "the worker has ended after datagrams to $to"
 }
 
 # The daemon has made the update, with its account: this only asks, in two independent ways.
@@ -180,6 +205,8 @@ $points = [ordered]@{
     'source of connections'          = 'Test-SkipAsSource'
     'lifetime of addresses'          = 'Test-Lifetime'
     'sleep'                          = 'Test-Suspend'
+    'the guard is told of sleep'     = 'Test-PowerNews'
+    'long datagrams and bursts'      = 'Test-Datagrams'
     'updates of the DNS'             = 'Test-Dns'
     'fencing by Hyper-V'             = 'Test-HyperV'
     'loss of a link'                 = 'Test-Link'

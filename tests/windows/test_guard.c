@@ -12,6 +12,8 @@
 #include "tests/suite.h"
 
 enum { PATIENCE_MS = 20000, HELD_MS = 100, EXIT_ASKED = 5, EXIT_LOST = 9 };
+/* For one time: a wait may end a tick of the system early. */
+enum { WAITS_MAX = 5 };
 
 /* --- the worker */
 
@@ -122,8 +124,10 @@ START_TEST(a_wait_ends_at_its_time_and_hides_no_news)
 	struct worker_end end;
 	start();
 	const struct instant at = in(HELD_MS);
-	while (instant_before(platform_now(), at))
+	for (int waits = 0; instant_before(platform_now(), at); waits++) {
+		ck_assert_int_lt(waits, WAITS_MAX);
 		ck_assert_uint_eq(guard_host_wait(host, at, &end), WAKE_TIME);
+	}
 	ck_assert_uint_eq(guard_host_wait(host, INSTANT_PAST, &end), WAKE_TIME);
 	guard_host_kill_worker(host);
 	const struct instant limit = in(PATIENCE_MS);

@@ -149,7 +149,7 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	return CODE_OK;
 }
 
-/* The kernel says when it has dropped news, so nobody looks for them. */
+/* There is no poll to stop: netlink reports it when messages were lost. */
 void network_listener_rest(struct network_listener *listener)
 {
 	(void)listener;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A thread of the system tells. The functions are looked up, for the reason in imports.c.
+ * Windows calls back on a thread of its own. powrprof.dll is loaded at run time: see imports.c.
  */
 #include "daemon/platform/windows/power.h"
 
