@@ -78,9 +78,11 @@ def test_the_key_may_be_a_credential_that_only_root_can_read(web):
         restart(web, "beta")
         web.systemctl("beta", "reload", UNIT)
         web.wait_active("beta")
-        for words in ("check",), ("check", "--all"):
-            code, out, err = web.command("beta", *words)
-            assert code == 0, out + err
+        code, out, err = web.command("beta", "check")
+        assert code == 0, out + err
+        # A busy member answers with what it found for an earlier test until its new check ends.
+        web.wait_for(lambda: web.command("beta", "check", "--all")[0] == 0,
+                     lambda: web.command("beta", "check", "--all")[1], 60)
     finally:
         shell.must("chmod", "640", "/etc/failoverd/node.key")
         shell.must("rm", place + "/credential.conf")
