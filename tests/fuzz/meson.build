@@ -21,6 +21,7 @@ if get_option('fuzzers')
     files('game.c', 'game_step.c', 'imported.c', '../proto/pages.c', '../proto/random.c',
       '../proto/sealed.c',
       '../../daemon/certificate.c',
+      '../../daemon/cli/tar.c',
       '../../daemon/fence/redact.c',
       '../../daemon/file.c',
       '../../daemon/guard/ledger.c',
@@ -71,7 +72,7 @@ if get_option('fuzzers')
   }
   foreach name : ['admission', 'certificate', 'config', 'control', 'dns', 'door', 'import', 'join',
       'journal', 'keepalived', 'member', 'memory', 'metadata', 'news', 'output', 'question',
-      'recording', 'records', 'says', 'state', 'store', 'wire', 'witness']
+      'recording', 'records', 'says', 'state', 'store', 'tar', 'wire', 'witness']
     executable('fuzz_' + name, 'fuzz_' + name + '.c', include_directories: root, link_with: fuzzed,
       c_args: sanitized, dependencies: fuzz_dependencies,
       link_args: ['-fsanitize=fuzzer,address,undefined', wrapped.get(name, [])])
