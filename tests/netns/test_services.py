@@ -126,7 +126,7 @@ def test_a_host_that_cannot_stop_a_failed_resource_reboots_if_that_helps(make, t
 
     alpha.daemon.is_expected_to_end = True
     cluster.must("w1", "resume", "beta")
-    cluster.wait_for(lambda: not alpha.daemon.is_running(), "alpha reboots", 30)
+    cluster.wait_for(lambda: not alpha.host.is_on(), "alpha reboots", 30)
     cluster.power_off("alpha")
     cluster.wait_up("web", "beta")
     assert (alpha.directory / "state" / "last-escalation").read_text().startswith(

@@ -192,7 +192,8 @@ class Cluster(Faults):
         member = self.members[name]
         # First the cable: the kernel of a machine answers a little longer than its processes live.
         moment = boottime()
-        self.switch.unplug(name)
+        if member.host.is_on():   # one that has rebooted itself took its cable along
+            self.switch.unplug(name)
         self.watch.powered_off(name, boottime())
         for daemon in member.lives:
             daemon.is_expected_to_end = True

@@ -219,11 +219,14 @@ class Host:
                            for key, value in values.items())
         self.plumb(["sh", "-e", "-c", script])
 
+    def is_on(self):
+        return self._holder.poll() is None
+
     def power_off(self):
         """Every process of the machine ends at once, without notice; its network goes with it."""
         for program in self.programs:
             program.is_expected_to_end = True
-        if self._holder.poll() is None:
+        if self.is_on():
             os.kill(self.pid, signal.SIGKILL)
         self._holder.stdin.close()
         self._holder.stdout.close()
