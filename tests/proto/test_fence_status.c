@@ -342,15 +342,29 @@ START_TEST(no_proof_counts_while_failover_is_suspended)
 }
 END_TEST
 
-/* A suspended machine that the agent calls off. */
+/* beta's agent reports success, and alpha keeps its power. */
+static void fence_in_vain(struct cluster *c)
+{
+	cluster_status(c, POWER_UNKNOWN);
+	while (c->fence.count == 0)
+		cluster_run(c, span_ms(10));
+	cluster_step(
+	    c, BETA,
+	    (struct event){.kind = EVENT_FENCED, .as.fenced = {ALPHA, c->fence.incarnation, true}});
+}
+
+/* A suspended machine that the agent calls off: when it is asked, or when it has fenced. */
 START_TEST(an_agent_that_was_wrong_once_is_not_asked_again)
 {
-	struct cluster *c = tested(ON_PROOF, false);
+	struct cluster *c = tested((enum mode)_i, false);
 	c->paused[ALPHA] = true;
 	isolate(c, ALPHA, true);
 	c->up[ALPHA] = false;
 	cluster_run(c, span_ms(SILENCE_MS));
-	cluster_status(c, POWER_OFF);
+	if (_i == ON_PROOF)
+		cluster_status(c, POWER_OFF);
+	else
+		fence_in_vain(c);
 	c->paused[ALPHA] = false;
 	isolate(c, ALPHA, false);
 	cluster_run(c, span_ms(20000));
@@ -411,7 +425,6 @@ int main(void)
 	    the_answer_to_an_earlier_question_is_ignored,
 	    a_bad_network_causes_one_question_in_ten_seconds,
 	    one_node_asks_for_all_roles_and_does_not_take_them_all,
-	    an_agent_that_was_wrong_once_is_not_asked_again,
 	    a_proof_is_not_taken_for_the_success_of_a_later_fencing,
 	    a_proof_also_serves_with_a_passive_witness,
 	};
@@ -421,6 +434,7 @@ int main(void)
 	              {without_a_proof_the_promise_expires_and_nobody_is_fenced, 2},
 	              {an_agent_that_never_said_on_is_not_believed, 2},
 	              {an_agent_that_called_a_living_owner_off_gets_no_second_chance, 2},
+	              {an_agent_that_was_wrong_once_is_not_asked_again, 2},
 	              {nobody_asks_unless_a_majority_misses_the_owner, 2},
 	              {no_proof_counts_while_failover_is_suspended, 2}},
 	};
