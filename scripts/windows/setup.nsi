@@ -4,9 +4,10 @@
 ; that ran before still runs.
 ;
 ; An upgrade stops nothing: the running program keeps its file under another name until the new one
-; has taken over. Uninstalling keeps what `failoverd uninstall` keeps.
+; has taken over. Uninstalling keeps configuration, key and state, unless it is given /PURGE.
 Unicode true
 Target amd64-unicode
+!include FileFunc.nsh
 !include LogicLib.nsh
 !include WinMessages.nsh
 
@@ -209,6 +210,20 @@ SectionEnd
 
 ; --- uninstalling
 
+; Not by default: a member that is installed again needs its key, and its state holds its promises.
+Function un.RemoveData
+	Delete "$Place\failoverd*.log"
+	RMDir /r "$Place\run"
+	${GetParameters} $0
+	ClearErrors
+	${GetOptions} $0 "/PURGE" $1
+	${If} ${Errors}
+		DetailPrint "Configuration, key and state are kept in $Place"
+	${Else}
+		RMDir /r "$Place"
+	${EndIf}
+FunctionEnd
+
 Section Uninstall
 	!insertmacro find_place
 	!insertmacro read_service
@@ -224,6 +239,7 @@ Section Uninstall
 	Pop $0
 	Call un.RemoveFromPath
 	DeleteRegKey HKLM "${ENTRY}"
+	Call un.RemoveData
 	Delete "$INSTDIR\failoverd.*"
 	Delete /REBOOTOK "$INSTDIR\failoverd-web.*"
 	Delete "$INSTDIR\setup.log"
@@ -233,7 +249,4 @@ Section Uninstall
 	Delete "$INSTDIR\completion.ps1"
 	Delete "$INSTDIR\uninstall.exe"
 	RMDir "$INSTDIR"
-	Delete "$Place\failoverd*.log"
-	RMDir /r "$Place\run"
-	DetailPrint "Configuration, key and state are kept in $Place"
 SectionEnd

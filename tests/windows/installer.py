@@ -52,8 +52,8 @@ def until(holds):
         time.sleep(0.1)
 
 
-def uninstall():
-    run(PROGRAMS / "uninstall.exe", "/S")
+def uninstall(*options):
+    run(PROGRAMS / "uninstall.exe", "/S", *options)
     until(lambda: not PROGRAMS.exists())  # it goes on after its first process has ended
 
 
@@ -102,7 +102,12 @@ def main(setup, actor):
         write_path(before)
     assert path_after == path
     assert {file.name for file in PLACE.iterdir()} == {"failoverd.ini", "node.key", "state"}
-    print("installed, upgraded twice, refused an upgrade, uninstalled")
+    (PLACE / "failoverd.ini").unlink()  # the broken one, with which no service would start
+    run(setup, "/S")
+    uninstall("/PURGE")
+    assert not PLACE.exists()
+    assert read_path() == before
+    print("installed, upgraded twice, refused an upgrade, uninstalled, purged")
 
 
 if __name__ == "__main__":
