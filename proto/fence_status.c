@@ -53,20 +53,6 @@ static bool waits_for(const struct member *m, uint8_t r, uint8_t member, struct 
 	       (claim == CLAIM_HOLDING || claim == CLAIM_RELEASING);
 }
 
-/* NO_MEMBER: no node could take the role from `owner`. */
-static uint8_t next_owner(const struct member *m, uint8_t r, uint8_t owner, struct instant now)
-{
-	const struct setup_role *role = &m->setup->roles[r];
-	uint8_t best = NO_MEMBER;
-	for (uint8_t i = 0; i < role->node_count; i++) {
-		const uint8_t node = role->nodes[i];
-		if (node != owner && rank_can_take_over(rank_standing(m, r, node, now)) &&
-		    (best == NO_MEMBER || rank_is_better(m, r, node, best, now)))
-			best = node;
-	}
-	return best;
-}
-
 static bool lists_any(const struct setup_role *role, uint32_t members)
 {
 	for (uint8_t i = 0; i < role->node_count; i++)
@@ -84,7 +70,7 @@ static uint8_t role_to_ask_for(const struct member *m, uint8_t owner, struct ins
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		if (!waits_for(m, r, owner, now) || lists_any(&m->setup->roles[r], askers))
 			continue;
-		const uint8_t next = next_owner(m, r, owner, now);
+		const uint8_t next = rank_next(m, r, owner, now);
 		if (next == m->setup->self)
 			return r;
 		if (next != NO_MEMBER)

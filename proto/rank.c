@@ -153,6 +153,19 @@ static bool is_target(const struct member *m, uint8_t r, uint8_t member, struct 
 	return member != m->setup->self && rank_is_ready(standing) && !standing.mismatch;
 }
 
+uint8_t rank_next(const struct member *m, uint8_t r, uint8_t owner, struct instant now)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	uint8_t best = NO_MEMBER;
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint8_t node = role->nodes[i];
+		if (node != owner && rank_can_take_over(rank_standing(m, r, node, now)) &&
+		    (best == NO_MEMBER || rank_is_better(m, r, node, best, now)))
+			best = node;
+	}
+	return best;
+}
+
 uint8_t rank_best_other(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct setup_role *role = setup_role_at(m, r);

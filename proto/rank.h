@@ -33,6 +33,8 @@ bool rank_can_take_over(struct standing standing);
 bool rank_lists(const struct member *m, uint8_t role, uint8_t member);
 /* How many nodes should rather take the role than `member`. */
 uint8_t rank_of(const struct member *m, uint8_t role, uint8_t member, struct instant now);
+/* The node that would take the role over if `owner` failed now; NO_MEMBER: none. */
+uint8_t rank_next(const struct member *m, uint8_t role, uint8_t owner, struct instant now);
 /* Best ready node other than this member and with no standing mismatch; NO_MEMBER: none. */
 uint8_t rank_best_other(const struct member *m, uint8_t role, struct instant now);
 /* The best one that this member should give back to what it owns; NO_MEMBER: none. */

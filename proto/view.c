@@ -175,15 +175,7 @@ static uint8_t find_next(const struct member *m, uint8_t r, uint8_t owner, struc
 		r = o;
 		o = placement_leader(m->setup, r);
 	}
-	const struct setup_role *setup = &m->setup->roles[r];
-	uint8_t next = NO_MEMBER;
-	for (uint8_t i = 0; i < setup->node_count; i++) {
-		const uint8_t node = setup->nodes[i];
-		if (node != owner && rank_can_take_over(rank_standing(m, r, node, now)) &&
-		    (next == NO_MEMBER || rank_is_better(m, r, node, next, now)))
-			next = node;
-	}
-	return next;
+	return rank_next(m, r, owner, now);
 }
 
 struct constraint member_constraint(const struct member *m, uint8_t r, uint8_t member,
