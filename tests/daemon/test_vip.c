@@ -146,6 +146,17 @@ START_TEST(a_rival_is_answered_by_a_burst_and_never_by_a_storm)
 }
 END_TEST
 
+/* As another station. Only the kernel, which drops it, looks at the checksum. */
+static void advertise(const struct address *address)
+{
+	uint8_t frame[86] = {0x33, 0x33, 0, 0, 0, 1, 2, 2, 3, 4, 5, 6, 0x86, 0xdd, 0x60};
+	frame[19] = 32;
+	frame[20] = 58;
+	frame[54] = 136;
+	memcpy(frame + 62, address->bytes, 16);
+	net_fixture_send("right0", frame, sizeof frame);
+}
+
 static bool has_sign(struct stage *stage)
 {
 	return stage_view(stage, "one").conflict.signs + stage_view(stage, "two").conflict.signs >
@@ -161,13 +172,8 @@ START_TEST(a_rival_counts_for_the_address_that_it_claims_and_no_other)
 	stage_vip(stage, 0, "one", "fd00:9::100/64");
 	stage_vip(stage, 0, "two", "fd00:9::1:0:100/64");
 	stage_open(stage);
-	uint8_t frame[86] = {0x33, 0x33, 0, 0, 0, 1, 2, 2, 3, 4, 5, 6, 0x86, 0xdd, 0x60};
-	frame[19] = 32;
-	frame[20] = 58;
-	frame[54] = 136;
-	memcpy(frame + 62, stage->config.resources[_i].address.bytes, 16);
 	stage_start(stage, 0, 1);
-	net_fixture_send("right0", frame, sizeof frame);
+	advertise(&stage->config.resources[_i].address);
 	stage_until(stage, has_sign, "a rival is heard");
 	ck_assert_uint_eq(stage_view(stage, names[_i]).conflict.signs, 1);
 	ck_assert_uint_eq(stage_view(stage, names[1 - _i]).conflict.signs, 0);
@@ -182,21 +188,15 @@ START_TEST(a_rival_of_an_ipv6_address_is_counted_while_it_is_here)
 	struct stage *stage = stage_new();
 	stage_vip(stage, 0, "ip", "fd00:9::100/64");
 	stage_open(stage);
-	/* An advertisement; nobody but the kernel, which drops it, looks at its checksum. */
-	uint8_t frame[86] = {0x33, 0x33, 0, 0, 0, 1, 2, 2, 3, 4, 5, 6, 0x86, 0xdd, 0x60};
-	frame[19] = 32;
-	frame[20] = 58;
-	frame[54] = 136;
-	memcpy(frame + 62, stage->config.resources[0].address.bytes, 16);
 	stage_start(stage, 0, 1);
 	stage_for(stage, 50);
 	ck_assert_uint_eq(stage_view(stage, "ip").conflict.signs, 0);
-	net_fixture_send("right0", frame, sizeof frame);
+	advertise(&stage->config.resources[0].address);
 	stage_for(stage, 50);
 	ck_assert(stage_logged(stage, "claims fd00:9::100 (seen 1 times)"));
 	ck_assert_uint_eq(stage_view(stage, "ip").conflict.signs, 1);
 	stage_release(stage, 0, 1, false);
-	net_fixture_send("right0", frame, sizeof frame);
+	advertise(&stage->config.resources[0].address);
 	stage_for(stage, 50);
 	ck_assert_uint_eq(stage_view(stage, "ip").conflict.signs, 1);
 	stage_close(stage);
