@@ -18,7 +18,7 @@
 /* About what a role needs to change hands. The journal waits that long, or until the role has
  * started here: then one write and one sync are enough for all of it. */
 enum { HAND_OVER_MS = 3 };
-/* Beyond its release time, for votes and for the resources before the one that is prepared. */
+/* A prepared start is kept for `release` plus this, to cover the vote and earlier resources. */
 enum { EXPECTED_FOR_MS = 5000 };
 
 /* Then the runner and the journal are, too. */

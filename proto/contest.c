@@ -55,7 +55,7 @@ static uint64_t unheard_rival(const struct step *step, uint8_t r, uint8_t voter)
 	return heard->report.holder;
 }
 
-/* The lowest id of the unheard rivals whose votes leave this member no majority; 0: they do. */
+/* The lowest id of the unheard rivals whose votes leave this member no majority; 0: none. */
 static uint64_t split_by(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;

@@ -14,5 +14,6 @@
 void contest_update(struct step *step, uint8_t role);
 /* Another node owns the role, or seeks it and takes precedence. */
 bool contest_is_lost(const struct step *step, uint8_t role);
-/* Another node has requested this epoch, or a later one, and has given way. */
+/* Another node has requested this epoch, or a later one, and has given way. If that node is not
+ * heard here, the voters show it. */
 bool contest_has_spent_epoch(const struct step *step, uint8_t role);

@@ -45,8 +45,8 @@ static bool can_be_off(const struct member *m, uint8_t r, uint8_t member)
 	       (heard->known && heard->report.fences);
 }
 
-/* All wake up at this moment; the one that fenced goes first, as after a move. One that only asked
- * does not: it asks for all roles, and each has its own order of nodes. */
+/* The votes come free for all candidates at once. The node that fenced goes first, as after a move.
+ * A status query gives no such priority: it covers all roles, and each ranks its own nodes. */
 static void was_freed(struct step *step, uint8_t r, const struct fence_news *news)
 {
 	const struct setup_member *members = step->m->setup->members;

@@ -75,7 +75,7 @@ static enum code write_file(const struct invitation *invitation,
 	return code;
 }
 
-/* The question blocks the loop, so no other guest can take the place of one that is confirmed. */
+/* The prompt blocks the loop, so the guests cannot change while the operator confirms them. */
 static const char *complete(void *context, const struct inviter_guests *guests, size_t *length)
 {
 	struct waiting *waiting = context;

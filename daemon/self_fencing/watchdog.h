@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The watchdog as a layer: tells the feeder (watchdog_feeder.h) of every lease end, wakes it at its
- * deadlines, and tells the member whether it works, and when one that is required cannot be used.
+ * deadlines, and reports to the member whether the device works. If a required device fails, no
+ * role can run here.
  */
 #pragma once
 

@@ -52,7 +52,7 @@ struct dialect {
 
 enum code script_task_run(struct script_task *task, struct error *error);
 /* Starts `command`, which waits (task.h) and then does what the task's own command does, for a
- * script_task_run within `limit`. Only saves time: a failure is not told. */
+ * script_task_run within `limit`. Only saves time: a failure is not reported. */
 void script_task_prepare(struct script_task *task, const struct command *command,
                          struct span limit);
 /* What an earlier incarnation of the daemon ran and what is left of it, if there is something. */

@@ -15,8 +15,8 @@
 #include "daemon/platform/services.h"
 #include "daemon/resource/service/judge.h"
 
-/* A process that watches is replaced this often, in case it hangs; where that is costly, it shows
- * this often that it does not. */
+/* The watching process is replaced this often, in case it hangs. Where starting one is slow, it
+ * prints a sign of life this often instead. */
 static const struct span WATCH_FOR = {30 * 1000000000LL};
 /* For what the manager does not tell: that a program begins, or that what it left alone ends. */
 static const struct span LOOK_AGAIN = {10 * 1000000LL};

@@ -29,7 +29,7 @@ enum service_result service_status(const char *name);
 enum service_result service_find(const char *name);
 /*
  * Returns as soon as it has failed; else SERVICE_IS_FINE after half a minute, to be called again.
- * Where programs are slow to begin (child.h) it prints an empty line then, and goes on.
+ * Where starting a program is slow (child.h), it prints an empty line instead and keeps watching.
  * If somebody stops or restarts it, that is no failure as long as it is up again within `grace`.
  */
 enum service_result service_watch(const char *name, struct span grace);

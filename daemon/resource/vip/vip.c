@@ -231,7 +231,7 @@ static void complete(struct vip *vip)
 		                           resource_role(vip->resource), &vip->address, NULL);
 }
 
-/* The interface may be another one by now. */
+/* The interface may have changed, and the old one may have had no way to hear rivals. */
 static void restore(struct vip *vip)
 {
 	vip_open_ear(vip);
