@@ -4,6 +4,9 @@
  */
 #include "daemon/recorder/clocks.h"
 
+/* A recording may lack its last seconds. A page from much later may stem from another boot. */
+static const int64_t UNRECORDED_MAX_NS = 10 * INT64_C(1000000000);
+
 static void note_offset(struct clocks *clocks, const struct player *player)
 {
 	clocks->is_full = clocks->offset_count == CLOCKS_OFFSETS_MAX;
@@ -15,6 +18,8 @@ static void note_offset(struct clocks *clocks, const struct player *player)
 	    .utc_less_clock = player->utc_ns - player->entry.now.ns,
 	    .since = player->entry.now,
 	    .until = player->entry.now,
+	    .player = player,
+	    .image = player->image_count,
 	};
 }
 
@@ -82,22 +87,32 @@ int64_t clocks_shift(const struct clocks *clocks, uint64_t member, uint64_t refe
 	return there == INT64_MAX || back == INT64_MAX ? 0 : (there - back) / 2;
 }
 
-/* A member that has lost its state may reuse an incarnation. If several match, use the earliest
- * time, which is never later than the true one. */
-bool clocks_sent(const struct clocks *clocks, const struct heartbeat *page, int64_t *utc_ns)
+/* How long after the last page behind that image the page was made; INT64_MAX: in another
+ * incarnation, or before the image. */
+static int64_t distance_ns(const struct clocks_offset *offset, const struct heartbeat *page)
 {
-	bool is_found = false;
+	if (offset->member != page->sender || offset->incarnation != page->stamp.incarnation ||
+	    page->clock.ns < offset->since.ns)
+		return INT64_MAX;
+	return page->clock.ns > offset->until.ns ? page->clock.ns - offset->until.ns : 0;
+}
+
+/* A member that has lost its state may reuse an incarnation. If several images are equally near,
+ * the one that is played first counts, which is never later than the true one. */
+bool clocks_is_unsent(const struct clocks *clocks, const struct heartbeat *page)
+{
+	int64_t nearest_ns = UNRECORDED_MAX_NS;
+	bool is_unsent = false;
 
 	for (unsigned i = 0; page->has_clock && i < clocks->offset_count; i++) {
 		const struct clocks_offset *offset = &clocks->offsets[i];
+		const int64_t distance = distance_ns(offset, page);
 
-		if (offset->member != page->sender ||
-		    offset->incarnation != page->stamp.incarnation ||
-		    page->clock.ns < offset->since.ns || page->clock.ns > offset->until.ns)
+		if (distance > nearest_ns)
 			continue;
-		if (!is_found || offset->utc_less_clock + page->clock.ns < *utc_ns)
-			*utc_ns = offset->utc_less_clock + page->clock.ns;
-		is_found = true;
+		is_unsent = (is_unsent || distance < nearest_ns) &&
+		            player_is_before(offset->player, offset->image, page->clock);
+		nearest_ns = distance;
 	}
-	return is_found;
+	return is_unsent;
 }

@@ -20,6 +20,8 @@ struct clocks_offset {
 	int64_t utc_less_clock;
 	/* On its lease clock: its image, and the last page after that. */
 	struct instant since, until;
+	const struct player *player; /* borrowed: it has that image, */
+	unsigned image;              /* as this one of its images */
 };
 
 /* The quickest heartbeat of one incarnation of `from` that `to` heard. */
@@ -42,5 +44,6 @@ void clocks_look(struct clocks *clocks, const struct player *player);
 /* What has to be added to a time of `member` to compare it with those of `reference`; 0 where they
  * did not hear each other. */
 int64_t clocks_shift(const struct clocks *clocks, uint64_t member, uint64_t reference);
-/* When the page was made, since 1970 by the clock of its sender. False: no recording has that. */
-bool clocks_sent(const struct clocks *clocks, const struct heartbeat *page, int64_t *utc_ns);
+/* Whether a player has yet to play the making of the page, or the end of a recording that stops
+ * shortly before it. */
+bool clocks_is_unsent(const struct clocks *clocks, const struct heartbeat *page);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The player whose next entry is the earliest has its turn.
+ * Of the players that wait for no other, the one whose next entry is the earliest has its turn.
  */
 #include "daemon/recorder/merge.h"
 
@@ -80,51 +80,67 @@ enum code merge_open(struct merge *merge, const char *const *paths, unsigned cou
 	return code;
 }
 
+static int64_t next_time(const struct merge *merge, unsigned i)
+{
+	return merge->players[i]->next_utc_ns + merge->shifts_ns[i];
+}
+
+/* For the sender of what it hears next, or for an earlier recording of its own member. */
+static bool waits(const struct merge *merge, unsigned i)
+{
+	const struct heartbeat *page = merge->players[i]->next_heard;
+
+	for (unsigned j = 0; j < merge->count; j++)
+		if (merge->members[j] == merge->members[i] && !merge->players[j]->has_ended &&
+		    next_time(merge, j) < next_time(merge, i))
+			return true;
+	return page != NULL && clocks_is_unsent(merge->clocks, page);
+}
+
+/* merge->count: there is none. */
+static unsigned earliest(const struct merge *merge, bool may_wait)
+{
+	unsigned first = merge->count;
+
+	for (unsigned i = 0; i < merge->count; i++) {
+		if (merge->players[i]->has_ended ||
+		    (first < merge->count && next_time(merge, i) >= next_time(merge, first)))
+			continue;
+		if (!may_wait || !waits(merge, i))
+			first = i;
+	}
+	return first;
+}
+
 /*
  * Clocks drift, so no single shift fits a recording of hours, and a planned move leaves only a
  * millisecond between two owners. But the new owner has heard that the old one let go. So a member
- * that hears a heartbeat before it was sent has its clock put forward (Lamport: Time, clocks, and
- * the ordering of events in a distributed system, 1978). That only restores the true order, and
- * hides no violation.
+ * that is to hear a heartbeat waits until it was sent, and then has its clock put forward to that
+ * time (Lamport: Time, clocks, and the ordering of events in a distributed system, 1978). That only
+ * restores the true order, and hides no violation.
  */
-static void keep_causes_first(struct merge *merge, const struct player *player)
+static void catch_up(struct merge *merge, unsigned next)
 {
-	const struct event *event = &player->entry.event;
-	int64_t sent_ns = 0;
-	unsigned sender = 0;
+	const int64_t behind_ns = merge->now_ns - next_time(merge, next);
 
-	if (player->entry.kind != ENTRY_STEP || event->kind != EVENT_HEARTBEAT ||
-	    !clocks_sent(merge->clocks, event->as.heartbeat.page, &sent_ns))
-		return;
-	while (sender < merge->count && merge->members[sender] != event->as.heartbeat.page->sender)
-		sender++;
-	if (sender == merge->count)
-		return;
-	const int64_t early_ns = sent_ns + merge->shifts_ns[sender] - merge_time(merge, player);
-	for (unsigned i = 0; early_ns > 0 && i < merge->count; i++)
-		if (merge->members[i] == player->member.self_id)
-			merge->shifts_ns[i] += early_ns;
+	for (unsigned i = 0; behind_ns > 0 && i < merge->count; i++)
+		if (merge->members[i] == merge->members[next])
+			merge->shifts_ns[i] += behind_ns;
+	merge->now_ns = next_time(merge, next);
 }
 
 const struct player *merge_turn(struct merge *merge, struct error *error)
 {
-	struct player *first = NULL;
-	int64_t first_ns = 0;
+	unsigned next = earliest(merge, true);
 
 	error->code = CODE_OK;
-	for (unsigned i = 0; i < merge->count; i++) {
-		struct player *player = merge->players[i];
-		const int64_t at = player->next_utc_ns + merge->shifts_ns[i];
-
-		if (player->has_ended || (first != NULL && at >= first_ns))
-			continue;
-		first = player;
-		first_ns = at;
-	}
-	if (first == NULL || player_turn(first, error) != CODE_OK)
+	/* Only recordings that do not belong together all wait for each other. */
+	if (next == merge->count)
+		next = earliest(merge, false);
+	if (next == merge->count)
 		return NULL;
-	keep_causes_first(merge, first);
-	return first;
+	catch_up(merge, next);
+	return player_turn(merge->players[next], error) == CODE_OK ? merge->players[next] : NULL;
 }
 
 int64_t merge_time(const struct merge *merge, const struct player *player)

@@ -15,6 +15,7 @@ struct merge {
 	int64_t shifts_ns[MERGE_FILES_MAX];      /* added to the times of each, to compare them */
 	uint64_t members[MERGE_FILES_MAX];       /* who recorded each */
 	unsigned count;
+	int64_t now_ns;        /* merge_time of the last turn */
 	struct clocks *clocks; /* owned */
 };
 

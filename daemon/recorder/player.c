@@ -52,10 +52,25 @@ static bool is_clock_set(const struct player *player, const struct entry *image)
 	       (by_utc < by_clock - CLOCK_SET_NS || by_utc > by_clock + CLOCK_SET_NS);
 }
 
+static enum code read_heard(struct player *player, struct error *error)
+{
+	struct entry *next = &player->next;
+	struct heartbeat *page = &player->heard[player->heard_count % 2];
+
+	if (next->kind != ENTRY_STEP || next->event.kind != EVENT_HEARTBEAT)
+		return CODE_OK;
+	if (wire_decode(next->body, (size_t)next->body_length, page, error) != CODE_OK)
+		return error_wrap(error, "the recording is damaged");
+	player->heard_count++;
+	player->next_heard = page;
+	return CODE_OK;
+}
+
 static enum code read_entry(struct player *player, struct error *error)
 {
 	struct entry *next = &player->next;
 
+	player->next_heard = NULL;
 	while (player->packer.at == player->packer.size) {
 		if (!next_chunk(player)) {
 			player->has_ended = true;
@@ -74,7 +89,14 @@ static enum code read_entry(struct player *player, struct error *error)
 	player->next_now = next->kind == ENTRY_STEP ? next->event.now : player->history.now;
 	player->next_utc_ns = (int64_t)(player->image_utc_ns + (uint64_t)player->next_now.ns -
 	                                (uint64_t)player->image_now.ns);
-	return CODE_OK;
+	return read_heard(player, error);
+}
+
+bool player_is_before(const struct player *player, unsigned image, struct instant at)
+{
+	if (player->has_ended || player->image_count != image)
+		return !player->has_ended && player->image_count < image;
+	return player->next.kind != ENTRY_IMAGE && player->next_now.ns <= at.ns;
 }
 
 enum code player_rewind(struct player *player, struct error *error)
@@ -82,6 +104,7 @@ enum code player_rewind(struct player *player, struct error *error)
 	enum code code;
 
 	player->at = 0;
+	player->image_count = 0;
 	player->unread_bytes = 0;
 	player->image_utc_ns = 0;
 	player->packer = packer_read(player->bytes, 0);
@@ -139,6 +162,7 @@ static enum code play_image(struct player *player, struct error *error)
 	plain_make(player->version);
 	player->is_of_this_version = strcmp(player->version, FAILOVERD_VERSION) == 0;
 	player->has_differed = false;
+	player->image_count++;
 	return image_read(player->entry.image, (size_t)player->entry.image_length, &player->setup,
 	                  &player->member, error);
 }
@@ -161,21 +185,16 @@ static void play_other(struct player *player)
 		member_prolong(&player->member, player->entry.lease);
 }
 
-static enum code play_step(struct player *player, struct error *error)
+static void play_step(struct player *player)
 {
 	struct event *event = &player->entry.event;
 
-	if (event->kind == EVENT_HEARTBEAT) {
-		if (wire_decode(player->entry.body, (size_t)player->entry.body_length,
-		                &player->page, error) != CODE_OK)
-			return error_wrap(error, "the recording is damaged");
-		event->as.heartbeat.page = &player->page;
-	}
+	if (event->kind == EVENT_HEARTBEAT)
+		event->as.heartbeat.page = player->next_heard;
 	if (player->only_reads)
-		return CODE_OK;
+		return;
 	member_step(&player->member, event, &player->effects);
 	compare(player, entry_step_outcome(member_deadline(&player->member), &player->effects));
-	return CODE_OK;
 }
 
 enum code player_turn(struct player *player, struct error *error)
@@ -198,7 +217,7 @@ enum code player_turn(struct player *player, struct error *error)
 			play_other(player);
 		break;
 	case ENTRY_STEP:
-		code = play_step(player, error);
+		play_step(player);
 		break;
 	}
 	return code == CODE_OK ? read_entry(player, error) : code;

@@ -19,6 +19,9 @@ struct player {
 
 	int64_t next_utc_ns; /* since 1970: when the next entry was recorded */
 	bool has_ended;      /* there is none */
+	/* The page that the next entry hears; NULL: it hears none. */
+	const struct heartbeat *next_heard;
+	unsigned image_count; /* played so far */
 
 	/* The last one, and what it has left: */
 	struct entry entry;
@@ -42,6 +45,8 @@ struct player {
 	struct packer packer;
 	struct entry_history history;
 	struct heartbeat page;
+	struct heartbeat heard[2]; /* of the last entry and the next, in turns */
+	unsigned heard_count;
 	struct instant next_now;  /* on the lease clock, when the next entry was recorded */
 	struct instant image_now; /* which was image_utc_ns since 1970; 0: no image was read yet */
 	uint64_t image_utc_ns;
@@ -53,6 +58,9 @@ enum code player_open(struct player **player, const uint8_t *bytes, size_t lengt
 /* Plays the next entry. CODE_INVALID: the file is damaged in a way that no
  * checksum shows, or made by hand. */
 enum code player_turn(struct player *player, struct error *error);
+/* Whether something is still to be played that was recorded no later than `at`, on the lease clock,
+ * behind the image that made image_count `image`. */
+bool player_is_before(const struct player *player, unsigned image, struct instant at);
 /* Back to the beginning. */
 enum code player_rewind(struct player *player, struct error *error);
 void player_close(struct player *player); /* accepts NULL */

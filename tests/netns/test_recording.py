@@ -5,6 +5,7 @@ The audit itself runs after every test of this directory.
 """
 
 import json
+import shutil
 import signal
 import subprocess
 import tarfile
@@ -89,8 +90,34 @@ def test_a_clock_that_is_set_looks_like_no_violation(make, ahead_s):
     cluster.wait_all_agree()
     cluster.must("w1", "move", "web", "beta", "--wait")
     cluster.end_daemon("beta", signal.SIGTERM)
+    files = files_of(cluster, "alpha", "beta", "w1")
 
-    code, text = run("audit", *files_of(cluster, "alpha", "beta", "w1"))
+    code, text = run("audit", *files)
+
+    assert code == 0, text
+    times = [line.split()[0] for line in run("replay", *files)[1].splitlines()]
+    assert times == sorted(times)
+
+
+def test_a_recording_that_ends_early_looks_like_no_violation(make, tmp_path):
+    """That of alpha ends while it owns the role. By its own clock beta starts the role before that,
+    and only heartbeats that alpha has not recorded show the true order."""
+    cluster = make(roles=[Role("web", VIP)])
+    cluster.give_wall_clock("beta")
+    cluster.set_wall_clock("beta", 0.9)
+    cluster.boot()
+    cluster.end_daemon("beta", signal.SIGTERM)
+    cluster.wait_for(
+        lambda: "beta is shutting down" in run("replay", *files_of(cluster, "alpha"))[1],
+        "alpha has written it down")
+    early = shutil.copy(*files_of(cluster, "alpha"), tmp_path / "alpha")
+    cluster.set_wall_clock("beta", 0)
+    cluster.start("beta")
+    cluster.wait_all_agree()
+    cluster.must("w1", "move", "web", "beta", "--wait")
+    cluster.end_daemon("beta", signal.SIGTERM)
+
+    code, text = run("audit", early, *files_of(cluster, "beta"))
 
     assert code == 0, text
 
