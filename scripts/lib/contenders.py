@@ -7,11 +7,15 @@ without moving the address for no reason. All but failoverd are unpacked from th
 machines of the lab alone (lab/programs.py): nothing is installed on this host.
 """
 
+import contextlib
+import os
 import signal
 
 from measure import VIP, verdict_of, wait_all_vote
 
 from lab import Cluster, LabError, Role, boottime, paths
+from lab.daemon import start_of
+from lab.host import name_of
 from lab.network import Switch
 from lab.observe import RESPONDER_PORT
 from lab.programs import equip, unpack
@@ -118,6 +122,12 @@ def must(host, script, *arguments):
     return text
 
 
+def send(pids, number):
+    for pid in pids:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, number)
+
+
 class Pair:
     """Two machines at a switch, and the same daemon on both."""
 
@@ -141,6 +151,24 @@ class Pair:
         self.switch.unplug(name)
         self.hosts[name].power_off()
         return moment
+
+    def processes(self, name):
+        """Of the daemon, the oldest first."""
+        return sorted(self.hosts[name].pids(without=("host", "responder")), key=start_of)
+
+    def kill_worker(self, name):
+        """The process that decides: the only one, or the child of the one that watches it."""
+        send(self.processes(name)[-1:], signal.SIGKILL)
+
+    def kill_all(self, name):
+        self.stop_all(name)
+        send(self.processes(name), signal.SIGKILL)
+
+    def stop_all(self, name):
+        send(self.processes(name), signal.SIGSTOP)
+
+    def shut_down(self, name):
+        self.daemons[name].kill(signal.SIGTERM)
 
     def wait_ready(self):
         """Until one node has the address and the other could take it."""
@@ -207,6 +235,10 @@ class Pacemaker(Pair):
         host.start("corosync", ["corosync", "-f"])
         return host.start("pacemaker", ["sh", "-c", PACEMAKER])
 
+    def kill_worker(self, name):
+        send([pid for pid in self.processes(name) if name_of(pid).startswith("pacemaker-contr")],
+             signal.SIGKILL)
+
     def _wait_online(self):
         self.lab.wait_for(self._are_online, READY_S, "both nodes of pacemaker are online")
 
@@ -233,11 +265,24 @@ class Failoverd:
         self.cluster = Cluster(lab, nodes=2, witnesses=1, timing=timing, roles=[Role("web", VIP)])
         self.switch = self.cluster.switch
         self.power_off, self.power_on = self.cluster.power_off, self.cluster.power_on
+        self.cluster.may_stand_in_silence = True    # only answers are compared
         self.cluster.start_all()
         self.cluster.wait_up("web")
 
     def move(self, _owner, other):
         self.cluster.must("w1", "move", "web", other, "--wait")
+
+    def kill_worker(self, name):
+        self.cluster.members[name].daemon.kill_worker()
+
+    def kill_all(self, name):
+        self.cluster.members[name].daemon.kill_both()
+
+    def stop_all(self, name):
+        self.cluster.members[name].daemon.stop_both()
+
+    def shut_down(self, name):
+        self.cluster.end_daemon(name, signal.SIGTERM)
 
     def wait_ready(self):
         wait_all_vote(self.cluster)

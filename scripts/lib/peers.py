@@ -19,7 +19,7 @@ QUESTION_MS = 5 * PROBE_US / 1000
 CLIENT_INDEX = 200
 TAKEOVER_S = 30
 #: Long enough for each of them to take over, and to see that two answer.
-ISOLATION_S = 6
+FAULT_S = 6
 #: After a takeover, for what may still come of it.
 AFTER_S = 0.3
 
@@ -80,12 +80,32 @@ def isolate(nodes, owner, _other, _wait_taker):
     """At the switch, from the other members only: the client still reaches all of them."""
     switch = nodes.switch
     ports = {name: f'"{ports[0].name}"' for name, ports in switch.ports.items() if name != "client"}
-    switch.host.plumb(["sh", "-ec", HEAL_AFTER, "sh", str(ISOLATION_S)], CUT.format(
+    switch.host.plumb(["sh", "-ec", HEAL_AFTER, "sh", str(FAULT_S)], CUT.format(
         owner=ports.pop(owner), others=", ".join(ports.values())))
     return lambda: None
 
 
-FAULTS = {"owner without power": lose_power, "planned move": hand_over, "owner isolated": isolate}
+def strike_daemon(method):
+    """The machine and its network go on. Afterwards it is rebooted."""
+    def begin(nodes, owner, _other, _wait_taker):
+        def boot():
+            nodes.power_off(owner)
+            nodes.power_on(owner)
+        getattr(nodes, method)(owner)
+        pass_time(nodes.lab, FAULT_S)
+        return boot
+    return begin
+
+
+FAULTS = {
+    "owner without power": lose_power,
+    "planned move": hand_over,
+    "owner isolated": isolate,
+    "daemon shut down": strike_daemon("shut_down"),
+    "worker killed": strike_daemon("kill_worker"),
+    "daemon killed": strike_daemon("kill_all"),
+    "daemon stopped": strike_daemon("stop_all"),
+}
 
 
 def pass_time(lab, seconds):
@@ -113,6 +133,7 @@ def meet(nodes, client, fault):
         since = boottime()
         end = fault(nodes, owner, other, lambda: prober.wait_owner(other, TAKEOVER_S))
         pass_time(nodes.lab, AFTER_S)
+        prober.wait_owner(timeout=TAKEOVER_S)   # a silence is told of when it is over
         # One too short to be told of counts as the longest of those.
         silence = max([o["ms"] for o in prober.outages(since)],
                       default=SHORTEST_MS * PROBE_US / 1000)
