@@ -118,7 +118,7 @@ def measure_flood(options):
 
 def measure_loss(percent, minutes, bound, options):
     with Lab() as lab:
-        cluster = new_cluster(lab, "lan")
+        cluster = new_cluster(lab, options.timing)
         changes, longest = 0, 0.0
         for _ in range(minutes):
             found = disturb(cluster, options.loss_seconds, lambda: cluster.lose_everywhere(percent))
@@ -126,8 +126,18 @@ def measure_loss(percent, minutes, bound, options):
             cluster.heal()
             cluster.wait_all_agree()
         verdict_of(cluster)
-    name = f"loss of {percent} %, {minutes} x {options.loss_seconds} s, lan: takeovers"
+    name = f"loss of {percent} %, {minutes} x {options.loss_seconds} s, {options.timing}: takeovers"
     return [Row(name, changes, "", bound, {"longest_silence_ms": longest})]
+
+
+def measure_calm(options):
+    with Lab(is_in_memory=True) as lab:
+        cluster = new_cluster(lab, options.timing)
+        changes, ended, longest = disturb(cluster, options.calm_seconds, lambda: None)
+        verdict_of(cluster)
+    name = f"undisturbed, {options.calm_seconds} s, {options.timing}"
+    return [Row(f"{name}: takeovers", changes, "", 0), Row(f"{name}: ended leases", ended, "", 0),
+            Row(f"{name}: longest silence", longest, "ms")]
 
 
 MEASUREMENTS = {
@@ -157,7 +167,8 @@ PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()
 #: Likewise; they need --other.
 BESIDE = {f"beside-{name}": measure for name, measure in BESIDE_MEASUREMENTS.items()}
 GROUPS = {"peers": PEERS, "beside": BESIDE}
-ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death, "windows": measure_windows}
+ROWS = {**MEASUREMENTS, **PEERS, **BESIDE, "death": measure_death, "windows": measure_windows,
+        "calm": measure_calm}
 
 
 def parse():
@@ -167,20 +178,21 @@ def parse():
                         "Pacemaker), or some of it: " + ", ".join(PEERS) +
                         "; beside (this build beside another), or some of it: " +
                         ", ".join(BESIDE) + "; death (of a unit; boots a container, as root); "
-                        "windows (under wine)")
+                        "windows (under wine); calm (half an hour without a fault)")
     parser.add_argument("--other", type=Path, metavar="PROGRAM", help="the failoverd of beside")
     parser.add_argument("--json", action="store_true", help="a JSON document in place of the table")
     parser.add_argument("--runs", type=int,
                         help="of what is done again and again (takeovers and moves 30, faults 20, "
                         "peers 10)")
-    parser.add_argument("--timing", choices=("lan", "fast"), default="lan",
-                        help="of the rows about faults (lan)")
+    parser.add_argument("--timing", choices=("lan", "fast", "ultra"), default="lan",
+                        help="of the rows about faults, losses and calm (lan)")
     parser.add_argument("--gate", choices=("auto", "off"), default="auto",
                         help="the packet gate in the rows about faults (auto)")
     parser.add_argument("--starve-seconds", type=int, default=60, help="of each want (60)")
     parser.add_argument("--seconds", type=int, default=30, help="of memory and processor (30)")
     parser.add_argument("--flood-seconds", type=int, default=20, help="of each flood (20)")
     parser.add_argument("--loss-seconds", type=int, default=60, help="of each loss (60)")
+    parser.add_argument("--calm-seconds", type=int, default=1800, help="of calm (1800)")
     options = parser.parse_args()
     options.rows = [name for row in options.rows or MEASUREMENTS
                     for name in GROUPS.get(row, [row])]

@@ -269,6 +269,7 @@ class Stuck:
                 Row(f"{name}: runs in which two answered", self.twice, ""),
                 Row(f"{name}: address gone, median", statistics.median(self.gone), "ms"),
                 Row(f"{name}: address gone, worst", max(self.gone), "ms", bound),
+                Row(f"{name}: silence, least", min(self.outages), "ms"),
                 Row(f"{name}: silence, median", statistics.median(self.outages), "ms"),
                 Row(f"{name}: silence, worst", max(self.outages), "ms", round(promise + slack, 1)),
                 Row(f"{name}: runs repeated", repeated, "")]
@@ -354,7 +355,8 @@ def measure_stop(options):
     worst = max(outages["move"])
     details = {"runs": len(outages["stop"]), "move_median_ms": statistics.median(outages["move"]),
                "move_worst_ms": worst}
-    return [Row(f"{name}: silence, median", statistics.median(outages["stop"]), "ms", 10, details),
+    return [Row(f"{name}: silence, least", min(outages["stop"]), "ms"),
+            Row(f"{name}: silence, median", statistics.median(outages["stop"]), "ms", 10, details),
             Row(f"{name}: silence, worst", max(outages["stop"]), "ms", 25, details),
             Row("move of the same role: silence, worst", worst, "ms")]
 
