@@ -10,6 +10,7 @@ inline lose(p)
 	page_left[p] = 0;
 	page_void[p] = false;
 	UNSET_DECLARED(p);
+	UNSET_GATED(p);
 	UNSET_ECHO(p)
 }
 
@@ -90,6 +91,7 @@ inline forget_link(x, v)
 	OF_PAGE(op, page_left); \
 	OF_PAGE(op, page_void); \
 	OF_RELOAD(op); \
+	OF_GATE(op); \
 	OF_RETRACT(op); \
 	OF_ECHO(op)
 #define OF_LINK(op, of) \
@@ -106,6 +108,11 @@ inline forget_link(x, v)
 #define OF_RELOAD(op) op(lease[A], lease[B]); OF_PAGE(op, page_lease)
 #else
 #define OF_RELOAD(op) skip
+#endif
+#ifdef GATE
+#define OF_GATE(op) op(gate[A], gate[B]); op(is_gated[A], is_gated[B]); OF_PAGE(op, page_gated)
+#else
+#define OF_GATE(op) skip
 #endif
 #ifdef RETRACT
 #define OF_RETRACT(op) \
@@ -127,6 +134,10 @@ inline forget_idle(x)
 {
 #ifdef RELOAD
 	lease[x] = (claim[x] == none -> 0 : lease[x]);
+#endif
+#ifdef GATE
+	gate[x] = gate[x] && claim[x] > none;
+	is_gated[x] = is_gated[x] && up[x];
 #endif
 #ifdef ECHO
 	heard[LINK(x, OTHER(x))] = (claim[x] == none -> 0 : heard[LINK(x, OTHER(x))]);

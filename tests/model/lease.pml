@@ -19,6 +19,7 @@ inline send(n, m)
 	page_left[LINK(n, m)] = (claim[n] == none -> 0 : LEASE + SLACK);
 	page_void[LINK(n, m)] = false;
 	SET_DECLARED(n, m);
+	SET_GATED(n, m);
 	SET_ECHO(n, m)
 }
 
@@ -31,7 +32,7 @@ inline hear(m, n, p)
 	:: page_claim[p] == none -> set_free(m, n)
 	:: page_claim[p] > none && echo_is_fresh(p) ->
 		assert(page_left[p] > 0); /* a page taken for fresh is not older */
-		consider(m, n, page_claim[p], page_epoch[p], DECLARED(p), LEFT(p))
+		consider(m, n, page_claim[p], page_epoch[p], DECLARED(p) - SAVED(p), LEFT(p))
 	:: else
 	fi;
 	lose(p);
@@ -79,6 +80,9 @@ inline restart(n)
 	if
 	:: n < NODES ->
 		void_votes(n);
+#ifdef FORGET_GATE
+		is_gated[n] = false;
+#endif
 		if
 #ifdef RESTART_SAYS_NONE
 		:: claim[n] != none ->
@@ -166,6 +170,9 @@ inline tick(missing)
 		:: life[i] == 0 && up[i] && HAS_GUARD ->
 			printf("%c: its guard has brought the resources down\n", NAME(i));
 			up[i] = false
+		:: life[i] > 0 && !valid(i) && up[i] && HAS_GATE(i) ->
+			printf("%c: its gate has silenced the resources\n", NAME(i));
+			up[i] = false
 		:: else
 		fi
 	};
@@ -211,6 +218,7 @@ inline tick(missing)
 	DO_LINK(n, W) \
 	DO(can_fail, restart(n)) \
 	DO(can_fail, crash(n)) \
+	DO_GATE(n) \
 	DO_RELOAD(n)
 
 init {

@@ -156,7 +156,9 @@ inline count_votes(n, of_other, of_witness)
 	least = (own >= most -> most : MAX(own, least));
 #endif
 	if
-	:: least > 0 -> life[n] = MAX(life[n], least + RELEASE)
+	:: least > 0 ->
+		REST_ON_GATE(n, least + RELEASE);
+		life[n] = MAX(life[n], least + RELEASE)
 	:: else
 	fi
 }
@@ -259,6 +261,30 @@ inline seek(n, e)
 	epoch[n] = e;
 	update(n, 0, 0)
 }
+
+/* --- gated.c */
+
+#ifdef GATE
+inline gate_stands(n)
+{
+	printf("%c: its gate stands\n", NAME(n));
+	gate[n] = true
+}
+
+inline gate_falls(n)
+{
+	printf("%c: its gate falls away\n", NAME(n));
+	gate[n] = false;
+#ifndef GATED_VOTES_COUNT
+	void_votes(n);
+#endif
+#ifndef GATED_LEASE_STAYS
+	AGE(life[n], (is_gated[n] -> RELEASE : 0));
+#endif
+	is_gated[n] = false;
+	update(n, 0, 0)
+}
+#endif
 
 /* --- peers.c */
 

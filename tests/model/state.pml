@@ -163,6 +163,29 @@ byte counted[VOTERS * VOTERS];
 #define DO_RETRACT(n, v)
 #endif
 
+/* --- -DGATE: a packet gate comes and goes. While it stands, the resources are silent when the lease
+ * ends, and pages ask for no release. Not at the last epoch, after which nobody takes over. */
+#ifdef GATE
+bool gate[NODES];
+bool is_gated[NODES]; /* the lease rests on such pages */
+bool page_gated[PAGES];
+#define HAS_GATE(n) gate[n]
+#define SAVED(p) (page_gated[p] -> RELEASE : 0)
+#define SET_GATED(n, m) page_gated[LINK(n, m)] = (claim[n] > none && gate[n])
+#define UNSET_GATED(p) page_gated[p] = false
+#define REST_ON_GATE(n, left) is_gated[n] = ((left) > life[n] -> gate[n] : is_gated[n])
+#define DO_GATE(n) \
+	DO(claim[n] > none && epoch[n] < EPOCHS && !gate[n], gate_stands(n)) \
+	DO(gate[n], gate_falls(n))
+#else
+#define HAS_GATE(n) false
+#define SAVED(p) 0
+#define SET_GATED(n, m) skip
+#define UNSET_GATED(p) skip
+#define REST_ON_GATE(n, left) skip
+#define DO_GATE(n)
+#endif
+
 /* Of the lease which a page declared, since it was sent. */
 #ifdef TODAYS_LEASE
 #define SHORTER(p) 0
