@@ -126,7 +126,7 @@ static void take_out_claim(struct role_report *report)
 	report->is_candidate = false;
 	report->claim = CLAIM_NONE;
 	report->claim_epoch = report->successor = 0;
-	report->placed = report->expired = false;
+	report->placed = report->expired = report->gated = false;
 }
 
 /* A member that lost its disk, or got an old copy of it back, goes on from what others remember. A

@@ -58,11 +58,17 @@ void declared_update(struct step *step)
 	m->granted = m->timing;
 }
 
+void member_set_timing(struct member *m, struct timing timing)
+{
+	m->timing = timing;
+	m->is_prolonged = false;
+}
+
 void member_prolong(struct member *m, struct span lease)
 {
 	if (m->timing.lease.ns < lease.ns)
 		m->timing.lease = lease;
-	m->changed = true;
+	m->is_prolonged = m->changed = true;
 }
 
 bool member_may_be_replaced(const struct member *m, struct instant now)
@@ -72,7 +78,7 @@ bool member_may_be_replaced(const struct member *m, struct instant now)
 		const struct role *role = &m->roles[r];
 		bool is_short = instant_before(role->claim.lease_end, enough);
 		bool moves = role->phase == PHASE_STARTING || role->phase == PHASE_STOPPING;
-		if (has_lease(&role->claim, now) && (is_short || moves))
+		if (has_lease(&role->claim, now) && (is_short || moves || role->claim.is_gated))
 			return false;
 		/* The next process would seek anew, and the prolonged promises that this one was
 		 * given would keep everybody from the role until they run out (voter.c). */

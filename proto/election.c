@@ -76,7 +76,7 @@ static void seek(struct step *step, uint8_t r)
 	                !rank_is_home(m, r, step->now);
 	claim->forced = false;
 	claim->waits_noted = 0;
-	claim->is_held = false;
+	claim->is_held = claim->is_gated = false;
 	claim->is_repeated = claim->was_split = false;
 	claim->candidacy_deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
 	enter(step, r, CLAIM_SEEKING);

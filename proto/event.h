@@ -32,6 +32,7 @@ enum event_kind {
 	EVENT_WITNESS,   /* the passive witness answered, or did not; see member_witness_request */
 	EVENT_STATUS,    /* answers EFFECT_STATUS */
 	EVENT_WATCHDOG,  /* whether a watchdog will reset this host if a release takes too long */
+	EVENT_GATES,     /* which roles the packet gate of this host silences at their lease end */
 };
 
 /* What a fence agent says of a node. */
@@ -67,6 +68,7 @@ struct event {
 		} fitness;
 		bool is_stray;
 		bool has_watchdog;
+		uint64_t gates;      /* a bit for each index in setup.roles */
 		uint64_t generation; /* PERSISTED */
 		struct {
 			enum request_kind kind;

@@ -162,6 +162,8 @@ static enum code check_claim(const struct role_report *report, uint8_t index, st
 	if (report->expired && report->claim != CLAIM_RELEASING)
 		return error_set(error, CODE_INVALID, "role %u: expired, but is not releasing",
 		                 index);
+	if (report->gated && report->claim == CLAIM_NONE)
+		return error_set(error, CODE_INVALID, "role %u: gated, but has no claim", index);
 	if (report->placed && !report->is_candidate)
 		return error_set(error, CODE_INVALID, "role %u: placed, but no candidate", index);
 	if (report->claim != CLAIM_NONE && report->claim_epoch == 0)

@@ -141,12 +141,12 @@ struct echo {
 struct role_report {
 	uint64_t role;
 	/* Of a brief report: place of the role, from 1, in the list that heartbeat.roles_id names;
-	 * on a page that arrived, role, definition and identities are only there. 0: it is none. */
+	 * on a page that arrived, role, definition, identities and `gated` are only there.
+	 * 0: it is none. */
 	uint8_t number;
 
 	/* The sender as claimant. */
-	bool
-	    is_candidate; /* the sender lists itself for the role; the rest of the group counts */
+	bool is_candidate; /* the sender lists itself for the role; the rest of the group counts */
 	enum claim_state claim;
 	uint64_t claim_epoch; /* the last used; kept after `none` for people to read */
 	enum unfit unfit;
@@ -157,6 +157,7 @@ struct role_report {
 	bool fences;         /* its claim binds a vote until it frees it, or was switched off */
 	bool may_run;        /* releasing, and nothing proved in time that its resources are down */
 	bool expired;        /* releasing, and it counts no further vote: see retract.c */
+	bool gated;          /* its claim needs no time for a release: see gated.c */
 	bool placed;         /* where it is, or goes, an operator decided: no failback undoes it */
 
 	/* The sender as voter. */

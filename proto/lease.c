@@ -8,6 +8,7 @@
 #include "proto/ballot.h"
 #include "proto/declared.h"
 #include "proto/disarm.h"
+#include "proto/gated.h"
 #include "proto/peers.h"
 #include "proto/request.h"
 #include "proto/sharing.h"
@@ -16,6 +17,7 @@
 
 struct support {
 	struct tally until;
+	struct tally ungated; /* the same of the votes that cover the whole release */
 	struct tally asked;
 	struct span release;
 };
@@ -37,8 +39,11 @@ static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t f
 	if (report->by.incarnation != m->incarnation || report->by.seq < first_seq)
 		return;
 	const struct sent *sent = sent_find(&m->sent, report->by.seq);
-	if (sent == NULL)
+	const bool is_gated = report->by.seq <= claim->gated_seq;
+	if (sent == NULL || (is_gated && !gated_is_silenced(m, r)))
 		return;
+	if (!is_gated)
+		tally_add(&support->ungated, instant_plus(sent->at, sent->lease));
 	tally_add(&support->until, instant_plus(sent->at, sent->lease));
 	tally_add(&support->asked, sent->at);
 	if (sent->release.ns < support->release.ns)
@@ -62,6 +67,7 @@ static void add_own_vote(const struct step *step, uint8_t r, const struct identi
 	struct instant covered = instant_minus(voter->until, timing.release);
 	struct instant until = instant_plus(step->now, timing.lease);
 	tally_add(&support->until, instant_earlier(until, covered));
+	tally_add(&support->ungated, instant_earlier(until, covered));
 	tally_add(&support->asked, step->now);
 	if (timing.release.ns < support->release.ns)
 		support->release = timing.release;
@@ -129,11 +135,20 @@ static void hold_alone(struct step *step, uint8_t r)
 		return;
 	claim->lease_end =
 	    instant_later(claim->lease_end, instant_plus(step->now, m->timing.lease));
+	claim->is_gated = false; /* it rests on no vote at all */
 	if (!was_held)
 		step_note(step, (struct note){.kind = NOTE_HELD,
 		                              .role = m->roles[r].id,
 		                              .epoch = claim->epoch,
 		                              .peer = NO_MEMBER});
+}
+
+static bool needs_no_gate(const struct member *m, const struct claim *claim,
+                          const struct support *support)
+{
+	const struct instant until = tally_majority(&support->ungated, m->voters.count);
+	return instant_reached(until, claim->lease_end) &&
+	       support->release.ns >= claim->release_limit.ns;
 }
 
 void lease_update(struct step *step, uint8_t r)
@@ -154,7 +169,9 @@ void lease_update(struct step *step, uint8_t r)
 	if (instant_before(claim->lease_end, until)) {
 		claim->lease_end = until;
 		claim->release_limit = support.release;
+		claim->is_gated = true;
 	}
+	claim->is_gated = claim->is_gated && !needs_no_gate(m, claim, &support);
 	hold_alone(step, r);
 }
 

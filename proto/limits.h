@@ -41,14 +41,16 @@ enum {
 	MATCHES_SAID_MAX = 4,
 	VERSION_BYTES = 24,
 
-	/* Send times kept to date a vote. At the fastest allowed heartbeat (5 ms) this covers 5 s
+	/* Send times kept to date a vote. At the fastest allowed heartbeat (2 ms) this covers 2 s
 	 * of single-page heartbeats; a vote for something older is not counted, which is safe. */
 	SENT_MAX = 1024,
 	/* The same of a witness, which dates no votes. */
 	SENT_SHORT = 256,
-	/* The fastest heartbeat that is kept up for somebody else, whatever it declares: the
-	 * shortest a file may have. */
+	/* The fastest heartbeat that is kept up for somebody else, whatever it declares: that of
+	 * the fastest preset. */
 	PACE_LEAST_MS = 5,
+	/* The release of a role that the packet gate silences; see gated.c. */
+	GATED_RELEASE_MS = 1,
 	/* A lease of an owner whose program is about to be changed, at least. A busy host takes a
 	 * few hundred milliseconds to end one process and start two. */
 	CHANGE_LEASE_MS = 2000,

@@ -36,7 +36,8 @@ bool listed_is_true(const struct member *m, uint8_t role, const struct role_repo
 	if (role >= m->setup->role_count)
 		return false;
 	const struct identities *listed = &m->setup->roles[role].identities;
-	return report->claim == CLAIM_NONE || (identities_cover(listed, &report->identities) &&
+	return report->claim == CLAIM_NONE || (report->gated == m->setup->roles[role].is_gated &&
+	                                       identities_cover(listed, &report->identities) &&
 	                                       identities_cover(&report->identities, listed));
 }
 
@@ -67,6 +68,7 @@ bool listed_in_full(const struct member *m, const struct heartbeat *page,
 	full->number = 0;
 	full->role = role->id;
 	full->definition = said->is_candidate ? role->definition : 0;
+	full->gated = said->claim != CLAIM_NONE && role->is_gated;
 	full->identities = (struct identities){0};
 	if (said->is_candidate && said->claim != CLAIM_NONE)
 		full->identities = role->identities;

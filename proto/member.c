@@ -16,6 +16,7 @@
 #include "proto/fence.h"
 #include "proto/fence_news.h"
 #include "proto/fence_status.h"
+#include "proto/gated.h"
 #include "proto/hearing.h"
 #include "proto/lease.h"
 #include "proto/member_check.h"
@@ -278,6 +279,19 @@ static void fitness(struct step *step, uint8_t r, bool fit)
 	                              .detail = UNFIT_RESOURCE});
 }
 
+static void hear_host(struct step *step, const struct event *event)
+{
+	if (event->kind == EVENT_WATCHDOG) {
+		step->m->has_watchdog = event->as.has_watchdog;
+		return;
+	}
+	if (event->kind == EVENT_GATES)
+		gated_hear(step->m, event->as.gates);
+	else
+		step->m->stray = event->as.is_stray;
+	step_changed(step);
+}
+
 static void hear_page(struct step *step, const struct event *event)
 {
 	peers_receive(step, event->as.heartbeat.sender, event->as.heartbeat.path,
@@ -316,11 +330,9 @@ static void dispatch(struct step *step, const struct event *event)
 		fitness(step, event->as.fitness.role, event->as.fitness.fit);
 		break;
 	case EVENT_STRAY:
-		step->m->stray = event->as.is_stray;
-		step_changed(step);
-		break;
 	case EVENT_WATCHDOG:
-		step->m->has_watchdog = event->as.has_watchdog;
+	case EVENT_GATES:
+		hear_host(step, event);
 		break;
 	case EVENT_PERSISTED:
 		persisted(step, event->as.generation);
@@ -372,11 +384,6 @@ void member_step(struct member *m, const struct event *event, struct effects *ou
 struct instant member_deadline(const struct member *m)
 {
 	return m->wake;
-}
-
-void member_set_timing(struct member *m, struct timing timing)
-{
-	m->timing = timing;
 }
 
 const struct replay_window *member_heard(const struct member *m)

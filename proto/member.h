@@ -59,8 +59,8 @@ void member_set_timing(struct member *m, struct timing timing);
  * so that they outlast the change, with the next heartbeat, which is due at the next event. Until
  * member_set_timing. */
 void member_prolong(struct member *m, struct span lease);
-/* Whether every lease of this member has half of that left, and no role is sought, starts or stops
- * here: what is half up when the process ends has failed for the next one. */
+/* Whether every lease of this member has half of that left and needs no packet gate, and no role is
+ * sought, starts or stops here: what is half up when the process ends has failed for the next. */
 bool member_may_be_replaced(const struct member *m, struct instant now);
 
 /* What the passive witness is to be asked for; after a step with `ask_witness`. */
@@ -207,3 +207,6 @@ struct instant member_watchdog_end(const struct member *m, uint8_t role);
 /* How long after that lease end the resources may take to be down: what was declared by the
  * heartbeats that it rests on. */
 struct span member_release_limit(const struct member *m, uint8_t role);
+/* How long after that lease end others wait: the same, or less where the packet gate silences the
+ * role before it is down. */
+struct span member_silent_after(const struct member *m, uint8_t role);

@@ -19,6 +19,7 @@
 #include "proto/replay_window.h"
 #include "proto/sent.h"
 #include "proto/setup.h"
+#include "proto/slew_state.h"
 #include "proto/state.h"
 #include "proto/voter.h"
 
@@ -67,6 +68,9 @@ struct claim {
 	struct instant grow_at; /* the present attempt ends, or the next begins */
 	bool is_repeated;       /* this attempt has gone on to a second epoch: see contest.c */
 	bool was_split;         /* a node that is not heard here had the votes that it needs */
+	/* See gated.c. */
+	bool is_gated;      /* its lease needs votes that were given for pages that said `gated` */
+	uint64_t gated_seq; /* the last such page of this incarnation; 0: none */
 };
 
 /* A command being carried out by this member as owner. */
@@ -147,22 +151,12 @@ struct owed_answer {
 	struct instant expires;
 };
 
-/* How the lease clock goes beside the oscillator of the host; see slew.c. */
-struct slew {
-	bool known;
-	struct span least; /* behind by this when it was last put right, or by less since */
-	struct span most;  /* the same of what was gained, or by more since */
-	struct instant marked_at;
-	struct span marked; /* behind by this then */
-	int64_t ppm;        /* over the last window: slow by this; negative: fast */
-	unsigned windows;   /* in a row that contradict `told` */
-	bool told;          /* that it is beyond what promises allow for */
-};
-
 struct member {
 	const struct setup *setup; /* borrowed */
 	struct timing timing;
 	struct timing granted; /* the last that its leases rested on; see declared.c */
+	bool is_prolonged;     /* see member_prolong */
+	uint64_t gates;        /* as in EVENT_GATES */
 	struct voters voters;
 	uint64_t voters_id; /* digest of voters */
 	bool file_voters_differ;

@@ -22,6 +22,7 @@ proto_sources = files(
   'fence_status.c',
   'forecast.c',
   'fresh.c',
+  'gated.c',
   'hearing.c',
   'replay_window.c',
   'heartbeat.c',

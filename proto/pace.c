@@ -165,7 +165,8 @@ void pace_update(struct step *step)
 void pace_lease_lost(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];
-	struct span promise = timing_promise(step->m->timing);
+	const struct timing timing = step->m->timing;
+	struct span promise = timing_promise(role->claim.is_gated ? timing_gated(timing) : timing);
 	struct span reign = instant_since(step->now, role->claim.since);
 	if (role->claim.state != CLAIM_HOLDING)
 		return;

@@ -10,6 +10,7 @@
 #include "proto/declared.h"
 #include "proto/disarm.h"
 #include "proto/fence_news.h"
+#include "proto/gated.h"
 #include "proto/listed.h"
 #include "proto/quarantine.h"
 #include "proto/retire.h"
@@ -95,6 +96,7 @@ static void say_candidate(const struct member *m, uint8_t r, struct instant now,
 	report->fences = m->setup->roles[r].fences;
 	report->may_run = role->claim.may_run;
 	report->expired = retract_is_offered(m, r, now);
+	report->gated = gated_is_declared(m, r);
 	report->successor = role->claim.state == CLAIM_NONE ? role->claim.successor : 0;
 	report->placed = role->claim.placed;
 }
@@ -180,6 +182,8 @@ static void say_roles(struct member *m, struct instant now, struct heartbeat *pa
 		if (length > WIRE_BODY_BYTES - (brief > 0 ? NEWS_BYTES : 0u))
 			break;
 		long_ones = (uint8_t)(long_ones + (brief == 0));
+		if (report->gated)
+			m->roles[m->next_page_role].claim.gated_seq = m->seq;
 		page->role_count++;
 		m->next_page_role++;
 	}

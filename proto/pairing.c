@@ -25,7 +25,7 @@ enum {
 	 * where they are rare. */
 	LATELY_MS = 10000,
 	LATELY_HEARTBEATS = 5,
-	/* 200 heartbeats a second, the most that a file may ask for, of ten pages; what open tags
+	/* 500 heartbeats a second, the most that a file may ask for, of four pages; what open tags
 	 * are for needs no more than a few each heartbeat. */
 	CHECKS_PER_S = 2000,
 	OPEN_CHECKS_PER_S = 200,

@@ -17,6 +17,7 @@
 #include "proto/fence_news.h"
 #include "proto/flapping.h"
 #include "proto/fresh.h"
+#include "proto/gated.h"
 #include "proto/hearing.h"
 #include "proto/latecomer.h"
 #include "proto/listed.h"
@@ -76,7 +77,8 @@ static bool is_same_grant(const struct peer_role_report *before, const struct ro
 
 /* When the vote of the peer that sent `page` can be had: its promise ran from when it heard the
  * page `by`, which its echo of the holder dates. */
-static struct instant vote_free_at(const struct step *step, const struct peer_role_report *before,
+static struct instant vote_free_at(const struct step *step, uint8_t r,
+                                   const struct peer_role_report *before,
                                    const struct role_report *report, const struct heartbeat *page,
                                    struct instant since)
 {
@@ -86,12 +88,12 @@ static struct instant vote_free_at(const struct step *step, const struct peer_ro
 	     stamp_continues((struct stamp){m->incarnation, m->seq}, report->by)))
 		return step->now;
 	uint8_t holder = member_index(m, report->holder);
-	struct timing timing = m->timing;
+	struct span promise = timing_promise(m->timing);
 	if (holder != NO_MEMBER && m->peers[holder].heard.incarnation != 0)
-		timing = m->peers[holder].timing;
+		promise = gated_promise(m->peers[holder].timing, &m->peers[holder].roles[r].report);
 	if (report->endless)
 		return fence_covers(m, report, since, step->now) ? step->now : INSTANT_NEVER;
-	struct instant at_most = instant_plus(step->now, timing_promise(timing));
+	struct instant at_most = instant_plus(step->now, promise);
 	const struct echo *echo = fresh_echo(page, report->holder);
 	if (echo != NULL && stamp_equal(echo->stamp, report->by))
 		return instant_minus(at_most, span_us(echo->age_us));
@@ -151,7 +153,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 		return has_epochs && report->top <= m->roles[r].voter.top &&
 		       !record_newer(&report->record, &m->roles[r].record);
 	struct instant since = is_same_grant(heard, report) ? heard->same_since : step->now;
-	struct instant free_at = vote_free_at(step, heard, report, page, since);
+	struct instant free_at = vote_free_at(step, r, heard, report, page, since);
 	overdue_hear(step, sender, heard, report);
 	candidacy_hear(step, r, heard, report);
 	*heard = (struct peer_role_report){
@@ -161,7 +163,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	    .at = step->now,
 	    .fresh_until = fresh_until,
 	    .same_since = since,
-	    .promise = timing_promise(page->timing),
+	    .promise = gated_promise(page->timing, report),
 	    .vote_free_at = free_at,
 	    .failed_at = peer_role_failed_at(heard, report, step->now),
 	};

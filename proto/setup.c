@@ -52,6 +52,13 @@ struct span timing_promise(struct timing timing)
 	return (struct span){(covered * fast + slow - 1) / slow};
 }
 
+struct timing timing_gated(struct timing timing)
+{
+	if (timing.release.ns > span_ms(GATED_RELEASE_MS).ns)
+		timing.release = span_ms(GATED_RELEASE_MS);
+	return timing;
+}
+
 struct span promise_capped(struct span promise)
 {
 	const struct span most = span_ms(TIMING_MAX_MS);
@@ -133,7 +140,7 @@ uint64_t voters_digest(const struct voters *voters)
 uint64_t roles_digest(const struct setup *setup)
 {
 	static const char word[] = "roles";
-	enum { ROLE_BYTES = ID_BYTES + 4 + 1 + IDENTITIES_MAX * 4 };
+	enum { ROLE_BYTES = ID_BYTES + 4 + 1 + IDENTITIES_MAX * 4, GATED = 0x80 };
 	uint8_t bytes[sizeof word + ROLES_MAX * ROLE_BYTES + ID_BYTES];
 	struct writer writer = {bytes, sizeof bytes, sizeof word};
 	bool is_own = false;
@@ -143,7 +150,7 @@ uint64_t roles_digest(const struct setup *setup)
 		is_own |= role->retired;
 		writer_put(&writer, role->id, ID_BYTES);
 		writer_put(&writer, role->definition, 4);
-		writer_put(&writer, role->identities.count, 1);
+		writer_put(&writer, role->identities.count | (role->is_gated ? GATED : 0u), 1);
 		for (uint8_t i = 0; i < role->identities.count; i++)
 			writer_put(&writer, role->identities.ids[i], 4);
 	}

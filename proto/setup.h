@@ -29,6 +29,8 @@ struct timing {
 /* How long a voter's grant to a claimant with this timing binds it, on the voter's own clock:
  * (lease + release) * (1 + drift) / (1 - drift), rounded up. */
 struct span timing_promise(struct timing timing);
+/* The same with the release of a role that the packet gate silences; see gated.c. */
+struct timing timing_gated(struct timing timing);
 /* No longer than that of the longest timing. Not an error: older versions store and repeat any. */
 struct span promise_capped(struct span promise);
 
@@ -62,6 +64,7 @@ struct setup_role {
 	bool holds;    /* its owner keeps it without a majority: see hold_alone in lease.c */
 	bool fences;   /* the old owner is switched off before this role starts elsewhere */
 	bool on_proof; /* it is not; but the role need not wait for one that is found to be off */
+	bool is_gated; /* only addresses: behind a packet gate it needs no release; see gated.c */
 	/* Sets of other roles of this setup, a bit for each index; both ways. See placement.c. */
 	uint64_t never_with; /* it is never on a node with one of them */
 	uint64_t avoid;      /* and not with one of these while there is another node */

@@ -229,6 +229,8 @@ static const struct field member_fields[] = {
     {.kind = FIELD_I64, .at = offsetof(struct member, corrected)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct member, corrected_until)},
     {.kind = FIELD_BOOL, .at = offsetof(struct member, has_watchdog)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct member, is_prolonged)},
+    {.kind = FIELD_U64, .at = offsetof(struct member, gates)},
 };
 const struct shape member_shape = {sizeof(struct member), member_fields,
                                    sizeof member_fields / sizeof member_fields[0]};

@@ -119,6 +119,7 @@ static const struct field role_report_fields[] = {
      .shape = &identities_shape},
     {.kind = FIELD_U8, .at = offsetof(struct role_report, number)},
     {.kind = FIELD_BOOL, .at = offsetof(struct role_report, expired)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct role_report, gated)},
 };
 static const struct shape role_report_shape = {sizeof(struct role_report), role_report_fields,
                                                sizeof role_report_fields /

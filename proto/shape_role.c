@@ -80,6 +80,8 @@ static const struct field claim_fields[] = {
     {.kind = FIELD_INSTANT, .at = offsetof(struct claim, grow_at)},
     {.kind = FIELD_BOOL, .at = offsetof(struct claim, is_repeated)},
     {.kind = FIELD_BOOL, .at = offsetof(struct claim, was_split)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct claim, is_gated)},
+    {.kind = FIELD_U64, .at = offsetof(struct claim, gated_seq)},
 };
 static const struct shape claim_shape = {sizeof(struct claim), claim_fields,
                                          sizeof claim_fields / sizeof claim_fields[0]};

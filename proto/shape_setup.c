@@ -65,6 +65,7 @@ static const struct field setup_role_fields[] = {
     {.kind = FIELD_U8, .at = offsetof(struct setup_role, failovers)},
     {.kind = FIELD_I64, .at = offsetof(struct setup_role, failover_window)},
     {.kind = FIELD_BOOL, .at = offsetof(struct setup_role, on_proof)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup_role, is_gated)},
 };
 static const struct shape setup_role_shape = {sizeof(struct setup_role), setup_role_fields,
                                               sizeof setup_role_fields /

@@ -9,6 +9,7 @@
 
 #include "proto/cause.h"
 #include "proto/epochs.h"
+#include "proto/gated.h"
 #include "proto/peers.h"
 #include "proto/retire.h"
 #include "proto/roles.h"
@@ -60,6 +61,21 @@ static void abstain_instead(struct member *m, const struct kept_role *kept, stru
 		m->abstain_until = instant_later(m->abstain_until, until);
 }
 
+static void resume_lease(struct member *m, uint8_t r, const struct kept_role *kept,
+                         struct instant now)
+{
+	const struct setup_role *file = &m->setup->roles[r];
+	struct claim *claim = &m->roles[r].claim;
+	claim->lease_end = kept->lease_end;
+	/* About; what has to be confirmed after a gap is confirmed anew. */
+	claim->confirmed_at =
+	    instant_earlier(now, instant_minus(kept->lease_end, m->granted.lease));
+	claim->release_limit = kept->release_limit;
+	sharing_resume(claim, &kept->covers, file->retired ? &kept->covers : &file->identities,
+	               now);
+	gated_resume(m, r, kept->is_gated);
+}
+
 static void take_kept_role(struct member *m, const struct kept_role *kept, struct instant now)
 {
 	struct role *role = slot_of(m, kept->role);
@@ -90,14 +106,10 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	/* It goes on as if it had only been slow. To say `none` would free promises under resources
 	 * that are still up; a lease that is over must end in a release. */
 	struct claim *claim = &role->claim;
+	resume_lease(m, (uint8_t)(role - m->roles), kept, now);
 	bool holds = kept->claim == CLAIM_HOLDING && !kept->releasing &&
-	             instant_before(now, kept->lease_end);
+	             instant_before(now, claim->lease_end);
 	claim->state = holds ? CLAIM_HOLDING : CLAIM_RELEASING;
-	claim->lease_end = kept->lease_end;
-	/* About; what has to be confirmed after a gap is confirmed anew. */
-	claim->confirmed_at =
-	    instant_earlier(now, instant_minus(kept->lease_end, m->granted.lease));
-	claim->release_limit = kept->release_limit;
 	claim->reason = RELEASE_RESTARTED;
 	claim->placed = holds && kept->placed;
 	claim->first_seq = 1;
@@ -108,9 +120,6 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	role->phase = holds ? kept->phase : PHASE_STOPPING;
 	role->up_since = role->phase == PHASE_UP ? now : INSTANT_NEVER;
 	cause_see_owner(role, m->self_id, claim->epoch);
-	const struct setup_role *file = &m->setup->roles[role - m->roles];
-	sharing_resume(claim, &kept->covers, file->retired ? &kept->covers : &file->identities,
-	               now);
 }
 
 /* Which pages before the newest were heard is not kept: all count as heard. */
@@ -222,6 +231,7 @@ void member_keep(const struct member *m, struct kept *out)
 		    .releasing = role->claim.state == CLAIM_RELEASING,
 		    .may_run = role->claim.may_run,
 		    .placed = role->claim.placed,
+		    .is_gated = role->claim.is_gated,
 		    .phase = role->phase,
 		};
 	}

@@ -58,6 +58,7 @@ struct kept_role {
 	bool releasing;            /* a release was under way */
 	bool may_run;              /* which nothing proved in time */
 	bool placed;               /* an operator put it here */
+	bool is_gated;             /* its lease rests on the packet gate */
 	enum role_phase phase;     /* of the resources, as this member saw them */
 };
 

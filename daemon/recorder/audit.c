@@ -2,6 +2,7 @@
 /*
  * A role may be up on a member from the start of its resources until they are released, or until
  * its lease and `release` are over: by then another layer has ended it. No other may start before.
+ * For a role behind the packet gate, that release is the short one that its pages declared.
  */
 #include "daemon/recorder/audit.h"
 
@@ -79,7 +80,7 @@ static void follow_lease(struct look *look, struct audit_role *role, uint8_t r)
 	reign->is_held = m->roles[r].claim.is_held;
 	if (end.ns != INSTANT_PAST.ns)
 		reign->until_ns =
-		    look->now_ns + instant_since(end, m->now).ns + member_release_limit(m, r).ns;
+		    look->now_ns + instant_since(end, m->now).ns + member_silent_after(m, r).ns;
 }
 
 static void started(struct look *look, struct audit_role *role, uint64_t epoch)

@@ -194,6 +194,12 @@ static void pack_witness(struct packer *packer, struct entry_history *history, s
 	entry->event.as.witness.votes = &history->votes;
 }
 
+static void pack_gates(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_number(packer, &entry->event.as.gates);
+}
+
 static void pack_nothing(struct packer *packer, struct entry_history *history, struct entry *entry)
 {
 	(void)packer;
@@ -213,7 +219,7 @@ static pack_event *const events[] = {
     [EVENT_LEAVE] = pack_nothing,       [EVENT_GIVE_UP] = pack_nothing,
     [EVENT_FENCED] = pack_fenced,       [EVENT_DISARM] = pack_disarm,
     [EVENT_WITNESS] = pack_witness,     [EVENT_STATUS] = pack_status,
-    [EVENT_WATCHDOG] = pack_watchdog,
+    [EVENT_WATCHDOG] = pack_watchdog,   [EVENT_GATES] = pack_gates,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

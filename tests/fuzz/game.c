@@ -192,6 +192,7 @@ static void lie_of_a_claim(struct game *g, struct heartbeat *page)
 		report->successor = take_member(g);
 	report->placed = (bits & 128) != 0;
 	report->expired = (bits & 64) != 0 && report->claim == CLAIM_RELEASING;
+	report->gated = report->failures % 2 != 0 && report->claim != CLAIM_NONE;
 }
 
 static void lie_of_a_vote(struct game *g, struct heartbeat *page)

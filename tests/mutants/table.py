@@ -6,6 +6,7 @@ layer.
 
 from mutant import Mutant
 from table_files import FILES
+from table_gates import GATES
 from table_host import HOST
 from table_layers import LAYERS
 from table_lies import LIES
@@ -472,4 +473,4 @@ MUTANTS = [
         killers=("scenario/with",)),
 ]
 MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE
-MUTANTS += POLICY + PROOFS + QUESTIONS + STORES + VOTES
+MUTANTS += GATES + POLICY + PROOFS + QUESTIONS + STORES + VOTES

@@ -12,6 +12,7 @@ proto_tests = [
   'failback',
   'fence',
   'fence_status',
+  'gated',
   'replay_window',
   'hearing',
   'heartbeat',

@@ -169,6 +169,7 @@ static struct role_report some_role(struct random *random)
 		report.successor = report.claim == CLAIM_NONE ? random_upto(random, 2) : 0;
 		report.expired = report.claim == CLAIM_RELEASING && random_upto(random, 1) == 0;
 		report.placed = random_upto(random, 1) == 0;
+		report.gated = report.claim != CLAIM_NONE && report.failures % 2 == 0;
 	}
 	if (random_upto(random, 1) == 0) {
 		report.holder = some_id(random);
@@ -348,7 +349,7 @@ static bool role_equal(const struct role_report *a, const struct role_report *b)
 	       a->top == b->top && a->record.epoch == b->record.epoch &&
 	       a->record.counter == b->record.counter && a->record.wanted == b->record.wanted &&
 	       a->fences == b->fences && a->endless == b->endless && a->may_run == b->may_run &&
-	       a->placed == b->placed && a->expired == b->expired;
+	       a->placed == b->placed && a->expired == b->expired && a->gated == b->gated;
 }
 
 static bool dropouts_equal(const struct dropout_report *a, const struct dropout_report *b)

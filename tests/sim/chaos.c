@@ -327,6 +327,7 @@ static void (*const faults[FAULTS])(struct run *run) = {
     [FAULT_VERSION] = chaos_version,
     [FAULT_VOTERS] = chaos_voters_begin,
     [FAULT_STORE] = put_back_store,
+    [FAULT_GATE] = chaos_gate,
 };
 
 static enum fault_kind draw_fault(struct run *run)

@@ -54,3 +54,29 @@ void chaos_doom(struct run *run, uint8_t h, enum doom first, enum doom last)
 		world_plan(run->world, after[i],
 		           &(struct happening){.kind = HAPPEN_BOOT, .host = h});
 }
+
+/* Only while the worker sees it at once: nothing is promised for a gate that fails unseen. Often
+ * the host is cut off then, so that the lease which rested on the gate is its last. */
+void chaos_gate(struct run *run)
+{
+	struct world *world = run->world;
+	const uint8_t role = (uint8_t)rng_below(&run->rng, world->plan.role_count);
+	const uint8_t h = chaos_owner(run);
+	if (world->hosts[h].state != HOST_RUNNING || world->hosts[h].doom != DOOM_NONE)
+		return;
+	layers_toggle_gate(world, h, role);
+	if (rng_chance(&run->rng, 500))
+		chaos_isolate(run, h);
+	if (rng_chance(&run->rng, 300))
+		chaos_freeze_both(run, h);
+}
+
+/* The lifetime stands for whatever removes an address that has no gate. */
+void chaos_draw_gates(struct run *run, struct plan *plan)
+{
+	if (run->profile->faults[FAULT_GATE] == 0)
+		return;
+	plan->gate = plan->lifetime = true;
+	for (uint8_t r = 0; r < plan->role_count; r++)
+		plan->roles[r].is_gated = !plan->roles[r].fences && rng_chance(&run->rng, 800);
+}

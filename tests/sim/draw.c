@@ -294,6 +294,7 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	plan->work_holds = run->profile->work_holds;
 	plan->timer_late_max = rng_between(rng, 0, MS);
 	chaos_draw_fencing(run, plan);
+	chaos_draw_gates(run, plan);
 	/* Where it takes no further number of the seed. */
 	plan->older = plan->role_count >= MANY_ROLES && plan->seed % 2 == 0;
 	run->gap = run->lease / 10 * rng_between(rng, 2, 20);

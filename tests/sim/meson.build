@@ -32,6 +32,9 @@ test('teeth', executable('test_teeth', 'test_teeth.c', dependencies: [simulation
 test('restarts', executable('test_restarts', 'test_restarts.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
 
+test('gates', executable('test_gates', 'test_gates.c', dependencies: [simulation, check]),
+  suite: 'sim', timeout: 600)
+
 test('timings', executable('test_timings', 'test_timings.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 300)
 

@@ -290,6 +290,7 @@ static void begin(struct world *world, uint8_t h)
 	if (world->plan.watchdog && host->state == HOST_RUNNING)
 		host_step(world, h,
 		          &(struct event){.kind = EVENT_WATCHDOG, .as.has_watchdog = true});
+	layers_tell_gates(world, h);
 	memset(host->yields, 0, sizeof host->yields);
 	for (uint8_t r = 0; r < host->setup.role_count && host->state == HOST_RUNNING; r++)
 		host_step(world, h,

@@ -44,6 +44,32 @@ void layers_follow(struct world *world, uint8_t h, uint8_t roles)
 	}
 }
 
+void layers_tell_gates(struct world *world, uint8_t h)
+{
+	const struct host *host = &world->hosts[h];
+	const uint64_t gates = world->plan.gate ? ~host->layers.fallen : 0;
+	bool is_asked = false;
+	for (uint8_t r = 0; r < host->setup.role_count; r++)
+		is_asked |= host->setup.roles[r].is_gated;
+	if (is_asked && host->state == HOST_RUNNING)
+		host_step(world, h, &(struct event){.kind = EVENT_GATES, .as.gates = gates});
+}
+
+static bool has_gate(const struct world *world, uint8_t h, uint8_t role)
+{
+	return world->plan.gate && (world->hosts[h].layers.fallen >> role & 1) == 0;
+}
+
+void layers_toggle_gate(struct world *world, uint8_t h, uint8_t role)
+{
+	world->hosts[h].layers.fallen ^= UINT64_C(1) << role;
+	story_tell(world, h, has_gate(world, h, role) ? "(%s has a gate)" : "(%s has no gate)",
+	           story_role(world, role));
+	layers_tell_gates(world, h);
+	if (world->hosts[h].stubs[role].state != STUB_DOWN)
+		layers_watch(world, h, role);
+}
+
 bool layers_answer(const struct world *world, uint8_t h, uint8_t role)
 {
 	const struct host *host = &world->hosts[h];
@@ -51,7 +77,7 @@ bool layers_answer(const struct world *world, uint8_t h, uint8_t role)
 	if (host->stubs[role].state == STUB_DOWN || host->is_suspended)
 		return false;
 	struct instant now = clock_show(&host->clock, world->now);
-	if (world->plan.gate && !instant_before(now, layer->gate_end))
+	if (has_gate(world, h, role) && !instant_before(now, layer->gate_end))
 		return false;
 	return !world->plan.lifetime ||
 	       instant_before(now, instant_plus(layer->lease_end, layer->limit));
@@ -61,7 +87,8 @@ bool layers_excuse(const struct world *world, uint8_t h, uint8_t role)
 {
 	const struct host *host = &world->hosts[h];
 	const struct layer_role *layer = &host->layers.roles[role];
-	if (host->is_suspended)
+	if (host->is_suspended ||
+	    (world->plan.roles[role].is_gated && !layers_answer(world, h, role)))
 		return true;
 	if (world->plan.services_too || world->plan.watchdog)
 		return false;

@@ -40,6 +40,7 @@ struct layers {
 	bool has_kept;
 	struct kept kept; /* the newest whole slot of the memory, while no process writes it */
 	bool unattended;  /* neither worker nor guard can do anything */
+	uint64_t fallen;  /* roles whose gate does not stand here, a bit for each */
 	struct layer_role roles[WORLD_ROLES_MAX];
 };
 
@@ -52,10 +53,15 @@ void layers_follow(struct world *world, uint8_t host, uint8_t roles);
 /* Into the memory, as the member is now. */
 void layers_keep(struct world *world, uint8_t host);
 
+/* The worker tells its member which gates stand, if any role asks for one. */
+void layers_tell_gates(struct world *world, uint8_t host);
+/* The gate of the role falls away or stands again, and the worker, which runs, sees that. */
+void layers_toggle_gate(struct world *world, uint8_t host, uint8_t role);
+
 /* Whether packets for the role's address are answered by this host. */
 bool layers_answer(const struct world *world, uint8_t host, uint8_t role);
 /* Whether the role's resources may be up although another host has the role: nobody is there who
- * could bring them down, or has only just come back. */
+ * could bring them down, or has only just come back; or they are a gated address that is silent. */
 bool layers_excuse(const struct world *world, uint8_t host, uint8_t role);
 
 /* The worker or the guard began or ceased to run. */

@@ -25,6 +25,7 @@ struct plan_role {
 	struct span failover_window;
 	bool holds;
 	bool fences, on_proof;
+	bool is_gated; /* only an address, which counts as down once it is silent */
 	uint8_t paths; /* as setup_role.paths */
 	uint64_t never_with, avoid, with, after;
 	struct span after_timeout;

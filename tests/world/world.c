@@ -93,6 +93,7 @@ static void setup_roles(const struct plan *plan, struct setup *setup, uint8_t co
 		out->holds = role->holds;
 		out->fences = role->fences;
 		out->on_proof = role->on_proof;
+		out->is_gated = role->is_gated;
 		out->never_with = role->never_with;
 		out->avoid = role->avoid;
 		out->with = role->with;
