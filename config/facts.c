@@ -28,6 +28,7 @@ static const char *const value_words[VALUES] = {
     [VALUE_FAILOVERS] = "number/duration or none",
     [VALUE_FAILBACK] = "never or a duration",
     [VALUE_HOLDS] = "release or hold",
+    [VALUE_GATED] = "cluster or gate",
     [VALUE_HOURS] = "time of the day",
     [VALUE_NODES] = "list of 1 to 16 nodes",
     [VALUE_RESOURCES] = "list of 1 to 16 resources",

@@ -215,6 +215,7 @@ static const struct form {
     [VALUE_FAILOVERS] = {false, take_failovers, format_failovers},
     [VALUE_FAILBACK] = {false, take_failback, format_failback},
     [VALUE_HOLDS] = {false, take_holds, format_holds},
+    [VALUE_GATED] = {false, take_gated, format_gated},
     [VALUE_HOURS] = {false, take_hours, format_hours},
     [VALUE_NODES] = {true, take_role_node, format_role_nodes},
     [VALUE_RESOURCES] = {true, take_role_resource, format_role_resources},

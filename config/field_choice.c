@@ -198,6 +198,21 @@ bool format_holds(const void *at, const struct config *config, struct text *out)
 	return *(const bool *)at;
 }
 
+enum code take_gated(const struct field *field, void *at, const char *text, struct error *error)
+{
+	static const char *const words[] = {"cluster", "gate"};
+	(void)field;
+	return choose_second(text, words, at, error);
+}
+
+/* Likewise. */
+bool format_gated(const void *at, const struct config *config, struct text *out)
+{
+	(void)config;
+	text_add(out, "gate");
+	return *(const bool *)at;
+}
+
 enum code take_ready(const struct field *field, void *at, const char *text, struct error *error)
 {
 	(void)field;

@@ -13,6 +13,7 @@ enum code take_use(const struct field *field, void *at, const char *text, struct
 enum code take_escalate(const struct field *field, void *at, const char *text, struct error *error);
 enum code take_early(const struct field *field, void *at, const char *text, struct error *error);
 enum code take_fences(const struct field *field, void *at, const char *text, struct error *error);
+enum code take_gated(const struct field *field, void *at, const char *text, struct error *error);
 enum code take_holds(const struct field *field, void *at, const char *text, struct error *error);
 enum code take_ready(const struct field *field, void *at, const char *text, struct error *error);
 enum code take_mac(const struct field *field, void *at, const char *text, struct error *error);
@@ -27,6 +28,7 @@ bool format_use(const void *at, const struct config *config, struct text *out);
 bool format_escalate(const void *at, const struct config *config, struct text *out);
 bool format_early(const void *at, const struct config *config, struct text *out);
 bool format_fences(const void *at, const struct config *config, struct text *out);
+bool format_gated(const void *at, const struct config *config, struct text *out);
 bool format_holds(const void *at, const struct config *config, struct text *out);
 bool format_ready(const void *at, const struct config *config, struct text *out);
 bool format_witness_type(const void *at, const struct config *config, struct text *out);

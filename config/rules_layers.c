@@ -9,7 +9,9 @@
 
 #include "config/fences.h"
 #include "config/fit.h"
+#include "config/hook.h"
 #include "config/probe.h"
+#include "config/type.h"
 
 enum { LEASE_PROBES = 4 };
 
@@ -96,6 +98,41 @@ bool proof_is_missing(const struct subject *on, struct evidence *evidence)
 	for (uint8_t i = 0; role->on_proof && i < role->node_count; i++)
 		if (fences_for_status(config, role->nodes[i]) == NULL)
 			note(evidence, 'x', config->setup.members[role->nodes[i]].name);
+	return *evidence->text[0] != '\0';
+}
+
+/* The gate drops what speaks for an address. A MAC address of its own also sends without one, and
+ * switches would learn the wrong port from that. */
+static void note_unsilenced(const struct config *config, uint8_t role, struct evidence *evidence)
+{
+	char text[NAME_BYTES + 64];
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct config_resource *resource =
+		    &config->resources[config->roles[role].resources[i]];
+		if (type_is_address(resource) && !resource->mac_is_virtual)
+			continue;
+		snprintf(text, sizeof text, "the packet gate does not silence %s'%s'",
+		         type_is_address(resource) ? "the virtual MAC address of " : "",
+		         resource->name);
+		note(evidence, 'x', text);
+		return;
+	}
+}
+
+bool gate_is_not_enough(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	const uint8_t role = on->a->index;
+	if (!config->setup.roles[role].is_gated)
+		return false;
+	if (config->gate == USE_OFF)
+		note(evidence, 'x', "[cluster] has gate = off");
+	else if (config->setup.roles[role].fences)
+		note(evidence, 'x', "with fence = before-takeover a takeover waits for fencing");
+	else if (hook_limit(config, role).ns > 0)
+		note(evidence, 'x', "the packet gate does not stop the command of notify_wait");
+	else
+		note_unsilenced(config, role, evidence);
 	return *evidence->text[0] != '\0';
 }
 

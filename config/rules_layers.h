@@ -20,4 +20,5 @@ bool start_is_too_slow(const struct subject *on, struct evidence *evidence);
 bool resource_is_unlisted(const struct subject *on, struct evidence *evidence);
 /* Of a role. */
 bool fence_is_missing(const struct subject *on, struct evidence *evidence);
+bool gate_is_not_enough(const struct subject *on, struct evidence *evidence);
 bool proof_is_missing(const struct subject *on, struct evidence *evidence);

@@ -41,6 +41,7 @@ enum value_kind {
 	VALUE_FAILBACK,
 	VALUE_HOURS,
 	VALUE_HOLDS,
+	VALUE_GATED,
 	VALUE_NODES,
 	VALUE_RESOURCES,
 	VALUE_TIMING,
@@ -106,7 +107,7 @@ struct row {
 };
 
 /* Row `index` of all, in the order in which they are printed. */
-enum { ROWS = 117 };
+enum { ROWS = 118 };
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
 /* The rows of one kind of section, in that order: NULL before the first and after the last. */

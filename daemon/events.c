@@ -168,6 +168,17 @@ static void gate_fitness(void *context, uint8_t role, const char *why)
 	events_fitness(context, role, FIT_GATE, why);
 }
 
+void events_gates(void *context)
+{
+	struct self_fencing *layers = &((struct daemon *)context)->self_fencing;
+	struct event event = {.kind = EVENT_GATES};
+
+	if (!gated_roles_look(&layers->gated_roles, &layers->gatekeeper))
+		return;
+	event.as.gates = layers->gated_roles.silenced;
+	events_step(context, event);
+}
+
 static void keep(void *context, struct kept *kept)
 {
 	const struct daemon *daemon = context;
@@ -211,6 +222,7 @@ struct self_fencing_hooks events_self_fencing_hooks(struct daemon *daemon)
 	    .watchdog_fitness = watchdog_fitness,
 	    .watchdog_works = watchdog_works,
 	    .gate_fitness = gate_fitness,
+	    .gate_looked = events_gates,
 	    .keep = keep,
 	    .wake_guard = wake_guard,
 	    .limit_addresses = limit_addresses,

@@ -31,6 +31,10 @@ struct runner_hooks events_runner_hooks(struct daemon *daemon);
 struct strays_hooks events_strays_hooks(struct daemon *daemon);
 struct self_fencing_hooks events_self_fencing_hooks(struct daemon *daemon);
 
+/* Tells the member what the packet gate silences, if that is news; `context` is the daemon. Due
+ * before the first page. */
+void events_gates(void *context);
+
 /* For the fencer; `context` is the daemon. */
 void events_fenced(void *context, uint8_t member, uint32_t incarnation, bool is_off);
 void events_status(void *context, uint8_t member, uint32_t number, enum power power);

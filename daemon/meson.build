@@ -90,6 +90,7 @@ running_sources = files(
   'remote/remote.c',
   'self_fencing/escalation.c',
   'self_fencing/escalator.c',
+  'self_fencing/gated_roles.c',
   'self_fencing/gatekeeper.c',
   'self_fencing/reboot_reason.c',
   'self_fencing/self_fencing.c',

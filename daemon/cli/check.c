@@ -278,8 +278,10 @@ static void check_notify(struct check *check)
 /* lease + release, stretched by what clocks may differ, plus the way to a new owner. */
 static void print_failover_time(struct check *check)
 {
-	const struct timing *timing = &check->config->setup.timing;
+	const struct setup *setup = &check->config->setup;
+	const struct timing *timing = &setup->timing;
 	const struct span promise = timing_promise(*timing);
+	const struct span gated = timing_promise(timing_gated(*timing));
 	const struct span round_trips = timing->heartbeat;
 
 	(void)printf("\nA failed owner is replaced within %.3f s, plus the time the resources need "
@@ -289,6 +291,12 @@ static void print_failover_time(struct check *check)
 	             (double)span_plus(promise, round_trips).ns / 1e9, (double)promise.ns / 1e9,
 	             (double)timing->lease.ns / 1e9, (double)timing->release.ns / 1e9,
 	             (double)round_trips.ns / 1e9);
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (setup->roles[r].is_gated)
+			(void)printf("  %s: within %.3f s where its owner has a packet gate "
+			             "(release = gate)\n",
+			             setup->roles[r].name,
+			             (double)span_plus(gated, round_trips).ns / 1e9);
 }
 
 /* A time daemon may slew the clock by which leases are measured. */
@@ -347,9 +355,9 @@ static void print_sum(const struct check *check)
 enum exit_code command_check(const struct options *options)
 {
 	static void (*const questions[])(struct check *) = {
-	    check_early,     check_operators, check_directories, check_state,   check_port,
-	    check_paths,     check_witness,   check_short_lease, check_resources, check_notify,
-	    check_matches,   check_strays,    check_fences,
+	    check_early,   check_operators, check_directories, check_state,     check_port,
+	    check_paths,   check_witness,   check_short_lease, check_resources, check_notify,
+	    check_matches, check_strays,    check_fences,
 	};
 	struct host *host = NULL;
 	struct check check = {

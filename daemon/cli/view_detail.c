@@ -37,6 +37,7 @@ static void print_node(const cJSON *role, const cJSON *node, const struct paint 
 static void print_kernel(const cJSON *kernel, const struct paint *paint)
 {
 	const char *error = view_text(kernel, "gate_error", NULL);
+	const char *release = view_text(kernel, "release", NULL);
 
 	if (!cJSON_IsObject(kernel))
 		return;
@@ -45,6 +46,8 @@ static void print_kernel(const cJSON *kernel, const struct paint *paint)
 		paint_text(paint, " (%s)", error);
 	else
 		paint_text(paint, ", %.0f packets dropped", view_number(kernel, "dropped"));
+	if (release != NULL)
+		paint_text(paint, "; release = %s here", release);
 	paint_text(paint, "; addresses %s\n",
 	           view_is(kernel, "lifetime") ? "expire" : "do not expire");
 }

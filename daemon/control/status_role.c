@@ -158,6 +158,14 @@ static void warn_of_failures(cJSON *warnings, const struct status_sources *from,
 	}
 }
 
+/* Which of the two holds on this node for a role with `release = gate`; "" for others. */
+static const char *release_word(const struct setup_role *role, const struct gatekeeper_view *view)
+{
+	if (!role->is_gated)
+		return "";
+	return view->use == GATE_NONE ? "cluster" : "gate";
+}
+
 /* What the kernel does about the role's addresses when nobody else can. */
 static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t role)
 {
@@ -179,6 +187,7 @@ static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t rol
 	(void)cJSON_AddStringToObject(json, "gate", uses[view.use]);
 	json_text(json, "gate_error", view.why, true);
 	json_number(json, "dropped", view.dropped);
+	json_text(json, "release", release_word(&from->config->setup.roles[role], &view), true);
 	(void)cJSON_AddBoolToObject(json, "lifetime",
 	                            address_lifetime_is_possible(from->config->setup.timing));
 }

@@ -96,6 +96,12 @@ static void tell_fitness(const struct gatekeeper *keeper, uint8_t role)
 	hooks->fitness(hooks->context, role, text[0] == '\0' ? NULL : why);
 }
 
+static void tell_looked(const struct gatekeeper *keeper)
+{
+	if (keeper->settings.hooks.looked != NULL)
+		keeper->settings.hooks.looked(keeper->settings.hooks.context);
+}
+
 static void tell_absence(struct gatekeeper *keeper, const struct error *error)
 {
 	bool expire = address_lifetime_is_possible(config_of(keeper)->setup.timing);
@@ -298,6 +304,7 @@ static void look(uv_timer_t *timer)
 	                     : has_trouble(keeper) ? TRY_AGAIN_MS
 	                                           : LOOK_EVERY_MS,
 	                     0);
+	tell_looked(keeper);
 }
 
 void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *change)
@@ -320,6 +327,7 @@ void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *cha
 	}
 	if (uv_timer_get_due_in(&keeper->look) > LOOK_SOON_MS)
 		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
+	tell_looked(keeper);
 }
 
 bool gatekeeper_silences(const struct gatekeeper *keeper, uint8_t role)

@@ -35,6 +35,8 @@ struct gatekeeper_hooks {
 	/* Only where a gate is required: whether the role can run here; `why` NULL: it can. Called
 	 * from gatekeeper_open and from the loop. */
 	void (*fitness)(void *context, uint8_t role, const char *why);
+	/* From the loop: gatekeeper_silences may have another answer now. NULL: nobody asks. */
+	void (*looked)(void *context);
 };
 
 struct gatekeeper_settings {

@@ -82,7 +82,9 @@ static enum code open_gatekeeper(struct self_fencing *self_fencing, struct error
 	    .run_dir = own->run_dir,
 	    .log = own->log,
 	    .loop = own->loop,
-	    .hooks = {.context = own->hooks.context, .fitness = own->hooks.gate_fitness},
+	    .hooks = {.context = own->hooks.context,
+	              .fitness = own->hooks.gate_fitness,
+	              .looked = own->hooks.gate_looked},
 	};
 
 	return gatekeeper_open(&self_fencing->gatekeeper, &settings, error);

@@ -12,6 +12,7 @@
 #include "daemon/leases.h"
 #include "daemon/resource/vip/address_lifetime.h"
 #include "daemon/self_fencing/escalator.h"
+#include "daemon/self_fencing/gated_roles.h"
 #include "daemon/self_fencing/gatekeeper.h"
 #include "daemon/self_fencing/watchdog.h"
 #include "proto/error.h"
@@ -26,6 +27,7 @@ struct self_fencing_hooks {
 	void (*watchdog_fitness)(void *context, uint8_t role, const char *why);
 	void (*watchdog_works)(void *context, bool works);
 	void (*gate_fitness)(void *context, uint8_t role, const char *why);
+	void (*gate_looked)(void *context);
 	/* From self_fencing_follow: what the member wants kept for the next worker. */
 	void (*keep)(void *context, struct kept *kept);
 	/* From self_fencing_follow: a lease ends before the guard would look again. */
@@ -53,6 +55,7 @@ struct self_fencing {
 	struct watchdog_layer watchdog;
 	struct escalator escalator;
 	struct gatekeeper gatekeeper;
+	struct gated_roles gated_roles;
 };
 
 enum code self_fencing_open(struct self_fencing *self_fencing,

@@ -35,6 +35,8 @@ static const char base[] =
     "server = 10.0.9.53\n"
     "[role mail]\nnodes = alpha, beta\nresources = post\n"
     "[resource post]\ntype = process\ncommand = /opt/post\n"
+    "[role front]\nnodes = alpha, beta\nresources = door\n"
+    "[resource door]\ntype = vip\naddress = 10.0.9.7/24\ninterface = eth0\n"
     "[fence alpha]\nagent = /opt/off\n[fence beta]\nagent = /opt/off\n"
     "[match file]\nrole = ledger\nfile = /etc/a\n[match glob]\nrole = ledger\nglob = /etc/b*\n"
     "[match out]\nrole = ledger\ncommand = /opt/print\n"
@@ -98,6 +100,7 @@ static const struct edit {
     {SECTION_ROLE, "resources", "ip, app, job", "ip, job, app", DEFINITION},
     {SECTION_ROLE, "failback", "[role ledger]", "[role ledger]\nfailback = 1m", DEFINITION},
     {SECTION_ROLE, "no_majority", "[role ledger]", "[role ledger]\nno_majority = hold", DEFINITION},
+    {SECTION_ROLE, "release", "[role front]", "[role front]\nrelease = gate", DEFINITION},
     {SECTION_ROLE, "failback_between", "[role ledger]",
      "[role ledger]\nfailback_between = 02:00-04:00", DEFINITION},
     {SECTION_ROLE, "failover_limit", "[role ledger]", "[role ledger]\nfailover_limit = 10/1h",
@@ -216,7 +219,9 @@ static struct config *load(const char *text)
 static unsigned difference(const struct setup *a, const struct setup *b)
 {
 	struct voters x = setup_voters(a), y = setup_voters(b);
-	const struct setup_role *r = &a->roles[0], *s = &b->roles[0];
+	/* Only the last role, of an address alone, can be gated. */
+	const int edited = b->roles[b->role_count - 1].is_gated ? b->role_count - 1 : 0;
+	const struct setup_role *r = &a->roles[edited], *s = &b->roles[edited];
 	bool same = identities_cover(&r->identities, &s->identities) &&
 	            identities_cover(&s->identities, &r->identities);
 	return (r->definition != s->definition ? DEFINITION : 0U) | (same ? 0U : IDENTITY) |

@@ -16,6 +16,7 @@
 
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"
+#include "daemon/self_fencing/gated_roles.h"
 #include "tests/daemon/gate_fixture.h"
 #include "tests/daemon/net_fixture.h"
 #include "tests/suite.h"
@@ -34,6 +35,8 @@ struct scene {
 	struct leases leases;
 	char why[ROLES][256]; /* of the last word about fitness */
 	unsigned told;
+	struct gated_roles gated;
+	unsigned gated_news;
 };
 
 static void fitness(void *context, uint8_t role, const char *why)
@@ -41,6 +44,12 @@ static void fitness(void *context, uint8_t role, const char *why)
 	struct scene *scene = context;
 	scene->told++;
 	(void)snprintf(scene->why[role], sizeof scene->why[role], "%s", why == NULL ? "" : why);
+}
+
+static void looked(void *context)
+{
+	struct scene *scene = context;
+	scene->gated_news += gated_roles_look(&scene->gated, &scene->keeper);
 }
 
 static void open_keeper(struct scene *scene)
@@ -51,7 +60,7 @@ static void open_keeper(struct scene *scene)
 	    .run_dir = scene->run_dir,
 	    .log = scene->log,
 	    .loop = &scene->loop,
-	    .hooks = {.context = scene, .fitness = fitness},
+	    .hooks = {.context = scene, .fitness = fitness, .looked = looked},
 	};
 	struct error error;
 	scene->keeper = (struct gatekeeper){0};
@@ -352,6 +361,22 @@ START_TEST(a_required_gate_at_something_that_is_no_ethernet_makes_its_role_unfit
 }
 END_TEST
 
+START_TEST(a_role_that_loses_its_gate_is_told_with_the_news_of_its_interface)
+{
+	struct scene *scene = enter(USE_AUTO);
+	scene->config.setup.roles[0].is_gated = scene->config.setup.roles[1].is_gated = true;
+	(void)snprintf(scene->config.resources[1].interface, CONFIG_INTERFACE_BYTES, "tun0");
+	open_keeper(scene);
+	looked(scene);
+	hear(scene, "left0");
+	ck_assert(scene->gated_news == 1 && scene->gated.silenced == 3);
+	net_fixture_ip("tuntap add dev tun0 mode tun");
+	hear(scene, "tun0");
+	ck_assert(scene->gated_news == 2 && scene->gated.silenced == 1);
+	leave(scene);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -365,6 +390,7 @@ int main(void)
 	    without_a_gate_that_is_required_roles_with_addresses_are_unfit,
 	    without_a_gate_that_is_not_required_roles_are_fit,
 	    a_required_gate_at_something_that_is_no_ethernet_makes_its_role_unfit,
+	    a_role_that_loses_its_gate_is_told_with_the_news_of_its_interface,
 	};
 	const struct suite suite = {
 	    .name = "gatekeeper",

@@ -31,6 +31,8 @@ NO_GATE = "this host can have no packet gate"
 TIMINGS = {"ultra": (0.005, 0.036, 0.008), "fast": (0.02, 0.2, 0.05),
            "lan": (0.2, 2.0, 0.5), "wan": (1.0, 10.0, 2.0)}
 DRIFT = 0.01
+#: What stands for the release of a role with `release = gate`.
+GATED_RELEASE = 0.001
 
 
 class Role:
@@ -354,6 +356,9 @@ class Cluster(Faults):
         False where this host has none."""
         self.may_stand_in_silence = all(self._is_gated(name) for name in self.nodes)
         return self.may_stand_in_silence
+
+    def gated_promise(self):
+        return (self.lease + GATED_RELEASE) * (1 + DRIFT) / (1 - DRIFT)
 
     def _is_gated(self, name):
         return "packet gate: active" in self.log(name)

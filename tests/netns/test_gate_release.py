@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`release = gate`: the others wait for the lease alone, and still no two nodes answer."""
+
+import pytest
+
+from lab import NO_GATE, Role, boottime
+
+VIP = "10.77.0.100/24"
+#: So long that nothing but the short promise explains a takeover within it.
+RELEASE_S = 2
+
+
+def boot(make):
+    cluster = make(settings={"release": f"{RELEASE_S}s"},
+                   roles=[Role("web", VIP, release="gate")]).boot()
+    if not cluster.rely_on_gate():
+        pytest.skip(NO_GATE)
+    return cluster
+
+
+def promised_s(cluster):
+    return cluster.status("w1").role("web")["vote"]["promised_ms"] / 1000
+
+
+def test_an_owner_that_is_lost_is_silent_before_the_short_promise_ends(make):
+    """Faults 2, 3 and 6: the owner is stopped, cut off and killed, with a role behind its gate."""
+    cluster = boot(make)
+    prober = cluster.probe("web")
+    assert cluster.status("alpha").role("web")["kernel"]["release"] == "gate"
+
+    def lose(taker, fault):
+        since = boottime()
+        fault()
+        cluster.wait_up("web", taker, seen_by=taker)
+        prober.wait_owner(taker)
+        assert boottime() - since < RELEASE_S
+
+    alpha = cluster.members["alpha"].daemon
+    lose("beta", alpha.stop_both)
+    assert cluster.watch.standing("10.77.0.100") == ["alpha", "beta"], "the gate alone did it"
+    alpha.cont_both()
+    cluster.wait_all_agree()
+    lose("alpha", lambda: cluster.isolate("beta"))
+    cluster.heal()
+    cluster.wait_all_agree()
+    lose("beta", alpha.kill_both)
+    assert prober.changes() == ["alpha", "beta", "alpha", "beta"]
+
+
+def test_a_role_that_gains_a_program_by_a_reload_gets_the_whole_release(make):
+    cluster = boot(make)
+    epoch = cluster.status("alpha").epoch("web")
+    assert promised_s(cluster) <= cluster.gated_promise()
+
+    cluster.roles[:] = [Role("web", VIP, resources={
+        "app": {"type": "process", "command": "/bin/sleep 1000"}})]
+    cluster.write_configuration()
+    cluster.must("alpha", "reload")
+    cluster.wait_for(lambda: "sleep" in cluster.alive("alpha"), "the program runs")
+
+    assert promised_s(cluster) > RELEASE_S
+    assert cluster.status("alpha").epoch("web") == epoch
+    assert cluster.probe("web").changes() == ["alpha"]
