@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "proto/bytes.h"
+#include "proto/quorum.h"
 
 enum {
 	/* libsodium hashes to no fewer bytes; the first eight are the identity. */
@@ -57,6 +58,17 @@ struct timing timing_gated(struct timing timing)
 	if (timing.release.ns > span_ms(GATED_RELEASE_MS).ns)
 		timing.release = span_ms(GATED_RELEASE_MS);
 	return timing;
+}
+
+struct span setup_gated_promise(const struct setup *setup)
+{
+	uint8_t voters = 0, passive = 0;
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		voters = (uint8_t)(voters + setup->members[i].votes);
+		passive |= setup->members[i].votes && setup->members[i].is_passive;
+	}
+	const bool needs_passive = passive && voters - 2 < quorum_of(voters);
+	return timing_promise(needs_passive ? setup->timing : timing_gated(setup->timing));
 }
 
 struct span promise_capped(struct span promise)

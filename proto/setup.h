@@ -100,6 +100,9 @@ uint8_t setup_member_of(const struct setup *setup, uint64_t id);
 uint8_t setup_role_of(const struct setup *setup, uint64_t id);
 /* Whether the member with this index is among the nodes of the role. */
 bool setup_role_lists(const struct setup_role *role, uint8_t member);
+/* What the takeover of a gated role waits for: the whole promise where it needs the vote of a
+ * passive witness, which knows no other. */
+struct span setup_gated_promise(const struct setup *setup);
 /* Whether fence agents are run for the role, if only to ask them. */
 bool setup_role_uses_agents(const struct setup_role *role);
 /* The passive witness; NO_MEMBER: this cluster has none. */

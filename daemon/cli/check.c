@@ -281,7 +281,7 @@ static void print_failover_time(struct check *check)
 	const struct setup *setup = &check->config->setup;
 	const struct timing *timing = &setup->timing;
 	const struct span promise = timing_promise(*timing);
-	const struct span gated = timing_promise(timing_gated(*timing));
+	const struct span gated = setup_gated_promise(setup);
 	const struct span round_trips = timing->heartbeat;
 
 	(void)printf("\nA failed owner is replaced within %.3f s, plus the time the resources need "

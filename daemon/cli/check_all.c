@@ -161,7 +161,7 @@ static void print_roles(const cJSON *found)
 	{
 		(void)printf("  %-*s %.3f s, and its resources take at most %.0f s to start\n",
 		             NAME_WIDTH - 2, view_text(role, "name", "?"),
-		             view_number(role, "takeover_ms") / 1000,
+		             check_takeover_ms(found, role) / 1000,
 		             view_number(role, "start_ms") / 1000);
 	}
 }

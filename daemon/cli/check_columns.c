@@ -15,6 +15,25 @@ const cJSON *check_own_document(const cJSON *found)
 	                "document");
 }
 
+double check_takeover_ms(const cJSON *found, const cJSON *role)
+{
+	const cJSON *member;
+	double longest = 0;
+
+	cJSON_ArrayForEach(member, view_get(found, "members"))
+	{
+		const cJSON *theirs = view_named(view_get(view_get(member, "document"), "roles"),
+		                                 view_text(role, "name", "?"));
+		const cJSON *gated = view_get(theirs, "gated_takeover_ms");
+
+		if (!cJSON_IsNumber(gated))
+			return view_number(role, "takeover_ms");
+		if (cJSON_GetNumberValue(gated) > longest)
+			longest = cJSON_GetNumberValue(gated);
+	}
+	return longest;
+}
+
 bool check_config_differs(const cJSON *found, const cJSON *member)
 {
 	const char *ours = view_text(check_own_document(found), "config", "");

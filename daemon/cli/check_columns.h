@@ -24,5 +24,8 @@ extern const struct check_column check_columns[CHECK_COLUMNS];
 bool check_config_differs(const cJSON *found, const cJSON *member);
 /* What this host answered itself; NULL: nothing. */
 const cJSON *check_own_document(const cJSON *found);
+/* For a role of that document. The shorter time of `release = gate` only if every member confirms
+ * it: one may lack the gate, or be of a version that promises the longer time. */
+double check_takeover_ms(const cJSON *found, const cJSON *role);
 /* The members of a finding, "alpha, beta", or "every member". */
 void check_members_text(const cJSON *found, const cJSON *finding, char *out, size_t size);

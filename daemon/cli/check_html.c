@@ -150,7 +150,7 @@ static void print_roles(const cJSON *found)
 		(void)printf("<tr>");
 		print_element("th", view_text(role, "name", "?"));
 		(void)printf("<td>%.3f s</td><td>at most %.0f s</td></tr>\n",
-		             view_number(role, "takeover_ms") / 1000,
+		             check_takeover_ms(found, role) / 1000,
 		             view_number(role, "start_ms") / 1000);
 	}
 	(void)printf("</table>\n");

@@ -96,11 +96,13 @@ static void add_check(cJSON *json, const struct self_check *check, struct instan
 
 /* How long each role may be without an owner after one has failed, and how long its resources may
  * then take to start. */
-static void add_roles(cJSON *json, const struct config *config, const struct runner *runner)
+static void add_roles(cJSON *json, const struct status_sources *from)
 {
+	const struct config *config = from->config;
 	const struct setup *setup = &config->setup;
 	/* As `check` has it: with the order of candidates and two round trips. */
 	const struct span usual = span_plus(timing_promise(setup->timing), setup->timing.heartbeat);
+	const struct span gated = span_plus(setup_gated_promise(setup), setup->timing.heartbeat);
 	cJSON *list = cJSON_AddArrayToObject(json, "roles");
 
 	for (uint8_t r = 0; r < setup->role_count; r++) {
@@ -116,7 +118,10 @@ static void add_roles(cJSON *json, const struct config *config, const struct run
 		(void)cJSON_AddItemToArray(list, item);
 		(void)cJSON_AddStringToObject(item, "name", role->name);
 		json_ms(item, "takeover_ms", span_plus(usual, fencing));
-		json_ms(item, "start_ms", runner_times(runner, r).start);
+		if (role->is_gated && (!setup_role_lists(role, setup->self) ||
+		                       gatekeeper_silences(&from->self_fencing->gatekeeper, r)))
+			json_ms(item, "gated_takeover_ms", gated);
+		json_ms(item, "start_ms", runner_times(from->runner, r).start);
 	}
 }
 
@@ -153,7 +158,7 @@ cJSON *facts_json(const struct status_sources *from, struct instant now)
 	add_digest(json, "config", setup->config_digest);
 	add_digest(json, "voters", view.voters_id);
 	(void)cJSON_AddNumberToObject(json, "clock_slow_ppm", (double)view.slow_ppm);
-	add_roles(json, from->config, from->runner);
+	add_roles(json, from);
 	add_hears(json, from, now);
 	add_layers(json, from);
 	add_disk(json, from);

@@ -228,6 +228,7 @@ void scenario_look(struct scenario *scenario, const struct player *player, int64
 	scenario->now_ns = now_ns;
 	if (scenario->setup.member_count == 0)
 		scenario->setup = player->setup;
+	scenario->gates |= player->member.gates;
 	follow_member(scenario, self, player);
 	if (player->entry.kind != ENTRY_STEP)
 		return;

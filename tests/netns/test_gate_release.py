@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """`release = gate`: the others wait for the lease alone, and still no two nodes answer."""
 
+import re
+import signal
+import subprocess
+
 import pytest
 
-from lab import NO_GATE, Role, boottime
+from lab import NO_GATE, Role, boottime, paths, recordings
 
 VIP = "10.77.0.100/24"
 #: So long that nothing but the short promise explains a takeover within it.
@@ -61,3 +65,28 @@ def test_a_role_that_gains_a_program_by_a_reload_gets_the_whole_release(make):
     assert promised_s(cluster) > RELEASE_S
     assert cluster.status("alpha").epoch("web") == epoch
     assert cluster.probe("web").changes() == ["alpha"]
+
+
+def test_check_all_has_the_short_promise_if_every_member_does(make):
+    cluster = boot(make)
+
+    def takeover_s():
+        said = cluster.command("w1", "check", "--all")[1]
+        return float(re.search(r"  web +([\d.]+) s, and its resources", said)[1])
+
+    assert takeover_s() < RELEASE_S
+    cluster.end_daemon("beta", signal.SIGTERM)
+    assert takeover_s() > RELEASE_S, "nothing is known of its gate"
+
+
+def test_a_scenario_has_the_short_promise(make, tmp_path):
+    cluster = boot(make)
+    cluster.end_daemon("alpha", signal.SIGTERM)
+    files = recordings.files_of([cluster.members["alpha"].directory / "state"])
+    written = subprocess.run([paths.FAILOVERD, "replay", "--scenario", *files],
+                             capture_output=True, text=True, check=True).stdout
+
+    scenario = tmp_path / "incident.txt"
+    scenario.write_text(written.partition("\nsettle\n")[0] + "\nsettle\n\ncrash n1 power\n\n"
+                        f"until owner r1 n2 within {RELEASE_S}s\n")
+    subprocess.run([paths.BUILD / "tests/scenario/scenario", "--rewrite", scenario], check=True)

@@ -74,6 +74,8 @@ static bool take(struct plan *plan, uint8_t r, const char *word)
 		if (value != NULL)
 			return take_roles(plan, r, sets[i].offset, sets[i].both_ways, value);
 	}
+	if (strcmp(word, "release=gate") == 0)
+		return plan->roles[r].is_gated = true;
 	const char *value = word_value(word, "after_timeout");
 	if (value != NULL)
 		return word_duration(value, &plan->roles[r].after_timeout.ns);

@@ -20,6 +20,7 @@ const struct verb verbs[] = {
      "r2.never_with=r1              this key of the configuration, for r2; likewise avoid, with,\n"
      "                              after, after_timeout, load, priority, failback_between\n"
      "n1.capacity=2                 likewise, for n1\n"
+     "r1.release=gate               likewise; of use with `gate`\n"
      "delay=200us                   of all links, in one direction\n"
      "seed=1                        of every jitter\n"
      "new                           no state files: the cluster starts for the first time\n"
