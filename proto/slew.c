@@ -17,10 +17,15 @@
  * for. What is left is what the clock loses between two events, at most a heartbeat. What acts at
  * a lease end without this member (the guard, the packet gate) reads a lease end that is earlier
  * by the rate of the moment: see slew_expected.
+ *
+ * A slew that begins while no step is made is not known in time. The release mostly absorbs that;
+ * a gated claim (gated.c) has none, so all that has to hold for it without a further step allows
+ * for the worst slew: the lease end that others read, and what is kept for the next process.
  */
 #include "proto/slew.h"
 
 #include "proto/passive.h"
+#include "proto/peers.h"
 #include "proto/retract.h"
 #include "proto/step.h"
 
@@ -35,6 +40,8 @@ enum {
 	BOUND_PPM = DRIFT_PER_MILLE * 1000,
 	/* Beyond what any kernel does: a reading like this is none. */
 	RATE_MAX_PPM = 200000,
+	/* No kernel lets a clock lose or gain more than a time divided by this. */
+	WORST = 10,
 };
 
 static void count_lost(struct member *m, struct span lost)
@@ -99,6 +106,19 @@ static void measure(struct step *step, struct slew *slew, struct span behind)
 	tell(step, slew);
 }
 
+/* A promise is as short as the lease of its holder, whose file may have a faster timing. */
+static bool is_gain_heeded(const struct member *m, struct span gained)
+{
+	struct span lease = m->timing.lease;
+
+	if (gained.ns == 0)
+		return false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->peers[p].timing.lease.ns > 0 && m->peers[p].timing.lease.ns < lease.ns)
+			lease = m->peers[p].timing.lease;
+	return gained.ns >= lease.ns / HEEDED;
+}
+
 void slew_update(struct step *step, struct span behind)
 {
 	struct slew *slew = &step->m->slew;
@@ -121,7 +141,7 @@ void slew_update(struct step *step, struct span behind)
 		count_lost(step->m, (struct span){behind.ns - slew->least.ns});
 		slew->least = behind;
 	}
-	if (slew->most.ns - behind.ns >= heeded.ns) {
+	if (is_gain_heeded(step->m, (struct span){slew->most.ns - behind.ns})) {
 		count_gained(step->m, (struct span){slew->most.ns - behind.ns});
 		slew->most = behind;
 	}
@@ -132,10 +152,32 @@ struct instant slew_expected(const struct member *m, const struct claim *claim)
 	const struct instant end = claim->lease_end;
 	const int64_t left = end.ns - m->now.ns;
 
-	if (left <= 0 || m->slew.ppm <= 0 || end.ns == INSTANT_NEVER.ns)
+	if (left <= 0 || end.ns == INSTANT_NEVER.ns)
+		return end;
+	if (claim->is_gated)
+		return (struct instant){end.ns - left / WORST};
+	if (m->slew.ppm <= 0)
 		return end;
 	const int64_t lasts = left + claim->release_limit.ns;
 	return (struct instant){end.ns - lasts / MILLION * m->slew.ppm};
+}
+
+struct instant slew_kept_lease(const struct member *m, const struct claim *claim)
+{
+	return claim->is_gated ? slew_expected(m, claim) : claim->lease_end;
+}
+
+struct instant slew_kept_promise(const struct member *m, uint8_t r)
+{
+	const struct voter *voter = &m->roles[r].voter;
+
+	if (voter->holder == 0 || instant_reached(m->now, voter->until))
+		return voter->until;
+	const uint8_t holder = member_index(m, voter->holder);
+	if (holder == NO_MEMBER || !m->peers[holder].roles[r].report.gated)
+		return voter->until;
+	return instant_plus(voter->until,
+	                    span_divided(instant_since(voter->until, voter->renewed_at), WORST));
 }
 
 void slew_end_leases(struct step *step)

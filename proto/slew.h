@@ -18,5 +18,9 @@ void slew_end_leases(struct step *step);
 /* At the end of a step: the member wakes when a lease ends as it is told now. */
 void slew_wake(struct step *step);
 /* What the clock shows at the end of the claim's lease if it goes on losing as it does; earlier by
- * what it loses while the role is released. */
+ * what it loses while the role is released. Of a gated claim: if it loses all that it can. */
 struct instant slew_expected(const struct member *m, const struct claim *claim);
+/* The ends of a lease and of a promise for the next process, which cannot know what the clock lost
+ * or gained since the last step of this one. */
+struct instant slew_kept_lease(const struct member *m, const struct claim *claim);
+struct instant slew_kept_promise(const struct member *m, uint8_t role);

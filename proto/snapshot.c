@@ -14,6 +14,7 @@
 #include "proto/retire.h"
 #include "proto/roles.h"
 #include "proto/sharing.h"
+#include "proto/slew.h"
 #include "proto/step.h"
 
 /* The role's slot for stored or kept state of a role that setup may no longer have. */
@@ -217,7 +218,7 @@ void member_keep(const struct member *m, struct kept *out)
 		    .holder = role->voter.holder,
 		    .granted = role->voter.granted,
 		    .by = role->voter.by,
-		    .until = role->voter.until,
+		    .until = slew_kept_promise(m, r),
 		    .renewed_at = role->voter.renewed_at,
 		    .endless = role->voter.endless,
 		    .promised = role->promised,
@@ -226,7 +227,7 @@ void member_keep(const struct member *m, struct kept *out)
 		    .claim_epoch = role->claim.epoch,
 		    .won = role->claim.won,
 		    .covers = role->claim.covers,
-		    .lease_end = role->claim.lease_end,
+		    .lease_end = slew_kept_lease(m, &role->claim),
 		    .release_limit = role->claim.release_limit,
 		    .releasing = role->claim.state == CLAIM_RELEASING,
 		    .may_run = role->claim.may_run,

@@ -35,6 +35,11 @@ GATES = [
         "an owner without a gate sends no brief report, which would say that it has one",
         killers=("sim/gates",)),
     Mutant(
+        "gated-without-slew", "proto/slew.c",
+        "end.ns - left / WORST", "end.ns",
+        "the gate closes in time although a slew begins while the worker hangs",
+        killers=("sim/gates",)),
+    Mutant(
         "gated-during-a-reload", "proto/declared.c",
         " || role->claim.is_gated", "",
         "a reload waits for a lease that needs no gate",

@@ -110,7 +110,7 @@ START_TEST(a_new_process_keeps_the_lease_until_it_finds_no_gate)
 	struct cluster *c = owned(true, true);
 	const struct instant end = member_lease_end(&c->members[ALPHA], 0);
 	restart(c);
-	ck_assert_int_eq(member_lease_end(&c->members[ALPHA], 0).ns, end.ns);
+	ck_assert_int_eq(c->members[ALPHA].roles[0].claim.lease_end.ns, end.ns);
 	ck_assert(!gated_is_declared(&c->members[ALPHA], 0));
 	tell_gate(c, false);
 	expect_whole_release_from_now_on(c);
@@ -185,6 +185,62 @@ START_TEST(a_list_with_the_key_is_another_list)
 }
 END_TEST
 
+/* It cannot know what the clock lost since the last step of the process before. */
+START_TEST(a_new_process_does_not_outlast_what_the_gate_was_told)
+{
+	struct cluster *c = owned(true, true);
+	const struct member *m = &c->members[ALPHA];
+	const struct span left = instant_since(m->roles[0].claim.lease_end, m->now);
+	c->now = instant_plus(m->now, span_divided(span_times(left, 9), 10));
+	c->now = instant_plus(c->now, span_us(1));
+	restart(c);
+	ck_assert_int_ne(m->roles[0].claim.state, CLAIM_HOLDING);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(a_kept_promise_lasts_although_the_clock_gains_between_two_processes)
+{
+	static struct kept kept;
+	for (int is_gated = 0; is_gated < 2; is_gated++) {
+		struct cluster *c = owned(is_gated, true);
+		member_keep(&c->members[THIRD], &kept);
+		const struct span span =
+		    instant_since(kept.roles[0].until, kept.roles[0].renewed_at);
+		ck_assert_int_eq(span.ns / 1000000, is_gated ? GATED_MS * 11 / 10 : PROMISE_MS);
+		cluster_free(c);
+	}
+}
+END_TEST
+
+START_TEST(a_voter_with_a_long_lease_heeds_a_gain_that_matters_to_the_owner)
+{
+	enum { GAINED_MS = 100 };
+	struct cluster *c = owned(true, true);
+	struct member *m = &c->members[THIRD];
+	const struct event event = {
+	    .kind = EVENT_DEADLINE, .now = c->now, .behind = span_ms(-GAINED_MS)};
+	m->timing.lease = span_ms(TIMING_MAX_MS);
+	member_step(m, &event, &c->out);
+	ck_assert_int_eq(promised_ms(c), GATED_MS + GAINED_MS);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(a_takeover_that_needs_a_passive_witness_waits_for_the_whole_promise)
+{
+	struct cluster *c = cluster_new(false);
+	struct setup *setup = &c->setups[ALPHA];
+	ck_assert_int_eq(setup_gated_promise(setup).ns / 1000000, GATED_MS);
+	setup->members[THIRD].is_passive = true;
+	ck_assert_int_eq(setup_gated_promise(setup).ns / 1000000, PROMISE_MS);
+	setup->members[3] = setup->members[4] = setup->members[BETA];
+	setup->member_count = 5;
+	ck_assert_int_eq(setup_gated_promise(setup).ns / 1000000, GATED_MS);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -197,6 +253,10 @@ int main(void)
 	    a_reload_waits_for_a_lease_that_needs_no_gate,
 	    an_owner_that_soon_loses_its_lease_waits_for_the_short_promise_only,
 	    a_list_with_the_key_is_another_list,
+	    a_new_process_does_not_outlast_what_the_gate_was_told,
+	    a_kept_promise_lasts_although_the_clock_gains_between_two_processes,
+	    a_voter_with_a_long_lease_heeds_a_gain_that_matters_to_the_owner,
+	    a_takeover_that_needs_a_passive_witness_waits_for_the_whole_promise,
 	};
 	return suite_run(&(struct suite){.name = "gated"}, tests);
 }

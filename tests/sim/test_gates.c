@@ -11,11 +11,11 @@
 #include "tests/suite.h"
 
 enum { MS = 1000000, SEEDS = 10, GATE_WEIGHT = 12, CRASHES = 20 };
-enum { HEARTBEAT_MS = 2, LEASE_MS = 10, RELEASE_MS = 500 };
+enum { HEARTBEAT_MS = 2, LEASE_MS = 10, RELEASE_MS = 500, SLEW_PPM = 100000 };
 
-static struct world *owned_world(uint64_t seed, bool has_gate)
+static struct world *owned_world(uint64_t seed, bool has_gate, int64_t times)
 {
-	const struct timing timing = {span_ms(HEARTBEAT_MS), span_ms(LEASE_MS),
+	const struct timing timing = {span_ms(times * HEARTBEAT_MS), span_ms(times * LEASE_MS),
 	                              span_ms(RELEASE_MS)};
 	struct plan plan = {.seed = seed,
 	                    .member_count = 3,
@@ -34,14 +34,14 @@ static struct world *owned_world(uint64_t seed, bool has_gate)
 		    .is_node = h < 2, .votes = true, .role_count = 1, .timing = timing};
 	struct world *world = world_open();
 	world_reset(world, &plan);
-	ck_assert(world_run(world, 2 * RELEASE_MS * MS + (int64_t)seed * MS / 10));
+	ck_assert(world_run(world, times * (2 * RELEASE_MS * MS + (int64_t)seed * MS / 10)));
 	ck_assert_uint_eq(world_owner(world, 0), 0);
 	return world;
 }
 
 static int64_t takeover_ns(uint64_t seed, bool has_gate)
 {
-	struct world *world = owned_world(seed, has_gate);
+	struct world *world = owned_world(seed, has_gate, 1);
 	const int64_t crashed = world->now;
 	host_crash(world, 0, true, false);
 	ck_assert_msg(world_run(world, crashed + 2 * RELEASE_MS * MS), "%s",
@@ -88,11 +88,38 @@ START_TEST(gates_come_and_go_among_other_faults)
 }
 END_TEST
 
+START_TEST(a_slew_that_begins_while_the_owner_hangs_makes_no_second_owner)
+{
+	struct world *world = owned_world(1, true, 20);
+	host_freeze(world, 0, 4 * RELEASE_MS * MS);
+	host_slew(world, 0, -SLEW_PPM);
+	host_slew(world, 1, SLEW_PPM);
+	host_slew(world, 2, SLEW_PPM);
+	ck_assert_msg(world_run(world, world->now + RELEASE_MS * MS), "%s", world->check.violation);
+	ck_assert(layers_answer(world, 1, 0) && !layers_answer(world, 0, 0));
+	world_close(world);
+}
+END_TEST
+
+START_TEST(a_slew_does_not_cost_a_lease_that_is_far_shorter_than_the_release)
+{
+	struct world *world = owned_world(1, true, 1);
+	const int64_t taken = world->check.taken_at[0];
+	host_slew(world, 0, -SLEW_PPM);
+	ck_assert(world_run(world, world->now + 2 * RELEASE_MS * MS));
+	ck_assert_uint_eq(world_owner(world, 0), 0);
+	ck_assert_int_eq(world->check.taken_at[0], taken);
+	world_close(world);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_lease_of_10_ms_is_taken_over_within_12,
 	    an_owner_without_a_gate_is_waited_for_a_whole_release,
+	    a_slew_that_begins_while_the_owner_hangs_makes_no_second_owner,
+	    a_slew_does_not_cost_a_lease_that_is_far_shorter_than_the_release,
 	    gates_come_and_go_among_other_faults,
 	};
 	return suite_run(&(struct suite){.name = "gates", .seconds = 300}, tests);
