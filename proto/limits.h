@@ -46,8 +46,8 @@ enum {
 	SENT_MAX = 1024,
 	/* The same of a witness, which dates no votes. */
 	SENT_SHORT = 256,
-	/* The fastest heartbeat that is kept up for somebody else, whatever it declares: that of
-	 * the fastest preset. */
+	/* The heartbeat of the fastest preset. Unless its own file says so, a member keeps up a
+	 * faster one only for the holder of its vote, and where there are few pages to check. */
 	PACE_LEAST_MS = 5,
 	/* The release of a role that the packet gate silences; see gated.c. */
 	GATED_RELEASE_MS = 1,

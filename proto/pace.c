@@ -30,7 +30,14 @@ enum {
 	 */
 	CHECKED_AT_ONCE = 4,
 	CHECK_US = 250,
+	/* The fastest heartbeat that a file may have. */
+	FASTEST_MS = 2,
 };
+
+static struct span at_least(struct span span, struct span least)
+{
+	return span.ns > least.ns ? span : least;
+}
 
 /* A vote that stands: its holder waits for it to be said again. */
 static bool is_awaited(const struct role *role, struct instant now)
@@ -53,7 +60,18 @@ static struct span needed_for_leases(const struct member *m, struct instant now)
 		    left.ns / LAST_TRIES < needed.ns)
 			needed = span_divided(left, LAST_TRIES);
 	}
-	return needed;
+	return at_least(needed, span_ms(PACE_LEAST_MS));
+}
+
+/* A holder may lie, and then all voters speak as fast as this. So below PACE_LEAST_MS they go only
+ * as far as leaves each receiver twice CHECK_US for a page: with the hurries that is still within
+ * what it checks of one member (pairing.c). */
+static struct span fastest_for_others(const struct member *m)
+{
+	const struct span checked =
+	    span_us(2 * CHECK_US * m->page_count * (m->setup->member_count - 1));
+	return checked.ns < span_ms(PACE_LEAST_MS).ns ? at_least(checked, span_ms(FASTEST_MS))
+	                                              : span_ms(PACE_LEAST_MS);
 }
 
 /*
@@ -76,17 +94,14 @@ struct span pace_of(const struct member *m, struct instant now)
 		if (its.ns > 0 && its.ns < pace.ns)
 			pace = its;
 	}
+	pace = at_least(pace, fastest_for_others(m));
 	struct span needed = needed_for_leases(m, now);
 	if (needed.ns < pace.ns)
 		pace = needed;
-	struct span least = span_ms(PACE_LEAST_MS);
 	struct span logged = span_times(m->timing.heartbeat, REMEMBERED_HEARTBEATS);
 	logged = span_divided(span_times(logged, m->page_count), sent_room(&m->sent));
-	if (logged.ns > least.ns)
-		least = logged;
-	if (least.ns > m->timing.heartbeat.ns)
-		least = m->timing.heartbeat;
-	return pace.ns > least.ns ? pace : least;
+	pace = at_least(pace, logged);
+	return pace.ns < m->timing.heartbeat.ns ? pace : m->timing.heartbeat;
 }
 
 /* Every page is checked by every receiver: where there are many members, or many roles that take
@@ -100,7 +115,7 @@ static struct span collected_for(const struct member *m)
 /*
  * What changed is said at once, with two limits: that, and how often in a row. Each page may ask
  * for a vote, and no other member dictates how often: so many at once, and then as often as the
- * fastest heartbeat; SENT_MAX counts on that, and what the others check of one member (pairing.c).
+ * fastest preset; SENT_MAX counts on that, and what the others check of one member (pairing.c).
  */
 bool pace_may_hurry(struct step *step)
 {

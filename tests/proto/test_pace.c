@@ -89,11 +89,11 @@ START_TEST(nobody_speaks_faster_than_the_least_and_than_the_log_remembers)
 {
 	struct lab *lab = open_lab();
 	promise_to(lab, BETA, 1);
-	ck_assert_int_eq(pace_us(lab), PACE_LEAST_MS * 1000);
+	ck_assert_int_eq(pace_us(lab), 2000);
 	lab->m.page_count = 64;
 	ck_assert_int_eq(pace_us(lab), HEARTBEAT_MS * 1000 * 4 * 64 / SENT_MAX);
 	/* What its file says is faster than the least. */
-	lab->m.page_count = 1;
+	lab->m.page_count = 5;
 	lab->m.timing.heartbeat = span_ms(2);
 	ck_assert_int_eq(pace_us(lab), 2000);
 	free(lab);
@@ -177,12 +177,26 @@ START_TEST(leases_that_end_soon_are_sought_again_ever_later)
 }
 END_TEST
 
+START_TEST(no_holder_makes_many_members_or_many_pages_a_flood)
+{
+	struct lab *lab = open_lab();
+	promise_to(lab, BETA, 1);
+	lab->m.page_count = 3;
+	ck_assert_int_eq(pace_us(lab), 3000);
+	lab->m.page_count = 1;
+	lab->setup.member_count = MEMBERS_MAX;
+	ck_assert_int_eq(pace_us(lab), PACE_LEAST_MS * 1000);
+	free(lab);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_member_speaks_as_its_file_says,
 	    who_gives_a_vote_answers_as_often_as_its_holder_speaks,
 	    nobody_speaks_faster_than_the_least_and_than_the_log_remembers,
+	    no_holder_makes_many_members_or_many_pages_a_flood,
 	    a_lease_that_runs_out_is_asked_for_more_often,
 	    a_majority_within_half_a_lease_is_near_enough,
 	    who_reaches_no_majority_is_not_too_far,
