@@ -246,6 +246,7 @@ enum code parts_open_guard_link(struct daemon *daemon, const struct daemon_setti
 	    .channel = settings->guard,
 	    .is_managed = settings->is_managed,
 	    .argv = settings->argv,
+	    .heartbeat = daemon->config.setup.timing.heartbeat,
 	    .hooks = {.context = daemon,
 	              .forsaken = no_guard_came,
 	              .prolong = prolong,

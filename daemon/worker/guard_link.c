@@ -15,6 +15,9 @@ enum {
 	 * be in progress. A start that takes longer than these 5 s does not hold it up. */
 	REPLACE_AFTER_MS = 20,
 	REPLACE_LOOKS = 250,
+	/* Where heartbeats are rare it waits longer: a lease grows, or ceases to need the packet
+	 * gate, only with the next heartbeat of the voters. */
+	REPLACE_HEARTBEATS = 2,
 	/* A new guard ends this process within a moment; a service manager waits a little before it
 	 * starts one. */
 	GUARD_WAIT_MS = 5000,
@@ -96,6 +99,13 @@ void guard_link_wake_guard(struct guard_link *link)
 		guard_channel_wake(link->settings.channel);
 }
 
+static bool has_waited_enough(const struct guard_link *link)
+{
+	return link->looks >= REPLACE_LOOKS &&
+	       span_times(span_ms(REPLACE_AFTER_MS), link->looks).ns >=
+	           span_times(link->settings.heartbeat, REPLACE_HEARTBEATS).ns;
+}
+
 static void replace(uv_timer_t *timer)
 {
 	struct guard_link *link = timer->data;
@@ -108,7 +118,8 @@ static void replace(uv_timer_t *timer)
 		return;
 	}
 	if (!link->settings.hooks.prolong(link->settings.hooks.context) &&
-	    link->looks++ < REPLACE_LOOKS) {
+	    !has_waited_enough(link)) {
+		link->looks++;
 		(void)uv_timer_start(timer, replace, REPLACE_AFTER_MS, 0);
 		return;
 	}

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <uv.h>
 
+#include "proto/clock.h"
 #include "proto/error.h"
 
 struct guard_channel;
@@ -36,6 +37,7 @@ struct guard_link_settings {
 	struct guard_channel *channel;
 	bool is_managed;   /* a service manager starts the next guard */
 	char *const *argv; /* how to start one otherwise; borrowed, NULL at the end */
+	struct span heartbeat;
 	struct guard_link_hooks hooks;
 };
 

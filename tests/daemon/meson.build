@@ -56,6 +56,7 @@ daemon_tests = [
   'enforce_child',
   'enforce_service',
   'guard',
+  'guard_link',
   'join',
   'journal',
   'maintenance',
