@@ -2,7 +2,8 @@
 /*
  * A role may be up on a member from the start of its resources until they are released, or until
  * its lease and `release` are over: by then another layer has ended it. No other may start before.
- * For a role behind the packet gate, that release is the short one that its pages declared.
+ * For a role behind the packet gate, that release is the short one that its pages declared, unless
+ * the gate falls away before the role is down: the whole release counts again then.
  */
 #include "daemon/recorder/audit.h"
 
@@ -69,6 +70,33 @@ static struct audit_role *role_at(struct audit *audit, const struct setup_role *
 
 /* --- owners */
 
+static void note_rival(struct audit_reign *reign, unsigned rival, uint64_t epoch, int64_t now_ns)
+{
+	reign->has_rival = true;
+	reign->rival = rival;
+	reign->rival_epoch = epoch;
+	reign->rival_ns = now_ns;
+}
+
+/* The member counts its lease as over a release earlier, which may be in the past. Its release
+ * begins no sooner for that, and another member may have the role already. */
+static void lose_gate(struct look *look, struct audit_role *role, struct span release)
+{
+	struct audit_reign *reign = &role->reigns[look->member];
+	const int64_t begins_ns = reign->until_ns < look->now_ns ? reign->until_ns : look->now_ns;
+
+	reign->ungated_until_ns = begins_ns + release.ns;
+	if (reign->ungated_until_ns <= look->now_ns + CLOCK_ERROR_NS)
+		return;
+	for (unsigned i = 0; i < look->audit->member_count; i++) {
+		const struct audit_reign *other = &role->reigns[i];
+
+		if (other->may_be_up && other->epoch > reign->epoch && !reign->is_held &&
+		    !reign->has_rival && other->until_ns > look->now_ns + CLOCK_ERROR_NS)
+			note_rival(reign, i, other->epoch, look->now_ns);
+	}
+}
+
 static void follow_lease(struct look *look, struct audit_role *role, uint8_t r)
 {
 	const struct member *m = &look->player->member;
@@ -78,9 +106,15 @@ static void follow_lease(struct look *look, struct audit_role *role, uint8_t r)
 	if (!reign->may_be_up)
 		return;
 	reign->is_held = m->roles[r].claim.is_held;
-	if (end.ns != INSTANT_PAST.ns)
-		reign->until_ns =
-		    look->now_ns + instant_since(end, m->now).ns + member_silent_after(m, r).ns;
+	if (end.ns == INSTANT_PAST.ns)
+		return;
+	if (reign->is_gated && !m->roles[r].claim.is_gated)
+		lose_gate(look, role, member_release_limit(m, r));
+	reign->is_gated = m->roles[r].claim.is_gated;
+	reign->until_ns =
+	    look->now_ns + instant_since(end, m->now).ns + member_silent_after(m, r).ns;
+	if (!reign->is_gated && reign->until_ns < reign->ungated_until_ns)
+		reign->until_ns = reign->ungated_until_ns;
 }
 
 static void started(struct look *look, struct audit_role *role, uint64_t epoch)
@@ -94,10 +128,7 @@ static void started(struct look *look, struct audit_role *role, uint64_t epoch)
 		if (i == look->member || !other->may_be_up || other->is_held ||
 		    other->until_ns <= look->now_ns + CLOCK_ERROR_NS)
 			continue;
-		other->has_rival = true;
-		other->rival = look->member;
-		other->rival_epoch = epoch;
-		other->rival_ns = look->now_ns;
+		note_rival(other, look->member, epoch, look->now_ns);
 	}
 	if (role->is_stopped)
 		violated(look, "a command was lost: %s starts on %s after it was stopped",

@@ -8,6 +8,7 @@ plain_fixtures = static_library('plain_fixtures', files('durable.c', 'play.c'),
 foreach name : [
   'acknowledged',
   'address_conflict',
+  'audit',
   'dates',
   'escalation',
   'findings_all',
