@@ -94,6 +94,7 @@ running_sources = files(
   'self_fencing/gatekeeper.c',
   'self_fencing/reboot_reason.c',
   'self_fencing/self_fencing.c',
+  'self_fencing/slots.c',
   'self_fencing/watchdog.c',
   'self_fencing/watchdog_feeder.c',
   'self_fencing/watchdog_rules.c',

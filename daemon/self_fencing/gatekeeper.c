@@ -9,13 +9,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/type.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/vip/address_lifetime.h"
+#include "daemon/self_fencing/slots.h"
 
 enum {
-	LOOK_SOON_MS = 1000,   /* after news of interfaces that are not ours */
+	LOOK_SOON_MS = 1000,   /* after news of other interfaces; while a gated role is held */
 	LOOK_ON_MS = 100,      /* there are more than fit one turn of the loop */
 	TURN_MS = 5,           /* so much fits */
 	TRY_AGAIN_MS = 10000,  /* what failed */
@@ -39,37 +39,12 @@ static bool lists_self(const struct setup *setup, uint8_t role)
 	return setup_role_lists(&setup->roles[role], setup->self);
 }
 
-/* The next address of the role from *at on, *at moves behind it; false: there is none. */
-static bool next_address(const struct config *config, uint8_t role, uint8_t *at,
-                         struct network_address *address)
-{
-	const struct config_role *listed = &config->roles[role];
-	while (*at < listed->resource_count) {
-		const struct config_resource *found = &config->resources[listed->resources[*at]];
-		(*at)++;
-		if (!type_is_address(found))
-			continue;
-		*address =
-		    (struct network_address){.address = found->address, .prefix = found->prefix};
-		memcpy(address->interface, found->interface, sizeof address->interface);
-		return true;
-	}
-	return false;
-}
-
-static bool has_address(const struct config *config, uint8_t role)
-{
-	struct network_address address;
-	uint8_t at = 0;
-	return next_address(config, role, &at, &address);
-}
-
 /* Where it stands, it also guards addresses of roles that belong elsewhere only. */
 bool gatekeeper_is_needed(const struct config *config)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		if (lists_self(&config->setup, r) &&
-		    (has_address(config, r) || config->gate == USE_REQUIRED))
+		    (slots_has_address(config, r) || config->gate == USE_REQUIRED))
 			return true;
 	return false;
 }
@@ -128,12 +103,15 @@ static void guard_role(struct gatekeeper *keeper, uint8_t role, unsigned index)
 	uint8_t at = 0;
 	if (!known->has_address)
 		return;
-	while (next_address(config_of(keeper), role, &at, &address)) {
+	while (slots_next_address(config_of(keeper), role, &at, &address)) {
 		address.index = network_index(keeper->network, address.interface);
 		if (index != 0 && index != address.index)
 			continue;
 		/* Where its interface is missing, so is the address. */
-		enum code code = gate_guard(keeper->gate, &address, role, &error);
+		enum code code = gate_guard(
+		    keeper->gate, &address,
+		    slots_find(config_of(keeper), keeper->settings.leases, role, &address.address),
+		    &error);
 		if (code != CODE_OK && code != CODE_NOT_FOUND)
 			trouble = error;
 	}
@@ -152,6 +130,25 @@ static void guard_all(struct gatekeeper *keeper, unsigned index)
 		guard_role(keeper, r, index);
 }
 
+/* A host answers for an address at every interface, so no role is silenced now. */
+static void fail_cover(struct gatekeeper *keeper, const struct error *error)
+{
+	(void)snprintf(keeper->uncovered, sizeof keeper->uncovered, "%s", error->text);
+	keeper->has_round_failed = true;
+	tell_trouble(keeper, error->text);
+}
+
+/* It is no failure that the interface has gone meanwhile. */
+static void cover(struct gatekeeper *keeper, unsigned index)
+{
+	struct network_link link;
+	struct error error;
+	const enum code code = gate_cover(keeper->gate, index, &error);
+	if (code != CODE_OK && code != CODE_NOT_FOUND &&
+	    network_link_of(keeper->network, index, &link))
+		fail_cover(keeper, &error);
+}
+
 /* Until `until`, from where the last call ended; true: all. */
 static bool cover_others(struct gatekeeper *keeper, struct instant until)
 {
@@ -159,46 +156,20 @@ static bool cover_others(struct gatekeeper *keeper, struct instant until)
 	struct error error;
 	size_t count = 0;
 	if (network_interfaces(keeper->network, indexes, &count, &error) != CODE_OK) {
-		tell_trouble(keeper, error.text);
+		fail_cover(keeper, &error);
 		return true;
 	}
+	if (keeper->covered == 0)
+		keeper->has_round_failed = false;
 	for (; keeper->covered < count; keeper->covered++) {
 		if (instant_reached(platform_now(), until))
 			return false;
-		enum code code = gate_cover(keeper->gate, indexes[keeper->covered], &error);
-		if (code != CODE_OK && code != CODE_NOT_FOUND)
-			tell_trouble(keeper, error.text);
+		cover(keeper, indexes[keeper->covered]);
 	}
 	keeper->covered = 0;
+	if (!keeper->has_round_failed)
+		keeper->uncovered[0] = '\0';
 	return true;
-}
-
-/* An earlier incarnation with another configuration may have given the address to another slot.
- * Then no slot is believed until all addresses are where they belong. */
-static bool has_moved(const struct gatekeeper *keeper)
-{
-	const struct config *config = config_of(keeper);
-	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		struct network_address address;
-		uint8_t at = 0;
-		unsigned slot = r;
-		while (keeper->roles[r].has_address && next_address(config, r, &at, &address))
-			if (gate_slot_of(keeper->gate, &address.address, &slot) && slot != r)
-				return true;
-	}
-	return false;
-}
-
-/* By name: a role that the file does not have any more lists a copy of the resource. */
-static uint64_t roles_with(const struct config *config, const char *resource)
-{
-	uint64_t roles = 0;
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
-			if (strcmp(config->resources[config->roles[r].resources[i]].name,
-			           resource) == 0)
-				roles |= UINT64_C(1) << r;
-	return roles;
 }
 
 bool gatekeeper_guard_processes(struct gatekeeper *keeper, const char *resource,
@@ -208,12 +179,36 @@ bool gatekeeper_guard_processes(struct gatekeeper *keeper, const char *resource,
 	if (keeper->gate == NULL)
 		return false;
 	const enum code code = gate_guard_processes(
-	    keeper->gate, processes, roles_with(config_of(keeper), resource), &error);
+	    keeper->gate, processes, slots_of_resource(config_of(keeper), resource), &error);
 	if (code != CODE_OK && code != CODE_NOT_FOUND) {
 		(void)error_wrap(&error, "a resource can still send when its lease has expired");
 		tell_trouble(keeper, error.text);
 	}
 	return code == CODE_OK;
+}
+
+/* The retired role is down: its addresses go to the roles that have them in the file. Not by
+ * guard_role, whose hooks must not be called within a step. */
+static void hand_on(struct gatekeeper *keeper, uint8_t role)
+{
+	struct network_address address;
+	struct error error;
+	uint8_t at = 0;
+	while (slots_next_address(config_of(keeper), role, &at, &address)) {
+		const uint8_t slot =
+		    slots_find(config_of(keeper), keeper->settings.leases, role, &address.address);
+		const enum code code = gate_guard(keeper->gate, &address, slot, &error);
+		if (code != CODE_OK && code != CODE_NOT_FOUND)
+			tell_trouble(keeper, error.text);
+	}
+}
+
+static void look(uv_timer_t *timer);
+
+static void look_soon(struct gatekeeper *keeper)
+{
+	if (uv_timer_get_due_in(&keeper->look) > LOOK_SOON_MS)
+		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
 }
 
 void gatekeeper_follow(struct gatekeeper *keeper)
@@ -226,14 +221,22 @@ void gatekeeper_follow(struct gatekeeper *keeper)
 			gate_disclaim(keeper->gate, r);
 		else
 			gate_lease_end(keeper->gate, r, end);
+		if (keeper->roles[r].is_retiring && end.ns == INSTANT_PAST.ns)
+			hand_on(keeper, r);
+		keeper->roles[r].is_retiring =
+		    config_of(keeper)->setup.roles[r].retired && end.ns != INSTANT_PAST.ns;
 	}
+	/* Then nothing but the gate keeps this host from answering beside the next owner. */
+	if (slots_hold_gated(config_of(keeper), keeper->settings.leases))
+		look_soon(keeper);
 }
 
 static void take_over(struct gatekeeper *keeper)
 {
 	struct error error;
 	keeper->why[0] = '\0';
-	if (has_moved(keeper)) {
+	/* No slot is believed until all addresses are where they belong. */
+	if (slots_have_moved(config_of(keeper), keeper->settings.leases, keeper->gate)) {
 		for (unsigned slot = 0; slot < GATE_SLOTS; slot++)
 			gate_lease_end(keeper->gate, slot, INSTANT_PAST);
 		guard_all(keeper, 0);
@@ -279,7 +282,7 @@ static void open_gate(struct gatekeeper *keeper)
 
 static bool has_trouble(const struct gatekeeper *keeper)
 {
-	bool is_any = keeper->gate == NULL;
+	bool is_any = keeper->gate == NULL || keeper->uncovered[0] != '\0';
 	for (uint8_t r = 0; r < ROLES_MAX; r++)
 		is_any = is_any || keeper->roles[r].why[0] != '\0';
 	return is_any;
@@ -304,6 +307,8 @@ static void look(uv_timer_t *timer)
 	                     : has_trouble(keeper) ? TRY_AGAIN_MS
 	                                           : LOOK_EVERY_MS,
 	                     0);
+	if (keeper->gate != NULL && slots_hold_gated(config_of(keeper), keeper->settings.leases))
+		look_soon(keeper);
 	tell_looked(keeper);
 }
 
@@ -325,15 +330,15 @@ void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *cha
 	case NEWS_ADDRESS_HERE:
 		return;
 	}
-	if (uv_timer_get_due_in(&keeper->look) > LOOK_SOON_MS)
-		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
+	look_soon(keeper);
 	tell_looked(keeper);
 }
 
 bool gatekeeper_silences(const struct gatekeeper *keeper, uint8_t role)
 {
 	const struct gatekeeper_role *known = &keeper->roles[role];
-	return keeper->gate != NULL && known->has_address && known->why[0] == '\0';
+	return keeper->gate != NULL && known->has_address && known->why[0] == '\0' &&
+	       keeper->uncovered[0] == '\0';
 }
 
 bool gatekeeper_view(const struct gatekeeper *keeper, uint8_t role, struct gatekeeper_view *view)
@@ -345,6 +350,8 @@ bool gatekeeper_view(const struct gatekeeper *keeper, uint8_t role, struct gatek
 		return false;
 	if (!gatekeeper_silences(keeper, role)) {
 		view->why = keeper->gate == NULL ? keeper->why : known->why;
+		if (view->why[0] == '\0')
+			view->why = keeper->uncovered;
 		return true;
 	}
 	view->dropped = gate_dropped(keeper->gate, role);
@@ -360,7 +367,7 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_set
 {
 	keeper->settings = *settings;
 	for (uint8_t r = 0; r < settings->config->setup.role_count; r++)
-		keeper->roles[r].has_address = has_address(settings->config, r);
+		keeper->roles[r].has_address = slots_has_address(settings->config, r);
 	if (!gatekeeper_is_needed(settings->config) || config_of(keeper)->gate == USE_OFF) {
 		(void)snprintf(keeper->why, sizeof keeper->why, "not wanted");
 		remove_gates(keeper, NULL);

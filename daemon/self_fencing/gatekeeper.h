@@ -52,6 +52,7 @@ enum { GATEKEEPER_WHY_BYTES = ERROR_TEXT_BYTES };
 
 struct gatekeeper_role {
 	bool has_address;
+	bool is_retiring;               /* retired, and had a claim after the last step */
 	char why[GATEKEEPER_WHY_BYTES]; /* it is not guarded; "": it is */
 };
 
@@ -60,10 +61,12 @@ struct gatekeeper {
 	struct gate *gate;       /* owned; NULL: there is none */
 	struct network *network; /* owned */
 	uv_timer_t look;
-	bool is_open;                    /* `look` is a handle of the loop */
-	size_t covered;                  /* interfaces that this round has seen to */
-	char why[GATEKEEPER_WHY_BYTES];  /* there is none */
-	char told[GATEKEEPER_WHY_BYTES]; /* the last trouble that was logged */
+	bool is_open;                         /* `look` is a handle of the loop */
+	size_t covered;                       /* interfaces that this round has seen to */
+	bool has_round_failed;                /* at one of those */
+	char why[GATEKEEPER_WHY_BYTES];       /* there is none */
+	char uncovered[GATEKEEPER_WHY_BYTES]; /* why an interface lacks the gate; "": none does */
+	char told[GATEKEEPER_WHY_BYTES];      /* the last trouble that was logged */
 	struct gatekeeper_role roles[ROLES_MAX];
 };
 
@@ -88,7 +91,7 @@ bool gatekeeper_is_needed(const struct config *config);
 enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_settings *settings,
                           struct error *error);
 /* Brings the lease ends into the gate: after each step. Writes to memory and nothing else, unless a
- * claim has just ended whose lease had expired. */
+ * claim has just ended whose lease had expired or whose role is retired. */
 void gatekeeper_follow(struct gatekeeper *keeper);
 /* News from the network, before any resource acts on them. */
 void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *change);

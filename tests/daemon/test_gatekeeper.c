@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -248,6 +249,14 @@ static bool is_covered(const struct scene *scene, const char *interface)
 	return stands(scene, file);
 }
 
+static void path_of_link(const struct scene *scene, const char *interface, char path[HOME_BYTES])
+{
+	char name[GATE_NAME_BYTES];
+	gate_name(scene->config.cluster, scene->run_dir, name);
+	(void)snprintf(path, HOME_BYTES, "/sys/fs/bpf/failoverd/%s/link-in-%u", name,
+	               if_nametoindex(interface));
+}
+
 static void hear(struct scene *scene, const char *interface)
 {
 	struct network_change change = {.news = NEWS_LINK, .link = {.state = LINK_DOWN}};
@@ -377,6 +386,81 @@ START_TEST(a_role_that_loses_its_gate_is_told_with_the_news_of_its_interface)
 }
 END_TEST
 
+/* The next look, without the wait for it. */
+static void look_now(struct scene *scene)
+{
+	do
+		scene->keeper.look.timer_cb(&scene->keeper.look);
+	while (uv_timer_get_due_in(&scene->keeper.look) < 1000);
+}
+
+/* A directory is in the place of the file that would keep the gate there. */
+START_TEST(an_interface_that_cannot_be_covered_leaves_no_role_silenced)
+{
+	struct scene *scene = enter(USE_AUTO);
+	struct gatekeeper_view view;
+	char path[HOME_BYTES];
+	scene->config.setup.roles[0].is_gated = true;
+	open_keeper(scene);
+	looked(scene);
+	ck_assert_uint_eq(scene->gated.silenced, 1);
+	net_fixture_ip("link add bridge0 type bridge");
+	path_of_link(scene, "bridge0", path);
+	ck_assert_int_eq(mkdir(path, 0700), 0);
+	look_now(scene);
+	ck_assert_uint_eq(scene->gated.silenced, 0);
+	ck_assert(gatekeeper_view(&scene->keeper, 0, &view) && view.use == GATE_NONE);
+	ck_assert_ptr_nonnull(strstr(view.why, "bridge0"));
+	ck_assert_int_eq(rmdir(path), 0);
+	look_now(scene);
+	ck_assert_uint_eq(scene->gated.silenced, 1);
+	leave(scene);
+}
+END_TEST
+
+START_TEST(a_gate_that_is_detached_is_put_back_soon_while_a_gated_role_is_held)
+{
+	struct scene *scene = enter(USE_AUTO);
+	const uv_timer_t *look = &scene->keeper.look;
+	char path[HOME_BYTES];
+	scene->config.setup.roles[0].is_gated = true;
+	open_keeper(scene);
+	hold(scene, 1, 60000);
+	look_now(scene);
+	ck_assert_uint_gt(uv_timer_get_due_in(look), 1000);
+	hold(scene, 0, 60000);
+	ck_assert_uint_le(uv_timer_get_due_in(look), 1000);
+	path_of_link(scene, "left0", path);
+	ck_assert_int_eq(unlink(path), 0);
+	look_now(scene);
+	ck_assert(is_covered(scene, "left0"));
+	ck_assert_uint_le(uv_timer_get_due_in(look), 1000);
+	leave(scene);
+}
+END_TEST
+
+/* Both have the address. The retired one is mostly the last, but need not be. */
+START_TEST(a_renamed_role_gets_its_address_when_the_retired_one_is_down)
+{
+	struct scene *scene = enter(USE_AUTO);
+	const uint8_t retired = (uint8_t)_i, renamed = (uint8_t)(1 - _i);
+	scene->config.resources[1].address = scene->config.resources[0].address;
+	scene->config.setup.roles[retired].retired = true;
+	scene->leases.end[retired] = instant_plus(platform_now(), span_ms(60000));
+	open_keeper(scene);
+	ck_assert(gate_fixture_answers_all(&scene->lab, four));
+	let_go(scene, retired);
+	ck_assert(gate_fixture_answers_none(&scene->lab, four));
+	hold(scene, renamed, 60000);
+	ck_assert(gate_fixture_answers_all(&scene->lab, four));
+	look_now(scene);
+	ck_assert(gate_fixture_answers_all(&scene->lab, four));
+	hold(scene, renamed, 0);
+	ck_assert(gate_fixture_answers_none(&scene->lab, four));
+	leave(scene);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -391,12 +475,16 @@ int main(void)
 	    without_a_gate_that_is_not_required_roles_are_fit,
 	    a_required_gate_at_something_that_is_no_ethernet_makes_its_role_unfit,
 	    a_role_that_loses_its_gate_is_told_with_the_news_of_its_interface,
+	    an_interface_that_cannot_be_covered_leaves_no_role_silenced,
+	    a_gate_that_is_detached_is_put_back_soon_while_a_gated_role_is_held,
+	    a_renamed_role_gets_its_address_when_the_retired_one_is_down,
 	};
 	const struct suite suite = {
 	    .name = "gatekeeper",
 	    .seconds = 30,
 	    .is_possible = gate_fixture_is_possible,
-	    .loops = {{a_gate_that_is_not_wanted_any_more_is_taken_down, 2}},
+	    .loops = {{a_gate_that_is_not_wanted_any_more_is_taken_down, 2},
+	              {a_renamed_role_gets_its_address_when_the_retired_one_is_down, 2}},
 	};
 	const int status = suite_run(&suite, tests);
 	gate_fixture_sweep();

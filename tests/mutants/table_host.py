@@ -90,7 +90,7 @@ HOST = [
         killers=("daemon/gatekeeper",)),
     Mutant(
         "open-while-slots-move", "daemon/gatekeeper.c",
-        "\tif (has_moved(keeper)) {", "\tif (false && has_moved(keeper)) {",
+        "\tif (slots_have_moved(", "\tif (false && slots_have_moved(",
         "no slot of the gate is believed while addresses move to other slots",
         killers=("daemon/gate_moves",)),
     Mutant(
