@@ -61,3 +61,16 @@ def test_a_killed_daemon_leaves_no_address_and_no_process_behind_when_it_comes_b
     cluster.wait_all_agree()
     assert cluster.watch.standing("10.77.0.100") == ["beta"]
     assert "sleep" not in cluster.alive("alpha")
+
+
+def test_a_role_that_is_renamed_while_it_is_up_answers_again(make):
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    if not cluster.rely_on_gate():
+        pytest.skip(NO_GATE)
+    cluster.roles[:] = [Role("www", VIP)]
+    cluster.write_configuration()
+    for name in "w1", "beta", "alpha":
+        cluster.must(name, "reload", "--force")
+    cluster.wait_up("www")
+    cluster.must("w1", "move", "www", "alpha", "--wait")
+    cluster.probe("www").wait_owner("alpha")
