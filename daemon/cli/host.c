@@ -122,7 +122,7 @@ static enum code read_config(struct host *host, const struct options *options, b
 	else if ((code = read_text(path, text, &length, &error)) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: configuration: %s\n", error.text);
 	else {
-		code = (options->may_lack_id ? config_load_without_id : config_load)(
+		code = (options->may_lack_id ? config_load_without_id : config_load_into_zeroes)(
 		    (const char *)text, length, has_key ? &host->public : NULL, &host->config,
 		    &host->findings);
 		if (code == CODE_OK) {

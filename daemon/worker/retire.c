@@ -117,22 +117,33 @@ static bool retire_load(struct config *config, const char *run_dir, const struct
 }
 
 /* A restart by hand asks nobody whether the members still hear each other. */
-static void warn_of_cuts(const struct config *config, const struct retire_settings *settings,
-                         const struct work *fresh)
+static void warn_of_cuts(const struct config *config, struct log *log, struct work *before)
 {
-	struct work *work = calloc(1, sizeof *work);
 	char why[CUT_OFF_WHY_BYTES];
 	struct error error;
 
-	/* Most restarts change nothing, and so take no time. */
-	if (work != NULL && read_before(work, settings->run_dir, &error) == CODE_OK &&
-	    (work->length != fresh->length ||
-	     memcmp(work->text, fresh->text, fresh->length) != 0) &&
-	    load_before(work, &error) == CODE_OK)
-		for (uint8_t i = 0; i < config->setup.member_count; i++)
-			if (cut_off_is(&work->config, config, i, why))
-				log_write(settings->log, LEVEL_WARNING, "%s", why);
+	if (load_before(before, &error) != CODE_OK)
+		return;
+	for (uint8_t i = 0; i < config->setup.member_count; i++)
+		if (cut_off_is(&before->config, config, i, why))
+			log_write(log, LEVEL_WARNING, "%s", why);
+}
+
+/* Whether the copy is up to date; if it is not, warns of what the change does. */
+static bool compare_with_copy(const struct config *config, const struct retire_settings *settings,
+                              const struct work *fresh)
+{
+	struct work *work = calloc(1, sizeof *work);
+	struct error error;
+	const bool is_read =
+	    work != NULL && read_before(work, settings->run_dir, &error) == CODE_OK;
+	const bool is_same = is_read && work->length == fresh->length &&
+	                     memcmp(work->text, fresh->text, fresh->length) == 0;
+
+	if (is_read && !is_same)
+		warn_of_cuts(config, settings->log, work);
 	free(work);
+	return is_same;
 }
 
 static enum code retire_save(const struct config *config, const struct retire_settings *settings,
@@ -143,16 +154,15 @@ static enum code retire_save(const struct config *config, const struct retire_se
 	enum code code;
 	if (work == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	work->config = *config;
+	config_copy(&work->config, config);
 	work->config.fence_count = 0;
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		work->config.setup.roles[r].fences = work->config.setup.roles[r].on_proof = false;
 	code = config_print(&work->config, work->text, sizeof work->text, &work->length, error);
-	if (code == CODE_OK) {
-		warn_of_cuts(config, settings, work);
-		code = file_path(path, settings->run_dir, NAME, error);
-	}
 	if (code == CODE_OK)
+		code = file_path(path, settings->run_dir, NAME, error);
+	/* Most restarts change nothing, and their leases do not wait for a write. */
+	if (code == CODE_OK && !compare_with_copy(config, settings, work))
 		code = file_replace(path, (const uint8_t *)work->text, work->length, error);
 	free(work);
 	return code == CODE_OK ? code : error_wrap(error, "the configuration of this daemon");
