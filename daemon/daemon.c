@@ -133,6 +133,7 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	    .state_dir = daemon->state_dir,
 	    .log = daemon->log,
 	    .memory = daemon->self_fencing.memory,
+	    .guard = daemon->guard_link.settings.channel,
 	};
 	enum code code = runner_open(&daemon->runner, &daemon->loop, &settings, &hooks, error);
 
@@ -184,7 +185,8 @@ static enum code open_address_use(struct daemon *daemon, struct error *error)
 	const struct address_use_settings settings = {.config = &daemon->config,
 	                                              .member = &daemon->member,
 	                                              .log = daemon->log,
-	                                              .loop = &daemon->loop};
+	                                              .loop = &daemon->loop,
+	                                              .guard = daemon->guard_link.settings.channel};
 
 	return address_use_open(&daemon->address_use, &settings, error);
 }

@@ -33,9 +33,9 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size,
 void guard_host_close(struct guard_host *host); /* accepts NULL */
 
 /*
- * Starts the worker: this very program, whatever its file holds by now, with `argv` and ordinary
- * priority. It finds the connection by guard_channel_open; that closes when either dies. It is
- * held: it begins with guard_host_go, and never if this process dies before.
+ * Starts the worker: this very program, whatever its file holds by now, with `argv`. It finds the
+ * connection by guard_channel_open; that closes when either dies. It is held: it begins with
+ * guard_host_go, and never if this process dies before.
  */
 enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct worker_id *worker,
                            struct error *error);

@@ -43,6 +43,12 @@ enum code network_open(struct network **network, struct error *error);
 enum code network_open_deaf(struct network **network, struct error *error);
 void network_close(struct network *network); /* accepts NULL */
 
+struct guard_channel;
+
+/* What is slow to close, and would so delay the next worker, is shared with the guard from now on.
+ * `guard` is borrowed for as long as addresses are announced or watched; NULL: there is none. */
+void network_share(struct network *network, struct guard_channel *guard);
+
 enum { NETWORK_TEXT_BYTES = ADDRESS_TEXT_BYTES + 4 }; /* an address, and "/128" */
 
 /* How long an address stays by itself, in whole seconds; or for as long as the host runs. */

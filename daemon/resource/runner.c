@@ -257,7 +257,7 @@ static enum code open_handles(struct runner *runner, struct error *error)
 	return code;
 }
 
-static enum code open_all(struct runner *runner, struct error *error)
+static enum code open_all(struct runner *runner, struct guard_channel *guard, struct error *error)
 {
 	struct resource_site *site = &runner->site.resources;
 	enum code code = platform_boot(&site->boot, error);
@@ -265,6 +265,8 @@ static enum code open_all(struct runner *runner, struct error *error)
 	site->self = platform_self(&runner->self, NULL) == CODE_OK ? &runner->self : NULL;
 	if (code == CODE_OK)
 		code = network_open(&site->network, error);
+	if (code == CODE_OK)
+		network_share(site->network, guard);
 	if (code == CODE_OK)
 		code = address_lifetime_open(
 		    &site->lifetime,
@@ -303,7 +305,7 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	enum code code =
 	    hook_debts_open(&made->site.debts, &made->site.resources, settings->state_dir, error);
 	if (code == CODE_OK)
-		code = open_all(made, error);
+		code = open_all(made, settings->guard, error);
 	if (code != CODE_OK)
 		runner_close(made, NULL, NULL);
 	else

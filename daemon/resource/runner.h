@@ -34,6 +34,7 @@ struct runner_settings {
 	struct log *log;
 	struct shared_memory
 	    *memory; /* what is up is entered in its ledger; NULL: there is no guard */
+	struct guard_channel *guard; /* likewise */
 };
 
 struct resource_view {

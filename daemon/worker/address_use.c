@@ -71,6 +71,7 @@ static bool ask(struct address_use *use, struct sought *sought)
 
 	if (use->network == NULL && network_open_deaf(&use->network, NULL) != CODE_OK)
 		return false;
+	network_share(use->network, use->settings.guard);
 	sought->address.index = network_index(use->network, sought->address.interface);
 	if (sought->ear == NULL &&
 	    network_rivals_open(&sought->ear, use->network, use->settings.loop, &sought->address,

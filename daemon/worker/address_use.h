@@ -28,6 +28,7 @@ struct address_use_settings {
 	const struct member *member;
 	struct log *log;
 	uv_loop_t *loop;
+	struct guard_channel *guard; /* NULL: there is none */
 };
 
 /* Leaves *use alone if no role of this node has an address. */

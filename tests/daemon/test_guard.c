@@ -7,6 +7,7 @@
 
 #include <check.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -100,6 +101,12 @@ static void close_and_wait(struct guard_channel *channel)
 		(void)pause();
 }
 
+static int rank_of(pid_t pid)
+{
+	struct sched_param place;
+	return sched_getparam(pid, &place) == 0 ? place.sched_priority : -pid;
+}
+
 static int work(const char *how, const char *directory, struct guard_channel *channel)
 {
 	if (strcmp(how, "hang") == 0)
@@ -110,6 +117,8 @@ static int work(const char *how, const char *directory, struct guard_channel *ch
 		leave_something_up(directory, channel);
 	else if (strcmp(how, "close") == 0)
 		close_and_wait(channel);
+	else if (strcmp(how, "rank") == 0 && rank_of(0) == rank_of(getppid()))
+		return 0;
 	guard_channel_close(channel);
 	return 3;
 }
@@ -200,6 +209,15 @@ START_TEST(a_worker_that_never_worked_ends_the_guard_with_its_status)
 {
 	struct post post = post_guard("refuse");
 	ck_assert_int_eq(wait_for_end(&post), 3);
+	relieve(&post);
+}
+END_TEST
+
+/* This one never asks for any. */
+START_TEST(a_worker_has_the_priority_of_its_guard_from_its_start)
+{
+	struct post post = post_guard("rank");
+	ck_assert_int_eq(wait_for_end(&post), 0);
 	relieve(&post);
 }
 END_TEST
@@ -304,6 +322,7 @@ int main(int argc, char *argv[])
 	    what_came_up_while_the_guard_slept_ends_with_its_lease,
 	    the_last_word_of_a_worker_is_heard_before_its_end,
 	    a_worker_that_never_worked_ends_the_guard_with_its_status,
+	    a_worker_has_the_priority_of_its_guard_from_its_start,
 	    what_workers_that_die_too_often_left_up_is_released,
 	    a_channel_that_ends_before_the_worker_costs_nothing,
 	    a_worker_whose_guard_dies_before_it_may_begin_never_does,

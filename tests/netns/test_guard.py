@@ -78,7 +78,7 @@ def packet_sockets(pid):
 
 
 def test_an_owner_of_many_addresses_keeps_them_when_its_worker_is_killed(make):
-    """Fault 33. The kernel takes 10 to 25 ms to close each packet socket of the dead."""
+    """Fault 33. The kernel takes 10 to 25 ms to close a packet socket."""
     roles = [Role(f"r{i}", f"10.77.0.{100 + i}/24") for i in range(32)]
     cluster = make(timing="lan", roles=roles)
     cluster.start_all()  # without probers: so many would take the whole machine
@@ -95,6 +95,24 @@ def test_an_owner_of_many_addresses_keeps_them_when_its_worker_is_killed(make):
     now = cluster.status("alpha")
     for role in roles:
         assert (now.owner(role.name), now.epoch(role.name)) == ("alpha", before.epoch(role.name))
+
+
+def test_no_worker_waits_for_the_packet_sockets_of_the_one_before(make):
+    """Faults 33 and 65. It is the last close that takes long, and the guard has them, too."""
+    cluster = make(timing="lan", roles=[Role("web", VIP), Role("six", "fd77::64/64")])
+    cluster.start_all()
+    for role in cluster.roles:
+        cluster.wait_up_on_best(role.name, "alpha")
+    daemon = cluster.members["alpha"].daemon
+    guard, worker = daemon.wait_both()
+    first = sorted(packet_sockets(worker))
+    assert len(first) >= 2
+    cluster.wait_for(lambda: sorted(packet_sockets(guard)) == first, "the guard has them")
+    for disturb in (daemon.kill_worker, lambda: cluster.upgrade("alpha"), daemon.kill_worker):
+        disturb()
+        _, worker = daemon.wait_both(other_than=[worker])
+        cluster.wait_up("web", "alpha", seen_by="alpha")
+        assert sorted(packet_sockets(worker)) == sorted(packet_sockets(guard)) == first
 
 
 def test_a_killed_guard_of_the_owner_is_not_noticed(cluster, tmp_path):

@@ -53,9 +53,16 @@ def test_an_owner_that_hears_a_member_again_tells_its_neighbours(make):
     cluster.wait_for(lambda: announced(cluster) == before + 1, "alpha announces again")
 
 
-def test_another_station_that_claims_the_address_is_counted_answered_and_shown(make):
-    """Fault 36: another station claims the address."""
+@pytest.mark.parametrize("is_restarted", [False, True])
+def test_another_station_that_claims_the_address_is_counted_answered_and_shown(make, is_restarted):
+    """Fault 36: another station claims the address. A new worker hears it on the old socket."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    if is_restarted:
+        daemon = cluster.members["alpha"].daemon
+        _, worker = daemon.wait_both()
+        daemon.kill_worker()
+        daemon.wait_both(other_than=[worker])
+        cluster.wait_up("web", "alpha", seen_by="alpha")
     prober = cluster.probe("web")
     stranger = cluster.lab.host("stranger")
     cluster.switch.connect(stranger, STRANGER_INDEX)

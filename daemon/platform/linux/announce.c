@@ -21,6 +21,7 @@
 
 #include "config/print.h"
 #include "daemon/platform/linux/frame.h"
+#include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockaddr.h"
 
@@ -57,12 +58,17 @@ static bool routes(const char *interface)
 	return is_router;
 }
 
-enum code announce_open(struct network_frames *frames, struct error *error)
+void network_share(struct network *network, struct guard_channel *guard)
+{
+	network->guard = guard;
+}
+
+enum code announce_open(struct network *network, struct network_frames *frames, struct error *error)
 {
 	if (frames->fd >= 0)
 		return CODE_OK;
-	/* Protocol 0: it receives nothing until it is bound. */
-	frames->fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	frames->fd = guard_channel_packet_socket(network->guard,
+	                                         frames == &network->arp ? ETH_P_ARP : ETH_P_IPV6);
 	if (frames->fd >= 0)
 		return CODE_OK;
 	return error_set(error, errno == EPERM ? CODE_DENIED : CODE_SYSTEM,
@@ -112,7 +118,7 @@ enum code network_announce(struct network *network, const struct network_address
 		    "interface %s is not Ethernet: addresses cannot be announced on it",
 		    address->interface);
 	struct network_frames *out = announce_frames(network, &address->address);
-	code = announce_open(out, error);
+	code = announce_open(network, out, error);
 	if (code != CODE_OK)
 		return code;
 	struct frame frames[ANNOUNCEMENT_FRAMES];
@@ -164,7 +170,8 @@ enum code network_inquire(struct network *network, const struct network_address 
 	struct network_frames *out = announce_frames(network, &address->address);
 	enum code code = announce_find_link(network, address, &link, NULL);
 	if (code == CODE_OK)
-		code = link.type == ARPHRD_ETHER ? announce_open(out, NULL) : CODE_UNSUPPORTED;
+		code = link.type == ARPHRD_ETHER ? announce_open(network, out, NULL)
+		                                 : CODE_UNSUPPORTED;
 	if (code != CODE_OK)
 		return code;
 	if (address->address.family != AF_INET)

@@ -23,4 +23,5 @@ enum code announce_find_link(struct network *network, const struct network_addre
 /* Those of the family of the address; part of `network`. */
 struct network_frames *announce_frames(struct network *network, const struct address *address);
 /* Opens their socket unless it is open. CODE_DENIED: CAP_NET_RAW is missing. */
-enum code announce_open(struct network_frames *frames, struct error *error);
+enum code announce_open(struct network *network, struct network_frames *frames,
+                        struct error *error);

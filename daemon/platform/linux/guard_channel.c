@@ -16,13 +16,20 @@
 #include <unistd.h>
 
 #include "daemon/platform/guard_host.h"
+#include "daemon/platform/linux/packet_sockets.h"
 #include "daemon/platform/linux/watch.h"
 
 struct guard_channel {
 	int fd;
 	struct watch *watch; /* owned; NULL: none, or not any more */
 	void (*gone)(void *context);
-	void *context; /* borrowed */
+	void *context;               /* borrowed */
+	struct packet_sockets spare; /* of earlier workers, and not in use yet */
+};
+
+/* Room for what goes with a word. */
+struct one_descriptor {
+	_Alignas(struct cmsghdr) char bytes[CMSG_SPACE(sizeof(int))];
 };
 
 /* The file may be replaced while this process runs: then its name has an ending. */
@@ -66,8 +73,10 @@ struct guard_channel *guard_channel_open(bool *is_managed)
 	if (!sound || fcntl((int)number, F_SETFD, FD_CLOEXEC) != 0)
 		return NULL;
 	struct guard_channel *channel = calloc(1, sizeof *channel);
-	if (channel != NULL)
-		channel->fd = (int)number;
+	if (channel == NULL)
+		return NULL;
+	channel->fd = (int)number;
+	packet_sockets_inherit(&channel->spare);
 	return channel;
 }
 
@@ -99,6 +108,7 @@ void guard_channel_close(struct guard_channel *channel)
 		return;
 	watch_close(channel->watch);
 	(void)close(channel->fd);
+	packet_sockets_close(&channel->spare);
 	free(channel);
 }
 
@@ -115,6 +125,52 @@ void guard_channel_wake(struct guard_channel *channel)
 void guard_channel_replace(struct guard_channel *channel)
 {
 	(void)send(channel->fd, &GUARD_WORD_REPLACE, 1, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+static struct msghdr message_of(struct iovec *word, struct one_descriptor *control)
+{
+	return (struct msghdr){.msg_iov = word,
+	                       .msg_iovlen = 1,
+	                       .msg_control = control->bytes,
+	                       .msg_controllen = sizeof control->bytes};
+}
+
+static void send_socket(const struct guard_channel *channel, int fd)
+{
+	char word = GUARD_WORD_KEEP;
+	struct iovec part = {&word, 1};
+	struct one_descriptor control = {{0}};
+	const struct msghdr message = message_of(&part, &control);
+	struct cmsghdr *head = CMSG_FIRSTHDR(&message);
+	*head = (struct cmsghdr){
+	    .cmsg_len = CMSG_LEN(sizeof fd), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
+	memcpy(CMSG_DATA(head), &fd, sizeof fd);
+	(void)sendmsg(channel->fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+ssize_t guard_channel_receive(int channel, char *word, int *fd)
+{
+	struct iovec part = {word, 1};
+	struct one_descriptor control = {{0}};
+	struct msghdr message = message_of(&part, &control);
+	const ssize_t got = recvmsg(channel, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+	const struct cmsghdr *head = got > 0 ? CMSG_FIRSTHDR(&message) : NULL;
+	*fd = -1;
+	if (head != NULL && head->cmsg_level == SOL_SOCKET && head->cmsg_type == SCM_RIGHTS)
+		memcpy(fd, CMSG_DATA(head), sizeof *fd);
+	return got;
+}
+
+int guard_channel_packet_socket(struct guard_channel *channel, uint16_t protocol)
+{
+	int fd = channel == NULL ? -1 : packet_sockets_take(&channel->spare, protocol);
+	if (fd >= 0)
+		return fd;
+	/* Protocol 0: it receives nothing until it is bound. */
+	fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (fd >= 0 && channel != NULL)
+		send_socket(channel, fd);
+	return fd;
 }
 
 bool guard_channel_is_dead(const struct guard_channel *channel)

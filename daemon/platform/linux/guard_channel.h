@@ -6,6 +6,8 @@
 
 #include <limits.h>
 #include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
 
 /* In the environment of a worker: the number of its end, and whether a service manager starts
  * guards. */
@@ -16,8 +18,17 @@ static const char GUARD_MANAGED_NAME[] = "FAILOVERD_MANAGED";
 static const char GUARD_WORD_READY = 'r';
 static const char GUARD_WORD_REPLACE = 'b';
 static const char GUARD_WORD_LOOK = 'l';
+static const char GUARD_WORD_KEEP = 'k'; /* with a packet socket */
 
 /* The file this program was started from, also when another stands there by now. */
 bool guard_channel_program(char path[PATH_MAX]);
 /* Between fork and exec. */
 void guard_channel_unblock_signals(void);
+
+struct guard_channel;
+
+/* A packet socket for the protocol, of which the guard has a copy: see packet_sockets.h. -1 and
+ * errno: none can be made. Accepts NULL. */
+int guard_channel_packet_socket(struct guard_channel *channel, uint16_t protocol);
+/* The guard's side: as recv(2) of one word, without waiting. *fd came with it; -1: none did. */
+ssize_t guard_channel_receive(int channel, char *word, int *fd);

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,6 +26,7 @@
 #include "daemon/platform/linux/childgroup.h"
 #include "daemon/platform/linux/guard_channel.h"
 #include "daemon/platform/linux/manager.h"
+#include "daemon/platform/linux/packet_sockets.h"
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/self.h"
 
@@ -41,7 +43,8 @@ struct guard_host {
 	pid_t worker; /* 0: none */
 	bool ready;
 	struct manager manager;
-	char program[PATH_MAX]; /* the file this program was started from */
+	struct packet_sockets sockets; /* of its workers */
+	char program[PATH_MAX];        /* the file this program was started from */
 };
 
 static enum code open_descriptors(struct guard_host *host, struct error *error)
@@ -68,6 +71,7 @@ enum code guard_host_open(struct guard_host **host, char *lacking, size_t size, 
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->channel = -1;
+	packet_sockets_inherit(&made->sockets);
 	enum code code = open_descriptors(made, error);
 	if (code != CODE_OK) {
 		guard_host_close(made);
@@ -89,6 +93,7 @@ void guard_host_close(struct guard_host *host)
 	if (host->channel >= 0)
 		close(host->channel);
 	manager_close(&host->manager);
+	packet_sockets_close(&host->sockets);
 	free(host);
 }
 
@@ -111,6 +116,7 @@ static void become_worker(const struct guard_host *host, int channel, char *cons
 	guard_channel_unblock_signals();
 	wait_for_go(channel);
 	manager_hide();
+	packet_sockets_hand_on(&host->sockets);
 	(void)snprintf(number, sizeof number, "%d", channel);
 	(void)setenv(GUARD_CHANNEL_NAME, number, 1);
 	if (manager_is_there(&host->manager))
@@ -118,6 +124,15 @@ static void become_worker(const struct guard_host *host, int channel, char *cons
 	/* Not the file: after an upgrade that would be another program than its guard. */
 	execv("/proc/self/exe", argv);
 	_exit(EXIT_NOT_RUN);
+}
+
+/* A worker asks for that itself, but only after it has been linked and has read its files. As an
+ * ordinary process of a busy host it would wait for a processor many times until then. */
+static void share_priority(pid_t worker)
+{
+	struct sched_param place;
+	if (sched_getparam(0, &place) == 0 && place.sched_priority > 0)
+		(void)sched_setscheduler(worker, SCHED_RR, &place);
 }
 
 enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct worker_id *worker,
@@ -137,6 +152,7 @@ enum code guard_host_spawn(struct guard_host *host, char *const argv[], struct w
 		close(ends[0]);
 		return error_set(error, CODE_SYSTEM, "guard: no new process: %s", strerror(errno));
 	}
+	share_priority(pid);
 	if (host->channel >= 0)
 		close(host->channel);
 	(void)fcntl(ends[0], F_SETFD, FD_CLOEXEC);
@@ -199,8 +215,11 @@ static unsigned read_channel(struct guard_host *host)
 {
 	char word;
 	ssize_t got;
+	int fd;
 	unsigned wake = 0;
-	while ((got = recv(host->channel, &word, 1, MSG_DONTWAIT)) == 1) {
+	while ((got = guard_channel_receive(host->channel, &word, &fd)) == 1) {
+		if (fd >= 0)
+			packet_sockets_add(&host->sockets, fd);
 		if (word == GUARD_WORD_REPLACE)
 			wake |= WAKE_WORKER_REPLACE;
 		if (word != GUARD_WORD_READY || host->ready)
@@ -239,7 +258,7 @@ unsigned guard_host_wait(struct guard_host *host, struct instant until, struct w
 		wake |= WAKE_TIME;
 	if (watched[1].revents != 0)
 		wake |= read_signals(host, end);
-	if (host->channel >= 0 && watched[2].revents != 0)
+	if (host->channel >= 0 && (watched[2].revents != 0 || (wake & WAKE_WORKER_ENDED) != 0))
 		wake |= read_channel(host);
 	manager_catch_up(&host->manager);
 	return wake;
@@ -297,8 +316,11 @@ enum code guard_host_renew(struct guard_host *host, char *const argv[], struct e
 {
 	/* Signals stay blocked and wait for the new program. */
 	manager_hand_on(&host->manager);
+	packet_sockets_hand_on(&host->sockets);
 	execv(host->program, argv);
-	return error_set(error, CODE_SYSTEM, "guard: %s: %s", host->program, strerror(errno));
+	(void)error_set(error, CODE_SYSTEM, "guard: %s: %s", host->program, strerror(errno));
+	packet_sockets_inherit(&host->sockets);
+	return CODE_SYSTEM;
 }
 
 void guard_host_tell_manager(struct guard_host *host, enum manager_word word)

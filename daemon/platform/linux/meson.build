@@ -36,6 +36,7 @@ platform_sources = files(
   'news.c',
   'host_requests.c',
   'own.c',
+  'packet_sockets.c',
   'pages.c',
   'path.c',
   'procfs.c',

@@ -13,10 +13,8 @@
 enum { NETLINK_BUFFER_BYTES = 32768 };
 
 /*
- * The packet socket of an address family, for announcements and rivals. Closing such a socket waits
- * for a grace period of RCU, 10 to 25 ms (packet_release in Linux 7.3), and a process that was
- * killed is not gone before it has closed them all, one after the other. With one for each address,
- * the next worker would come too late for the leases.
+ * The packet socket of an address family, for announcements and rivals. Not one for each address:
+ * they are slow to close, one after the other (packet_sockets.h).
  */
 struct network_frames {
 	int fd;                        /* -1: not opened yet, or not allowed */
@@ -29,6 +27,7 @@ struct network {
 	struct mnl_socket *news; /* NULL: deaf */
 	int control;             /* any socket, for questions by ioctl */
 	struct network_frames arp, ipv6;
+	struct guard_channel *guard; /* borrowed; NULL: none has a copy of those */
 	uint32_t sequence;
 };
 

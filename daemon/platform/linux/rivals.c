@@ -33,6 +33,8 @@ enum {
 
 /* Read in one turn of the loop. */
 enum { SIGNS_MAX = 64 };
+/* More than a socket has room for, as systems are set up. */
+enum { STALE_MAX = 4096 };
 
 /* Where a frame of a family names the address that it claims, and the station that claims it. */
 static const struct claim_layout {
@@ -167,13 +169,13 @@ static enum code attach_filter(const struct network_frames *frames,
 }
 
 /* Bound only after the filter stands, so that it never receives anything else. What it still has
- * from an earlier time is no news. */
+ * from an earlier time, or from an earlier worker, is no news. */
 static enum code begin(struct network_frames *frames, uv_loop_t *loop, struct error *error)
 {
 	const struct sockaddr_ll at = {.sll_family = AF_PACKET,
 	                               .sll_protocol = htons(layout_of(frames->rivals)->protocol)};
 	char byte;
-	for (unsigned i = 0; i < SIGNS_MAX && recv(frames->fd, &byte, 1, MSG_DONTWAIT) >= 0; i++)
+	for (unsigned i = 0; i < STALE_MAX && recv(frames->fd, &byte, 1, MSG_DONTWAIT) >= 0; i++)
 		;
 	if (bind(frames->fd, (const struct sockaddr *)&at, sizeof at) != 0)
 		return error_set(error, CODE_SYSTEM, "%s", strerror(errno));
@@ -192,7 +194,7 @@ enum code network_rivals_open(struct network_rivals **rivals, struct network *ne
 		code = error_set(error, CODE_UNSUPPORTED, "interface %s is not Ethernet",
 		                 address->interface);
 	if (code == CODE_OK)
-		code = announce_open(frames, error);
+		code = announce_open(network, frames, error);
 	if (code != CODE_OK)
 		return code;
 	struct network_rivals *made = malloc(sizeof *made);

@@ -43,6 +43,13 @@ void network_close(struct network *network)
 	free(network);
 }
 
+/* Nothing here is slow to close. */
+void network_share(struct network *network, struct guard_channel *guard)
+{
+	(void)network;
+	(void)guard;
+}
+
 /* The interface that has the address: what is sent from an address leaves there (the strong host
  * model, RFC 1122 section 3.3.4.2, which Windows keeps to). */
 static unsigned interface_of(struct network *network, const struct address *address)

@@ -39,6 +39,11 @@ def start_of(pid):
     return stat_of(pid, 19)
 
 
+def has_ended(pid):
+    """A process loses its command line first, and its locks last."""
+    return read(f"/proc/{pid}/stat").rpartition(b")")[2].split()[:1] in ([], [b"Z"], [b"X"])
+
+
 class Daemon:
     def __init__(self, host, name, run_dir, command, settings=None):
         self.host, self.name, self.run_dir = host, name, run_dir
@@ -118,11 +123,12 @@ class Daemon:
         """At once: neither can do anything about the other's end."""
         self.is_expected_to_end = self.program.is_expected_to_end = True
         self.deaths_caused += 1
+        killed = self.all()
         moment = self.stop_both()
 
         def is_over():
             self._send(signal.SIGKILL, *self.all())
-            return not self.all()
+            return not self.all() and all(map(has_ended, killed))
         self.news.wait_for(is_over, 10, f"{self.name}: guard and worker are gone")
         return moment
 
