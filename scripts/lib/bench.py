@@ -20,6 +20,7 @@ from operating import measure_commands, measure_differences, measure_web
 from peers import PEER_MEASUREMENTS
 from reactions import measure_death, measure_hang
 from recording import measure_recorded_takeover, measure_recording
+from restart import measure_restart
 from wine import measure_windows
 from witness import measure_witness
 
@@ -193,6 +194,7 @@ MEASUREMENTS = {
     "flood": measure_flood,
     "loss-20": lambda o: measure_loss(20, 1, 0, o),
     "loss-50": lambda o: measure_loss(50, 2, 1, o),
+    "restart": measure_restart,
     **FAULT_MEASUREMENTS,
 }
 #: They fetch packages, and run only if they are asked for; `peers` is short for all of them.
@@ -216,9 +218,9 @@ def parse():
     parser.add_argument("--json", action="store_true", help="a JSON document in place of the table")
     parser.add_argument("--runs", type=int,
                         help="of what is done again and again (takeovers and moves 30, faults 20, "
-                        "peers 10)")
+                        "restarts 50, peers 10)")
     parser.add_argument("--timing", choices=("lan", "fast", "ultra"), default="lan",
-                        help="of the rows about faults, losses and calm (lan)")
+                        help="of the rows about faults, restarts, losses and calm (lan)")
     parser.add_argument("--gate", choices=("auto", "off"), default="auto",
                         help="the packet gate in the rows about faults (auto)")
     parser.add_argument("--starve-seconds", type=int, default=60, help="of each want (60)")

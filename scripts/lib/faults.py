@@ -149,26 +149,26 @@ def silences_of_web_alone(cluster, start):
 
 
 def kill_worker(cluster, owner):
-    daemon = cluster.members[owner].daemon
-    _, old = daemon.wait_both()
-    daemon.kill_worker()
-    daemon.wait_both(other_than=[old])
+    _, old = daemon_of(cluster, owner).wait_both()
+    moment = daemon_of(cluster, owner).kill_worker()
+    daemon_of(cluster, owner).wait_both(other_than=[old])
     cluster.wait_for(lambda: cluster.status(owner), "the new worker answers")
+    return moment
 
 
 def kill_guard(cluster, owner):
-    daemon = cluster.members[owner].daemon
-    old = daemon.wait_both()
-    daemon.kill_guard()
-    daemon.wait_both(other_than=old)
+    old = daemon_of(cluster, owner).wait_both()
+    daemon_of(cluster, owner).kill_guard()
+    daemon_of(cluster, owner).wait_both(other_than=old)
     cluster.wait_for(lambda: cluster.status(owner), "the new worker answers")
 
 
 def upgrade(cluster, owner):
     _, old = cluster.members[owner].daemon.wait_both()
-    cluster.upgrade(owner)
+    moment = cluster.upgrade(owner)
     cluster.members[owner].daemon.wait_both(other_than=[old])
     cluster.wait_for(lambda: cluster.status(owner), "the new program answers")
+    return moment
 
 
 def measure_unnoticed(name, disturb, options):
@@ -261,7 +261,7 @@ class Stuck:
     def rows(self, name, cluster, repeated):
         runs = {"runs": len(self.both), "repeated": repeated}
         promise = cluster.promise * 1000
-        slack = {"lan": 150, "fast": 40}[cluster.timing]
+        slack = {"lan": 150, "fast": 40, "ultra": 10}[cluster.timing]
         # Without whole seconds the kernel cannot end an address: there the gate has to do.
         bound = promise if cluster.timing == "lan" else None
         return [Row(f"{name}: two answered, longest", max(self.both), "ms",

@@ -19,6 +19,7 @@ if host_machine.system() == 'linux'
   netns_tools += executable('knocker', 'knocker.c', '../daemon/gateframe.c',
     include_directories: root)
   netns_tools += executable('crowd', 'crowd.c', include_directories: root, dependencies: config)
+  netns_tools += executable('pulse', 'pulse.c', include_directories: root, dependencies: config)
   # The daemon itself, but for what it says.
   netns_tools += executable('thief', 'thief.c', '../../daemon/main.c', dependencies: daemon,
     include_directories: root, link_args: ['-Wl,--wrap=member_step',
