@@ -11,16 +11,27 @@
 
 static const char BESIDE[] = "new-left"; /* a file that is being written */
 
+/* Exclusive, so no link is followed. Not platform_file_make, which may look up accounts. */
+static int create(const char *path)
+{
+	uv_fs_t request;
+	const int fd = uv_fs_open(NULL, &request, path,
+	                          UV_FS_O_WRONLY | UV_FS_O_CREAT | UV_FS_O_EXCL, 0600, NULL);
+	uv_fs_req_cleanup(&request);
+	return fd;
+}
+
 static enum code write_whole(const char *beside, const char *path, const char *bytes, size_t length,
                              struct error *error)
 {
 	/* Synchronous calls of a file system in memory. */
 	uv_fs_t request;
-	file_remove(beside);
-	/* Exclusive, so no link is followed. Not platform_file_make, which may look up accounts. */
-	int fd = uv_fs_open(NULL, &request, beside, UV_FS_O_WRONLY | UV_FS_O_CREAT | UV_FS_O_EXCL,
-	                    0600, NULL);
-	uv_fs_req_cleanup(&request);
+	int fd = create(beside);
+	/* Seldom is anything in the way, and a takeover waits for this. */
+	if (fd < 0) {
+		file_remove(beside);
+		fd = create(beside);
+	}
 	int result = fd;
 	if (fd >= 0) {
 		file_keep_owner(fd, beside);
