@@ -209,6 +209,7 @@ static enum code clean_record(void *context, const char *name, const struct left
 	enum code code = CODE_OK;
 	if (part == NULL)
 		return clean_unknown(cleaning, name, leftover, error);
+	cleaning->kinds |= 1U << leftover->kind;
 	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
 	    is_in_doubt(cleaning, name, part, leftover) ||
 	    clean_is_adopted(cleaning, part, leftover))
@@ -265,7 +266,9 @@ enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
 		code = sweep(&cleaning, error);
 	for (size_t i = 0; code == CODE_OK && i < sizeof order / sizeof order[0]; i++) {
 		cleaning.kind = order[i];
-		code = run_records_read(asked->run_dir, clean_record, &cleaning, error);
+		/* The first pass has seen them all. */
+		if (i == 0 || (cleaning.kinds & 1U << order[i]) != 0)
+			code = run_records_read(asked->run_dir, clean_record, &cleaning, error);
 	}
 	clean_end(&cleaning);
 	if (code == CODE_OK && cleaning.doubt.code != CODE_OK)

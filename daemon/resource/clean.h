@@ -16,6 +16,7 @@ struct cleaning {
 	const struct config *config;
 	struct resource_site site; /* without a loop and a log */
 	enum leftover_kind kind;   /* of the records that are looked at now */
+	unsigned kinds;            /* of those that were seen, a bit each */
 	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
 };
 

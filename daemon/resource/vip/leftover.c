@@ -87,6 +87,16 @@ static enum code end(const struct cleaning *cleaning, const struct leftover *lef
 	return remove_address(cleaning, leftover->resource, &leftover->address, error);
 }
 
+/* Each question lists all addresses, and the leases wait: usually one is enough. */
+static enum code find_address(struct vip *vip, bool *stands, bool *is_here, struct error *error)
+{
+	struct network *network = vip->resource->site->network;
+	vip_confirm_link(vip);
+	(void)network_stands(network, &vip->address, stands, NULL);
+	*is_here = *stands;
+	return *stands ? CODE_OK : network_present(network, &vip->address, is_here, error);
+}
+
 /* What is recorded as another address was removed by runner_clean; one that is not there although
  * it was recorded was removed by the guard, or never added: it comes back by a start. */
 enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error)
@@ -94,21 +104,20 @@ enum code vip_adopt(struct resource *resource, enum group_found *found, struct e
 	struct vip *vip = resource->kind;
 	const struct resource_site *site = resource->site;
 	struct leftover record;
-	bool is_here = false;
+	bool stands = false, is_here = false;
 	*found = FOUND_NOTHING;
 	enum code code = run_tracking_find(resource, "address", &record, error);
 	if (code == CODE_NOT_FOUND)
 		return CODE_OK;
 	if (code == CODE_OK)
-		code = network_present(site->network, &vip->address, &is_here, error);
+		code = find_address(vip, &stands, &is_here, error);
 	/* It has the end that the incarnation before gave it, which nobody puts off any more. */
 	if (code == CODE_OK && is_here)
 		code = address_lifetime_adopt(site->lifetime, site->network,
 		                              resource_role(resource), &vip->address, error);
 	if (code != CODE_OK || !is_here)
 		return code;
-	(void)vip_look_at_link(vip);
-	(void)network_stands(site->network, &vip->address, &vip->stands, NULL);
+	vip->stands = stands;
 	vip->state = VIP_HERE;
 	/* The name may stand for another interface by now. */
 	if (!vip->stands)

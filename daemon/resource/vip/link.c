@@ -44,6 +44,15 @@ unsigned vip_look_at_link(struct vip *vip)
 	return vip_follow_link(vip, &link);
 }
 
+/* News keep what is known of its interface true, unless the name is another one's now. */
+void vip_confirm_link(struct vip *vip)
+{
+	if (vip->footing.link.state != LINK_UP ||
+	    network_index(vip->resource->site->network, vip->address.interface) !=
+	        vip->address.index)
+		(void)vip_look_at_link(vip);
+}
+
 /* True: not yet, because the manager of the host is to come first. */
 bool vip_waits(struct vip *vip)
 {

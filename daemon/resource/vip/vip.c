@@ -94,10 +94,7 @@ static void come(struct vip *vip)
 static void vip_start(struct resource *resource)
 {
 	struct vip *vip = resource->kind;
-	/* News keep what is known of its interface true, unless the name is another one's now. */
-	if (vip->footing.link.state != LINK_UP ||
-	    network_index(resource->site->network, vip->address.interface) != vip->address.index)
-		(void)vip_look_at_link(vip);
+	vip_confirm_link(vip);
 	vip->said_at = INSTANT_PAST; /* somebody else may have had it meanwhile */
 	come(vip);
 	vip_tell_fitness(vip);

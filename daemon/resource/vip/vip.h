@@ -67,6 +67,8 @@ void vip_open_ear(struct vip *vip);
 /* The interface of its name, as it is now or as news tell; returns enum footing_change. */
 unsigned vip_look_at_link(struct vip *vip);
 unsigned vip_follow_link(struct vip *vip, const struct network_link *link);
+/* Looks only if there is a doubt: for where somebody waits. */
+void vip_confirm_link(struct vip *vip);
 /* Whether the interface has an address of its own. What cannot be looked up is taken to be there: a
  * wait is a favour to others. */
 bool vip_has_own(const struct vip *vip);
