@@ -15,6 +15,7 @@ from measure import (PORT, PROBE_US, ROOT, VIP, Row, move_once, new_cluster, pow
                      processor_seconds, record_one, resident_mib, verdict_of, wait_all_vote)
 from beside import BESIDE_MEASUREMENTS
 from faults import FAULT_MEASUREMENTS
+from gate import measure_gate
 from many import measure_many, measure_storm
 from operating import measure_commands, measure_differences, measure_web
 from peers import PEER_MEASUREMENTS
@@ -196,6 +197,7 @@ MEASUREMENTS = {
     "loss-50": lambda o: measure_loss(50, 2, 1, o),
     "restart": measure_restart,
     **FAULT_MEASUREMENTS,
+    "gate": measure_gate,
 }
 #: They fetch packages, and run only if they are asked for; `peers` is short for all of them.
 PEERS = {f"peers-{name}": measure for name, measure in PEER_MEASUREMENTS.items()}
