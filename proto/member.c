@@ -205,8 +205,8 @@ static void heartbeat_update(struct step *step)
 	struct member *m = step->m;
 	if (m->persisted < m->incarnation_generation)
 		return;
-	m->next_heartbeat = instant_earlier(m->next_heartbeat,
-	                                    instant_plus(m->heartbeat_at, pace_of(m, step->now)));
+	m->next_heartbeat = instant_earlier(
+	    m->next_heartbeat, instant_plus(m->heartbeat_at, pace_in_step(m, step->now)));
 	if (!step_reached(step, m->next_heartbeat) && (!m->changed || !pace_may_hurry(step)))
 		return;
 	m->changed = false;
@@ -215,7 +215,7 @@ static void heartbeat_update(struct step *step)
 	m->fenced_page = fence_has_news(m, step->now);
 	m->next_page_role = 0;
 	m->heartbeat_at = step->now;
-	m->next_heartbeat = instant_plus(step->now, pace_of(m, step->now));
+	m->next_heartbeat = instant_plus(step->now, pace_in_step(m, step->now));
 	m->wake = instant_earlier(m->wake, m->next_heartbeat);
 	step->out->send = true;
 }

@@ -32,6 +32,9 @@ enum {
 	CHECK_US = 250,
 	/* The fastest heartbeat that a file may have. */
 	FASTEST_MS = 2,
+	/* Parts of a heartbeat: by one the leader is early, and the others by one at most. */
+	LEAD_PARTS = 64,
+	FOLLOW_PARTS = 4,
 };
 
 static struct span at_least(struct span span, struct span least)
@@ -74,6 +77,13 @@ static struct span fastest_for_others(const struct member *m)
 	                                              : span_ms(PACE_LEAST_MS);
 }
 
+/* Any faster, and the log of sent pages would not reach back far enough. */
+static struct span fastest_remembered(const struct member *m)
+{
+	const struct span logged = span_times(m->timing.heartbeat, REMEMBERED_HEARTBEATS);
+	return span_divided(span_times(logged, m->page_count), sent_room(&m->sent));
+}
+
 /*
  * The cost is borne by who votes: while a member with `wan` votes for an owner with `fast`, it
  * sends and everybody receives 50 heartbeats a second from it instead of one. So it is for as long
@@ -98,10 +108,40 @@ struct span pace_of(const struct member *m, struct instant now)
 	struct span needed = needed_for_leases(m, now);
 	if (needed.ns < pace.ns)
 		pace = needed;
-	struct span logged = span_times(m->timing.heartbeat, REMEMBERED_HEARTBEATS);
-	logged = span_divided(span_times(logged, m->page_count), sent_room(&m->sent));
-	pace = at_least(pace, logged);
+	pace = at_least(pace, fastest_remembered(m));
 	return pace.ns < m->timing.heartbeat.ns ? pace : m->timing.heartbeat;
+}
+
+/* The holder of the first vote that stands; NO_MEMBER: there is none. */
+static uint8_t leader_of(const struct member *m, struct instant now)
+{
+	for (uint8_t r = 0; r < m->role_count; r++)
+		if (is_awaited(&m->roles[r], now))
+			return member_index(m, m->roles[r].voter.holder);
+	return NO_MEMBER;
+}
+
+/*
+ * To wake up costs more than all that is done then. So members keep step: who hears the leader
+ * shortly before its own heartbeat is due sends that at once, and the pages of all arrive together.
+ * The leader is a little faster than the others, which is how it finds them and stays ahead.
+ *
+ * A heartbeat is only ever early by this, and by a quarter at most, whoever is taken for the
+ * leader; nothing relies on it.
+ */
+struct span pace_in_step(const struct member *m, struct instant now)
+{
+	const struct span pace = pace_of(m, now);
+	const struct span soonest = {pace.ns - pace.ns / FOLLOW_PARTS};
+	const struct span least = at_least(span_ms(PACE_LEAST_MS), fastest_remembered(m));
+	if (!m->setup->keeps_step || soonest.ns < least.ns)
+		return pace;
+	const uint8_t leader = leader_of(m, now);
+	if (leader == m->setup->self)
+		return (struct span){pace.ns - pace.ns / LEAD_PARTS};
+	const bool follows = leader != NO_MEMBER && m->peers[leader].heard_at.ns == now.ns &&
+	                     instant_reached(now, instant_plus(m->heartbeat_at, soonest));
+	return follows ? soonest : pace;
 }
 
 /* Every page is checked by every receiver: where there are many members, or many roles that take

@@ -12,6 +12,8 @@
 #include "proto/step.h"
 
 struct span pace_of(const struct member *m, struct instant now);
+/* From the last heartbeat to the next: that, or a little less to keep step with the others. */
+struct span pace_in_step(const struct member *m, struct instant now);
 /* A lease of this member can be renewed in time, as far as can be told. */
 bool pace_holds_lease(const struct member *m, struct instant now);
 void pace_update(struct step *step);

@@ -86,6 +86,7 @@ struct setup {
 	struct timing timing;
 	struct span boot_wait; /* after its start a member waits so long for better ones */
 	bool has_watchdog;     /* every owner has one; see retract.c */
+	bool keeps_step;       /* see pace.c; not in older recordings */
 	uint8_t self;          /* index of this member */
 	uint8_t member_count;
 	struct setup_member members[MEMBERS_MAX];

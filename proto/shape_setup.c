@@ -88,6 +88,7 @@ static const struct field setup_fields[] = {
      .shape = &setup_role_shape,
      .count = ROLES_MAX},
     {.kind = FIELD_BOOL, .at = offsetof(struct setup, has_watchdog)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup, keeps_step)},
 };
 const struct shape setup_shape = {sizeof(struct setup), setup_fields,
                                   sizeof setup_fields / sizeof setup_fields[0]};

@@ -8,6 +8,7 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "tests/proto/cluster.h"
 #include "tests/suite.h"
 
 enum { SELF, BETA, GAMMA, MEMBERS };
@@ -81,6 +82,59 @@ START_TEST(who_gives_a_vote_answers_as_often_as_its_holder_speaks)
 	promise_to(lab, BETA, 1000);
 	ck_assert_int_eq(pace_us(lab), HEARTBEAT_MS * 1000);
 	free(lab);
+}
+END_TEST
+
+/* When the next heartbeat is due after one `ago_ms` ago, if `heard` is heard now. */
+static int64_t in_step_us(struct lab *lab, uint8_t heard, int64_t ago_ms)
+{
+	lab->setup.keeps_step = true;
+	lab->m.heartbeat_at = in_ms(-ago_ms);
+	for (uint8_t i = 0; i < MEMBERS; i++)
+		lab->m.peers[i].heard_at = i == heard ? NOW : in_ms(-1);
+	return pace_in_step(&lab->m, NOW).ns / 1000;
+}
+
+START_TEST(the_leader_is_answered_at_once_in_the_last_quarter_of_a_heartbeat)
+{
+	struct lab *lab = open_lab();
+	ck_assert_int_eq(in_step_us(lab, BETA, 150), 200000);
+	promise_to(lab, BETA, HEARTBEAT_MS);
+	ck_assert_int_eq(in_step_us(lab, BETA, 150), 150000);
+	ck_assert_int_eq(in_step_us(lab, BETA, 149), 200000);
+	ck_assert_int_eq(in_step_us(lab, GAMMA, 150), 200000);
+	promise_to(lab, SELF, HEARTBEAT_MS);
+	ck_assert_int_eq(in_step_us(lab, BETA, 150), 200000 - 200000 / 64);
+	free(lab);
+}
+END_TEST
+
+START_TEST(nobody_speaks_faster_than_the_least_to_keep_step)
+{
+	struct lab *lab = open_lab();
+	promise_to(lab, BETA, PACE_LEAST_MS);
+	ck_assert_int_eq(in_step_us(lab, BETA, PACE_LEAST_MS - 1), PACE_LEAST_MS * 1000);
+	free(lab);
+}
+END_TEST
+
+/* From whatever moment of the leader's heartbeat the others begin. */
+START_TEST(within_a_hundred_heartbeats_all_speak_together)
+{
+	struct cluster *c = cluster_settled(false);
+	cluster_run(c, span_ms(_i * 37));
+	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
+		c->members[i].changed = true;
+		cluster_step(c, i, (struct event){.kind = EVENT_DEADLINE});
+		cluster_run(c, span_ms(_i * 23 + 11));
+	}
+	ck_assert_int_ne(c->members[1].heartbeat_at.ns, c->members[0].heartbeat_at.ns);
+	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++)
+		c->setups[i].keeps_step = true;
+	cluster_run(c, span_times(c->members[0].timing.heartbeat, 100));
+	for (uint8_t i = 1; i < CLUSTER_MEMBERS; i++)
+		ck_assert_int_eq(c->members[i].heartbeat_at.ns, c->members[0].heartbeat_at.ns);
+	cluster_free(c);
 }
 END_TEST
 
@@ -197,10 +251,14 @@ int main(void)
 	    who_gives_a_vote_answers_as_often_as_its_holder_speaks,
 	    nobody_speaks_faster_than_the_least_and_than_the_log_remembers,
 	    no_holder_makes_many_members_or_many_pages_a_flood,
+	    the_leader_is_answered_at_once_in_the_last_quarter_of_a_heartbeat,
+	    nobody_speaks_faster_than_the_least_to_keep_step,
 	    a_lease_that_runs_out_is_asked_for_more_often,
 	    a_majority_within_half_a_lease_is_near_enough,
 	    who_reaches_no_majority_is_not_too_far,
 	    leases_that_end_soon_are_sought_again_ever_later,
 	};
-	return suite_run(&(struct suite){.name = "pace"}, tests);
+	const struct suite suite = {.name = "pace",
+	                            .loops = {{within_a_hundred_heartbeats_all_speak_together, 5}}};
+	return suite_run(&suite, tests);
 }

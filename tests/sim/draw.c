@@ -297,6 +297,7 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	chaos_draw_gates(run, plan);
 	/* Where it takes no further number of the seed. */
 	plan->older = plan->role_count >= MANY_ROLES && plan->seed % 2 == 0;
+	plan->keeps_step = plan->seed % 5 == 0;
 	run->gap = run->lease / 10 * rng_between(rng, 2, 20);
 	/* Or the slow ones would abstain from the first fault to the last. */
 	run->gap <<= run->slowest - run->fastest;

@@ -71,6 +71,7 @@ struct plan {
 	bool has_constraints;  /* of some roles */
 	bool work_holds;       /* while failover is suspended, owners keep their roles */
 	struct span boot_wait; /* as setup.boot_wait */
+	bool keeps_step;       /* as setup.keeps_step */
 	uint8_t path_count;
 	struct plan_network network;
 	bool formed; /* the disks know the voter set of their file from earlier; else all is new */

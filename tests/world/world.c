@@ -114,6 +114,7 @@ static void setup_fill(const struct plan *plan, struct setup *setup, uint8_t sel
 	setup->boot_wait = plan->boot_wait;
 	setup->has_watchdog = plan->watchdog && !plan->watchdog_is_auto;
 	setup->self = self;
+	setup->keeps_step = plan->keeps_step;
 	setup_members(plan, setup, member->has_other_file);
 	setup_roles(plan, setup, member->role_count, member->other_definition);
 }
