@@ -35,7 +35,7 @@ void events_step(struct daemon *daemon, struct event event)
 	assert(!daemon->stepping);
 	daemon->stepping = true;
 	event.behind = platform_behind();
-	event.minute = platform_minute();
+	event.minute = daemon->needs_minute ? platform_minute() : 0;
 	event.now = platform_now();
 	member_step(&daemon->member, &event, &daemon->effects);
 	recorder_step(daemon->recorder, &event, &daemon->effects);
@@ -282,6 +282,15 @@ static void follow_deadline(uv_prepare_t *prepare)
 	effects_wake_writers(daemon, false);
 }
 
+/* The time of day is dear to find out, and only a window for failback asks for it. */
+static bool needs_minute(const struct setup *setup)
+{
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (setup->roles[r].failback_from != setup->roles[r].failback_to)
+			return true;
+	return false;
+}
+
 enum code events_open(struct daemon *daemon, struct error *error)
 {
 	const struct reannounce_settings reannounce = {
@@ -289,6 +298,7 @@ enum code events_open(struct daemon *daemon, struct error *error)
 
 	reannounce_init(&daemon->reannounce, &reannounce);
 	daemon->rang = INSTANT_PAST;
+	daemon->needs_minute = needs_minute(&daemon->config.setup);
 	(void)uv_prepare_init(&daemon->loop, &daemon->prepare);
 	(void)uv_timer_init(&daemon->loop, &daemon->writers.timer);
 	daemon->prepare.data = daemon->writers.timer.data = daemon;

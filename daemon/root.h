@@ -89,6 +89,7 @@ struct daemon {
 	struct admission admission;
 	struct effects effects; /* of the step under way */
 	bool stepping;
+	bool needs_minute;
 	bool owes_pages;        /* a heartbeat is due and not sent: see effects.c */
 	struct heartbeat page;  /* scratch: the page that comes in or goes out */
 	struct durable durable; /* scratch: the snapshot on its way to the store */

@@ -9,6 +9,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "proto/counted.h"
 #include "proto/wire.h"
 
 static_assert(PATHS_MAX <= 8, "admission_recent.seen_on has a bit for each path");
@@ -226,7 +227,7 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 	if (reason != REFUSAL_NONE)
 		return refuse(admission, from, reason);
 	remember(recent, head.stamp, signature, arrival.path);
-	*heartbeat = page;
+	counted_copy(heartbeat, &page);
 	*sender = from;
 	return REFUSAL_NONE;
 }

@@ -166,7 +166,6 @@ struct member {
 
 	uint32_t incarnation;
 	uint64_t seq;
-	struct sent_log sent;
 
 	struct instant now; /* of the last step */
 	uint16_t minute;    /* likewise */
@@ -223,18 +222,21 @@ struct member {
 	uint64_t epoch_floor;      /* top of roles that were forgotten */
 	uint64_t epoch_jump;       /* up to here any may have been used; 0: known; see epochs.c */
 	uint8_t role_count;
-	struct role roles[ROLES_MAX]; /* those of setup first */
-	uint8_t order[ROLES_MAX];     /* in which those decide; see placement_begin */
-	uint64_t leaders;             /* those that others are with, as a set */
-	struct peer peers[MEMBERS_MAX];
+	uint8_t order[ROLES_MAX]; /* in which roles decide; see placement_begin */
+	uint64_t leaders;         /* those that others are with, as a set */
 	struct replay_window heard[MEMBERS_MAX];
 
 	struct margin margin;
-	struct passive passive;
 
 	uint32_t request_counter;
 	uint8_t request_count;
 	struct own_request requests[REQUESTS_MAX];
 	uint8_t owed_count;
 	struct owed_answer owed[ANSWERS_MAX];
+
+	/* The large tables come last: of a small cluster, all above shares a page of memory. */
+	struct role roles[ROLES_MAX]; /* those of setup first */
+	struct peer peers[MEMBERS_MAX];
+	struct passive passive;
+	struct sent_log sent;
 };

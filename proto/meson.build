@@ -8,6 +8,7 @@ proto_sources = files(
   'command.c',
   'constraint.c',
   'contest.c',
+  'counted.c',
   'credible.c',
   'admission.c',
   'declared.c',

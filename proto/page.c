@@ -4,9 +4,8 @@
  * that will answer it, so each has its own sequence number.
  */
 #include <assert.h>
-#include <stddef.h>
-#include <string.h>
 
+#include "proto/counted.h"
 #include "proto/declared.h"
 #include "proto/disarm.h"
 #include "proto/fence_news.h"
@@ -190,14 +189,6 @@ static void say_roles(struct member *m, struct instant now, struct heartbeat *pa
 	assert(page->role_count > 0 || m->next_page_role == m->role_count || m->first_page);
 }
 
-/* The reports of roles are most of a page, and say_role writes all of each that is counted. */
-static void clear(struct heartbeat *page)
-{
-	const size_t from = offsetof(struct heartbeat, roles), to = from + sizeof page->roles;
-	memset(page, 0, from);
-	memset((uint8_t *)page + to, 0, sizeof *page - to);
-}
-
 bool member_next_page(struct member *m, struct instant now, struct heartbeat *page)
 {
 	if (!m->pages_due)
@@ -205,7 +196,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 	assert(m->persisted >= m->incarnation_generation);
 	m->seq++;
 	m->page_count = m->first_page ? 1 : (uint8_t)(m->page_count + 1);
-	clear(page);
+	counted_clear(page);
 	say_sender(m, now, page);
 	say_echoes(m, now, page);
 	if (m->fenced_page) {

@@ -19,10 +19,10 @@ struct sent {
 };
 
 struct sent_log {
-	struct sent entries[SENT_MAX];
 	/* Of a witness: it dates no votes, only how fresh the others are, and one process may have
 	 * thousands of them. */
 	bool is_short;
+	struct sent entries[SENT_MAX];
 };
 
 /* How many pages it remembers. */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "proto/bytes.h"
+#include "proto/counted.h"
 #include "proto/wire_sections.h"
 
 enum {
@@ -262,7 +263,7 @@ enum code wire_decode(const uint8_t *body, size_t length, struct heartbeat *hear
 	struct reader reader = {body, length, false};
 	unsigned seen = 0;
 
-	memset(heartbeat, 0, sizeof *heartbeat);
+	counted_clear(heartbeat);
 	enum code code = get_head(&reader, length, heartbeat, error);
 	while (code == CODE_OK && reader.left > 0)
 		code = get_section(&reader, &seen, heartbeat, error);

@@ -184,6 +184,7 @@ enum code wire_get_brief(struct reader *reader, struct heartbeat *heartbeat, str
 		if (heartbeat->role_count == PAGE_ROLES_MAX)
 			return error_set(error, CODE_INVALID, "more than %d roles", PAGE_ROLES_MAX);
 		struct role_report *report = &heartbeat->roles[heartbeat->role_count++];
+		*report = (struct role_report){0};
 		pack_report(&packer, heartbeat, report);
 		packer.has_failed |= report->number == 0;
 	}

@@ -157,7 +157,6 @@ static void step(struct cluster *cluster, struct event event)
 	struct effects *effects = &cluster->site->effects;
 
 	event.behind = platform_behind();
-	event.minute = platform_minute();
 	event.now = platform_now();
 	member_step(&cluster->incarnation->member, &event, effects);
 	if (effects->broken != NULL) {

@@ -197,9 +197,6 @@ static void yield_for_version(struct hosts *hosts, struct instant now)
 
 	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
 		standings[i] = hosts->heard[i].standing;
-	(void)snprintf(why, sizeof why, "failoverd %s here is too %s for most members: upgrade %s",
-	               own->report.version, own->standing == VERSION_TOO_OLD ? "old" : "new",
-	               own->standing == VERSION_TOO_OLD ? "it" : "them");
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		struct role_view view = {0};
 
@@ -210,6 +207,10 @@ static void yield_for_version(struct hosts *hosts, struct instant now)
 		if (yields == hosts->is_yielded[r])
 			continue;
 		hosts->is_yielded[r] = yields;
+		(void)snprintf(
+		    why, sizeof why, "failoverd %s here is too %s for most members: upgrade %s",
+		    own->report.version, own->standing == VERSION_TOO_OLD ? "old" : "new",
+		    own->standing == VERSION_TOO_OLD ? "it" : "them");
 		hosts->settings.fitness(hosts->settings.context, r, FIT_VERSION,
 		                        yields ? why : NULL);
 	}
