@@ -119,6 +119,7 @@ running_sources = files(
 # What they run in some clusters.
 optional_sources = files(
   'certificate.c',
+  'clusters/agenda.c',
   'clusters/cluster.c',
   'clusters/cluster_open.c',
   'clusters/clusters.c',

@@ -22,34 +22,14 @@
 #include "proto/wire.h"
 
 enum {
-	NS_PER_MS = 1000000,
 	/* After a fault of this program: as a daemon of its own would be started again. */
 	ANEW_AFTER_MS = 10000,
 	PAUSE_TOLD_MS = 10000,
 };
 
-/* --- time */
-
-static void on_timer(uv_timer_t *timer);
-
-static void set_timer(struct cluster *cluster, struct instant due, struct instant now)
+static void wake_at(struct cluster *cluster, struct instant due)
 {
-	const int64_t left = instant_since(due, now).ns;
-
-	cluster->armed = due;
-	/* At least one, so that a deadline that stays in the past does not spin. */
-	(void)uv_timer_start(&cluster->timer, on_timer,
-	                     left <= NS_PER_MS ? 1 : (uint64_t)((left + NS_PER_MS - 1) / NS_PER_MS),
-	                     0);
-}
-
-/* Most steps put the deadline off: then the timer stays, and looks again when it is due. */
-static void follow_deadline(struct cluster *cluster)
-{
-	const struct instant due = member_deadline(&cluster->incarnation->member);
-
-	if (instant_before(due, cluster->armed))
-		set_timer(cluster, due, cluster->incarnation->member.now);
+	agenda_set(&cluster->site->agenda, &cluster->deadline, due);
 }
 
 /* --- effects */
@@ -149,7 +129,7 @@ static void end_broken(struct cluster *cluster, enum event_kind kind)
 	          "the lines before it",
 	          cluster->name, (int)kind, cluster->site->effects.broken, ANEW_AFTER_MS / 1000);
 	cluster->is_broken = true;
-	set_timer(cluster, instant_plus(platform_now(), span_ms(ANEW_AFTER_MS)), platform_now());
+	wake_at(cluster, instant_plus(platform_now(), span_ms(ANEW_AFTER_MS)));
 }
 
 static void step(struct cluster *cluster, struct event event)
@@ -164,7 +144,7 @@ static void step(struct cluster *cluster, struct event event)
 		return;
 	}
 	apply(cluster);
-	follow_deadline(cluster);
+	wake_at(cluster, member_deadline(&cluster->incarnation->member));
 }
 
 /* --- datagrams */
@@ -255,26 +235,16 @@ struct store_hooks cluster_store_hooks(struct cluster *cluster)
 	    .context = cluster, .written = written, .trouble = store_in_trouble};
 }
 
-/* --- time again */
+/* --- time */
 
-static void on_timer(uv_timer_t *timer)
+void cluster_wake(void *context)
 {
-	struct cluster *cluster = timer->data;
-	const struct event event = {.kind = EVENT_DEADLINE};
-	const struct instant now = platform_now();
-	struct instant due;
+	struct cluster *cluster = context;
 
-	if (cluster->is_broken) {
-		if (!cluster_begin_anew(cluster))
-			set_timer(cluster, instant_plus(now, span_ms(ANEW_AFTER_MS)), now);
-		return;
-	}
-	due = member_deadline(&cluster->incarnation->member);
-	cluster->armed = INSTANT_NEVER;
-	if (instant_before(now, due))
-		set_timer(cluster, due, now);
-	else
-		step(cluster, event);
+	if (!cluster->is_broken)
+		step(cluster, (struct event){.kind = EVENT_DEADLINE});
+	else if (!cluster_begin_anew(cluster))
+		wake_at(cluster, instant_plus(platform_now(), span_ms(ANEW_AFTER_MS)));
 }
 
 void cluster_leave(struct cluster *cluster)

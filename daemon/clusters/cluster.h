@@ -33,6 +33,9 @@ enum code cluster_change(struct cluster *cluster, const struct config *config, s
 void cluster_receive(struct cluster *cluster, const struct port *port, const struct sockaddr *from,
                      const uint8_t *bytes, size_t length);
 
+/* Its deadline has come; `context` is the cluster. For the agenda of the site. */
+void cluster_wake(void *context);
+
 /* Tells the others that this member ends. */
 void cluster_leave(struct cluster *cluster);
 /* The memory is freed in the loop, when a write that is under way has ended. */

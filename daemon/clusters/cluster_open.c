@@ -67,8 +67,7 @@ static void begin_incarnation(struct cluster *cluster, struct incarnation *incar
 	end_incarnation(cluster->incarnation);
 	cluster->incarnation = incarnation;
 	cluster->has_begun = cluster->is_broken = false;
-	cluster->armed = INSTANT_NEVER;
-	(void)uv_timer_stop(&cluster->timer);
+	agenda_set(&cluster->site->agenda, &cluster->deadline, INSTANT_NEVER);
 	cluster_write_state(cluster);
 }
 
@@ -171,6 +170,20 @@ static enum code open_store(struct cluster *cluster, const struct incarnation *i
 	                       : code;
 }
 
+static enum code open_parts(struct cluster *cluster, const struct incarnation *incarnation,
+                            struct error *error)
+{
+	enum code code = agenda_add(&cluster->site->agenda, &cluster->deadline, error);
+
+	if (code != CODE_OK)
+		return code;
+	cluster->deadline.context = cluster;
+	code = open_store(cluster, incarnation, error);
+	if (code != CODE_OK)
+		agenda_remove(&cluster->site->agenda, &cluster->deadline);
+	return code;
+}
+
 static bool is_closing(const struct cluster_site *site, const char *name)
 {
 	const struct cluster *cluster = site->closing;
@@ -205,15 +218,13 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 	}
 	code = recall(made, incarnation, &remembered, error);
 	if (code == CODE_OK)
-		code = open_store(made, incarnation, error);
+		code = open_parts(made, incarnation, error);
 	if (code != CODE_OK) {
 		leave_ports(ports);
 		end_incarnation(incarnation);
 		free(made);
 		return code;
 	}
-	(void)uv_timer_init(site->loop, &made->timer);
-	made->timer.data = made;
 	use_ports(made, config, ports);
 	begin_incarnation(made, incarnation, remembered ? &site->durable : NULL, NULL);
 	*cluster = made;
@@ -291,13 +302,12 @@ enum code cluster_change(struct cluster *cluster, const struct config *config, s
 	return CODE_OK;
 }
 
-static void handle_closed(struct cluster *cluster)
+static void store_closed(void *context)
 {
+	struct cluster *cluster = context;
 	struct cluster_site *site = cluster->site;
 	struct cluster **place = &site->closing;
 
-	if (--cluster->open_handles > 0)
-		return;
 	while (*place != cluster)
 		place = &(*place)->next;
 	*place = cluster->next;
@@ -309,22 +319,11 @@ static void handle_closed(struct cluster *cluster)
 	site->awaited_closed(site->context);
 }
 
-static void timer_closed(uv_handle_t *handle)
-{
-	handle_closed(handle->data);
-}
-
-static void store_closed(void *context)
-{
-	handle_closed(context);
-}
-
 void cluster_close(struct cluster *cluster)
 {
 	leave_ports(cluster->ports);
-	cluster->open_handles = 2;
 	cluster->next = cluster->site->closing;
 	cluster->site->closing = cluster;
-	uv_close((uv_handle_t *)&cluster->timer, timer_closed);
+	agenda_remove(&cluster->site->agenda, &cluster->deadline);
 	store_close(cluster->store, store_closed, cluster);
 }

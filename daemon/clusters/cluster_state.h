@@ -6,9 +6,9 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include <uv.h>
 
 #include "config/address.h"
+#include "daemon/clusters/agenda.h"
 #include "daemon/state/store.h"
 #include "proto/admission.h"
 #include "proto/member.h"
@@ -41,11 +41,9 @@ struct cluster {
 	uint64_t earlier_generations;
 	bool has_begun; /* its state is on disk */
 	bool is_broken; /* a step broke a rule; it begins anew soon */
-	uv_timer_t timer;
-	struct instant armed; /* when it wakes the member; INSTANT_NEVER: it does not */
+	struct agenda_item deadline;
 	uint8_t path_count;
 	struct port *ports[PATHS_MAX];
-	unsigned open_handles;
 	struct cluster *next; /* in the list of closing clusters */
 };
 

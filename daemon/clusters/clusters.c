@@ -268,6 +268,7 @@ static enum code open_loop(struct clusters *witness, struct error *error)
 	(void)uv_timer_init(&witness->loop, &witness->last_words);
 	witness->alive.data = witness;
 	(void)uv_timer_start(&witness->alive, tell_alive, 0, ALIVE_MS);
+	agenda_open(&witness->site.agenda, &witness->loop, cluster_wake);
 	witness->site.loop = &witness->loop;
 	witness->site.log = witness->log;
 	witness->site.secret = witness->secret;
@@ -314,6 +315,7 @@ static void close_loop(struct clusters *witness)
 	files_close(&witness->files);
 	for (size_t i = 0; i < witness->table.count; i++)
 		cluster_close(witness->table.rows[i].cluster);
+	agenda_close(&witness->site.agenda);
 	host_requests_close(witness->requests);
 	realtime_close(&witness->realtime);
 	uv_close((uv_handle_t *)&witness->alive, NULL);

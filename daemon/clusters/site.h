@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <uv.h>
 
+#include "daemon/clusters/agenda.h"
 #include "proto/auth.h"
 #include "proto/effect.h"
 #include "proto/heartbeat.h"
@@ -21,6 +22,7 @@ struct cluster_site {
 	uv_loop_t *loop;
 	struct log *log;
 	struct ports *ports;
+	struct agenda agenda; /* rings cluster_wake */
 	const struct secret_key *secret;
 	const char *state_dir;     /* each cluster has a directory there, of its name */
 	struct instant pause_told; /* see is_told */

@@ -44,6 +44,7 @@ daemon_fixtures = static_library('daemon_fixtures',
   include_directories: root, dependencies: [daemon, check])
 daemon_tests = [
   'account',
+  'agenda',
   'address',
   'adopt',
   'apart',
