@@ -13,6 +13,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/root.h"
 #include "proto/auth.h"
+#include "proto/receipt.h"
 #include "proto/wire.h"
 
 /* About what a role needs to change hands. The journal waits that long, or until the role has
@@ -168,6 +169,7 @@ static void say_more(struct daemon *daemon)
 	matcher_say(daemon->matcher, &daemon->page, now);
 	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, daemon->runner},
 	                  &daemon->leases, &daemon->page, now);
+	receipt_say(&daemon->admission, &daemon->config.setup, &daemon->page, now);
 }
 
 /* Each page is signed once and tagged for each receiver. */

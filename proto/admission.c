@@ -94,12 +94,20 @@ static enum refusal check_content(struct admission *admission, struct offer *off
 {
 	struct renewal *renewal = &admission->renewals[offer->sender];
 	const bool is_paired = offer->key != SEAL_KEYS_MAX;
+	const bool is_bare = auth_is_bare(offer->bytes, offer->length);
 	const bool is_decoded = is_paired && decodes(offer, page, error);
 
 	if (is_paired && admission->trusts_pairs && offer->is_known_incarnation)
 		return is_decoded ? REFUSAL_NONE : REFUSAL_MALFORMED;
-	if (is_decoded && renewal_covers(renewal, page, offer->at))
+	/* Who leaves signatures out signs when the last one is about to run out: receipt.c. */
+	if (is_decoded && (is_bare || !renewal->saw_bare) &&
+	    renewal_covers(renewal, page, offer->at)) {
+		renewal->saw_bare = is_bare;
 		return REFUSAL_NONE;
+	}
+	/* It was long on its way, or is meant for the process before this one. */
+	if (is_bare && is_paired)
+		return REFUSAL_REPLAY;
 	offer->key = signing_key(admission, offer->sender, offer->bytes, offer->length);
 	if (offer->key == SEAL_KEYS_MAX)
 		return REFUSAL_BAD_SIGNATURE;
@@ -222,7 +230,7 @@ enum refusal admission_receive(struct admission *admission, const uint8_t *datag
 	                      .key = paired};
 	struct heartbeat page;
 	reason = check_content(admission, &offer, &page, error);
-	if (reason != REFUSAL_BAD_SIGNATURE)
+	if (reason != REFUSAL_BAD_SIGNATURE && reason != REFUSAL_REPLAY)
 		pairing_heard(pairing, offer.key, head.minor, is_paired, arrival.at);
 	if (reason != REFUSAL_NONE)
 		return refuse(admission, from, reason);

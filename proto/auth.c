@@ -108,6 +108,20 @@ void auth_sign(uint8_t *datagram, size_t body_length, const struct secret_key *s
 	(void)failed;
 }
 
+void auth_leave_bare(uint8_t *datagram, size_t body_length)
+{
+	assert(body_length <= WIRE_BODY_BYTES);
+	memset(datagram + body_length, 0, WIRE_SIGNATURE_BYTES);
+}
+
+bool auth_is_bare(const uint8_t *datagram, size_t length)
+{
+	static const uint8_t none[WIRE_SIGNATURE_BYTES];
+
+	assert(length >= WIRE_TRAILER_BYTES);
+	return memcmp(datagram + length - WIRE_TRAILER_BYTES, none, sizeof none) == 0;
+}
+
 /* The tag over `length` bytes. */
 static void make_tag(uint8_t tag[WIRE_TAG_BYTES], const uint8_t *datagram, size_t length,
                      const struct tag_key *key)

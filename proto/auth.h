@@ -61,6 +61,9 @@ uint64_t auth_common_digest(const struct tag_key *to, const struct tag_key *from
 
 /* Signs `body_length` bytes at `datagram` and writes the signature behind them. */
 void auth_sign(uint8_t *datagram, size_t body_length, const struct secret_key *secret);
+/* Zeros in place of the signature, and whether a whole datagram has those. */
+void auth_leave_bare(uint8_t *datagram, size_t body_length);
+bool auth_is_bare(const uint8_t *datagram, size_t length);
 
 /* Writes the tag behind body and signature; returns the length of the whole datagram. */
 size_t auth_tag(uint8_t *datagram, size_t body_length, const struct tag_key *key);

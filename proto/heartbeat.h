@@ -15,6 +15,7 @@
 #include "proto/limits.h"
 #include "proto/match_report.h"
 #include "proto/node_report.h"
+#include "proto/receipt_report.h"
 #include "proto/resource_report.h"
 #include "proto/setup.h"
 
@@ -213,6 +214,7 @@ struct heartbeat {
 
 	struct disarm_report disarm;
 	struct dropout_report dropouts;
+	struct receipt receipt;
 
 	/* The sender's lease clock when this page was made, in whole microseconds; it counts from
 	 * any moment that is the same for one incarnation. */

@@ -16,10 +16,8 @@
 
 #include <string.h>
 
+#include "proto/counted.h"
 #include "proto/wire.h"
-
-/* The real pages below a forged number look like replays: this is how many. */
-enum { SEQ_AHEAD_MAX = 64 };
 
 static void clear_times(struct heartbeat *page)
 {
@@ -28,6 +26,7 @@ static void clear_times(struct heartbeat *page)
 	page->relearned_ms = page->relearned_ms == UINT32_MAX;
 	page->disarm.left_ms = page->disarm.left_ms != 0;
 	page->dropouts.ago_ms = 0;
+	page->receipt = (struct receipt){0};
 	for (uint8_t i = 0; i < page->echo_count; i++) {
 		struct echo *echo = &page->echoes[i];
 		*echo = (struct echo){.member = echo->member,
@@ -46,12 +45,13 @@ static void clear_news(struct heartbeat *page)
 }
 
 /* Takes out what is known to be harmless, so a field that is added later needs a signature. */
-static bool statement_of(const struct heartbeat *page, struct auth_digest *statement)
+bool renewal_statement(const struct heartbeat *page, struct auth_digest *statement)
 {
-	struct heartbeat said = *page;
+	struct heartbeat said;
 	uint8_t body[WIRE_BODY_BYTES];
 	size_t length = 0;
 
+	counted_copy(&said, page);
 	clear_times(&said);
 	clear_news(&said);
 	if (wire_encode(&said, body, &length, NULL) != CODE_OK)
@@ -65,8 +65,9 @@ void renewal_begin(struct renewal *renewal, const struct heartbeat *page, struct
 {
 	const struct span shorter = page->timing.lease.ns < lease.ns ? page->timing.lease : lease;
 
-	*renewal = (struct renewal){.seq = page->stamp.seq, .until = instant_plus(now, shorter)};
-	if (!statement_of(page, &renewal->statement))
+	*renewal = (struct renewal){
+	    .stamp = page->stamp, .covers = shorter, .until = instant_plus(now, shorter)};
+	if (!renewal_statement(page, &renewal->statement))
 		renewal->until = INSTANT_PAST;
 }
 
@@ -75,6 +76,7 @@ bool renewal_covers(const struct renewal *renewal, const struct heartbeat *page,
 	struct auth_digest statement;
 
 	return instant_before(now, renewal->until) &&
-	       page->stamp.seq - renewal->seq <= SEQ_AHEAD_MAX && statement_of(page, &statement) &&
+	       page->stamp.seq - renewal->stamp.seq <= RENEWAL_AHEAD_MAX &&
+	       renewal_statement(page, &statement) &&
 	       memcmp(statement.bytes, renewal->statement.bytes, sizeof statement.bytes) == 0;
 }

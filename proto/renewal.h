@@ -12,12 +12,20 @@
 #include "proto/clock.h"
 #include "proto/heartbeat.h"
 
+/* The real pages below a forged number look like replays: this is how many. */
+enum { RENEWAL_AHEAD_MAX = 64 };
+
 /* The last page of one member whose signature was checked. All zero: there is none. */
 struct renewal {
 	struct auth_digest statement; /* what it says, without times and sequence numbers */
-	uint64_t seq;
+	struct stamp stamp;
+	struct span covers;
 	struct instant until;
+	bool saw_bare; /* a page without a signature came since */
 };
+
+/* What the page says, without times and sequence numbers. False: it is too large. */
+bool renewal_statement(const struct heartbeat *page, struct auth_digest *statement);
 
 /* The signature of `page` was right at `now`; `lease` is that of the receiver. */
 void renewal_begin(struct renewal *renewal, const struct heartbeat *page, struct span lease,

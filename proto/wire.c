@@ -6,7 +6,6 @@
 #include "proto/wire.h"
 
 #include <assert.h>
-#include <string.h>
 
 #include "proto/bytes.h"
 #include "proto/counted.h"
@@ -88,6 +87,11 @@ static bool has_matches(const struct heartbeat *heartbeat)
 	return heartbeat->match_count > 0;
 }
 
+static bool has_receipt(const struct heartbeat *heartbeat)
+{
+	return heartbeat->receipt.member != 0;
+}
+
 static bool has_list(const struct heartbeat *heartbeat)
 {
 	return heartbeat->roles_id != 0;
@@ -116,6 +120,7 @@ static const struct section {
     {12, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {13, false, "brief", has_list, wire_put_brief, wire_get_brief},
     {14, false, "dropouts", has_dropouts, wire_put_dropouts, wire_get_dropouts},
+    {16, false, "receipt", has_receipt, wire_put_receipt, wire_get_receipt},
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };
 

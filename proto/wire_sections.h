@@ -49,6 +49,9 @@ enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, stru
 void wire_put_matches(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_matches(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
+void wire_put_receipt(struct writer *writer, const struct heartbeat *heartbeat);
+enum code wire_get_receipt(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
+
 void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 

@@ -56,6 +56,7 @@ static void send_to_all(struct cluster *cluster, uint8_t *datagram, size_t body_
 static void send_pages(struct cluster *cluster)
 {
 	struct cluster_site *site = cluster->site;
+	struct incarnation *incarnation = cluster->incarnation;
 	struct host_report own = {0};
 	uint8_t datagram[DATAGRAM_BYTES];
 	struct error error;
@@ -65,7 +66,7 @@ static void send_pages(struct cluster *cluster)
 	for (;;) {
 		const struct instant now = platform_now();
 
-		if (!member_next_page(&cluster->incarnation->member, now, &site->page))
+		if (!member_next_page(&incarnation->member, now, &site->page))
 			return;
 		host_say(&own, &site->page);
 		if (wire_encode(&site->page, datagram, &length, &error) != CODE_OK) {
@@ -73,7 +74,10 @@ static void send_pages(struct cluster *cluster)
 			          cluster->name, error.text);
 			continue;
 		}
-		auth_sign(datagram, length, site->secret);
+		if (receipts_cover(&incarnation->receipts, &incarnation->member, &site->page, now))
+			auth_leave_bare(datagram, length);
+		else
+			auth_sign(datagram, length, site->secret);
 		send_to_all(cluster, datagram, length, now);
 	}
 }
@@ -191,6 +195,7 @@ void cluster_receive(struct cluster *cluster, const struct port *port, const str
 		event.as.heartbeat.page = page;
 		event.as.heartbeat.sender = sender;
 		event.as.heartbeat.path = arrival.path;
+		receipts_hear(&incarnation->receipts, &incarnation->member, sender, page);
 		step(cluster, event);
 	} else if (refusal == REFUSAL_TWIN) {
 		event.kind = EVENT_TWIN;

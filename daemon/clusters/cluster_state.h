@@ -12,6 +12,7 @@
 #include "daemon/state/store.h"
 #include "proto/admission.h"
 #include "proto/member.h"
+#include "proto/receipt.h"
 
 struct cluster_site;
 struct port;
@@ -26,6 +27,7 @@ struct peer_place {
  * little. */
 struct incarnation {
 	struct member member;
+	struct receipts receipts;
 	struct admission admission;
 	struct peer_place peers[MEMBERS_MAX];
 	struct setup setup;

@@ -5,7 +5,9 @@ import json
 import os
 import re
 import signal
+import socket
 import subprocess
+import time
 
 import pytest
 
@@ -144,6 +146,34 @@ def test_two_clusters_get_the_votes_of_one_process(witness, pair):
     assert lines[0] == "witness of 2 clusters: 0 unhealthy, 1 degraded"
     assert re.match(rf"red +degraded +{owners[red]} is unreachable", lines[1]), lines
     assert witness.ask("status", "--cluster", "green").returncode == REFUSED
+
+
+def test_nodes_let_the_witness_leave_signatures_out(witness, pair):
+    try:
+        tap = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_UDP)
+    except PermissionError:
+        pytest.skip("only root can read the datagrams of others")
+    red = pair("red")
+    red.join()
+    witness.start().ready()
+    red.start()
+    tap.settimeout(30)
+    signed = []
+
+    def signs_again():
+        packet = tap.recv(2000)
+        if packet[12:16] + packet[20:22] == (socket.inet_aton(witness.address)
+                                             + witness.port.to_bytes(2, "big")):
+            signed.append(any(packet[-80:-16]))
+        return signed[-21:] == [False] * 20 + [True]
+    with tap:
+        end = time.monotonic() + 60
+        while not signs_again():
+            assert time.monotonic() < end, signed
+    for node in red.nodes:
+        status = node.status()
+        w1 = next(member for member in status["members"] if member["name"] == "w1")
+        assert not {"replay", "bad-signature"} & w1["refused"].keys()
 
 
 def test_files_that_come_change_and_go(witness, pair):

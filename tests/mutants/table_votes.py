@@ -28,8 +28,11 @@ VOTES = [
         "sizeof statement.bytes) == 0", "0) == 0",
         "what changes a claim, a vote or a record needs a signature", killers=("proto/renewal",)),
     Mutant(
-        "renewals-far-ahead", "proto/renewal.c", "SEQ_AHEAD_MAX = 64", "SEQ_AHEAD_MAX = 1 << 30",
+        "renewals-far-ahead", "proto/renewal.h", "AHEAD_MAX = 64", "AHEAD_MAX = 1 << 30",
         "a forged renewal makes few real pages look like replays", killers=("proto/renewal",)),
+    Mutant(
+        "changes-without-signature", "proto/receipt.c", "seq < receipts->since_seq ||", "",
+        "a witness signs a change until every node has checked it", killers=("proto/receipt",)),
     Mutant(
         "renewals-under-open-tags", "proto/admission.c",
         "is_decoded = is_paired && decodes(", "is_decoded = decodes(",

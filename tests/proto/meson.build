@@ -40,6 +40,7 @@ proto_tests = [
   'quarantine',
   'question',
   'quorum',
+  'receipt',
   'record',
   'renewal',
   'retract',

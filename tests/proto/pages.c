@@ -89,6 +89,7 @@ struct heartbeat page_matches(void)
 {
 	struct heartbeat page = page_plain();
 	page.host = (struct host_report){1700000000000, "0.1.0"};
+	page.receipt = (struct receipt){5, 1, 2, 2000};
 	for (; page.match_count < MATCHES_SAID_MAX; page.match_count++) {
 		struct match_report *report = &page.matches[page.match_count];
 		*report = (struct match_report){
@@ -382,6 +383,9 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->clock.ns == b->clock.ns && a->resource_count == b->resource_count &&
 	       a->match_count == b->match_count && a->host.wall_ms == b->host.wall_ms &&
 	       strcmp(a->host.version, b->host.version) == 0 &&
+	       a->receipt.member == b->receipt.member &&
+	       a->receipt.incarnation == b->receipt.incarnation &&
+	       a->receipt.seq == b->receipt.seq && a->receipt.covers_ms == b->receipt.covers_ms &&
 	       disarm_equal(&a->disarm, &b->disarm) && dropouts_equal(&a->dropouts, &b->dropouts);
 }
 

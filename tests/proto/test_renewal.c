@@ -20,6 +20,7 @@ struct scene {
 	struct replay_window heard[MEMBERS_MAX];
 	struct instant now;
 	struct heartbeat page; /* what is sent next */
+	bool is_bare;
 };
 
 /* The voter's page for an owner with id 10; `number` 0: with its role in full. */
@@ -68,6 +69,11 @@ static enum refusal arrive(struct scene *s, uint8_t signer, bool is_paired)
 	struct datagram datagram = sealed_page(&s->page, &keys.secret);
 	struct heartbeat page;
 	uint8_t sender;
+	if (s->is_bare)
+		auth_leave_bare(datagram.bytes, datagram.length - WIRE_TRAILER_BYTES);
+	if (s->is_bare && !is_paired)
+		(void)auth_tag(datagram.bytes, datagram.length - WIRE_TRAILER_BYTES,
+		               &s->admission.tag_keys[0]);
 	if (is_paired)
 		(void)auth_tag(datagram.bytes, datagram.length - WIRE_TRAILER_BYTES,
 		               &s->admission.pairs[SENDER].from[0]);
@@ -196,6 +202,23 @@ START_TEST(under_an_open_tag_each_page_needs_a_signature)
 }
 END_TEST
 
+START_TEST(zeros_for_a_signature_are_worth_no_more_than_a_wrong_one)
+{
+	struct scene s = scene_of(0);
+	s.is_bare = true;
+	ck_assert_int_eq(arrive(&s, 0, false), REFUSAL_BAD_SIGNATURE);
+	ck_assert_int_eq(forge(&s, 0), REFUSAL_REPLAY);
+	s.is_bare = false;
+	sign(&s, 0);
+	s.is_bare = true;
+	s.page.paused = true;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_REPLAY);
+	s.page.paused = false;
+	ck_assert_int_eq(forge(&s, LEASE_MS - 2), REFUSAL_NONE);
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_REPLAY);
+}
+END_TEST
+
 /* A later incarnation would silence the real member here, even after the key was replaced. */
 START_TEST(a_witness_needs_a_signature_only_for_a_new_incarnation)
 {
@@ -216,6 +239,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_command_needs_a_signature,
 	    a_witness_needs_a_signature_only_for_a_new_incarnation,
+	    zeros_for_a_signature_are_worth_no_more_than_a_wrong_one,
 	    a_number_far_ahead_needs_a_signature,
 	    under_an_open_tag_each_page_needs_a_signature,
 	};

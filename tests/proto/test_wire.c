@@ -193,6 +193,22 @@ START_TEST(the_clock_is_eight_bytes_of_microseconds)
 }
 END_TEST
 
+START_TEST(a_receipt_is_laid_out_as_the_manual_says)
+{
+	static const uint8_t golden[] = {
+	    16, 0, 0, 24, 0, 0, 0, 0, 0, 0, 0, 5, /* member */
+	    0,  0, 0, 6,  0, 0, 0, 0, 0, 0, 0, 7, /* stamp */
+	    0,  0, 1, 2,
+	};
+	struct heartbeat page = page_plain();
+	page.receipt = (struct receipt){5, 6, 7, 0x102};
+	struct body body = body_of(&page);
+	ck_assert_mem_eq(body.bytes + body_section(&body, 16), golden, sizeof golden);
+	struct heartbeat arrived = body_decoded(&body);
+	ck_assert(page_equal(&page, &arrived));
+}
+END_TEST
+
 START_TEST(the_sections_of_host_and_matches_are_laid_out_as_the_manual_says)
 {
 	static const uint8_t golden[] = {
@@ -401,6 +417,7 @@ int main(void)
 	    text_of_a_resource_is_plain_whatever_arrives,
 	    what_a_later_version_says_of_resources_does_no_harm,
 	    the_clock_is_eight_bytes_of_microseconds,
+	    a_receipt_is_laid_out_as_the_manual_says,
 	    the_sections_of_host_and_matches_are_laid_out_as_the_manual_says,
 	    what_a_later_version_says_of_matches_does_no_harm,
 	    what_may_still_run_is_a_bit,

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * proto/receipt.c: a witness that signs only what it must, and the admission of two nodes.
+ */
+#include "proto/receipt.h"
+
+#include <check.h>
+#include <stdlib.h>
+
+#include "tests/proto/pages.h"
+#include "tests/proto/random.h"
+#include "tests/proto/sealed.h"
+#include "tests/suite.h"
+
+/* Both nodes are number 0 to their own admission. */
+enum { ALPHA, WITNESS, BETA, MEMBERS };
+enum { HEARTBEAT_MS = 200, LEASE_MS = 2000, BEATS = 80 };
+
+struct node {
+	struct admission admission;
+	struct replay_window heard[MEMBERS_MAX];
+	uint64_t seq;
+	bool is_deaf, is_mute, is_older;
+	unsigned refused;
+};
+
+struct scene {
+	struct setup setup;
+	struct member m;
+	struct receipts receipts;
+	struct heartbeat page; /* of the witness */
+	struct node nodes[MEMBERS];
+	struct instant now;
+	struct span delay; /* of its pages */
+};
+
+static void start(struct node *node)
+{
+	*node = (struct node){.admission = sealed_admission(), .seq = node->seq};
+	node->admission.lease = span_ms(LEASE_MS);
+}
+
+static struct scene *open_scene(void)
+{
+	struct scene *s = calloc(1, sizeof *s);
+	ck_assert_ptr_nonnull(s);
+	s->setup.member_count = MEMBERS;
+	s->setup.self = WITNESS;
+	for (uint8_t i = 0; i < MEMBERS; i++) {
+		s->setup.members[i] = (struct setup_member){.id = 10u + i, .is_node = i != WITNESS};
+		start(&s->nodes[i]);
+	}
+	s->page = page_plain();
+	s->page.timing = (struct timing){span_ms(HEARTBEAT_MS), span_ms(LEASE_MS), span_ms(500)};
+	s->m.setup = &s->setup;
+	s->m.self_id = s->page.sender = 10 + WITNESS;
+	s->m.incarnation = s->page.stamp.incarnation;
+	s->now = (struct instant){INT64_C(1000000000000)};
+	return s;
+}
+
+static void node_speaks(struct scene *s, uint8_t n)
+{
+	struct node *node = &s->nodes[n];
+	struct heartbeat page = page_plain();
+	page.stamp.seq = ++node->seq;
+	if (!node->is_older)
+		receipt_say(&node->admission, &s->setup, &page, s->now);
+	if (node->is_mute)
+		return;
+	receipts_hear(&s->receipts, &s->m, n, &page);
+	replay_window_add(&s->m.heard[n], page.stamp);
+}
+
+static void node_hears(struct scene *s, struct node *node, struct datagram datagram)
+{
+	const struct arrival arrival = {.source = WITNESS, .at = instant_plus(s->now, s->delay)};
+	struct heartbeat page;
+	uint8_t sender;
+	if (node->is_deaf)
+		return;
+	(void)auth_tag(datagram.bytes, datagram.length - WIRE_TRAILER_BYTES,
+	               &node->admission.pairs[WITNESS].from[0]);
+	if (admission_receive(&node->admission, datagram.bytes, datagram.length, arrival,
+	                      node->heard, &page, &sender, NULL) == REFUSAL_NONE)
+		replay_window_add(&node->heard[sender], page.stamp);
+	else
+		node->refused++;
+}
+
+/* True: the page was signed. */
+static bool witness_speaks(struct scene *s)
+{
+	const struct keys keys = sealed_keys(WITNESS);
+	sent_add(&s->m.sent, (struct sent){.seq = ++s->page.stamp.seq, .at = s->now});
+	struct datagram datagram = sealed_page(&s->page, &keys.secret);
+	const bool is_bare = receipts_cover(&s->receipts, &s->m, &s->page, s->now);
+	if (is_bare)
+		auth_leave_bare(datagram.bytes, datagram.length - WIRE_TRAILER_BYTES);
+	node_hears(s, &s->nodes[ALPHA], datagram);
+	node_hears(s, &s->nodes[BETA], datagram);
+	return !is_bare;
+}
+
+/* How many were signed. */
+static unsigned run(struct scene *s, unsigned beats, int64_t each_ms)
+{
+	unsigned count = 0;
+	for (; beats > 0; beats--) {
+		s->now = instant_plus(s->now, span_ms(each_ms));
+		node_speaks(s, ALPHA);
+		node_speaks(s, BETA);
+		count += witness_speaks(s);
+	}
+	return count;
+}
+
+static void close_scene(struct scene *s)
+{
+	ck_assert_uint_eq(s->nodes[ALPHA].refused + s->nodes[BETA].refused, 0);
+	free(s);
+}
+
+START_TEST(one_page_in_eight_is_signed)
+{
+	struct scene *s = open_scene();
+	ck_assert_uint_eq(run(s, BEATS, HEARTBEAT_MS), BEATS / 8);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(quick_pages_are_signed_before_their_numbers_are_too_far_ahead)
+{
+	struct scene *s = open_scene();
+	ck_assert_uint_eq(run(s, BEATS, 1), 2);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(a_page_may_take_a_quarter_of_a_lease_longer_than_the_signed_one)
+{
+	struct scene *s = open_scene();
+	(void)run(s, 1, HEARTBEAT_MS);
+	s->delay = span_ms(LEASE_MS / 4);
+	ck_assert_uint_eq(run(s, 1, LEASE_MS / 4 * 3 - 1), 0);
+	ck_assert_uint_eq(run(s, 1, 1), 1);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(a_change_is_signed_until_both_nodes_have_checked_it)
+{
+	struct scene *s = open_scene();
+	(void)run(s, 2, HEARTBEAT_MS);
+	s->page.paused = true;
+	s->nodes[BETA].is_deaf = true;
+	ck_assert_uint_eq(run(s, 3, HEARTBEAT_MS), 3);
+	s->nodes[BETA].is_deaf = false;
+	ck_assert_uint_eq(run(s, 3, HEARTBEAT_MS), 1);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(an_older_node_gets_every_page_signed)
+{
+	struct scene *s = open_scene();
+	s->nodes[BETA].is_older = true;
+	ck_assert_uint_eq(run(s, BEATS, HEARTBEAT_MS), BEATS);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(a_node_that_has_started_again_gets_a_signature_once_it_is_heard)
+{
+	struct scene *s = open_scene();
+	struct node *beta = &s->nodes[BETA];
+	(void)run(s, 2, HEARTBEAT_MS);
+	start(beta);
+	ck_assert(!witness_speaks(s));
+	ck_assert_uint_eq(beta->admission.refused[WITNESS][REFUSAL_REPLAY], 1);
+	beta->refused = 0;
+	ck_assert_uint_eq(run(s, 1, 1), 1);
+	close_scene(s);
+}
+END_TEST
+
+START_TEST(no_page_is_refused_whatever_is_lost)
+{
+	struct scene *s = open_scene();
+	struct random random = {(uint64_t)_i + 1};
+	for (unsigned i = 0; i < 2 * BEATS; i++) {
+		for (uint8_t n = 0; n < MEMBERS; n++) {
+			s->nodes[n].is_deaf = random_upto(&random, 2) == 0;
+			s->nodes[n].is_mute = random_upto(&random, 2) == 0;
+		}
+		s->page.paused ^= random_upto(&random, 15) == 0;
+		(void)run(s, 1, HEARTBEAT_MS);
+	}
+	close_scene(s);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    one_page_in_eight_is_signed,
+	    quick_pages_are_signed_before_their_numbers_are_too_far_ahead,
+	    a_page_may_take_a_quarter_of_a_lease_longer_than_the_signed_one,
+	    a_change_is_signed_until_both_nodes_have_checked_it,
+	    an_older_node_gets_every_page_signed,
+	    a_node_that_has_started_again_gets_a_signature_once_it_is_heard,
+	};
+	const struct suite suite = {.name = "receipt",
+	                            .loops = {{no_page_is_refused_whatever_is_lost, 4}}};
+	return suite_run(&suite, tests);
+}
