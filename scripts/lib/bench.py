@@ -14,6 +14,7 @@ from pathlib import Path
 from measure import (PORT, PROBE_US, ROOT, VIP, Row, move_once, new_cluster, power_off_once,
                      processor_seconds, record_one, resident_mib, verdict_of, wait_all_vote)
 from beside import BESIDE_MEASUREMENTS
+from cost import measure_crowd, measure_floor, measure_large
 from faults import FAULT_MEASUREMENTS
 from gate import measure_gate
 from many import measure_many, measure_storm
@@ -180,8 +181,11 @@ MEASUREMENTS = {
     "takeover-fast": lambda o: measure_takeover("fast", o),
     "takeover-lan": lambda o: measure_takeover("lan", o),
     "move": measure_moves,
-    "cost-lan": lambda o: measure_cost("lan", 0.3, o),
-    "cost-fast": lambda o: measure_cost("fast", 3, o),
+    "cost-lan": lambda o: measure_cost("lan", 0.1, o),
+    "cost-fast": lambda o: measure_cost("fast", 1, o),
+    "cost-large": measure_large,
+    "cost-floor": measure_floor,
+    "cost-crowd": measure_crowd,
     "recording": measure_recording,
     "recording-takeover": measure_recorded_takeover,
     "commands": measure_commands,

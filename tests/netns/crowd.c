@@ -2,7 +2,9 @@
 /*
  * The nodes of thousands of clusters, as their common witness hears them: real pages at the pace of
  * the timing `lan`, with the tags of each pair, and roles that move from node to node. A node
- * signs only until the witness knows it: after that, the witness does not look at signatures.
+ * signs only until the witness knows it: after that, the witness does not look at signatures. Nor
+ * does a node look at those of the witness, but it gives receipts and counts the pages that it
+ * would refuse for lack of one.
  *
  * usage: crowd write DIRECTORY CLUSTERS KEY PORT      the configuration files
  *        crowd run CLUSTERS KEY PORT SECONDS MOVES    MOVES roles move each second
@@ -28,6 +30,9 @@
 enum {
 	NODES = 2,
 	HEARTBEAT_MS = 200,
+	/* An owner is early by a 64th, and the others keep step with it. */
+	PERIOD_MS = HEARTBEAT_MS - HEARTBEAT_MS / 64,
+	LEASE_MS = 2000,
 	NS_PER_MS = 1000000,
 	TEXT_BYTES = 1024,
 	RECEIVE_BYTES = 8 << 20,
@@ -41,6 +46,8 @@ struct node {
 	struct tag_key to, from; /* the witness */
 	struct stamp heard;      /* of it */
 	int64_t heard_ns;
+	struct stamp checked; /* its last signed page */
+	int64_t checked_ns;
 	uint64_t seq;
 	struct secret_key secret;
 	bool is_known; /* the witness echoes it */
@@ -54,7 +61,8 @@ struct group {
 	uint8_t owner;
 	enum claim_state claim;
 	uint64_t epoch, top;
-	int64_t asked_ns; /* for the vote, by a move; 0: it has it */
+	int64_t asked_ns;  /* for the vote, by a move; 0: it has it */
+	int64_t sought_ns; /* at this epoch */
 	bool has_vote;
 };
 
@@ -64,7 +72,7 @@ struct crowd {
 	int sockets[NODES];
 	struct sockaddr_in witness;
 	uint32_t incarnation;
-	uint64_t sent, received, refused;
+	uint64_t sent, received, refused, bare, stale;
 	unsigned move_count;
 	double *moves_ms;
 };
@@ -195,7 +203,7 @@ static void send_page(struct crowd *crowd, struct group *group, unsigned number)
 	page.cluster = group->id;
 	page.sender = node->id;
 	page.stamp = (struct stamp){crowd->incarnation, ++node->seq};
-	page.timing = (struct timing){span_ms(HEARTBEAT_MS), span_ms(2000), span_ms(500)};
+	page.timing = (struct timing){span_ms(HEARTBEAT_MS), span_ms(LEASE_MS), span_ms(500)};
 	page.longest_promise = timing_promise(page.timing);
 	page.voters = group->voters;
 	page.config = group->config;
@@ -207,6 +215,8 @@ static void send_page(struct crowd *crowd, struct group *group, unsigned number)
 	if (other->seq > 0)
 		fill_echo(&page.echoes[page.echo_count++], other->id,
 		          (struct stamp){crowd->incarnation, other->seq}, NS_PER_MS);
+	page.receipt = (struct receipt){group->witness, node->checked.incarnation,
+	                                node->checked.seq, LEASE_MS};
 	page.role_count = 1;
 	fill_role(&page.roles[0], group, number);
 	if (page.roles[0].holder != 0)
@@ -266,6 +276,20 @@ static int groups_by_id(const void *a, const void *b)
 	return by_id(&((const struct group *)a)->id, b);
 }
 
+/* False: a real node would refuse the page. */
+static bool follow_signature(struct crowd *crowd, struct node *node, struct stamp stamp,
+                             bool is_bare)
+{
+	if (!is_bare) {
+		node->checked = stamp;
+		node->checked_ns = now_ns();
+	}
+	const bool is_stale = now_ns() - node->checked_ns >= span_ms(LEASE_MS).ns;
+	crowd->bare += is_bare;
+	crowd->stale += is_stale;
+	return !is_stale;
+}
+
 static void receive(struct crowd *crowd, unsigned number)
 {
 	static struct heartbeat page;
@@ -282,6 +306,9 @@ static void receive(struct crowd *crowd, unsigned number)
 			continue;
 		struct node *node = &group->nodes[number];
 		crowd->received++;
+		if (!follow_signature(crowd, node, head.stamp,
+		                      auth_is_bare(datagram, (size_t)length)))
+			continue;
 		node->heard = head.stamp;
 		node->heard_ns = now_ns();
 		/* Both nodes get the same page. */
@@ -305,14 +332,18 @@ static void move(struct crowd *crowd, struct group *group)
 	group->owner = 1 - group->owner;
 	group->epoch = group->top = group->top + 1;
 	group->claim = CLAIM_SEEKING;
-	group->asked_ns = now_ns();
+	group->sought_ns = group->asked_ns = now_ns();
 	send_page(crowd, group, group->owner);
 }
 
+/* Again after a lease: a witness that was still learning counts the epoch as used. */
 static void begin(struct group *group)
 {
-	if (group->claim != CLAIM_NONE || group->nodes[0].heard.incarnation == 0)
+	const bool waits =
+	    group->claim == CLAIM_SEEKING && now_ns() - group->sought_ns < span_ms(LEASE_MS).ns;
+	if (group->claim == CLAIM_HOLDING || waits || group->nodes[0].heard.incarnation == 0)
 		return;
+	group->sought_ns = now_ns();
 	group->epoch = group->top = group->top + 1;
 	group->claim = CLAIM_SEEKING;
 }
@@ -328,7 +359,7 @@ static void run(struct crowd *crowd, unsigned seconds, unsigned moves)
 			const struct timespec pause = {.tv_nsec = NS_PER_MS / 10};
 			(void)nanosleep(&pause, NULL);
 		}
-		for (unsigned i = (unsigned)(tick % HEARTBEAT_MS); i < nodes; i += HEARTBEAT_MS) {
+		for (unsigned i = (unsigned)(tick % PERIOD_MS); i < nodes; i += PERIOD_MS) {
 			struct group *group = &crowd->groups[i / NODES];
 			if (tick > CALM_MS / 2)
 				begin(group);
@@ -357,10 +388,12 @@ static void report(const struct crowd *crowd, double seconds)
 	const unsigned last = crowd->move_count == 0 ? 0 : crowd->move_count - 1;
 	(void)printf("{\"clusters\": %u, \"votes\": %u, \"sent_per_s\": %.0f, "
 	             "\"received_per_s\": %.0f, \"refused\": %llu, \"moves\": %u, "
+	             "\"bare\": %llu, \"stale\": %llu, "
 	             "\"vote_median_ms\": %.2f, \"vote_p99_ms\": %.2f, \"vote_worst_ms\": %.2f}\n",
 	             crowd->count, votes, (double)crowd->sent / seconds,
 	             (double)crowd->received / seconds, (unsigned long long)crowd->refused,
-	             crowd->move_count, crowd->moves_ms[last / 2],
+	             crowd->move_count, (unsigned long long)crowd->bare,
+	             (unsigned long long)crowd->stale, crowd->moves_ms[last / 2],
 	             crowd->moves_ms[last - last / 100], crowd->moves_ms[last]);
 }
 

@@ -12,6 +12,7 @@ if host_machine.system() == 'linux'
     'tape': ['tape.c'],
     'recall': ['recall.c'],
     'beacon': ['beacon.c'],
+    'chatter': ['chatter.c'],
     'stopwatch': ['stopwatch.c'],
   }
     netns_tools += executable(tool, sources, include_directories: root)

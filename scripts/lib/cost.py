@@ -1,0 +1,122 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What scripts/bench measures of processor time at scale: 16 members, one witness of thousands of
+clusters, and the least that the same datagrams cost on this machine."""
+
+import json
+import re
+from pathlib import Path
+
+from many import many_cluster, sent
+from measure import PORT, Row, median_and_worst, processor_seconds, resident_mib, verdict_of
+
+from lab import Lab, LabError, boottime, paths
+from lab.daemon import Daemon
+
+RUNS = 5
+#: Until `check` has run once on every member.
+SETTLE_S = 4
+#: Of Ethernet, IPv4 and UDP.
+HEADER_BYTES = 14 + 20 + 8
+CLUSTERS = 5000
+MOVES_PER_S = 50
+#: At first the witness checks a signature of every node, signs every page and stores every vote.
+START_S = 25
+
+
+def busiest_percent(groups, wait, seconds):
+    """Of each of some spans of time; `groups` has the processes of each member."""
+    def once():
+        before, since = [sum(map(processor_seconds, pids)) for pids in groups], boottime()
+        wait(seconds / RUNS)
+        used = [sum(map(processor_seconds, pids)) - was for pids, was in zip(groups, before)]
+        return max(used) / (boottime() - since) * 100
+    return [once() for _ in range(RUNS)]
+
+
+def measure_large(options):
+    with Lab(is_in_memory=True) as lab:
+        cluster = many_cluster(lab, 1, "fast", witnesses=11)
+        cluster.pass_time(SETTLE_S)
+        groups = [member.daemon.wait_both() for member in cluster.members.values()]
+        used = busiest_percent(groups, cluster.pass_time, options.seconds)
+        verdict_of(cluster)
+    return median_and_worst("processor, 16 members, fast: busiest", used, "% core", 4)
+
+
+def page_bytes(cluster):
+    """Of a witness, which sends nothing else."""
+    pid = cluster.members["w1"].daemon.wait_both()[1]
+
+    def read():
+        line = re.search(r"eth0:(.*)", Path(f"/proc/{pid}/net/dev").read_text()).group(1)
+        return int(line.split()[8]), sent(pid)
+    before = read()
+    cluster.pass_time(5 * cluster.heartbeat)
+    size, count = (now - was for was, now in zip(before, read()))
+    return size // count - HEADER_BYTES
+
+
+def floor(options, timing, nodes, witnesses):
+    """In place of the daemons, a program that only sends and receives as much."""
+    with Lab(is_in_memory=True) as lab:
+        cluster = many_cluster(lab, 1, timing, witnesses, nodes)
+        words = [paths.tool("chatter"), PORT, round(cluster.heartbeat * 1e6), page_bytes(cluster)]
+        addresses = {name: cluster.switch.ports[name][0].ipv4 for name in cluster.members}
+        for name in cluster.members:
+            cluster.end_daemon(name)
+        groups = [[member.host.start("chatter", words + [
+            address for other, address in addresses.items() if other != name]).pid]
+            for name, member in cluster.members.items()]
+        cluster.pass_time(5 * cluster.heartbeat)
+        used = busiest_percent(groups, cluster.pass_time, options.seconds)
+    return median_and_worst(f"datagrams alone, {len(groups)} members, {timing}", used, "% core")
+
+
+def measure_floor(options):
+    return [*floor(options, "lan", 2, 1), *floor(options, "fast", 2, 1),
+            *floor(options, "fast", 5, 11)]
+
+
+def start_witness(lab, host):
+    """(the daemon, its public key)"""
+    key, clusters, run = (lab.directory / name for name in ("key", "clusters", "run"))
+    public = host.run([paths.FAILOVERD, "keygen", "--out", key])[1].split()[0]
+    clusters.mkdir()
+    host.run([paths.tool("crowd"), "write", clusters, CLUSTERS, public, PORT])
+    daemon = Daemon(host, "witness", run, [
+        paths.FAILOVERD, "run", "--clusters", clusters, "--key", key, "--log-level", "warning",
+        "--state-dir", lab.directory / "state", "--run-dir", run])
+
+    def has_all():
+        text = host.run([paths.FAILOVERD, "status", "--run-dir", run])[1]
+        return f"witness of {CLUSTERS} clusters" in text
+    host.news.wait_for(has_all, 120, "the witness has read all files")
+    return daemon, public
+
+
+def measure_crowd(options):
+    with Lab() as lab:
+        host = lab.host("witness")
+        host.ip("link set lo up")
+        daemon, public = start_witness(lab, host)
+        pids = daemon.wait_both()
+        seconds = START_S + options.seconds + 2
+        crowd = host.start("crowd", [paths.tool("crowd"), "run", CLUSTERS, public, PORT, seconds,
+                                     MOVES_PER_S])
+
+        def wait(span):
+            end = boottime() + span
+            host.news.wait_for(lambda: boottime() >= end, span + 1, "time passes")
+        crowd.wait_line("ready", 60)
+        wait(START_S)
+        used = busiest_percent([pids], wait, options.seconds)
+        each = sum(map(resident_mib, pids)) * 1024 / CLUSTERS
+        if crowd.wait_end(seconds) != 0:
+            raise LabError(crowd.text())
+        told = json.loads(crowd.lines[-1][1])
+    name = f"witness of {CLUSTERS} clusters, lan"
+    return [*median_and_worst(f"{name}: processor", used, "% core", worst=100),
+            Row(f"{name}: memory of each", each, "KiB", 64),
+            Row(f"{name}: without its vote", CLUSTERS - told["votes"], "", MOVES_PER_S, told),
+            Row(f"{name}: a vote, median", told["vote_median_ms"], "ms"),
+            Row(f"{name}: pages refused", told["stale"], "", 0)]
