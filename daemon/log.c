@@ -19,8 +19,8 @@
 enum {
 	/* A decision with its evidence fits; an error text with its prefix, too. */
 	LINE_BYTES = 640,
-	/* The burst of one step in which every role explains itself, twice. */
-	LINES = 128,
+	/* Ten lines of the usual length for each role: all of them may be taken over at once. */
+	QUEUE_BYTES = ROLES_MAX * 10 * 140,
 	/* printf and write need little; the default would be the stack limit of the process. */
 	STACK_BYTES = 64 * 1024,
 	CLOSE_SECONDS = 1,
@@ -43,10 +43,10 @@ struct log {
 	uv_cond_t changed;
 	bool closing;
 	bool ended;
-	unsigned first, count;
+	size_t first, length; /* of what is in `queue` */
 	uint64_t dropped;
-	uint64_t told; /* of `dropped`, already written */
-	struct line lines[LINES];
+	uint64_t told;           /* of `dropped`, already written */
+	char queue[QUEUE_BYTES]; /* a ring of strings: of each line the resource and the text */
 };
 
 /* Syslog priorities, which the journal takes from the start of a line, and words for everyone else.
@@ -141,17 +141,32 @@ static void write_line(const struct log *log, struct line *line)
 	host_log_trim(log->fd);
 }
 
+static void enqueue(struct log *log, const char *text)
+{
+	do
+		log->queue[(log->first + log->length++) % QUEUE_BYTES] = *text;
+	while (*text++ != '\0');
+}
+
+static void dequeue(struct log *log, char *text)
+{
+	do {
+		*text = log->queue[log->first];
+		/* A log that keeps up touches no more than its first page. */
+		log->first = --log->length == 0 ? 0 : (log->first + 1) % QUEUE_BYTES;
+	} while (*text++ != '\0');
+}
+
 static void write_lines(void *context)
 {
 	struct log *log = context;
 	struct line line;
 
 	uv_mutex_lock(&log->mutex);
-	while (log->count > 0 || log->told < log->dropped || !log->closing) {
-		if (log->count > 0) {
-			line = log->lines[log->first];
-			log->first = (log->first + 1) % LINES;
-			log->count--;
+	while (log->length > 0 || log->told < log->dropped || !log->closing) {
+		if (log->length > 0) {
+			dequeue(log, line.resource);
+			dequeue(log, line.text);
 		} else if (log->told < log->dropped) {
 			const size_t head =
 			    write_head(log->journal, LEVEL_WARNING, line.text, LINE_BYTES);
@@ -184,7 +199,7 @@ enum code log_open(struct log **log, int fd, enum note_level threshold, struct e
 
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "log: out of memory");
-	memset(made, 0, offsetof(struct log, lines));
+	memset(made, 0, offsetof(struct log, queue));
 	made->fd = fd;
 	made->threshold = threshold;
 	made->journal = is_journal(fd);
@@ -233,32 +248,30 @@ static void put(struct log *log, const char *resource, enum event_id id, enum no
 static void put(struct log *log, const char *resource, enum event_id id, enum note_level level,
                 const char *format, va_list arguments)
 {
-	char line[LINE_BYTES];
+	struct line line;
 	size_t head;
 	int body;
 
 	if (level > log->threshold)
 		return;
-	head = write_head(log->journal, level, line, sizeof line);
-	body = vsnprintf(line + head, sizeof line - head, format, arguments);
+	head = write_head(log->journal, level, line.text, sizeof line.text);
+	body = vsnprintf(line.text + head, sizeof line.text - head, format, arguments);
 	if (body < 0)
 		return;
-	if (head + (size_t)body >= sizeof line)
-		memcpy(line + sizeof line - 4, "...", 4);
+	if (head + (size_t)body >= sizeof line.text)
+		memcpy(line.text + sizeof line.text - 4, "...", 4);
 	/* Text of others (of a script, say) must not make two lines out of one. */
-	plain_make(line + head);
-	host_log_tell(id, level, line + head);
+	plain_make(line.text + head);
+	host_log_tell(id, level, line.text + head);
+	(void)snprintf(line.resource, sizeof line.resource, "%s", resource);
 	uv_mutex_lock(&log->mutex);
-	if (log->count == LINES) {
+	if (strlen(line.resource) + strlen(line.text) + 2 > QUEUE_BYTES - log->length) {
 		log->dropped++;
 	} else {
-		struct line *last = &log->lines[(log->first + log->count) % LINES];
-
-		(void)snprintf(last->resource, sizeof last->resource, "%s", resource);
-		memcpy(last->text, line, strlen(line) + 1);
-		log->count++;
+		enqueue(log, line.resource);
+		enqueue(log, line.text);
 	}
-	if (!log->is_deferred || log->count > LINES / 2)
+	if (!log->is_deferred || log->length > QUEUE_BYTES / 2)
 		uv_cond_signal(&log->changed);
 	uv_mutex_unlock(&log->mutex);
 }
@@ -269,7 +282,7 @@ void log_defer(struct log *log, bool is_deferred)
 	if (is_deferred)
 		return;
 	uv_mutex_lock(&log->mutex);
-	if (log->count > 0)
+	if (log->length > 0)
 		uv_cond_signal(&log->changed);
 	uv_mutex_unlock(&log->mutex);
 }

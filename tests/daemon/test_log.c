@@ -201,6 +201,43 @@ START_TEST(closing_gives_up_on_a_reader_that_hangs)
 }
 END_TEST
 
+/* Reads "<6>", the number in 130 digits, and a line end. */
+static void expect_line(FILE *in, unsigned number)
+{
+	char expected[160], line[160];
+
+	(void)snprintf(expected, sizeof expected, "<6>%0130u\n", number);
+	ck_assert_ptr_nonnull(fgets(line, sizeof line, in));
+	ck_assert_str_eq(line, expected);
+}
+
+START_TEST(a_takeover_of_every_role_loses_no_line_while_the_reader_is_away)
+{
+	enum { BURST = 8 * ROLES_MAX, LINES = 4 * BURST };
+	struct reader *reader = open_reader(LEVEL_INFO, true);
+	FILE *in = fdopen(dup(reader->in), "r");
+	int byte;
+
+	fill_pipe(reader);
+	for (unsigned i = 0; i < BURST; i++)
+		log_write(reader->log, LEVEL_INFO, "%0130u", i);
+	ck_assert_uint_eq(log_dropped(reader->log), 0);
+	ck_assert_int_eq(setvbuf(in, NULL, _IONBF, 0), 0);
+	while ((byte = getc(in)) == 0)
+		;
+	ck_assert_int_eq(ungetc(byte, in), '<');
+	/* The reader lags by more than a pipe holds, so lines wrap around the end of the queue. */
+	for (unsigned i = 0; i < LINES; i++) {
+		expect_line(in, i);
+		if (BURST + i < LINES)
+			log_write(reader->log, LEVEL_INFO, "%0130u", BURST + i);
+	}
+	(void)fclose(in);
+	ck_assert_str_eq(read_all(reader), "");
+	close_reader(reader);
+}
+END_TEST
+
 START_TEST(no_log_can_be_closed)
 {
 	log_close(NULL);
@@ -217,6 +254,7 @@ int main(void)
 	    a_line_that_is_too_long_ends_in_dots,
 	    a_reader_that_hangs_costs_lines_which_are_counted_and_never_waits,
 	    closing_gives_up_on_a_reader_that_hangs,
+	    a_takeover_of_every_role_loses_no_line_while_the_reader_is_away,
 	    no_log_can_be_closed,
 	};
 	return suite_run(&(struct suite){.name = "log"}, tests);
