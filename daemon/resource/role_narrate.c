@@ -20,7 +20,7 @@ static bool is_news(const struct group_slot *slot, struct resource *resource)
 }
 
 static void tell_change(const struct local_role *role, const struct resource *resource,
-                        enum change_kind kind, struct span took, const char *text)
+                        enum resource_change_kind kind, struct span took, const char *text)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
 	const struct resource_change change = {.kind = kind,

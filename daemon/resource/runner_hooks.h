@@ -11,7 +11,7 @@
 #include "daemon/platform/network.h"
 #include "proto/clock.h"
 
-enum change_kind {
+enum resource_change_kind {
 	CHANGE_UP,
 	CHANGE_DOWN,
 	CHANGE_FAILED,
@@ -19,7 +19,7 @@ enum change_kind {
 };
 
 struct resource_change {
-	enum change_kind kind;
+	enum resource_change_kind kind;
 	uint8_t role;
 	uint64_t epoch;
 	const char *resource; /* its name */
