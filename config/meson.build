@@ -48,6 +48,7 @@ config_sources = files(
   'rules_address.c',
   'rules_key.c',
   'rules_layers.c',
+  'rules_quorum.c',
   'schema.c',
   'secret.c',
   'spread.c',

@@ -16,6 +16,7 @@
 #include "config/rules_address.h"
 #include "config/rules_key.h"
 #include "config/rules_layers.h"
+#include "config/rules_quorum.h"
 #include "config/spread.h"
 #include "config/type.h"
 #include "config/witness.h"
@@ -41,15 +42,6 @@ static unsigned count_kind(const struct draft *draft, unsigned kinds)
 	return count;
 }
 
-static unsigned count_voters(const struct draft *draft)
-{
-	const struct setup *setup = &draft->config->setup;
-	unsigned count = 0;
-	for (uint8_t i = 0; i < setup->member_count; i++)
-		count += setup->members[i].votes ? 1 : 0;
-	return count;
-}
-
 static bool has_no_cluster(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
@@ -60,12 +52,6 @@ static bool has_no_node(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
 	return count_kind(on->draft, 1 << SECTION_NODE) == 0;
-}
-
-static bool has_no_voter(const struct subject *on, struct evidence *evidence)
-{
-	(void)evidence;
-	return on->draft->config->setup.member_count > 0 && count_voters(on->draft) == 0;
 }
 
 static bool lease_is_too_short(const struct subject *on, struct evidence *evidence)
@@ -141,20 +127,6 @@ static bool has_no_role(const struct subject *on, struct evidence *evidence)
 	return count_kind(on->draft, ROLE) == 0;
 }
 
-static bool voters_are_even(const struct subject *on, struct evidence *evidence)
-{
-	unsigned voters = count_voters(on->draft);
-	note_number(evidence, 'x', voters);
-	note_number(evidence, 'y', voters / 2);
-	return voters > 0 && voters % 2 == 0;
-}
-
-static bool voter_is_single(const struct subject *on, struct evidence *evidence)
-{
-	(void)evidence;
-	return count_voters(on->draft) == 1;
-}
-
 static bool node_is_single(const struct subject *on, struct evidence *evidence)
 {
 	const struct setup *setup = &on->draft->config->setup;
@@ -202,6 +174,18 @@ static const struct rule rules[] = {
          "there is no section [node NAME]; expected one for each machine that may own roles"},
     {RULE_ERROR | RULE_COUNTS, has_no_voter, .keys = {{SECTION_NODE, "votes"}},
      .sentence = "no member has a vote; expected votes = 1 for an odd number of members"},
+    {RULE_ERROR | RULE_COUNTS, nodes_are_not_two, .keys = {{SECTION_CLUSTER, "two_node"}},
+     .sentence = "two_node = yes is for two nodes, and the number of nodes is {x}"},
+    {RULE_ERROR | RULE_COUNTS, pair_lacks_vote,
+     .keys = {{SECTION_CLUSTER, "two_node"}, {SECTION_NODE, "votes"}},
+     .sentence = "two_node = yes needs a third vote: a witness on any third machine, a file share, "
+                 "the USB share of a router, an etcd or an object store; fencing allows only a "
+                 "takeover by hand: see TWO NODES ALONE in failoverd-cookbook(7)"},
+    {RULE_ERROR | RULE_COUNTS, pair_has_only_fences,
+     .keys = {{SECTION_CLUSTER, "two_node"}, {SECTION_NODE, "votes"}},
+     .sentence = "two_node = yes needs a third vote, and fencing is none: a node without a "
+                 "majority switches nobody off, so nothing would fail over; add a witness, or take "
+                 "over by hand: see TWO NODES ALONE in failoverd-cookbook(7)"},
     {RULE_ERROR | RULE_COUNTS, self_is_unknown, .keys = {{SECTION_NODE, "key"}},
      .sentence = "none of the {x} keys in this file is the key of this host, {y}; add it to the "
                  "section of this host, or use the matching secret key"},

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Rules about votes.
+ *
+ * Fence agents are no third vote. A node that went on alone because it had switched the other one
+ * off would have to remember that, or stop at its next reboot; and two such memories can exist at
+ * once, if each node was switched off in turn while they did not hear each other.
+ */
+#include "config/rules_quorum.h"
+
+#include "proto/quorum.h"
+
+static unsigned count_voters(const struct draft *draft)
+{
+	const struct setup *setup = &draft->config->setup;
+	unsigned count = 0;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		count += setup->members[i].votes ? 1 : 0;
+	return count;
+}
+
+static unsigned count_nodes(const struct setup *setup)
+{
+	unsigned count = 0;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		count += setup->members[i].is_node ? 1 : 0;
+	return count;
+}
+
+/* Whether one of two nodes that are to replace each other would take the majority with it. */
+static bool lacks_vote(const struct draft *draft)
+{
+	const struct setup *setup = &draft->config->setup;
+	const unsigned voters = count_voters(draft);
+	if (!draft->config->two_node || count_nodes(setup) != 2)
+		return false;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (setup->members[i].is_node && setup->members[i].votes &&
+		    voters - 1 < quorum_of((uint8_t)voters))
+			return true;
+	return false;
+}
+
+bool has_no_voter(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return on->draft->config->setup.member_count > 0 && count_voters(on->draft) == 0;
+}
+
+bool voters_are_even(const struct subject *on, struct evidence *evidence)
+{
+	unsigned voters = count_voters(on->draft);
+	note_number(evidence, 'x', voters);
+	note_number(evidence, 'y', voters / 2);
+	return voters > 0 && voters % 2 == 0 && !lacks_vote(on->draft);
+}
+
+bool voter_is_single(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return count_voters(on->draft) == 1;
+}
+
+bool nodes_are_not_two(const struct subject *on, struct evidence *evidence)
+{
+	const unsigned nodes = count_nodes(&on->draft->config->setup);
+	note_number(evidence, 'x', nodes);
+	return on->draft->config->two_node && nodes != 2;
+}
+
+bool pair_lacks_vote(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return lacks_vote(on->draft) && on->draft->config->fence_count == 0;
+}
+
+bool pair_has_only_fences(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return lacks_vote(on->draft) && on->draft->config->fence_count > 0;
+}
