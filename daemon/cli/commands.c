@@ -66,7 +66,7 @@ static const struct subcommand table[] = {
      "then they\nswitch one after the other. With --dry-run, only check.\n"
      "rollback [-- COMMAND WORD...]: the same with the previous file; without COMMAND, here "
      "alone."},
-    {"quorum", "", TAKES_CLIENT, 0, 0, command_quorum,
+    {"quorum", "", TAKES_CLIENT | UINT64_C(1) << OPTION_WHAT_IF, 0, 0, command_quorum,
      "show the votes, and which failures the cluster would survive now",
      "Exit code 0: any one member may fail; 6: not so, but there is a quorum; 3: there is none."},
     {"status", "[ROLE|MEMBER]",

@@ -189,6 +189,8 @@ static const struct option table[OPTIONS] = {
     [OPTION_OF_CLUSTER] = {"--cluster", "NAME", NULL,
                            "which cluster, if this host is a witness of many",
                            offsetof(struct options, cluster)},
+    [OPTION_WHAT_IF] = {"--what-if", NULL, NULL, "only the table of failures",
+                        offsetof(struct options, what_if)},
     [OPTION_HELP] = {"--help", NULL, NULL, "print this", offsetof(struct options, help)},
 };
 

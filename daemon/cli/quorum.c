@@ -136,7 +136,7 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 	paint_sentence(&survey->paint, PAINT_PLAIN, '-', text);
 }
 
-static void print_votes(const struct paint *paint, const cJSON *status)
+static void print_votes(const cJSON *status)
 {
 	const cJSON *quorum = view_get(status, "quorum");
 	const double heard = view_number(quorum, "voters_heard");
@@ -150,6 +150,10 @@ static void print_votes(const struct paint *paint, const cJSON *status)
 		(void)printf("the loss of one more loses quorum\n\n");
 	else
 		(void)printf("quorum survives the loss of any %.0f\n\n", heard - needed);
+}
+
+static void print_head(const struct paint *paint, const cJSON *status)
+{
 	if (cJSON_IsObject(view_get(status, "disarmed")))
 		(void)printf("The cluster is disarmed: no failover until `failoverd arm`.\n\n");
 	paint_cell(paint, PAINT_HEAD, "MEMBER", NAME_WIDTH);
@@ -170,8 +174,10 @@ enum exit_code command_quorum(const struct options *options)
 	survey.code =
 	    client_open(&survey.client, options->run_dir, options->timeout, &survey.error);
 	status = ask(&survey, &question);
+	if (status != NULL && !options->what_if)
+		print_votes(status);
 	if (status != NULL)
-		print_votes(&survey.paint, status);
+		print_head(&survey.paint, status);
 	cJSON_ArrayForEach(member, view_get(status, "members"))
 	{
 		if (!print_member(&survey, member))
