@@ -33,6 +33,7 @@ enum event_kind {
 	EVENT_STATUS,    /* answers EFFECT_STATUS */
 	EVENT_WATCHDOG,  /* whether a watchdog will reset this host if a release takes too long */
 	EVENT_GATES,     /* which roles the packet gate of this host silences at their lease end */
+	EVENT_FORCE,     /* an operator declares the voters; see member_plan_force */
 };
 
 /* What a fence agent says of a node. */
@@ -99,5 +100,11 @@ struct event {
 			/* VOTES, and UNREADABLE: only the mark; borrowed for the step */
 			const struct witness_votes *votes;
 		} witness;
+		struct {
+			uint16_t voters; /* a bit for each index in setup.members */
+			bool others_are_off;
+			const char
+			    *note; /* who and why; borrowed for the step, what fits is kept */
+		} force;
 	} as;
 };

@@ -304,6 +304,7 @@ static void dispatch(struct step *step, const struct event *event)
 	uint8_t role = event->as.resources.role;
 	switch (event->kind) {
 	case EVENT_DEADLINE:
+	case EVENT_FORCE:
 		break;
 	case EVENT_HEARTBEAT:
 		hear_page(step, event);

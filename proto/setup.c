@@ -28,7 +28,7 @@ static uint64_t id_of_hash(const uint8_t hash[HASH_BYTES])
 	return id == 0 ? 1 : id;
 }
 
-static uint64_t hash_id(const uint8_t *bytes, size_t length)
+uint64_t hash_id(const uint8_t *bytes, size_t length)
 {
 	uint8_t hash[HASH_BYTES];
 	int failed = crypto_generichash(hash, sizeof hash, bytes, length, NULL, 0);

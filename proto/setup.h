@@ -8,6 +8,7 @@
 
 #include <assert.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "proto/clock.h"
@@ -19,6 +20,8 @@ enum { NO_MEMBER = 0xff };
 
 /* Identity of a cluster, member or role on the wire: a hash of its name, never 0. */
 uint64_t name_id(const char *name);
+/* The same of any bytes. */
+uint64_t hash_id(const uint8_t *bytes, size_t length);
 
 struct timing {
 	struct span heartbeat; /* one datagram to every other member this often */
@@ -92,6 +95,11 @@ struct setup {
 	struct setup_member members[MEMBERS_MAX];
 	uint8_t role_count;
 	struct setup_role roles[ROLES_MAX];
+	/* The voters follow the file while the cluster runs; see chain.c. The rest needs this. */
+	bool voters_change;
+	struct span dynamic; /* a voter that is silent for so long loses its vote; 0: never */
+	uint8_t floor;       /* but so many stay */
+	bool may_force;      /* an operator may declare the voters; see forced.c */
 };
 
 static_assert(ROLES_MAX <= 64, "a set of roles fits 64 bits");

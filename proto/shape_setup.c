@@ -89,6 +89,10 @@ static const struct field setup_fields[] = {
      .count = ROLES_MAX},
     {.kind = FIELD_BOOL, .at = offsetof(struct setup, has_watchdog)},
     {.kind = FIELD_BOOL, .at = offsetof(struct setup, keeps_step)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup, voters_change)},
+    {.kind = FIELD_I64, .at = offsetof(struct setup, dynamic)},
+    {.kind = FIELD_U8, .at = offsetof(struct setup, floor)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup, may_force)},
 };
 const struct shape setup_shape = {sizeof(struct setup), setup_fields,
                                   sizeof setup_fields / sizeof setup_fields[0]};

@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 #include "proto/clock.h"
+#include "proto/generation.h"
 #include "proto/heartbeat.h"
 #include "proto/limits.h"
 #include "proto/setup.h"
@@ -29,6 +30,7 @@ struct durable {
 	uint32_t pause_counter;
 	bool relearning; /* state was lost earlier and a majority was not heard since */
 	struct voters voters;
+	struct succession succession;
 	/* The highest version of its votes that was read of a passive witness, but for mere
 	 * renewals; 0: there is none. */
 	uint64_t witness_version;
