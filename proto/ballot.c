@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "proto/cause.h"
+#include "proto/chain.h"
 #include "proto/declared.h"
 #include "proto/flapping.h"
 #include "proto/peers.h"
@@ -57,6 +58,10 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	struct role *role = &step->m->roles[r];
 	struct voter_terms terms = terms_of(step->m, r);
 	enum refusal_reason reason = REFUSED_PROMISED;
+	if (chain_is_closed(step->m)) {
+		voter_raise_seen(&role->voter, bid->epoch);
+		return;
+	}
 	if (sharing_promised(step->m, r, bid->claimant, what, step->now) != ROLES_MAX) {
 		note_refusal(step, r, bid, REFUSED_SHARED);
 		if (bid->claim != CLAIM_SEEKING)

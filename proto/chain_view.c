@@ -1,30 +1,81 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * See chain_view.h. No voter changes yet.
+ * How far a change of the voters has come, for people. Changes nothing.
  */
 #include "proto/chain_view.h"
 
-void member_join(struct member *m)
+#include "proto/chain.h"
+#include "proto/peers.h"
+#include "proto/settle.h"
+#include "proto/successor.h"
+#include "proto/wish.h"
+
+static void view_members(const struct member *m, struct instant now, struct chain_view *view)
 {
-	(void)m;
+	uint8_t count = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct chain_peer *said = &m->chain.peers[p];
+		if (peer_counts(m, p, now)) {
+			view->present |= member_bit(p);
+			count++;
+		}
+		if (said->is_ahead && !peer_same_voters(m, p) && peer_is_heard(m, p, now)) {
+			view->ahead |= member_bit(p);
+			view->refuses_forced |= said->is_refused;
+		}
+	}
+	view->spare = count > view->needed ? (uint8_t)(count - view->needed) : 0;
+}
+
+/* A member without a vote has no wish of its own. */
+static uint8_t count_wishes(const struct member *m, struct instant now, struct change *change)
+{
+	uint8_t count = change->kind != CHANGE_NONE;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct change its = m->chain.peers[p].stance.wish;
+		if (its.kind == CHANGE_NONE || !peer_counts(m, p, now))
+			continue;
+		if (count == 0)
+			*change = its;
+		if (change_equal(its, *change))
+			count++;
+	}
+	return count;
+}
+
+static void view_change(const struct member *m, struct instant now, struct chain_view *view)
+{
+	const struct wish wish = wish_of(m, now);
+	const uint8_t dissenter = wish_dissenter(m, now);
+	view->change = wish.change;
+	const uint8_t wishes = count_wishes(m, now, &view->change);
+	view->accepted = successor_leading(m, &view->change);
+	if (view->accepted > 0 || (wishes == 0 && !m->file_voters_differ))
+		return;
+	view->hindrance = wish.hindrance;
+	view->who = wish.who;
+	if (view->hindrance != HINDRANCE_NONE)
+		return;
+	if (dissenter != NO_MEMBER) {
+		view->hindrance = HINDRANCE_FILES;
+		view->who = dissenter;
+	} else if (wishes < view->needed) {
+		view->hindrance = HINDRANCE_OPINIONS;
+	}
 }
 
 void member_view_chain(const struct member *m, struct instant now, struct chain_view *view)
 {
-	static const struct succession first;
-	(void)now;
-	*view = (struct chain_view){.succession = &first, .voters = &m->voters, .who = NO_MEMBER};
-}
-
-struct span member_silence(const struct member *m, uint8_t member, struct instant now)
-{
-	const struct instant since = instant_later(m->peers[member].fresh_until, m->started_at);
-	return member == m->setup->self || instant_before(now, since) ? (struct span){0}
-	                                                              : instant_since(now, since);
-}
-
-struct force_plan member_plan_force(const struct member *m, uint16_t voters, struct instant now)
-{
-	(void)m, (void)voters, (void)now;
-	return (struct force_plan){.verdict = FORCE_DISABLED, .who = NO_MEMBER};
+	const struct succession *own = &m->chain.stored;
+	*view = (struct chain_view){
+	    .succession = own,
+	    .voters = &m->voters,
+	    .is_closed = own->is_unsettled && own->id.number == 0,
+	    .needed = quorum_of(m->voters.count),
+	    .who = NO_MEMBER,
+	};
+	if (view->is_closed && !m->chain.is_informed)
+		view->awaited = settle_awaited(m, now);
+	view_members(m, now, view);
+	view_change(m, now, view);
 }

@@ -105,6 +105,15 @@ static void withdraw(struct step *step, uint8_t r)
 	role->claim.candidacy_after = instant_plus(step->now, backoff);
 }
 
+void election_give_way(struct step *step, uint8_t r, bool ends_lease)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (claim->state == CLAIM_SEEKING)
+		withdraw(step, r);
+	else if (claim->state != CLAIM_NONE && ends_lease)
+		claim->lease_end = instant_earlier(claim->lease_end, step->now);
+}
+
 static void seek_again(struct step *step, uint8_t r)
 {
 	enter(step, r, CLAIM_NONE);

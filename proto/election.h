@@ -18,3 +18,5 @@ void election_move(struct step *step, uint8_t role, uint64_t successor, uint8_t 
 void election_released(struct step *step, uint8_t role, uint64_t epoch);
 void election_started(struct step *step, uint8_t role, uint64_t epoch);
 void election_failed(struct step *step, uint8_t role, uint64_t epoch);
+/* Withdraws an attempt to get the role; with `ends_lease` an owner has lost it, too. */
+void election_give_way(struct step *step, uint8_t role, bool ends_lease);

@@ -35,6 +35,7 @@
 #include "proto/listed.h"
 #include "proto/peers.h"
 #include "proto/roles.h"
+#include "proto/settle.h"
 #include "proto/step.h"
 
 /* After a start, and after the abstention, in heartbeats: others are not heard at once. */
@@ -95,7 +96,8 @@ void epochs_hear(struct step *step, uint8_t sender, const struct heartbeat *page
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[sender];
-	if (page->unsure_epoch != 0 || !listed_are_known(m, page))
+	if (page->unsure_epoch != 0 || !listed_are_known(m, page) ||
+	    stamp_newer(m->chain.peers[sender].since, page->stamp))
 		return;
 	whole_add(&peer->fresh, page->stamp, page->has_requests);
 	peer->is_learned |= whole_is_heard(&peer->fresh);
@@ -130,13 +132,16 @@ void epochs_doubt_late(struct member *m)
 	}
 }
 
+void epochs_doubt_peer(struct peer *peer)
+{
+	peer->fresh = peer->sure = peer->late = (struct whole){0};
+	peer->is_learned = peer->vouches = peer->vouches_late = false;
+}
+
 void epochs_doubt(struct member *m)
 {
-	epochs_doubt_late(m);
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		m->peers[p].fresh = m->peers[p].sure = (struct whole){0};
-		m->peers[p].is_learned = m->peers[p].vouches = false;
-	}
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		epochs_doubt_peer(&m->peers[p]);
 }
 
 static bool every_node_votes(const struct member *m)
@@ -165,7 +170,7 @@ static bool others_vouch(const struct member *m)
 		all = (uint8_t)(all + m->peers[p].vouches);
 		late = (uint8_t)(late + m->peers[p].vouches_late);
 	}
-	return epochs_suffice(m, all, late);
+	return epochs_suffice(m, all, late) && settle_is_vouched(m);
 }
 
 /* Whether those that are there could vouch, in time. */

@@ -19,6 +19,7 @@ void epochs_hear(struct step *step, uint8_t sender, const struct heartbeat *page
 void epochs_hear_role(struct step *step, const struct role_report *report, bool is_fresh);
 /* Nothing that others said so far was learned: this member believed what it knew itself. */
 void epochs_doubt(struct member *m);
+void epochs_doubt_peer(struct peer *peer);
 /* The abstention grew: what was heard is not of after it. */
 void epochs_doubt_late(struct member *m);
 /* Whether so many other voters, of which `late` spoke after the abstention, know all that this

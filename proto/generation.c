@@ -66,11 +66,26 @@ bool succession_is_sound(const struct succession *succession, const struct voter
 	if (!is_set(voters) || succession->accepted > succession->promised ||
 	    memchr(forcing->note, 0, sizeof forcing->note) == NULL)
 		return false;
+	if (succession->is_unsettled && generation_is_first(succession->id))
+		return false;
 	if (succession->id.force == 0 ? succession->id.tag != 0 || forcing->maker != 0
 	                              : forcing->maker == 0)
 		return false;
-	return succession->accepted == 0 ? succession->change.kind == CHANGE_NONE
+	return succession->accepted == 0 ? change_equal(succession->change, (struct change){0})
 	                                 : change_apply(succession->change, &next);
+}
+
+static bool is_none_or_change(struct change change, struct voters voters)
+{
+	return change.kind == CHANGE_NONE ? change.member == 0 : change_apply(change, &voters);
+}
+
+bool generation_report_is_sound(const struct generation_report *report, uint64_t digest)
+{
+	return succession_is_sound(&report->succession, &report->voters) &&
+	       is_none_or_change(report->stance.wish, report->voters) &&
+	       is_none_or_change(report->stance.proposal, report->voters) &&
+	       generation_digest(&report->succession, &report->voters) == digest;
 }
 
 bool change_equal(struct change a, struct change b)
@@ -108,4 +123,17 @@ bool change_apply(struct change change, struct voters *voters)
 	else
 		return change.kind == CHANGE_RENEW && change.member == 0;
 	return true;
+}
+
+struct change change_between(const struct voters *from, const struct voters *to)
+{
+	struct change change = {CHANGE_RENEW, 0};
+	uint8_t count = 0;
+	for (uint8_t i = 0; i < to->count; i++)
+		if (!voters_contain(from, to->ids[i]) && count++ == 0)
+			change = (struct change){CHANGE_ADD, to->ids[i]};
+	for (uint8_t i = 0; i < from->count; i++)
+		if (!voters_contain(to, from->ids[i]) && count++ == 0)
+			change = (struct change){CHANGE_REMOVE, from->ids[i]};
+	return count <= 1 ? change : (struct change){0};
 }

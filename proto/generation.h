@@ -46,7 +46,7 @@ struct change {
 struct succession {
 	struct generation_id id;
 	struct forcing forcing;
-	bool is_unsettled; /* earlier generations may still matter; see chain.c */
+	bool is_unsettled; /* earlier generations may still matter; see settle.c */
 	bool is_joining;   /* it has no vote until it has found the others */
 	/* Ballots in the choice of the successor; 0: none. */
 	uint64_t promised, accepted;
@@ -84,7 +84,11 @@ uint64_t generation_digest(const struct succession *succession, const struct vot
 bool succession_is_blank(const struct succession *succession);
 /* Whether a member can have stored or said this. */
 bool succession_is_sound(const struct succession *succession, const struct voters *voters);
+/* The same of a section, on a page that names the generation with this digest. */
+bool generation_report_is_sound(const struct generation_report *report, uint64_t digest);
 
 bool change_equal(struct change a, struct change b);
 /* False, and *voters is untouched: it is no change of these voters, or would leave none. */
 bool change_apply(struct change change, struct voters *voters);
+/* The one that makes `to` of `from`; none if it takes several. */
+struct change change_between(const struct voters *from, const struct voters *to);

@@ -12,6 +12,7 @@
 #include "proto/clock.h"
 #include "proto/disarm_report.h"
 #include "proto/error.h"
+#include "proto/generation.h"
 #include "proto/limits.h"
 #include "proto/match_report.h"
 #include "proto/node_report.h"
@@ -183,7 +184,7 @@ struct heartbeat {
 	/* What the sender may ever have promised for: a member that lost its own memory of that
 	 * abstains for the longest that it hears of. */
 	struct span longest_promise;
-	uint64_t voters; /* voters_digest of the set the sender counts with */
+	uint64_t voters; /* generation_digest of the set the sender counts with */
 	uint64_t config; /* setup.config_digest */
 	bool paused;
 	uint32_t pause_counter; /* how often the sender was paused or resumed */
@@ -232,6 +233,9 @@ struct heartbeat {
 	struct host_report host;
 	uint8_t match_count;
 	struct match_report matches[MATCHES_SAID_MAX];
+
+	enum chain_word chain;
+	struct generation_report generation;
 };
 
 /* Checks what the byte layout cannot: values in their ranges, no sender, role or echo twice, no

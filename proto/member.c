@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "proto/ballot.h"
+#include "proto/chain.h"
 #include "proto/clock_pause.h"
 #include "proto/declared.h"
 #include "proto/disarm.h"
@@ -16,6 +17,7 @@
 #include "proto/fence.h"
 #include "proto/fence_news.h"
 #include "proto/fence_status.h"
+#include "proto/forced.h"
 #include "proto/gated.h"
 #include "proto/hearing.h"
 #include "proto/lease.h"
@@ -80,15 +82,6 @@ static void init_peers(struct member *m, uint8_t count)
 	}
 }
 
-static void init_voters(struct member *m, const struct setup *setup)
-{
-	struct voters file = setup_voters(setup);
-	if (m->voters.count == 0)
-		m->voters = file;
-	m->voters_id = voters_digest(&m->voters);
-	m->file_voters_differ = voters_digest(&file) != m->voters_id;
-}
-
 void member_init(struct member *m, const struct setup *setup, const struct durable *durable,
                  const struct kept *kept, uint64_t seed, struct instant now)
 {
@@ -114,7 +107,7 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 		snapshot_take_durable(m, durable);
 	else
 		m->relearning = m->state_lost = true;
-	init_voters(m, setup);
+	chain_begin(m, durable);
 	passive_begin(m, durable != NULL ? durable->witness_version : 0);
 	/* What this member may have promised before it lost its memory is over by then. */
 	struct span longest = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
@@ -134,7 +127,8 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 static void abstention_update(struct step *step)
 {
 	struct member *m = step->m;
-	if (!m->abstaining || !step_reached(step, m->abstain_until))
+	m->abstaining |= chain_is_closed(m);
+	if (!m->abstaining || !step_reached(step, m->abstain_until) || chain_is_closed(m))
 		return;
 	m->abstaining = false;
 	step_changed(step);
@@ -170,10 +164,11 @@ static void persisted(struct step *step, uint64_t generation)
 		                              .span = instant_since(m->abstain_until, step->now)});
 		if (m->relearning)
 			step_note(step, (struct note){.kind = NOTE_STATE_LOST, .peer = NO_MEMBER});
-		if (m->file_voters_differ)
+		if (m->file_voters_differ && !m->setup->voters_change)
 			step_note(step, (struct note){.kind = NOTE_FILE_VOTERS_DIFFER,
 			                              .peer = NO_MEMBER});
 	}
+	chain_persisted(step, first);
 }
 
 /* A gap in which this process did not run: what was true before may not be. */
@@ -213,6 +208,7 @@ static void heartbeat_update(struct step *step)
 	m->pages_due = true;
 	m->first_page = true;
 	m->fenced_page = fence_has_news(m, step->now);
+	m->chain.page_due = m->chain.speaks;
 	m->next_page_role = 0;
 	m->heartbeat_at = step->now;
 	m->next_heartbeat = instant_plus(step->now, pace_in_step(m, step->now));
@@ -231,6 +227,7 @@ static void update(struct step *step)
 	epochs_update(step);
 	pace_update(step);
 	relearn_update(step);
+	chain_update(step);
 	request_update(step);
 	disarm_update(step);
 	for (uint8_t i = 0; i < m->role_count; i++) {
@@ -279,17 +276,19 @@ static void fitness(struct step *step, uint8_t r, bool fit)
 	                              .detail = UNFIT_RESOURCE});
 }
 
-static void hear_host(struct step *step, const struct event *event)
+static void hear_of_host(struct step *step, const struct event *event)
 {
-	if (event->kind == EVENT_WATCHDOG) {
+	if (event->kind == EVENT_FITNESS) {
+		fitness(step, event->as.fitness.role, event->as.fitness.fit);
+	} else if (event->kind == EVENT_WATCHDOG) {
 		step->m->has_watchdog = event->as.has_watchdog;
-		return;
-	}
-	if (event->kind == EVENT_GATES)
+	} else if (event->kind == EVENT_GATES) {
 		gated_hear(step->m, event->as.gates);
-	else
+		step_changed(step);
+	} else {
 		step->m->stray = event->as.is_stray;
-	step_changed(step);
+		step_changed(step);
+	}
 }
 
 static void hear_page(struct step *step, const struct event *event)
@@ -304,7 +303,6 @@ static void dispatch(struct step *step, const struct event *event)
 	uint8_t role = event->as.resources.role;
 	switch (event->kind) {
 	case EVENT_DEADLINE:
-	case EVENT_FORCE:
 		break;
 	case EVENT_HEARTBEAT:
 		hear_page(step, event);
@@ -328,12 +326,10 @@ static void dispatch(struct step *step, const struct event *event)
 		lease_prove(step, role, event->as.resources.epoch, event->as.resources.at);
 		break;
 	case EVENT_FITNESS:
-		fitness(step, event->as.fitness.role, event->as.fitness.fit);
-		break;
 	case EVENT_STRAY:
 	case EVENT_WATCHDOG:
 	case EVENT_GATES:
-		hear_host(step, event);
+		hear_of_host(step, event);
 		break;
 	case EVENT_PERSISTED:
 		persisted(step, event->as.generation);
@@ -358,6 +354,9 @@ static void dispatch(struct step *step, const struct event *event)
 		break;
 	case EVENT_DISARM:
 		disarm_typed(step, event);
+		break;
+	case EVENT_FORCE:
+		forced_typed(step, event);
 		break;
 	}
 }

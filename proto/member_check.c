@@ -6,6 +6,7 @@
 
 #include <stddef.h>
 
+#include "proto/chain.h"
 #include "proto/claim_check.h"
 #include "proto/voter_check.h"
 
@@ -32,7 +33,7 @@ static bool somebody_has_a_vote(const struct member *m)
 /* A voter that may have promised more than it remembers gives nothing until that is over. */
 static bool it_abstains_until_its_promises_are_over(const struct member *m)
 {
-	return m->abstaining == instant_before(m->now, m->abstain_until);
+	return m->abstaining == (instant_before(m->now, m->abstain_until) || chain_is_closed(m));
 }
 
 /* A deadline that lies in the past would wake it for ever; ... */

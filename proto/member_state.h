@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "proto/chain_state.h"
 #include "proto/clock.h"
 #include "proto/heartbeat.h"
 #include "proto/limits.h"
@@ -158,7 +159,7 @@ struct member {
 	bool is_prolonged;     /* see member_prolong */
 	uint64_t gates;        /* as in EVENT_GATES */
 	struct voters voters;
-	uint64_t voters_id; /* digest of voters */
+	uint64_t voters_id; /* digest of voters, in their generation */
 	bool file_voters_differ;
 	uint64_t roles_id; /* roles_digest of setup */
 	uint64_t self_id;
@@ -235,6 +236,7 @@ struct member {
 	struct owed_answer owed[ANSWERS_MAX];
 
 	/* The large tables come last: of a small cluster, all above shares a page of memory. */
+	struct chain chain;
 	struct role roles[ROLES_MAX]; /* those of setup first */
 	struct peer peers[MEMBERS_MAX];
 	struct passive passive;

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "proto/note_chain.h"
 #include "proto/note_clock.h"
 #include "proto/note_fence.h"
 #include "proto/note_overdue.h"
@@ -118,25 +119,9 @@ static void path_heard(const struct words *w, char *out, size_t size)
 	         is_all ? "" : " to ", is_all ? "" : w->peer);
 }
 
-static void voters_differ(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s has a different voter set: its votes do not count here, nor "
-	         "ours there",
-	         w->peer);
-}
-
 static void config_differs(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s has a different configuration: deploy the same file", w->peer);
-}
-
-static void file_voters_differ(const struct words *w, char *out, size_t size)
-{
-	(void)w;
-	snprintf(out, size,
-	         "the configuration file has a different voter set than this cluster was started "
-	         "with; keeping the old one (to change it: set-voters)");
 }
 
 static void quorum_seen(const struct words *w, char *out, size_t size)
@@ -308,9 +293,9 @@ static const struct sentence {
     [NOTE_PEER_SILENT] = {LEVEL_WARNING, peer_silent},
     [NOTE_PEER_LEAVING] = {LEVEL_INFO, peer_leaving},
     [NOTE_PEER_ONE_WAY] = {LEVEL_WARNING, peer_one_way},
-    [NOTE_VOTERS_DIFFER] = {LEVEL_ERROR, voters_differ},
+    [NOTE_VOTERS_DIFFER] = {LEVEL_ERROR, note_voters_differ},
     [NOTE_CONFIG_DIFFERS] = {LEVEL_WARNING, config_differs},
-    [NOTE_FILE_VOTERS_DIFFER] = {LEVEL_ERROR, file_voters_differ},
+    [NOTE_FILE_VOTERS_DIFFER] = {LEVEL_ERROR, note_file_voters_differ},
     [NOTE_QUORUM_SEEN] = {LEVEL_INFO, quorum_seen},
     [NOTE_QUORUM_LOST] = {LEVEL_ERROR, quorum_lost},
     [NOTE_SEEKING] = {LEVEL_INFO, note_seeking},
@@ -376,6 +361,13 @@ static const struct sentence {
     [NOTE_WITNESS_SPARE] = {LEVEL_INFO, note_witness_spare},
     [NOTE_WITNESS_EMPTY] = {LEVEL_WARNING, note_witness_empty},
     [NOTE_WITNESS_VOTES] = {LEVEL_INFO, note_witness_votes},
+    [NOTE_GENERATION] = {LEVEL_WARNING, note_generation},
+    [NOTE_GENERATION_DOUBTED] = {LEVEL_ERROR, note_generation_doubted},
+    [NOTE_FORCED] = {LEVEL_WARNING, note_forced},
+    [NOTE_FORCE_OPEN] = {LEVEL_WARNING, note_force_open},
+    [NOTE_FORCE_REFUSED] = {LEVEL_ERROR, note_force_refused},
+    [NOTE_JOINING] = {LEVEL_WARNING, note_joining},
+    [NOTE_JOIN_OVER] = {LEVEL_INFO, note_join_over},
 };
 
 enum note_level note_level(const struct note *note)

@@ -99,8 +99,17 @@ enum note_kind {
 	NOTE_FOUND_OFF,    /* epoch: its incarnation; other: who asked; span: since last heard */
 	NOTE_STATUS_WORKS, /* it said "on" in a test; span: took */
 	NOTE_STATUS_FAILS, /* it did not; count: 1 it said "off" */
+	/* See chain.c. epoch: its number; count: voters; detail: enum change_kind, none if several;
+	 * peer: who was added or removed; total: 1 the file gives that one a vote */
+	NOTE_GENERATION,
+	NOTE_GENERATION_DOUBTED, /* peer: who alone is in a later one */
+	NOTE_FORCED, /* peer: where; count: its number; detail: 1 others are off; text: why */
+	NOTE_FORCE_OPEN,
+	NOTE_FORCE_REFUSED, /* peer: who is in it */
+	NOTE_JOINING,
+	NOTE_JOIN_OVER,
 };
-enum { NOTES = NOTE_STATUS_FAILS + 1 };
+enum { NOTES = NOTE_JOIN_OVER + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {

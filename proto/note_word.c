@@ -83,6 +83,13 @@ static const char *const note_words[NOTES] = {
     [NOTE_WITNESS_SPARE] = "witness-spare",
     [NOTE_WITNESS_EMPTY] = "witness-empty",
     [NOTE_WITNESS_VOTES] = "witness-votes",
+    [NOTE_GENERATION] = "voters-changed",
+    [NOTE_GENERATION_DOUBTED] = "generation-disbelieved",
+    [NOTE_FORCED] = "quorum-forced",
+    [NOTE_FORCE_OPEN] = "forced-quorum-open",
+    [NOTE_FORCE_REFUSED] = "force-refused",
+    [NOTE_JOINING] = "joining",
+    [NOTE_JOIN_OVER] = "join-over",
 };
 
 const char *note_word(enum note_kind kind)

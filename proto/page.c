@@ -5,6 +5,7 @@
  */
 #include <assert.h>
 
+#include "proto/chain.h"
 #include "proto/counted.h"
 #include "proto/declared.h"
 #include "proto/disarm.h"
@@ -134,6 +135,7 @@ static void say_sender(const struct member *m, struct instant now, struct heartb
 	page->timing = declared_timing(m, now);
 	page->longest_promise = m->longest_promise;
 	page->voters = m->voters_id;
+	page->chain = chain_word_of(m);
 	page->config = m->setup->config_digest;
 	page->paused = m->paused;
 	page->pause_counter = m->pause_counter;
@@ -199,7 +201,10 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 	counted_clear(page);
 	say_sender(m, now, page);
 	say_echoes(m, now, page);
-	if (m->fenced_page) {
+	if (m->chain.page_due) {
+		chain_say(m, &page->generation);
+		m->chain.page_due = false;
+	} else if (m->fenced_page) {
 		/* Before the claims that build on it. */
 		fence_say(m, now, page);
 		m->fenced_page = false;

@@ -10,6 +10,7 @@
 
 #include "proto/ballot.h"
 #include "proto/candidacy.h"
+#include "proto/chain.h"
 #include "proto/clock_pause.h"
 #include "proto/credible.h"
 #include "proto/disarm.h"
@@ -144,6 +145,11 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 		return true;
 	const bool has_epochs = credible_role(step, sender, &believed);
 	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
+	/* Its epochs are to be handed on, whoever else has the role: see settle.c. */
+	if (m->chain.stored.is_unsettled && report->top != 0 && !report->is_candidate)
+		(void)roles_place(
+		    step, sender,
+		    &(struct role_report){.role = report->role, .claim = CLAIM_HOLDING});
 	uint8_t r = roles_place(step, sender, report);
 	if (r >= m->role_count)
 		return has_epochs;
@@ -174,7 +180,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	/* A voter without memory cannot tell which of the epochs it hears of it granted itself. */
 	if (m->relearning)
 		voter_raise_top(&m->roles[r].voter, report->top);
-	else if (!is_put_off)
+	else if (!is_put_off || m->chain.stored.is_unsettled)
 		voter_raise_seen(&m->roles[r].voter, report->top);
 	/* Only a page of the present moves votes, also for `none`: a sender whose disk was lost may
 	 * have used its numbers before, and a recording of that incarnation may be newer by
@@ -193,7 +199,7 @@ static void note_differences(struct step *step, uint8_t sender, struct peer *pee
 {
 	bool voters_differ = peer->voters != step->m->voters_id;
 	bool config_differs = peer->config != step->m->setup->config_digest;
-	if (voters_differ && !peer->voters_differ)
+	if (voters_differ && !peer->voters_differ && !chain_is_shared(step->m, sender))
 		step_note_of(step, (struct note){.kind = NOTE_VOTERS_DIFFER, .peer = sender});
 	if (config_differs && !peer->config_differs)
 		step_note_of(step, (struct note){.kind = NOTE_CONFIG_DIFFERS, .peer = sender});
@@ -277,6 +283,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	struct instant echoed = fresh_echoed_at(step, peer, page);
 	struct instant fresh_until = fresh_until_of(step, page, echoed);
 	if (newest) {
+		chain_hear(step, sender, page);
 		if (page->stamp.incarnation != peer->heard.incarnation)
 			peer->highest_said = 0;
 		peer->heard = page->stamp;
@@ -289,13 +296,14 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		if (instant_before(step->now, fresh_until))
 			fence_hear(step, sender, page, echoed);
 	}
+	chain_hear_section(step, sender, page, fresh_until);
 	if (page->has_requests && stamp_newer(page->stamp, peer->requests_from))
 		hear_requests(step, sender, page);
 	bool is_taken_whole = true;
 	for (uint8_t i = 0; i < page->role_count; i++)
 		is_taken_whole &= hear_role(step, sender, page, &page->roles[i], echoed);
 	if (instant_before(step->now, fresh_until)) {
-		if (is_taken_whole || !m->relearning)
+		if (is_taken_whole || (!m->relearning && !m->chain.stored.is_unsettled))
 			epochs_hear(step, sender, page, echoed);
 		disarm_hear(step, page);
 	}

@@ -9,6 +9,7 @@
 #include "proto/epochs.h"
 #include "proto/peers.h"
 #include "proto/record.h"
+#include "proto/settle.h"
 #include "proto/step.h"
 
 /* A member that loses the number of its incarnation again within this time loses it to another
@@ -80,7 +81,8 @@ void relearn_update(struct step *step)
 		const struct peer *peer = &m->peers[p];
 		some_remember |= credible_is_ahead(m, p);
 		if (p == m->setup->self || !peer->is_learned || !peer_same_voters(m, p) ||
-		    !voters_contain(&m->voters, m->setup->members[p].id))
+		    !voters_contain(&m->voters, m->setup->members[p].id) ||
+		    !settle_is_untouched(m, p))
 			continue;
 		heard++;
 		also_relearning += peer->new_with_us;
@@ -100,6 +102,8 @@ void relearn_update(struct step *step)
 	/* A cluster that starts for the first time: nobody knows anything, so nothing can be missed
 	 * unless a majority lost its disks at once. */
 	bool all_new = !some_remember && heard == also_relearning && heard + self_votes >= quorum;
+	is_enough = is_enough && (!m->chain.stored.is_unsettled || settle_is_vouched(m));
+	all_new = all_new && settle_may_be_new(m, step->now);
 	if (!is_enough && !all_new)
 		return;
 	/* What was learned must be on disk before it is relied on: the same snapshot says both. */

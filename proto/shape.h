@@ -45,7 +45,7 @@ struct shape {
 };
 
 extern const struct shape timing_shape, identities_shape, stamp_shape, record_shape, setup_shape;
-extern const struct shape witness_mark_shape, witness_votes_shape;
+extern const struct shape witness_mark_shape, witness_votes_shape, voters_shape, chain_shape;
 extern const struct shape request_shape, operation_shape, role_shape, peer_shape, member_shape;
 
 /* Writes or reads *object; what is read goes into memory that is all zero. */

@@ -10,8 +10,8 @@ static const struct field voters_fields[] = {
     {.kind = FIELD_U8, .at = offsetof(struct voters, count), .below = MEMBERS_MAX + 1},
     {.kind = FIELD_U64, .at = offsetof(struct voters, ids), .count = MEMBERS_MAX},
 };
-static const struct shape voters_shape = {sizeof(struct voters), voters_fields,
-                                          sizeof voters_fields / sizeof voters_fields[0]};
+const struct shape voters_shape = {sizeof(struct voters), voters_fields,
+                                   sizeof voters_fields / sizeof voters_fields[0]};
 
 static const struct field sent_fields[] = {
     {.kind = FIELD_U64, .at = offsetof(struct sent, seq)},
@@ -231,6 +231,7 @@ static const struct field member_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct member, has_watchdog)},
     {.kind = FIELD_BOOL, .at = offsetof(struct member, is_prolonged)},
     {.kind = FIELD_U64, .at = offsetof(struct member, gates)},
+    {.kind = FIELD_PART, .at = offsetof(struct member, chain), .shape = &chain_shape},
 };
 const struct shape member_shape = {sizeof(struct member), member_fields,
                                    sizeof member_fields / sizeof member_fields[0]};

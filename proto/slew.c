@@ -69,6 +69,8 @@ static void count_gained(struct member *m, struct span gained)
 		m->roles[r].voter.until = instant_shift(m->roles[r].voter.until, gained.ns);
 	retract_note_correction(m, m->now, gained);
 	passive_count_gained(m, gained);
+	if (m->chain.is_informed)
+		m->chain.settles_at = instant_shift(m->chain.settles_at, gained.ns);
 	/* What was over at the step before does not come back to life. */
 	if (m->abstaining)
 		m->abstain_until = instant_shift(m->abstain_until, gained.ns);

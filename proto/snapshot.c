@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 #include "proto/cause.h"
+#include "proto/chain.h"
 #include "proto/epochs.h"
 #include "proto/gated.h"
 #include "proto/peers.h"
@@ -174,7 +175,8 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	    .paused = m->paused,
 	    .pause_counter = m->pause_counter,
 	    .relearning = m->relearning && m->relearned_generation == 0,
-	    .voters = m->voters,
+	    .voters = chain_is_storing(m) ? m->chain.next_voters : m->voters,
+	    .succession = m->chain.next,
 	    .witness_version = m->passive.highest,
 	};
 	for (uint8_t r = 0; r < m->role_count; r++) {
@@ -190,6 +192,7 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 void durable_set_voters(struct durable *durable, const struct setup *setup)
 {
 	durable->voters = setup_voters(setup);
+	durable->succession = (struct succession){0};
 	/* All members are stopped, and have released what they ran: no promise protects anything.
 	 */
 	durable->longest_promise = timing_promise(setup->timing);

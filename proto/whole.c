@@ -7,8 +7,9 @@
 
 #include <assert.h>
 
-/* A heartbeat, a page of its own for what was switched off, and the next first page. */
-static_assert(LOSS_WINDOW == 64 && PAGES_MAX + 2 <= LOSS_WINDOW, "a heartbeat fits the window");
+/* A heartbeat, pages of their own for the generation and for what was switched off, and the next
+ * first page. */
+static_assert(LOSS_WINDOW == 64 && PAGES_MAX + 3 <= LOSS_WINDOW, "a heartbeat fits the window");
 
 void whole_add(struct whole *whole, struct stamp stamp, bool is_first)
 {

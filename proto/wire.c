@@ -38,6 +38,14 @@ static_assert(ROLES_FIRST_PAGE + (PAGES_MAX - 1) * ROLES_OTHER_PAGE >= ROLES_MAX
 static_assert(FIXED_BYTES + FENCED_BYTES <= WIRE_BODY_BYTES,
               "a page holds all echoes and everybody who was switched off");
 
+static_assert(FIXED_BYTES + WIRE_SECTION_BYTES + WIRE_GENERATION_BYTES <= WIRE_BODY_BYTES,
+              "a page holds all echoes and a generation");
+
+static bool has_generation(const struct heartbeat *heartbeat)
+{
+	return heartbeat->generation.voters.count > 0;
+}
+
 static bool has_requests(const struct heartbeat *heartbeat)
 {
 	return heartbeat->has_requests;
@@ -120,6 +128,7 @@ static const struct section {
     {12, false, "matches", has_matches, wire_put_matches, wire_get_matches},
     {13, false, "brief", has_list, wire_put_brief, wire_get_brief},
     {14, false, "dropouts", has_dropouts, wire_put_dropouts, wire_get_dropouts},
+    {15, false, "generation", has_generation, wire_put_generation, wire_get_generation},
     {16, false, "receipt", has_receipt, wire_put_receipt, wire_get_receipt},
 };
 enum { SECTIONS = sizeof sections / sizeof sections[0] };

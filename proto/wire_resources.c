@@ -9,7 +9,7 @@
 
 enum { FIXED_BYTES = 6 /* state, seconds, length of the text */ };
 
-static void put_text(struct writer *writer, const char *text, size_t size)
+void wire_put_text(struct writer *writer, const char *text, size_t size)
 {
 	size_t length = strnlen(text, size - 1);
 	writer_put(writer, length, 1);
@@ -17,7 +17,7 @@ static void put_text(struct writer *writer, const char *text, size_t size)
 		writer_put(writer, (uint8_t)text[i], 1);
 }
 
-static void get_text(struct reader *reader, char *text, size_t size)
+void wire_get_text(struct reader *reader, char *text, size_t size)
 {
 	size_t length = (size_t)reader_take(reader, 1);
 	struct reader part = reader_part(reader, length);
@@ -37,7 +37,7 @@ void wire_put_resources(struct writer *writer, const struct heartbeat *heartbeat
 		writer_put(writer, FIXED_BYTES + length, 1);
 		writer_put(writer, report->state, 1);
 		writer_put(writer, report->seconds, 4);
-		put_text(writer, report->detail, sizeof report->detail);
+		wire_put_text(writer, report->detail, sizeof report->detail);
 	}
 }
 
@@ -48,7 +48,7 @@ void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat)
 	writer_put(writer, disarm->by, 8);
 	writer_put(writer, disarm->left_ms, 4);
 	writer_put(writer, disarm->holds, 1);
-	put_text(writer, disarm->note, sizeof disarm->note);
+	wire_put_text(writer, disarm->note, sizeof disarm->note);
 }
 
 enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
@@ -58,7 +58,7 @@ enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, st
 	disarm.by = reader_take(reader, 8);
 	disarm.left_ms = (uint32_t)reader_take(reader, 4);
 	disarm.holds = reader_take(reader, 1) != 0;
-	get_text(reader, disarm.note, sizeof disarm.note);
+	wire_get_text(reader, disarm.note, sizeof disarm.note);
 	if (disarm.counter != 0) /* else nothing was ever typed */
 		heartbeat->disarm = disarm;
 	return CODE_OK;
@@ -67,14 +67,14 @@ enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, st
 void wire_put_host(struct writer *writer, const struct heartbeat *heartbeat)
 {
 	writer_put(writer, heartbeat->host.wall_ms, 8);
-	put_text(writer, heartbeat->host.version, sizeof heartbeat->host.version);
+	wire_put_text(writer, heartbeat->host.version, sizeof heartbeat->host.version);
 }
 
 enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
 {
 	struct host_report host = {.wall_ms = reader_take(reader, 8)};
 	(void)error;
-	get_text(reader, host.version, sizeof host.version);
+	wire_get_text(reader, host.version, sizeof host.version);
 	/* Differences of two clocks fit a signed number. */
 	if (host.wall_ms > 0 && host.wall_ms <= WALL_MAX_MS)
 		heartbeat->host = host;
@@ -91,7 +91,7 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 		struct reader part = reader_part(reader, length);
 		uint8_t state = (uint8_t)reader_take(&part, 1);
 		report.seconds = (uint32_t)reader_take(&part, 4);
-		get_text(&part, report.detail, sizeof report.detail);
+		wire_get_text(&part, report.detail, sizeof report.detail);
 		if (part.truncated)
 			return error_set(error, CODE_INVALID, "resource %u: cut short",
 			                 heartbeat->resource_count);

@@ -55,6 +55,15 @@ enum code wire_get_receipt(struct reader *reader, struct heartbeat *heartbeat, s
 void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 
+/* Behind the membership. */
+void wire_put_generation(struct writer *writer, const struct heartbeat *heartbeat);
+enum code wire_get_generation(struct reader *reader, struct heartbeat *heartbeat,
+                              struct error *error);
+
+/* For people, in an array of `size` bytes. */
+void wire_put_text(struct writer *writer, const char *text, size_t size);
+void wire_get_text(struct reader *reader, char *text, size_t size);
+
 void wire_put_clock(struct writer *writer, const struct heartbeat *heartbeat);
 enum code wire_get_clock(struct reader *reader, struct heartbeat *heartbeat, struct error *error);
 

@@ -44,6 +44,8 @@ enum {
 	BIT_LEAVING = 1 << 3,
 	BIT_STRAY = 1 << 4,
 	BIT_UNSURE = 1 << 5,
+	BIT_FOLLOWS = 1 << 6,
+	BIT_SPEAKS = 1 << 7,
 };
 
 void wire_put_membership(struct writer *writer, const struct heartbeat *heartbeat)
@@ -54,6 +56,8 @@ void wire_put_membership(struct writer *writer, const struct heartbeat *heartbea
 
 	bits |= heartbeat->stray ? BIT_STRAY : 0u;
 	bits |= heartbeat->unsure_epoch != 0 ? BIT_UNSURE : 0u;
+	bits |= heartbeat->chain != CHAIN_UNKNOWN ? BIT_FOLLOWS : 0u;
+	bits |= heartbeat->chain == CHAIN_SAID ? BIT_SPEAKS : 0u;
 	writer_put(writer, heartbeat->voters, 8);
 	writer_put(writer, heartbeat->config, 8);
 	writer_put(writer, bits, 1);
@@ -75,6 +79,8 @@ enum code wire_get_membership(struct reader *reader, struct heartbeat *heartbeat
 	heartbeat->abstaining = (bits & BIT_ABSTAINING) != 0;
 	heartbeat->leaving = (bits & BIT_LEAVING) != 0;
 	heartbeat->stray = (bits & BIT_STRAY) != 0;
+	if ((bits & BIT_FOLLOWS) != 0)
+		heartbeat->chain = (bits & BIT_SPEAKS) != 0 ? CHAIN_SAID : CHAIN_QUIET;
 	heartbeat->relearned_ms = (uint32_t)reader_take(reader, 4);
 	heartbeat->pause_counter = (uint32_t)reader_take(reader, 4);
 	heartbeat->unsure_epoch = (bits & BIT_UNSURE) != 0 ? reader_take(reader, 8) : 0;

@@ -280,7 +280,7 @@ VOTES = [
         killers=("scenario/fence-not-held-up-by-returning-node",)),
     Mutant(
         "leap-followed-at-once", "proto/peers.c",
-        "else if (!is_put_off)", "else if (!is_put_off || 1)",
+        "else if (!is_put_off || m->chain.stored.is_unsettled)", "else if (!is_put_off || 1)",
         "the epochs of a latecomer do not make a takeover wait for disks",
         killers=("proto/latecomer",)),
     Mutant(

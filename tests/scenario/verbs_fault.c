@@ -344,7 +344,7 @@ static void regains(const struct target *target)
 	set_fit(target, true);
 }
 
-static const struct change {
+static const struct stub_change {
 	const char *word;
 	void (*make)(const struct target *target);
 } changes[] = {

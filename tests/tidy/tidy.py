@@ -32,6 +32,7 @@ INCLUDES = {
     "proto/note_role.c": PROTO_SYSTEM + TEXT + ["proto/"],
     "proto/note_overdue.c": PROTO_SYSTEM + TEXT + ["proto/"],
     "proto/note_fence.c": PROTO_SYSTEM + TEXT + ["proto/"],
+    "proto/note_chain.c": PROTO_SYSTEM + TEXT + ["proto/"],
     "proto/note_witness.c": PROTO_SYSTEM + TEXT + ["proto/"],
     "proto/auth.c": PROTO_SYSTEM + ["<sodium.h>", "proto/"],
     "proto/join.c": PROTO_SYSTEM + ["<sodium.h>", "proto/"],

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Voters that an operator declares, and members that wait for them.
+ * Private to proto/.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "proto/step.h"
+
+void forced_typed(struct step *step, const struct event *event);
+/* Whether this member is named there, and knows what makes it unsafe. */
+bool forced_is_refused(const struct member *m, const struct generation_report *report);
+/* This member has come into another chain. */
+void forced_entered(struct step *step);
+void forced_update(struct step *step);

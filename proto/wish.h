@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Which change of the voters this member would agree to.
+ * Private to proto/.
+ */
+#pragma once
+
+#include <stdint.h>
+
+#include "proto/chain_view.h"
+#include "proto/step.h"
+
+struct wish {
+	struct change change;     /* none, unless this member is a settled voter */
+	enum hindrance hindrance; /* why there is none, if the file has other voters */
+	uint8_t who;
+};
+
+struct wish wish_of(const struct member *m, struct instant now);
+/* A member that is there, and is not known to have the same voters in its file; NO_MEMBER: none. */
+uint8_t wish_dissenter(const struct member *m, struct instant now);
