@@ -4,6 +4,8 @@
  */
 #include "tests/sim/chaos.h"
 
+#include "tests/sim/changes.h"
+
 uint8_t chaos_host(struct run *run)
 {
 	return (uint8_t)rng_below(&run->rng, run->world->plan.member_count);
@@ -349,10 +351,12 @@ void run_fault(struct world *world, void *context)
 	int64_t next = rng_tail(&run->rng, run->gap) + 1;
 	if (run->changes_voters)
 		chaos_voters_end(run);
-	else if (!run->plot.is_on)
+	else if (!run->plot.is_on && (run->changes == NULL || !changes_fault(run)))
 		faults[draw_fault(run)](run);
 	if (run->plot.is_on)
 		next = plot_go_on(run);
+	else if (run->changes != NULL)
+		next = changes_gap(run, next);
 	check_overdue(world);
 	world_plan(world, next, &(struct happening){.kind = HAPPEN_FAULT});
 }

@@ -2,6 +2,7 @@
 /*
  * A random world for a seed.
  */
+#include "tests/sim/changes.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/constraints.h"
 
@@ -263,6 +264,11 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	run->rng = (struct rng){seed};
 	struct rng *rng = &run->rng;
 	run->profile = profile != NULL ? profile : draw_profile(rng);
+	run->changes = run->profile->edit_permille > 0 ? run->profile : NULL;
+	/* Those two have their own ways to other voters. */
+	while (run->changes != NULL && (run->profile->borrows || run->profile->has_other_voters ||
+	                                run->profile->faults[FAULT_VOTERS] > 0))
+		run->profile = draw_profile(rng);
 	*plan = (struct plan){
 	    .seed = rng_next(rng),
 	    .path_count = rng_chance(rng, 150) ? 2 : 1,
@@ -301,4 +307,5 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	run->gap = run->lease / 10 * rng_between(rng, 2, 20);
 	/* Or the slow ones would abstain from the first fault to the last. */
 	run->gap <<= run->slowest - run->fastest;
+	changes_draw(run, plan);
 }

@@ -437,7 +437,7 @@ static bool come_to_rest(struct run *run, unsigned starts)
 	return stay(run, false) && constraints_check_moves(world, starts);
 }
 
-static bool heal_core(struct run *run)
+void heal_begin(struct run *run)
 {
 	struct world *world = run->world;
 	run->healed_at = world->now;
@@ -448,7 +448,12 @@ static bool heal_core(struct run *run)
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		if (run->in_core[h])
 			heal_host(run, h);
-	const unsigned starts = constraints_starts(world);
+}
+
+bool heal_core(struct run *run)
+{
+	heal_begin(run);
+	const unsigned starts = constraints_starts(run->world);
 	return settle(run) && let_pauses_show(run) && stay(run, true) && come_to_rest(run, starts);
 }
 
@@ -482,7 +487,6 @@ static bool lose_an_owner(struct run *run)
 
 bool run_heal(struct run *run)
 {
-	run->is_over = true;
 	run->healed_at = run->world->now;
 	if (!choose_core(run))
 		return true; /* too many lost their memory: then nothing is promised */

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Random worlds with random faults. `sim --help` lists what it can do; scripts/test runs it longer.
 simulation_lib = static_library('simulation',
+  'changes.c',
+  'changes_force.c',
+  'changes_profiles.c',
   'chaos.c',
   'chaos_layers.c',
   'chaos_fence.c',

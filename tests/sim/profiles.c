@@ -492,5 +492,8 @@ const struct profile *run_profile(const char *name)
 	for (unsigned i = 0; i < run_profile_count; i++)
 		if (strcmp(run_profiles[i].name, name) == 0)
 			return &run_profiles[i];
+	for (unsigned i = 0; i < changing_profile_count; i++)
+		if (strcmp(changing_profiles[i].name, name) == 0)
+			return &changing_profiles[i];
 	return NULL;
 }

@@ -4,6 +4,8 @@
  */
 #include "tests/sim/run.h"
 
+#include "tests/sim/changes.h"
+
 /* So many mean gaps of faults make one run. */
 enum { RUN_FAULTS = 60 };
 
@@ -19,5 +21,8 @@ bool run_seed(struct run *run, struct world *world, uint64_t seed, const struct 
 	world->fault_context = run;
 	int64_t first = 3 * run->lease;
 	world_plan(world, first, &(struct happening){.kind = HAPPEN_FAULT});
-	return world_run(world, first + RUN_FAULTS * run->gap) && run_heal(run);
+	if (!world_run(world, first + RUN_FAULTS * run->gap))
+		return false;
+	run->is_over = true;
+	return run->changes != NULL ? changes_heal(run) : run_heal(run);
 }

@@ -87,10 +87,15 @@ struct profile {
 	bool is_copied_unseen; /* planted fault: old copies of which nobody can know */
 	bool tells_early;      /* planted fault: disks that say so before it is written */
 	bool splits;           /* planted fault: a file that makes one member its own majority */
+	/* Voters change: at so many faults files are edited, or the quorum is forced. */
+	unsigned edit_permille, force_permille;
+	bool borrows; /* all else is as in a random profile */
 };
 
 extern const struct profile run_profiles[];
 extern const unsigned run_profile_count;
+extern const struct profile changing_profiles[];
+extern const unsigned changing_profile_count;
 
 /* NULL: there is none of this name. */
 const struct profile *run_profile(const char *name);
@@ -115,6 +120,15 @@ struct plot {
 enum delay { DELAY_NONE, DELAY_FENCING, DELAY_DISARM, DELAY_PASSIVE, DELAY_SCRIPT };
 enum { DELAYS = DELAY_SCRIPT + 1 };
 
+/* The others are kept off for a forced quorum. */
+struct operator_force {
+	bool is_on, is_typed;
+	uint8_t host;
+	uint16_t named; /* bit per host */
+	uint32_t force;
+	int64_t until;
+};
+
 struct run {
 	struct world *world; /* borrowed */
 	const struct profile *profile;
@@ -129,6 +143,12 @@ struct run {
 	struct plot plot;
 	bool in_core[MEMBERS_MAX];
 	int64_t healed_at, settled_after, bound;
+	/* See changes.h. */
+	const struct profile *changes; /* NULL: no voter changes while the world runs */
+	bool has_old_programs;
+	int64_t fault_at, spared_until;
+	struct operator_force forcing;
+	unsigned rescues;
 };
 
 /* Draws a world for `seed`; profile NULL: draws one too. */

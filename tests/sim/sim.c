@@ -28,6 +28,7 @@ struct options {
 
 struct total {
 	uint64_t seeds, takeovers, events, pages, acknowledged, timed[DELAYS], timed_with_returns;
+	uint64_t generations, forced, rescued;
 	int64_t virtual_ns, slowest_settled_ms, slowest_bound_ms;
 };
 
@@ -44,6 +45,8 @@ static int usage(void)
 	                "profiles:");
 	for (unsigned i = 0; i < run_profile_count; i++)
 		fprintf(stderr, " %s", run_profiles[i].name);
+	for (unsigned i = 0; i < changing_profile_count; i++)
+		fprintf(stderr, " %s", changing_profiles[i].name);
 	fprintf(stderr, "\n");
 	return 2;
 }
@@ -108,6 +111,9 @@ static void add(struct total *total, const struct run *run)
 	for (unsigned i = 0; i < DELAYS; i++)
 		total->timed[i] += run->timed[i];
 	total->timed_with_returns += run->timed_with_returns;
+	total->generations += world->check.voters.count;
+	total->forced += world->check.voters.forced;
+	total->rescued += run->rescues > 0;
 	total->events += world->steps;
 	total->pages += world->net.delivered;
 	total->virtual_ns += world->now;
@@ -194,6 +200,10 @@ static void report(const struct total *total, bool violated, struct timespec sin
 		printf("sim: slowest to settle after healing: %" PRId64 " ms of %" PRId64
 		       " ms allowed\n",
 		       total->slowest_settled_ms, total->slowest_bound_ms);
+	if (total->generations > 0)
+		printf("sim: %" PRIu64 " generations, %" PRIu64 " forced; %" PRIu64
+		       " seeds needed an operator after healing\n",
+		       total->generations, total->forced, total->rescued);
 	report_timed(total);
 }
 

@@ -335,8 +335,9 @@ void check_left(struct world *world, uint8_t h)
 
 void check_disk_lost(struct world *world, uint8_t h)
 {
-	world->check.lost[h] = true;
-	world->check.known_paused[h] = false; /* a pause stands on its own node's disk alone */
+	world->check.lost[h] = world->check.has_lost = true;
+	world->hosts[h].voters.is_old = false; /* it is installed anew */
+	world->check.known_paused[h] = false;  /* a pause stands on its own node's disk alone */
 }
 
 void check_written(struct world *world, uint8_t h)
@@ -346,10 +347,13 @@ void check_written(struct world *world, uint8_t h)
 	check->put_back[h] = check->put_back[h] && !learns;
 	if (!learns && !check->put_back[h])
 		check->lost[h] = false;
+	voters_written(world, h);
 }
 
 bool check_may_lose(const struct world *world, uint8_t h)
 {
+	if (world->check.voters.is_formed)
+		return voters_may_lose(world, h);
 	if (!world->plan.members[h].votes)
 		return true;
 	unsigned voters = 0, lost = 0;

@@ -30,6 +30,7 @@
 
 #include "tests/world/agenda.h"
 #include "tests/world/plan.h"
+#include "tests/world/voters.h"
 
 struct world;
 
@@ -67,6 +68,8 @@ struct check {
 	bool known_paused[MEMBERS_MAX];
 	bool lost[MEMBERS_MAX];     /* its disk was lost and it has not learned again */
 	bool put_back[MEMBERS_MAX]; /* an old copy of it was, and it has not noticed */
+	bool has_lost;              /* some disk was, at some time */
+	struct voters_check voters;
 	uint64_t next_handle;
 	unsigned request_count; /* entries used, the oldest is overwritten */
 	struct check_request requests[CHECK_REQUESTS_MAX];

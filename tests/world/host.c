@@ -271,12 +271,14 @@ static void begin(struct world *world, uint8_t h)
 	host->disk.had_before = host->disk.has;
 	layers_attend(world, h);
 	file_follow(world, h);
+	voters_read(world, h);
 	bool had_kept = host->layers.has_kept;
 	host->layers.has_kept = false;
 	memset(host->member, 0, sizeof *host->member);
 	member_init(host->member, &host->setup, host->disk.has ? &host->disk.now : NULL,
 	            had_kept ? &host->layers.kept : NULL, rng_next(&world->rng),
 	            clock_show(&host->clock, world->now));
+	voters_begin(world, h);
 	if (world->plan.older)
 		host->member->roles_id = 0; /* so it is never brief, and gets no brief reports */
 	if (had_kept)
@@ -314,7 +316,7 @@ void host_boot(struct world *world, uint8_t h)
 	struct host *host = &world->hosts[h];
 	/* A stopped guard starts nothing, and for its supervisor it runs. */
 	if (host->state != HOST_OFF || host->layers.guard == GUARD_FROZEN ||
-	    world->plan.members[h].is_passive)
+	    world->plan.members[h].is_passive || host->voters.is_held)
 		return;
 	story_tell(world, h, host->layers.has_kept ? "(boot, with memory)" : "(boot)");
 	if (!host->powered) {

@@ -19,6 +19,7 @@
 #include "tests/world/layers.h"
 #include "tests/world/plan.h"
 #include "tests/world/stub.h"
+#include "tests/world/voters.h"
 
 struct world;
 
@@ -53,9 +54,10 @@ struct host {
 	bool leaving;
 	bool has_ended; /* some stub may be `is_ended` */
 	struct setup setup;
-	bool has_file;         /* and `file` is what its next process reads */
-	struct setup file;     /* tests/world/file.h */
-	bool is_changing;      /* it ends for the next one, which nobody has to restart */
+	bool has_file;     /* and `file` is what its next process reads */
+	struct setup file; /* tests/world/file.h */
+	bool is_changing;  /* it ends for the next one, which nobody has to restart */
+	struct voters_file voters;
 	struct member *member; /* owned */
 	struct host_clock clock;
 	struct disk disk;

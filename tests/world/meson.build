@@ -22,6 +22,7 @@ world_lib = static_library('world',
   'story.c',
   'stub.c',
   'versions.c',
+  'voters.c',
   'world.c',
   dependencies: proto, include_directories: root)
 world = declare_dependency(link_with: world_lib, dependencies: proto, include_directories: root)

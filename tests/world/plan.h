@@ -106,4 +106,8 @@ struct plan {
 	int64_t slew_max;    /* time daemons slew clocks by up to so many ppm */
 	bool edits;          /* files are edited, so it counts what each resource is: file.h */
 	int64_t change_max;  /* the next process, which reads another, begins within this */
+	/* As in struct setup: */
+	bool voters_change, may_force;
+	struct span dynamic;
+	uint8_t floor;
 };

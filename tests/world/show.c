@@ -18,6 +18,27 @@ static void append(char line[SHOW_LINE_BYTES], const char *word)
 	snprintf(line + length, SHOW_LINE_BYTES - length, "%s", word);
 }
 
+static void show_chain(const struct member *m, struct instant now, char line[SHOW_LINE_BYTES])
+{
+	struct chain_view view;
+	char text[64];
+	member_view_chain(m, now, &view);
+	if (succession_is_blank(view.succession))
+		return;
+	snprintf(text, sizeof text, ", generation %" PRIu32 ".%" PRIu32 " of",
+	         view.succession->id.force, view.succession->id.number);
+	append(line, text);
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		snprintf(text, sizeof text, " %s", m->setup->members[p].name);
+		append(line, voters_contain(view.voters, m->setup->members[p].id) ? text : "");
+	}
+	append(line, !view.succession->is_unsettled ? "" : view.is_closed ? ", not open" : ", new");
+	append(line, view.succession->is_joining ? ", joining" : "");
+	append(line, view.succession->accepted != 0   ? ", accepted"
+	             : view.succession->promised != 0 ? ", promised"
+	                                              : "");
+}
+
 static void show_state(const struct world *world, uint8_t h, char line[SHOW_LINE_BYTES])
 {
 	static const char *const states[] = {
@@ -45,6 +66,7 @@ static void show_state(const struct world *world, uint8_t h, char line[SHOW_LINE
 	append(line, view.relearning ? ", relearning" : "");
 	append(line, view.abstaining ? ", abstaining" : "");
 	append(line, view.file_voters_differ ? ", file names other voters" : "");
+	show_chain(host->member, now, line);
 }
 
 static void show_role(const struct world *world, uint8_t h, uint8_t r, char line[SHOW_LINE_BYTES])

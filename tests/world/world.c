@@ -113,6 +113,10 @@ static void setup_fill(const struct plan *plan, struct setup *setup, uint8_t sel
 	setup->timing = member->timing;
 	setup->boot_wait = plan->boot_wait;
 	setup->has_watchdog = plan->watchdog && !plan->watchdog_is_auto;
+	setup->voters_change = plan->voters_change;
+	setup->may_force = plan->may_force;
+	setup->dynamic = plan->dynamic;
+	setup->floor = plan->floor;
 	setup->self = self;
 	setup->keeps_step = plan->keeps_step;
 	setup_members(plan, setup, member->has_other_file);

@@ -1,0 +1,306 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Careless operators edit the voters in the files, host by host, and upgrade their programs; and
+ * faults are aimed at those that are choosing a successor.
+ */
+#include "tests/sim/changes.h"
+
+#include "proto/chain.h"
+#include "tests/sim/chaos.h"
+#include "tests/sim/takeover.h"
+#include "tests/world/show.h"
+
+/* Of the longest promise: for one change, and for what follows a ballot that fails. */
+enum { CHANGE_PROMISES = 4, RETRY_PROMISES = 20, RESCUES = 3 };
+
+void changes_draw(struct run *run, struct plan *plan)
+{
+	static const uint8_t floors[] = {1, 1, 2, 3};
+	/* Where no voter changes, it is to make no difference. */
+	plan->voters_change = !run->profile->has_other_voters && !run->profile->splits &&
+	                      (run->changes != NULL || (plan->seed >> 8) % 4 != 0);
+	if (run->changes == NULL)
+		return;
+	plan->may_force = true;
+	plan->floor = floors[rng_below(&run->rng, sizeof floors)];
+	if (rng_chance(&run->rng, 500))
+		plan->dynamic = (struct span){rng_between(&run->rng, run->lease, 4 * run->lease)};
+	/* A change takes some promises of calm. */
+	if (run->gap < run->lease && rng_chance(&run->rng, 700))
+		run->gap *= 4;
+	run->has_old_programs = rng_chance(&run->rng, 150);
+}
+
+static bool is_formed(struct world *world)
+{
+	bool *is_formed = &world->check.voters.is_formed;
+	for (uint8_t h = 0; h < world->plan.member_count && !*is_formed; h++) {
+		const struct disk *disk = &world->hosts[h].disk;
+		if (!world->plan.members[h].is_passive &&
+		    (!disk->has || disk->now.relearning || world->check.lost[h]))
+			return false;
+	}
+	return *is_formed = true;
+}
+
+/* With a node, and with a majority among those that have a process. */
+static uint16_t draw_votes(struct run *run)
+{
+	const struct plan *plan = &run->world->plan;
+	for (;;) {
+		uint16_t votes = 0;
+		unsigned count = 0, passive = 0;
+		bool has_node = false;
+		for (uint8_t h = 0; h < plan->member_count; h++) {
+			if (!rng_chance(&run->rng, 650))
+				continue;
+			votes |= (uint16_t)(1u << h);
+			count++;
+			passive += plan->members[h].is_passive;
+			has_node |= plan->members[h].is_node;
+		}
+		if (has_node && count > 2 * passive)
+			return votes;
+	}
+}
+
+static void reload(struct run *run, uint8_t h)
+{
+	struct world *world = run->world;
+	struct host *host = &world->hosts[h];
+	if (host->state != HOST_RUNNING)
+		return;
+	host->is_changing = true;
+	host_crash(world, h, false, false);
+	host->is_changing = false;
+	world_plan(world, rng_between(&run->rng, 0, host->setup.timing.release.ns / 20),
+	           &(struct happening){.kind = HAPPEN_BOOT, .host = h});
+}
+
+static void edit(struct run *run)
+{
+	struct world *world = run->world;
+	const uint16_t votes = draw_votes(run);
+	const unsigned care = rng_chance(&run->rng, 800) ? 1000 : 700;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		if (world->plan.members[h].is_passive || !rng_chance(&run->rng, care))
+			continue;
+		story_tell(world, h, "(its file gives the vote to the hosts 0x%x)", votes);
+		world->hosts[h].voters.votes = votes;
+		reload(run, h);
+	}
+}
+
+/* An older program refuses a state file that knows of generations. */
+static void change_program(struct run *run)
+{
+	struct world *world = run->world;
+	const uint8_t h = chaos_host(run);
+	struct host *host = &world->hosts[h];
+	if (host->state != HOST_RUNNING || world->check.lost[h] ||
+	    !succession_is_blank(&host->member->chain.next) ||
+	    !succession_is_blank(&host->disk.now.succession))
+		return;
+	host->voters.is_old = !host->voters.is_old;
+	story_tell(world, h, host->voters.is_old ? "(gets an older program)" : "(is upgraded)");
+	reload(run, h);
+}
+
+static uint8_t find_deciding(struct run *run)
+{
+	const struct world *world = run->world;
+	const uint8_t first = chaos_host(run);
+	for (uint8_t i = 0; i < world->plan.member_count; i++) {
+		const uint8_t h = (uint8_t)((first + i) % world->plan.member_count);
+		const struct host *host = &world->hosts[h];
+		if (host->state == HOST_RUNNING && host->member->chain.next.promised != 0)
+			return h;
+	}
+	return NO_MEMBER;
+}
+
+static bool is_about_to_decide(const struct world *world)
+{
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		const struct host *host = &world->hosts[h];
+		if (host->state == HOST_RUNNING && host->member->chain.stance.ballot != 0)
+			return true;
+	}
+	return false;
+}
+
+/* Looks often, so as to be there when a ballot is. */
+int64_t changes_gap(struct run *run, int64_t gap)
+{
+	const int64_t look = run->lease / 40;
+	if (run->fault_at <= run->world->now)
+		run->fault_at = run->world->now + gap;
+	const int64_t left = run->fault_at - run->world->now;
+	return left < look ? left : look;
+}
+
+static void hit_a_ballot(struct run *run)
+{
+	struct world *world = run->world;
+	const uint8_t h = find_deciding(run);
+	if (h == NO_MEMBER || !is_about_to_decide(world) || world->now < run->spared_until)
+		return;
+	run->spared_until = world->now + rng_between(&run->rng, 0, run->lease);
+	const uint64_t how = rng_below(&run->rng, 12);
+	if (how < 2)
+		chaos_isolate(run, h);
+	if (how == 2)
+		chaos_power(run, h);
+	if (how == 3)
+		edit(run);
+	if (how == 4 && run->profile->faults[FAULT_DISK_LOST] > 0 && check_may_lose(world, h)) {
+		chaos_power(run, h);
+		disk_lose(world, h, false);
+	}
+}
+
+bool changes_fault(struct run *run)
+{
+	struct world *world = run->world;
+	changes_force_go_on(run);
+	if (world->now < run->fault_at) {
+		hit_a_ballot(run);
+		return true;
+	}
+	if (!is_formed(world))
+		return false;
+	if (run->has_old_programs && rng_chance(&run->rng, 100))
+		change_program(run);
+	if (rng_chance(&run->rng, run->changes->force_permille))
+		changes_force(run);
+	if (!rng_chance(&run->rng, run->changes->edit_permille))
+		return false;
+	edit(run);
+	return true;
+}
+
+/* --- healing */
+
+static bool has_arrived(const struct world *world, uint8_t h, uint64_t digest)
+{
+	const struct host *host = &world->hosts[h];
+	struct chain_view view;
+	if (host->state != HOST_RUNNING || host->member->voters_id != digest ||
+	    host->member->relearning || host->member->chain.speaks)
+		return false;
+	member_view_chain(host->member, clock_show(&host->clock, world->now), &view);
+	return view.hindrance == HINDRANCE_NONE || view.hindrance == HINDRANCE_LAST_MAN;
+}
+
+static bool all_have_arrived(const struct world *world)
+{
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		if (!world->plan.members[h].is_passive &&
+		    (world->hosts[0].state != HOST_RUNNING ||
+		     !has_arrived(world, h, world->hosts[0].member->voters_id)))
+			return false;
+	return true;
+}
+
+static bool arrive(struct run *run)
+{
+	struct world *world = run->world;
+	const int64_t promise = world_longest_promise(world).ns + 8 * world->plan.write_max +
+	                        world->plan.dynamic.ns + 4 * heal_longest_heartbeat(world);
+	const int64_t until =
+	    world->now + (RETRY_PROMISES + CHANGE_PROMISES * world->plan.member_count) * promise;
+	while (world_run(world, world->now + run->lease / 2) && world->now < until)
+		if (all_have_arrived(world))
+			return true;
+	return false;
+}
+
+/* What the manual says where it is stuck: all are named, on the node that has come furthest; who
+ * does not follow starts again as joining. */
+static void rescue(struct run *run)
+{
+	struct world *world = run->world;
+	uint16_t all = 0;
+	uint8_t best = NO_MEMBER;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		const struct host *host = &world->hosts[h];
+		if (host->state != HOST_RUNNING)
+			continue;
+		all |= (uint16_t)(1u << h);
+		if (world->plan.members[h].is_node && host->setup.members[h].votes &&
+		    (best == NO_MEMBER ||
+		     generation_newer(host->member->chain.stored.id,
+		                      world->hosts[best].member->chain.stored.id)))
+			best = h;
+	}
+	story_tell(world, NO_MEMBER, "(the operator comes to the rescue)");
+	for (uint8_t h = 0; h < world->plan.member_count && world->story.sink != NULL; h++)
+		show_host(world, h, world->story.sink, world->story.context);
+	run->rescues++;
+	if (best != NO_MEMBER && run->rescues != 2 && voters_force(world, best, all, false))
+		return;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		world->hosts[h].voters.joins = true;
+		reload(run, h);
+	}
+}
+
+/* As failoverd-protocol(7) admits: a forced quorum that not all follow; too few voters with a
+ * memory to finish a change; or one that a single voter accepted, and perhaps one that forgot. */
+static bool needs_operator(const struct world *world)
+{
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		const struct host *host = &world->hosts[h];
+		struct chain_view view;
+		if (host->state != HOST_RUNNING)
+			continue;
+		member_view_chain(host->member, clock_show(&host->clock, world->now), &view);
+		if (world->check.voters.forced > 0 &&
+		    (view.is_closed || view.ahead != 0 || view.succession->is_joining))
+			return true;
+		if (world->check.has_lost && !chain_has_quorum(host->member, host->member->now))
+			return true;
+		if (host->member->relearning && view.accepted == 1)
+			return true;
+	}
+	return false;
+}
+
+static void roll_out(struct run *run, uint16_t votes)
+{
+	struct world *world = run->world;
+	for (uint8_t h = 0; h < world->plan.member_count; h++) {
+		struct voters_file *file = &world->hosts[h].voters;
+		world->plan.members[h].votes = world->setup.members[h].votes =
+		    (votes >> h & 1) != 0;
+		file->votes = votes;
+		file->is_old = false;
+		host_thaw(world, h);
+		reload(run, h);
+	}
+}
+
+bool changes_heal(struct run *run)
+{
+	struct world *world = run->world;
+	if (!is_formed(world))
+		return run_heal(run);
+	const uint16_t votes = draw_votes(run);
+	story_tell(world, NO_MEMBER, "(all heal, and give the vote to the hosts 0x%x)", votes);
+	changes_let_return(run, run->forcing.is_typed);
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		run->in_core[h] = true;
+	heal_begin(run);
+	roll_out(run, votes);
+	while (!arrive(run) && !world->check.violated) {
+		if (needs_operator(world) && run->rescues < RESCUES)
+			rescue(run);
+		else
+			check_violation(world,
+			                "the voters are not those of the file after healing");
+	}
+	if (world->check.violated)
+		return false;
+	/* That cuts a minority off for good, and counts on the voters of the file. */
+	return world->plan.dynamic.ns == 0 ? run_heal(run) : heal_core(run);
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Voters that change while the world runs: what operators do for that, and the promise that a
+ * generation has one set of voters, which differs from the one before by one at most. Sets of hosts
+ * are a bit for each.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/chain_view.h"
+
+struct world;
+
+enum { VOTERS_SEEN_MAX = 256 };
+
+/* What the next process of a host finds. */
+struct voters_file {
+	uint16_t votes; /* 0: as before */
+	bool is_old;    /* its program follows no change */
+	bool joins;     /* it is started with --join, until it has stored that */
+	bool is_held;   /* the operator keeps the host switched off */
+};
+
+struct voters_check {
+	bool is_formed; /* each host has had a state that knows the first voters */
+	unsigned count; /* of generations; the oldest is overwritten */
+	struct voters_seen {
+		struct generation_id id;
+		struct voters voters;
+	} seen[VOTERS_SEEN_MAX];
+	unsigned forced;
+};
+
+/* A process begins: before its member does, and right after. */
+void voters_read(struct world *world, uint8_t host);
+void voters_begin(struct world *world, uint8_t host);
+/* A snapshot was written. */
+void voters_written(struct world *world, uint8_t host);
+/* Whether the disk of this host may be lost now: no other is, and it is nowhere the only voter. */
+bool voters_may_lose(const struct world *world, uint8_t host);
+
+struct force_plan voters_plan_force(const struct world *world, uint8_t host, uint16_t voters);
+/* Types it on a host that runs; false: nothing came of it. */
+bool voters_force(struct world *world, uint8_t host, uint16_t voters, bool others_are_off);
