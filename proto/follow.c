@@ -123,7 +123,7 @@ static bool may_lead(const struct member *m, uint8_t sender, const struct genera
 	if (its.force - own.force > leap || its.number - (is_same_chain ? own.number : 0) > leap)
 		return false;
 	if (is_newcomer(m))
-		return who->is_node && (who->votes || voters_contain(&report->voters, who->id));
+		return who->is_node && (who->votes || m->chain.stored.is_joining);
 	if (!is_same_chain)
 		return m->setup->may_force && who->is_node && who->votes;
 	return (who->votes || chain_has_vote(m, sender)) && file_allows(m, &report->voters);
@@ -171,7 +171,7 @@ void follow_hear(struct step *step, uint8_t sender, const struct generation_repo
 		tell(step, sender, NOTE_VOTERS_DIFFER);
 		return;
 	}
-	m->chain.peers[sender].is_refused = forced_is_refused(m, report);
+	m->chain.peers[sender].is_refused = forced_is_refused(m, sender, report);
 	if (!m->chain.peers[sender].is_refused && is_believed(step, sender, report))
 		chain_enter(step, its->id, &its->forcing, &report->voters);
 	else

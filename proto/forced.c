@@ -135,13 +135,18 @@ struct force_plan member_plan_force(const struct member *m, uint16_t voters, str
 	return plan;
 }
 
-bool forced_is_refused(const struct member *m, const struct generation_report *report)
+bool forced_is_refused(const struct member *m, uint8_t sender,
+                       const struct generation_report *report)
 {
 	const struct succession *its = &report->succession, *own = &m->chain.stored;
-	if (its->id.force == 0 || its->id.number > 0 || !its->is_unsettled ||
-	    its->forcing.others_are_off || !voters_contain(&report->voters, m->self_id))
+	if (its->id.force == 0 || its->id.number > 0 || its->forcing.others_are_off ||
+	    !voters_contain(&report->voters, m->self_id))
 		return false;
-	return m->relearning || generation_newer(own->id, its->forcing.basis) ||
+	/* Where a voter has opened it, this member was there before it lost its memory. */
+	if (m->relearning)
+		return its->is_unsettled ||
+		       !voters_contain(&report->voters, m->setup->members[sender].id);
+	return generation_newer(own->id, its->forcing.basis) ||
 	       !blocks_successor(m, &report->voters, own->change);
 }
 

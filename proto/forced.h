@@ -6,12 +6,14 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "proto/step.h"
 
 void forced_typed(struct step *step, const struct event *event);
 /* Whether this member is named there, and knows what makes it unsafe. */
-bool forced_is_refused(const struct member *m, const struct generation_report *report);
+bool forced_is_refused(const struct member *m, uint8_t sender,
+                       const struct generation_report *report);
 /* This member has come into another chain. */
 void forced_entered(struct step *step);
 void forced_update(struct step *step);

@@ -40,18 +40,23 @@ static bool has_wish(const struct scene *scene)
 	return scene->wish.change.kind != CHANGE_NONE;
 }
 
-/* Only if those that are there can go on afterwards. */
+/* Only if those that are there can renew every lease afterwards. */
 static void consider(struct scene *scene, enum change_kind kind, uint64_t id)
 {
 	const struct change change = {kind, id};
-	struct voters voters = scene->m->voters;
+	const struct member *m = scene->m;
+	struct voters voters = m->voters;
+	uint16_t able = scene->present;
 	if (has_wish(scene))
 		return;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p == m->setup->self ? m->abstaining : m->peers[p].abstaining)
+			able &= (uint16_t)~member_bit(p);
 	if (change_apply(change, &voters) &&
-	    chain_count(scene->m, scene->present, &voters) >= quorum_of(voters.count))
+	    chain_count(m, able, &voters) >= quorum_of(voters.count))
 		scene->wish.change = change;
 	else
-		hinder(scene, HINDRANCE_TOO_FEW, member_index(scene->m, id));
+		hinder(scene, HINDRANCE_TOO_FEW, member_index(m, id));
 }
 
 /* --- last man standing: of two voters either is one too many to lose, of one only that one */
