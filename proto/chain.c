@@ -50,15 +50,35 @@ void member_join(struct member *m)
 
 /* --- who is there */
 
-static bool is_closed(struct generation_id id, bool is_unsettled, bool is_joining)
-{
-	return is_joining || (is_unsettled && id.number == 0);
-}
-
 bool chain_is_closed(const struct member *m)
 {
 	const struct succession *own = &m->chain.stored;
-	return is_closed(own->id, own->is_unsettled, own->is_joining);
+	return own->is_joining ||
+	       (own->is_unsettled && own->id.number == 0 && chain_has_vote(m, m->setup->self));
+}
+
+/*
+ * An owner does not wait for the disks of its voters. Its votes are a majority of its own set, so
+ * they meet those of both neighbours; the generation before those is over, as this one was decided;
+ * and a voter that has gone further than this one does not count, as settle.c needs it.
+ */
+bool chain_renews(const struct member *m, uint8_t peer)
+{
+	return m->chain.previous != 0 && m->peers[peer].voters == m->chain.previous;
+}
+
+bool chain_is_passing(const struct member *m, uint8_t peer, struct instant now)
+{
+	const struct chain_peer *said = &m->chain.peers[peer];
+	return said->has_parted &&
+	       instant_before(now, instant_plus(said->parted_at, m->timing.lease));
+}
+
+bool chain_is_reached(const struct member *m, uint8_t member, struct instant now)
+{
+	return peer_counts(m, member, now) ||
+	       (chain_is_passing(m, member, now) && peer_is_fresh(m, member, now) &&
+	        chain_has_vote(m, member));
 }
 
 bool chain_is_shared(const struct member *m, uint8_t peer)
@@ -89,7 +109,8 @@ static bool is_present(const struct member *m, uint8_t p, struct instant now)
 	if (said->word == CHAIN_SAID && said->stamp.incarnation == 0 && m->peers[p].abstaining)
 		return false; /* it may be closed */
 	return peer_is_fresh(m, p, now) && peer_same_voters(m, p) && !m->peers[p].relearning &&
-	       !is_closed(said->id, said->is_unsettled, said->is_joining);
+	       !said->is_joining &&
+	       !(said->is_unsettled && said->id.number == 0 && chain_has_vote(m, p));
 }
 
 uint16_t chain_present(const struct member *m, struct instant now)
@@ -116,6 +137,16 @@ static void learn_anew(struct member *m, uint8_t sender, struct stamp since)
 	m->chain.peers[sender].since = since;
 }
 
+/* The peer or this member is about to be in another generation. */
+static void part(struct step *step, uint8_t peer)
+{
+	struct chain_peer *said = &step->m->chain.peers[peer];
+	if (!peer_same_voters(step->m, peer))
+		return;
+	said->has_parted = true;
+	said->parted_at = step->now;
+}
+
 void chain_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
 {
 	struct member *m = step->m;
@@ -126,7 +157,14 @@ void chain_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
 	const bool may_have_settled = said->word == CHAIN_SAID && page->chain != CHAIN_SAID &&
 	                              (said->is_unsettled || said->stamp.incarnation == 0);
 	if (has_moved || page->chain != said->word)
-		*said = (struct chain_peer){.word = page->chain, .since = said->since};
+		*said = (struct chain_peer){.word = page->chain,
+		                            .since = said->since,
+		                            .has_parted = said->has_parted,
+		                            .parted_at = said->parted_at};
+	if (has_moved)
+		part(step, sender);
+	if (has_moved || (page->relearning && !m->peers[sender].relearning))
+		m->chain.informed_by &= (uint16_t)~member_bit(sender);
 	if (has_moved || (may_have_settled && !generation_is_first(m->chain.stored.id)))
 		learn_anew(m, sender, page->stamp);
 	m->chain.stirs &= (uint16_t)~member_bit(sender);
@@ -233,6 +271,10 @@ static void entered(struct step *step, struct generation_id before)
 	struct chain *chain = &m->chain;
 	const bool is_forced = is_other_chain(chain->stored.id, before);
 	const struct change change = change_between(&m->voters, &chain->next_voters);
+	for (uint8_t p = 0; p < m->setup->member_count && !is_forced; p++)
+		part(step, p);
+	const bool is_next = !is_forced && chain->stored.id.number == before.number + 1;
+	chain->previous = is_next ? m->voters_id : 0;
 	m->voters = chain->next_voters;
 	chain->stance = (struct stance){0};
 	chain->ballot_until = INSTANT_PAST;
@@ -261,7 +303,8 @@ void chain_persisted(struct step *step, bool is_first)
 	step_changed(step);
 	if (generation_digest(&chain->stored, &chain->next_voters) != m->voters_id)
 		entered(step, before.id);
-	else if (before.is_unsettled && !chain->stored.is_unsettled && before.id.number == 0)
+	else if (before.is_unsettled && !chain->stored.is_unsettled && before.id.number == 0 &&
+	         chain_has_vote(m, m->setup->self))
 		step_note(step, (struct note){.kind = NOTE_FORCE_OPEN, .peer = NO_MEMBER});
 	if (before.is_joining && !chain->stored.is_joining)
 		step_note(step, (struct note){.kind = NOTE_JOIN_OVER, .peer = NO_MEMBER});
@@ -269,10 +312,29 @@ void chain_persisted(struct step *step, bool is_first)
 
 /* --- each step */
 
-static bool has_own_news(const struct member *m)
+/*
+ * A ballot that was only promised matters to nobody but a member without memory (settle.c). A page
+ * is fresh for that one only if it echoes a page that said so; but an echo may also have been kept
+ * by the process before this one, and is good for the longest lease.
+ */
+static bool may_be_learned_from(const struct member *m, struct instant now)
+{
+	const bool has_begun =
+	    instant_before(now, instant_plus(m->started_at, span_ms(TIMING_MAX_MS)));
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer *peer = &m->peers[p];
+		if (peer->relearning || (has_begun && peer->heard.incarnation != 0 &&
+		                         peer->heard_at.ns == INSTANT_PAST.ns))
+			return true;
+	}
+	return false;
+}
+
+static bool has_own_news(const struct member *m, struct instant now)
 {
 	const struct succession *own = &m->chain.stored;
-	return own->is_unsettled || own->is_joining || own->promised != 0;
+	return own->is_unsettled || own->is_joining || own->accepted != 0 ||
+	       (own->promised != 0 && may_be_learned_from(m, now));
 }
 
 /* Somebody has to learn of this generation, or which voters this member's file names. */
@@ -286,9 +348,9 @@ static bool is_asked(const struct member *m, struct instant now)
 	return false;
 }
 
-static bool is_calm(const struct member *m)
+static bool is_calm(const struct member *m, struct instant now)
 {
-	return !m->chain.speaks && m->chain.stirs == 0 && !has_own_news(m) &&
+	return !m->chain.speaks && m->chain.stirs == 0 && !has_own_news(m, now) &&
 	       !m->file_voters_differ && m->setup->dynamic.ns == 0;
 }
 
@@ -296,14 +358,14 @@ void chain_update(struct step *step)
 {
 	struct member *m = step->m;
 	struct chain *chain = &m->chain;
-	if (!m->setup->voters_change || is_calm(m))
+	if (!m->setup->voters_change || is_calm(m, step->now))
 		return;
 	follow_update(step);
 	forced_update(step);
 	settle_update(step);
 	successor_update(step);
-	const bool speaks =
-	    has_own_news(m) || chain->stance.wish.kind != CHANGE_NONE || is_asked(m, step->now);
+	const bool speaks = has_own_news(m, step->now) || chain->stance.wish.kind != CHANGE_NONE ||
+	                    is_asked(m, step->now);
 	if (speaks && !chain->speaks)
 		step_changed(step);
 	chain->speaks = speaks;

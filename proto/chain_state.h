@@ -16,6 +16,8 @@
 struct chain_peer {
 	enum chain_word word;
 	struct stamp since; /* it entered that generation, or settled there, before this page */
+	bool has_parted;    /* from the generation of this member */
+	struct instant parted_at;
 	/* Its last section, while the word is CHAIN_SAID; stamp 0: none has arrived. */
 	struct stamp stamp;
 	struct instant fresh_until;
@@ -35,12 +37,15 @@ struct chain {
 	struct succession next;
 	struct voters next_voters;
 	uint64_t next_generation; /* ... by this snapshot; 0: nothing is */
-	bool speaks;              /* heartbeats have the section */
-	bool page_due;            /* which is still to be made */
-	uint16_t stirs;           /* peers that send it, or are in another generation, as a set */
+	uint64_t previous; /* digest of the generation that this one succeeds; 0: not known */
+	bool has_known;    /* its voters, before it came to doubt its memory */
+	bool speaks;       /* heartbeats have the section */
+	bool page_due;     /* which is still to be made */
+	uint16_t stirs;    /* peers that send it, or are in another generation, as a set */
 	/* See settle.c. */
 	struct span longest; /* promise that a peer has declared meanwhile */
 	bool is_informed;
+	uint16_t informed_by;      /* as a set */
 	struct instant settles_at; /* once it is informed */
 	/* See follow.c. */
 	bool is_stranded;

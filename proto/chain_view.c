@@ -15,7 +15,7 @@ static void view_members(const struct member *m, struct instant now, struct chai
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct chain_peer *said = &m->chain.peers[p];
-		if (peer_counts(m, p, now)) {
+		if (chain_is_reached(m, p, now)) {
 			view->present |= member_bit(p);
 			count++;
 		}
@@ -50,7 +50,9 @@ static void view_change(const struct member *m, struct instant now, struct chain
 	view->change = wish.change;
 	const uint8_t wishes = count_wishes(m, now, &view->change);
 	view->accepted = successor_leading(m, &view->change);
-	if (view->accepted > 0 || (wishes == 0 && !m->file_voters_differ))
+	const bool is_stuck = wish.hindrance == HINDRANCE_NO_QUORUM &&
+	                      (m->chain.stored.is_unsettled || m->chain.stored.promised != 0);
+	if (!is_stuck && (view->accepted > 0 || (wishes == 0 && !m->file_voters_differ)))
 		return;
 	view->hindrance = wish.hindrance;
 	view->who = wish.who;
@@ -70,7 +72,8 @@ void member_view_chain(const struct member *m, struct instant now, struct chain_
 	*view = (struct chain_view){
 	    .succession = own,
 	    .voters = &m->voters,
-	    .is_closed = own->is_unsettled && own->id.number == 0,
+	    .is_closed =
+		own->is_unsettled && own->id.number == 0 && chain_has_vote(m, m->setup->self),
 	    .needed = quorum_of(m->voters.count),
 	    .who = NO_MEMBER,
 	};

@@ -37,7 +37,7 @@ struct chain_view {
 	const struct voters *voters;
 	uint16_t present;     /* voters that count now, this member included */
 	uint8_t spare;        /* so many more of them may be lost */
-	bool is_closed;       /* forced, and this member has not opened it */
+	bool is_closed;       /* forced, and this voter of it has not opened it */
 	uint16_t awaited;     /* its voters that are not heard in it */
 	struct change change; /* wanted or under way */
 	uint8_t accepted, needed;
@@ -67,7 +67,7 @@ enum { FORCE_VERDICTS = FORCE_OLD_PEER + 1 };
 /* Why it is not safe by itself. */
 enum force_risk {
 	RISK_NONE,
-	RISK_MAJORITY,  /* the others may be a majority of the voters */
+	RISK_MAJORITY,  /* the others may be a majority of the voters, or hold without one */
 	RISK_UNSETTLED, /* or of the generation before */
 	RISK_PENDING,   /* or of the next, which `who` has accepted or is in */
 	RISK_FORGOTTEN, /* `who` lost its state, or is joining */

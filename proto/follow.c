@@ -18,6 +18,7 @@
 #include "proto/chain.h"
 #include "proto/forced.h"
 #include "proto/peers.h"
+#include "proto/wish.h"
 
 /* How far one member's word leads: nobody is led to the end of the numbers. */
 enum { LEAP = 1024, NEWCOMER_LEAP = 1 << 20, TOLD_AFTER_PROMISES = 3 };
@@ -25,7 +26,7 @@ enum { LEAP = 1024, NEWCOMER_LEAP = 1 << 20, TOLD_AFTER_PROMISES = 3 };
 /* Its voters are only those of its file, which may be newer than the cluster's. */
 static bool is_newcomer(const struct member *m)
 {
-	return m->relearning && m->relearned_generation == 0 &&
+	return m->relearning && m->relearned_generation == 0 && !m->chain.has_known &&
 	       generation_is_first(m->chain.stored.id);
 }
 
@@ -71,12 +72,25 @@ static bool has_been_stranded(struct step *step)
 	    step->now, instant_plus(chain->stranded_since, timing_promise(step->m->timing)));
 }
 
-static uint16_t all_that_say(const struct member *m, uint64_t digest, struct instant now)
+static bool is_other_chain(const struct member *m, struct generation_id its)
 {
+	return its.force != m->chain.stored.id.force || its.tag != m->chain.stored.id.tag;
+}
+
+/* A member that is joining may come from a forced generation that a second force has replaced,
+ * whatever their numbers are. */
+static uint16_t all_that_say(const struct member *m, uint8_t sender, struct instant now)
+{
+	const bool is_forced = is_other_chain(m, m->chain.peers[sender].id);
 	uint16_t members = 0;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (is_witness_of(m, p, now) && m->peers[p].voters == digest)
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct chain_peer *said = &m->chain.peers[p];
+		const bool may_be_joining =
+		    said->word == CHAIN_SAID && (said->is_joining || said->stamp.incarnation == 0);
+		if (is_witness_of(m, p, now) && m->peers[p].voters == m->peers[sender].voters &&
+		    !(is_forced && may_be_joining))
 			members |= member_bit(p);
+	}
 	return members;
 }
 
@@ -99,44 +113,48 @@ static bool completes_choice(const struct member *m, uint8_t sender,
 	return chain_count(m, members, &m->voters) >= quorum_of(m->voters.count);
 }
 
-/* On the way from the present voters to those of the file. */
-static bool file_allows(const struct member *m, const struct voters *voters)
+static bool is_in_reach(const struct member *m, struct generation_id its)
 {
-	const struct voters file = setup_voters(m->setup);
-	const bool may_shrink = m->setup->dynamic.ns > 0 && voters->count >= m->setup->floor;
-	for (uint8_t i = 0; i < voters->count; i++)
-		if (!voters_contain(&file, voters->ids[i]) &&
-		    !voters_contain(&m->voters, voters->ids[i]))
-			return false;
-	for (uint8_t i = 0; i < file.count && !may_shrink; i++)
-		if (voters_contain(&m->voters, file.ids[i]) && !voters_contain(voters, file.ids[i]))
-			return false;
-	return true;
+	const struct generation_id own = m->chain.stored.id;
+	const uint32_t leap = is_newcomer(m) ? NEWCOMER_LEAP : LEAP;
+	return its.force - own.force <= leap &&
+	       its.number - (is_other_chain(m, its) ? 0 : own.number) <= leap;
 }
 
-static bool may_lead(const struct member *m, uint8_t sender, const struct generation_report *report)
+/* It has no majority of members, but one with the passive witness. */
+static bool rests_on_witness(const struct member *m, struct instant now)
 {
+	const uint8_t w = setup_passive(m->setup);
+	return w != NO_MEMBER && peer_counts(m, w, now) && !m->relearning && !chain_is_closed(m) &&
+	       chain_count(m, chain_present(m, now), &m->voters) + 1 >= quorum_of(m->voters.count);
+}
+
+static bool may_lead(const struct step *step, uint8_t sender,
+                     const struct generation_report *report)
+{
+	const struct member *m = step->m;
 	const struct setup_member *who = &m->setup->members[sender];
-	const struct generation_id own = m->chain.stored.id, its = report->succession.id;
-	const bool is_same_chain = its.force == own.force && its.tag == own.tag;
-	const uint32_t leap = is_newcomer(m) ? NEWCOMER_LEAP : LEAP;
-	if (its.force - own.force > leap || its.number - (is_same_chain ? own.number : 0) > leap)
-		return false;
 	if (is_newcomer(m))
 		return who->is_node && (who->votes || m->chain.stored.is_joining);
-	if (!is_same_chain)
-		return m->setup->may_force && who->is_node && who->votes;
-	return (who->votes || chain_has_vote(m, sender)) && file_allows(m, &report->voters);
+	if (is_other_chain(m, report->succession.id))
+		return m->setup->may_force && who->is_node && who->votes &&
+		       chain_count(m, UINT16_MAX, &report->voters) == report->voters.count &&
+		       !rests_on_witness(m, step->now);
+	return (who->votes || chain_has_vote(m, sender)) && wish_allows(m, &report->voters);
 }
 
 static bool is_believed(struct step *step, uint8_t sender, const struct generation_report *report)
 {
 	const struct member *m = step->m;
-	const uint16_t members = all_that_say(m, m->peers[sender].voters, step->now);
-	if ((members & (members - 1)) != 0 || (m->voters.count == 1 && chain_has_vote(m, sender)) ||
-	    completes_choice(m, sender, report))
+	const uint16_t members = all_that_say(m, sender, step->now);
+	if ((members & (members - 1)) != 0 || completes_choice(m, sender, report))
 		return true;
-	return may_lead(m, sender, report) && has_been_stranded(step);
+	if (members != member_bit(sender) || !is_in_reach(m, report->succession.id))
+		return false;
+	if (m->voters.count == 1 && chain_has_vote(m, sender) &&
+	    !is_other_chain(m, report->succession.id))
+		return true;
+	return may_lead(step, sender, report) && has_been_stranded(step);
 }
 
 static void tell(struct step *step, uint8_t sender, enum note_kind kind)
@@ -156,7 +174,8 @@ static void stay_behind(struct step *step, uint8_t sender)
 	said->is_ahead = true;
 	if (said->is_refused)
 		tell(step, sender, NOTE_FORCE_REFUSED);
-	else if (instant_reached(step->now, instant_plus(said->ahead_since, moment)))
+	else if (!said->is_joining &&
+	         instant_reached(step->now, instant_plus(said->ahead_since, moment)))
 		tell(step, sender, NOTE_GENERATION_DOUBTED);
 }
 

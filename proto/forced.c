@@ -21,6 +21,7 @@
 #include "proto/chain.h"
 #include "proto/chain_view.h"
 #include "proto/epochs.h"
+#include "proto/passive.h"
 #include "proto/peers.h"
 
 enum {
@@ -71,10 +72,28 @@ static enum force_risk risk_of(const struct member *m, const struct voters *name
 	return RISK_NONE;
 }
 
+/* An owner that keeps its role without a majority is blocked by nobody. */
+static bool may_be_held(const struct member *m)
+{
+	bool holds = m->disarm.is_on && m->disarm.said.holds;
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		holds |= m->setup->roles[r].holds;
+	return holds;
+}
+
+/* It is not heard, but it renews a vote of the passive witness. */
+static bool is_writing(const struct member *m, uint8_t p, struct instant now)
+{
+	for (uint8_t r = 0; r < m->role_count; r++)
+		if (passive_owner(m, r, now) == p)
+			return true;
+	return false;
+}
+
 static void weigh(const struct member *m, uint16_t members, struct force_plan *plan)
 {
 	const struct voters named = voters_of(m, members);
-	if (!blocks(&named, &m->voters))
+	if (!blocks(&named, &m->voters) || may_be_held(m))
 		plan->risk = RISK_MAJORITY;
 	else if (m->chain.next.is_unsettled)
 		plan->risk = RISK_UNSETTLED;
@@ -123,7 +142,8 @@ struct force_plan member_plan_force(const struct member *m, uint16_t voters, str
 			plan.who = plan.verdict == FORCE_SAFE ? NO_MEMBER : p;
 		} else if (!m->setup->members[p].is_passive) {
 			plan.others |= member_bit(p);
-			if (peer_is_heard(m, p, now) && !m->peers[p].leaving)
+			if ((peer_is_heard(m, p, now) && !m->peers[p].leaving) ||
+			    is_writing(m, p, now))
 				plan.alive |= member_bit(p);
 		}
 	}

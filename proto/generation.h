@@ -64,7 +64,7 @@ struct stance {
 /* What every page says of the section of generations. */
 enum chain_word {
 	CHAIN_UNKNOWN, /* the sender never sends it, and follows no change */
-	CHAIN_QUIET,   /* it has nothing to say: it is settled, and has promised nothing */
+	CHAIN_QUIET,   /* it has nothing to say: it is settled, and has accepted nothing */
 	CHAIN_SAID,    /* a page of this heartbeat has it */
 };
 enum { CHAIN_WORDS = CHAIN_SAID + 1 };

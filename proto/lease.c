@@ -6,6 +6,7 @@
 #include "proto/lease.h"
 
 #include "proto/ballot.h"
+#include "proto/chain.h"
 #include "proto/declared.h"
 #include "proto/disarm.h"
 #include "proto/gated.h"
@@ -31,7 +32,8 @@ static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t f
 	const struct peer_role_report *heard = &m->peers[peer].roles[r];
 	const struct role_report *report = &heard->report;
 	const struct claim *claim = &m->roles[r].claim;
-	if (!heard->known || !peer_same_voters(m, peer) ||
+	const bool is_behind = claim->state != CLAIM_SEEKING && chain_renews(m, peer);
+	if (!heard->known || !(peer_same_voters(m, peer) || is_behind) ||
 	    !voters_contain(&m->voters, m->setup->members[peer].id))
 		return;
 	if (report->holder != m->self_id || report->granted != claim->epoch)

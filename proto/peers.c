@@ -358,7 +358,7 @@ static void quorum_update(struct step *step)
 	struct member *m = step->m;
 	uint8_t heard = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		heard = (uint8_t)(heard + peer_counts(m, p, step->now));
+		heard = (uint8_t)(heard + chain_is_reached(m, p, step->now));
 	bool seen = heard >= quorum_of(m->voters.count);
 	if (seen == m->quorum_seen)
 		return;

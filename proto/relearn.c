@@ -24,7 +24,7 @@ static void distrust_state(struct step *step)
 	struct member *m = step->m;
 	if (m->relearning)
 		return;
-	m->relearning = m->state_lost = true;
+	m->relearning = m->state_lost = m->chain.has_known = true;
 	m->relearned_generation = 0;
 	m->relearned_at = INSTANT_NEVER;
 	/* What was heard before was not taken for more than this member knew itself. */
@@ -103,7 +103,7 @@ void relearn_update(struct step *step)
 	 * unless a majority lost its disks at once. */
 	bool all_new = !some_remember && heard == also_relearning && heard + self_votes >= quorum;
 	is_enough = is_enough && (!m->chain.stored.is_unsettled || settle_is_vouched(m));
-	all_new = all_new && settle_may_be_new(m, step->now);
+	all_new = all_new && settle_may_be_new(m, heard == others, step->now);
 	if (!is_enough && !all_new)
 		return;
 	/* What was learned must be on disk before it is relied on: the same snapshot says both. */

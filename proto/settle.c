@@ -29,16 +29,28 @@ void settle_hear(struct member *m, const struct heartbeat *page)
 		m->chain.longest = longest;
 }
 
+/* A closed voter cannot share a promise. It need not where the holder is off by the operator's
+ * word, or has won the role in the forced generation. */
+static bool is_no_threat(const struct member *m, uint8_t r, uint64_t id)
+{
+	const struct succession *own = &m->chain.stored;
+	const uint8_t holder = member_index(m, id);
+	if (own->id.number > 0)
+		return false;
+	return (own->forcing.others_are_off && !voters_contain(&m->voters, id)) ||
+	       (holder != NO_MEMBER && peer_same_voters(m, holder) &&
+	        m->peers[holder].roles[r].report.claim == CLAIM_HOLDING &&
+	        !stamp_newer(m->chain.peers[holder].since, m->peers[holder].roles[r].stamp));
+}
+
 /* No wait ends such a promise. It is handed on by the renewals of its holder. */
 static bool shares_endless_promises(const struct member *m, uint8_t p)
 {
-	const struct succession *own = &m->chain.stored;
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		const struct role_report *its = &m->peers[p].roles[r].report;
 		const struct voter *voter = &m->roles[r].voter;
-		const bool is_off = own->id.number == 0 && own->forcing.others_are_off &&
-		                    !voters_contain(&m->voters, its->holder);
-		if (its->endless && !is_off && (!voter->endless || voter->holder != its->holder))
+		if (its->endless && (!voter->endless || voter->holder != its->holder) &&
+		    !is_no_threat(m, r, its->holder))
 			return false;
 	}
 	return true;
@@ -64,12 +76,22 @@ uint16_t settle_awaited(const struct member *m, struct instant now)
 	return awaited;
 }
 
-static bool has_learned_enough(const struct member *m, struct instant now)
+static bool is_enough(const struct member *m, uint16_t members)
 {
-	const uint8_t learned = chain_count(m, (uint16_t)~settle_awaited(m, now), &m->voters);
 	const bool is_forced = m->chain.stored.id.number == 0;
-	return m->epoch_jump == 0 &&
-	       learned >= (is_forced ? m->voters.count : quorum_of(m->voters.count));
+	return chain_count(m, members, &m->voters) >=
+	       (is_forced ? m->voters.count : quorum_of(m->voters.count));
+}
+
+/* A voter that loses its disk may return to an earlier generation, and renew an owner there after
+ * its abstention. If it was here for the whole wait, that owner's lease has ended for good. */
+static bool have_stayed(const struct member *m, struct instant now)
+{
+	uint16_t stayed = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_is_fresh(m, p, now))
+			stayed |= member_bit(p);
+	return is_enough(m, stayed & m->chain.informed_by);
 }
 
 static void inform(struct step *step)
@@ -81,6 +103,7 @@ static void inform(struct step *step)
 	const struct span wait =
 	    chain->longest.ns > m->longest_promise.ns ? chain->longest : m->longest_promise;
 	chain->is_informed = true;
+	chain->informed_by = (uint16_t)~settle_awaited(m, step->now);
 	chain->settles_at = instant_plus(step->now, wait);
 }
 
@@ -92,7 +115,10 @@ void settle_update(struct step *step)
 	struct chain *chain = &m->chain;
 	if (!chain->stored.is_unsettled || chain_is_storing(m))
 		return;
-	if (!chain->is_informed && has_learned_enough(m, step->now))
+	if (chain->is_informed && !have_stayed(m, step->now))
+		chain->is_informed = false;
+	if (!chain->is_informed && m->epoch_jump == 0 &&
+	    is_enough(m, (uint16_t)~settle_awaited(m, step->now)))
 		inform(step);
 	if (!chain->is_informed || !step_reached(step, chain->settles_at))
 		return;
@@ -140,14 +166,25 @@ bool settle_is_untouched(const struct member *m, uint8_t peer)
 	return is_current(m, peer) && said->promised == 0 && !said->is_joining;
 }
 
-/* New members that are a majority of their file must not begin a cluster beside one that runs. */
-bool settle_may_be_new(const struct member *m, struct instant now)
+/*
+ * New members that are a majority of their file must not begin a cluster beside one that runs. So
+ * they listen for the rest while they abstain anyway. Voters that were learned from others are not
+ * those of a new cluster. An only voter that was merely made to doubt has nobody to learn from.
+ */
+bool settle_may_be_new(const struct member *m, bool has_heard_all, struct instant now)
 {
 	const struct succession *own = &m->chain.stored;
+	if (!m->setup->voters_change)
+		return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (chain_is_shared(m, p) && m->setup->members[p].votes &&
-		    peer_is_heard(m, p, now) && !m->peers[p].relearning && !peer_same_voters(m, p))
+		if (p != m->setup->self && !m->setup->members[p].is_passive &&
+		    m->setup->members[p].votes && peer_is_heard(m, p, now) &&
+		    !m->peers[p].relearning && !peer_same_voters(m, p))
 			return false;
-	return !own->is_joining && !own->is_unsettled &&
-	       (generation_is_first(own->id) || m->voters.count == 1);
+	if (own->is_joining || own->is_unsettled)
+		return false;
+	if (m->chain.has_known && m->voters.count == 1)
+		return true;
+	return generation_is_first(own->id) && !m->file_voters_differ &&
+	       (has_heard_all || !m->abstaining);
 }

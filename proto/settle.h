@@ -20,4 +20,4 @@ bool settle_is_vouched(const struct member *m);
 /* Whether the peer has promised no ballot and is not joining, as of its last heartbeat. */
 bool settle_is_untouched(const struct member *m, uint8_t peer);
 /* Whether a member without memory may take the cluster for a new one. */
-bool settle_may_be_new(const struct member *m, struct instant now);
+bool settle_may_be_new(const struct member *m, bool has_heard_all, struct instant now);

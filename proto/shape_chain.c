@@ -69,6 +69,8 @@ static const struct field chain_peer_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct chain_peer, is_refused)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct chain_peer, ahead_since)},
     {.kind = FIELD_BOOL, .at = offsetof(struct chain_peer, is_told)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct chain_peer, has_parted)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct chain_peer, parted_at)},
 };
 static const struct shape chain_peer_shape = {sizeof(struct chain_peer), chain_peer_fields,
                                               sizeof chain_peer_fields /
@@ -90,6 +92,9 @@ static const struct field chain_fields[] = {
     {.kind = FIELD_PART, .at = offsetof(struct chain, stance), .shape = &stance_shape},
     {.kind = FIELD_INSTANT, .at = offsetof(struct chain, ballot_until)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct chain, promised_at)},
+    {.kind = FIELD_U64, .at = offsetof(struct chain, previous)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct chain, has_known)},
+    {.kind = FIELD_U16, .at = offsetof(struct chain, informed_by)},
     {.kind = FIELD_PART,
      .at = offsetof(struct chain, peers),
      .shape = &chain_peer_shape,

@@ -6,7 +6,7 @@
  * majority accepts in one ballot is decided. So a generation has one successor.
  *
  * A voter may always refuse, and does: it takes part only while it wishes for a change itself
- * (wish.c), and accepts no other on the word of a single member.
+ * (wish.c), and on the word of a single member it accepts only what its file allows.
  */
 #include "proto/successor.h"
 
@@ -110,9 +110,12 @@ static bool is_acceptable(const struct member *m, const struct voices *voices, s
 	for (uint8_t i = 0; i < voices->count; i++)
 		if (change_equal(voices->of[i].change, change))
 			others++;
-	return change_apply(change, &voters) &&
-	       (change_equal(change, m->chain.stance.wish) || change.kind == CHANGE_RENEW ||
-	        change_equal(change, m->chain.stored.change) || others >= 2);
+	if (!change_apply(change, &voters))
+		return false;
+	/* The second voter that accepted it may be away, or have lost its memory. */
+	return change_equal(change, m->chain.stance.wish) || change.kind == CHANGE_RENEW ||
+	       change_equal(change, m->chain.stored.change) || others >= 2 ||
+	       (others == 1 && wish_allows(m, &voters));
 }
 
 static const struct stance *highest_ballot(const struct voices *voices)

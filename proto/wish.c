@@ -168,21 +168,40 @@ static void drop_silent(struct scene *scene)
 	}
 }
 
-/* A choice that was begun keeps the section in the heartbeats, and members without memory from
- * learning (settle.c). A single member's word does not make it worth a generation. */
+bool wish_allows(const struct member *m, const struct voters *voters)
+{
+	const struct voters file = setup_voters(m->setup);
+	const bool may_shrink = m->setup->dynamic.ns > 0 && voters->count >= m->setup->floor;
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (!voters_contain(&file, voters->ids[i]) &&
+		    !voters_contain(&m->voters, voters->ids[i]))
+			return false;
+	for (uint8_t i = 0; i < file.count && !may_shrink; i++)
+		if (voters_contain(&m->voters, file.ids[i]) && !voters_contain(voters, file.ids[i]))
+			return false;
+	return true;
+}
+
+/* A choice that was begun keeps members without memory from learning (settle.c), and one that has
+ * come to an accept keeps the section in the heartbeats. A single peer's word does not make it
+ * worth a generation. */
 static bool is_to_renew(const struct member *m, struct instant now)
 {
-	uint8_t words = 0;
-	bool is_begun = false;
-	for (uint8_t p = 0; p < m->setup->member_count && m->chain.stirs != 0; p++) {
+	uint8_t promises = m->chain.stored.promised != 0, learners = 0;
+	bool is_accepted = false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		if (p == m->setup->self || !peer_is_fresh(m, p, now) || !peer_same_voters(m, p))
 			continue;
-		const bool has_promised = chain_has_vote(m, p) && m->chain.peers[p].promised != 0;
-		is_begun |= has_promised;
-		if (has_promised || m->peers[p].relearning)
-			words++;
+		const struct chain_peer *said = &m->chain.peers[p];
+		if (m->peers[p].relearning) {
+			learners++;
+		} else if (said->promised != 0 && chain_has_vote(m, p)) {
+			promises++;
+			is_accepted |= said->accepted != 0;
+		}
 	}
-	return m->chain.stored.promised != 0 || (is_begun && words >= 2);
+	return m->chain.stored.accepted != 0 || (promises > 0 && learners > 0) ||
+	       (promises > 1 && is_accepted);
 }
 
 static uint8_t old_peer(const struct member *m, struct instant now)

@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "proto/chain_view.h"
@@ -17,5 +18,8 @@ struct wish {
 };
 
 struct wish wish_of(const struct member *m, struct instant now);
+/* Whether it could have wished for these: they are on the way from its voters to those of the file,
+ * or `dynamic` may have left them. */
+bool wish_allows(const struct member *m, const struct voters *voters);
 /* A member that is there, and is not known to have the same voters in its file; NO_MEMBER: none. */
 uint8_t wish_dissenter(const struct member *m, struct instant now);

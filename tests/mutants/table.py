@@ -7,6 +7,7 @@ layer.
 from mutant import Mutant
 from table_files import FILES
 from table_gates import GATES
+from table_generations import GENERATIONS
 from table_host import HOST
 from table_layers import LAYERS
 from table_lies import LIES
@@ -473,4 +474,4 @@ MUTANTS = [
         killers=("scenario/with",)),
 ]
 MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE
-MUTANTS += GATES + POLICY + PROOFS + QUESTIONS + STORES + VOTES
+MUTANTS += GATES + GENERATIONS + POLICY + PROOFS + QUESTIONS + STORES + VOTES

@@ -32,7 +32,8 @@ LIES = [
         killers=("proto/liar_numbers",)),
     Mutant(
         "learns-what-it-disbelieves", "proto/peers.c",
-        "if (is_taken_whole || (!m->relearning && !m->chain.stored.is_unsettled))", "if (is_taken_whole || sender != NO_MEMBER)",
+        "if (is_taken_whole || (!m->relearning && !m->chain.stored.is_unsettled))",
+        "if (is_taken_whole || sender != NO_MEMBER)",
         "a page that was not believed does not end the relearning",
         killers=("proto/liar_numbers",)),
     Mutant(

@@ -12,6 +12,9 @@ proto_tests = [
   'failback',
   'fence',
   'fence_status',
+  'follow',
+  'forced',
+  'generation',
   'gated',
   'replay_window',
   'hearing',
@@ -46,11 +49,13 @@ proto_tests = [
   'retract',
   'retire',
   'auth',
+  'settle',
   'setup',
   'snapshot',
   'sharing',
   'clock_pause',
   'strange',
+  'successor',
   'version',
   'voter',
   'voter_check',
@@ -59,7 +64,7 @@ proto_tests = [
   'wire_refusals',
 ]
 proto_fixtures = static_library('proto_fixtures',
-  files('bodies.c', 'cluster.c', 'pages.c', 'random.c', 'sealed.c'),
+  files('bodies.c', 'cluster.c', 'pages.c', 'puppets.c', 'random.c', 'sealed.c'),
   include_directories: root, dependencies: [proto, check])
 foreach name : proto_tests
   test(name, executable('test_proto_' + name, 'test_' + name + '.c',

@@ -353,6 +353,19 @@ static bool role_equal(const struct role_report *a, const struct role_report *b)
 	       a->placed == b->placed && a->expired == b->expired && a->gated == b->gated;
 }
 
+static bool generation_equal(const struct generation_report *a, const struct generation_report *b)
+{
+	const struct succession *s = &a->succession, *t = &b->succession;
+	return generation_digest(s, &a->voters) == generation_digest(t, &b->voters) &&
+	       strcmp(s->forcing.note, t->forcing.note) == 0 &&
+	       s->is_unsettled == t->is_unsettled && s->is_joining == t->is_joining &&
+	       s->promised == t->promised && s->accepted == t->accepted &&
+	       change_equal(s->change, t->change) && a->stance.file == b->stance.file &&
+	       change_equal(a->stance.wish, b->stance.wish) &&
+	       a->stance.ballot == b->stance.ballot &&
+	       change_equal(a->stance.proposal, b->stance.proposal);
+}
+
 static bool dropouts_equal(const struct dropout_report *a, const struct dropout_report *b)
 {
 	return a->member == b->member && a->counter == b->counter && a->count == b->count &&
@@ -386,7 +399,8 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->receipt.member == b->receipt.member &&
 	       a->receipt.incarnation == b->receipt.incarnation &&
 	       a->receipt.seq == b->receipt.seq && a->receipt.covers_ms == b->receipt.covers_ms &&
-	       disarm_equal(&a->disarm, &b->disarm) && dropouts_equal(&a->dropouts, &b->dropouts);
+	       disarm_equal(&a->disarm, &b->disarm) && dropouts_equal(&a->dropouts, &b->dropouts) &&
+	       a->chain == b->chain && generation_equal(&a->generation, &b->generation);
 }
 
 static bool resource_equal(const struct resource_report *a, const struct resource_report *b)

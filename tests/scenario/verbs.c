@@ -23,6 +23,8 @@ const struct verb verbs[] = {
      "r1.release=gate               likewise; of use with `gate`\n"
      "delay=200us                   of all links, in one direction\n"
      "seed=1                        of every jitter\n"
+     "changing                      the voters follow the file, and can be forced\n"
+     "dynamic=10s floor=3           with changing: of the cluster\n"
      "new                           no state files: the cluster starts for the first time\n"
      "together                      all boot at the same moment\n"
      "two-networks                  every page goes over both\n"
@@ -50,6 +52,10 @@ const struct verb verbs[] = {
     {"timing", "MEMBER TIMING", "its file is reloaded with this timing", true, verb_timing},
     {"voters", "MEMBER NAME,NAME...", "the file of MEMBER, which is down, gives the vote to these",
      true, verb_voters},
+    {"push", "NAME,NAME...", "all files give the vote to these, and are reloaded", true, verb_push},
+    {"force", "NODE NAME,NAME... [others-are-off]", "force-quorum, typed on NODE", true,
+     verb_force},
+    {"join", "MEMBER...", "they boot with --join", true, verb_join},
     {"constrain", "MEMBER r2.KEY=VALUE...",
      "the file of MEMBER, which is down, has this in addition; as for `cluster`", true,
      verb_constrain},

@@ -35,6 +35,11 @@ bool verb_timing(struct stage *stage, const struct words *words);
 bool verb_voters(struct stage *stage, const struct words *words);
 bool verb_constrain(struct stage *stage, const struct words *words);
 
+/* Voters that change. */
+bool verb_push(struct stage *stage, const struct words *words);
+bool verb_force(struct stage *stage, const struct words *words);
+bool verb_join(struct stage *stage, const struct words *words);
+
 /* What goes wrong. */
 bool verb_cut(struct stage *stage, const struct words *words);
 bool verb_heal(struct stage *stage, const struct words *words);

@@ -111,6 +111,8 @@ static bool take_flag(struct draft *draft, const char *word)
 		                                            .delay = MS / 5,
 		                                            .late = INT64_C(5000) * MS,
 		                                            .reorders = true};
+	else if (strcmp(word, "changing") == 0)
+		draft->plan.voters_change = draft->plan.may_force = true;
 	else if (strcmp(word, "older") == 0)
 		draft->plan.older = true;
 	else if (strcmp(word, "two-networks") == 0)
@@ -181,6 +183,10 @@ static bool take_word(struct draft *draft, const char *word)
 		return draft->plan.work_holds = true;
 	if ((value = word_value(word, "boot_wait")) != NULL)
 		return word_duration(value, &draft->plan.boot_wait.ns);
+	if ((value = word_value(word, "dynamic")) != NULL)
+		return word_duration(value, &draft->plan.dynamic.ns);
+	if ((value = word_value(word, "floor")) != NULL)
+		return sscanf(value, "%" SCNu8, &draft->plan.floor) == 1;
 	if ((value = word_value(word, "delay")) != NULL)
 		return word_duration(value, &draft->plan.network.delay);
 	if ((value = word_value(word, "off")) != NULL)

@@ -11,7 +11,7 @@
 #include "tests/world/show.h"
 
 /* Of the longest promise: for one change, and for what follows a ballot that fails. */
-enum { CHANGE_PROMISES = 4, RETRY_PROMISES = 20, RESCUES = 3 };
+enum { CHANGE_PROMISES = 4, RETRY_PROMISES = 20, RESCUES = 4 };
 
 void changes_draw(struct run *run, struct plan *plan)
 {
@@ -66,15 +66,9 @@ static uint16_t draw_votes(struct run *run)
 
 static void reload(struct run *run, uint8_t h)
 {
-	struct world *world = run->world;
-	struct host *host = &world->hosts[h];
-	if (host->state != HOST_RUNNING)
-		return;
-	host->is_changing = true;
-	host_crash(world, h, false, false);
-	host->is_changing = false;
-	world_plan(world, rng_between(&run->rng, 0, host->setup.timing.release.ns / 20),
-	           &(struct happening){.kind = HAPPEN_BOOT, .host = h});
+	const int64_t release = run->world->hosts[h].setup.timing.release.ns;
+	if (run->world->hosts[h].state == HOST_RUNNING)
+		voters_reload(run->world, h, rng_between(&run->rng, 0, release / 20));
 }
 
 static void edit(struct run *run)
@@ -256,7 +250,7 @@ static bool needs_operator(const struct world *world)
 			continue;
 		member_view_chain(host->member, clock_show(&host->clock, world->now), &view);
 		if (world->check.voters.forced > 0 &&
-		    (view.is_closed || view.ahead != 0 || view.succession->is_joining))
+		    (view.ahead != 0 || view.succession->is_joining))
 			return true;
 		if (world->check.has_lost && !chain_has_quorum(host->member, host->member->now))
 			return true;

@@ -165,6 +165,10 @@ void chaos_disk_put_back(struct run *run)
 	}
 	if (!disk->has_copy || !disk->has || disk->now.incarnation < disk->copy.incarnation + 2)
 		return;
+	/* Not promised either: with a member that was away it could revive an old generation. */
+	if (disk->copy.succession.promised != disk->next.succession.promised ||
+	    generation_newer(disk->next.succession.id, disk->copy.succession.id))
+		return;
 	if (take_down(run, h))
 		(void)disk_put_back(world, h);
 }

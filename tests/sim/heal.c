@@ -78,7 +78,7 @@ static bool has_old_copy(const struct world *world, uint8_t h)
 static bool counts_for_core(const struct world *world, uint8_t h)
 {
 	if (world->plan.members[h].is_passive)
-		return store_is_whole(world);
+		return world->plan.members[h].votes && store_is_whole(world);
 	return world->plan.members[h].votes && !world->check.lost[h] &&
 	       !has_not_learned(world, h) && !has_old_copy(world, h) &&
 	       !world->plan.members[h].has_other_file;

@@ -8,6 +8,17 @@
 
 #include "tests/world/world.h"
 
+void voters_reload(struct world *world, uint8_t h, int64_t after)
+{
+	struct host *host = &world->hosts[h];
+	if (host->state != HOST_RUNNING)
+		return;
+	host->is_changing = true;
+	host_crash(world, h, false, false);
+	host->is_changing = false;
+	world_plan(world, after, &(struct happening){.kind = HAPPEN_BOOT, .host = h});
+}
+
 void voters_read(struct world *world, uint8_t h)
 {
 	struct host *host = &world->hosts[h];

@@ -33,6 +33,8 @@ struct voters_check {
 	unsigned forced;
 };
 
+/* A process that runs ends, and the next begins after so long. */
+void voters_reload(struct world *world, uint8_t host, int64_t after);
 /* A process begins: before its member does, and right after. */
 void voters_read(struct world *world, uint8_t host);
 void voters_begin(struct world *world, uint8_t host);

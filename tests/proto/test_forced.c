@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a forced quorum would mean, who refuses it, when it opens, and how the others return.
+ */
+#include <check.h>
+#include <stdlib.h>
+
+#include "tests/proto/cluster.h"
+#include "tests/proto/puppets.h"
+#include "tests/suite.h"
+
+/* A is real, and hears only these. */
+static struct puppets *maker(unsigned voters, unsigned heard)
+{
+	struct puppets *p = puppets_running(A, voters, voters);
+	puppets_silence(p, SET_ALL & ~heard, true);
+	puppets_beat(p, A_PROMISE);
+	return p;
+}
+
+static struct force_plan plan(const struct puppets *p, uint16_t voters)
+{
+	return member_plan_force(&p->member, voters, p->now);
+}
+
+static bool force(struct puppets *p, uint16_t voters, bool others_are_off)
+{
+	puppets_step(p, (struct event){.kind = EVENT_FORCE,
+	                               .as.force = {voters, others_are_off, "root: fire\n"}});
+	return p->disk.succession.id.force == 1;
+}
+
+static bool grants(struct puppets *p, uint8_t owner)
+{
+	puppets_claim(p, owner, CLAIM_HOLDING, 3);
+	puppets_beat(p, 2);
+	return p->page.roles[0].holder == owner + 1u;
+}
+
+START_TEST(what_cannot_be_forced)
+{
+	struct puppets *p = maker(SET_ABC, SET_B | SET_D);
+	ck_assert_uint_eq(plan(p, SET_A).verdict, FORCE_HAS_QUORUM);
+	ck_assert(!force(p, SET_A, true));
+	p->of[B].is_silent = p->of[D].is_old = true;
+	puppets_beat(p, A_PROMISE);
+	ck_assert_uint_eq(plan(p, SET_D).verdict, FORCE_WITHOUT_SELF);
+	ck_assert_uint_eq(plan(p, SET_AB).verdict, FORCE_UNREACHABLE);
+	ck_assert_uint_eq(plan(p, SET_A | SET_D).verdict, FORCE_OLD_PEER);
+	p->setup.may_force = false;
+	ck_assert_uint_eq(plan(p, SET_A).verdict, FORCE_DISABLED);
+	free(p);
+}
+END_TEST
+
+START_TEST(half_of_the_voters_are_safe_by_themselves)
+{
+	struct puppets *p = maker(SET_ABCD, SET_B);
+	ck_assert_uint_eq(plan(p, SET_AB).verdict, FORCE_SAFE);
+	ck_assert(force(p, SET_AB, false));
+	ck_assert(p->noted[NOTE_FORCED]);
+	ck_assert_str_eq(p->disk.succession.forcing.note, "root: fire?");
+	ck_assert_uint_lt(p->disk.reserved_epoch, 10 * EPOCH_BLOCK);
+	free(p);
+}
+END_TEST
+
+START_TEST(fewer_need_all_other_members_off_and_leap_over_their_epochs)
+{
+	struct puppets *p = maker(SET_ABC, SET_W);
+	ck_assert(plan(p, SET_A).verdict == FORCE_IF_OFF && plan(p, SET_A).risk == RISK_MAJORITY);
+	ck_assert_uint_eq(plan(p, SET_A).others, SET_ALL & ~SET_A);
+	ck_assert(!force(p, SET_A, true));
+	p->of[W].is_silent = true;
+	puppets_beat(p, A_PROMISE);
+	ck_assert(!force(p, SET_A, false));
+	ck_assert(force(p, SET_A, true));
+	puppets_boot(p, true);
+	puppets_beat(p, A_PROMISE);
+	ck_assert_uint_gt(p->page.roles[0].top, 100000000);
+	free(p);
+}
+END_TEST
+
+START_TEST(it_is_not_safe_while_the_generation_before_may_be_in_force)
+{
+	struct puppets *p = puppets_new(A, SET_AB, SET_AB);
+	p->disk.succession = succession_second();
+	puppets_silence(p, SET_ALL, true);
+	puppets_boot(p, true);
+	puppets_beat(p, 2 * A_PROMISE);
+	ck_assert(plan(p, SET_A).verdict == FORCE_IF_OFF && plan(p, SET_A).risk == RISK_UNSETTLED);
+	free(p);
+}
+END_TEST
+
+static const struct succession with_w = {
+    .promised = 1, .accepted = 1, .change = {CHANGE_ADD, W + 1}};
+
+START_TEST(it_is_not_safe_if_a_named_voter_has_accepted_gone_on_or_forgotten)
+{
+	struct puppets *p = maker(SET_ABCD, SET_B);
+	p->of[B].relearning = true;
+	puppets_beat(p, 1);
+	ck_assert(plan(p, SET_AB).risk == RISK_FORGOTTEN && plan(p, SET_AB).who == B);
+	p->of[B].relearning = false;
+	puppets_enter(p, SET_B, with_w, SET_ABCD);
+	puppets_beat(p, 1);
+	ck_assert_uint_eq(plan(p, SET_AB).risk, RISK_PENDING);
+	puppets_enter(p, SET_B, succession_second(), SET_ALL);
+	puppets_beat(p, 1);
+	ck_assert_uint_eq(plan(p, SET_AB).risk, RISK_PENDING);
+	free(p);
+}
+END_TEST
+
+/* B is real. A has forced the two of them, and W follows it; it lies about being open. */
+static bool comes(struct succession own, bool has_disk)
+{
+	struct puppets *p = puppets_new(B, SET_ABCD, SET_ABCD);
+	p->disk.succession = own;
+	puppets_silence(p, SET_C | SET_D, true);
+	puppets_enter(p, SET_A | SET_W, succession_forced(A, false), SET_AB);
+	p->of[W].said.succession.is_unsettled = false;
+	puppets_boot(p, has_disk);
+	puppets_beat(p, 2 * A_PROMISE);
+	const bool has_come = p->disk.succession.id.force == 1;
+	ck_assert(has_come || p->noted[NOTE_FORCE_REFUSED]);
+	free(p);
+	return has_come;
+}
+
+START_TEST(such_a_voter_refuses)
+{
+	ck_assert(comes((struct succession){0}, true));
+	ck_assert(!comes(with_w, true));
+	ck_assert(!comes(succession_second(), true));
+	ck_assert(!comes((struct succession){0}, false));
+}
+END_TEST
+
+START_TEST(it_opens_a_promise_after_all_its_voters_were_heard_whole)
+{
+	struct puppets *p = maker(SET_ALL, SET_B);
+	struct chain_view view;
+	p->of[C].is_silent = false;
+	p->of[C].relearning = true;
+	puppets_beat(p, A_MOMENT);
+	ck_assert(force(p, SET_ABC, true));
+	puppets_enter(p, SET_B, p->disk.succession, SET_ABC);
+	puppets_beat(p, 2 * A_PROMISE);
+	member_view_chain(&p->member, p->now, &view);
+	ck_assert(view.is_closed && view.awaited == SET_C);
+	ck_assert(!grants(p, B));
+	puppets_enter(p, SET_C, p->disk.succession, SET_ABC);
+	puppets_beat(p, 1);
+	ck_assert(!p->member.chain.is_informed);
+	puppets_beat(p, A_PROMISE - A_MOMENT);
+	ck_assert(!grants(p, B));
+	puppets_beat(p, A_MOMENT);
+	ck_assert(grants(p, B) && p->noted[NOTE_FORCE_OPEN]);
+	free(p);
+}
+END_TEST
+
+START_TEST(no_vote_is_renewed_before_it_is_open)
+{
+	struct puppets *p = maker(SET_ABCD, SET_B);
+	ck_assert(grants(p, B));
+	ck_assert(force(p, SET_AB, false));
+	puppets_beat(p, A_PROMISE);
+	ck_assert(!grants(p, B));
+	free(p);
+}
+END_TEST
+
+START_TEST(an_owner_that_hears_of_it_gives_up_at_once)
+{
+	struct puppets *p = puppets_new(A, SET_ABC, SET_ABC);
+	p->disk.paused = false;
+	p->of[B].grants = true;
+	puppets_boot(p, true);
+	puppets_beat(p, 2 * A_PROMISE);
+	ck_assert(member_may_act(&p->member, 0, p->now));
+	puppets_enter(p, SET_C | SET_D, succession_forced(C, true), SET_C | SET_D);
+	p->disk_hangs = true;
+	puppets_beat(p, 1);
+	ck_assert(!member_may_act(&p->member, 0, p->now));
+	free(p);
+}
+END_TEST
+
+START_TEST(the_word_that_the_others_are_off_ends_promises_without_an_end)
+{
+	struct puppets *p = puppets_running(A, SET_ABC, SET_ABC);
+	p->of[B].role.is_candidate = p->of[B].role.fences = true;
+	ck_assert(grants(p, B));
+	puppets_silence(p, SET_ALL, true);
+	puppets_beat(p, 2 * A_PROMISE);
+	ck_assert_uint_eq(p->page.roles[0].holder, B + 1);
+	ck_assert(force(p, SET_A, true));
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(p->page.roles[0].holder, 0);
+	free(p);
+}
+END_TEST
+
+/* It was slower than the others, and could not get that promise while it is closed. */
+START_TEST(an_owner_of_the_forced_generation_keeps_no_voter_from_opening_it)
+{
+	struct puppets *p = puppets_running(C, SET_ALL, SET_ALL);
+	puppets_enter(p, SET_AB, succession_forced(A, true), SET_ABC);
+	p->of[B].role = (struct role_report){p->of[B].role.role, .holder = A + 1, .granted = 3,
+	                                     .by = {1, 1},       .endless = true, .top = 3};
+	puppets_beat(p, 2 * A_PROMISE);
+	ck_assert(!p->noted[NOTE_FORCE_OPEN]);
+	puppets_claim(p, A, CLAIM_HOLDING, 3);
+	puppets_beat(p, A_PROMISE + A_MOMENT);
+	ck_assert(p->noted[NOTE_FORCE_OPEN]);
+	free(p);
+}
+END_TEST
+
+START_TEST(a_joining_member_has_no_vote_until_it_has_found_the_forced_side)
+{
+	struct puppets *p = puppets_new(C, SET_ABC, SET_ABC);
+	puppets_silence(p, SET_ALL & ~SET_B, true);
+	p->of[B].said.succession.is_joining = true;
+	puppets_boot(p, true);
+	member_join(&p->member);
+	puppets_beat(p, A_MOMENT);
+	puppets_boot(p, true);
+	puppets_beat(p, 2 * A_PROMISE);
+	ck_assert(!grants(p, B));
+	p->of[A].is_silent = false;
+	puppets_enter(p, SET_A, succession_forced(A, true), SET_A);
+	puppets_beat(p, A_PROMISE + A_MOMENT);
+	ck_assert(p->disk.succession.id.force == 1 && !p->disk.succession.is_joining);
+	free(p);
+}
+END_TEST
+
+START_TEST(it_is_not_safe_where_an_owner_may_hold_without_a_majority)
+{
+	struct puppets *p = maker(SET_AB, 0);
+	ck_assert_uint_eq(plan(p, SET_A).verdict, FORCE_SAFE);
+	p->setup.roles[0].holds = true;
+	ck_assert_uint_eq(plan(p, SET_A).verdict, FORCE_IF_OFF);
+	free(p);
+}
+END_TEST
+
+START_TEST(an_owner_that_renews_at_the_passive_witness_is_not_off)
+{
+	struct cluster *c = cluster_new_parted();
+	c->setups[B].voters_change = c->setups[B].may_force = true;
+	ck_assert_uint_eq(member_plan_force(&c->members[B], SET_B, c->now).alive, SET_A);
+	cluster_free(c);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    what_cannot_be_forced,
+	    half_of_the_voters_are_safe_by_themselves,
+	    fewer_need_all_other_members_off_and_leap_over_their_epochs,
+	    it_is_not_safe_while_the_generation_before_may_be_in_force,
+	    it_is_not_safe_if_a_named_voter_has_accepted_gone_on_or_forgotten,
+	    such_a_voter_refuses,
+	    it_opens_a_promise_after_all_its_voters_were_heard_whole,
+	    no_vote_is_renewed_before_it_is_open,
+	    an_owner_that_hears_of_it_gives_up_at_once,
+	    the_word_that_the_others_are_off_ends_promises_without_an_end,
+	    an_owner_of_the_forced_generation_keeps_no_voter_from_opening_it,
+	    a_joining_member_has_no_vote_until_it_has_found_the_forced_side,
+	    it_is_not_safe_where_an_owner_may_hold_without_a_majority,
+	    an_owner_that_renews_at_the_passive_witness_is_not_off,
+	};
+	return suite_run(&(struct suite){.name = "forced"}, tests);
+}

@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a voter takes along into a generation and hands on, and what one without memory may do.
+ */
+#include <check.h>
+#include <stdlib.h>
+
+#include "tests/proto/puppets.h"
+#include "tests/suite.h"
+
+/* C is real; all have just given D a vote, and want one for W. */
+static struct puppets *in_second(void)
+{
+	struct puppets *p = puppets_running(C, SET_ABC, SET_ALL);
+	puppets_enter(p, SET_ALL, succession_second(), SET_ABCD);
+	puppets_beat(p, 1);
+	ck_assert_uint_eq(p->disk.succession.id.number, 1);
+	return p;
+}
+
+static bool takes_part(const struct puppets *p)
+{
+	return p->section.stance.wish.kind != CHANGE_NONE;
+}
+
+START_TEST(it_takes_no_part_for_the_longest_promise_of_any_voter)
+{
+	struct puppets *p = in_second();
+	p->of[A].longest_promise = span_times(p->of[A].longest_promise, 2);
+	puppets_beat(p, A_PROMISE + A_MOMENT);
+	ck_assert(!takes_part(p));
+	puppets_beat(p, A_PROMISE);
+	ck_assert(takes_part(p));
+	free(p);
+}
+END_TEST
+
+START_TEST(a_reboot_begins_the_wait_anew)
+{
+	struct puppets *p = in_second();
+	puppets_beat(p, A_PROMISE / 2);
+	puppets_boot(p, true);
+	puppets_beat(p, A_PROMISE - 2);
+	ck_assert(!takes_part(p));
+	puppets_beat(p, 2 * A_PROMISE);
+	ck_assert(takes_part(p));
+	free(p);
+}
+END_TEST
+
+START_TEST(it_settles_only_with_a_majority_that_has_entered_and_with_its_commands)
+{
+	struct puppets *p = in_second();
+	puppets_silence(p, SET_B | SET_D, true);
+	puppets_beat(p, 3 * A_PROMISE);
+	ck_assert(p->disk.succession.is_unsettled);
+	p->of[B].is_silent = false;
+	p->of[B].role.record = (struct record){3, 1, WANTED_STOPPED};
+	puppets_beat(p, A_PROMISE + A_MOMENT);
+	ck_assert(!p->disk.succession.is_unsettled);
+	ck_assert_uint_eq(p->disk.roles[0].record.wanted, WANTED_STOPPED);
+	free(p);
+}
+END_TEST
+
+START_TEST(it_grants_no_epoch_that_the_others_know_of)
+{
+	struct puppets *p = in_second();
+	p->of[B].role.top = 9;
+	puppets_beat(p, A_PROMISE + A_MOMENT);
+	puppets_claim(p, D, CLAIM_SEEKING, 9);
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(p->page.roles[0].holder, 0);
+	puppets_claim(p, D, CLAIM_SEEKING, 10);
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(p->page.roles[0].holder, D + 1);
+	free(p);
+}
+END_TEST
+
+START_TEST(it_settles_only_when_it_shares_a_promise_without_an_end)
+{
+	struct puppets *p = in_second();
+	p->of[A].is_silent = true;
+	p->of[B].role = (struct role_report){p->of[B].role.role, .holder = A + 1, .granted = 3,
+	                                     .by = {1, 1},       .endless = true, .top = 3};
+	puppets_beat(p, 3 * A_PROMISE);
+	ck_assert(p->disk.succession.is_unsettled);
+	p->of[A].is_silent = false;
+	p->of[A].role.fences = true;
+	puppets_claim(p, A, CLAIM_HOLDING, 3);
+	puppets_beat(p, 1);
+	p->of[A].is_silent = true;
+	puppets_beat(p, A_PROMISE + A_MOMENT);
+	ck_assert(!p->disk.succession.is_unsettled);
+	free(p);
+}
+END_TEST
+
+START_TEST(a_promise_binds_in_the_next_generation)
+{
+	struct puppets *p = puppets_running(C, SET_ABC, SET_ABCD);
+	puppets_claim(p, A, CLAIM_HOLDING, 3);
+	puppets_beat(p, 1);
+	p->of[A].is_silent = true;
+	puppets_enter(p, SET_ALL, succession_second(), SET_ABCD);
+	puppets_claim(p, B, CLAIM_SEEKING, 4);
+	puppets_beat(p, A_MOMENT);
+	ck_assert_uint_eq(p->disk.succession.id.number, 1);
+	ck_assert_uint_eq(p->page.roles[0].holder, A + 1);
+	free(p);
+}
+END_TEST
+
+static struct puppets *candidate(void)
+{
+	struct puppets *p = puppets_new(A, SET_ABC, SET_ABC);
+	p->disk.paused = false;
+	puppets_boot(p, true);
+	for (int i = 0; i < 2 * A_PROMISE && p->member.roles[0].claim.state == CLAIM_NONE; i++)
+		puppets_beat(p, 1);
+	ck_assert_uint_eq(p->member.roles[0].claim.state, CLAIM_SEEKING);
+	return p;
+}
+
+START_TEST(a_seeker_withdraws_when_it_enters_a_generation)
+{
+	struct puppets *p = candidate();
+	const uint64_t epoch = p->member.roles[0].claim.epoch;
+	puppets_enter(p, SET_ALL, succession_second(), SET_ABC);
+	p->of[C].grants = true;
+	puppets_beat(p, A_PROMISE);
+	ck_assert_uint_gt(p->member.roles[0].claim.won, epoch);
+	free(p);
+}
+END_TEST
+
+START_TEST(an_owner_stays)
+{
+	struct puppets *p = candidate();
+	p->of[B].grants = true;
+	puppets_beat(p, A_MOMENT);
+	puppets_enter(p, SET_ALL, succession_second(), SET_AB);
+	puppets_beat(p, 2 * A_PROMISE);
+	ck_assert(member_may_act(&p->member, 0, p->now));
+	free(p);
+}
+END_TEST
+
+START_TEST(a_vote_of_another_generation_does_not_count_even_among_the_same_voters)
+{
+	struct puppets *p = candidate();
+	puppets_enter(p, SET_B, succession_second(), SET_ABC);
+	p->of[B].grants = true;
+	puppets_beat(p, A_PROMISE);
+	ck_assert_uint_eq(p->member.roles[0].claim.won, 0);
+	free(p);
+}
+END_TEST
+
+/* It granted 9 with A in the generation before, and A is away. */
+START_TEST(after_a_reboot_only_a_settled_member_vouches_for_epochs)
+{
+	struct puppets *p = puppets_new(C, SET_ABCD, SET_ABCD);
+	p->disk.succession = succession_second();
+	p->disk.reserved_epoch = EPOCH_BLOCK;
+	puppets_enter(p, SET_ALL, succession_second(), SET_ABCD);
+	p->of[A].is_silent = true;
+	puppets_boot(p, true);
+	puppets_beat(p, A_PROMISE + 2 * A_MOMENT);
+	ck_assert_uint_eq(p->page.roles[0].top, EPOCH_BLOCK);
+	free(p);
+}
+END_TEST
+
+static struct puppets *without_memory(unsigned voters, unsigned file)
+{
+	struct puppets *p = puppets_new(C, voters, file);
+	puppets_boot(p, false);
+	return p;
+}
+
+START_TEST(without_memory_it_learns_only_where_no_ballot_was_promised)
+{
+	struct puppets *p = without_memory(SET_ABC, SET_ABC);
+	p->of[A].said.succession.promised = 16;
+	puppets_beat(p, 3 * A_PROMISE);
+	ck_assert(p->page.relearning);
+	puppets_enter(p, SET_ALL, succession_second(), SET_ABC);
+	puppets_beat(p, A_PROMISE + 2 * A_MOMENT);
+	ck_assert(!p->page.relearning);
+	ck_assert_uint_eq(p->disk.succession.id.number, 1);
+	free(p);
+}
+END_TEST
+
+START_TEST(without_memory_it_learns_nothing_from_those_that_are_joining)
+{
+	struct puppets *p = without_memory(SET_ABC, SET_ABC);
+	puppets_enter(p, SET_ALL, (struct succession){.is_joining = true}, SET_ABC);
+	puppets_beat(p, 3 * A_PROMISE);
+	ck_assert(p->page.relearning);
+	free(p);
+}
+END_TEST
+
+/* Only C knew what was decided with the voter that has just left. */
+START_TEST(without_memory_it_learns_nothing_where_nobody_can_settle)
+{
+	struct puppets *p = without_memory(SET_ABC, SET_ABC);
+	puppets_enter(p, SET_ALL, succession_second(), SET_B | SET_C);
+	puppets_beat(p, 3 * A_PROMISE);
+	ck_assert(p->page.relearning);
+	p->of[B].said.succession.is_unsettled = false;
+	puppets_beat(p, A_MOMENT);
+	ck_assert(!p->page.relearning);
+	free(p);
+}
+END_TEST
+
+START_TEST(new_members_begin_no_cluster_beside_one_that_runs)
+{
+	struct puppets *p = without_memory(SET_ABC, SET_ABC);
+	puppets_silence(p, SET_D | SET_W, true);
+	puppets_enter(p, SET_A, (struct succession){0}, SET_A);
+	p->of[B].relearning = true;
+	puppets_beat(p, 3 * A_PROMISE);
+	ck_assert_uint_eq(p->disk.voters.count, 1);
+	ck_assert(!p->page.relearning);
+	free(p);
+}
+END_TEST
+
+START_TEST(new_members_listen_for_the_others_while_they_abstain)
+{
+	struct puppets *p = without_memory(SET_ABC, SET_ABC);
+	puppets_silence(p, SET_A | SET_D | SET_W, true);
+	p->of[B].relearning = true;
+	puppets_beat(p, A_PROMISE - A_MOMENT);
+	ck_assert(p->page.relearning);
+	puppets_beat(p, 2 * A_MOMENT);
+	ck_assert(!p->page.relearning);
+	free(p);
+}
+END_TEST
+
+/* A was away since C was the only voter. */
+START_TEST(without_memory_it_is_not_the_only_voter_again)
+{
+	struct puppets *p = without_memory(SET_C, SET_ABCD);
+	puppets_silence(p, SET_ALL & ~SET_A, true);
+	puppets_beat(p, 4 * A_PROMISE);
+	ck_assert_uint_eq(p->disk.voters.count, 1);
+	ck_assert(p->page.relearning);
+	free(p);
+}
+END_TEST
+
+START_TEST(the_wait_begins_anew_if_one_of_its_majority_lost_its_disk)
+{
+	struct puppets *p = in_second();
+	p->of[D].is_silent = true;
+	puppets_beat(p, A_PROMISE / 2);
+	puppets_enter(p, SET_B, (struct succession){0}, SET_ABC);
+	puppets_beat(p, 1);
+	puppets_enter(p, SET_B, succession_second(), SET_ABCD);
+	puppets_beat(p, A_PROMISE - 2);
+	ck_assert(p->disk.succession.is_unsettled);
+	free(p);
+}
+END_TEST
+
+START_TEST(an_owner_does_not_wait_for_the_disks_of_its_voters)
+{
+	struct puppets *p = candidate();
+	p->of[B].grants = true;
+	puppets_beat(p, A_MOMENT);
+	puppets_enter(p, SET_D | SET_W, succession_second(), SET_AB);
+	puppets_beat(p, 2 * A_PROMISE);
+	ck_assert(p->disk.succession.id.number == 1 && member_may_act(&p->member, 0, p->now));
+	free(p);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    it_takes_no_part_for_the_longest_promise_of_any_voter,
+	    a_reboot_begins_the_wait_anew,
+	    it_settles_only_with_a_majority_that_has_entered_and_with_its_commands,
+	    it_grants_no_epoch_that_the_others_know_of,
+	    it_settles_only_when_it_shares_a_promise_without_an_end,
+	    a_promise_binds_in_the_next_generation,
+	    a_seeker_withdraws_when_it_enters_a_generation,
+	    an_owner_stays,
+	    a_vote_of_another_generation_does_not_count_even_among_the_same_voters,
+	    after_a_reboot_only_a_settled_member_vouches_for_epochs,
+	    without_memory_it_learns_only_where_no_ballot_was_promised,
+	    without_memory_it_learns_nothing_from_those_that_are_joining,
+	    without_memory_it_learns_nothing_where_nobody_can_settle,
+	    new_members_begin_no_cluster_beside_one_that_runs,
+	    new_members_listen_for_the_others_while_they_abstain,
+	    without_memory_it_is_not_the_only_voter_again,
+	    the_wait_begins_anew_if_one_of_its_majority_lost_its_disk,
+	    an_owner_does_not_wait_for_the_disks_of_its_voters,
+	};
+	return suite_run(&(struct suite){.name = "settle"}, tests);
+}
