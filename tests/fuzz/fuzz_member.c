@@ -135,10 +135,15 @@ static void end_fencing(struct game *g)
 	                            .as.fenced = {member, g->lives[member], bits >= 128}});
 }
 
-static void leave(struct game *g)
+static void leave_or_force(struct game *g)
 {
-	if (game_take(g, 1) == 1)
+	const uint8_t bits = (uint8_t)game_take(g, 1);
+	if (bits == 1)
 		game_step(g, (struct event){.kind = EVENT_LEAVE});
+	if (bits >= 192)
+		game_step(
+		    g, (struct event){.kind = EVENT_FORCE,
+		                      .as.force = {bits % (1u << GAME_MEMBERS), bits >= 224, "x"}});
 }
 
 /* The process ends, or with it the host. */
@@ -167,7 +172,7 @@ static void (*const acts[])(struct game *g) = {
     write_disk,     end_a_start_or_stop,
     fail,           change_host,
     type_a_command, end_fencing,
-    leave,          begin_anew,
+    leave_or_force, begin_anew,
 };
 enum { ACTS = sizeof acts / sizeof *acts };
 

@@ -106,6 +106,7 @@ void game_speak(struct game *g, uint8_t sender, struct heartbeat *page)
 	    .timing = g->setup.timing,
 	    .longest_promise = timing_promise(g->setup.timing),
 	    .voters = g->member->voters_id,
+	    .chain = CHAIN_QUIET,
 	    .config = g->setup.config_digest,
 	    .relearned_ms = UINT32_MAX,
 	    .has_requests = true,
@@ -272,6 +273,57 @@ static void disarm(struct game *g, struct heartbeat *page)
 	                                         .ago_ms = page->disarm.left_ms};
 }
 
+static struct change take_change(struct game *g, const struct voters *voters)
+{
+	const uint64_t id = g->setup.members[game_take(g, 1) % GAME_MEMBERS].id;
+	const struct change changes[] = {
+	    {CHANGE_NONE, 0},
+	    {CHANGE_RENEW, 0},
+	    {voters_contain(voters, id) ? CHANGE_REMOVE : CHANGE_ADD, id},
+	    g->member->chain.stance.wish,
+	};
+	return changes[game_take(g, 1) % 4];
+}
+
+static uint64_t take_ballot(struct game *g)
+{
+	const uint64_t own = g->member->chain.stored.promised;
+	const uint64_t known[] = {0, 1, own, own + 1, g->member->chain.stance.ballot, UINT64_MAX};
+	return known[game_take(g, 1) % (sizeof known / sizeof *known)];
+}
+
+/* Where it is not sound, the wire would have refused it. */
+static void lie_of_generations(struct game *g, struct heartbeat *page)
+{
+	const struct member *m = g->member;
+	const uint8_t bits = (uint8_t)game_take(g, 1);
+	struct generation_report said = {
+	    m->voters, m->chain.stored, {.file = m->chain.stance.file}};
+	struct succession *its = &said.succession;
+	const uint32_t leap = (bits & 1) != 0 ? UINT32_MAX - its->id.number : 1;
+	if ((bits & 2) != 0) {
+		its->id.number += leap;
+		(void)change_apply(take_change(g, &said.voters), &said.voters);
+	} else if ((bits & 4) != 0) {
+		its->id = (struct generation_id){its->id.force + leap, bits, 0};
+		its->forcing =
+		    (struct forcing){page->sender, (bits & 8) != 0, m->chain.stored.id, ""};
+	}
+	its->is_unsettled = (bits & 16) != 0 && !generation_is_first(its->id);
+	its->is_joining = (bits & 32) != 0;
+	its->promised = take_ballot(g);
+	its->change = take_change(g, &said.voters);
+	its->accepted = its->change.kind == CHANGE_NONE ? 0 : its->promised;
+	said.stance.wish = take_change(g, &said.voters);
+	said.stance.ballot = take_ballot(g);
+	said.stance.proposal = take_change(g, &said.voters);
+	if (!generation_report_is_sound(&said, generation_digest(its, &said.voters)))
+		return;
+	page->voters = generation_digest(its, &said.voters);
+	page->chain = CHAIN_SAID;
+	page->generation = said;
+}
+
 static void (*const lies[])(struct game *g, struct heartbeat *page) = {
     lie_of_its_pages, lie_of_timing,  lie_of_itself,   lie_of_counters,   lie_of_echoes,
     lie_of_a_claim,   lie_of_a_vote,  lie_of_what_was, lie_of_what_it_is, ask,
@@ -281,5 +333,7 @@ enum { LIES = sizeof lies / sizeof *lies };
 
 void game_lie(struct game *g, struct heartbeat *page)
 {
-	lies[game_take(g, 1) % LIES](g, page);
+	/* The last values of the byte, so that most of the corpus keeps its meaning. */
+	const uint64_t pick = game_take(g, 1);
+	(pick >= UINT8_MAX - LIES ? lie_of_generations : lies[pick % LIES])(g, page);
 }

@@ -4,6 +4,7 @@
  */
 #include <check.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "tests/proto/cluster.h"
 #include "tests/proto/puppets.h"
@@ -190,6 +191,28 @@ START_TEST(an_owner_that_hears_of_it_gives_up_at_once)
 }
 END_TEST
 
+START_TEST(an_owner_that_restarts_while_it_gives_up_frees_its_own_vote)
+{
+	struct puppets *p = puppets_new(A, SET_ABC, SET_ABC);
+	struct kept kept;
+	p->disk.paused = false;
+	p->setup.roles[0].fences = p->of[B].grants = true;
+	puppets_boot(p, true);
+	puppets_beat(p, 2 * A_PROMISE);
+	puppets_enter(p, SET_B | SET_C, succession_forced(C, true), SET_ABC);
+	puppets_beat(p, 1);
+	ck_assert_uint_eq(p->member.roles[0].claim.state, CLAIM_RELEASING);
+	member_keep(&p->member, &kept);
+	memset(&p->member, 0, sizeof p->member);
+	member_init(&p->member, &p->setup, &p->disk, &kept, 1, p->now);
+	puppets_beat(p, 1);
+	puppets_step(p, (struct event){.kind = EVENT_RELEASED,
+	                               .as.resources.epoch = kept.roles[0].claim_epoch});
+	ck_assert_uint_eq(p->member.roles[0].voter.holder, 0);
+	free(p);
+}
+END_TEST
+
 START_TEST(the_word_that_the_others_are_off_ends_promises_without_an_end)
 {
 	struct puppets *p = puppets_running(A, SET_ABC, SET_ABC);
@@ -271,6 +294,7 @@ int main(void)
 	    it_opens_a_promise_after_all_its_voters_were_heard_whole,
 	    no_vote_is_renewed_before_it_is_open,
 	    an_owner_that_hears_of_it_gives_up_at_once,
+	    an_owner_that_restarts_while_it_gives_up_frees_its_own_vote,
 	    the_word_that_the_others_are_off_ends_promises_without_an_end,
 	    an_owner_of_the_forced_generation_keeps_no_voter_from_opening_it,
 	    a_joining_member_has_no_vote_until_it_has_found_the_forced_side,

@@ -199,13 +199,19 @@ static bool all_have_arrived(const struct world *world)
 static bool arrive(struct run *run)
 {
 	struct world *world = run->world;
-	const int64_t promise = world_longest_promise(world).ns + 8 * world->plan.write_max +
-	                        world->plan.dynamic.ns + 4 * heal_longest_heartbeat(world);
-	const int64_t until =
-	    world->now + (RETRY_PROMISES + CHANGE_PROMISES * world->plan.member_count) * promise;
-	while (world_run(world, world->now + run->lease / 2) && world->now < until)
+	const int64_t since = world->now;
+	const int64_t promises = RETRY_PROMISES + CHANGE_PROMISES * world->plan.member_count;
+	const int64_t beside =
+	    8 * world->plan.write_max + world->plan.dynamic.ns + 4 * heal_longest_heartbeat(world);
+	int64_t promise = 0;
+	while (world_run(world, world->now + run->lease / 2)) {
+		if (world_longest_promise(world).ns > promise)
+			promise = world_longest_promise(world).ns;
 		if (all_have_arrived(world))
 			return true;
+		if (world->now - since > promises * (promise + beside))
+			break;
+	}
 	return false;
 }
 

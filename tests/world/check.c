@@ -201,7 +201,10 @@ void check_note(struct world *world, uint8_t h, const struct note *note)
 	}
 	if (note->kind != NOTE_TAKEN)
 		return;
-	if (note->epoch <= check->taken_epoch[role] && !check->forgotten[role])
+	/* An only voter wins in the step in which it seeks; it may die before anything comes of that. */
+	const bool is_again = note->total == 1 && note->epoch == check->taken_epoch[role] &&
+	                      check->taken_by[role] == h && check->last_epoch[role] < note->epoch;
+	if (note->epoch <= check->taken_epoch[role] && !is_again && !check->forgotten[role])
 		check_violation(world,
 		                "epoch of %s does not grow: %s takes %" PRIu64 ", %s took %" PRIu64,
 		                story_role(world, role), story_host(world, h), note->epoch,
