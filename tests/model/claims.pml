@@ -68,8 +68,13 @@ inline choose_generations()
 
 #ifdef ANY_GENERATION
 #define is_counted(x) (counts_in[x] <= newest && has(voters[counts_in[x]], v))
-#else
+#elif defined(EPOCHS)
 #define is_counted(x) (counts_in[x] == at[v] && counts(v))
+#else
+/* An owner also counts a voter that has not yet come from the generation before. */
+#define is_behind(x) (counts_in[x] == at[v] + 1 && counts_in[x] <= newest && \
+	counts_in[x] < FORCED && has(voters[counts_in[x]] & ~off, v))
+#define is_counted(x) ((counts_in[x] == at[v] && counts(v)) || is_behind(x))
 #endif
 
 inline vote(x)

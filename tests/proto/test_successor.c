@@ -161,6 +161,10 @@ START_TEST(a_promise_that_came_to_nothing_is_said_only_to_a_member_without_memor
 	puppets_beat(p, 2);
 	ck_assert_uint_eq(p->section.succession.promised, 16);
 	ck_assert_uint_eq(p->section.stance.wish.kind, CHANGE_RENEW);
+	p->of[A].is_silent = true;
+	puppets_beat(p, A_PROMISE);
+	ck_assert(p->section.stance.wish.kind == CHANGE_NONE &&
+	          p->section.succession.promised == 16);
 	member_keep(&p->member, &kept);
 	memset(&p->member, 0, sizeof p->member);
 	member_init(&p->member, &p->setup, &p->disk, &kept, 1, p->now);

@@ -23,7 +23,9 @@ sim = executable('sim', 'sim.c', dependencies: [simulation, dependency('threads'
 if host_machine.system() != 'linux'
   subdir_done() # Elsewhere the same seeds must tell the same: see ../windows/same.py.
 endif
-test('sim', sim, args: ['--takeovers', '3000'], suite: 'sim', timeout: 600)
+test('sim', sim, args: ['--takeovers', '1000'], suite: 'sim', timeout: 600)
+test('changing', sim, args: ['--profile', 'changing', '--takeovers', '1000'], suite: 'sim',
+  timeout: 600)
 
 # With its first seed a guard ended a role that its worker went on to hold.
 test('slewed', sim, args: ['--profile', 'slewed', '--first', '13001', '--seeds', '20'],

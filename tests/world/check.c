@@ -201,7 +201,7 @@ void check_note(struct world *world, uint8_t h, const struct note *note)
 	}
 	if (note->kind != NOTE_TAKEN)
 		return;
-	/* An only voter wins in the step in which it seeks; it may die before anything comes of that. */
+	/* An only voter wins in the step in which it seeks, and may die within that step. */
 	const bool is_again = note->total == 1 && note->epoch == check->taken_epoch[role] &&
 	                      check->taken_by[role] == h && check->last_epoch[role] < note->epoch;
 	if (note->epoch <= check->taken_epoch[role] && !is_again && !check->forgotten[role])
