@@ -143,6 +143,24 @@ static bool may_lead(const struct step *step, uint8_t sender,
 	return (who->votes || chain_has_vote(m, sender)) && wish_allows(m, &report->voters);
 }
 
+/* Hosts that were off for a forced quorum often come back together, and by themselves. They have a
+ * majority then, but nobody among them owns anything before their abstention is over. */
+static bool was_off(const struct member *m, const struct forcing *forcing, struct instant now)
+{
+	if (!forcing->others_are_off || !instant_before(now, m->abstain_until) || m->relearning ||
+	    instant_before(now, instant_plus(m->started_at, m->timing.lease)))
+		return false;
+	for (uint8_t r = 0; r < m->role_count; r++)
+		for (uint8_t p = 0; p < m->setup->member_count; p++) {
+			const enum claim_state claim = p == m->setup->self
+			                                   ? m->roles[r].claim.state
+			                                   : m->peers[p].roles[r].report.claim;
+			if (claim == CLAIM_HOLDING && peer_same_voters(m, p))
+				return false;
+		}
+	return true;
+}
+
 static bool is_believed(struct step *step, uint8_t sender, const struct generation_report *report)
 {
 	const struct member *m = step->m;
@@ -154,7 +172,9 @@ static bool is_believed(struct step *step, uint8_t sender, const struct generati
 	if (m->voters.count == 1 && chain_has_vote(m, sender) &&
 	    !is_other_chain(m, report->succession.id))
 		return true;
-	return may_lead(step, sender, report) && has_been_stranded(step);
+	return may_lead(step, sender, report) &&
+	       (has_been_stranded(step) || (is_other_chain(m, report->succession.id) &&
+	                                    was_off(m, &report->succession.forcing, step->now)));
 }
 
 static void tell(struct step *step, uint8_t sender, enum note_kind kind)

@@ -91,15 +91,15 @@ struct setup {
 	bool has_watchdog;     /* every owner has one; see retract.c */
 	bool keeps_step;       /* see pace.c; not in older recordings */
 	uint8_t self;          /* index of this member */
-	uint8_t member_count;
-	struct setup_member members[MEMBERS_MAX];
-	uint8_t role_count;
-	struct setup_role roles[ROLES_MAX];
 	/* The voters follow the file while the cluster runs; see chain.c. The rest needs this. */
 	bool voters_change;
 	struct span dynamic; /* a voter that is silent for so long loses its vote; 0: never */
 	uint8_t floor;       /* but so many stay */
 	bool may_force;      /* an operator may declare the voters; see forced.c */
+	uint8_t member_count;
+	struct setup_member members[MEMBERS_MAX];
+	uint8_t role_count;
+	struct setup_role roles[ROLES_MAX];
 };
 
 static_assert(ROLES_MAX <= 64, "a set of roles fits 64 bits");

@@ -219,6 +219,10 @@ GENERATIONS = [
         "chain->stranded_since", "a member that has just started is not stranded",
         killers=FOLLOW),
     Mutant(
+        "reboot-is-a-return", "proto/follow.c",
+        "claim == CLAIM_HOLDING && peer_same_voters(m, p)", "false",
+        "a member that reboots beside an owner follows no forced node", killers=FOLLOW),
+    Mutant(
         "any-change-accepted", "proto/successor.c", "others >= 2", "others >= 1",
         "a change that is not wanted takes the word of two voters", killers=SUCCESSOR),
     Mutant(

@@ -119,8 +119,9 @@ START_TEST(a_member_that_has_just_started_is_not_stranded)
 	p->of[B].is_silent = true;
 	puppets_enter(p, SET_A, succession_forced(A, true), SET_A);
 	puppets_boot(p, true);
-	puppets_beat(p, A_PROMISE - 2);
+	puppets_beat(p, A_MOMENT);
 	p->of[B].is_silent = false;
+	puppets_claim(p, B, CLAIM_HOLDING, 3);
 	ck_assert(!follows(p, A, succession_forced(A, true), SET_A));
 	free(p);
 }

@@ -158,6 +158,7 @@ foreach name : [
   'dynamic-majority-lost',
   'dynamic-last-man',
   'force-quorum',
+  'force-and-plain-return',
   'force-half',
   'voters-change',
   'voters-differ',

@@ -166,6 +166,14 @@ static bool take_limit(struct draft *draft, const char *value)
 	       word_duration(value + length + 1, &draft->failover_window);
 }
 
+static bool take_floor(struct draft *draft, const char *value)
+{
+	uint64_t floor = 0;
+	const bool is_good = word_number(value, &floor) && floor <= MEMBERS_MAX;
+	draft->plan.floor = (uint8_t)floor;
+	return is_good;
+}
+
 static bool take_word(struct draft *draft, const char *word)
 {
 	const char *value;
@@ -186,7 +194,7 @@ static bool take_word(struct draft *draft, const char *word)
 	if ((value = word_value(word, "dynamic")) != NULL)
 		return word_duration(value, &draft->plan.dynamic.ns);
 	if ((value = word_value(word, "floor")) != NULL)
-		return sscanf(value, "%" SCNu8, &draft->plan.floor) == 1;
+		return take_floor(draft, value);
 	if ((value = word_value(word, "delay")) != NULL)
 		return word_duration(value, &draft->plan.network.delay);
 	if ((value = word_value(word, "off")) != NULL)
