@@ -58,10 +58,10 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	struct role *role = &step->m->roles[r];
 	struct voter_terms terms = terms_of(step->m, r);
 	enum refusal_reason reason = REFUSED_PROMISED;
-	/* Its own vote is freed only by the process that last renewed it. */
-	const bool is_own_release =
-	    bid->claimant == step->m->self_id && bid->claim == CLAIM_RELEASING;
-	if (chain_is_closed(step->m) && !is_own_release) {
+	if (chain_is_closed(step->m)) {
+		/* Or this process could not free what the one before it promised to itself. */
+		if (bid->claimant == step->m->self_id && role->voter.holder == bid->claimant)
+			role->voter.by = bid->by;
 		voter_raise_seen(&role->voter, bid->epoch);
 		return;
 	}

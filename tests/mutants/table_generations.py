@@ -149,10 +149,10 @@ GENERATIONS = [
         "opens-without-records", "proto/settle.c", "is_forced ? peer->is_learned :",
         "is_forced ? true :", "it opens with what all its voters know", killers=FORCED),
     Mutant(
-        "renews-before-open", "proto/ballot.c", "chain_is_closed(step->m) &&", "false &&",
+        "renews-before-open", "proto/ballot.c", "if (chain_is_closed(step->m))", "if (false)",
         "no vote is given or renewed until it is open", killers=FORCED),
     Mutant(
-        "own-vote-stuck", "proto/ballot.c", " && !is_own_release", "",
+        "own-vote-stuck", "proto/ballot.c", "role->voter.by = bid->by;", ";",
         "an owner that restarts while it gives up frees its own vote", killers=FORCED),
     Mutant(
         "owner-outlasts-force", "proto/chain.c", "\t\tgive_way(step, true);", "\t\t;",
