@@ -5,7 +5,7 @@
  *
  * All integers are big-endian:
  *   0  8  "failover"
- *   8  2  version, 1
+ *   8  2  version: 1, or 2 where the voters have changed or are about to
  *  10  2  length of the body
  *  12  8  cluster id            whose state this is: a cloned disk must not
  *  20  8  member id             make two members out of one
@@ -13,6 +13,10 @@
  *         2 relearning), voter count 1, voter ids 8 each, role count 1, and for each role:
  *         id 8, record epoch 8, record counter 4, wanted 1, failures 1; then, where there is
  *         a passive witness: the highest version of its votes that was read 8
+ *         Version 2 always has that, and behind it: the generation (force 4, tag 4, number 4),
+ *         flags 1 (1 unsettled, 2 joining, 4 the others were off), promised ballot 8, accepted
+ *         ballot 8, accepted change (kind 1, member 8), and of the last force its maker 8, the
+ *         generation that it replaced 12, and its note 80
  *   -  32 BLAKE2b-256 of everything before
  */
 #pragma once
@@ -24,10 +28,14 @@
 #include "proto/state.h"
 
 enum {
-	STATE_FILE_VERSION = 1,
+	/* A program that knows no generations reads the state of a cluster that has had none, and
+	 * refuses any other: it would vote as if it had accepted nothing. */
+	STATE_FILE_PLAIN_VERSION = 1,
+	STATE_FILE_VERSION = 2,
+	STATE_FILE_SUCCESSION_BYTES = 58 + FORCE_NOTE_BYTES,
 	STATE_FILE_HEAD_BYTES = 28,
 	STATE_FILE_SUM_BYTES = 32,
-	STATE_FILE_BODY_BYTES = 35 + 8 * MEMBERS_MAX + 22 * ROLES_MAX,
+	STATE_FILE_BODY_BYTES = 35 + 8 * MEMBERS_MAX + 22 * ROLES_MAX + STATE_FILE_SUCCESSION_BYTES,
 	STATE_FILE_BYTES = STATE_FILE_HEAD_BYTES + STATE_FILE_BODY_BYTES + STATE_FILE_SUM_BYTES,
 };
 

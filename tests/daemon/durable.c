@@ -30,8 +30,40 @@ struct durable durable_sample(uint32_t incarnation)
 	return durable;
 }
 
+struct durable durable_changed_sample(uint32_t incarnation)
+{
+	struct durable durable = durable_sample(incarnation);
+
+	durable.succession = (struct succession){.id = {2, 0xabcdef01, 3},
+	                                         .forcing = {.maker = 5,
+	                                                     .others_are_off = true,
+	                                                     .basis = {1, 8, 4},
+	                                                     .note = "root: fire"},
+	                                         .is_unsettled = true,
+	                                         .is_joining = true,
+	                                         .promised = UINT64_MAX,
+	                                         .accepted = 9,
+	                                         .change = {CHANGE_REMOVE, 7}};
+	return durable;
+}
+
+static void assert_same_succession(const struct succession *a, const struct succession *b)
+{
+	ck_assert_mem_eq(&a->id, &b->id, sizeof a->id);
+	ck_assert_uint_eq(a->forcing.maker, b->forcing.maker);
+	ck_assert_int_eq(a->forcing.others_are_off, b->forcing.others_are_off);
+	ck_assert_mem_eq(&a->forcing.basis, &b->forcing.basis, sizeof a->forcing.basis);
+	ck_assert_str_eq(a->forcing.note, b->forcing.note);
+	ck_assert_int_eq(a->is_unsettled, b->is_unsettled);
+	ck_assert_int_eq(a->is_joining, b->is_joining);
+	ck_assert_uint_eq(a->promised, b->promised);
+	ck_assert_uint_eq(a->accepted, b->accepted);
+	ck_assert(change_equal(a->change, b->change));
+}
+
 void durable_assert_same(const struct durable *a, const struct durable *b)
 {
+	assert_same_succession(&a->succession, &b->succession);
 	ck_assert_uint_eq(a->incarnation, b->incarnation);
 	ck_assert_uint_eq(a->reserved_epoch, b->reserved_epoch);
 	ck_assert_int_eq(a->longest_promise.ns, b->longest_promise.ns);

@@ -9,4 +9,6 @@
 #include "proto/state.h"
 
 struct durable durable_sample(uint32_t incarnation);
+/* The same, of a member whose voters were forced and have changed since. */
+struct durable durable_changed_sample(uint32_t incarnation);
 void durable_assert_same(const struct durable *a, const struct durable *b);

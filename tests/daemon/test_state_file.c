@@ -30,7 +30,7 @@ END_TEST
 START_TEST(the_largest_state_fits)
 {
 	uint8_t bytes[STATE_FILE_BYTES];
-	struct durable before = durable_sample(7), after;
+	struct durable before = durable_changed_sample(7), after;
 	struct state_owner whose;
 
 	before.voters.count = MEMBERS_MAX;
@@ -74,10 +74,10 @@ START_TEST(a_flipped_bit_is_noticed_wherever_it_is)
 END_TEST
 
 /* Writes `value` over one byte and makes the checksum right again. */
-static enum code decode_with(size_t at, uint8_t value)
+static enum code decode_patched(struct durable before, size_t at, uint8_t value)
 {
 	uint8_t bytes[STATE_FILE_BYTES];
-	struct durable before = durable_sample(7), after;
+	struct durable after;
 	struct state_owner whose;
 	size_t length = state_file_encode(&owner, &before, bytes);
 
@@ -86,6 +86,11 @@ static enum code decode_with(size_t at, uint8_t value)
 	(void)crypto_generichash(bytes + length - STATE_FILE_SUM_BYTES, STATE_FILE_SUM_BYTES, bytes,
 	                         length - STATE_FILE_SUM_BYTES, NULL, 0);
 	return state_file_decode(bytes, length, &whose, &after, NULL);
+}
+
+static enum code decode_with(size_t at, uint8_t value)
+{
+	return decode_patched(durable_sample(7), at, value);
 }
 
 START_TEST(values_out_of_range_are_damage_even_with_a_right_checksum)
@@ -113,6 +118,41 @@ START_TEST(another_version_is_not_damage)
 }
 END_TEST
 
+/* Earlier programs refuse every version but the first. */
+START_TEST(only_a_state_with_generations_has_the_second_version)
+{
+	struct durable states[] = {durable_sample(7), durable_changed_sample(7),
+	                           durable_changed_sample(7), durable_sample(7)};
+
+	states[2].witness_version = 0;
+	states[3].succession.promised = 1;
+	for (size_t i = 0; i < sizeof states / sizeof *states; i++) {
+		uint8_t bytes[STATE_FILE_BYTES];
+		struct durable after;
+		struct state_owner whose;
+		const size_t length = state_file_encode(&owner, &states[i], bytes);
+
+		ck_assert_uint_eq(bytes[9], i == 0 ? 1 : 2);
+		ck_assert_int_eq(state_file_decode(bytes, length, &whose, &after, NULL), CODE_OK);
+		durable_assert_same(&states[i], &after);
+	}
+}
+END_TEST
+
+START_TEST(a_generation_that_nobody_can_have_stored_is_damage)
+{
+	const struct durable changed = durable_changed_sample(7);
+	const size_t at = STATE_FILE_HEAD_BYTES + 26 + 3 * 8 + 1 + 2 * 22 + 8;
+
+	ck_assert_int_eq(decode_patched(changed, at + 3, 2), CODE_OK);       /* as it was */
+	ck_assert_int_eq(decode_patched(changed, at + 12, 8), CODE_DAMAGED); /* an unknown flag */
+	ck_assert_int_eq(decode_patched(changed, at + 29, 9), CODE_DAMAGED); /* no kind of change */
+	ck_assert_int_eq(decode_patched(changed, at + 37, 6), CODE_DAMAGED); /* of no voter */
+	ck_assert_int_eq(decode_patched(changed, 9, 1), CODE_DAMAGED);       /* too long for this */
+	ck_assert_int_eq(decode_with(9, 2), CODE_DAMAGED); /* too short for that */
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -122,6 +162,8 @@ int main(void)
 	    a_flipped_bit_is_noticed_wherever_it_is,
 	    values_out_of_range_are_damage_even_with_a_right_checksum,
 	    another_version_is_not_damage,
+	    only_a_state_with_generations_has_the_second_version,
+	    a_generation_that_nobody_can_have_stored_is_damage,
 	};
 	return suite_run(&(struct suite){.name = "state_file"}, tests);
 }
