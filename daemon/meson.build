@@ -53,6 +53,7 @@ running_sources = files(
   'control/status_resource.c',
   'control/status_role.c',
   'control/status_timing.c',
+  'control/status_voters.c',
   'control/status_witness.c',
   'control/verbs.c',
   'control/verdict_text.c',

@@ -136,6 +136,30 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 	paint_sentence(&survey->paint, PAINT_PLAIN, '-', text);
 }
 
+static void print_generation(const cJSON *status)
+{
+	const cJSON *generation = view_get(status, "generation"), *voter;
+	const char *before = ": ";
+	char name[VIEW_CELL_BYTES];
+
+	view_generation(status, name);
+	if (name[0] != '\0') {
+		(void)printf("%s", name);
+		cJSON_ArrayForEach(voter, view_get(generation, "voters"))
+		{
+			(void)printf("%s%s", before,
+			             cJSON_IsString(voter) ? voter->valuestring : "?");
+			before = ", ";
+		}
+		(void)printf("\n");
+	}
+	if (view_text(generation, "forced_on", NULL) != NULL)
+		(void)printf("last forced on %s by %s\n", view_text(generation, "forced_on", ""),
+		             view_text(generation, "forced_note", "?"));
+	if (view_text(generation, "text", NULL) != NULL)
+		(void)printf("%s\n", view_text(generation, "text", ""));
+}
+
 static void print_votes(const cJSON *status)
 {
 	const cJSON *quorum = view_get(status, "quorum");
@@ -145,11 +169,13 @@ static void print_votes(const cJSON *status)
 	(void)printf("%.0f of %.0f voters reachable, %.0f needed: ", heard,
 	             view_number(quorum, "voters_total"), needed);
 	if (heard < needed)
-		(void)printf("no quorum\n\n");
+		(void)printf("no quorum\n");
 	else if (heard == needed)
-		(void)printf("the loss of one more loses quorum\n\n");
+		(void)printf("the loss of one more loses quorum\n");
 	else
-		(void)printf("quorum survives the loss of any %.0f\n\n", heard - needed);
+		(void)printf("quorum survives the loss of any %.0f\n", heard - needed);
+	print_generation(status);
+	(void)printf("\n");
 }
 
 static void print_head(const struct paint *paint, const cJSON *status)

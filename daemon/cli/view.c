@@ -32,7 +32,7 @@ static void print_title(const cJSON *status, const struct paint *paint)
 	const cJSON *quorum = view_get(status, "quorum");
 	const bool healthy = view_is(status, "healthy"), degraded = view_is(status, "degraded");
 	const enum paint_colour colour = !healthy ? PAINT_BAD : degraded ? PAINT_WARN : PAINT_GOOD;
-	char title[REST_BYTES];
+	char title[REST_BYTES], generation[VIEW_CELL_BYTES];
 
 	(void)snprintf(title, sizeof title, "cluster %s, seen by %s: %s",
 	               view_text(status, "cluster", "?"), view_text(status, "self", "?"),
@@ -40,9 +40,11 @@ static void print_title(const cJSON *status, const struct paint *paint)
 	               : degraded ? "degraded: one more failure would be an outage"
 	                          : "healthy");
 	paint_rest(paint, colour, title, 0);
-	paint_text(paint, "%.0f of %.0f voters reachable, %.0f needed\n",
+	view_generation(status, generation);
+	paint_text(paint, "%.0f of %.0f voters reachable, %.0f needed%s%s\n",
 	           view_number(quorum, "voters_heard"), view_number(quorum, "voters_total"),
-	           view_number(quorum, "votes_needed"));
+	           view_number(quorum, "votes_needed"), generation[0] != '\0' ? "; " : "",
+	           generation);
 }
 
 static bool is_plainly_up(const cJSON *member)

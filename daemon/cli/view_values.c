@@ -63,6 +63,17 @@ void view_flags(const cJSON *member, char *out, unsigned size)
 	}
 }
 
+void view_generation(const cJSON *status, char out[VIEW_CELL_BYTES])
+{
+	const cJSON *generation = view_get(status, "generation");
+	const bool is_forced = view_text(generation, "forced_on", NULL) != NULL;
+
+	out[0] = '\0';
+	if (view_number(generation, "number") > 0 || is_forced)
+		(void)snprintf(out, VIEW_CELL_BYTES, "generation %.0f%s",
+		               view_number(generation, "number"), is_forced ? ", forced" : "");
+}
+
 bool view_is_passive(const cJSON *member)
 {
 	return cJSON_IsObject(view_get(member, "witness"));

@@ -19,6 +19,8 @@ bool view_is(const cJSON *from, const char *name);       /* true is there */
 void view_ms(const cJSON *item, char out[VIEW_CELL_BYTES]);
 /* The flags of a member that are set, as words with a blank before each. */
 void view_flags(const cJSON *member, char *out, unsigned size);
+/* "generation 7", "generation 0, forced"; "" while the voters have never changed. */
+void view_generation(const cJSON *status, char out[VIEW_CELL_BYTES]);
 /* Whether the object of a member is that of a passive witness, which is no host. */
 bool view_is_passive(const cJSON *member);
 /* "answers in 3 ms", or what is wrong with it; of a passive witness. */

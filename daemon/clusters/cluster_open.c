@@ -20,6 +20,10 @@
 #include "daemon/platform/platform.h"
 #include "daemon/state/recall.h"
 
+static_assert(offsetof(struct setup, roles) + sizeof(struct setup_role[ROLES_MAX]) ==
+                  sizeof(struct setup),
+              "what precedes the roles is all the rest");
+
 static struct incarnation *make_incarnation(const struct cluster_site *site,
                                             const struct config *config)
 {

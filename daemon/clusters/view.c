@@ -115,6 +115,9 @@ static void add_members(cJSON *json, const struct cluster_sources *from, struct 
 		                              : view.heard ? "one-way"
 		                              : view.ever  ? "silent"
 		                                           : "never-heard");
+		(void)cJSON_AddBoolToObject(
+		    member, "votes",
+		    voters_contain(&from->member->voters, from->setup->members[i].id));
 		if (view.ever && !is_self)
 			json_ms(member, "age_ms", view.age);
 		else

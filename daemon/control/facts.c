@@ -156,7 +156,7 @@ cJSON *facts_json(const struct status_sources *from, struct instant now)
 	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
 	json_ms(json, "uptime_ms", instant_since(now, from->started));
 	add_digest(json, "config", setup->config_digest);
-	add_digest(json, "voters", view.voters_id);
+	add_digest(json, "voters", voters_digest(&from->member->voters));
 	(void)cJSON_AddNumberToObject(json, "clock_slow_ppm", (double)view.slow_ppm);
 	add_roles(json, from);
 	add_hears(json, from, now);

@@ -17,6 +17,7 @@
 #include "daemon/control/status_role.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/control/status_timing.h"
+#include "daemon/control/status_voters.h"
 #include "daemon/control/status_witness.h"
 #include "daemon/version.h"
 
@@ -120,7 +121,9 @@ static void add_member(cJSON *list, cJSON *problems, cJSON *warnings,
 	(void)cJSON_AddStringToObject(json, "name", setup->members[member].name);
 	(void)cJSON_AddStringToObject(json, "kind",
 	                              setup->members[member].is_node ? "node" : "witness");
-	(void)cJSON_AddBoolToObject(json, "votes", setup->members[member].votes);
+	(void)cJSON_AddBoolToObject(
+	    json, "votes", voters_contain(&from->member->voters, setup->members[member].id));
+	(void)cJSON_AddBoolToObject(json, "votes_in_file", setup->members[member].votes);
 	(void)cJSON_AddStringToObject(json, "state", member_state(&view, is_self, is_passive));
 	if (view.ever && !is_self)
 		json_ms(json, "age_ms", view.age);
@@ -265,10 +268,7 @@ static void add_self(cJSON *json, const struct status_verdict *verdict,
 		json_sentence(verdict->warnings,
 		              "this member has no state, as at a first start: it votes once it has "
 		              "heard enough of the others");
-	if (view.file_voters_differ)
-		json_sentence(verdict->warnings,
-		              "the configuration has a different voter set than the cluster was "
-		              "started with; the old set counts");
+	status_voters(json, verdict, from->member, now);
 }
 
 cJSON *status_json(const struct status_sources *from, struct instant now)

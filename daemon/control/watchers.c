@@ -56,6 +56,7 @@ static uint64_t look(const struct watchers *watchers, struct instant now)
 	const struct member *member = watchers->settings.member;
 	uint64_t digest = UINT64_C(14695981039346656037);
 
+	mix(&digest, member->voters_id);
 	for (uint8_t i = 0; i < member_role_count(member); i++) {
 		struct role_view role;
 

@@ -158,18 +158,31 @@ static void pack_status(struct packer *packer, struct entry_history *history, st
 	entry->event.as.status.power = power;
 }
 
-static void pack_disarm(struct packer *packer, struct entry_history *history, struct entry *entry)
+static void pack_note(struct packer *packer, struct entry_history *history, const char **note)
 {
-	const char *note = entry->event.as.disarm.note;
-
 	if (!packer->is_reading) {
 		memset(history->note, 0, sizeof history->note);
-		memcpy(history->note, note, strnlen(note, sizeof history->note - 1));
+		memcpy(history->note, *note, strnlen(*note, sizeof history->note - 1));
 	}
 	pack_bytes(packer, history->note, sizeof history->note);
 	history->note[sizeof history->note - 1] = '\0';
 	if (packer->is_reading)
-		entry->event.as.disarm.note = history->note;
+		*note = history->note;
+}
+
+static void pack_force(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	uint64_t voters = entry->event.as.force.voters;
+
+	pack_number(packer, &voters);
+	entry->event.as.force.voters = (uint16_t)voters;
+	pack_flag(packer, &entry->event.as.force.others_are_off);
+	pack_note(packer, history, &entry->event.as.force.note);
+}
+
+static void pack_disarm(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	pack_note(packer, history, &entry->event.as.disarm.note);
 	pack_signed(packer, &entry->event.as.disarm.limit.ns);
 	pack_flag(packer, &entry->event.as.disarm.holds);
 }
@@ -220,6 +233,7 @@ static pack_event *const events[] = {
     [EVENT_FENCED] = pack_fenced,       [EVENT_DISARM] = pack_disarm,
     [EVENT_WITNESS] = pack_witness,     [EVENT_STATUS] = pack_status,
     [EVENT_WATCHDOG] = pack_watchdog,   [EVENT_GATES] = pack_gates,
+    [EVENT_FORCE] = pack_force,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

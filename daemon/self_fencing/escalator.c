@@ -166,7 +166,8 @@ static const char *objection_to_reboot(const struct escalator *escalator,
 	    .is_wanted = view.wanted == WANTED_STARTED,
 	    .has_successor = has_successor(&view, setup->self),
 	    .has_vote_to_spare =
-		self.voters_heard >= self.votes_needed + setup->members[setup->self].votes,
+		self.voters_heard >=
+		self.votes_needed + voters_contain(&member->voters, member->self_id),
 	    .was_rebooted = was_rebooted(&escalator->last),
 	    .fences = setup->roles[role].fences,
 	    .lease_left = view.lease_left,

@@ -73,12 +73,12 @@ def test_status_has_exactly_the_documented_members(cluster):
 
     collect(cluster.alpha.status())
     # Parts of what is null here: "kernel" of a role without addresses, "fencing" of a member
-    # without agents, "witness" of a host, "disarmed" while failover is on; and "matches" of a file
-    # without any.
+    # without agents, "witness" of a host, "disarmed" while failover is on, "change" of voters at
+    # rest; and "matches" of a file without any.
     elsewhere = {"gate", "gate_error", "dropped", "lifetime", "running", "last", "off", "took_ms",
                  "text", "left_ms", "by", "note", "seconds_ago", "longest_ms", "hold",
                  "agrees", "days_left", "path", "health", "why", "answered_ms", "took_99_ms",
-                 "needed_by", "release"}
+                 "needed_by", "release", "accepted", "needed"}
     assert found | elsewhere == documented | elsewhere
 
 
