@@ -109,8 +109,11 @@ bool cut_off_is_dropped(const struct config *before, const struct config *after,
 		(void)snprintf(
 		    why, CUT_OFF_WHY_BYTES,
 		    "%s: the new file does not have this voter, whose vote is in use and "
-		    "would be lost: see `failoverd help set-voters`",
-		    name);
+		    "would be lost: %s",
+		    name,
+		    before->setup.members[member].is_passive
+			? "remove it while a majority is reachable without it"
+			: "give it votes = 0 first, on every member");
 	else if (stake.owns)
 		(void)snprintf(
 		    why, CUT_OFF_WHY_BYTES,
@@ -118,23 +121,4 @@ bool cut_off_is_dropped(const struct config *before, const struct config *after,
 		    "`failoverd drain %s` first",
 		    name, name);
 	return stake.may_vote || stake.owns;
-}
-
-bool cut_off_changes_vote(const struct config *before, const struct config *after,
-                          char why[CUT_OFF_WHY_BYTES])
-{
-	for (uint8_t i = 0; i < after->setup.member_count; i++) {
-		const struct setup_member *now = &after->setup.members[i];
-		const uint8_t was = setup_member_of(&before->setup, now->id);
-
-		if (was == NO_MEMBER || before->setup.members[was].votes == now->votes)
-			continue;
-		(void)snprintf(
-		    why, CUT_OFF_WHY_BYTES,
-		    "%s: its vote changes, and voters are changed only while every member "
-		    "is stopped: see `failoverd help set-voters`",
-		    now->name);
-		return true;
-	}
-	return false;
 }

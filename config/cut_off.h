@@ -25,7 +25,7 @@ bool cut_off_loses_state(const struct config *before, const struct config *after
 
 /* What the cluster loses with a member. */
 struct cut_off_stake {
-	bool may_vote; /* it may be in the stored voter set */
+	bool may_vote; /* and its vote would be missed */
 	bool owns;     /* a role */
 };
 
@@ -33,7 +33,3 @@ struct cut_off_stake {
  * something is at stake. */
 bool cut_off_is_dropped(const struct config *before, const struct config *after, uint8_t member,
                         struct cut_off_stake stake, char why[CUT_OFF_WHY_BYTES]);
-
-/* Whether a member of both gains or loses its vote, which no running daemon follows. */
-bool cut_off_changes_vote(const struct config *before, const struct config *after,
-                          char why[CUT_OFF_WHY_BYTES]);

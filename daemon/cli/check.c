@@ -155,9 +155,7 @@ static void check_state(struct check *check)
 	else
 		check_fine("state", "readable");
 	if (origin == STORE_FOUND && voters_digest(&file) != voters_digest(&durable.voters))
-		check_warn(check, "voters-differ",
-		           "the configuration has a different voter set than this member has "
-		           "stored; the stored set counts");
+		check_fine("voters", "not those of the configuration yet: see `failoverd quorum`");
 }
 
 /* A loopback address is heard by nobody else, unless all members are on this host: for a test. */

@@ -39,9 +39,9 @@ static const struct subcommand table[] = {
      "Asks for what its options do not say, makes the key of this host if there is none, prints "
      "a\ncommand for each other host, and waits until all have joined. Then all get the "
      "configuration.\nNever overwrites one."},
-    {"invite", "", TAKES_FILES, 0, 0, command_invite, "let another node join this cluster",
-     "Prints a command for that host and waits for it. The node gets no vote, so the cluster can "
-     "run\nmeanwhile. Then prints what to type on the other members."},
+    {"invite", "", TAKES_FILES, 0, 0, command_invite, "let another host join this cluster",
+     "Prints a command for that host and waits for it. A node gets no vote, a witness does. "
+     "Then\nprints what to type on the other members. The cluster can run meanwhile."},
     {"join", "ADDRESS TOKEN",
      TAKES_FILES | UINT64_C(1) << OPTION_NAME | UINT64_C(1) << OPTION_ADDRESS |
          UINT64_C(1) << OPTION_WITNESS | UINT64_C(1) << OPTION_START,
@@ -159,11 +159,11 @@ static const struct subcommand table[] = {
      "what would:\nexit code 0: it would be accepted. SIGHUP to the daemon reloads, too."},
     {"set-voters", "", TAKES_HOST, 0, 0, command_set_voters,
      "make the voters of the file the voter set of this stopped member",
-     "A member stores the voter set and does not reread it. To change it: stop every member, copy "
-     "the\nnew file to each, run this on each, start them. Never do it while any member runs: two "
-     "members\nwith different sets could each find a majority. Also allows a member that lost its "
-     "state to vote\nagain when the members it should recover from are gone for good; commands "
-     "that only they had\nstored are lost then."},
+     "Seldom needed: the voters of a cluster that runs follow its file. To replace them all at "
+     "once:\nstop every member, copy the new file to each, run this on each, start them. Never do "
+     "it while\nany member runs: two members with different sets could each find a majority. Also "
+     "allows a\nmember that lost its state to vote again when the members it should recover from "
+     "are gone for\ngood; commands that only they had stored are lost then."},
     {"cleanup", "", TAKES_HOST | 1U << OPTION_EXPIRED, 0, 0, command_cleanup,
      "stop everything a dead daemon left running on this host",
      "Refused while a daemon runs. Removes addresses, kills processes, runs the stop commands "

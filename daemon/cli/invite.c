@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd invite`: adds a node to the configuration of a cluster that may run. The node has no
- * vote: who votes is changed only while every member is stopped (see adopt.c).
+ * `failoverd invite`: adds a member to the configuration of a cluster that may run. A node has no
+ * vote, which would make an even number of an odd one; a witness is there for nothing else.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,14 +24,10 @@ static enum code compose(void *context, const struct inviter_guests *guests, str
                          struct error *error)
 {
 	struct work *work = context;
+	(void)error;
 	buffer_add(text, "%.*s", (int)work->length, (const char *)work->bytes);
 	for (size_t i = 0; i < guests->count; i++) {
-		if (guests->items[i].is_witness)
-			return error_set(error, CODE_INVALID,
-			                 "a witness does nothing but vote, and voters are changed "
-			                 "only while every member is stopped: see `failoverd help "
-			                 "set-voters`");
-		compose_member(text, &guests->items[i], false);
+		compose_member(text, &guests->items[i], guests->items[i].is_witness);
 		work->guest = guests->items[i];
 	}
 	return CODE_OK;
@@ -42,10 +38,14 @@ static void print_what_remains(const struct config *config, const struct join_gu
 {
 	struct address address = {.family = guest->addresses[0].family};
 	memcpy(address.bytes, guest->addresses[0].bytes, sizeof address.bytes);
-	(void)printf(
-	    "\nIn that file, add %s to the `nodes` of the roles that it may own. Then copy it "
-	    "to the others:\n\n",
-	    guest->name);
+	if (guest->is_witness)
+		(void)printf("\n%s gets its vote when every member has that file. Copy it to the "
+		             "others:\n\n",
+		             guest->name);
+	else
+		(void)printf("\nIn that file, add %s to the `nodes` of the roles that it may own; "
+		             "remove `votes = 0` if it is to vote. Then copy it to the others:\n\n",
+		             guest->name);
 	config_file_print_copies(path, config);
 	config_file_print_copy(path, &address, guest->name);
 	(void)printf("\nOn each member that runs, one after the other:\n\n"

@@ -256,17 +256,27 @@ static bool owns_role(const cJSON *status, const char *name)
 	return false;
 }
 
+/* A passive witness cannot be given votes = 0 first: it goes when the others can do without it. */
+static bool is_vote_at_stake(const cJSON *status, const struct setup_member *member)
+{
+	const cJSON *quorum = view_get(status, "quorum");
+
+	/* An earlier daemon tells only what its file says. */
+	if (view_get(status, "generation") == NULL)
+		return member->votes || view_is(status, "file_voters_differ");
+	return view_is(view_named(view_get(status, "members"), member->name), "votes") &&
+	       (!member->is_passive ||
+	        view_number(quorum, "voters_heard") <= view_number(quorum, "votes_needed"));
+}
+
 static bool cuts_off(const struct config *before, const struct config *after, const cJSON *status,
                      char why[RELOAD_WHY_BYTES])
 {
-	/* Then the file in use does not tell who votes, and the new one may be the way back. */
-	const bool has_other_voters = view_is(status, "file_voters_differ");
-
 	if (cut_off_loses_state(before, after, view_text(status, "self", ""), why))
 		return true;
 	for (uint8_t i = 0; i < before->setup.member_count; i++) {
 		const struct setup_member *member = &before->setup.members[i];
-		const struct cut_off_stake stake = {.may_vote = member->votes || has_other_voters,
+		const struct cut_off_stake stake = {.may_vote = is_vote_at_stake(status, member),
 		                                    .owns = owns_role(status, member->name)};
 
 		if (is_heard(status, member->name) &&
@@ -277,7 +287,7 @@ static bool cuts_off(const struct config *before, const struct config *after, co
 		if (is_heard(status, after->setup.members[i].name) &&
 		    cut_off_is(before, after, i, why))
 			return true;
-	return !has_other_voters && cut_off_changes_vote(before, after, why);
+	return false;
 }
 
 bool reload_cuts_off(const char *run_dir, const struct config *after, const cJSON *status,

@@ -228,9 +228,10 @@ static void add_rest(struct plan *plan, const cJSON *facts)
 		                                : "nothing changes but the order of sections, or a "
 		                                  "value that is secret\n");
 	if (!is_digest(facts, "voters", voters_digest(&file)))
-		buffer_add(plan->lines,
-		           "voters: not changed by a reload: the file has other voters than the "
-		           "cluster, see `failoverd help set-voters`\n");
+		buffer_add(
+		    plan->lines,
+		    "voters: the file has other voters than the cluster: they change one at a "
+		    "time once every member has it, see `failoverd quorum`\n");
 }
 
 /* The document of the daemon here, which the caller frees with *found. */

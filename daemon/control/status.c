@@ -207,10 +207,12 @@ static void judge_quorum(const struct status_verdict *verdict, const struct memb
 		               "losing one more voter loses quorum: %u of %u reachable, %u needed",
 		               view->voters_heard, view->voters_total, view->votes_needed);
 		json_sentence(verdict->risks, sentence);
+	} else if (is_last && view->file_voters_differ && view->voters_total == 1) {
+		json_sentence(verdict->risks, "losing the only voter loses quorum");
 	} else if (is_last && view->file_voters_differ) {
 		(void)snprintf(sentence, sizeof sentence,
 		               "losing one voter loses quorum: all %u are needed until the voters "
-		               "of the configuration count, see `failoverd help set-voters`",
+		               "of the configuration count",
 		               view->votes_needed);
 		json_sentence(verdict->risks, sentence);
 	}

@@ -35,6 +35,7 @@ static const struct event {
     [NOTE_PEER_HEARD] = {.id = EVENT_ID_MEMBER_BACK, .thing = THING_MEMBER, .is_back = true},
     [NOTE_PATH_SILENT] = {.id = EVENT_ID_NETWORK_LOST},
     [NOTE_PATH_HEARD] = {.id = EVENT_ID_NETWORK_BACK},
+    [NOTE_GENERATION] = {.id = EVENT_ID_VOTERS_CHANGED},
     [NOTE_DISARMED] = {.id = EVENT_ID_DISARMED},
     [NOTE_ARMED] = {.id = EVENT_ID_ARMED},
 };

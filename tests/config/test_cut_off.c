@@ -156,22 +156,11 @@ START_TEST(a_member_is_dropped_only_without_vote_and_roles)
 	ck_assert(
 	    cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.may_vote = true}, why));
 	ck_assert_str_eq(why, "beta: the new file does not have this voter, whose vote is in use "
-	                      "and would be lost: see `failoverd help set-voters`");
-	free(before);
-	free(after);
-}
-END_TEST
-
-START_TEST(a_member_keeps_its_vote)
-{
-	struct config *before = make(), *after = make();
-	char why[CUT_OFF_WHY_BYTES] = "";
-
-	ck_assert(!cut_off_changes_vote(before, after, why));
-	before->setup.members[0].votes = true;
-	ck_assert(cut_off_changes_vote(before, after, why));
-	ck_assert_str_eq(why, "beta: its vote changes, and voters are changed only while every "
-	                      "member is stopped: see `failoverd help set-voters`");
+	                      "and would be lost: give it votes = 0 first, on every member");
+	before->setup.members[0].is_passive = true;
+	ck_assert(
+	    cut_off_is_dropped(before, after, 0, (struct cut_off_stake){.may_vote = true}, why));
+	ck_assert_ptr_nonnull(strstr(why, "remove it while a majority is reachable without it"));
 	free(before);
 	free(after);
 }
@@ -183,7 +172,6 @@ int main(void)
 	    a_member_that_cannot_read_its_key_looks_for_its_name,
 	    neither_a_member_nor_the_cluster_gets_another_name,
 	    a_member_is_dropped_only_without_vote_and_roles,
-	    a_member_keeps_its_vote,
 	};
 	const struct suite suite = {
 	    .name = "cut_off",

@@ -258,6 +258,22 @@ def test_the_worker_is_started_again(witness, pair):
     until(lambda: witness.all() == {"red": ("healthy", None)}, "red is healthy again")
 
 
+def test_two_nodes_that_run_get_the_witness_as_their_third_voter(witness, pair):
+    red = pair("red")
+    red.config.write_text(re.sub(r"\[witness w1\][^[]*", "", red.text))
+    red.start()
+    until(lambda: red.alpha.ask("status").returncode == DONE, "two nodes run")
+    red.config.write_text(red.text)
+    red.join()
+    witness.start().ready()
+    for node in red.nodes:
+        assert node.command("reload", *node.options()).returncode == DONE
+    until(lambda: red.beta.status()["quorum"]["voters_heard"] == 3, "the witness votes")
+    until(lambda: all(member["votes"] for member in witness.one("red")["members"]), "and knows it")
+    red.alpha.end()
+    red.owned("beta")
+
+
 def test_nothing_but_nodes_missing(witness, pair):
     red = pair("red")
     red.join()

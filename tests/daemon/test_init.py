@@ -75,8 +75,6 @@ def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
     assert failoverd("init", *first, *FIRST, "--members", "1").code == DONE
     before = (tmp_path / "alpha/failoverd.ini").read_text()
     process, (line,) = invite("invite", *first)
-    witness = failoverd(*line, *files(tmp_path / "w1"), "--name", "w1", "--witness")
-    assert witness.code == REFUSED and "does nothing but vote" in witness.err
     assert failoverd(*line, *files(tmp_path / "beta"), "--name", "beta",
                      "--address", "127.0.73.2").code == DONE
     out, _ = process.communicate(timeout=30)
@@ -84,6 +82,18 @@ def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
     text = (tmp_path / "alpha/failoverd.ini").read_text()
     assert text.startswith(before) and text.endswith("votes   = 0\n")
     assert (tmp_path / "beta/failoverd.ini").read_text() == text
+
+
+def test_an_invited_witness_has_a_vote(invite, tmp_path):
+    first = files(tmp_path / "alpha")
+    assert failoverd("init", *first, *FIRST, "--members", "1").code == DONE
+    process, (line,) = invite("invite", *first)
+    assert failoverd(*line, *files(tmp_path / "w1"), "--name", "w1", "--witness",
+                     "--address", "127.0.73.2").code == DONE
+    out, _ = process.communicate(timeout=30)
+    assert process.returncode == 0 and "w1 gets its vote when every member has that file" in out
+    text = (tmp_path / "alpha/failoverd.ini").read_text()
+    assert "[witness w1]" in text and "votes" not in text
 
 
 def test_a_new_key_leaves_the_file_its_place_and_its_rights(tmp_path):

@@ -112,7 +112,7 @@ def test_failures_are_shown_with_their_time_and_the_command_that_clears_them(clu
 
 
 def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
-    """Until set-voters was typed, two of two are needed."""
+    """Until it runs, two of two are needed."""
     whole = cluster.config.read_text()
     begin = whole.index("[witness w1]")
     cluster.config.write_text(whole[:begin] + whole[whole.index("[role web]"):])
@@ -122,12 +122,17 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
     cluster.config.write_text(whole)
     for member in (cluster.alpha, cluster.beta):
         assert member.command("reload", "--binary", *member.options()).returncode == DONE
+    until(lambda: cluster.alpha.status()["generation"]["hindrance"] == "absent", "alpha says why")
+    assert cluster.alpha.ask("status").returncode == DEGRADED
+    status = cluster.alpha.status()
+    assert status["risks"] == ["losing one voter loses quorum: all 2 are needed until the voters "
+                               "of the configuration count"]
+    assert ("the voters are not those of the configuration: w1 gets its vote when it is reachable"
+            in status["warnings"])
+    assert (status["members"][2]["votes"], status["members"][2]["votes_in_file"]) == (False, True)
     cluster.w1.start()
-    until(lambda: cluster.alpha.ask("status").returncode == DEGRADED, "alpha says so")
-    until(lambda: cluster.alpha.status()["members"][2]["state"] == "up", "w1 is there")
-    risk, = cluster.alpha.status()["risks"]
-    assert risk.startswith("losing one voter loses quorum: all 2 are needed until ")
-    assert "set-voters" in risk
+    until(lambda: cluster.alpha.ask("status").returncode == DONE, "w1 votes")
+    assert "3 of 3 voters reachable, 2 needed; generation 1\n" in cluster.alpha.ask("status").stdout
 
 
 # --- the overview

@@ -120,7 +120,7 @@ def test_a_reload_foretells_what_becomes_of_roles_and_settings(make):
                  "role new: added",
                  "[cluster] lease: 2s -> 10s",
                  "[witness w2] added",
-                 "voters: not changed by a reload"):
+                 "voters: the file has other voters than the cluster"):
         assert line in text, text
 
 
@@ -137,8 +137,7 @@ def test_a_reload_does_not_cut_this_member_off(make):
                        (("name = lab", "name = other"), "the cluster is renamed from lab to other"),
                        (("beta", "gamma"), "beta is renamed to gamma"),
                        (("witness w1", "witness w2"), "w1 is renamed to w2"),
-                       ((witness, ""), "w1: the new file does not have this voter"),
-                       ((witness, witness + "votes = 0\n"), "w1: its vote changes")):
+                       ((witness, ""), "w1: the new file does not have this voter")):
         file.write_text(before.replace(*edit))
         for words in (["--binary"], ["--dry-run"]):
             code, _, text = cluster.command("beta", "reload", *words)

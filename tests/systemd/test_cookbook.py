@@ -54,8 +54,8 @@ class Members(UnitCluster):
             super()._furnish(member)
 
     def shell(self, name, text):
-        """Types this as root; what `status` finds may be a problem for a moment."""
-        text = re.sub(r"^failoverd status.*", r"\g<0> || :", text, flags=re.M)
+        """Types this as root; what `status` or `quorum` finds may be a problem for a moment."""
+        text = re.sub(r"^failoverd (status|quorum).*", r"\g<0> || :", text, flags=re.M)
         return self.containers[name].must("sh", "-e", "-c", text, timeout=PATIENCE)
 
     def copy(self, text, *names):
@@ -139,12 +139,17 @@ def add(cluster, text):
 
 def change_voters(cluster, text):
     """gamma votes in the place of the witness."""
-    text = without(text.replace("votes   = 0\n", ""), "w1")
-    for name in cluster.members:
-        cluster.shell(name, "systemctl stop failoverd")
-    for name in cluster.nodes:
-        cluster.copy(text, name)
-        cluster.shell(name, COOKBOOK.block("set-voters && systemctl start"))
+    text = text.replace("votes   = 0\n", "").replace("[witness w1]\n", "[witness w1]\nvotes = 0\n")
+    cluster.reload(text, *cluster.members)
+    cluster.wait_for(lambda: all((status := cluster.status(name)) and
+                                 not status.json["file_voters_differ"] for name in cluster.nodes),
+                     "the voters are those of the file", 60)
+    assert "\ngeneration " in cluster.shell("alpha", COOKBOOK.block("failoverd quorum"))
+    cluster.shell("w1", "systemctl stop failoverd")
+    cluster.wait_for(lambda: all("w1" not in cluster.status(name).heard()
+                                 for name in cluster.nodes), "w1 is missed")
+    text = without(text, "w1")
+    cluster.reload(text, *cluster.nodes)
     cluster.agree(*cluster.nodes)
     return text
 

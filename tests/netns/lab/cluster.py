@@ -5,6 +5,7 @@ Every member has a machine with a responder in it; a machine named client asks t
 addresses. Knows nothing of single tests.
 """
 
+import json
 import math
 import shutil
 import signal
@@ -126,6 +127,8 @@ class Cluster(Faults):
         self.nodes = [name for name, kind in names if kind == "node"]
         for member in self.members.values():
             self._power_on(member)
+        self.unlisted = set()   # members that the next file does not have
+        self.voteless = set()   # and those to which it gives no vote
         self.keys = {name: [self.make_key(name)] for name in self.members}
         self.write_configuration()
         lab.clusters.append(self)
@@ -137,12 +140,16 @@ class Cluster(Faults):
         each."""
         text = section("cluster", "", {"name": "lab", "timing": self.timing, **self._settings})
         for member in self.members.values():
+            if member.name in self.unlisted:
+                continue
             ports = self.switch.ports[member.name]
             text += section(member.kind, member.name, {
                 "address": ", ".join(port.ipv4 for port in ports),
-                "key": ", ".join((keys or self.keys)[member.name])})
+                "key": ", ".join((keys or self.keys)[member.name]),
+                **({"votes": 0} if member.name in self.voteless else {})})
         text += "".join(section(*head, values) for head, values in self._sections.items())
-        self.configuration = text + "".join(role.text(self.nodes) for role in self.roles)
+        nodes = [name for name in self.nodes if name not in self.unlisted]
+        self.configuration = text + "".join(role.text(nodes) for role in self.roles)
         for name in names or self.members:
             (self.members[name].directory / "failoverd.ini").write_text(self.configuration)
 
@@ -347,6 +354,22 @@ class Cluster(Faults):
                 and all(s.owner(r.name) == seen[0].owner(r.name) for r in self.roles)
                 for s in seen)
         self.wait_for(agree, "all members agree", timeout)
+
+    def wait_voters(self, *names, timeout=2 * WAIT):
+        """Until these are the voters for every running member, and all that run may vote."""
+        def seen():
+            return {name: (status := self.status(name)) and not status.is_abstaining
+                    and status.json["generation"]["open"] and status.voters
+                    for name in self.running()}
+        self.wait_for(lambda: all(voters == set(names) for voters in seen().values()),
+                      lambda: f"the voters are {names}, but members say {seen()}", timeout)
+
+    def journal(self, name):
+        """The entries that the member has written so far."""
+        done = subprocess.run([paths.FAILOVERD, "history", "--json",
+                               *self.members[name].options("state-dir")],
+                              capture_output=True, text=True, check=True)
+        return [json.loads(line) for line in done.stdout.splitlines()]
 
     def log(self, name):
         return "\n".join(daemon.text() for daemon in self.members[name].lives)

@@ -59,6 +59,10 @@ class Status:
         return self.json["abstaining"] or self.json["relearning"]
 
     @property
+    def voters(self):
+        return set(self.json["generation"]["voters"])
+
+    @property
     def guard(self):
         return self.json["guard"]
 

@@ -1,0 +1,167 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Voters change while the cluster runs, and clients notice nothing.
+
+FAILOVERD_RUNS says how often a cluster grows and shrinks (1), FAILOVERD_SEED the first seed (1).
+"""
+
+import os
+import random
+import re
+import signal
+
+import pytest
+
+from lab import Role, boottime
+from lab.remote import Remote
+from shares import Directory, add_witness
+
+VIP = "10.77.0.100/24"
+#: A silence that the load of the test machine may cause, as beside a move.
+CALM_MS = 500
+FIRST_SEED = int(os.environ.get("FAILOVERD_SEED", 1))
+SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("FAILOVERD_RUNS", 1)))
+
+
+def roll_out(cluster):
+    cluster.write_configuration()
+    for name in cluster.running():
+        cluster.must(name, "reload")
+
+
+def decisions(cluster):
+    """{number of a generation: its size and majority, as the journals of the members have it}."""
+    found = {}
+    for name in cluster.members:
+        for entry in cluster.journal(name):
+            if entry["event"] == "voters-changed":
+                number, size = re.fullmatch(r"generation (\d+): .*; (.*)", entry["text"]).groups()
+                found.setdefault(int(number), set()).add(size)
+    return found
+
+
+class Steps:
+    """Each step changes one voter, while a command is given and a member is killed."""
+
+    def __init__(self, cluster, seed):
+        self.cluster, self.random = cluster, random.Random(seed)
+        self.voters, self.generations = {"alpha"}, {}
+        self.wanted = "started"
+
+    def command(self):
+        self.wanted = "stopped" if self.wanted == "started" else "started"
+        self.cluster.must(self.random.choice(sorted(self.voters)),
+                          "stop" if self.wanted == "stopped" else "start", "job")
+
+    def kill(self, may_lose_a_voter):
+        """Its power, if the voters can spare one before and after; else its worker. Whether that
+        was the end of the owner."""
+        cluster = self.cluster
+        victim, owner = self.random.choice(cluster.running()), cluster.wait_up("web")
+        cluster.pass_time(self.random.uniform(0, 2 * cluster.heartbeat))
+        if not may_lose_a_voter:
+            daemon = cluster.members[victim].daemon
+            _, worker = daemon.wait_both()
+            daemon.kill_worker()
+            daemon.wait_both(other_than=[worker])
+            return False
+        cluster.power_off(victim)
+        cluster.wait_up("web", after=victim)
+        cluster.power_on(victim)
+        return victim == owner
+
+    def change(self, voters, start=()):
+        cluster, since = self.cluster, boottime()
+        self.command()
+        roll_out(cluster)
+        cluster.start(*start)
+        was_owner = self.kill(min(len(voters), len(self.voters)) >= 3)
+        cluster.wait_voters(*voters)
+        cluster.wait_all_agree()
+        self.voters = voters
+        cluster.probe("web").wait_owner(cluster.wait_up("web"))
+        long = [o for o in cluster.probe("web").outages(since) if o["ms"] > CALM_MS]
+        assert len(long) == was_owner, long
+        for name in cluster.running():
+            cluster.wait_for(lambda: cluster.status(name).role("job")["wanted"] == self.wanted,
+                             f"{name} knows the last command")
+            number = cluster.status(name).json["generation"]["number"]
+            assert self.generations.setdefault(number, voters) == voters
+
+    def add(self, name):
+        self.cluster.unlisted.remove(name)
+        self.change(self.voters | {name}, start=[name])
+
+    def remove(self, name):
+        cluster = self.cluster
+        cluster.voteless.add(name)
+        self.change(self.voters - {name})
+        since = boottime()
+        cluster.end_daemon(name, signal.SIGTERM)
+        cluster.probe("web").wait_owner(cluster.wait_up("web", after=name))
+        cluster.unlisted.add(name)
+        roll_out(cluster)
+        assert [o for o in cluster.probe("web").outages(since) if o["ms"] > CALM_MS] == []
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_cluster_grows_from_one_to_five_and_shrinks_back(make, seed):
+    """Fault 56: members come and go, and one is killed at each step."""
+    job = Role("job", resources={"sleeper": {"type": "process", "command": "/usr/bin/sleep 1111"}})
+    cluster = make(nodes=5, witnesses=0, timing="lan", roles=[Role("web", VIP), job])
+    cluster.unlisted.update(cluster.nodes[1:])
+    cluster.write_configuration()
+    cluster.start("alpha")
+    cluster.probe("web").wait_owner(cluster.wait_up("web"))
+    steps = Steps(cluster, seed)
+    for name in cluster.nodes[1:]:
+        steps.add(name)
+    for name in steps.random.sample(cluster.nodes, 4):
+        steps.remove(name)
+    assert len(steps.generations) == 8
+    found = decisions(cluster)
+    assert found.keys() >= steps.generations.keys()
+    assert all(len(sizes) == 1 for sizes in found.values()), found
+
+
+def test_a_push_replaces_a_voter_and_one_that_was_away_follows(make, calm):
+    cluster = make(nodes=4, witnesses=1, timing="lan", roles=[Role("web", VIP)])
+    cluster.voteless.update(["gamma", "delta"])
+    cluster.write_configuration()
+    cluster.boot()
+    cluster.power_off("delta")
+    cluster.voteless = {"w1", "delta"}
+    with calm(cluster, seconds=0), Remote(cluster) as remote:
+        cluster.write_configuration("alpha")
+        code, text = remote.config("alpha", "push", "--without", "delta")
+        assert code == 0, text
+        cluster.wait_voters("alpha", "beta", "gamma")
+    cluster.power_on("delta")
+    cluster.wait_voters("alpha", "beta", "gamma")
+    cluster.power_off("w1")
+    cluster.power_off("alpha")
+    cluster.wait_up("web", after="alpha")
+
+
+def test_two_nodes_get_a_share_as_third_vote_and_give_it_up(make, calm, tmp_path):
+    cluster = make(nodes=2, witnesses=0, timing="lan", roles=[Role("web", VIP)]).boot()
+    alone = cluster.configuration
+    with calm(cluster, seconds=0):
+        add_witness(cluster, Directory(cluster, tmp_path / "share").section)
+        roll_out(cluster)
+        cluster.wait_voters("alpha", "beta", "share")
+    cluster.wait_for(lambda: cluster.status("beta").json["generation"]["spare"] == 1, "it votes")
+    cluster.power_off("alpha")
+    cluster.wait_up("web", "beta")
+    for member in cluster.members.values():
+        (member.directory / "failoverd.ini").write_text(alone)
+    code, _, text = cluster.command("beta", "reload")
+    assert code == 1 and "share: the new file does not have this voter" in text, text
+    cluster.write_configuration("alpha")
+    cluster.power_on("alpha")
+    cluster.wait_voters("alpha", "beta", "share")
+    cluster.wait_all_agree()
+    with calm(cluster, seconds=0):
+        for name, member in cluster.members.items():
+            (member.directory / "failoverd.ini").write_text(alone)
+            cluster.must(name, "reload")
+        cluster.wait_voters("alpha", "beta")
