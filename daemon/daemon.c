@@ -26,6 +26,7 @@
 #include "daemon/root.h"
 #include "daemon/state/recall.h"
 #include "daemon/version.h"
+#include "proto/chain_view.h"
 #include "proto/member_check.h"
 
 enum { STDERR = 2 };
@@ -157,6 +158,7 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	const struct setup *setup = &daemon->config.setup;
 	const struct state_owner owner = {setup->cluster_id, setup->members[setup->self].id};
 	const struct store_hooks hooks = events_store_hooks(daemon);
+	const bool joins = recall_is_asked_to_join(daemon->state_dir);
 	bool remembered = false;
 	uint64_t seed;
 	const struct recall recall = {
@@ -173,10 +175,14 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	randombytes_buf(&seed, sizeof seed);
 	member_init(&daemon->member, setup, remembered ? &daemon->durable : NULL, kept, seed,
 	            platform_now());
+	if (joins)
+		member_join(&daemon->member);
 	leases_read(&daemon->leases, &daemon->member, setup->role_count);
 	(void)member_durable(&daemon->member, &daemon->durable);
 	if (store_write_now(daemon->store, &daemon->durable, error) != CODE_OK)
 		return error_wrap(error, "this member cannot store its promises");
+	if (joins)
+		recall_has_joined(daemon->state_dir);
 	return CODE_OK;
 }
 

@@ -18,8 +18,10 @@ enum {
 static enum exit_code command_help(const struct options *options);
 
 static const struct subcommand table[] = {
-    {"run", "", TAKES_HOST | 1U << OPTION_LOG_LEVEL | UINT64_C(1) << OPTION_CLUSTERS, 0, 0,
-     command_run, "run the daemon in the foreground",
+    {"run", "",
+     TAKES_HOST | 1U << OPTION_LOG_LEVEL | UINT64_C(1) << OPTION_CLUSTERS |
+         UINT64_C(1) << OPTION_JOIN,
+     0, 0, command_run, "run the daemon in the foreground",
      "Logs to standard error. SIGTERM or SIGINT hands over or releases every role and ends "
      "the\ndaemon; a second signal forces the release."},
     {"keygen", "", 1U << OPTION_OUT, 0, 0, command_keygen, "generate the key pair of this host",

@@ -191,6 +191,8 @@ static const struct option table[OPTIONS] = {
                            offsetof(struct options, cluster)},
     [OPTION_WHAT_IF] = {"--what-if", NULL, NULL, "only the table of failures",
                         offsetof(struct options, what_if)},
+    [OPTION_JOIN] = {"--join", NULL, NULL, "give no vote until the other voters are heard",
+                     offsetof(struct options, join)},
     [OPTION_HELP] = {"--help", NULL, NULL, "print this", offsetof(struct options, help)},
 };
 

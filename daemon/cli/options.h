@@ -68,6 +68,7 @@ enum option_kind {
 	OPTION_OF_CLUSTER,
 	OPTION_HOME,
 	OPTION_WHAT_IF,
+	OPTION_JOIN,
 	OPTION_HELP,
 };
 enum { OPTIONS = OPTION_HELP + 1, OPERANDS_MAX = 2 * MEMBERS_MAX };
@@ -99,6 +100,7 @@ struct options {
 	bool failback;
 	bool home;
 	bool what_if;
+	bool join;
 	bool has_timing;
 	struct span timing;   /* measure it for so long; 0: since the daemon started */
 	struct span duration; /* of a maintenance */

@@ -15,6 +15,7 @@
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/self.h"
 #include "daemon/resource/vet.h"
+#include "daemon/state/recall.h"
 
 enum { WORDS = 12 };
 
@@ -149,6 +150,8 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	/* One guard for each run directory; the lock goes with this process. */
 	if (code == CODE_OK)
 		code = platform_lock(path, &error);
+	if (code == CODE_OK && options->join)
+		code = recall_ask_to_join(options->state_dir, &error);
 	if (code == CODE_OK)
 		vet_memory(&(struct vet){options->run_dir,
 		                         options->clusters == NULL ? &host->config : NULL});
@@ -199,8 +202,17 @@ static enum exit_code run(const struct options *options)
 
 enum exit_code command_run(const struct options *options)
 {
-	const enum exit_code result = run(options);
+	enum exit_code result;
 
+	if (options->join && options->clusters != NULL) {
+		(void)fprintf(
+		    stderr,
+		    "failoverd: run: --join is for one cluster; with --clusters, create the "
+		    "file %s/CLUSTER/join\n",
+		    options->state_dir);
+		return EXIT_USAGE;
+	}
+	result = run(options);
 	host_log_finish();
 	return result;
 }

@@ -14,9 +14,11 @@
 #include "daemon/clusters/ports.h"
 #include "daemon/clusters/site.h"
 #include "daemon/endpoint.h"
+#include "daemon/file.h"
 #include "daemon/log.h"
 #include "daemon/match/hosts.h"
 #include "daemon/platform/platform.h"
+#include "daemon/state/recall.h"
 #include "daemon/state/store.h"
 #include "daemon/version.h"
 #include "proto/wire.h"
@@ -212,9 +214,14 @@ static void written(void *context, uint64_t generation)
 {
 	struct cluster *cluster = context;
 	struct event event = {.kind = EVENT_PERSISTED};
+	char directory[FILE_PATH_BYTES];
 
 	if (generation <= cluster->earlier_generations || cluster->is_broken)
 		return;
+	if (cluster->is_asked_to_join &&
+	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK)
+		recall_has_joined(directory);
+	cluster->is_asked_to_join = false;
 	cluster->has_begun = true;
 	event.as.generation = generation - cluster->earlier_generations;
 	step(cluster, event);

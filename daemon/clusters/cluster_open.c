@@ -19,6 +19,7 @@
 #include "daemon/platform/pages.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/recall.h"
+#include "proto/chain_view.h"
 
 static_assert(offsetof(struct setup, roles) + sizeof(struct setup_role[ROLES_MAX]) ==
                   sizeof(struct setup),
@@ -64,10 +65,16 @@ static void begin_incarnation(struct cluster *cluster, struct incarnation *incar
                               const struct durable *durable, const struct kept *kept)
 {
 	const struct instant now = platform_now();
+	char directory[FILE_PATH_BYTES];
 	uint64_t seed;
 
 	randombytes_buf(&seed, sizeof seed);
 	member_init(&incarnation->member, &incarnation->setup, durable, kept, seed, now);
+	cluster->is_asked_to_join =
+	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK &&
+	    recall_is_asked_to_join(directory);
+	if (cluster->is_asked_to_join)
+		member_join(&incarnation->member);
 	end_incarnation(cluster->incarnation);
 	cluster->incarnation = incarnation;
 	cluster->has_begun = cluster->is_broken = false;

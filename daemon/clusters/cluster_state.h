@@ -41,8 +41,9 @@ struct cluster {
 	/* Of the incarnations before this one: what the store has written up to here is not of
 	 * it. */
 	uint64_t earlier_generations;
-	bool has_begun; /* its state is on disk */
-	bool is_broken; /* a step broke a rule; it begins anew soon */
+	bool has_begun;        /* its state is on disk */
+	bool is_asked_to_join; /* by a file, which goes then */
+	bool is_broken;        /* a step broke a rule; it begins anew soon */
 	struct agenda_item deadline;
 	uint8_t path_count;
 	struct port *ports[PATHS_MAX];

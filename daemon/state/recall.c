@@ -5,7 +5,9 @@
 #include "daemon/state/recall.h"
 
 #include <inttypes.h>
+#include <uv.h>
 
+#include "daemon/file.h"
 #include "daemon/log.h"
 #include "daemon/state/store.h"
 
@@ -46,4 +48,40 @@ enum code recall_state(const struct recall *recall, struct durable *durable, boo
 		break;
 	}
 	return CODE_OK;
+}
+
+static const char JOIN[] = "join";
+
+enum code recall_ask_to_join(const char *directory, struct error *error)
+{
+	char path[FILE_PATH_BYTES];
+	enum code code = file_make_directory(directory, 0700, error);
+
+	if (code == CODE_OK)
+		code = file_path(path, directory, JOIN, error);
+	if (code == CODE_OK)
+		code = file_create(path, 0600, (const uint8_t *)"\n", 1, error);
+	return code == CODE_EXISTS ? CODE_OK : code;
+}
+
+/* Whoever owns it, and whatever it is. */
+bool recall_is_asked_to_join(const char *directory)
+{
+	char path[FILE_PATH_BYTES];
+	uv_fs_t request;
+	bool is_there;
+
+	if (file_path(path, directory, JOIN, NULL) != CODE_OK)
+		return false;
+	is_there = uv_fs_lstat(NULL, &request, path, NULL) == 0;
+	uv_fs_req_cleanup(&request);
+	return is_there;
+}
+
+void recall_has_joined(const char *directory)
+{
+	char path[FILE_PATH_BYTES];
+
+	if (file_path(path, directory, JOIN, NULL) == CODE_OK)
+		file_remove(path);
 }

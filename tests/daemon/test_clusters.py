@@ -274,6 +274,17 @@ def test_two_nodes_that_run_get_the_witness_as_their_third_voter(witness, pair):
     red.owned("beta")
 
 
+def test_the_witness_joins_one_of_its_clusters(witness, pair):
+    pair("red").join()
+    pair("blue").join()
+    asked = witness.path / "state" / "red" / "join"
+    asked.parent.mkdir(parents=True)
+    asked.touch()
+    witness.start().ready()
+    until(lambda: "red: joining" in witness.log and not asked.exists(), "its state says so")
+    assert "blue: joining" not in witness.log
+
+
 def test_nothing_but_nodes_missing(witness, pair):
     red = pair("red")
     red.join()

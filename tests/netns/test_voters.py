@@ -165,3 +165,25 @@ def test_two_nodes_get_a_share_as_third_vote_and_give_it_up(make, calm, tmp_path
             (member.directory / "failoverd.ini").write_text(alone)
             cluster.must(name, "reload")
         cluster.wait_voters("alpha", "beta")
+
+
+def test_new_members_that_join_are_no_majority_among_themselves(make, calm):
+    """Not after a reboot either, where nobody says --join."""
+    cluster = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)])
+    cluster.unlisted.update(["beta", "gamma"])
+    cluster.write_configuration()
+    cluster.start("alpha")
+    cluster.probe("web").wait_owner(cluster.wait_up("web"))
+    cluster.unlisted.clear()
+    roll_out(cluster)
+    cluster.isolate("alpha")
+    with calm(cluster, seconds=2 * cluster.promise):
+        cluster.start("beta", "gamma", words=["--join"])
+        cluster.wait_for(lambda: cluster.status("beta"), "beta runs")
+        assert not (cluster.members["beta"].directory / "state" / "join").exists()
+        cluster.power_off("beta")
+        cluster.power_on("beta")
+    assert all(cluster.status(name).json["generation"]["joining"] for name in ("beta", "gamma"))
+    with calm(cluster, seconds=0):
+        cluster.heal()
+        cluster.wait_voters("alpha", "beta", "gamma")

@@ -229,12 +229,12 @@ class Cluster(Faults):
         self.wait_for(lambda: self.status(first), f"the daemon of {first} answers")
         self.start(*others)
 
-    def start(self, *names):
-        """Starts the daemons of these members."""
+    def start(self, *names, words=()):
+        """Starts the daemons of these members, with more words for `run`."""
         for name in names:
             member = self.members[name]
             member.daemon = Daemon(member.host, name, member.directory / "run", [
-                member.binary, "run", "--log-level", "debug",
+                member.binary, "run", "--log-level", "debug", *words,
                 *member.options("config", "key", "state-dir", "run-dir")], member.settings)
             member.lives.append(member.daemon)
 
