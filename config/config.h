@@ -197,6 +197,7 @@ struct config {
 	char group[NAME_BYTES]; /* whose users may change things, besides root; "": nobody */
 	uint16_t port;          /* of members that set none */
 	uint8_t dscp;           /* of datagrams, 0 to 63 */
+	uint16_t floor;         /* as in `setup` */
 	bool two_node;          /* only a claim of the file, which its rules check */
 	enum config_use watchdog;
 	char watchdog_device[CONFIG_PATH_BYTES];

@@ -194,6 +194,11 @@ static const struct rule rules[] = {
               {SECTION_CLUSTER, "heartbeat"},
               {SECTION_CLUSTER, "timing"}},
      .sentence = "the lease of {x} is shorter than 4 heartbeats of {y}; expected at least {z}"},
+    {RULE_ERROR, dynamic_is_hasty,
+     .keys = {{SECTION_CLUSTER, "dynamic"},
+              {SECTION_CLUSTER, "lease"},
+              {SECTION_CLUSTER, "timing"}},
+     .sentence = "dynamic = {x} is shorter than the lease; expected at least {y}"},
     {RULE_ERROR, addresses_are_shared, .a = MEMBER, .b = MEMBER,
      .keys = {{SECTION_NODE, "address"}}, .sentence = "{a} and {b} share the address {x}"},
     {RULE_ERROR, families_differ, .a = MEMBER, .b = MEMBER, .keys = {{SECTION_NODE, "address"}},
@@ -317,6 +322,16 @@ static const struct rule rules[] = {
      .sentence = "{x} voters are an even number; when {y} of them are lost, the rest has no "
                  "quorum: add a [witness NAME] on another machine, or with type = directory, etcd "
                  "or s3 where all nodes can write"},
+    {RULE_WARNING | RULE_COUNTS, dynamic_is_idle,
+     .keys = {{SECTION_CLUSTER, "dynamic"}, {SECTION_CLUSTER, "floor"}, {SECTION_NODE, "votes"}},
+     .sentence = "dynamic has no effect: {x} voters always keep their votes, and there are {y}"},
+    {RULE_WARNING, floor_is_idle,
+     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
+     .sentence = "floor has no effect without the key 'dynamic'"},
+    {RULE_WARNING | RULE_COUNTS, floor_is_one,
+     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
+     .sentence = "with floor = 1 the last vote is that of one member; if that one fails, no other "
+                 "can take over"},
     {RULE_WARNING, lease_is_risky,
      .keys = {{SECTION_CLUSTER, "lease"},
               {SECTION_CLUSTER, "timing"},

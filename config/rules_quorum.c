@@ -10,6 +10,8 @@
 
 #include "proto/quorum.h"
 
+enum { USUAL_FLOOR = 3 };
+
 static unsigned count_voters(const struct draft *draft)
 {
 	const struct setup *setup = &draft->config->setup;
@@ -78,4 +80,34 @@ bool pair_has_only_fences(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
 	return lacks_vote(on->draft) && on->draft->config->fence_count > 0;
+}
+
+/* Else a vote would change hands faster than a role. */
+bool dynamic_is_hasty(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	note_span(evidence, 'x', setup->dynamic);
+	note_span(evidence, 'y', setup->timing.lease);
+	return setup->dynamic.ns > 0 && setup->dynamic.ns < setup->timing.lease.ns;
+}
+
+bool dynamic_is_idle(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	note_number(evidence, 'x', config->floor);
+	note_number(evidence, 'y', count_voters(on->draft));
+	return config->setup.dynamic.ns > 0 && count_voters(on->draft) <= config->floor;
+}
+
+bool floor_is_idle(const struct subject *on, struct evidence *evidence)
+{
+	(void)evidence;
+	return on->draft->config->setup.dynamic.ns == 0 && on->draft->config->floor != USUAL_FLOOR;
+}
+
+bool floor_is_one(const struct subject *on, struct evidence *evidence)
+{
+	const struct config *config = on->draft->config;
+	(void)evidence;
+	return config->setup.dynamic.ns > 0 && config->floor == 1 && count_voters(on->draft) > 1;
 }

@@ -160,6 +160,20 @@ static void print_generation(const cJSON *status)
 		(void)printf("%s\n", view_text(generation, "text", ""));
 }
 
+static void print_dynamic(const cJSON *generation)
+{
+	char after[VIEW_CELL_BYTES];
+
+	if (view_number(generation, "dynamic_ms") == 0)
+		return;
+	view_ms(view_get(generation, "dynamic_ms"), after);
+	(void)printf("dynamic: a voter that is silent for %s loses its vote, down to %.0f\n", after,
+	             view_number(generation, "floor"));
+	if (view_number(generation, "floor") == 1)
+		(void)printf("The last vote is that of one member: if that one fails, no other can "
+		             "take over.\n");
+}
+
 static void print_votes(const cJSON *status)
 {
 	const cJSON *quorum = view_get(status, "quorum");
@@ -175,6 +189,7 @@ static void print_votes(const cJSON *status)
 	else
 		(void)printf("quorum survives the loss of any %.0f\n", heard - needed);
 	print_generation(status);
+	print_dynamic(view_get(status, "generation"));
 	(void)printf("\n");
 }
 

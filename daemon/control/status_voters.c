@@ -135,6 +135,8 @@ void status_voters(cJSON *to, const struct status_verdict *verdict, const struct
 	(void)cJSON_AddBoolToObject(json, "joining", view.succession->is_joining);
 	add_voters(json, setup, view.voters);
 	json_number(json, "spare", view.spare);
+	json_ms(json, "dynamic_ms", setup->dynamic);
+	json_number(json, "floor", setup->floor);
 	add_change(json, setup, &view);
 	json_text(json, "hindrance", hindrances[view.hindrance].word, true);
 	tell_state(setup, &view, &text);

@@ -60,6 +60,8 @@ static const struct edit {
     {SECTION_CLUSTER, "release", "[cluster]", "[cluster]\nrelease = 600ms", TIMING},
     {SECTION_CLUSTER, "boot_wait", "[cluster]", "[cluster]\nboot_wait = 15s", SAME},
     {SECTION_CLUSTER, "two_node", "[cluster]", "[cluster]\ntwo_node = yes", SAME},
+    {SECTION_CLUSTER, "dynamic", "[cluster]", "[cluster]\ndynamic = 5m", SAME},
+    {SECTION_CLUSTER, "floor", "[cluster]", "[cluster]\nfloor = 2", SAME},
     {SECTION_CLUSTER, "port", "[cluster]", "[cluster]\nport = 7361", SAME},
     {SECTION_CLUSTER, "dscp", "[cluster]", "[cluster]\ndscp = EF", SAME},
     {SECTION_CLUSTER, "group", "[cluster]", "[cluster]\ngroup = adm", SAME},
