@@ -273,6 +273,7 @@ static void complete_config(struct config *config)
 	    setup->self == NO_MEMBER ? NULL : &config->members[setup->self];
 	setup->cluster_id = name_id(config->cluster);
 	setup->voters_change = true;
+	setup->may_force = true;
 	setup->floor = (uint8_t)config->floor;
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		setup->members[i].id = witness_member_id(config, i);

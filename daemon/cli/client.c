@@ -251,6 +251,8 @@ enum code client_ask(struct client *client, const struct client_question *questi
 	add_text(json, "cluster", question->cluster);
 	if (question->holds)
 		(void)cJSON_AddTrueToObject(json, "hold");
+	if (question->others_are_off)
+		(void)cJSON_AddTrueToObject(json, "others_are_off");
 	if (question->limit.ns > 0)
 		(void)cJSON_AddNumberToObject(json, "timeout_ms",
 		                              (double)(question->limit.ns / 1000000));

@@ -27,6 +27,7 @@ struct client_question {
 	const char *members;           /* separated by commas; NULL: not said */
 	const char *resource, *signal; /* NULL: not said */
 	bool holds;                    /* of disarm */
+	bool others_are_off;           /* of force-quorum */
 	const char *document;          /* of ask; NULL: not said */
 	const char *cluster;           /* likewise */
 };

@@ -159,6 +159,13 @@ static const struct subcommand table[] = {
      "This program checks the configuration first; then the installed binary replaces the daemon "
      "and\nkeeps its roles, and services keep running. Prints what has changed; with --dry-run, "
      "what would:\nexit code 0: it would be accepted. SIGHUP to the daemon reloads, too."},
+    {"force-quorum", "",
+     TAKES_CLIENT | 1U << OPTION_DRY_RUN | UINT64_C(1) << OPTION_VOTERS |
+         UINT64_C(1) << OPTION_REASON | UINT64_C(1) << OPTION_OTHERS_ARE_OFF,
+     0, 0, command_force_quorum, "declare the voters when most of them are lost",
+     "Type it on one of them, on one side only. Prints what is guaranteed afterwards and what is "
+     "not,\nasks, and waits until the new voters count. Every member logs who did it, when and "
+     "why."},
     {"set-voters", "", TAKES_HOST, 0, 0, command_set_voters,
      "make the voters of the file the voter set of this stopped member",
      "Seldom needed: the voters of a cluster that runs follow its file. To replace them all at "

@@ -73,6 +73,7 @@ enum exit_code command_polkit(const struct options *options);
 enum exit_code command_unit(const struct options *options);
 enum exit_code command_probe(const struct options *options);
 enum exit_code command_dns(const struct options *options);
+enum exit_code command_force_quorum(const struct options *options);
 enum exit_code command_set_voters(const struct options *options);
 enum exit_code command_cleanup(const struct options *options);
 enum exit_code command_import_keepalived(const struct options *options);

@@ -193,6 +193,12 @@ static const struct option table[OPTIONS] = {
                         offsetof(struct options, what_if)},
     [OPTION_JOIN] = {"--join", NULL, NULL, "give no vote until the other voters are heard",
                      offsetof(struct options, join)},
+    [OPTION_VOTERS] = {"--voters", "MEMBER,...", NULL, "the members that are to vote",
+                       offsetof(struct options, members)},
+    [OPTION_REASON] = {"--reason", "TEXT", NULL, "why, for the log of every member",
+                       offsetof(struct options, note)},
+    [OPTION_OTHERS_ARE_OFF] = {"--others-are-off", NULL, NULL, "you have made sure of that",
+                               offsetof(struct options, others_are_off)},
     [OPTION_HELP] = {"--help", NULL, NULL, "print this", offsetof(struct options, help)},
 };
 

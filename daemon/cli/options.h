@@ -69,6 +69,9 @@ enum option_kind {
 	OPTION_HOME,
 	OPTION_WHAT_IF,
 	OPTION_JOIN,
+	OPTION_VOTERS,
+	OPTION_REASON,
+	OPTION_OTHERS_ARE_OFF,
 	OPTION_HELP,
 };
 enum { OPTIONS = OPTION_HELP + 1, OPERANDS_MAX = 2 * MEMBERS_MAX };
@@ -101,6 +104,7 @@ struct options {
 	bool home;
 	bool what_if;
 	bool join;
+	bool others_are_off;
 	bool has_timing;
 	struct span timing;   /* measure it for so long; 0: since the daemon started */
 	struct span duration; /* of a maintenance */

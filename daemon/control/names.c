@@ -80,7 +80,7 @@ uint16_t names_members(const struct setup *setup, struct control_client *client,
 		list += length + (list[length] == ',');
 	}
 	if (found == 0)
-		control_refuse(client, "what-if needs \"members\"");
+		control_refuse(client, "there are no \"members\"");
 	return found;
 }
 

@@ -85,6 +85,12 @@ static bool take_hold(const cJSON *item, struct control_request *request)
 	return cJSON_IsBool(item);
 }
 
+static bool take_others_are_off(const cJSON *item, struct control_request *request)
+{
+	request->others_are_off = cJSON_IsTrue(item);
+	return cJSON_IsBool(item);
+}
+
 static bool take_cluster(const cJSON *item, struct control_request *request)
 {
 	return take_string(item, request->cluster, sizeof request->cluster);
@@ -105,6 +111,7 @@ static const struct member {
     {"signal", take_signal, "a name of at most 31 characters"},
     {"document", take_document, "a name of at most 31 characters"},
     {"hold", take_hold, "true or false"},
+    {"others_are_off", take_others_are_off, "true or false"},
     {"cluster", take_cluster, "a name of at most 31 characters"},
 };
 enum { MEMBERS = sizeof members / sizeof members[0] };
@@ -123,7 +130,7 @@ static enum code take_member(const cJSON *item, struct control_request *request,
 	return error_set(
 	    error, CODE_INVALID,
 	    "\"%.32s\" is unknown; expected verb, role, node, timeout_ms, note, members, "
-	    "resource, signal, document, hold, cluster",
+	    "resource, signal, document, hold, others_are_off, cluster",
 	    item->string);
 }
 

@@ -29,6 +29,7 @@ struct control_request {
 	char signal[NAME_BYTES];             /* likewise */
 	char document[NAME_BYTES];           /* likewise */
 	bool holds;                          /* for disarm: as its --hold */
+	bool others_are_off;                 /* for force-quorum */
 	char cluster[NAME_BYTES];            /* of a witness of many; as role and node */
 };
 

@@ -118,6 +118,20 @@ static void add_change(cJSON *to, const struct setup *setup, const struct chain_
 	json_number(json, "needed", view->needed);
 }
 
+/* Not at a first start, where the others have only to be started. */
+static void advise(cJSON *warnings, const struct member *member, const struct chain_view *view,
+                   struct instant now)
+{
+	struct member_view self;
+
+	member_view(member, now, &self);
+	if (self.quorum || self.relearning || view->is_closed || view->succession->is_joining)
+		return;
+	json_sentence(warnings,
+	              "to regain quorum, start or reconnect the other voters; if they are "
+	              "lost, see `failoverd help force-quorum`");
+}
+
 void status_voters(cJSON *to, const struct status_verdict *verdict, const struct member *member,
                    struct instant now)
 {
@@ -144,4 +158,5 @@ void status_voters(cJSON *to, const struct status_verdict *verdict, const struct
 	if (text.length > 0 && !text.has_failed)
 		json_sentence(verdict->warnings, text.text);
 	buffer_clear(&text);
+	advise(verdict->warnings, member, &view, now);
 }

@@ -11,6 +11,7 @@
 
 #include "config/print.h"
 #include "daemon/control/ask.h"
+#include "daemon/control/force.h"
 #include "daemon/control/names.h"
 #include "daemon/control/request.h"
 #include "daemon/control/status.h"
@@ -250,6 +251,15 @@ static void verb_ask(struct verbs *verbs, struct control_client *client, const s
 	ask_members(verbs->settings.config, verbs->settings.remote, client, request);
 }
 
+static void verb_force(struct verbs *verbs, struct control_client *client, const struct verb *verb,
+                       const struct control_request *request)
+{
+	const struct force_way way = {verbs->settings.member, verbs->settings.hooks.context,
+	                              verbs->settings.hooks.step};
+
+	(verb->needs_admin ? force_quorum : force_plan)(&way, client, request);
+}
+
 /* --- the table */
 
 static const struct verb table[] = {
@@ -271,6 +281,8 @@ static const struct verb table[] = {
     {"disarm", true, false, false, REQUEST_MOVE, verb_disarm},
     {"arm", true, false, false, REQUEST_MOVE, verb_disarm},
     {"signal", true, false, false, REQUEST_MOVE, verb_signal},
+    {"plan-force", false, false, false, REQUEST_MOVE, verb_force},
+    {"force-quorum", true, false, false, REQUEST_MOVE, verb_force},
 };
 
 static const struct verb *find_verb(const char *name)

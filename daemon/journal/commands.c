@@ -14,8 +14,9 @@
 /* "move web beta", as a person would type it. */
 static void describe(const struct control_request *request, char *text, size_t size)
 {
-	const char *const words[] = {request->role, request->node, request->resource,
-	                             request->signal};
+	const char *const words[] = {
+	    request->role,   request->node,    request->resource,
+	    request->signal, request->members, request->others_are_off ? "--others-are-off" : ""};
 	size_t used = (size_t)snprintf(text, size, "%s", request->verb);
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
 		if (words[i][0] != '\0' && used < size)

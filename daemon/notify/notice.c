@@ -36,6 +36,7 @@ static const struct event {
     [NOTE_PATH_SILENT] = {.id = EVENT_ID_NETWORK_LOST},
     [NOTE_PATH_HEARD] = {.id = EVENT_ID_NETWORK_BACK},
     [NOTE_GENERATION] = {.id = EVENT_ID_VOTERS_CHANGED},
+    [NOTE_FORCED] = {.id = EVENT_ID_QUORUM_FORCED},
     [NOTE_DISARMED] = {.id = EVENT_ID_DISARMED},
     [NOTE_ARMED] = {.id = EVENT_ID_ARMED},
 };

@@ -118,8 +118,8 @@ def test_a_cluster_is_grown_repaired_and_rescued(members):
     text = add(members, members.configuration)
     text = change_voters(members, text)
     text = replace(members, text)
-    text = change_address(members, text)
-    rescue(members, text)
+    change_address(members, text)
+    rescue(members)
 
 
 def add(cluster, text):
@@ -187,13 +187,13 @@ def change_address(cluster, text):
     return text
 
 
-def rescue(cluster, text):
+def rescue(cluster):
     """Only alpha is left."""
     cluster.power_off("beta")
     cluster.power_off("gamma")
-    cluster.wait_for(lambda: not cluster.status("alpha").has_quorum, "alpha misses the others")
-    cluster.copy(without(text, "beta", "gamma"), "alpha")
-    cluster.shell("alpha", COOKBOOK.block("stop failoverd", "set-voters", "status"))
+    cluster.wait_for(lambda: all(cluster.status("alpha").member(name)["state"] == "silent"
+                                 for name in ("beta", "gamma")), "alpha misses the others")
+    cluster.shell("alpha", COOKBOOK.block("force-quorum", "--others-are-off"))
     assert cluster.agree("alpha") == "alpha"
 
 

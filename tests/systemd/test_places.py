@@ -102,6 +102,7 @@ READERS = ["quorum", "history", "timeline", "why web", "drain beta", "clear web"
            "maintenance web --for 1s", "what-if alpha", "disarm --for 1s", "arm", "signal app HUP",
            "am-i web", "polkit", "unit status failoverd", "probe tcp 127.0.0.1:9", "replay",
            "audit", "dns stop a.example.org 10.0.0.1 --server 127.0.0.1", "complete -- sta",
+           "force-quorum --voters alpha --reason none",
            "import-keepalived /dev/null", "import-wsfc /dev/null", "bundle /root/made/stopped.tar"]
 STAGE = (f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
          "digest=$(failoverd config send --config /root/made/new.ini | awk '{print $2; exit}')\n"
