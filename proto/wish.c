@@ -109,13 +109,14 @@ static void leave_one(struct scene *scene)
 	consider(scene, CHANGE_REMOVE, m->voters.ids[first_stays ? 1 : 0]);
 }
 
+/* A witness does not: it need not know the roles, or who owns them. */
 static bool stays_alone(const struct scene *scene, uint8_t candidate)
 {
 	const struct member *m = scene->m;
 	const uint8_t only = member_index(m, m->voters.ids[0]);
 	return is_last_man(m) && m->voters.count == 1 && only != NO_MEMBER &&
-	       m->setup->members[only].votes && count_candidates(scene) == 1 &&
-	       first_owner(scene) != candidate;
+	       m->setup->members[only].votes && m->setup->members[only].is_node &&
+	       count_candidates(scene) == 1 && first_owner(scene) != candidate;
 }
 
 /* --- the file, and silence */
