@@ -19,17 +19,7 @@
 #include "proto/receipt_report.h"
 #include "proto/resource_report.h"
 #include "proto/setup.h"
-
-/* Orders everything one member ever said: incarnation first, then seq. Each page has its own. */
-struct stamp {
-	uint32_t incarnation; /* 0: nothing was ever heard */
-	uint64_t seq;
-};
-
-bool stamp_newer(struct stamp a, struct stamp than);
-bool stamp_equal(struct stamp a, struct stamp b);
-/* Whether the process that said `before` said `stamp`, then or later. */
-bool stamp_continues(struct stamp stamp, struct stamp before);
+#include "proto/stamp.h"
 
 enum claim_state { CLAIM_NONE, CLAIM_SEEKING, CLAIM_HOLDING, CLAIM_RELEASING };
 enum { CLAIM_STATES = CLAIM_RELEASING + 1 };

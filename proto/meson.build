@@ -92,6 +92,7 @@ proto_sources = files(
   'slew.c',
   'snapshot.c',
   'clock_pause.c',
+  'stamp.c',
   'step.c',
   'successor.c',
   'superseded.c',

@@ -89,7 +89,7 @@ MUTANTS = [
         "who seeks with the key of the holder waits as any other",
         killers=("proto/passive_copy",)),
     Mutant(
-        "same-number-frees", "proto/heartbeat.c", "stamp.seq - before.seq < pages",
+        "same-number-frees", "proto/stamp.c", "stamp.seq - before.seq < pages",
         "stamp.seq >= before.seq && pages > 0",
         "another machine with the same key and incarnation frees no vote",
         killers=("proto/voter",)),
