@@ -432,7 +432,11 @@ START_TEST(a_gate_that_is_detached_is_put_back_soon_while_a_gated_role_is_held)
 	ck_assert_uint_le(uv_timer_get_due_in(look), 1000);
 	path_of_link(scene, "left0", path);
 	ck_assert_int_eq(unlink(path), 0);
-	look_now(scene);
+	/* The kernel detaches the old link a little later, and takes no second one until then. */
+	const struct instant until = instant_plus(platform_now(), span_ms(3000));
+	do
+		look_now(scene);
+	while (!is_covered(scene, "left0") && instant_before(platform_now(), until));
 	ck_assert(is_covered(scene, "left0"));
 	ck_assert_uint_le(uv_timer_get_due_in(look), 1000);
 	leave(scene);
