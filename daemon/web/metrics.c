@@ -152,6 +152,9 @@ static const struct metric metrics[] = {
     {OF_MEMBERS, "failoverd_member_config_differs", "The member has a different configuration.",
      .member = "config_differs"},
 
+    {OF_MEMBERS, "failoverd_witness_healthy",
+     "The store of the passive witness is the right one and answers in time.",
+     .member = "witness.health", .word = "good"},
     {OF_MEMBERS, "failoverd_witness_answer_seconds",
      "How long the last answer of the passive witness took.", .member = "witness.took_ms",
      .unit = MS},

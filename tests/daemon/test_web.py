@@ -15,7 +15,7 @@ import time
 import pytest
 
 from chromium import PROGRAM, browse
-from local import DONE, free_port, until
+from local import DONE, USER, free_port, until
 
 WEB = os.environ["FAILOVERD_WEB"]
 ROOT = pathlib.Path(__file__).parents[2]
@@ -140,6 +140,25 @@ def test_metrics_tell_who_owns_what_as_values(webs):
         assert samples["failoverd_up"] == samples["failoverd_healthy"] == "1"
     leases = [float(web.samples()['failoverd_role_lease_left_seconds{role="web"}']) for web in webs]
     assert 0 < leases[0] <= 1.5 and leases[1] == 0
+
+
+def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
+    share, name = cluster.path / "share", 'failoverd_witness_healthy{member="share"}'
+    share.mkdir()
+    text = re.sub(r"\[witness w1\]\n.*\n.*\n", "", cluster.config.read_text())
+    text += f"[witness share]\ntype = directory\npath = {share}\n{USER}"
+    cluster.config.write_text(text)
+    made = cluster.alpha.command("witness-init", "share", *cluster.alpha.options()[:4])
+    cluster.config.write_text(text + re.search(r"^id +=.*\n", made.stdout, re.M)[0])
+    cluster.alpha.start()
+    web = Web(cluster.alpha)
+    try:
+        until(lambda: web.samples().get(name) == "1", "the store answers")
+        share.rename(cluster.path / "gone")
+        until(lambda: web.samples().get(name) == "0", "it is missed")
+    finally:
+        web.process.terminate()
+        web.process.communicate()
 
 
 def test_metrics_have_the_histogram_of_the_status(webs):
