@@ -112,13 +112,18 @@ struct span pace_of(const struct member *m, struct instant now)
 	return pace.ns < m->timing.heartbeat.ns ? pace : m->timing.heartbeat;
 }
 
-/* The holder of the first vote that stands; NO_MEMBER: there is none. */
+/* The holder of all votes that stand; NO_MEMBER: there is none, or more than one. */
 static uint8_t leader_of(const struct member *m, struct instant now)
 {
-	for (uint8_t r = 0; r < m->role_count; r++)
-		if (is_awaited(&m->roles[r], now))
-			return member_index(m, m->roles[r].voter.holder);
-	return NO_MEMBER;
+	uint64_t holder = 0;
+	for (uint8_t r = 0; r < m->role_count; r++) {
+		if (!is_awaited(&m->roles[r], now))
+			continue;
+		if (holder != 0 && holder != m->roles[r].voter.holder)
+			return NO_MEMBER;
+		holder = m->roles[r].voter.holder;
+	}
+	return holder == 0 ? NO_MEMBER : member_index(m, holder);
 }
 
 /*
@@ -126,8 +131,10 @@ static uint8_t leader_of(const struct member *m, struct instant now)
  * shortly before its own heartbeat is due sends that at once, and the pages of all arrive together.
  * The leader is a little faster than the others, which is how it finds them and stays ahead.
  *
- * A heartbeat is only ever early by this, and by a quarter at most, whoever is taken for the
- * leader; nothing relies on it.
+ * A heartbeat is only ever early by this, and by a quarter at most, so safety does not depend on
+ * it. How many losses a lease survives does: the leader is answered at once, but the page of a
+ * follower crosses those of the voters, and is answered a whole heartbeat later. So there is no
+ * leader while a second member needs answers.
  */
 struct span pace_in_step(const struct member *m, struct instant now)
 {

@@ -109,6 +109,25 @@ START_TEST(the_leader_is_answered_at_once_in_the_last_quarter_of_a_heartbeat)
 }
 END_TEST
 
+START_TEST(nobody_keeps_step_while_votes_stand_for_two_holders)
+{
+	struct lab *lab = open_lab();
+	struct voter *second = &lab->m.roles[1].voter;
+	lab->m.role_count = lab->setup.role_count = 2;
+	promise_to(lab, BETA, HEARTBEAT_MS);
+	*second = lab->m.roles[0].voter;
+	ck_assert_int_eq(in_step_us(lab, BETA, 150), 150000);
+	second->holder = lab->setup.members[GAMMA].id;
+	ck_assert_int_eq(in_step_us(lab, BETA, 150), 200000);
+	ck_assert_int_eq(in_step_us(lab, GAMMA, 150), 200000);
+	promise_to(lab, SELF, HEARTBEAT_MS);
+	ck_assert_int_eq(in_step_us(lab, BETA, 150), 200000);
+	second->until = NOW;
+	ck_assert_int_eq(in_step_us(lab, BETA, 150), 200000 - 200000 / 64);
+	free(lab);
+}
+END_TEST
+
 START_TEST(nobody_speaks_faster_than_the_least_to_keep_step)
 {
 	struct lab *lab = open_lab();
@@ -252,6 +271,7 @@ int main(void)
 	    nobody_speaks_faster_than_the_least_and_than_the_log_remembers,
 	    no_holder_makes_many_members_or_many_pages_a_flood,
 	    the_leader_is_answered_at_once_in_the_last_quarter_of_a_heartbeat,
+	    nobody_keeps_step_while_votes_stand_for_two_holders,
 	    nobody_speaks_faster_than_the_least_to_keep_step,
 	    a_lease_that_runs_out_is_asked_for_more_often,
 	    a_majority_within_half_a_lease_is_near_enough,
