@@ -65,6 +65,10 @@ void renewal_begin(struct renewal *renewal, const struct heartbeat *page, struct
 {
 	const struct span shorter = page->timing.lease.ns < lease.ns ? page->timing.lease : lease;
 
+	/* It was overtaken: the pages to come renew the later one, as its receipt has promised. */
+	if (page->stamp.incarnation == renewal->stamp.incarnation &&
+	    page->stamp.seq < renewal->stamp.seq && instant_before(now, renewal->until))
+		return;
 	*renewal = (struct renewal){
 	    .stamp = page->stamp, .covers = shorter, .until = instant_plus(now, shorter)};
 	if (!renewal_statement(page, &renewal->statement))

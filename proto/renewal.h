@@ -27,7 +27,8 @@ struct renewal {
 /* What the page says, without times and sequence numbers. False: it is too large. */
 bool renewal_statement(const struct heartbeat *page, struct auth_digest *statement);
 
-/* The signature of `page` was right at `now`; `lease` is that of the receiver. */
+/* The signature of `page` was right at `now`; `lease` is that of the receiver. A page that comes
+ * after a later one changes nothing. */
 void renewal_begin(struct renewal *renewal, const struct heartbeat *page, struct span lease,
                    struct instant now);
 

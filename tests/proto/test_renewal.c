@@ -219,6 +219,36 @@ START_TEST(zeros_for_a_signature_are_worth_no_more_than_a_wrong_one)
 }
 END_TEST
 
+START_TEST(a_signed_page_that_was_overtaken_does_not_undo_a_change)
+{
+	struct scene s = scene_of(0);
+	sign(&s, 0);
+	pass_time(&s, 1);
+	const struct heartbeat late = s.page;
+	s.page.paused = true;
+	sign(&s, 1);
+	const struct heartbeat newest = s.page;
+	s.page = late;
+	ck_assert_int_eq(arrive(&s, SENDER, true), REFUSAL_NONE);
+	s.page = newest;
+	s.is_bare = true;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_NONE);
+	s.page.paused = false;
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_REPLAY);
+}
+END_TEST
+
+START_TEST(a_new_incarnation_is_renewed_from_its_own_first_number)
+{
+	struct scene s = scene_of(0);
+	s.page.stamp.seq = 1000;
+	sign(&s, 0);
+	s.page.stamp = (struct stamp){s.page.stamp.incarnation + 1, 1};
+	sign(&s, 1);
+	ck_assert_int_eq(forge(&s, 1), REFUSAL_NONE);
+}
+END_TEST
+
 /* A later incarnation would silence the real member here, even after the key was replaced. */
 START_TEST(a_witness_needs_a_signature_only_for_a_new_incarnation)
 {
@@ -240,6 +270,8 @@ int main(void)
 	    a_command_needs_a_signature,
 	    a_witness_needs_a_signature_only_for_a_new_incarnation,
 	    zeros_for_a_signature_are_worth_no_more_than_a_wrong_one,
+	    a_signed_page_that_was_overtaken_does_not_undo_a_change,
+	    a_new_incarnation_is_renewed_from_its_own_first_number,
 	    a_number_far_ahead_needs_a_signature,
 	    under_an_open_tag_each_page_needs_a_signature,
 	};
