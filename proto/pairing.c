@@ -52,9 +52,14 @@ void pairing_begin(struct pairing *pairing, const char *cluster_name,
 		auth_pair_keys(cluster_name, secret, &keys[i], &pairing->to[i], &pairing->from[i]);
 }
 
+bool pairing_is_heard(const struct pairing *pairing, struct instant now)
+{
+	return instant_before(now, pairing->heard_until);
+}
+
 const struct tag_key *pairing_tag(struct pairing *pairing, struct instant now)
 {
-	if (instant_before(now, pairing->heard_until))
+	if (pairing_is_heard(pairing, now))
 		return pairing->is_older ? &pairing->open : &pairing->to[pairing->key];
 	unsigned attempt = pairing->attempts++ % (pairing->key_count + 1u);
 	return attempt == 1 ? &pairing->open : &pairing->to[attempt == 0 ? 0 : attempt - 1];
@@ -88,7 +93,7 @@ void pairing_heard(struct pairing *pairing, uint8_t key, uint8_t minor, bool is_
 bool pairing_digest(const struct pairing *pairing, const uint8_t *bytes, size_t length,
                     struct instant now, uint64_t *digest)
 {
-	if (!instant_before(now, pairing->heard_until))
+	if (!pairing_is_heard(pairing, now))
 		return false;
 	*digest = auth_common_digest(&pairing->to[pairing->key], &pairing->from[pairing->key],
 	                             bytes, length);

@@ -30,6 +30,9 @@ void pairing_begin(struct pairing *pairing, const char *cluster_name,
                    const struct secret_key *secret, const struct public_key *keys,
                    uint8_t key_count, struct span heartbeat);
 
+/* Whether the other was heard lately, so that it is known which tag it takes. */
+bool pairing_is_heard(const struct pairing *pairing, struct instant now);
+
 /* The key for the next datagram to the other. */
 const struct tag_key *pairing_tag(struct pairing *pairing, struct instant now);
 

@@ -14,8 +14,10 @@
 
 enum {
 	NS_PER_MS = 1000000,
-	/* One such part of the time that a signature covers is left for the way. */
+	/* Of the time that a signature covers, one such part is left for the way, and no less than
+	 * so many heartbeats. */
 	PARTS = 4,
+	WAY_HEARTBEATS = 2,
 };
 
 static uint8_t first_witness(const struct setup *setup)
@@ -43,6 +45,18 @@ void receipt_say(const struct admission *admission, const struct setup *setup,
 		page->receipt = (struct receipt){0};
 }
 
+/*
+ * By so much an unsigned page may be slower than the signed one and still be let in. Each further
+ * heartbeat of delay costs one page, as a loss would, once: then signed pages are as slow. A lease
+ * of four heartbeats has no page to spare, and is not sure to outlast a delay of more than two.
+ */
+static struct span left_for_the_way(struct span covers, struct span heartbeat)
+{
+	const struct span part = span_divided(covers, PARTS);
+	const struct span least = span_times(heartbeat, WAY_HEARTBEATS);
+	return part.ns > least.ns ? part : least;
+}
+
 /* The signature was checked after its page was sent, so it covers no less than is counted here. A
  * page without a receipt ends the last one: its sender may have started again. */
 void receipts_hear(struct receipts *receipts, const struct member *m, uint8_t sender,
@@ -55,12 +69,14 @@ void receipts_hear(struct receipts *receipts, const struct member *m, uint8_t se
 	receipts->of[sender].seq = 0;
 	if (receipt->member != m->self_id || receipt->incarnation != m->incarnation || sent == NULL)
 		return;
-	const struct span part = span_divided(span_ms(receipt->covers_ms), PARTS);
+	const struct span covers = span_ms(receipt->covers_ms);
+	const struct span way = left_for_the_way(covers, page->timing.heartbeat);
 	receipts->of[sender].seq = sent->seq;
-	receipts->of[sender].until = instant_plus(sent->at, span_times(part, PARTS - 1));
+	receipts->of[sender].until = instant_minus(instant_plus(sent->at, covers), way);
 }
 
-bool receipts_cover(struct receipts *receipts, const struct member *m, const struct heartbeat *page,
+bool receipts_cover(struct receipts *receipts, const struct member *m,
+                    const struct pairing pairs[MEMBERS_MAX], const struct heartbeat *page,
                     struct instant now)
 {
 	struct auth_digest statement = {{0}};
@@ -74,6 +90,9 @@ bool receipts_cover(struct receipts *receipts, const struct member *m, const str
 		const uint64_t seq = receipts->of[p].seq;
 		if (p == m->setup->self || m->setup->members[p].is_passive)
 			continue;
+		/* The page may go out under an open tag, which stands in for no signature. */
+		if (!pairing_is_heard(&pairs[p], now))
+			return false;
 		if (seq < receipts->since_seq || page->stamp.seq - seq > RENEWAL_AHEAD_MAX ||
 		    !instant_before(now, receipts->of[p].until))
 			return false;

@@ -30,5 +30,6 @@ void receipts_hear(struct receipts *receipts, const struct member *m, uint8_t se
                    const struct heartbeat *page);
 
 /* Whether all others let this page of the member in without a signature. Asked of every page. */
-bool receipts_cover(struct receipts *receipts, const struct member *m, const struct heartbeat *page,
+bool receipts_cover(struct receipts *receipts, const struct member *m,
+                    const struct pairing pairs[MEMBERS_MAX], const struct heartbeat *page,
                     struct instant now);

@@ -76,7 +76,8 @@ static void send_pages(struct cluster *cluster)
 			          cluster->name, error.text);
 			continue;
 		}
-		if (receipts_cover(&incarnation->receipts, &incarnation->member, &site->page, now))
+		if (receipts_cover(&incarnation->receipts, &incarnation->member,
+		                   incarnation->admission.pairs, &site->page, now))
 			auth_leave_bare(datagram, length);
 		else
 			auth_sign(datagram, length, site->secret);

@@ -7,6 +7,7 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "proto/wire.h"
 #include "tests/proto/pages.h"
 #include "tests/proto/random.h"
 #include "tests/proto/sealed.h"
@@ -28,6 +29,7 @@ struct scene {
 	struct setup setup;
 	struct member m;
 	struct receipts receipts;
+	struct pairing pairs[MEMBERS_MAX];
 	struct heartbeat page; /* of the witness */
 	struct node nodes[MEMBERS];
 	struct instant now;
@@ -49,6 +51,7 @@ static struct scene *open_scene(void)
 	for (uint8_t i = 0; i < MEMBERS; i++) {
 		s->setup.members[i] = (struct setup_member){.id = 10u + i, .is_node = i != WITNESS};
 		start(&s->nodes[i]);
+		s->pairs[i] = s->nodes[i].admission.pairs[WITNESS];
 	}
 	s->page = page_plain();
 	s->page.timing = (struct timing){span_ms(HEARTBEAT_MS), span_ms(LEASE_MS), span_ms(500)};
@@ -64,10 +67,12 @@ static void node_speaks(struct scene *s, uint8_t n)
 	struct node *node = &s->nodes[n];
 	struct heartbeat page = page_plain();
 	page.stamp.seq = ++node->seq;
+	page.timing = s->page.timing;
 	if (!node->is_older)
 		receipt_say(&node->admission, &s->setup, &page, s->now);
 	if (node->is_mute)
 		return;
+	pairing_heard(&s->pairs[n], 0, WIRE_MINOR, true, s->now);
 	receipts_hear(&s->receipts, &s->m, n, &page);
 	replay_window_add(&s->m.heard[n], page.stamp);
 }
@@ -94,7 +99,7 @@ static bool witness_speaks(struct scene *s)
 	const struct keys keys = sealed_keys(WITNESS);
 	sent_add(&s->m.sent, (struct sent){.seq = ++s->page.stamp.seq, .at = s->now});
 	struct datagram datagram = sealed_page(&s->page, &keys.secret);
-	const bool is_bare = receipts_cover(&s->receipts, &s->m, &s->page, s->now);
+	const bool is_bare = receipts_cover(&s->receipts, &s->m, s->pairs, &s->page, s->now);
 	if (is_bare)
 		auth_leave_bare(datagram.bytes, datagram.length - WIRE_TRAILER_BYTES);
 	node_hears(s, &s->nodes[ALPHA], datagram);
@@ -148,6 +153,19 @@ START_TEST(a_page_may_take_a_quarter_of_a_lease_longer_than_the_signed_one)
 }
 END_TEST
 
+/* The shortest lease that a file may have, with heartbeats a little early as when in step. */
+START_TEST(a_page_may_take_two_heartbeats_longer_than_the_signed_one)
+{
+	struct scene *s = open_scene();
+	s->page.timing.lease = span_ms(4 * HEARTBEAT_MS);
+	(void)run(s, 1, HEARTBEAT_MS);
+	s->delay = span_ms(2 * HEARTBEAT_MS);
+	ck_assert_uint_eq(run(s, 2, HEARTBEAT_MS - 1), 0);
+	ck_assert_uint_eq(run(s, 1, 2), 1);
+	close_scene(s);
+}
+END_TEST
+
 START_TEST(a_change_is_signed_until_both_nodes_have_checked_it)
 {
 	struct scene *s = open_scene();
@@ -157,6 +175,20 @@ START_TEST(a_change_is_signed_until_both_nodes_have_checked_it)
 	ck_assert_uint_eq(run(s, 3, HEARTBEAT_MS), 3);
 	s->nodes[BETA].is_deaf = false;
 	ck_assert_uint_eq(run(s, 3, HEARTBEAT_MS), 1);
+	close_scene(s);
+}
+END_TEST
+
+/* Its pages then go out under one tag after the other, the open one among them. */
+START_TEST(a_node_that_was_not_heard_lately_gets_every_page_signed)
+{
+	struct scene *s = open_scene();
+	s->page.timing.lease = span_ms(60000);
+	s->nodes[ALPHA].admission.lease = s->nodes[BETA].admission.lease = span_ms(60000);
+	(void)run(s, 2, HEARTBEAT_MS);
+	s->nodes[BETA].is_mute = true;
+	ck_assert_uint_eq(run(s, 9, 1000), 0);
+	ck_assert_uint_eq(run(s, 3, 1000), 3);
 	close_scene(s);
 }
 END_TEST
@@ -206,7 +238,9 @@ int main(void)
 	    one_page_in_eight_is_signed,
 	    quick_pages_are_signed_before_their_numbers_are_too_far_ahead,
 	    a_page_may_take_a_quarter_of_a_lease_longer_than_the_signed_one,
+	    a_page_may_take_two_heartbeats_longer_than_the_signed_one,
 	    a_change_is_signed_until_both_nodes_have_checked_it,
+	    a_node_that_was_not_heard_lately_gets_every_page_signed,
 	    an_older_node_gets_every_page_signed,
 	    a_node_that_has_started_again_gets_a_signature_once_it_is_heard,
 	};
