@@ -34,6 +34,70 @@ VOTES = [
         "changes-without-signature", "proto/receipt.c", "seq < receipts->since_seq ||", "",
         "a witness signs a change until every node has checked it", killers=("proto/receipt",)),
     Mutant(
+        "step-with-two-holders", "proto/pace.c",
+        "holder != 0 && holder != m->roles[r].voter.holder", "false",
+        "a second owner is not always answered a heartbeat late", killers=("proto/pace",)),
+    Mutant(
+        "leader-not-early", "proto/pace.c",
+        "pace.ns - pace.ns / LEAD_PARTS", "pace.ns",
+        "the leader finds the others by being a little faster", killers=("proto/pace",)),
+    Mutant(
+        "step-with-anybody", "proto/pace.c",
+        "m->peers[leader].heard_at.ns == now.ns &&", "",
+        "only a page of the leader makes a heartbeat early", killers=("proto/pace",)),
+    Mutant(
+        "step-at-any-time", "proto/pace.c",
+        "FOLLOW_PARTS = 4", "FOLLOW_PARTS = 2",
+        "a heartbeat is early by a quarter at most", killers=("proto/pace",)),
+    Mutant(
+        "step-below-the-least", "proto/pace.c",
+        "soonest.ns < least.ns", "least.ns < 0",
+        "nobody speaks faster than the least to keep step", killers=("proto/pace",)),
+    Mutant(
+        "step-never-kept", "proto/member.c",
+        "instant_plus(m->heartbeat_at, pace_in_step(", "instant_plus(m->heartbeat_at, pace_of(",
+        "who hears the leader sends at once", killers=("proto/pace",)),
+    Mutant(
+        "receipts-for-ever", "proto/receipt.c",
+        "!instant_before(now, receipts->of[p].until)", "false",
+        "a witness signs again before its last signature runs out", killers=("proto/receipt",)),
+    Mutant(
+        "receipts-far-ahead", "proto/receipt.c",
+        "page->stamp.seq - seq > RENEWAL_AHEAD_MAX ||", "",
+        "a witness signs before its numbers are too far ahead", killers=("proto/receipt",)),
+    Mutant(
+        "receipts-outlive-a-start", "proto/receipt.c",
+        "receipts->of[sender].seq = 0;", "",
+        "a page without a receipt ends the last one", killers=("proto/receipt",)),
+    Mutant(
+        "receipts-leave-little", "proto/receipt.c",
+        "PARTS = 4", "PARTS = 5",
+        "a quarter of a lease is left for the way of an unsigned page", killers=("proto/receipt",)),
+    Mutant(
+        "receipts-leave-one-heartbeat", "proto/receipt.c",
+        "WAY_HEARTBEATS = 2", "WAY_HEARTBEATS = 1",
+        "two heartbeats are left for the way of an unsigned page", killers=("proto/receipt",)),
+    Mutant(
+        "unsigned-under-open-tags", "proto/receipt.c",
+        "!pairing_is_heard(&pairs[p], now)", "pairs == NULL",
+        "a witness signs while it may use an open tag", killers=("proto/receipt",)),
+    Mutant(
+        "signatures-skipped-after-none", "proto/admission.c",
+        "(is_bare || !renewal->saw_bare) &&", "",
+        "the first signature after unsigned pages is checked", killers=("proto/receipt",)),
+    Mutant(
+        "unsigned-is-a-wrong-key", "proto/admission.c",
+        "if (is_bare && is_paired)", "if (false)",
+        "a late unsigned page is not taken for one with a wrong key", killers=("proto/renewal",)),
+    Mutant(
+        "overtaken-pages-renewed", "proto/renewal.c",
+        "page->stamp.seq < renewal->stamp.seq", "false",
+        "a late signed page does not undo a change", killers=("proto/renewal",)),
+    Mutant(
+        "overtaken-by-an-earlier-life", "proto/renewal.c",
+        "page->stamp.incarnation == renewal->stamp.incarnation &&", "",
+        "numbers of different incarnations are not compared", killers=("proto/renewal",)),
+    Mutant(
         "renewals-under-open-tags", "proto/admission.c",
         "is_decoded = is_paired && decodes(", "is_decoded = decodes(",
         "only the tag of the pair stands in for a signature", killers=("proto/renewal",)),
