@@ -85,19 +85,19 @@ static bool is_journal(int fd)
 /* Writes the head of a line; returns its length. */
 static size_t write_head(bool journal, enum note_level level, char *out, size_t size)
 {
-	struct timespec wall;
+	uv_timeval64_t wall;
 	const struct tm *utc;
 	char date[32];
 	int written;
 
 	if (journal)
 		return (size_t)snprintf(out, size, "%s", journal_prefix[level]);
-	(void)clock_gettime(CLOCK_REALTIME, &wall);
-	utc = gmtime(&wall.tv_sec);
+	(void)uv_gettimeofday(&wall);
+	utc = gmtime(&(time_t){(time_t)wall.tv_sec});
 	if (utc == NULL || strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%S", utc) == 0)
 		date[0] = '\0';
 	written =
-	    snprintf(out, size, "%s.%03ldZ %s ", date, wall.tv_nsec / 1000000, level_word[level]);
+	    snprintf(out, size, "%s.%03dZ %s ", date, (int)wall.tv_usec / 1000, level_word[level]);
 	return (size_t)written;
 }
 

@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
+#include <uv.h>
 
 #include "daemon/file.h"
 #include "daemon/platform/platform.h"
@@ -183,12 +183,12 @@ static void put_image(struct recorder *recorder)
 {
 	struct buffer *buffer = recorder->filling;
 	struct entry entry = {.kind = ENTRY_IMAGE, .now = recorder->settings.member->now};
-	struct timespec wall;
+	uv_timeval64_t wall;
 	/* entry_pack moves the image to its place behind the head of the entry. */
 	uint8_t *room = buffer->bytes + CHUNK_HEAD_BYTES + sizeof entry.version + 32;
 
-	(void)clock_gettime(CLOCK_REALTIME, &wall);
-	entry.utc_ns = (uint64_t)wall.tv_sec * 1000000000 + (uint64_t)wall.tv_nsec -
+	(void)uv_gettimeofday(&wall);
+	entry.utc_ns = (uint64_t)wall.tv_sec * 1000000000 + (uint64_t)wall.tv_usec * 1000 -
 	               (uint64_t)instant_since(platform_now(), entry.now).ns;
 	(void)snprintf(entry.version, sizeof entry.version, "%s", failoverd_version);
 	entry.image = room;
