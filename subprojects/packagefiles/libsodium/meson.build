@@ -13,17 +13,27 @@ cc = meson.get_compiler('c')
 defines = ['-DCONFIGURED=1', '-DHAVE_INLINE_ASM=1', '-DHAVE_GCC_MEMORY_FENCES=1', '-DHAVE_RAISE=1',
   '-DNATIVE_LITTLE_ENDIAN=1', '-DSODIUM_STATIC', '-D_GNU_SOURCE', '-fno-strict-aliasing',
   '-fno-strict-overflow']
-defines += '-fno-lto' # it counts on the compiler not seeing across its files
 if cc.sizeof('__int128') == 16
   defines += '-DHAVE_TI_MODE=1'
 endif
 headers = include_directories('src/libsodium/include')
-sodium = static_library('sodium',
-  'src/libsodium/crypto_aead/xchacha20poly1305/sodium/aead_xchacha20poly1305.c',
+own_headers = [headers, include_directories('src/libsodium/include/sodium')]
+# Much of these is never called, and only link-time optimization drops it: the linker keeps all that
+# has unwind tables. What is called of them with a secret is called from the files below.
+partly_used = static_library('sodium_partly_used',
   'src/libsodium/crypto_core/ed25519/core_ed25519.c',
   'src/libsodium/crypto_core/ed25519/ref10/ed25519_ref10.c',
-  'src/libsodium/crypto_core/hchacha20/core_hchacha20.c',
   'src/libsodium/crypto_core/salsa/ref/core_salsa_ref.c',
+  'src/libsodium/crypto_pwhash/argon2/argon2-core.c',
+  'src/libsodium/crypto_pwhash/argon2/argon2-fill-block-ref.c',
+  'src/libsodium/crypto_pwhash/argon2/blake2b-long.c',
+  'src/libsodium/crypto_stream/salsa20/ref/salsa20_ref.c',
+  'src/libsodium/crypto_stream/salsa20/stream_salsa20.c',
+  include_directories: own_headers, c_args: defines, override_options: 'optimization=2')
+# It counts on the compiler not seeing across these files.
+sodium = static_library('sodium',
+  'src/libsodium/crypto_aead/xchacha20poly1305/sodium/aead_xchacha20poly1305.c',
+  'src/libsodium/crypto_core/hchacha20/core_hchacha20.c',
   'src/libsodium/crypto_generichash/blake2b/generichash_blake2.c',
   'src/libsodium/crypto_generichash/blake2b/ref/blake2b-compress-ref.c',
   'src/libsodium/crypto_generichash/blake2b/ref/blake2b-ref.c',
@@ -35,9 +45,6 @@ sodium = static_library('sodium',
   'src/libsodium/crypto_hash/sha512/hash_sha512.c',
   'src/libsodium/crypto_onetimeauth/poly1305/donna/poly1305_donna.c',
   'src/libsodium/crypto_onetimeauth/poly1305/onetimeauth_poly1305.c',
-  'src/libsodium/crypto_pwhash/argon2/argon2-core.c',
-  'src/libsodium/crypto_pwhash/argon2/argon2-fill-block-ref.c',
-  'src/libsodium/crypto_pwhash/argon2/blake2b-long.c',
   'src/libsodium/crypto_scalarmult/crypto_scalarmult.c',
   'src/libsodium/crypto_scalarmult/curve25519/ref10/x25519_ref10.c',
   'src/libsodium/crypto_scalarmult/curve25519/scalarmult_curve25519.c',
@@ -51,8 +58,6 @@ sodium = static_library('sodium',
   'src/libsodium/crypto_sign/ed25519/sign_ed25519.c',
   'src/libsodium/crypto_stream/chacha20/ref/chacha20_ref.c',
   'src/libsodium/crypto_stream/chacha20/stream_chacha20.c',
-  'src/libsodium/crypto_stream/salsa20/ref/salsa20_ref.c',
-  'src/libsodium/crypto_stream/salsa20/stream_salsa20.c',
   'src/libsodium/crypto_verify/sodium/verify.c',
   'src/libsodium/randombytes/randombytes.c',
   'src/libsodium/randombytes/sysrandom/randombytes_sysrandom.c',
@@ -61,7 +66,8 @@ sodium = static_library('sodium',
   'src/libsodium/sodium/runtime.c',
   'src/libsodium/sodium/utils.c',
   'src/libsodium/sodium/version.c',
-  include_directories: [headers, include_directories('src/libsodium/include/sodium')],
-  c_args: defines, override_options: 'optimization=2') # each datagram is signed
+  objects: partly_used.extract_all_objects(recursive: false),
+  include_directories: own_headers, c_args: defines + '-fno-lto',
+  override_options: 'optimization=2') # each datagram is signed
 libsodium_dep = declare_dependency(link_with: sodium, include_directories: headers,
   compile_args: '-DSODIUM_STATIC', dependencies: cc.find_library('advapi32'))
