@@ -210,7 +210,9 @@ static void note_differences(struct step *step, uint8_t sender, struct peer *pee
 /*
  * Two that were without memory at the same time: either the cluster starts for the first time, or a
  * majority lost its disks, which nothing can mend. Told by a fresh page, so that a recording of the
- * first start proves nothing, and with the clocks' drift against it.
+ * first start proves nothing, and with the clocks' drift against it. The drift grows, so what was
+ * seen once is kept while this member waits (settle.c), until the peer starts anew. That allows no
+ * more than to have acted on it at once.
  */
 static void note_memory(struct step *step, struct peer *peer, const struct heartbeat *page)
 {
@@ -220,7 +222,8 @@ static void note_memory(struct step *step, struct peer *peer, const struct heart
 	    span_ms((int64_t)page->relearned_ms * (1000 + DRIFT_PER_MILLE) / 1000 + 1);
 	bool overlapped = page->relearned_ms != UINT32_MAX &&
 	                  !instant_before(instant_minus(step->now, ago), step->m->started_at);
-	peer->new_with_us = page->relearning || overlapped;
+	const bool is_kept = peer->new_with_us && step->m->relearning;
+	peer->new_with_us = page->relearning || overlapped || is_kept;
 }
 
 static void hear_sender(struct step *step, uint8_t sender, const struct heartbeat *page)
@@ -284,8 +287,10 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 	struct instant fresh_until = fresh_until_of(step, page, echoed);
 	if (newest) {
 		chain_hear(step, sender, page);
-		if (page->stamp.incarnation != peer->heard.incarnation)
+		if (page->stamp.incarnation != peer->heard.incarnation) {
 			peer->highest_said = 0;
+			peer->new_with_us = false;
+		}
 		peer->heard = page->stamp;
 		peer->heard_at = step->now;
 		peer->fresh_until = fresh_until;

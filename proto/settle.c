@@ -166,6 +166,18 @@ bool settle_is_untouched(const struct member *m, uint8_t peer)
 	return is_current(m, peer) && said->promised == 0 && !said->is_joining;
 }
 
+/* Who went ahead alone would have a state that the other, after a restart, cannot tell from an old
+ * one; and would be too few to learn from. So a majority ends its wait together. */
+static bool have_listened(const struct member *m, struct instant now)
+{
+	uint16_t done = member_bit(m->setup->self);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_counts(m, p, now) && !m->peers[p].abstaining &&
+		    !instant_before(m->peers[p].heard_at, m->abstain_until))
+			done |= member_bit(p);
+	return !m->abstaining && chain_count(m, done, &m->voters) >= quorum_of(m->voters.count);
+}
+
 /*
  * New members that are a majority of their file must not begin a cluster beside one that runs. So
  * they listen for the rest while they abstain anyway. Voters that were learned from others are not
@@ -186,5 +198,5 @@ bool settle_may_be_new(const struct member *m, bool has_heard_all, struct instan
 	if (m->chain.has_known && m->voters.count == 1)
 		return true;
 	return generation_is_first(own->id) && !m->file_voters_differ &&
-	       (has_heard_all || !m->abstaining);
+	       (has_heard_all || have_listened(m, now));
 }

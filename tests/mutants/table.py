@@ -260,8 +260,8 @@ MUTANTS = [
         killers=("proto/peers",)),
     Mutant(
         "all-are-new", "proto/peers.c",
-        "peer->new_with_us = page->relearning || overlapped;",
-        "peer->new_with_us = page->relearning || overlapped || true;",
+        "peer->new_with_us = page->relearning || overlapped || is_kept;",
+        "peer->new_with_us = page->relearning || overlapped || is_kept || true;",
         "only members that were without memory together may do without a majority",
         killers=("proto/peers", "sim")),
     Mutant(

@@ -228,4 +228,18 @@ GENERATIONS = [
     Mutant(
         "ballots-used-up", "proto/successor.c", "asks->ballot - promised > BALLOT_LEAP", "false",
         "nobody is led to the last ballot", killers=SUCCESSOR),
+    # --- voters that never change
+    Mutant(
+        "begins-alone", "proto/settle.c", "have_listened(m, now))", "!m->abstaining)",
+        "a new majority ends its wait together", killers=SETTLE),
+    Mutant(
+        "first-start-forgotten", "proto/peers.c", "peer->new_with_us && step->m->relearning",
+        "false", "a peer stays new for as long as this member waits", killers=SETTLE),
+    Mutant(
+        "first-start-for-ever", "proto/peers.c", "peer->new_with_us && step->m->relearning",
+        "peer->new_with_us", "and no longer", killers=SETTLE),
+    Mutant(
+        "begins-with-the-dead", "proto/settle.c",
+        "!instant_before(m->peers[p].heard_at, m->abstain_until)", "true",
+        "a new majority is still there when its wait ends", killers=SETTLE),
 ]

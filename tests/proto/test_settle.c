@@ -5,6 +5,7 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "tests/proto/cluster.h"
 #include "tests/proto/puppets.h"
 #include "tests/suite.h"
 
@@ -282,6 +283,82 @@ START_TEST(an_owner_does_not_wait_for_the_disks_of_its_voters)
 }
 END_TEST
 
+/* Nobody has a state. The third voter is absent, and the second has just started. */
+static struct cluster *second_starts_late(struct span lease)
+{
+	struct cluster *c = cluster_new(false);
+	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
+		c->setups[i].voters_change = true;
+		c->setups[i].timing.lease = lease;
+		cluster_kill(c, i);
+	}
+	cluster_boot(c, A, NULL, NULL);
+	cluster_run(c, span_times(lease, 2));
+	cluster_boot(c, B, NULL, NULL);
+	return c;
+}
+
+static void expect_owner(struct cluster *c)
+{
+	cluster_run(c, span_times(c->setups[A].timing.lease, 3));
+	ck_assert_uint_ne(cluster_owner(c), NO_MEMBER);
+	cluster_free(c);
+}
+
+/* Clocks may drift by more in this abstention than it takes to hear each other. */
+START_TEST(a_majority_begins_a_cluster_however_late_the_last_of_it_starts)
+{
+	expect_owner(second_starts_late(span_ms(60000)));
+}
+END_TEST
+
+START_TEST(a_majority_begins_a_cluster_although_one_restarts_meanwhile)
+{
+	for (uint8_t i = A; i <= B; i++) {
+		struct cluster *c = second_starts_late(span_ms(2000));
+		struct durable disk;
+		cluster_run(c, span_ms(1000));
+		(void)member_durable(&c->members[i], &disk);
+		cluster_kill(c, i);
+		cluster_run(c, span_ms(3000));
+		cluster_boot(c, i, &disk, NULL);
+		expect_owner(c);
+	}
+}
+END_TEST
+
+/* B has heard all voters, and does not wait. */
+START_TEST(a_majority_begins_a_cluster_although_only_one_has_heard_the_rest)
+{
+	struct puppets *p = without_memory(SET_ABC, SET_ABC);
+	puppets_silence(p, SET_A | SET_D | SET_W, true);
+	p->of[B].relearning = true;
+	puppets_beat(p, A_MOMENT);
+	p->of[B].relearning = false;
+	puppets_beat(p, A_PROMISE + A_MOMENT);
+	ck_assert(!p->page.relearning);
+	free(p);
+}
+END_TEST
+
+START_TEST(a_first_start_excuses_no_later_loss_of_memory)
+{
+	struct puppets *p = without_memory(SET_ABC, SET_ABC);
+	puppets_silence(p, SET_A | SET_D | SET_W, true);
+	p->of[B].relearning = true;
+	puppets_beat(p, A_PROMISE + A_MOMENT);
+	p->of[B].relearning = false;
+	puppets_beat(p, A_MOMENT);
+	ck_assert(!p->page.relearning);
+	p->of[B].echoes_ahead = 5;
+	puppets_beat(p, 1);
+	p->of[B].echoes_ahead = 0;
+	puppets_beat(p, 3 * A_PROMISE);
+	ck_assert(p->page.relearning);
+	free(p);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -303,6 +380,10 @@ int main(void)
 	    without_memory_it_is_not_the_only_voter_again,
 	    the_wait_begins_anew_if_one_of_its_majority_lost_its_disk,
 	    an_owner_does_not_wait_for_the_disks_of_its_voters,
+	    a_majority_begins_a_cluster_however_late_the_last_of_it_starts,
+	    a_majority_begins_a_cluster_although_one_restarts_meanwhile,
+	    a_majority_begins_a_cluster_although_only_one_has_heard_the_rest,
+	    a_first_start_excuses_no_later_loss_of_memory,
 	};
 	return suite_run(&(struct suite){.name = "settle"}, tests);
 }
