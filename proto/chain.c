@@ -39,7 +39,7 @@ void chain_begin(struct member *m, const struct durable *durable)
 	if (m->voters.count == 0)
 		m->voters = setup_voters(m->setup);
 	m->chain.next_voters = m->voters;
-	m->chain.ballot_until = m->chain.promised_at = INSTANT_PAST;
+	m->chain.ballot_until = m->chain.promised_at = m->chain.company_until = INSTANT_PAST;
 	name_voters(m);
 }
 

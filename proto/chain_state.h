@@ -50,6 +50,7 @@ struct chain {
 	/* See follow.c. */
 	bool is_stranded;
 	struct instant stranded_since;
+	struct instant company_until; /* a promise after it last heard a majority of its chain */
 	/* See successor.c. */
 	struct stance stance;
 	struct instant ballot_until; /* its own is given up then, or the next one begun */

@@ -54,8 +54,35 @@ static bool is_stranded(const struct member *m, struct instant now)
 	return is_newcomer(m) ? is_undisputed(m, now) : !chain_has_quorum(m, now);
 }
 
+static bool is_other_chain(const struct member *m, struct generation_id its)
+{
+	return its.force != m->chain.stored.id.force || its.tag != m->chain.stored.id.tag;
+}
+
+/*
+ * One stolen key can make any member doubt its memory, and then lead it to another generation of
+ * the chain. Neither may be the way to force voters on a majority that hears each other. So here
+ * such voters count; where they have really lost their disks, the operator has them join.
+ */
+static bool has_company(const struct member *m, struct instant now)
+{
+	uint16_t company = member_bit(m->setup->self);
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct chain_peer *said = &m->chain.peers[p];
+		const bool is_in_chain = peer_same_voters(m, p) || (said->stamp.incarnation != 0 &&
+		                                                    !is_other_chain(m, said->id));
+		if (peer_is_fresh(m, p, now) && is_in_chain && !said->is_joining)
+			company |= member_bit(p);
+	}
+	return !chain_is_closed(m) &&
+	       chain_count(m, company, &m->voters) >= quorum_of(m->voters.count);
+}
+
 void follow_update(struct step *step)
 {
+	if (has_company(step->m, step->now))
+		step->m->chain.company_until =
+		    instant_plus(step->now, timing_promise(step->m->timing));
 	if (step->m->chain.is_stranded && !is_stranded(step->m, step->now))
 		step->m->chain.is_stranded = false;
 }
@@ -70,11 +97,6 @@ static bool has_been_stranded(struct step *step)
 	chain->is_stranded = true;
 	return instant_reached(
 	    step->now, instant_plus(chain->stranded_since, timing_promise(step->m->timing)));
-}
-
-static bool is_other_chain(const struct member *m, struct generation_id its)
-{
-	return its.force != m->chain.stored.id.force || its.tag != m->chain.stored.id.tag;
 }
 
 /* A member that is joining may come from a forced generation that a second force has replaced,
@@ -144,11 +166,12 @@ static bool may_lead(const struct step *step, uint8_t sender,
 }
 
 /* Hosts that were off for a forced quorum often come back together, and by themselves. They have a
- * majority then, but nobody among them owns anything before their abstention is over. */
+ * majority then, but nobody among them owns anything before their abstention is over. The
+ * abstention of a member that came to doubt its memory does not say that it was off. */
 static bool was_off(const struct member *m, const struct forcing *forcing, struct instant now)
 {
 	if (!forcing->others_are_off || !instant_before(now, m->abstain_until) || m->relearning ||
-	    instant_before(now, instant_plus(m->started_at, m->timing.lease)))
+	    m->chain.has_known || instant_before(now, instant_plus(m->started_at, m->timing.lease)))
 		return false;
 	for (uint8_t r = 0; r < m->role_count; r++)
 		for (uint8_t p = 0; p < m->setup->member_count; p++) {
@@ -172,9 +195,13 @@ static bool is_believed(struct step *step, uint8_t sender, const struct generati
 	if (m->voters.count == 1 && chain_has_vote(m, sender) &&
 	    !is_other_chain(m, report->succession.id))
 		return true;
-	return may_lead(step, sender, report) &&
-	       (has_been_stranded(step) || (is_other_chain(m, report->succession.id) &&
-	                                    was_off(m, &report->succession.forcing, step->now)));
+	if (!may_lead(step, sender, report))
+		return false;
+	if (!is_other_chain(m, report->succession.id))
+		return has_been_stranded(step);
+	const bool is_alone = is_newcomer(m) || instant_reached(step->now, m->chain.company_until);
+	return (has_been_stranded(step) && is_alone) ||
+	       was_off(m, &report->succession.forcing, step->now);
 }
 
 static void tell(struct step *step, uint8_t sender, enum note_kind kind)

@@ -89,6 +89,7 @@ static const struct field chain_fields[] = {
     {.kind = FIELD_INSTANT, .at = offsetof(struct chain, settles_at)},
     {.kind = FIELD_BOOL, .at = offsetof(struct chain, is_stranded)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct chain, stranded_since)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct chain, company_until)},
     {.kind = FIELD_PART, .at = offsetof(struct chain, stance), .shape = &stance_shape},
     {.kind = FIELD_INSTANT, .at = offsetof(struct chain, ballot_until)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct chain, promised_at)},

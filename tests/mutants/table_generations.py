@@ -242,4 +242,18 @@ GENERATIONS = [
         "begins-with-the-dead", "proto/settle.c",
         "!instant_before(m->peers[p].heard_at, m->abstain_until)", "true",
         "a new majority is still there when its wait ends", killers=SETTLE),
+    Mutant(
+        "doubt-strands", "proto/follow.c", "has_been_stranded(step) && is_alone",
+        "has_been_stranded(step) && (is_alone || true)",
+        "no voters are forced on a majority that was made to doubt", killers=FOLLOW),
+    Mutant(
+        "company-of-one-generation", "proto/follow.c",
+        "!is_other_chain(m, said->id)", "false",
+        "nor on one that was led apart", killers=FOLLOW),
+    Mutant(
+        "joining-are-company", "proto/follow.c", "is_in_chain && !said->is_joining", "is_in_chain",
+        "a majority that lost its disks can be forced when it joins", killers=FOLLOW),
+    Mutant(
+        "doubt-is-a-boot", "proto/follow.c", "m->chain.has_known ||", "",
+        "a member that abstains after a doubt was not off", killers=FOLLOW),
 ]

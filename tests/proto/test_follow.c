@@ -165,14 +165,103 @@ START_TEST(the_only_voter_leads_nobody_to_the_last_generation)
 }
 END_TEST
 
-START_TEST(a_member_that_is_made_to_doubt_its_memory_keeps_its_voters)
+static void make_doubt(struct puppets *p)
 {
-	struct puppets *p = alone_with(A, SET_ABC | SET_W);
 	p->of[A].echoes_ahead = 5;
 	puppets_beat(p, 1);
 	p->of[A].echoes_ahead = 0;
 	ck_assert(p->member.relearning);
+}
+
+START_TEST(a_member_that_is_made_to_doubt_its_memory_keeps_its_voters)
+{
+	struct puppets *p = alone_with(A, SET_ABC | SET_W);
+	make_doubt(p);
 	ck_assert(!follows(p, A, succession_second(), SET_A));
+	free(p);
+}
+END_TEST
+
+/* C is real, the voters are A, C and W, and A's key is stolen. */
+static struct puppets *beside_thief(void)
+{
+	const unsigned voters = SET_A | SET_C | SET_W;
+	struct puppets *p = puppets_running(C, voters, voters);
+	puppets_silence(p, SET_B | SET_D, true);
+	return p;
+}
+
+START_TEST(a_voter_that_is_made_to_doubt_leaves_nobody_to_be_forced)
+{
+	struct puppets *p = beside_thief();
+	p->of[W].relearning = true;
+	ck_assert(!follows(p, A, succession_forced(A, true), SET_A));
+	/* Nor does a moment in which it is not heard. */
+	p->of[W].is_silent = true;
+	puppets_beat(p, A_PROMISE);
+	ck_assert(generation_is_first(p->disk.succession.id));
+	puppets_beat(p, A_PROMISE);
+	ck_assert_uint_eq(p->disk.succession.id.force, 1);
+	free(p);
+}
+END_TEST
+
+START_TEST(a_member_that_is_made_to_doubt_is_not_forced_either)
+{
+	struct puppets *p = beside_thief();
+	puppets_enter(p, SET_A, succession_forced(A, true), SET_A);
+	make_doubt(p);
+	ck_assert(!follows(p, A, succession_forced(A, true), SET_A));
+	free(p);
+}
+END_TEST
+
+START_TEST(the_abstention_after_a_doubt_is_not_that_of_a_boot)
+{
+	struct puppets *p = puppets_running(C, SET_ALL, SET_ALL);
+	make_doubt(p);
+	puppets_beat(p, A_MOMENT);
+	ck_assert(!p->member.relearning && p->member.abstaining);
+	ck_assert(!follows(p, A, succession_forced(A, true), SET_A));
+	free(p);
+}
+END_TEST
+
+START_TEST(a_voter_that_is_led_ahead_leaves_nobody_to_be_forced)
+{
+	struct puppets *p = beside_thief();
+	p->of[W].relearning = true;
+	puppets_enter(p, SET_W, succession_second(), SET_A | SET_C | SET_W);
+	ck_assert(!follows(p, A, succession_forced(A, true), SET_A));
+	free(p);
+}
+END_TEST
+
+START_TEST(a_majority_without_memory_is_forced_when_one_of_it_joins)
+{
+	for (int is_self = 0; is_self < 2; is_self++) {
+		struct puppets *p = beside_thief();
+		p->of[W].relearning = true;
+		p->of[W].said.succession.is_joining = !is_self;
+		puppets_enter(p, SET_A, succession_forced(A, true), SET_A);
+		p->disk.relearning = true;
+		p->disk.succession.id.number = p->of[W].said.succession.id.number = 1;
+		puppets_boot(p, true);
+		if (is_self)
+			member_join(&p->member);
+		puppets_beat(p, 2 * A_PROMISE);
+		ck_assert_uint_eq(p->disk.succession.id.force, 1);
+		free(p);
+	}
+}
+END_TEST
+
+/* C was away, and W has lost its disk: it does not know whom of the two to believe. */
+START_TEST(a_voter_without_memory_keeps_nobody_from_a_successor)
+{
+	struct puppets *p = beside_thief();
+	p->of[W].relearning = true;
+	ck_assert(follows(p, A, succession_second(), SET_A | SET_C | SET_W));
 	free(p);
 }
 END_TEST
@@ -193,6 +282,12 @@ int main(void)
 	    joining_members_lead_nobody_into_a_forced_generation,
 	    the_only_voter_leads_nobody_to_the_last_generation,
 	    a_member_that_is_made_to_doubt_its_memory_keeps_its_voters,
+	    a_voter_that_is_made_to_doubt_leaves_nobody_to_be_forced,
+	    a_member_that_is_made_to_doubt_is_not_forced_either,
+	    the_abstention_after_a_doubt_is_not_that_of_a_boot,
+	    a_voter_that_is_led_ahead_leaves_nobody_to_be_forced,
+	    a_majority_without_memory_is_forced_when_one_of_it_joins,
+	    a_voter_without_memory_keeps_nobody_from_a_successor,
 	};
 	return suite_run(&(struct suite){.name = "follow"}, tests);
 }
