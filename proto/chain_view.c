@@ -43,6 +43,17 @@ static uint8_t count_wishes(const struct member *m, struct instant now, struct c
 	return count;
 }
 
+/* Those that may have their state are no majority, even if all that are away come back. */
+static bool have_forgotten(const struct member *m, struct instant now)
+{
+	uint8_t left = m->voters.count;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_counts(m, p, now) &&
+		    (p == m->setup->self ? m->relearning : m->peers[p].relearning))
+			left--;
+	return left < quorum_of(m->voters.count);
+}
+
 static void view_change(const struct member *m, struct instant now, struct chain_view *view)
 {
 	const struct wish wish = wish_of(m, now);
@@ -54,7 +65,7 @@ static void view_change(const struct member *m, struct instant now, struct chain
 	                      (m->chain.stored.is_unsettled || m->chain.stored.promised != 0);
 	if (!is_stuck && (view->accepted > 0 || (wishes == 0 && !m->file_voters_differ)))
 		return;
-	view->hindrance = wish.hindrance;
+	view->hindrance = is_stuck && have_forgotten(m, now) ? HINDRANCE_FORGOTTEN : wish.hindrance;
 	view->who = wish.who;
 	if (view->hindrance != HINDRANCE_NONE)
 		return;

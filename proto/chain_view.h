@@ -28,8 +28,9 @@ enum hindrance {
 	HINDRANCE_TOO_FEW,   /* those that are there would be no majority afterwards */
 	HINDRANCE_LAST_MAN,  /* one voter is better than two, as `floor` allows */
 	HINDRANCE_OPINIONS,  /* no majority wants the same change */
+	HINDRANCE_FORGOTTEN, /* too many lost their state during a change: see settle.c */
 };
-enum { HINDRANCES = HINDRANCE_OPINIONS + 1 };
+enum { HINDRANCES = HINDRANCE_FORGOTTEN + 1 };
 
 struct chain_view {
 	/* Borrowed until the next step. A voter need not be a member of this setup. */

@@ -24,6 +24,9 @@ static const struct {
     [HINDRANCE_TOO_FEW] = {"too-few", "those that are reachable would be no majority then"},
     [HINDRANCE_LAST_MAN] = {"last-man", "of two voters only one keeps its vote, with floor = 1"},
     [HINDRANCE_OPINIONS] = {"opinions", "no majority wants the same change"},
+    [HINDRANCE_FORGOTTEN] = {"forgotten",
+                             "too many voters lost their state during a change; if this lasts, "
+                             "use `failoverd force-quorum`, then restart them with `run --join`"},
 };
 
 static const char *const change_words[CHANGE_KINDS] = {
@@ -98,6 +101,8 @@ static void tell_state(const struct setup *setup, const struct chain_view *view,
 		buffer_add(out, "this member is joining: it has no vote until it hears the voters");
 	} else if (is_under_way(view)) {
 		tell_change(setup, view, out);
+	} else if (view->hindrance == HINDRANCE_FORGOTTEN) {
+		buffer_add(out, "%s", hindrances[view->hindrance].text);
 	} else if (view->hindrance != HINDRANCE_NONE) {
 		tell_hindrance(setup, view, out);
 	}

@@ -256,4 +256,8 @@ GENERATIONS = [
     Mutant(
         "doubt-is-a-boot", "proto/follow.c", "m->chain.has_known ||", "",
         "a member that abstains after a doubt was not off", killers=FOLLOW),
+    Mutant(
+        "forgotten-unsaid", "proto/chain_view.c", "is_stuck && have_forgotten(m, now)",
+        "is_stuck && !have_forgotten(m, now)", "status says when only force helps",
+        killers=FORCED),
 ]

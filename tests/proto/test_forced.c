@@ -282,6 +282,71 @@ START_TEST(an_owner_that_renews_at_the_passive_witness_is_not_off)
 }
 END_TEST
 
+/* What a thief of the witness can leave behind: the owner has promised a ballot, the standby doubts
+ * its state, and the witness is set up anew. The thief may have had the voters renewed before. */
+static struct cluster *after_theft(uint32_t generation)
+{
+	struct cluster *c = cluster_settled(false);
+	struct durable disks[2];
+	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
+		c->setups[i].voters_change = c->setups[i].may_force = true;
+		cluster_kill(c, i);
+	}
+	for (uint8_t i = A; i <= B; i++) {
+		(void)member_durable(&c->members[i], &disks[i]);
+		disks[i].succession.id.number = generation;
+	}
+	disks[A].succession.promised = 16;
+	disks[B].relearning = true;
+	cluster_boot(c, A, &disks[A], NULL);
+	cluster_boot(c, B, &disks[B], NULL);
+	cluster_run(c, span_ms(10000));
+	cluster_boot(c, C, NULL, NULL);
+	cluster_run(c, span_ms(20000));
+	return c;
+}
+
+static enum hindrance hindrance_at(const struct cluster *c, uint8_t member)
+{
+	struct chain_view view;
+	member_view_chain(&c->members[member], c->now, &view);
+	return view.hindrance;
+}
+
+START_TEST(a_promise_keeps_no_majority_from_recovering_in_the_first_generation)
+{
+	struct cluster *c = after_theft(0);
+	cluster_kill(c, A);
+	cluster_run(c, span_ms(10000));
+	ck_assert_uint_eq(cluster_owner(c), B);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(later_it_is_said_that_only_force_helps_and_it_does)
+{
+	struct cluster *c = after_theft(1);
+	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
+	ck_assert_uint_eq(hindrance_at(c, A), HINDRANCE_FORGOTTEN);
+	struct durable disk;
+	(void)member_durable(&c->members[C], &disk);
+	cluster_kill(c, C);
+	cluster_run(c, span_ms(3000));
+	ck_assert_uint_eq(hindrance_at(c, A), HINDRANCE_NO_QUORUM);
+	cluster_boot(c, C, &disk, NULL);
+	cluster_run(c, span_ms(3000));
+	cluster_step(c, A, (struct event){.kind = EVENT_FORCE, .as.force = {SET_ABC, false, ""}});
+	(void)member_durable(&c->members[C], &disk);
+	disk.succession.is_joining = true;
+	cluster_boot(c, C, &disk, NULL);
+	cluster_run(c, span_ms(20000));
+	cluster_kill(c, A);
+	cluster_run(c, span_ms(10000));
+	ck_assert_uint_eq(cluster_owner(c), B);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -300,6 +365,8 @@ int main(void)
 	    a_joining_member_has_no_vote_until_it_has_found_the_forced_side,
 	    it_is_not_safe_where_an_owner_may_hold_without_a_majority,
 	    an_owner_that_renews_at_the_passive_witness_is_not_off,
+	    a_promise_keeps_no_majority_from_recovering_in_the_first_generation,
+	    later_it_is_said_that_only_force_helps_and_it_does,
 	};
 	return suite_run(&(struct suite){.name = "forced"}, tests);
 }
