@@ -209,9 +209,9 @@ static void heartbeat_update(struct step *step)
 	m->first_page = true;
 	m->fenced_page = fence_has_news(m, step->now);
 	m->chain.page_due = m->chain.speaks;
-	m->next_page_role = 0;
 	m->heartbeat_at = step->now;
 	m->next_heartbeat = instant_plus(step->now, pace_in_step(m, step->now));
+	m->page_count = m->next_page_role = 0; /* the pace above went by the last count */
 	m->wake = instant_earlier(m->wake, m->next_heartbeat);
 	step->out->send = true;
 }

@@ -197,7 +197,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 		return false;
 	assert(m->persisted >= m->incarnation_generation);
 	m->seq++;
-	m->page_count = m->first_page ? 1 : (uint8_t)(m->page_count + 1);
+	m->page_count++;
 	counted_clear(page);
 	say_sender(m, now, page);
 	say_echoes(m, now, page);

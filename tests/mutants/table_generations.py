@@ -260,4 +260,8 @@ GENERATIONS = [
         "forgotten-unsaid", "proto/chain_view.c", "is_stuck && have_forgotten(m, now)",
         "is_stuck && !have_forgotten(m, now)", "status says when only force helps",
         killers=FORCED),
+    Mutant(
+        "section-not-counted", "proto/page.c", "m->page_count++;",
+        "m->page_count = m->first_page ? 1 : (uint8_t)(m->page_count + 1);",
+        "the pace goes by all pages of a heartbeat", killers=("proto/pace",)),
 ]

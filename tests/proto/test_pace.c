@@ -263,6 +263,26 @@ START_TEST(no_holder_makes_many_members_or_many_pages_a_flood)
 }
 END_TEST
 
+START_TEST(pages_before_the_first_count_too)
+{
+	struct cluster *c = cluster_settled(false);
+	struct member *m = &c->members[SELF];
+	struct heartbeat page;
+	for (unsigned kinds = 0; kinds < 4; kinds++) {
+		unsigned pages = 0;
+		m->chain.speaks = (kinds & 1) != 0;
+		c->now = instant_plus(c->now, span_ms(HEARTBEAT_MS));
+		member_step(m, &(struct event){.kind = EVENT_DEADLINE, .now = c->now}, &c->out);
+		m->fenced_page = (kinds & 2) != 0;
+		while (member_next_page(m, c->now, &page))
+			pages++;
+		ck_assert_uint_eq(pages, 1 + (kinds & 1) + (kinds >> 1));
+		ck_assert_uint_eq(m->page_count, pages);
+	}
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -277,6 +297,7 @@ int main(void)
 	    a_majority_within_half_a_lease_is_near_enough,
 	    who_reaches_no_majority_is_not_too_far,
 	    leases_that_end_soon_are_sought_again_ever_later,
+	    pages_before_the_first_count_too,
 	};
 	const struct suite suite = {.name = "pace",
 	                            .loops = {{within_a_hundred_heartbeats_all_speak_together, 5}}};
