@@ -22,12 +22,12 @@ ROLLED = [
     ("TIMING", ("[cluster]", "[cluster]\nlease = 400ms")),
     ("DEFINITION", ("[resource app]", "[resource app]\nstop_timeout = 6s")),
     ("DEFINITION | IDENTITY", ("sleep 1111", "sleep 2222")),
+    ("VOTERS", ("[node beta]", "[node beta]\nvotes = 0")),
 ]
 #: The class, the edit, and what the refusal says.
 REFUSED = [
     ("SAME", ("[cluster]", "[cluster]\nport = 7444"), "its port changes"),
     ("CLUSTER", ("name = lab", "name = other"), "the cluster is renamed"),
-    ("VOTERS", ("[node beta]", "[node beta]\nvotes = 0"), "beta: its vote changes"),
     ("VOTERS", ("beta", "gamma"), "beta is renamed to gamma"),
 ]
 
