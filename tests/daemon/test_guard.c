@@ -117,10 +117,8 @@ static int work(const char *how, const char *directory, struct guard_channel *ch
 		leave_something_up(directory, channel);
 	else if (strcmp(how, "close") == 0)
 		close_and_wait(channel);
-	else if (strcmp(how, "rank") == 0 && rank_of(0) == rank_of(getppid()))
-		return 0;
 	guard_channel_close(channel);
-	return 3;
+	return strcmp(how, "rank") == 0 && rank_of(0) == rank_of(getppid()) ? 0 : 3;
 }
 
 /* --- the guard */
