@@ -49,6 +49,9 @@ if cc.compiles('#include <features.h>\n_Static_assert(__GLIBC_PREREQ(2, 36), "")
     language: 'c')
 endif
 
+# The daemon locks its program in memory, and runs it with cold caches.
+small = get_option('optimization') in ['2', '3'] ? ['optimization=s'] : []
+
 root = include_directories('.')
 sodium = dependency('libsodium')
 uv = dependency('libuv')

@@ -62,8 +62,6 @@ config_sources = files(
   'witness.c',
   'words.c',
 )
-# The daemon locks its program in memory. What runs with each heartbeat is in proto/.
-small = get_option('optimization') in ['2', '3'] ? ['optimization=s'] : []
 config_lib = static_library('config', config_sources, override_options: small,
   include_directories: root, dependencies: [proto, inih, sodium])
 config = declare_dependency(link_with: config_lib, include_directories: root,

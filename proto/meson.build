@@ -114,6 +114,6 @@ proto_sources = files(
   'wire_sections.c',
   'wire_sender.c',
 )
-proto_lib = static_library('proto', proto_sources,
+proto_lib = static_library('proto', proto_sources, override_options: small,
   include_directories: root, dependencies: sodium)
 proto = declare_dependency(link_with: proto_lib, include_directories: root, dependencies: sodium)
