@@ -366,7 +366,8 @@ static enum code load(const char *text, size_t length, const struct public_key *
 		return CODE_INVALID;
 	address_list_expand(config);
 	config->setup.has_watchdog = config->watchdog == USE_REQUIRED;
-	config->setup.keeps_step = true;
+	/* Among three, the owner would pay for what the others save. */
+	config->setup.keeps_step = config->setup.member_count > 3;
 	config->setup.config_digest = digest_config(config);
 	digest_identities(config);
 	paths_find(config);
