@@ -196,6 +196,16 @@ static bool all_have_arrived(const struct world *world)
 	return true;
 }
 
+/* A member that lost its disk waits so long for a passive witness that has no vote for some role
+ * (passive_hear.c), and no change begins before. */
+static int64_t wait_for_store(const struct world *world)
+{
+	for (uint8_t h = 0; h < world->plan.member_count; h++)
+		if (world->plan.members[h].is_passive && world->check.has_lost)
+			return span_ms(WITNESS_PROMISE_MS).ns;
+	return 0;
+}
+
 static bool arrive(struct run *run)
 {
 	struct world *world = run->world;
@@ -209,7 +219,7 @@ static bool arrive(struct run *run)
 			promise = world_longest_promise(world).ns;
 		if (all_have_arrived(world))
 			return true;
-		if (world->now - since > promises * (promise + beside))
+		if (world->now - since > promises * (promise + beside) + wait_for_store(world))
 			break;
 	}
 	return false;
