@@ -2,8 +2,8 @@
 /*
  * A role may be up on a member from the start of its resources until they are released, or until
  * its lease and `release` are over: by then another layer has ended it. No other may start before.
- * For a role behind the packet gate, that release is the short one that its pages declared, unless
- * the gate falls away before the role is down: the whole release counts again then.
+ * A gated role uses the short release that it declared. If the gate fails before the role is down,
+ * the full release applies.
  */
 #include "daemon/recorder/audit.h"
 

@@ -98,7 +98,7 @@ static int64_t distance_ns(const struct clocks_offset *offset, const struct hear
 }
 
 /* A member that has lost its state may reuse an incarnation. If several images are equally near,
- * the one that is played first counts, which is never later than the true one. */
+ * use the earliest: it cannot be later than the right one. */
 bool clocks_is_unsent(const struct clocks *clocks, const struct heartbeat *page)
 {
 	int64_t nearest_ns = UNRECORDED_MAX_NS;

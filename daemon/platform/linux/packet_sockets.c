@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Their numbers cross an exec in the environment. A version that does not know of them leaves both
- * alone, and the next one that does finds them again.
+ * The descriptor numbers are passed across exec in an environment variable. Older versions keep the
+ * variable and the descriptors, so the sockets survive a downgrade and a later upgrade.
  */
 #include "daemon/platform/linux/packet_sockets.h"
 
