@@ -169,10 +169,9 @@ void ballot_self(struct step *step, uint8_t r)
 	consider(step, r, &bid, sharing_said(m, r));
 }
 
-void ballot_none(struct step *step, uint8_t r, uint64_t claimant, struct stamp said)
+bool ballot_none(struct step *step, uint8_t r, uint64_t claimant, struct stamp said)
 {
-	if (voter_free(&step->m->roles[r].voter, claimant, said))
-		step_changed(step);
+	return voter_free(&step->m->roles[r].voter, claimant, said);
 }
 
 bool ballot_off(struct step *step, uint8_t r, const struct fence_news *news)

@@ -13,6 +13,7 @@
 void ballot_hear(struct step *step, uint8_t role, uint8_t peer);
 void ballot_self(struct step *step, uint8_t role);
 void ballot_update(struct step *step, uint8_t role);
-void ballot_none(struct step *step, uint8_t role, uint64_t claimant, struct stamp said);
+/* True: that has freed the vote. The caller decides whether others hear it at once. */
+bool ballot_none(struct step *step, uint8_t role, uint64_t claimant, struct stamp said);
 /* True if that freed this vote. */
 bool ballot_off(struct step *step, uint8_t role, const struct fence_news *news);

@@ -120,7 +120,10 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 {
 	struct role *role = &step->m->roles[r];
 	peers_votes_come_free(step, r, page->sender, page->stamp.incarnation);
-	ballot_none(step, r, page->sender, page->stamp);
+	/* A successor asks for the vote at once, and would first have to check a page from every
+	 * voter that says it is free. */
+	if (ballot_none(step, r, page->sender, page->stamp) && report->successor == 0)
+		step_changed(step);
 	retract_hear_none(step, r, page);
 	passive_hear_none(step, r, page);
 	if (report->unfit == UNFIT_FAILED || report->unfit == UNFIT_RESOURCE)

@@ -137,6 +137,10 @@ VOTES = [
         "(!m->changed || !pace_may_hurry(step))", "!m->changed",
         "one member does not dictate how often the others speak", killers=("proto/liar",)),
     Mutant(
+        "free-votes-are-announced", "proto/peers.c",
+        "page->stamp) && report->successor == 0)", "page->stamp))",
+        "a successor checks one page of each voter", killers=("proto/pace",)),
+    Mutant(
         "unlisted-node-owns", "proto/credible.c",
         "if (file == 0 || file == m->setup->config_digest)", "if (file == 0)",
         "a node gets no vote for a role whose file does not list it",

@@ -283,6 +283,25 @@ START_TEST(pages_before_the_first_count_too)
 }
 END_TEST
 
+/* The successor checks each page before it starts. */
+START_TEST(in_a_move_a_voter_speaks_only_to_give_its_vote)
+{
+	struct cluster *c = cluster_settled(false);
+	const struct member *witness = &c->members[GAMMA];
+	c->slow_stop = true;
+	cluster_request(c, SELF, REQUEST_MOVE, BETA);
+	c->disk_full[GAMMA] = true; /* or it would confirm the record of the new owner, too */
+	const uint64_t before = witness->seq;
+	const struct event released = {.kind = EVENT_RELEASED,
+	                               .as.resources.epoch = c->members[SELF].roles[0].claim.epoch};
+	c->up[SELF] = false;
+	cluster_step(c, SELF, released);
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	ck_assert_uint_eq(witness->seq - before, 1);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -298,6 +317,7 @@ int main(void)
 	    who_reaches_no_majority_is_not_too_far,
 	    leases_that_end_soon_are_sought_again_ever_later,
 	    pages_before_the_first_count_too,
+	    in_a_move_a_voter_speaks_only_to_give_its_vote,
 	};
 	const struct suite suite = {.name = "pace",
 	                            .loops = {{within_a_hundred_heartbeats_all_speak_together, 5}}};
