@@ -6,6 +6,7 @@ A silence that an idle address of the same machine shared is the machine's own a
 what is left is compared with what the client lost in the same time before, with nothing disturbed.
 """
 
+import contextlib
 import statistics
 
 from measure import VIP, Row, wait_all_vote
@@ -201,9 +202,8 @@ def isolate_hung(cluster, owner):
 
 def cont_hung(cluster, owner):
     """Unless its guard, which kills what hangs for ten seconds, was first."""
-    daemon = cluster.members[owner].daemon
-    if daemon.worker is not None:
-        daemon.cont_worker()
+    with contextlib.suppress(LabError):
+        daemon_of(cluster, owner).cont_worker()
 
 
 def heal_hung(cluster, owner):
