@@ -88,7 +88,7 @@ static void open_readers(struct daemon *daemon, struct control_hooks hooks)
 	char path[FILE_PATH_BYTES];
 	struct access *access = NULL;
 	struct error error;
-	enum code code = platform_access_open(&access, CONTROL_READERS, &error);
+	enum code code = platform_access_open(&access, PLATFORM_READERS, &error);
 
 	if (code == CODE_NOT_FOUND)
 		return;

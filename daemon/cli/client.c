@@ -130,27 +130,6 @@ static enum code explain(const struct client *client, struct error *error)
 	return error_set(error, CODE_SYSTEM, "%s: %s", client->path, uv_strerror(client->failed));
 }
 
-static bool may_connect(const char *path)
-{
-	uv_fs_t request;
-	const int failed = uv_fs_access(NULL, &request, path, W_OK, NULL);
-
-	uv_fs_req_cleanup(&request);
-	return failed == 0;
-}
-
-/* That for commands, or that for questions where only this one is open to us. */
-static enum code choose_socket(const char *run_dir, char path[FILE_PATH_BYTES], struct error *error)
-{
-	char other[FILE_PATH_BYTES];
-	enum code code = file_path(path, run_dir, "control.sock", error);
-
-	if (code == CODE_OK && !may_connect(path) &&
-	    file_path(other, run_dir, "status.sock", NULL) == CODE_OK && may_connect(other))
-		memcpy(path, other, sizeof other);
-	return code;
-}
-
 static void start_limit(struct client *client, uint64_t ms)
 {
 	client->limit_ms = ms;
@@ -179,8 +158,8 @@ static enum code greet(struct client *client, struct error *error)
 	return code;
 }
 
-enum code client_open(struct client **client, const char *run_dir, struct span limit,
-                      struct error *error)
+static enum code open_socket(struct client **client, const char *run_dir, const char *name,
+                             bool *is_denied, struct error *error)
 {
 	struct client *made = calloc(1, sizeof *made);
 	uv_connect_t connect;
@@ -188,7 +167,7 @@ enum code client_open(struct client **client, const char *run_dir, struct span l
 
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	code = choose_socket(run_dir, made->path, error);
+	code = file_path(made->path, run_dir, name, error);
 	if (code != CODE_OK || uv_loop_init(&made->loop) != 0) {
 		free(made);
 		return code != CODE_OK ? code : error_set(error, CODE_SYSTEM, "no event loop");
@@ -203,13 +182,27 @@ enum code client_open(struct client **client, const char *run_dir, struct span l
 	if (made->connected)
 		made->failed = uv_read_start((uv_stream_t *)&made->pipe, lend, on_read);
 	code = made->connected && made->failed == 0 ? greet(made, error) : explain(made, error);
-	if (code != CODE_OK) {
+	*is_denied = made->failed == UV_EACCES || made->failed == UV_EPERM;
+	if (code == CODE_OK)
+		*client = made;
+	else
 		client_close(made);
-		return code;
-	}
-	client_extend(made, limit);
-	*client = made;
-	return CODE_OK;
+	return code;
+}
+
+/* Who may not give commands may still be allowed to ask. */
+enum code client_open(struct client **client, const char *run_dir, struct span limit,
+                      struct error *error)
+{
+	bool is_denied = false;
+	struct error other;
+	enum code code = open_socket(client, run_dir, "control.sock", &is_denied, error);
+
+	if (is_denied && open_socket(client, run_dir, "status.sock", &is_denied, &other) == CODE_OK)
+		code = CODE_OK;
+	if (code == CODE_OK)
+		client_extend(*client, limit);
+	return code;
 }
 
 void client_extend(struct client *client, struct span limit)

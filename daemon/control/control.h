@@ -22,9 +22,6 @@ enum {
 	CONTROL_IDLE_MS = 10000,
 };
 
-/* The group that may ask and change nothing, where this host has it. */
-#define CONTROL_READERS "failoverd-web"
-
 struct access;
 struct cJSON;
 struct control;

@@ -13,6 +13,9 @@
 
 struct access;
 
+/* The group of this host that may ask and change nothing. It need not exist. */
+extern const char PLATFORM_READERS[];
+
 /* For the administrator of this host, the user of this process, and the members of `group`; "":
  * nobody else. Blocks on the host's name service: call it at start, never in the loop.
  * CODE_NOT_FOUND: no such group. */

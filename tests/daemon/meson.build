@@ -33,6 +33,12 @@ foreach name : [
       dependencies: [daemon, check]),
     env: in_one_process, suite: 'unit', protocol: 'exitcode', timeout: 60)
 endforeach
+# So is the contract of daemon/platform.
+foreach name : ['contract', 'wakeup']
+  test(name, executable('test_daemon_' + name, 'test_' + name + '.c', 'loop_fixture.c', 'place.c',
+      include_directories: root, dependencies: [daemon, check]),
+    suite: 'unit', protocol: 'exitcode', timeout: 60)
+endforeach
 if host_machine.system() != 'linux'
   subdir_done()
 endif
@@ -94,7 +100,6 @@ daemon_tests = [
   'vip_apart',
   'vip_link',
   'vote_store',
-  'wakeup',
   'watchdog_device',
   'witness',
   'witness_directory',

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The contract of platform.h, on whatever system this was built for.
+ * The contract of platform.h, as far as it takes calls of Linux to test it. See test_contract.c.
  */
 #include "daemon/platform/platform.h"
 
@@ -39,19 +39,6 @@ static uint16_t port_of(int fd)
 	return ntohs(at.sin_port);
 }
 
-START_TEST(the_clock_never_goes_back)
-{
-	struct instant before = platform_now();
-	for (int i = 0; i < 10000; i++) {
-		struct instant now = platform_now();
-		ck_assert(!instant_before(now, before));
-		before = now;
-	}
-	ck_assert(instant_before(INSTANT_PAST, before));
-	ck_assert(instant_before(before, INSTANT_NEVER));
-}
-END_TEST
-
 /* A time daemon may slew it meanwhile, but by no more than a tenth. */
 START_TEST(the_clock_keeps_beside_the_oscillator_of_the_host)
 {
@@ -63,17 +50,6 @@ START_TEST(the_clock_keeps_beside_the_oscillator_of_the_host)
 	const struct span limit = span_divided(instant_since(platform_now(), begin), 5);
 	ck_assert_int_lt(lost.ns, limit.ns);
 	ck_assert_int_gt(lost.ns, -limit.ns);
-}
-END_TEST
-
-START_TEST(a_boot_has_one_identity)
-{
-	struct boot a = {{0}}, b = {{0}};
-	const struct boot none = {{0}};
-	ck_assert_int_eq(platform_boot(&a, NULL), CODE_OK);
-	ck_assert_int_eq(platform_boot(&b, NULL), CODE_OK);
-	ck_assert_mem_eq(&a, &b, sizeof a);
-	ck_assert_mem_ne(&a, &none, sizeof a);
 }
 END_TEST
 
@@ -364,9 +340,7 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    the_clock_never_goes_back,
 	    the_clock_keeps_beside_the_oscillator_of_the_host,
-	    a_boot_has_one_identity,
 	    a_socket_does_not_block_and_is_not_inherited,
 	    a_taken_port_is_an_error_that_names_it,
 	    a_socket_may_wait_for_an_address_that_is_not_there_yet,

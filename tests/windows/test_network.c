@@ -406,6 +406,23 @@ START_TEST(a_change_is_reported_once)
 }
 END_TEST
 
+START_TEST(the_address_of_a_renamed_interface_is_still_removed)
+{
+	struct network_address address = role_address("10.0.0.100", "Ethernet");
+	address.index = ETHERNET;
+	ck_assert_int_eq(network_add(network, &address, NETWORK_FOR_EVER, NULL), CODE_OK);
+	(void)wcscpy(windows.links[1].Alias, L"Clients");
+	(void)wcscpy(windows.links[2].Alias, L"Ethernet");
+	const struct heard heard = read_news();
+	ck_assert_int_eq(heard.changes[0].news, NEWS_LINK);
+	ck_assert_uint_eq(heard.changes[0].index, ETHERNET);
+	ck_assert_str_eq(heard.changes[0].link.interface, "Clients");
+	ck_assert_uint_eq(network_index(network, "Ethernet"), SECOND);
+	ck_assert_int_eq(network_remove(network, &address, NULL), CODE_OK);
+	ck_assert_uint_eq(windows.row_count, 0);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -420,6 +437,7 @@ int main(void)
 	    an_interface_has_several_names,
 	    an_interface_without_a_cable_is_down,
 	    a_change_is_reported_once,
+	    the_address_of_a_renamed_interface_is_still_removed,
 	};
 	const struct suite suite = {
 	    .name = "network of Windows",

@@ -23,6 +23,8 @@ enum {
 	GROUPS_MAX = 64,         /* of who connects; with more it may do less */
 };
 
+const char PLATFORM_READERS[] = "failoverd-web";
+
 struct access {
 	uid_t user;
 	gid_t group;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The named pipe for commands. Its access control list admits only users who may give commands, so
- * each client that is connected may. Clients on other hosts are rejected.
+ * The named pipes. The access control list of that for commands admits only users who may give
+ * them, so each of its clients may. Clients on other hosts are rejected.
  */
 #include "daemon/platform/access.h"
 #include "daemon/platform/windows/accounts.h"
@@ -25,6 +25,9 @@ enum {
 	/* To read and write, but not to make a pipe of the same name. */
 	CLIENT_RIGHTS = (FILE_GENERIC_READ | FILE_GENERIC_WRITE) & ~FILE_APPEND_DATA,
 };
+
+/* Without the dot, each start of a worker would wait for a domain controller. */
+const char PLATFORM_READERS[] = ".\\failoverd-web";
 
 struct access {
 	PSECURITY_DESCRIPTOR rights; /* owned */
@@ -204,21 +207,6 @@ void platform_access_user(const uv_pipe_t *connection, char *user, size_t size)
 
 /* --- the other side */
 
-/* Only an administrator, SYSTEM, this very user or that of the service may have made the pipe:
- * another one could have done so while no daemon ran. */
-static bool is_trusted(HANDLE pipe)
-{
-	PSECURITY_DESCRIPTOR facts = NULL;
-	PSID owner = NULL;
-	if (GetSecurityInfo(pipe, SE_KERNEL_OBJECT, OWNER_SECURITY_INFORMATION, &owner, NULL, NULL,
-	                    NULL, &facts) != ERROR_SUCCESS)
-		return false;
-	const bool is_trusted =
-	    owner != NULL && (account_is_trusted(owner) || account_is_of_service(owner));
-	LocalFree(facts);
-	return is_trusted;
-}
-
 /* The maker of the pipe learns who connects, but may not act in that name. */
 static int open_pipe(const wchar_t *name, int *fd)
 {
@@ -231,7 +219,7 @@ static int open_pipe(const wchar_t *name, int *fd)
 	       WaitNamedPipeW(name, BUSY_MS));
 	if (opened == INVALID_HANDLE_VALUE)
 		return uv_translate_sys_error((int)GetLastError());
-	*fd = is_trusted(opened) ? _open_osfhandle((intptr_t)opened, 0) : -1;
+	*fd = account_has_made(opened) ? _open_osfhandle((intptr_t)opened, 0) : -1;
 	if (*fd >= 0)
 		return 0;
 	CloseHandle(opened);

@@ -181,13 +181,23 @@ const char *platform_common_account(void)
 	return "LocalService";
 }
 
+/* The lookup does not know that ".\NAME" is an account of this host. */
+static bool spell_out(const char *name, wchar_t wide[ACCOUNT_CHARACTERS])
+{
+	DWORD length = ACCOUNT_CHARACTERS;
+	if (strncmp(name, ".\\", 2) != 0)
+		return text_to_wide(name, wide, ACCOUNT_CHARACTERS);
+	return GetComputerNameW(wide, &length) &&
+	       text_to_wide(name + 1, wide + length, ACCOUNT_CHARACTERS - length);
+}
+
 enum code platform_user(const char *name, struct user *user, struct error *error)
 {
 	wchar_t wide[ACCOUNT_CHARACTERS], domain[ACCOUNT_CHARACTERS];
 	DWORD sid_size = sizeof user->identity, domain_size = ACCOUNT_CHARACTERS;
 	SID_NAME_USE use;
 	memset(user, 0, sizeof *user);
-	if (!text_to_wide(name, wide, ACCOUNT_CHARACTERS))
+	if (!spell_out(name, wide))
 		return error_set(error, CODE_INVALID, "'%s' cannot be the name of a user", name);
 	if (LookupAccountNameW(NULL, wide, user->identity, &sid_size, domain, &domain_size, &use))
 		return CODE_OK;
@@ -212,6 +222,20 @@ static enum code find_owner(const char *path, struct user *user, struct error *e
 	(void)keep_sid(owner, user);
 	LocalFree(facts);
 	return CODE_OK;
+}
+
+/* Only under wine is there an object without an owner. */
+bool account_has_made(void *object)
+{
+	PSECURITY_DESCRIPTOR facts = NULL;
+	PSID owner = NULL;
+	if (GetSecurityInfo(object, SE_KERNEL_OBJECT, OWNER_SECURITY_INFORMATION, &owner, NULL,
+	                    NULL, NULL, &facts) != ERROR_SUCCESS)
+		return false;
+	const bool is_ours =
+	    owner == NULL || account_is_trusted(owner) || account_is_of_service(owner);
+	LocalFree(facts);
+	return is_ours;
 }
 
 enum code account_check_owner(const char *path, struct error *error)

@@ -28,6 +28,10 @@ bool account_is_trusted(void *sid);
  * to it. CODE_NOT_FOUND. */
 enum code account_check_owner(const char *path, struct error *error);
 
+/* Whether a trusted account, or that of the service, has made the pipe, job or event of this
+ * handle. Any user can make one with a name that is free. */
+bool account_has_made(void *object);
+
 /* Whether the service failoverd runs as this user. Asks the service control manager. */
 bool account_is_of_service(void *sid);
 
