@@ -71,6 +71,7 @@ struct service {
 	SERVICE_STATUS_HANDLE handle;
 	bool is_stuck;           /* it never gets ready */
 	bool is_slow;            /* it says nothing of a stop until that is done */
+	bool fails;              /* asked to stop, it waits for an event and ends with an error */
 	HANDLE beats;            /* the file of a beacon; NULL: it is none */
 	uint64_t ahead;          /* of a beacon: the ticks by which the wall clock is ahead */
 	const wchar_t *hang;     /* a beacon takes this file away and hangs; NULL: never */
@@ -85,6 +86,8 @@ static void report(DWORD state)
 	                         .dwCurrentState = state,
 	                         .dwControlsAccepted =
 	                             state == SERVICE_RUNNING ? SERVICE_ACCEPT_STOP : 0};
+	if (service.fails && state == SERVICE_STOPPED)
+		status.dwWin32ExitCode = ERROR_EXCEPTION_IN_SERVICE;
 	(void)SetServiceStatus(service.handle, &status);
 }
 
@@ -129,6 +132,11 @@ static void WINAPI serve(DWORD count, LPWSTR *words)
 	(void)WaitForSingleObject(service.stop, INFINITE);
 	if (service.is_slow)
 		Sleep(SLOW_MS);
+	if (service.fails) {
+		report(SERVICE_STOP_PENDING);
+		(void)WaitForSingleObject(
+		    OpenEventW(SYNCHRONIZE, FALSE, L"Global\\failoverd-test-fails"), INFINITE);
+	}
 	report(SERVICE_STOPPED);
 }
 
@@ -146,6 +154,7 @@ static int run_service(int count, wchar_t **words)
 	wchar_t name[] = L"";
 	const SERVICE_TABLE_ENTRYW table[] = {{name, serve}, {NULL, NULL}};
 	service.is_stuck = count > 2 && wcscmp(words[2], L"stuck") == 0;
+	service.fails = count > 2 && wcscmp(words[2], L"fails") == 0;
 	service.is_slow = count > 2 && wcscmp(words[2], L"slow") == 0;
 	if (count > 2 && wcscmp(words[2], L"protected") == 0 && !protect())
 		return 1;

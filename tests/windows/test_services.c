@@ -12,8 +12,11 @@
 
 #include "daemon/platform/platform.h"
 #include "daemon/platform/services.h"
+#include "daemon/platform/windows/job.h"
 #include "daemon/platform/windows/service_group.h"
 #include "tests/suite.h"
+
+#include <sddl.h>
 
 enum { PATIENCE_MS = 20000, DEATH_MS = 100 };
 
@@ -174,6 +177,26 @@ START_TEST(a_stop_is_waited_for_although_the_service_says_that_it_runs)
 }
 END_TEST
 
+START_TEST(a_service_that_stops_with_an_error_has_failed)
+{
+	HANDLE fail = CreateEventW(NULL, TRUE, FALSE, L"Global\\failoverd-test-fails");
+	SC_HANDLE service = OpenServiceW(scm, titles[0], SERVICE_STOP);
+	SERVICE_STATUS status;
+	behave(" fails");
+	struct service_manager *manager = open_manager(UNIT);
+	order(manager, ORDER_START);
+	ck_assert(ControlService(service, SERVICE_CONTROL_STOP, &status));
+	until(manager, SERVICE_STOPPING);
+	ck_assert(look(manager).is_ordered);
+	ck_assert(SetEvent(fail));
+	until(manager, SERVICE_FAILED);
+	ck_assert(!look(manager).is_ordered);
+	service_manager_close(manager);
+	CloseServiceHandle(service);
+	CloseHandle(fail);
+}
+END_TEST
+
 START_TEST(a_service_that_cannot_be_killed_is_not_taken_for_gone)
 {
 	behave(" protected");
@@ -215,6 +238,24 @@ START_TEST(a_service_that_could_not_be_put_into_its_job_is_put_there_later)
 	order(manager, ORDER_STOP);
 	until_empty(UNIT);
 	service_manager_close(manager);
+}
+END_TEST
+
+START_TEST(the_job_of_another_user_is_not_used)
+{
+	static const char name[] = "Global\\failoverd.test";
+	SECURITY_ATTRIBUTES of_guests = {.nLength = sizeof of_guests};
+	ck_assert(ConvertStringSecurityDescriptorToSecurityDescriptorA(
+	    "O:BGD:(A;;GA;;;WD)", SDDL_REVISION_1, &of_guests.lpSecurityDescriptor, NULL));
+	HANDLE foreign = CreateJobObjectA(&of_guests, name);
+	ck_assert_ptr_nonnull(foreign);
+	ck_assert_ptr_null(job_shared(name));
+	CloseHandle(foreign);
+	HANDLE own = job_shared(name), again = job_shared(name);
+	ck_assert(own != NULL && again != NULL);
+	CloseHandle(own);
+	CloseHandle(again);
+	LocalFree(of_guests.lpSecurityDescriptor);
 }
 END_TEST
 
@@ -298,8 +339,8 @@ static void count_service(void *context, const struct service *service)
 	ck_assert(is_first || strcmp(service->name, DEPENDANT) == 0);
 	ck_assert_str_eq(service->wanted_by, is_first ? "" : "Windows");
 	ck_assert_str_eq(service->remedy, is_first
-	                                      ? "sc config \"failoverd$test\" start= demand"
-	                                      : "sc config \"failoverd test 2\" start= demand");
+	                                      ? "sc.exe config \"failoverd$test\" start= demand"
+	                                      : "sc.exe config \"failoverd test 2\" start= demand");
 	(*count)++;
 }
 
@@ -346,6 +387,8 @@ int main(void)
 	    a_stop_is_waited_for_although_the_service_says_that_it_runs,
 	    a_service_that_cannot_be_killed_is_not_taken_for_gone,
 	    a_service_that_could_not_be_put_into_its_job_is_put_there_later,
+	    a_service_that_stops_with_an_error_has_failed,
+	    the_job_of_another_user_is_not_used,
 	    a_service_that_is_not_there_is_absent,
 	    what_windows_starts_by_itself_is_found,
 	    a_service_can_be_left_to_its_role,

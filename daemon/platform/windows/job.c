@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "daemon/platform/platform.h"
+#include "daemon/platform/windows/accounts.h"
 #include "daemon/platform/windows/text.h"
 
 /* Seen from all sessions: a daemon that is started by hand finds what the service has started. */
@@ -54,7 +55,10 @@ HANDLE job_shared(const char *name)
 	wchar_t wide[CHILD_GROUP_BYTES];
 	HANDLE job =
 	    text_to_wide(name, wide, CHILD_GROUP_BYTES) ? CreateJobObjectW(NULL, wide) : NULL;
-	if (job == NULL || GetLastError() == ERROR_ALREADY_EXISTS || set_limits(job, &none))
+	if (job == NULL)
+		return NULL;
+	/* The owner of a job can limit and kill what is in it. */
+	if (GetLastError() == ERROR_ALREADY_EXISTS ? account_has_made(job) : set_limits(job, &none))
 		return job;
 	CloseHandle(job);
 	return NULL;

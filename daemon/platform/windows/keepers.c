@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "daemon/platform/windows/accounts.h"
 #include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/job.h"
 
@@ -62,7 +63,8 @@ static bool keep(HANDLE job, const char *name, HANDLE keeper)
 	HANDLE theirs;
 	(void)snprintf(mark, sizeof mark, "%s.%lx", name, GetProcessId(keeper));
 	HANDLE event = CreateEventA(NULL, TRUE, FALSE, mark);
-	const bool has_it = event != NULL && GetLastError() == ERROR_ALREADY_EXISTS;
+	const bool has_it =
+	    event != NULL && GetLastError() == ERROR_ALREADY_EXISTS && account_has_made(event);
 	const bool is_kept = has_it || job_give(job, keeper) != NULL;
 	if (is_kept && !has_it && event != NULL)
 		(void)DuplicateHandle(GetCurrentProcess(), event, keeper, &theirs, SYNCHRONIZE,

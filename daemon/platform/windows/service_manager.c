@@ -160,11 +160,11 @@ static void follow_process(struct service_manager *manager, const SERVICE_STATUS
 
 /*
  * Windows does not tell who stopped a service. One that ended without an error, or is stopping, was
- * told to: by its manager, or by what it is for.
+ * told to: by its manager, or by what it is for. But one that fails may say "stopping" first.
  */
 static void follow_orders(struct service_manager *manager, const struct service_view *view)
 {
-	if (view->state == SERVICE_UP)
+	if (view->state == SERVICE_UP || view->state == SERVICE_FAILED)
 		manager->was_ordered = false;
 	else if (view->state == SERVICE_DOWN || view->state == SERVICE_STOPPING)
 		manager->was_ordered = true;

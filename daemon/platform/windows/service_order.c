@@ -40,7 +40,7 @@ static enum code refuse(const wchar_t *name, const char *what, struct error *err
 		return service_order_denied(name, error);
 	if (reason == ERROR_SERVICE_DISABLED)
 		return error_set(error, CODE_DENIED,
-		                 "%s: it is disabled: run sc config \"%s\" start= demand",
+		                 "%s: it is disabled: run sc.exe config \"%s\" start= demand",
 		                 title_of(name).text, title_of(name).text);
 	return system_failure(error, reason, "%s: cannot %s it", title_of(name).text, what);
 }
@@ -62,7 +62,7 @@ static enum code check_process(SC_HANDLE service, const wchar_t *name, struct er
 	    (status.dwServiceType & SERVICE_WIN32_SHARE_PROCESS) != SERVICE_WIN32_SHARE_PROCESS)
 		return CODE_OK;
 	return error_set(error, CODE_DENIED,
-	                 "%s: it shares its process with other services: run sc config \"%s\" "
+	                 "%s: it shares its process with other services: run sc.exe config \"%s\" "
 	                 "type= own",
 	                 title_of(name).text, title_of(name).text);
 }

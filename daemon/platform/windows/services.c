@@ -52,8 +52,8 @@ static void describe(const wchar_t *name, SC_HANDLE handle, const QUERY_SERVICE_
 	service->is_restarted = is_restarted(handle);
 	if (config->dwStartType == SERVICE_AUTO_START)
 		(void)snprintf(service->wanted_by, sizeof service->wanted_by, "Windows");
-	(void)snprintf(service->remedy, sizeof service->remedy, "sc config \"%s\" start= demand",
-	               title);
+	(void)snprintf(service->remedy, sizeof service->remedy,
+	               "sc.exe config \"%s\" start= demand", title);
 }
 
 /* The path may be in quotation marks, and arguments may follow. */

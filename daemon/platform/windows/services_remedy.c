@@ -9,16 +9,17 @@
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
 
-/* The name of the service stands between the two. Some faults do not exist here. */
+/* The name of the service stands between the two. Some faults do not exist here. In Windows
+ * PowerShell, `sc` without the suffix writes a file. */
 static const struct {
 	const char *before, *after;
 } remedies[SERVICE_FAULTS] = {
-    [SERVICE_FAULT_RUNS] = {"sc stop \"", "\""},
-    [SERVICE_FAULT_BARRED] = {"sc config \"", "\" start= demand"},
+    [SERVICE_FAULT_RUNS] = {"sc.exe stop \"", "\""},
+    [SERVICE_FAULT_BARRED] = {"sc.exe config \"", "\" start= demand"},
     [SERVICE_FAULT_HOLLOW] = {"see \"", "\""},
-    [SERVICE_FAULT_OUTDATED] = {"sc qc \"", "\""},
-    [SERVICE_FAULT_RESTARTED] = {"sc failure \"", "\" reset= 0 actions= \"\""},
-    [SERVICE_FAULT_SILENT] = {"sc query \"", "\""},
+    [SERVICE_FAULT_OUTDATED] = {"sc.exe qc \"", "\""},
+    [SERVICE_FAULT_RESTARTED] = {"sc.exe failure \"", "\" reset= 0 actions= \"\""},
+    [SERVICE_FAULT_SILENT] = {"sc.exe query \"", "\""},
 };
 
 void services_remedy(enum service_fault fault, const char *name, char out[SERVICE_REMEDY_BYTES])
