@@ -57,7 +57,7 @@ enum exit_code first_start(const struct options *options, const char *verb, cons
 	const char *const check[] = {"check", NULL};
 
 	if (!options->start) {
-		(void)printf("%s: failoverd check && %s\n", when, PLATFORM_START);
+		(void)printf("%s: failoverd check%s%s\n", when, PLATFORM_THEN, PLATFORM_START);
 		return EXIT_DONE;
 	}
 	if (config_run_here(options, options->config, check, NULL, (struct span){0}) == EXIT_DONE &&
@@ -67,7 +67,7 @@ enum exit_code first_start(const struct options *options, const char *verb, cons
 	}
 	(void)fprintf(stderr,
 	              "failoverd: %s: this host is a member, but its daemon was not started; fix "
-	              "what is reported above, then: failoverd check && %s\n",
-	              verb, PLATFORM_START);
+	              "what is reported above, then: failoverd check%s%s\n",
+	              verb, PLATFORM_THEN, PLATFORM_START);
 	return EXIT_REFUSED;
 }

@@ -15,11 +15,13 @@ enum { INSTALLATION_LACKING_BYTES = 400 };
 
 /* What an administrator types to start the daemon now and whenever the host starts. */
 extern const char PLATFORM_START[];
+/* What stands between two commands that are typed one after the other. */
+extern const char PLATFORM_THEN[];
 
 struct installation {
 	const char *const
 	    *words;       /* of the command line, this program first, NULL behind the last */
-	const char *user; /* NULL: SYSTEM, the administrator of the host */
+	const char *user; /* NULL: as before; at first, the administrator of the host */
 	/* What the host refused of what the daemon can do without, for people; "": nothing. */
 	char lacking[INSTALLATION_LACKING_BYTES];
 };

@@ -126,6 +126,18 @@ def an_end_that_nobody_asked_for_is_a_failure(program, place):
     assert exit_code() == SERVICE_SPECIFIC_ERROR
 
 
+def it_keeps_its_account_unless_told_otherwise(program, place):
+    def installed(*words):
+        run(program, "install", *words)
+        return run("reg", "query", r"HKLM\System\CurrentControlSet\Services\failoverd")
+    other = shutil.copy(place / "failoverd.ini", place / "other.ini")
+    found = installed("--user", "LocalService", "--config", r"C:\ProgramData\failoverd\other.ini")
+    assert r"NT AUTHORITY\LocalService" in found and "other.ini" in found, found
+    assert r"NT AUTHORITY\LocalService" in installed("--fix-start-type")
+    assert "LocalService" not in installed("--user", "LocalSystem")
+    other.unlink()
+
+
 def main(program, web=None):
     assert "failoverd install" in run(program, "start", expected=REFUSED)
     what_others_could_change_is_not_installed(program)
@@ -140,6 +152,7 @@ def main(program, web=None):
             look_at_pages(program, web)
         run(program, "stop")
         assert exit_code() == 0
+        it_keeps_its_account_unless_told_otherwise(program, place)
     finally:
         run(program, "stop")
         run(program, "uninstall")

@@ -5,6 +5,7 @@
 #include "daemon/platform/installation.h"
 
 const char PLATFORM_START[] = "systemctl enable --now failoverd";
+const char PLATFORM_THEN[] = " && ";
 
 static enum code advise(const char *what, struct error *error)
 {

@@ -23,7 +23,9 @@
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
 
-const char PLATFORM_START[] = "failoverd install && failoverd start";
+/* No word joins two commands in both cmd and Windows PowerShell. */
+const char PLATFORM_START[] = "failoverd install, then failoverd start";
+const char PLATFORM_THEN[] = ", then ";
 
 enum {
 	WORDS_MAX = 24,
@@ -128,6 +130,16 @@ static bool name_account(const char *user, wchar_t account[ACCOUNT_UNITS])
 	       text_to_wide(name, account, ACCOUNT_UNITS);
 }
 
+/* Windows keeps the password of a managed or virtual account, and refuses to be given one. */
+static const wchar_t *password_of(const wchar_t *account)
+{
+	static const wchar_t prefix[] = L"NT SERVICE\\";
+	const bool is_kept = account == NULL || account[wcslen(account) - 1] == L'$' ||
+	                     _wcsnicmp(account, prefix, wcslen(prefix)) == 0;
+	return is_kept ? NULL : L"";
+}
+
+/* Without an account, a service that exists keeps its own: it must not gain rights unasked. */
 static DWORD enter(struct service *service, const wchar_t *line, const wchar_t *account)
 {
 	service->service = CreateServiceW(
@@ -141,8 +153,8 @@ static DWORD enter(struct service *service, const wchar_t *line, const wchar_t *
 	const bool is_changed =
 	    service->service != NULL &&
 	    ChangeServiceConfigW(service->service, SERVICE_NO_CHANGE, SERVICE_AUTO_START,
-	                         SERVICE_NO_CHANGE, line, NULL, NULL, NULL,
-	                         account != NULL ? account : L"LocalSystem", L"", NULL);
+	                         SERVICE_NO_CHANGE, line, NULL, NULL, NULL, account,
+	                         password_of(account), NULL);
 	return is_changed ? ERROR_SUCCESS : GetLastError();
 }
 
