@@ -9,17 +9,17 @@ if makensis.found()
   if has_web
     web_inputs += custom_target('stripped-web', input: web_exe, output: 'failoverd-web.exe',
       command: [find_program('strip'), '-o', '@OUTPUT@', '@INPUT@'])
-    web_words += '-DWEB=@INPUT6@'
+    web_words += '-DWEB=@INPUT7@'
   endif
   # Notepad before 2018 needs the ends of lines that Windows has.
   example = custom_target('example', input: 'example.ini', output: 'example.ini', capture: true,
     command: [find_program('awk', native: true), '{ printf "%s%c%c", $0, 13, 10 }', '@INPUT@'])
   setup_exe = custom_target('setup',
     input: ['setup.nsi', stripped, example, 'verify.ps1', 'fence_hyperv.ps1',
-      '../completion/failoverd.ps1', web_inputs],
+      '../completion/failoverd.ps1', 'export-wsfc.ps1', web_inputs],
     output: 'failoverd-setup.exe', build_by_default: true,
     command: [makensis, '-V2', '-WX', '-NOCD', '-DVERSION=' + meson.project_version(),
       '-DOUTPUT=@OUTPUT@', '-DPROGRAM=@INPUT1@', '-DEXAMPLE=@INPUT2@',
-      '-DVERIFY=@INPUT3@', '-DHYPERV=@INPUT4@', '-DCOMPLETION=@INPUT5@', web_words,
-      '@INPUT0@'])
+      '-DVERIFY=@INPUT3@', '-DHYPERV=@INPUT4@', '-DCOMPLETION=@INPUT5@', '-DEXPORT=@INPUT6@',
+      web_words, '@INPUT0@'])
 endif

@@ -177,6 +177,7 @@ Section
 !endif
 	File "/oname=example.ini" "${EXAMPLE}"
 	File "/oname=verify.ps1" "${VERIFY}"
+	File "/oname=export-wsfc.ps1" "${EXPORT}"
 	File "/oname=fence_hyperv.ps1" "${HYPERV}"
 	; Under the name failoverd.ps1, PowerShell would run it in place of the program.
 	File "/oname=completion.ps1" "${COMPLETION}"
@@ -245,6 +246,7 @@ Section Uninstall
 	Delete "$INSTDIR\setup.log"
 	Delete "$INSTDIR\example.ini"
 	Delete "$INSTDIR\verify.ps1"
+	Delete "$INSTDIR\export-wsfc.ps1"
 	Delete "$INSTDIR\fence_hyperv.ps1"
 	Delete "$INSTDIR\completion.ps1"
 	Delete "$INSTDIR\uninstall.exe"

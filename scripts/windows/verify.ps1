@@ -196,6 +196,36 @@ function Test-Interrupt {
     'OPEN', 'by hand: move a role with type = process; it should end at once, the worker should stay'
 }
 
+# Only this brings back a guard that has died.
+function Test-Recovery {
+    $key = Get-ItemProperty "HKLM:\SYSTEM\CurrentControlSet\Services\$Service"
+    if (-not $key.FailureActions -or $key.FailureActionsOnNonCrashFailures -ne 1) {
+        return 'WRONG', 'the service has no recovery actions: failoverd install'
+    }
+    'OPEN', 'by hand: end the process that sc.exe queryex shows; the service should run again in 5 s'
+}
+
+function Test-DelayedStart {
+    $key = Get-ItemProperty "HKLM:\SYSTEM\CurrentControlSet\Services\$Service"
+    if ($key.Start -eq 2 -and $key.DelayedAutostart -eq 1) { return 'OK', 'automatic, delayed' }
+    'WRONG', "start type $($key.Start), delayed: $($key.DelayedAutostart)"
+}
+
+function Test-Firewall {
+    $rule = Get-NetFirewallRule -DisplayName $Service -ErrorAction SilentlyContinue
+    if (-not $rule) { return 'WRONG', 'no rule: only the installer makes one' }
+    $ports = $rule | Get-NetFirewallPortFilter
+    'OK', "$($ports.Protocol) port $($ports.LocalPort), enabled: $($rule.Enabled)"
+}
+
+function Test-KeyRights {
+    $others = (Get-Acl "$env:ProgramData\failoverd\node.key").Access.IdentityReference |
+        Where-Object { $_.Translate([Security.Principal.SecurityIdentifier]).Value -notmatch
+            '^S-1-5-(18|32-544|80-.*)$' }
+    if (-not $others) { return 'OK', 'only SYSTEM, administrators and the service' }
+    'WRONG', "also $($others -join ', ')"
+}
+
 $points = [ordered]@{
     'rights of the control pipe'     = 'Test-PipeRights'
     'clients of other hosts'         = 'Test-RemoteClient'
@@ -212,6 +242,10 @@ $points = [ordered]@{
     'loss of a link'                 = 'Test-Link'
     'announcement of an address'     = 'Test-Announcement'
     'Ctrl+C for a process'           = 'Test-Interrupt'
+    'restart of the service'         = 'Test-Recovery'
+    'delayed start'                  = 'Test-DelayedStart'
+    'rule of the firewall'           = 'Test-Firewall'
+    'rights of the key'              = 'Test-KeyRights'
 }
 "failoverd on $((Get-CimInstance Win32_OperatingSystem).Caption), $(Get-Date -Format u)"
 foreach ($point in $points.Keys) {
