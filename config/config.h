@@ -198,7 +198,7 @@ struct config {
 	uint16_t port;          /* of members that set none */
 	uint8_t dscp;           /* of datagrams, 0 to 63 */
 	uint16_t floor;         /* as in `setup` */
-	bool two_node;          /* only a claim of the file, which its rules check */
+	bool two_node;          /* with fences and no third vote: setup.is_pair */
 	enum config_use watchdog;
 	char watchdog_device[CONFIG_PATH_BYTES];
 	struct span watchdog_timeout;  /* 0: the longest that fits */

@@ -58,6 +58,19 @@ const struct config_fence *fences_for_status(const struct config *config, uint8_
 	return first;
 }
 
+/* Long enough for a management controller to cut the power, as a rule. */
+enum { DELAY_MS = 5000 };
+
+static bool is_pair(const struct config *config)
+{
+	const struct setup *setup = &config->setup;
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (!setup->members[i].is_node || !setup->members[i].votes ||
+		    setup->members[i].fence_limit.ns == 0)
+			return false;
+	return config->two_node && setup->member_count == 2;
+}
+
 void fences_complete(struct config *config)
 {
 	for (uint8_t i = 0; i < config->fence_count; i++) {
@@ -68,4 +81,6 @@ void fences_complete(struct config *config)
 		member->fence_limit = span_plus(member->fence_limit, fence->timeout);
 		member->has_status = fences_for_status(config, fence->member) != NULL;
 	}
+	config->setup.is_pair = is_pair(config);
+	config->setup.fence_delay = span_ms(config->setup.is_pair ? DELAY_MS : 0);
 }

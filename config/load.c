@@ -165,6 +165,8 @@ static void keys_entry(void *context, unsigned line, const char *key, const char
 		findings_error(findings, line, "the key '%s' precedes the first section", key);
 	if (section == NULL)
 		return;
+	if (section->kind == SECTION_CLUSTER && strcmp(key, "two-node") == 0)
+		key = "two_node";
 	const struct row *row = row_find(section->kind, key);
 	if (row == NULL) {
 		if (section->kind == SECTION_FENCE)

@@ -178,14 +178,14 @@ static const struct rule rules[] = {
      .sentence = "two_node = yes is for two nodes, and the number of nodes is {x}"},
     {RULE_ERROR | RULE_COUNTS, pair_lacks_vote,
      .keys = {{SECTION_CLUSTER, "two_node"}, {SECTION_NODE, "votes"}},
-     .sentence = "two_node = yes needs a third vote: a witness on any third machine, a file share, "
-                 "the USB share of a router, an etcd or an object store; fencing allows only a "
-                 "takeover by hand: see TWO NODES ALONE in failoverd-cookbook(7)"},
-    {RULE_ERROR | RULE_COUNTS, pair_has_only_fences,
+     .sentence = "two_node = yes needs a third vote or fencing: a witness on any third machine, a "
+                 "file share, the USB share of a router, an etcd, an object store, or a [fence] "
+                 "section for each node; see TWO NODES ALONE in failoverd-cookbook(7)"},
+    {RULE_ERROR | RULE_COUNTS, pair_lacks_fence,
      .keys = {{SECTION_CLUSTER, "two_node"}, {SECTION_NODE, "votes"}},
-     .sentence = "two_node = yes needs a third vote, and fencing is none: a node without a "
-                 "majority switches nobody off, so nothing would fail over; add a witness, or take "
-                 "over by hand: see TWO NODES ALONE in failoverd-cookbook(7)"},
+     .sentence = "two_node = yes without a third vote needs a vote and a [fence] section for each "
+                 "of the two nodes, and no other member; see TWO NODES ALONE in "
+                 "failoverd-cookbook(7)"},
     {RULE_ERROR | RULE_COUNTS, self_is_unknown, .keys = {{SECTION_NODE, "key"}},
      .sentence = "none of the {x} keys in this file is the key of this host, {y}; add it to the "
                  "section of this host, or use the matching secret key"},

@@ -76,7 +76,7 @@ bool fence_is_unused(const struct subject *on, struct evidence *evidence)
 		    setup_role_lists(role, member))
 			return false;
 	}
-	return true;
+	return !config->setup.is_pair;
 }
 
 bool fence_is_missing(const struct subject *on, struct evidence *evidence)

@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Rules about votes.
- *
- * Fence agents are no third vote. A node that went on alone because it had switched the other one
- * off would have to remember that, or stop at its next reboot; and two such memories can exist at
- * once, if each node was switched off in turn while they did not hear each other.
+ * Rules about votes. Two nodes that are to replace each other need a third vote, or fence agents
+ * for both (proto/pair.c).
  */
 #include "config/rules_quorum.h"
 
@@ -76,10 +73,11 @@ bool pair_lacks_vote(const struct subject *on, struct evidence *evidence)
 	return lacks_vote(on->draft) && on->draft->config->fence_count == 0;
 }
 
-bool pair_has_only_fences(const struct subject *on, struct evidence *evidence)
+bool pair_lacks_fence(const struct subject *on, struct evidence *evidence)
 {
 	(void)evidence;
-	return lacks_vote(on->draft) && on->draft->config->fence_count > 0;
+	return lacks_vote(on->draft) && on->draft->config->fence_count > 0 &&
+	       !on->draft->config->setup.is_pair;
 }
 
 /* Else a vote would change hands faster than a role. */

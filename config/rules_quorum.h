@@ -12,7 +12,7 @@ bool voter_is_single(const struct subject *on, struct evidence *evidence);
 /* Of two_node = yes. */
 bool nodes_are_not_two(const struct subject *on, struct evidence *evidence);
 bool pair_lacks_vote(const struct subject *on, struct evidence *evidence);
-bool pair_has_only_fences(const struct subject *on, struct evidence *evidence);
+bool pair_lacks_fence(const struct subject *on, struct evidence *evidence);
 /* Of dynamic quorum. */
 bool dynamic_is_hasty(const struct subject *on, struct evidence *evidence);
 bool dynamic_is_idle(const struct subject *on, struct evidence *evidence);

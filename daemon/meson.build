@@ -157,6 +157,7 @@ command_sources = files(
   'cli/bundle.c',
   'cli/check.c',
   'cli/check_all.c',
+  'cli/check_bound.c',
   'cli/check_columns.c',
   'cli/check_disk.c',
   'cli/check_html.c',

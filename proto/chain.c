@@ -282,7 +282,8 @@ static void entered(struct step *step, struct generation_id before)
 	chain->longest = (struct span){0};
 	name_voters(m);
 	epochs_doubt(m);
-	give_way(step, is_forced);
+	/* Only a node of a pair enters one that is open at once; see pair.c. */
+	give_way(step, is_forced && chain->stored.is_unsettled);
 	if (is_forced)
 		forced_entered(step);
 	if (!is_forced || chain->stored.id.number > 0)

@@ -5,6 +5,7 @@
 #include "proto/chain_view.h"
 
 #include "proto/chain.h"
+#include "proto/pair.h"
 #include "proto/peers.h"
 #include "proto/settle.h"
 #include "proto/successor.h"
@@ -87,6 +88,7 @@ void member_view_chain(const struct member *m, struct instant now, struct chain_
 		own->is_unsettled && own->id.number == 0 && chain_has_vote(m, m->setup->self),
 	    .needed = quorum_of(m->voters.count),
 	    .who = NO_MEMBER,
+	    .pair = pair_state_of(m, now),
 	};
 	if (view->is_closed && !m->chain.is_informed)
 		view->awaited = settle_awaited(m, now);

@@ -32,6 +32,18 @@ enum hindrance {
 };
 enum { HINDRANCES = HINDRANCE_FORGOTTEN + 1 };
 
+/* Of two nodes without a third vote; see pair.c. */
+enum pair_state {
+	PAIR_NONE,         /* this cluster is no such pair */
+	PAIR_FORMING,      /* the partner is reachable, but this node could not replace it yet */
+	PAIR_READY,        /* it could */
+	PAIR_FENCING,      /* the partner is lost, and is being fenced */
+	PAIR_FENCE_FAILED, /* that will be tried again */
+	PAIR_ALONE,        /* this node is the only voter */
+	PAIR_BARRED,       /* the partner is lost, and may have gone on without this node */
+};
+enum { PAIR_STATES = PAIR_BARRED + 1 };
+
 struct chain_view {
 	/* Borrowed until the next step. A voter need not be a member of this setup. */
 	const struct succession *succession;
@@ -46,6 +58,7 @@ struct chain_view {
 	uint8_t who;         /* NO_MEMBER: nobody in particular */
 	uint16_t ahead;      /* members in a later generation that this one does not enter */
 	bool refuses_forced; /* for it may know of a change that the forced voters do not block */
+	enum pair_state pair;
 };
 
 void member_view_chain(const struct member *m, struct instant now, struct chain_view *view);

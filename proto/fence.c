@@ -10,7 +10,7 @@
  * promised to somebody who is not reachable here and has not renewed that for the time of a lease.
  * An owner has a majority too; the voter in both has not renewed for a lease, so the lease of that
  * owner is over, by its own clock too. An isolated node does not reach a
- * majority and never asks; when a cluster splits, at most one side has one.
+ * majority and never asks; when a cluster splits, at most one side has one. But see pair.c.
  *
  * That somebody was off is said for two leases (fence_news.c) and then forgotten. A member that was
  * not reachable in that time, or that asked and died before it could say it, costs one more
@@ -22,6 +22,7 @@
 #include <assert.h>
 
 #include "proto/fence_news.h"
+#include "proto/pair.h"
 #include "proto/peers.h"
 #include "proto/rank.h"
 #include "proto/request.h"
@@ -203,6 +204,9 @@ enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle obstacl
 {
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
+	if (m->pair.is_missing)
+		return pair_state_of(m, step->now) == PAIR_FENCING ? OBSTACLE_FENCING
+		                                                   : OBSTACLE_FENCE_FAILED;
 	if (obstacle != OBSTACLE_NONE && obstacle != OBSTACLE_PROMISED &&
 	    obstacle != OBSTACLE_VOTES)
 		return obstacle;
@@ -249,6 +253,7 @@ static uint32_t newest_incarnation(const struct member *m, uint8_t member)
 	return newest;
 }
 
+/* `r` waits for it; ROLES_MAX: the quorum does. */
 static void ask(struct step *step, uint8_t member, uint8_t r)
 {
 	struct member *m = step->m;
@@ -260,9 +265,9 @@ static void ask(struct step *step, uint8_t member, uint8_t r)
 	fencing->asked_at = step->now;
 	fencing->incarnation = newest_incarnation(m, member);
 	assert(fencing->incarnation > 0);
-	step_fence(step, EFFECT_FENCE, member, r);
+	step_fence(step, EFFECT_FENCE, member, r < ROLES_MAX ? r : 0);
 	step_note(step, (struct note){.kind = NOTE_FENCING,
-	                              .role = m->roles[r].id,
+	                              .role = r < ROLES_MAX ? m->roles[r].id : 0,
 	                              .peer = member,
 	                              .epoch = fencing->incarnation,
 	                              .span = m->setup->members[member].fence_limit});
@@ -304,7 +309,7 @@ static void member_update(struct step *step, uint8_t member)
 {
 	struct member *m = step->m;
 	struct fencing *fencing = &m->peers[member].fencing;
-	bool needed = false;
+	bool needed = m->pair.is_missing;
 	uint8_t due = ROLES_MAX;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		if (m->roles[r].fence_target != member)
@@ -315,7 +320,8 @@ static void member_update(struct step *step, uint8_t member)
 	}
 	if (fencing->asked && !needed)
 		cancel(step, member);
-	else if (!fencing->asked && due < ROLES_MAX && step_reached(step, fencing->not_before))
+	else if (!fencing->asked && (due < ROLES_MAX || m->pair.is_due) &&
+	         step_reached(step, fencing->not_before))
 		ask(step, member, due);
 	if (fencing->failures > 0 && peer_is_fresh(m, member, step->now))
 		fence_forgive(step, member);
@@ -385,6 +391,7 @@ void fence_ended(struct step *step, const struct event *event)
 		return;
 	}
 	fencing->not_before = instant_plus(step->now, fence_again_after(0));
+	m->pair.is_off = m->pair.is_missing;
 	step_note(step, (struct note){.kind = NOTE_FENCED,
 	                              .peer = member,
 	                              .epoch = fencing->incarnation,

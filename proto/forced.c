@@ -72,10 +72,11 @@ static enum force_risk risk_of(const struct member *m, const struct voters *name
 	return RISK_NONE;
 }
 
-/* An owner that keeps its role without a majority is blocked by nobody. */
+/* An owner that keeps its role without a majority is blocked by nobody. Nor is a node of a
+ * pair, which may force itself. */
 static bool may_be_held(const struct member *m)
 {
-	bool holds = m->disarm.is_on && m->disarm.said.holds;
+	bool holds = m->setup->is_pair || (m->disarm.is_on && m->disarm.said.holds);
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
 		holds |= m->setup->roles[r].holds;
 	return holds;
@@ -195,6 +196,31 @@ static void skip_epochs(struct step *step)
 		voter_raise_top(&m->roles[r].voter, m->epoch_floor);
 }
 
+static struct generation_id next_id(struct step *step)
+{
+	return (struct generation_id){
+	    .force = next_force(step->m),
+	    .tag = (uint32_t)step_jitter(step, (struct span){UINT32_MAX}).ns};
+}
+
+static void set_note(struct forcing *forcing, const char *note)
+{
+	for (size_t i = 0; note != NULL && note[i] != '\0' && i < sizeof forcing->note - 1; i++)
+		forcing->note[i] = byte_of_text((uint8_t)note[i]);
+}
+
+void forced_go_on_alone(struct step *step, const char *why)
+{
+	struct member *m = step->m;
+	if (m->chain.next.id.force >= UINT32_MAX - FORCE_LEAP)
+		return;
+	m->chain.next = (struct succession){
+	    .id = next_id(step), .forcing = {.maker = m->self_id, .others_are_off = true}};
+	set_note(&m->chain.next.forcing, why);
+	m->chain.next_voters = voters_of(m, member_bit(m->setup->self));
+	chain_store(step);
+}
+
 void forced_typed(struct step *step, const struct event *event)
 {
 	struct member *m = step->m;
@@ -206,15 +232,11 @@ void forced_typed(struct step *step, const struct event *event)
 	                          .others_are_off = are_off || names_all(m, &plan)};
 	if (!forcing.others_are_off)
 		forcing.basis = m->chain.stored.id;
-	const char *note = event->as.force.note;
-	for (size_t i = 0; note != NULL && note[i] != '\0' && i < sizeof forcing.note - 1; i++)
-		forcing.note[i] = byte_of_text((uint8_t)note[i]);
+	set_note(&forcing, event->as.force.note);
 	if (plan.risk != RISK_NONE)
 		skip_epochs(step);
 	const struct voters voters = voters_of(m, event->as.force.voters);
-	const struct generation_id id = {
-	    .force = next_force(m),
-	    .tag = (uint32_t)step_jitter(step, (struct span){UINT32_MAX}).ns};
+	const struct generation_id id = next_id(step);
 	m->chain.next.is_joining = false;
 	chain_enter(step, id, &forcing, &voters);
 	/* It has forgotten nothing of a generation that it makes itself. */

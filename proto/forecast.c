@@ -7,6 +7,7 @@
 #include "proto/forecast.h"
 
 #include "proto/disarm.h"
+#include "proto/pair.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
 #include "proto/rank.h"
@@ -88,7 +89,7 @@ void member_forecast(const struct member *m, uint16_t down, struct instant now,
 	*scratch = *m;
 	let_fail(scratch, down);
 	*out = (struct forecast){.voters = count_voters(scratch, down, now),
-	                         .needed = quorum_of(m->voters.count)};
+	                         .needed = pair_may_go_on(m) ? 1 : quorum_of(m->voters.count)};
 	for (uint8_t i = 0; i < m->setup->role_count; i++) {
 		uint8_t r = m->order[i];
 		struct forecast_role *role = &out->roles[r];

@@ -10,6 +10,7 @@
 #include "proto/declared.h"
 #include "proto/disarm.h"
 #include "proto/gated.h"
+#include "proto/pair.h"
 #include "proto/peers.h"
 #include "proto/request.h"
 #include "proto/sharing.h"
@@ -145,12 +146,34 @@ static void hold_alone(struct step *step, uint8_t r)
 		                              .peer = NO_MEMBER});
 }
 
-static bool needs_no_gate(const struct member *m, const struct claim *claim,
-                          const struct support *support)
+static bool needs_no_gate(const struct claim *claim, const struct support *support, uint8_t voters)
 {
-	const struct instant until = tally_majority(&support->ungated, m->voters.count);
+	const struct instant until = tally_majority(&support->ungated, voters);
 	return instant_reached(until, claim->lease_end) &&
 	       support->release.ns >= claim->release_limit.ns;
+}
+
+/* An owner of a pair whose partner is late: nobody else gets the role without the vote of this
+ * node, or without switching it off. See pair.c. */
+static bool rests_on_own_vote(const struct step *step, uint8_t r, const struct support *support)
+{
+	const struct member *m = step->m;
+	const struct instant soon = instant_plus(step->now, span_divided(m->timing.lease, 2));
+	return pair_may_go_on(m) && m->roles[r].claim.state != CLAIM_SEEKING &&
+	       instant_before(tally_majority(&support->until, m->voters.count), soon);
+}
+
+/* Returns the number of voters of which it has to be a majority. */
+static uint8_t gather_support(struct step *step, uint8_t r, struct support *support)
+{
+	struct member *m = step->m;
+	*support = support_without(step, r, NO_MEMBER);
+	if (!rests_on_own_vote(step, r, support))
+		return m->voters.count;
+	*support = (struct support){.release = m->timing.release};
+	add_own_vote(step, r, &m->roles[r].claim.covers, support);
+	m->pair.own_until = instant_later(m->pair.own_until, m->roles[r].voter.until);
+	return 1;
 }
 
 void lease_update(struct step *step, uint8_t r)
@@ -161,11 +184,12 @@ void lease_update(struct step *step, uint8_t r)
 	/* A lease that ended never comes back: a voter may have promised another since. */
 	if (claim->state != CLAIM_SEEKING && instant_reached(step->now, claim->lease_end))
 		return;
-	const struct support support = support_without(step, r, NO_MEMBER);
+	struct support support;
+	const uint8_t voters = gather_support(step, r, &support);
 	/* Also while an earlier, longer lease still counts. */
-	struct instant asked = tally_majority(&support.asked, m->voters.count);
+	struct instant asked = tally_majority(&support.asked, voters);
 	claim->confirmed_at = instant_later(claim->confirmed_at, asked);
-	struct instant until = tally_majority(&support.until, m->voters.count);
+	struct instant until = tally_majority(&support.until, voters);
 	if (needs_proofs(claim))
 		until = instant_earlier(until, claim->proven_until);
 	if (instant_before(claim->lease_end, until)) {
@@ -173,7 +197,7 @@ void lease_update(struct step *step, uint8_t r)
 		claim->release_limit = support.release;
 		claim->is_gated = true;
 	}
-	claim->is_gated = claim->is_gated && !needs_no_gate(m, claim, &support);
+	claim->is_gated = claim->is_gated && !needs_no_gate(claim, &support, voters);
 	hold_alone(step, r);
 }
 

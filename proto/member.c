@@ -24,6 +24,7 @@
 #include "proto/member_check.h"
 #include "proto/overdue.h"
 #include "proto/pace.h"
+#include "proto/pair.h"
 #include "proto/passive.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
@@ -110,12 +111,12 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	chain_begin(m, durable);
 	passive_begin(m, durable != NULL ? durable->witness_version : 0);
 	/* What this member may have promised before it lost its memory is over by then. */
-	struct span longest = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
-	m->abstain_until = instant_plus(now, longest);
-	m->longest_promise = longest;
+	m->longest_promise = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
+	m->abstain_until = instant_plus(now, m->longest_promise);
 	m->needed_since = now;
 	if (kept != NULL)
 		snapshot_take_kept(m, kept, now);
+	pair_begin(m, kept != NULL && kept->is_current);
 	m->abstaining = instant_before(now, m->abstain_until);
 	m->incarnation++;
 	m->reserved_epoch = epoch_block_end(m->reserved_epoch);
@@ -230,6 +231,7 @@ static void update(struct step *step)
 	chain_update(step);
 	request_update(step);
 	disarm_update(step);
+	pair_update(step);
 	for (uint8_t i = 0; i < m->role_count; i++) {
 		uint8_t r = i < m->setup->role_count ? m->order[i] : i;
 		if (election_is_candidate(m, r)) {
@@ -249,11 +251,9 @@ static void update(struct step *step)
 
 static void leave(struct step *step)
 {
-	struct member *m = step->m;
-	if (m->leaving)
-		return;
-	m->leaving = true;
-	step_changed(step);
+	if (!step->m->leaving)
+		step_changed(step);
+	step->m->leaving = true;
 }
 
 /* The last word of this incarnation: others must not take silence for an end. */

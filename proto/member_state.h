@@ -14,6 +14,7 @@
 #include "proto/limits.h"
 #include "proto/margin.h"
 #include "proto/note.h"
+#include "proto/pair_state.h"
 #include "proto/passive_state.h"
 #include "proto/path.h"
 #include "proto/peer_state.h"
@@ -205,6 +206,7 @@ struct member {
 	uint8_t dead_paths;              /* bits: nobody is heard on it; see silent_paths.c */
 	struct instant paths_changed_at; /* and is not said yet; INSTANT_NEVER: all is */
 	struct disarm disarm;
+	struct pair pair;
 	bool is_too_far; /* the voters answer too slowly for the lease */
 
 	/* Disk: what the newest snapshot holds, and what is known to be written. */

@@ -53,6 +53,7 @@ proto_sources = files(
   'note_word.c',
   'order.c',
   'overdue.c',
+  'pair.c',
   'pairing.c',
   'pace.c',
   'packer.c',

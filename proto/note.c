@@ -368,6 +368,8 @@ static const struct sentence {
     [NOTE_FORCE_REFUSED] = {LEVEL_ERROR, note_force_refused},
     [NOTE_JOINING] = {LEVEL_WARNING, note_joining},
     [NOTE_JOIN_OVER] = {LEVEL_INFO, note_join_over},
+    [NOTE_FENCE_DELAYED] = {LEVEL_WARNING, note_fence_delayed},
+    [NOTE_FENCE_BARRED] = {LEVEL_ERROR, note_fence_barred},
 };
 
 enum note_level note_level(const struct note *note)

@@ -108,8 +108,11 @@ enum note_kind {
 	NOTE_FORCE_REFUSED, /* peer: who is in it */
 	NOTE_JOINING,
 	NOTE_JOIN_OVER,
+	/* peer: the partner; see pair.c */
+	NOTE_FENCE_DELAYED, /* span: for so long */
+	NOTE_FENCE_BARRED,
 };
-enum { NOTES = NOTE_JOIN_OVER + 1 };
+enum { NOTES = NOTE_FENCE_BARRED + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {

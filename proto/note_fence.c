@@ -9,10 +9,25 @@
 
 void note_fencing(const struct words *w, char *out, size_t size)
 {
+	const bool is_pair = w->note->role == 0;
+	snprintf(out, size, "%s%sfencing %s (incarnation %" PRIu64 ", at most %s): %s", w->role,
+	         is_pair ? "" : ": ", w->peer, w->note->epoch, w->span,
+	         is_pair ? "this node goes on alone once it is off"
+	                 : "it may still run the role, without quorum for a lease");
+}
+
+void note_fence_delayed(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "fencing %s in %s: if it is only cut off, it fences this node first",
+	         w->peer, w->span);
+}
+
+void note_fence_barred(const struct words *w, char *out, size_t size)
+{
 	snprintf(out, size,
-	         "%s: fencing %s (incarnation %" PRIu64
-	         ", at most %s): it may still run the role, without quorum for a lease",
-	         w->role, w->peer, w->note->epoch, w->span);
+	         "not fencing %s: it may have gone on without this node; waiting for it (if it is "
+	         "off and stays off: force-quorum --others-are-off)",
+	         w->peer);
 }
 
 void note_fenced(const struct words *w, char *out, size_t size)

@@ -90,6 +90,8 @@ static const char *const note_words[NOTES] = {
     [NOTE_FORCE_REFUSED] = "force-refused",
     [NOTE_JOINING] = "joining",
     [NOTE_JOIN_OVER] = "join-over",
+    [NOTE_FENCE_DELAYED] = "fence-delayed",
+    [NOTE_FENCE_BARRED] = "fence-barred",
 };
 
 const char *note_word(enum note_kind kind)

@@ -12,6 +12,7 @@
 #include "proto/fence_news.h"
 #include "proto/gated.h"
 #include "proto/listed.h"
+#include "proto/pair.h"
 #include "proto/quarantine.h"
 #include "proto/retire.h"
 #include "proto/retract.h"
@@ -193,7 +194,7 @@ static void say_roles(struct member *m, struct instant now, struct heartbeat *pa
 
 bool member_next_page(struct member *m, struct instant now, struct heartbeat *page)
 {
-	if (!m->pages_due)
+	if (!m->pages_due || pair_is_mute(m))
 		return false;
 	assert(m->persisted >= m->incarnation_generation);
 	m->seq++;

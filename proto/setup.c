@@ -99,6 +99,13 @@ bool setup_role_lists(const struct setup_role *role, uint8_t member)
 	return memchr(role->nodes, member, role->node_count) != NULL;
 }
 
+struct span setup_pair_takeover(const struct setup *setup)
+{
+	const struct span a = setup->members[0].fence_limit, b = setup->members[1].fence_limit;
+	const struct span wait = span_plus(setup->timing.heartbeat, setup->fence_delay);
+	return span_plus(span_plus(timing_promise(setup->timing), wait), a.ns > b.ns ? a : b);
+}
+
 bool setup_role_uses_agents(const struct setup_role *role)
 {
 	return role->fences || role->on_proof;

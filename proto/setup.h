@@ -96,6 +96,9 @@ struct setup {
 	struct span dynamic; /* a voter that is silent for so long loses its vote; 0: never */
 	uint8_t floor;       /* but so many stay */
 	bool may_force;      /* an operator may declare the voters; see forced.c */
+	/* Two nodes that vote and can fence each other, and no other member; see pair.c. */
+	bool is_pair;
+	struct span fence_delay; /* of the one that does not go first */
 	uint8_t member_count;
 	struct setup_member members[MEMBERS_MAX];
 	uint8_t role_count;
@@ -112,6 +115,9 @@ bool setup_role_lists(const struct setup_role *role, uint8_t member);
 /* What the takeover of a gated role waits for: the whole promise where it needs the vote of a
  * passive witness, which knows no other. */
 struct span setup_gated_promise(const struct setup *setup);
+/* In a pair: from the last heartbeat of a lost owner until the other node may start its roles, if
+ * the first run of the agents succeeds. */
+struct span setup_pair_takeover(const struct setup *setup);
 /* Whether fence agents are run for the role, if only to ask them. */
 bool setup_role_uses_agents(const struct setup_role *role);
 /* The passive witness; NO_MEMBER: this cluster has none. */

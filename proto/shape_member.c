@@ -129,6 +129,20 @@ static const struct field margin_fields[] = {
 static const struct shape margin_shape = {sizeof(struct margin), margin_fields,
                                           sizeof margin_fields / sizeof margin_fields[0]};
 
+static const struct field pair_fields[] = {
+    {.kind = FIELD_BOOL, .at = offsetof(struct pair, is_current)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct pair, is_missing)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct pair, is_due)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct pair, is_off)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct pair, is_told)},
+    {.kind = FIELD_PART, .at = offsetof(struct pair, heard), .shape = &stamp_shape},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct pair, spared_since)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct pair, due_at)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct pair, own_until)},
+};
+static const struct shape pair_shape = {sizeof(struct pair), pair_fields,
+                                        sizeof pair_fields / sizeof pair_fields[0]};
+
 static const struct field member_fields[] = {
     {.kind = FIELD_PART, .at = offsetof(struct member, timing), .shape = &timing_shape},
     {.kind = FIELD_PART, .at = offsetof(struct member, granted), .shape = &timing_shape},
@@ -232,6 +246,7 @@ static const struct field member_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct member, is_prolonged)},
     {.kind = FIELD_U64, .at = offsetof(struct member, gates)},
     {.kind = FIELD_PART, .at = offsetof(struct member, chain), .shape = &chain_shape},
+    {.kind = FIELD_PART, .at = offsetof(struct member, pair), .shape = &pair_shape},
 };
 const struct shape member_shape = {sizeof(struct member), member_fields,
                                    sizeof member_fields / sizeof member_fields[0]};

@@ -93,6 +93,8 @@ static const struct field setup_fields[] = {
     {.kind = FIELD_I64, .at = offsetof(struct setup, dynamic)},
     {.kind = FIELD_U8, .at = offsetof(struct setup, floor)},
     {.kind = FIELD_BOOL, .at = offsetof(struct setup, may_force)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup, is_pair)},
+    {.kind = FIELD_I64, .at = offsetof(struct setup, fence_delay)},
 };
 const struct shape setup_shape = {sizeof(struct setup), setup_fields,
                                   sizeof setup_fields / sizeof setup_fields[0]};

@@ -204,6 +204,7 @@ void member_keep(const struct member *m, struct kept *out)
 {
 	out->incarnation = m->incarnation;
 	out->relearning = m->relearning;
+	out->is_current = m->pair.is_current;
 	out->abstain_until = m->abstain_until;
 	out->epoch_jump = m->epoch_jump;
 	out->granted = m->granted;

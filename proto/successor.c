@@ -13,6 +13,7 @@
 #include <stddef.h>
 
 #include "proto/chain.h"
+#include "proto/pair.h"
 #include "proto/peers.h"
 #include "proto/wish.h"
 
@@ -144,7 +145,7 @@ static void answer(struct step *step, const struct voices *voices)
 		    asks->ballot - promised > BALLOT_LEAP ? promised + BALLOT_LEAP : asks->ballot;
 		chain_store(step);
 	} else if (chain->stored.accepted != asks->ballot &&
-	           is_acceptable(m, voices, asks->proposal)) {
+	           is_acceptable(m, voices, asks->proposal) && pair_allows(step, asks->proposal)) {
 		chain->next.accepted = asks->ballot;
 		chain->next.change = asks->proposal;
 		chain_store(step);

@@ -273,30 +273,6 @@ static void check_notify(struct check *check)
 	}
 }
 
-/* lease + release, stretched by what clocks may differ, plus the way to a new owner. */
-static void print_failover_time(struct check *check)
-{
-	const struct setup *setup = &check->config->setup;
-	const struct timing *timing = &setup->timing;
-	const struct span promise = timing_promise(*timing);
-	const struct span gated = setup_gated_promise(setup);
-	const struct span round_trips = timing->heartbeat;
-
-	(void)printf("\nA failed owner is replaced within %.3f s, plus the time the resources need "
-	             "to start:\n  promise %.3f s = (lease %.3f s + release %.3f s) x 1.01 / 0.99 "
-	             "for clocks that differ by up to 1 %%\n  + %.3f s for the order of candidates "
-	             "and two round trips (one heartbeat)\n",
-	             (double)span_plus(promise, round_trips).ns / 1e9, (double)promise.ns / 1e9,
-	             (double)timing->lease.ns / 1e9, (double)timing->release.ns / 1e9,
-	             (double)round_trips.ns / 1e9);
-	for (uint8_t r = 0; r < setup->role_count; r++)
-		if (setup->roles[r].is_gated)
-			(void)printf("  %s: within %.3f s where its owner has a packet gate "
-			             "(release = gate)\n",
-			             setup->roles[r].name,
-			             (double)span_plus(gated, round_trips).ns / 1e9);
-}
-
 /* A time daemon may slew the clock by which leases are measured. */
 static void check_clock(struct check *check)
 {
@@ -385,7 +361,7 @@ enum exit_code command_check(const struct options *options)
 		    host->config.setup.role_count == 1 ? "" : "s");
 		for (size_t i = 0; i < sizeof questions / sizeof questions[0]; i++)
 			questions[i](&check);
-		print_failover_time(&check);
+		check_print_bound(&check.config->setup);
 		check.warnings += host->findings.warnings;
 		print_sum(&check);
 		if (check.lacks > 0)

@@ -24,6 +24,8 @@ enum exit_code check_timing(const struct options *options);
 
 /* Whether this host and its daemon can keep the lease of the configuration, where that is short. */
 void check_short_lease(struct check *check);
+/* How long a takeover may take. */
+void check_print_bound(const struct setup *setup);
 
 /* What the daemon may do beyond what every user may, and what each lack costs. */
 void check_rights(struct check *check);

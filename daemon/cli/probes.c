@@ -94,7 +94,7 @@ static bool may_need(const struct setup *setup, uint8_t member, enum fence_purpo
 		    setup_role_lists(role, setup->self) && setup_role_lists(role, member))
 			return true;
 	}
-	return false;
+	return setup->is_pair && member != setup->self && purpose == FENCE_TO_SWITCH;
 }
 
 static enum code look_at_fence(const struct config_fence *fence, enum fence_purpose purpose,

@@ -184,6 +184,8 @@ static void print_votes(const cJSON *status)
 	             view_number(quorum, "voters_total"), needed);
 	if (heard < needed)
 		(void)printf("no quorum\n");
+	else if (strcmp(view_text(view_get(status, "generation"), "pair", ""), "ready") == 0)
+		(void)printf("a node that loses the other one fences it and goes on alone\n");
 	else if (heard == needed)
 		(void)printf("the loss of one more loses quorum\n");
 	else

@@ -117,9 +117,11 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 		}
 		(void)cJSON_AddItemToArray(list, item);
 		(void)cJSON_AddStringToObject(item, "name", role->name);
-		json_ms(item, "takeover_ms", span_plus(usual, fencing));
-		if (role->is_gated && (!setup_role_lists(role, setup->self) ||
-		                       gatekeeper_silences(&from->self_fencing->gatekeeper, r)))
+		json_ms(item, "takeover_ms",
+		        setup->is_pair ? setup_pair_takeover(setup) : span_plus(usual, fencing));
+		if (role->is_gated && !setup->is_pair &&
+		    (!setup_role_lists(role, setup->self) ||
+		     gatekeeper_silences(&from->self_fencing->gatekeeper, r)))
 			json_ms(item, "gated_takeover_ms", gated);
 		json_ms(item, "start_ms", runner_times(from->runner, r).start);
 	}

@@ -29,6 +29,21 @@ static const struct {
                              "use `failoverd force-quorum`, then restart them with `run --join`"},
 };
 
+/* The text is a risk; NULL: there is none, or another sentence tells of it. */
+static const struct {
+	const char *word, *text;
+} pair_states[PAIR_STATES] = {
+    [PAIR_NONE] = {"", NULL},
+    [PAIR_FORMING] = {"forming", "this node could not go on without the other one yet"},
+    [PAIR_READY] = {"ready", NULL},
+    [PAIR_FENCING] = {"fencing", "the other node is lost: this one fences it, then goes on alone"},
+    [PAIR_FENCE_FAILED] = {"fence-failed", "the other node could not be fenced: see the log"},
+    [PAIR_ALONE] = {"alone", NULL},
+    [PAIR_BARRED] = {"barred", "the other node may have gone on alone, so this one waits for it; "
+                               "if it is off and stays off: `failoverd force-quorum "
+                               "--others-are-off`"},
+};
+
 static const char *const change_words[CHANGE_KINDS] = {
     [CHANGE_NONE] = "", [CHANGE_ADD] = "add", [CHANGE_REMOVE] = "remove", [CHANGE_RENEW] = "renew"};
 
@@ -130,6 +145,8 @@ static void advise(cJSON *warnings, const struct member *member, const struct ch
 	struct member_view self;
 
 	member_view(member, now, &self);
+	if (view->pair != PAIR_NONE && view->pair != PAIR_READY)
+		return;
 	if (self.quorum || self.relearning || view->is_closed || view->succession->is_joining)
 		return;
 	json_sentence(warnings,
@@ -156,6 +173,9 @@ void status_voters(cJSON *to, const struct status_verdict *verdict, const struct
 	json_number(json, "spare", view.spare);
 	json_ms(json, "dynamic_ms", setup->dynamic);
 	json_number(json, "floor", setup->floor);
+	json_text(json, "pair", pair_states[view.pair].word, true);
+	if (pair_states[view.pair].text != NULL)
+		json_sentence(verdict->risks, pair_states[view.pair].text);
 	add_change(json, setup, &view);
 	json_text(json, "hindrance", hindrances[view.hindrance].word, true);
 	tell_state(setup, &view, &text);

@@ -156,6 +156,7 @@ static enum code retire_save(const struct config *config, const struct retire_se
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	config_copy(&work->config, config);
 	work->config.fence_count = 0;
+	work->config.two_node &= !config->setup.is_pair; /* or the copy would be refused */
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		work->config.setup.roles[r].fences = work->config.setup.roles[r].on_proof = false;
 	code = config_print(&work->config, work->text, sizeof work->text, &work->length, error);

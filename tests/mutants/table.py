@@ -13,6 +13,7 @@ from table_layers import LAYERS
 from table_lies import LIES
 from table_matches import MATCHES
 from table_networks import NETWORKS
+from table_pair import PAIR
 from table_passive import PASSIVE
 from table_policy import POLICY
 from table_proofs import PROOFS
@@ -473,5 +474,5 @@ MUTANTS = [
         "a role is not stopped before those that are with it",
         killers=("scenario/with",)),
 ]
-MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE
+MUTANTS += FILES + MATCHES + NETWORKS + HOST + LAYERS + LIES + PASSIVE + PAIR
 MUTANTS += GATES + GENERATIONS + POLICY + PROOFS + QUESTIONS + STORES + VOTES

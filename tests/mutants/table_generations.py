@@ -25,10 +25,12 @@ GENERATIONS = [
         "\t\t            (voters = setup_voters(m->setup), &voters));",
         "a successor differs by one voter", killers=("sim:successors",)),
     Mutant(
-        "seeker-goes-on", "proto/chain.c", "\tgive_way(step, is_forced);\n", "",
+        "seeker-goes-on", "proto/chain.c",
+        "\tgive_way(step, is_forced && chain->stored.is_unsettled);\n", "",
         "a seeker withdraws when it enters a generation", killers=SETTLE),
     Mutant(
-        "owner-gives-up", "proto/chain.c", "\tgive_way(step, is_forced);",
+        "owner-gives-up", "proto/chain.c",
+        "\tgive_way(step, is_forced && chain->stored.is_unsettled);",
         "\tgive_way(step, true);", "an owner stays when the voters change", killers=SETTLE),
     Mutant(
         "generation-not-followed", "proto/follow.c", "(members & (members - 1)) != 0 ||", "",

@@ -99,6 +99,12 @@ static bool take_layer(struct plan *plan, const char *word)
 	return false;
 }
 
+static void make_pair(struct plan *plan)
+{
+	plan->is_pair = plan->voters_change = plan->may_force = true;
+	plan->fence_max = plan->fence_delay.ns = (int64_t)FENCE_MS * MS;
+}
+
 static bool take_flag(struct draft *draft, const char *word)
 {
 	if (strcmp(word, "new") == 0)
@@ -113,6 +119,8 @@ static bool take_flag(struct draft *draft, const char *word)
 		                                            .reorders = true};
 	else if (strcmp(word, "changing") == 0)
 		draft->plan.voters_change = draft->plan.may_force = true;
+	else if (strcmp(word, "pair") == 0)
+		make_pair(&draft->plan);
 	else if (strcmp(word, "older") == 0)
 		draft->plan.older = true;
 	else if (strcmp(word, "two-networks") == 0)

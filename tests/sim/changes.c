@@ -295,13 +295,15 @@ bool changes_heal(struct run *run)
 	struct world *world = run->world;
 	if (!is_formed(world))
 		return run_heal(run);
-	const uint16_t votes = draw_votes(run);
+	const uint16_t votes = world->plan.is_pair ? 3 : draw_votes(run);
 	story_tell(world, NO_MEMBER, "(all heal, and give the vote to the hosts 0x%x)", votes);
 	changes_let_return(run, run->forcing.is_typed);
 	for (uint8_t h = 0; h < world->plan.member_count; h++)
 		run->in_core[h] = true;
 	heal_begin(run);
 	roll_out(run, votes);
+	if (world->plan.is_pair && !pair_let_agents_end(run))
+		return false;
 	while (!arrive(run) && !world->check.violated) {
 		if (needs_operator(world) && run->rescues < RESCUES)
 			rescue(run);
@@ -311,6 +313,8 @@ bool changes_heal(struct run *run)
 	}
 	if (world->check.violated)
 		return false;
+	if (world->plan.is_pair)
+		return heal_core(run) && pair_lose_one(run);
 	/* That cuts a minority off for good, and counts on the voters of the file. */
 	return world->plan.dynamic.ns == 0 ? run_heal(run) : heal_core(run);
 }

@@ -20,3 +20,8 @@ void changes_force(struct run *run);
 void changes_force_go_on(struct run *run);
 /* Those that were kept off may start. */
 void changes_let_return(struct run *run, bool joins);
+
+/* Two nodes without a third vote: pair.c. After changes_draw, and after healing. */
+void pair_draw(struct run *run, struct plan *plan);
+bool pair_let_agents_end(struct run *run);
+bool pair_lose_one(struct run *run);

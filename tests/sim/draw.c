@@ -63,7 +63,7 @@ static void draw_members(struct run *run, struct plan *plan)
 	bool mixed = run->profile->has_mixed_timing || (reloads && rng_chance(rng, 150));
 	int64_t ppm = run->profile->ppm_max > 0 ? run->profile->ppm_max : PPM_BOUND;
 	bool drifts = run->profile->ppm_max > 0 || rng_chance(rng, 700);
-	plan->member_count = draw_count(rng);
+	plan->member_count = run->profile->is_pair ? 2 : draw_count(rng);
 	/* Usually an odd cluster has a witness, as people build it. */
 	bool has_witness = plan->member_count % 2 == 1 && rng_chance(rng, 500);
 	for (uint8_t i = 0; i < plan->member_count; i++)
@@ -264,7 +264,8 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	run->rng = (struct rng){seed};
 	struct rng *rng = &run->rng;
 	run->profile = profile != NULL ? profile : draw_profile(rng);
-	run->changes = run->profile->edit_permille > 0 ? run->profile : NULL;
+	run->changes =
+	    run->profile->edit_permille > 0 || run->profile->is_pair ? run->profile : NULL;
 	/* Those two have their own ways to other voters. */
 	while (run->changes != NULL && (run->profile->borrows || run->profile->has_other_voters ||
 	                                run->profile->faults[FAULT_VOTERS] > 0))
@@ -308,4 +309,6 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	/* Or the slow ones would abstain from the first fault to the last. */
 	run->gap <<= run->slowest - run->fastest;
 	changes_draw(run, plan);
+	if (run->profile->is_pair)
+		pair_draw(run, plan);
 }

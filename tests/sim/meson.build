@@ -12,6 +12,7 @@ simulation_lib = static_library('simulation',
   'constraints.c',
   'draw.c',
   'heal.c',
+  'pair.c',
   'plots.c',
   'profiles.c',
   'run.c',
@@ -26,6 +27,10 @@ endif
 test('sim', sim, args: ['--takeovers', '1000'], suite: 'sim', timeout: 600)
 test('changing', sim, args: ['--profile', 'changing', '--takeovers', '1000'], suite: 'sim',
   timeout: 600)
+foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-changing']
+  test(profile, sim, args: ['--profile', profile, '--takeovers', '1000'], suite: 'sim',
+    timeout: 600)
+endforeach
 
 # With its first seed a guard ended a role that its worker went on to hold.
 test('slewed', sim, args: ['--profile', 'slewed', '--first', '13001', '--seeds', '20'],

@@ -89,6 +89,7 @@ struct profile {
 	bool splits;           /* planted fault: a file that makes one member its own majority */
 	/* Voters change: at so many faults files are edited, or the quorum is forced. */
 	unsigned edit_permille, force_permille;
+	bool is_pair; /* two nodes that fence each other: pair.c */
 	bool borrows; /* all else is as in a random profile */
 };
 

@@ -25,6 +25,8 @@ void voters_read(struct world *world, uint8_t h)
 	host->setup.voters_change = world->plan.voters_change && !host->voters.is_old;
 	for (uint8_t i = 0; host->voters.votes != 0 && i < world->plan.member_count; i++)
 		host->setup.members[i].votes = (host->voters.votes >> i & 1) != 0;
+	host->setup.is_pair = world->plan.is_pair && host->setup.voters_change &&
+	                      setup_voters(&host->setup).count == 2;
 }
 
 void voters_begin(struct world *world, uint8_t h)
@@ -49,6 +51,24 @@ static void compare(struct world *world, const struct voters_seen *a, const stru
 		                b->id.number);
 }
 
+static bool is_only_voter(const struct voters *voters, uint64_t id)
+{
+	return voters->count == 1 && voters->ids[0] == id;
+}
+
+/* Unless an operator has forced one of them, and answers for the other. */
+static void check_pair(struct world *world)
+{
+	for (uint8_t h = 0; h < 2; h++) {
+		const struct disk *disk = &world->hosts[h].disk;
+		if (!disk->has || disk->now.succession.id.force == 0 ||
+		    !is_only_voter(&disk->now.voters, world->setup.members[h].id))
+			return;
+	}
+	if (world->check.voters.forced == 0)
+		check_violation(world, "both nodes have gone on alone");
+}
+
 void voters_written(struct world *world, uint8_t h)
 {
 	struct voters_check *check = &world->check.voters;
@@ -60,6 +80,8 @@ void voters_written(struct world *world, uint8_t h)
 	if (!succession_is_sound(&disk->succession, &disk->voters))
 		check_violation(world, "%s stores a generation that cannot be",
 		                story_host(world, h));
+	if (world->plan.is_pair)
+		check_pair(world);
 	if (generation_is_first(entered.id) && (!check->is_formed || disk->relearning))
 		return;
 	for (unsigned i = 0; i < check->count && i < VOTERS_SEEN_MAX; i++) {
@@ -70,11 +92,6 @@ void voters_written(struct world *world, uint8_t h)
 	}
 	if (!is_known)
 		check->seen[check->count++ % VOTERS_SEEN_MAX] = entered;
-}
-
-static bool is_only_voter(const struct voters *voters, uint64_t id)
-{
-	return voters->count == 1 && voters->ids[0] == id;
 }
 
 bool voters_may_lose(const struct world *world, uint8_t h)

@@ -115,6 +115,8 @@ static void setup_fill(const struct plan *plan, struct setup *setup, uint8_t sel
 	setup->has_watchdog = plan->watchdog && !plan->watchdog_is_auto;
 	setup->voters_change = plan->voters_change;
 	setup->may_force = plan->may_force;
+	setup->is_pair = plan->is_pair;
+	setup->fence_delay = plan->fence_delay;
 	setup->dynamic = plan->dynamic;
 	setup->floor = plan->floor;
 	setup->self = self;

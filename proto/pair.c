@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Two nodes with fence agents and no third vote. A node that misses its partner has it switched
+ * off, and then stores a forced generation in which it is the only voter. The partner follows it
+ * there when it returns, and gets its vote back (wish.c).
+ *
+ * The two must never both store such a generation. Three rules see to that:
+ *
+ *   1. A node goes on alone only if it is current: since its host booted it has been the only
+ *      voter, or has had an answer from its partner in its own generation.
+ *   2. It does so only after its agents confirm "off", and only if it has heard no new process of
+ *      the partner since it asked them.
+ *   3. It sends nothing from that decision until the generation is on its disk.
+ *
+ * Let A go on alone. By 2 and 3, nothing that starts on B after the power-off gets an answer from A
+ * in the old generation, so by 1 it is not current. If B went on alone too, it did so before its
+ * power-off, and so before A. The same holds with A and B exchanged, and both cannot be first.
+ *
+ * A node that shuts down stops being current before it says so. Once it has released its roles,
+ * that is as good as a power-off.
+ *
+ * Each majority of two voters has the vote of this node, so its own promises, epochs and records
+ * are all that the new generation has to know: it is open at once, and leases continue. For the
+ * same reason an owner may renew its lease by its own vote while the partner is silent (lease.c).
+ * Neither holds after this node has accepted voters that could be a majority without it.
+ */
+#include "proto/pair.h"
+
+#include "proto/chain.h"
+#include "proto/disarm.h"
+#include "proto/forced.h"
+#include "proto/peers.h"
+#include "proto/retire.h"
+
+static uint8_t partner_of(const struct member *m)
+{
+	return m->setup->self == 0 ? 1 : 0;
+}
+
+/* The process before this one may have renewed leases by its own vote. */
+void pair_begin(struct member *m, bool was_current)
+{
+	m->pair.is_current = was_current && m->setup->is_pair;
+	m->pair.own_until = was_current ? instant_plus(m->now, m->longest_promise) : INSTANT_PAST;
+	m->pair.spared_since = m->now;
+}
+
+/* --- who may go on */
+
+static bool can_be_current(const struct member *m)
+{
+	return !m->leaving && !m->relearning && !chain_is_closed(m) &&
+	       chain_has_vote(m, m->setup->self) &&
+	       chain_count(m, UINT16_MAX, &m->voters) == m->voters.count;
+}
+
+static bool is_confirmed(const struct member *m, struct instant now)
+{
+	const uint8_t p = partner_of(m);
+	return !m->chain.stored.is_unsettled && chain_has_quorum(m, now) &&
+	       (m->voters.count == 1 || (m->peers[p].vouches && chain_is_shared(m, p)));
+}
+
+bool pair_may_go_on(const struct member *m)
+{
+	const struct change accepted = m->chain.next.change;
+	return m->pair.is_current && can_be_current(m) && m->voters.count == 2 &&
+	       (accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW) &&
+	       (m->chain.next_voters.count == 2 || pair_is_mute(m));
+}
+
+bool pair_is_mute(const struct member *m)
+{
+	return m->setup->is_pair && m->chain.next.id.force != m->chain.stored.id.force &&
+	       m->chain.next.forcing.maker == m->self_id;
+}
+
+/* Other voters know nothing of a lease that rests on this node's vote alone. */
+bool pair_allows(struct step *step, struct change change)
+{
+	return change.kind == CHANGE_RENEW || step->m->voters.count != 2 ||
+	       step_reached(step, step->m->pair.own_until);
+}
+
+/* --- fencing */
+
+/* A node that could run nothing does not switch off one that may. */
+static bool has_use(const struct member *m, struct instant now)
+{
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (m->roles[r].claim.state == CLAIM_HOLDING ||
+		    election_unfit(m, r, now) == UNFIT_NOT)
+			return true;
+	return false;
+}
+
+/* The owner of the first role that has one; else the first node of the file. */
+static bool goes_first(const struct member *m)
+{
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (m->roles[r].voter.holder != 0)
+			return m->roles[r].voter.holder == m->self_id;
+	return m->setup->self == 0;
+}
+
+/* After a start or a pause, here or there, the two have a lease to find each other. */
+static bool is_lost(struct step *step)
+{
+	const struct member *m = step->m;
+	const struct instant since = instant_later(m->pair.spared_since, m->reconfirm_since);
+	return step_reached(step, m->peers[partner_of(m)].fresh_until) &&
+	       step_reached(step, instant_plus(since, m->timing.lease));
+}
+
+static void miss(struct step *step)
+{
+	struct member *m = step->m;
+	struct pair *pair = &m->pair;
+	const uint8_t p = partner_of(m);
+	if (!pair->is_missing) {
+		const struct span delay = goes_first(m) ? (struct span){0} : m->setup->fence_delay;
+		pair->due_at = instant_plus(step->now, span_plus(m->timing.heartbeat, delay));
+		if (delay.ns > 0)
+			step_note(step, (struct note){
+					    .kind = NOTE_FENCE_DELAYED, .peer = p, .span = delay});
+	}
+	pair->is_missing = true;
+	pair->is_due = step_reached(step, pair->due_at);
+}
+
+/* --- going on */
+
+static bool has_left(const struct member *m, struct instant now)
+{
+	const uint8_t p = partner_of(m);
+	const struct peer *peer = &m->peers[p];
+	if (!peer->leaving || !instant_before(peer->heard_at, peer->fresh_until) ||
+	    !(peer_same_voters(m, p) || chain_renews(m, p)))
+		return false;
+	for (uint8_t r = 0; r < m->role_count; r++) {
+		const struct voter *voter = &m->roles[r].voter;
+		if (peer->roles[r].report.claim != CLAIM_NONE ||
+		    (voter->holder == m->setup->members[p].id && !voter_is_free(voter, now)))
+			return false;
+	}
+	return true;
+}
+
+static void hear_process(struct step *step)
+{
+	struct pair *pair = &step->m->pair;
+	const struct stamp heard = step->m->peers[partner_of(step->m)].heard;
+	if (!stamp_continues(heard, pair->heard)) {
+		pair->spared_since = step->now;
+		pair->is_off = false;
+	}
+	pair->heard = heard;
+}
+
+static void tell_if_barred(struct step *step)
+{
+	struct member *m = step->m;
+	const bool is_barred = pair_state_of(m, step->now) == PAIR_BARRED && is_lost(step);
+	if (is_barred && !m->pair.is_told)
+		step_note(step, (struct note){.kind = NOTE_FENCE_BARRED, .peer = partner_of(m)});
+	m->pair.is_told = is_barred;
+}
+
+void pair_update(struct step *step)
+{
+	struct member *m = step->m;
+	struct pair *pair = &m->pair;
+	if (!m->setup->is_pair)
+		return;
+	pair->is_current = can_be_current(m) && (pair->is_current || is_confirmed(m, step->now));
+	hear_process(step);
+	tell_if_barred(step);
+	const bool may = pair_may_go_on(m) && !pair_is_mute(m) && pair->heard.incarnation != 0;
+	if (may && (pair->is_off || has_left(m, step->now))) {
+		if (!chain_is_storing(m))
+			forced_go_on_alone(step, pair->is_off
+			                             ? "failoverd: the other node was fenced"
+			                             : "failoverd: the other node has shut down");
+	} else if (may && is_lost(step) && !disarm_is_on(m, step->now) &&
+	           (m->peers[partner_of(m)].fencing.asked || has_use(m, step->now))) {
+		miss(step);
+		return;
+	}
+	pair->is_missing = pair->is_due = false;
+	pair->is_off = pair->is_off && may;
+}
+
+enum pair_state pair_state_of(const struct member *m, struct instant now)
+{
+	if (!m->setup->is_pair)
+		return PAIR_NONE;
+	const struct peer *peer = &m->peers[partner_of(m)];
+	if (m->pair.is_missing)
+		return peer->fencing.failures > 0 && !peer->fencing.asked ? PAIR_FENCE_FAILED
+		                                                          : PAIR_FENCING;
+	if (pair_may_go_on(m))
+		return PAIR_READY;
+	if (m->voters.count == 1 && chain_has_vote(m, m->setup->self))
+		return PAIR_ALONE;
+	return m->leaving || peer_is_fresh(m, partner_of(m), now) ? PAIR_FORMING : PAIR_BARRED;
+}

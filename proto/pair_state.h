@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What one of two nodes without a third vote remembers; a part of member_state.h, and as private.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "proto/clock.h"
+#include "proto/stamp.h"
+
+/* See pair.c. */
+struct pair {
+	bool is_current;             /* the partner has not gone on without this node */
+	bool is_missing;             /* the partner is to be fenced, */
+	bool is_due;                 /* and the delay is over */
+	bool is_off;                 /* it was, and no new process of it has been heard */
+	bool is_told;                /* that this node may not fence it */
+	struct stamp heard;          /* of the partner, as of the last step */
+	struct instant spared_since; /* its process or this one is new */
+	struct instant due_at;
+	struct instant own_until; /* what was renewed by the own vote alone is down by then */
+};

@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Mutants of two nodes that fence each other and have no third vote."""
+
+from mutant import Mutant
+
+RACES = ("sim:pair-races",)
+
+PAIR = [
+    Mutant(
+        "pair-fences-after-boot", "proto/pair.c",
+        "(pair->is_current || is_confirmed(m, step->now))",
+        "(m->persisted > 0 || is_confirmed(m, step->now))",
+        "a node goes on alone only if it has heard its partner since it booted", killers=RACES),
+    Mutant(
+        "pair-ignores-new-process", "proto/pair.c",
+        "if (!stamp_continues(heard, pair->heard)) {", "if (pair->heard.incarnation == 0) {",
+        "a new process of the partner voids the fencing", killers=RACES),
+    Mutant(
+        "pair-goes-on-unconfirmed", "proto/pair.c",
+        "if (may && (pair->is_off ||", "if (may && (pair->is_due ||",
+        "a node goes on alone only after the power-off is confirmed", killers=RACES),
+    Mutant(
+        "pair-speaks-while-storing", "proto/page.c", " || pair_is_mute(m)", "",
+        "a node that is about to go on alone answers nobody", killers=RACES),
+    Mutant(
+        "pair-leaver-stays-current", "proto/pair.c",
+        "return !m->leaving && !m->relearning &&", "return !m->relearning &&",
+        "a node that says that it leaves does not go on alone", killers=("sim:pair",)),
+    Mutant(
+        "pair-leaver-still-owns", "proto/pair.c",
+        "for (uint8_t r = 0; r < m->role_count; r++) {", "for (uint8_t r = 1; r < 1; r++) {",
+        "a node has left only when it has released its roles", killers=("sim:pair-fenced",)),
+    Mutant(
+        "pair-ignores-accepted-change", "proto/pair.c",
+        "(accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW)",
+        "(accepted.kind <= CHANGE_RENEW)",
+        "a node that accepted other voters does not go on alone", killers=("sim:pair-changing",)),
+    Mutant(
+        "pair-accepts-under-own-lease", "proto/successor.c",
+        "pair_allows(step, asks->proposal)", "true",
+        "no other voters are accepted while a lease rests on the own vote alone",
+        killers=("sim:pair-changing",)),
+    Mutant(
+        "pair-forced-while-partner-runs", "proto/forced.c", "m->setup->is_pair || ", "",
+        "an operator forces one of a pair only while the other is off",
+        killers=("scenario/two-nodes-fence-partition",)),
+    Mutant(
+        "pair-fences-while-disarmed", "proto/pair.c", "!disarm_is_on(m, step->now)", "true",
+        "a disarmed pair fences nobody", killers=("scenario/two-nodes-fence-partition",)),
+]

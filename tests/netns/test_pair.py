@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Two nodes without a third vote that fence each other. The agent asks the test, which is the hand
+at the plug."""
+
+import pathlib
+import signal
+
+import pytest
+
+from lab import Role
+
+VIP = "10.77.0.100/24"
+AGENT = pathlib.Path(__file__).with_name("agent.sh")
+NODES = ("alpha", "beta")
+
+
+class Pair:
+    def __init__(self, make, place):
+        self.place = place
+        place.mkdir()
+        sections = {("fence", name): {"agent": AGENT, "timeout": "20s", "place": place,
+                                      "plug": name} for name in NODES}
+        self.cluster = make(nodes=2, witnesses=0, roles=[Role("web", VIP)], sections=sections,
+                            settings={"two_node": "yes"}).boot()
+        self.prober = self.cluster.probe("web")
+        self.wait_state("ready", *NODES)
+
+    def wait_state(self, state, *names):
+        self.cluster.wait_for(
+            lambda: all(self.cluster.status(name).json["generation"]["pair"] == state
+                        for name in names), f"{names}: {state}")
+
+    def asked(self):
+        return [name for name in NODES if (self.place / f"{name}.asked").exists()]
+
+    def wait_asked(self, name):
+        self.cluster.wait_for(lambda: self.asked() == [name], f"{name} is to be switched off")
+
+    def confirm(self, name):
+        (self.place / f"{name}.off").touch()
+
+    def power_on(self, name):
+        for mark in ("asked", "off"):
+            (self.place / f"{name}.{mark}").unlink(missing_ok=True)
+        self.cluster.power_on(name)
+
+
+@pytest.fixture
+def pair(make, tmp_path):
+    return Pair(make, tmp_path / "plugs")
+
+
+def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reboot(pair):
+    cluster = pair.cluster
+    code, out, _ = cluster.command("beta", "quorum")
+    assert code == 0 and "fences it and goes on alone" in out and "web: beta" in out, out
+    off = cluster.power_off("alpha")
+    pair.wait_asked("alpha")
+    assert cluster.holds_for(2 * cluster.promise, lambda: cluster.owner("web", "beta") is None)
+    assert "this one fences it" in cluster.command("beta", "status")[1]
+    pair.confirm("alpha")
+    pair.prober.wait_owner("beta", after=off)
+    cluster.wait_for(lambda: "it was fenced" in cluster.command("beta", "why", "web")[1],
+                     lambda: cluster.command("beta", "why", "web")[1])
+
+    off = cluster.power_off("beta")
+    cluster.power_on("beta")
+    pair.prober.wait_owner("beta", after=off)
+    pair.wait_state("alone", "beta")
+
+    pair.power_on("alpha")
+    pair.wait_state("ready", *NODES)
+    assert pair.prober.changes() == ["alpha", "beta"] and pair.asked() == []
+
+
+def test_the_owner_keeps_its_role_when_the_standby_fails(pair):
+    cluster = pair.cluster
+    epoch = cluster.status("alpha").epoch("web")
+    cluster.power_off("beta")
+    pair.wait_asked("beta")
+    assert cluster.holds_for(4 * cluster.promise, lambda: cluster.owner("web", "alpha") == "alpha")
+    pair.confirm("beta")
+    pair.wait_state("alone", "alpha")
+    assert cluster.status("alpha").epoch("web") == epoch
+
+
+def test_in_a_partition_the_owner_wins_and_the_other_waits_after_its_boot(pair):
+    cluster = pair.cluster
+    epoch = cluster.status("alpha").epoch("web")
+    cluster.isolate("beta")
+    pair.wait_asked("beta")
+    cluster.power_off("beta")
+    pair.confirm("beta")
+    pair.wait_state("alone", "alpha")
+
+    pair.power_on("beta")
+    cluster.wait_log("beta", "not fencing alpha")
+    assert cluster.holds_for(6, lambda: pair.asked() == [] and not cluster.owner("web", "beta"))
+    assert "--others-are-off" in cluster.command("beta", "status")[1]
+    code, _, err = cluster.command("beta", "force-quorum", "--voters", "beta", "--reason", "try")
+    assert code == 1 and "--others-are-off" in err, err
+
+    cluster.heal()
+    pair.wait_state("ready", *NODES)
+    assert cluster.status("alpha").epoch("web") == epoch and pair.prober.changes() == ["alpha"]
+
+
+@pytest.mark.parametrize("leaver, other", [NODES, NODES[::-1]])
+def test_a_node_that_shuts_down_is_not_fenced(pair, leaver, other):
+    cluster = pair.cluster
+    epoch = cluster.status("alpha").epoch("web")
+    cluster.end_daemon(leaver, signal.SIGTERM)
+    pair.wait_state("alone", other)
+    cluster.wait_up("web", other)
+    assert (cluster.status(other).epoch("web") == epoch) == (other == "alpha")
+
+    cluster.start(leaver)
+    pair.wait_state("ready", *NODES)
+    assert pair.asked() == []
+
+
+def test_a_new_worker_goes_on_with_the_fencing(pair):
+    cluster = pair.cluster
+    cluster.power_off("alpha")
+    cluster.wait_log("beta", "fencing alpha in")
+    cluster.upgrade("beta")
+    pair.confirm("alpha")
+    cluster.wait_up("web", "beta")
