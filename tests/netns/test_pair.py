@@ -26,9 +26,10 @@ class Pair:
         self.wait_state("ready", *NODES)
 
     def wait_state(self, state, *names):
-        self.cluster.wait_for(
-            lambda: all(self.cluster.status(name).json["generation"]["pair"] == state
-                        for name in names), f"{names}: {state}")
+        def is_in_state(name):
+            status = self.cluster.status(name)
+            return status is not None and status.json["generation"]["pair"] == state
+        self.cluster.wait_for(lambda: all(map(is_in_state, names)), f"{names}: {state}")
 
     def asked(self):
         return [name for name in NODES if (self.place / f"{name}.asked").exists()]
@@ -39,10 +40,10 @@ class Pair:
     def confirm(self, name):
         (self.place / f"{name}.off").touch()
 
-    def power_on(self, name):
+    def power_on(self, name, start=True):
         for mark in ("asked", "off"):
             (self.place / f"{name}.{mark}").unlink(missing_ok=True)
-        self.cluster.power_on(name)
+        self.cluster.power_on(name, start)
 
 
 @pytest.fixture
@@ -52,6 +53,9 @@ def pair(make, tmp_path):
 
 def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reboot(pair):
     cluster = pair.cluster
+    assert cluster.command("beta", "status")[0] == 0
+    out = cluster.command("beta", "check")[1]
+    assert "within 25.275 s" in out and "fence alpha" in out, out
     code, out, _ = cluster.command("beta", "quorum")
     assert code == 0 and "fences it and goes on alone" in out and "web: beta" in out, out
     off = cluster.power_off("alpha")
@@ -93,7 +97,9 @@ def test_in_a_partition_the_owner_wins_and_the_other_waits_after_its_boot(pair):
     pair.confirm("beta")
     pair.wait_state("alone", "alpha")
 
-    pair.power_on("beta")
+    pair.power_on("beta", start=False)
+    cluster.isolate("beta")
+    cluster.start("beta")
     cluster.wait_log("beta", "not fencing alpha")
     assert cluster.holds_for(6, lambda: pair.asked() == [] and not cluster.owner("web", "beta"))
     assert "--others-are-off" in cluster.command("beta", "status")[1]
