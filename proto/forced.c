@@ -21,6 +21,7 @@
 #include "proto/chain.h"
 #include "proto/chain_view.h"
 #include "proto/epochs.h"
+#include "proto/pair.h"
 #include "proto/passive.h"
 #include "proto/peers.h"
 
@@ -228,6 +229,11 @@ void forced_typed(struct step *step, const struct event *event)
 	const bool are_off = event->as.force.others_are_off && plan.alive == 0;
 	if (plan.verdict != FORCE_SAFE && (plan.verdict != FORCE_IF_OFF || !are_off))
 		return;
+	/* The operator's word stands in for the agent, and the roles here stay up. */
+	if (are_off && plan.others != 0 && pair_may_go_on(m) && !chain_is_storing(m)) {
+		forced_go_on_alone(step, event->as.force.note);
+		return;
+	}
 	struct forcing forcing = {.maker = m->self_id,
 	                          .others_are_off = are_off || names_all(m, &plan)};
 	if (!forcing.others_are_off)

@@ -14,7 +14,8 @@ PAIR = [
     Mutant(
         "pair-ignores-new-process", "proto/pair.c",
         "if (!stamp_continues(heard, pair->heard)) {", "if (pair->heard.incarnation == 0) {",
-        "a new process of the partner voids the fencing", killers=RACES),
+        "a new process of the partner voids the fencing",
+        killers=("scenario/two-nodes-fence-race",)),
     Mutant(
         "pair-goes-on-unconfirmed", "proto/pair.c",
         "if (may && (pair->is_off ||", "if (may && (pair->is_due ||",
@@ -25,21 +26,22 @@ PAIR = [
     Mutant(
         "pair-leaver-stays-current", "proto/pair.c",
         "return !m->leaving && !m->relearning &&", "return !m->relearning &&",
-        "a node that says that it leaves does not go on alone", killers=("sim:pair",)),
+        "a node that says that it leaves does not go on alone", killers=("proto/pair",)),
     Mutant(
         "pair-leaver-still-owns", "proto/pair.c",
         "for (uint8_t r = 0; r < m->role_count; r++) {", "for (uint8_t r = 1; r < 1; r++) {",
-        "a node has left only when it has released its roles", killers=("sim:pair-fenced",)),
+        "a node has left only when it has released its roles",
+        killers=("scenario/two-nodes-fence-shutdown",)),
     Mutant(
         "pair-ignores-accepted-change", "proto/pair.c",
         "(accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW)",
         "(accepted.kind <= CHANGE_RENEW)",
-        "a node that accepted other voters does not go on alone", killers=("sim:pair-changing",)),
+        "a node that accepted other voters does not go on alone", killers=("proto/pair",)),
     Mutant(
         "pair-accepts-under-own-lease", "proto/successor.c",
         "pair_allows(step, asks->proposal)", "true",
         "no other voters are accepted while a lease rests on the own vote alone",
-        killers=("sim:pair-changing",)),
+        killers=("scenario/two-nodes-fence-operator",)),
     Mutant(
         "pair-forced-while-partner-runs", "proto/forced.c", "m->setup->is_pair || ", "",
         "an operator forces one of a pair only while the other is off",

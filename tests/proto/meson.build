@@ -37,6 +37,7 @@ proto_tests = [
   'order',
   'pace',
   'packer',
+  'pair',
   'pairing',
   'peers',
   'placement',
