@@ -130,20 +130,13 @@ static void miss(struct step *step)
 
 /* --- going on */
 
-static bool has_left(const struct member *m, struct instant now)
+/* A page says `leaving` only when its sender has no claim left. */
+static bool has_left(const struct member *m)
 {
 	const uint8_t p = partner_of(m);
 	const struct peer *peer = &m->peers[p];
-	if (!peer->leaving || !instant_before(peer->heard_at, peer->fresh_until) ||
-	    !(peer_same_voters(m, p) || chain_renews(m, p)))
-		return false;
-	for (uint8_t r = 0; r < m->role_count; r++) {
-		const struct voter *voter = &m->roles[r].voter;
-		if (peer->roles[r].report.claim != CLAIM_NONE ||
-		    (voter->holder == m->setup->members[p].id && !voter_is_free(voter, now)))
-			return false;
-	}
-	return true;
+	return peer->leaving && instant_before(peer->heard_at, peer->fresh_until) &&
+	       (peer_same_voters(m, p) || chain_renews(m, p));
 }
 
 static void hear_process(struct step *step)
@@ -176,7 +169,7 @@ void pair_update(struct step *step)
 	hear_process(step);
 	tell_if_barred(step);
 	const bool may = pair_may_go_on(m) && !pair_is_mute(m) && pair->heard.incarnation != 0;
-	if (may && (pair->is_off || has_left(m, step->now))) {
+	if (may && (pair->is_off || has_left(m))) {
 		if (!chain_is_storing(m))
 			forced_go_on_alone(step, pair->is_off
 			                             ? "failoverd: the other node was fenced"

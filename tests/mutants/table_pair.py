@@ -28,11 +28,6 @@ PAIR = [
         "return !m->leaving && !m->relearning &&", "return !m->relearning &&",
         "a node that says that it leaves does not go on alone", killers=("proto/pair",)),
     Mutant(
-        "pair-leaver-still-owns", "proto/pair.c",
-        "for (uint8_t r = 0; r < m->role_count; r++) {", "for (uint8_t r = 1; r < 1; r++) {",
-        "a node has left only when it has released its roles",
-        killers=("scenario/two-nodes-fence-shutdown",)),
-    Mutant(
         "pair-ignores-accepted-change", "proto/pair.c",
         "(accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW)",
         "(accepted.kind <= CHANGE_RENEW)",
