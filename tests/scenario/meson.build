@@ -149,6 +149,7 @@ foreach name : [
   'two-moves',
   'two-nodes-alone',
   'two-nodes-fence',
+  'two-nodes-fence-new-disk',
   'two-nodes-fence-operator',
   'two-nodes-fence-partition',
   'two-nodes-fence-race',
