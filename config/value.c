@@ -44,6 +44,7 @@ static const struct unit {
     {"ms", 1000 * 1000},
     {"s", 1000 * 1000 * 1000},
     {"m", 60LL * 1000 * 1000 * 1000},
+    {"min", 60LL * 1000 * 1000 * 1000},
     {"h", 3600LL * 1000 * 1000 * 1000},
 };
 
@@ -88,8 +89,9 @@ enum code value_span(const char *text, struct span *span, struct error *error)
 	const struct unit *unit = unit_of(word);
 	if (unit == NULL)
 		return error_set(error, CODE_INVALID,
-		                 "'%s' has no known unit; expected us, ms, s, m or h", found.text);
-	const int64_t longest = units[4].ns * SPAN_HOURS_MAX;
+		                 "'%s' has no known unit; expected us, ms, s, m, min or h",
+		                 found.text);
+	const int64_t longest = unit_of("h")->ns * SPAN_HOURS_MAX;
 	if (length > SPAN_DIGITS_MAX || number_of(text, length) > longest / unit->ns)
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is longer than %dh, the longest possible duration",

@@ -14,7 +14,7 @@ struct excerpt {
 };
 struct excerpt excerpt_of(const char *text);
 
-/* A number with a unit: us, ms, s, m, h; "0" needs none. "2" is refused: say 2s. */
+/* A number with a unit: us, ms, s, m or min, h; "0" needs none. "2" is refused: say 2s. */
 enum code value_span(const char *text, struct span *span, struct error *error);
 enum code value_address(const char *text, struct address *address, struct error *error);
 /* "10.0.0.100/24", "2001:db8::5/64" */
