@@ -36,7 +36,9 @@ bool cut_off_is(const struct config *before, const struct config *after, uint8_t
 	const uint8_t was = setup_member_of(&before->setup, after->setup.members[member].id);
 	const struct config_member *now = &after->members[member];
 
-	if (was == NO_MEMBER)
+	/* A passive witness has neither address nor key. */
+	if (was == NO_MEMBER ||
+	    (before->setup.members[was].is_passive && after->setup.members[member].is_passive))
 		return false;
 	const struct config_member *then = &before->members[was];
 	if (then->port != now->port)

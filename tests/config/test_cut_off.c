@@ -96,6 +96,20 @@ START_TEST(a_member_keeps_its_port_an_address_and_a_key)
 }
 END_TEST
 
+START_TEST(a_passive_witness_has_no_address_to_keep)
+{
+	struct config *host = make(), *store = make();
+	char why[CUT_OFF_WHY_BYTES] = "";
+
+	store->setup.members[0].is_passive = true;
+	store->members[0].address_count = store->members[0].key_count = 0;
+	ck_assert(!cut_off_is(store, store, 0, why));
+	ck_assert(cut_off_is(host, store, 0, why));
+	free(host);
+	free(store);
+}
+END_TEST
+
 /* Under systemd the key may be a credential, which `reload` cannot read. */
 START_TEST(a_member_that_cannot_read_its_key_looks_for_its_name)
 {
@@ -169,6 +183,7 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_passive_witness_has_no_address_to_keep,
 	    a_member_that_cannot_read_its_key_looks_for_its_name,
 	    neither_a_member_nor_the_cluster_gets_another_name,
 	    a_member_is_dropped_only_without_vote_and_roles,
