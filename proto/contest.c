@@ -89,6 +89,25 @@ bool contest_is_lost(const struct step *step, uint8_t r)
 	return rival != 0 && rival < step->m->self_id;
 }
 
+/*
+ * A voter that settles in a generation (settle.c) counts every epoch that it has seen as used, also
+ * that of a request which waits for its vote. Pages do not say so, but then the vote is free and
+ * not given. While it is still promised, the next epoch could be spent in the same way.
+ */
+static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
+{
+	const struct member *m = step->m;
+	const struct role *role = &m->roles[r];
+	const struct role_report *report = &m->peers[p].roles[r].report;
+	if (!peer_counts(m, p, step->now))
+		return false;
+	if (p == m->setup->self)
+		return m->chain.stored.is_unsettled && voter_is_free(&role->voter, step->now) &&
+		       role->voter.top >= role->claim.epoch;
+	return m->chain.peers[p].is_unsettled && !m->peers[p].abstaining &&
+	       !m->peers[p].relearning && report->holder == 0 && report->top >= role->claim.epoch;
+}
+
 /* Once in an attempt, or a liar could keep this member from ever waiting for its votes. */
 bool contest_has_spent_epoch(const struct step *step, uint8_t r)
 {
@@ -100,6 +119,8 @@ bool contest_has_spent_epoch(const struct step *step, uint8_t r)
 		const struct role_report *report = report_of(step, r, p);
 		if (report != NULL && report->claim == CLAIM_NONE &&
 		    report->claim_epoch >= step->m->roles[r].claim.epoch)
+			return true;
+		if (is_passed_over_by(step, r, p))
 			return true;
 	}
 	return false;

@@ -108,10 +108,12 @@ static void withdraw(struct step *step, uint8_t r)
 void election_give_way(struct step *step, uint8_t r, bool ends_lease)
 {
 	struct claim *claim = &step->m->roles[r].claim;
-	if (claim->state == CLAIM_SEEKING)
+	if (claim->state == CLAIM_SEEKING) {
 		withdraw(step, r);
-	else if (claim->state != CLAIM_NONE && ends_lease)
+		claim->candidacy_after = step->now; /* it has lost no contest */
+	} else if (claim->state != CLAIM_NONE && ends_lease) {
 		claim->lease_end = instant_earlier(claim->lease_end, step->now);
+	}
 }
 
 static void seek_again(struct step *step, uint8_t r)

@@ -29,6 +29,13 @@ GENERATIONS = [
         "\tgive_way(step, is_forced && chain->stored.is_unsettled);\n", "",
         "a seeker withdraws when it enters a generation", killers=SETTLE),
     Mutant(
+        "seeker-backs-off", "proto/election.c", "claim->candidacy_after = step->now; /*", "/*",
+        "and asks again at once", killers=SETTLE),
+    Mutant(
+        "seeker-stays-passed-over", "proto/contest.c", "if (is_passed_over_by(step, r, p))",
+        "if (is_passed_over_by(step, r, p) && false)",
+        "a voter that settles does not delay a takeover", killers=SETTLE),
+    Mutant(
         "owner-gives-up", "proto/chain.c",
         "\tgive_way(step, is_forced && chain->stored.is_unsettled);",
         "\tgive_way(step, true);", "an owner stays when the voters change", killers=SETTLE),

@@ -136,6 +136,42 @@ START_TEST(a_seeker_withdraws_when_it_enters_a_generation)
 }
 END_TEST
 
+START_TEST(it_asks_again_without_a_delay)
+{
+	struct puppets *p = candidate();
+	const uint64_t epoch = p->member.roles[0].claim.epoch;
+	puppets_enter(p, SET_ALL, succession_second(), SET_ABC);
+	puppets_beat(p, 1);
+	ck_assert_uint_eq(p->disk.succession.id.number, 1);
+	ck_assert_uint_eq(p->member.roles[0].claim.state, CLAIM_SEEKING);
+	ck_assert_uint_gt(p->member.roles[0].claim.epoch, epoch);
+	free(p);
+}
+END_TEST
+
+/* B has heard the request while its vote was promised, and has taken that epoch for a used one when
+ * it learned from the others. */
+START_TEST(a_seeker_asks_again_when_a_voter_that_settles_passes_it_over)
+{
+	struct puppets *p = candidate();
+	const struct claim *claim = &p->member.roles[0].claim;
+	puppets_enter(p, SET_ALL, succession_second(), SET_ABC);
+	puppets_beat(p, 1);
+	for (int i = 0; i < A_PROMISE && claim->state != CLAIM_SEEKING; i++)
+		puppets_beat(p, 1);
+	const uint64_t epoch = claim->epoch;
+	p->of[B].role = (struct role_report){p->of[B].role.role, .holder = C + 1, .granted = 1,
+	                                     .by = {1, 1}, .top = epoch};
+	puppets_beat(p, 1);
+	ck_assert_uint_eq(claim->epoch, epoch);
+	p->of[B].role = (struct role_report){p->of[B].role.role, .top = epoch};
+	puppets_beat(p, 1);
+	ck_assert_uint_eq(claim->state, CLAIM_SEEKING);
+	ck_assert_uint_eq(claim->epoch, epoch + 1);
+	free(p);
+}
+END_TEST
+
 START_TEST(an_owner_stays)
 {
 	struct puppets *p = candidate();
@@ -369,6 +405,8 @@ int main(void)
 	    it_settles_only_when_it_shares_a_promise_without_an_end,
 	    a_promise_binds_in_the_next_generation,
 	    a_seeker_withdraws_when_it_enters_a_generation,
+	    it_asks_again_without_a_delay,
+	    a_seeker_asks_again_when_a_voter_that_settles_passes_it_over,
 	    an_owner_stays,
 	    a_vote_of_another_generation_does_not_count_even_among_the_same_voters,
 	    after_a_reboot_only_a_settled_member_vouches_for_epochs,
