@@ -162,6 +162,7 @@ static void on_timer(struct prober *prober)
 static void on_client(struct prober *prober)
 {
 	uint8_t answer[ANSWER_BYTES];
+	uint64_t query;
 	for (;;) {
 		ssize_t got = recv(prober->fds[SOURCE_CLIENT], answer, sizeof answer, 0);
 		/* "Connection refused" and the like come here as errors of the socket. */
@@ -170,8 +171,10 @@ static void on_client(struct prober *prober)
 		if (got < 0)
 			return;
 		answer[sizeof answer - 1] = 0;
-		if (got == sizeof answer)
-			tally_answer(&prober->tally, clock_ns(), (const char *)answer + 16);
+		if (got != sizeof answer)
+			continue;
+		memcpy(&query, answer, sizeof query);
+		tally_answer(&prober->tally, clock_ns(), query, (const char *)answer + 16);
 	}
 }
 

@@ -72,9 +72,27 @@ static void end_silence(struct tally *tally, uint64_t now_ns, const char *name)
 	     end.microseconds, milliseconds(gap), tally->owner, name);
 }
 
-void tally_answer(struct tally *tally, uint64_t now_ns, const char *name)
+/* A query that was skipped is lost, unless its answer comes after all. */
+static void count_query(struct tally *tally, struct when now, uint64_t query, const char *name)
+{
+	if (query < tally->next_query) {
+		tell(tally, "{\"event\":\"overtaken\",\"t\":%llu.%06u,\"query\":%llu}\n",
+		     now.seconds, now.microseconds, (unsigned long long)query);
+		return;
+	}
+	if (query > tally->next_query && tally->answers > 0)
+		tell(tally,
+		     "{\"event\":\"skipped\",\"t\":%llu.%06u,\"first\":%llu,\"count\":%llu,"
+		     "\"before\":\"%s\",\"after\":\"%s\"}\n",
+		     now.seconds, now.microseconds, (unsigned long long)tally->next_query,
+		     (unsigned long long)(query - tally->next_query), tally->owner, name);
+	tally->next_query = query + 1;
+}
+
+void tally_answer(struct tally *tally, uint64_t now_ns, uint64_t query, const char *name)
 {
 	const struct when now = when(now_ns);
+	count_query(tally, now, query, name);
 	end_silence(tally, now_ns, name);
 	tally->answers++;
 	tally->last_answer_ns = now_ns;

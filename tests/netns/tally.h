@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the prober has seen, put together: who answers, how long nobody did, and whether two
- * answered the same question. Writes one JSON line for each finding. Reads no clock and no socket;
- * allocates nothing.
+ * What the prober has seen, put together: who answers, how long nobody did, which queries were
+ * lost, and whether two answered the same question. Writes one JSON line for each finding. Reads no
+ * clock and no socket; allocates nothing.
  */
 #pragma once
 
@@ -29,6 +29,7 @@ struct tally {
 	/* Unicast queries, as a client asks. */
 	uint64_t asked;
 	uint64_t answers;
+	uint64_t next_query;     /* after the newest that was answered */
 	uint64_t last_answer_ns; /* 0: none yet */
 	bool is_silent;          /* told already */
 	char owner[TALLY_NAME_BYTES];
@@ -52,8 +53,8 @@ struct tally {
 /* `period_ns`: between two queries; a silence of one lost answer is not told of. */
 void tally_init(struct tally *tally, int out, uint64_t period_ns);
 
-/* A unicast query was answered by `name`. */
-void tally_answer(struct tally *tally, uint64_t now_ns, const char *name);
+/* The unicast query with this number was answered by `name`. */
+void tally_answer(struct tally *tally, uint64_t now_ns, uint64_t query, const char *name);
 
 /* Question `number` was answered by `mac`. */
 void tally_question_answer(struct tally *tally, uint64_t now_ns, uint32_t number,

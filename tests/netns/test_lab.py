@@ -7,6 +7,7 @@ import signal
 import sys
 
 from lab import Role, boottime, paths
+from lab.observe import RESPONDER_PORT
 
 VIP = "10.77.0.100/24"
 
@@ -47,6 +48,22 @@ def test_a_silence_is_measured(make):
         return max((outage["ms"] for outage in prober.outages(start)), default=0)
     cluster.wait_for(lambda: longest() >= 300, "the silence is told")
     assert longest() <= (end - start) * 1000 + 50
+
+
+def test_lost_queries_are_counted_and_late_ones_are_not(make):
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    prober, start = cluster.probe("web"), boottime()
+    prober.program.kill(signal.SIGSTOP)
+    cluster.pass_time(0.1)
+    prober.program.kill(signal.SIGCONT)
+    cluster.wait_for(lambda: any(o["ms"] >= 50 for o in prober.outages(start)), "an outage")
+    assert prober.losses(start) == []
+    cluster.inside("alpha", ["nft", "add table inet t; "
+                             "add chain inet t c { type filter hook input priority 0; }; "
+                             f"add rule inet t c udp dport {RESPONDER_PORT} "
+                             "numgen inc mod 1000000 0 drop"])
+    cluster.wait_for(lambda: prober.losses(start), "the loss is told")
+    assert [loss["count"] for loss in prober.losses(start)] == [1]
 
 
 def test_the_demo_installs_every_module_that_it_imports():

@@ -4,6 +4,7 @@
 FAILOVERD_RUNS says how often a cluster grows and shrinks (1), FAILOVERD_SEED the first seed (1).
 """
 
+import json
 import os
 import random
 import re
@@ -16,8 +17,8 @@ from lab.remote import Remote
 from shares import Directory, add_witness
 
 VIP = "10.77.0.100/24"
-#: A silence that the load of the test machine may cause, as beside a move.
-CALM_MS = 500
+#: Queries that a move may lose on a busy machine, as in test_moves.py; on an idle one, a few.
+MOVE_MS = 250
 FIRST_SEED = int(os.environ.get("FAILOVERD_SEED", 1))
 SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get("FAILOVERD_RUNS", 1)))
 
@@ -39,13 +40,57 @@ def decisions(cluster):
     return found
 
 
+class Client:
+    """Asks every millisecond, and accounts for each query that gets no answer. It counts queries,
+    not time: a test machine that stands still delays them, but loses none."""
+
+    def __init__(self, cluster):
+        self.cluster, self.prober = cluster, cluster.probe("web")
+        self.seen = self.look()
+        self.since = self.began = boottime()
+        self.lost = {"takeover": [], "hand-over": []}
+
+    def look(self):
+        """The owner, its epoch, and how often the address was added anywhere."""
+        owner = self.cluster.wait_up("web")
+        self.prober.wait_owner(owner)
+        self.cluster.wait_for(lambda: self.cluster.watch.standing(self.prober.address) == [owner],
+                              f"the address stands on {owner}")
+        return (owner, self.cluster.status(owner).epoch("web"),
+                len(self.cluster.watch.intervals(self.prober.address)))
+
+    def account(self, change=None):
+        """Since the last call nothing happened to the role, or only this change of its owner."""
+        cluster, before, now = self.cluster, self.seen, self.look()
+        losses = self.prober.losses(self.since)
+        assert cluster.said_anywhere("lease expired") == []
+        if change is None:
+            assert (now, losses) == (before, [])
+        else:
+            assert now[0] != before[0] and now[2] == before[2] + 1
+            assert [(loss["before"], loss["after"]) for loss in losses] in (
+                [], [(before[0], now[0])])
+            self.lost[change].append(sum(loss["count"] for loss in losses))
+            promise_ms = cluster.promise * 1000 if change == "takeover" else 0
+            assert self.lost[change][-1] <= promise_ms + MOVE_MS
+        self.seen, self.since = now, max([self.since, *(loss["t"] + 1e-6 for loss in losses)])
+
+    def figures(self):
+        """For the JUnit report. Silences without a loss are those of the test machine."""
+        outages = self.prober.outages(self.began)
+        return {"lost queries": self.lost,
+                "changes, ms": [o["ms"] for o in outages if o["before"] != o["after"]],
+                "longest other silence, ms": max(
+                    (o["ms"] for o in outages if o["before"] == o["after"]), default=0)}
+
+
 class Steps:
     """Each step changes one voter, while a command is given and a member is killed."""
 
     def __init__(self, cluster, seed):
         self.cluster, self.random = cluster, random.Random(seed)
         self.voters, self.generations = {"alpha"}, {}
-        self.wanted = "started"
+        self.wanted, self.client = "started", Client(cluster)
 
     def command(self):
         self.wanted = "stopped" if self.wanted == "started" else "started"
@@ -70,7 +115,7 @@ class Steps:
         return victim == owner
 
     def change(self, voters, start=()):
-        cluster, since = self.cluster, boottime()
+        cluster = self.cluster
         self.command()
         roll_out(cluster)
         cluster.start(*start)
@@ -78,9 +123,7 @@ class Steps:
         cluster.wait_voters(*voters)
         cluster.wait_all_agree()
         self.voters = voters
-        cluster.probe("web").wait_owner(cluster.wait_up("web"))
-        long = [o for o in cluster.probe("web").outages(since) if o["ms"] > CALM_MS]
-        assert len(long) == was_owner, long
+        self.client.account("takeover" if was_owner else None)
         for name in cluster.running():
             cluster.wait_for(lambda: cluster.status(name).role("job")["wanted"] == self.wanted,
                              f"{name} knows the last command")
@@ -95,28 +138,28 @@ class Steps:
         cluster = self.cluster
         cluster.voteless.add(name)
         self.change(self.voters - {name})
-        since = boottime()
+        was_owner = cluster.wait_up("web") == name
         cluster.end_daemon(name, signal.SIGTERM)
         cluster.probe("web").wait_owner(cluster.wait_up("web", after=name))
         cluster.unlisted.add(name)
         roll_out(cluster)
-        assert [o for o in cluster.probe("web").outages(since) if o["ms"] > CALM_MS] == []
+        self.client.account("hand-over" if was_owner else None)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-def test_a_cluster_grows_from_one_to_five_and_shrinks_back(make, seed):
+def test_a_cluster_grows_from_one_to_five_and_shrinks_back(make, record_property, seed):
     """Fault 56: members come and go, and one is killed at each step."""
     job = Role("job", resources={"sleeper": {"type": "process", "command": "/usr/bin/sleep 1111"}})
     cluster = make(nodes=5, witnesses=0, timing="lan", roles=[Role("web", VIP), job])
     cluster.unlisted.update(cluster.nodes[1:])
     cluster.write_configuration()
     cluster.start("alpha")
-    cluster.probe("web").wait_owner(cluster.wait_up("web"))
     steps = Steps(cluster, seed)
     for name in cluster.nodes[1:]:
         steps.add(name)
     for name in steps.random.sample(cluster.nodes, 4):
         steps.remove(name)
+    record_property("client", json.dumps(steps.client.figures()))
     assert len(steps.generations) == 8
     found = decisions(cluster)
     assert found.keys() >= steps.generations.keys()

@@ -47,6 +47,14 @@ class Prober:
     def outages(self, after=0.0):
         return [e for e in self.program.events("outage") if e["end"] >= after]
 
+    def losses(self, after=0.0):
+        """Each row of queries that were never answered. A test machine that stands still makes an
+        outage, but no loss: meanwhile nobody asks, or the queries wait."""
+        late = {e["query"] for e in self.program.events("overtaken")}
+        rows = [{**e, "count": len(set(range(e["first"], e["first"] + e["count"])) - late)}
+                for e in self.program.events("skipped") if e["t"] >= after]
+        return [row for row in rows if row["count"] > 0]
+
     def changes(self, after=0.0):
         """Names of the nodes which began to answer since then."""
         return [e["node"] for e in self.program.events("owner") if e["t"] >= after]
