@@ -18,7 +18,7 @@ packages_containers=(mmdebstrap systemd-container dpkg-dev)
 packages_packages=(dpkg-dev rpm)
 packages_machines=(qemu-system-x86 cpio)
 packages_stores=("${packages_machines[@]}" busybox-static nfs-ganesha nfs-ganesha-vfs
-	python3-fusepy)
+	samba python3-fusepy)
 
 say() {
 	printf '%s\n' "$*" >&2

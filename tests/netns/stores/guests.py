@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A member of the lab as a virtual machine, so that it has a kernel of its own with a client of NFS
-and its caches. The kernel is Debian's, downloaded once. All that is known of such a member is its
-console, and what the client of the lab hears."""
+"""A member of the lab as a virtual machine, so that it has a kernel of its own with clients of NFS
+and SMB and their caches. The kernel is Debian's, downloaded once. All that is known of such a
+member is its console, and what the client of the lab hears."""
 
 import re
 import shutil
@@ -13,7 +13,9 @@ from lab import paths
 from lab.observe import RESPONDER_PORT
 
 KERNEL = "linux-image-cloud-amd64"
-MODULES = ("virtio_pci", "virtio_net", "nfsv4")
+MODULES = ("virtio_pci", "virtio_net", "nfsv4", "cifs",
+           # What cifs loads when it needs it.
+           "nls_utf8", "cmac", "gcm", "ccm", "ctr", "ghash-generic", "sha512_generic")
 INIT = """#!/bin/busybox sh
 set -e
 /bin/busybox --install -s /bin
@@ -21,7 +23,7 @@ mkdir -p /proc /sys /dev /run/failoverd /state
 mount -t proc proc /proc
 mount -t sysfs sysfs /sys
 mount -t devtmpfs dev /dev
-for module in /modules/*; do insmod $module; done
+for module in /modules/*; do insmod $module || true; done  # some are for other processors
 hostname {name}
 ip link set lo up
 ip link set eth0 up
@@ -39,7 +41,7 @@ def output(*command, **options):
 
 def fetch_kernel():
     """A directory with `kernel`, and `modules` in the order in which they are loaded."""
-    place = paths.BUILD / "nfs-kernel"
+    place = paths.BUILD / "stores-kernel"
     if place.exists():
         return place
     with tempfile.TemporaryDirectory(dir=paths.BUILD) as name:

@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Two nodes with Linux's client of NFS 4, and a directory on NFS-Ganesha as their witness. The
-server is cut off, paused, restarted, and restored from a backup."""
+"""Two nodes with Linux's clients of NFS 4 and SMB 3, and a directory on NFS-Ganesha or Samba as
+their witness. The server is cut off, paused, restarted, and restored from a backup."""
 
+import contextlib
+import functools
+import os
 import re
 import signal
 
@@ -22,15 +25,63 @@ NFSv4 {{ Lease_Lifetime = 10; Grace_Period = 10; RecoveryRoot = "{path}.recovery
 EXPORT {{ Export_Id = 1; Path = "{path}"; Pseudo = /witness; Access_Type = RW; SecType = sys;
           Squash = All_Squash; FSAL {{ Name = VFS; }} }}
 """
-MOUNT = """mkdir -p {path}
-mount -t nfs4 -o vers=4.2,addr={server},{options} {server}:/witness {path}"""
+SAMBA = """
+[global]
+server role = standalone server
+smb ports = 445
+load printers = no
+private dir = {state}
+lock directory = {state}
+state directory = {state}
+cache directory = {state}
+pid directory = {state}
+ncalrpc dir = {state}/ncalrpc
+log file = {state}/log
+[witness]
+path = {path}
+read only = no
+"""
+PASSWORD = "of-the-share"
+
+
+class Nfs:
+    READY = "NFS SERVER INITIALIZED"
+
+    def __init__(self, options, _, path):
+        conf = path.with_suffix(".conf")
+        conf.write_text(GANESHA.format(path=path))
+        self.command = ["ganesha.nfsd", "-F", "-L", "STDERR", "-f", conf,
+                        "-p", path.with_suffix(".pid")]
+        self.mount = f"-t nfs4 -o vers=4.2,addr={{server}},{options} {{server}}:/witness"
+
+
+class Smb:
+    """With Samba's defaults, so the clients get leases and may cache."""
+
+    READY = "waiting for connections"
+
+    def __init__(self, host, path):
+        conf, state = path.with_suffix(".conf"), path.with_suffix(".state")
+        state.mkdir()
+        conf.write_text(SAMBA.format(path=path, state=state))
+        host.plumb(["sh", "-c", f"(echo {PASSWORD}; echo {PASSWORD}) | "
+                    f"smbpasswd -c {conf} -s -a root"])
+        self.command = ["smbd", "--foreground", "--no-process-group", "--debug-stdout",
+                        "--debuglevel=2", "-s", conf]
+        self.mount = (f"-t cifs -o username=root,password={PASSWORD},uid=0,forceuid "
+                      "//{server}/witness")
+
+
+#: Mounted as failoverd-cookbook(7) says; NFS also as is the default.
+SERVERS = {"nfs-soft": functools.partial(Nfs, "soft,timeo=20"),
+           "nfs-hard": functools.partial(Nfs, "hard"), "smb": Smb}
 
 
 class Site:
     """The server, and the consoles of the nodes. Emulated, a write can take a second: hence the
     long lease."""
 
-    def __init__(self, make, path):
+    def __init__(self, make, path, kind):
         self.cluster = make(nodes=2, witnesses=0, timing="wan", roles=[Role("web", VIP)])
         self.cluster.probe_us = PROBE_US
         self.prober, self.switch = self.cluster.probe("web"), self.cluster.switch
@@ -39,20 +90,27 @@ class Site:
         add_witness(self.cluster, self.store.section)
         self.host = self.cluster.lab.host("server")
         self.address = self.switch.connect(self.host, SERVER_INDEX)[0].ipv4
-        path.with_suffix(".conf").write_text(GANESHA.format(path=path))
+        self.kind = kind(self.host, path)
         self.start_server()
 
     def start_server(self):
-        self.server = self.host.start("ganesha", [
-            "ganesha.nfsd", "-F", "-L", "STDERR", "-f", self.store.path.with_suffix(".conf"),
-            "-p", self.store.path.with_suffix(".pid")])
+        self.server = self.host.start("server", self.kind.command)
+
+    def signal_server(self, number):
+        """Samba has a process for each client."""
+        for pid in self.host.pids(without=("host",)):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, number)
 
     def kill_server(self):
+        self.server.is_expected_to_end = True
+        self.signal_server(signal.SIGKILL)
         self.server.stop(signal.SIGKILL)
 
-    def boot(self, options):
-        self.server.wait_line("NFS SERVER INITIALIZED", WAIT_S)
-        mount = MOUNT.format(path=self.store.path, server=self.address, options=options)
+    def boot(self):
+        self.server.wait_line(self.kind.READY, WAIT_S)
+        path = self.store.path
+        mount = f"mkdir -p {path}\nmount {self.kind.mount.format(server=self.address)} {path}"
         self.nodes = {
             "alpha": guests.boot(self.cluster, "alpha",
                                  f"{mount}\nfailoverd witness-init share $files"),
@@ -100,18 +158,17 @@ class Site:
 #: How each begins and ends.
 FAULTS = {
     "cut": (lambda site: site.switch.unplug("server"), lambda site: site.switch.plug("server")),
-    "paused": (lambda site: site.server.kill(signal.SIGSTOP),
-               lambda site: site.server.kill(signal.SIGCONT)),
+    "paused": (lambda site: site.signal_server(signal.SIGSTOP),
+               lambda site: site.signal_server(signal.SIGCONT)),
     "restarted": (Site.kill_server, Site.start_server),
 }
 
 
-@pytest.fixture(params=["soft,timeo=20", "hard"])
+@pytest.fixture(params=SERVERS)
 def site(request, make, tmp_path):
-    """Mounted as failoverd-cookbook(7) says, and as is the default."""
-    made = Site(make, tmp_path / "share")
+    made = Site(make, tmp_path / "share", SERVERS[request.param])
     try:
-        made.boot(request.param)
+        made.boot()
         yield made
     finally:
         for program in made.server, *made.nodes.values():
@@ -129,6 +186,10 @@ def suffer(site, fault):
     site.wait_owner()
     print(f"{fault}: owned again after {boottime() - back:.1f} s")
     site.cluster.wait_for(site.do_both_read, "both nodes read the share again", WAIT_S)
+
+
+def test_a_node_without_power_is_replaced_with_the_vote_of_the_server(site):
+    site.expect_takeover()
 
 
 def test_a_lease_ends_with_the_server_and_another_begins_when_it_is_back(site):
