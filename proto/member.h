@@ -69,6 +69,8 @@ void member_witness_request(const struct member *m, struct witness_request *out)
 /* The roles of setup whose lease here rests on the vote of the passive witness, as a set; members
  * alone are no majority for it. */
 uint64_t member_needs_witness(const struct member *m);
+/* Whom the passive witness has given its vote for the role, as last read; 0: nobody. */
+uint64_t member_witness_holder(const struct member *m, uint8_t witness, uint8_t role);
 
 /* What was heard from each member, for admission. */
 const struct replay_window *member_heard(const struct member *m);

@@ -263,6 +263,11 @@ uint64_t member_needs_witness(const struct member *m)
 	return m->passive.needed;
 }
 
+uint64_t member_witness_holder(const struct member *m, uint8_t witness, uint8_t role)
+{
+	return m->passive.is_known ? m->peers[witness].roles[role].report.holder : 0;
+}
+
 void member_view(const struct member *m, struct instant now, struct member_view *view)
 {
 	uint8_t heard = 0;

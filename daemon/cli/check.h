@@ -42,7 +42,7 @@ bool check_in_unit(struct check *check, enum exit_code *result);
 /* Whether a unit that was changed while its daemon runs can be started again. */
 void check_restart(struct check *check);
 
-/* Whether the daemon can use the store of a passive witness, and how fast that is. */
+/* Whether the daemon can use the store of a passive witness, how fast and how safe that is. */
 void check_witness(struct check *check);
 
 /* Whether the daemon can compare what [match NAME] names. */

@@ -296,6 +296,9 @@ static void print_store(const cJSON *store, const struct paint *paint)
 	paint_text(paint, "%s %s: %s; the last answer took %s, 99 of 100 at most %s\n",
 	           view_text(store, "type", "?"), view_text(store, "path", "?"),
 	           view_text(store, "health", "?"), took, took_99);
+	cJSON_ArrayForEach(role, view_get(store, "holders"))
+	    paint_text(paint, "%s: its vote is given to %s\n", role->string,
+	               cJSON_IsString(role) ? role->valuestring : "?");
 	cJSON_ArrayForEach(role, view_get(store, "needed_by"))
 	    paint_text(paint, "%s is owned here with its vote: too few members answer\n",
 	               cJSON_GetStringValue(role));

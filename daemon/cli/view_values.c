@@ -83,13 +83,16 @@ void view_store(const cJSON *member, char *out, unsigned size)
 {
 	const cJSON *store = view_get(member, "witness");
 	const char *health = view_text(store, "health", "unknown");
+	const bool is_needed = cJSON_GetArraySize(view_get(store, "needed_by")) > 0;
+	const bool votes = view_is(member, "votes") && !view_is(member, "abstaining");
 	char took[VIEW_CELL_BYTES];
 
 	view_ms(view_get(store, "took_ms"), took);
 	if (strcmp(health, "good") == 0)
 		(void)snprintf(out, size, "answers in %s%s", took,
-		               cJSON_GetArraySize(view_get(store, "needed_by")) > 0 ? "; needed now"
-		                                                                    : "");
+		               !votes      ? "; no vote"
+		               : is_needed ? "; needed now"
+		                           : "");
 	else
 		(void)snprintf(out, size, "%s", health);
 }

@@ -44,6 +44,9 @@ static const struct {
                                "--others-are-off`"},
 };
 
+static const char refusal[] = "in a forced quorum that this member refuses: the other members may "
+			      "have a majority; switch them off and force it again";
+
 static const char *const change_words[CHANGE_KINDS] = {
     [CHANGE_NONE] = "", [CHANGE_ADD] = "add", [CHANGE_REMOVE] = "remove", [CHANGE_RENEW] = "renew"};
 
@@ -104,8 +107,10 @@ static void tell_state(const struct setup *setup, const struct chain_view *view,
 {
 	if (view->ahead != 0) {
 		names_list(setup, view->ahead, out);
-		buffer_add(out, ": in a later generation of voters, which this member does not "
-		                "follow: see the log");
+		buffer_add(out, ": %s",
+		           view->refuses_forced ? refusal
+		                                : "in a later generation of voters, which this "
+		                                  "member does not follow: see the log");
 	} else if (view->is_closed) {
 		buffer_add(out, "the forced voters do not count yet: they wait for ");
 		if (view->awaited != 0)
@@ -169,6 +174,7 @@ void status_voters(cJSON *to, const struct status_verdict *verdict, const struct
 	json_text(json, "forced_note", view.succession->forcing.note, true);
 	(void)cJSON_AddBoolToObject(json, "open", !view.is_closed);
 	(void)cJSON_AddBoolToObject(json, "joining", view.succession->is_joining);
+	(void)cJSON_AddBoolToObject(json, "refuses_forced", view.refuses_forced);
 	add_voters(json, setup, view.voters);
 	json_number(json, "spare", view.spare);
 	json_ms(json, "dynamic_ms", setup->dynamic);

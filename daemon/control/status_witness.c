@@ -9,6 +9,7 @@
 #include "config/schema.h"
 #include "config/witness.h"
 #include "daemon/control/json.h"
+#include "daemon/control/names.h"
 #include "daemon/control/status_sources.h"
 
 enum { SENTENCE_BYTES = NAME_BYTES + WITNESS_WHY_BYTES + 32 };
@@ -35,8 +36,22 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if ((needed >> r & 1) != 0)
-			(void)cJSON_AddItemToArray(roles,
-			                           cJSON_CreateString(setup->roles[r].name));
+			(void)cJSON_AddItemToArray(roles, cJSON_CreateString(setup->roles[r].name));
+}
+
+static void add_holders(cJSON *json, const struct status_sources *from, uint8_t index)
+{
+	const struct setup *setup = &from->config->setup;
+	cJSON *holders = cJSON_AddObjectToObject(json, "holders");
+	char spare[NAME_BYTES];
+
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		const uint64_t holder = member_witness_holder(from->member, index, r);
+
+		if (holder != 0)
+			(void)cJSON_AddStringToObject(holders, setup->roles[r].name,
+			                              names_of_id(setup, holder, spare));
+	}
 }
 
 void status_witness(cJSON *member, cJSON *warnings, const struct status_sources *from,
@@ -60,6 +75,14 @@ void status_witness(cJSON *member, cJSON *warnings, const struct status_sources 
 	json_text(json, "why", view.why, true);
 	add_times(json, &view, now);
 	add_roles(json, from);
+	add_holders(json, from, index);
+	if (cJSON_IsTrue(cJSON_GetObjectItem(member, "abstaining"))) {
+		(void)snprintf(sentence, sizeof sentence,
+		               "%s has no votes, or has lost them: it votes when a majority of the "
+		               "other members has been heard for a minute",
+		               name);
+		json_sentence(warnings, sentence);
+	}
 	if (view.why[0] == '\0')
 		return;
 	(void)snprintf(sentence, sizeof sentence, "%s is %s: %s", name,

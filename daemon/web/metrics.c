@@ -57,8 +57,8 @@ struct metric {
 	enum scope scope;
 	const char *name;
 	const char *help;
-	/* Member of the object: a number, a truth value, or a text that is `word` or not. With a
-	 * point: of an inner object. NULL: `value` tells. */
+	/* Member of the object: a number, a truth value, a list that is counted, or a text that is
+	 * `word` or not. With a point: of an inner object. NULL: `value` tells. */
 	const char *member;
 	enum unit unit;
 	const char *word;
@@ -122,6 +122,10 @@ static const struct metric metrics[] = {
      .member = "generation.open"},
     {OF_THIS, "failoverd_voters_differ", "The voters are not those of the configuration.",
      .member = "file_voters_differ"},
+    {OF_THIS, "failoverd_voters_change_accepted", "Voters that accepted the change under way.",
+     .member = "generation.change.accepted"},
+    {OF_THIS, "failoverd_voters_force_refused", "This member refuses a forced quorum.",
+     .member = "generation.refuses_forced"},
     {OF_THIS, "failoverd_joining", "This member has no vote until it hears the voters.",
      .member = "generation.joining"},
     {OF_THIS, "failoverd_disarmed", "Failover is suspended in the cluster.", .value = is_disarmed},
@@ -148,6 +152,10 @@ static const struct metric metrics[] = {
     {OF_MEMBERS, "failoverd_member_heartbeat_age_seconds",
      "Since the last heartbeat of the member.", .member = "age_ms", .unit = MS},
     {OF_MEMBERS, "failoverd_member_votes", "The member has a vote now.", .member = "votes"},
+    {OF_MEMBERS, "failoverd_member_relearning", "The member lost its state and does not vote yet.",
+     .member = "relearning"},
+    {OF_MEMBERS, "failoverd_member_abstaining", "The member grants no new vote now.",
+     .member = "abstaining"},
     {OF_MEMBERS, "failoverd_member_paused", "The member acquires no roles.", .member = "paused"},
     {OF_MEMBERS, "failoverd_member_config_differs", "The member has a different configuration.",
      .member = "config_differs"},
@@ -160,6 +168,8 @@ static const struct metric metrics[] = {
      .unit = MS},
     {OF_MEMBERS, "failoverd_witness_answer_age_seconds", "Since that answer.",
      .member = "witness.answered_ms", .unit = MS},
+    {OF_MEMBERS, "failoverd_witness_needed",
+     "Roles that this node owns by the vote of the witness.", .member = "witness.needed_by"},
 
     {OF_PATHS, "failoverd_path_up", "The member is heard on this path.", .member = "heard"},
     {OF_PATHS, "failoverd_path_heartbeat_age_seconds", "Since the last heartbeat on this path.",
@@ -222,7 +232,7 @@ static const cJSON *find_member(const cJSON *object, const char *path)
 	if (point == NULL)
 		return view_get(object, path);
 	(void)snprintf(outer, sizeof outer, "%.*s", (int)(point - path), path);
-	return view_get(view_get(object, outer), point + 1);
+	return find_member(view_get(object, outer), point + 1);
 }
 
 /* False: the document does not know. */
@@ -239,6 +249,8 @@ static bool find_value(const struct metric *metric, const struct sample *sample,
 		*value = cJSON_IsTrue(item);
 	else if (cJSON_IsNumber(item))
 		*value = item->valuedouble * scales[metric->unit];
+	else if (cJSON_IsArray(item))
+		*value = cJSON_GetArraySize(item);
 	else
 		return false;
 	return true;

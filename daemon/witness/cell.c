@@ -56,7 +56,7 @@ enum code cell_read(const struct cell *cell, const struct store_place *place,
 	value->mark = (struct value_mark){.number = 0};
 	value->length = 0;
 	if (cell->tag[0] == '\0')
-		return place->is_trial
+		return place->trial != 0
 		           ? CODE_OK
 		           : error_set(
 				 error, CODE_NOT_FOUND,

@@ -29,11 +29,6 @@ static struct span limit_of(const struct store_place *place)
 	           : span_times(span_divided(patience, SINGLE_PART), SINGLE_PART - 1);
 }
 
-const char *cell_store_name(const struct cell_store *base)
-{
-	return base->store.place.is_trial ? "trial" : "votes";
-}
-
 /* Returns the code, after an error with the place in its text. */
 static enum code finish(const struct cell_store *base, enum code code, struct error *error)
 {
@@ -140,6 +135,7 @@ enum code cell_store_open(struct cell_store *base, const struct store_place *pla
 
 	base->store = (struct vote_store){.kind = &common, .place = *place};
 	base->kind = kind;
+	value_name(place, base->name);
 	platform_no_core_dumps();
 	const enum code code = at->password_file[0] == '\0'
 	                           ? CODE_OK

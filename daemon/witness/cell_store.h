@@ -30,6 +30,7 @@ struct cell_store {
 	struct vote_store store;
 	const struct cell_server *kind;
 	struct http *http; /* owned */
+	char name[VALUE_NAME_BYTES];
 	char password[CELL_PASSWORD_BYTES];
 	struct cell cell, next;
 	struct http_answer answer; /* scratch */
@@ -40,5 +41,3 @@ struct cell_store {
 enum code cell_store_open(struct cell_store *base, const struct store_place *place,
                           const struct cell_server *kind, const char *signature,
                           struct error *error);
-/* "votes", or another for a trial. */
-const char *cell_store_name(const struct cell_store *base);

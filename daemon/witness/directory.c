@@ -34,7 +34,7 @@ enum {
 };
 
 static const char identity_name[] = "failoverd-witness";
-static const char fresh_prefix[] = "new.";
+static const char fresh_prefix[] = "new.", trial_prefix[] = "trial-";
 
 /* --- the directory itself */
 
@@ -99,20 +99,15 @@ static enum code enter(const struct store_place *place, struct error *error)
 
 /* --- names */
 
-static const char *prefix_of(const struct directory *directory)
-{
-	return directory->store.place.is_trial ? "trial" : "votes";
-}
-
 static void name_of(const struct directory *directory, uint64_t number, char name[NAME_LENGTH])
 {
-	(void)snprintf(name, NAME_LENGTH, "%s.%016" PRIx64, prefix_of(directory), number);
+	(void)snprintf(name, NAME_LENGTH, "%s.%016" PRIx64, directory->prefix, number);
 }
 
 /* 0: it is no value. */
 static uint64_t number_of(const struct directory *directory, const char *name)
 {
-	const char *prefix = prefix_of(directory);
+	const char *prefix = directory->prefix;
 	const size_t length = strlen(prefix);
 	uint64_t number = 0;
 	char expected[NAME_LENGTH];
@@ -210,11 +205,13 @@ static enum code read_newest(struct directory *directory, struct store_value *va
 	return CODE_OK;
 }
 
-static void remove_fresh(struct directory *directory, const char *name, void *context)
+static void remove_left_over(struct directory *directory, const char *name, void *context)
 {
 	const int64_t *before = context;
 	(void)directory;
-	if (strncmp(name, fresh_prefix, sizeof fresh_prefix - 1) == 0 && time_of(name) < *before)
+	if ((strncmp(name, fresh_prefix, sizeof fresh_prefix - 1) == 0 ||
+	     strncmp(name, trial_prefix, sizeof trial_prefix - 1) == 0) &&
+	    time_of(name) < *before)
 		file_remove(name);
 }
 
@@ -278,7 +275,7 @@ static enum code write_value(struct vote_store *store, const struct value_mark *
 	return code == CODE_OK ? code : error_wrap(error, "%s", store->place.at.path);
 }
 
-/* Looks which values there are, and removes what a writer left that was killed. */
+/* Looks which values there are, and removes what a writer or a trial left that was killed. */
 static void look_for_old(struct directory *directory, int64_t before)
 {
 	const struct instant now = platform_now();
@@ -287,7 +284,7 @@ static void look_for_old(struct directory *directory, int64_t before)
 	directory->swept_at = now;
 	directory->oldest = directory->newest;
 	(void)list(directory, take_oldest, &directory->oldest);
-	(void)list(directory, remove_fresh, &before);
+	(void)list(directory, remove_left_over, &before);
 }
 
 /* By the clock of the store, which also dated the newest value. */
@@ -395,6 +392,7 @@ enum code directory_open(struct vote_store **store, const struct store_place *pl
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->store = (struct vote_store){.kind = &kind, .place = *place};
+	value_name(place, made->prefix);
 	*store = &made->store;
 	return CODE_OK;
 }

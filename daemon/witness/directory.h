@@ -14,8 +14,9 @@
 
 struct directory {
 	struct vote_store store;
-	uint64_t newest; /* 0: there is none, or it is not known */
-	uint64_t oldest; /* the first that may be old enough to be removed */
+	char prefix[VALUE_NAME_BYTES]; /* of the names of its values */
+	uint64_t newest;               /* 0: there is none, or it is not known */
+	uint64_t oldest;               /* the first that may be old enough to be removed */
 	/* The newest was the newest then, by the clock of this host. */
 	struct instant looked_at, swept_at;
 };

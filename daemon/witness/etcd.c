@@ -202,7 +202,7 @@ static void set_key(struct etcd *etcd)
 {
 	char key[NAME_BYTES + 32];
 	const int length = snprintf(key, sizeof key, "failoverd/%s/%s",
-	                            etcd->base.store.place.cluster, cell_store_name(&etcd->base));
+	                            etcd->base.store.place.cluster, etcd->base.name);
 
 	(void)sodium_bin2base64(etcd->key, sizeof etcd->key, (const uint8_t *)key, (size_t)length,
 	                        sodium_base64_VARIANT_ORIGINAL);

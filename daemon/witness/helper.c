@@ -167,7 +167,7 @@ enum code helper_open(struct helper **helper, const struct helper_settings *sett
 	act_begin(&made->command, "witness-store", witness_place(&member->store));
 	made->place = (struct store_place){.type = member->type,
 	                                   .at = member->store,
-	                                   .is_trial = settings->is_trial,
+	                                   .trial = settings->trial,
 	                                   .patience = settings->patience};
 	memcpy(made->place.cluster, settings->config->cluster, sizeof made->place.cluster);
 	*helper = made;

@@ -18,7 +18,7 @@ struct helper;
 struct helper_settings {
 	uv_loop_t *loop;
 	const struct config *config; /* borrowed */
-	bool is_trial;               /* of vote_store.h */
+	uint32_t trial;              /* of vote_store.h */
 	uint8_t witness;             /* index of the member */
 	struct span patience;        /* of vote_store.h */
 	void *context;

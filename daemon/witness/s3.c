@@ -160,8 +160,7 @@ enum code s3_open(struct vote_store **store, const struct store_place *place, st
 		free(made);
 		return code;
 	}
-	(void)snprintf(made->url, sizeof made->url, "%s/%s", place->at.urls[0],
-	               cell_store_name(&made->base));
+	(void)snprintf(made->url, sizeof made->url, "%s/%s", place->at.urls[0], made->base.name);
 	*store = &made->base.store;
 	return CODE_OK;
 }

@@ -5,6 +5,7 @@
 #include "daemon/witness/trial.h"
 
 #include <assert.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -77,7 +78,7 @@ static enum code take_turn(struct trial *trial)
 }
 
 static enum code open_trial(struct trial *trial, const struct config *config, uint8_t witness,
-                            bool is_trial, struct error *error)
+                            uint32_t number, struct error *error)
 {
 	trial->error = error;
 	if (uv_loop_init(&trial->loop) != 0)
@@ -89,7 +90,7 @@ static enum code open_trial(struct trial *trial, const struct config *config, ui
 		const struct helper_settings settings = {
 		    .loop = &trial->loop,
 		    .config = config,
-		    .is_trial = is_trial,
+		    .trial = number,
 		    .witness = witness,
 		    .patience = span_ms(LIMIT_MS),
 		    .context = &trial->rivals[i],
@@ -140,7 +141,7 @@ static enum code ask_once(const struct config *config, uint8_t witness,
 	if (trial == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	trial->count = 1;
-	enum code code = open_trial(trial, config, witness, false, error);
+	enum code code = open_trial(trial, config, witness, 0, error);
 	if (code == CODE_OK) {
 		trial->rivals[0].message = *message;
 		code = take_turn(trial);
@@ -190,7 +191,7 @@ enum code trial_read(const struct config *config, uint8_t witness, unsigned time
 	if (trial == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	trial->count = 1;
-	enum code code = open_trial(trial, config, witness, false, error);
+	enum code code = open_trial(trial, config, witness, 0, error);
 	for (unsigned i = 0; code == CODE_OK && i <= times; i++) {
 		trial->rivals[0].message = (struct store_message){.what = ACT_READ};
 		code = take_turn(trial);
@@ -248,15 +249,16 @@ enum code trial_race(const struct config *config, uint8_t witness, unsigned time
 	if (trial == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	trial->count = RIVALS;
-	enum code code = open_trial(trial, config, witness, true, error);
+	enum code code = open_trial(trial, config, witness, randombytes_random() | 1, error);
 	if (code == CODE_OK)
 		code = clear(trial);
 	for (unsigned i = 0; code == CODE_OK && i <= times; i++)
 		code = race(trial);
 	if (code == CODE_OK)
 		*took = times_of(trial);
-	if (code == CODE_OK)
-		code = clear(trial);
+	/* Also after a race that went wrong, as long as the store answers. */
+	if (trial->turns > 0 && trial->code == CODE_OK && clear(trial) != CODE_OK)
+		code = trial->code;
 	close_trial(trial);
 	return code;
 }

@@ -6,9 +6,11 @@
  */
 #pragma once
 
+#include <inttypes.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "config/config.h"
@@ -16,14 +18,16 @@
 #include "proto/clock.h"
 #include "proto/error.h"
 
-enum { VALUE_DIGEST_BYTES = 16 };
+enum { VALUE_DIGEST_BYTES = 16, VALUE_NAME_BYTES = sizeof "trial-01234567" };
 
 /* Which value it is. Without pointers, as one process passes it to another. */
 struct store_place {
 	enum witness_type type;
 	struct config_store at;
 	char cluster[NAME_BYTES]; /* for which the store is */
-	bool is_trial;            /* not the votes, but a value beside them that may be lost */
+	/* 0: the votes. Else a value beside them that may be lost. Each trial has a number of its
+	 * own, so that several hosts can try the store at the same time. */
+	uint32_t trial;
 	struct span patience; /* within which an answer is of use; a store need not keep to it */
 };
 
@@ -71,6 +75,15 @@ struct store_kind {
 	void (*disown)(struct vote_store *store);
 	void (*close)(struct vote_store *store);
 };
+
+/* What the value is called in the store. */
+static inline void value_name(const struct store_place *place, char name[VALUE_NAME_BYTES])
+{
+	if (place->trial == 0)
+		memcpy(name, "votes", sizeof "votes");
+	else
+		(void)snprintf(name, VALUE_NAME_BYTES, "trial-%08" PRIx32, place->trial);
+}
 
 static inline bool value_mark_equal(const struct value_mark *a, const struct value_mark *b)
 {

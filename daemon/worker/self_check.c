@@ -141,7 +141,8 @@ static enum code start(struct self_check *check, struct error *error)
 {
 	const struct child_options options = {
 	    .command = &check->command,
-	    .environment = (const char *const[]){"PATH=/usr/sbin:/usr/bin:/sbin:/bin", NULL},
+	    .environment = (const char *const[]){"PATH=/usr/sbin:/usr/bin:/sbin:/bin",
+	                                         SELF_CHECK_READS_ONLY "=1", NULL},
 	    .directory = "",
 	    .name = "check",
 	};

@@ -14,6 +14,10 @@
 #include "daemon/log.h"
 #include "proto/error.h"
 
+/* In the environment of `check`: it writes nothing to the store of a witness, which may keep every
+ * write for ever, or charge for it. */
+#define SELF_CHECK_READS_ONLY "FAILOVERD_CHECK_READS_ONLY"
+
 enum {
 	/* Who has more to mend begins with these. */
 	SELF_CHECK_FINDINGS = 24,

@@ -24,6 +24,7 @@ foreach name : [
   'request',
   'service_judge',
   'state_file',
+  'status_voters',
   'watchdog_feeder',
   'watchdog_rules',
   'why',

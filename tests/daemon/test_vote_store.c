@@ -96,7 +96,7 @@ START_TEST(a_trial_is_beside_the_votes)
 
 	ck_assert_int_eq(store_bench_write(bench, "votes"), CODE_OK);
 	struct store_place place = bench->store->place;
-	place.is_trial = true;
+	place.trial = 1;
 	struct vote_store *votes = bench->store;
 	ck_assert_int_eq(vote_store_open(&bench->store, &place, NULL), CODE_OK);
 	ck_assert_int_eq(bench->store->kind->clear(bench->store, NULL), CODE_OK);

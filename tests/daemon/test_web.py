@@ -154,6 +154,11 @@ def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
     web = Web(cluster.alpha)
     try:
         until(lambda: web.samples().get(name) == "1", "the store answers")
+        cluster.beta.start()
+        until(lambda: web.samples().get('failoverd_role_up{role="web"}') == "1", "web is up")
+        cluster.beta.end()
+        until(lambda: web.samples()['failoverd_witness_needed{member="share"}'] == "1", "needed")
+        assert web.samples()['failoverd_member_abstaining{member="share"}'] == "0"
         share.rename(cluster.path / "gone")
         until(lambda: web.samples().get(name) == "0", "it is missed")
     finally:

@@ -148,6 +148,24 @@ START_TEST(old_values_are_removed_and_the_newest_never)
 }
 END_TEST
 
+START_TEST(what_a_killed_trial_left_is_removed_when_it_is_old)
+{
+	static const char *const names[] = {"trial-00000001.0000000000000001",
+	                                    "trial-00000003.0000000000000001"};
+	struct store_bench *bench = store_bench_open();
+
+	for (int i = 0; i < 2; i++)
+		(void)close(creat(witness_fixture_file(&bench->fixture, names[i]), 0644));
+	make_old(bench, names[0]);
+	ck_assert_int_eq(store_bench_write(bench, "value"), CODE_OK);
+	((struct directory *)bench->store)->swept_at = INSTANT_PAST;
+	bench->store->kind->sweep(bench->store);
+	ck_assert_int_ne(access(witness_fixture_file(&bench->fixture, names[0]), F_OK), 0);
+	ck_assert_int_eq(access(witness_fixture_file(&bench->fixture, names[1]), F_OK), 0);
+	store_bench_close(bench);
+}
+END_TEST
+
 START_TEST(a_file_that_is_no_value_is_one_without_bytes)
 {
 	struct store_bench *bench = store_bench_open();
@@ -173,6 +191,7 @@ int main(void)
 	    a_directory_that_cannot_be_written_says_so,
 	    what_finds_no_room_gets_no_number,
 	    old_values_are_removed_and_the_newest_never,
+	    what_a_killed_trial_left_is_removed_when_it_is_old,
 	    a_file_that_is_no_value_is_one_without_bytes,
 	};
 	return suite_run(&(struct suite){.name = "directory", .seconds = 30}, tests);

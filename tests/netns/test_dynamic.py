@@ -45,3 +45,5 @@ def test_the_loss_of_a_majority_at_once_takes_no_vote(make):
         cluster.power_off(name)
     expect_silence(cluster, 2 * cluster.promise)
     assert cluster.status("alpha").voters == set(cluster.nodes)
+    assert ("to regain quorum, start or reconnect the other voters; if they are lost, see "
+            "`failoverd help force-quorum`") in cluster.status("alpha").json["warnings"]

@@ -3,7 +3,9 @@
 store. Whatever becomes of the nodes, of their network and of the store, there are never two owners,
 which every test here looks for at its end."""
 
+import re
 import signal
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -39,6 +41,39 @@ def test_of_two_nodes_that_do_not_hear_each_other_one_owns_the_role(share, calm)
         share.cluster.isolate("beta")
     share.cluster.heal()
     share.cluster.wait_all_agree()
+
+
+def test_status_tells_whose_vote_the_share_holds_and_when_it_has_lost_it(directory):
+    cluster = directory.cluster
+    directory.store.back_up()
+    directory.make_needed()
+    for name in cluster.nodes:
+        cluster.wait_for(lambda: "web: its vote is given to alpha" in
+                         cluster.command(name, "status", "share")[1], f"{name} tells the holder")
+    assert "; needed now" in cluster.command("alpha", "status")[1]
+    directory.store.restore()
+    cluster.wait_for(lambda: any("share has no votes, or has lost them" in text
+                                 for text in cluster.status("beta").json["warnings"]), "it is told")
+    assert re.search(r"^share .*; no vote$", cluster.command("beta", "status")[1], re.M)
+
+
+def test_nodes_that_hear_the_share_can_be_reloaded(directory, calm):
+    cluster = directory.cluster
+    with calm(cluster, seconds=0):
+        cluster.roles[0].settings["failback"] = "1h"
+        cluster.write_configuration()
+        for name in cluster.nodes:
+            cluster.must(name, "reload")
+    assert cluster.said_anywhere("keeps none of its") == []
+
+
+def test_checks_on_both_nodes_at_once_leave_the_store_as_it_was(directory, calm):
+    cluster, path = directory.cluster, directory.store.path
+    with calm(cluster, seconds=0), ThreadPoolExecutor() as pool:
+        directory.make_needed()
+        for _, out, _ in pool.map(lambda name: cluster.command(name, "check"), 2 * cluster.nodes):
+            assert "of two who write at the same time one succeeds" in out, out
+    assert list(path.glob("trial*")) == []
 
 
 def test_an_owner_that_reaches_nobody_is_replaced(directory):

@@ -74,8 +74,8 @@ def check_signature(request, body, settings):
 
 
 class Objects:
-    def __init__(self, ignores_conditions):
-        self.ignores_conditions = ignores_conditions
+    def __init__(self, careful_writes):
+        self.careful_writes = careful_writes    # after these it ignores conditions
         self.lock = threading.Lock()
         self.values = {}
 
@@ -95,7 +95,8 @@ class Objects:
             raise Refusal(409, "ConditionalRequestConflict")
         try:
             before = self.values.get(path)
-            if not self.ignores_conditions:
+            self.careful_writes -= 1
+            if self.careful_writes >= 0:
                 if match and before is None:
                     raise Refusal(404, "NoSuchKey")
                 if match and self.tag(before) != match or none_match and before is not None:
@@ -163,7 +164,8 @@ def main():
     parser.add_argument("--delay", type=int, default=0, help="of each answer, in ms")
     parser.add_argument("--lose", type=int, default=0, help="each so many answers one is lost")
     parser.add_argument("--fail", type=int, default=0, help="each so many requests one fails")
-    parser.add_argument("--ignore-conditions", action="store_true")
+    parser.add_argument("--ignore-conditions", type=int, nargs="?", const=0, default=float("inf"),
+                        help="after so many writes")
     Handler.settings = parser.parse_args()
     Handler.objects = Objects(Handler.settings.ignore_conditions)
     with http.server.ThreadingHTTPServer((Handler.settings.listen, Handler.settings.port),

@@ -6,6 +6,7 @@ import os
 import pathlib
 import re
 import subprocess
+from unittest import mock
 
 import pytest
 
@@ -96,7 +97,9 @@ def test_init_gives_a_server_its_identity_once(kind, node, tmp_path, password_fi
         node.write({**witness, "id": identity})
         again = node.init()
         assert identity in again.stdout, again.stdout + again.stderr
-        assert "witness cloud: answers within " in node.run("check").stdout
+        checked = node.run("check").stdout
+        assert "witness cloud: answers within " in checked
+        assert "of two who write at the same time one succeeds" in checked
         node.write({**witness, "id": "0" * 32})
         other = node.init()
         assert other.returncode == 1 and "another identity" in other.stderr
@@ -108,6 +111,20 @@ def test_init_refuses_a_store_that_ignores_conditions(node, password_file):
         done = node.init()
     assert done.returncode == 1
     assert "2 succeeded: with this store two nodes could own a role at the same time" in done.stderr
+
+
+def test_check_notices_a_store_that_has_begun_to_ignore_conditions(node, password_file):
+    """But not the check that the daemon repeats, which writes nothing."""
+    with servers.s3("--ignore-conditions", "100") as url:
+        witness = {"type": "s3", "url": url, **login_of("s3", password_file)}
+        node.write(witness)
+        node.write({**witness, "id": re.search(r"^id = (\w+)$", node.init().stdout, re.M)[1]})
+        done = next(done for done in (node.run("check") for _ in range(100))
+                    if "one succeeds" not in done.stdout)
+        assert done.returncode == 1
+        assert re.search(r"MISSING +witness cloud: .*2 succeeded", done.stdout), done.stdout
+        with mock.patch.dict(os.environ, FAILOVERD_CHECK_READS_ONLY="1"):
+            assert re.search(r"witness cloud: answers within \S+$", node.run("check").stdout, re.M)
 
 
 def test_a_wrong_secret_is_told(node, password_file):

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What status says when the voters need an operator.
+ */
+#include <check.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/control/status_voters.h"
+#include "tests/proto/cluster.h"
+#include "tests/proto/puppets.h"
+#include "tests/suite.h"
+
+/* The sentence is the text of the generation, which `failoverd quorum` prints, and the first
+ * warning. Returns the generation, to be deleted. */
+static cJSON *expect_sentence(const struct member *member, struct instant now, const char *sentence)
+{
+	cJSON *status = cJSON_CreateObject();
+	const struct status_verdict verdict = {.warnings =
+	                                           cJSON_AddArrayToObject(status, "warnings")};
+
+	status_voters(status, &verdict, member, now);
+	cJSON *generation = cJSON_DetachItemFromObject(status, "generation");
+	ck_assert_pstr_eq(cJSON_GetStringValue(cJSON_GetObjectItem(generation, "text")), sentence);
+	ck_assert_pstr_eq(cJSON_GetStringValue(cJSON_GetArrayItem(verdict.warnings, 0)), sentence);
+	cJSON_Delete(status);
+	return generation;
+}
+
+START_TEST(a_majority_that_lost_its_state_during_a_change_is_told_to_force)
+{
+	struct cluster *c = cluster_settled(false);
+	struct durable disks[2];
+
+	for (uint8_t i = 0; i < CLUSTER_MEMBERS; i++) {
+		c->setups[i].voters_change = c->setups[i].may_force = true;
+		cluster_kill(c, i);
+	}
+	for (uint8_t i = A; i <= B; i++) {
+		(void)member_durable(&c->members[i], &disks[i]);
+		disks[i].succession.id.number = 1;
+	}
+	disks[A].succession.promised = 16;
+	disks[B].relearning = true;
+	cluster_boot(c, A, &disks[A], NULL);
+	cluster_boot(c, B, &disks[B], NULL);
+	cluster_boot(c, C, NULL, NULL);
+	cluster_run(c, span_ms(20000));
+	cJSON *generation =
+	    expect_sentence(&c->members[A], c->now,
+	                    "too many voters lost their state during a change; if this lasts, use "
+	                    "`failoverd force-quorum`, then restart them with `run --join`");
+	ck_assert_pstr_eq(cJSON_GetStringValue(cJSON_GetObjectItem(generation, "hindrance")),
+	                  "forgotten");
+	ck_assert(cJSON_IsFalse(cJSON_GetObjectItem(generation, "refuses_forced")));
+	cJSON_Delete(generation);
+	cluster_free(c);
+}
+END_TEST
+
+/* A has forced A and B, but B is in a later generation than the one that was replaced. */
+START_TEST(a_voter_that_refuses_to_be_forced_says_what_to_do)
+{
+	struct puppets *p = puppets_new(B, SET_ABCD, SET_ABCD);
+
+	memcpy(p->setup.members[A].name, "alpha", sizeof "alpha");
+	p->disk.succession = succession_second();
+	puppets_silence(p, SET_C | SET_D | SET_W, true);
+	puppets_enter(p, SET_A, succession_forced(A, false), SET_AB);
+	puppets_boot(p, true);
+	puppets_beat(p, 2 * A_PROMISE);
+	cJSON *generation = expect_sentence(
+	    &p->member, p->now,
+	    "alpha: in a forced quorum that this member refuses: the other members may have a "
+	    "majority; switch them off and force it again");
+	ck_assert(cJSON_IsTrue(cJSON_GetObjectItem(generation, "refuses_forced")));
+	cJSON_Delete(generation);
+	free(p);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_majority_that_lost_its_state_during_a_change_is_told_to_force,
+	    a_voter_that_refuses_to_be_forced_says_what_to_do,
+	};
+	const struct suite suite = {.name = "status of voters"};
+	return suite_run(&suite, tests);
+}
