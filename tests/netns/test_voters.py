@@ -71,8 +71,9 @@ class Client:
             assert [(loss["before"], loss["after"]) for loss in losses] in (
                 [], [(before[0], now[0])])
             self.lost[change].append(sum(loss["count"] for loss in losses))
-            promise_ms = cluster.promise * 1000 if change == "takeover" else 0
-            assert self.lost[change][-1] <= promise_ms + MOVE_MS
+            # The time that `check` prints for a failed owner.
+            wait_s = cluster.promise + cluster.heartbeat if change == "takeover" else 0
+            assert self.lost[change][-1] <= wait_s * 1000 + MOVE_MS
         self.seen, self.since = now, max([self.since, *(loss["t"] + 1e-6 for loss in losses)])
 
     def figures(self):
