@@ -16,7 +16,7 @@ def knock_once(cluster, lab, how):
         neighbour = lab.host("neighbour")
         cluster.switch.connect(neighbour, 67)
     knocker = Knocker(neighbour, ADDRESS, cluster.members[owner].host, cluster.switch)
-    cluster.pass_time(0.1)
+    cluster.pass_time(2.1 * cluster.promise)    # a node that loses new leases backs off
     daemon = daemon_of(cluster, owner)
     since = getattr(daemon, how)()
     end = daemon.lease_end()
