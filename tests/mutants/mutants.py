@@ -229,11 +229,13 @@ def main() -> int:
     parser.add_argument("--build", type=pathlib.Path, default=HERE / "build")
     parser.add_argument("--takeovers", type=int, default=20000)
     parser.add_argument("--only", action="append", default=[], metavar="NAME")
+    parser.add_argument("--by", metavar="TEST", help="in place of the tests that the table names")
     parser.add_argument("--check", action="store_true",
                         help="only whether every text is found exactly once, and every test")
     parser.add_argument("--jobs", type=int, default=min(4, os.cpu_count() or 1))
     options = parser.parse_args()
-    chosen = choose(options.only)
+    chosen = [mutant._replace(killers=(options.by,)) if options.by else mutant
+              for mutant in choose(options.only)]
     stale = [f"mutants: {text}" for text in violations(HERE, MUTANTS)]
     if stale or options.check:
         print("\n".join(stale) or f"mutants: {len(MUTANTS)} texts found")
