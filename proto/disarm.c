@@ -52,6 +52,9 @@ bool disarm_holds_back(const struct step *step, uint8_t r)
 	       !candidacy_is_successor(step, r);
 }
 
+/* A passive witness never confirms, and must not be left out. It cannot tell a node that has
+ * rebooted of the suspension, and gives it a vote: of two nodes, one reboot would make a second
+ * owner. So the daemon refuses --hold in such a cluster. */
 bool disarm_keeps(const struct member *m, struct instant now)
 {
 	const struct disarm_report *said = &m->disarm.said;

@@ -140,7 +140,8 @@ static const struct subcommand table[] = {
     {"disarm", "", TAKES_CLIENT | 1U << OPTION_FOR | 1U << OPTION_NOTE | 1U << OPTION_HOLDS, 0, 0,
      command_disarm, "suspend failover in the whole cluster for a while, to work on its network",
      "Roles stay with their owners, or return to them. It ends after 30 minutes, or the time given "
-     "with\n--for, or with `failoverd arm`. With --hold, roles also survive that all links fail."},
+     "with\n--for, or with `failoverd arm`. With --hold, roles also survive that all links fail;\n"
+     "a cluster with a passive witness refuses that."},
     {"arm", "", TAKES_CLIENT, 0, 0, command_arm, "end `failoverd disarm`",
      "Roles without an owner are acquired at once."},
     {"signal", "RESOURCE SIGNAL", TAKES_CLIENT, 2, 2, command_signal,

@@ -39,7 +39,7 @@ static bool may_own_alone(const cJSON *member, bool disarmed)
 	return !is_reachable(member) && strcmp(view_text(member, "kind", ""), "node") == 0;
 }
 
-/* Lists the names; returns how many there are. */
+/* Lists the names; returns how many there are. A passive witness learns of nothing. */
 static unsigned list_members(const cJSON *status, bool (*belongs)(const cJSON *, bool),
                              bool disarmed, char *out, size_t size)
 {
@@ -50,7 +50,7 @@ static unsigned list_members(const cJSON *status, bool (*belongs)(const cJSON *,
 	out[0] = '\0';
 	cJSON_ArrayForEach(member, view_get(status, "members"))
 	{
-		if (!belongs(member, disarmed))
+		if (view_is_passive(member) || !belongs(member, disarmed))
 			continue;
 		if (used < size)
 			used +=

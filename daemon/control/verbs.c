@@ -203,6 +203,8 @@ static void verb_disarm(struct verbs *verbs, struct control_client *client, cons
                         const struct control_request *request)
 {
 	const bool disarms = strcmp(verb->name, "disarm") == 0;
+	const struct setup *setup = &verbs->settings.config->setup;
+	const uint8_t passive = setup_passive(setup);
 	struct event event = {.kind = EVENT_DISARM};
 	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 
@@ -211,6 +213,15 @@ static void verb_disarm(struct verbs *verbs, struct control_client *client, cons
 		               "the note has %zu bytes, and at most %d are allowed; letters beyond "
 		               "ASCII take two or more",
 		               strlen(request->note), DISARM_NOTE_BYTES - 1);
+		control_refuse(client, text);
+		return;
+	}
+	if (disarms && request->holds && passive != NO_MEMBER) {
+		(void)snprintf(
+		    text, sizeof text,
+		    "--hold is not safe here: %s is a passive witness, and would vote for "
+		    "a second owner after a reboot; disarm without --hold",
+		    setup->members[passive].name);
 		control_refuse(client, text);
 		return;
 	}

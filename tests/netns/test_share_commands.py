@@ -1,0 +1,30 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Commands in a cluster with a passive witness, which is a member but no process: none waits for
+it, asks it, or says more than its record shows."""
+
+import signal
+
+import pytest
+
+from lab import Role, paths
+from shares import VIP, Directory, Share, add_witness
+
+
+@pytest.fixture
+def share(make, tmp_path):
+    return Share(make, tmp_path / "share", Directory)
+
+
+def test_disarm_does_not_wait_for_the_witness(share):
+    cluster = share.cluster
+    assert "share" not in cluster.must("alpha", "disarm")
+    assert cluster.status("beta").json["disarmed"] is not None
+    share.store.take_away()
+    share.wait_health(share.store.MISSED)
+    assert "share" not in cluster.must("alpha", "disarm") + cluster.must("alpha", "arm")
+
+
+def test_disarm_refuses_to_hold(share):
+    code, _, err = share.cluster.command("alpha", "disarm", "--hold")
+    assert code == 1 and "share is a passive witness" in err, err
+    assert share.cluster.status("alpha").json["disarmed"] is None
