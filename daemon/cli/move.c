@@ -29,6 +29,7 @@ struct move {
 	bool waits; /* the target cannot take it yet */
 	bool accepted, stopping, released, taken;
 	char target[NAME_BYTES];
+	char giver[NAME_BYTES]; /* who had it last until it was accepted; "": nobody */
 	struct where from; /* when it was accepted: another move may have come before this one */
 	struct where now;
 };
@@ -66,10 +67,24 @@ static void print_phase(const struct move *move, const char *phase, const char *
 	(void)fflush(stdout);
 }
 
+static void print_giver(const struct move *move, const char *phase)
+{
+	if (move->giver[0] != '\0')
+		print_phase(move, phase, move->giver);
+}
+
+/* The owner may have released the role by the time its answer is here. */
+static void note_giver(struct move *move)
+{
+	const char *name = move->now.owner[0] != '\0' ? move->now.owner : move->now.releasing;
+
+	if (name[0] != '\0')
+		memcpy(move->giver, name, sizeof move->giver);
+}
+
 /* What is new about where the role is. Phases that went by between two looks are told together. */
 static enum verdict_of_move compare(struct move *move)
 {
-	const char *giver = move->from.owner[0] != '\0' ? move->from.owner : move->from.releasing;
 	const bool is_newer = move->now.epoch > move->from.epoch;
 	const bool elsewhere = move->now.owner[0] == '\0' || is_newer ||
 	                       strcmp(move->now.owner, move->from.owner) != 0;
@@ -80,11 +95,11 @@ static enum verdict_of_move compare(struct move *move)
 	if (elsewhere && !move->stopping) {
 		move->stopping = true;
 		move->stopping_at = uv_hrtime();
-		print_phase(move, "stopping on ", giver);
+		print_giver(move, "stopping on ");
 	}
 	if (elsewhere && move->now.releasing[0] == '\0' && !move->released) {
 		move->released = true;
-		print_phase(move, "released by ", giver);
+		print_giver(move, "released by ");
 	}
 	if (move->now.owner[0] == '\0')
 		return MOVE_GOES_ON;
@@ -126,10 +141,13 @@ static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 		move->accepted = true;
 		read_where(answer, &move->from);
 		move->now = move->from;
+		note_giver(move);
 		(void)snprintf(move->target, sizeof move->target, "%s", text_of(answer, "target"));
 		print_phase(move, "accepted: ", text_of(answer, "text"));
 	} else {
 		read_where(answer, &move->now);
+		if (!move->accepted)
+			note_giver(move);
 	}
 	return compare(move);
 }

@@ -54,6 +54,14 @@ def test_a_move_without_a_target_picks_the_best_other_node(quiet):
     assert quiet.owner("web") == "beta"
 
 
+def test_wait_on_the_target_names_the_node_that_releases(make):
+    """There the answer may come together with the news that the role was released."""
+    cluster = make(roles=[Role("web", VIP)]).boot()
+    for giver, target in 5 * [("alpha", "beta"), ("beta", "alpha")]:
+        out = cluster.must(target, "move", "web", target, "--wait")
+        assert f"stopping on {giver}\n" in out and f"released by {giver}\n" in out, out
+
+
 def test_wait_prints_the_phases_with_milliseconds(quiet):
     text = quiet.must("beta", "move", "web", "beta", "--wait")
     assert len(re.findall(r"\d+(\.\d+)? ?ms", text)) >= 2, text
