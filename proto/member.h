@@ -149,9 +149,10 @@ struct role_view {
 	uint8_t leader; /* the role that it is with: index in setup.roles; ROLES_MAX: none */
 	uint8_t owner;  /* NO_MEMBER: nobody known to hold it */
 	enum role_phase owner_phase;
-	bool is_held; /* by this member, without a majority, as configured */
-	bool placed;  /* an operator moved it there: no failback */
-	uint8_t next; /* who would take it if the owner failed now; NO_MEMBER: nobody */
+	bool is_phase_unknown; /* only the passive witness shows the owner; owner_phase is void */
+	bool is_held;          /* by this member, without a majority, as configured */
+	bool placed;           /* an operator moved it there: no failback */
+	uint8_t next;          /* who would take it if the owner failed now; NO_MEMBER: nobody */
 	/* Which other role keeps it down, on its owner or on a node that could be, if any does. */
 	struct constraint constraint;
 	uint64_t epoch;         /* of the owner, else the highest known */
@@ -167,6 +168,9 @@ struct role_view {
 	uint8_t candidate_count;
 	struct candidate_view candidates[MEMBERS_MAX]; /* in the order of `nodes` */
 };
+
+/* The word for owner_phase, or "unknown". */
+const char *owner_phase_word(const struct role_view *view);
 
 /* Roles of setup first, in its order, then those only heard of. */
 uint8_t member_role_count(const struct member *m);

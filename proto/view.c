@@ -104,7 +104,17 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		view_path(m, member, i, now, &view->paths[i]);
 }
 
-/* Who is known to hold the role: by its own fresh word. */
+/* The record of the witness has no phase. That the owner last said "up" stands while it renews the
+ * same epoch. */
+static void view_unheard_owner(const struct member *m, uint8_t r, struct role_view *view)
+{
+	const struct role_report *said = &m->peers[view->owner].roles[r].report;
+	view->epoch = m->peers[setup_passive(m->setup)].roles[r].report.granted;
+	view->is_phase_unknown = said->claim_epoch != view->epoch || said->phase != PHASE_UP;
+	view->owner_phase = view->is_phase_unknown ? PHASE_STARTING : PHASE_UP;
+}
+
+/* Who is known to hold the role: by its own fresh word, or by the passive witness. */
 static void view_owner(const struct member *m, uint8_t r, struct instant now,
                        struct role_view *view)
 {
@@ -135,7 +145,12 @@ static void view_owner(const struct member *m, uint8_t r, struct instant now,
 		return;
 	view->owner = passive_owner(m, r, now);
 	if (view->owner != NO_MEMBER)
-		view->owner_phase = m->peers[view->owner].roles[r].report.phase;
+		view_unheard_owner(m, r, view);
+}
+
+const char *owner_phase_word(const struct role_view *view)
+{
+	return view->is_phase_unknown ? "unknown" : phase_word(view->owner_phase);
 }
 
 static void view_candidate(const struct member *m, uint8_t r, uint8_t member, struct instant now,

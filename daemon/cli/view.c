@@ -191,11 +191,12 @@ static const char *role_state(const cJSON *role)
 	return strcmp(view_text(role, "wanted", ""), "stopped") == 0 ? "stopped" : "down";
 }
 
-static enum paint_colour state_colour(const char *state)
+static enum paint_colour state_colour(const cJSON *role, const char *state)
 {
 	if (strcmp(state, "up") == 0)
 		return PAINT_GOOD;
-	return strcmp(state, "down") == 0 || strcmp(state, "unknown") == 0 ? PAINT_BAD : PAINT_WARN;
+	return strcmp(state, "down") == 0 || view_is(role, "owner_unknown") ? PAINT_BAD
+	                                                                    : PAINT_WARN;
 }
 
 /* "beta, gamma", "none: beta paused, gamma unreachable", or "unknown": without quorum nobody here
@@ -256,7 +257,7 @@ static void print_roles(const cJSON *status, const struct paint *paint)
 		    paint, PAINT_PLAIN,
 		    view_text(role, "owner", view_is(role, "owner_unknown") ? "unknown" : "-"),
 		    OWNER_WIDTH);
-		paint_cell(paint, state_colour(state), state, STATE_WIDTH);
+		paint_cell(paint, state_colour(role, state), state, STATE_WIDTH);
 		paint_cell(paint, PAINT_PLAIN, view_text(role, "epoch_text", epoch), EPOCH_WIDTH);
 		paint_rest(paint, strncmp(standbys, "none", 4) == 0 ? PAINT_WARN : PAINT_PLAIN,
 		           standbys, used);

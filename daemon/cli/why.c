@@ -82,6 +82,25 @@ static void ask_others(struct telling *telling)
 	cJSON_Delete(found);
 }
 
+/* The journal has no entry for an owner that only the passive witness shows. */
+static void ask_for_unheard_owner(struct telling *telling)
+{
+	const char *role = telling->options->operands[0];
+	const char *self = telling->entries.items[0].member;
+	const struct gather_question question = {"why", "status", self, span_ms(LIMIT_MS)};
+	cJSON *found = NULL;
+	struct error error;
+
+	if (gather_quietly(telling->options->run_dir, &question, &found, &error) != CODE_OK)
+		return;
+	const cJSON *status = view_get(view_named(view_get(found, "members"), self), "document");
+	const cJSON *now = view_named(view_get(status, "roles"), role);
+
+	if (strcmp(view_text(now, "phase", ""), "unknown") == 0)
+		why_add_unheard_owner(&telling->why, role, view_text(now, "owner", "?"));
+	cJSON_Delete(found);
+}
+
 static void print_why(const struct why *why, const char *role)
 {
 	const size_t head = strlen(role);
@@ -127,6 +146,8 @@ static enum exit_code explain(struct telling *telling)
 	}
 	if (telling->why.asks[0] != '\0')
 		ask_others(telling);
+	if (telling->why.kind == INCIDENT_DOWN && telling->options->moment == NULL)
+		ask_for_unheard_owner(telling);
 	print_why(&telling->why, role);
 	return EXIT_DONE;
 }

@@ -140,9 +140,8 @@ static void add_roles(cJSON *json, const struct cluster_sources *from, struct in
 		(void)cJSON_AddStringToObject(role, "wanted", wanted_word(view.wanted));
 		json_member(role, "owner", from->setup, view.owner);
 		(void)cJSON_AddStringToObject(role, "phase",
-		                              view.owner == NO_MEMBER
-		                                  ? phase_word(PHASE_DOWN)
-		                                  : phase_word(view.owner_phase));
+		                              view.owner == NO_MEMBER ? phase_word(PHASE_DOWN)
+		                                                      : owner_phase_word(&view));
 		json_exact(role, "epoch", view.epoch);
 		json_member(role, "promised_to", from->setup, view.holder);
 		json_ms(role, "promised_ms", view.promised);

@@ -275,6 +275,17 @@ static void warn_of_hold(cJSON *problems, const char *name)
 	json_sentence(problems, sentence);
 }
 
+static void warn_of_unheard_owner(cJSON *warnings, const struct setup *setup, const char *name,
+                                  uint8_t owner)
+{
+	char sentence[SENTENCE_BYTES];
+
+	(void)snprintf(sentence, sizeof sentence,
+	               "%s is on %s, as %s shows; only its owner knows whether it is up", name,
+	               setup->members[owner].name, setup->members[setup_passive(setup)].name);
+	json_sentence(warnings, sentence);
+}
+
 /* What is wrong with a role of the configuration, or soon could be. */
 static void judge_role(const struct status_verdict *verdict, const struct status_sources *from,
                        const char *name, const struct role_view *view, bool quorum)
@@ -288,7 +299,9 @@ static void judge_role(const struct status_verdict *verdict, const struct status
 			explain_role(verdict->problems, from, name, view, quorum);
 		return;
 	}
-	if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
+	if (view->is_phase_unknown)
+		warn_of_unheard_owner(verdict->warnings, &from->config->setup, name, view->owner);
+	else if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
 		explain_role(verdict->problems, from, name, view, quorum);
 	else if (view->candidate_count > 1) {
 		add_risk(verdict->risks, name, view);
@@ -339,7 +352,7 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	(void)cJSON_AddStringToObject(json, "wanted", wanted_word(view->wanted));
 	json_member(json, "owner", &from->config->setup, view->owner);
 	(void)cJSON_AddBoolToObject(json, "owner_unknown", view->owner == NO_MEMBER && !quorum);
-	json_text(json, "phase", phase_word(view->owner_phase), view->owner != NO_MEMBER);
+	json_text(json, "phase", owner_phase_word(view), view->owner != NO_MEMBER);
 	json_member(json, "next", &from->config->setup, view->next);
 	json_number(json, "epoch", view->epoch);
 	json_exact(json, "epoch_text", view->epoch);

@@ -271,3 +271,15 @@ void why_learn(struct why *why, const struct why *other)
 	if (other->probed_ms != 0 && why->up_ms > other->probed_ms)
 		write_wait(why, why->up_ms - other->probed_ms, true);
 }
+
+void why_add_unheard_owner(struct why *why, const char *role, const char *owner)
+{
+	const char *colon = strchr(why->cause, ':');
+	char text[WHY_SENTENCE_BYTES];
+	(void)snprintf(text, sizeof text,
+	               "%s is on %s now, as the witness shows; before that%.450s", role, owner,
+	               colon != NULL ? colon : " it was down");
+	memcpy(why->cause, text, sizeof text);
+	(void)snprintf(why->more, sizeof why->more, "%s knows more: `failoverd why %s` there.",
+	               owner, role);
+}

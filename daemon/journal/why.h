@@ -44,6 +44,9 @@ bool why_tell_same(const struct journal_entry *entries, size_t count, const char
 /* Takes from a result of why_tell_same what the other member knows better. */
 void why_learn(struct why *why, const struct why *other);
 
+/* The role that *why calls down has an owner, which only the passive witness shows. */
+void why_add_unheard_owner(struct why *why, const char *role, const char *owner);
+
 /* Explains what last happened to the role until `at_ms` (since 1970). `entries`: of one journal, in
  * their order, and perhaps the commands of other members among them; borrowed as long as *why is
  * used. False: nothing happened to it. */

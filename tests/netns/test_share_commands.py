@@ -28,3 +28,18 @@ def test_disarm_refuses_to_hold(share):
     code, _, err = share.cluster.command("alpha", "disarm", "--hold")
     assert code == 1 and "share is a passive witness" in err, err
     assert share.cluster.status("alpha").json["disarmed"] is None
+
+
+def test_an_owner_that_only_the_witness_shows_is_no_outage(share):
+    cluster = share.cluster
+    cluster.isolate("alpha")
+    cluster.wait_for(lambda: share.signal(signal.SIGSTOP, "alpha") or
+                     cluster.owner("web", "beta") == "beta", "beta owns the role")
+    cluster.wait_for(lambda: share.signal(signal.SIGCONT, "alpha") or
+                     cluster.status("alpha").owner("web") == "beta", "alpha reads of it")
+    status = cluster.status("alpha").json
+    role, real = status["roles"][0], cluster.status("beta").json["roles"][0]
+    why = cluster.must("alpha", "why", "web")
+    assert (status["problems"], role["phase"], role["epoch"], why.split(";")[0]) == (
+        [], "unknown", real["epoch"], "web is on beta now, as the witness shows")
+    assert any(text.startswith("web is on beta, as share shows") for text in status["warnings"])
