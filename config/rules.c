@@ -320,11 +320,14 @@ static const struct rule rules[] = {
      .sentence = "there is only one voter; without it nothing can run or fail over"},
     {RULE_WARNING | RULE_COUNTS, voters_are_even, .keys = {{SECTION_NODE, "votes"}},
      .sentence = "{x} voters are an even number; when {y} of them are lost, the rest has no "
-                 "quorum: add a [witness NAME] on another machine, or with type = directory, etcd "
-                 "or s3 where all nodes can write"},
+                 "quorum: {z}"},
     {RULE_WARNING | RULE_COUNTS, dynamic_is_idle,
      .keys = {{SECTION_CLUSTER, "dynamic"}, {SECTION_CLUSTER, "floor"}, {SECTION_NODE, "votes"}},
      .sentence = "dynamic has no effect: {x} voters always keep their votes, and there are {y}"},
+    {RULE_WARNING | RULE_COUNTS, floor_is_out_of_reach,
+     .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
+     .sentence = "a passive witness takes no part in changes of the voters, so dynamic leaves {x} "
+                 "of them, not {y}; set floor = {x}"},
     {RULE_WARNING, floor_is_idle,
      .keys = {{SECTION_CLUSTER, "floor"}, {SECTION_CLUSTER, "dynamic"}},
      .sentence = "floor has no effect without the key 'dynamic'"},

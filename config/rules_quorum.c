@@ -51,6 +51,11 @@ bool voters_are_even(const struct subject *on, struct evidence *evidence)
 	unsigned voters = count_voters(on->draft);
 	note_number(evidence, 'x', voters);
 	note_number(evidence, 'y', voters / 2);
+	note(evidence, 'z',
+	     setup_passive(&on->draft->config->setup) != NO_MEMBER
+	         ? "remove the passive witness, or add a voter on another machine"
+	         : "add a [witness NAME] on another machine, or with type = directory, etcd or s3 "
+	           "where all nodes can write");
 	return voters > 0 && voters % 2 == 0 && !lacks_vote(on->draft);
 }
 
@@ -92,9 +97,19 @@ bool dynamic_is_hasty(const struct subject *on, struct evidence *evidence)
 bool dynamic_is_idle(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
-	note_number(evidence, 'x', config->floor);
+	note_number(evidence, 'x', setup_floor(&config->setup));
 	note_number(evidence, 'y', count_voters(on->draft));
-	return config->setup.dynamic.ns > 0 && count_voters(on->draft) <= config->floor;
+	return config->setup.dynamic.ns > 0 &&
+	       count_voters(on->draft) <= setup_floor(&config->setup);
+}
+
+bool floor_is_out_of_reach(const struct subject *on, struct evidence *evidence)
+{
+	const struct setup *setup = &on->draft->config->setup;
+	const uint8_t least = setup_floor(setup);
+	note_number(evidence, 'x', least);
+	note_number(evidence, 'y', setup->floor);
+	return setup->dynamic.ns > 0 && setup->floor < least && count_voters(on->draft) > least;
 }
 
 bool floor_is_idle(const struct subject *on, struct evidence *evidence)
@@ -107,5 +122,6 @@ bool floor_is_one(const struct subject *on, struct evidence *evidence)
 {
 	const struct config *config = on->draft->config;
 	(void)evidence;
-	return config->setup.dynamic.ns > 0 && config->floor == 1 && count_voters(on->draft) > 1;
+	return config->setup.dynamic.ns > 0 && setup_floor(&config->setup) == 1 &&
+	       count_voters(on->draft) > 1;
 }

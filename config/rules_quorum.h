@@ -17,4 +17,5 @@ bool pair_lacks_fence(const struct subject *on, struct evidence *evidence);
 bool dynamic_is_hasty(const struct subject *on, struct evidence *evidence);
 bool dynamic_is_idle(const struct subject *on, struct evidence *evidence);
 bool floor_is_idle(const struct subject *on, struct evidence *evidence);
+bool floor_is_out_of_reach(const struct subject *on, struct evidence *evidence);
 bool floor_is_one(const struct subject *on, struct evidence *evidence);

@@ -119,6 +119,15 @@ uint8_t setup_passive(const struct setup *setup)
 	return NO_MEMBER;
 }
 
+/* A change needs a majority without the passive witness. Of four voters, that and a silent one
+ * leave none. */
+uint8_t setup_floor(const struct setup *setup)
+{
+	enum { PASSIVE_FLOOR = 4 };
+	const bool is_raised = setup_passive(setup) != NO_MEMBER && setup->floor < PASSIVE_FLOOR;
+	return is_raised ? PASSIVE_FLOOR : setup->floor;
+}
+
 struct voters setup_voters(const struct setup *setup)
 {
 	struct voters voters = {0};

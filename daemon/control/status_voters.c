@@ -91,6 +91,7 @@ static void tell_change(const struct setup *setup, const struct chain_view *view
 static void tell_hindrance(const struct setup *setup, const struct chain_view *view,
                            struct buffer *out)
 {
+	const uint8_t passive = setup_passive(setup);
 	const bool is_named = view->hindrance == HINDRANCE_OLD_PEER ||
 	                      view->hindrance == HINDRANCE_FILES ||
 	                      view->hindrance == HINDRANCE_ABSENT;
@@ -100,6 +101,9 @@ static void tell_hindrance(const struct setup *setup, const struct chain_view *v
 		buffer_add(out, "%s ",
 		           view->who == NO_MEMBER ? "a member" : setup->members[view->who].name);
 	buffer_add(out, "%s", hindrances[view->hindrance].text);
+	if (view->hindrance == HINDRANCE_NO_QUORUM && passive != NO_MEMBER)
+		buffer_add(out, " without %s, which takes no part in changes",
+		           setup->members[passive].name);
 }
 
 /* Adds nothing while the voters are at rest. */
@@ -178,7 +182,7 @@ void status_voters(cJSON *to, const struct status_verdict *verdict, const struct
 	add_voters(json, setup, view.voters);
 	json_number(json, "spare", view.spare);
 	json_ms(json, "dynamic_ms", setup->dynamic);
-	json_number(json, "floor", setup->floor);
+	json_number(json, "floor", setup_floor(setup));
 	json_text(json, "pair", pair_states[view.pair].word, true);
 	if (pair_states[view.pair].text != NULL)
 		json_sentence(verdict->risks, pair_states[view.pair].text);

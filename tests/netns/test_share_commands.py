@@ -43,3 +43,18 @@ def test_an_owner_that_only_the_witness_shows_is_no_outage(share):
     assert (status["problems"], role["phase"], role["epoch"], why.split(";")[0]) == (
         [], "unknown", real["epoch"], "web is on beta now, as the witness shows")
     assert any(text.startswith("web is on beta, as share shows") for text in status["warnings"])
+
+
+def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
+    cluster = make(nodes=4, witnesses=0, timing="lan", roles=[Role("web", VIP)],
+                   settings={"dynamic": "2s", "floor": 1})
+    add_witness(cluster, Directory(cluster, tmp_path / "share").section)
+    cluster.boot()
+    cluster.power_off(cluster.nodes[3])
+    cluster.wait_voters(*cluster.nodes[:3], "share")
+    cluster.power_off(cluster.nodes[2])
+    cluster.wait_for(lambda: cluster.status("alpha").json["generation"]["hindrance"] == "no-quorum",
+                     "the voters cannot change")
+    out = cluster.command("alpha", "quorum")[1]
+    assert "down to 4" in out and "The last vote" not in out, out
+    assert "no majority without share, which takes no part in changes" in out, out
