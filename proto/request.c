@@ -10,6 +10,7 @@
 #include <assert.h>
 
 #include "proto/command.h"
+#include "proto/passive.h"
 #include "proto/peers.h"
 #include "proto/roles.h"
 #include "proto/step.h"
@@ -120,9 +121,12 @@ static bool looks_around(const struct step *step)
 	const struct member *m = step->m;
 	if (!peers_are_expected(m, step->now))
 		return false;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (passive_answers(m, p, step->now))
+			continue;
 		if (p != m->setup->self && !peer_is_fresh(m, p, step->now))
 			return true;
+	}
 	return false;
 }
 

@@ -97,6 +97,7 @@ foreach name : [
   'owner-power-off',
   'owner-power-off-of-five',
   'owner-power-off-with-witness',
+  'passive-command-after-start',
   'passive-disarm-hold',
   'passive-fence-isolated',
   'passive-owner-dies',
