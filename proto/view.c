@@ -78,7 +78,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		view->heard = view->ever && !m->passive.is_silent;
 		view->fresh = passive_answers(m, member, now);
 		view->expected = !view->fresh && peers_are_expected(m, now);
-		view->abstaining = !m->passive.is_known;
+		view->abstaining = view->ever && !m->passive.is_known;
 		return;
 	}
 	view->ever = peer->heard.incarnation != 0 && peer->heard_at.ns != INSTANT_PAST.ns;

@@ -80,7 +80,8 @@ static enum exit_code find_targets(struct push *push, const struct setup *setup)
 		if (!setup->members[i].is_passive)
 			turns_add(&turns, status, setup->members[i].name,
 			          setup->members[i].is_node);
-	if (result == EXIT_DONE && !turns_leave_out(&turns, "config", push->site.options->without))
+	if (result == EXIT_DONE &&
+	    !turns_leave_out(&turns, status, "config", push->site.options->without))
 		result = EXIT_USAGE;
 	for (unsigned i = 0; i < turns.count; i++)
 		add_target(push, &turns.items[i], status);

@@ -110,7 +110,8 @@ static enum exit_code plan(struct roll *roll)
 			turns_add(&roll->turns, status, name,
 			          strcmp(view_text(member, "kind", ""), "node") == 0);
 	}
-	if (result == EXIT_DONE && !turns_leave_out(&roll->turns, "roll", roll->options->without))
+	if (result == EXIT_DONE &&
+	    !turns_leave_out(&roll->turns, status, "roll", roll->options->without))
 		result = EXIT_USAGE;
 	turns_put_first(&roll->turns, roll->progress.turn);
 	cJSON_Delete(status);

@@ -82,10 +82,16 @@ bool turns_is_listed(const char *list, const char *name)
 	return false;
 }
 
-bool turns_leave_out(struct turns *turns, const char *verb, const char *list)
+bool turns_leave_out(struct turns *turns, const cJSON *status, const char *verb, const char *list)
 {
 	unsigned found = 0, listed = list == NULL ? 0 : 1;
+	const cJSON *member;
 
+	cJSON_ArrayForEach(member, view_get(status, "members"))
+	{
+		found +=
+		    view_is_passive(member) && turns_is_listed(list, view_text(member, "name", ""));
+	}
 	for (const char *at = list; at != NULL && *at != '\0'; at++)
 		listed += *at == ',';
 	for (unsigned i = 0; i < turns->count; i++) {

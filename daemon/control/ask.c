@@ -4,6 +4,7 @@
  */
 #include "daemon/control/ask.h"
 
+#include <stdio.h>
 #include <cjson/cJSON.h>
 #include <string.h>
 
@@ -92,11 +93,21 @@ static void ask_one(const struct config *config, struct remote *remote,
 	ask_done(config, client, &result);
 }
 
+static void refuse_passive(struct control_client *client, const char *name)
+{
+	char text[ERROR_TEXT_BYTES];
+
+	(void)snprintf(text, sizeof text,
+	               "%s is a passive witness: it has no daemon and no configuration", name);
+	control_refuse(client, text);
+}
+
 void ask_members(const struct config *config, struct remote *remote, struct control_client *client,
                  const struct control_request *request)
 {
 	const struct setup *setup = &config->setup;
 	const enum question_document document = find_document(request->document);
+	const uint8_t passive = setup_passive(setup);
 	uint16_t members = UINT16_MAX;
 
 	if (document == 0) {
@@ -114,10 +125,13 @@ void ask_members(const struct config *config, struct remote *remote, struct cont
 		members = names_members(setup, client, request->members);
 	if (members == 0)
 		return;
+	if (passive != NO_MEMBER && members == 1U << passive) {
+		refuse_passive(client, setup->members[passive].name);
+		return;
+	}
 	members |= (uint16_t)(1U << setup->self);
-	for (uint8_t i = 0; i < setup->member_count; i++)
-		if (setup->members[i].is_passive)
-			members &= (uint16_t) ~(1U << i);
+	if (passive != NO_MEMBER)
+		members &= (uint16_t) ~(1U << passive);
 	announce(setup, config->cluster, client, members);
 	for (uint8_t i = 0; i < setup->member_count; i++)
 		if ((members & 1U << i) != 0)

@@ -45,6 +45,26 @@ def test_an_owner_that_only_the_witness_shows_is_no_outage(share):
     assert any(text.startswith("web is on beta, as share shows") for text in status["warnings"])
 
 
+def test_a_witness_that_never_answered_is_not_said_to_have_lost_votes(share):
+    share.store.take_away()
+    share.cluster.power_off("beta")
+    share.cluster.power_on("beta")
+    share.wait_health(share.store.MISSED)
+    assert "has no votes" not in share.cluster.command("beta", "status")[1]
+
+
+def test_config_diff_says_that_the_witness_has_no_configuration(share):
+    code, _, err = share.cluster.command("alpha", "config", "diff", "share")
+    assert code == 1 and "share is a passive witness" in err, err
+
+
+def test_roll_may_be_told_to_leave_out_the_witness(share):
+    options = share.cluster.members["alpha"].options("state-dir", "run-dir")
+    out = share.cluster.inside("alpha", [paths.FAILOVERD, "roll", *options, "--dry-run",
+                                         "--without", "share", "--", "true"])
+    assert out.split() == ["beta", "alpha"]
+
+
 def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
     cluster = make(nodes=4, witnesses=0, timing="lan", roles=[Role("web", VIP)],
                    settings={"dynamic": "2s", "floor": 1})
