@@ -166,6 +166,14 @@ bool candidacy_disk_is_ready(const struct member *m, uint8_t r)
 	       timing_promise(m->timing).ns <= m->longest_on_disk.ns;
 }
 
+static bool is_fencing(const struct member *m)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->peers[p].fencing.asked)
+			return true;
+	return false;
+}
+
 static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 {
 	const struct member *m = step->m;
@@ -173,7 +181,7 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 		return why_not(step, r);
 	/* An agent at work is not disturbed by a write that does not take long. */
 	bool disk_is_late = !candidacy_disk_is_ready(m, r);
-	if (disk_is_late && !fence_is_under_way(m))
+	if (disk_is_late && !is_fencing(m))
 		return OBSTACLE_DISK;
 	if (m->roles[r].phase != PHASE_DOWN)
 		return OBSTACLE_RELEASING;

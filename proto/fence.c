@@ -204,6 +204,8 @@ enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle obstacl
 {
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
+	if (m->pair.is_stuck)
+		return OBSTACLE_DISK;
 	if (m->pair.is_missing)
 		return pair_state_of(m, step->now) == PAIR_FENCING ? OBSTACLE_FENCING
 		                                                   : OBSTACLE_FENCE_FAILED;
@@ -283,11 +285,16 @@ static void cancel(struct step *step, uint8_t member)
 	step_note(step, (struct note){.kind = NOTE_FENCE_CANCELLED, .peer = member});
 }
 
-/* Nothing is in the way of those who failed because of this member. */
+/* Nothing is in the way of those who failed because of this member. The agent still gets the
+ * shortest rest, so that a link that comes and goes locks no account. */
 void fence_forgive(struct step *step, uint8_t member)
 {
 	struct member *m = step->m;
-	m->peers[member].fencing.failures = 0;
+	struct fencing *fencing = &m->peers[member].fencing;
+	if (fencing->failures > 0)
+		fencing->not_before = instant_earlier(
+		    fencing->not_before, instant_plus(fencing->asked_at, fence_again_after(0)));
+	fencing->failures = 0;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		if (m->roles[r].fence_failed_on != member)
 			continue;
@@ -295,14 +302,6 @@ void fence_forgive(struct step *step, uint8_t member)
 		m->roles[r].fence_retry_at = step->now;
 		step_changed(step);
 	}
-}
-
-bool fence_is_under_way(const struct member *m)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (m->peers[p].fencing.asked)
-			return true;
-	return false;
 }
 
 static void member_update(struct step *step, uint8_t member)
@@ -390,6 +389,7 @@ void fence_ended(struct step *step, const struct event *event)
 		                              .span = fence_again_after(fencing->failures)});
 		return;
 	}
+	fencing->failures = 0;
 	fencing->not_before = instant_plus(step->now, fence_again_after(0));
 	m->pair.is_off = m->pair.is_missing;
 	step_note(step, (struct note){.kind = NOTE_FENCED,

@@ -17,7 +17,6 @@ enum obstacle fence_obstacle(struct step *step, uint8_t role, enum obstacle obst
  * since that it let go. */
 bool fence_is_last_owner(const struct member *m, uint8_t role, uint8_t peer);
 void fence_update(struct step *step);
-bool fence_is_under_way(const struct member *m);
 void fence_ended(struct step *step, const struct event *event);
 /* An agent that was asked at `asked_at` says that `member` is off, which was in this incarnation
  * then: frees the votes, and tells the others. */

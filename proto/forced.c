@@ -186,7 +186,7 @@ static uint32_t next_force(const struct member *m)
 	return highest + 1;
 }
 
-static void skip_epochs(struct step *step)
+void forced_skip_epochs(struct step *step)
 {
 	struct member *m = step->m;
 	if (m->reserved_epoch >= EPOCH_MAX - 2 * (uint64_t)EPOCHS_SKIPPED)
@@ -240,7 +240,7 @@ void forced_typed(struct step *step, const struct event *event)
 		forcing.basis = m->chain.stored.id;
 	set_note(&forcing, event->as.force.note);
 	if (plan.risk != RISK_NONE)
-		skip_epochs(step);
+		forced_skip_epochs(step);
 	const struct voters voters = voters_of(m, event->as.force.voters);
 	const struct generation_id id = next_id(step);
 	m->chain.next.is_joining = false;
@@ -250,7 +250,7 @@ void forced_typed(struct step *step, const struct event *event)
 		m->relearned_generation = m->chain.next_generation;
 }
 
-/* The operator's word stands in for the fence agent. */
+/* On the word of the operator, or on what a node of a pair knows itself. */
 static void take_for_off(struct member *m, uint8_t p)
 {
 	for (uint8_t r = 0; r < m->role_count; r++) {
@@ -269,7 +269,7 @@ void forced_entered(struct step *step)
 	const bool is_named = own->id.number == 0 && chain_has_vote(m, m->setup->self);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (is_named && own->forcing.others_are_off && !chain_has_vote(m, p) &&
-		    !peer_is_heard(m, p, step->now))
+		    (m->pair.is_gone || !peer_is_heard(m, p, step->now)))
 			take_for_off(m, p);
 	step_note(step, (struct note){.kind = NOTE_FORCED,
 	                              .peer = member_index(m, own->forcing.maker),

@@ -370,6 +370,8 @@ static const struct sentence {
     [NOTE_JOIN_OVER] = {LEVEL_INFO, note_join_over},
     [NOTE_FENCE_DELAYED] = {LEVEL_WARNING, note_fence_delayed},
     [NOTE_FENCE_BARRED] = {LEVEL_ERROR, note_fence_barred},
+    [NOTE_PARTNER_FORGOT] = {LEVEL_WARNING, note_partner_forgot},
+    [NOTE_ALONE_NOT_STORED] = {LEVEL_ERROR, note_alone_not_stored},
 };
 
 enum note_level note_level(const struct note *note)

@@ -111,8 +111,10 @@ enum note_kind {
 	/* peer: the partner; see pair.c */
 	NOTE_FENCE_DELAYED, /* span: for so long */
 	NOTE_FENCE_BARRED,
+	NOTE_PARTNER_FORGOT,
+	NOTE_ALONE_NOT_STORED, /* detail: 1 this node is silent meanwhile */
 };
-enum { NOTES = NOTE_FENCE_BARRED + 1 };
+enum { NOTES = NOTE_ALONE_NOT_STORED + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {

@@ -30,6 +30,22 @@ void note_fence_barred(const struct words *w, char *out, size_t size)
 	         w->peer);
 }
 
+void note_partner_forgot(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "%s has lost its state and may have run alone before: skipping epochs; commands "
+	         "given there meanwhile are lost, check status",
+	         w->peer);
+}
+
+void note_alone_not_stored(const struct words *w, char *out, size_t size)
+{
+	snprintf(
+	    out, size,
+	    "cannot go on without %s: the state is not stored; %s until the disk takes a write",
+	    w->peer, w->note->detail != 0 ? "silent" : "waiting");
+}
+
 void note_fenced(const struct words *w, char *out, size_t size)
 {
 	snprintf(

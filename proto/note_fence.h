@@ -20,6 +20,8 @@ struct words {
 void note_fencing(const struct words *w, char *out, size_t size);
 void note_fence_delayed(const struct words *w, char *out, size_t size);
 void note_fence_barred(const struct words *w, char *out, size_t size);
+void note_partner_forgot(const struct words *w, char *out, size_t size);
+void note_alone_not_stored(const struct words *w, char *out, size_t size);
 void note_fenced(const struct words *w, char *out, size_t size);
 void note_fence_failed(const struct words *w, char *out, size_t size);
 void note_fence_cancelled(const struct words *w, char *out, size_t size);

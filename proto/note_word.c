@@ -92,6 +92,8 @@ static const char *const note_words[NOTES] = {
     [NOTE_JOIN_OVER] = "join-over",
     [NOTE_FENCE_DELAYED] = "fence-delayed",
     [NOTE_FENCE_BARRED] = "fence-barred",
+    [NOTE_PARTNER_FORGOT] = "partner-state-lost",
+    [NOTE_ALONE_NOT_STORED] = "alone-not-stored",
 };
 
 const char *note_word(enum note_kind kind)

@@ -23,6 +23,8 @@
  * are all that the new generation has to know: it is open at once, and leases continue. For the
  * same reason an owner may renew its lease by its own vote while the partner is silent (lease.c).
  * Neither holds after this node has accepted voters that could be a majority without it.
+ *
+ * What a node does alone is on its disk only. See cover_for_partner for when that disk is lost.
  */
 #include "proto/pair.h"
 
@@ -43,6 +45,7 @@ void pair_begin(struct member *m, bool was_current)
 	m->pair.is_current = was_current && m->setup->is_pair;
 	m->pair.own_until = was_current ? instant_plus(m->now, m->longest_promise) : INSTANT_PAST;
 	m->pair.spared_since = m->now;
+	m->pair.stuck_at = INSTANT_NEVER;
 }
 
 /* --- who may go on */
@@ -82,6 +85,51 @@ bool pair_allows(struct step *step, struct change change)
 	       step_reached(step, step->m->pair.own_until);
 }
 
+/* A node that is not current cannot know whether its partner went on alone, and a partner without
+ * its state cannot tell. This runs before the page that the partner relearns from is made. Once is
+ * enough: the partner cannot go on alone again while this process runs. A node that has just
+ * relearned, as at the first start, has missed nothing. */
+static void cover_for_partner(struct step *step)
+{
+	struct member *m = step->m;
+	const uint8_t p = partner_of(m);
+	if (m->pair.is_current || m->pair.has_skipped || !m->peers[p].relearning || m->relearning ||
+	    m->relearned_at.ns != INSTANT_NEVER.ns)
+		return;
+	m->pair.has_skipped = true;
+	forced_skip_epochs(step);
+	step_note(step, (struct note){.kind = NOTE_PARTNER_FORGOT, .peer = p});
+}
+
+/* --- the disk */
+
+/* Rule 3 silences a node for as long as its disk takes no write, and its partner cannot start
+ * without an answer. So an ordinary write has to succeed before it fences, and again before it goes
+ * on alone. Safety does not depend on this. */
+static bool disk_works(struct step *step)
+{
+	struct member *m = step->m;
+	if (m->pair.trial == 0)
+		m->pair.trial = step_persist(step);
+	return m->persisted >= m->pair.trial;
+}
+
+static void tell_if_stuck(struct step *step)
+{
+	struct member *m = step->m;
+	struct pair *pair = &m->pair;
+	if (!pair_is_mute(m) && m->persisted >= pair->trial)
+		pair->stuck_at = INSTANT_NEVER;
+	else if (pair->stuck_at.ns == INSTANT_NEVER.ns)
+		pair->stuck_at = instant_plus(step->now, m->timing.lease);
+	const bool is_stuck = step_reached(step, pair->stuck_at);
+	if (is_stuck && !pair->is_stuck)
+		step_note(step, (struct note){.kind = NOTE_ALONE_NOT_STORED,
+		                              .peer = partner_of(m),
+		                              .detail = pair_is_mute(m)});
+	pair->is_stuck = is_stuck;
+}
+
 /* --- fencing */
 
 /* A node that could run nothing does not switch off one that may. */
@@ -94,22 +142,36 @@ static bool has_use(const struct member *m, struct instant now)
 	return false;
 }
 
-/* The owner of the first role that has one; else the first node of the file. */
+/* The owner of the first role that has one; else the first node of the file. A node that abstains
+ * has given no vote, and knows the owner only from its reports. */
 static bool goes_first(const struct member *m)
 {
-	for (uint8_t r = 0; r < m->setup->role_count; r++)
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		const struct peer_role_report *heard = &m->peers[partner_of(m)].roles[r];
 		if (m->roles[r].voter.holder != 0)
 			return m->roles[r].voter.holder == m->self_id;
+		if (heard->known && heard->report.claim == CLAIM_HOLDING)
+			return false;
+	}
 	return m->setup->self == 0;
 }
 
-/* After a start or a pause, here or there, the two have a lease to find each other. */
+/* The longer lease of the two. Until the partner is heard, only the stored promise bounds its. */
+static struct span patience_of(const struct member *m)
+{
+	const struct peer *peer = &m->peers[partner_of(m)];
+	if (peer->heard_at.ns == INSTANT_PAST.ns)
+		return m->longest_promise;
+	return peer->timing.lease.ns > m->timing.lease.ns ? peer->timing.lease : m->timing.lease;
+}
+
+/* After a start or a pause, here or there, the two have time to find each other. */
 static bool is_lost(struct step *step)
 {
 	const struct member *m = step->m;
 	const struct instant since = instant_later(m->pair.spared_since, m->reconfirm_since);
 	return step_reached(step, m->peers[partner_of(m)].fresh_until) &&
-	       step_reached(step, instant_plus(since, m->timing.lease));
+	       step_reached(step, instant_plus(since, patience_of(m)));
 }
 
 static void miss(struct step *step)
@@ -117,6 +179,7 @@ static void miss(struct step *step)
 	struct member *m = step->m;
 	struct pair *pair = &m->pair;
 	const uint8_t p = partner_of(m);
+	const struct fencing *fencing = &m->peers[p].fencing;
 	if (!pair->is_missing) {
 		const struct span delay = goes_first(m) ? (struct span){0} : m->setup->fence_delay;
 		pair->due_at = instant_plus(step->now, span_plus(m->timing.heartbeat, delay));
@@ -125,7 +188,11 @@ static void miss(struct step *step)
 					    .kind = NOTE_FENCE_DELAYED, .peer = p, .span = delay});
 	}
 	pair->is_missing = true;
-	pair->is_due = step_reached(step, pair->due_at);
+	/* The trial write runs during the delay. Each request has its own. */
+	pair->is_due = !fencing->asked && step_reached(step, fencing->not_before) &&
+	               disk_works(step) && step_reached(step, pair->due_at);
+	if (pair->is_due)
+		pair->trial = 0;
 }
 
 /* --- going on */
@@ -137,6 +204,23 @@ static bool has_left(const struct member *m)
 	const struct peer *peer = &m->peers[p];
 	return peer->leaving && instant_before(peer->heard_at, peer->fresh_until) &&
 	       (peer_same_voters(m, p) || chain_renews(m, p));
+}
+
+bool pair_is_taking_over(const struct member *m)
+{
+	return pair_may_go_on(m) && has_left(m) && !m->pair.is_stuck;
+}
+
+/* The partner runs nothing now, and by rules 1 and 3 no later process of it can acquire a role
+ * before the generation is stored. So its last reports do not count then (forced.c). */
+static void go_on(struct step *step)
+{
+	struct pair *pair = &step->m->pair;
+	if (!disk_works(step) || chain_is_storing(step->m))
+		return;
+	pair->is_gone = true;
+	forced_go_on_alone(step, pair->is_off ? "failoverd: the other node was fenced"
+	                                      : "failoverd: the other node has shut down");
 }
 
 static void hear_process(struct step *step)
@@ -166,18 +250,20 @@ void pair_update(struct step *step)
 	if (!m->setup->is_pair)
 		return;
 	pair->is_current = can_be_current(m) && (pair->is_current || is_confirmed(m, step->now));
+	pair->is_gone = pair->is_gone && pair_is_mute(m);
 	hear_process(step);
+	cover_for_partner(step);
 	tell_if_barred(step);
+	tell_if_stuck(step);
 	const bool may = pair_may_go_on(m) && !pair_is_mute(m) && pair->heard.incarnation != 0;
 	if (may && (pair->is_off || has_left(m))) {
-		if (!chain_is_storing(m))
-			forced_go_on_alone(step, pair->is_off
-			                             ? "failoverd: the other node was fenced"
-			                             : "failoverd: the other node has shut down");
+		go_on(step);
 	} else if (may && is_lost(step) && !disarm_is_on(m, step->now) &&
 	           (m->peers[partner_of(m)].fencing.asked || has_use(m, step->now))) {
 		miss(step);
 		return;
+	} else {
+		pair->trial = 0;
 	}
 	pair->is_missing = pair->is_due = false;
 	pair->is_off = pair->is_off && may;

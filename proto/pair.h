@@ -17,6 +17,8 @@ void pair_begin(struct member *m, bool was_current);
 void pair_update(struct step *step);
 /* This node is one of two voters, and may go on without the other. */
 bool pair_may_go_on(const struct member *m);
+/* The partner has shut down, and this node is a write or two from going on alone. */
+bool pair_is_taking_over(const struct member *m);
 /* No page may be sent. */
 bool pair_is_mute(const struct member *m);
 /* Whether this node may accept the change now. */

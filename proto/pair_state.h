@@ -5,17 +5,23 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "proto/clock.h"
 #include "proto/stamp.h"
 
 /* See pair.c. */
 struct pair {
-	bool is_current;             /* the partner has not gone on without this node */
-	bool is_missing;             /* the partner is to be fenced, */
-	bool is_due;                 /* and the delay is over */
-	bool is_off;                 /* it was, and no new process of it has been heard */
-	bool is_told;                /* that this node may not fence it */
+	bool is_current; /* the partner has not gone on without this node */
+	bool is_missing; /* the partner is to be fenced, */
+	bool is_due;     /* and the delay is over */
+	bool is_off;     /* it was, and no new process of it has been heard */
+	bool is_told;    /* that this node may not fence it */
+	bool is_gone; /* it was off or had left when the generation that is being stored was made */
+	bool is_stuck;    /* a write has taken a lease, and that was told */
+	bool has_skipped; /* the epochs that the partner may have used alone */
+	uint64_t trial;   /* the snapshot that shows whether the disk works; 0: none */
+	struct instant stuck_at;
 	struct stamp heard;          /* of the partner, as of the last step */
 	struct instant spared_since; /* its process or this one is new */
 	struct instant due_at;

@@ -24,6 +24,7 @@
 #include "proto/listed.h"
 #include "proto/margin.h"
 #include "proto/overdue.h"
+#include "proto/pair.h"
 #include "proto/passive.h"
 #include "proto/rank.h"
 #include "proto/record.h"
@@ -368,7 +369,7 @@ static void quorum_update(struct step *step)
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		heard = (uint8_t)(heard + chain_is_reached(m, p, step->now));
 	bool seen = heard >= quorum_of(m->voters.count);
-	if (seen == m->quorum_seen)
+	if (seen == m->quorum_seen || (!seen && pair_is_taking_over(m)))
 		return;
 	m->quorum_seen = seen;
 	step_note(step, (struct note){.kind = seen ? NOTE_QUORUM_SEEN : NOTE_QUORUM_LOST,

@@ -187,7 +187,7 @@ GENERATIONS = [
         "} else if (chain_has_vote(m, p)) {", "every other member is off, voter or not",
         killers=FORCED),
     Mutant(
-        "epochs-of-the-absent", "proto/forced.c", "\t\tskip_epochs(step);", "\t\t;",
+        "epochs-of-the-absent", "proto/forced.c", "\t\tforced_skip_epochs(step);", "\t\t;",
         "epochs grow beyond those of the members that are off", killers=FORCED),
     Mutant(
         "joining-votes", "proto/chain.c", "return own->is_joining ||", "return",

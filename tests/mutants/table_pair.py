@@ -44,4 +44,29 @@ PAIR = [
     Mutant(
         "pair-fences-while-disarmed", "proto/pair.c", "!disarm_is_on(m, step->now)", "true",
         "a disarmed pair fences nobody", killers=("scenario/two-nodes-fence-partition",)),
+    Mutant(
+        "pair-reuses-lost-epochs", "proto/pair.c",
+        "forced_skip_epochs(step);", "",
+        "a node skips the epochs that its partner may have used alone and forgotten",
+        killers=("scenario/two-nodes-fence-stale",)),
+    Mutant(
+        "pair-trusts-full-disk", "proto/pair.c",
+        "return m->persisted >= m->pair.trial;", "return true;",
+        "a node that cannot write its state neither fences nor falls silent",
+        killers=("scenario/two-nodes-fence-disk-full",)),
+    Mutant(
+        "pair-both-go-first", "proto/pair.c",
+        "heard->known && heard->report.claim == CLAIM_HOLDING", "heard == NULL",
+        "a node that abstains lets the owner fence first",
+        killers=("scenario/two-nodes-fence-order",)),
+    Mutant(
+        "pair-fences-slow-partner", "proto/pair.c",
+        "return m->longest_promise;", "return m->timing.lease;",
+        "a new worker waits for a partner with a longer lease",
+        killers=("scenario/two-nodes-fence-timing",)),
+    Mutant(
+        "pair-takes-heard-for-off", "proto/forced.c",
+        "m->pair.is_gone ||", "m->setup->is_pair ||",
+        "the word of an operator does not free the roles of a partner that is heard",
+        killers=("scenario/two-nodes-fence-once",)),
 ]

@@ -56,12 +56,14 @@ static bool is_only_voter(const struct voters *voters, uint64_t id)
 	return voters->count == 1 && voters->ids[0] == id;
 }
 
-/* Unless an operator has forced one of them, and answers for the other. */
+/* Unless an operator has forced one of them, and answers for the other. One that is joining has no
+ * vote, whatever its disk says. */
 static void check_pair(struct world *world)
 {
 	for (uint8_t h = 0; h < 2; h++) {
 		const struct disk *disk = &world->hosts[h].disk;
 		if (!disk->has || disk->now.succession.id.force == 0 ||
+		    disk->now.succession.is_joining ||
 		    !is_only_voter(&disk->now.voters, world->setup.members[h].id))
 			return;
 	}
