@@ -105,6 +105,7 @@ running_sources = files(
   'state/roll_lock.c',
   'state/state_file.c',
   'state/store.c',
+  'witness/verified.c',
   'witness/witness.c',
   'worker/address_use.c',
   'worker/guard_link.c',

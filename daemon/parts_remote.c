@@ -92,6 +92,7 @@ static enum code open_witness(struct daemon *daemon, struct error *error)
 	    .config = &daemon->config,
 	    .secret = daemon->secret,
 	    .log = daemon->log,
+	    .state_dir = daemon->state_dir,
 	    .loop = &daemon->loop,
 	    .context = daemon,
 	    .answered = witness_answered,

@@ -25,8 +25,8 @@ void note_witness_empty(const struct words *w, char *out, size_t size)
 	                      : "has lost votes, as when a backup or an empty disk takes its place";
 
 	snprintf(out, size,
-	         "%s %s: it votes when a majority of the other members has been heard for a "
-	         "minute",
+	         "%s %s: it votes after a minute with a majority of members that have their state; "
+	         "without them it takes force-quorum",
 	         w->peer, why);
 }
 

@@ -15,7 +15,8 @@
 #include "proto/limits.h"
 #include "proto/packer.h"
 
-/* Tells each write from every other. */
+/* Tells each write from every other. A member that only signs the same votes again changes nothing
+ * but `writer`. */
 struct witness_mark {
 	uint64_t version; /* grows with each write; 0: nothing was ever written */
 	uint64_t writer;  /* member id */

@@ -233,6 +233,18 @@ static void judge_disk(const struct judge *judge, const char *name, const cJSON 
 		add(judge->warnings, name, warning);
 }
 
+/* As bad as a member that does not answer. */
+static void judge_witness(const struct judge *judge, const char *name, const cJSON *document)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, view_get(document, "witness_problems"))
+	{
+		if (cJSON_IsString(item))
+			add(judge->problems, name, cJSON_GetStringValue(item));
+	}
+}
+
 void findings_all(cJSON *found)
 {
 	struct judge judge = {.members = view_get(found, "members"),
@@ -259,6 +271,7 @@ void findings_all(cJSON *found)
 		judge_sameness(&judge, name, document, standing);
 		judge_clock(&judge, name, member, document);
 		judge_hearing(&judge, name, document);
+		judge_witness(&judge, name, document);
 		judge_disk(&judge, name, member);
 		judge_check(&judge, name, document);
 	}

@@ -10,6 +10,7 @@
 #include "config/openly.h"
 #include "daemon/control/json.h"
 #include "daemon/control/status_sources.h"
+#include "daemon/control/status_witness.h"
 #include "daemon/fence/levels.h"
 #include "daemon/file.h"
 #include "daemon/resource/vip/address_lifetime.h"
@@ -166,6 +167,7 @@ cJSON *facts_json(const struct status_sources *from, struct instant now)
 	add_disk(json, from);
 	add_check(json, from->self_check, now);
 	add_unfit(json, from);
+	status_witness_no_vote(cJSON_AddArrayToObject(json, "witness_problems"), from, now);
 	(void)cJSON_AddBoolToObject(json, "rolls", roll_lock_is_taken(from->state_dir));
 	return json;
 }

@@ -11,6 +11,7 @@
 #include "daemon/control/json.h"
 #include "daemon/control/names.h"
 #include "daemon/control/status_sources.h"
+#include "daemon/witness/verified.h"
 
 enum { SENTENCE_BYTES = NAME_BYTES + WITNESS_WHY_BYTES + 32 };
 
@@ -54,6 +55,30 @@ static void add_holders(cJSON *json, const struct status_sources *from, uint8_t 
 	}
 }
 
+void status_witness_no_vote(cJSON *list, const struct status_sources *from, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const uint8_t index = setup_passive(setup);
+	struct passive_witness_view store;
+	struct peer_view peer;
+	struct error sentence;
+
+	if (index == NO_MEMBER || from->witness == NULL)
+		return;
+	member_view_peer(from->member, index, now, &peer);
+	passive_witness_view(from->witness, &store);
+	if (!peer.abstaining)
+		return;
+	(void)error_set(
+	    &sentence, CODE_OK,
+	    "%s has no votes, or has lost them: it votes after a minute with a majority "
+	    "of members that have their state; without them it takes `failoverd "
+	    "force-quorum`%s",
+	    setup->members[index].name,
+	    store.is_refused ? ". Its newest file cannot be verified; " VERIFIED_REMEDY : "");
+	json_sentence(list, sentence.text);
+}
+
 void status_witness(cJSON *member, cJSON *warnings, const struct status_sources *from,
                     uint8_t index, struct instant now)
 {
@@ -76,13 +101,7 @@ void status_witness(cJSON *member, cJSON *warnings, const struct status_sources 
 	add_times(json, &view, now);
 	add_roles(json, from);
 	add_holders(json, from, index);
-	if (cJSON_IsTrue(cJSON_GetObjectItem(member, "abstaining"))) {
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s has no votes, or has lost them: it votes when a majority of the "
-		               "other members has been heard for a minute",
-		               name);
-		json_sentence(warnings, sentence);
-	}
+	status_witness_no_vote(warnings, from, now);
 	if (view.why[0] == '\0')
 		return;
 	(void)snprintf(sentence, sizeof sentence, "%s is %s: %s", name,

@@ -70,6 +70,21 @@ static bool is_signed(const struct config_member *writer, const uint8_t *sealed,
 	return false;
 }
 
+bool witness_read_unverified(const struct config *config, uint8_t witness, const uint8_t *sealed,
+                             size_t length, struct witness_votes *votes)
+{
+	uint8_t head[HEAD_BYTES];
+	if (length < HEAD_BYTES + crypto_sign_BYTES)
+		return false;
+	struct packer packer =
+	    packer_read(sealed + HEAD_BYTES, length - crypto_sign_BYTES - HEAD_BYTES);
+	memset(votes, 0, sizeof *votes);
+	witness_votes_pack(&packer, votes);
+	write_head(config, witness, votes->mark.writer, head);
+	return !packer.has_failed && packer.at == packer.size &&
+	       memcmp(head, sealed, sizeof head) == 0;
+}
+
 enum code witness_unseal(const struct config *config, uint8_t witness, const uint8_t *sealed,
                          size_t length, struct witness_votes *votes, struct error *error)
 {
@@ -80,11 +95,7 @@ enum code witness_unseal(const struct config *config, uint8_t witness, const uin
 	if (writer == NO_MEMBER || !is_signed(&config->members[writer], sealed, end))
 		return error_set(error, writer == NO_MEMBER ? CODE_DAMAGED : CODE_DENIED,
 		                 "its newest file was signed by no member of this cluster");
-	struct packer packer = packer_read(sealed + HEAD_BYTES, end - HEAD_BYTES);
-	memset(votes, 0, sizeof *votes);
-	witness_votes_pack(&packer, votes);
-	if (packer.has_failed || packer.at != packer.size ||
-	    votes->mark.writer != config->setup.members[writer].id)
+	if (!witness_read_unverified(config, witness, sealed, length, votes))
 		return error_set(error, CODE_DAMAGED,
 		                 "its newest file, of %s, cannot be understood: is that member of "
 		                 "another version?",

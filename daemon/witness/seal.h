@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -24,3 +25,7 @@ size_t witness_seal(const struct config *config, uint8_t witness, struct witness
  * not name. The text says which. */
 enum code witness_unseal(const struct config *config, uint8_t witness, const uint8_t *sealed,
                          size_t length, struct witness_votes *votes, struct error *error);
+/* Without a look at the signature: only for bytes that were verified. False: they cannot be
+ * understood, or are of another store or cluster. */
+bool witness_read_unverified(const struct config *config, uint8_t witness, const uint8_t *sealed,
+                             size_t length, struct witness_votes *votes);

@@ -183,7 +183,7 @@ enum code trial_begin(const struct config *config, uint8_t witness, struct witne
 }
 
 enum code trial_read(const struct config *config, uint8_t witness, unsigned times,
-                     struct trial_times *took, struct error *error)
+                     struct trial_times *took, struct store_message *newest, struct error *error)
 {
 	struct trial *trial = calloc(1, sizeof *trial);
 
@@ -196,6 +196,7 @@ enum code trial_read(const struct config *config, uint8_t witness, unsigned time
 		trial->rivals[0].message = (struct store_message){.what = ACT_READ};
 		code = take_turn(trial);
 	}
+	*newest = trial->rivals[0].message;
 	if (code == CODE_OK)
 		*took = times_of(trial);
 	close_trial(trial);

@@ -10,6 +10,8 @@
 #include "proto/error.h"
 #include "proto/witness_votes.h"
 
+struct store_message;
+
 struct trial_times {
 	struct span usual, longest; /* the first is the median */
 };
@@ -22,9 +24,9 @@ void trial_disown(const struct config *config, uint8_t witness);
 /* Writes the first votes of a store that nobody has used. */
 enum code trial_begin(const struct config *config, uint8_t witness, struct witness_votes *votes,
                       const struct secret_key *secret, struct error *error);
-/* Reads the votes of this member so many times; changes nothing. */
+/* Reads the votes of this member so many times, the last time into *newest; changes nothing. */
 enum code trial_read(const struct config *config, uint8_t witness, unsigned times,
-                     struct trial_times *took, struct error *error);
+                     struct trial_times *took, struct store_message *newest, struct error *error);
 /* Lets two processes replace the same value at the same time, `times` times, beside the votes.
  * CODE_INVALID: once, not exactly one succeeded, so two nodes could have the vote at a time. */
 enum code trial_race(const struct config *config, uint8_t witness, unsigned times,

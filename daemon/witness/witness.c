@@ -14,6 +14,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/resource/timers.h"
 #include "daemon/witness/helper.h"
+#include "daemon/witness/verified.h"
 
 enum {
 	PATIENCE_LEASES = 2,
@@ -24,12 +25,14 @@ enum {
 	 * a lease: an answer that takes longer than this part of it may come too late. */
 	SLOW_PART = 4,
 	TIMES = 100,
+	RESEAL_MS = 10 * 1000, /* between tries: a store that takes no write is still read */
 };
 
 struct passive_witness {
 	struct passive_witness_settings settings;
 	uint8_t index;         /* of the member */
-	struct helper *helper; /* owned, as is the next */
+	struct helper *helper; /* owned, as are the next two */
+	struct verified *verified;
 	struct timer *limit;
 	struct witness_request request; /* the newest */
 	bool is_asked;                  /* it was not answered yet */
@@ -42,6 +45,8 @@ struct passive_witness {
 	struct value_mark mark;
 	enum witness_answer found;
 	struct witness_votes votes; /* as the answer has them; NONE: all zero */
+	bool needs_seal;            /* their key has left the configuration */
+	struct instant reseal_at;
 	struct store_message message; /* scratch */
 
 	enum witness_health health;
@@ -129,6 +134,7 @@ void passive_witness_view(const struct passive_witness *witness, struct passive_
 	*view = (struct passive_witness_view){
 	    .health = witness->health,
 	    .why = witness->why,
+	    .is_refused = witness->mark.number != 0 && witness->found != WITNESS_VOTES,
 	    .has_answered = witness->has_answered,
 	    .answered_at = witness->answered_at,
 	    .took_99 = most_took(witness),
@@ -145,10 +151,9 @@ static void answer(struct passive_witness *witness, enum witness_answer answer)
 		return;
 	witness->is_asked = false;
 	timer_stop(witness->limit);
-	witness->settings.answered(witness->settings.context, witness->request.id, answer,
-	                           answer == WITNESS_VOTES || answer == WITNESS_UNREADABLE
-	                               ? &witness->votes
-	                               : NULL);
+	witness->settings.answered(
+	    witness->settings.context, witness->request.id, answer,
+	    answer == WITNESS_VOTES || answer == WITNESS_UNREADABLE ? &witness->votes : NULL);
 }
 
 static void fail(struct passive_witness *witness, enum code code, const char *why)
@@ -182,14 +187,15 @@ static enum witness_answer take_votes(struct passive_witness *witness,
 {
 	const struct config *config = witness->settings.config;
 	struct error error;
-	const enum code code = witness_unseal(config, witness->index, value->bytes, value->length,
-	                                      &witness->votes, &error);
+	const enum code code = verified_unseal(witness->verified, config, witness->index, value,
+	                                       &witness->votes, &witness->needs_seal, &error);
 
 	if (code == CODE_OK)
 		return WITNESS_VOTES;
 	memset(&witness->votes, 0, sizeof witness->votes);
 	if (witness->found == WITNESS_VOTES) /* else it was said */
-		log_write(witness->settings.log, LEVEL_WARNING, "witness %s: %s: it has no vote",
+		log_write(witness->settings.log, LEVEL_WARNING,
+		          "witness %s: %s: it has no vote; " VERIFIED_REMEDY,
 		          config->setup.members[witness->index].name, error.text);
 	if (code == CODE_DENIED)
 		return WITNESS_NONE;
@@ -200,17 +206,21 @@ static enum witness_answer take_votes(struct passive_witness *witness,
 static void take_value(struct passive_witness *witness, const struct store_message *value)
 {
 	const struct instant now = platform_now();
+	const bool is_same = witness->is_known && value_mark_equal(&witness->mark, &value->mark);
 
 	witness->took[witness->took_count++ % TIMES] = instant_since(now, witness->asked_at);
 	witness->has_answered = true;
 	witness->answered_at = now;
 	judge_time(witness);
-	if (witness->is_known && memcmp(&witness->mark, &value->mark, sizeof witness->mark) == 0)
-		return;
-	witness->is_known = true;
-	witness->mark = value->mark;
-	memset(&witness->votes, 0, sizeof witness->votes);
-	witness->found = value->mark.number == 0 ? WITNESS_NONE : take_votes(witness, value);
+	if (!is_same) {
+		witness->is_known = true;
+		witness->needs_seal = false;
+		witness->mark = value->mark;
+		memset(&witness->votes, 0, sizeof witness->votes);
+		witness->found =
+		    value->mark.number == 0 ? WITNESS_NONE : take_votes(witness, value);
+	}
+	verified_keep(witness->verified, is_same, now);
 }
 
 static void on_answered(void *context, const struct store_message *message)
@@ -273,6 +283,25 @@ static bool follows_newest(const struct passive_witness *witness)
 	       witness_mark_equal(&witness->request.follows, &witness->votes.mark);
 }
 
+/* Turns a read into a write of the same votes under the own key, for members that never verified
+ * them. Every vote stays, so no wait for a promise begins anew or ends sooner. So does the version:
+ * a backup that was put back must not pass for the newest votes. */
+static void reseal(struct passive_witness *witness)
+{
+	const struct setup *setup = &witness->settings.config->setup;
+	struct witness_request *request = &witness->request;
+
+	request->writes = true;
+	request->follows = witness->votes.mark;
+	request->votes = witness->votes;
+	request->votes.mark.writer = setup->members[setup->self].id;
+	witness->reseal_at = instant_plus(platform_now(), span_ms(RESEAL_MS));
+	log_write(witness->settings.log, LEVEL_INFO,
+	          "witness %s: the key that signed its votes has left the configuration: signing "
+	          "them again",
+	          setup->members[witness->index].name);
+}
+
 static void pass_on(struct passive_witness *witness)
 {
 	struct store_message *message = &witness->message;
@@ -282,6 +311,9 @@ static void pass_on(struct passive_witness *witness)
 	message->what = ACT_READ;
 	message->mark = witness->mark;
 	message->length = 0;
+	if (witness->needs_seal && !witness->request.writes &&
+	    instant_reached(platform_now(), witness->reseal_at))
+		reseal(witness);
 	if (witness->request.writes && follows_newest(witness)) {
 		message->what = ACT_WRITE;
 		message->length = (uint32_t)witness_seal(witness->settings.config, witness->index,
@@ -325,6 +357,8 @@ enum code passive_witness_open(struct passive_witness **witness,
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->settings = *settings;
 	made->index = index;
+	made->reseal_at = INSTANT_PAST;
+	made->verified = verified_open(settings->state_dir, settings->loop, settings->log);
 	const struct helper_settings helper = {
 	    .loop = settings->loop,
 	    .config = settings->config,
@@ -335,8 +369,9 @@ enum code passive_witness_open(struct passive_witness **witness,
 	    .ended = on_ended,
 	};
 	made->limit = timer_open(settings->loop, on_limit, made);
-	const enum code code = made->limit == NULL ? error_set(error, CODE_SYSTEM, "out of memory")
-	                                           : helper_open(&made->helper, &helper, error);
+	const enum code code = made->limit == NULL || made->verified == NULL
+	                           ? error_set(error, CODE_SYSTEM, "out of memory")
+	                           : helper_open(&made->helper, &helper, error);
 	if (code != CODE_OK) {
 		passive_witness_close(made);
 		return error_wrap(error, "witness %s", settings->config->setup.members[index].name);
@@ -351,5 +386,6 @@ void passive_witness_close(struct passive_witness *witness)
 		return;
 	timer_close(witness->limit);
 	helper_close(witness->helper);
+	verified_close(witness->verified);
 	free(witness);
 }

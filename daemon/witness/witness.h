@@ -20,6 +20,7 @@ struct passive_witness_settings {
 	const struct config *config;     /* borrowed, as are the next two */
 	const struct secret_key *secret; /* signs what is written */
 	struct log *log;
+	const char *state_dir;
 	uv_loop_t *loop;
 	void *context;
 	/* Once for each request that no later one has replaced; called from the loop. `votes` is
@@ -53,6 +54,7 @@ enum { WITNESS_HEALTHS = HEALTH_UNREACHABLE + 1, WITNESS_WHY_BYTES = 256 };
 struct passive_witness_view {
 	enum witness_health health;
 	const char *why; /* "": nothing is wrong; borrowed */
+	bool is_refused; /* no member has signed its votes, or they are damaged */
 	bool has_answered;
 	struct instant answered_at;
 	struct span took;    /* the last answer */

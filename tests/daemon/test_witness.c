@@ -18,13 +18,14 @@
 #include "tests/daemon/witness_fixture.h"
 #include "tests/suite.h"
 
-enum { PATIENCE_MS = 20000, LEASE_MS = 4000, SHORT_LEASE_MS = 100 };
+enum { PATIENCE_MS = 20000, LEASE_MS = 4000, SHORT_LEASE_MS = 100, STATE_DIR_BYTES = 32 };
 
 static const char SLOW_START[] = "slow-start";
 
 /* What one node sees of it. */
 struct node {
 	struct passive_witness *witness;
+	char state_dir[STATE_DIR_BYTES];
 	uint64_t requests;
 	bool is_answered;
 	enum witness_answer answer;
@@ -54,10 +55,17 @@ static void on_answered(void *context, uint64_t id, enum witness_answer answer,
 
 static void open_node(struct bench *bench, uint8_t index)
 {
+	char *state_dir = bench->nodes[index].state_dir;
+
+	if (state_dir[0] == '\0') {
+		(void)snprintf(state_dir, STATE_DIR_BYTES, "/tmp/failoverd-state-XXXXXX");
+		ck_assert_ptr_nonnull(mkdtemp(state_dir));
+	}
 	const struct passive_witness_settings settings = {
 	    .config = &bench->fixture.config,
 	    .secret = &bench->fixture.secrets[index],
 	    .log = bench->log,
+	    .state_dir = state_dir,
 	    .loop = &bench->loop.loop,
 	    .context = &bench->nodes[index],
 	    .answered = on_answered,
@@ -80,11 +88,24 @@ static struct bench *open_bench(int64_t lease_ms)
 	return bench;
 }
 
+static void remove_state(const struct node *node)
+{
+	char path[2 * STATE_DIR_BYTES];
+
+	(void)snprintf(path, sizeof path, "%s/witness-verified", node->state_dir);
+	(void)unlink(path);
+	(void)snprintf(path, sizeof path, "%s/witness-verified.old", node->state_dir);
+	(void)unlink(path);
+	ck_assert_int_eq(rmdir(node->state_dir), 0);
+}
+
 static void close_bench(struct bench *bench)
 {
 	passive_witness_close(bench->nodes[ALPHA].witness);
 	passive_witness_close(bench->nodes[BETA].witness);
 	loop_fixture_close(&bench->loop);
+	remove_state(&bench->nodes[ALPHA]);
+	remove_state(&bench->nodes[BETA]);
 	log_close(bench->log);
 	witness_fixture_close(&bench->fixture);
 	free(bench);
@@ -195,6 +216,51 @@ START_TEST(nobody_gives_a_vote_without_the_key_of_a_node)
 	ck_assert_int_eq(read_votes(bench, BETA), WITNESS_NONE);
 	ck_assert_int_eq(write_votes(bench, BETA, 5), WITNESS_VOTES);
 	ck_assert_uint_eq(bench->nodes[BETA].votes.mark.version, 5);
+	close_bench(bench);
+}
+END_TEST
+
+/* Beta has read the first votes of alpha, and starts again with another key for alpha. */
+static struct bench *open_bench_and_revoke(void)
+{
+	struct bench *bench = open_bench(LEASE_MS);
+
+	ck_assert_int_eq(read_votes(bench, ALPHA), WITNESS_NONE);
+	ck_assert_int_eq(write_votes(bench, ALPHA, 1), WITNESS_VOTES);
+	ck_assert_int_eq(read_votes(bench, BETA), WITNESS_VOTES);
+	passive_witness_close(bench->nodes[BETA].witness);
+	while (bench->loop.loop.active_reqs.count > 0)
+		(void)uv_run(&bench->loop.loop, UV_RUN_ONCE);
+	memset(bench->fixture.config.members[ALPHA].keys, 1, sizeof(struct public_key));
+	bench->fixture.config.setup.self = BETA;
+	open_node(bench, BETA);
+	return bench;
+}
+
+START_TEST(verified_votes_outlast_their_key_and_are_signed_again_unchanged)
+{
+	struct bench *bench = open_bench_and_revoke();
+	struct witness_votes expected = bench->nodes[ALPHA].votes;
+
+	ck_assert_int_eq(read_votes(bench, BETA), WITNESS_VOTES);
+	ck_assert_mem_eq(&bench->nodes[BETA].votes, &expected, sizeof expected);
+	ck_assert_int_eq(read_votes(bench, BETA), WITNESS_VOTES);
+	ck_assert_int_eq(read_votes(bench, ALPHA), WITNESS_VOTES);
+	expected.mark.writer = name_id("beta");
+	ck_assert_mem_eq(&bench->nodes[ALPHA].votes, &expected, sizeof expected);
+	close_bench(bench);
+}
+END_TEST
+
+/* The thief writes between the read of beta and its new signature. */
+START_TEST(what_a_revoked_key_signs_later_is_neither_believed_nor_signed_again)
+{
+	struct bench *bench = open_bench_and_revoke();
+
+	ck_assert_int_eq(read_votes(bench, BETA), WITNESS_VOTES);
+	ck_assert_int_eq(write_votes(bench, ALPHA, 2), WITNESS_NONE);
+	for (int i = 0; i < 3; i++)
+		ck_assert_int_eq(read_votes(bench, BETA), WITNESS_NONE);
 	close_bench(bench);
 }
 END_TEST
@@ -378,6 +444,8 @@ int main(int argc, char **argv)
 	    of_two_that_write_at_once_one_succeeds_and_both_know,
 	    what_an_unknown_member_has_signed_is_told_by_its_mark,
 	    nobody_gives_a_vote_without_the_key_of_a_node,
+	    verified_votes_outlast_their_key_and_are_signed_again_unchanged,
+	    what_a_revoked_key_signs_later_is_neither_believed_nor_signed_again,
 	    a_process_that_hangs_is_given_up_and_replaced,
 	    a_process_that_dies_is_no_answer,
 	    a_later_request_takes_the_place_of_one_without_an_answer,

@@ -69,6 +69,7 @@ START_TEST(votes_of_another_store_or_writer_are_none)
 
 	id[0] = id[0] == '0' ? '1' : '0';
 	ck_assert_int_eq(unseal(length), CODE_DAMAGED);
+	ck_assert(!witness_read_unverified(&fixture.config, SHARE, sealed, length, &again));
 	id[0] = id[0] == '0' ? '1' : '0';
 	/* Alpha signs in the name of beta. */
 	(void)witness_seal(&fixture.config, SHARE, &votes, &fixture.secrets[ALPHA], sealed);

@@ -45,4 +45,22 @@ STORES = [
         "code = check_identity(place, NULL) == CODE_NOT_FOUND "
         "? CODE_OK : check_identity(place, error);",
         "nothing is written where the share is not mounted", killers=("daemon/vote_store",)),
+    Mutant(
+        "revoked-key-believed", "daemon/verified.c",
+        "memcmp(digest, verified->digest, sizeof digest) == 0", "true",
+        "of what a revoked key has signed, only the very bytes that were verified are believed",
+        killers=("daemon/witness",)),
+    Mutant(
+        "refused-votes-remembered", "daemon/verified.c", "if (code == CODE_OK)", "if (true)",
+        "votes are remembered only if their signature was good", killers=("daemon/witness",)),
+    Mutant(
+        "reseal-raises-version", "daemon/witness.c", "request->votes = witness->votes;",
+        "request->votes = witness->votes; request->votes.mark.version++;",
+        "a new signature does not make a backup pass for the newest votes",
+        killers=("daemon/witness",)),
+    Mutant(
+        "remembered-in-any-store", "daemon/seal.c",
+        "&&\n\t       memcmp(head, sealed, sizeof head) == 0;", ";",
+        "votes that were verified count only for their own store and cluster",
+        killers=("daemon/witness_seal",)),
 ]

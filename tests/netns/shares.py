@@ -134,8 +134,11 @@ def expect_silence(cluster, seconds=5):
 class Share:
     """A cluster whose third vote is in a store, and what may happen to that."""
 
-    def __init__(self, make, path, kind):
-        self.cluster = make(nodes=2, witnesses=0, timing="lan", roles=[Role("web", VIP)])
+    def __init__(self, make, path, kind, voteless=()):
+        """`voteless`: names of further nodes."""
+        self.cluster = make(nodes=2 + len(voteless), witnesses=0, timing="lan",
+                            roles=[Role("web", VIP)])
+        self.cluster.voteless.update(voteless)
         self.store = kind(self.cluster, path)
         add_witness(self.cluster, self.store.section)
         self.cluster.boot()

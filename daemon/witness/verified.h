@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The last votes of the passive witness whose signature this member has verified, by their digest,
+ * also on its disk. It goes on believing those very bytes when their key has left the
+ * configuration. Knows no store, and nothing of what the votes mean.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <uv.h>
+
+#include "daemon/log.h"
+#include "daemon/witness/message.h"
+
+/* What people are told of votes that are neither signed by a member nor remembered. */
+#define VERIFIED_REMEDY                                                                            \
+	"if a key has left the configuration and was not stolen, list it again until the witness " \
+	"votes: see REPLACE A DEAD MEMBER in failoverd-cookbook(7)"
+
+struct verified;
+
+/* Reads what an earlier process kept. `loop` and `log` serve verified_keep alone. NULL: out of
+ * memory. */
+struct verified *verified_open(const char *state_dir, uv_loop_t *loop, struct log *log);
+/* As witness_unseal. *needs_seal: the votes are good only because they were verified before. */
+enum code verified_unseal(struct verified *verified, const struct config *config, uint8_t witness,
+                          const struct store_message *value, struct witness_votes *votes,
+                          bool *needs_seal, struct error *error);
+/* After each answer: has the digest written if that is due. `is_at_rest`: the answer before had the
+ * same votes. Never blocks. */
+void verified_keep(struct verified *verified, bool is_at_rest, struct instant now);
+/* A write that is under way is finished. Accepts NULL. */
+void verified_close(struct verified *verified);
