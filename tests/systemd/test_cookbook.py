@@ -193,7 +193,7 @@ def rescue(cluster):
     cluster.power_off("gamma")
     cluster.wait_for(lambda: all(cluster.status("alpha").member(name)["state"] == "silent"
                                  for name in ("beta", "gamma")), "alpha misses the others")
-    cluster.shell("alpha", COOKBOOK.block("force-quorum", "--others-are-off"))
+    cluster.shell("alpha", COOKBOOK.block("force-quorum", "--others-are-off", "fire"))
     assert cluster.agree("alpha") == "alpha"
 
 
