@@ -30,11 +30,13 @@ READY_S = 60
 #: keepalived.conf(5): `advert_int` may be a fraction of a second with version 3 of the protocol.
 #: The standby takes over after three of them and (256 - priority)/256 of one: priorities are high.
 #: Real-time scheduling and locked memory are what the page has for times that are missed. A planned
-#: move lowers the priority of the owner by a tracked file (VRRP track files).
+#: move lowers the priority of the owner by a tracked file (VRRP track files). Of two masters, the
+#: one that yields sends a last advertisement, so that the other announces the address again.
 KEEPALIVED = """global_defs {{
     vrrp_version 3
     vrrp_rt_priority 50
     vrrp_no_swap
+    vrrp_higher_prio_send_advert true
     max_auto_priority -1
 }}
 track_file lowered {{
