@@ -40,7 +40,7 @@ enum pair_state {
 	PAIR_FENCING,      /* the partner is lost, and is being fenced */
 	PAIR_FENCE_FAILED, /* that will be tried again */
 	PAIR_ALONE,        /* this node is the only voter */
-	PAIR_BARRED,       /* the partner is lost, and may have gone on without this node */
+	PAIR_BARRED,       /* the partner is lost, and may have continued without this node */
 };
 enum { PAIR_STATES = PAIR_BARRED + 1 };
 

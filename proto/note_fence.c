@@ -12,7 +12,7 @@ void note_fencing(const struct words *w, char *out, size_t size)
 	const bool is_pair = w->note->role == 0;
 	snprintf(out, size, "%s%sfencing %s (incarnation %" PRIu64 ", at most %s): %s", w->role,
 	         is_pair ? "" : ": ", w->peer, w->note->epoch, w->span,
-	         is_pair ? "this node goes on alone once it is off"
+	         is_pair ? "this node continues alone once it is off"
 	                 : "it may still run the role, without quorum for a lease");
 }
 
@@ -24,10 +24,11 @@ void note_fence_delayed(const struct words *w, char *out, size_t size)
 
 void note_fence_barred(const struct words *w, char *out, size_t size)
 {
-	snprintf(out, size,
-	         "not fencing %s: it may have gone on without this node; waiting for it (if it is "
-	         "off and stays off: force-quorum --others-are-off)",
-	         w->peer);
+	snprintf(
+	    out, size,
+	    "not fencing %s: it may have continued without this node; waiting for it (if it is "
+	    "off and stays off: force-quorum --others-are-off)",
+	    w->peer);
 }
 
 void note_partner_forgot(const struct words *w, char *out, size_t size)
@@ -40,10 +41,9 @@ void note_partner_forgot(const struct words *w, char *out, size_t size)
 
 void note_alone_not_stored(const struct words *w, char *out, size_t size)
 {
-	snprintf(
-	    out, size,
-	    "cannot go on without %s: the state is not stored; %s until the disk takes a write",
-	    w->peer, w->note->detail != 0 ? "silent" : "waiting");
+	snprintf(out, size,
+	         "cannot continue without %s: the state is not stored; %s until a write succeeds",
+	         w->peer, w->note->detail != 0 ? "silent" : "waiting");
 }
 
 void note_fenced(const struct words *w, char *out, size_t size)

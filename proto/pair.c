@@ -6,15 +6,16 @@
  *
  * The two must never both store such a generation. Three rules see to that:
  *
- *   1. A node goes on alone only if it is current: since its host booted it has been the only
+ *   1. A node continues alone only if it is current: since its host booted it has been the only
  *      voter, or has had an answer from its partner in its own generation.
  *   2. It does so only after its agents confirm "off", and only if it has heard no new process of
  *      the partner since it asked them.
  *   3. It sends nothing from that decision until the generation is on its disk.
  *
- * Let A go on alone. By 2 and 3, nothing that starts on B after the power-off gets an answer from A
- * in the old generation, so by 1 it is not current. If B went on alone too, it did so before its
- * power-off, and so before A. The same holds with A and B exchanged, and both cannot be first.
+ * Let A continue alone. By 2 and 3, nothing that starts on B after the power-off gets an answer
+ * from A in the old generation, so by 1 it is not current. If B continued alone too, it did so
+ * before its power-off, and so before A. The same holds with A and B exchanged, and both cannot be
+ * first.
  *
  * A node that shuts down stops being current before it says so. Once it has released its roles,
  * that is as good as a power-off.
@@ -85,9 +86,9 @@ bool pair_allows(struct step *step, struct change change)
 	       step_reached(step, step->m->pair.own_until);
 }
 
-/* A node that is not current cannot know whether its partner went on alone, and a partner without
+/* A node that is not current cannot know whether its partner continued alone, and a partner without
  * its state cannot tell. This runs before the page that the partner relearns from is made. Once is
- * enough: the partner cannot go on alone again while this process runs. A node that has just
+ * enough: the partner cannot continue alone again while this process runs. A node that has just
  * relearned, as at the first start, has missed nothing. */
 static void cover_for_partner(struct step *step)
 {

@@ -15,9 +15,9 @@
 void pair_begin(struct member *m, bool was_current);
 /* Before fence_update, which acts on m->pair.is_missing and is_due. */
 void pair_update(struct step *step);
-/* This node is one of two voters, and may go on without the other. */
+/* This node is one of two voters, and may continue without the other. */
 bool pair_may_go_on(const struct member *m);
-/* The partner has shut down, and this node is a write or two from going on alone. */
+/* The partner has shut down, and this node is a write or two from continuing alone. */
 bool pair_is_taking_over(const struct member *m);
 /* No page may be sent. */
 bool pair_is_mute(const struct member *m);

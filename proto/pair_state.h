@@ -12,7 +12,7 @@
 
 /* See pair.c. */
 struct pair {
-	bool is_current; /* the partner has not gone on without this node */
+	bool is_current; /* the partner has not continued without this node */
 	bool is_missing; /* the partner is to be fenced, */
 	bool is_due;     /* and the delay is over */
 	bool is_off;     /* it was, and no new process of it has been heard */
@@ -25,5 +25,5 @@ struct pair {
 	struct stamp heard;          /* of the partner, as of the last step */
 	struct instant spared_since; /* its process or this one is new */
 	struct instant due_at;
-	struct instant own_until; /* what was renewed by the own vote alone is down by then */
+	struct instant own_until; /* what was renewed by its own vote alone is down by then */
 };

@@ -185,7 +185,8 @@ static void print_votes(const cJSON *status)
 	if (heard < needed)
 		(void)printf("no quorum\n");
 	else if (strcmp(view_text(view_get(status, "generation"), "pair", ""), "ready") == 0)
-		(void)printf("a node that loses the other one fences it and goes on alone\n");
+		(void)printf(
+		    "if one node is unreachable, the other fences it and continues alone\n");
 	else if (heard == needed)
 		(void)printf("the loss of one more loses quorum\n");
 	else

@@ -34,12 +34,12 @@ static const struct {
 	const char *word, *text;
 } pair_states[PAIR_STATES] = {
     [PAIR_NONE] = {"", NULL},
-    [PAIR_FORMING] = {"forming", "this node could not go on without the other one yet"},
+    [PAIR_FORMING] = {"forming", "this node could not continue without the other one yet"},
     [PAIR_READY] = {"ready", NULL},
-    [PAIR_FENCING] = {"fencing", "the other node is lost: this one fences it, then goes on alone"},
+    [PAIR_FENCING] = {"fencing", "the other node is unreachable and is being fenced"},
     [PAIR_FENCE_FAILED] = {"fence-failed", "the other node could not be fenced: see the log"},
     [PAIR_ALONE] = {"alone", NULL},
-    [PAIR_BARRED] = {"barred", "the other node may have gone on alone, so this one waits for it; "
+    [PAIR_BARRED] = {"barred", "the other node may have continued alone, so this one waits for it; "
                                "if it is off and stays off: `failoverd force-quorum "
                                "--others-are-off`"},
 };

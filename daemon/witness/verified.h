@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The last votes of the passive witness whose signature this member has verified, by their digest,
- * also on its disk. It goes on believing those very bytes when their key has left the
- * configuration. Knows no store, and nothing of what the votes mean.
+ * Stores the digest of the last witness votes whose signature this member verified. Votes with that
+ * digest stay valid after their key is removed from the configuration. Knows nothing of stores, or
+ * of what the votes mean.
  */
 #pragma once
 
@@ -12,7 +12,7 @@
 #include "daemon/log.h"
 #include "daemon/witness/message.h"
 
-/* What people are told of votes that are neither signed by a member nor remembered. */
+/* Advice for votes that have neither a valid signature nor the stored digest. */
 #define VERIFIED_REMEDY                                                                            \
 	"if a key has left the configuration and was not stolen, list it again until the witness " \
 	"votes: see REPLACE A DEAD MEMBER in failoverd-cookbook(7)"

@@ -283,9 +283,9 @@ static bool follows_newest(const struct passive_witness *witness)
 	       witness_mark_equal(&witness->request.follows, &witness->votes.mark);
 }
 
-/* Turns a read into a write of the same votes under the own key, for members that never verified
- * them. Every vote stays, so no wait for a promise begins anew or ends sooner. So does the version:
- * a backup that was put back must not pass for the newest votes. */
+/* Rewrites the votes, signed with this member's key, so that other members can verify them. The
+ * votes do not change, so no promise gets longer or shorter. Nor does the version: a restored
+ * backup must not pass for the newest votes. */
 static void reseal(struct passive_witness *witness)
 {
 	const struct setup *setup = &witness->settings.config->setup;

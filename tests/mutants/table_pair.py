@@ -10,7 +10,7 @@ PAIR = [
         "pair-fences-after-boot", "proto/pair.c",
         "(pair->is_current || is_confirmed(m, step->now))",
         "(m->persisted > 0 || is_confirmed(m, step->now))",
-        "a node goes on alone only if it has heard its partner since it booted", killers=RACES),
+        "a node continues alone only if it has heard its partner since it booted", killers=RACES),
     Mutant(
         "pair-ignores-new-process", "proto/pair.c",
         "if (!stamp_continues(heard, pair->heard)) {", "if (pair->heard.incarnation == 0) {",
@@ -19,23 +19,23 @@ PAIR = [
     Mutant(
         "pair-goes-on-unconfirmed", "proto/pair.c",
         "if (may && (pair->is_off ||", "if (may && (pair->is_due ||",
-        "a node goes on alone only after the power-off is confirmed", killers=RACES),
+        "a node continues alone only after the power-off is confirmed", killers=RACES),
     Mutant(
         "pair-speaks-while-storing", "proto/page.c", " || pair_is_mute(m)", "",
-        "a node that is about to go on alone answers nobody", killers=RACES),
+        "a node that is about to continue alone answers nobody", killers=RACES),
     Mutant(
         "pair-leaver-stays-current", "proto/pair.c",
         "return !m->leaving && !m->relearning &&", "return !m->relearning &&",
-        "a node that says that it leaves does not go on alone", killers=("proto/pair",)),
+        "a node that says that it leaves does not continue alone", killers=("proto/pair",)),
     Mutant(
         "pair-ignores-accepted-change", "proto/pair.c",
         "(accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW)",
         "(accepted.kind <= CHANGE_RENEW)",
-        "a node that accepted other voters does not go on alone", killers=("proto/pair",)),
+        "a node that accepted other voters does not continue alone", killers=("proto/pair",)),
     Mutant(
         "pair-accepts-under-own-lease", "proto/successor.c",
         "pair_allows(step, asks->proposal)", "true",
-        "no other voters are accepted while a lease rests on the own vote alone",
+        "no other voters are accepted while a lease rests on a node's own vote alone",
         killers=("scenario/two-nodes-fence-operator",)),
     Mutant(
         "pair-forced-while-partner-runs", "proto/forced.c", "m->setup->is_pair || ", "",

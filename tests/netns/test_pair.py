@@ -57,11 +57,11 @@ def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reb
     out = cluster.command("beta", "check")[1]
     assert "within 25.275 s" in out and "fence alpha" in out, out
     code, out, _ = cluster.command("beta", "quorum")
-    assert code == 0 and "fences it and goes on alone" in out and "web: beta" in out, out
+    assert code == 0 and "fences it and continues alone" in out and "web: beta" in out, out
     off = cluster.power_off("alpha")
     pair.wait_asked("alpha")
     assert cluster.holds_for(2 * cluster.promise, lambda: cluster.owner("web", "beta") is None)
-    assert "this one fences it" in cluster.command("beta", "status")[1]
+    assert "unreachable and is being fenced" in cluster.command("beta", "status")[1]
     pair.confirm("alpha")
     pair.prober.wait_owner("beta", after=off)
     cluster.wait_for(lambda: "it was fenced" in cluster.command("beta", "why", "web")[1],

@@ -35,7 +35,7 @@ const struct verb verbs[] = {
      "fence                         the old owner is switched off before a role is taken\n"
      "early-status                  with fence: its agent is asked as soon as it is silent\n"
      "on-proof                      with both: and it is never switched off\n"
-     "pair                          with nodes=2: they fence each other and go on alone\n"
+     "pair                          with nodes=2: they fence each other and continue alone\n"
      "older                         all speak minor version 3: many roles take several pages\n"
      "late                          of ten pages one comes twice, and one up to 5 s late\n"
      "bare                          no guard, and no memory survives the daemon\n"

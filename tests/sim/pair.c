@@ -71,7 +71,7 @@ bool pair_lose_one(struct run *run)
 	if (!world_run(world, world->now + bound))
 		return false;
 	if (m->voters.count != 1)
-		check_violation(world, "%s has not gone on alone", story_host(world, other));
+		check_violation(world, "%s has not continued alone", story_host(world, other));
 	for (uint8_t r = 0; r < world->plan.role_count; r++)
 		if (epochs[r] != 0 &&
 		    (world_owner(world, r) != other || m->roles[r].claim.epoch != epochs[r]))

@@ -68,7 +68,7 @@ static void check_pair(struct world *world)
 			return;
 	}
 	if (world->check.voters.forced == 0)
-		check_violation(world, "both nodes have gone on alone");
+		check_violation(world, "both nodes have continued alone");
 }
 
 void voters_written(struct world *world, uint8_t h)

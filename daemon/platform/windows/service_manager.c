@@ -159,8 +159,8 @@ static void follow_process(struct service_manager *manager, const SERVICE_STATUS
 }
 
 /*
- * Windows does not tell who stopped a service. One that ended without an error, or is stopping, was
- * told to: by its manager, or by what it is for. But one that fails may say "stopping" first.
+ * Windows does not report who stopped a service. One that is stopping, or has ended without an
+ * error, counts as stopped on request. One that ends with an error has failed.
  */
 static void follow_orders(struct service_manager *manager, const struct service_view *view)
 {
