@@ -11,8 +11,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from measure import (PORT, PROBE_US, ROOT, VIP, Row, move_once, new_cluster, power_off_once,
-                     processor_seconds, record_one, resident_mib, verdict_of, wait_all_vote)
+from measure import (PORT, PROBE_US, ROOT, Row, move_once, new_cluster, processor_seconds,
+                     record_one, resident_mib, verdict_of)
 from beside import BESIDE_MEASUREMENTS
 from cost import measure_crowd, measure_floor, measure_large
 from faults import FAULT_MEASUREMENTS
@@ -23,60 +23,13 @@ from peers import PEER_MEASUREMENTS
 from reactions import measure_death, measure_hang
 from recording import measure_recorded_takeover, measure_recording
 from restart import measure_restart
+from takeovers import measure_gated_takeover, measure_takeover
 from wine import measure_windows
 from witness import measure_witness
 
-from lab import (NO_GATE, Cluster, Lab, LabError, Role, boottime, enter_user_namespace, paths,
-                 why_impossible)
+from lab import Lab, LabError, boottime, enter_user_namespace, paths, why_impossible
 
 FLOOD_RATE = 100_000
-
-
-def measure_takeover(timing, options):
-    """The last heartbeat is half a heartbeat old when the owner fails, or new at worst."""
-    with Lab(is_in_memory=True) as lab:
-        cluster = new_cluster(lab, timing, probe_us=PROBE_US)
-        outages = [power_off_once(cluster) for _ in range(options.runs or 30)]
-        verdict_of(cluster)
-        late = cluster.probe("web").summary()["late_ms"]
-    promise, heartbeat = cluster.promise * 1000, cluster.heartbeat * 1000
-    name = f"takeover after power-off, {timing}"
-    details = {"runs": len(outages), "promise_ms": round(promise, 2), "prober_late_ms": late,
-               "least_ms": min(outages)}
-    return [Row(f"{name}: median", statistics.median(outages), "ms",
-                round(promise - heartbeat / 2 + 1.5, 1), details),
-            Row(f"{name}: worst", max(outages), "ms", round(promise + 3, 1), details)]
-
-
-def unplug_once(cluster):
-    """As power_off_once, but the machine ends only after the takeover. To end its namespace holds
-    the network lock of the one kernel, and so the taker, for longer than the shortest lease."""
-    prober, owner = cluster.probe("web"), cluster.wait_up("web")
-    prober.wait_owner(owner)
-    since = boottime()
-    cluster.switch.unplug(owner)
-    taker = next(name for name in cluster.nodes if name != owner)
-    prober.wait_owner(taker)
-    outage = next(o["ms"] for o in prober.outages(since) if o["after"] == taker)
-    cluster.power_off(owner)
-    cluster.power_on(owner)
-    wait_all_vote(cluster)
-    return outage
-
-
-def measure_gated_takeover(options):
-    """The shortest lease, and a role whose release is left to the packet gate."""
-    with Lab(is_in_memory=True) as lab:
-        cluster = Cluster(lab, timing="ultra", settings={"heartbeat": "2ms", "lease": "10ms"},
-                          roles=[Role("web", VIP, release="gate")])
-        cluster.probe_us = PROBE_US
-        if not cluster.boot().rely_on_gate():
-            raise LabError(NO_GATE)
-        outages = [unplug_once(cluster) for _ in range(options.runs or 30)]
-        verdict_of(cluster)
-    name = "takeover of a lost owner, release = gate, lease 10 ms"
-    details = {"runs": len(outages), "least_ms": min(outages), "worst_ms": max(outages)}
-    return [Row(f"{name}: median", statistics.median(outages), "ms", 14, details)]
 
 
 def measure_moves(options):
