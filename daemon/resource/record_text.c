@@ -5,9 +5,7 @@
  */
 #include "daemon/resource/record_text.h"
 
-#include <inttypes.h>
 #include <stddef.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +13,7 @@
 
 static const char FIRST_LINE[] = "failoverd-leftover 1";
 static const char LAST_LINE[] = "end";
+static const char DIGITS[] = "0123456789abcdef";
 enum form { FORM_TEXT, FORM_BYTES, FORM_U8, FORM_U16, FORM_U32, FORM_U64 };
 
 static const struct field {
@@ -76,14 +75,27 @@ static void put(struct text *text, const char *bytes, size_t length)
 	text->length += length; /* beyond the end: seen by the caller */
 }
 
+/* Not by printf, which would take longer than the kernel takes to add an address. */
 static void put_escaped(struct text *text, const uint8_t *bytes, size_t length)
 {
 	for (size_t i = 0; i < length; i++) {
-		char escaped[4];
-		bool is_plain = bytes[i] > ' ' && bytes[i] < 0x7f && bytes[i] != '%';
-		snprintf(escaped, sizeof escaped, is_plain ? "%c" : "%%%02x", bytes[i]);
-		put(text, escaped, strlen(escaped));
+		const char escaped[] = {'%', DIGITS[bytes[i] >> 4], DIGITS[bytes[i] & 0xf]};
+		if (bytes[i] > ' ' && bytes[i] < 0x7f && bytes[i] != '%')
+			put(text, (const char *)&bytes[i], 1);
+		else
+			put(text, escaped, sizeof escaped);
 	}
+}
+
+static void put_number(struct text *text, uint64_t number)
+{
+	char digits[sizeof "18446744073709551615"];
+	size_t first = sizeof digits;
+	do {
+		digits[--first] = DIGITS[number % 10];
+		number /= 10;
+	} while (number > 0);
+	put(text, digits + first, sizeof digits - first);
 }
 
 static uint64_t get_number(const struct field *field, const void *place)
@@ -125,15 +137,12 @@ static void put_field(struct text *text, const struct field *field, const struct
 	const uint8_t *place = (const uint8_t *)leftover + field->offset;
 	put(text, field->key, strlen(field->key));
 	put(text, " ", 1);
-	if (field->form == FORM_TEXT) {
+	if (field->form == FORM_TEXT)
 		put_escaped(text, place, strnlen((const char *)place, field->size));
-	} else if (field->form == FORM_BYTES) {
+	else if (field->form == FORM_BYTES)
 		put_escaped(text, place, used_bytes(place, field->size));
-	} else {
-		char number[32];
-		snprintf(number, sizeof number, "%" PRIu64, get_number(field, place));
-		put(text, number, strlen(number));
-	}
+	else
+		put_number(text, get_number(field, place));
 	put(text, "\n", 1);
 }
 
@@ -151,9 +160,8 @@ size_t record_text_write(const struct leftover *leftover, char out[RECORD_BYTES]
 
 static int hex_value(char c)
 {
-	static const char digits[] = "0123456789abcdef";
-	const char *found = c == '\0' ? NULL : strchr(digits, c);
-	return found == NULL ? -1 : (int)(found - digits);
+	const char *found = c == '\0' ? NULL : strchr(DIGITS, c);
+	return found == NULL ? -1 : (int)(found - DIGITS);
 }
 
 /* Writes at most `size` bytes, zeroes behind. */

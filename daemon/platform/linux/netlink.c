@@ -135,12 +135,14 @@ static int read_answer(struct network *network, mnl_cb_t each, void *context)
 	int fd = mnl_socket_get_fd(network->requests);
 	char buffer[NETLINK_BUFFER_BYTES] __attribute__((aligned(8)));
 	for (;;) {
-		int failed = wait_readable(fd, until);
-		if (failed != 0)
-			return failed;
+		/* The kernel answers while it is asked, so there is seldom a reason to wait. */
 		ssize_t length = recv(fd, buffer, sizeof buffer, MSG_DONTWAIT);
-		if (length < 0 && (errno == EAGAIN || errno == EINTR))
+		if (length < 0 && (errno == EAGAIN || errno == EINTR)) {
+			int failed = wait_readable(fd, until);
+			if (failed != 0)
+				return failed;
 			continue;
+		}
 		if (length < 0) /* ENOBUFS: the answer itself was lost */
 			return errno == ENOBUFS ? ETIMEDOUT : errno;
 		int more =
