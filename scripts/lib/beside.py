@@ -7,9 +7,10 @@ import json
 import statistics
 from pathlib import Path
 
-from many import ROLES, many_cluster
-from measure import (PORT, PROBE_US, VIP, Row, move_once, power_off_once, processor_seconds,
-                     record_one, resident_mib, verdict_of)
+from many import ROLES, many_cluster, outage_once
+from measure import (PORT, PROBE_US, VIP, Row, move_once, processor_seconds, record_one,
+                     resident_mib, verdict_of)
+from takeovers import Failures
 
 from lab import Cluster, Lab, Role, boottime, paths
 
@@ -53,11 +54,22 @@ def compared(name, pairs, unit, percent=BOUND_PERCENT):
             for build, values, limit in (("other build", other, None), ("this one", this, bound))]
 
 
-def in_turns(options, timing, once):
-    with both(options, timing) as clusters:
+def measure_moves(options):
+    with both(options, "lan") as clusters:
         for cluster in clusters:
             cluster.probe("web").wait_owner("alpha")
-        return [list(map(once, clusters)) for _ in range(options.runs or 30)]
+        return compared("planned move", [list(map(move_once, clusters))
+                                         for _ in range(options.runs or 30)], "ms")
+
+
+def measure_takeovers(options):
+    runs = options.runs or 30
+    with both(options, "fast") as clusters:
+        other, this = map(Failures, clusters)
+        for run in range(runs):
+            for failures in other, this:
+                failures.once(run, runs)
+    return compared("takeover, fast", zip(other.outages_ms, this.outages_ms), "ms")
 
 
 def of_members(clusters, read):
@@ -102,6 +114,34 @@ def measure_many(options):
         return compared(f"processor, {ROLES} roles", idle_percent(clusters, options), "% core")
 
 
+def one_by_one(options, roles, witnesses, measure):
+    """For clusters so large that the machine has no room for two. Pairs up what `measure` lists
+    for each build; the order is such that a drift of the machine hits both alike."""
+    def of(program):
+        with Lab(is_in_memory=True) as lab:
+            cluster = many_cluster(lab, roles, "fast", witnesses, program=program)
+            found = measure(cluster)
+            if program == paths.FAILOVERD:
+                verdict_of(cluster)
+            return found
+    first, second = of(options.other), of(paths.FAILOVERD)
+    third, fourth = of(paths.FAILOVERD), of(options.other)
+    return list(zip(first + fourth, second + third))
+
+
+def measure_large(options):
+    def percent(cluster):
+        return [used for used, in idle_percent([cluster], options)]
+
+    def outages(cluster):
+        return [outage_once(cluster, ROLES)[0] for _ in range(options.runs or 5)]
+    return [*compared("processor, 16 members, fast", one_by_one(options, 1, 11, percent), "% core"),
+            *compared(f"processor, {ROLES} roles, fast", one_by_one(options, ROLES, 0, percent),
+                      "% core"),
+            *compared(f"power-off, {ROLES} roles, fast", one_by_one(options, ROLES, 0, outages),
+                      "ms")]
+
+
 def flooder(cluster):
     """A function that sends the owner wrong tags for two seconds; what that costs it."""
     attacker = cluster.lab.host("attacker")
@@ -125,10 +165,11 @@ def measure_flood(options):
 
 
 BESIDE_MEASUREMENTS = {
-    "takeover": lambda o: compared("takeover, fast", in_turns(o, "fast", power_off_once), "ms"),
-    "move": lambda o: compared("planned move", in_turns(o, "lan", move_once), "ms"),
+    "takeover": measure_takeovers,
+    "move": measure_moves,
     "cost": measure_cost,
     "memory": measure_memory,
     "many-roles": measure_many,
+    "large": measure_large,
     "flood": measure_flood,
 }
