@@ -18,11 +18,29 @@
 enum {
 	/* An answer is kept this many leases when its requester is not heard any more. */
 	ANSWER_KEPT_LEASES = 4,
+	FORGETS_MOVES_MINOR = 5,
 };
 
 static void drop_own(struct member *m, uint8_t i)
 {
 	m->requests[i] = m->requests[--m->request_count];
+}
+
+static bool is_accepted_move(const struct request *request, const struct answer *answer)
+{
+	return request->id == answer->request && request->kind == REQUEST_MOVE &&
+	       answer->verdict == VERDICT_ACCEPTED;
+}
+
+/* Not for an accepted move: the successor would have to check that page before the votes that it
+ * waits for. It forgets the request by itself (answer_other), unless it is too old for that. */
+static bool is_taken_back_at_once(const struct member *m, const struct request *request,
+                                  const struct answer *answer)
+{
+	const uint8_t successor = member_index(m, answer->target);
+	if (!is_accepted_move(request, answer) || successor == NO_MEMBER)
+		return true;
+	return successor != m->setup->self && m->peers[successor].minor < FORGETS_MOVES_MINOR;
 }
 
 static void answer_own(struct step *step, const struct answer *answer)
@@ -32,10 +50,22 @@ static void answer_own(struct step *step, const struct answer *answer)
 		if (m->requests[i].request.id != answer->request)
 			continue;
 		step_answer(step, m->requests[i].handle, *answer);
+		if (is_taken_back_at_once(m, &m->requests[i].request, answer))
+			step_changed(step);
 		drop_own(m, i);
-		step_changed(step);
 		return;
 	}
+}
+
+/* Forgets the accepted move of a peer. Otherwise the next owner would refuse the move that gave it
+ * the role. */
+static void answer_other(struct member *m, const struct answer *answer)
+{
+	const uint8_t p = member_index(m, answer->requester);
+	struct peer *peer = p == NO_MEMBER ? NULL : &m->peers[p];
+	for (uint8_t i = 0; peer != NULL && i < peer->request_count; i++)
+		if (is_accepted_move(&peer->requests[i], answer))
+			peer->requests[i] = peer->requests[--peer->request_count];
 }
 
 void request_answer(struct step *step, const struct answer *answer)
@@ -205,6 +235,8 @@ void request_hear_answers(struct step *step, const struct heartbeat *page)
 			answer.verdict = VERDICT_HELD;
 		if (answer.requester == step->m->self_id)
 			answer_own(step, &answer);
+		else
+			answer_other(step->m, &answer);
 	}
 }
 
@@ -248,8 +280,7 @@ static void forget_answers(struct step *step)
 			i++;
 			continue;
 		}
-		m->owed[i] = m->owed[--m->owed_count];
-		step_changed(step);
+		m->owed[i] = m->owed[--m->owed_count]; /* nobody waits to hear that */
 	}
 }
 

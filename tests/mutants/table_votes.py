@@ -34,6 +34,18 @@ VOTES = [
         "changes-without-signature", "proto/receipt.c", "seq < receipts->since_seq ||", "",
         "a witness signs a change until every node has checked it", killers=("proto/receipt",)),
     Mutant(
+        "move-outlives-its-answer", "proto/request.c", "answer_other(step->m, &answer);",
+        "(void)answer_other;",
+        "the successor does not refuse the move that brought it the role", killers=("proto/pace",)),
+    Mutant(
+        "move-taken-back-at-once", "proto/request.c",
+        "m->peers[successor].minor < FORGETS_MOVES_MINOR", "true",
+        "no page stands between a successor and its votes", killers=("proto/pace",)),
+    Mutant(
+        "move-left-with-the-old", "proto/request.c",
+        "m->peers[successor].minor < FORGETS_MOVES_MINOR", "false",
+        "an older successor hears at once that the move is over", killers=("proto/pace",)),
+    Mutant(
         "step-with-two-holders", "proto/pace.c",
         "holder != 0 && holder != m->roles[r].voter.holder", "false",
         "a second owner is not always answered a heartbeat late", killers=("proto/pace",)),

@@ -302,6 +302,54 @@ START_TEST(in_a_move_a_voter_speaks_only_to_give_its_vote)
 }
 END_TEST
 
+START_TEST(nobody_hurries_to_take_back_a_move_or_its_answer)
+{
+	struct cluster *c = cluster_settled(false);
+	const struct member *witness = &c->members[GAMMA];
+	const uint64_t before = witness->seq;
+	c->slow_stop = true;
+	cluster_request(c, GAMMA, REQUEST_MOVE, NO_MEMBER);
+	ck_assert_int_eq(c->last_answer.verdict, VERDICT_ACCEPTED);
+	ck_assert_uint_eq(witness->seq - before, 1);
+	const uint64_t answered = c->members[SELF].seq;
+	c->members[GAMMA].changed = true;
+	cluster_step(c, GAMMA, (struct event){.kind = EVENT_DEADLINE});
+	ck_assert_uint_eq(c->members[SELF].owed_count, 0);
+	ck_assert_uint_eq(c->members[SELF].seq, answered);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(a_move_is_taken_back_at_once_for_an_older_successor)
+{
+	struct cluster *c = cluster_settled(false);
+	struct member *witness = &c->members[GAMMA];
+	const uint64_t before = witness->seq;
+	c->slow_stop = true;
+	witness->peers[BETA].minor = 4;
+	cluster_request(c, GAMMA, REQUEST_MOVE, NO_MEMBER);
+	ck_assert_uint_eq(witness->seq - before, 2);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(the_successor_does_not_refuse_the_move_that_brought_it_the_role)
+{
+	struct cluster *c = cluster_settled(false);
+	c->slow_stop = true;
+	cluster_request(c, GAMMA, REQUEST_MOVE, NO_MEMBER);
+	c->mute[GAMMA] = true;
+	c->up[SELF] = false;
+	cluster_step(c, SELF,
+	             (struct event){.kind = EVENT_RELEASED,
+	                            .as.resources.epoch = c->members[SELF].roles[0].claim.epoch});
+	cluster_run(c, c->members[BETA].timing.heartbeat);
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	ck_assert(!cluster_noted(c, BETA, NOTE_REQUEST_REFUSED));
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -318,6 +366,9 @@ int main(void)
 	    leases_that_end_soon_are_sought_again_ever_later,
 	    pages_before_the_first_count_too,
 	    in_a_move_a_voter_speaks_only_to_give_its_vote,
+	    nobody_hurries_to_take_back_a_move_or_its_answer,
+	    a_move_is_taken_back_at_once_for_an_older_successor,
+	    the_successor_does_not_refuse_the_move_that_brought_it_the_role,
 	};
 	const struct suite suite = {.name = "pace",
 	                            .loops = {{within_a_hundred_heartbeats_all_speak_together, 5}}};
