@@ -87,6 +87,31 @@ static void expect_roles(struct daemon *daemon, uint8_t silent)
 	}
 }
 
+static void note_seeking(struct daemon *daemon, const struct note *note)
+{
+	const struct setup *setup = &daemon->config.setup;
+
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (setup->roles[r].id == note->role)
+			daemon->roles[r].sought = note->epoch;
+	daemon->owes_preparing = true;
+}
+
+void effects_prepare(struct daemon *daemon)
+{
+	if (!daemon->owes_preparing)
+		return;
+	daemon->owes_preparing = false;
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++) {
+		struct host_role *role = &daemon->roles[r];
+
+		/* Not if it has started meanwhile. */
+		if (role->sought > role->epoch)
+			runner_prepare(daemon->runner, r, role->sought);
+		role->sought = 0;
+	}
+}
+
 static void apply_note(struct daemon *daemon, const struct effect *effect)
 {
 	char text[NOTE_TEXT_BYTES];
@@ -99,6 +124,8 @@ static void apply_note(struct daemon *daemon, const struct effect *effect)
 	journal_note(daemon->journal, &daemon->member, &effect->as.note, text);
 	if (CHILD_IS_SLOW && effect->as.note.kind == NOTE_PEER_SILENT && !is_closing(daemon))
 		expect_roles(daemon, effect->as.note.peer);
+	if (effect->as.note.kind == NOTE_SEEKING)
+		note_seeking(daemon, &effect->as.note);
 }
 
 static void apply_left(struct daemon *daemon, const struct effect *effect)

@@ -274,6 +274,7 @@ static void follow_deadline(uv_prepare_t *prepare)
 
 	hosts_turn(&daemon->hosts, platform_now());
 	effects_send(daemon);
+	effects_prepare(daemon);
 	self_fencing_turn(&daemon->self_fencing);
 	daemon->due = member_deadline(&daemon->member);
 	if (!instant_before(daemon->rang, daemon->due))

@@ -26,6 +26,7 @@ struct host_role {
 	bool active;      /* started, and not yet released */
 	bool is_adopting; /* taken over from an earlier worker, and not found up yet */
 	uint64_t epoch;   /* of the last start or release */
+	uint64_t sought;  /* epoch of a request for votes that is not prepared for yet; 0: none */
 	char unfit[FITNESS_SOURCES][HOST_ROLE_WHY_BYTES]; /* of each source; "" when fit */
 	char failure[HOST_ROLE_WHY_BYTES]; /* of the last failure here, "" for none */
 };

@@ -91,6 +91,7 @@ struct daemon {
 	bool stepping;
 	bool needs_minute;
 	bool owes_pages;        /* a heartbeat is due and not sent: see effects.c */
+	bool owes_preparing;    /* a role is sought: see effects_prepare */
 	struct heartbeat page;  /* scratch: the page that comes in or goes out */
 	struct durable durable; /* scratch: the snapshot on its way to the store */
 	struct host_role roles[ROLES_MAX];

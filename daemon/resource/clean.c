@@ -12,6 +12,7 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/role.h"
+#include "daemon/resource/run_file.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/runner.h"
 #include "daemon/resource/task.h"
@@ -262,6 +263,7 @@ enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
 	static const enum leftover_kind order[] = {LEFTOVER_ADDRESS, LEFTOVER_CHILD,
 	                                           LEFTOVER_SCRIPT};
 	enum code code = clean_begin(&cleaning, asked, error);
+	run_file_discard_all(asked->run_dir);
 	if (code == CODE_OK)
 		code = sweep(&cleaning, error);
 	for (size_t i = 0; code == CODE_OK && i < sizeof order / sizeof order[0]; i++) {

@@ -40,6 +40,7 @@ resource_sources = files(
   'vip/link.c',
   'vip/repair.c',
   'vip/strays.c',
+  'vip/trail.c',
   'vip/vip.c',
   'vip/voice.c',
 )

@@ -75,7 +75,7 @@ static void put(struct text *text, const char *bytes, size_t length)
 	text->length += length; /* beyond the end: seen by the caller */
 }
 
-/* Not by printf, which would take longer than the kernel takes to add an address. */
+/* Avoids printf, which would take longer than the kernel takes to add an address. */
 static void put_escaped(struct text *text, const uint8_t *bytes, size_t length)
 {
 	for (size_t i = 0; i < length; i++) {

@@ -161,6 +161,9 @@ struct resource_ops {
 	/* `start` is likely to be called within `limit`: prepares what nobody outside notices, and
 	 * what takes no lease. NULL: there is no such thing. */
 	void (*expect)(struct resource *resource, struct span limit);
+	/* This node has requested votes for the role at `epoch`. Does slow parts of `start` early;
+	 * that must be harmless if `start` never follows. NULL: there are none. */
+	void (*prepare)(struct resource *resource, uint64_t epoch);
 	/* An orderly end, also of a start under way and of what is broken. Answers down. */
 	void (*stop)(struct resource *resource);
 	/* An end at once, also during stop. `limit` is what an orderly end may still take; 0: none.

@@ -4,12 +4,15 @@
  */
 #include "daemon/resource/run_file.h"
 
+#include <stdio.h>
+#include <string.h>
 #include <uv.h>
 
 #include "daemon/file.h"
 #include "daemon/platform/files.h"
 
 static const char BESIDE[] = "new-left"; /* a file that is being written */
+static const char DRAFT[] = "draft-";    /* prefix of the name of a draft */
 
 /* Exclusive, so no link is followed. Not platform_file_make, which may look up accounts. */
 static int create(const char *path)
@@ -21,35 +24,25 @@ static int create(const char *path)
 	return fd;
 }
 
-static enum code write_whole(const char *beside, const char *path, const char *bytes, size_t length,
-                             struct error *error)
+/* Negative: an error of libuv. Synchronous calls of a file system in memory. */
+static int write_new(const char *path, const char *bytes, size_t length)
 {
-	/* Synchronous calls of a file system in memory. */
 	uv_fs_t request;
-	int fd = create(beside);
-	/* Seldom is anything in the way, and a takeover waits for this. */
+	int fd = create(path);
+	/* Seldom is anything in the way, and a takeover may wait for this. */
 	if (fd < 0) {
-		file_remove(beside);
-		fd = create(beside);
+		file_remove(path);
+		fd = create(path);
 	}
-	int result = fd;
-	if (fd >= 0) {
-		file_keep_owner(fd, beside);
-		uv_buf_t buffer = uv_buf_init((char *)bytes, (unsigned)length);
-		result = uv_fs_write(NULL, &request, fd, &buffer, 1, 0, NULL);
-		uv_fs_req_cleanup(&request);
-		uv_fs_close(NULL, &request, fd, NULL);
-		uv_fs_req_cleanup(&request);
-		if (result >= 0 && (size_t)result != length)
-			result = UV_ENOSPC;
-	}
-	if (result >= 0)
-		result = platform_file_rename(beside, path);
-	if (result < 0)
-		return error_set(error, CODE_SYSTEM,
-		                 "cannot record what runs in %s: %s; make room, or set --run-dir",
-		                 path, uv_strerror(result));
-	return CODE_OK;
+	if (fd < 0)
+		return fd;
+	file_keep_owner(fd, path);
+	uv_buf_t buffer = uv_buf_init((char *)bytes, (unsigned)length);
+	const int written = uv_fs_write(NULL, &request, fd, &buffer, 1, 0, NULL);
+	uv_fs_req_cleanup(&request);
+	uv_fs_close(NULL, &request, fd, NULL);
+	uv_fs_req_cleanup(&request);
+	return written >= 0 && (size_t)written != length ? UV_ENOSPC : written;
 }
 
 enum code run_file_replace(const char *run_dir, const char *name, const char *bytes, size_t length,
@@ -59,5 +52,53 @@ enum code run_file_replace(const char *run_dir, const char *name, const char *by
 	enum code code = file_path(path, run_dir, name, error);
 	if (code == CODE_OK)
 		code = file_path(beside, run_dir, BESIDE, error);
-	return code == CODE_OK ? write_whole(beside, path, bytes, length, error) : code;
+	if (code != CODE_OK)
+		return code;
+	int result = write_new(beside, bytes, length);
+	if (result >= 0)
+		result = platform_file_rename(beside, path);
+	if (result < 0)
+		return error_set(error, CODE_SYSTEM,
+		                 "cannot record what runs in %s: %s; make room, or set --run-dir",
+		                 path, uv_strerror(result));
+	return CODE_OK;
+}
+
+static bool draft_path(char path[FILE_PATH_BYTES], const char *run_dir, const char *name)
+{
+	char draft[FILE_PATH_BYTES];
+	(void)snprintf(draft, sizeof draft, "%s%s", DRAFT, name);
+	return file_path(path, run_dir, draft, NULL) == CODE_OK;
+}
+
+bool run_file_draft(const char *run_dir, const char *name, const char *bytes, size_t length)
+{
+	char draft[FILE_PATH_BYTES];
+	return draft_path(draft, run_dir, name) && write_new(draft, bytes, length) >= 0;
+}
+
+bool run_file_commit(const char *run_dir, const char *name)
+{
+	char path[FILE_PATH_BYTES], draft[FILE_PATH_BYTES];
+	return draft_path(draft, run_dir, name) &&
+	       file_path(path, run_dir, name, NULL) == CODE_OK &&
+	       platform_file_rename(draft, path) >= 0;
+}
+
+void run_file_discard(const char *run_dir, const char *name)
+{
+	char draft[FILE_PATH_BYTES];
+	if (draft_path(draft, run_dir, name))
+		file_remove(draft);
+}
+
+void run_file_discard_all(const char *run_dir)
+{
+	uv_fs_t request;
+	uv_dirent_t entry;
+	const int count = uv_fs_scandir(NULL, &request, run_dir, 0, NULL);
+	while (count > 0 && uv_fs_scandir_next(&request, &entry) != UV_EOF)
+		if (strncmp(entry.name, DRAFT, strlen(DRAFT)) == 0)
+			run_file_discard(run_dir, entry.name + strlen(DRAFT));
+	uv_fs_req_cleanup(&request);
 }

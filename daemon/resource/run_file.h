@@ -4,6 +4,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "proto/error.h"
@@ -11,3 +12,11 @@
 /* Replaces a file as a whole. Does not wait for a disk: run directories do not outlive the boot. */
 enum code run_file_replace(const char *run_dir, const char *name, const char *bytes, size_t length,
                            struct error *error);
+
+/* The same in two steps, of which the second is short. Nobody reads a draft. False: it failed, and
+ * the file is as it was. Only a draft that succeeded may be committed. */
+bool run_file_draft(const char *run_dir, const char *name, const char *bytes, size_t length);
+bool run_file_commit(const char *run_dir, const char *name);
+void run_file_discard(const char *run_dir, const char *name);
+/* Those that a killed process has left. */
+void run_file_discard_all(const char *run_dir);

@@ -31,6 +31,28 @@ enum code leftover_write(const char *run_dir, const char *what, const struct lef
 	return run_file_replace(run_dir, name, text, length, error);
 }
 
+bool leftover_draft(const char *run_dir, const char *what, const struct leftover *leftover)
+{
+	char name[LEFTOVER_NAME_BYTES], text[RECORD_BYTES];
+	const size_t length = record_text_write(leftover, text);
+	record_name(name, what, leftover->resource);
+	return length < sizeof text && run_file_draft(run_dir, name, text, length);
+}
+
+bool leftover_commit(const char *run_dir, const char *what, const char *resource)
+{
+	char name[LEFTOVER_NAME_BYTES];
+	record_name(name, what, resource);
+	return run_file_commit(run_dir, name);
+}
+
+void leftover_discard(const char *run_dir, const char *what, const char *resource)
+{
+	char name[LEFTOVER_NAME_BYTES];
+	record_name(name, what, resource);
+	run_file_discard(run_dir, name);
+}
+
 void leftover_forget_file(const char *run_dir, const char *name)
 {
 	char path[FILE_PATH_BYTES];

@@ -17,6 +17,10 @@ enum { LEFTOVER_NAME_BYTES = NAME_BYTES + 24 };
 /* The record of `what` ("process", "start", ...) of a resource; replaces the one before. */
 enum code leftover_write(const char *run_dir, const char *what, const struct leftover *leftover,
                          struct error *error);
+/* The same in two steps: see run_file_draft. */
+bool leftover_draft(const char *run_dir, const char *what, const struct leftover *leftover);
+bool leftover_commit(const char *run_dir, const char *what, const char *resource);
+void leftover_discard(const char *run_dir, const char *what, const char *resource);
 void leftover_forget(const char *run_dir, const char *what, const char *resource);
 /* CODE_NOT_FOUND: there is none. */
 enum code leftover_find(const char *run_dir, const char *what, const char *resource,

@@ -62,17 +62,29 @@ static enum code enter(const struct resource *resource, const char *what,
 	                 resource->config->name, LEDGER_ENTRIES);
 }
 
+/* Called once the record has been written. */
+static enum code enter_or_forget(const struct resource *resource, const char *what,
+                                 const struct leftover *leftover, struct error *error)
+{
+	const enum code code = enter(resource, what, leftover, error);
+	if (code != CODE_OK)
+		leftover_forget(resource->site->run_dir, what, resource->config->name);
+	return code;
+}
+
 enum code run_tracking_leave(const struct resource *resource, const char *what,
                              const struct leftover *leftover, struct error *error)
 {
-	const char *run_dir = resource->site->run_dir;
-	enum code code = leftover_write(run_dir, what, leftover, error);
-	if (code != CODE_OK)
-		return code;
-	code = enter(resource, what, leftover, error);
-	if (code != CODE_OK)
-		leftover_forget(run_dir, what, resource->config->name);
-	return code;
+	const enum code code = leftover_write(resource->site->run_dir, what, leftover, error);
+	return code == CODE_OK ? enter_or_forget(resource, what, leftover, error) : code;
+}
+
+enum code run_tracking_commit(const struct resource *resource, const char *what,
+                              const struct leftover *leftover, struct error *error)
+{
+	return leftover_commit(resource->site->run_dir, what, resource->config->name)
+	           ? enter_or_forget(resource, what, leftover, error)
+	           : run_tracking_leave(resource, what, leftover, error);
 }
 
 void run_tracking_mark_up(const struct resource *resource, const char *what)

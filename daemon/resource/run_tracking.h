@@ -17,6 +17,9 @@ void run_tracking_begin(const struct resource *resource, enum leftover_kind kind
 /* On failure there is no trail, and the thing must not be up: nobody would find it. */
 enum code run_tracking_leave(const struct resource *resource, const char *what,
                              const struct leftover *leftover, struct error *error);
+/* The same after leftover_draft of this record. */
+enum code run_tracking_commit(const struct resource *resource, const char *what,
+                              const struct leftover *leftover, struct error *error);
 /* It is up, and not only started. Where that cannot be recorded, the next incarnation of the daemon
  * starts it again. */
 void run_tracking_mark_up(const struct resource *resource, const char *what);

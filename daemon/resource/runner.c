@@ -93,6 +93,16 @@ void runner_expect(struct runner *runner, uint8_t role, struct span limit)
 	}
 }
 
+void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch)
+{
+	assert(role < runner->role_count);
+	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
+		struct resource *resource = &runner->roles[role].resources[i];
+		if (resource->ops->prepare != NULL)
+			resource->ops->prepare(resource, epoch);
+	}
+}
+
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch)
 {
 	assert(role < runner->role_count);

@@ -90,6 +90,8 @@ void runner_explain(struct runner *runner, uint8_t role, const char *reason,
 enum { RUNNER_EXPECTED_MAX = 2 };
 /* The role is likely to be started here within `limit`; starts nothing of it. */
 void runner_expect(struct runner *runner, uint8_t role, struct span limit);
+/* This node waits for the votes for the role at this epoch; starts nothing of it. */
+void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch);
 /* Answered by one of started, failed; never if a release comes first. */
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
 /*

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "daemon/guard/enforce.h"
 #include "daemon/guard/shared_memory.h"
@@ -110,6 +111,91 @@ START_TEST(what_has_no_place_in_the_ledger_is_not_started)
 	ck_assert_str_eq(stage_file(stage, "ran", text, sizeof text), "");
 	ck_assert_str_eq(stage_file(stage, "left.address.ip", text, sizeof text), "");
 	ck_assert_str_eq(stage_file(stage, "left.process.db", text, sizeof text), "");
+	stage_close(stage);
+}
+END_TEST
+
+static bool has_file(struct stage *stage, const char *name, const char *line)
+{
+	char text[RECORD_BYTES];
+	return strstr(stage_file(stage, name, text, sizeof text), line) != NULL;
+}
+
+static struct stage *open_prepared(uint64_t epoch)
+{
+	struct stage *stage = open_lab();
+	stage_vip(stage, 0, "ip", "10.9.0.100/24");
+	stage_open(stage);
+	runner_prepare(stage->runner, 0, epoch);
+	ck_assert(has_file(stage, "draft-left.address.ip", "end"));
+	return stage;
+}
+
+START_TEST(a_draft_is_no_record_and_goes_with_the_runner)
+{
+	struct stage *stage = open_prepared(7);
+	ck_assert(!has_file(stage, "left.address.ip", "end"));
+	ck_assert(!ledger_is_used(stage->memory));
+	ck_assert(!stage_has_address("10.9.0.100"));
+	stage_forget(stage);
+	ck_assert(!has_file(stage, "draft-left.address.ip", "end"));
+	stage_again(stage);
+	stage_close(stage);
+}
+END_TEST
+
+START_TEST(the_next_worker_removes_the_drafts_of_a_killed_one)
+{
+	char report[STAGE_REPORT_BYTES];
+	struct stage *stage = open_prepared(7);
+	stage_forget(stage);
+	stage_write(stage, "draft-left.address.renamed", "end");
+	ck_assert_int_eq(stage_clean(stage, NULL, report, &(struct error){0}), CODE_OK);
+	ck_assert(!has_file(stage, "draft-left.address.renamed", "end"));
+	stage_again(stage);
+	stage_close(stage);
+}
+END_TEST
+
+START_TEST(a_draft_is_not_written_through_a_link)
+{
+	char link[FILE_PATH_BYTES];
+	struct stage *stage = open_prepared(6);
+	stage_write(stage, "victim", "unchanged");
+	stage_remove(stage, "draft-left.address.ip");
+	snprintf(link, sizeof link, "%s/draft-left.address.ip", stage->directory);
+	ck_assert_int_eq(symlink("victim", link), 0);
+	runner_prepare(stage->runner, 0, 7);
+	ck_assert(has_file(stage, "victim", "unchanged"));
+	ck_assert(has_file(stage, "draft-left.address.ip", "epoch 7\n"));
+	stage_close(stage);
+}
+END_TEST
+
+START_TEST(a_draft_becomes_the_record)
+{
+	struct stage *stage = open_prepared(7);
+	stage_write(stage, "draft-left.address.ip", "drafted");
+	stage_start(stage, 0, 7);
+	ck_assert(has_file(stage, "left.address.ip", "drafted"));
+	ck_assert_ptr_nonnull(ledger_find(stage->memory, LEDGER_ADDRESS, "ip"));
+	stage_release(stage, 0, 7, false);
+	stage_close(stage);
+}
+END_TEST
+
+START_TEST(the_record_is_right_although_the_draft_is_old_or_gone)
+{
+	struct stage *stage = open_prepared(6);
+	stage_start(stage, 0, 7);
+	ck_assert(has_file(stage, "left.address.ip", "epoch 7\n"));
+	ck_assert(!has_file(stage, "draft-left.address.ip", "end"));
+	stage_release(stage, 0, 7, false);
+	runner_prepare(stage->runner, 0, 8);
+	stage_remove(stage, "draft-left.address.ip");
+	stage_start(stage, 0, 8);
+	ck_assert(has_file(stage, "left.address.ip", "epoch 8\n"));
+	stage_release(stage, 0, 8, false);
 	stage_close(stage);
 }
 END_TEST
@@ -239,6 +325,11 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    what_is_up_is_in_the_ledger_and_what_is_down_is_not,
 	    what_has_no_place_in_the_ledger_is_not_started,
+	    a_draft_is_no_record_and_goes_with_the_runner,
+	    the_next_worker_removes_the_drafts_of_a_killed_one,
+	    a_draft_is_not_written_through_a_link,
+	    a_draft_becomes_the_record,
+	    the_record_is_right_although_the_draft_is_old_or_gone,
 	    what_the_guard_ended_comes_back_only_with_the_right_to_act,
 	    what_the_guard_ended_is_started_by_the_next_worker_that_still_may,
 	    the_guard_ends_what_a_script_left_and_its_command_under_way,

@@ -135,7 +135,7 @@ static int read_answer(struct network *network, mnl_cb_t each, void *context)
 	int fd = mnl_socket_get_fd(network->requests);
 	char buffer[NETLINK_BUFFER_BYTES] __attribute__((aligned(8)));
 	for (;;) {
-		/* The kernel answers while it is asked, so there is seldom a reason to wait. */
+		/* The kernel usually answers during the send, so read before waiting. */
 		ssize_t length = recv(fd, buffer, sizeof buffer, MSG_DONTWAIT);
 		if (length < 0 && (errno == EAGAIN || errno == EINTR)) {
 			int failed = wait_readable(fd, until);

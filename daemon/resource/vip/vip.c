@@ -16,14 +16,6 @@
 
 /* --- coming, staying, leaving */
 
-static enum code leave_trail(const struct vip *vip, struct error *error)
-{
-	struct leftover leftover;
-	run_tracking_begin(vip->resource, LEFTOVER_ADDRESS, &leftover);
-	leftover.address = vip->address;
-	return run_tracking_leave(vip->resource, "address", &leftover, error);
-}
-
 static void fall_silent(struct vip *vip, enum vip_state state)
 {
 	vip->state = state;
@@ -43,7 +35,7 @@ static enum code add(struct vip *vip, bool *had_right, struct error *error)
 	if (!*had_right)
 		return CODE_OK;
 	/* Each time: what the guard removed is in its ledger as such. */
-	enum code code = leave_trail(vip, error);
+	enum code code = vip_leave_trail(vip, error);
 	if (code != CODE_OK)
 		return code;
 	code = address_lifetime_add(site->lifetime, site->network, resource_role(vip->resource),
@@ -89,6 +81,12 @@ static void come(struct vip *vip)
 		vip->is_doubted = true;
 		resource_report(resource, REPORT_UP);
 	}
+}
+
+static void vip_prepare(struct resource *resource, uint64_t epoch)
+{
+	vip_draft_record(resource->kind, epoch);
+	vip_open_ear(resource->kind); /* also opens the socket for announcements */
 }
 
 static void vip_start(struct resource *resource)
@@ -342,6 +340,7 @@ static void vip_close(struct resource *resource)
 	timer_close(vip->retry);
 	network_rivals_close(vip->ear);
 	vip_forget_clearing(vip);
+	vip_discard_draft(vip);
 	free(vip);
 }
 
@@ -375,6 +374,7 @@ const struct resource_ops vip_ops = {
     .open = vip_open,
     .close = vip_close,
     .adopt = vip_adopt,
+    .prepare = vip_prepare,
     .start = vip_start,
     .stop = vip_stop,
     .kill = vip_kill,

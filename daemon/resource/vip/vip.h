@@ -18,6 +18,12 @@ enum vip_state {
 
 enum { VIP_RETRY_MS = 20 }; /* before what failed is tried again */
 
+/* What its record was drafted for. */
+struct vip_draft {
+	uint64_t epoch; /* 0: there is none */
+	unsigned index; /* of the interface */
+};
+
 struct vip {
 	struct resource *resource;
 	struct network_address address;
@@ -36,6 +42,7 @@ struct vip {
 	struct timer *counter;      /* owned; for lines about repairs that are not due yet */
 	struct instant said_at;     /* the last announcement */
 	struct clearing *clearing;  /* under way; NULL: none is */
+	struct vip_draft draft;
 };
 
 /* On the interface of its name; its index is not known yet. */
@@ -46,6 +53,12 @@ extern const struct resource_part vip_parts[];
 enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error);
 enum code vip_sweep(const struct cleaning *cleaning, const struct config_resource *config,
                     struct error *error);
+
+/* For a start at this epoch. A draft that fails only makes that start slower. */
+void vip_draft_record(struct vip *vip, uint64_t epoch);
+void vip_discard_draft(struct vip *vip);
+/* As run_tracking_leave. */
+enum code vip_leave_trail(struct vip *vip, struct error *error);
 
 /* Whether the interface serves, and whether the address is here already. */
 void vip_check(struct check *check, const struct config_resource *config);
