@@ -7,7 +7,7 @@ import json
 import statistics
 from pathlib import Path
 
-from many import ROLES, many_cluster, outage_once
+from many import ROLES, gathered, many_cluster, outage_once
 from measure import (PORT, PROBE_US, VIP, Row, move_once, processor_seconds, record_one,
                      resident_mib, verdict_of)
 from takeovers import Failures
@@ -134,7 +134,7 @@ def measure_large(options):
         return [used for used, in idle_percent([cluster], options)]
 
     def outages(cluster):
-        return [outage_once(cluster, ROLES)[0] for _ in range(options.runs or 5)]
+        return [outage_once(gathered(cluster), ROLES)[0] for _ in range(options.runs or 5)]
     return [*compared("processor, 16 members, fast", one_by_one(options, 1, 11, percent), "% core"),
             *compared(f"processor, {ROLES} roles, fast", one_by_one(options, ROLES, 0, percent),
                       "% core"),

@@ -2,6 +2,7 @@
 """What scripts/bench measures about a large cluster: how long the busiest of five nodes is missed
 when it loses its power, with one role and with as many as fit, and what the members cost."""
 
+import contextlib
 import statistics
 from pathlib import Path
 
@@ -70,22 +71,28 @@ class Meter:
         return datagrams / (end - start), busiest / (end - start) * 100
 
 
-def outage_once(cluster, roles):
-    """(milliseconds until all roles were up again, those of each `failoverd status` and
-    datagrams a second meanwhile)."""
-    owners = list(owned(cluster).values())
-    busiest = max(set(owners), key=owners.count)
-    meter = Meter(cluster, [name for name in cluster.running() if name != busiest])
-    since = cluster.power_off(busiest)
+@contextlib.contextmanager
+def asking_status(cluster, times_ms):
+    """Again and again, on the first member that runs; adds how long each call took."""
     asked = cluster.running()[0]
     with own_processor(cluster, asked):
         stopwatch = Stopwatch(cluster, asked, "status")
         try:
-            cluster.wait_for(lambda: len(ups(cluster, since)) >= owners.count(busiest),
-                             f"the roles of {busiest} are back")
+            yield
         finally:
             stopwatch.stop()
-        status = stopwatch.times_ms(ANSWERED)
+        times_ms += stopwatch.times_ms(ANSWERED)
+
+
+def outage_once(cluster, roles, meanwhile=contextlib.nullcontext()):
+    """(milliseconds until all roles were up again, datagrams a second until then)."""
+    owners = list(owned(cluster).values())
+    busiest = max(set(owners), key=owners.count)
+    meter = Meter(cluster, [name for name in cluster.running() if name != busiest])
+    since = cluster.power_off(busiest)
+    with meanwhile:
+        cluster.wait_for(lambda: len(ups(cluster, since)) >= owners.count(busiest),
+                         f"the roles of {busiest} are back")
     datagrams = meter.read()[0]
     cluster.wait_for(lambda: len(now := owned(cluster)) == roles and busiest not in now.values(),
                      "all roles are up")
@@ -94,19 +101,20 @@ def outage_once(cluster, roles):
     cluster.wait_all_agree()
     cluster.wait_for(lambda: not any(cluster.status(name).is_abstaining
                                      for name in cluster.members), "everyone votes again", 60)
-    return outage * 1000, status, datagrams
+    return outage * 1000, datagrams
 
 
 def measure_many(options):
     found = {}
     for roles in (1, ROLES):
+        status = []
         with Lab() as lab:
             cluster = many_cluster(lab, roles)
-            found[roles] = [outage_once(cluster, roles) for _ in range(options.runs or RUNS)]
+            found[roles] = [outage_once(cluster, roles, asking_status(cluster, status))
+                            for _ in range(options.runs or RUNS)]
             verdict_of(cluster)
     one = statistics.median(run[0] for run in found[1])
     many = [run[0] for run in found[ROLES]]
-    status = [ms for run in found[ROLES] for ms in run[1]]
     return [Row("power-off of one of 5 nodes, 1 role: median", one, "ms"),
             Row(f"the same, {ROLES} roles: median", statistics.median(many), "ms", one * 1.2),
             Row(f"the same, {ROLES} roles: worst", max(many), "ms"),
@@ -115,14 +123,24 @@ def measure_many(options):
             Row("status meanwhile: slowest", max(status), "ms", 20, {"calls": len(status)})]
 
 
+def gathered(cluster):
+    """Moves every role to the first node."""
+    first = NODE_NAMES[0]
+    for role, owner in owned(cluster).items():
+        if owner != first:
+            cluster.must(first, "move", role, first, "--wait")
+    return cluster
+
+
 def measure_storm(options, timing="fast", witnesses=0, bound_ms=None, bound_percent=None):
-    """As many roles as fit: what they cost while nothing happens, and when a node is lost."""
+    """As many roles as fit: what they cost while nothing happens, and when the owner of
+    all is lost."""
     with Lab() as lab:
         cluster = many_cluster(lab, ROLES, timing, witnesses)
         meter = Meter(cluster)
         cluster.pass_time(options.seconds)
         idle, busiest = meter.read()
-        runs = [outage_once(cluster, ROLES) for _ in range(options.runs or RUNS)]
+        runs = [outage_once(gathered(cluster), ROLES) for _ in range(options.runs or RUNS)]
         verdict_of(cluster)
     outages = [run[0] for run in runs]
     name = f"{ROLES} roles, {NODES + witnesses} members, {timing}"
@@ -131,5 +149,4 @@ def measure_storm(options, timing="fast", witnesses=0, bound_ms=None, bound_perc
             Row(f"{name}: power-off, median", statistics.median(outages), "ms"),
             Row(f"{name}: power-off, worst", max(outages), "ms", bound_ms,
                 {"runs": [round(outage, 1) for outage in outages]}),
-            Row(f"{name}: datagrams meanwhile, most", max(run[2] for run in runs), "/s", 3 * idle),
-            Row(f"{name}: status meanwhile, slowest", max(max(run[1]) for run in runs), "ms", 20)]
+            Row(f"{name}: datagrams meanwhile, most", max(run[1] for run in runs), "/s", 3 * idle)]
