@@ -66,19 +66,35 @@ uint8_t sharing_promised(const struct member *m, uint8_t r, uint64_t claimant,
 	return ROLES_MAX;
 }
 
+static bool is_claimed_by(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[p].roles[r];
+	return p != m->setup->self && heard->known && heard->report.is_candidate &&
+	       heard->report.claim != CLAIM_NONE && instant_before(now, heard->fresh_until);
+}
+
+/* Found once in a step, after the page of that step was heard. When the owner of many roles is
+ * lost, each of them asks, in every step. */
+static uint64_t claimed_roles(struct step *step)
+{
+	const struct member *m = step->m;
+	for (uint8_t r = 0; r < m->role_count && !step->knows_claimed; r++)
+		for (uint8_t p = 0; p < m->setup->member_count; p++)
+			step->claimed |= (uint64_t)is_claimed_by(m, r, p, step->now) << r;
+	step->knows_claimed = true;
+	return step->claimed;
+}
+
 /* Somebody is heard to claim another role that has something of this one. */
 static bool is_claimed(struct step *step, uint8_t r, const struct identities *what)
 {
 	const struct member *m = step->m;
-	for (uint8_t o = 0; o < m->role_count; o++)
-		for (uint8_t p = 0; p < m->setup->member_count && o != r; p++) {
-			const struct peer_role_report *heard = &m->peers[p].roles[o];
-			if (p != m->setup->self && heard->known && heard->report.is_candidate &&
-			    heard->report.claim != CLAIM_NONE &&
-			    identities_meet(sharing_heard(m, o, p), what) &&
-			    !step_reached(step, heard->fresh_until))
-				return true;
-		}
+	uint64_t others = claimed_roles(step) & ~((uint64_t)1 << r);
+	for (uint8_t o = 0; others != 0; o++, others >>= 1)
+		for (uint8_t p = 0; p < m->setup->member_count && (others & 1) != 0; p++)
+			if (is_claimed_by(m, o, p, step->now) &&
+			    identities_meet(sharing_heard(m, o, p), what))
+				return !step_reached(step, m->peers[p].roles[o].fresh_until);
 	return false;
 }
 

@@ -17,6 +17,8 @@ struct step {
 	struct instant now;
 	struct effects *out;
 	bool has_paid_for_records; /* those of one page are one write; see credible.c */
+	bool knows_claimed;
+	uint64_t claimed; /* a bit for each role that a peer claims: see sharing.c */
 };
 
 /* `member` was off at some moment after `off_after`, in this incarnation or a later one. */
