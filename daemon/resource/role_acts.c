@@ -153,6 +153,12 @@ enum code role_open_hook(struct local_role *role, struct error *error)
 	return hook_open(&role->hook, &options, error);
 }
 
+bool role_has_news(const struct local_role *role)
+{
+	return role->untold.proven || role->untold.fitness || role->untold.dropped ||
+	       role->untold.started || role->untold.failed || role->untold.released;
+}
+
 void role_set_alarm(struct local_role *role)
 {
 	struct instant deadline = group_deadline(&role->group);

@@ -18,3 +18,5 @@ void role_carry_out(struct local_role *role);
 void role_set_alarm(struct local_role *role);
 /* Its hook, if it has one, which holds up starts and releases. */
 enum code role_open_hook(struct local_role *role, struct error *error);
+/* Whether role_tell has something to tell. */
+bool role_has_news(const struct local_role *role);

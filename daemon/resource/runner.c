@@ -14,6 +14,7 @@
 #include "config/type.h"
 #include "daemon/resource/hook_debt.h"
 #include "daemon/resource/role.h"
+#include "daemon/resource/role_acts.h"
 #include "daemon/resource/shared.h"
 #include "daemon/resource/vip/address_lifetime.h"
 
@@ -23,7 +24,8 @@ struct runner {
 	struct shared *shared;             /* the list of resource/shared.c */
 	struct network_listener *listener; /* owned */
 	uv_idle_t teller;
-	bool is_open; /* the handle */
+	bool is_open;    /* the handle */
+	bool tells_more; /* after the role whose hooks are being called */
 	void (*closed)(void *context);
 	void *closed_context;
 	uint8_t role_count;
@@ -33,9 +35,14 @@ struct runner {
 static void on_tell(uv_idle_t *teller)
 {
 	struct runner *runner = teller->data;
+	uint8_t last = 0;
 	uv_idle_stop(teller); /* a hook may start it again */
 	for (uint8_t i = 0; i < runner->role_count; i++)
+		last = role_has_news(&runner->roles[i]) ? i : last;
+	for (uint8_t i = 0; i < runner->role_count; i++) {
+		runner->tells_more = i < last;
 		role_tell(&runner->roles[i]);
+	}
 }
 
 static void tell_soon(struct role_site *site)
@@ -47,7 +54,7 @@ static void tell_soon(struct role_site *site)
 
 bool runner_has_news(const struct runner *runner)
 {
-	return uv_is_active((const uv_handle_t *)&runner->teller) != 0;
+	return runner->tells_more || uv_is_active((const uv_handle_t *)&runner->teller) != 0;
 }
 
 static void hear(void *context, const struct network_change *change)

@@ -110,7 +110,8 @@ enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, stru
 void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool forced,
                     struct span limit);
 
-/* Whether a hook is about to be called in the next turn of the loop. */
+/* Whether a hook is about to be called: for another role in this turn of the loop, or in the next
+ * turn. */
 bool runner_has_news(const struct runner *runner);
 
 /* Until its end, failures within the scope (maintenance.h) have no consequences. */

@@ -24,6 +24,7 @@ static void on_started(void *context, uint8_t role, uint64_t epoch)
 {
 	struct stage *stage = context;
 	stage->roles[role].started++;
+	stage->roles[role].was_last = !runner_has_news(stage->runner);
 	stage->roles[role].epoch = epoch;
 }
 

@@ -20,6 +20,7 @@ struct stage_role {
 	unsigned started, dropped, released, failed, stuck; /* hooks called */
 	uint64_t epoch;                                     /* of the last hook */
 	char why[256];                                      /* of the last failure */
+	bool was_last; /* with `started`, the runner had no further news */
 	unsigned fitness_told;
 	bool is_fit;
 	char unfit_why[256];

@@ -444,6 +444,24 @@ START_TEST(a_release_takes_back_a_start_that_was_not_reported_yet)
 }
 END_TEST
 
+/* So one heartbeat tells of all of them. */
+START_TEST(roles_that_start_together_are_news_until_the_last_is_told)
+{
+	struct stage *stage = open_lab();
+	stage_vip(stage, 0, "first", "10.9.0.100/24");
+	stage_vip(stage, 1, "second", "10.9.0.101/24");
+	stage_open(stage);
+	runner_start(stage->runner, 0, 1);
+	stage_start(stage, 1, 1);
+	ck_assert_uint_eq(stage->roles[0].started, 1);
+	ck_assert(!stage->roles[0].was_last);
+	ck_assert(stage->roles[1].was_last);
+	stage_release(stage, 0, 1, false);
+	stage_release(stage, 1, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -463,6 +481,7 @@ int main(void)
 	    without_carrier_the_role_is_unfit_until_it_comes_back,
 	    a_crash_loop_is_restarted_slower_and_slower_and_then_fails_the_role,
 	    a_resource_that_is_not_critical_never_fails_the_role,
+	    roles_that_start_together_are_news_until_the_last_is_told,
 	    nothing_starts_without_the_right_to_act,
 	    a_release_takes_back_a_start_that_was_not_reported_yet,
 	};
