@@ -77,6 +77,15 @@ static void say_requests(const struct member *m, struct heartbeat *page)
 		page->answers[page->answer_count++] = m->owed[i].answer;
 }
 
+/* Until a later owner is known, and for a promise at least, so that all learn of the hand-over. Not
+ * for ever: such a report is not brief, and a drained node would need several pages. */
+static bool names_successor(const struct member *m, const struct role *role, struct instant now)
+{
+	return role->claim.state == CLAIM_NONE &&
+	       (role->noted_owner_epoch <= role->claim.epoch ||
+	        instant_before(now, instant_plus(role->claim.since, timing_promise(m->timing))));
+}
+
 static void say_candidate(const struct member *m, uint8_t r, struct instant now,
                           struct role_report *report)
 {
@@ -98,7 +107,7 @@ static void say_candidate(const struct member *m, uint8_t r, struct instant now,
 	report->may_run = role->claim.may_run;
 	report->expired = retract_is_offered(m, r, now);
 	report->gated = gated_is_declared(m, r);
-	report->successor = role->claim.state == CLAIM_NONE ? role->claim.successor : 0;
+	report->successor = names_successor(m, role, now) ? role->claim.successor : 0;
 	report->placed = role->claim.placed;
 }
 

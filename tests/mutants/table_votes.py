@@ -46,6 +46,10 @@ VOTES = [
         "m->peers[successor].minor < FORGETS_MOVES_MINOR", "false",
         "an older successor hears at once that the move is over", killers=("proto/pace",)),
     Mutant(
+        "successor-for-ever", "proto/page.c",
+        "role->noted_owner_epoch <= role->claim.epoch ||", "true ||",
+        "the reports of a drained node become brief again", killers=("proto/pace",)),
+    Mutant(
         "step-with-two-holders", "proto/pace.c",
         "holder != 0 && holder != m->roles[r].voter.holder", "false",
         "a second owner is not always answered a heartbeat late", killers=("proto/pace",)),

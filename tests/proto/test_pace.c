@@ -350,6 +350,20 @@ START_TEST(the_successor_does_not_refuse_the_move_that_brought_it_the_role)
 }
 END_TEST
 
+/* Or its report would never be brief again. */
+START_TEST(a_successor_is_named_for_a_promise_after_the_move)
+{
+	struct cluster *c = cluster_settled(false);
+	const struct role_report *heard = &c->members[GAMMA].peers[SELF].roles[0].report;
+	cluster_request(c, SELF, REQUEST_MOVE, BETA);
+	cluster_run(c, c->members[SELF].timing.lease);
+	ck_assert_uint_eq(heard->successor, c->members[BETA].self_id);
+	cluster_run(c, c->members[SELF].timing.lease);
+	ck_assert_uint_eq(heard->successor, 0);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -368,6 +382,7 @@ int main(void)
 	    in_a_move_a_voter_speaks_only_to_give_its_vote,
 	    nobody_hurries_to_take_back_a_move_or_its_answer,
 	    a_move_is_taken_back_at_once_for_an_older_successor,
+	    a_successor_is_named_for_a_promise_after_the_move,
 	    the_successor_does_not_refuse_the_move_that_brought_it_the_role,
 	};
 	const struct suite suite = {.name = "pace",
