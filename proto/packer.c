@@ -11,7 +11,7 @@ enum {
 	NUMBER_BITS = 64,
 	/* Fewer equal bytes than this between two differences cost less than a new run. */
 	GAP_LEAST = 3,
-	WORD = 8,
+	WORD = sizeof(uint64_t),
 };
 
 /* The two instants that no clock shows; others follow. */
@@ -28,7 +28,7 @@ struct packer packer_read(const uint8_t *bytes, size_t size)
 	    .bytes = (uint8_t *)(uintptr_t)bytes, .size = size, .is_reading = true};
 }
 
-static inline void copy(struct packer *packer, void *bytes, size_t length)
+static void copy(struct packer *packer, void *bytes, size_t length)
 {
 	if (packer->has_failed || length > packer->size - packer->at) {
 		packer->has_failed = true;
@@ -44,10 +44,20 @@ static inline void copy(struct packer *packer, void *bytes, size_t length)
 }
 
 /* Most calls are for one byte, which needs no call of memcpy. */
+static void copy_byte(struct packer *packer, uint8_t *byte)
+{
+	if (packer->has_failed || packer->at == packer->size)
+		copy(packer, byte, 1); /* which fails */
+	else if (packer->is_reading)
+		*byte = packer->bytes[packer->at++];
+	else
+		packer->bytes[packer->at++] = *byte;
+}
+
 void pack_bytes(struct packer *packer, void *bytes, size_t length)
 {
 	if (length == 1)
-		copy(packer, bytes, 1);
+		copy_byte(packer, bytes);
 	else
 		copy(packer, bytes, length);
 }
@@ -57,7 +67,7 @@ static void write_number(struct packer *packer, uint64_t value)
 	do {
 		uint8_t byte = (uint8_t)((value & (MORE - 1)) | (value >= MORE ? MORE : 0));
 
-		copy(packer, &byte, 1);
+		copy_byte(packer, &byte);
 		value >>= 7;
 	} while (value > 0);
 }
@@ -70,7 +80,7 @@ static uint64_t read_number(struct packer *packer)
 	for (unsigned shift = 0; (byte & MORE) != 0; shift += 7) {
 		if (shift >= NUMBER_BITS)
 			packer->has_failed = true;
-		copy(packer, &byte, 1);
+		copy_byte(packer, &byte);
 		value |= shift < NUMBER_BITS ? (uint64_t)(byte & (MORE - 1)) << shift : 0;
 	}
 	return packer->has_failed ? 0 : value;
@@ -119,12 +129,20 @@ void pack_instant(struct packer *packer, struct instant *value)
 		value->ns = (int64_t)(unfolded(number - CODE_OTHERS) + (uint64_t)packer->base.ns);
 }
 
+static uint64_t word_at(const uint8_t *bytes)
+{
+	uint64_t word;
+
+	memcpy(&word, bytes, sizeof word);
+	return word;
+}
+
 /* How many bytes from `at` on are the same. */
 static size_t same(const uint8_t *a, const uint8_t *b, size_t at, size_t length)
 {
 	size_t end = at;
 
-	while (end + WORD <= length && memcmp(a + end, b + end, WORD) == 0)
+	while (end + WORD <= length && word_at(a + end) == word_at(b + end))
 		end += WORD;
 	while (end < length && a[end] == b[end])
 		end++;
