@@ -56,14 +56,15 @@ static bool is_only_voter(const struct voters *voters, uint64_t id)
 	return voters->count == 1 && voters->ids[0] == id;
 }
 
-/* Unless an operator has forced one of them, and answers for the other. One that is joining has no
- * vote, whatever its disk says. */
+/* Unless an operator has forced one of them, and answers for the other. One that is joining or
+ * has not recovered its state has no vote, whatever else its disk says: the file before a damaged
+ * one may be from a time when it was alone. */
 static void check_pair(struct world *world)
 {
 	for (uint8_t h = 0; h < 2; h++) {
 		const struct disk *disk = &world->hosts[h].disk;
 		if (!disk->has || disk->now.succession.id.force == 0 ||
-		    disk->now.succession.is_joining ||
+		    disk->now.succession.is_joining || disk->now.relearning ||
 		    !is_only_voter(&disk->now.voters, world->setup.members[h].id))
 			return;
 	}
