@@ -132,14 +132,13 @@ def one_by_one(options, roles, witnesses, measure):
 def measure_large(options):
     def percent(cluster):
         return [used for used, in idle_percent([cluster], options)]
+    return compared("processor, 16 members, fast", one_by_one(options, 1, 11, percent), "% core")
 
+
+def measure_storm(options):
     def outages(cluster):
         return [outage_once(gathered(cluster), ROLES)[0] for _ in range(options.runs or 5)]
-    return [*compared("processor, 16 members, fast", one_by_one(options, 1, 11, percent), "% core"),
-            *compared(f"processor, {ROLES} roles, fast", one_by_one(options, ROLES, 0, percent),
-                      "% core"),
-            *compared(f"power-off, {ROLES} roles, fast", one_by_one(options, ROLES, 0, outages),
-                      "ms")]
+    return compared(f"power-off, {ROLES} roles, fast", one_by_one(options, ROLES, 0, outages), "ms")
 
 
 def flooder(cluster):
@@ -171,5 +170,6 @@ BESIDE_MEASUREMENTS = {
     "memory": measure_memory,
     "many-roles": measure_many,
     "large": measure_large,
+    "storm": measure_storm,
     "flood": measure_flood,
 }
