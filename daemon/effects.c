@@ -89,11 +89,11 @@ static void expect_roles(struct daemon *daemon, uint8_t silent)
 
 static void note_seeking(struct daemon *daemon, const struct note *note)
 {
-	const struct setup *setup = &daemon->config.setup;
+	const uint8_t r = setup_role_of(&daemon->config.setup, note->role);
 
-	for (uint8_t r = 0; r < setup->role_count; r++)
-		if (setup->roles[r].id == note->role)
-			daemon->roles[r].sought = note->epoch;
+	if (r >= daemon->config.setup.role_count)
+		return;
+	daemon->roles[r].sought = note->epoch;
 	daemon->owes_preparing = true;
 }
 

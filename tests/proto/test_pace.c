@@ -283,6 +283,14 @@ START_TEST(pages_before_the_first_count_too)
 }
 END_TEST
 
+static void end_slow_stop(struct cluster *c)
+{
+	const struct event released = {.kind = EVENT_RELEASED,
+	                               .as.resources.epoch = c->members[SELF].roles[0].claim.epoch};
+	c->up[SELF] = false;
+	cluster_step(c, SELF, released);
+}
+
 /* The successor checks each page before it starts. */
 START_TEST(in_a_move_a_voter_speaks_only_to_give_its_vote)
 {
@@ -292,10 +300,7 @@ START_TEST(in_a_move_a_voter_speaks_only_to_give_its_vote)
 	cluster_request(c, SELF, REQUEST_MOVE, BETA);
 	c->disk_full[GAMMA] = true; /* or it would confirm the record of the new owner, too */
 	const uint64_t before = witness->seq;
-	const struct event released = {.kind = EVENT_RELEASED,
-	                               .as.resources.epoch = c->members[SELF].roles[0].claim.epoch};
-	c->up[SELF] = false;
-	cluster_step(c, SELF, released);
+	end_slow_stop(c);
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	ck_assert_uint_eq(witness->seq - before, 1);
 	cluster_free(c);
@@ -339,10 +344,7 @@ START_TEST(the_successor_does_not_refuse_the_move_that_brought_it_the_role)
 	c->slow_stop = true;
 	cluster_request(c, GAMMA, REQUEST_MOVE, NO_MEMBER);
 	c->mute[GAMMA] = true;
-	c->up[SELF] = false;
-	cluster_step(c, SELF,
-	             (struct event){.kind = EVENT_RELEASED,
-	                            .as.resources.epoch = c->members[SELF].roles[0].claim.epoch});
+	end_slow_stop(c);
 	cluster_run(c, c->members[BETA].timing.heartbeat);
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	ck_assert(!cluster_noted(c, BETA, NOTE_REQUEST_REFUSED));
