@@ -18,6 +18,7 @@
 enum {
 	/* An answer is kept this many leases when its requester is not heard any more. */
 	ANSWER_KEPT_LEASES = 4,
+	/* From this minor version on, members drop a move request once it is accepted. */
 	FORGETS_MOVES_MINOR = 5,
 };
 

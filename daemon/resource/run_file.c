@@ -29,7 +29,7 @@ static int write_new(const char *path, const char *bytes, size_t length)
 {
 	uv_fs_t request;
 	int fd = create(path);
-	/* Seldom is anything in the way, and a takeover may wait for this. */
+	/* The name is usually free, and a takeover may be waiting: remove only on failure. */
 	if (fd < 0) {
 		file_remove(path);
 		fd = create(path);
