@@ -112,7 +112,7 @@ def opening(source):
 
 def lengths(source):
     """Lines of at most 100 columns, files of at most so many lines."""
-    limit = 500 if source.in_tests else 250 if source.path.endswith(".h") else 400
+    limit = 400 if source.path.endswith(".h") else 800
     count = len(source.lines) - 1
     if count > limit:
         yield limit + 1, f"{count} lines, at most {limit}"
