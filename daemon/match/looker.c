@@ -91,12 +91,13 @@ static void on_change(uv_fs_event_t *handle, const char *name, int events, int s
 	(void)uv_timer_start(&looker->timer, on_timer, due > now ? due - now : 0, 0);
 }
 
-/* The directory, as files are replaced by others of their name. Without it there is the pause. */
+/* The directory, as files are replaced by others of their name. Without it there is the pause,
+ * as for a value of the registry or the account of a service, which have no path. */
 static void watch_files(struct looker *looker, uint8_t match)
 {
 	struct watch *watch = &looker->watches[match];
 	const char *path = match_path(&looker->matches[match]);
-	const char *end = strrchr(path, '/');
+	const char *end = path == NULL ? NULL : strrchr(path, '/');
 	char directory[CONFIG_PATH_BYTES];
 
 	if (end == NULL)

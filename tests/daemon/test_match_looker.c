@@ -97,10 +97,26 @@ START_TEST(a_change_is_noticed_before_the_next_planned_look)
 }
 END_TEST
 
+START_TEST(what_is_no_file_is_read_without_being_watched)
+{
+	looker_close(looker);
+	memset(config->matches, 0, 2 * sizeof config->matches[0]);
+	(void)snprintf(config->matches[0].registry, sizeof config->matches[0].registry,
+	               "HKLM\\SOFTWARE\\Ledger\\Endpoint");
+	(void)snprintf(config->matches[1].service_account,
+	               sizeof config->matches[1].service_account, "ledger");
+	ck_assert_int_eq(looker_open(&looker, config, 3, PAUSE, NULL), CODE_OK);
+	wait_look();
+	ck_assert_str_ne(found[0].problem, "");
+	ck_assert_str_ne(found[1].problem, "");
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_change_is_noticed_before_the_next_planned_look,
+	    what_is_no_file_is_read_without_being_watched,
 	};
 	const struct suite suite = {
 	    .name = "match_looker",
