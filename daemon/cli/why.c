@@ -20,6 +20,7 @@ enum { LIMIT_MS = 1000 };
 struct telling {
 	const struct options *options;
 	int64_t at;
+	char self[NAME_BYTES];  /* whose journal it is; a copy, as entries move when they grow */
 	struct entries entries; /* owned */
 	struct why why;         /* borrows from them */
 };
@@ -63,7 +64,7 @@ static void ask_others(struct telling *telling)
 {
 	const struct gather_question question = {"why", "journal", NULL, span_ms(LIMIT_MS)};
 	const char *role = telling->options->operands[0];
-	const char *self = telling->entries.items[0].member;
+	const char *self = telling->self;
 	const cJSON *members;
 	cJSON *found = NULL;
 	struct error error;
@@ -86,7 +87,7 @@ static void ask_others(struct telling *telling)
 static void ask_for_unheard_owner(struct telling *telling)
 {
 	const char *role = telling->options->operands[0];
-	const char *self = telling->entries.items[0].member;
+	const char *self = telling->self;
 	const struct gather_question question = {"why", "status", self, span_ms(LIMIT_MS)};
 	cJSON *found = NULL;
 	struct error error;
@@ -144,6 +145,7 @@ static enum exit_code explain(struct telling *telling)
 		    role);
 		return EXIT_REFUSED;
 	}
+	(void)snprintf(telling->self, sizeof telling->self, "%s", telling->entries.items[0].member);
 	if (telling->why.asks[0] != '\0')
 		ask_others(telling);
 	if (telling->why.kind == INCIDENT_DOWN && telling->options->moment == NULL)

@@ -147,8 +147,8 @@ endforeach
 daemon_python = find_program('/usr/bin/python3', 'python3')
 foreach name : ['bundle', 'check', 'check_html', 'check_ocf', 'cleanup', 'cli', 'clusters',
     'complete', 'dns',
-    'ends', 'guard_process', 'history', 'init', 'life', 'local', 'notify', 'owner', 'probe',
-    'placing', 'replay', 'screen', 'self_fencing', 'status', 'watch']
+    'ends', 'guard_process', 'history', 'init', 'life', 'local', 'long_history', 'notify', 'owner',
+    'probe', 'placing', 'replay', 'screen', 'self_fencing', 'status', 'watch']
   # These wait longest, so several of their tests run at a time.
   at_once = name in ['dns', 'guard_process', 'local'] ? ['--numprocesses', '3'] : []
   test(name, daemon_python,
