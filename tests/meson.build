@@ -13,7 +13,7 @@ in_one_process = ['CK_FORK=no']
 
 parts = ['proto', 'config', 'daemon', 'import', 'world', 'sim', 'scenario']
 if host_machine.system() == 'linux'
-  parts += ['fuzz', 'netns', 'recorded', 'tidy', 'witness']
+  parts += ['chaos', 'fuzz', 'netns', 'recorded', 'tidy', 'witness']
 else
   parts += host_machine.system()
 endif

@@ -1,0 +1,15 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The machines and the verdict of the tests in namespaces, for the tests of this directory."""
+
+import importlib.util
+import sys
+from pathlib import Path
+
+NETNS = Path(__file__).resolve().parents[1] / "netns"
+sys.path.insert(0, str(NETNS))
+
+_spec = importlib.util.spec_from_file_location("netns_conftest", NETNS / "conftest.py")
+_netns = importlib.util.module_from_spec(_spec)
+_spec.loader.exec_module(_netns)
+globals().update({name: value for name, value in vars(_netns).items()
+                  if name.startswith("pytest_") or name == "make"})

@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Random files, edits, commands and faults on real daemons.
+
+FAILOVERD_CHAOS_SEEDS seeds are run, from FAILOVERD_CHAOS_FIRST on. A seed fixes the plan; how its
+steps meet the daemons in time differs from run to run.
+"""
+
+import os
+
+import pytest
+
+from driver import Driver
+from lab import stalls
+from plan import Plan
+
+FIRST = int(os.environ.get("FAILOVERD_CHAOS_FIRST", "1"))
+SEEDS = range(FIRST, FIRST + int(os.environ.get("FAILOVERD_CHAOS_SEEDS", "4")))
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_one_copy_runs_and_stops_in_order_whatever_happens(make, tmp_path, seed):
+    driver = Driver(make, Plan(seed), tmp_path)
+    found = driver.run()
+    if found:
+        print(driver.story())
+        pytest.fail("\n".join([f"{stalls.NEVER_REPEATED}:", *found[:20], "again with: "
+                               f"FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]),
+                    pytrace=False)

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The oracle notices faults that are planted in a real cluster behind its back."""
+
+import signal
+import subprocess
+import types
+
+import pytest
+
+from driver import SERVICE, Driver
+from plan import File, Plan, Resource, Role
+
+FILE = File({"web": Role("web", ["alpha", "beta"], ["disk", "db", "app"], has_hook=True)},
+            {name: Resource(name, name, kind, "t1", 0, 0, "INT")
+             for name, kind in (("disk", "script"), ("db", "process"), ("app", "process"))})
+PLAN = types.SimpleNamespace(nodes=["alpha", "beta"], members=["alpha", "beta", "w1"], first=FILE,
+                             rounds=[])
+
+
+def by_hand(driver, verb, node, **variables):
+    subprocess.run([SERVICE, verb, *driver.words(FILE.resources["disk"]).split()], check=True,
+                   env={"FAILOVERD_NODE": node, "FAILOVERD_ROLE": "web",
+                        "FAILOVERD_RESOURCE": "disk", **variables})
+
+
+def signal_db(number):
+    return lambda driver, db, _: driver.end_copy(db, number)
+
+
+PLANTED = {
+    "two copies": lambda driver, _, standby: by_hand(driver, "start", standby),
+    "starts without before-start": lambda driver, _, standby: by_hand(driver, "start", standby),
+    "killed": signal_db(signal.SIGKILL),
+    "another one than its stop signal": signal_db(signal.SIGTERM),
+    "is stopped beneath app": signal_db(signal.SIGINT),
+    "starts beneath db": lambda driver, db, _: [by_hand(driver, verb, db.node)
+                                                for verb in ("stop", "start")],
+    "after-stop of web runs before": lambda driver, db, _: by_hand(
+        driver, "hook", db.node, FAILOVERD_EVENT="after-stop"),
+}
+
+
+@pytest.fixture(name="driver")
+def make_driver(make, tmp_path):
+    driver = Driver(make, PLAN, tmp_path)
+    assert driver.run() == []
+    return driver
+
+
+@pytest.mark.parametrize("words", PLANTED)
+def test_a_planted_fault_is_found(driver, words):
+    db = next(copy for copy in driver.note("look") if copy.name == "db")
+    PLANTED[words](driver, db, "beta" if db.node == "alpha" else "alpha")
+    driver.cluster.wait_for(lambda: words in str(driver.violations()), words)
+
+
+def test_a_role_that_could_run_and_does_not_is_found(driver):
+    driver.cluster.must("w1", "stop", "web")
+    driver.cluster.wait_for(lambda: "down: web" in str(driver.unrest()), "it is missed")
+
+
+def test_a_copy_that_no_file_has_is_found(driver):
+    (driver.place / "copies" / "disk,alpha,t0,0").touch()
+    assert driver.unrest() == ["left over: disk,alpha,t0"]
+
+
+def test_a_worker_that_ends_is_found(driver):
+    daemon = driver.cluster.members["w1"].daemon
+    daemon.kill_worker()
+    daemon.deaths_caused -= 1
+    assert "a worker of w1 ended by itself" in str(driver.heal())
+    daemon.deaths_caused += 1
+
+
+def test_a_seed_gives_the_same_plan_each_time():
+    assert Plan(7).rounds == Plan(7).rounds != Plan(8).rounds
