@@ -321,6 +321,7 @@ bool daemon_run(struct daemon *daemon)
 	          setup->member_count, setup->member_count == 1 ? "" : "s", setup->role_count,
 	          setup->role_count == 1 ? "" : "s", heartbeat, lease);
 	journal_begin(daemon->journal, &daemon->config, hands_over);
+	events_resume_maintenance(daemon);
 	events_gates(daemon);
 	event.as.generation = member_durable(&daemon->member, &daemon->durable);
 	events_step(daemon, event);

@@ -31,6 +31,9 @@ struct runner_hooks events_runner_hooks(struct daemon *daemon);
 struct strays_hooks events_strays_hooks(struct daemon *daemon);
 struct self_fencing_hooks events_self_fencing_hooks(struct daemon *daemon);
 
+/* Reports the maintenance of adopted roles. Due before any other event, which could move them. */
+void events_resume_maintenance(struct daemon *daemon);
+
 /* Tells the member what the packet gate silences, if that is news; `context` is the daemon. Due
  * before the first page. */
 void events_gates(void *context);

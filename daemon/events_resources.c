@@ -63,6 +63,37 @@ static void proven(void *context, uint8_t role, uint64_t epoch, struct instant a
 	events_step(context, event);
 }
 
+static struct event maintenance_of(const struct daemon *daemon, uint8_t role)
+{
+	struct event event = {.kind = EVENT_MAINTENANCE};
+
+	event.as.maintenance.role = role;
+	event.as.maintenance.epoch = daemon->roles[role].epoch;
+	/* The scope of the whole role is the last. */
+	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++) {
+		const struct instant until = runner_maintenance(daemon->runner, role, scope)->until;
+
+		if (until.ns == INSTANT_PAST.ns)
+			continue;
+		event.as.maintenance.what =
+		    scope == MAINTENANCE_ROLE ? MAINTAINED_ROLE : MAINTAINED_RESOURCES;
+		event.as.maintenance.until = until;
+	}
+	return event;
+}
+
+static void maintenance(void *context, uint8_t role)
+{
+	events_step(context, maintenance_of(context, role));
+}
+
+void events_resume_maintenance(struct daemon *daemon)
+{
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		if (maintenance_of(daemon, r).as.maintenance.what != MAINTAINED_NOTHING)
+			maintenance(daemon, r);
+}
+
 static void stuck(void *context, uint8_t role)
 {
 	struct daemon *daemon = context;
@@ -151,6 +182,7 @@ struct runner_hooks events_runner_hooks(struct daemon *daemon)
 	    .failed = failed,
 	    .fitness = fitness,
 	    .proven = proven,
+	    .maintenance = maintenance,
 	    .stuck = stuck,
 	    .may_act = may_act,
 	    .changed = changed,

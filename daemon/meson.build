@@ -49,6 +49,7 @@ running_sources = files(
   'control/status_fence.c',
   'control/status_host.c',
   'control/status_journal.c',
+  'control/status_maintenance.c',
   'control/status_match.c',
   'control/status_nodes.c',
   'control/status_resource.c',

@@ -23,6 +23,7 @@
 #include "proto/flapping.h"
 #include "proto/hearing.h"
 #include "proto/lease.h"
+#include "proto/maintenance.h"
 #include "proto/overdue.h"
 #include "proto/pace.h"
 #include "proto/peers.h"
@@ -55,6 +56,8 @@ static void enter(struct step *step, uint8_t r, enum claim_state state)
 	claim->since = step->now;
 	claim->open_since = INSTANT_NEVER;
 	claim->may_run = false;
+	claim->maintained = MAINTAINED_NOTHING;
+	claim->failure_due = claim->deferral_noted = false;
 	step_changed(step);
 }
 
@@ -264,6 +267,24 @@ static void holding_down(struct step *step, uint8_t r)
 	}
 }
 
+static void release_failed(struct step *step, uint8_t r)
+{
+	struct role *role = &step->m->roles[r];
+	if (role->failures < FAILURES_MAX)
+		role->failures++;
+	role->failed_at = step->now;
+	struct span backoff = retry_after(role->failures);
+	role->retry_at = instant_plus(step->now, backoff);
+	step_persist(step);
+	step_note(step, (struct note){.kind = NOTE_FAILED_HERE,
+	                              .role = role->id,
+	                              .epoch = role->claim.epoch,
+	                              .peer = NO_MEMBER,
+	                              .count = role->failures,
+	                              .span = backoff});
+	release_to_best(step, r, RELEASE_FAILED);
+}
+
 static void holding_update(struct step *step, uint8_t r)
 {
 	uint8_t better;
@@ -273,17 +294,20 @@ static void holding_update(struct step *step, uint8_t r)
 		lease_over(step, r);
 		return;
 	}
+	const enum release_reason lack = role->resources_fit ? RELEASE_NETWORK : RELEASE_UNFIT;
 	if (m->leaving)
 		release_to_best(step, r, RELEASE_LEAVE);
 	else if (m->setup->roles[r].retired || role->claim.crowded)
 		retire_update(step, r);
+	else if (role->claim.failure_due && !maintenance_defers(step, r, RELEASE_FAILED))
+		release_failed(step, r);
 	else if (role->phase == PHASE_DOWN)
 		holding_down(step, r);
 	else if ((!role->resources_fit || hearing_is_cut_off(m, r, step->now)) &&
-	         !disarm_is_on(m, step->now))
-		release_to_best(step, r, role->resources_fit ? RELEASE_NETWORK : RELEASE_UNFIT);
+	         !disarm_is_on(m, step->now) && !maintenance_defers(step, r, lack))
+		release_to_best(step, r, lack);
 	else if (placement_forbids(m, r, m->setup->self).kind != CONSTRAINT_NONE &&
-	         retire_may_begin(step, r))
+	         retire_may_begin(step, r) && !maintenance_defers(step, r, RELEASE_CONSTRAINT))
 		release_to_best(step, r, RELEASE_CONSTRAINT);
 	else if (role->record.wanted == WANTED_STOPPED && !role->operation.active)
 		election_release(step, r, RELEASE_STOP, 0);
@@ -330,6 +354,7 @@ void election_started(struct step *step, uint8_t r, uint64_t epoch)
 	if (role->claim.state != CLAIM_HOLDING || role->claim.epoch != epoch)
 		return;
 	sharing_settle(step, r);
+	role->claim.failure_due = false;
 	if (role->phase != PHASE_STARTING)
 		return;
 	role->phase = PHASE_UP;
@@ -379,17 +404,7 @@ void election_failed(struct step *step, uint8_t r, uint64_t epoch)
 	struct role *role = &step->m->roles[r];
 	if (role->claim.state != CLAIM_HOLDING || role->claim.epoch != epoch)
 		return;
-	if (role->failures < FAILURES_MAX)
-		role->failures++;
-	role->failed_at = step->now;
-	struct span backoff = retry_after(role->failures);
-	role->retry_at = instant_plus(step->now, backoff);
-	step_persist(step);
-	step_note(step, (struct note){.kind = NOTE_FAILED_HERE,
-	                              .role = role->id,
-	                              .epoch = epoch,
-	                              .peer = NO_MEMBER,
-	                              .count = role->failures,
-	                              .span = backoff});
-	release_to_best(step, r, RELEASE_FAILED);
+	role->claim.failure_due = maintenance_defers(step, r, RELEASE_FAILED);
+	if (!role->claim.failure_due)
+		release_failed(step, r);
 }

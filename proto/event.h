@@ -34,6 +34,8 @@ enum event_kind {
 	EVENT_WATCHDOG,  /* whether a watchdog will reset this host if a release takes too long */
 	EVENT_GATES,     /* which roles the packet gate of this host silences at their lease end */
 	EVENT_FORCE,     /* an operator declares the voters; see member_plan_force */
+	EVENT_MAINTENANCE, /* how much of role at epoch is in maintenance: at each change, and
+	                      first of all after a restart of the daemon */
 };
 
 /* What a fence agent says of a node. */
@@ -106,5 +108,11 @@ struct event {
 			const char
 			    *note; /* who and why; borrowed for the step, what fits is kept */
 		} force;
+		struct {
+			uint8_t role;
+			uint64_t epoch;
+			enum maintained what;
+			struct instant until; /* of MAINTAINED_ROLE */
+		} maintenance;
 	} as;
 };

@@ -8,6 +8,7 @@
 #include "proto/failback.h"
 
 #include "proto/disarm.h"
+#include "proto/maintenance.h"
 #include "proto/rank.h"
 
 enum {
@@ -53,7 +54,8 @@ uint8_t failback_target(struct step *step, uint8_t r)
 	const struct setup_role *setup = &m->setup->roles[r];
 	uint8_t better = NO_MEMBER;
 	if (setup->fails_back && !role->claim.placed && role->phase == PHASE_UP &&
-	    !disarm_is_on(m, step->now))
+	    !disarm_is_on(m, step->now) &&
+	    !maintenance_blocks(m, r, m->setup->self, RELEASE_FAILBACK))
 		better = rank_preferred(m, r, step->now);
 	if (better == NO_MEMBER)
 		role->better_since = INSTANT_NEVER;

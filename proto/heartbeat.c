@@ -143,6 +143,9 @@ static enum code check_claim(const struct role_report *report, uint8_t index, st
 		                 index);
 	if (report->gated && report->claim == CLAIM_NONE)
 		return error_set(error, CODE_INVALID, "role %u: gated, but has no claim", index);
+	if (report->in_maintenance && report->claim != CLAIM_HOLDING)
+		return error_set(error, CODE_INVALID, "role %u: in maintenance, but not holding",
+		                 index);
 	if (report->placed && !report->is_candidate)
 		return error_set(error, CODE_INVALID, "role %u: placed, but no candidate", index);
 	if (report->claim != CLAIM_NONE && report->claim_epoch == 0)

@@ -47,6 +47,9 @@ enum { UNFIT_REASONS = UNFIT_MUTE + 1 };
 enum role_phase { PHASE_DOWN, PHASE_STARTING, PHASE_UP, PHASE_STOPPING };
 enum { ROLE_PHASES = PHASE_STOPPING + 1 };
 
+/* How much of a role is in maintenance on its owner; see maintenance.c. */
+enum maintained { MAINTAINED_NOTHING, MAINTAINED_RESOURCES, MAINTAINED_ROLE };
+
 enum wanted { WANTED_STARTED, WANTED_STOPPED };
 
 /* What operators decided for a role. Only a lease holder writes it; the greater (epoch, counter)
@@ -151,6 +154,8 @@ struct role_report {
 	bool expired;        /* releasing, and it counts no further vote: see retract.c */
 	bool gated;          /* its claim needs no time for a release: see gated.c */
 	bool placed;         /* where it is, or goes, an operator decided: no failback undoes it */
+	bool in_maintenance; /* holding, and the role or one of its resources is */
+	uint32_t maintenance_s; /* left of that of the whole role, rounded up; 0: there is none */
 
 	/* The sender as voter. */
 	uint64_t holder;  /* to whom its standing grant goes; 0: it is free */

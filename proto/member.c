@@ -21,6 +21,7 @@
 #include "proto/gated.h"
 #include "proto/hearing.h"
 #include "proto/lease.h"
+#include "proto/maintenance.h"
 #include "proto/member_check.h"
 #include "proto/overdue.h"
 #include "proto/pace.h"
@@ -298,9 +299,24 @@ static void hear_page(struct step *step, const struct event *event)
 	quarantine_hear(step, event->as.heartbeat.sender, event->as.heartbeat.page);
 }
 
+static void hear_of_resources(struct step *step, const struct event *event)
+{
+	const uint8_t role = event->as.resources.role;
+	const uint64_t epoch = event->as.resources.epoch;
+	if (event->kind == EVENT_STARTED)
+		election_started(step, role, epoch);
+	else if (event->kind == EVENT_DROPPED)
+		sharing_dropped(step, role, epoch);
+	else if (event->kind == EVENT_RELEASED)
+		election_released(step, role, epoch);
+	else if (event->kind == EVENT_FAILED)
+		election_failed(step, role, epoch);
+	else
+		lease_prove(step, role, epoch, event->as.resources.at);
+}
+
 static void dispatch(struct step *step, const struct event *event)
 {
-	uint8_t role = event->as.resources.role;
 	switch (event->kind) {
 	case EVENT_DEADLINE:
 		break;
@@ -311,19 +327,11 @@ static void dispatch(struct step *step, const struct event *event)
 		peers_twin(step, event->as.twin.sender, event->as.twin.path, event->as.twin.stamp);
 		break;
 	case EVENT_STARTED:
-		election_started(step, role, event->as.resources.epoch);
-		break;
 	case EVENT_DROPPED:
-		sharing_dropped(step, role, event->as.resources.epoch);
-		break;
 	case EVENT_RELEASED:
-		election_released(step, role, event->as.resources.epoch);
-		break;
 	case EVENT_FAILED:
-		election_failed(step, role, event->as.resources.epoch);
-		break;
 	case EVENT_WORKS:
-		lease_prove(step, role, event->as.resources.epoch, event->as.resources.at);
+		hear_of_resources(step, event);
 		break;
 	case EVENT_FITNESS:
 	case EVENT_STRAY:
@@ -354,6 +362,9 @@ static void dispatch(struct step *step, const struct event *event)
 		break;
 	case EVENT_DISARM:
 		disarm_typed(step, event);
+		break;
+	case EVENT_MAINTENANCE:
+		maintenance_hear(step, event);
 		break;
 	case EVENT_FORCE:
 		forced_typed(step, event);

@@ -152,7 +152,10 @@ struct role_view {
 	bool is_phase_unknown; /* only the passive witness shows the owner; owner_phase is void */
 	bool is_held;          /* by this member, without a majority, as configured */
 	bool placed;           /* an operator moved it there: no failback */
-	uint8_t next;          /* who would take it if the owner failed now; NO_MEMBER: nobody */
+	bool in_maintenance;   /* the role or one of its resources is, on its owner */
+	struct span maintenance_left; /* of the whole role; 0: it is not in maintenance */
+	bool defers_failure; /* maintenance, also of a follower, keeps it there if it fails */
+	uint8_t next;        /* who would take it if the owner failed now; NO_MEMBER: nobody */
 	/* Which other role keeps it down, on its owner or on a node that could be, if any does. */
 	struct constraint constraint;
 	uint64_t epoch;         /* of the owner, else the highest known */

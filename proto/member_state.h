@@ -73,6 +73,11 @@ struct claim {
 	/* See gated.c. */
 	bool is_gated;      /* its lease needs votes that were given for pages that said `gated` */
 	uint64_t gated_seq; /* the last such page of this incarnation; 0: none */
+	/* Only while it is holding; see maintenance.c. */
+	enum maintained maintained;
+	struct instant maintained_until; /* of MAINTAINED_ROLE; for people */
+	bool failure_due; /* the resources have failed, and the release is deferred */
+	bool deferral_noted;
 };
 
 /* A command being carried out by this member as owner. */

@@ -38,6 +38,7 @@ proto_sources = files(
   'latecomer.c',
   'lease.c',
   'listed.c',
+  'maintenance.c',
   'margin.c',
   'match.c',
   'member.c',

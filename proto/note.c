@@ -351,6 +351,7 @@ static const struct sentence {
     [NOTE_TOO_MANY_ROLES] = {LEVEL_ERROR, too_many_roles},
     [NOTE_WAITS] = {LEVEL_INFO, note_waits},
     [NOTE_WAITED] = {LEVEL_WARNING, note_waited},
+    [NOTE_DEFERRED] = {LEVEL_WARNING, note_deferred},
     [NOTE_HELD] = {LEVEL_ERROR, note_held},
     [NOTE_FLAPS] = {LEVEL_WARNING, note_flaps},
     [NOTE_QUARANTINED] = {LEVEL_WARNING, quarantined},

@@ -113,8 +113,9 @@ enum note_kind {
 	NOTE_FENCE_BARRED,
 	NOTE_PARTNER_FORGOT,
 	NOTE_ALONE_NOT_STORED, /* detail: 1 this node is silent meanwhile */
+	NOTE_DEFERRED, /* role, epoch; detail: enum release_reason that maintenance blocks */
 };
-enum { NOTES = NOTE_ALONE_NOT_STORED + 1 };
+enum { NOTES = NOTE_DEFERRED + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {

@@ -9,6 +9,7 @@
 
 #include "proto/note.h"
 #include "proto/note_text.h"
+#include "proto/note_word.h"
 
 void note_seeking(const struct words *w, char *out, size_t size)
 {
@@ -39,6 +40,14 @@ void note_held(const struct words *w, char *out, size_t size)
 	         "%s: held without a majority at epoch %" PRIu64
 	         ", as requested: another node may run it, too",
 	         w->role, w->note->epoch);
+}
+
+void note_deferred(const struct words *w, char *out, size_t size)
+{
+	const bool is_known = w->note->detail < RELEASE_REASONS;
+	snprintf(out, size, "%s: release at epoch %" PRIu64 " deferred during maintenance: %s",
+	         w->role, w->note->epoch,
+	         is_known ? release_word((enum release_reason)w->note->detail) : "?");
 }
 
 void note_flaps(const struct words *w, char *out, size_t size)

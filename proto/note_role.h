@@ -13,6 +13,7 @@ void note_seeking(const struct words *w, char *out, size_t size);
 void note_withdrawn(const struct words *w, char *out, size_t size);
 void note_taken(const struct words *w, char *out, size_t size);
 void note_held(const struct words *w, char *out, size_t size);
+void note_deferred(const struct words *w, char *out, size_t size);
 void note_flaps(const struct words *w, char *out, size_t size);
 void note_shared(const struct words *w, char *out, size_t size);
 void note_up(const struct words *w, char *out, size_t size);

@@ -73,6 +73,7 @@ static const char *const note_words[NOTES] = {
     [NOTE_TOO_MANY_ROLES] = "too-many-roles",
     [NOTE_WAITS] = "waiting",
     [NOTE_WAITED] = "waited",
+    [NOTE_DEFERRED] = "deferred",
     [NOTE_HELD] = "held",
     [NOTE_FLAPS] = "failover-limit",
     [NOTE_QUARANTINED] = "quarantined",

@@ -12,6 +12,7 @@
 #include "proto/fence_news.h"
 #include "proto/gated.h"
 #include "proto/listed.h"
+#include "proto/maintenance.h"
 #include "proto/pair.h"
 #include "proto/quarantine.h"
 #include "proto/retire.h"
@@ -109,6 +110,7 @@ static void say_candidate(const struct member *m, uint8_t r, struct instant now,
 	report->gated = gated_is_declared(m, r);
 	report->successor = names_successor(m, role, now) ? role->claim.successor : 0;
 	report->placed = role->claim.placed;
+	maintenance_say(&role->claim, now, report);
 }
 
 static bool say_role(const struct member *m, uint8_t r, struct instant now,

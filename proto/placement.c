@@ -22,6 +22,7 @@
  */
 #include "proto/placement.h"
 
+#include "proto/maintenance.h"
 #include "proto/rank.h"
 #include "proto/request.h"
 #include "proto/retire.h"
@@ -95,12 +96,15 @@ static unsigned presence_at(const struct member *m, uint8_t r, uint8_t member)
 	return is_up_at(m, r, member) ? 2 : claim_at(m, r, member) != CLAIM_NONE;
 }
 
-/* Of two roles on one node the one with the higher priority stays, then the one that is up, then
- * the one with a claim, then the one that stands first in the file. */
+/* Of two roles on one node the one in maintenance stays, then the one with the higher priority,
+ * then the one that is up, then the one with a claim, then the first in the file. */
 static bool outranks(const struct member *m, uint8_t other, uint8_t r, uint8_t member)
 {
 	const struct setup_role *roles = m->setup->roles;
 	unsigned its = presence_at(m, other, member), own = presence_at(m, r, member);
+	const bool stays = maintenance_blocks(m, other, member, RELEASE_CONSTRAINT);
+	if (stays != maintenance_blocks(m, r, member, RELEASE_CONSTRAINT))
+		return stays;
 	if (roles[other].priority != roles[r].priority)
 		return roles[other].priority > roles[r].priority;
 	return its != own ? its > own : other < r;

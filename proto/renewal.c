@@ -32,8 +32,10 @@ static void clear_times(struct heartbeat *page)
 		*echo = (struct echo){.member = echo->member,
 		                      .stamp = {.incarnation = echo->stamp.incarnation}};
 	}
-	for (uint8_t i = 0; i < page->role_count; i++)
+	for (uint8_t i = 0; i < page->role_count; i++) {
 		page->roles[i].by.seq = 0;
+		page->roles[i].maintenance_s = page->roles[i].maintenance_s != 0;
+	}
 }
 
 /* They take turns from page to page, and can at most make the receiver call itself unfit. */

@@ -24,4 +24,6 @@ struct resource_report {
 	enum resource_state state;
 	uint32_t seconds;                   /* in that state; UINT32_MAX: not known */
 	char detail[RESOURCE_DETAIL_BYTES]; /* its last error, "" for none; see byte_of_text */
+	uint32_t maintenance_s;             /* left of its own maintenance; 0: there is none */
+	char note[RESOURCE_DETAIL_BYTES];   /* of that, or else of the maintenance of its role */
 };

@@ -120,6 +120,8 @@ static const struct field role_report_fields[] = {
     {.kind = FIELD_U8, .at = offsetof(struct role_report, number)},
     {.kind = FIELD_BOOL, .at = offsetof(struct role_report, expired)},
     {.kind = FIELD_BOOL, .at = offsetof(struct role_report, gated)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct role_report, in_maintenance)},
+    {.kind = FIELD_U32, .at = offsetof(struct role_report, maintenance_s)},
 };
 static const struct shape role_report_shape = {sizeof(struct role_report), role_report_fields,
                                                sizeof role_report_fields /

@@ -82,6 +82,10 @@ static const struct field claim_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct claim, was_split)},
     {.kind = FIELD_BOOL, .at = offsetof(struct claim, is_gated)},
     {.kind = FIELD_U64, .at = offsetof(struct claim, gated_seq)},
+    {.kind = FIELD_ENUM, .at = offsetof(struct claim, maintained), .below = MAINTAINED_ROLE + 1},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct claim, maintained_until)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct claim, failure_due)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct claim, deferral_noted)},
 };
 static const struct shape claim_shape = {sizeof(struct claim), claim_fields,
                                          sizeof claim_fields / sizeof claim_fields[0]};

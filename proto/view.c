@@ -7,6 +7,7 @@
 #include "proto/chain.h"
 #include "proto/disarm.h"
 #include "proto/flapping.h"
+#include "proto/maintenance.h"
 #include "proto/passive.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
@@ -127,6 +128,9 @@ static void view_owner(const struct member *m, uint8_t r, struct instant now,
 		view->epoch = role->claim.epoch;
 		view->placed = role->claim.placed;
 		view->is_held = role->claim.is_held;
+		view->in_maintenance = role->claim.maintained != MAINTAINED_NOTHING;
+		if (role->claim.maintained == MAINTAINED_ROLE)
+			view->maintenance_left = until(now, role->claim.maintained_until);
 	}
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer_role_report *heard = &m->peers[p].roles[r];
@@ -140,6 +144,8 @@ static void view_owner(const struct member *m, uint8_t r, struct instant now,
 		view->owner_phase = heard->report.phase;
 		view->epoch = heard->report.claim_epoch;
 		view->placed = heard->report.placed;
+		view->in_maintenance = heard->report.in_maintenance;
+		view->maintenance_left = span_ms(heard->report.maintenance_s * INT64_C(1000));
 	}
 	if (view->owner != NO_MEMBER)
 		return;
@@ -244,6 +250,8 @@ void member_view_role(const struct member *m, uint8_t r, struct instant now, str
 	view->setup_role = r < m->setup->role_count ? r : m->setup->role_count;
 	view->wanted = role->record.wanted;
 	view_owner(m, r, now, view);
+	view->defers_failure =
+	    view->owner != NO_MEMBER && maintenance_blocks(m, r, view->owner, RELEASE_FAILED);
 	if (view->owner != NO_MEMBER && view->owner_phase == PHASE_DOWN && r < m->setup->role_count)
 		view->constraint = placement_starts_after(m, r);
 	view->claim = role->claim.state;

@@ -7,7 +7,10 @@
 
 #include <string.h>
 
-enum { FIXED_BYTES = 6 /* state, seconds, length of the text */ };
+enum {
+	FIXED_BYTES = 6,       /* state, seconds, length of the text */
+	MAINTENANCE_BYTES = 5, /* seconds, length of the note */
+};
 
 void wire_put_text(struct writer *writer, const char *text, size_t size)
 {
@@ -32,12 +35,20 @@ void wire_put_resources(struct writer *writer, const struct heartbeat *heartbeat
 	for (uint8_t i = 0; i < heartbeat->resource_count; i++) {
 		const struct resource_report *report = &heartbeat->resources[i];
 		size_t length = strnlen(report->detail, sizeof report->detail - 1);
+		const bool has_maintenance = report->maintenance_s != 0 || report->note[0] != '\0';
+		if (has_maintenance)
+			length +=
+			    MAINTENANCE_BYTES + strnlen(report->note, sizeof report->note - 1);
 		writer_put(writer, report->role, 8);
 		writer_put(writer, report->resource, 8);
 		writer_put(writer, FIXED_BYTES + length, 1);
 		writer_put(writer, report->state, 1);
 		writer_put(writer, report->seconds, 4);
 		wire_put_text(writer, report->detail, sizeof report->detail);
+		if (!has_maintenance)
+			continue;
+		writer_put(writer, report->maintenance_s, 4);
+		wire_put_text(writer, report->note, sizeof report->note);
 	}
 }
 
@@ -92,6 +103,10 @@ enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
 		uint8_t state = (uint8_t)reader_take(&part, 1);
 		report.seconds = (uint32_t)reader_take(&part, 4);
 		wire_get_text(&part, report.detail, sizeof report.detail);
+		if (part.left >= MAINTENANCE_BYTES) {
+			report.maintenance_s = (uint32_t)reader_take(&part, 4);
+			wire_get_text(&part, report.note, sizeof report.note);
+		}
 		if (part.truncated)
 			return error_set(error, CODE_INVALID, "resource %u: cut short",
 			                 heartbeat->resource_count);

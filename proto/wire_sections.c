@@ -180,7 +180,12 @@ enum {
 	BIT_MAY_RUN = 1 << 7,
 };
 /* A byte at the end, where one of its bits is set. */
-enum { MORE_PLACED = 1 << 0, MORE_EXPIRED = 1 << 1, MORE_GATED = 1 << 2 };
+enum {
+	MORE_PLACED = 1 << 0,
+	MORE_EXPIRED = 1 << 1,
+	MORE_GATED = 1 << 2,
+	MORE_MAINTENANCE = 1 << 3,
+};
 
 /* An idle role on a witness is ten bytes because of these. */
 static unsigned role_bits(const struct role_report *report)
@@ -291,11 +296,14 @@ void wire_put_role(struct writer *writer, const struct role_report *report)
 	for (size_t i = 0; i < GROUPS; i++)
 		if ((bits & groups[i].bit) != 0)
 			groups[i].put(writer, report);
-	const unsigned more = (report->placed ? MORE_PLACED : 0u) |
-	                      (report->expired ? MORE_EXPIRED : 0u) |
-	                      (report->gated ? MORE_GATED : 0u);
+	const unsigned more =
+	    (report->placed ? MORE_PLACED : 0u) | (report->expired ? MORE_EXPIRED : 0u) |
+	    (report->gated ? MORE_GATED : 0u) | (report->in_maintenance ? MORE_MAINTENANCE : 0u);
 	if (report->is_candidate && more != 0)
 		writer_put(writer, more, 1);
+	/* An owner names no successor, so the report is no longer than WIRE_ROLE_BYTES. */
+	if (report->is_candidate && report->in_maintenance)
+		writer_put(writer, report->maintenance_s, 4);
 	writer_patch(writer, length_at, writer->used - length_at - 1, 1);
 }
 
@@ -316,6 +324,9 @@ static void get_role(struct reader *reader, struct role_report *report)
 	report->placed = (more & MORE_PLACED) != 0;
 	report->expired = (more & MORE_EXPIRED) != 0;
 	report->gated = (more & MORE_GATED) != 0;
+	report->in_maintenance = (more & MORE_MAINTENANCE) != 0;
+	if (report->in_maintenance)
+		report->maintenance_s = (uint32_t)reader_take(&part, 4);
 	reader->truncated |= part.truncated;
 }
 

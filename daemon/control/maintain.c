@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/control/where.h"
+#include "proto/member.h"
 
 /* What the name means for this role, a bit for each scope. A role hides a resource of the same
  * name; a list of addresses has a place for each. */
@@ -38,7 +38,8 @@ static void answer(const struct setup *setup, uint8_t owner, struct control_clie
 
 	if (owner != setup->self) {
 		(void)snprintf(text, sizeof text, "%s is not up on this node: %s%s", request->role,
-		               owner == NO_MEMBER ? "it has no owner" : "ask its owner, ",
+		               owner == NO_MEMBER ? "it is not started on any node"
+		                                  : "ask its owner, ",
 		               owner == NO_MEMBER ? "" : setup->members[owner].name);
 		control_refuse(client, text);
 		return;
@@ -69,7 +70,12 @@ void maintain_request(const struct config *config, const struct member *member,
 
 		if (scopes == 0)
 			continue;
-		const uint8_t owner = where_look(member, r).owner;
+		struct role_view view;
+
+		member_view_role(member, r, platform_now(), &view);
+		/* Until its resources start, the runner has no epoch for the maintenance. */
+		const bool waits = view.owner == setup->self && view.owner_phase == PHASE_DOWN;
+		const uint8_t owner = waits ? NO_MEMBER : view.owner;
 		is_known = true;
 		if (owner == setup->self || nearest == NO_MEMBER)
 			nearest = owner;

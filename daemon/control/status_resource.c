@@ -199,8 +199,7 @@ void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *f
 	}
 }
 
-/* As they were when their owner last said so; of this host as they are. */
-static bool look_at(const struct status_sources *from, uint8_t resource, uint8_t owner,
+bool status_look_at(const struct status_sources *from, uint8_t resource, uint8_t owner,
                     struct instant now, struct resource_heard *seen)
 {
 	const struct resource_heard *heard;
@@ -218,6 +217,7 @@ static bool look_at(const struct status_sources *from, uint8_t resource, uint8_t
 	seen->report.seconds = resource_news_seconds(&view, now);
 	(void)snprintf(seen->report.detail, sizeof seen->report.detail, "%.*s",
 	               RESOURCE_DETAIL_BYTES - 1, view.detail);
+	seen->report.maintenance_s = view.maintenance_s;
 	return true;
 }
 
@@ -233,7 +233,7 @@ void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, ui
 		const uint8_t index = config->roles[role].resources[i];
 		const struct config_resource *resource = &config->resources[index];
 		struct resource_heard seen;
-		const bool known = look_at(from, index, owner, now, &seen);
+		const bool known = status_look_at(from, index, owner, now, &seen);
 		cJSON *json = cJSON_CreateObject();
 
 		(void)cJSON_AddItemToArray(list, json);
@@ -243,6 +243,11 @@ void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, ui
 		json_text(json, "state", known ? resource_word(seen.report.state) : "", known);
 		json_text(json, "detail", known ? seen.report.detail : "", known);
 		json_since(json, known ? seen.report.seconds : UINT32_MAX);
+		if (known && seen.report.maintenance_s != 0)
+			json_number(json, "maintenance_ms",
+			            seen.report.maintenance_s * UINT64_C(1000));
+		else
+			(void)cJSON_AddNullToObject(json, "maintenance_ms");
 		if (known)
 			json_ms(json, "ago_ms", instant_since(now, seen.at));
 		else

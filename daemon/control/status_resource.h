@@ -21,3 +21,9 @@ void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t rol
  * far as this member knows. */
 void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, uint8_t owner,
                   struct instant now);
+
+struct resource_heard;
+/* A resource of the configuration as its owner last reported it, or as it is if this node is the
+ * owner; then without the note. False: not known. */
+bool status_look_at(const struct status_sources *from, uint8_t resource, uint8_t owner,
+                    struct instant now, struct resource_heard *seen);

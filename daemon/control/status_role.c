@@ -10,6 +10,7 @@
 
 #include "config/print.h"
 #include "daemon/control/json.h"
+#include "daemon/control/status_maintenance.h"
 #include "daemon/control/status_nodes.h"
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_sources.h"
@@ -192,48 +193,6 @@ static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t rol
 	                            address_lifetime_is_possible(from->config->setup.timing));
 }
 
-/* Returns how much is left of it; 0: there is none. */
-static struct span warn_of_maintenance(cJSON *warnings, const char *name,
-                                       const struct maintenance *maintenance, struct instant now)
-{
-	char sentence[SENTENCE_BYTES], left[SPAN_TEXT_BYTES];
-
-	if (!instant_before(now, maintenance->until))
-		return (struct span){0};
-	const struct span span = instant_since(maintenance->until, now);
-	span_text(span_ms((span.ns / SECOND_NS + 1) * 1000), left);
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s is in maintenance for another %s: failures have no consequences%s%s",
-	               name, left, maintenance->note[0] != '\0' ? ": " : "", maintenance->note);
-	json_sentence(warnings, sentence);
-	return span;
-}
-
-/* Known to the owner alone. */
-static void add_maintenance(cJSON *to, const struct status_verdict *verdict,
-                            const struct status_sources *from, const char *name,
-                            const struct role_view *view, struct instant now)
-{
-	const struct config *config = from->config;
-	const uint8_t r = view->setup_role;
-	struct span left = {0};
-
-	if (r < config->setup.role_count && view->owner == config->setup.self) {
-		left =
-		    warn_of_maintenance(verdict->warnings, name,
-		                        runner_maintenance(from->runner, r, MAINTENANCE_ROLE), now);
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
-			(void)warn_of_maintenance(
-			    verdict->warnings,
-			    config->resources[config->roles[r].resources[i]].name,
-			    runner_maintenance(from->runner, r, i), now);
-	}
-	if (left.ns > 0)
-		json_ms(to, "maintenance_ms", left);
-	else
-		(void)cJSON_AddNullToObject(to, "maintenance_ms");
-}
-
 static void add_rehearsed(cJSON *to, const struct status_sources *from, uint8_t role)
 {
 	const struct rehearsal_record *record = &from->rehearsals->roles[role];
@@ -356,7 +315,7 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	json_member(json, "next", &from->config->setup, view->next);
 	json_number(json, "epoch", view->epoch);
 	json_exact(json, "epoch_text", view->epoch);
-	add_maintenance(json, verdict, from, name, view, now);
+	status_maintenance(json, verdict->warnings, verdict->problems, from, view, now);
 	if (!from->is_overview)
 		add_details(json, from, view, now);
 	status_nodes(json, from, view);

@@ -87,6 +87,7 @@ static const struct evidence {
     [NOTE_TOO_FAR] = {.span = "lease_ms"},
     [NOTE_PROMISE_LAPSED] = {.span = "promise_ms"},
     [NOTE_RELEASING] = {.reason = word_of_release},
+    [NOTE_DEFERRED] = {.reason = word_of_release},
     [NOTE_RELEASED] = {.span = "stop_ms", .wsfc = WSFC_ROLE_DOWN},
     [NOTE_FAILED_HERE] = {.count = "failures", .span = "retry_ms", .wsfc = WSFC_ROLE_FAILED},
     [NOTE_UNFIT] = {.reason = word_of_unfit},

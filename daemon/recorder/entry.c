@@ -213,6 +213,19 @@ static void pack_gates(struct packer *packer, struct entry_history *history, str
 	pack_number(packer, &entry->event.as.gates);
 }
 
+static void pack_maintenance(struct packer *packer, struct entry_history *history,
+                             struct entry *entry)
+{
+	uint8_t what = (uint8_t)entry->event.as.maintenance.what;
+
+	(void)history;
+	pack_role(packer, &entry->event.as.maintenance.role);
+	pack_number(packer, &entry->event.as.maintenance.epoch);
+	pack_index(packer, &what, MAINTAINED_ROLE + 1);
+	entry->event.as.maintenance.what = what;
+	pack_instant(packer, &entry->event.as.maintenance.until);
+}
+
 static void pack_nothing(struct packer *packer, struct entry_history *history, struct entry *entry)
 {
 	(void)packer;
@@ -233,7 +246,7 @@ static pack_event *const events[] = {
     [EVENT_FENCED] = pack_fenced,       [EVENT_DISARM] = pack_disarm,
     [EVENT_WITNESS] = pack_witness,     [EVENT_STATUS] = pack_status,
     [EVENT_WATCHDOG] = pack_watchdog,   [EVENT_GATES] = pack_gates,
-    [EVENT_FORCE] = pack_force,
+    [EVENT_FORCE] = pack_force,         [EVENT_MAINTENANCE] = pack_maintenance,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

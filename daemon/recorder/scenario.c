@@ -192,6 +192,13 @@ static void look_at_event(struct scenario *scenario, uint8_t self, const struct 
 	} else if (event->kind == EVENT_DISARM) {
 		add(scenario, scenario->now_ns, "disarm %s %" PRId64 "ms", name.text,
 		    event->as.disarm.limit.ns / NS_PER_MS);
+	} else if (event->kind == EVENT_MAINTENANCE) {
+		static const char *const words[] = {[MAINTAINED_NOTHING] = "off",
+		                                    [MAINTAINED_RESOURCES] = "resource",
+		                                    [MAINTAINED_ROLE] = "role"};
+
+		add(scenario, scenario->now_ns, "maintenance %s r%u %s", name.text,
+		    event->as.maintenance.role + 1U, words[event->as.maintenance.what]);
 	} else if (event->kind == EVENT_FITNESS &&
 	           seen->is_unfit[event->as.fitness.role] == event->as.fitness.fit) {
 		seen->is_unfit[event->as.fitness.role] = !event->as.fitness.fit;

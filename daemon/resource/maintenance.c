@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One line: a version, the boot, the end in nanoseconds of its clock, and the note.
+ * One line: a version, the boot, the epoch, the end in nanoseconds of its clock, and the note.
  */
 #include "daemon/resource/maintenance.h"
 
@@ -15,11 +15,11 @@
 
 enum {
 	BOOT_TEXT_BYTES = 2 * sizeof(struct boot) + 1,
-	LINE_BYTES = 64 + BOOT_TEXT_BYTES + MAINTENANCE_NOTE_BYTES,
-	FILE_NAME_BYTES = NAME_BYTES + 16,
+	LINE_BYTES = 96 + BOOT_TEXT_BYTES + MAINTENANCE_NOTE_BYTES,
+	FILE_NAME_BYTES = 2 * NAME_BYTES + 16,
 };
 
-#define LINE_BEGIN "failoverd-maintenance 1 %s "
+#define LINE_BEGIN "failoverd-maintenance 2 %s "
 
 static void name_of(const char *subject, char name[FILE_NAME_BYTES])
 {
@@ -45,7 +45,8 @@ struct maintenance maintenance_find(const char *run_dir, const struct boot *boot
 	if (file_path(path, run_dir, name, NULL) != CODE_OK ||
 	    file_read_own(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK ||
 	    strncmp(line, begin, used) != 0 ||
-	    sscanf(line + used, "%" SCNd64 " %n", &until, &note) != 1 || until < 0)
+	    sscanf(line + used, "%" SCNu64 " %" SCNd64 " %n", &found.epoch, &until, &note) != 2 ||
+	    until < 0)
 		return found;
 	found.until.ns = until;
 	line[strcspn(line, "\n")] = '\0';
@@ -59,8 +60,8 @@ enum code maintenance_record(const struct maintenance *maintenance, const char *
 {
 	char name[FILE_NAME_BYTES], line[LINE_BYTES];
 	size_t used = begin_of(boot, line);
-	int more = snprintf(line + used, sizeof line - used, "%" PRId64 " %s\n",
-	                    maintenance->until.ns, maintenance->note);
+	int more = snprintf(line + used, sizeof line - used, "%" PRIu64 " %" PRId64 " %s\n",
+	                    maintenance->epoch, maintenance->until.ns, maintenance->note);
 	name_of(subject, name);
 	return run_file_replace(run_dir, name, line, used + (size_t)more, error);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A time in which failures of a role's resources have no consequences, because somebody works on
- * them. It stands in the run directory, so that it goes on when the daemon is replaced. Knows no
- * resource.
+ * them. It belongs to one epoch of the role, and is recorded in the run directory so that it
+ * survives the worker. Knows no resource.
  */
 #pragma once
 
@@ -20,11 +20,12 @@ enum { MAINTENANCE_ROLE = CONFIG_ROLE_RESOURCES_MAX, MAINTENANCE_SCOPES };
 
 struct maintenance {
 	struct instant until; /* INSTANT_PAST: there is none */
+	uint64_t epoch;       /* of the role; filled in by runner_maintain */
 	char note[MAINTENANCE_NOTE_BYTES];
 };
 
 /* What an earlier incarnation of the daemon left on this boot. Blocks for a read of a file system
- * in memory. `subject` is the name of the role or of the resource. */
+ * in memory. `subject` is the name of the role, or ROLE.RESOURCE. */
 struct maintenance maintenance_find(const char *run_dir, const struct boot *boot,
                                     const char *subject);
 /* Without the record it ends when the daemon is replaced. */

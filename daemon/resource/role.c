@@ -115,7 +115,7 @@ static const struct resource_listener listener = {.report = hear_report,
 static void end_maintenance(struct local_role *role, uint8_t scope)
 {
 	role->maintenance[scope].until = INSTANT_PAST;
-	role->untold.proven = true;
+	role->untold.proven = role->untold.maintenance = true;
 	role->site->tell_soon(role->site);
 	log_write(role_log(role), LEVEL_INFO, "%s %s: the maintenance is over", scope_kind(scope),
 	          scope_name(role, scope));
@@ -134,6 +134,25 @@ static void end_maintenance(struct local_role *role, uint8_t scope)
 	}
 }
 
+/* The name of its record. Roles that share a resource have an epoch each. */
+static void subject_of(const struct local_role *role, uint8_t scope, char subject[2 * NAME_BYTES])
+{
+	const bool is_role = scope == MAINTENANCE_ROLE;
+	(void)snprintf(subject, 2 * NAME_BYTES, "%s%s%s", role_name(role), is_role ? "" : ".",
+	               is_role ? "" : scope_name(role, scope));
+}
+
+/* Continues what the previous worker recorded for this epoch. */
+static void find_maintenance(struct local_role *role, uint8_t scope, uint64_t epoch)
+{
+	const struct resource_site *site = &role->site->resources;
+	char subject[2 * NAME_BYTES];
+	subject_of(role, scope, subject);
+	const struct maintenance found = maintenance_find(site->run_dir, &site->boot, subject);
+	if (found.epoch == epoch && instant_before(platform_now(), found.until))
+		role->maintenance[scope] = found;
+}
+
 void role_maintain(struct local_role *role, uint8_t scope, const struct maintenance *maintenance)
 {
 	const struct resource_site *site = &role->site->resources;
@@ -147,9 +166,12 @@ void role_maintain(struct local_role *role, uint8_t scope, const struct maintena
 		          scope_kind(scope), scope_name(role, scope), span,
 		          maintenance->note[0] != '\0' ? ": " : "", maintenance->note);
 	role->maintenance[scope] = *maintenance;
-	role->untold.proven = true;
+	role->maintenance[scope].epoch = role->group.epoch;
+	role->untold.proven = role->untold.maintenance = true;
 	role->site->tell_soon(role->site);
-	if (maintenance_record(maintenance, site->run_dir, &site->boot, scope_name(role, scope),
+	char subject[2 * NAME_BYTES];
+	subject_of(role, scope, subject);
+	if (maintenance_record(&role->maintenance[scope], site->run_dir, &site->boot, subject,
 	                       &error) != CODE_OK)
 		log_write(site->log, LEVEL_WARNING, "%s", error.text);
 	role_set_alarm(role);
@@ -236,6 +258,8 @@ static void tell_proven(const struct local_role *role)
 void role_tell(struct local_role *role)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
+	if (take(&role->untold.maintenance) && hooks->maintenance != NULL)
+		hooks->maintenance(hooks->context, role->index);
 	if (take(&role->untold.proven))
 		tell_proven(role);
 	if (take(&role->untold.fitness))
@@ -271,9 +295,11 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 	bool has_begun = false;
 	/* What is missing is started again; who owned the role before is not known any more. */
 	role->occasion = (struct occasion){"restart", ""};
+	find_maintenance(role, MAINTENANCE_ROLE, epoch);
 	for (uint8_t i = 0; i < role->group.count; i++) {
 		struct resource *resource = &role->resources[i];
 		resource->epoch = epoch;
+		find_maintenance(role, i, epoch);
 		resource->occasion = role->occasion;
 		resource->proven_at = INSTANT_NEVER;
 		enum code code = resource->ops->adopt(resource, &found[i], error);
@@ -324,17 +350,6 @@ bool role_is_listed(const struct setup *setup, uint8_t role)
 	return false;
 }
 
-/* The record of a role is not that of a resource with the same name. */
-static void find_maintenance(struct local_role *role, uint8_t scope)
-{
-	const struct resource_site *site = &role->site->resources;
-	const char *name = scope_name(role, scope);
-	for (uint8_t r = 0; scope != MAINTENANCE_ROLE && r < site->config->setup.role_count; r++)
-		if (strcmp(site->config->setup.roles[r].name, name) == 0)
-			return;
-	role->maintenance[scope] = maintenance_find(site->run_dir, &site->boot, name);
-}
-
 static enum code open_resource(struct local_role *role, uint8_t slot, struct error *error)
 {
 	struct resource *resource = &role->resources[slot];
@@ -349,7 +364,6 @@ static enum code open_resource(struct local_role *role, uint8_t slot, struct err
 	resource->owner = role;
 	resource->slot = slot;
 	resource->is_fit = true;
-	find_maintenance(role, slot);
 	enum code code = (is_shared ? shared_ops.open : probing_open)(resource, error);
 	return code == CODE_OK ? CODE_OK : error_wrap(error, "resource %s", resource->config->name);
 }
@@ -370,7 +384,6 @@ enum code role_open(struct local_role *role, struct role_site *site, uint8_t ind
 	if (!role->is_listed)
 		return CODE_OK;
 	role->untold.fitness = true;
-	find_maintenance(role, MAINTENANCE_ROLE);
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		fill_options(site->config, index, i, &options[i]);
 	group_init(&role->group, options, config->resource_count);

@@ -110,9 +110,23 @@ static void on_released(void *context)
 	role->site->tell_soon(role->site);
 }
 
+/* It belongs to the ownership, which ends here. */
+static void drop_maintenance(struct local_role *role)
+{
+	bool had_any = false;
+	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++) {
+		had_any |= role_is_maintained(role, scope);
+		role->maintenance[scope].until = INSTANT_PAST;
+	}
+	if (had_any)
+		log_write(role_log(role), LEVEL_INFO,
+		          "role %s: its maintenance ends, as it leaves this node", role_name(role));
+}
+
 static void act_released(struct local_role *role, const struct group_act *act)
 {
 	role->untold.epoch = act->epoch;
+	drop_maintenance(role);
 	if (role->hook != NULL)
 		hook_down(role->hook);
 	else
@@ -155,8 +169,9 @@ enum code role_open_hook(struct local_role *role, struct error *error)
 
 bool role_has_news(const struct local_role *role)
 {
-	return role->untold.proven || role->untold.fitness || role->untold.dropped ||
-	       role->untold.started || role->untold.failed || role->untold.released;
+	return role->untold.maintenance || role->untold.proven || role->untold.fitness ||
+	       role->untold.dropped || role->untold.started || role->untold.failed ||
+	       role->untold.released;
 }
 
 void role_set_alarm(struct local_role *role)

@@ -19,7 +19,7 @@ enum { WHY_BYTES = DETAIL_BYTES + NAME_BYTES + 16 };
 
 /* Hooks to be told in the next turn of the loop. */
 struct untold {
-	bool fitness, dropped, started, failed, released, proven;
+	bool fitness, dropped, started, failed, released, proven, maintenance;
 	uint64_t epoch; /* of the release */
 	char why[WHY_BYTES];
 };

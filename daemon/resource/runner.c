@@ -174,6 +174,21 @@ struct role_times runner_times(const struct runner *runner, uint8_t role)
 	return all;
 }
 
+static void view_maintenance(const struct local_role *role, uint8_t slot,
+                             struct resource_view *view)
+{
+	const uint8_t scope = role_is_maintained(role, slot) ? slot : MAINTENANCE_ROLE;
+	const struct maintenance *maintenance = &role->maintenance[scope];
+	view->maintenance_s = 0;
+	view->note[0] = '\0';
+	if (!role_is_maintained(role, scope))
+		return;
+	memcpy(view->note, maintenance->note, sizeof view->note);
+	const struct span left = instant_since(maintenance->until, platform_now());
+	if (scope == slot && left.ns > 0)
+		view->maintenance_s = (uint32_t)(left.ns / span_ms(1000).ns + 1);
+}
+
 static void view_slot(const struct local_role *role, uint8_t slot, struct resource_view *view)
 {
 	static const enum resource_state states[SLOT_STATES] = {
@@ -195,6 +210,7 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	view->conflict = resource->conflict;
 	view->stop_time = resource->stop_time;
 	view->repairs = resource->repairs;
+	view_maintenance(role, slot, view);
 	const bool is_starting = view->state == RESOURCE_STARTING;
 	const bool is_said =
 	    resource->says[0] != '\0' && (is_starting || resource->detail[0] == '\0');

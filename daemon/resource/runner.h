@@ -49,6 +49,8 @@ struct resource_view {
 	struct address_conflict conflict;
 	struct stop_time stop_time; /* of a script */
 	struct repairs repairs;
+	uint32_t maintenance_s; /* left of its own maintenance, rounded up; 0: there is none */
+	char note[MAINTENANCE_NOTE_BYTES]; /* of that, or else of the maintenance of its role */
 };
 
 struct runner_cleaning {
@@ -114,7 +116,8 @@ void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool fo
  * turn. */
 bool runner_has_news(const struct runner *runner);
 
-/* Until its end, failures within the scope (maintenance.h) have no consequences. */
+/* Until its end or the release of the role, failures within the scope (maintenance.h) have no
+ * consequences. Only for a role that was started here. */
 void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
                      const struct maintenance *maintenance);
 const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role,

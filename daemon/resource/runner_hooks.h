@@ -41,6 +41,8 @@ struct runner_hooks {
 	/* The resources of the role last proved at `at` that they work, and its lease depends on
 	 * that from the first time on. INSTANT_NEVER: not any more. May be NULL. */
 	void (*proven)(void *context, uint8_t role, uint64_t epoch, struct instant at);
+	/* A maintenance within the role began or ended: see runner_maintenance. May be NULL. */
+	void (*maintenance)(void *context, uint8_t role);
 	/* An orderly release does not end, although what holds it up was killed long ago. Repeated
 	 * every few seconds. Called from anywhere. May be NULL. */
 	void (*stuck)(void *context, uint8_t role);

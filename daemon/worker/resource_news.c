@@ -40,6 +40,8 @@ static bool is_due(const struct resource_said *said, const struct resource_repor
 {
 	return !said->is_known || said->state != report->state ||
 	       strcmp(said->detail, report->detail) != 0 ||
+	       said->in_maintenance != (report->maintenance_s != 0) ||
+	       strcmp(said->note, report->note) != 0 ||
 	       instant_since(now, said->at).ns >= REPEAT.ns;
 }
 
@@ -57,6 +59,8 @@ static bool say_one(struct resource_news *news, uint8_t resource, struct resourc
 	report->state = view.state;
 	report->seconds = resource_news_seconds(&view, now);
 	memcpy(report->detail, view.detail, strnlen(view.detail, sizeof report->detail - 1));
+	report->maintenance_s = view.maintenance_s;
+	memcpy(report->note, view.note, strnlen(view.note, sizeof report->note - 1));
 	if (!is_due(said, report, now))
 		return true;
 	page->resource_count++;
@@ -66,6 +70,8 @@ static bool say_one(struct resource_news *news, uint8_t resource, struct resourc
 	}
 	*said = (struct resource_said){.is_known = true, .at = now, .state = report->state};
 	memcpy(said->detail, report->detail, sizeof said->detail);
+	said->in_maintenance = report->maintenance_s != 0;
+	memcpy(said->note, report->note, sizeof said->note);
 	return true;
 }
 

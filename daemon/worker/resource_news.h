@@ -21,6 +21,8 @@ struct resource_said {
 	struct instant at;
 	enum resource_state state;
 	char detail[RESOURCE_DETAIL_BYTES];
+	bool in_maintenance;
+	char note[RESOURCE_DETAIL_BYTES];
 };
 
 /* What was last heard of one, from whom. */

@@ -145,7 +145,8 @@ endforeach
 # The binary itself, without privileges and without a network beyond loopback. Some distributions
 # have another python3 first in PATH, without pytest.
 daemon_python = find_program('/usr/bin/python3', 'python3')
-foreach name : ['bundle', 'check', 'check_html', 'check_ocf', 'cleanup', 'cli', 'clusters',
+foreach name : ['in_maintenance',
+    'bundle', 'check', 'check_html', 'check_ocf', 'cleanup', 'cli', 'clusters',
     'complete', 'dns',
     'ends', 'guard_process', 'history', 'init', 'life', 'local', 'long_history', 'notify', 'owner',
     'probe', 'placing', 'replay', 'screen', 'self_fencing', 'status', 'watch']

@@ -78,8 +78,8 @@ struct heartbeat page_resources(void)
 	page.roles[page.role_count++] = role_largest(1);
 	for (; page.resource_count < RESOURCES_SAID_MAX; page.resource_count++) {
 		struct resource_report *report = &page.resources[page.resource_count];
-		*report =
-		    (struct resource_report){1, 20u + page.resource_count, RESOURCE_FAILED, 7, ""};
+		*report = (struct resource_report){
+		    1, 20u + page.resource_count, RESOURCE_FAILED, 7, "", 0, ""};
 		memset(report->detail, 'x', sizeof report->detail - 1);
 	}
 	return page;
@@ -171,6 +171,8 @@ static struct role_report some_role(struct random *random)
 		report.expired = report.claim == CLAIM_RELEASING && random_upto(random, 1) == 0;
 		report.placed = random_upto(random, 1) == 0;
 		report.gated = report.claim != CLAIM_NONE && report.failures % 2 == 0;
+		report.in_maintenance = report.claim == CLAIM_HOLDING && report.failures % 3 == 0;
+		report.maintenance_s = report.in_maintenance ? report.failures : 0;
 	}
 	if (random_upto(random, 1) == 0) {
 		report.holder = some_id(random);
@@ -350,7 +352,8 @@ static bool role_equal(const struct role_report *a, const struct role_report *b)
 	       a->top == b->top && a->record.epoch == b->record.epoch &&
 	       a->record.counter == b->record.counter && a->record.wanted == b->record.wanted &&
 	       a->fences == b->fences && a->endless == b->endless && a->may_run == b->may_run &&
-	       a->placed == b->placed && a->expired == b->expired && a->gated == b->gated;
+	       a->placed == b->placed && a->expired == b->expired && a->gated == b->gated &&
+	       a->in_maintenance == b->in_maintenance && a->maintenance_s == b->maintenance_s;
 }
 
 static bool generation_equal(const struct generation_report *a, const struct generation_report *b)

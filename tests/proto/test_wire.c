@@ -137,7 +137,7 @@ START_TEST(the_section_of_resources_is_laid_out_as_the_manual_says)
 	};
 	struct heartbeat page = page_plain();
 	page.resources[page.resource_count++] =
-	    (struct resource_report){0x102, 0x304, RESOURCE_FAILED, 9, "oops"};
+	    (struct resource_report){0x102, 0x304, RESOURCE_FAILED, 9, "oops", 0, ""};
 	struct body body = body_of(&page);
 	size_t at = body_section(&body, 9);
 	ck_assert_uint_eq(body.length - at, sizeof golden);
@@ -149,7 +149,7 @@ START_TEST(text_of_a_resource_is_plain_whatever_arrives)
 {
 	struct heartbeat page = page_plain();
 	page.resources[page.resource_count++] =
-	    (struct resource_report){1, 2, RESOURCE_UP, 3, "a\x1b[31m\xc3\xa4\n"};
+	    (struct resource_report){1, 2, RESOURCE_UP, 3, "a\x1b[31m\xc3\xa4\n", 0, ""};
 	struct body body = body_of(&page);
 	struct heartbeat arrived = body_decoded(&body);
 	ck_assert_uint_eq(arrived.resource_count, 1);
@@ -161,8 +161,9 @@ START_TEST(what_a_later_version_says_of_resources_does_no_harm)
 {
 	struct heartbeat page = page_plain();
 	page.resources[page.resource_count++] =
-	    (struct resource_report){1, 2, RESOURCE_UP, 3, "here"};
-	page.resources[page.resource_count++] = (struct resource_report){1, 3, RESOURCE_UP, 3, ""};
+	    (struct resource_report){1, 2, RESOURCE_UP, 3, "here", 0, ""};
+	page.resources[page.resource_count++] =
+	    (struct resource_report){1, 3, RESOURCE_UP, 3, "", 0, ""};
 	struct body body = body_of(&page);
 	size_t at = body_section(&body, 9);
 	static const uint8_t later[] = {0xaa, 0xbb};

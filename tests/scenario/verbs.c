@@ -50,6 +50,8 @@ const struct verb verbs[] = {
     {"leave", "MEMBER", "its daemon is asked to end", true, verb_leave},
     {"disarm", "MEMBER DURATION",
      "failover is suspended for so long, as typed on MEMBER; 0s: until now", true, verb_disarm},
+    {"maintenance", "NODE ROLE role|resource|off",
+     "so much of the role, which NODE owns, is in maintenance from now on", true, verb_maintenance},
     {"timing", "MEMBER TIMING", "its file is reloaded with this timing", true, verb_timing},
     {"voters", "MEMBER NAME,NAME...", "the file of MEMBER, which is down, gives the vote to these",
      true, verb_voters},

@@ -31,6 +31,7 @@ bool verb_request(struct stage *stage, const struct words *words);
 bool verb_ask(struct stage *stage, const struct words *words);
 bool verb_leave(struct stage *stage, const struct words *words);
 bool verb_disarm(struct stage *stage, const struct words *words);
+bool verb_maintenance(struct stage *stage, const struct words *words);
 bool verb_timing(struct stage *stage, const struct words *words);
 bool verb_voters(struct stage *stage, const struct words *words);
 bool verb_constrain(struct stage *stage, const struct words *words);

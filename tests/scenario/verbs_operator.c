@@ -373,6 +373,31 @@ bool verb_disarm(struct stage *stage, const struct words *words)
 	return stage_now(stage);
 }
 
+bool verb_maintenance(struct stage *stage, const struct words *words)
+{
+	static const char *const scopes[] = {[MAINTAINED_NOTHING] = "off",
+	                                     [MAINTAINED_RESOURCES] = "resource",
+	                                     [MAINTAINED_ROLE] = "role"};
+	uint8_t h, role;
+	unsigned what = 0;
+	if (words->count != 4 || !stage_host(stage, words->word[1], &h) ||
+	    !stage_role(stage, words->word[2], &role))
+		return false;
+	while (strcmp(scopes[what], words->word[3]) != 0)
+		if (++what > MAINTAINED_ROLE)
+			return false;
+	if (stage->world->hosts[h].state != HOST_RUNNING)
+		return stage_fail(stage, "%s does not run", words->word[1]);
+	const struct member *m = stage->world->hosts[h].member;
+	struct event event = {.kind = EVENT_MAINTENANCE,
+	                      .as.maintenance = {.role = role,
+	                                         .epoch = m->roles[role].claim.epoch,
+	                                         .what = (enum maintained)what,
+	                                         .until = instant_plus(m->now, span_ms(60000))}};
+	host_step(stage->world, h, &event);
+	return stage_now(stage);
+}
+
 /* --- files */
 
 bool verb_timing(struct stage *stage, const struct words *words)
