@@ -183,6 +183,7 @@ command_sources = files(
   'cli/config_push.c',
   'cli/config_source.c',
   'cli/config_target.c',
+  'cli/config_verify.c',
   'cli/config_versions.c',
   'cli/disarm.c',
   'cli/dns.c',

@@ -7,6 +7,7 @@
  *   1. Every member checks the file and stages it. If one refuses, nothing has changed anywhere.
  *   2. The members switch to it, one at a time. After a failure the command stops, and prints which
  *      member uses which file.
+ *   3. The roles that were up have to be up again. If not, all members go back in the same way.
  *
  * The command keeps no state. Run again after an interruption, it skips members that have switched.
  */
@@ -20,6 +21,7 @@
 #include "daemon/cli/config_file.h"
 #include "daemon/cli/config_source.h"
 #include "daemon/cli/config_target.h"
+#include "daemon/cli/config_verify.h"
 #include "daemon/cli/host.h"
 #include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
@@ -235,9 +237,95 @@ static enum exit_code switch_all(struct push *push)
 		}
 		uv_sleep(ASK_AGAIN_MS);
 	}
-	print_states(push);
-	discard_all(push);
 	return EXIT_REFUSED;
+}
+
+/* --- the roles */
+
+/* Members that only the new version has cannot use the one of before, and keep theirs. */
+static bool stage_again(struct push *push)
+{
+	bool is_accepted = true;
+
+	for (unsigned i = 0; i < push->count; i++) {
+		struct target *target = &push->targets[i];
+
+		if (target->state == TARGET_LEFT_OUT)
+			continue;
+		target->state = target->is_known ? TARGET_UNCHANGED : TARGET_LEFT_OUT;
+		if (target->is_known)
+			is_accepted &= target_stage(&push->site, target);
+		else
+			(void)printf("%s: not in the configuration of before: stop its daemon\n",
+			             target->name);
+	}
+	return is_accepted;
+}
+
+/* `before` NULL: no member has it. */
+static void go_back(struct push *push, const struct version *before,
+                    struct verification *verification)
+{
+	if (before == NULL) {
+		(void)fputs("failoverd: config: cannot go back: no member has the configuration of "
+		            "before; correct the file and push it\n",
+		            stderr);
+		return;
+	}
+	(void)fputs("failoverd: config: going back to the configuration of before\n", stderr);
+	push->site.version = before;
+	push->site.config_digest = version_meaning(before);
+	if (!stage_again(push) || switch_all(push) != EXIT_DONE) {
+		discard_all(push);
+		(void)fputs("failoverd: config: not all members have gone back: `failoverd check "
+		            "--all` shows which differ. When the cause is removed:\n\n",
+		            stderr);
+		print_command(push, has_switched_here(push) ? "push" : "rollback",
+		              push->site.options->without, stderr);
+		return;
+	}
+	const bool is_up = verification_wait_restored(verification);
+	(void)fflush(stdout);
+	(void)fprintf(
+	    stderr,
+	    "failoverd: config: the members use the configuration of before, %s; the file "
+	    "that failed is %s.previous\n",
+	    is_up ? "and the roles are up again" : "but not all roles are up",
+	    push->site.options->config);
+}
+
+static enum exit_code switch_and_verify(struct push *push, const struct version *before,
+                                        struct verification *verification)
+{
+	const bool is_switched = switch_all(push) == EXIT_DONE;
+
+	if (is_switched && verification_wait(verification)) {
+		print_left_out(push);
+		return EXIT_DONE;
+	}
+	if (is_switched || verification_has_failed(verification))
+		go_back(push, before, verification);
+	else
+		print_states(push);
+	return EXIT_REFUSED;
+}
+
+/* All members have staged the file. */
+static enum exit_code commit(struct push *push, const struct source *source)
+{
+	struct version *before = calloc(1, sizeof *before);
+	const bool is_known = before != NULL && source_replaced(source, before);
+	const struct version *after = push->site.version;
+	struct verification *verification = verification_open(
+	    push->site.options, is_known ? before : NULL, after, !source_is_in_use(source, after));
+	const enum exit_code result =
+	    verification == NULL ? EXIT_REFUSED
+				 : switch_and_verify(push, is_known ? before : NULL, verification);
+
+	push->site.version = after;
+	verification_close(verification);
+	free(before);
+	return result;
 }
 
 /* Roles that exchange resources would make the members wait for each other. */
@@ -277,13 +365,9 @@ static enum exit_code run(struct push *push, struct config *config, struct versi
 		return result;
 	if (strcmp(push->act, "push") == 0)
 		result = source_save(&source);
-	if (result != EXIT_DONE) {
-		discard_all(push);
-		return result;
-	}
-	result = switch_all(push);
 	if (result == EXIT_DONE)
-		print_left_out(push);
+		result = commit(push, &source);
+	discard_all(push);
 	return result;
 }
 

@@ -14,7 +14,7 @@ static enum exit_code fail(const struct error *error)
 	return EXIT_REFUSED;
 }
 
-static bool is_in_use_here(const struct source *source, const struct version *version)
+bool source_is_in_use(const struct source *source, const struct version *version)
 {
 	for (unsigned i = 0; i < source->count; i++)
 		if (source->targets[i].is_self)
@@ -37,7 +37,7 @@ static bool find(const struct source *source, struct version *found)
 		    !target_fetch(source->site, target, next) ||
 		    strcmp(next->digest, source->site->version->digest) == 0)
 			continue;
-		is_best = is_in_use_here(source, next);
+		is_best = source_is_in_use(source, next);
 		if (is_best || !is_found)
 			*found = *next;
 		is_found = true;
@@ -61,6 +61,24 @@ enum exit_code source_save(const struct source *source)
 	return code == CODE_OK ? EXIT_DONE : fail(&error);
 }
 
+static bool is_replaced(const struct source *source, const char *path, struct version *version)
+{
+	return version_read(path, version, NULL) == CODE_OK &&
+	       strcmp(version->digest, source->site->version->digest) != 0 &&
+	       source_is_in_use(source, version);
+}
+
+bool source_replaced(const struct source *source, struct version *version)
+{
+	struct versions versions;
+	struct error error;
+
+	if (versions_name(&versions, source->site->options->config, &error) != CODE_OK)
+		return false;
+	return is_replaced(source, versions.file, version) ||
+	       is_replaced(source, versions.previous, version) || find(source, version);
+}
+
 enum exit_code source_choose(const struct source *source, struct version *version)
 {
 	struct version *other = calloc(1, sizeof *other);
@@ -72,10 +90,10 @@ enum exit_code source_choose(const struct source *source, struct version *versio
 		code = error_set(&error, CODE_SYSTEM, "no memory for the configuration");
 	/* One that cannot be read is not in use either. */
 	const bool is_edited =
-	    code == CODE_OK &&
-	    (version_read(versions.file, other, NULL) != CODE_OK || !is_in_use_here(source, other));
-	if (is_edited && !is_in_use_here(source, version) && find(source, other) &&
-	    is_in_use_here(source, other))
+	    code == CODE_OK && (version_read(versions.file, other, NULL) != CODE_OK ||
+	                        !source_is_in_use(source, other));
+	if (is_edited && !source_is_in_use(source, version) && find(source, other) &&
+	    source_is_in_use(source, other))
 		*version = *other;
 	else if (code == CODE_OK && !is_edited &&
 	         version_read(versions.previous, other, NULL) == CODE_NOT_FOUND)

@@ -96,7 +96,7 @@ static void add_check(cJSON *json, const struct self_check *check, struct instan
 }
 
 /* How long each role may be without an owner after one has failed, and how long its resources may
- * then take to start. */
+ * then take to start, or to stop. */
 static void add_roles(cJSON *json, const struct status_sources *from)
 {
 	const struct config *config = from->config;
@@ -125,6 +125,7 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 		     gatekeeper_silences(&from->self_fencing->gatekeeper, r)))
 			json_ms(item, "gated_takeover_ms", gated);
 		json_ms(item, "start_ms", runner_times(from->runner, r).start);
+		json_ms(item, "stop_ms", runner_times(from->runner, r).stop);
 	}
 }
 

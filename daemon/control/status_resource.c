@@ -156,6 +156,11 @@ static void add_resource(cJSON *list, const struct status_sources *from, uint8_t
 	(void)cJSON_AddStringToObject(json, "state", resource_word(view.state));
 	json_since(json, resource_news_seconds(&view, now));
 	json_number(json, "restarts", view.restarts);
+	json_text(json, "last_failure", view.last_failure, true);
+	if (view.is_unverified)
+		json_ms(json, "unverified_ms", view.unverified_for);
+	else
+		(void)cJSON_AddNullToObject(json, "unverified_ms");
 	if (view.has_pid)
 		(void)cJSON_AddNumberToObject(json, "pid", (double)view.pid);
 	else

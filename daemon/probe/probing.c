@@ -23,6 +23,7 @@ struct entry {
 	struct probe_count count;
 	struct probe_run *run;    /* owned */
 	struct instant proven_at; /* its last success */
+	bool has_succeeded;       /* since it began */
 	bool is_leaving;          /* it was ended, and something is left of its run */
 };
 
@@ -59,7 +60,7 @@ static void begin_all(struct probing *probing, bool is_up)
 		struct entry *entry = &probing->entries[i];
 		entry->count.is_up = is_up;
 		entry->count.in_row = 0;
-		entry->is_leaving = false;
+		entry->has_succeeded = entry->is_leaving = false;
 		probe_run_begin(entry->run, is_up);
 	}
 }
@@ -195,6 +196,7 @@ static void take_success(struct entry *entry)
 {
 	struct probing *probing = entry->probing;
 	entry->proven_at = platform_now();
+	entry->has_succeeded = true;
 	const unsigned failures = entry->count.is_up ? entry->count.in_row : 0;
 	(void)probe_count_add(&entry->count, true);
 	if (probing->is_standby) {
@@ -389,6 +391,15 @@ enum code probing_open(struct resource *resource, struct error *error)
 		free_probing(made);
 	}
 	return code;
+}
+
+bool probing_is_pending(const struct resource *resource)
+{
+	const struct probing *probing = resource->probing;
+	for (uint8_t i = 0; probing != NULL && i < probing->count; i++)
+		if (!probing->entries[i].has_succeeded)
+			return true;
+	return false;
 }
 
 const char *probing_give_up(struct resource *resource)

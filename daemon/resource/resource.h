@@ -78,6 +78,7 @@ struct resource {
 	int64_t pid;                      /* 0: no process */
 	bool is_gated;                    /* while it is up: see resource_has_processes */
 	char detail[DETAIL_BYTES];        /* last error, "" for none */
+	char last_failure[DETAIL_BYTES];  /* `detail` when it last failed; outlasts the restart */
 	char says[DETAIL_BYTES];          /* of itself; "" for nothing */
 	struct address_conflict conflict; /* signs that it is up on another station, too */
 	struct stop_time stop_time;       /* of a script */
@@ -86,6 +87,8 @@ struct resource {
 
 	/* All its probes have succeeded since then; INSTANT_NEVER: its role can do without. */
 	struct instant proven_at;
+	/* When its first status since it came up is due, until one has succeeded; else 0. */
+	struct instant first_status_at;
 	/* With a failure that a probe found: the time since its last success; else 0. */
 	struct span silent_for;
 	struct probing *probing; /* between it and its listener; NULL: it has no probes */

@@ -40,6 +40,7 @@ static void narrate_failure(const struct local_role *role, struct resource *reso
 	const char *why = resource->detail;
 	char text[NARRATED_BYTES];
 	enum note_level level = LEVEL_ERROR;
+	snprintf(resource->last_failure, sizeof resource->last_failure, "%s", why);
 	if (slot->state == SLOT_BROKEN) {
 		snprintf(text, sizeof text, "resource %s: %s; role %s fails on this node", name,
 		         why, role_name(role));

@@ -12,6 +12,7 @@
 
 #include "config/hook.h"
 #include "config/type.h"
+#include "daemon/probe/probing.h"
 #include "daemon/resource/hook_debt.h"
 #include "daemon/resource/role.h"
 #include "daemon/resource/role_acts.h"
@@ -189,6 +190,17 @@ static void view_maintenance(const struct local_role *role, uint8_t slot,
 		view->maintenance_s = (uint32_t)(left.ns / span_ms(1000).ns + 1);
 }
 
+static void view_verification(const struct resource *resource, struct resource_view *view)
+{
+	const struct instant now = platform_now();
+	const bool awaits_probe = probing_is_pending(resource);
+	view->is_unverified =
+	    view->state == RESOURCE_UP && (awaits_probe || resource->first_status_at.ns != 0);
+	if (view->is_unverified && !awaits_probe)
+		view->unverified_for =
+		    instant_since(instant_later(resource->first_status_at, now), now);
+}
+
 static void view_slot(const struct local_role *role, uint8_t slot, struct resource_view *view)
 {
 	static const enum resource_state states[SLOT_STATES] = {
@@ -204,9 +216,13 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	view->since_known = in->since.ns != 0;
 	view->since = in->since;
 	view->restarts = in->restarts;
+	if (in->restarts > 0)
+		memcpy(view->last_failure, role->resources[slot].last_failure,
+		       sizeof view->last_failure);
 	view->has_pid = resource->pid != 0;
 	view->pid = resource->pid;
 	view->is_gated = resource->is_gated && view->state == RESOURCE_UP;
+	view_verification(resource, view);
 	view->conflict = resource->conflict;
 	view->stop_time = resource->stop_time;
 	view->repairs = resource->repairs;

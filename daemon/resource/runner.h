@@ -40,11 +40,15 @@ struct runner_settings {
 struct resource_view {
 	enum resource_state state;
 	bool since_known;
-	struct instant since; /* it is in this state */
-	uint32_t restarts;    /* in place, since the role came up here */
+	struct instant since;   /* it is in this state */
+	uint32_t restarts;      /* in place, since the role came up here */
+	char last_failure[160]; /* the error behind the last of them, or "" */
 	bool has_pid;
 	int64_t pid;
-	bool is_gated;    /* it is up, and its processes are silenced when the lease expires */
+	bool is_gated; /* it is up, and its processes are silenced when the lease expires */
+	/* It is up, and its status or a probe has yet to succeed; when the first is due. */
+	bool is_unverified;
+	struct span unverified_for;
 	char detail[160]; /* last error or "" */
 	struct address_conflict conflict;
 	struct stop_time stop_time; /* of a script */

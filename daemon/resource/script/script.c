@@ -45,8 +45,13 @@ static void watch_on(struct script *script)
 
 static void come_here(struct script *script)
 {
+	struct resource *resource = script->resource;
 	script->phase = SCRIPT_HERE;
 	script->start_ended = true;
+	/* A watch does not end while all is well. */
+	if (resource->config->status.word_count > 0 && resource->config->watch.word_count == 0)
+		resource->first_status_at =
+		    instant_plus(platform_now(), resource_times(resource).interval);
 	watch_on(script);
 }
 
@@ -106,6 +111,8 @@ static void status_ended(struct script *script, const char *problem)
 			: dialect_of(script)->verdict(end.exited, end.number, end.last_line);
 	}
 	kill_command(script, COMMAND_STATUS); /* and what it left */
+	if (problem == NULL)
+		script->resource->first_status_at = (struct instant){0};
 	if (script->phase == SCRIPT_HERE && problem != NULL)
 		report_failure(script, COMMAND_STATUS, problem);
 	else if (script->phase == SCRIPT_HERE)
