@@ -68,6 +68,7 @@ static const struct type types[RESOURCE_TYPES] = {
     [RESOURCE_SERVICE] = {.word = "service",
                           .identity = digest_unit,
                           .add_commands = unit_add_commands,
+                          .rules = unit_rules,
                           .keys = {{"unit", REQUIRED},
                                    {"restart_grace", OPTIONAL},
                                    {"user", OPTIONAL}},

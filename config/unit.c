@@ -4,6 +4,7 @@
  */
 #include "config/unit.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -86,6 +87,28 @@ bool unit_of_service(const char *name, char unit[CONFIG_UNIT_BYTES])
 	return true;
 }
 
+bool unit_of_mount(const char *directory, char unit[CONFIG_UNIT_BYTES])
+{
+	static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+				    "0123456789:_.";
+	static const char suffix[] = ".mount";
+	size_t used = 0;
+	if (directory[0] != '/')
+		return false;
+	for (const char *at = directory; *at != '\0'; at++) {
+		const bool is_plain = strchr(plain, *at) != NULL && (used > 0 || *at != '.');
+		if (used + 4 + sizeof suffix > CONFIG_UNIT_BYTES)
+			return false;
+		if (*at != '/')
+			used += (size_t)snprintf(unit + used, CONFIG_UNIT_BYTES - used,
+			                         is_plain ? "%c" : "\\x%02x", (unsigned char)*at);
+		else if (used > 0 && at[1] != '/' && at[1] != '\0')
+			unit[used++] = '-';
+	}
+	memcpy(unit + used, suffix, sizeof suffix);
+	return used > 0;
+}
+
 static_assert(CONFIG_UNIT_BYTES + SPAN_TEXT_BYTES + 64 <= CONFIG_COMMAND_BYTES,
               "the commands below fit");
 
@@ -112,3 +135,26 @@ void unit_add_commands(struct config_resource *resource, const struct config_mem
 	resource->watch_timeout = span_plus(WATCH_TIME, resource->restart_grace);
 	resource->status_interval = WATCH_INTERVAL;
 }
+
+/* Each resource would stop the unit under the other. Windows ignores case. */
+static bool units_are_the_same(const struct subject *on, struct evidence *evidence)
+{
+	const char *one = on->draft->config->resources[on->a->index].unit;
+	const char *other = on->draft->config->resources[on->b->index].unit;
+	size_t at = 0;
+	while (one[at] != '\0' &&
+	       tolower((unsigned char)one[at]) == tolower((unsigned char)other[at]))
+		at++;
+	if (at == 0 || one[at] != other[at])
+		return false;
+	note(evidence, 'x', one);
+	return true;
+}
+
+const struct rule unit_rules[] = {
+    {RULE_ERROR, units_are_the_same, .a = 1 << SECTION_RESOURCE, .b = 1 << SECTION_RESOURCE,
+     .keys = {{SECTION_RESOURCE, "unit"}, {SECTION_RESOURCE, "type"}},
+     .sentence = "{a} and {b} have the same unit {x}; keep one of them, and list it in each role "
+                 "that needs it"},
+    {.sentence = NULL},
+};

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "daemon/cli/host.h"
+#include "daemon/platform/service_manager.h"
 
 static const char BEGIN[] = "polkit.addRule(function(action, subject) {\n\tvar allowed = [";
 static const char END[] =
@@ -37,11 +38,15 @@ static unsigned print_units(const struct config *config)
 
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		const struct config_resource *resource = &config->resources[i];
+		char order[CONFIG_UNIT_BYTES + sizeof SERVICE_ORDER_FORMAT];
 
 		if (!needs_rule(resource))
 			continue;
 		(void)printf("%s\n\t\t\"%s ", count++ == 0 ? BEGIN : ",", resource->user);
 		print_escaped(resource->unit);
+		(void)snprintf(order, sizeof order, SERVICE_ORDER_FORMAT, resource->unit);
+		(void)printf("\",\n\t\t\"%s ", resource->user);
+		print_escaped(order);
 		(void)printf("\"");
 	}
 	return count;

@@ -68,6 +68,40 @@ enum code service_may_order(struct service_manager *manager, struct error *error
 /* Returns when the service may have changed since the last look, or after `limit`. */
 void service_wait(struct service_manager *manager, struct span limit);
 
+/* What a dependency of one service on another does; a set of these. */
+enum {
+	LINK_STARTS = 1 << 0,     /* starts the other one, at once or later */
+	LINK_TRIGGERS = 1 << 1,   /* does so on an event, such as a connection or a time */
+	LINK_STOPS_WITH = 1 << 2, /* stops when the other one is stopped */
+	LINK_CONFLICTS = 1 << 3,  /* stops the other one by starting */
+	LINK_STARTED_BY = 1 << 4, /* never combined with the others */
+};
+
+struct service_link_sink {
+	/* `word` is the manager's name for the dependency, a static string. */
+	void (*found)(void *context, const char *other, unsigned effects, const char *word);
+	void *context;
+};
+
+struct service_traits {
+	bool is_automatic;   /* it runs without another service that starts it */
+	bool ends_by_itself; /* it runs once, or only while another service needs it */
+};
+
+/* The direct dependencies of `name`, which may be any service or other unit of the host. Those on
+ * the stages of the boot are left out. CODE_SYSTEM: the manager does not answer. */
+enum code service_links(struct service_manager *manager, const char *name,
+                        const struct service_link_sink *sink, struct service_traits *traits,
+                        struct error *error);
+
+/* The unit that the next function starts, on hosts where that needs a permission of its own. */
+#define SERVICE_ORDER_FORMAT "failoverd-order@%s.target"
+/* From now on, a shutdown of the host leaves the service running until the daemon stops it or has
+ * exited. `is_trial`: only finds out whether that would work. CODE_DENIED: this user may not.
+ * Each error says what would help. */
+enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
+                                 struct error *error);
+
 /*
  * Kills every process of the service that can be found, without waiting for the manager: the guard
  * does it at the end of a lease. Blocks for some ten milliseconds at most, and needs no memory to

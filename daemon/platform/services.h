@@ -18,6 +18,7 @@ struct service {
 	char name[SERVICE_NAME_BYTES];
 	char wanted_by[SERVICE_NAME_BYTES]; /* what starts it, at boot or later; empty: nothing */
 	char remedy[SERVICE_REMEDY_BYTES];  /* what an administrator does, so that nothing does */
+	bool is_automatic;                  /* wanted_by is the host itself, not another service */
 	bool is_active;
 	bool is_named; /* the command has the manager start it, which may need a right to */
 	bool is_absent;
@@ -51,6 +52,11 @@ enum code services_set_manual(const char *name, struct error *error);
  */
 void services_of(const struct command *command,
                  void (*found)(void *context, const struct service *service), void *context);
+
+/* Calls `found` for each service that the command starts by name, as it is written there. Asks
+ * nothing and does not block. */
+void services_named(const struct command *command, void (*found)(void *context, const char *name),
+                    void *context);
 
 /* A process that runs exactly this command, or the interpreter of its script; 0: none. */
 int64_t services_process(const struct command *command);

@@ -60,12 +60,15 @@ resource_program_sources = files(
   'script/script.c',
   'script/task.c',
   'service/acts.c',
+  'service/dependencies.c',
   'service/judge.c',
+  'service/managed.c',
   'service/service.c',
 )
 resource_check_sources = files(
   'foresee.c',
   'check/check.c',
+  'check/dependencies.c',
   'check/probes.c',
   'check/program.c',
   'check/subject.c',

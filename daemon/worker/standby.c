@@ -14,6 +14,7 @@
 #include "daemon/resource/output_lines.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/service/acts.h"
+#include "daemon/resource/service/managed.h"
 #include "daemon/resource/timers.h"
 
 enum {
@@ -109,19 +110,23 @@ static void on_unit(void *context, const struct program_end *end)
 	conclude(standby, is_missing ? standby->lines.last : "");
 }
 
-static bool seek_unit(struct standby *standby, const char *unit)
+static bool seek_unit(struct standby *standby, const struct config_resource *resource)
 {
+	struct managed managed;
+	char units[MANAGED_WORD_BYTES];
 	struct command command;
 	struct error error;
 	const struct child_options options = {.command = &command,
-	                                      .environment = (const char *const[]){NULL},
+	                                      .environment = (const char *const[]){units, NULL},
 	                                      .directory = "",
 	                                      .name = "standby"};
 	const struct program_events events = {
 	    .context = standby, .output = on_output, .cut = on_cut, .ended = on_unit};
 
 	act_begin(&command, "unit", "find");
-	act_add(&command, unit);
+	act_add(&command, resource->unit);
+	managed_list(&managed, standby->settings.config, resource);
+	managed_format(&managed, units);
 	output_lines_init(&standby->lines, ignore_line, NULL);
 	return program_start(&standby->program, standby->settings.loop, &options, &events,
 	                     &error) == CODE_OK;
@@ -140,7 +145,7 @@ static void seek_next(struct standby *standby, struct instant now)
 	next->due = instant_plus(now, span_ms(TIME_LIMIT_MS));
 	if (resource_kind(next->resource->type)->basis == BASIS_AGENT
 	        ? !seek_agent(standby, next->resource->start.words)
-	        : !seek_unit(standby, next->resource->unit))
+	        : !seek_unit(standby, next->resource))
 		conclude(standby, "");
 }
 

@@ -116,6 +116,7 @@ fi
 %files
 %license LICENSE
 %common_files
+%{_unitdir}/failoverd-order@.target
 %{_tmpfilesdir}/failoverd.conf
 %{_datadir}/failoverd/*
 %{_mandir}/man7/failoverd-*.7*

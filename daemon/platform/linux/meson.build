@@ -76,7 +76,7 @@ if get_option('static')
   platform_sources += files('service_manager_absent.c')
   program_resources += files('names_static.c')
 else
-  platform_sources += files('sd_bus.c', 'service_manager.c')
+  platform_sources += files('sd_bus.c', 'service_manager.c', 'unit_links.c', 'unit_shutdown.c')
   platform_dependencies += dependency('libsystemd').partial_dependency(compile_args: true,
     includes: true)
 endif

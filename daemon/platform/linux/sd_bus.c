@@ -22,11 +22,13 @@ enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error)
 	    {"sd_bus_call_method", &api->call_method},
 	    {"sd_bus_match_signal", &api->match_signal},
 	    {"sd_bus_message_read", &api->message_read},
+	    {"sd_bus_message_rewind", &api->message_rewind},
 	    {"sd_bus_message_skip", &api->message_skip},
 	    {"sd_bus_message_peek_type", &api->message_peek_type},
 	    {"sd_bus_message_enter_container", &api->message_enter_container},
 	    {"sd_bus_message_exit_container", &api->message_exit_container},
 	    {"sd_bus_message_unref", &api->message_unref},
+	    {"sd_bus_path_encode", &api->path_encode},
 	    {"sd_bus_error_has_name", &api->error_has_name},
 	    {"sd_bus_error_free", &api->error_free},
 	};

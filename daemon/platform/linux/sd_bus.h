@@ -27,11 +27,13 @@ struct sd_bus_api {
 	                    const char *interface, const char *member,
 	                    sd_bus_message_handler_t handler, void *context);
 	int (*message_read)(sd_bus_message *message, const char *types, ...);
+	int (*message_rewind)(sd_bus_message *message, int complete);
 	int (*message_skip)(sd_bus_message *message, const char *types);
 	int (*message_peek_type)(sd_bus_message *message, char *type, const char **contents);
 	int (*message_enter_container)(sd_bus_message *message, char type, const char *contents);
 	int (*message_exit_container)(sd_bus_message *message);
 	sd_bus_message *(*message_unref)(sd_bus_message *message);
+	int (*path_encode)(const char *prefix, const char *name, char **path);
 	int (*error_has_name)(const sd_bus_error *error, const char *name);
 	void (*error_free)(sd_bus_error *error);
 };

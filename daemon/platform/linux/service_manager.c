@@ -18,6 +18,8 @@
 
 #include "daemon/platform/linux/sd_bus.h"
 #include "daemon/platform/linux/unit_facts.h"
+#include "daemon/platform/linux/unit_links.h"
+#include "daemon/platform/linux/unit_shutdown.h"
 
 static const char SYSTEMD[] = "org.freedesktop.systemd1";
 static const char MANAGER_PATH[] = "/org/freedesktop/systemd1";
@@ -27,6 +29,8 @@ static const char DIRECT[] = "unix:path=/run/systemd/private";
 
 /* systemd answers within milliseconds. Where polkit, which it may ask, hangs, it takes 25 s. */
 enum { ANSWER_US = 10 * 1000000 };
+/* How often a stop that has not begun is examined: see unit_shutdown.c. */
+enum { BLOCKED_US = 20 * 1000 };
 
 struct service_manager {
 	struct sd_bus_api api;
@@ -35,8 +39,9 @@ struct service_manager {
 	const char *unit;   /* borrowed */
 	char *path;         /* of the unit; owned */
 	struct unit_facts facts;
-	bool is_known; /* the properties were asked for */
-	char *job;     /* that was ordered here; owned, NULL: none */
+	sd_bus_message *properties; /* as first read; owned, NULL: not yet */
+	bool is_known;              /* the properties were asked for */
+	char *job;                  /* that was ordered here; owned, NULL: none */
 };
 
 /* --- properties */
@@ -225,6 +230,7 @@ void service_manager_close(struct service_manager *manager)
 {
 	if (manager == NULL)
 		return;
+	(void)manager->api.message_unref(manager->properties);
 	(void)manager->api.flush_close_unref(manager->bus);
 	free(manager->path);
 	free(manager->job);
@@ -241,7 +247,8 @@ static int ask_properties(struct service_manager *manager)
 	                                      "GetAll", NULL, &reply, "s", "");
 	if (result >= 0)
 		result = take_properties(manager, reply);
-	(void)manager->api.message_unref(reply);
+	(void)manager->api.message_unref(manager->properties);
+	manager->properties = reply;
 	manager->is_known = result >= 0;
 	unit_follow(&manager->facts);
 	return result;
@@ -283,11 +290,17 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 	return CODE_OK;
 }
 
-static enum code wait_for_job(struct service_manager *manager, struct error *error)
+static enum code wait_for_job(struct service_manager *manager, enum service_order order,
+                              struct error *error)
 {
+	bool may_be_blocked = order == ORDER_STOP;
 	int result = hear(manager);
 	while (result >= 0 && manager->job != NULL) {
-		result = manager->api.wait(manager->bus, UINT64_MAX);
+		may_be_blocked &= unit_state(&manager->facts) != SERVICE_STOPPING;
+		result = manager->api.wait(manager->bus, may_be_blocked ? BLOCKED_US : UINT64_MAX);
+		if (result == 0 && may_be_blocked)
+			may_be_blocked = unit_shutdown_unblock(&manager->api, manager->bus,
+			                                       manager->unit, manager->job) <= 0;
 		if (result >= 0)
 			result = hear(manager);
 	}
@@ -318,7 +331,7 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 		code = error_set(error, CODE_SYSTEM, "out of memory");
 	(void)manager->api.message_unref(reply);
 	manager->api.error_free(&refusal);
-	return code == CODE_OK ? wait_for_job(manager, error) : code;
+	return code == CODE_OK ? wait_for_job(manager, order, error) : code;
 }
 
 /* A reference keeps the unit loaded until this connection ends. It harms nobody, and takes the same
@@ -339,4 +352,39 @@ enum code service_may_order(struct service_manager *manager, struct error *error
 void service_wait(struct service_manager *manager, struct span limit)
 {
 	(void)manager->api.wait(manager->bus, (uint64_t)(limit.ns / 1000));
+}
+
+/* --- other units */
+
+enum code service_links(struct service_manager *manager, const char *name,
+                        const struct service_link_sink *sink, struct service_traits *traits,
+                        struct error *error)
+{
+	const int result = manager->is_known && strcmp(name, manager->unit) == 0
+	                       ? unit_links_read(&manager->api, manager->properties, sink, traits)
+	                       : unit_links_ask(&manager->api, manager->bus, name, sink, traits);
+	return result < 0 ? fail(manager, result, error) : CODE_OK;
+}
+
+enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
+                                 struct error *error)
+{
+	sd_bus_error refusal = SD_BUS_ERROR_NULL;
+	const char *why = NULL;
+	const int result =
+	    unit_shutdown_order(&manager->api, manager->bus, manager->unit, is_trial, &refusal);
+	if (result == -ELOOP)
+		why = "it is ordered after failoverd.service; remove that After=";
+	else if (result == -EACCES)
+		why = "install the rule that `failoverd polkit` prints";
+	/* A trial on the administrator's own connection has no client to refer to. */
+	else if (result < 0 && !(is_trial && manager->sender == NULL && result == -EINVAL))
+		why = refusal.message != NULL ? refusal.message : strerror(-result);
+	const enum code code =
+	    why == NULL ? CODE_OK
+			: error_set(error, result == -EACCES ? CODE_DENIED : CODE_SYSTEM,
+	                            "a shutdown of the host would stop %s out of order: %s",
+	                            manager->unit, why);
+	manager->api.error_free(&refusal);
+	return code;
 }

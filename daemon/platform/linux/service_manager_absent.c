@@ -55,3 +55,18 @@ void service_wait(struct service_manager *manager, struct span limit)
 	(void)manager;
 	(void)limit;
 }
+
+enum code service_links(struct service_manager *manager, const char *name,
+                        const struct service_link_sink *sink, struct service_traits *traits,
+                        struct error *error)
+{
+	(void)manager, (void)name, (void)sink, (void)traits;
+	return absent(error);
+}
+
+enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
+                                 struct error *error)
+{
+	(void)manager, (void)is_trial;
+	return absent(error);
+}

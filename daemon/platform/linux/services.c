@@ -202,6 +202,15 @@ void services_of(const struct command *command,
 	free(text);
 }
 
+void services_named(const struct command *command, void (*found)(void *context, const char *name),
+                    void *context)
+{
+	struct unit_names named;
+	unit_names_find(&named, command);
+	for (unsigned i = 0; i < named.count; i++)
+		found(context, named.names[i]);
+}
+
 /* --- processes */
 
 static bool runs_now(const char *pid, const struct command *command)

@@ -53,6 +53,7 @@ platform_sources = files(
   'self.c',
   'scm.c',
   'service_group.c',
+  'service_links.c',
   'service_manager.c',
   'service_order.c',
   'services.c',

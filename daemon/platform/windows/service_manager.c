@@ -12,6 +12,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/service_group.h"
+#include "daemon/platform/windows/service_links.h"
 #include "daemon/platform/windows/service_order.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
@@ -266,5 +267,22 @@ enum code service_may_order(struct service_manager *manager, struct error *error
 		return service_order_denied(manager->name, error);
 	if (service != NULL)
 		CloseServiceHandle(service);
+	return CODE_OK;
+}
+
+/* --- other services */
+
+enum code service_links(struct service_manager *manager, const char *name,
+                        const struct service_link_sink *sink, struct service_traits *traits,
+                        struct error *error)
+{
+	return service_links_ask(manager->manager, name, sink, traits, error);
+}
+
+/* The daemon hands over during preshutdown, before Windows stops ordinary services. */
+enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
+                                 struct error *error)
+{
+	(void)manager, (void)is_trial, (void)error;
 	return CODE_OK;
 }

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <windows.h>
 
+#include "config/unit.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/text.h"
 
@@ -50,7 +51,8 @@ static void describe(const wchar_t *name, SC_HANDLE handle, const QUERY_SERVICE_
 	service->is_active = scm_query(handle, &status) && status.dwCurrentState != SERVICE_STOPPED;
 	service->is_masked = config->dwStartType == SERVICE_DISABLED;
 	service->is_restarted = is_restarted(handle);
-	if (config->dwStartType == SERVICE_AUTO_START)
+	service->is_automatic = config->dwStartType == SERVICE_AUTO_START;
+	if (service->is_automatic)
 		(void)snprintf(service->wanted_by, sizeof service->wanted_by, "Windows");
 	(void)snprintf(service->remedy, sizeof service->remedy,
 	               "sc.exe config \"%s\" start= demand", title);
@@ -147,6 +149,15 @@ void services_of(const struct command *command,
 		look_at_all(&search);
 	}
 	CloseServiceHandle(search.manager);
+}
+
+void services_named(const struct command *command, void (*found)(void *context, const char *name),
+                    void *context)
+{
+	char unit[CONFIG_UNIT_BYTES];
+	const char *named = name_in(command);
+	if (named != NULL && unit_of_service(named, unit))
+		found(context, unit);
 }
 
 /* --- processes */

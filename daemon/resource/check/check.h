@@ -12,12 +12,13 @@
 #include "proto/error.h"
 
 struct options;
+struct service;
 
 struct check {
 	const struct options *options; /* of the command line */
 	const struct config *config;
 	const char *run_dir;
-	int64_t guard;     /* process of the daemon that runs now; 0: none does */
+	int64_t guard; /* process of the daemon that runs now; 0: none does */
 	/* Whether the daemon has it down now, or none runs. Who runs it all the same is not the
 	 * daemon. */
 	bool (*is_down)(const struct check *check, const struct config_resource *resource);
@@ -38,7 +39,13 @@ void check_probes(struct check *check, const struct config_resource *resource);
 /* Whether anybody else on this host starts the services that its `start` names. False: it names
  * none. */
 bool check_services(struct check *check, const struct config_resource *resource);
-/* The same of one service that it may start, if this host has it. */
+/* What such a service pulls in. Corrects its `wanted_by`: the units of roles do not count, and
+ * every other dependency does. `resource` is one of check->config. */
+void check_dependencies(struct check *check, const struct config_resource *resource,
+                        struct service *service);
+/* Whether this process is the user of the resource, and so has its permissions. */
+bool check_is_user(const struct config_resource *resource);
+/* As check_services, of one service that it may start, if this host has it. */
 void check_unit_of(struct check *check, const struct config_resource *resource, const char *unit);
 /* Whether the program of its `start` runs already. */
 void check_running(struct check *check, const struct config_resource *resource);

@@ -29,8 +29,9 @@ static const char *why_not(const struct check *check)
 	return check->guard == 0 ? "the daemon does not" : "this host does not own its role";
 }
 
-static void judge(void *context, const struct service *service)
+static void judge(void *context, const struct service *found)
 {
+	struct service copy = *found, *service = &copy;
 	struct row *row = context;
 	char what[NAME_BYTES + 16];
 	char remedy[SERVICE_REMEDY_BYTES];
@@ -40,6 +41,8 @@ static void judge(void *context, const struct service *service)
 		return;
 	row->found++;
 	row->has_named |= service->is_named;
+	if (service->is_named && !service->is_absent && !row->is_guess)
+		check_dependencies(row->check, row->resource, service);
 	if (service->is_absent) {
 		(void)error_set(&error, CODE_NOT_FOUND, "there is no %s on this host",
 		                service->name);
@@ -59,14 +62,19 @@ static void judge(void *context, const struct service *service)
 	}
 }
 
+bool check_is_user(const struct config_resource *resource)
+{
+	struct user self;
+	struct error error;
+	return platform_self(&self, &error) == CODE_OK && strcmp(self.name, resource->user) == 0;
+}
+
 /* Of a unit the manager can be asked, by the user who will give the orders. CODE_UNSUPPORTED: this
  * process is not that user, or the manager does not answer. */
 static enum code ask_permission(const struct config_resource *resource, struct error *error)
 {
 	struct service_manager *manager = NULL;
-	struct user self;
-	if (resource->unit[0] == '\0' || platform_self(&self, error) != CODE_OK ||
-	    strcmp(self.name, resource->user) != 0)
+	if (resource->unit[0] == '\0' || !check_is_user(resource))
 		return CODE_UNSUPPORTED;
 	enum code code = service_manager_open(&manager, resource->unit, error);
 	if (code == CODE_OK)

@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <uv.h>
 
@@ -13,6 +14,7 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/services.h"
+#include "daemon/resource/service/dependencies.h"
 #include "daemon/resource/service/judge.h"
 
 /* The watching process is replaced this often, in case it hangs. Where starting one is slow, it
@@ -33,6 +35,25 @@ static enum service_result say(enum service_result result, const char *text)
 	return result;
 }
 
+/* The guard finds its processes by this name, and polkit its rule. */
+static bool has_right_name(const char *name, const struct service_view *view)
+{
+	if (strcmp(name, view->name) == 0)
+		return true;
+	(void)printf("%s is another name of %s: set unit = %s\n", name, view->name, view->name);
+	return false;
+}
+
+/* A resource that names a unit by an alias must not stop it under the resource that has its real
+ * name. Without such a resource it may have been renamed while it ran, and has to be stopped. */
+static bool is_of_another(const char *name, const struct service_view *view)
+{
+	struct managed managed;
+	managed_parse(&managed, getenv(MANAGED_VARIABLE));
+	const struct managed_unit *real = managed_find(&managed, view->name);
+	return real != NULL && real != managed_find(&managed, name) && !has_right_name(name, view);
+}
+
 /* SERVICE_IS_FINE: connected, if it was not yet, and `view` is filled in. */
 static enum service_result begin(struct service_manager **manager, const char *name,
                                  struct service_view *view)
@@ -42,7 +63,7 @@ static enum service_result begin(struct service_manager **manager, const char *n
 	if (code == CODE_OK)
 		code = service_look(*manager, view, &error);
 	if (code == CODE_OK)
-		return SERVICE_IS_FINE;
+		return is_of_another(name, view) ? SERVICE_IS_DOWN : SERVICE_IS_FINE;
 	return say(code == CODE_INVALID ? SERVICE_IS_DOWN : SERVICE_IS_UNKNOWN, error.text);
 }
 
@@ -70,13 +91,20 @@ static enum service_result carry_out(struct service_manager *manager, enum servi
 	return say(code == CODE_DENIED ? SERVICE_IS_NOT : SERVICE_IS_UNKNOWN, error.text);
 }
 
-/* The guard finds its processes by this name, and polkit its rule. */
-static bool has_right_name(const char *name, const struct service_view *view)
+/* Its unit may have been edited since `check` passed. SERVICE_IS_DOWN: it must not be started. */
+static enum service_result verify_dependencies(struct service_manager *manager, const char *name)
 {
-	if (strcmp(name, view->name) == 0)
-		return true;
-	(void)printf("%s is another name of %s: set unit = %s\n", name, view->name, view->name);
-	return false;
+	struct dependencies *dependencies = NULL;
+	struct managed managed;
+	struct error error;
+	managed_parse(&managed, getenv(MANAGED_VARIABLE));
+	enum code code = dependencies_open(&dependencies, manager, name, &managed, &error);
+	if (code == CODE_OK)
+		code = dependencies_verify(dependencies, &error);
+	dependencies_close(dependencies);
+	if (code == CODE_OK)
+		return SERVICE_IS_FINE;
+	return say(code == CODE_SYSTEM ? SERVICE_IS_UNKNOWN : SERVICE_IS_DOWN, error.text);
 }
 
 /* Closes `manager`, which is NULL if there is no connection yet. */
@@ -91,6 +119,8 @@ static enum service_result start(struct service_manager *manager, const char *na
 		return end(manager, say(SERVICE_IS_DOWN, view.text));
 	if (!has_right_name(name, &view))
 		return end(manager, SERVICE_IS_DOWN);
+	if ((result = verify_dependencies(manager, name)) != SERVICE_IS_FINE)
+		return end(manager, result);
 	if (view.is_outdated) {
 		services_remedy(SERVICE_FAULT_OUTDATED, name, remedy);
 		(void)printf("%s: its files have changed and are not in effect: %s\n", name,
@@ -153,6 +183,9 @@ enum service_result service_find(const char *name)
 	enum service_result result = begin(&manager, name, &view);
 	if (result == SERVICE_IS_FINE && view.state == SERVICE_ABSENT)
 		result = say(SERVICE_IS_DOWN, view.text);
+	else if (result == SERVICE_IS_FINE)
+		result = has_right_name(name, &view) ? verify_dependencies(manager, name)
+		                                     : SERVICE_IS_DOWN;
 	return end(manager, result);
 }
 
@@ -206,6 +239,8 @@ enum service_result service_watch(const char *name, struct span grace)
 	const enum service_result begun = begin(&manager, name, &view);
 	if (begun != SERVICE_IS_FINE)
 		return watch_alone(name, end(manager, begun));
+	/* Here and not at the start, which it would delay. `check` reports a failure. */
+	(void)service_outlast_daemon(manager, false, &error);
 	for (;;) {
 		const enum service_judgement judgement = service_judge_up(&view);
 		const struct instant now = platform_now();

@@ -25,7 +25,8 @@ enum service_result service_await(const char *name);
 /* Returns when nothing of it runs: also what its manager leaves alone has to end. */
 enum service_result service_stop(const char *name);
 enum service_result service_status(const char *name);
-/* Whether this host has it. SERVICE_IS_DOWN: it is missing or masked. */
+/* Whether this host has it. SERVICE_IS_DOWN: it is missing or masked, or service_start would
+ * refuse it because of its name or its dependencies: see managed.h. */
 enum service_result service_find(const char *name);
 /*
  * Returns as soon as it has failed; else SERVICE_IS_FINE after half a minute, to be called again.

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/platform/service_manager.h"
 #include "daemon/platform/services.h"
 #include "daemon/resource/script/script.h"
 #include "daemon/resource/stop_time.h"
@@ -41,6 +42,18 @@ static bool find_lack(const struct unit *unit, const struct service *service, st
 	return false;
 }
 
+static void check_shutdown(const struct unit *unit)
+{
+	struct service_manager *manager = NULL;
+	struct error error;
+
+	if (service_manager_open(&manager, unit->resource->unit, &error) == CODE_OK &&
+	    service_outlast_daemon(manager, true, &error) != CODE_OK &&
+	    (error.code != CODE_DENIED || check_is_user(unit->resource)))
+		check_warn(unit->check, unit->row, error.text);
+	service_manager_close(manager);
+}
+
 static void judge(void *context, const struct service *service)
 {
 	const struct unit *unit = context;
@@ -54,6 +67,7 @@ static void judge(void *context, const struct service *service)
 		check_lack(unit->check, unit->row, &error);
 		return;
 	}
+	check_shutdown(unit);
 	if (service->is_outdated) {
 		services_remedy(SERVICE_FAULT_OUTDATED, name, remedy);
 		(void)error_set(&error, CODE_DAMAGED,

@@ -10,6 +10,7 @@
 #include "daemon/resource/script/script.h"
 #include "daemon/resource/service/acts.h"
 #include "daemon/resource/service/check.h"
+#include "daemon/resource/service/managed.h"
 
 static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
 {
@@ -32,7 +33,21 @@ static void expect(struct resource *resource, struct span limit)
 	script_task_prepare(&script->commands[COMMAND_START], &command, limit);
 }
 
-static const struct dialect dialect = {.is_plain = true, .watch_goes_on = true, .verdict = verdict};
+static_assert((int)MANAGED_WORD_BYTES <= (int)TASK_KIND_BYTES, "the variable fits");
+
+static void add_variables(struct task_environment *environment, const struct script_task *task)
+{
+	struct managed managed;
+	char word[MANAGED_WORD_BYTES];
+	if (task->resource->site->config == NULL)
+		return;
+	managed_list(&managed, task->resource->site->config, task->resource->config);
+	managed_format(&managed, word);
+	task_environment_add(environment, "%s", word);
+}
+
+static const struct dialect dialect = {
+    .add_variables = add_variables, .is_plain = true, .watch_goes_on = true, .verdict = verdict};
 
 const struct resource_ops service_ops = {
     SCRIPT_OPS, .expect = expect, .basis = BASIS_UNIT, .dialect = &dialect, .check = service_check,
