@@ -97,6 +97,8 @@ static enum code start(struct probe_run *run, struct error *error)
 	    .command = &command,
 	    .user = rights->is_other ? &rights->user : NULL,
 	    .is_quiet = true,
+	    /* Built-in probes take absolute paths, and their account may not be allowed there. */
+	    .ignores_directory = run->options.probe->kind != PROBE_EXEC,
 	};
 	const struct task_events events = {.context = run, .ended = on_ended, .gone = on_gone};
 	*error = rights->why;

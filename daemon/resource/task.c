@@ -209,7 +209,7 @@ static enum code spawn(struct task *task, const struct task_options *options, st
 	const struct child_options child = {
 	    .command = options->command,
 	    .environment = environment.words,
-	    .directory = resource->config->directory,
+	    .directory = options->ignores_directory ? "" : resource->config->directory,
 	    .user = options->user,
 	    .name = resource->config->name,
 	    .output_path = task->is_waiting ? NULL : output,

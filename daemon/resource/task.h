@@ -47,6 +47,8 @@ struct task_options {
 	const char *(*meaning)(int status);
 	/* What it writes is not for the log: only the last line counts, if it fails. */
 	bool is_quiet;
+	/* It runs in the root directory, not in that of the resource. */
+	bool ignores_directory;
 	/* The command does nothing until it reads an empty line, and ends when its input does,
 	 * which is with this daemon at the latest. So it has no record before task_begin. */
 	bool waits;

@@ -342,6 +342,23 @@ START_TEST(a_file_and_a_port_are_asked_without_a_command)
 }
 END_TEST
 
+/* It may be closed to the account that asks, or on a disk that only the owner has. */
+START_TEST(a_port_is_asked_without_entering_the_directory_of_the_resource)
+{
+	struct stage *stage = stage_new();
+	struct config_resource *resource = web(stage, "/bin/sleep 60", "tcp 127.0.0.1:1");
+	snprintf(resource->directory, sizeof resource->directory, "%s/absent", stage->directory);
+	resource->probe_standby = true;
+	resource->probe_timeout = span_ms(4000);
+	stage->roles[0].may_act = false;
+	stage_open(stage);
+	stage_until(stage, stage_is_unfit, "it is not fit");
+	ck_assert_str_eq(stage->roles[0].unfit_why,
+	                 "probe tcp 127.0.0.1:1 failed 2 times in a row: connection refused");
+	stage_close(stage);
+}
+END_TEST
+
 START_TEST(the_first_run_waits_for_the_delay)
 {
 	struct stage *stage = stage_new();
@@ -374,6 +391,7 @@ int main(int argc, char **argv)
 	    a_standby_whose_probe_fails_is_not_fit_until_it_succeeds,
 	    the_run_of_an_earlier_life_is_ended_without_a_word,
 	    a_file_and_a_port_are_asked_without_a_command,
+	    a_port_is_asked_without_entering_the_directory_of_the_resource,
 	};
 	if (argc > 1)
 		return commands_main(argc, argv);
