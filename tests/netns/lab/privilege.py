@@ -1,17 +1,25 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Whether this user may make machines, and the user namespace in which an ordinary user may.
+"""Whether this user may make machines, the user namespace in which an ordinary user may, and the
+mount namespace in which an installed failoverd is out of sight.
 
 Knows nothing of what is done with them.
 """
 
+import ctypes
 import os
 import shutil
 import subprocess
+import tempfile
+from pathlib import Path
 
 from . import paths
 
 INSIDE = "FAILOVERD_LAB_INSIDE"
 UNSHARE = ["unshare", "--user", "--map-root-user", "--mount", "--"]
+CLONE_NEWNS = 0x20000
+#: What the package adds to a host: accounts and groups whose names begin so, and directories.
+PACKAGE_ACCOUNTS = "failoverd"
+PACKAGE_DIRECTORIES = ("/etc/failoverd", "/run/failoverd", "/var/lib/failoverd")
 
 
 def why_impossible():
@@ -41,3 +49,25 @@ def enter_user_namespace(command, before=lambda: None):
         before()
         os.environ[INSIDE] = "1"
         os.execvp(UNSHARE[0], UNSHARE + list(command))
+
+
+def hide_installation():
+    """From now on this process and its children see a host without the package, whose accounts
+    change what `keygen` and `check` do for root. Without the right to mount it does nothing."""
+    tables = {path: Path(path).read_text().splitlines(keepends=True)
+              for path in ("/etc/passwd", "/etc/group")}
+    kept = {path: [line for line in lines if not line.startswith(PACKAGE_ACCOUNTS)]
+            for path, lines in tables.items()}
+    directories = [path for path in PACKAGE_DIRECTORIES if os.path.isdir(path) and
+                   os.access(path, os.R_OK) and os.listdir(path)]
+    if kept == tables and not directories or ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0:
+        return
+    subprocess.run(["mount", "--make-rslave", "/"], check=True)
+    for path, lines in kept.items():
+        with tempfile.NamedTemporaryFile("w") as file:
+            file.writelines(lines)
+            file.flush()
+            os.chmod(file.name, 0o644)
+            subprocess.run(["mount", "--bind", file.name, path], check=True)
+    for path in directories:
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", path], check=True)
