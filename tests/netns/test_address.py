@@ -22,6 +22,7 @@ def stands_again(cluster, role, since):
 
 
 @pytest.mark.parametrize("vip", ["10.77.0.100/24", "fd77::64/64"])
+@pytest.mark.ci
 def test_an_address_removed_by_someone_else_is_put_back_within_a_second(make, vip):
     """Fault 35: a network manager takes the address away."""
     role = Role("web", vip)

@@ -4,6 +4,8 @@
 import math
 import signal
 
+import pytest
+
 from lab import Role, boottime
 
 LIST = "10.77.0.100/24, 10.77.0.101/24, fd77::64/64"
@@ -71,6 +73,7 @@ def test_cleanup_removes_every_address(make):
     assert left == role.addresses and all(address in said for address in left), said
 
 
+@pytest.mark.smoke
 def test_a_reload_adds_an_address_and_touches_no_other(make):
     """Fault 55: the file changes, on one member after the other."""
     cluster, role, probers = boot(make)

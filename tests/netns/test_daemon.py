@@ -3,11 +3,14 @@
 
 import signal
 
+import pytest
+
 from lab import Role, boottime, paths
 
 VIP = "10.77.0.100/24"
 
 
+@pytest.mark.smoke
 def test_sigterm_hands_the_roles_over(make):
     """Fault 66: the service is stopped."""
     cluster = make(roles=[Role("web", VIP)]).boot()
@@ -36,6 +39,7 @@ def test_sigterm_without_another_node_releases_everything(make):
     assert "10.77.0.100" not in text
 
 
+@pytest.mark.ci
 def test_a_killed_daemon_that_comes_back_within_the_lease_goes_on(make, calm):
     """Fault 2: guard and worker of the owner are killed together, and started again at once."""
     app = {"type": "process", "command": "/bin/sleep 1000"}
@@ -57,6 +61,7 @@ def test_a_killed_bystander_and_a_killed_witness_come_back_unnoticed(make, calm)
         cluster.wait_all_agree()
 
 
+@pytest.mark.ci
 def test_the_whole_cluster_comes_back_after_a_power_cut(make):
     """Fault 22: every member reboots at once."""
     cluster = make(roles=[Role("web", VIP)]).boot()

@@ -62,6 +62,7 @@ def plugs(make, tmp_path):
     return lambda **wishes: Plugs(make, tmp_path / "plugs", **wishes)
 
 
+@pytest.mark.ci
 def test_a_machine_that_stands_still_is_switched_off_before_another_answers(plugs):
     """Nothing on it releases anything, and its kernel goes on answering for the address: without
     fencing both would answer once the promise is over."""

@@ -6,6 +6,8 @@ is what the new file says."""
 import os
 import pathlib
 
+import pytest
+
 from lab import Role, boottime
 
 WEB, MAIL = "10.77.0.100/24", "10.77.0.101/24"
@@ -58,6 +60,7 @@ def test_an_owner_that_is_taken_out_of_nodes_hands_over(make, tmp_path):
     assert cluster.end_daemon("alpha", 15) == 0
 
 
+@pytest.mark.ci
 def test_a_role_that_is_taken_out_of_the_file_ends_in_order(make, tmp_path):
     """Fault 56: the role is in no file any more."""
     file = tmp_path / "said"
@@ -81,6 +84,7 @@ def test_a_role_that_is_taken_out_of_the_file_ends_in_order(make, tmp_path):
         assert cluster.end_daemon(name, 15) == 0
 
 
+@pytest.mark.ci
 def test_an_address_that_moves_to_another_role_is_never_up_twice(make):
     """Fault 55: one member has read the file in which the address is in another role."""
     extra = {"type": "vip", "address": "10.77.0.102/24", "interface": "eth0"}

@@ -3,6 +3,8 @@
 
 import re
 
+import pytest
+
 from lab import Role, boottime
 
 VIP = "10.77.0.100/24"
@@ -25,6 +27,7 @@ def wait_silent(cluster, seen_by, *names):
                                  for name in names), f"{seen_by} misses {names}")
 
 
+@pytest.mark.ci
 def test_a_minority_is_forced_and_the_others_return(make, calm):
     """Fault 14: a majority is gone at once."""
     cluster = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)]).boot()

@@ -56,6 +56,7 @@ def unharmed(cluster, tmp_path):
     assert [o for o in prober.outages(since) if o["ms"] > CALM_MS] == []
 
 
+@pytest.mark.smoke
 def test_a_killed_worker_of_the_owner_is_not_noticed(cluster, tmp_path):
     """Faults 33 and 65: the worker alone is killed."""
     daemon = cluster.members["alpha"].daemon
@@ -126,6 +127,7 @@ def test_a_killed_guard_of_the_owner_is_not_noticed(cluster, tmp_path):
     assert cluster.status("alpha").guard["watches"]
 
 
+@pytest.mark.ci
 def test_a_new_program_takes_over_unnoticed(cluster, tmp_path):
     """Fault 65: an upgrade keeps what runs."""
     for name in cluster.members:
@@ -237,6 +239,7 @@ def test_a_worker_that_hangs_for_good_is_killed_and_started_again(fast):
     assert fast.owner("web") == "beta"
 
 
+@pytest.mark.smoke
 def test_an_isolated_owner_whose_worker_hangs_lets_go_before_another_takes(fast):
     """Faults 3 and 6: nobody hears the owner, and its worker stands still."""
     daemon = fast.members["alpha"].daemon

@@ -40,6 +40,7 @@ def test_a_blackout_of_less_than_the_lease_moves_nothing(make, calm):
 
 
 @pytest.mark.parametrize("timing", ["fast", "lan"])
+@pytest.mark.ci
 def test_a_blackout_of_longer_than_the_lease_is_a_takeover(make, timing):
     """Faults 28 and 31: the host is still, its network cut, and both go on after the takeover."""
     cluster = make(timing=timing, roles=[Role("web", VIP)]).boot()

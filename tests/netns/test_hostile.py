@@ -152,6 +152,7 @@ def test_heartbeats_played_again_at_once_move_nothing(attacked, calm):
     wait_told(cluster, "beta", "alpha", "replay")
 
 
+@pytest.mark.ci
 def test_heartbeats_of_a_dead_owner_do_not_bring_it_back(attacked, calm):
     """Fault 21: a recorded session is played again after its sender died."""
     cluster, attacker = attacked

@@ -6,6 +6,8 @@ import re
 import signal
 import sys
 
+import pytest
+
 from lab import Role, boottime, paths
 from lab.observe import RESPONDER_PORT
 
@@ -66,6 +68,7 @@ def test_lost_queries_are_counted_and_late_ones_are_not(make):
     assert [loss["count"] for loss in prober.losses(start)] == [1]
 
 
+@pytest.mark.ci
 def test_the_demo_installs_every_module_that_it_imports():
     """The tests install more, so nothing else would notice."""
     files = [*paths.ROOT.glob("tests/netns/lab/*.py"), *paths.ROOT.glob("scripts/lib/*.py")]

@@ -49,6 +49,7 @@ def test_planned_moves_back_and_forth_are_short(quiet):
     assert_short(prober.outages(since))
 
 
+@pytest.mark.smoke
 def test_a_move_without_a_target_picks_the_best_other_node(quiet):
     quiet.must("alpha", "move", "web", "--wait")
     assert quiet.owner("web") == "beta"
@@ -113,6 +114,7 @@ def test_a_move_without_any_other_node_is_refused(make, calm):
         assert code == 1
 
 
+@pytest.mark.ci
 def test_of_two_moves_at_once_one_wins_and_the_other_is_told(make):
     """Fault 52: two moves to different nodes at once."""
     cluster = make(nodes=3, witnesses=0, roles=[Role("web", VIP)]).boot()
@@ -181,6 +183,7 @@ def test_a_paused_owner_keeps_its_role_but_gets_none_back_until_resumed(quiet, c
     quiet.probe("web").wait_owner("alpha")
 
 
+@pytest.mark.ci
 def test_an_ipv6_address_moves_and_is_taken_over(make):
     """Fault 37: an IPv6 address."""
     cluster = make(roles=[Role("web", "fd77::64/64")]).boot()

@@ -88,6 +88,7 @@ def test_the_owner_keeps_its_role_when_the_standby_fails(pair):
     assert cluster.status("alpha").epoch("web") == epoch
 
 
+@pytest.mark.ci
 def test_in_a_partition_the_owner_wins_and_the_other_waits_after_its_boot(pair):
     cluster = pair.cluster
     epoch = cluster.status("alpha").epoch("web")

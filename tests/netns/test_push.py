@@ -65,6 +65,7 @@ def test_all_members_get_the_file_and_can_go_back(cluster):
     cluster.wait_up("web", "alpha")
 
 
+@pytest.mark.ci
 def test_a_refusal_of_one_member_changes_nothing_anywhere(cluster):
     """Fault 72: a member lacks what the file needs."""
     before, after = edit(cluster)

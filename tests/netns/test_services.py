@@ -3,6 +3,8 @@
 
 import os
 
+import pytest
+
 from lab import Role, boottime
 
 VIP = "10.77.0.100/24"
@@ -21,6 +23,7 @@ def script(start="exit 0", stop="exit 0", status="exit 0", **settings):
             **settings}
 
 
+@pytest.mark.smoke
 def test_a_process_that_dies_is_restarted_in_place_first(make, calm):
     """Fault 33: the service alone is killed."""
     cluster = make(roles=[Role("web", VIP, resources={"app": process("exec sleep 1000")})]).boot()
@@ -33,6 +36,7 @@ def test_a_process_that_dies_is_restarted_in_place_first(make, calm):
     assert cluster.status("alpha").restarts("app") == 2
 
 
+@pytest.mark.ci
 def test_a_crash_loop_on_one_node_moves_the_role_to_a_node_where_it_runs(make, tmp_path):
     """Fault 42: a service does not run on one node."""
     bad = tmp_path / "bad-on-alpha"
@@ -73,6 +77,7 @@ def test_a_start_that_hangs_is_killed_and_the_role_tried_elsewhere(make, tmp_pat
     assert sleepers(cluster, "alpha") == []
 
 
+@pytest.mark.ci
 def test_a_stop_that_hangs_is_killed_and_the_move_goes_on(make, tmp_path):
     """Fault 44: a stop hangs."""
     flag = f"{tmp_path}/up-on-$(uname -n)"
@@ -84,6 +89,7 @@ def test_a_stop_that_hangs_is_killed_and_the_move_goes_on(make, tmp_path):
     assert sleepers(cluster, "alpha") == []
 
 
+@pytest.mark.ci
 def test_what_cannot_be_stopped_keeps_its_role_from_running_twice(make, tmp_path):
     """Fault 45: a stop fails, and the service lives on."""
     flag = f"{tmp_path}/up-on-$(uname -n)"
@@ -148,6 +154,7 @@ def test_a_status_that_fails_or_hangs_is_a_failure_of_the_resource(make, tmp_pat
         cluster.wait_up("web")
 
 
+@pytest.mark.smoke
 def test_resources_start_in_order_and_stop_in_reverse(make, tmp_path):
     log = tmp_path / "order"
     parts = {name: script(start=f"echo +{name} >>{log}", stop=f"echo -{name} >>{log}")

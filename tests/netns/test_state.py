@@ -46,6 +46,7 @@ def test_an_owner_that_cannot_write_keeps_its_role_and_says_so(make, calm, break
 
 
 @pytest.mark.parametrize("break_disk", [full, read_only])
+@pytest.mark.ci
 def test_a_voter_that_cannot_write_gives_no_vote_it_could_forget(make, break_disk):
     """Fault 25: the disk of a voter is full or read-only when it starts."""
     cluster = cluster_with_disk(make, "w1")
@@ -78,6 +79,7 @@ def lose(directory):
 
 
 @pytest.mark.parametrize("harm, word", [(ruin, "damaged"), (lose, "starts without state")])
+@pytest.mark.ci
 def test_a_voter_without_its_state_says_so_and_abstains(make, calm, harm, word):
     """Fault 24: the state of a voter is damaged or lost while it is off."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()

@@ -22,6 +22,7 @@ def assert_taken_in_time(cluster, prober, taker, since, owner="alpha"):
 
 
 @pytest.mark.parametrize("nodes, witnesses", [(2, 1), (3, 0), (5, 0)])
+@pytest.mark.smoke
 def test_a_node_takes_over_when_the_owner_loses_power(make, nodes, witnesses):
     """Fault 1: the owner loses power."""
     cluster = make(nodes=nodes, witnesses=witnesses, roles=[Role("web", VIP)]).boot()
@@ -59,6 +60,7 @@ def test_two_of_five_nodes_may_fail_one_after_the_other(make):
         cluster.probe("web").wait_owner(taker)
 
 
+@pytest.mark.smoke
 def test_an_isolated_owner_lets_go_before_another_takes(make):
     """Fault 6: the owner is isolated."""
     cluster = make(roles=[Role("web", VIP)]).boot()
@@ -92,6 +94,7 @@ def test_an_unplugged_owner_lets_go_and_the_address_is_taken(make):
 
 
 @pytest.mark.parametrize("direction", ["in", "out"])
+@pytest.mark.ci
 def test_a_one_way_link_is_no_link(make, direction):
     """Faults 8 and 9: the owner sends and does not hear, or hears and does not send."""
     cluster = make(roles=[Role("web", VIP)]).boot()
@@ -119,6 +122,7 @@ def test_the_death_of_a_bystander_moves_nothing(make, calm):
         cluster.power_off("gamma")
 
 
+@pytest.mark.ci
 def test_the_death_of_the_witness_moves_nothing(make, calm):
     """Fault 13: the witness dies."""
     cluster = make(roles=[Role("web", VIP)]).boot()
@@ -126,6 +130,7 @@ def test_the_death_of_the_witness_moves_nothing(make, calm):
         cluster.power_off("w1")
 
 
+@pytest.mark.smoke
 def test_without_a_majority_nobody_owns(make):
     """Fault 14: the witness dies, and then the other node."""
     cluster = make(roles=[Role("web", VIP)]).boot()

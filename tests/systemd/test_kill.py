@@ -41,6 +41,7 @@ def targets(web, which):
 
 
 @pytest.mark.parametrize("which", ["worker", "guard", "guard+worker"])
+@pytest.mark.ci
 def test_sigkill_is_not_noticed(web, which):
     """Faults 2, 33 and 65: guard, daemon or both are killed and started again."""
     before, old = Watched(web), {web.guard("alpha"), web.worker("alpha")}

@@ -173,6 +173,7 @@ def test_with_fencing_services_of_a_frozen_host_never_run_twice(fenced, ending):
     assert {unit: fenced.meetings(unit, since) for unit in UNITS} == {unit: [] for unit in UNITS}
 
 
+@pytest.mark.ci
 def test_services_move_and_never_run_twice(services):
     """Fault 49: units of systemd."""
     for unit in UNITS:
@@ -187,6 +188,7 @@ def test_a_service_is_stopped_and_started_by_command(services):
 
 
 @pytest.mark.parametrize("which", ["worker", "guard", "guard+worker"])
+@pytest.mark.ci
 def test_services_do_not_notice_that_the_daemon_is_killed(services, which):
     """Fault 33: guard, daemon or both."""
     since = boottime()
@@ -200,6 +202,7 @@ def test_services_do_not_notice_that_the_daemon_is_killed(services, which):
     print(f"{boottime() - since:.1f} s")
 
 
+@pytest.mark.ci
 def test_services_of_an_owner_that_is_cut_off_end_before_others_start(services):
     """Fault 6: one that systemd starts again by itself, and one whose stop takes too long."""
     services.isolate("alpha")

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Ends that were asked for: systemctl stop, and the shutdown of the machine."""
 
+import pytest
+
 from lab import boottime
 from nodes import UNIT
 
@@ -12,6 +14,7 @@ def longest(web, since):
     return max((outage["ms"] for outage in web.probe("web").outages(since)), default=0)
 
 
+@pytest.mark.ci
 def test_systemctl_stop_hands_over_like_a_move(web):
     """Fault 66: the service is stopped."""
     since = boottime()
@@ -41,6 +44,7 @@ def test_a_stop_with_nobody_to_take_over_releases_and_succeeds(web):
         web.must("beta", "resume", "beta")
 
 
+@pytest.mark.ci
 def test_a_reboot_hands_over_while_the_network_is_up(web):
     """Fault 66: the host shuts down."""
     # A hand-over takes milliseconds: without the order it would succeed here by chance.

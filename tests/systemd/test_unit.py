@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """The unit as it is shipped: it boots, without root, in its sandbox."""
 
+import pytest
+
 from lab import recordings
 from nodes import PROGRAM, UNIT
 
 
+@pytest.mark.ci
 def test_the_unit_starts_at_boot_and_takes_its_role(web):
     for name in web.members:
         assert web.show(name, "ActiveState") == "active"
@@ -30,6 +33,7 @@ def test_the_output_of_a_resource_has_its_own_identifier(web):
     assert shows("-u", UNIT) and not shows("-t", "failoverd")
 
 
+@pytest.mark.ci
 def test_no_process_of_the_unit_runs_as_root(web):
     for name in web.members:
         processes = web.processes(name)
@@ -59,6 +63,7 @@ def test_the_unit_sees_nothing_it_could_change_but_its_own(web):
         assert not can("touch", path), path
 
 
+@pytest.mark.ci
 def test_services_have_their_user_and_no_capability(web):
     service = next(p for p in web.processes("alpha") if p.name == "sleep")
     sam = int(web.containers["alpha"].must("id", "-u", "sam"))
@@ -69,6 +74,7 @@ def test_services_have_their_user_and_no_capability(web):
     assert held == {"CapInh": 0, "CapPrm": 0, "CapEff": 0, "CapAmb": 0}
 
 
+@pytest.mark.ci
 def test_only_operators_may_change_things(web):
     def of(user, *words):
         code, _, err = web.containers["alpha"].run(
