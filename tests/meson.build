@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Suites: unit (one module), program (failoverd on loopback), scenario (text with narration), sim
-# (seeds), golden (config), tidy (style and layering). Each part adds its own.
+# (seeds), golden (config), tidy (style and layering), timing (milliseconds).
+# Two more are marks. `pure`: a unit test that waits for no clock and needs nothing of the host;
+# scripts/test runs these by default. `realtime`: it has limits in real time, so a failure during a
+# stall of the machine is repeated (scripts/lib/repeats.py). No test of a race or a promise has it.
 
 # Each program made with Check begins with suite_run.
 check = declare_dependency(dependencies: dependency('check'),
@@ -14,6 +17,9 @@ in_one_process = ['CK_FORK=no']
 parts = ['proto', 'config', 'daemon', 'import', 'world', 'sim', 'scenario']
 if host_machine.system() == 'linux'
   parts += ['chaos', 'fuzz', 'netns', 'recorded', 'tidy', 'witness']
+  if get_option('b_sanitize') == 'none'
+    parts += 'scripts'
+  endif
 else
   parts += host_machine.system()
 endif

@@ -2,16 +2,13 @@
 """Counts the tests of one part: `count.py KIND WHERE [KIND WHERE]...`.
 
 KIND says who wrote WHERE: meson (a log of meson's, testlog.json), junit (a file of pytest's),
-part (why a whole part could not run), or fuzz, sim, model, mutants (what these programs printed).
+part (why a whole part could not run), reports (a directory for those of the sanitizers), or fuzz,
+sim, model, mutants (what these programs printed).
 Prints "PASSED FAILED SKIPPED" and, for each test that failed, was skipped or had to be repeated, a
 line with its name and further ones with what it said. A program made with Check or pytest counts
 each of its tests; any other program is one test. The same program or test in a later log is a
 repetition: its last result counts. A test that was skipped although it could run here has failed
 (skips.py).
-
-`count.py repeat KIND WHERE` prints instead what its runner calls the tests that failed, if all of
-them are about real clocks and may have failed for want of time; else nothing. Its KIND is wine for
-what meson wrote of programs for Windows.
 """
 
 import json
@@ -30,8 +27,6 @@ PYTEST_SUMMARY = re.compile(r"^(?:\d+ \w+, )*\d+ \w+ in [\d.]+s", re.MULTILINE)
 #: What a program says of a test, or of all its tests, that it skipped; and pytest with -rs.
 SKIPPED = re.compile(r"^(?:\w+: )?skipped: (.*)|^SKIPPED \[(\d+)\] \S+ (.*)", re.MULTILINE)
 WHY_NOT = "no reason is given"
-#: What tests/netns/lab/stalls.py says of a failure that no busy machine explains.
-NEVER_REPEATED = "what must never happen"
 
 
 def count_program(result, output):
@@ -70,11 +65,12 @@ def words_of(output):
 
 
 def read_meson(file):
-    """(name, command, result, output) of each program. Several may have the same name."""
-    for line in Path(file).read_text().splitlines():
-        test = json.loads(line)
-        yield (test["name"], tuple(test["command"]), test["result"],
-               (test.get("stdout") or "") + (test.get("stderr") or ""))
+    """What meson logged of each program. Several may have the same name."""
+    return [json.loads(line) for line in Path(file).read_text().splitlines()]
+
+
+def output_of(test):
+    return (test.get("stdout") or "") + (test.get("stderr") or "")
 
 
 def read_junit(file):
@@ -105,8 +101,9 @@ class Counts:
 
 
 def count_meson(file, counts):
-    for name, command, result, output in read_meson(file):
-        passed, bad, why = count_program(result, output)
+    for test in read_meson(file):
+        name, command, output = test["name"], tuple(test["command"]), output_of(test)
+        passed, bad, why = count_program(test["result"], output)
         refused, excused = settle(name, why, counts.names)
         counts.add(name, (passed, bad + refused, excused),
                    [f"failed: {name}", *words_of(output)] if bad else [], command)
@@ -122,32 +119,6 @@ def count_junit(file, counts):
             counts.add(name, (0, *settle(name, why, counts.names)))
         else:
             counts.add(name, (1, 0, 0))
-        counts.names += [f"repeated: {name}: {why.get('value')}"
-                         for why in case.iter("property") if why.get("name") == "repeated"]
-
-
-def failed_programs(file):
-    """(suite, name) of each program of meson's that failed."""
-    return [name.split(":")[1].split(" / ") for name, _, result, output in read_meson(file)
-            if count_program(result, output)[1]]
-
-
-def repeat_meson(file):
-    """Only these suites have tests with real clocks."""
-    return [name for suite, name in failed_programs(file) if suite in ("unit", "program")]
-
-
-def repeat_wine(file):
-    """Now and then wine does not start a program, whatever it is."""
-    return [name for _, name in failed_programs(file)]
-
-
-def repeat_junit(file):
-    """Names as pytest takes them, within the directory of the part."""
-    failed = [case for _, case in read_junit(file) if has_failed(case)]
-    if any(NEVER_REPEATED in ElementTree.tostring(case, "unicode") for case in failed):
-        return []
-    return [f"{case.get('classname')}.py::{case.get('name')}" for case in failed]
 
 
 def count_part(file):
@@ -188,10 +159,20 @@ def count_mutants(file):
     return [int(found[1]), int(found[2]) - int(found[1]), 0], []
 
 
+def count_reports(directory):
+    """Each file there is a report of a sanitizer, whether or not a test noticed it."""
+    files = sorted(Path(directory).iterdir())
+    return [0, len(files), 0], [
+        line for file in files
+        for line in [f"failed: a sanitizer reported in {file}",
+                     *(f"    {said}" for said in
+                       file.read_text(errors="replace").splitlines()[:LAST_WORDS])]]
+
+
 def count_all(pairs):
     kinds = {"meson": count_meson, "junit": count_junit}
     others = {"part": count_part, "fuzz": count_fuzz, "sim": count_sim, "model": count_model,
-              "mutants": count_mutants}
+              "mutants": count_mutants, "reports": count_reports}
     counts = Counts()
     for kind, where in pairs:
         if kind in kinds:
@@ -203,14 +184,5 @@ def count_all(pairs):
     return [" ".join(map(str, counts.total)), *counts.names]
 
 
-def main(words):
-    if words[0] == "repeat":
-        lines = {"meson": repeat_meson, "wine": repeat_wine,
-                 "junit": repeat_junit}[words[1]](words[2])
-    else:
-        lines = count_all(zip(words[::2], words[1::2]))
-    for line in lines:
-        print(line)
-
-
-main(sys.argv[1:])
+if __name__ == "__main__":
+    print("\n".join(count_all(zip(sys.argv[1::2], sys.argv[2::2]))))

@@ -7,8 +7,9 @@ packages_build=(gcc libc6-dev meson ninja-build pkg-config libuv1-dev libsodium-
 	libmnl-dev libcjson-dev libsystemd-dev libcurl4-openssl-dev libmicrohttpd-dev check)
 packages_gate=(clang libbpf-dev) # optional for the program; whatever is built here has the gate
 packages_lab=(python3 python3-jsonschema iproute2 nftables procps)
+packages_runners=(python3-pytest python3-pytest-xdist mandoc binutils)
 # The agent for file systems wants kmod, which its package does not depend on.
-packages_test=(python3-pytest python3-pytest-xdist mandoc binutils spin tmux openipmi ipmitool
+packages_test=(tmux openipmi ipmitool
 	resource-agents kmod curl openssl fish zsh bind9 bind9-dnsutils
 	krb5-kdc krb5-admin-server prometheus etcd-server etcd-client)
 packages_windows=(gcc-mingw-w64-x86-64 dpkg-dev nsis)
@@ -126,7 +127,10 @@ configure() {
 build() {
 	local log
 	log=$(mktemp)
-	if ! { configure "$@" && ninja -C "$1"; } >"$log" 2>&1; then
+	mkdir -p "$1"
+	# Parts of scripts/test that run beside each other may want the same build.
+	# shellcheck disable=SC2094 # the directory is only locked
+	if ! { flock 9 && configure "$@" && ninja -C "$1"; } >"$log" 2>&1 9<"$1"; then
 		tail -n 60 "$log" >&2
 		rm -f "$log"
 		return 1

@@ -9,7 +9,7 @@ endif
 foreach name : config_tests
   test(name, executable('test_config_' + name, 'test_' + name + '.c',
       include_directories: root, link_with: proto_fixtures, dependencies: [config, check]),
-    env: in_one_process, suite: 'unit', protocol: 'exitcode')
+    env: in_one_process, suite: ['unit', 'pure'], protocol: 'exitcode')
 endforeach
 
 golden = executable('golden', 'golden.c', include_directories: root, dependencies: [config, check])

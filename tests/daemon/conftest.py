@@ -2,15 +2,27 @@
 """A cluster for each test that asks for one; nothing of it is left afterwards."""
 import signal
 import subprocess
+import sys
+from pathlib import Path
 
 import pytest
 
-from local import PATIENCE, Cluster, until
+sys.path.append(str(Path(__file__).resolve().parents[1] / "netns"))
+
+from lab import hide_installation, stalls, verdict  # noqa: E402
+from local import PATIENCE, Cluster, until  # noqa: E402
 
 
-def pytest_configure():
-    """Asked to end, it ends what it has started first."""
-    signal.signal(signal.SIGTERM, lambda *_: pytest.exit("asked to end", 143))
+def pytest_configure(config):
+    verdict.end_in_order()
+    hide_installation()
+    stalls.register(config)
+
+
+def pytest_collection_modifyitems(items):
+    for item in items:
+        if {"cluster", "shared"} & set(item.fixturenames):
+            item.add_marker("realtime")
 
 
 def lend_cluster(path):
@@ -31,6 +43,11 @@ def lend_cluster(path):
             except subprocess.TimeoutExpired:
                 member.process.kill()
                 raise
+    crashes = cluster.crashes + [line for member in cluster.members
+                                 if (member.path / "log").is_file()
+                                 for line in stalls.crashes(member.log)]
+    if crashes and not cluster.is_sabotaged:
+        pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(crashes), pytrace=False)
 
 
 @pytest.fixture(name="cluster")

@@ -19,6 +19,7 @@ PATIENCE = 20.0 # s; only a failing test waits that long
 #: Between two looks, of what a look takes: it starts a program, which must not cost more than the
 #: daemons that it asks.
 REST = 4
+CRASH_SIGNALS = (signal.SIGILL, signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGSEGV)
 
 
 def free_port(kind=socket.SOCK_DGRAM):
@@ -63,8 +64,11 @@ class Member:
         return (self.path / "log").read_text()
 
     def command(self, *words):
-        return subprocess.run([BINARY, *map(str, words)], capture_output=True, text=True,
+        done = subprocess.run([BINARY, *map(str, words)], capture_output=True, text=True,
                               timeout=60, check=False)
+        if -done.returncode in CRASH_SIGNALS:
+            self.cluster.crashes.append(f"{done.args} ended by signal {-done.returncode}")
+        return done
 
     def ask(self, *words):
         return self.command(*words, "--run-dir", self.path / "run")
@@ -136,6 +140,8 @@ class Member:
 class Cluster:
     def __init__(self, path):
         self.path, self.config = path, path / "failoverd.ini"
+        self.crashes = []           # of commands; conftest.py looks for those of the daemons
+        self.is_sabotaged = False   # the test crashes a daemon on purpose
         port = free_port()
         self.members = [Member(self, "alpha", "127.0.0.1"), Member(self, "beta", "127.0.0.2"),
                         Member(self, "w1", "127.0.0.3")]

@@ -32,7 +32,7 @@ foreach name : [
   test(name, executable('test_daemon_' + name, 'test_' + name + '.c',
       include_directories: root, link_with: [plain_fixtures, proto_fixtures],
       dependencies: [daemon, check]),
-    env: in_one_process, suite: 'unit', protocol: 'exitcode', timeout: 60)
+    env: in_one_process, suite: ['unit', 'pure'], protocol: 'exitcode', timeout: 60)
 endforeach
 # So is the contract of daemon/platform.
 foreach name : ['contract', 'wakeup']
@@ -113,6 +113,10 @@ foreach name : ['hosts', 'remote', 'resource_news']
       dependencies: [daemon, check]),
     suite: 'unit', protocol: 'exitcode', timeout: 60)
 endforeach
+realtime_tests = ['address', 'adopt', 'apart', 'child', 'child_adopt', 'clean', 'control', 'follow',
+  'guard', 'hook', 'join', 'log', 'maintenance', 'match_looker', 'net', 'network', 'ocf', 'probing',
+  'process', 'run_records', 'run_tracking', 'runner', 'script', 'service', 'shared', 'store', 'vip',
+  'vip_apart', 'vip_link', 'witness']
 store_tests = [] # run again by tests/witness
 foreach name : daemon_tests
   program = executable('test_daemon_' + name, 'test_' + name + '.c',
@@ -127,8 +131,12 @@ foreach name : daemon_tests
   if name == 'ledger_race' and get_option('b_sanitize') != 'none'
     continue
   endif
-  test(name, program,
-    suite: 'unit', protocol: 'exitcode', timeout: name == 'address_lifetime' ? 180 : 60,
+  marks = name in realtime_tests ? ['realtime'] : []
+  if name == 'ledger_race'
+    marks = ['pure']
+  endif
+  test(name, program, suite: ['unit'] + marks,
+    protocol: 'exitcode', timeout: name == 'address_lifetime' ? 180 : 60,
     priority: name == 'address_lifetime' ? 1 : 0)
 endforeach
 
@@ -139,7 +147,7 @@ foreach name : ['fence', 'fence_command', 'fence_ipmilan', 'redact']
   test(name, executable('test_daemon_' + name, 'test_' + name + '.c', include_directories: root,
       link_with: [fence_fixtures, daemon_fixtures], dependencies: [daemon, check]),
     env: ['FENCE_FAKE=' + meson.current_source_dir() / 'fence_fake.py'],
-    suite: 'unit', protocol: 'exitcode', timeout: 120, priority: 1)
+    suite: ['unit', 'realtime'], protocol: 'exitcode', timeout: 120, priority: 1)
 endforeach
 
 # The binary itself, without privileges and without a network beyond loopback. Some distributions
@@ -156,25 +164,25 @@ foreach name : ['in_maintenance',
     args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', at_once, files('test_' + name + '.py')],
     env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',
       'FLOOD=' + meson.project_build_root() / 'tests/netns/flood'],
-    depends: failoverd_exe, suite: 'program', timeout: 300, priority: 1)
+    depends: failoverd_exe, suite: ['program', 'realtime'], timeout: 300, priority: 1)
 endforeach
 
 if has_web
   test('web_verdicts', executable('test_daemon_web_verdicts', 'test_web_verdicts.c',
       '../../daemon/web/verdicts.c', include_directories: root, dependencies: [daemon, check]),
-    env: in_one_process, suite: 'unit', protocol: 'exitcode', timeout: 60)
+    env: in_one_process, suite: ['unit', 'pure'], protocol: 'exitcode', timeout: 60)
   test('web', daemon_python,
     args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('test_web.py')],
     env: ['FAILOVERD=' + failoverd_exe.full_path(), 'FAILOVERD_WEB=' + web_exe.full_path(),
       'PYTHONDONTWRITEBYTECODE=1'],
-    depends: [failoverd_exe, web_exe], suite: 'program', timeout: 300, priority: 1)
+    depends: [failoverd_exe, web_exe], suite: ['program', 'realtime'], timeout: 300, priority: 1)
 endif
 
 # The packet gate, where this build has one.
 if is_variable('gate_is_possible') and gate_is_possible
   gate_fixtures = static_library('gate_fixtures', files('gate_fixture.c', 'gateframe.c'),
     include_directories: root, dependencies: [daemon, check])
-  # The silence is a matter of milliseconds: measured on request, `meson test --suite timing`.
+  # The silence is a matter of milliseconds: measured alone, by `scripts/test gate_silence`.
   foreach name : ['gate', 'gate_frames', 'gate_silence', 'gatekeeper']
     test(name, executable('test_daemon_' + name, 'test_' + name + '.c', include_directories: root,
         link_with: [gate_fixtures, daemon_fixtures], dependencies: [daemon, check]),

@@ -8,6 +8,9 @@ import pytest
 
 from local import BINARY, runs, until
 
+# A test here sends SIGSEGV, which the address sanitizer would report as a fault of the daemon.
+os.environ["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":handle_segv=0"
+
 
 @pytest.fixture(name="owned")
 def make_owned(cluster):
@@ -33,6 +36,7 @@ def next_worker(member, before):
 def test_the_death_of_a_worker_costs_neither_process_nor_epoch(owned, number):
     before = web(owned.alpha)
     worker = owned.alpha.worker
+    owned.is_sabotaged = number == signal.SIGSEGV
     os.kill(worker, number)
     next_worker(owned.alpha, worker)
     assert web(owned.alpha) == before

@@ -27,13 +27,12 @@ from windows import why_impossible as why_no_windows  # noqa: E402
 def pytest_configure(config):
     verdict.end_in_order()
     stalls.register(config)
-    config.addinivalue_line("markers", "alone: takes the whole machine, nothing may run beside it")
 
 
 def pytest_collection_modifyitems(items):
     reason = why_no_machine() or why_impossible() or why_no_windows()
     for item in items:
-        item.add_marker(pytest.mark.alone)
+        item.add_marker("realtime")
         if reason is not None:
             item.add_marker(pytest.mark.skip(reason=reason))
 

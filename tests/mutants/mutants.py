@@ -210,6 +210,15 @@ def choose(names: list[str]) -> list[Mutant]:
     return [mutant for mutant in MUTANTS if not names or mutant.name in names]
 
 
+def noticed_by_pure(build: Build, mutants: list[Mutant]) -> list[Mutant]:
+    """Those whose first test is a scenario, or a program of meson's suite `pure`."""
+    tests = json.loads((build.directory / "meson-info" / "intro-tests.json").read_text())
+    pure = {pathlib.Path(test["cmd"][0]).resolve() for test in tests
+            if {"failoverd:pure", "failoverd:scenario"} & set(test["suite"])}
+    return [mutant for mutant in mutants
+            if build.directory / program_of(mutant.killers[0]) in pure]
+
+
 def report(results: list[Result], unchanged: dict[str, tuple[str, int]]) -> int:
     """A test that fails anyway has not noticed a mutant."""
     broken = {killer: found for killer, (found, _) in unchanged.items() if found}
@@ -230,6 +239,8 @@ def main() -> int:
     parser.add_argument("--takeovers", type=int, default=20000)
     parser.add_argument("--only", action="append", default=[], metavar="NAME")
     parser.add_argument("--by", metavar="TEST", help="in place of the tests that the table names")
+    parser.add_argument("--pure", action="store_true",
+                        help="only the mutants that pure tests and scenarios notice")
     parser.add_argument("--check", action="store_true",
                         help="only whether every text is found exactly once, and every test")
     parser.add_argument("--jobs", type=int, default=min(4, os.cpu_count() or 1))
@@ -244,6 +255,8 @@ def main() -> int:
             concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         build = Build(HERE, options.build.resolve(), pathlib.Path(work))
         bench = Bench(build, options.takeovers)
+        if options.pure:
+            chosen = noticed_by_pure(build, chosen)
         build.make({program_of(killer) for mutant in chosen for killer in mutant.killers})
         print(f"{'mutant':34} {'takeovers':>9} {'seeds':>6} {'seconds':>8}  found by")
         results = []

@@ -7,10 +7,12 @@ Where this user may not make machines, every test is skipped by name with the re
 import contextlib
 import math
 import sys
+from pathlib import Path
 
 import pytest
 
-from lab import Cluster, Lab, boottime, enter_user_namespace, stalls, verdict, why_impossible
+from lab import (Cluster, Lab, boottime, enter_user_namespace, hide_installation, stalls, verdict,
+                 why_impossible)
 
 #: A silence that the load of the test machine itself may cause, although the address stood.
 CALM_MS = 500
@@ -21,14 +23,16 @@ def pytest_configure(config):
     verdict.end_in_order()
     enter_user_namespace([sys.executable, "-m", "pytest", *config.invocation_params.args],
                          config.pluginmanager.getplugin("capturemanager").stop_global_capturing)
+    hide_installation()
     stalls.register(config)
-    config.addinivalue_line("markers", "alone: takes the whole machine, nothing may run beside it")
 
 
 def pytest_collection_modifyitems(items):
     reason = why_impossible()
-    if reason is not None:
-        for item in items:
+    for item in items:
+        if Path(__file__).parent in item.path.parents:      # not the random tests of tests/chaos
+            item.add_marker("realtime")
+        if reason is not None:
             item.add_marker(pytest.mark.skip(reason=reason))
 
 

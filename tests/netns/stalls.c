@@ -2,7 +2,8 @@
 /*
  * Tells when the machine itself stood still: one JSON line for each time in which an ordinary
  * process that has nothing to do was not woken on a processor for STALL_NS. A time limit that was
- * not met meanwhile says nothing about who was to meet it. Ends with its standard input.
+ * not met meanwhile says nothing about who was to meet it. The time is that of the wall clock at
+ * the end of the stall, as in the logs of meson. Ends with its standard input.
  */
 #include <errno.h>
 #include <poll.h>
@@ -15,12 +16,12 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { NAP_NS = 1000000, STALL_NS = 20000000, PROCESSORS_MAX = 256 };
+enum { NAP_NS = 5000000, STALL_NS = 20000000, PROCESSORS_MAX = 256 };
 
-static int64_t now_ns(void)
+static int64_t now_ns(clockid_t clock)
 {
 	struct timespec now;
-	(void)clock_gettime(CLOCK_BOOTTIME, &now);
+	(void)clock_gettime(clock, &now);
 	return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
@@ -33,13 +34,14 @@ static void *watch(void *context)
 	/* Not getting this is no error: then it watches wherever it is. */
 	(void)sched_setaffinity(0, sizeof here, &here);
 	const struct timespec nap = {.tv_nsec = NAP_NS};
-	for (int64_t before = now_ns();;) {
+	for (int64_t before = now_ns(CLOCK_BOOTTIME);;) {
 		(void)clock_nanosleep(CLOCK_MONOTONIC, 0, &nap, NULL);
-		int64_t now = now_ns();
+		int64_t now = now_ns(CLOCK_BOOTTIME);
 		if (now - before >= STALL_NS) {
+			const int64_t wall = now_ns(CLOCK_REALTIME);
 			(void)printf("{\"event\":\"stall\",\"t\":%lld.%06lld,\"ms\":%lld}\n",
-			             (long long)(now / 1000000000),
-			             (long long)(now % 1000000000 / 1000),
+			             (long long)(wall / 1000000000),
+			             (long long)(wall % 1000000000 / 1000),
 			             (long long)((now - before) / 1000000));
 			(void)fflush(stdout);
 		}

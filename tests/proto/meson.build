@@ -70,5 +70,5 @@ proto_fixtures = static_library('proto_fixtures',
 foreach name : proto_tests
   test(name, executable('test_proto_' + name, 'test_' + name + '.c',
       include_directories: root, link_with: proto_fixtures, dependencies: [proto, check]),
-    env: in_one_process, suite: 'unit', timeout: 120, protocol: 'exitcode')
+    env: in_one_process, suite: ['unit', 'pure'], timeout: 120, protocol: 'exitcode')
 endforeach

@@ -64,6 +64,7 @@ def pytest_xdist_make_scheduler(config, log):
 def pytest_collection_modifyitems(items):
     items.sort(key=lambda item: _own_machines(item.nodeid))
     for item in items:
+        item.add_marker("realtime")
         if _own_machines(item.nodeid) >= 0:
             item.add_marker("own_machines")
     reason = _why() if items else None

@@ -7,6 +7,11 @@ test('windows', python, args: [files('windows.py'), meson.project_source_root()]
 test('faults', python, args: [files('faults.py'), meson.project_source_root()], suite: 'tidy')
 test('shapes', python, args: [files('shapes.py'), meson.project_source_root()], suite: 'tidy')
 test('mutants', python, args: [files('../mutants/mutants.py'), '--check'], suite: 'tidy')
+if get_option('b_sanitize') == 'none' # which leaves some tests out
+  test('parts', python,
+    args: [files('parts.py'), meson.project_source_root(), meson.project_build_root()],
+    suite: 'tidy')
+endif
 test('purity', python, args: [files('symbols.py'), '--pure', proto_lib], suite: 'tidy')
 test('variables', python, args: [files('symbols.py'), config_lib, daemon_lib], suite: 'tidy')
 if is_hardened

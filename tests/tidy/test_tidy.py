@@ -14,6 +14,7 @@ sys.path[:0] = [str(HERE), str(HERE.parent / "mutants")]
 import circles  # noqa: E402
 import faults  # noqa: E402
 import mutant  # noqa: E402
+import parts  # noqa: E402
 import rows  # noqa: E402
 import symbols  # noqa: E402
 import tidy  # noqa: E402
@@ -211,6 +212,23 @@ class Mutants(unittest.TestCase):
                 else:
                     self.assertEqual(len(found), 1, found)
                     self.assertTrue(found[0].startswith(expected), found[0])
+
+
+class Parts(unittest.TestCase):
+    def test_a_test_that_no_part_runs_is_reported(self):
+        files = ("a/test_run.c", "a/test_built.c", "b/test_run.py", "b/below/test_left.py",
+                 "scenario/left.txt")
+        with plant({f"tests/{name}": "\n" for name in files}) as place:
+            root = pathlib.Path(place).resolve()
+            targets = [{"filename": [f"{root}/{name}"],
+                        "target_sources": [{"sources": [f"{root}/tests/a/test_{name}.c"]}]}
+                       for name in ("run", "built")]
+            tests = [{"name": "run", "suite": ["p:unit", "p:pure"], "cmd": [f"{root}/run"]},
+                     {"name": "left", "suite": ["p:other"], "cmd": ["true"]}]
+            found = list(parts.violations(root, {"unit", "tests/b"}, tests, targets))
+        self.assertEqual([line.split(":")[0] for line in found],
+                         ["no part runs the test left of p", "tests/a/test_built.c",
+                          "tests/b/below/test_left.py", "tests/scenario/left.txt"])
 
 
 # text of a C file, whether the library must be pure, what is reported (None: nothing)

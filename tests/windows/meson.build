@@ -6,11 +6,11 @@ test('one_file', python, args: [files('one_file.py'), find_program('objdump').fu
 test('check', python, args: [files('check.py'), failoverd_exe], suite: 'unit')
 test('start', python, args: [files('start.py'), failoverd_exe], suite: 'unit')
 test('service', python, args: [files('service.py'), failoverd_exe, has_web ? web_exe : []],
-  suite: 'unit', timeout: 120)
-test('operating', python, args: [files('operating.py'), failoverd_exe], suite: 'unit',
-  is_parallel: false, timeout: 240)
+  suite: ['unit', 'realtime'], timeout: 120)
+test('operating', python, args: [files('operating.py'), failoverd_exe],
+  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
 test('same', python, args: [files('same.py'), meson.project_source_root(), sim, failoverd_exe],
-  suite: 'unit', timeout: 120)
+  suite: ['unit', 'pure'], timeout: 120)
 
 # What the others start. Its own start counts as part of each takeover, so it is kept short, too.
 actor = executable('actor', 'actor.c', '../../daemon/platform/windows/canary.c',
@@ -19,20 +19,20 @@ foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'g
     'log_file', 'network', 'registry', 'services']
   test(name, executable('test_windows_' + name, 'test_' + name + '.c', '../daemon/loop_fixture.c',
       '../daemon/place.c', include_directories: root, dependencies: [daemon, check]),
-    depends: actor, suite: 'unit', protocol: 'exitcode', timeout: 120)
+    depends: actor, suite: ['unit', 'realtime'], protocol: 'exitcode', timeout: 120)
 endforeach
 test('event_texts', executable('test_windows_event_log', 'test_event_log.c',
     include_directories: root, dependencies: check),
   args: failoverd_exe, suite: 'unit', protocol: 'exitcode')
 if makensis.found()
-  test('installer', python, args: [files('installer.py'), setup_exe, actor], suite: 'unit',
-    is_parallel: false, timeout: 240)
+  test('installer', python, args: [files('installer.py'), setup_exe, actor],
+    suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
 endif
-test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor], suite: 'unit',
-  is_parallel: false, timeout: 240)
+test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor],
+  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
 test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
     files('../../examples/windows/ssis-service-own-settings.ini')],
-  suite: 'unit', is_parallel: false, timeout: 240)
+  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
 pwsh = find_program('pwsh', required: false, native: true)
 if pwsh.found()
   test('powershell', python, suite: 'unit', timeout: 240,

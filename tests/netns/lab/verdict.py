@@ -7,7 +7,7 @@ import signal
 
 import pytest
 
-from . import paths
+from . import paths, stalls
 
 
 def end_in_order():
@@ -22,5 +22,8 @@ def keep_report(item, report, clusters):
     directory = paths.BUILD / f"{item.path.parent.name}-failures"
     directory.mkdir(exist_ok=True)
     file = directory / f"{item.name.replace('/', '-')}.txt"
-    file.write_text("\n".join(cluster.report() for cluster in clusters))
+    text = "\n".join(cluster.report() for cluster in clusters)
+    file.write_text(text)
+    if crashes := stalls.crashes(text):
+        stalls.add_to_failure(report, stalls.NEVER_REPEATED, "\n".join(crashes))
     report.sections.append(("everything the machines said", str(file)))

@@ -1,0 +1,58 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Every test belongs to a part of `scripts/test release`.
+
+usage: parts.py ROOT BUILD
+
+Prints each test of meson in no suite that a part runs, and each file of tests that neither meson
+nor a part knows. Exits 1 if there was one.
+"""
+import json
+import pathlib
+import re
+import subprocess
+import sys
+
+FILES = ("**/test_*.c", "**/test_*.py", "scenario/*.txt")
+#: Not in every build. For these it is enough that their meson.build has the name.
+OPTIONAL = re.compile(r"tests/(windows/|daemon/test_(gate|web))")
+
+
+def files_run_by(tests, targets):
+    """The arguments of meson's tests, and the sources of their programs."""
+    words = {pathlib.Path(word).resolve() for test in tests for word in test["cmd"]}
+    return words | {pathlib.Path(source).resolve() for target in targets
+                    if pathlib.Path(target["filename"][0]).resolve() in words
+                    for group in target["target_sources"] for source in group.get("sources", [])}
+
+
+def violations(root, selected, tests, targets):
+    """`selected`: the suites and directories of the parts."""
+    for test in tests:
+        if not {suite.partition(":")[2] for suite in test["suite"]} & selected:
+            yield f"no part runs the test {test['name']} of {' '.join(test['suite'])}"
+    known = files_run_by(tests, targets)
+    for file in sorted(file for pattern in FILES for file in (root / "tests").glob(pattern)):
+        name = file.relative_to(root)
+        if file in known or file.suffix == ".py" and name.parent.as_posix() in selected:
+            continue
+        if OPTIONAL.match(name.as_posix()) and re.search(
+                rf"'({file.stem.removeprefix('test_')}|{file.name})'",
+                file.with_name("meson.build").read_text()):
+            continue
+        yield f"{name}: no part runs it; add it to meson.build or to scripts/lib/parts.sh"
+
+
+def main(root, build):
+    listed = subprocess.run([root / "scripts/test", "release", "--list"], check=True,
+                            capture_output=True, text=True).stdout
+    tests, targets = (json.loads((build / "meson-info" / f"intro-{what}.json").read_text())
+                      for what in ("tests", "targets"))
+    found = list(violations(root, {line.split()[1] for line in listed.splitlines()}, tests,
+                            targets))
+    print("\n".join([*found, f"{len(tests)} tests of meson, {len(found)} violations"]))
+    return 1 if found else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(*(pathlib.Path(word).resolve() for word in sys.argv[1:])))
