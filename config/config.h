@@ -74,6 +74,7 @@ struct config_resource {
 	uint16_t probe_rise, probe_fall; /* in a row: it has started, it has failed */
 	bool probe_standby;              /* asked while it is down, too */
 	bool probe_lease;                /* its role needs their success to keep its lease */
+	bool restart_dependents;         /* what needs it restarts with it; see needs.h */
 	bool has_needs;                  /* else it needs all before it; see needs.h */
 	uint8_t need_count;
 	uint8_t needs[CONFIG_ROLE_RESOURCES_MAX]; /* indexes, all of them in its roles */
@@ -95,6 +96,7 @@ struct config_resource {
 	 * type.h */
 	struct command start, stop, status;
 	struct span status_interval, status_timeout; /* 0: likewise */
+	uint16_t status_fall;                        /* so many late in a row are a failure */
 	char user[NAME_BYTES];                       /* "": that of the daemon */
 	char directory[CONFIG_PATH_BYTES];           /* "": / */
 	struct command environment;                  /* "NAME=value" each, for all its commands */

@@ -90,6 +90,23 @@ uint16_t needs_of(const struct config *config, uint8_t role, uint8_t place)
 	return needs;
 }
 
+uint16_t needs_dependents(const struct config *config, uint8_t role, uint8_t place)
+{
+	const struct config_role *of = &config->roles[role];
+	uint16_t dependents = 0;
+	if (!config->resources[of->resources[place]].restart_dependents)
+		return 0;
+	for (uint8_t i = 0; i < of->resource_count; i++) {
+		const bool names_it = config->resources[of->resources[i]].has_needs &&
+		                      has(needs_directly(config, of, i), place);
+		if (has(needs_of(config, role, i), place) &&
+		    (names_it || config_is_critical(config, role, place) ||
+		     !config_is_critical(config, role, i)))
+			dependents |= (uint16_t)(1U << i);
+	}
+	return dependents;
+}
+
 static const char *name_at(const struct config *config, const struct config_role *role,
                            uint8_t place)
 {

@@ -16,6 +16,10 @@ bool format_needs(const void *at, const struct config *config, struct text *out)
 /* What the resource at `place` of the role needs, with all that those need: places, as bits. One
  * that does not say needs all before it. */
 uint16_t needs_of(const struct config *config, uint8_t role, uint8_t place);
+/* The places, as bits, that stop before the resource at `place` restarts in place and start after
+ * it. Those in turn restart their own dependents. A resource that is not critical restarts a
+ * critical one only if that names it in `needs`. */
+uint16_t needs_dependents(const struct config *config, uint8_t role, uint8_t place);
 
 /* Of a role. */
 bool needs_are_impossible(const struct subject *on, struct evidence *evidence);

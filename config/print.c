@@ -75,6 +75,12 @@ static bool format_advised(const struct row *row, const struct config_resource *
 	return true;
 }
 
+static const char *default_of(const struct config *config, const struct row *row,
+                              enum section_kind kind, uint8_t index)
+{
+	return row_default(row, kind == SECTION_RESOURCE ? config->resources[index].type : 0);
+}
+
 static void write_keys(const struct sink *sink, const struct config *config, enum section_kind kind,
                        uint8_t index)
 {
@@ -98,7 +104,7 @@ static void write_keys(const struct sink *sink, const struct config *config, enu
 		    !(sink->is_digest && kind == SECTION_RESOURCE &&
 		      format_advised(row, &config->resources[index], &value)))
 			continue;
-		if (row->is_newer && strcmp(value.bytes, row->defaults[0]) == 0)
+		if (row->is_newer && strcmp(value.bytes, default_of(config, row, kind, index)) == 0)
 			continue;
 		write_text(sink, row->key);
 		write_text(sink, " = ");

@@ -25,6 +25,7 @@ struct follow {
 	struct timer *next;
 	struct timer *limit;
 	bool is_late;
+	unsigned late; /* runs in a row that were */
 	bool is_known; /* the command has answered since the start of the daemon */
 	bool is_here;
 	bool is_starting; /* its role waits for the first answer */
@@ -132,6 +133,11 @@ static void on_ended(void *context, const struct program_end *end)
 	program_close(follow->program);
 	follow->program = NULL;
 	timer_set(follow->next, follow->resource->config->status_interval);
+	follow->late = follow->is_late ? follow->late + 1 : 0;
+	/* A late run has found nothing out, so the last answer holds for a while. */
+	if (follow->is_late && follow->is_here &&
+	    follow->late < follow->resource->config->status_fall)
+		return;
 	conclude(follow, is_here, why);
 }
 

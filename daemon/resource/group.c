@@ -26,17 +26,30 @@ enum slot_event {
 	EVENT_LATE = 1 << 5, /* the state lasted too long */
 	EVENT_END = 1 << 6,  /* the role comes down, and it is this one's turn */
 	EVENT_FORCE = 1 << 7,
-	EVENT_FOUND = 1 << 8,   /* by group_adopt: it is up */
-	EVENT_REMAINS = 1 << 9, /* by group_adopt: something is left of it */
+	EVENT_FOUND = 1 << 8,    /* by group_adopt: it is up */
+	EVENT_REMAINS = 1 << 9,  /* by group_adopt: something is left of it */
+	EVENT_RESTART = 1 << 10, /* on request, or with what it needs */
+	EVENT_FREE = 1 << 11,    /* its dependents are down */
 };
+
+static void step(struct group *group, struct group_slot *slot, enum slot_event event);
+
+static uint8_t index_of(const struct group *group, const struct group_slot *slot)
+{
+	return (uint8_t)(slot - group->slots);
+}
+
+static uint16_t bit_of(const struct group *group, const struct group_slot *slot)
+{
+	return (uint16_t)(1U << index_of(group, slot));
+}
 
 static void emit(struct group *group, enum group_act_kind kind, const struct group_slot *slot)
 {
 	assert(group->act_count < GROUP_ACTS_MAX);
 	struct group_act *act = &group->acts[group->act_count++];
 	*act = (struct group_act){.kind = kind, .epoch = group->epoch};
-	if (slot != NULL)
-		act->slot = (uint8_t)(slot - group->slots);
+	act->slot = slot != NULL ? index_of(group, slot) : GROUP_NO_SLOT;
 }
 
 static struct instant after(const struct group *group, struct span limit)
@@ -57,15 +70,15 @@ static bool may_restart(const struct group *group, const struct group_slot *slot
 	       group_slot_restarts(slot, group->now) < slot->options.restarts;
 }
 
-static bool is_critical(const struct group *group, const struct group_slot *slot)
+static bool is_fatal(const struct group *group, const struct group_slot *slot)
 {
-	(void)group;
-	return slot->options.critical;
+	return slot->options.critical && !may_restart(group, slot);
 }
 
 static void begin_start(struct group *group, struct group_slot *slot)
 {
 	slot->until = after(group, slot->options.start_timeout);
+	slot->is_failed = false;
 	emit(group, ACT_START, slot);
 }
 
@@ -85,32 +98,83 @@ static void begin_kill(struct group *group, struct group_slot *slot)
 	group->acts[group->act_count - 1].limit = limit;
 }
 
-static void mend(struct group *group, struct group_slot *slot)
+static bool is_running(const struct group *group)
 {
-	group_slot_count_restart(slot, group->now);
-	begin_stop(group, slot);
+	return group->phase == GROUP_STARTING || group->phase == GROUP_UP;
 }
 
-static void give_up(struct group *group, struct group_slot *slot)
+/* `slot` NULL: because of a release. */
+static void abandon_restart(struct group *group, const struct group_slot *slot)
 {
-	slot->has_failed = true;
-	slot->given_up = true;
-	begin_stop(group, slot);
+	if (group->awaited != 0)
+		emit(group, ACT_NOT_RESTARTED, slot);
+	group->awaited = 0;
+}
+
+/* Schedules its restart and that of its dependents. Recurses through `step`. */
+static void schedule(struct group *group, struct group_slot *slot)
+{
+	slot->until = INSTANT_NEVER;
+	slot->is_restarting = true;
+	for (uint8_t i = 0; i < group->count && is_running(group); i++) {
+		struct group_slot *dependent = &group->slots[i];
+		if ((slot->options.dependents >> i & 1) == 0 ||
+		    (dependent->state != SLOT_STARTING && dependent->state != SLOT_UP))
+			continue;
+		dependent->cause = slot->cause;
+		if ((group->awaited & bit_of(group, slot)) != 0)
+			group->awaited |= bit_of(group, dependent);
+		step(group, dependent, EVENT_RESTART);
+	}
+}
+
+static void note_failure(struct group *group, struct group_slot *slot)
+{
+	slot->has_failed = slot->is_failed = true;
+	slot->is_restarting = false;
+	slot->cause = index_of(group, slot);
+	slot->until = INSTANT_NEVER;
+	if ((group->awaited & bit_of(group, slot)) != 0)
+		abandon_restart(group, slot);
+}
+
+/* After a failed start: what is up beside it did not depend on it. */
+static void try_again(struct group *group, struct group_slot *slot)
+{
+	note_failure(group, slot);
+	slot->given_up = !may_restart(group, slot);
+	if (!slot->given_up)
+		group_slot_count_restart(slot, group->now);
+}
+
+static void mend(struct group *group, struct group_slot *slot)
+{
+	try_again(group, slot);
+	schedule(group, slot);
 }
 
 static void report_failure(struct group *group, const struct group_slot *slot)
 {
-	if (group->phase != GROUP_STARTING && group->phase != GROUP_UP)
+	if (!is_running(group))
 		return;
 	group->phase = GROUP_FAILED;
+	abandon_restart(group, slot);
 	emit(group, ACT_FAILED, slot);
 }
 
 static void fail_role(struct group *group, struct group_slot *slot)
 {
-	slot->has_failed = true;
-	slot->until = INSTANT_NEVER;
+	note_failure(group, slot);
 	report_failure(group, slot);
+}
+
+static bool delays_critical(const struct group *group, const struct group_slot *stuck)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].options.critical && group->slots[i].state == SLOT_PENDING &&
+		    (stuck->options.needs >> i & 1) != 0)
+			return true;
+	return false;
 }
 
 static void tell_stuck(struct group *group, struct group_slot *slot)
@@ -122,8 +186,10 @@ static void tell_stuck(struct group *group, struct group_slot *slot)
 	if (!group_slot_is_hopeless(slot, STUCK_INTERVAL))
 		return;
 	/* Else the role would count as up for as long as its restart hangs. */
-	if (slot->options.critical)
+	if (slot->options.critical || delays_critical(group, slot))
 		report_failure(group, slot);
+	if ((group->awaited & bit_of(group, slot)) != 0)
+		abandon_restart(group, slot);
 	/* What never came up may be misconfigured, and would take down one host after the other. */
 	if (group->phase == GROUP_STOPPING && slot->was_up)
 		emit(group, ACT_ESCALATE, slot);
@@ -131,22 +197,25 @@ static void tell_stuck(struct group *group, struct group_slot *slot)
 
 static void come_up(struct group *group, struct group_slot *slot)
 {
-	(void)group;
 	slot->until = INSTANT_NEVER;
 	slot->was_up = true;
-	slot->given_up = false;
+	slot->given_up = slot->is_restarting = false;
+	if (group->awaited == bit_of(group, slot))
+		emit(group, ACT_RESTARTED, NULL);
+	group->awaited &= (uint16_t)~bit_of(group, slot);
 }
 
 static void wait_again(struct group *group, struct group_slot *slot)
 {
 	struct span delay = RESTART_DELAY;
 	if (slot->given_up) {
+		slot->is_restarting = false;
 		/* Never is what `restart = none` asks for. */
 		slot->until = slot->options.restarts == 0 ? INSTANT_NEVER
 		                                          : after(group, slot->options.window);
 		return;
 	}
-	for (uint8_t i = group_slot_restarts(slot, group->now); i > 1; i--)
+	for (uint8_t i = group_slot_restarts(slot, group->now); slot->is_failed && i > 1; i--)
 		delay = span_times(delay, delay.ns < RESTART_DELAY_MAX.ns ? 2 : 1);
 	if (delay.ns > RESTART_DELAY_MAX.ns)
 		delay = RESTART_DELAY_MAX;
@@ -170,12 +239,13 @@ enum {
 	WAITING = 1 << SLOT_WAITING,
 	STARTING = 1 << SLOT_STARTING,
 	UP = 1 << SLOT_UP,
+	PENDING = 1 << SLOT_PENDING,
 	MENDING = 1 << SLOT_MENDING,
 	CLEARING = 1 << SLOT_CLEARING,
 	BROKEN = 1 << SLOT_BROKEN,
 	STOPPING = 1 << SLOT_STOPPING,
 	KILLING = 1 << SLOT_KILLING,
-	NOT_CLEAN = STARTING | UP | MENDING | CLEARING | BROKEN | STOPPING | KILLING,
+	NOT_CLEAN = STARTING | UP | PENDING | MENDING | CLEARING | BROKEN | STOPPING | KILLING,
 };
 
 static const struct transition {
@@ -189,14 +259,17 @@ static const struct transition {
     /* from                  on                        when           to             then */
     {DOWN,                    EVENT_TURN,               NULL,          SLOT_STARTING, begin_start},
     {DOWN,                    EVENT_FOUND,              NULL,          SLOT_UP,       come_up},
-    {DOWN,                    EVENT_REMAINS,            NULL,          SLOT_MENDING,  begin_stop},
+    {DOWN,                    EVENT_REMAINS,            NULL,          SLOT_PENDING,  schedule},
     {WAITING,                 EVENT_TURN,               delay_is_over, SLOT_STARTING, begin_start},
     {WAITING,                 EVENT_END | EVENT_FORCE,  NULL,          SLOT_DOWN,     rest},
     {STARTING,                EVENT_UP,                 NULL,          SLOT_UP,       come_up},
-    {STARTING,                EVENT_REFUSED,            NULL,          SLOT_WAITING,  ask_later},
-    {STARTING | UP,           EVENT_BROKE | EVENT_LATE, may_restart,   SLOT_MENDING,  mend},
-    {STARTING | UP,           EVENT_BROKE | EVENT_LATE, is_critical,   SLOT_BROKEN,   fail_role},
-    {STARTING | UP,           EVENT_BROKE | EVENT_LATE, NULL,          SLOT_MENDING,  give_up},
+    {STARTING | PENDING,      EVENT_REFUSED,            NULL,          SLOT_WAITING,  ask_later},
+    {STARTING | UP,           EVENT_BROKE | EVENT_LATE, is_fatal,      SLOT_BROKEN,   fail_role},
+    {STARTING,                EVENT_BROKE | EVENT_LATE, NULL,          SLOT_PENDING,  try_again},
+    {UP,                      EVENT_BROKE,              NULL,          SLOT_PENDING,  mend},
+    {STARTING | UP | BROKEN,  EVENT_RESTART,            NULL,          SLOT_PENDING,  schedule},
+    {PENDING,                 EVENT_FREE,               NULL,          SLOT_MENDING,  begin_stop},
+    {PENDING,                 EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
     {MENDING | CLEARING,      EVENT_GONE,               NULL,          SLOT_WAITING,  wait_again},
     {MENDING,                 EVENT_LATE,               NULL,          SLOT_CLEARING, begin_kill},
     {MENDING,                 EVENT_END,                NULL,          SLOT_STOPPING, NULL},
@@ -228,14 +301,22 @@ static void step(struct group *group, struct group_slot *slot, enum slot_event e
 	}
 }
 
+static void stop_pending(struct group *group)
+{
+	for (uint8_t i = group->count; i > 0; i--)
+		if (group->slots[i - 1].state == SLOT_PENDING &&
+		    !group_slot_must_wait(group->slots, group->count, i - 1))
+			step(group, &group->slots[i - 1], EVENT_FREE);
+}
+
 static void settle_up(struct group *group)
 {
 	bool all_critical = true;
 	/* Nothing that is started here is up at once. */
-	const uint16_t missing = group_slots_missing(group->slots, group->count);
+	const uint16_t blocked = group_slots_blocked(group->slots, group->count);
 	for (uint8_t i = 0; i < group->count; i++) {
 		struct group_slot *slot = &group->slots[i];
-		if ((slot->options.needs & missing) == 0)
+		if ((blocked >> i & 1) == 0)
 			step(group, slot, EVENT_TURN);
 		all_critical = all_critical && (slot->state == SLOT_UP || !slot->options.critical);
 	}
@@ -274,6 +355,8 @@ static void settle_down(struct group *group)
 
 static void settle(struct group *group)
 {
+	if (is_running(group))
+		stop_pending(group);
 	if ((group->phase == GROUP_STARTING && !group->is_held) || group->phase == GROUP_UP)
 		settle_up(group);
 	else if (group->phase == GROUP_STOPPING || group->phase == GROUP_FORCING)
@@ -307,11 +390,69 @@ void group_adopt(struct group *group, uint64_t epoch, const enum group_found *fo
 		struct group_slot *slot = &group->slots[i];
 		assert(slot->state == SLOT_DOWN);
 		slot->was_up = slot->has_failed = slot->given_up = false;
+		slot->is_failed = slot->is_restarting = false;
 		slot->restarts = slot->recent_count = 0;
-		if (found[i] != FOUND_NOTHING)
-			step(group, slot, found[i] == FOUND_UP ? EVENT_FOUND : EVENT_REMAINS);
+		slot->cause = i;
+		if (found[i] == FOUND_UP)
+			step(group, slot, EVENT_FOUND);
+	}
+	for (uint8_t i = 0; i < group->count; i++)
+		if (found[i] == FOUND_REMAINS)
+			step(group, &group->slots[i], EVENT_REMAINS);
+	settle(group);
+}
+
+static void forgive(struct group *group, struct group_slot *slot)
+{
+	if (slot->given_up)
+		slot->recent_count = 0;
+	slot->given_up = false;
+	if (slot->state == SLOT_WAITING)
+		slot->until = group->now;
+}
+
+/* What failed while the group waited for its release has left its dependents alone. */
+static void resume_restarts(struct group *group)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].state == SLOT_PENDING && group->slots[i].is_restarting)
+			schedule(group, &group->slots[i]);
+}
+
+void group_restart(struct group *group, uint16_t slots, struct instant now)
+{
+	assert(group_is_active(group) && group->awaited == 0);
+	assert(slots != 0 && slots >> group->count == 0);
+	group->now = now;
+	for (uint8_t i = 0; i < group->count; i++)
+		slots |= (uint16_t)((group->slots[i].state == SLOT_BROKEN) << i);
+	group->awaited = slots;
+	if (group->phase == GROUP_FAILED) {
+		group->phase = GROUP_STARTING;
+		resume_restarts(group);
+	}
+	for (uint8_t i = 0; i < group->count; i++) {
+		if ((slots >> i & 1) == 0)
+			continue;
+		group->slots[i].cause = i;
+		forgive(group, &group->slots[i]);
+		step(group, &group->slots[i], EVENT_RESTART);
 	}
 	settle(group);
+}
+
+uint16_t group_retry(struct group *group, uint16_t slots, struct instant now)
+{
+	uint16_t retried = 0;
+	group->now = now;
+	for (uint8_t i = 0; i < group->count && is_running(group); i++) {
+		if ((slots >> i & 1) == 0 || !group->slots[i].given_up)
+			continue;
+		forgive(group, &group->slots[i]);
+		retried |= (uint16_t)(1U << i);
+	}
+	settle(group);
+	return retried;
 }
 
 static void force_all(struct group *group, bool addresses)
@@ -326,6 +467,7 @@ void group_release(struct group *group, uint64_t epoch, bool forced, struct span
 {
 	group->now = now;
 	group->release_epoch = epoch;
+	abandon_restart(group, NULL);
 	if (forced) {
 		group->phase = GROUP_FORCING;
 		group->limit = limit;
@@ -361,6 +503,11 @@ void group_tick(struct group *group, struct instant now)
 			step(group, slot, EVENT_LATE);
 	}
 	settle(group);
+}
+
+bool group_is_active(const struct group *group)
+{
+	return is_running(group) || group->phase == GROUP_FAILED;
 }
 
 struct instant group_deadline(const struct group *group)

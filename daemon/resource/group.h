@@ -12,7 +12,7 @@
 #include "daemon/resource/group_slot.h"
 #include "proto/clock.h"
 
-enum { GROUP_ACTS_MAX = GROUP_SLOTS_MAX * 4 + 4 };
+enum { GROUP_ACTS_MAX = GROUP_SLOTS_MAX * 4 + 4, GROUP_NO_SLOT = GROUP_SLOTS_MAX };
 
 enum group_phase {
 	GROUP_DOWN,
@@ -24,14 +24,16 @@ enum group_phase {
 };
 
 enum group_act_kind {
-	ACT_START,    /* slot */
-	ACT_STOP,     /* slot */
-	ACT_KILL,     /* slot; limit: what an orderly end may still take, 0 for none */
-	ACT_STUCK,    /* slot does not die; only to be told */
-	ACT_ESCALATE, /* after ACT_STUCK: slot has held up an orderly release for too long */
-	ACT_STARTED,  /* all critical resources are up */
-	ACT_FAILED,   /* slot is why the role cannot run here */
-	ACT_RELEASED, /* everything is down */
+	ACT_START,         /* slot */
+	ACT_STOP,          /* slot */
+	ACT_KILL,          /* slot; limit: what an orderly end may still take, 0 for none */
+	ACT_STUCK,         /* slot does not die; only to be told */
+	ACT_ESCALATE,      /* after ACT_STUCK: slot has held up an orderly release for too long */
+	ACT_STARTED,       /* all critical resources are up */
+	ACT_FAILED,        /* slot is why the role cannot run here */
+	ACT_RELEASED,      /* everything is down */
+	ACT_RESTARTED,     /* answers group_restart: all that it stopped is up again */
+	ACT_NOT_RESTARTED, /* answers group_restart: slot has failed; GROUP_NO_SLOT: released */
 };
 
 struct group_act {
@@ -57,7 +59,7 @@ enum group_report {
 enum group_found {
 	FOUND_NOTHING,
 	FOUND_UP,
-	FOUND_REMAINS, /* something that is not as it should be: stopped, and then started */
+	FOUND_REMAINS, /* something that is not as it should be: restarted, with its dependents */
 };
 
 struct group {
@@ -67,6 +69,7 @@ struct group {
 	struct span limit;  /* of a forced release */
 	struct instant now; /* of the call under way */
 	bool is_held; /* by the caller: nothing starts until it clears this and calls group_tick */
+	uint16_t awaited; /* slots, as bits, that group_restart waits for; 0: none is under way */
 	uint8_t count;
 	struct group_slot slots[GROUP_SLOTS_MAX];
 	uint8_t act_count;
@@ -87,10 +90,21 @@ void group_adopt(struct group *group, uint64_t epoch, const enum group_found *fo
 /* At any time. A graceful release never softens a forced one. */
 void group_release(struct group *group, uint64_t epoch, bool forced, struct span limit,
                    struct instant now);
+/*
+ * Restarts these slots (bits, at least one) and their dependents in order; that counts as no
+ * failure. One that is down is started, even if it was given up. The group must be active, and
+ * `awaited` 0; one that has failed is starting again. Answered by ACT_RESTARTED or
+ * ACT_NOT_RESTARTED.
+ */
+void group_restart(struct group *group, uint16_t slots, struct instant now);
+/* Starts again, with all their restarts, those of these slots that were given up. Returns them. */
+uint16_t group_retry(struct group *group, uint16_t slots, struct instant now);
 void group_report(struct group *group, uint8_t slot, enum group_report report, struct instant now);
 /* At group_deadline, harmless at any time. */
 void group_tick(struct group *group, struct instant now);
 
+/* Started, and not released since. */
+bool group_is_active(const struct group *group);
 /* INSTANT_NEVER: nothing to wait for. */
 struct instant group_deadline(const struct group *group);
 /* Takes the next act; the caller does them in this order. Reports may come between two. */

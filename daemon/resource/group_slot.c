@@ -15,12 +15,35 @@ static bool holds_up(const struct group_slot *slot)
 	return slot->options.critical || !slot->has_failed;
 }
 
-uint16_t group_slots_missing(const struct group_slot *slots, uint8_t count)
+uint16_t group_slots_blocked(const struct group_slot *slots, uint8_t count)
 {
-	uint16_t missing = 0;
-	for (uint8_t i = 0; i < count; i++)
+	uint16_t missing = 0, blocked = 0;
+	for (uint8_t i = 0; i < count; i++) {
 		missing |= (uint16_t)(holds_up(&slots[i]) << i);
-	return missing;
+		blocked |= slots[i].is_restarting ? slots[i].options.dependents : 0;
+	}
+	for (uint8_t i = 0; i < count; i++)
+		blocked |= (uint16_t)(((slots[i].options.needs & missing) != 0) << i);
+	return blocked;
+}
+
+bool group_slot_is_leaving(const struct group_slot *slot)
+{
+	return slot->state == SLOT_PENDING || slot->state == SLOT_MENDING ||
+	       slot->state == SLOT_CLEARING;
+}
+
+/* A failed resource waits only for what it restarts. A working one also keeps the order with all
+ * that stop at the same time. */
+bool group_slot_must_wait(const struct group_slot *slots, uint8_t count, uint8_t index)
+{
+	const struct group_slot *slot = &slots[index];
+	for (uint8_t i = 0; i < count; i++)
+		if (group_slot_is_leaving(&slots[i]) &&
+		    (slots[i].options.needs >> index & 1) != 0 &&
+		    (!slot->is_failed || (slot->options.dependents >> i & 1) != 0))
+			return true;
+	return false;
 }
 
 uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count)
@@ -49,7 +72,6 @@ void group_slot_count_restart(struct group_slot *slot, struct instant now)
 	}
 	slot->recent[slot->recent_count++] = now;
 	slot->restarts++;
-	slot->has_failed = true;
 }
 
 /* A script whose stop was killed counts as down only after a second stop, which may use up its

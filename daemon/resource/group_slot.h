@@ -19,7 +19,8 @@ enum slot_state {
 	SLOT_WAITING, /* down, and to be started when its time has come */
 	SLOT_STARTING,
 	SLOT_UP,
-	SLOT_MENDING,  /* it failed and is being stopped in order to start again */
+	SLOT_PENDING,  /* to be restarted: it is stopped as soon as its dependents are down */
+	SLOT_MENDING,  /* being stopped in order to start again */
 	SLOT_CLEARING, /* the same, and the stop took too long: being killed */
 	SLOT_BROKEN,   /* it failed, and that is why the role fails; not cleaned up yet */
 	SLOT_STOPPING,
@@ -34,6 +35,7 @@ struct group_slot_options {
 	/* Slots, as bits: it starts when they are up, and they stop when it is down. With what
 	 * those need, and never itself. */
 	uint16_t needs;
+	uint16_t dependents; /* those of the slots that need it which restart with it */
 	struct span start_timeout, stop_timeout;
 	uint8_t restarts;
 	struct span window;
@@ -47,14 +49,21 @@ struct group_slot {
 	bool was_up;          /* since the role was started */
 	bool has_failed;      /* since the role was started */
 	bool given_up;        /* not critical, restarts used up: tried again after a window */
+	bool is_failed;       /* it has failed and has not been started since */
+	bool is_restarting;   /* its dependents wait for the outcome of its next start */
+	uint8_t cause;        /* the slot for whose restart it was last stopped; may be itself */
 	uint32_t restarts;    /* since the role was started */
 	uint8_t recent_count;
 	uint16_t times_stuck;                    /* told to be, since it was last killed */
 	struct instant recent[CONFIG_TIMES_MAX]; /* the last restarts, oldest first */
 };
 
-/* Slots, as bits, that those which need them still wait for. */
-uint16_t group_slots_missing(const struct group_slot *slots, uint8_t count);
+/* Slots, as bits, that must not start yet because of what they need. */
+uint16_t group_slots_blocked(const struct group_slot *slots, uint8_t count);
+/* Whether the pending slot `index` has to wait for another one to stop. */
+bool group_slot_must_wait(const struct group_slot *slots, uint8_t count, uint8_t index);
+/* Whether it is pending, or is being stopped in order to start again. */
+bool group_slot_is_leaving(const struct group_slot *slot);
 /* Slots, as bits, that one which is not down needs: they must not be stopped yet. */
 uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count);
 /* Within the window that ends now. */

@@ -56,7 +56,7 @@ struct resource_listener {
 	uint8_t (*role)(const struct resource *resource);
 	void (*proven)(struct resource *resource);  /* proven_at is another */
 	void (*retimed)(struct resource *resource); /* `advised` may be another */
-	/* One of its probes failed, as `detail` says; it takes `fall` of these in a row. */
+	/* A probe failed or `status` was late, as `detail` says; it takes `fall` in a row. */
 	void (*probe_failed)(struct resource *resource, unsigned fall);
 };
 

@@ -268,6 +268,10 @@ void role_tell(struct local_role *role)
 		hooks->dropped(hooks->context, role->index, role->group.epoch);
 	if (take(&role->untold.started))
 		hooks->started(hooks->context, role->index, role->group.epoch);
+	if (take(&role->untold.restarted) && hooks->restarted != NULL)
+		hooks->restarted(
+		    hooks->context, role->index,
+		    role->untold.restart_problem[0] != '\0' ? role->untold.restart_problem : NULL);
 	if (take(&role->untold.failed))
 		hooks->failed(hooks->context, role->index, role->group.epoch, role->untold.why);
 	if (take(&role->untold.released))
@@ -327,6 +331,52 @@ void role_release(struct local_role *role, uint64_t epoch, bool forced, struct s
 	role_carry_out(role);
 }
 
+/* A list of addresses has a slot for each. */
+static uint16_t slots_in(const struct local_role *role, uint8_t scope)
+{
+	const struct config_resource *all = role->site->config->resources;
+	uint16_t slots = 0;
+	for (uint8_t i = 0; i < role->group.count; i++) {
+		const struct config_resource *config = role->resources[i].config;
+		if (scope == MAINTENANCE_ROLE || scope == i ||
+		    (config->turn != 0 && &all[config->whole] == role->resources[scope].config))
+			slots |= (uint16_t)(1U << i);
+	}
+	return slots;
+}
+
+enum code role_restart(struct local_role *role, uint8_t scope, struct error *error)
+{
+	if (!group_is_active(&role->group) || slots_in(role, scope) == 0)
+		return error_set(error, CODE_NOT_FOUND, "role %s does not run on this node",
+		                 role_name(role));
+	if (role->group.awaited != 0 || role->untold.restarted)
+		return error_set(error, CODE_EXISTS,
+		                 "a restart in role %s is under way; wait for its end",
+		                 role_name(role));
+	log_write(role_log(role), LEVEL_INFO, "%s %s: restarting on request", scope_kind(scope),
+	          scope_name(role, scope));
+	role->untold.failed = false;
+	group_restart(&role->group, slots_in(role, scope), platform_now());
+	role_carry_out(role);
+	return CODE_OK;
+}
+
+unsigned role_retry(struct local_role *role, uint8_t scope)
+{
+	const uint16_t retried = group_retry(&role->group, slots_in(role, scope), platform_now());
+	unsigned count = 0;
+	for (uint8_t i = 0; i < role->group.count; i++) {
+		if ((retried >> i & 1) == 0)
+			continue;
+		log_write(role_log(role), LEVEL_INFO, "resource %s: retrying on request",
+		          scope_name(role, i));
+		count++;
+	}
+	role_carry_out(role);
+	return count;
+}
+
 static void fill_options(const struct config *all, uint8_t role, uint8_t slot,
                          struct group_slot_options *options)
 {
@@ -334,6 +384,7 @@ static void fill_options(const struct config *all, uint8_t role, uint8_t slot,
 	options->critical = config_is_critical(all, role, slot);
 	options->is_address = type_is_address(config);
 	options->needs = needs_of(all, role, slot);
+	options->dependents = needs_dependents(all, role, slot);
 	options->is_in_background = type_at(config->type)->is_in_background;
 	options->start_timeout = times_of(config, NULL).start;
 	options->stop_timeout = times_of(config, NULL).stop;

@@ -36,21 +36,27 @@ static void explain_end(const struct local_role *role, struct resource *resource
 {
 	const bool is_released =
 	    role->group.phase == GROUP_STOPPING || role->group.phase == GROUP_FORCING;
-	const bool has_failed = role->group.slots[resource->slot].has_failed;
-	explain(role, resource, is_released ? NULL : has_failed ? "failed" : "restart");
+	const bool is_failed = role->group.slots[resource->slot].is_failed;
+	explain(role, resource, is_released ? NULL : is_failed ? "failed" : "restart");
 }
 
 static void act_start(struct local_role *role, const struct group_act *act)
 {
 	struct resource *resource = &role->resources[act->slot];
+	const struct group_slot *slot = &role->group.slots[act->slot];
 	resource->epoch = act->epoch;
-	explain(role, resource, role->group.slots[act->slot].has_failed ? "restart" : NULL);
+	role->is_spared[act->slot] = false;
+	explain(role, resource, slot->has_failed || slot->was_up ? "restart" : NULL);
 	resource->ops->start(resource);
 }
 
 static void act_stop(struct local_role *role, const struct group_act *act)
 {
 	struct resource *resource = &role->resources[act->slot];
+	const struct group_slot *slot = &role->group.slots[act->slot];
+	if (slot->state == SLOT_MENDING && slot->cause != act->slot)
+		log_write(role_log(role), LEVEL_INFO, "resource %s: stopping it while %s restarts",
+		          resource->config->name, role->resources[slot->cause].config->name);
 	explain_end(role, resource);
 	resource->ops->stop(resource);
 }
@@ -100,6 +106,21 @@ static void act_failed(struct local_role *role, const struct group_act *act)
 	snprintf(role->untold.why, sizeof role->untold.why, "resource %s: %s",
 	         resource->config->name, resource->detail);
 	role->untold.failed = true;
+	role->site->tell_soon(role->site);
+}
+
+static void act_restarted(struct local_role *role, const struct group_act *act)
+{
+	char *problem = role->untold.restart_problem;
+	if (act->kind == ACT_RESTARTED)
+		problem[0] = '\0';
+	else if (act->slot == GROUP_NO_SLOT)
+		snprintf(problem, WHY_BYTES, "role %s is being released", role_name(role));
+	else
+		snprintf(problem, WHY_BYTES, "resource %s: %s",
+		         role->resources[act->slot].config->name,
+		         role->resources[act->slot].detail);
+	role->untold.restarted = true;
 	role->site->tell_soon(role->site);
 }
 
@@ -171,7 +192,7 @@ bool role_has_news(const struct local_role *role)
 {
 	return role->untold.maintenance || role->untold.proven || role->untold.fitness ||
 	       role->untold.dropped || role->untold.started || role->untold.failed ||
-	       role->untold.released;
+	       role->untold.released || role->untold.restarted;
 }
 
 void role_set_alarm(struct local_role *role)
@@ -206,9 +227,11 @@ static void note_dropped(struct local_role *role)
 void role_carry_out(struct local_role *role)
 {
 	static void (*const acts[])(struct local_role *, const struct group_act *) = {
-	    [ACT_START] = act_start,       [ACT_STOP] = act_stop,         [ACT_KILL] = act_kill,
-	    [ACT_STUCK] = act_stuck,       [ACT_STARTED] = act_started,   [ACT_FAILED] = act_failed,
-	    [ACT_RELEASED] = act_released, [ACT_ESCALATE] = act_escalate,
+	    [ACT_START] = act_start,         [ACT_STOP] = act_stop,
+	    [ACT_KILL] = act_kill,           [ACT_STUCK] = act_stuck,
+	    [ACT_STARTED] = act_started,     [ACT_FAILED] = act_failed,
+	    [ACT_RELEASED] = act_released,   [ACT_ESCALATE] = act_escalate,
+	    [ACT_RESTARTED] = act_restarted, [ACT_NOT_RESTARTED] = act_restarted,
 	};
 	struct group_act act;
 	if (role->is_busy)

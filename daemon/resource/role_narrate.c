@@ -73,7 +73,7 @@ void role_narrate(const struct local_role *role, struct resource *resource,
 	snprintf(text, sizeof text, "resource %s: %s", name, is_start ? "up" : "down");
 	if (state == SLOT_UP)
 		resource->failures = (struct refrain){0};
-	if (state == SLOT_BROKEN || state == SLOT_MENDING)
+	if (role->group.slots[resource->slot].is_failed && !before->is_failed)
 		narrate_failure(role, resource, name);
 	else if (state == SLOT_DOWN)
 		tell_change(role, resource, CHANGE_DOWN, took, text);

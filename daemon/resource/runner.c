@@ -130,6 +130,18 @@ void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool fo
 	role_release(&runner->roles[role], epoch, forced, limit);
 }
 
+enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, struct error *error)
+{
+	assert(role < runner->role_count);
+	return role_restart(&runner->roles[role], slot, error);
+}
+
+unsigned runner_retry(struct runner *runner, uint8_t role, uint8_t slot)
+{
+	assert(role < runner->role_count);
+	return role_retry(&runner->roles[role], slot);
+}
+
 void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
                      const struct maintenance *maintenance)
 {
@@ -208,7 +220,7 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	    [SLOT_STARTING] = RESOURCE_STARTING, [SLOT_UP] = RESOURCE_UP,
 	    [SLOT_MENDING] = RESOURCE_STARTING,  [SLOT_CLEARING] = RESOURCE_STARTING,
 	    [SLOT_BROKEN] = RESOURCE_FAILED,     [SLOT_STOPPING] = RESOURCE_STOPPING,
-	    [SLOT_KILLING] = RESOURCE_STOPPING,
+	    [SLOT_KILLING] = RESOURCE_STOPPING,  [SLOT_PENDING] = RESOURCE_STARTING,
 	};
 	const struct group_slot *in = &role->group.slots[slot];
 	const struct resource *resource = shared_behind(&role->resources[slot]);

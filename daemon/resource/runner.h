@@ -116,6 +116,20 @@ enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, stru
 void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool forced,
                     struct span limit);
 
+/* In place of the slot of one resource, which is its place in the role's list. */
+enum { RUNNER_WHOLE_ROLE = MAINTENANCE_ROLE };
+/*
+ * Restarts a resource or the whole role in place: what needs it stops first and starts last. Counts
+ * as no failure; a resource that is down is started. Does not block. CODE_OK: answered once by the
+ * hook `restarted`. CODE_NOT_FOUND: the role does not run here. CODE_EXISTS: an earlier restart in
+ * this role has not been answered yet. A role that has failed and is not released yet starts again
+ * with what made it fail, and the hook `started` or `failed` is called once more.
+ */
+enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, struct error *error);
+/* Starts again what was given up of a resource or the whole role, with all its restarts. Returns
+ * the number of such resources; 0 if the role is not here. Does not block. */
+unsigned runner_retry(struct runner *runner, uint8_t role, uint8_t slot);
+
 /* Whether a hook is about to be called: for another role in this turn of the loop, or in the next
  * turn. */
 bool runner_has_news(const struct runner *runner);

@@ -36,6 +36,8 @@ struct runner_hooks {
 	void (*dropped)(void *context, uint8_t role, uint64_t epoch);
 	void (*released)(void *context, uint8_t role, uint64_t epoch);
 	void (*failed)(void *context, uint8_t role, uint64_t epoch, const char *why);
+	/* Answers runner_restart. `problem` NULL: all is up again. May be NULL. */
+	void (*restarted)(void *context, uint8_t role, const char *problem);
 	/* Told once for each role after open, and on each change. */
 	void (*fitness)(void *context, uint8_t role, bool fit, const char *why);
 	/* The resources of the role last proved at `at` that they work, and its lease depends on

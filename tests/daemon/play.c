@@ -41,6 +41,9 @@ void play_begin(struct play *play, const struct group_slot_options *options, uin
 	for (uint8_t i = 0; i < count; i++) {
 		in_order[i] = options[i];
 		in_order[i].needs = (uint16_t)((1U << i) - 1);
+		for (uint8_t j = i + 1; j < count && !options[i].is_address; j++)
+			if (options[i].critical || !options[j].critical)
+				in_order[i].dependents |= (uint16_t)(1U << j);
 	}
 	play_begin_with(play, in_order, count);
 }
@@ -58,14 +61,16 @@ static void tell(struct play *play, const char *word, int slot)
 static void drain(struct play *play)
 {
 	static const char *const words[] = {
-	    [ACT_START] = "start",       [ACT_STOP] = "stop",         [ACT_KILL] = "kill",
-	    [ACT_STUCK] = "stuck",       [ACT_STARTED] = "up",        [ACT_FAILED] = "failed",
-	    [ACT_RELEASED] = "released", [ACT_ESCALATE] = "escalate",
+	    [ACT_START] = "start",         [ACT_STOP] = "stop",
+	    [ACT_KILL] = "kill",           [ACT_STUCK] = "stuck",
+	    [ACT_STARTED] = "up",          [ACT_FAILED] = "failed",
+	    [ACT_RELEASED] = "released",   [ACT_ESCALATE] = "escalate",
+	    [ACT_RESTARTED] = "restarted", [ACT_NOT_RESTARTED] = "not restarted",
 	};
 	struct group_act act;
 	while (group_next(&play->group, &act)) {
 		bool of_role = act.kind == ACT_STARTED || act.kind == ACT_RELEASED;
-		tell(play, words[act.kind], of_role ? -1 : act.slot);
+		tell(play, words[act.kind], act.slot == GROUP_NO_SLOT ? -1 : act.slot);
 		if (act.kind == ACT_KILL && act.limit.ns > 0)
 			tell(play, "forced", -1);
 		if (of_role)
@@ -88,6 +93,12 @@ void play_adopt(struct play *play, const enum group_found *found)
 void play_report(struct play *play, uint8_t slot, enum group_report what)
 {
 	group_report(&play->group, slot, what, play->now);
+	drain(play);
+}
+
+void play_restart(struct play *play, uint16_t slots)
+{
+	group_restart(&play->group, slots, play->now);
 	drain(play);
 }
 

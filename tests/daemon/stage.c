@@ -100,6 +100,7 @@ static struct config_resource *add(struct stage *stage, uint8_t role, const char
 	snprintf(resource->name, sizeof resource->name, "%s", name);
 	resource->type = type;
 	resource->critical = true;
+	resource->restart_dependents = type != RESOURCE_VIP;
 	resource->start_timeout = span_ms(2000);
 	resource->stop_timeout = span_ms(1000);
 	resource->restarts = 3;

@@ -72,6 +72,7 @@ struct world {
 	struct group group;
 	struct instant now;
 	bool starting[GROUP_SLOTS_MAX], up[GROUP_SLOTS_MAX], stopping[GROUP_SLOTS_MAX];
+	bool came_up[GROUP_SLOTS_MAX]; /* since its last start */
 	struct random random;
 	int number; /* of the seed */
 };
@@ -98,6 +99,11 @@ static void fill_needs(struct world *world, struct group_slot_options *options, 
 				options[order[i]].needs |=
 				    (uint16_t)(1U << order[j] | options[order[j]].needs);
 	}
+	for (uint8_t i = 0; i < count; i++) {
+		const bool restarts_dependents = any(world, 4) != 0;
+		for (uint8_t j = 0; j < count && restarts_dependents; j++)
+			options[i].dependents |= (uint16_t)((options[j].needs >> i & 1) << j);
+	}
 }
 
 /* Nobody waits for it: it failed, and the role does without, or it is in the background. */
@@ -115,11 +121,19 @@ static void check_start(const struct world *world, uint8_t slot)
 		    "seed %d: %u starts and needs %u, which is not up", world->number, slot, i);
 }
 
-/* A failed resource is stopped to start again, even if others need it. */
+/* A restart in place concerns only the dependents of what had come up. */
+static bool has_to_stop_first(const struct world *world, uint8_t other, uint8_t slot)
+{
+	const struct group_slot *slots = world->group.slots;
+	if (world->group.phase == GROUP_STOPPING)
+		return (slots[other].options.needs >> slot & 1) != 0;
+	return world->came_up[slot] && (slots[slot].options.dependents >> other & 1) != 0;
+}
+
 static void check_stop(const struct world *world, uint8_t slot)
 {
-	for (uint8_t i = 0; i < world->group.count && world->up[slot]; i++)
-		ck_assert_msg((world->group.slots[i].options.needs >> slot & 1) == 0 ||
+	for (uint8_t i = 0; i < world->group.count && !world->stopping[slot]; i++)
+		ck_assert_msg(!has_to_stop_first(world, i, slot) ||
 		                  (!world->up[i] && !world->starting[i] && !world->stopping[i]),
 		              "seed %d: %u stops, and %u needs it and is not down", world->number,
 		              slot, i);
@@ -132,6 +146,7 @@ static void carry_out(struct world *world)
 		if (act.kind == ACT_START) {
 			check_start(world, act.slot);
 			world->starting[act.slot] = true;
+			world->came_up[act.slot] = false;
 		} else if (act.kind == ACT_STOP || act.kind == ACT_KILL) {
 			if (world->group.phase != GROUP_FORCING)
 				check_stop(world, act.slot);
@@ -144,6 +159,8 @@ static void carry_out(struct world *world)
 static void report(struct world *world, uint8_t slot, enum group_report what)
 {
 	world->up[slot] = what == REPORT_UP;
+	world->came_up[slot] |=
+	    what == REPORT_UP && world->group.slots[slot].state == SLOT_STARTING;
 	world->starting[slot] = false;
 	if (what == REPORT_DOWN)
 		world->stopping[slot] = false;

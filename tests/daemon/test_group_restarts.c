@@ -266,6 +266,174 @@ START_TEST(a_restart_waits_for_what_stands_before_it)
 }
 END_TEST
 
+/* Each needs all before it; they are up, and the story is empty. */
+static void begin_up(struct play *play, const struct group_slot_options *options, uint8_t count)
+{
+	play_begin(play, options, count);
+	play_start(play);
+	for (uint8_t i = 0; i < count; i++)
+		play_report(play, i, REPORT_UP);
+	play->story[0] = '\0';
+}
+
+static void begin_three(struct play *play)
+{
+	begin_up(play,
+	         (struct group_slot_options[]){play_critical(), play_critical(), play_critical()},
+	         3);
+}
+
+/* Each of three stops only when the one after it is down, and starts when the one before is up. */
+static void go_down_and_up(struct play *play)
+{
+	play_expect(play, "stop 2");
+	play_report(play, 2, REPORT_DOWN);
+	play_pass(play, 500);
+	play_expect(play, "stop 1");
+	play_report(play, 1, REPORT_DOWN);
+	play_pass(play, 500);
+	play_expect(play, "stop 0");
+	play_report(play, 0, REPORT_DOWN);
+	play_pass(play, 500);
+	play_expect(play, "start 0");
+	play_report(play, 0, REPORT_UP);
+	play_expect(play, "start 1");
+	play_report(play, 1, REPORT_UP);
+	play_expect(play, "start 2");
+	play_report(play, 2, REPORT_UP);
+}
+
+START_TEST(what_needs_a_failed_resource_stops_before_it_and_starts_after_it)
+{
+	struct play play;
+	begin_three(&play);
+	play_report(&play, 0, REPORT_FAILED);
+	play_report(&play, 1, REPORT_FAILED); /* it has lost what it needs */
+	go_down_and_up(&play);
+	play_expect(&play, "");
+	ck_assert_uint_eq(play.group.slots[0].restarts, 1);
+	ck_assert_uint_eq(play.group.slots[1].restarts + play.group.slots[2].restarts, 0);
+}
+END_TEST
+
+START_TEST(remains_are_restarted_with_what_needs_them)
+{
+	struct play play;
+	play_begin(&play,
+	           (struct group_slot_options[]){play_critical(), play_critical(), play_critical()},
+	           3);
+	play_adopt(&play, (enum group_found[]){FOUND_REMAINS, FOUND_UP, FOUND_UP});
+	go_down_and_up(&play);
+	play_expect(&play, "up");
+}
+END_TEST
+
+START_TEST(a_restart_on_request_is_in_order_and_no_failure)
+{
+	struct play play;
+	for (uint16_t slots = 1; slots < 8; slots += 2) {
+		begin_three(&play);
+		play_restart(&play, slots);
+		go_down_and_up(&play);
+		play_expect(&play, "restarted");
+		ck_assert(!play.group.slots[0].has_failed);
+	}
+}
+END_TEST
+
+START_TEST(a_restart_on_request_is_answered_when_a_start_fails_or_a_release_comes)
+{
+	struct play play;
+	begin_three(&play);
+	play_restart(&play, 1 << 2);
+	play_report(&play, 2, REPORT_DOWN);
+	play_pass(&play, 200);
+	play_report(&play, 2, REPORT_FAILED);
+	play_expect(&play, "stop 2, start 2, not restarted 2, stop 2");
+	begin_three(&play);
+	play_restart(&play, 1 << 0);
+	play_release(&play, false);
+	play_expect(&play, "stop 2, not restarted");
+	play_report(&play, 2, REPORT_DOWN);
+	play_expect(&play, "stop 1");
+}
+END_TEST
+
+START_TEST(a_role_that_failed_and_is_still_here_can_be_restarted)
+{
+	struct play play;
+	struct group_slot_options once = play_critical();
+	once.restarts = 0;
+	begin_up(&play, (struct group_slot_options[]){once, once, once}, 3);
+	play_report(&play, 0, REPORT_FAILED);
+	play_expect(&play, "failed 0");
+	play_restart(&play, 1 << 1);
+	go_down_and_up(&play);
+	play_expect(&play, "restarted, up");
+}
+END_TEST
+
+START_TEST(a_resource_without_dependents_restarts_alone)
+{
+	struct play play;
+	struct group_slot_options address = play_critical();
+	address.is_address = true;
+	begin_up(&play, (struct group_slot_options[]){address, play_optional(), play_critical()},
+	         3);
+	play_report(&play, 0, REPORT_FAILED);
+	play_report(&play, 1, REPORT_FAILED);
+	play_expect(&play, "stop 0, stop 1");
+}
+END_TEST
+
+START_TEST(what_is_not_critical_holds_up_its_dependents_for_one_start)
+{
+	struct play play;
+	begin_up(&play, (struct group_slot_options[]){play_optional(), play_optional()}, 2);
+	play_report(&play, 0, REPORT_FAILED);
+	play_report(&play, 1, REPORT_DOWN);
+	play_report(&play, 0, REPORT_DOWN);
+	play_pass(&play, 1000);
+	play_expect(&play, "stop 1, stop 0, start 0");
+	play_report(&play, 0, REPORT_FAILED);
+	play_report(&play, 1, REPORT_UP);
+	play_report(&play, 0, REPORT_DOWN);
+	play_pass(&play, 400);
+	play_report(&play, 0, REPORT_FAILED);
+	play_expect(&play, "stop 0, start 1, start 0, stop 0");
+}
+END_TEST
+
+START_TEST(a_dependent_that_never_stops_fails_the_role_whose_restart_it_delays)
+{
+	struct play play;
+	begin_up(&play, (struct group_slot_options[]){play_critical(), play_optional()}, 2);
+	play_report(&play, 0, REPORT_FAILED);
+	play_pass(&play, 6000);
+	play_expect(&play, "stop 1, kill 1, stuck 1, failed 1");
+}
+END_TEST
+
+START_TEST(what_was_given_up_is_retried_on_request_with_all_its_restarts)
+{
+	struct play play;
+	struct group_slot_options options = play_optional();
+	options.restarts = 1;
+	begin_up(&play, &options, 1);
+	ck_assert_uint_eq(group_retry(&play.group, 1, play.now), 0);
+	for (int i = 0; i < 2; i++) {
+		play_report(&play, 0, REPORT_FAILED);
+		play_report(&play, 0, REPORT_DOWN);
+		play_pass(&play, 1000);
+	}
+	play_expect(&play, "stop 0, start 0, stop 0");
+	ck_assert_uint_eq(group_retry(&play.group, 1, play.now), 1);
+	play_report(&play, 0, REPORT_FAILED);
+	play_expect(&play, "start 0, stop 0");
+	ck_assert(!play.group.slots[0].given_up);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -282,6 +450,15 @@ int main(void)
 	    a_restart_whose_stop_never_ends_fails_the_role,
 	    a_role_goes_on_without_a_resource_that_is_stuck_and_not_critical,
 	    a_restart_waits_for_what_stands_before_it,
+	    what_needs_a_failed_resource_stops_before_it_and_starts_after_it,
+	    remains_are_restarted_with_what_needs_them,
+	    a_restart_on_request_is_in_order_and_no_failure,
+	    a_restart_on_request_is_answered_when_a_start_fails_or_a_release_comes,
+	    a_role_that_failed_and_is_still_here_can_be_restarted,
+	    a_resource_without_dependents_restarts_alone,
+	    what_is_not_critical_holds_up_its_dependents_for_one_start,
+	    a_dependent_that_never_stops_fails_the_role_whose_restart_it_delays,
+	    what_was_given_up_is_retried_on_request_with_all_its_restarts,
 	};
 	return suite_run(&(struct suite){.name = "group"}, tests);
 }

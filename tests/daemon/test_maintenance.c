@@ -97,7 +97,7 @@ START_TEST(maintenance_of_a_resource_spares_no_other_and_ends_at_its_own_time)
 {
 	struct stage *stage = stage_new();
 	struct maintenance time = {.until = instant_plus(platform_now(), span_ms(3600 * 1000))};
-	stage_process(stage, 0, "db", "/bin/sleep 60");
+	stage_process(stage, 0, "db", "/bin/sleep 60")->restart_dependents = false;
 	stage_process(stage, 0, "app", "/bin/sleep 61");
 	stage_open(stage);
 	stage_start(stage, 0, 1);

@@ -415,6 +415,41 @@ START_TEST(no_start_runs_without_the_right_to_act)
 }
 END_TEST
 
+static bool status_was_asked_often(struct stage *stage)
+{
+	char text[64];
+	return strlen(stage_file(stage, "asked", text, sizeof text)) >= 4;
+}
+
+/* Every other run hangs. Then every run does, or one says that it is down. */
+START_TEST(only_late_statuses_in_a_row_are_a_failure)
+{
+	struct stage *stage = stage_new();
+	struct config_resource *app = stage_script(stage, 0, "app", "/bin/true", "/bin/true");
+	stage_command(&app->status,
+	              "/bin/sh -c 'echo >>asked; test -e down && exit 3; "
+	              "rm well || { touch well; sleep 60; }; test ! -e hangs || sleep 60'");
+	snprintf(app->directory, sizeof app->directory, "%s", stage->directory);
+	app->status_interval = span_ms(10);
+	app->status_timeout = span_ms(700);
+	app->status_fall = 2;
+	app->restarts = 0;
+	stage_open(stage);
+	stage_start(stage, 0, 1);
+	stage_until(stage, status_was_asked_often, "status was late twice");
+	ck_assert(
+	    stage_logged(stage, "resource app: status took longer than 700ms; 2 are a failure"));
+	ck_assert_uint_eq(stage->roles[0].failed, 0);
+	stage_write(stage, _i == 0 ? "hangs" : "down", "");
+	stage_until(stage, stage_has_failed, "the role fails");
+	ck_assert_str_eq(stage->now->why,
+	                 _i == 0 ? "resource app: status took longer than 700ms 2 times in a row"
+	                         : "resource app: status exited with status 3");
+	stage_release(stage, 0, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -441,5 +476,8 @@ int main(void)
 	    the_last_line_of_a_command_that_fails_is_in_the_detail,
 	    no_start_runs_without_the_right_to_act,
 	};
-	return suite_run(&(struct suite){.name = "script", .seconds = 20}, tests);
+	const struct suite suite = {.name = "script",
+	                            .seconds = 20,
+	                            .loops = {{only_late_statuses_in_a_row_are_a_failure, 2}}};
+	return suite_run(&suite, tests);
 }

@@ -46,6 +46,8 @@ struct script {
 	bool not_installed;  /* said `start`, see struct dialect */
 	bool left_processes; /* `start` did, and they ran until now: their end proves something */
 	bool is_forced;
+	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
+	unsigned late;       /* how often in a row that happened while it is up */
 	bool stop_failed;
 	bool ends_in_time; /* whatever `stop` takes: what is up can be killed */
 	bool stop_was_killed;

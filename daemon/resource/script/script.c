@@ -52,6 +52,8 @@ static void come_here(struct script *script)
 	if (resource->config->status.word_count > 0 && resource->config->watch.word_count == 0)
 		resource->first_status_at =
 		    instant_plus(platform_now(), resource_times(resource).interval);
+	script->late = 0;
+	script->is_status_late = false;
 	watch_on(script);
 }
 
@@ -101,7 +103,8 @@ static void start_ended(struct script *script, const char *problem)
 static void status_ended(struct script *script, const char *problem)
 {
 	const struct task *task = script->commands[COMMAND_STATUS].task;
-	if (script->phase == SCRIPT_HERE || script->phase == SCRIPT_ASKING)
+	if ((script->phase == SCRIPT_HERE && !script->is_status_late) ||
+	    script->phase == SCRIPT_ASKING)
 		timer_stop(script->limit);
 	if (script->phase == SCRIPT_ASKING && task != NULL) {
 		const struct task_end end = task_end(task);
@@ -113,9 +116,12 @@ static void status_ended(struct script *script, const char *problem)
 	kill_command(script, COMMAND_STATUS); /* and what it left */
 	if (problem == NULL)
 		script->resource->first_status_at = (struct instant){0};
-	if (script->phase == SCRIPT_HERE && problem != NULL)
+	if (script->phase != SCRIPT_HERE || script->is_status_late)
+		return;
+	script->late = 0;
+	if (problem != NULL)
 		report_failure(script, COMMAND_STATUS, problem);
-	else if (script->phase == SCRIPT_HERE)
+	else
 		watch_on(script);
 }
 
@@ -145,14 +151,46 @@ static void on_watch_heard(void *context)
 {
 	struct script *script = context;
 	const struct task *task = script->commands[COMMAND_STATUS].task;
-	if (script->phase == SCRIPT_HERE && !task_has_ended(task))
+	if (script->phase != SCRIPT_HERE || task_has_ended(task) || script->is_status_late)
+		return;
+	script->late = 0;
+	timer_set(script->limit, status_limit(script));
+}
+
+/* A late `status` says nothing about the resource: the host may only be busy. */
+static void count_late(struct script *script)
+{
+	struct resource *resource = script->resource;
+	const unsigned late = ++script->late, fall = resource->config->status_fall;
+	char limit[SPAN_TEXT_BYTES], times[32] = "";
+	span_text(status_limit(script), limit);
+	if (late > 1)
+		snprintf(times, sizeof times, " %u times in a row", late);
+	snprintf(resource->detail, DETAIL_BYTES, "status took longer than %s%s", limit, times);
+	if (late >= fall) {
+		resource_report(resource, REPORT_FAILED);
+		return;
+	}
+	resource->listener->probe_failed(resource, fall);
+	resource->detail[0] = '\0';
+	watch_on(script);
+	/* It is late once more if it cannot be killed, as on a disk that hangs. */
+	timer_set(script->limit, status_limit(script));
+}
+
+static void ask_status(struct script *script)
+{
+	struct error error;
+	script->is_status_late = false;
+	if (run(script, COMMAND_STATUS, &error) != CODE_OK)
+		resource_report_problem(script->resource, REPORT_FAILED, "%s", error.text);
+	else
 		timer_set(script->limit, status_limit(script));
 }
 
 static void on_next(void *context)
 {
 	struct script *script = context;
-	struct error error;
 	if (script->phase == SCRIPT_RESTING) {
 		script_down_again(script);
 		return;
@@ -163,26 +201,21 @@ static void on_next(void *context)
 	/* What the last one left dies hard; it is not asked again before. */
 	if (script->commands[COMMAND_STATUS].task != NULL)
 		watch_on(script);
-	else if (run(script, COMMAND_STATUS, &error) != CODE_OK)
-		resource_report_problem(script->resource, REPORT_FAILED, "%s", error.text);
 	else
-		timer_set(script->limit, status_limit(script));
+		ask_status(script);
 }
 
 static void on_limit(void *context)
 {
 	struct script *script = context;
-	char limit[SPAN_TEXT_BYTES];
 	if (script->phase == SCRIPT_STOPPING) {
 		script_down_stop_late(script);
 		return;
 	}
-	kill_command(script, COMMAND_STATUS);
-	if (script->phase != SCRIPT_HERE)
+	if (kill_command(script, COMMAND_STATUS) || script->phase != SCRIPT_HERE)
 		return;
-	span_text(status_limit(script), limit);
-	resource_report_problem(script->resource, REPORT_FAILED, "status took longer than %s",
-	                        limit);
+	script->is_status_late = true;
+	count_late(script);
 }
 
 /* Not `stop`, and not the `status` that tells what it did. */

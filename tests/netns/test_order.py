@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Resources stop and start in order when one of them is restarted in place."""
+import shutil
+from pathlib import Path
+
+import pytest
+
+from lab import Role, stalls
+
+FILESYSTEM = Path("/usr/lib/ocf/resource.d/heartbeat/Filesystem")
+PATIENCE = 60
+
+#: Notes its start and its end, and needs {linger} seconds to end.
+SERVICE = """#!/bin/sh
+trap 'sleep {linger}; echo "-{name}" >>{story}; exit' TERM
+echo $$ >{directory}/{name}.pid
+echo "+{name}" >>{story}
+while :; do {work}; sleep 0.02; done
+"""
+
+
+class Services:
+    """Processes that write one story."""
+
+    def __init__(self, directory):
+        self.directory, self.file = directory, directory / "story"
+        self.file.touch()
+
+    def __call__(self, name, linger=0.2, work=":", **keys):
+        program = self.directory / name
+        program.write_text(SERVICE.format(name=name, linger=linger, work=work, story=self.file,
+                                          directory=self.directory))
+        return {"type": "process", "command": f"/bin/sh {program}",
+                "probe": f"exec /bin/sh -c 'kill -0 $(cat {program}.pid) && ! rm {program}.ill'",
+                "probe_interval": "200ms", "probe_timeout": "10s", "probe_fall": 1, **keys}
+
+    def story(self):
+        return " ".join(self.file.read_text().split())
+
+    def forget(self):
+        self.file.write_text("")
+
+    def fail(self, name):
+        """Its probe fails once, while it still runs."""
+        (self.directory / f"{name}.ill").touch()
+
+    def wait(self, cluster, words):
+        cluster.wait_for(lambda: len(self.story().split()) >= len(words.split()), words, PATIENCE)
+        assert self.story() == words
+
+
+@pytest.fixture
+def services(tmp_path):
+    return Services(tmp_path)
+
+
+@pytest.mark.ci
+@pytest.mark.skipif(not FILESYSTEM.exists(), reason="resource-agents is not installed")
+def test_no_row_is_written_beneath_the_mount_point_when_monitor_is_late(make, services, tmp_path):
+    disk, mount, late = tmp_path / "disk", tmp_path / "mount", tmp_path / "late"
+    disk.mkdir()
+    mount.mkdir()
+    late.mkdir()
+    # The real agent. Each file in `late` makes one recurring monitor hang.
+    agent, real = tmp_path / "agent", shutil.copy(FILESYSTEM, tmp_path)
+    agent.write_text(f"""#!/bin/sh
+if [ "$1" = monitor ] && [ "$OCF_RESKEY_CRM_meta_interval" != 0 ]; then
+    for file in {late}/*; do rm "$file" 2>/dev/null && exec sleep 1000; done
+    echo >>{tmp_path}/monitors
+fi
+[ "$1" = stop ] && echo -data >>{services.file}
+[ "$1" = start ] && echo +data >>{services.file}
+exec {real} "$@"
+""")
+    agent.chmod(0o755)
+    data = {"type": "ocf", "agent": "ocf:heartbeat:Filesystem", "param.device": disk,
+            "param.directory": mount, "param.fstype": "none", "param.options": "bind",
+            "param.force_unmount": "false", "status_interval": "200ms", "status_timeout": "2s",
+            "start_timeout": "60s", "stop_timeout": "60s"}
+    cluster = make(timing="lan", roles=[Role("web", resources={
+        "data": data, "db": services("db"),
+        "app": services("app", work=f"echo row >>{mount}/rows")})])
+    for name in cluster.nodes:
+        assert cluster.members[name].host.run(["mount", "--bind", agent, FILESYSTEM])[0] == 0
+    cluster.boot()
+    services.wait(cluster, "+data +db +app")
+    services.forget()
+
+    (late / "1").touch()
+    cluster.wait_log("alpha", "resource data: status took longer than 2s", timeout=PATIENCE)
+    (tmp_path / "monitors").write_text("")
+    cluster.wait_for(lambda: (tmp_path / "monitors").stat().st_size >= 2, "two monitors", PATIENCE)
+    assert not (mount / "rows").exists(), f"{stalls.NEVER_REPEATED}: rows beneath the mount point"
+    assert services.story() == ""
+
+    for name in "123":
+        (late / name).touch()
+    services.wait(cluster, "-app -db -data +data +db +app")
+    assert not (mount / "rows").exists(), f"{stalls.NEVER_REPEATED}: rows beneath the mount point"
+    assert (disk / "rows").exists() and cluster.owner("web") == "alpha"
+
+
+def test_only_what_needs_a_resource_restarts_with_it(make, services):
+    cluster = make(timing="lan", roles=[Role("web", resources={
+        "cache": services("cache", restart_dependents="no"), "db": services("db"),
+        "agent": services("agent", critical="no"), "app": services("app"),
+        "mail": services("mail", needs="cache")})]).boot()
+    for name, story in [("db", "-app -agent -db +db +agent +app"), ("cache", "-cache +cache"),
+                        ("agent", "-agent +agent")]:
+        services.forget()
+        services.fail(name)
+        services.wait(cluster, story)
+        cluster.wait_for(lambda: cluster.command("alpha", "status")[0] == 0, "health", PATIENCE)
+        assert services.story() == story
