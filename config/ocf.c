@@ -88,6 +88,7 @@ void ocf_add_commands(struct config_resource *resource, const struct config_memb
 	set_command(&resource->start, resource->agent, "start");
 	set_command(&resource->stop, resource->agent, "stop");
 	set_command(&resource->status, resource->agent, "monitor");
+	set_command(&resource->reload, resource->agent, "reload");
 }
 
 /* Agents that do nothing, or refuse to, unless one of their instances is promoted. */

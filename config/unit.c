@@ -126,6 +126,7 @@ void unit_add_commands(struct config_resource *resource, const struct config_mem
 		return;
 	act_on(&resource->start, resource->unit, "start");
 	act_on(&resource->stop, resource->unit, "stop");
+	act_on(&resource->reload, resource->unit, "reload");
 	act_on(&resource->status, resource->unit, "status");
 	resource->status_timeout = STATUS_TIME;
 	act_on(&resource->watch, resource->unit, "watch");

@@ -62,6 +62,12 @@ static void apply_release(struct daemon *daemon, const struct effect *effect)
 	               effect->as.resources.forced, effect->as.resources.limit);
 }
 
+static void apply_restart(struct daemon *daemon, const struct effect *effect)
+{
+	runner_command(daemon->runner, effect->as.restart.role, effect->as.restart.resource,
+	               effect->as.restart.reloads);
+}
+
 static void apply_answer(struct daemon *daemon, const struct effect *effect)
 {
 	verbs_answer(&daemon->verbs, effect->as.answer.handle, &effect->as.answer.answer);
@@ -149,18 +155,20 @@ static void apply_status(struct daemon *daemon, const struct effect *effect)
 	fencer_ask(&daemon->fencer, effect);
 }
 
+static void apply_clear(struct daemon *daemon, const struct effect *effect)
+{
+	(void)runner_retry(daemon->runner, effect->as.resources.role, RUNNER_WHOLE_ROLE);
+}
+
 static const struct applier {
 	unsigned turn; /* in which pass over the effects */
 	void (*apply)(struct daemon *daemon, const struct effect *effect);
 } appliers[] = {
-    [EFFECT_START] = {0, apply_start},
-    [EFFECT_RELEASE] = {0, apply_release},
-    [EFFECT_ANSWER] = {1, apply_answer},
-    [EFFECT_NOTE] = {0, apply_note},
-    [EFFECT_LEFT] = {1, apply_left},
-    [EFFECT_FENCE] = {1, apply_fence},
-    [EFFECT_FENCE_CANCEL] = {1, apply_fence_cancel},
-    [EFFECT_STATUS] = {1, apply_status},
+    [EFFECT_START] = {0, apply_start},     [EFFECT_RELEASE] = {0, apply_release},
+    [EFFECT_RESTART] = {0, apply_restart}, [EFFECT_ANSWER] = {1, apply_answer},
+    [EFFECT_NOTE] = {0, apply_note},       [EFFECT_LEFT] = {1, apply_left},
+    [EFFECT_FENCE] = {1, apply_fence},     [EFFECT_FENCE_CANCEL] = {1, apply_fence_cancel},
+    [EFFECT_STATUS] = {1, apply_status},   [EFFECT_CLEAR] = {1, apply_clear},
 };
 
 static void apply_turn(struct daemon *daemon, unsigned turn)

@@ -20,6 +20,56 @@ static void resources_step(struct daemon *daemon, enum event_kind kind, uint8_t 
 	events_step(daemon, event);
 }
 
+/* A resource in maintenance may have made its role fail, as in a restart. Its maintenance then
+ * covers the whole role. */
+static bool covers_role(const struct daemon *daemon, uint8_t role, uint8_t scope)
+{
+	struct resource_view view;
+
+	if (scope == MAINTENANCE_ROLE)
+		return true;
+	runner_view(daemon->runner, daemon->config.roles[role].resources[scope], &view);
+	return view.state == RESOURCE_FAILED && config_is_critical(&daemon->config, role, scope);
+}
+
+static struct event maintenance_of(const struct daemon *daemon, uint8_t role)
+{
+	struct event event = {.kind = EVENT_MAINTENANCE};
+
+	event.as.maintenance.role = role;
+	event.as.maintenance.epoch = daemon->roles[role].epoch;
+	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++) {
+		const struct instant until = runner_maintenance(daemon->runner, role, scope)->until;
+
+		if (until.ns == INSTANT_PAST.ns)
+			continue;
+		if (covers_role(daemon, role, scope)) {
+			event.as.maintenance.what = MAINTAINED_ROLE;
+			event.as.maintenance.until = until;
+		} else if (event.as.maintenance.what == MAINTAINED_NOTHING) {
+			event.as.maintenance.what = MAINTAINED_RESOURCES;
+		}
+	}
+	return event;
+}
+
+static void maintenance(void *context, uint8_t role)
+{
+	events_step(context, maintenance_of(context, role));
+}
+
+static void refresh_maintenance(struct daemon *daemon, uint8_t role)
+{
+	if (maintenance_of(daemon, role).as.maintenance.what != MAINTAINED_NOTHING)
+		maintenance(daemon, role);
+}
+
+void events_resume_maintenance(struct daemon *daemon)
+{
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		refresh_maintenance(daemon, r);
+}
+
 static void started(void *context, uint8_t role, uint64_t epoch)
 {
 	struct daemon *daemon = context;
@@ -27,6 +77,7 @@ static void started(void *context, uint8_t role, uint64_t epoch)
 	daemon->roles[role].failure[0] = '\0';
 	daemon->roles[role].is_adopting = false;
 	resources_step(daemon, EVENT_STARTED, role, epoch);
+	refresh_maintenance(daemon, role);
 }
 
 static void dropped(void *context, uint8_t role, uint64_t epoch)
@@ -50,7 +101,27 @@ static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)
 	(void)snprintf(daemon->roles[role].failure, HOST_ROLE_WHY_BYTES, "%s", why);
 	log_write(daemon->log, LEVEL_ERROR, "%s: cannot run here: %s",
 	          daemon->config.setup.roles[role].name, why);
+	refresh_maintenance(daemon, role);
 	resources_step(daemon, EVENT_FAILED, role, epoch);
+}
+
+static void answered(void *context, uint8_t role, enum verdict verdict)
+{
+	struct event event = {.kind = EVENT_RESTARTED};
+
+	event.as.restarted.role = role;
+	event.as.restarted.verdict = verdict;
+	events_step(context, event);
+}
+
+static void restarted(void *context, uint8_t role, const char *problem)
+{
+	const struct daemon *daemon = context;
+
+	if (problem != NULL)
+		log_write(daemon->log, LEVEL_WARNING, "%s: the restart has failed: %s",
+		          daemon->config.setup.roles[role].name, problem);
+	answered(context, role, problem == NULL ? VERDICT_ACCEPTED : VERDICT_FAILED);
 }
 
 static void proven(void *context, uint8_t role, uint64_t epoch, struct instant at)
@@ -61,37 +132,6 @@ static void proven(void *context, uint8_t role, uint64_t epoch, struct instant a
 	event.as.resources.epoch = epoch;
 	event.as.resources.at = at;
 	events_step(context, event);
-}
-
-static struct event maintenance_of(const struct daemon *daemon, uint8_t role)
-{
-	struct event event = {.kind = EVENT_MAINTENANCE};
-
-	event.as.maintenance.role = role;
-	event.as.maintenance.epoch = daemon->roles[role].epoch;
-	/* The scope of the whole role is the last. */
-	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++) {
-		const struct instant until = runner_maintenance(daemon->runner, role, scope)->until;
-
-		if (until.ns == INSTANT_PAST.ns)
-			continue;
-		event.as.maintenance.what =
-		    scope == MAINTENANCE_ROLE ? MAINTAINED_ROLE : MAINTAINED_RESOURCES;
-		event.as.maintenance.until = until;
-	}
-	return event;
-}
-
-static void maintenance(void *context, uint8_t role)
-{
-	events_step(context, maintenance_of(context, role));
-}
-
-void events_resume_maintenance(struct daemon *daemon)
-{
-	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
-		if (maintenance_of(daemon, r).as.maintenance.what != MAINTAINED_NOTHING)
-			maintenance(daemon, r);
 }
 
 static void stuck(void *context, uint8_t role)
@@ -182,6 +222,8 @@ struct runner_hooks events_runner_hooks(struct daemon *daemon)
 	    .failed = failed,
 	    .fitness = fitness,
 	    .proven = proven,
+	    .restarted = restarted,
+	    .answered = answered,
 	    .maintenance = maintenance,
 	    .stuck = stuck,
 	    .may_act = may_act,

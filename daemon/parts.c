@@ -37,18 +37,6 @@ static void rehearsed(void *context, uint8_t role, struct span longest)
 	rehearsals_note(&daemon->rehearsals, role, longest);
 }
 
-static enum code send_signal(void *context, uint8_t resource, const char *signal,
-                             struct error *error)
-{
-	const struct daemon *daemon = context;
-	const enum code code = runner_signal(daemon->runner, resource, signal, error);
-
-	if (code == CODE_OK)
-		log_write(daemon->log, LEVEL_INFO, "resource %s: sent %s, as requested here",
-		          daemon->config.resources[resource].name, signal);
-	return code;
-}
-
 struct status_sources parts_sources(void *context)
 {
 	const struct daemon *daemon = context;
@@ -115,7 +103,6 @@ enum code parts_open_control(struct daemon *daemon, struct error *error)
 	              .rehearsed = rehearsed,
 	              .replace = replace},
 	    .maintenance = {.context = daemon, .maintain = maintain},
-	    .signals = {.context = daemon, .send = send_signal},
 	    .remote = &daemon->remote,
 	};
 	const struct control_hooks answers = verbs_open(&daemon->verbs, &verbs);

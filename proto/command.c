@@ -15,6 +15,7 @@
 #include "proto/rank.h"
 #include "proto/record.h"
 #include "proto/request.h"
+#include "proto/restart.h"
 #include "proto/retire.h"
 #include "proto/roles.h"
 #include "proto/step.h"
@@ -133,6 +134,13 @@ static void set_wanted(struct step *step, uint8_t r, const struct asked *asked)
 	}
 }
 
+static void restart(struct step *step, uint8_t r, const struct asked *asked)
+{
+	const enum verdict verdict = restart_begin(step, r, asked);
+	if (verdict != VERDICT_ACCEPTED)
+		give_verdict(step, asked, verdict, 0, step->m->self_id);
+}
+
 static void carry_out_as_owner(struct step *step, const struct asked *asked)
 {
 	const struct member *m = step->m;
@@ -144,7 +152,9 @@ static void carry_out_as_owner(struct step *step, const struct asked *asked)
 	if (!owns || instant_reached(step->now, role->claim.lease_end) ||
 	    is_operation(&role->operation, asked))
 		return;
-	if (role->claim.is_held) /* no majority could store it, or vote for another owner */
+	if (request_is_restart(asked->request->kind))
+		restart(step, r, asked);
+	else if (role->claim.is_held) /* no majority could store it, or vote for another owner */
 		give_verdict(step, asked, VERDICT_HELD, 0, m->self_id);
 	else if (asked->request->kind == REQUEST_MOVE)
 		move(step, r, asked);
@@ -213,6 +223,7 @@ static void clear_failures(struct step *step, const struct asked *asked)
 	}
 	if (quarantine_clear(step))
 		already = false;
+	step_clear(step, r);
 	give_verdict(step, asked, already ? VERDICT_ALREADY : VERDICT_ACCEPTED, 0, m->self_id);
 }
 
@@ -238,6 +249,8 @@ void command_carry_out(struct step *step, const struct asked *asked)
 	case REQUEST_MOVE:
 	case REQUEST_STOP:
 	case REQUEST_START:
+	case REQUEST_RESTART:
+	case REQUEST_RELOAD:
 		carry_out_as_owner(step, asked);
 		break;
 	case REQUEST_PAUSE:
@@ -262,6 +275,7 @@ void command_update(struct step *step)
 		    instant_before(step->now, role->claim.lease_end) &&
 		    record_is_decided(m, r, step->now))
 			finish(step, r);
+		restart_update(step, r);
 	}
 	finish_pausing(step);
 }

@@ -26,6 +26,8 @@ enum effect_kind {
 	/* Ask whether a member is off, and switch nothing; answer STATUS, unless an EFFECT_FENCE
 	 * against that member comes first. */
 	EFFECT_STATUS,
+	EFFECT_CLEAR,   /* an operator has cleared the failures of role here; no answer */
+	EFFECT_RESTART, /* restart or reload resources of role in place; answer RESTARTED */
 };
 
 struct effect {
@@ -54,6 +56,11 @@ struct effect {
 			uint8_t member; /* index */
 			uint32_t number;
 		} status;
+		struct {
+			uint8_t role;      /* index in setup.roles */
+			uint64_t resource; /* its name_id; 0: the whole role */
+			bool reloads;
+		} restart;
 	} as;
 };
 

@@ -36,6 +36,7 @@ enum event_kind {
 	EVENT_FORCE,     /* an operator declares the voters; see member_plan_force */
 	EVENT_MAINTENANCE, /* how much of role at epoch is in maintenance: at each change, and
 	                      first of all after a restart of the daemon */
+	EVENT_RESTARTED,   /* answers EFFECT_RESTART */
 };
 
 /* What a fence agent says of a node. */
@@ -75,8 +76,9 @@ struct event {
 		uint64_t generation; /* PERSISTED */
 		struct {
 			enum request_kind kind;
-			uint8_t role;   /* index in setup.roles; ignored for pause and resume */
-			uint8_t target; /* index of a member; NO_MEMBER for move: choose */
+			uint8_t role;      /* index in setup.roles; ignored for pause and resume */
+			uint8_t target;    /* index of a member; NO_MEMBER for move: choose */
+			uint64_t resource; /* restart, reload: its name_id; 0: the whole role */
 			uint64_t
 			    handle; /* the shell's own name for it, returned by EFFECT_ANSWER */
 			struct span limit; /* VERDICT_TIMEOUT after this long without an answer */
@@ -114,5 +116,9 @@ struct event {
 			enum maintained what;
 			struct instant until; /* of MAINTAINED_ROLE */
 		} maintenance;
+		struct {
+			uint8_t role;
+			enum verdict verdict;
+		} restarted;
 	} as;
 };

@@ -70,6 +70,7 @@ static const struct {
     [REQUEST_MOVE] = {.role = true},     [REQUEST_STOP] = {.role = true},
     [REQUEST_START] = {.role = true},    [REQUEST_PAUSE] = {.target = true},
     [REQUEST_RESUME] = {.target = true}, [REQUEST_CLEAR] = {.role = true, .target = true},
+    [REQUEST_RESTART] = {.role = true},  [REQUEST_RELOAD] = {.role = true},
 };
 
 static enum code check_request(const struct heartbeat *heartbeat, uint8_t index,
@@ -323,8 +324,9 @@ const char *wanted_word(enum wanted wanted)
 const char *request_word(enum request_kind kind)
 {
 	static const char *const words[REQUEST_KINDS] = {
-	    [REQUEST_MOVE] = "move",   [REQUEST_STOP] = "stop",     [REQUEST_START] = "start",
-	    [REQUEST_PAUSE] = "pause", [REQUEST_RESUME] = "resume", [REQUEST_CLEAR] = "clear",
+	    [REQUEST_MOVE] = "move",       [REQUEST_STOP] = "stop",     [REQUEST_START] = "start",
+	    [REQUEST_PAUSE] = "pause",     [REQUEST_RESUME] = "resume", [REQUEST_CLEAR] = "clear",
+	    [REQUEST_RESTART] = "restart", [REQUEST_RELOAD] = "reload",
 	};
 	return words[kind];
 }
@@ -348,6 +350,9 @@ const char *verdict_word(enum verdict verdict)
 	    [VERDICT_TABLE_FULL] = "table-full",
 	    [VERDICT_OLD_PEER] = "old-peer",
 	    [VERDICT_HELD] = "no-majority",
+	    [VERDICT_FAILED] = "failed",
+	    [VERDICT_NOT_UP] = "not-up",
+	    [VERDICT_UNSUPPORTED] = "unsupported",
 	};
 	return words[verdict];
 }

@@ -69,19 +69,29 @@ enum request_kind {
 	REQUEST_PAUSE,
 	REQUEST_RESUME,
 	REQUEST_CLEAR, /* since minor version 1: an older member refuses a page that carries it */
+	REQUEST_RESTART,
+	REQUEST_RELOAD, /* of one resource: it rereads its own files */
 };
-enum { REQUEST_KINDS = REQUEST_CLEAR + 1 };
+enum { REQUEST_KINDS = REQUEST_RELOAD + 1 };
+
+/* Whether the owner's resources carry it out, and the answer waits for them; see restart.c. */
+static inline bool request_is_restart(enum request_kind kind)
+{
+	return kind == REQUEST_RESTART || kind == REQUEST_RELOAD;
+}
 
 /* A command typed at the sender, repeated in its heartbeats until it is answered. */
 struct request {
 	uint64_t id; /* unique for its sender: never reused, also not after a restart; 0: none */
 	enum request_kind kind;
-	uint64_t role;   /* 0 for pause and resume */
-	uint64_t target; /* member id; 0 for move: the best other node */
+	uint64_t role; /* 0 for pause and resume */
+	/* Member id; 0 for move: the best other node. For restart and reload the name_id of a
+	 * resource; 0: the whole role. */
+	uint64_t target;
 	/* What it follows, so that it cannot be carried out again, or by mistake, after something
 	 * else was: for move the epoch of the owner, for stop and start the role's record.counter,
 	 * for pause and resume the node's pause_counter, as known where it was typed; for clear 0,
-	 * as it does no harm twice. */
+	 * as it does no harm twice; for restart and reload see restart_follows. */
 	uint64_t follows;
 };
 
@@ -103,15 +113,19 @@ enum verdict {
 	VERDICT_OLD_PEER,    /* a member that is heard does not know the command; asking member */
 	VERDICT_HELD, /* the role is held without a majority, which would have to store it; the
 	                 pages say VERDICT_BUSY, which every version reads, with this as `detail` */
+	/* Of restart and reload: */
+	VERDICT_FAILED,      /* it was carried out, without success */
+	VERDICT_NOT_UP,      /* the role or the resource is not up on the owner */
+	VERDICT_UNSUPPORTED, /* this resource cannot do that */
 };
-enum { VERDICTS = VERDICT_HELD + 1 };
+enum { VERDICTS = VERDICT_UNSUPPORTED + 1 };
 
 struct answer {
 	uint64_t requester; /* member id */
 	uint64_t request;   /* its request.id */
 	enum verdict verdict;
 	uint8_t detail;
-	uint64_t target; /* move: the node chosen or refused; else 0 */
+	uint64_t target; /* move: the node chosen or refused; restart, reload: the owner; else 0 */
 };
 
 /* What was heard on one path from the peer of the enclosing echo. */

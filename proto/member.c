@@ -33,6 +33,7 @@
 #include "proto/record.h"
 #include "proto/relearn.h"
 #include "proto/request.h"
+#include "proto/restart.h"
 #include "proto/retire.h"
 #include "proto/sharing.h"
 #include "proto/silent_paths.h"
@@ -362,6 +363,9 @@ static void dispatch(struct step *step, const struct event *event)
 		break;
 	case EVENT_DISARM:
 		disarm_typed(step, event);
+		break;
+	case EVENT_RESTARTED:
+		restart_ended(step, event->as.restarted.role, event->as.restarted.verdict);
 		break;
 	case EVENT_MAINTENANCE:
 		maintenance_hear(step, event);

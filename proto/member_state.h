@@ -142,6 +142,9 @@ struct role {
 	struct instant unheard_since; /* see hearing.c; INSTANT_NEVER: it is heard */
 
 	struct identities promised; /* what the vote is for, while it stands */
+
+	struct operation restart;     /* the last restart or reload; see restart.c */
+	enum verdict restart_verdict; /* once that is over */
 };
 
 /* A command typed on this member, not answered yet. */

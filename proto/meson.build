@@ -74,6 +74,7 @@ proto_sources = files(
   'relearn.c',
   'renewal.c',
   'request.c',
+  'restart.c',
   'retire.c',
   'retract.c',
   'retry.c',

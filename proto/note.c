@@ -318,6 +318,7 @@ static const struct sentence {
     [NOTE_WANTED] = {LEVEL_WARNING, note_wanted},
     [NOTE_PAUSED] = {LEVEL_WARNING, paused},
     [NOTE_RESUMED] = {LEVEL_WARNING, resumed},
+    [NOTE_RESTARTING] = {LEVEL_INFO, note_restarting},
     [NOTE_CLEARED] = {LEVEL_WARNING, note_cleared},
     [NOTE_REQUEST_REFUSED] = {LEVEL_WARNING, request_refused},
     [NOTE_INCARNATION_TAKEN] = {LEVEL_WARNING, incarnation_taken},

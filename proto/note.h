@@ -113,9 +113,10 @@ enum note_kind {
 	NOTE_FENCE_BARRED,
 	NOTE_PARTNER_FORGOT,
 	NOTE_ALONE_NOT_STORED, /* detail: 1 this node is silent meanwhile */
-	NOTE_DEFERRED, /* role, epoch; detail: enum release_reason that maintenance blocks */
+	NOTE_DEFERRED,   /* role, epoch; detail: enum release_reason that maintenance blocks */
+	NOTE_RESTARTING, /* role, epoch, peer: where it was typed; detail: 1 it is a reload */
 };
-enum { NOTES = NOTE_DEFERRED + 1 };
+enum { NOTES = NOTE_RESTARTING + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {

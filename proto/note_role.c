@@ -155,6 +155,12 @@ void note_cleared(const struct words *w, char *out, size_t size)
 	         w->peer);
 }
 
+void note_restarting(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s: %s in place, requested on %s", w->role,
+	         w->note->detail != 0 ? "reload" : "restart", w->peer);
+}
+
 void note_owner_seen(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "%s: %s owns it at epoch %" PRIu64, w->role, w->peer, w->note->epoch);

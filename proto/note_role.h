@@ -29,6 +29,7 @@ void note_unfit(const struct words *w, char *out, size_t size);
 void note_fit(const struct words *w, char *out, size_t size);
 void note_wanted(const struct words *w, char *out, size_t size);
 void note_cleared(const struct words *w, char *out, size_t size);
+void note_restarting(const struct words *w, char *out, size_t size);
 void note_owner_seen(const struct words *w, char *out, size_t size);
 void note_waits(const struct words *w, char *out, size_t size);
 void note_waited(const struct words *w, char *out, size_t size);

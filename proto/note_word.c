@@ -36,6 +36,7 @@ static const char *const note_words[NOTES] = {
     [NOTE_WANTED] = "wanted",
     [NOTE_PAUSED] = "paused",
     [NOTE_RESUMED] = "resumed",
+    [NOTE_RESTARTING] = "restarting",
     [NOTE_CLEARED] = "cleared",
     [NOTE_REQUEST_REFUSED] = "request-refused",
     [NOTE_INCARNATION_TAKEN] = "incarnation-taken",

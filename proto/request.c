@@ -12,6 +12,7 @@
 #include "proto/command.h"
 #include "proto/passive.h"
 #include "proto/peers.h"
+#include "proto/restart.h"
 #include "proto/roles.h"
 #include "proto/step.h"
 
@@ -106,11 +107,12 @@ bool request_is_answered(const struct member *m, const struct asked *asked)
 }
 
 /* The epoch that a move is meant for, so that it cannot hit the next owner by mistake; 0: nobody
- * owns the role. */
-static uint64_t owner_epoch(const struct step *step, uint8_t r)
+ * owns the role. *incarnation is that of the owner. */
+static uint64_t owner_epoch(const struct step *step, uint8_t r, uint32_t *incarnation)
 {
 	const struct member *m = step->m;
 	uint64_t epoch = 0;
+	*incarnation = m->incarnation;
 	if (m->roles[r].claim.state == CLAIM_HOLDING || m->roles[r].claim.state == CLAIM_RELEASING)
 		epoch = m->roles[r].claim.epoch;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
@@ -119,8 +121,10 @@ static uint64_t owner_epoch(const struct step *step, uint8_t r)
 		            (heard->report.claim == CLAIM_HOLDING ||
 		             heard->report.claim == CLAIM_RELEASING) &&
 		            instant_before(step->now, heard->fresh_until);
-		if (owns && heard->report.claim_epoch > epoch)
+		if (owns && heard->report.claim_epoch > epoch) {
 			epoch = heard->report.claim_epoch;
+			*incarnation = heard->stamp.incarnation;
+		}
 	}
 	return epoch;
 }
@@ -129,9 +133,15 @@ static uint64_t follows(const struct step *step, const struct request *request)
 {
 	const struct member *m = step->m;
 	uint8_t target = member_index(m, request->target);
+	uint32_t incarnation;
+	uint64_t epoch;
 	switch (request->kind) {
 	case REQUEST_MOVE:
-		return owner_epoch(step, roles_find(m, request->role));
+		return owner_epoch(step, roles_find(m, request->role), &incarnation);
+	case REQUEST_RESTART:
+	case REQUEST_RELOAD:
+		epoch = owner_epoch(step, roles_find(m, request->role), &incarnation);
+		return epoch == 0 ? 0 : restart_follows(epoch, incarnation);
 	case REQUEST_STOP:
 	case REQUEST_START:
 		return m->roles[roles_find(m, request->role)].record.counter;
@@ -193,7 +203,9 @@ static void form(struct step *step, uint8_t i)
 	own->request.follows = follows(step, &own->request);
 	own->is_held_back = false;
 	step_changed(step);
-	if (own->request.kind != REQUEST_MOVE || own->request.follows != 0)
+	const bool needs_owner =
+	    own->request.kind == REQUEST_MOVE || request_is_restart(own->request.kind);
+	if (!needs_owner || own->request.follows != 0)
 		return;
 	const struct role *role = &m->roles[roles_find(m, own->request.role)];
 	refuse_own(step, i,
@@ -204,8 +216,7 @@ void request_typed(struct step *step, const struct event *event)
 {
 	struct member *m = step->m;
 	bool about_role =
-	    event->as.request.kind == REQUEST_MOVE || event->as.request.kind == REQUEST_STOP ||
-	    event->as.request.kind == REQUEST_START || event->as.request.kind == REQUEST_CLEAR;
+	    event->as.request.kind != REQUEST_PAUSE && event->as.request.kind != REQUEST_RESUME;
 	uint8_t r = event->as.request.role;
 	assert(!about_role || r < m->setup->role_count);
 	if (m->request_count == REQUESTS_MAX) {
@@ -224,6 +235,8 @@ void request_typed(struct step *step, const struct event *event)
 	    .handle = event->as.request.handle,
 	    .expires = instant_plus(step->now, event->as.request.limit),
 	};
+	if (request_is_restart(event->as.request.kind))
+		m->requests[m->request_count - 1].request.target = event->as.request.resource;
 	if (!looks_around(step))
 		form(step, m->request_count - 1);
 }
@@ -285,16 +298,24 @@ static void forget_answers(struct step *step)
 	}
 }
 
+/* A restart may take long, but is not waited for once the daemon that had it is gone. */
+static bool is_orphaned(const struct step *step, const struct own_request *own)
+{
+	return request_is_restart(own->request.kind) && !own->is_held_back &&
+	       own->request.follows != follows(step, &own->request);
+}
+
 static void expire_own(struct step *step)
 {
 	struct member *m = step->m;
 	for (uint8_t i = 0; i < m->request_count;) {
-		if (!step_reached(step, m->requests[i].expires)) {
+		const bool is_lost = is_orphaned(step, &m->requests[i]);
+		if (!is_lost && !step_reached(step, m->requests[i].expires)) {
 			i++;
 			continue;
 		}
 		struct answer answer = {.requester = m->self_id,
-		                        .verdict = VERDICT_TIMEOUT,
+		                        .verdict = is_lost ? VERDICT_SUPERSEDED : VERDICT_TIMEOUT,
 		                        .request = m->requests[i].request.id};
 		step_answer(step, m->requests[i].handle, answer);
 		drop_own(m, i);

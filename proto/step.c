@@ -82,6 +82,19 @@ void step_release(struct step *step, uint8_t role)
 	effect->as.resources.previous = member_index(step->m, claim->previous);
 }
 
+void step_restart(struct step *step, uint8_t role, const struct request *request)
+{
+	struct effect *effect = add(step, EFFECT_RESTART);
+	effect->as.restart.role = role;
+	effect->as.restart.resource = request->target;
+	effect->as.restart.reloads = request->kind == REQUEST_RELOAD;
+}
+
+void step_clear(struct step *step, uint8_t role)
+{
+	add(step, EFFECT_CLEAR)->as.resources.role = role;
+}
+
 void step_answer(struct step *step, uint64_t handle, struct answer answer)
 {
 	struct effect *effect = add(step, EFFECT_ANSWER);

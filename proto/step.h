@@ -37,6 +37,8 @@ void step_note(struct step *step, struct note note);
 void step_note_of(struct step *step, struct note note);
 void step_start(struct step *step, uint8_t role);
 void step_release(struct step *step, uint8_t role);
+void step_restart(struct step *step, uint8_t role, const struct request *request);
+void step_clear(struct step *step, uint8_t role);
 void step_answer(struct step *step, uint64_t handle, struct answer answer);
 void step_left(struct step *step);
 /* EFFECT_FENCE or EFFECT_FENCE_CANCEL. */

@@ -1,17 +1,52 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd clear`: lets a role be tried again at once where it has failed: on one node, or on
- * each that the status document shows with failures or in quarantine.
+ * each that the status document shows with failures, in quarantine, or with a resource that was
+ * given up.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "daemon/cli/client.h"
 #include "daemon/cli/view_values.h"
 
+static bool has_given_up(const cJSON *role, const char *node)
+{
+	const cJSON *resource;
+
+	if (strcmp(view_text(role, "owner", ""), node) != 0)
+		return false;
+	cJSON_ArrayForEach(resource, view_get(role, "resources"))
+	{
+		if (strcmp(view_text(resource, "state", ""), "failed") == 0)
+			return true;
+	}
+	return false;
+}
+
+/* The role of that name, or else one that has an owner and such a resource: best one in which it
+ * has failed. NULL: none. */
+static const cJSON *find_role(const cJSON *status, const char *name)
+{
+	const cJSON *found = view_named(view_get(status, "roles"), name), *role;
+
+	if (found != NULL)
+		return found;
+	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	{
+		const cJSON *resource = view_named(view_get(role, "resources"), name);
+
+		if (resource != NULL &&
+		    (found == NULL || strcmp(view_text(resource, "state", ""), "failed") == 0))
+			found = role;
+	}
+	return found;
+}
+
 static enum exit_code clear_everywhere(const struct options *options, const cJSON *status)
 {
-	const char *name = options->operands[0];
-	const cJSON *role = view_named(view_get(status, "roles"), name), *node;
+	const cJSON *role = find_role(status, options->operands[0]), *node;
+	const char *name = view_text(role, "name", options->operands[0]);
 	enum exit_code result = EXIT_DONE;
 	int count = 0;
 
@@ -28,7 +63,8 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 		const cJSON *member = view_named(view_get(status, "members"), node_name);
 		enum exit_code code;
 
-		if (view_number(node, "failures") <= 0 && view_number(member, "quarantine_ms") <= 0)
+		if (view_number(node, "failures") <= 0 &&
+		    view_number(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name))
 			continue;
 		count++;
 		code = client_command(options, "clear", name, node_name);

@@ -238,10 +238,10 @@ enum code client_ask(struct client *client, const struct client_question *questi
 	add_text(json, "node", question->node);
 	add_text(json, "note", question->note);
 	add_text(json, "members", question->members);
-	add_text(json, "resource", question->resource);
-	add_text(json, "signal", question->signal);
 	add_text(json, "document", question->document);
 	add_text(json, "cluster", question->cluster);
+	if (question->reloads)
+		(void)cJSON_AddTrueToObject(json, "reload");
 	if (question->holds)
 		(void)cJSON_AddTrueToObject(json, "hold");
 	if (question->others_are_off)

@@ -21,15 +21,15 @@ enum code client_open(struct client **client, const char *run_dir, struct span l
 
 struct client_question {
 	const char *verb;
-	const char *role, *node;       /* NULL: not said */
-	struct span limit;             /* 0: not said */
-	const char *note;              /* NULL: not said */
-	const char *members;           /* separated by commas; NULL: not said */
-	const char *resource, *signal; /* NULL: not said */
-	bool holds;                    /* of disarm */
-	bool others_are_off;           /* of force-quorum */
-	const char *document;          /* of ask; NULL: not said */
-	const char *cluster;           /* likewise */
+	const char *role, *node; /* NULL: not said */
+	struct span limit;       /* 0: not said */
+	const char *note;        /* NULL: not said */
+	const char *members;     /* separated by commas; NULL: not said */
+	bool reloads;            /* of restart */
+	bool holds;              /* of disarm */
+	bool others_are_off;     /* of force-quorum */
+	const char *document;    /* of ask; NULL: not said */
+	const char *cluster;     /* likewise */
 };
 
 /* The limit counts from now on again. */

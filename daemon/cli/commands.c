@@ -124,7 +124,12 @@ static const struct subcommand table[] = {
     {"clear", "ROLE [NODE]", TAKES_CLIENT, 1, 2, command_clear,
      "clear the failures of a role, so that it is retried at once",
      "On NODE, or on every node where it has failed. Use it once the cause is fixed: without it, "
-     "a\nnode waits after each failure, longer each time. It also ends a quarantine."},
+     "a\nnode waits after each failure, longer each time. It also ends a quarantine, and\n"
+     "starts resources again that were given up. Without NODE, a resource may name its role."},
+    {"restart", "ROLE|RESOURCE", TAKES_CLIENT | UINT64_C(1) << OPTION_RELOAD, 1, 1, command_restart,
+     "restart a role or a resource on the node where it runs",
+     "What needs the resource stops before it and starts after it. Succeeds when all is up again;\n"
+     "without --timeout, waits for up to an hour."},
     {"maintenance", "ROLE|RESOURCE", TAKES_CLIENT | 1U << OPTION_FOR | 1U << OPTION_NOTE, 1, 1,
      command_maintenance, "ignore failures of a role or a resource for a while, to work on it",
      "To be typed on the owner of the role. What has failed by the end is dealt with then."},
@@ -144,10 +149,6 @@ static const struct subcommand table[] = {
      "a cluster with a passive witness refuses that."},
     {"arm", "", TAKES_CLIENT, 0, 0, command_arm, "end `failoverd disarm`",
      "Roles without an owner are acquired at once."},
-    {"signal", "RESOURCE SIGNAL", TAKES_CLIENT, 2, 2, command_signal,
-     "send a signal to the program of a resource, so that it rereads its files",
-     "To be typed where the resource runs. The program itself gets the signal, not what it has\n"
-     "started. SIGNAL is a name, such as HUP. For resources of type process."},
     {"am-i", "ROLE", TAKES_CLIENT | 1U << OPTION_WATCH, 1, 1, command_am_i,
      "tell programs whether this host runs a role",
      "Prints yes or no. Exit code 0: the role is up here; 1: it is not. With --watch, prints a "
@@ -186,7 +187,7 @@ static const struct subcommand table[] = {
      "For resources of type service with a user other than root. Exit code 1: there are none."},
     {"unit", "ACT UNIT", 1U << OPTION_TIMEOUT, 2, 2, command_unit,
      "start, stop, watch or ask for a service, as the daemon does",
-     "For resources of type service. ACT is start, await, stop, status, find or watch; none asks\n"
+     "For type service. ACT is start, await, stop, reload, status, find or watch; none asks\n"
      "the cluster. With watch, --timeout is how long the unit may be down when somebody else\n"
      "restarts it. Exit code 0: done, and it is up; 1: not done; 3: it is down; 4: systemd does\n"
      "not tell."},

@@ -64,7 +64,7 @@ enum exit_code command_history(const struct options *options);
 enum exit_code command_why(const struct options *options);
 enum exit_code command_disarm(const struct options *options);
 enum exit_code command_arm(const struct options *options);
-enum exit_code command_signal(const struct options *options);
+enum exit_code command_restart(const struct options *options);
 enum exit_code command_resume(const struct options *options);
 enum exit_code command_am_i(const struct options *options);
 enum exit_code command_clear(const struct options *options);

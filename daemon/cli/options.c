@@ -58,6 +58,7 @@ static enum code set_timeout(struct options *options, const char *value, struct 
 		return error_set(error, CODE_INVALID, "%s is out of range; expected 1ms to 24h",
 		                 value);
 	options->timeout = timeout;
+	options->has_timeout = true;
 	return CODE_OK;
 }
 
@@ -114,6 +115,8 @@ static const struct option table[OPTIONS] = {
                         offsetof(struct options, expired)},
     [OPTION_DRY_RUN] = {"--dry-run", NULL, NULL, "only print what would happen",
                         offsetof(struct options, dry_run)},
+    [OPTION_RELOAD] = {"--reload", NULL, NULL, "only have the resource reread its files",
+                       offsetof(struct options, reload)},
     [OPTION_FAILBACK] = {"--failback", NULL, NULL, "then move back the roles that prefer it",
                          offsetof(struct options, failback)},
     [OPTION_HOME] = {"--home", NULL, NULL, "to the node that the role lists first",

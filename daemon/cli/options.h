@@ -72,6 +72,7 @@ enum option_kind {
 	OPTION_VOTERS,
 	OPTION_REASON,
 	OPTION_OTHERS_ARE_OFF,
+	OPTION_RELOAD,
 	OPTION_HELP,
 };
 enum { OPTIONS = OPTION_HELP + 1, OPERANDS_MAX = 2 * MEMBERS_MAX };
@@ -86,6 +87,7 @@ struct options {
 	enum note_level log_level;
 	const char *log_word; /* the same as it was typed */
 	struct span timeout;
+	bool has_timeout; /* it is not the default */
 	const char *server;
 	struct span ttl;
 	const char *tsig_key;
@@ -101,6 +103,7 @@ struct options {
 	bool expired;
 	bool dry_run;
 	bool failback;
+	bool reload;
 	bool home;
 	bool what_if;
 	bool join;

@@ -42,14 +42,10 @@ static bool take_node(const cJSON *item, struct control_request *request)
 	return take_string(item, request->node, sizeof request->node);
 }
 
-static bool take_resource(const cJSON *item, struct control_request *request)
+static bool take_reload(const cJSON *item, struct control_request *request)
 {
-	return take_string(item, request->resource, sizeof request->resource);
-}
-
-static bool take_signal(const cJSON *item, struct control_request *request)
-{
-	return take_string(item, request->signal, sizeof request->signal);
+	request->reloads = cJSON_IsTrue(item);
+	return cJSON_IsBool(item);
 }
 
 static bool take_note(const cJSON *item, struct control_request *request)
@@ -107,8 +103,7 @@ static const struct member {
     {"timeout_ms", take_timeout, "milliseconds, 1 to 86400000"},
     {"note", take_note, "a text of at most 127 bytes"},
     {"members", take_members, "names separated by commas, at most 511 characters"},
-    {"resource", take_resource, "a name of at most 31 characters"},
-    {"signal", take_signal, "a name of at most 31 characters"},
+    {"reload", take_reload, "true or false"},
     {"document", take_document, "a name of at most 31 characters"},
     {"hold", take_hold, "true or false"},
     {"others_are_off", take_others_are_off, "true or false"},
@@ -130,7 +125,7 @@ static enum code take_member(const cJSON *item, struct control_request *request,
 	return error_set(
 	    error, CODE_INVALID,
 	    "\"%.32s\" is unknown; expected verb, role, node, timeout_ms, note, members, "
-	    "resource, signal, document, hold, others_are_off, cluster",
+	    "reload, document, hold, others_are_off, cluster",
 	    item->string);
 }
 

@@ -25,9 +25,8 @@ struct control_request {
 	struct span limit;                   /* for how long the asker waits */
 	char note[REQUEST_NOTE_BYTES];       /* for people */
 	char members[REQUEST_MEMBERS_BYTES]; /* separated by commas */
-	char resource[NAME_BYTES];           /* as role and node */
-	char signal[NAME_BYTES];             /* likewise */
-	char document[NAME_BYTES];           /* likewise */
+	char document[NAME_BYTES];           /* as role and node */
+	bool reloads;                        /* for restart: as its --reload */
 	bool holds;                          /* for disarm: as its --hold */
 	bool others_are_off;                 /* for force-quorum */
 	char cluster[NAME_BYTES];            /* of a witness of many; as role and node */

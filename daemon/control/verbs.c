@@ -14,6 +14,7 @@
 #include "daemon/control/force.h"
 #include "daemon/control/names.h"
 #include "daemon/control/request.h"
+#include "daemon/control/restart.h"
 #include "daemon/control/status.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/control/what_if.h"
@@ -65,17 +66,21 @@ static void reply_answer(struct verbs *verbs, struct control_client *client,
 	bool done = answer->verdict == VERDICT_ACCEPTED || answer->verdict == VERDICT_ALREADY;
 	struct answer_about known = *about;
 	cJSON *json = cJSON_CreateObject();
-	char text[ANSWER_TEXT_BYTES], lack[HOSTS_SENTENCE_BYTES];
+	char text[ANSWER_TEXT_BYTES], lack[HOSTS_SENTENCE_BYTES], cause[ANSWER_TEXT_BYTES];
+	const struct status_sources sources =
+	    verbs->settings.hooks.sources(verbs->settings.hooks.context);
 
 	if (target == NO_MEMBER)
 		target = about->target;
 	if (about->kind == REQUEST_MOVE)
 		known.constraint =
 		    member_constraint(verbs->settings.member, about->role, target, platform_now());
-	if (target != NO_MEMBER &&
-	    hosts_apart_sentence(verbs->settings.hooks.sources(verbs->settings.hooks.context).hosts,
-	                         target, lack))
+	if (target != NO_MEMBER && hosts_apart_sentence(sources.hosts, target, lack))
 		known.lack = lack;
+	if (answer->verdict == VERDICT_FAILED) {
+		restart_cause(&sources, about, target, cause);
+		known.cause = cause;
+	}
 	known.is_unowned = about->kind == REQUEST_START &&
 	                   where_look(verbs->settings.member, about->role).owner == NO_MEMBER;
 	verdict_text(setup, &known, answer, text);
@@ -95,13 +100,37 @@ static void reply_answer(struct verbs *verbs, struct control_client *client,
 	control_reply_json(client, json);
 }
 
+static void submit(struct verbs *verbs, struct control_client *client,
+                   const struct answer_about *about)
+{
+	struct event event = {.kind = EVENT_REQUEST};
+	unsigned place = 0;
+
+	while (place < VERBS_PENDING_MAX && verbs->pending[place].handle != 0)
+		place++;
+	if (place == VERBS_PENDING_MAX) {
+		const struct answer full = {.verdict = VERDICT_TABLE_FULL};
+
+		reply_answer(verbs, client, about, &full);
+		return;
+	}
+	verbs->pending[place] = (struct verbs_pending){++verbs->last_handle, client, *about};
+	control_keep(client, true);
+	event.as.request.kind = about->kind;
+	event.as.request.role = about->role;
+	event.as.request.target = about->target;
+	if (request_is_restart(about->kind) && about->resource != NULL)
+		event.as.request.resource = name_id(about->resource);
+	event.as.request.handle = verbs->last_handle;
+	event.as.request.limit = about->limit;
+	verbs->settings.hooks.step(verbs->settings.hooks.context, &event);
+}
+
 static void verb_command(struct verbs *verbs, struct control_client *client,
                          const struct verb *verb, const struct control_request *request)
 {
-	struct event event = {.kind = EVENT_REQUEST};
 	struct answer_about about = {
 	    .kind = verb->kind, .target = NO_MEMBER, .limit = request->limit};
-	unsigned place = 0;
 
 	if (verb->needs_role) {
 		about.role = names_role(&verbs->settings.config->setup, client, request->role);
@@ -113,22 +142,28 @@ static void verb_command(struct verbs *verbs, struct control_client *client,
 		if (about.target == NO_MEMBER)
 			return;
 	}
-	while (place < VERBS_PENDING_MAX && verbs->pending[place].handle != 0)
-		place++;
-	if (place == VERBS_PENDING_MAX) {
-		const struct answer full = {.verdict = VERDICT_TABLE_FULL};
+	if (about.kind == REQUEST_CLEAR) {
+		const struct status_sources sources =
+		    verbs->settings.hooks.sources(verbs->settings.hooks.context);
 
-		reply_answer(verbs, client, &about, &full);
-		return;
+		about.resource = restart_given_up(&sources, about.role, about.target);
 	}
-	verbs->pending[place] = (struct verbs_pending){++verbs->last_handle, client, about};
-	control_keep(client, true);
-	event.as.request.kind = about.kind;
-	event.as.request.role = about.role;
-	event.as.request.target = about.target;
-	event.as.request.handle = verbs->last_handle;
-	event.as.request.limit = request->limit;
-	verbs->settings.hooks.step(verbs->settings.hooks.context, &event);
+	submit(verbs, client, &about);
+}
+
+static void verb_restart(struct verbs *verbs, struct control_client *client,
+                         const struct verb *verb, const struct control_request *request)
+{
+	const struct status_sources sources =
+	    verbs->settings.hooks.sources(verbs->settings.hooks.context);
+	struct answer_about about = {.target = NO_MEMBER, .limit = request->limit};
+	struct error error;
+
+	(void)verb;
+	if (restart_resolve(&sources, request, &about, &error) == CODE_OK)
+		submit(verbs, client, &about);
+	else
+		control_refuse(client, error.text);
 }
 
 void verbs_answer(struct verbs *verbs, uint64_t handle, const struct answer *answer)
@@ -247,14 +282,6 @@ static void verb_what_if(struct verbs *verbs, struct control_client *client,
 		                   what_if_json(verbs->settings.member, down, platform_now()));
 }
 
-static void verb_signal(struct verbs *verbs, struct control_client *client, const struct verb *verb,
-                        const struct control_request *request)
-{
-	(void)verb;
-	signal_send(verbs->settings.config, verbs->settings.member, &verbs->settings.signals,
-	            client, request);
-}
-
 static void verb_ask(struct verbs *verbs, struct control_client *client, const struct verb *verb,
                      const struct control_request *request)
 {
@@ -287,11 +314,11 @@ static const struct verb table[] = {
     {"pause", true, false, true, REQUEST_PAUSE, verb_command},
     {"resume", true, false, true, REQUEST_RESUME, verb_command},
     {"clear", true, true, true, REQUEST_CLEAR, verb_command},
+    {"restart", true, true, false, REQUEST_RESTART, verb_restart},
     {"maintenance", true, true, false, REQUEST_MOVE, verb_maintenance},
     {"rehearsed", true, true, false, REQUEST_MOVE, verb_rehearsed},
     {"disarm", true, false, false, REQUEST_MOVE, verb_disarm},
     {"arm", true, false, false, REQUEST_MOVE, verb_disarm},
-    {"signal", true, false, false, REQUEST_MOVE, verb_signal},
     {"plan-force", false, false, false, REQUEST_MOVE, verb_force},
     {"force-quorum", true, false, false, REQUEST_MOVE, verb_force},
 };

@@ -12,7 +12,6 @@
 #include "daemon/control/control.h"
 #include "daemon/control/followers.h"
 #include "daemon/control/maintain.h"
-#include "daemon/control/signal.h"
 #include "daemon/control/verdict_text.h"
 #include "daemon/control/watchers.h"
 #include "proto/heartbeat.h"
@@ -43,7 +42,6 @@ struct verbs_settings {
 	const struct member *member;
 	struct verbs_hooks hooks;
 	struct maintain_hooks maintenance;
-	struct signal_way signals;
 	struct remote *remote; /* borrowed */
 };
 

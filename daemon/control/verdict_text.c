@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sentences of all verdicts, as templates in tables: {role}, {target}, {why} and {limit} are
- * replaced.
+ * The sentences of all verdicts, as templates in tables: the words in braces are replaced.
  */
 #include "daemon/control/verdict_text.h"
 
@@ -11,7 +10,7 @@
 #include "config/print.h"
 
 struct words {
-	const char *role, *other, *target, *why;
+	const char *role, *name, *other, *target, *why;
 	char limit[SPAN_TEXT_BYTES];
 };
 
@@ -22,6 +21,8 @@ static const char *const accepted[REQUEST_KINDS] = {
     [REQUEST_PAUSE] = "{target} is paused: it keeps its roles and acquires no others",
     [REQUEST_RESUME] = "{target} is resumed: it can acquire roles again",
     [REQUEST_CLEAR] = "the failures of {role} on {target} are cleared: it can be retried there",
+    [REQUEST_RESTART] = "{name} was restarted on {target}, and is up",
+    [REQUEST_RELOAD] = "{name} was reloaded on {target}",
 };
 
 static const char *const already[REQUEST_KINDS] = {
@@ -40,9 +41,14 @@ static const char node_timeout[] =
     "{target} did not answer within {limit}; is it running and reachable, and can it write its "
     "state?";
 
+static const char restart_timeout[] =
+    "no result for {name} within {limit}; it may still be under way: see `failoverd status {role}`";
+
 static const char *const timed_out[REQUEST_KINDS] = {
-    [REQUEST_MOVE] = role_timeout,  [REQUEST_STOP] = role_timeout,   [REQUEST_START] = role_timeout,
-    [REQUEST_PAUSE] = node_timeout, [REQUEST_RESUME] = node_timeout, [REQUEST_CLEAR] = node_timeout,
+    [REQUEST_MOVE] = role_timeout,       [REQUEST_STOP] = role_timeout,
+    [REQUEST_START] = role_timeout,      [REQUEST_PAUSE] = node_timeout,
+    [REQUEST_RESUME] = node_timeout,     [REQUEST_CLEAR] = node_timeout,
+    [REQUEST_RESTART] = restart_timeout, [REQUEST_RELOAD] = restart_timeout,
 };
 
 /* Of every command alike; NULL: see the tables above. */
@@ -68,6 +74,24 @@ static const char *const refused[VERDICTS] = {
     [VERDICT_HELD] = "{target} keeps {role} without a majority of the voters, and they would have "
 		     "to store this; bring them back, or shut down the daemon of {target} to stop "
 		     "{role}",
+    [VERDICT_FAILED] = "{name} did not come up again on {target}: {why}",
+    [VERDICT_NOT_UP] = "{name} is not up on {target}; see `failoverd status {role}`",
+    [VERDICT_UNSUPPORTED] = "{name} is shared with another role that is up on {target}; move or "
+			    "stop that role first",
+};
+
+/* Where a restart or a reload has other words than the above. */
+static const char *const not_restarted[VERDICTS] = {
+    [VERDICT_ALREADY] = "nothing was done for {name}",
+    [VERDICT_BUSY] = "another restart or reload in {role} is in progress; retry when it is done",
+    [VERDICT_SUPERSEDED] = "{role} left its owner, or the daemon there was lost or replaced, "
+			   "before the result was known; see `failoverd status {role}`",
+    [VERDICT_NO_OWNER] = "no owner of {role} is known here; `failoverd status` shows why",
+};
+static const char *const not_reloaded[VERDICTS] = {
+    [VERDICT_FAILED] = "the reload failed on {target}: {why}",
+    [VERDICT_UNSUPPORTED] = "{name} has no way to reload on {target}: see --reload in "
+			    "failoverd(8), or restart it without that option",
 };
 
 static const char is_mute[] = "it has just started and will vote in a few seconds";
@@ -101,12 +125,21 @@ bool verdict_passes(const struct answer_about *about, const struct answer *answe
 	return answer->verdict == VERDICT_TABLE_FULL || is_about_voting(about, answer);
 }
 
-static const char *template_of(enum verdict verdict, enum request_kind kind, bool follows,
-                               bool is_unowned)
+static const char *template_of(enum verdict verdict, const struct answer_about *about)
 {
+	const enum request_kind kind = about->kind;
+	const bool follows = about->constraint.kind == CONSTRAINT_WITH;
+
+	if (kind == REQUEST_RELOAD && not_reloaded[verdict] != NULL)
+		return not_reloaded[verdict];
+	if (request_is_restart(kind) && not_restarted[verdict] != NULL)
+		return not_restarted[verdict];
+	if (kind == REQUEST_CLEAR && about->resource != NULL &&
+	    (verdict == VERDICT_ACCEPTED || verdict == VERDICT_ALREADY))
+		return "the failures of {role} on {target} are cleared: {name} is being retried";
 	if (follows && (verdict == VERDICT_UNFIT || verdict == VERDICT_NO_TARGET))
 		return "{role} follows {other}: `failoverd move {other}` moves both";
-	if (verdict == VERDICT_ALREADY && kind == REQUEST_START && is_unowned)
+	if (verdict == VERDICT_ALREADY && kind == REQUEST_START && about->is_unowned)
 		return "{role} is started already, but nobody owns it; `failoverd status {role}` "
 		       "shows why";
 	if (verdict == VERDICT_ACCEPTED)
@@ -126,7 +159,7 @@ static const char *word_at(const char *at, const struct words *words, size_t *le
 		const char *word;
 	} places[] = {
 	    {"{role}", words->role}, {"{other}", words->other}, {"{target}", words->target},
-	    {"{why}", words->why},   {"{limit}", words->limit},
+	    {"{why}", words->why},   {"{limit}", words->limit}, {"{name}", words->name},
 	};
 
 	for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
@@ -162,7 +195,6 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	bool of_node = about->kind == REQUEST_PAUSE || about->kind == REQUEST_RESUME;
 	uint8_t target = answer->target != 0 ? setup_member_of(setup, answer->target) : NO_MEMBER;
 	uint8_t why = answer->detail < UNFIT_REASONS ? answer->detail : UNFIT_NOT;
-	bool follows = about->constraint.kind == CONSTRAINT_WITH;
 	char constraint[CONSTRAINT_TEXT_BYTES];
 	struct words words = {
 	    .role = of_node ? "" : setup->roles[about->role].name,
@@ -175,9 +207,13 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 		words.why = constraint;
 	if (why == UNFIT_RESOURCE && about->lack != NULL)
 		words.why = about->lack;
+	if (answer->verdict == VERDICT_FAILED)
+		words.why = about->cause != NULL && about->cause[0] != '\0' ? about->cause
+		                                                            : "see the log there";
+	words.name = about->resource != NULL ? about->resource : words.role;
 	if (target == NO_MEMBER)
 		target = about->target;
 	words.target = target == NO_MEMBER ? "another node" : setup->members[target].name;
 	span_text(about->limit, words.limit);
-	expand(template_of(answer->verdict, about->kind, follows, about->is_unowned), &words, out);
+	expand(template_of(answer->verdict, about), &words, out);
 }

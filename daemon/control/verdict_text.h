@@ -21,6 +21,10 @@ struct answer_about {
 	struct constraint constraint; /* what is known to keep the role from the target */
 	bool is_unowned;              /* nobody has the role */
 	const char *lack; /* what the target lacks, as far as is known here; NULL: not known */
+	/* The resource to restart or reload, or one that a clear retries; borrowed from the
+	 * configuration. NULL: the role as a whole. */
+	const char *resource;
+	const char *cause; /* of VERDICT_FAILED; NULL or "": not known */
 };
 
 enum { ANSWER_TEXT_BYTES = 320 };

@@ -14,9 +14,9 @@
 /* "move web beta", as a person would type it. */
 static void describe(const struct control_request *request, char *text, size_t size)
 {
-	const char *const words[] = {
-	    request->role,   request->node,    request->resource,
-	    request->signal, request->members, request->others_are_off ? "--others-are-off" : ""};
+	const char *const words[] = {request->role, request->node, request->members,
+	                             request->reloads ? "--reload" : "",
+	                             request->others_are_off ? "--others-are-off" : ""};
 	size_t used = (size_t)snprintf(text, size, "%s", request->verb);
 	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
 		if (words[i][0] != '\0' && used < size)
@@ -45,7 +45,6 @@ static void write_command(struct typed_commands *commands, struct control_client
 	journal_set(entry.event, sizeof entry.event, "command");
 	journal_set(entry.role, sizeof entry.role, request->role);
 	journal_set(entry.peer, sizeof entry.peer, request->node);
-	journal_set(entry.resource, sizeof entry.resource, request->resource);
 	journal_set(entry.reason, sizeof entry.reason, request->verb);
 	journal_set(entry.text, sizeof entry.text, text);
 	control_user(client, entry.user, sizeof entry.user);
@@ -73,11 +72,15 @@ static void write_answer(struct journal *journal, struct journal_entry *entry, c
 	const bool is_done = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(json, "ok"));
 	const char *says = cJSON_GetStringValue(
 	    cJSON_GetObjectItemCaseSensitive(json, is_done ? "text" : "error"));
+	const char *verdict =
+	    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(json, "verdict"));
+	const bool has_failed =
+	    verdict != NULL && strcmp(verdict, verdict_word(VERDICT_FAILED)) == 0;
+	const char *outcome = is_done ? "done" : has_failed ? "failed" : "refused";
 	char text[JOURNAL_TEXT_BYTES];
-	(void)snprintf(text, sizeof text, "%s: %s: %s", entry->reason, is_done ? "done" : "refused",
+	(void)snprintf(text, sizeof text, "%s: %s: %s", entry->reason, outcome,
 	               says == NULL ? "" : says);
-	journal_set(entry->event, sizeof entry->event,
-	            is_done ? "command-done" : "command-refused");
+	(void)snprintf(entry->event, sizeof entry->event, "command-%s", outcome);
 	journal_set(entry->text, sizeof entry->text, text);
 	journal_write(journal, entry);
 	cJSON_Delete(json);

@@ -94,6 +94,7 @@ static const struct evidence {
     [NOTE_WANTED] = {.reason = word_of_wanted, .is_asked = true},
     [NOTE_PAUSED] = {.is_asked = true},
     [NOTE_RESUMED] = {.is_asked = true},
+    [NOTE_RESTARTING] = {.is_asked = true},
     [NOTE_CLEARED] = {.is_asked = true},
     [NOTE_REQUEST_REFUSED] = {.reason = word_of_verdict, .is_asked = true},
     [NOTE_INCARNATION_TAKEN] = {.is_incarnation = true},

@@ -41,6 +41,8 @@ struct service_view {
 enum service_order {
 	ORDER_START, /* ignores the start limit */
 	ORDER_STOP,
+	/* CODE_OK means that it has succeeded; CODE_UNSUPPORTED: the service has no way to. */
+	ORDER_RELOAD,
 };
 
 struct service_manager;

@@ -132,6 +132,8 @@ static void pack_request(struct packer *packer, struct entry_history *history, s
 		packer->has_failed = true;
 	pack_number(packer, &entry->event.as.request.handle);
 	pack_signed(packer, &entry->event.as.request.limit.ns);
+	if (request_is_restart(entry->event.as.request.kind))
+		pack_number(packer, &entry->event.as.request.resource);
 }
 
 static void pack_fenced(struct packer *packer, struct entry_history *history, struct entry *entry)
@@ -226,6 +228,17 @@ static void pack_maintenance(struct packer *packer, struct entry_history *histor
 	pack_instant(packer, &entry->event.as.maintenance.until);
 }
 
+static void pack_restarted(struct packer *packer, struct entry_history *history,
+                           struct entry *entry)
+{
+	uint8_t verdict = (uint8_t)entry->event.as.restarted.verdict;
+
+	(void)history;
+	pack_role(packer, &entry->event.as.restarted.role);
+	pack_index(packer, &verdict, VERDICTS);
+	entry->event.as.restarted.verdict = verdict;
+}
+
 static void pack_nothing(struct packer *packer, struct entry_history *history, struct entry *entry)
 {
 	(void)packer;
@@ -247,6 +260,7 @@ static pack_event *const events[] = {
     [EVENT_WITNESS] = pack_witness,     [EVENT_STATUS] = pack_status,
     [EVENT_WATCHDOG] = pack_watchdog,   [EVENT_GATES] = pack_gates,
     [EVENT_FORCE] = pack_force,         [EVENT_MAINTENANCE] = pack_maintenance,
+    [EVENT_RESTARTED] = pack_restarted,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

@@ -91,6 +91,11 @@ static uint64_t mix_effect(uint64_t digest, const struct effect *effect)
 		return mix(digest, effect->as.fence.incarnation);
 	case EFFECT_STATUS:
 		return mix(mix(digest, effect->as.status.member), effect->as.status.number);
+	case EFFECT_RESTART:
+		digest = mix(mix(digest, effect->as.restart.role), effect->as.restart.reloads);
+		return mix(digest, effect->as.restart.resource);
+	case EFFECT_CLEAR:
+		return mix(digest, effect->as.resources.role);
 	case EFFECT_LEFT:
 		break;
 	}

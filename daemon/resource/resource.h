@@ -22,6 +22,7 @@
 #include "daemon/resource/stop_time.h"
 #include "daemon/resource/vip/address_conflict.h"
 #include "proto/error.h"
+#include "proto/heartbeat.h"
 
 enum { DETAIL_BYTES = 160 };
 
@@ -131,6 +132,13 @@ extern const struct resource_part probe_parts[];
 /* Of the hook of a role (hook.h): `before-start` and `after-stop`, in this order. */
 extern const struct resource_part hook_parts[];
 
+/* VERDICT_ACCEPTED; VERDICT_FAILED, with the cause in `detail`; VERDICT_UNSUPPORTED;
+ * VERDICT_NOT_UP: it has ended, or was stopped meanwhile. */
+struct reload_answer {
+	void (*give)(void *context, enum verdict verdict);
+	void *context; /* borrowed until then */
+};
+
 /* What has to be installed on a node for a resource, and can be looked for while it is down. */
 enum resource_basis {
 	BASIS_NONE,
@@ -177,9 +185,9 @@ struct resource_ops {
 	void (*look)(struct resource *resource);
 	/* Tells the neighbours again where it is; false: it is not up. NULL: nobody has to know. */
 	bool (*announce)(struct resource *resource);
-	/* Sends its program the signal of that name, see value_signal. False: none runs. NULL: it
-	 * has no program that belongs to the daemon. */
-	bool (*signal)(struct resource *resource, const char *signal);
+	/* Has it reread its files; only while it is up. `answer` is called once, perhaps from
+	 * inside, unless the resource is closed first. NULL: it has no way to. */
+	void (*reload)(struct resource *resource, struct reload_answer answer);
 	/* News about the network; NULL: does not care. */
 	void (*network)(struct resource *resource, const struct network_change *change);
 

@@ -260,6 +260,8 @@ void role_tell(struct local_role *role)
 	const struct runner_hooks *hooks = &role->site->hooks;
 	if (take(&role->untold.maintenance) && hooks->maintenance != NULL)
 		hooks->maintenance(hooks->context, role->index);
+	if (take(&role->untold.answered) && hooks->answered != NULL)
+		hooks->answered(hooks->context, role->index, role->untold.verdict);
 	if (take(&role->untold.proven))
 		tell_proven(role);
 	if (take(&role->untold.fitness))

@@ -190,9 +190,9 @@ enum code role_open_hook(struct local_role *role, struct error *error)
 
 bool role_has_news(const struct local_role *role)
 {
-	return role->untold.maintenance || role->untold.proven || role->untold.fitness ||
-	       role->untold.dropped || role->untold.started || role->untold.failed ||
-	       role->untold.released || role->untold.restarted;
+	return role->untold.maintenance || role->untold.answered || role->untold.proven ||
+	       role->untold.fitness || role->untold.dropped || role->untold.started ||
+	       role->untold.failed || role->untold.released || role->untold.restarted;
 }
 
 void role_set_alarm(struct local_role *role)

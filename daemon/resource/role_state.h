@@ -20,7 +20,9 @@ enum { WHY_BYTES = DETAIL_BYTES + NAME_BYTES + 16 };
 /* Hooks to be told in the next turn of the loop. */
 struct untold {
 	bool fitness, dropped, started, failed, released, proven, maintenance, restarted;
-	uint64_t epoch; /* of the release */
+	bool answered;
+	enum verdict verdict; /* of runner_command */
+	uint64_t epoch;       /* of the release */
 	char why[WHY_BYTES];
 	char restart_problem[WHY_BYTES]; /* "": none */
 };

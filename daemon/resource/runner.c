@@ -16,6 +16,7 @@
 #include "daemon/resource/hook_debt.h"
 #include "daemon/resource/role.h"
 #include "daemon/resource/role_acts.h"
+#include "daemon/resource/role_command.h"
 #include "daemon/resource/shared.h"
 #include "daemon/resource/vip/address_lifetime.h"
 
@@ -261,22 +262,10 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 	}
 }
 
-enum code runner_signal(struct runner *runner, uint8_t resource, const char *signal,
-                        struct error *error)
+void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads)
 {
-	const struct config_resource *wanted = &runner->site.config->resources[resource];
-	if (resource_kind(wanted->type)->signal == NULL)
-		return error_set(error, CODE_UNSUPPORTED,
-		                 "%s is of type %s; only those of type process get signals",
-		                 wanted->name, type_word(wanted->type));
-	for (uint8_t i = 0; i < runner->role_count; i++) {
-		struct local_role *role = &runner->roles[i];
-		for (uint8_t j = 0; j < role->group.count; j++)
-			if (role->resources[j].config == wanted &&
-			    role->resources[j].ops->signal(&role->resources[j], signal))
-				return CODE_OK;
-	}
-	return error_set(error, CODE_NOT_FOUND, "%s does not run on this node", wanted->name);
+	assert(role < runner->role_count);
+	role_command(runner->roles, runner->role_count, role, resource, reloads);
 }
 
 void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_t size)

@@ -148,10 +148,9 @@ void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lea
  * in which they may have learned otherwise. The number of addresses that are here. */
 unsigned runner_announce(struct runner *runner, uint8_t role);
 
-/* Sends the program of a resource the signal of that name (value_signal). CODE_NOT_FOUND: none runs
- * here. CODE_UNSUPPORTED: resources of its type have no program that belongs to the daemon. */
-enum code runner_signal(struct runner *runner, uint8_t resource, const char *signal,
-                        struct error *error);
+/* Carries out an operator's restart or reload of the resource with that name_id; 0: restarts the
+ * whole role. Does not block. Answered once, by the hook `restarted` or `answered`. */
+void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads);
 
 /* How long the role may take to start and to stop, if nothing of it runs in parallel. */
 struct role_times {

@@ -10,6 +10,7 @@
 #include "daemon/platform/gate.h"
 #include "daemon/platform/network.h"
 #include "proto/clock.h"
+#include "proto/heartbeat.h"
 
 enum resource_change_kind {
 	CHANGE_UP,
@@ -43,6 +44,8 @@ struct runner_hooks {
 	/* The resources of the role last proved at `at` that they work, and its lease depends on
 	 * that from the first time on. INSTANT_NEVER: not any more. May be NULL. */
 	void (*proven)(void *context, uint8_t role, uint64_t epoch, struct instant at);
+	/* Answers runner_command, except for a restart that began. May be NULL. */
+	void (*answered)(void *context, uint8_t role, enum verdict verdict);
 	/* A maintenance within the role began or ended: see runner_maintenance. May be NULL. */
 	void (*maintenance)(void *context, uint8_t role);
 	/* An orderly release does not end, although what holds it up was killed long ago. Repeated

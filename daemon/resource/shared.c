@@ -365,10 +365,13 @@ bool shared_is(const struct config *config, const struct config_resource *resour
 	return roles > 1 && !type_is_address(resource);
 }
 
-static bool shared_signal(struct resource *resource, const char *signal)
+static void shared_reload(struct resource *resource, struct reload_answer answer)
 {
 	struct resource *behind = &((struct face *)resource->kind)->shared->behind;
-	return behind->ops->signal != NULL && behind->ops->signal(behind, signal);
+	if (behind->ops->reload != NULL)
+		behind->ops->reload(behind, answer);
+	else
+		answer.give(answer.context, VERDICT_UNSUPPORTED);
 }
 
 /* What outlives the daemon has the records of the one behind. */
@@ -381,6 +384,6 @@ const struct resource_ops shared_ops = {
     .start = shared_start,
     .stop = shared_stop,
     .kill = shared_kill,
-    .signal = shared_signal,
+    .reload = shared_reload,
     .parts = parts,
 };

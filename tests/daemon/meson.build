@@ -153,7 +153,7 @@ endforeach
 # The binary itself, without privileges and without a network beyond loopback. Some distributions
 # have another python3 first in PATH, without pytest.
 daemon_python = find_program('/usr/bin/python3', 'python3')
-foreach name : ['in_maintenance',
+foreach name : ['in_maintenance', 'restart',
     'bundle', 'check', 'check_html', 'check_ocf', 'cleanup', 'cli', 'clusters',
     'complete', 'dns',
     'ends', 'guard_process', 'history', 'init', 'life', 'local', 'long_history', 'notify', 'owner',

@@ -58,6 +58,13 @@ static void on_fitness(void *context, uint8_t role, bool fit, const char *why)
 	snprintf(stage->roles[role].unfit_why, sizeof stage->roles[role].unfit_why, "%s", why);
 }
 
+static void on_answered(void *context, uint8_t role, enum verdict verdict)
+{
+	struct stage *stage = context;
+	stage->roles[role].answers++;
+	stage->roles[role].verdict = verdict;
+}
+
 static void on_stuck(void *context, uint8_t role)
 {
 	struct stage *stage = context;
@@ -166,6 +173,8 @@ struct config_resource *stage_ocf(struct stage *stage, uint8_t role, const char 
 	stage_command(&resource->stop, command);
 	snprintf(command, sizeof command, "%s monitor", path);
 	stage_command(&resource->status, command);
+	snprintf(command, sizeof command, "%s reload", path);
+	stage_command(&resource->reload, command);
 	resource->status_interval = span_ms(50);
 	/* Agents run many small programs; on a busy machine each takes its time. */
 	resource->start_timeout = span_ms(6000);
@@ -207,6 +216,7 @@ void stage_again(struct stage *stage)
 	    .failed = on_failed,
 	    .fitness = on_fitness,
 	    .stuck = on_stuck,
+	    .answered = on_answered,
 	    .may_act = may_act,
 	};
 	const struct runner_settings settings = {

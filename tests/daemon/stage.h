@@ -18,9 +18,11 @@ enum { STAGE_ROLES = 3, STAGE_WORDS_BYTES = 512, STAGE_REPORT_BYTES = 2048 };
 struct stage_role {
 	bool may_act;
 	unsigned started, dropped, released, failed, stuck; /* hooks called */
-	uint64_t epoch;                                     /* of the last hook */
-	char why[256];                                      /* of the last failure */
-	bool was_last; /* with `started`, the runner had no further news */
+	unsigned answers;                                   /* to runner_command; the last was: */
+	enum verdict verdict;
+	uint64_t epoch; /* of the last hook */
+	char why[256];  /* of the last failure */
+	bool was_last;  /* with `started`, the runner had no further news */
 	unsigned fitness_told;
 	bool is_fit;
 	char unfit_why[256];

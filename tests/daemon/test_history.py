@@ -222,7 +222,7 @@ def test_the_manual_lists_every_event():
         text = file.read_text()
         words += re.findall(r'entry\w*[-.>]+event, sizeof [^,]+, "([\w-]+)"', text)
         words += re.findall(r'\[CHANGE_\w+\] = {"([\w-]+)"', text)
-    words += ["command-done", "command-refused"]
+    words += ["command-done", "command-refused", "command-failed"]
     manual = (ROOT / "man" / "failoverd.8").read_text()
     section = manual.split(".Sh JOURNAL\n")[1].split(".Sh ")[0]
     # A debugging aid, which is not recorded.

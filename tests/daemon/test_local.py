@@ -338,20 +338,6 @@ def test_a_disarmed_owner_that_keeps_its_roles_gets_no_second_one(cluster):
     assert alone.status()["roles"][0]["owner"] == "alpha"
 
 
-def test_a_program_gets_signals(cluster):
-    app = "/bin/sh -c 'trap \"echo reread\" HUP;while true;do sleep 0.1;done'"
-    cluster.config.write_text(cluster.config.read_text().replace("/bin/sleep 1000", app))
-    cluster.start().owned("alpha")
-    result = cluster.beta.ask("signal", "app", "HUP")
-    assert result.returncode == REFUSED and "not run on this node: ask alpha" in result.stderr
-    result = cluster.alpha.ask("signal", "app", "SIGHUP")
-    assert (result.returncode, result.stdout) == (DONE, "sent\n")
-    until(lambda: "reread" in cluster.alpha.log, "the program has it")
-    for words, reason in ((("app", "KILL"), "'KILL'"), (("nosuch", "HUP"), "no resource nosuch")):
-        result = cluster.alpha.ask("signal", *words)
-        assert result.returncode == REFUSED and reason in result.stderr
-
-
 def test_a_program_learns_at_once_that_its_node_is_not_the_owner_any_more(cluster):
     cluster.start().owned("alpha")
     words = [BINARY, "am-i", "web", "--watch", "--run-dir", cluster.alpha.path / "run"]

@@ -35,7 +35,7 @@ USES = [
     Use("move web alpha --wait", ready=False), Use("pause beta"), Use("resume beta", ready=False),
     Use("drain beta"), Use("resume beta --failback", ready=False), Use("clear web"),
     Use("maintenance web"), Use("maintenance web --for 0"), Use("disarm"), Use("arm", ready=False),
-    Use("signal app WINCH"), Use("rehearse web --hold 1s"),
+    Use("restart app"), Use("rehearse web --hold 1s"),
     Use("roll --dry-run -- /bin/true"), Use("reload --dry-run"), Use("reload"),
     Use("keygen --out {new}"), Use("key rotate"), Use("witness-init {new}", (DONE, REFUSED)),
     Use(f"import-keepalived {min(IMPORTS.glob('keepalived/*.conf'))}"),

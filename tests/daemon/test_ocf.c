@@ -34,6 +34,34 @@ static struct stage *stage_with(const char *body)
 	return stage;
 }
 
+static bool is_answered(struct stage *stage)
+{
+	return stage->roles[0].answers > 0;
+}
+
+static enum verdict reload(struct stage *stage)
+{
+	stage->roles[0].answers = 0;
+	runner_command(stage->runner, 0, name_id("data"), true);
+	stage_until(stage, is_answered, "the reload has a result");
+	return stage->roles[0].verdict;
+}
+
+START_TEST(an_agent_reloads_if_it_has_that_action)
+{
+	char text[64];
+	struct stage *stage =
+	    stage_with("if test $1 = reload && ! test -e $d/once; then\n"
+	               "echo $OCF_RESOURCE_INSTANCE >$d/once; exit 0; fi\n" HONEST);
+	ck_assert_int_eq(reload(stage), VERDICT_ACCEPTED);
+	ck_assert_str_eq(stage_file(stage, "once", text, sizeof text), "data\n");
+	ck_assert_int_eq(reload(stage), VERDICT_UNSUPPORTED);
+	ck_assert_int_eq(stage_view(stage, "data").state, RESOURCE_UP);
+	stage_release(stage, 0, 1, false);
+	stage_close(stage);
+}
+END_TEST
+
 static bool was_monitored(struct stage *stage)
 {
 	static char text[1 << 16];
@@ -443,6 +471,7 @@ int main(void)
 	    an_agent_that_cannot_be_asked_for_its_times_fails_without_a_record,
 	    an_agent_that_is_removed_during_its_start_is_not_taken_for_down,
 	    an_agent_gets_what_it_needs,
+	    an_agent_reloads_if_it_has_that_action,
 	    a_resource_that_is_not_running_is_restarted,
 	    what_runs_as_promoted_is_up,
 	    a_stop_that_lies_is_repeated_until_monitor_agrees,

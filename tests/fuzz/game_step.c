@@ -119,7 +119,9 @@ static void obey(struct game *g)
 		case EFFECT_LEFT:
 			g->has_left = true;
 			break;
+		case EFFECT_RESTART:
 		case EFFECT_ANSWER:
+		case EFFECT_CLEAR:
 		case EFFECT_NOTE:
 			break;
 		}

@@ -208,6 +208,10 @@ static void apply(struct cluster *c, uint8_t i, const struct effect *effect)
 		c->status = (struct status_asked){c->status.count + 1, i, effect->as.status.member,
 		                                  effect->as.status.number};
 		break;
+	case EFFECT_RESTART:
+		c->restarts++;
+		break;
+	case EFFECT_CLEAR:
 	case EFFECT_LEFT:
 		break;
 	}

@@ -5,6 +5,7 @@ proto_tests = [
   'bytes',
   'cause',
   'clear',
+  'restart',
   'admission',
   'election',
   'epochs',

@@ -319,7 +319,7 @@ bool verb_cluster(struct stage *stage, const struct words *words)
 
 static bool kind_of(const char *word, enum request_kind *kind)
 {
-	for (unsigned k = 0; word != NULL && k < REQUEST_KINDS; k++)
+	for (unsigned k = 0; word != NULL && k <= REQUEST_CLEAR; k++)
 		if (strcmp(word, request_word((enum request_kind)k)) == 0) {
 			*kind = (enum request_kind)k;
 			return true;

@@ -418,5 +418,7 @@ def test_services_can_be_started_without_root(unit):
         assert shell.must(*start, "other.service") == ""
         assert unit.systemctl("beta", "is-active", "other.service").strip() == "active"
         assert shell.run(*start, "systemd-logind.service")[0] == 1
+        # systemd asks polkit before it finds that the unit has no ExecReload=.
+        assert shell.run(*start[:-1], "reload", "other.service")[0] == 3
     finally:
         shell.must("rm", "/etc/polkit-1/rules.d/50-failoverd.rules")

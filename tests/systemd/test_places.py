@@ -99,7 +99,7 @@ COMMANDS = [("check",), ("status",), ("status", "--json"), ("version",), ("help"
             ("resume", "beta"), ("keygen", "--out", "/var/lib/failoverd/another.key"), ("run",)]
 #: Likewise, with one start after all: they only read, or ask a daemon.
 READERS = ["quorum", "history", "timeline", "why web", "drain beta", "clear web", "explain web",
-           "maintenance web --for 1s", "what-if alpha", "disarm --for 1s", "arm", "signal app HUP",
+           "maintenance web --for 1s", "what-if alpha", "disarm --for 1s", "arm", "restart app",
            "am-i web", "polkit", "unit status failoverd", "probe tcp 127.0.0.1:9", "replay",
            "audit", "dns stop a.example.org 10.0.0.1 --server 127.0.0.1", "complete -- sta",
            "force-quorum --voters alpha --reason none",

@@ -153,6 +153,31 @@ def services(shared_services):
     assert {unit: cluster.meetings(unit, since) for unit in UNITS} == {unit: [] for unit in UNITS}
 
 
+def test_a_unit_is_restarted_and_reloaded_from_another_member(services):
+    def shown(name):
+        return services.systemctl("alpha", "show", "--value", "-p", name, "plain").strip()
+
+    def reload():
+        return services.command("beta", "restart", "plain-unit", "--reload")
+
+    first, shell = shown("MainPID"), services.containers["alpha"]
+    services.must("beta", "restart", "plain-unit")
+    second = shown("MainPID")
+    assert second not in (first, "0") and shown("ActiveState") == "active"
+    assert "plain-unit has no way to reload" in str(reload())
+    shell.must("mkdir", "-p", "/run/systemd/system/plain.service.d")
+    shell.must("tee", "/run/systemd/system/plain.service.d/reload.conf",
+               text="[Service]\nExecReload=/bin/sh -c 'sleep 0.5; mkdir /run/reloaded'\n")
+    try:
+        services.systemctl("alpha", "daemon-reload")
+        assert reload()[0] == 0 and shell.run("test", "-d", "/run/reloaded")[0] == 0
+        assert "the reload failed on alpha" in str(reload())       # the directory exists
+        assert shown("MainPID") == second and services.owner("plain") == "alpha"
+    finally:
+        shell.must("rm", "-rf", "/run/systemd/system/plain.service.d", "/run/reloaded")
+        services.systemctl("alpha", "daemon-reload")
+
+
 @pytest.mark.parametrize("ending", ["thaws", "is-fenced"])
 def test_with_fencing_services_of_a_frozen_host_never_run_twice(fenced, ending):
     """Not even for the moment after a thaw: nobody starts them before the host is off, or has

@@ -25,6 +25,8 @@ static enum request_kind opposite(enum request_kind kind)
 		return REQUEST_PAUSE;
 	case REQUEST_MOVE:
 	case REQUEST_CLEAR:
+	case REQUEST_RESTART:
+	case REQUEST_RELOAD:
 		break;
 	}
 	return REQUEST_MOVE;
@@ -105,6 +107,8 @@ static void acknowledged(struct check *check, const struct check_request *entry)
 	case REQUEST_RESUME:
 	case REQUEST_MOVE:
 	case REQUEST_CLEAR:
+	case REQUEST_RESTART:
+	case REQUEST_RELOAD:
 		break;
 	}
 }

@@ -86,6 +86,8 @@ static void apply_one(struct world *world, uint8_t h, const struct effect *effec
 	case EFFECT_STATUS:
 		agent_ask(world, h, effect);
 		break;
+	case EFFECT_RESTART: /* no world asks for one */
+	case EFFECT_CLEAR:
 	case EFFECT_NOTE:
 	case EFFECT_LEFT:
 		break;

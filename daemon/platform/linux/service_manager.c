@@ -42,6 +42,7 @@ struct service_manager {
 	sd_bus_message *properties; /* as first read; owned, NULL: not yet */
 	bool is_known;              /* the properties were asked for */
 	char *job;                  /* that was ordered here; owned, NULL: none */
+	bool is_job_done;           /* the result of the last one was "done" */
 };
 
 /* --- properties */
@@ -100,11 +101,12 @@ static int on_changed(sd_bus_message *message, void *context, sd_bus_error *erro
 static int on_job_removed(sd_bus_message *message, void *context, sd_bus_error *error)
 {
 	struct service_manager *manager = context;
-	const char *job;
+	const char *job, *unit, *result;
 	uint32_t number;
 	(void)error;
-	if (manager->api.message_read(message, "uo", &number, &job) > 0 && manager->job != NULL &&
-	    strcmp(job, manager->job) == 0) {
+	if (manager->api.message_read(message, "uoss", &number, &job, &unit, &result) > 0 &&
+	    manager->job != NULL && strcmp(job, manager->job) == 0) {
+		manager->is_job_done = strcmp(result, "done") == 0;
 		free(manager->job);
 		manager->job = NULL;
 	}
@@ -133,6 +135,9 @@ static enum code refuse(const struct service_manager *manager, const sd_bus_erro
 		                 "%s: systemd lets only root start it, as polkit is not "
 		                 "installed or does not run: set user = root, or install polkitd",
 		                 manager->unit);
+	if (manager->api.error_has_name(refusal, "org.freedesktop.systemd1.JobTypeNotApplicable"))
+		return error_set(error, CODE_UNSUPPORTED, "%s: systemd refuses: %s", manager->unit,
+		                 refusal->message != NULL ? refusal->message : "not applicable");
 	if (refusal->message == NULL)
 		return fail(manager, result, error);
 	return error_set(error, CODE_SYSTEM, "%s: systemd refuses: %s", manager->unit,
@@ -317,9 +322,12 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	if (order == ORDER_START)
 		(void)manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
 		                               "ResetFailedUnit", NULL, NULL, "s", manager->unit);
+	static const char *const methods[] = {
+	    [ORDER_START] = "StartUnit", [ORDER_STOP] = "StopUnit", [ORDER_RELOAD] = "ReloadUnit"};
+	/* A reload must not cancel a stop job that is queued. */
 	int result = manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
-	                                      order == ORDER_START ? "StartUnit" : "StopUnit",
-	                                      &refusal, &reply, "ss", manager->unit, "replace");
+	                                      methods[order], &refusal, &reply, "ss", manager->unit,
+	                                      order == ORDER_RELOAD ? "fail" : "replace");
 	if (result >= 0)
 		result = manager->api.message_read(reply, "o", &job);
 	free(manager->job);
@@ -331,7 +339,11 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 		code = error_set(error, CODE_SYSTEM, "out of memory");
 	(void)manager->api.message_unref(reply);
 	manager->api.error_free(&refusal);
-	return code == CODE_OK ? wait_for_job(manager, order, error) : code;
+	if (code == CODE_OK)
+		code = wait_for_job(manager, order, error);
+	if (code == CODE_OK && order == ORDER_RELOAD && !manager->is_job_done)
+		return error_set(error, CODE_SYSTEM, "see `journalctl -u %s`", manager->unit);
+	return code;
 }
 
 /* A reference keeps the unit loaded until this connection ends. It harms nobody, and takes the same

@@ -255,6 +255,9 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 {
 	if (manager->service == NULL)
 		return error_set(error, CODE_SYSTEM, "%s: there is no such service", manager->unit);
+	if (order == ORDER_RELOAD)
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "%s: services of Windows are not reloaded", manager->unit);
 	return order == ORDER_START ? start(manager, error)
 	                            : service_order_stop(manager->manager, manager->name, error);
 }

@@ -17,6 +17,7 @@
 
 enum ocf_status {
 	OCF_SUCCESS = 0,
+	OCF_UNIMPLEMENTED = 3,
 	OCF_NOT_INSTALLED = 5,
 	OCF_NOT_RUNNING = 7,
 	OCF_RUNNING_PROMOTED = 8,
@@ -35,7 +36,7 @@ static const char *meaning(int status)
 	static const char *const words[] = {
 	    [1] = "failed",
 	    [2] = "bad parameters",
-	    [3] = "action not supported",
+	    [OCF_UNIMPLEMENTED] = "action not supported",
 	    [4] = "insufficient rights",
 	    [OCF_NOT_INSTALLED] = "not installed",
 	    [6] = "not configured",
@@ -124,6 +125,7 @@ static const struct dialect dialect = {
                  [COMMAND_STATUS] = meaning_of_monitor,
                  [COMMAND_STOP] = meaning},
     .not_installed = OCF_NOT_INSTALLED,
+    .not_implemented = OCF_UNIMPLEMENTED,
 };
 
 /* Fails the start without writing a record. After a crash, a record would make the next worker

@@ -294,10 +294,18 @@ static void process_kill(struct resource *resource, struct span limit)
 		task_kill(process->task);
 }
 
-static bool process_signal(struct resource *resource, const char *signal)
+/* Nothing says what the program makes of the signal. */
+static void process_reload(struct resource *resource, struct reload_answer answer)
 {
 	struct process *process = resource->kind;
-	return process->task != NULL && task_signal(process->task, signal);
+	const char *configured = resource->config->reload_signal;
+	const char *signal = configured[0] != '\0' ? configured : "HUP";
+	enum verdict verdict = VERDICT_ACCEPTED;
+	if (!platform_child_knows(signal))
+		verdict = VERDICT_UNSUPPORTED;
+	else if (process->task == NULL || !task_signal(process->task, signal))
+		verdict = VERDICT_NOT_UP;
+	answer.give(answer.context, verdict);
 }
 
 static void process_close(struct resource *resource)
@@ -361,7 +369,7 @@ const struct resource_ops process_ops = {
     .start = process_start,
     .stop = process_stop,
     .kill = process_kill,
-    .signal = process_signal,
+    .reload = process_reload,
     .parts = parts,
     .check = process_check,
 };

@@ -242,6 +242,7 @@ void script_down_stop_late(struct script *script)
 
 void script_down_begin(struct script *script)
 {
+	script_reload_cancel(&script->reload);
 	/* A start that is cut short may go on elsewhere, as a job of systemd does; and what ended
 	 * by now was not what the script is for. */
 	if (has_processes(script))

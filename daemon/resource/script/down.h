@@ -18,6 +18,7 @@
 #include <stdbool.h>
 
 #include "daemon/resource/resource.h"
+#include "daemon/resource/script/reload.h"
 #include "daemon/resource/script/task.h"
 #include "daemon/resource/timers.h"
 #include "daemon/resource/verdict.h"
@@ -40,6 +41,7 @@ static const struct span STRIKE_AGAIN = {20 * 1000000LL};
 struct script {
 	struct resource *resource;
 	struct script_task commands[COMMANDS];
+	struct script_reload reload;
 	enum script_phase phase;
 	bool start_ended;    /* by itself, with 0 */
 	bool never_started;  /* the program of `start` has not run: there is nothing to stop */

@@ -289,6 +289,12 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 	return script_task_record(resource, SCRIPT_IS_UP, error);
 }
 
+void script_reload(struct resource *resource, struct reload_answer answer)
+{
+	struct script *script = resource->kind;
+	script_reload_begin(&script->reload, &script->commands[COMMAND_START], answer);
+}
+
 void script_look(struct resource *resource)
 {
 	on_next(resource->kind);
@@ -334,6 +340,7 @@ void script_close(struct resource *resource)
 	struct script *script = resource->kind;
 	for (int i = 0; i < COMMANDS; i++)
 		script_task_close(&script->commands[i]);
+	script_reload_close(&script->reload);
 	timer_close(script->next);
 	timer_close(script->limit);
 	timer_close(script->sweep);
@@ -386,6 +393,8 @@ const struct resource_part script_parts[] = {
     {"start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true,
      .is_adopted = is_adopted, .end = clean_child},
     {"status", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,
+     .end = clean_quietly},
+    {"reload", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,
      .end = clean_quietly},
     {"stop", .has_output = true, .end = clean_child},
     {"probe", .has_output = true, .end = clean_child},

@@ -41,6 +41,8 @@ struct dialect {
 	/* The status by which `start` says that what it needs is not on this host. When `status`
 	 * agrees then, nothing is up. 0: there is none. */
 	int not_installed;
+	/* The status by which `reload` says that there is no such action. 0: there is none. */
+	int not_implemented;
 	/* What the end of `status` proves; the arguments are those of verdict_of_status. */
 	enum verdict_of_status (*verdict)(bool exited, int number, const char *last_line);
 	/* Whether a `stop` that exits with 0 is believed only when `status` agrees; the type has a

@@ -163,6 +163,19 @@ enum service_result service_stop(const char *name)
 	return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
 }
 
+enum service_result service_reload(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct error error;
+	enum code code = service_manager_open(&manager, name, &error);
+	if (code == CODE_OK)
+		code = service_order(manager, ORDER_RELOAD, &error);
+	if (code == CODE_OK)
+		return end(manager, SERVICE_IS_FINE);
+	return end(manager, say(code == CODE_UNSUPPORTED ? SERVICE_CANNOT_RELOAD : SERVICE_IS_NOT,
+	                        error.text));
+}
+
 enum service_result service_status(const char *name)
 {
 	struct service_manager *manager = NULL;

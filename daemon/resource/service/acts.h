@@ -11,10 +11,11 @@
 
 /* As exit codes; the same numbers as in the LSB where it has them. */
 enum service_result {
-	SERVICE_IS_FINE = 0,    /* done; it is up */
-	SERVICE_IS_NOT = 1,     /* not done; it is on its way up or down, or some of it runs */
-	SERVICE_IS_DOWN = 3,    /* nothing of it runs */
-	SERVICE_IS_UNKNOWN = 4, /* the manager does not tell */
+	SERVICE_IS_FINE = 0,       /* done; it is up */
+	SERVICE_IS_NOT = 1,        /* not done; it is on its way up or down, or some of it runs */
+	SERVICE_IS_DOWN = 3,       /* nothing of it runs */
+	SERVICE_CANNOT_RELOAD = 3, /* of service_reload only */
+	SERVICE_IS_UNKNOWN = 4,    /* the manager does not tell */
 };
 
 /* Returns when it is up, or not on its way there any more. */
@@ -24,6 +25,8 @@ enum service_result service_start(const char *name);
 enum service_result service_await(const char *name);
 /* Returns when nothing of it runs: also what its manager leaves alone has to end. */
 enum service_result service_stop(const char *name);
+/* Returns when it has reread its files, or has failed to. */
+enum service_result service_reload(const char *name);
 enum service_result service_status(const char *name);
 /* Whether this host has it. SERVICE_IS_DOWN: it is missing or masked, or service_start would
  * refuse it because of its name or its dependencies: see managed.h. */

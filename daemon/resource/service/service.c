@@ -46,8 +46,11 @@ static void add_variables(struct task_environment *environment, const struct scr
 	task_environment_add(environment, "%s", word);
 }
 
-static const struct dialect dialect = {
-    .add_variables = add_variables, .is_plain = true, .watch_goes_on = true, .verdict = verdict};
+static const struct dialect dialect = {.add_variables = add_variables,
+                                       .is_plain = true,
+                                       .watch_goes_on = true,
+                                       .not_implemented = SERVICE_CANNOT_RELOAD,
+                                       .verdict = verdict};
 
 const struct resource_ops service_ops = {
     SCRIPT_OPS, .expect = expect, .basis = BASIS_UNIT, .dialect = &dialect, .check = service_check,

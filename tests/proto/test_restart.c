@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A restart that is typed on another member: carried out once, and answered with its result.
+ */
+#include <check.h>
+
+#include "proto/step.h"
+#include "tests/proto/cluster.h"
+#include "tests/suite.h"
+
+enum { ALPHA, BETA, THIRD };
+
+static struct cluster *restarting(void)
+{
+	struct cluster *c = cluster_settled(false);
+
+	cluster_request(c, THIRD, REQUEST_RESTART, NO_MEMBER);
+	cluster_run(c, span_ms(1000));
+	ck_assert_uint_eq(c->restarts, 1);
+	ck_assert_uint_eq(c->answers, 0);
+	ck_assert(cluster_noted(c, ALPHA, NOTE_RESTARTING));
+	return c;
+}
+
+static void end_with(struct cluster *c, enum verdict verdict)
+{
+	cluster_step(c, ALPHA,
+	             (struct event){.kind = EVENT_RESTARTED, .as.restarted.verdict = verdict});
+}
+
+static void expect(struct cluster *c, unsigned ms, enum verdict verdict)
+{
+	const unsigned before = c->answers;
+
+	cluster_run(c, span_ms(ms));
+	ck_assert_uint_le(c->answers, before + 1);
+	ck_assert_uint_gt(c->answers, 0);
+	ck_assert_int_eq(c->last_answer.verdict, verdict);
+	ck_assert_uint_eq(c->restarts, 1);
+}
+
+START_TEST(the_answer_waits_for_the_resources_and_is_their_result)
+{
+	const enum verdict verdicts[] = {VERDICT_ACCEPTED, VERDICT_FAILED};
+
+	for (size_t i = 0; i < sizeof verdicts / sizeof verdicts[0]; i++) {
+		struct cluster *c = restarting();
+
+		end_with(c, verdicts[i]);
+		expect(c, 1000, verdicts[i]);
+		cluster_free(c);
+	}
+}
+END_TEST
+
+START_TEST(a_second_one_is_refused_meanwhile)
+{
+	struct cluster *c = restarting();
+
+	cluster_request(c, BETA, REQUEST_RESTART, NO_MEMBER);
+	expect(c, 500, VERDICT_BUSY);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(a_role_that_fails_over_has_not_been_restarted)
+{
+	struct cluster *c = restarting();
+
+	cluster_step(c, ALPHA,
+	             (struct event){.kind = EVENT_FAILED,
+	                            .as.resources.epoch = c->members[ALPHA].roles[0].claim.epoch});
+	expect(c, 1000, VERDICT_FAILED);
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(the_wait_ends_with_the_owner_and_its_successor_restarts_nothing)
+{
+	struct cluster *c = restarting();
+
+	cluster_kill(c, ALPHA);
+	expect(c, 6000, VERDICT_SUPERSEDED);
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	cluster_free(c);
+}
+END_TEST
+
+START_TEST(the_next_worker_of_the_owner_does_not_repeat_it)
+{
+	struct cluster *c = restarting();
+	static struct durable durable;
+	static struct kept kept;
+
+	(void)member_durable(&c->members[ALPHA], &durable);
+	member_keep(&c->members[ALPHA], &kept);
+	cluster_boot(c, ALPHA, &durable, &kept);
+	expect(c, 3000, VERDICT_SUPERSEDED);
+	ck_assert_uint_eq(cluster_owner(c), ALPHA);
+	cluster_free(c);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_second_one_is_refused_meanwhile,
+	    a_role_that_fails_over_has_not_been_restarted,
+	    the_wait_ends_with_the_owner_and_its_successor_restarts_nothing,
+	    the_next_worker_of_the_owner_does_not_repeat_it,
+	    the_answer_waits_for_the_resources_and_is_their_result,
+	};
+	return suite_run(&(struct suite){.name = "restart"}, tests);
+}
