@@ -20,8 +20,8 @@ static void resources_step(struct daemon *daemon, enum event_kind kind, uint8_t 
 	events_step(daemon, event);
 }
 
-/* A resource in maintenance may have made its role fail, as in a restart. Its maintenance then
- * covers the whole role. */
+/* A resource in maintenance may fail to restart, or lose its carrier. Its maintenance then covers
+ * the whole role, which would otherwise move because of it. */
 static bool covers_role(const struct daemon *daemon, uint8_t role, uint8_t scope)
 {
 	struct resource_view view;
@@ -29,7 +29,8 @@ static bool covers_role(const struct daemon *daemon, uint8_t role, uint8_t scope
 	if (scope == MAINTENANCE_ROLE)
 		return true;
 	runner_view(daemon->runner, daemon->config.roles[role].resources[scope], &view);
-	return view.state == RESOURCE_FAILED && config_is_critical(&daemon->config, role, scope);
+	return (view.state == RESOURCE_FAILED || view.is_unfit) &&
+	       config_is_critical(&daemon->config, role, scope);
 }
 
 static struct event maintenance_of(const struct daemon *daemon, uint8_t role)
@@ -166,7 +167,11 @@ void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source sou
 
 static void fitness(void *context, uint8_t role, bool fit, const char *why)
 {
+	if (!fit)
+		refresh_maintenance(context, role);
 	events_fitness(context, role, FIT_RESOURCES, fit ? NULL : why);
+	if (fit)
+		refresh_maintenance(context, role);
 }
 
 static void changed(void *context, const struct resource_change *change)

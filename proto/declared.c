@@ -77,7 +77,9 @@ bool member_may_be_replaced(const struct member *m, struct instant now)
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		const struct role *role = &m->roles[r];
 		bool is_short = instant_before(role->claim.lease_end, enough);
-		bool moves = role->phase == PHASE_STARTING || role->phase == PHASE_STOPPING;
+		/* A start that failed during maintenance is over, and may need a new file. */
+		bool starts = role->phase == PHASE_STARTING && !role->claim.failure_due;
+		bool moves = starts || role->phase == PHASE_STOPPING || role->restart.active;
 		if (has_lease(&role->claim, now) && (is_short || moves || role->claim.is_gated))
 			return false;
 		/* The next process would seek anew, and the prolonged promises that this one was

@@ -16,7 +16,7 @@
 enum {
 	BOOT_TEXT_BYTES = 2 * sizeof(struct boot) + 1,
 	LINE_BYTES = 96 + BOOT_TEXT_BYTES + MAINTENANCE_NOTE_BYTES,
-	FILE_NAME_BYTES = 2 * NAME_BYTES + 16,
+	FILE_NAME_BYTES = MAINTENANCE_SUBJECT_BYTES + 16,
 };
 
 #define LINE_BEGIN "failoverd-maintenance 2 %s "

@@ -14,6 +14,7 @@
 #include "proto/error.h"
 
 enum { MAINTENANCE_NOTE_BYTES = 128, MAINTENANCE_MAX_MS = 24 * 3600 * 1000 };
+enum { MAINTENANCE_SUBJECT_BYTES = 2 * NAME_BYTES + 8 };
 
 /* The scope of a maintenance is the place of one resource in its role, or the whole role. */
 enum { MAINTENANCE_ROLE = CONFIG_ROLE_RESOURCES_MAX, MAINTENANCE_SCOPES };
@@ -25,7 +26,7 @@ struct maintenance {
 };
 
 /* What an earlier incarnation of the daemon left on this boot. Blocks for a read of a file system
- * in memory. `subject` is the name of the role, or ROLE.RESOURCE. */
+ * in memory. `subject` names the record, as ROLE or ROLE.RESOURCE. */
 struct maintenance maintenance_find(const char *run_dir, const struct boot *boot,
                                     const char *subject);
 /* Without the record it ends when the daemon is replaced. */

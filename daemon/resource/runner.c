@@ -233,6 +233,7 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 		memcpy(view->last_failure, role->resources[slot].last_failure,
 		       sizeof view->last_failure);
 	view->has_pid = resource->pid != 0;
+	view->is_unfit = !role->resources[slot].is_fit;
 	view->pid = resource->pid;
 	view->is_gated = resource->is_gated && view->state == RESOURCE_UP;
 	view_verification(resource, view);

@@ -44,6 +44,7 @@ struct resource_view {
 	uint32_t restarts;      /* in place, since the role came up here */
 	char last_failure[160]; /* the error behind the last of them, or "" */
 	bool has_pid;
+	bool is_unfit; /* this host lacks what it needs */
 	int64_t pid;
 	bool is_gated; /* it is up, and its processes are silenced when the lease expires */
 	/* It is up, and its status or a probe has yet to succeed; when the first is due. */

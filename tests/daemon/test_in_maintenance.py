@@ -68,3 +68,16 @@ def test_failback_waits_for_a_maintenance_that_outlives_the_worker(cluster):
     assert role(cluster.beta)["owner"] == "beta" and runs(pid)
     assert cluster.beta.ask("maintenance", "web", "--for", "0").returncode == DONE
     cluster.owned("alpha")
+
+
+def test_a_reload_does_not_start_what_was_stopped_for_a_maintenance(cluster):
+    cluster.start().owned("alpha").all_ready()
+    assert cluster.alpha.ask("maintenance", "web").returncode == DONE
+    pid = pid_of_app(cluster.alpha)
+    os.kill(pid, signal.SIGTERM)
+    until(lambda: "ignored until the maintenance" in cluster.alpha.log, "its end is noticed")
+    for _ in range(2):
+        assert cluster.alpha.command("reload", *cluster.alpha.options()).returncode == DONE
+        assert warned(cluster.alpha, "web") and pid_of_app(cluster.alpha) is None
+    assert cluster.alpha.ask("maintenance", "web", "--for", "0").returncode == DONE
+    until(lambda: pid_of_app(cluster.alpha) not in (None, pid), "app is restarted")

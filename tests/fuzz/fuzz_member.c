@@ -105,6 +105,15 @@ static void change_host(struct game *g)
 	game_step(g, (struct event){.kind = EVENT_FITNESS,
 	                            .as.fitness = {(uint8_t)(bits % GAME_ROLES), (bits & 2) != 0}});
 	game_step(g, (struct event){.kind = EVENT_STRAY, .as.is_stray = (bits & 4) != 0});
+	const uint8_t role = bits % GAME_ROLES;
+	if (bits / 8 % 4 != 0)
+		game_step(g, (struct event){.kind = EVENT_MAINTENANCE,
+		                            .as.maintenance = {role, g->roles[role].epoch,
+		                                               (enum maintained)(bits / 8 % 4 - 1),
+		                                               g->now}});
+	if (bits >= 128)
+		game_step(g, (struct event){.kind = EVENT_RESTARTED,
+		                            .as.restarted = {role, VERDICT_FAILED}});
 }
 
 static void type_a_command(struct game *g)

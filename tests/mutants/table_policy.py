@@ -5,6 +5,16 @@ from mutant import Mutant
 
 POLICY = [
     Mutant(
+        "maintenance-forgets-followers", "proto/maintenance.c",
+        "follows(m->setup, o, r))", "follows(m->setup, r, o))",
+        "a role stays while its follower is in maintenance",
+        killers=("scenario/maintenance-follower",)),
+    Mutant(
+        "maintenance-outlives-the-claim", "proto/election.c",
+        "claim->maintained = MAINTAINED_NOTHING;", "",
+        "maintenance ends when the role leaves the node",
+        killers=("scenario/maintenance-ends",)),
+    Mutant(
         "quarantine-ignored", "proto/rank.c",
         "is_quarantined(m, member, now) << 9", "false << 9",
         "a takeover passes over a node in quarantine",

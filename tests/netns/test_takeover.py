@@ -177,6 +177,20 @@ def test_a_lost_carrier_moves_the_role_at_once_when_another_path_is_left(make):
     assert cluster.owner("web") == "beta"
 
 
+@pytest.mark.parametrize("name", ["web", pytest.param("web-ip", marks=pytest.mark.ci)])
+def test_a_lost_carrier_moves_no_role_in_maintenance_until_that_ends(make, name):
+    cluster = make(networks=2, timing="lan", roles=[Role("web", VIP)]).boot()
+    cluster.must("alpha", "maintenance", name)
+
+    cluster.switch.carrier("alpha", False, network=0)
+    cluster.wait_log("alpha", "deferred during maintenance: unfit")
+    assert cluster.status("alpha").json["roles"][0]["claim"] == "holding"
+
+    cluster.must("alpha", "maintenance", name, "--for", "0")
+    cluster.wait_up("web", "beta")
+    cluster.switch.carrier("alpha", True, network=0)
+
+
 def test_a_lost_carrier_on_the_only_path_is_like_a_lost_owner(make):
     """Fault 34: the owner's only cable is pulled."""
     cluster = make(roles=[Role("web", VIP)]).boot()

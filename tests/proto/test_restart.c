@@ -53,6 +53,17 @@ START_TEST(the_answer_waits_for_the_resources_and_is_their_result)
 }
 END_TEST
 
+START_TEST(a_reload_of_the_daemon_waits_for_it)
+{
+	struct cluster *c = restarting();
+
+	ck_assert(!member_may_be_replaced(&c->members[ALPHA], c->now));
+	end_with(c, VERDICT_ACCEPTED);
+	ck_assert(member_may_be_replaced(&c->members[ALPHA], c->now));
+	cluster_free(c);
+}
+END_TEST
+
 START_TEST(a_second_one_is_refused_meanwhile)
 {
 	struct cluster *c = restarting();
@@ -106,6 +117,7 @@ int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_second_one_is_refused_meanwhile,
+	    a_reload_of_the_daemon_waits_for_it,
 	    a_role_that_fails_over_has_not_been_restarted,
 	    the_wait_ends_with_the_owner_and_its_successor_restarts_nothing,
 	    the_next_worker_of_the_owner_does_not_repeat_it,
