@@ -14,6 +14,8 @@
 
 static const char ENDING[] = ".service";
 
+enum { NEEDS_BYTES = 4096 };
+
 static bool is_escape(const char *at)
 {
 	static const char digits[] = "0123456789abcdefABCDEF";
@@ -92,4 +94,17 @@ HANDLE scm_process(SC_HANDLE service, const SERVICE_STATUS_PROCESS *status, DWOR
 		return process;
 	CloseHandle(process);
 	return NULL;
+}
+
+/* From where the manager has it: it is asked nothing for each of some hundred services. */
+wchar_t *scm_copy_needs(const wchar_t *name)
+{
+	wchar_t key[SCM_NAME_UNITS + 64], *needs = calloc(1, NEEDS_BYTES);
+	DWORD size = NEEDS_BYTES;
+	(void)swprintf(key, SCM_NAME_UNITS + 64, L"SYSTEM\\CurrentControlSet\\Services\\%ls", name);
+	/* Most need nothing, and have no such value. */
+	if (needs != NULL && RegGetValueW(HKEY_LOCAL_MACHINE, key, L"DependOnService",
+	                                  RRF_RT_REG_MULTI_SZ, NULL, needs, &size) != NO_ERROR)
+		needs[0] = L'\0';
+	return needs;
 }

@@ -23,3 +23,6 @@ bool scm_query(SC_HANDLE service, SERVICE_STATUS_PROCESS *status);
 bool scm_has_died(const SERVICE_STATUS_PROCESS *status);
 /* The process of the service. NULL: there is none, or others have it as well. */
 HANDLE scm_process(SC_HANDLE service, const SERVICE_STATUS_PROCESS *status, DWORD access);
+/* The services that it depends on, each with its zero, and one more zero. The caller frees them.
+ * NULL: out of memory. */
+wchar_t *scm_copy_needs(const wchar_t *name);

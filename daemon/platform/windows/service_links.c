@@ -7,8 +7,6 @@
 
 #include <stdlib.h>
 
-#include "daemon/platform/windows/system.h"
-
 enum { CONFIG_BYTES = 8 * 1024 /* the most Windows has */, DEPENDANTS_BYTES = 64 * 1024 };
 
 static void report(const struct service_link_sink *sink, const wchar_t *name, unsigned effects)
@@ -41,22 +39,21 @@ enum code service_links_ask(SC_HANDLE manager, const char *unit,
 	wchar_t name[SCM_NAME_UNITS];
 	DWORD size;
 	*traits = (struct service_traits){0};
+	if (!scm_name_of(unit, name))
+		return CODE_OK;
+	wchar_t *needs = scm_copy_needs(name);
+	if (needs == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	for (const wchar_t *at = needs; *at != L'\0'; at += wcslen(at) + 1)
+		report(sink, at, LINK_STARTS | LINK_STOPS_WITH);
+	free(needs);
 	SC_HANDLE service =
-	    scm_name_of(unit, name)
-		? OpenServiceW(manager, name, SERVICE_QUERY_CONFIG | SERVICE_ENUMERATE_DEPENDENTS)
-		: NULL;
-	/* Windows hides some of its own services; none of those depends on a role's. */
+	    OpenServiceW(manager, name, SERVICE_QUERY_CONFIG | SERVICE_ENUMERATE_DEPENDENTS);
+	/* Windows hides some of its own services. */
 	if (service == NULL)
 		return CODE_OK;
-	if (!QueryServiceConfigW(service, &answer.config, sizeof answer, &size)) {
-		const DWORD reason = GetLastError();
-		CloseServiceHandle(service);
-		return system_failure(error, reason, "%s: cannot read its dependencies", unit);
-	}
-	traits->is_automatic = answer.config.dwStartType <= SERVICE_AUTO_START;
-	for (const wchar_t *at = answer.config.lpDependencies; at != NULL && *at != L'\0';
-	     at += wcslen(at) + 1)
-		report(sink, at, LINK_STARTS | LINK_STOPS_WITH);
+	traits->is_automatic = QueryServiceConfigW(service, &answer.config, sizeof answer, &size) &&
+	                       answer.config.dwStartType <= SERVICE_AUTO_START;
 	/* What is automatic may have hundreds, and needs no other reason to start. */
 	if (!traits->is_automatic)
 		report_dependants(service, sink);

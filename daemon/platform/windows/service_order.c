@@ -13,7 +13,7 @@
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"
 
-enum { LOOK_MS = 5, NEEDS_BYTES = 4096 };
+enum { LOOK_MS = 5 };
 
 struct title {
 	char text[SCM_NAME_UNITS * 2];
@@ -134,19 +134,6 @@ struct table {
 	DWORD count;
 };
 
-/* From where the manager has it: it is asked nothing for each of some hundred services. */
-static wchar_t *copy_needs(const wchar_t *name)
-{
-	wchar_t key[SCM_NAME_UNITS + 64], *needs = calloc(1, NEEDS_BYTES);
-	DWORD size = NEEDS_BYTES;
-	(void)swprintf(key, SCM_NAME_UNITS + 64, L"SYSTEM\\CurrentControlSet\\Services\\%ls", name);
-	/* Most need nothing, and have no such value. */
-	if (needs != NULL && RegGetValueW(HKEY_LOCAL_MACHINE, key, L"DependOnService",
-	                                  RRF_RT_REG_MULTI_SZ, NULL, needs, &size) != NO_ERROR)
-		needs[0] = L'\0';
-	return needs;
-}
-
 static bool read_table(SC_HANDLE manager, struct table *table)
 {
 	DWORD size = 0, more = 0;
@@ -161,7 +148,7 @@ static bool read_table(SC_HANDLE manager, struct table *table)
 	    table->count > DEPENDANTS_ROWS)
 		return false;
 	for (DWORD i = 0; i < table->count; i++) {
-		table->needs[i] = copy_needs(table->services[i].lpServiceName);
+		table->needs[i] = scm_copy_needs(table->services[i].lpServiceName);
 		if (table->needs[i] == NULL)
 			return false;
 		table->rows[i] = (struct dependants_row){.name = table->services[i].lpServiceName,
