@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from lab import (Cluster, Lab, boottime, enter_user_namespace, hide_installation, stalls, verdict,
-                 why_impossible)
+from lab import (Cluster, Lab, boottime, claims, enter_user_namespace, hide_installation, stalls,
+                 verdict, why_impossible)
 
 #: A silence that the load of the test machine itself may cause, although the address stood.
 CALM_MS = 500
@@ -100,7 +100,7 @@ def calm():
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_pyfunc_call():
+def pytest_pyfunc_call(pyfuncitem):
     outcome = yield     # whatever came of it, but for the end of all
     if outcome.excinfo and outcome.excinfo[0] is pytest.exit.Exception:
         return
@@ -108,6 +108,8 @@ def pytest_pyfunc_call():
              for violation in cluster.violations()]
     if found:
         pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(found[:20]), pytrace=False)
+    if not outcome.excinfo and (unfounded := claims.unfounded(pyfuncitem, OPEN_CLUSTERS)):
+        pytest.fail("\n".join(unfounded), pytrace=False)
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -16,6 +16,7 @@ def shop(make_shared):
     ]).boot()
 
 
+@pytest.mark.keys(role="with never_with")
 def test_one_command_moves_a_pair_and_what_is_in_its_way(shop):
     code, _, err = shop.command("w1", "move", "web", "beta")
     assert code != 0 and "`failoverd move db` moves both" in err

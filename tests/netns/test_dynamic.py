@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Dynamic quorum: votes follow failures that come one after the other, and no others."""
 
+import pytest
+
 from lab import Role
 from shares import expect_silence
 
@@ -24,6 +26,7 @@ def test_five_voters_go_on_with_two_and_all_get_their_votes_back(make, calm):
         cluster.wait_voters(*cluster.nodes)
 
 
+@pytest.mark.keys(cluster="dynamic floor")
 def test_the_last_man_standing_is_the_owner(make, calm):
     cluster = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)],
                    settings={"dynamic": "2s", "floor": 1}).boot()

@@ -67,6 +67,7 @@ def test_a_role_that_gains_a_program_by_a_reload_gets_the_whole_release(make):
     assert cluster.probe("web").changes() == ["alpha"]
 
 
+@pytest.mark.keys(role="release")
 def test_check_all_has_the_short_promise_if_every_member_does(make):
     cluster = boot(make)
 

@@ -52,6 +52,7 @@ def wait_quiet(cluster):
                      lambda: f"no risks in {[risks(cluster, name) for name in cluster.running()]}")
 
 
+@pytest.mark.keys(match="on_mismatch")
 def test_a_file_that_differs_is_reported_everywhere_until_it_is_repaired(make, place):
     """The standby has another file: each member names it, and the standby is not ready."""
     cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
@@ -77,6 +78,7 @@ def test_a_file_that_differs_is_reported_everywhere_until_it_is_repaired(make, p
     cluster.must("alpha", "move", "web", "beta", "--wait")
 
 
+@pytest.mark.keys(match="command version glob user interval")
 def test_output_versions_and_sets_of_files_are_compared(make, place):
     """Three things differ at once, and each is named by itself."""
     tool = place / "tool"
@@ -115,6 +117,7 @@ def test_a_node_that_differs_takes_over_where_no_other_is_left(make, place):
     cluster.wait_up("web", "beta")
 
 
+@pytest.mark.keys(match="compare")
 def test_a_certificate_that_ends_soon_is_reported(make, place):
     """Each node has its own, for the same name: that is no difference."""
     cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
@@ -132,6 +135,7 @@ def test_a_certificate_that_ends_soon_is_reported(make, place):
     wait_told(cluster, "match tls", "on beta differs from that on alpha")
 
 
+@pytest.mark.keys(match="private_key")
 def test_a_private_key_of_another_certificate_is_reported(make, place):
     cluster = make(timing="lan", roles=[Role("web", WEB)], sections={
         ("match", "tls"): {"role": "web", "certificate": place / "app.pem", "interval": "1s",
@@ -152,6 +156,7 @@ def test_a_private_key_of_another_certificate_is_reported(make, place):
     wait_quiet(cluster)
 
 
+@pytest.mark.keys(cluster="clock_refuse")
 def test_a_clock_that_is_off_is_reported_everywhere(make):
     """Fault 26: no lease depends on it, but what runs in the role may."""
     cluster = make(timing="lan", roles=[Role("web", WEB)], settings={"clock_refuse": "60s"})

@@ -77,6 +77,7 @@ def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reb
     assert pair.prober.changes() == ["alpha", "beta"] and pair.asked() == []
 
 
+@pytest.mark.keys(cluster="two_node")
 def test_the_owner_keeps_its_role_when_the_standby_fails(pair):
     cluster = pair.cluster
     epoch = cluster.status("alpha").epoch("web")

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Probes decide where a role runs: its process lives on, and does not answer any more."""
 
+import pytest
+
 from lab import Role
 
 VIP = "10.77.0.100/24"
@@ -29,6 +31,7 @@ def test_a_role_moves_when_its_service_does_not_answer_any_more(make, tmp_path):
     cluster.probe("web").wait_owner("beta")
 
 
+@pytest.mark.keys(resource="probe_lease")
 def test_an_owner_whose_service_hangs_loses_its_lease_although_it_cannot_be_stopped(make, tmp_path):
     """Its restart in place would take as long as stop_timeout, with heartbeats all the time."""
     deaf = tmp_path / "deaf"

@@ -55,6 +55,7 @@ def test_clients_know_it_by_the_same_mac_address_after_a_takeover(make, vip):
     assert stations(cluster) == {"beta": [mac]}
 
 
+@pytest.mark.keys(resource="address interface mac")
 def test_a_planned_move_removes_the_station_before_another_comes(make):
     cluster = boot(make)
     prober = cluster.probe("web")

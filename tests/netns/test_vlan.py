@@ -34,6 +34,7 @@ def made_interfaces(cluster, name):
     return [link["ifname"] for link in json.loads(text) if link]
 
 
+@pytest.mark.keys(resource="vlan")
 def test_it_moves_and_leaves_no_interface_behind(cluster):
     prober = cluster.probers["web"]
     prober.wait_owner("alpha")

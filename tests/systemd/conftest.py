@@ -12,7 +12,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "netns"))
 
-from lab import Lab, LabError, Role, boottime, stalls, verdict  # noqa: E402
+from lab import Lab, LabError, Role, boottime, claims, stalls, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402
 from nodes import (UNIT, EquippedCluster, UnitCluster, make_base, make_product,  # noqa: E402
                    make_services, why_impossible)
@@ -22,7 +22,7 @@ from nodes import (UNIT, EquippedCluster, UnitCluster, make_base, make_product, 
 #: whoever runs it gets the next file, too.
 OWN_MACHINES = ("test_postgresql.py", "test_readme.py", "test_cookbook.py",
                 "test_forced_release.py", "test_services.py", "test_examples.py",
-                "test_managers.py", "test_dependencies.py")
+                "test_managers.py", "test_dependencies.py", "test_manuals.py")
 VIP = "10.77.0.100/24"
 APP = {"app": {"type": "process", "command": "/bin/sleep infinity", "user": "sam"}}
 OPEN_CLUSTERS = []
@@ -135,7 +135,7 @@ def web(shared):
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_pyfunc_call():
+def pytest_pyfunc_call(pyfuncitem):
     since = boottime()
     outcome = yield     # whatever came of it, but for the end of all
     if outcome.excinfo and outcome.excinfo[0] is pytest.exit.Exception:
@@ -143,6 +143,8 @@ def pytest_pyfunc_call():
     found = [violation for cluster in OPEN_CLUSTERS for violation in cluster.violations(since)]
     if found:
         pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(found[:20]), pytrace=False)
+    if not outcome.excinfo and (unfounded := claims.unfounded(pyfuncitem, OPEN_CLUSTERS)):
+        pytest.fail("\n".join(unfounded), pytrace=False)
 
 
 @pytest.hookimpl(hookwrapper=True)

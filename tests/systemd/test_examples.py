@@ -33,12 +33,12 @@ zone "example.org" {{ type primary; file "{0}/zone"; allow-update {{ any; }}; }}
 """
 
 
-def start_name_server(cluster):
+def start_name_server(cluster, keys=""):
     """At the address that the manual has for it, beside the witness."""
     place = cluster.members["w1"].directory / "names"
     place.mkdir()
     (place / "zone").write_text(ZONE)
-    (place / "named.conf").write_text(NAME_SERVER.format(place))
+    (place / "named.conf").write_text(keys + NAME_SERVER.format(place))
     host = cluster.members["w1"].host
     host.ip("addr add 10.0.0.53/24 dev eth0")
     # Hosts with AppArmor let the installed program see only its own directories.

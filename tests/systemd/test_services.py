@@ -328,6 +328,7 @@ def test_a_service_that_others_restart_has_not_failed(services):
     assert services.status("alpha").restarts("plain-unit") == before
 
 
+@pytest.mark.keys(resource="unit restart_grace")
 def test_a_service_that_others_stop_is_started_after_its_grace(services):
     since = boottime()
     services.systemctl("alpha", "stop", "plain.service")

@@ -13,6 +13,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "mutants")]
 import circles  # noqa: E402
 import faults  # noqa: E402
+import keys  # noqa: E402
 import mutant  # noqa: E402
 import parts  # noqa: E402
 import rows  # noqa: E402
@@ -265,6 +266,35 @@ class Libraries(unittest.TestCase):
                     self.assertEqual(len(found), 1, found)
                     self.assertIn(expected, found[0])
                     self.assertIn("a.o", found[0])
+
+
+class Keys(unittest.TestCase):
+    SCHEMA = "node,witness\t-\tport\tfacts\n"
+    MARK = '@pytest.mark.keys(node="port")\n'
+    TEST = "def test_a(make):\n    make(port=1)\n"
+
+    def violations(self, text, path="tests/netns/test_a.py"):
+        with plant({path: text}) as root:
+            return list(keys.violations(self.SCHEMA, root))
+
+    def test_a_marked_test_covers_a_key(self):
+        self.assertEqual(self.violations(self.MARK + self.TEST), [])
+
+    def test_nothing_else_does(self):
+        for name, arguments in {
+                "a mention": [self.TEST],
+                "a comment": ["# " + self.MARK + self.TEST],
+                "no test": [self.MARK + self.TEST.replace("test_a", "helper")],
+                "a skipped test": ["@pytest.mark.skip\n" + self.MARK + self.TEST],
+                "a hidden test": [self.MARK + self.TEST + self.TEST],
+                "an unverified claim": [self.MARK + self.TEST, "tests/config/test_a.py"],
+                "another section": [self.MARK.replace("node", "cluster") + self.TEST]}.items():
+            with self.subTest(name):
+                self.assertIn("no test runs port", self.violations(*arguments)[-1])
+
+    def test_a_claim_of_no_key_is_reported(self):
+        self.assertIn("which is no key",
+                      self.violations(self.MARK.replace("port", "port dock") + self.TEST)[0])
 
 
 if __name__ == "__main__":

@@ -1,45 +1,112 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""`failoverd check` takes each example for Windows: as a node under wine, which misses only what a
-real host would have, and as the witness with Linux.
+"""Each example for Windows runs in a daemon under wine, with stand-ins for the products. `failoverd
+check` takes it as it is: as a node, which misses only what a real host would have, and as the
+witness with Linux.
 
-usage: examples.py FAILOVERD.EXE DIRECTORY
+usage: examples.py FAILOVERD.EXE ACTOR DIRECTORY
 
 FAILOVERD_BUILD names the build for Linux.
 """
+import json
 import os
 import re
+import shutil
+import socket
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
+from event_log import start, stop, wait_until
+from roles import DRIVE, LOG
 from same import SKIPPED
+from service import free_port, prepare, run
 
 #: The network of the examples, the products, and what wine lacks.
 ELSEWHERE = re.compile(r"10\.0\.0\.|there is no \S+service|C:/|CreateUnicastIpAddressEntry")
+#: What the examples copy and compare.
+FILES = ("ssis/MsDtsSrvr.ini.xml", "ssis/standby.xml", "inetpub/wwwroot/SecretServer/bin/a.dll",
+         "inetpub/wwwroot/SecretServer/encryption.config")
 
 
 def check(program, example, kind):
     """As the first member of this kind."""
-    def run(*words):
+    def command(*words):
         return subprocess.run([*program, *words], cwd=place, capture_output=True,
                               stdin=subprocess.DEVNULL, text=True)
 
     text = example.read_text()
     name, key = re.search(rf"\[{kind} (\S+)\]\n.*\nkey += (\S+)", text).groups()
     with tempfile.TemporaryDirectory() as place:
-        own = run("keygen", "--out", "node.key").stdout.strip()
+        own = command("keygen", "--out", "node.key").stdout.strip()
         Path(place, "a.ini").write_text(text.replace(key, own))
-        done = run("check", "--config", "a.ini", "--key", "node.key", "--state-dir", ".",
-                   "--run-dir", ".")
+        done = command("check", "--config", "a.ini", "--key", "node.key", "--state-dir", ".",
+                       "--run-dir", ".")
     print(example.name, done.stdout, done.stderr, sep="\n")
     assert done.returncode in (0, 1) and f"a.ini is {name} of cluster" in done.stdout
     for line in re.findall("^MISSING.*", done.stdout, re.M):
         assert ELSEWHERE.search(line), line
 
 
-def main(program, directory):
+def for_one_host(text, key, actor, port):
+    """With its first node alone, on loopback. Wine cannot add an address, so a role follows a
+    command in place of having or following one."""
+    node = re.search(r"\[node (\S+)\]", text)[1]
+    for old, new in (
+            (r"^\[(node|witness) .*\n.*\n.*\n", ""),
+            (r"^\[cluster\]", f"[node {node}]\naddress = 127.0.0.1\nkey = {key}\n"
+                             f"[cluster]\ntiming = wan\nport = {free_port()}"),
+            (r"^nodes .*", f"nodes = {node}"),
+            (r"= vip\n(.*\n)interface.*", r"= follow\n\1"),
+            (r"^address += 10\.0\.0\.\d+/24", f"command = Z:{actor} words"),
+            (r"10\.0\.0\.\d+:\d+", f"127.0.0.1:{port}"),
+            (r"\S+/curl\.exe", f"Z:{actor} words"),
+            (r"'S:", "'C:")):
+        text = re.sub(old, new, text, flags=re.M)
+    return text
+
+
+def make_files():
+    for name in FILES:
+        (DRIVE / name).parent.mkdir(parents=True, exist_ok=True)
+        (DRIVE / name).write_text("stand-in")
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=app",
+                    "-days", "90", "-keyout", os.devnull, "-out",
+                    DRIVE / "ProgramData/failoverd/secrets.cer"], check=True, capture_output=True)
+
+
+def is_well(program):
+    """Every resource is up, and every match has been evaluated."""
+    said = run(program, "status", "--json", expected=None)
+    if not said.startswith("{"):
+        return False
+    status = json.loads(said)
+    return all(role["phase"] == "up" for role in status["roles"]) \
+        and all(resource["state"] == "up" for resource in status["resources"]) \
+        and all(match["nodes"][0]["state"] == "good" for match in status["matches"])
+
+
+def start_example(program, actor, example, port):
+    file = prepare(program) / "failoverd.ini"
+    key = re.search(r"key = (\S+)", file.read_text())[1]
+    file.write_text(for_one_host(example.read_text(), key, actor, port))
+    services = set(re.findall(r"^unit += (\S+)", file.read_text(), re.M))
+    for name in services:
+        run("sc", "create", name, "start=", "demand", "binPath=", f"Z:{actor} service")
+    shutil.rmtree(file.parent / "state", ignore_errors=True)    # that of another cluster
+    daemon = start(program, LOG)
+    try:
+        wait_until(lambda: is_well(program), LOG)
+        assert not re.search("worker.*(died|ended|killed)", LOG.read_text()), LOG.read_text()
+    finally:
+        stop(daemon)
+        for name in services:
+            run("sc", "delete", name)
+        shutil.rmtree(file.parent / "state", ignore_errors=True)
+
+
+def main(program, actor, directory):
     build = os.environ.get("FAILOVERD_BUILD")
     if build is None:
         print("skipped: FAILOVERD_BUILD names no build for Linux")
@@ -48,6 +115,13 @@ def main(program, directory):
     for example in examples:
         check(["wine", Path(program).resolve()], example, "node")
         check([Path(build).resolve() / "daemon/failoverd"], example, "witness")
+    run(program, "install")  # makes the directory
+    run(program, "uninstall")
+    make_files()
+    with socket.create_server(("127.0.0.1", 0), backlog=1024) as probed:
+        for example in examples:
+            print("running", example.name, flush=True)
+            start_example(program, Path(actor).resolve(), example, probed.getsockname()[1])
     return 0 if examples else 1
 
 

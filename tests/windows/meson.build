@@ -38,5 +38,8 @@ if pwsh.found()
   test('powershell', python, suite: 'unit', timeout: 240,
     args: [files('powershell.py'), pwsh.full_path(), meson.project_source_root()])
 endif
-test('examples', python, suite: 'unit', timeout: 120,
-  args: [files('examples.py'), failoverd_exe, meson.project_source_root() / 'examples/windows'])
+test('dependencies', python, args: [files('dependencies.py'), failoverd_exe, actor],
+  suite: 'unit', is_parallel: false, timeout: 240)
+test('examples', python, suite: 'unit', is_parallel: false, timeout: 360,
+  args: [files('examples.py'), failoverd_exe, actor,
+    meson.project_source_root() / 'examples/windows'])

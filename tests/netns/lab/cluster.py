@@ -115,6 +115,7 @@ class Cluster(Faults):
         self.probers = {}
         self.probe_us = PERIOD_US   # how often those of the next probe() ask
         self.seen = {}      # the last status document of each member
+        self.started_with = set()   # the text of each file with which a daemon was started
         self.client = None
         self._idle = None
         self.is_sabotaged = False   # a test of the lab itself: violations are what it wants
@@ -233,6 +234,7 @@ class Cluster(Faults):
         """Starts the daemons of these members, with more words for `run`."""
         for name in names:
             member = self.members[name]
+            self.started_with.add((member.directory / "failoverd.ini").read_text())
             member.daemon = Daemon(member.host, name, member.directory / "run", [
                 member.binary, "run", "--log-level", "debug", *words,
                 *member.options("config", "key", "state-dir", "run-dir")], member.settings)

@@ -16,6 +16,7 @@ MARKS = {
     "smoke": "run by scripts/test without arguments, and by scripts/test ci",
     "ci": "run by scripts/test ci",
     "realtime": "has limits in real time, which a stall of the machine can break",
+    "keys": "runs these keys of the configuration in a real daemon: see claims.py",
     "alone": "takes the whole machine, nothing may run beside it",
 }
 #: In the log of a daemon. The signals are ILL, ABRT, BUS, FPE, SEGV and SYS.

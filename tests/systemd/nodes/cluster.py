@@ -48,6 +48,7 @@ class UnitCluster(Cluster):
         for name in names:
             member = self.members[name]
             self._furnish(member)
+            self.started_with.add((member.directory / "failoverd.ini").read_text())
             member.daemon = self._boot(member)
         for name in names:
             self.containers[name].wait_booted()

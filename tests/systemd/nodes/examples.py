@@ -12,8 +12,11 @@ class Manual:
         self._blocks = re.findall(r"^\.Bd -literal.*\n((?:.*\n)*?)\.Ed$", text, re.M)
         self.name = name
 
+    def blocks(self):
+        return [text.replace("\\e", "\\").replace("\\&", "") for text in self._blocks]
+
     def block(self, *words):
         """The only one that has all of these words."""
-        found = [text for text in self._blocks if all(word in text for word in words)]
+        found = [text for text in self.blocks() if all(word in text for word in words)]
         assert len(found) == 1, f"{self.name} has {len(found)} blocks with {words}"
-        return found[0].replace("\\e", "\\").replace("\\&", "")
+        return found[0]

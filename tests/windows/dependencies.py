@@ -1,0 +1,60 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""A service that depends on the service of another role is refused by `check`, and not started.
+
+usage: dependencies.py FAILOVERD ACTOR
+"""
+
+import re
+import sys
+from pathlib import Path
+
+from event_log import start, stop, wait_until
+from roles import DRIVE, LOG, read_log
+from service import prepare, run
+
+#: The role db is never here.
+ROLES = """[node beta]
+address = 127.0.0.2
+key = QZ8jFvEG7C3OWQ9/AwGiNiSJnsQs+7mvLSGmcQgEZYA=
+votes = 0
+[role front]
+nodes = alpha
+resources = front
+[role db]
+nodes = beta
+resources = db
+[resource front]
+type = service
+unit = front
+[resource db]
+type = service
+unit = DB
+"""
+
+
+def main(program, actor):
+    run(program, "install")  # makes the directory
+    run(program, "uninstall")
+    for name, needs in (("db", []), ("between", ["depend=", "db"]),
+                        ("front", ["depend=", "between"])):
+        run("sc", "create", name, "start=", "demand", *needs, "binPath=",
+            f"Z:{Path(actor).resolve()} beacon C:/{name}.beats 0")
+    try:
+        prepare(program, ROLES, timing="wan")
+        said = run(program, "check", expected=1)
+        assert re.search(r"MISSING +front dependency: front.service pulls in db.service "
+                         r"\(DependOnService of between.service\) of role db", said), said
+        daemon = start(program, LOG)
+        try:
+            wait_until(lambda: "front.service pulls in db.service" in read_log(), LOG)
+        finally:
+            stop(daemon)
+        assert not (DRIVE / "db.beats").exists()
+    finally:
+        for name in ("front", "between", "db"):
+            run("sc", "delete", name)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
