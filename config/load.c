@@ -247,7 +247,8 @@ static void complete_row(struct draft *draft, struct section *section, const str
 	                      .index = section->index,
 	                      .variant = &section->variant,
 	                      .findings = draft->findings};
-	bool good = text == NULL || text == TYPE_ADVISED || field_parse(&field, text);
+	bool good = text == NULL || text == TYPE_ADVISED || text == TYPE_OF_UNIT ||
+	            field_parse(&field, text);
 	assert(good);
 	(void)good;
 }

@@ -129,7 +129,7 @@ static inline bool row_is_in(const struct row *row, enum section_kind kind)
 bool row_is_typed(const struct row *row);
 bool row_has_type(const struct row *row, enum resource_type type);
 bool row_is_required(const struct row *row, unsigned variant);
-/* NULL: none. May be TYPE_ADVISED. */
+/* NULL: none. May be TYPE_ADVISED or TYPE_OF_UNIT. */
 const char *row_default(const struct row *row, unsigned variant);
 /* NULL: `kind` has no such key. */
 const struct row *row_find(enum section_kind kind, const char *key);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How long the actions of a resource may take: what the file says, else what its agent advises,
- * else a fallback. Knows nothing of how an agent is asked.
+ * How long the actions of a resource may take: what the file says, else what its agent advises
+ * or its unit allows, else a fallback. Knows nothing of how those are asked.
  */
 #pragma once
 

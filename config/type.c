@@ -16,6 +16,7 @@
 enum { OPTIONAL = false, REQUIRED = true };
 
 const char TYPE_ADVISED[] = "as the agent advises";
+const char TYPE_OF_UNIT[] = "as the unit allows";
 
 static const struct type types[RESOURCE_TYPES] = {
     [RESOURCE_VIP] = {.word = "vip",
@@ -79,7 +80,9 @@ static const struct type types[RESOURCE_TYPES] = {
                                    {"restart_grace", OPTIONAL},
                                    {"status_fall", OPTIONAL},
                                    {"user", OPTIONAL}},
-                          .defaults = {{"user", "root"}}},
+                          .defaults = {{"start_timeout", TYPE_OF_UNIT},
+                                       {"stop_timeout", TYPE_OF_UNIT},
+                                       {"user", "root"}}},
     [RESOURCE_FOLLOW] = {.word = "follow",
                          .identity = digest_follow,
                          .rules = follow_rules,

@@ -157,6 +157,7 @@ static void apply_status(struct daemon *daemon, const struct effect *effect)
 
 static void apply_clear(struct daemon *daemon, const struct effect *effect)
 {
+	runner_clear(daemon->runner, effect->as.resources.role);
 	(void)runner_retry(daemon->runner, effect->as.resources.role, RUNNER_WHOLE_ROLE);
 }
 

@@ -95,6 +95,11 @@ static void released(void *context, uint8_t role, uint64_t epoch)
 	resources_step(daemon, EVENT_RELEASED, role, epoch);
 }
 
+static void stop_failed(void *context, uint8_t role, uint64_t epoch)
+{
+	resources_step(context, EVENT_STOP_FAILED, role, epoch);
+}
+
 static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)
 {
 	struct daemon *daemon = context;
@@ -224,6 +229,7 @@ struct runner_hooks events_runner_hooks(struct daemon *daemon)
 	    .started = started,
 	    .dropped = dropped,
 	    .released = released,
+	    .stop_failed = stop_failed,
 	    .failed = failed,
 	    .fitness = fitness,
 	    .proven = proven,

@@ -221,7 +221,7 @@ static void clear_failures(struct step *step, const struct asked *asked)
 		                                 .role = role->id,
 		                                 .peer = member_index(m, asked->requester)});
 	}
-	if (quarantine_clear(step))
+	if (quarantine_clear(step) || role->claim.may_run)
 		already = false;
 	step_clear(step, r);
 	give_verdict(step, asked, already ? VERDICT_ALREADY : VERDICT_ACCEPTED, 0, m->self_id);

@@ -37,6 +37,7 @@ enum event_kind {
 	EVENT_MAINTENANCE, /* how much of role at epoch is in maintenance: at each change, and
 	                      first of all after a restart of the daemon */
 	EVENT_RESTARTED,   /* answers EFFECT_RESTART */
+	EVENT_STOP_FAILED, /* a stop of the release of role at epoch failed or timed out */
 };
 
 /* What a fence agent says of a node. */

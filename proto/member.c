@@ -310,6 +310,8 @@ static void hear_of_resources(struct step *step, const struct event *event)
 		sharing_dropped(step, role, epoch);
 	else if (event->kind == EVENT_RELEASED)
 		election_released(step, role, epoch);
+	else if (event->kind == EVENT_STOP_FAILED)
+		overdue_stop_failed(step, role, epoch);
 	else if (event->kind == EVENT_FAILED)
 		election_failed(step, role, epoch);
 	else
@@ -329,6 +331,7 @@ static void dispatch(struct step *step, const struct event *event)
 		break;
 	case EVENT_STARTED:
 	case EVENT_DROPPED:
+	case EVENT_STOP_FAILED:
 	case EVENT_RELEASED:
 	case EVENT_FAILED:
 	case EVENT_WORKS:

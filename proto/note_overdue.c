@@ -11,7 +11,12 @@
 
 void note_may_run(const struct words *w, char *out, size_t size)
 {
-	if (w->note->peer == NO_MEMBER)
+	if (w->note->peer == NO_MEMBER && w->note->span.ns < 0)
+		snprintf(out, size,
+		         "%s: epoch %" PRIu64 " may still run here: a stop has failed; keeping the "
+		         "lease until it succeeds or an operator clears it",
+		         w->role, w->note->epoch);
+	else if (w->note->peer == NO_MEMBER)
 		snprintf(out, size,
 		         "%s: epoch %" PRIu64
 		         " may still run here: not confirmed down %s after its lease expired; "

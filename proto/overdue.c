@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A forced release that nothing proves to have succeeded in time: when that is said, here and by
- * others. Changes nobody's vote or lease.
+ * A release in which a stop failed, or a forced one that nothing proves to have succeeded in time:
+ * when that is said, here and by others. Changes nobody's vote or lease.
  */
 #include "proto/overdue.h"
 
@@ -32,6 +32,18 @@ void overdue_update(struct step *step, uint8_t r)
 		return;
 	claim->may_run = true;
 	step_changed(step);
+	overdue_note(step, r);
+}
+
+/* The lease is still renewed, so no other node starts the role. A forced release has until
+ * overdue_update to repeat the stop. */
+void overdue_stop_failed(struct step *step, uint8_t r, uint64_t epoch)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (claim->state != CLAIM_RELEASING || claim->epoch != epoch || claim->forced ||
+	    claim->may_run)
+		return;
+	overdue_give_up(step, r);
 	overdue_note(step, r);
 }
 

@@ -13,6 +13,8 @@
 void overdue_update(struct step *step, uint8_t role);
 /* Says it here. */
 void overdue_note(struct step *step, uint8_t role);
+/* EVENT_STOP_FAILED. */
+void overdue_stop_failed(struct step *step, uint8_t role, uint64_t epoch);
 /* The process that could prove it ends now. */
 void overdue_give_up(struct step *step, uint8_t role);
 /* `before`: what was last heard of the role from `sender`. */

@@ -63,7 +63,7 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 		const cJSON *member = view_named(view_get(status, "members"), node_name);
 		enum exit_code code;
 
-		if (view_number(node, "failures") <= 0 &&
+		if (!view_is(node, "may_still_run") && view_number(node, "failures") <= 0 &&
 		    view_number(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name))
 			continue;
 		count++;

@@ -207,6 +207,7 @@ enum code client_open(struct client **client, const char *run_dir, struct span l
 
 void client_extend(struct client *client, struct span limit)
 {
+	client->expired = false;
 	start_limit(client, (uint64_t)(limit.ns / 1000000) + MARGIN_MS);
 }
 

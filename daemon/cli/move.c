@@ -22,6 +22,7 @@ struct where {
 };
 
 struct move {
+	const struct options *options;
 	const char *role;
 	bool is_quiet;
 	uint64_t began; /* uv_hrtime, as are the next two */
@@ -38,6 +39,8 @@ enum verdict_of_move { MOVE_GOES_ON, MOVE_DONE, MOVE_FAILED, MOVE_LATER };
 
 /* After an answer that says so. */
 enum { ASK_AGAIN_MS = 200 };
+/* At a role that takes longer than the default of --timeout. */
+enum { LOOK_AGAIN_MS = 5000 };
 
 static const char *text_of(const cJSON *answer, const char *name)
 {
@@ -160,6 +163,30 @@ static void print_expired(const struct move *move)
 	              move->now.owner[0] == '\0' ? "" : " on ", move->now.owner);
 }
 
+/* Whether the role is being stopped or started, which the time-outs of its resources limit. A stop
+ * that has failed has no limit. */
+static bool is_under_way(const struct move *move)
+{
+	cJSON *status = NULL;
+	const cJSON *node;
+	bool is = move->accepted &&
+	          (move->now.releasing[0] != '\0' || strcmp(move->now.phase, "starting") == 0) &&
+	          client_status(move->options, &status) == EXIT_DONE;
+
+	cJSON_ArrayForEach(node,
+	                   view_get(view_named(view_get(status, "roles"), move->role), "nodes"))
+	{
+		if (!view_is(node, "may_still_run"))
+			continue;
+		(void)fprintf(stderr,
+		              "failoverd: move: %s may still run on %s: see `failoverd status`\n",
+		              move->role, view_text(node, "member", "?"));
+		is = false;
+	}
+	cJSON_Delete(status);
+	return is;
+}
+
 static enum exit_code follow(struct client *client, const struct client_question *question,
                              struct move *move)
 {
@@ -171,6 +198,10 @@ static enum exit_code follow(struct client *client, const struct client_question
 		cJSON *answer = NULL;
 		enum code code = client_next(client, &answer, &error);
 
+		if (code == CODE_TIMEOUT && !move->options->has_timeout && is_under_way(move)) {
+			client_extend(client, span_ms(LOOK_AGAIN_MS));
+			continue;
+		}
 		if (code == CODE_TIMEOUT && asked) {
 			print_expired(move);
 			return EXIT_REFUSED;
@@ -200,7 +231,7 @@ enum exit_code move_and_wait(const struct options *options, const char *role, co
 	const struct client_question watch = {.verb = "follow", .role = role};
 	const struct client_question question = {
 	    .verb = "move", .role = role, .node = target, .limit = options->timeout};
-	struct move move = {.role = role, .is_quiet = outage != NULL};
+	struct move move = {.options = options, .role = role, .is_quiet = outage != NULL};
 	struct client *client = NULL;
 	struct error error;
 	enum exit_code result;

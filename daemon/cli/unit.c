@@ -14,8 +14,10 @@ enum exit_code command_unit(const struct options *options)
 	static const struct {
 		const char *word;
 		enum service_result (*act)(const char *name);
-	} acts[] = {{"start", service_start},   {"await", service_await},   {"stop", service_stop},
-	            {"reload", service_reload}, {"status", service_status}, {"find", service_find}};
+	} acts[] = {{"start", service_start},   {"await", service_await},
+	            {"stop", service_stop},     {"confirm", service_confirm},
+	            {"clear", service_clear},   {"reload", service_reload},
+	            {"status", service_status}, {"find", service_find}};
 	const char *word = options->operands[0], *name = options->operands[1];
 
 	if (strcmp(word, "watch") == 0)
@@ -23,9 +25,9 @@ enum exit_code command_unit(const struct options *options)
 	for (size_t i = 0; i < sizeof acts / sizeof *acts; i++)
 		if (strcmp(word, acts[i].word) == 0)
 			return (enum exit_code)acts[i].act(name);
-	(void)fprintf(
-	    stderr,
-	    "failoverd: unit: expected start, await, stop, reload, status, find or watch, not %s\n",
-	    word);
+	(void)fprintf(stderr,
+	              "failoverd: unit: expected start, await, stop, confirm, clear, reload, "
+	              "status, find or watch, not %s\n",
+	              word);
 	return EXIT_USAGE;
 }

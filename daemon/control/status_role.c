@@ -25,13 +25,13 @@ static void warn_of_second(cJSON *problems, const struct status_sources *from, c
 	char sentence[SENTENCE_BYTES];
 
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
-		const uint8_t node = view->candidates[i].member;
+		const char *node = from->config->setup.members[view->candidates[i].member].name;
 		if (!view->candidates[i].may_run)
 			continue;
 		(void)snprintf(sentence, sizeof sentence,
-		               "%s may still run on %s: its lease has expired, and it is not "
-		               "confirmed down; see the log there",
-		               name, from->config->setup.members[node].name);
+		               "%s may still run on %s: its stop has not succeeded; see the log "
+		               "there, stop it by hand, then run `failoverd clear %s %s`",
+		               name, node, name, node);
 		json_sentence(problems, sentence);
 	}
 }
@@ -47,6 +47,14 @@ static uint8_t stopping_on(const struct status_sources *from, const struct role_
 			return node->member;
 	}
 	return NO_MEMBER;
+}
+
+static bool may_run_somewhere(const struct role_view *view)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].may_run)
+			return true;
+	return false;
 }
 
 /* Why a wanted role is not up, as far as this member can know: it sees owners only through the
@@ -76,7 +84,8 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		(void)snprintf(sentence, sizeof sentence, "%s: owner unknown: no quorum here",
 		               name);
 	else
-		(void)snprintf(sentence, sizeof sentence, "%s is down: it has no owner%s%s", name,
+		(void)snprintf(sentence, sizeof sentence, "%s %s no owner%s%s", name,
+		               may_run_somewhere(view) ? "has" : "is down: it has",
 		               waits || constraint[0] != '\0' ? ": " : "",
 		               waits ? obstacle_text(view->obstacle) : constraint);
 	json_sentence(problems, sentence);

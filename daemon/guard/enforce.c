@@ -103,8 +103,11 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 		if ((!was_down && !ledger_read(memory, i, &entry)) || !is_service(&entry) ||
 		    !is_due(memory, &entry, round))
 			continue;
-		const bool is_down = service_strike(entry.child.group);
-		if (is_down && !was_down)
+		const struct service_mark mark = service_mark_of(&entry.child);
+		const bool is_down = service_strike(entry.child.group, mark);
+		/* With stop commands and no main process, its work may be anywhere. */
+		const bool is_proof = mark.up_at.ns == 0 || mark.main_pid != 0;
+		if (is_down && !was_down && is_proof)
 			mark_released(memory, i, &entry);
 		else if (!is_down && was_down)
 			ledger_revive(memory, i);

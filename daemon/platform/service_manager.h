@@ -10,10 +10,14 @@
 
 #include <stdbool.h>
 
+#include "daemon/platform/service_mark.h"
 #include "proto/clock.h"
 #include "proto/error.h"
 
 enum { SERVICE_TEXT_BYTES = 200, SERVICE_ID_BYTES = 256 };
+
+/* Stands for a time-out that is longer, or infinite. */
+static const struct span SERVICE_TIMEOUT_MAX = {24 * 3600 * 1000000000LL};
 
 enum service_state {
 	SERVICE_ABSENT,    /* nothing of that name can be started on this host */
@@ -36,6 +40,16 @@ struct service_view {
 	char text[SERVICE_TEXT_BYTES];
 	char name[SERVICE_ID_BYTES]; /* the real name, not an alias */
 	bool is_outdated;            /* the manager has not read its files since they changed */
+
+	bool has_stop_command; /* the manager runs commands to stop it */
+	/* It counts as up without a process, so only its stop command ends its work. The manager
+	 * skips that command if the start is interrupted. */
+	bool needs_stop_command;
+	/* The manager takes it for down, but its stop command failed, was killed or was skipped. */
+	bool may_still_run;
+	int64_t main_pid; /* 0: it has none, or none is known */
+	/* Its own time-outs, without extensions. 0: it has none to go by. */
+	struct span start_timeout, stop_timeout;
 };
 
 enum service_order {
@@ -43,6 +57,7 @@ enum service_order {
 	ORDER_STOP,
 	/* CODE_OK means that it has succeeded; CODE_UNSUPPORTED: the service has no way to. */
 	ORDER_RELOAD,
+	ORDER_RESET, /* the manager forgets that it failed */
 };
 
 struct service_manager;
@@ -65,6 +80,11 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
  */
 enum code service_order(struct service_manager *manager, enum service_order order,
                         struct error *error);
+/* During each order from now on, `busy` is called about every SERVICE_BUSY_MS for as long as the
+ * manager answers and the service is within its own time-outs, extensions included. */
+enum { SERVICE_BUSY_MS = 5000 };
+void service_follow_orders(struct service_manager *manager, void (*busy)(void *context),
+                           void *context);
 /* Whether this user may give orders for the service; gives none. CODE_DENIED as above. */
 enum code service_may_order(struct service_manager *manager, struct error *error);
 /* Returns when the service may have changed since the last look, or after `limit`. */
@@ -108,8 +128,9 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
  * Kills every process of the service that can be found, without waiting for the manager: the guard
  * does it at the end of a lease. Blocks for some ten milliseconds at most, and needs no memory to
  * kill what it finds at once. True: none is left. The manager may start it anew, if it was not told
- * to stop it: call again until it was. `name` is that of service_view.
+ * to stop it: call again until it was. `name` is that of service_view. Its stop commands, as `mark`
+ * tells them, are left alone and count as processes: they may be all that can end its work.
  */
-bool service_strike(const char *name);
+bool service_strike(const char *name, struct service_mark mark);
 /* Whether no process of the service runs. */
 bool service_is_empty(const char *name);

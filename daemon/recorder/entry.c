@@ -260,7 +260,7 @@ static pack_event *const events[] = {
     [EVENT_WITNESS] = pack_witness,     [EVENT_STATUS] = pack_status,
     [EVENT_WATCHDOG] = pack_watchdog,   [EVENT_GATES] = pack_gates,
     [EVENT_FORCE] = pack_force,         [EVENT_MAINTENANCE] = pack_maintenance,
-    [EVENT_RESTARTED] = pack_restarted,
+    [EVENT_RESTARTED] = pack_restarted, [EVENT_STOP_FAILED] = pack_resources,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

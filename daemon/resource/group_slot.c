@@ -88,4 +88,6 @@ void group_slot_retime(struct group_slot *slot, struct span start, struct span s
 	slot->options.stop_timeout = stop;
 	if (slot->state == SLOT_STARTING)
 		slot->until = instant_plus(slot->since, start);
+	else if (slot->state == SLOT_STOPPING || slot->state == SLOT_MENDING)
+		slot->until = instant_plus(slot->since, stop);
 }

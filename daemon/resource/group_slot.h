@@ -71,5 +71,5 @@ uint8_t group_slot_restarts(const struct group_slot *slot, struct instant now);
 void group_slot_count_restart(struct group_slot *slot, struct instant now);
 /* Whether it is pointless to wait for its end; times_stuck grows once in each `interval`. */
 bool group_slot_is_hopeless(const struct group_slot *slot, struct span interval);
-/* Other time-outs, also for a start under way. */
+/* Other time-outs, also for a start or stop under way. */
 void group_slot_retime(struct group_slot *slot, struct span start, struct span stop);

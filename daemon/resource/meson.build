@@ -65,6 +65,7 @@ resource_program_sources = files(
   'service/dependencies.c',
   'service/judge.c',
   'service/managed.c',
+  'service/report.c',
   'service/service.c',
 )
 resource_check_sources = files(
@@ -80,4 +81,5 @@ resource_check_sources = files(
   'ocf/check.c',
   'script/check.c',
   'service/check.c',
+  'service/check_times.c',
 )

@@ -95,6 +95,8 @@ static void finish_line(struct output_lines *lines, struct instant now)
 	lines->text[lines->length] = '\0';
 	lines->length = 0;
 	plain_make(lines->text);
+	if (lines->take != NULL && lines->take(lines->context, lines->text))
+		return;
 	keep_reason(lines);
 	pass_on(lines, now);
 }

@@ -33,6 +33,8 @@ struct output_lines {
 	char last[LINES_LENGTH_MAX + 4]; /* the last that may say why; "": there was none */
 	bool has_reason;                 /* `last` does say why */
 	void (*show)(void *context, const char *line, uint64_t left_out);
+	/* True: the line is for the daemon, not for people. NULL: none is. */
+	bool (*take)(void *context, const char *line);
 	void *context;
 };
 

@@ -55,6 +55,7 @@ static const struct field {
     {"parameter", FORM_BYTES, offsetof(struct leftover, parameters.bytes), CONFIG_OPTIONS_BYTES},
     {"vlan",      FORM_U16,   offsetof(struct leftover, address.vlan), 2},
     {"station",   FORM_BYTES, offsetof(struct leftover, address.station), STATION_BYTES},
+    {"final",     FORM_U64,   offsetof(struct leftover, is_stop_final), 8},
     /* clang-format on */
 };
 

@@ -28,8 +28,8 @@ struct leftover {
 	char resource[NAME_BYTES];
 	char role[NAME_BYTES];
 	uint64_t epoch;
-	struct boot boot; /* of another boot: nothing is left of it */
-	struct child_id child;
+	struct boot boot;      /* of another boot: nothing is left of it */
+	struct child_id child; /* of a unit: its name and its mark, see service_mark.h */
 	struct network_address address;
 	struct command stop;
 	struct span stop_timeout;
@@ -39,6 +39,7 @@ struct leftover {
 	struct command environment; /* of `stop`: "NAME=value" each */
 	uint64_t is_up;             /* process: it is ready; script: `start` ended well, and no
 	                               `stop` was begun */
+	uint64_t is_stop_final;     /* script: as in struct resource */
 	char type[TYPE_WORD_BYTES]; /* script: the word of its type; "": that of RESOURCE_SCRIPT */
 	struct command status;      /* script: what tells whether it is up, if anything does */
 	struct span status_timeout;

@@ -16,6 +16,7 @@
 #include "daemon/log.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/service_mark.h"
 #include "daemon/resource/group.h"
 #include "daemon/resource/refrain.h"
 #include "daemon/resource/repairs.h"
@@ -59,6 +60,8 @@ struct resource_listener {
 	void (*retimed)(struct resource *resource); /* `advised` may be another */
 	/* A probe failed or `status` was late, as `detail` says; it takes `fall` in a row. */
 	void (*probe_failed)(struct resource *resource, unsigned fall);
+	/* A stop has failed, perhaps not for the first time; `may_run` is set. */
+	void (*stop_failed)(struct resource *resource);
 };
 
 /* Why the commands of a resource run, for their environment. */
@@ -85,6 +88,10 @@ struct resource {
 	struct stop_time stop_time;       /* of a script */
 	struct repairs repairs;           /* of what others removed */
 	struct refrain failures;          /* of one in the background, as the log has them */
+
+	bool may_run;       /* a stop failed, and nothing has shown since that it is down */
+	bool is_stop_final; /* likewise, and that stop cannot be repeated without an operator */
+	struct service_mark mark; /* of a unit */
 
 	/* All its probes have succeeded since then; INSTANT_NEVER: its role can do without. */
 	struct instant proven_at;
@@ -180,6 +187,9 @@ struct resource_ops {
 	/* An end at once, also during stop. `limit` is what an orderly end may still take; 0: none.
 	 * Tries until nothing is left and answers down only then. May be called again. */
 	void (*kill)(struct resource *resource, struct span limit);
+	/* An operator confirms that it is down. If `may_run` is set, answers down unless it is seen
+	 * to run. NULL: whether it is down can always be seen. */
+	void (*clear)(struct resource *resource);
 	/* It has failed without consequences (maintenance.h), and that time is over: asks how it
 	 * is, and reports if it has still failed. NULL: what has failed does not recover. */
 	void (*look)(struct resource *resource);

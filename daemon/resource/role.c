@@ -140,6 +140,7 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
                                                   .retimed = hear_times,
+                                                  .stop_failed = role_hear_stop_failed,
                                                   .proven = hear_proven};
 
 static void end_maintenance(struct local_role *role, uint8_t scope)
@@ -304,6 +305,8 @@ void role_tell(struct local_role *role)
 		    role->untold.restart_problem[0] != '\0' ? role->untold.restart_problem : NULL);
 	if (take(&role->untold.failed))
 		hooks->failed(hooks->context, role->index, role->group.epoch, role->untold.why);
+	if (take(&role->untold.stop_failed) && hooks->stop_failed != NULL)
+		hooks->stop_failed(hooks->context, role->index, role->group.release_epoch);
 	if (take(&role->untold.released))
 		hooks->released(hooks->context, role->index, role->untold.epoch);
 }

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "config/print.h"
+#include "daemon/resource/shared.h"
 
 const char *role_name(const struct local_role *role)
 {
@@ -192,7 +193,8 @@ bool role_has_news(const struct local_role *role)
 {
 	return role->untold.maintenance || role->untold.answered || role->untold.proven ||
 	       role->untold.fitness || role->untold.dropped || role->untold.started ||
-	       role->untold.failed || role->untold.released || role->untold.restarted;
+	       role->untold.failed || role->untold.released || role->untold.restarted ||
+	       role->untold.stop_failed;
 }
 
 void role_set_alarm(struct local_role *role)
@@ -223,6 +225,31 @@ static void note_dropped(struct local_role *role)
 	role->site->tell_soon(role->site);
 }
 
+static void note_stop_failed(struct local_role *role)
+{
+	for (uint8_t i = 0; role->group.phase == GROUP_STOPPING && i < role->group.count; i++) {
+		const struct group_slot *slot = &role->group.slots[i];
+		const bool may_run = shared_behind(&role->resources[i])->may_run ||
+		                     (slot->state == SLOT_KILLING && slot->times_stuck > 0);
+		if (slot->state == SLOT_DOWN || !may_run)
+			continue;
+		role->untold.stop_failed = true;
+		role->site->tell_soon(role->site);
+	}
+}
+
+/* A restart in place cannot get past a stop that cannot be repeated. */
+void role_hear_stop_failed(struct resource *resource)
+{
+	struct local_role *role = resource->owner;
+	const struct resource *behind = shared_behind(resource);
+	const bool is_wanted = role->group.phase == GROUP_STARTING || role->group.phase == GROUP_UP;
+	if (is_wanted && behind->is_stop_final &&
+	    role->group.slots[resource->slot].options.critical)
+		act_failed(role, &(struct group_act){.kind = ACT_FAILED, .slot = resource->slot});
+	note_stop_failed(role);
+}
+
 /* Carries out what the group asks for. Resources may answer from inside, which adds to the list. */
 void role_carry_out(struct local_role *role)
 {
@@ -241,5 +268,6 @@ void role_carry_out(struct local_role *role)
 		acts[act.kind](role, &act);
 	role->is_busy = false;
 	note_dropped(role);
+	note_stop_failed(role);
 	role_set_alarm(role);
 }

@@ -14,6 +14,8 @@ bool role_is_maintained(const struct local_role *role, uint8_t scope);
 
 /* Does all that the group asks for. Resources may answer from inside, which adds to the list. */
 void role_carry_out(struct local_role *role);
+/* See struct resource_listener. */
+void role_hear_stop_failed(struct resource *resource);
 /* For the next time at which the group, or a maintenance, wants to be woken. */
 void role_set_alarm(struct local_role *role);
 /* Its hook, if it has one, which holds up starts and releases. */

@@ -20,7 +20,7 @@ enum { WHY_BYTES = DETAIL_BYTES + NAME_BYTES + 16 };
 /* Hooks to be told in the next turn of the loop. */
 struct untold {
 	bool fitness, dropped, started, failed, released, proven, maintenance, restarted;
-	bool answered;
+	bool answered, stop_failed;
 	enum verdict verdict; /* of runner_command */
 	uint64_t epoch;       /* of the release */
 	char why[WHY_BYTES];

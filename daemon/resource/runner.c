@@ -173,10 +173,21 @@ unsigned runner_announce(struct runner *runner, uint8_t role)
 	return role_announce(&runner->roles[role]);
 }
 
+void runner_clear(struct runner *runner, uint8_t role)
+{
+	assert(role < runner->role_count);
+	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
+		struct resource *resource = &runner->roles[role].resources[i];
+		if (resource->ops->clear != NULL)
+			resource->ops->clear(resource);
+	}
+}
+
 struct role_times runner_times(const struct runner *runner, uint8_t role)
 {
 	const struct config *config = runner->site.config;
-	struct role_times all = {hook_limit(config, role), hook_limit(config, role)};
+	struct role_times all = {.start = hook_limit(config, role),
+	                         .stop = hook_limit(config, role)};
 	assert(role < runner->role_count);
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
 		const struct action_times times =
@@ -184,6 +195,7 @@ struct role_times runner_times(const struct runner *runner, uint8_t role)
 		             runner->roles[role].resources[i].advised);
 		all.start = span_plus(all.start, times.start);
 		all.stop = span_plus(all.stop, times.stop);
+		all.is_blocked |= shared_behind(&runner->roles[role].resources[i])->is_stop_final;
 	}
 	return all;
 }
@@ -225,7 +237,8 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	};
 	const struct group_slot *in = &role->group.slots[slot];
 	const struct resource *resource = shared_behind(&role->resources[slot]);
-	view->state = in->given_up ? RESOURCE_FAILED : states[in->state];
+	const bool cannot_restart = resource->may_run && states[in->state] == RESOURCE_STARTING;
+	view->state = in->given_up || cannot_restart ? RESOURCE_FAILED : states[in->state];
 	view->since_known = in->since.ns != 0;
 	view->since = in->since;
 	view->restarts = in->restarts;

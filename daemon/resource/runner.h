@@ -130,6 +130,9 @@ enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, stru
 /* Starts again what was given up of a resource or the whole role, with all its restarts. Returns
  * the number of such resources; 0 if the role is not here. Does not block. */
 unsigned runner_retry(struct runner *runner, uint8_t role, uint8_t slot);
+/* An operator confirms that resources of the role whose stop failed are down. Those that are seen
+ * to run stay as they are. */
+void runner_clear(struct runner *runner, uint8_t role);
 
 /* Whether a hook is about to be called: for another role in this turn of the loop, or in the next
  * turn. */
@@ -155,7 +158,8 @@ void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool
 
 /* How long the role may take to start and to stop, if nothing of it runs in parallel. */
 struct role_times {
-	struct span start, stop;
+	struct span start, stop; /* as of now: a unit may extend its time-outs */
+	bool is_blocked;         /* a stop has failed, and only an operator can help */
 };
 struct role_times runner_times(const struct runner *runner, uint8_t role);
 

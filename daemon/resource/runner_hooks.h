@@ -36,6 +36,9 @@ struct runner_hooks {
 	/* After runner_adopt: nothing of the role is up that the file does not have in it. */
 	void (*dropped)(void *context, uint8_t role, uint64_t epoch);
 	void (*released)(void *context, uint8_t role, uint64_t epoch);
+	/* An orderly release is held up by a stop that failed or timed out. Repeated every few
+	 * seconds. May be NULL. */
+	void (*stop_failed)(void *context, uint8_t role, uint64_t epoch);
 	void (*failed)(void *context, uint8_t role, uint64_t epoch, const char *why);
 	/* Answers runner_restart. `problem` NULL: all is up again. May be NULL. */
 	void (*restarted)(void *context, uint8_t role, const char *problem);

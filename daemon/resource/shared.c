@@ -140,6 +140,17 @@ static void hear_times(struct resource *behind)
 	}
 }
 
+static void hear_stop_failed(struct resource *behind)
+{
+	const struct shared *shared = behind->owner;
+	for (struct face *face = shared->faces; face != NULL; face = face->next) {
+		if (face->want != WANT_DOWN)
+			continue;
+		memcpy(face->resource->detail, behind->detail, DETAIL_BYTES);
+		face->resource->listener->stop_failed(face->resource);
+	}
+}
+
 /* Each role has a lease of its own; it takes one of those that want it here. */
 static bool may_act(const struct resource *behind)
 {
@@ -179,6 +190,7 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
                                                   .retimed = hear_times,
+                                                  .stop_failed = hear_stop_failed,
                                                   .proven = hear_proven};
 
 /* Another role that has it here; NULL: there is none. */
@@ -374,6 +386,13 @@ static void shared_reload(struct resource *resource, struct reload_answer answer
 		answer.give(answer.context, VERDICT_UNSUPPORTED);
 }
 
+static void shared_clear(struct resource *resource)
+{
+	struct resource *behind = &((struct face *)resource->kind)->shared->behind;
+	if (behind->ops->clear != NULL)
+		behind->ops->clear(behind);
+}
+
 /* What outlives the daemon has the records of the one behind. */
 static const struct resource_part parts[] = {{.what = NULL}};
 
@@ -384,6 +403,7 @@ const struct resource_ops shared_ops = {
     .start = shared_start,
     .stop = shared_stop,
     .kill = shared_kill,
+    .clear = shared_clear,
     .reload = shared_reload,
     .parts = parts,
 };

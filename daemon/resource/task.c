@@ -80,6 +80,12 @@ static void show_line(void *context, const char *line, uint64_t left_out)
 	           "resource %s: %s", name, line);
 }
 
+static bool take_line(void *context, const char *line)
+{
+	const struct task *task = context;
+	return task->events.take != NULL && task->events.take(task->events.context, line);
+}
+
 static void forget(struct task *task)
 {
 	task->is_gone = true;
@@ -248,6 +254,7 @@ static struct task *task_new(const struct task_options *options, const struct ta
 	made->refrain = options->refrain;
 	made->events = *events;
 	output_lines_init(&made->lines, show_line, made);
+	made->lines.take = take_line;
 	made->alarm = timer_open(made->resource->site->loop, look, made);
 	if (made->alarm != NULL)
 		return made;

@@ -27,6 +27,8 @@ struct task_events {
 	void (*gone)(void *context);
 	/* It has written something. Empty lines are only that, and not logged. NULL: they are. */
 	void (*heard)(void *context);
+	/* Sees each line first. True: it is neither logged nor a reason. May be NULL. */
+	bool (*take)(void *context, const char *line);
 };
 
 struct task_options {

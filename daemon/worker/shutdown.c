@@ -8,6 +8,7 @@
 #include "daemon/host_role.h"
 #include "daemon/log.h"
 #include "daemon/platform/host_requests.h"
+#include "daemon/platform/platform.h"
 #include "daemon/resource/runner.h"
 #include "proto/event.h"
 
@@ -20,6 +21,10 @@ enum {
 	FIRST_HEARTBEATS = 2,
 	/* Beyond what the resources themselves may take. */
 	GRACE_MS = 1000,
+	/* For an operator, when a stop has failed and cannot be repeated. */
+	BLOCKED_MS = 30000,
+	/* Units extend their time-outs while they stop. */
+	RECOMPUTE_MS = 1000,
 };
 
 static void limit_reached(uv_timer_t *timer);
@@ -45,13 +50,27 @@ static struct span graceful_limit(const struct shutdown_settings *settings)
 	struct span longest = {0};
 
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		const struct span all = runner_times(*settings->runner, r).stop;
+		const struct role_times times = runner_times(*settings->runner, r);
+		const struct span all =
+		    times.is_blocked ? span_ms(BLOCKED_MS) : span_times(times.stop, 2);
 
 		if (all.ns > longest.ns)
 			longest = all;
 	}
-	return span_plus(span_plus(span_times(longest, 2), timing_promise(config->setup.timing)),
+	return span_plus(span_plus(longest, timing_promise(config->setup.timing)),
 	                 span_ms(GRACE_MS));
+}
+
+/* False: the time for an orderly end is over. */
+static bool wait_gracefully(struct shutdown *leave)
+{
+	const struct span limit = graceful_limit(&leave->settings);
+	const struct span left =
+	    instant_since(instant_plus(leave->asked_at, limit), platform_now());
+
+	if (left.ns > 0)
+		set_limit(leave, left.ns < span_ms(RECOMPUTE_MS).ns ? left : span_ms(RECOMPUTE_MS));
+	return left.ns > 0;
 }
 
 static void ask(struct shutdown *leave)
@@ -61,7 +80,8 @@ static void ask(struct shutdown *leave)
 	leave->stage = LEAVE_ASKED;
 	log_write(leave->settings.log, LEVEL_INFO,
 	          "shutting down: handing over or releasing all roles (signal again to force)");
-	set_limit(leave, graceful_limit(&leave->settings));
+	leave->asked_at = platform_now();
+	(void)wait_gracefully(leave);
 	leave->settings.hooks.step(leave->settings.hooks.context, &event);
 }
 
@@ -123,6 +143,8 @@ static void limit_reached(uv_timer_t *timer)
 {
 	struct shutdown *leave = timer->data;
 
+	if (leave->stage == LEAVE_ASKED && wait_gracefully(leave))
+		return;
 	if (leave->stage == LEAVE_ASKED || leave->stage == LEAVE_FORCED)
 		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown takes too long");
 	go_on(leave);

@@ -51,6 +51,7 @@ struct shutdown {
 	struct shutdown_settings settings;
 	enum leave_stage stage;
 	struct host_requests *requests; /* owned */
+	struct instant asked_at;
 	uv_timer_t limit;
 };
 

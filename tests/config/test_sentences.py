@@ -17,9 +17,9 @@ OTHERS = re.compile(r"/\*.*?\*/|^#include.*?$|static_assert\(.*?\);", re.S | re.
 PLACE = re.compile(r"%(?:\.\*)?(?:02)?(?:zu|[sducx])|\{[a-z]\}")
 
 # Not of a file: a caller's buffer, and a lack of memory. Help is shown for required keys.
-# The last is for the manual, see test_manual.py.
+# The last two are for the manual, see test_manual.py.
 ELSEWHERE = ["the printed configuration has", "the INI library failed", "not enough memory",
-             "as the agent advises"]
+             "as the agent advises", "as the unit allows"]
 SKIPPED = {"schema.c", "facts.c"}
 LEAST_WORDS = 3
 

@@ -277,6 +277,35 @@ def test_what_may_still_run_is_told_by_the_others_until_the_next_daemon_has_stop
     stuck.assert_released_when_down()
 
 
+@pytest.mark.ci
+def test_a_stop_that_fails_in_a_move_is_reported_everywhere_and_keeps_the_role_down(ledger):
+    """`clear` does not overrule a status command that sees the service."""
+    cluster = ledger.cluster
+    ledger.stick("alpha")
+    cluster.must("beta", "move", "web", "beta")
+    ledger.wait_told()
+    assert "`failoverd clear web alpha`" in cluster.command("w1", "status")[1]
+    cluster.must("w1", "clear", "web", "alpha")
+    assert cluster.holds_for(2 * cluster.promise, lambda: ledger.where() == ["alpha"])
+    ledger.wait_told()
+    ledger.mend("alpha")
+    cluster.wait_up("web", "beta", timeout=PATIENCE)
+    ledger.wait_well()
+
+
+@pytest.mark.ci
+def test_clear_ends_a_stop_that_can_never_succeed(make):
+    app = {"type": "script", "start": "/bin/true", "stop": "/bin/false"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})])
+    cluster.boot()
+    cluster.must("beta", "move", "web", "beta")
+    cluster.wait_for(lambda: PROBLEM in cluster.command("w1", "status")[1], "w1 reports it")
+    cluster.must("w1", "clear", "web", "alpha")
+    cluster.wait_up("web", "beta")
+    cluster.wait_log("alpha", "resource app: counts as down: cleared by an operator")
+    cluster.wait_for(lambda: cluster.command("w1", "status")[0] == 0, "all is well")
+
+
 def test_cleanup_does_not_succeed_before_the_service_is_down(stuck):
     cluster = stuck.cluster
     cluster.members["alpha"].daemon.kill_both()

@@ -194,6 +194,32 @@ START_TEST(a_daemon_that_ends_before_it_is_down_says_so)
 }
 END_TEST
 
+START_TEST(a_failed_stop_in_a_move_is_reported_and_keeps_the_lease)
+{
+	struct cluster *c = cluster_settled(false);
+	struct event failed = {.kind = EVENT_STOP_FAILED,
+	                       .as.resources = {.epoch = claim_of(c, ALPHA)->epoch}};
+	cluster_step(c, ALPHA, failed);
+	ck_assert_msg(!sees_it(c, ALPHA), "it is not being released");
+	c->unproven[ALPHA] = true;
+	cluster_request(c, ALPHA, REQUEST_MOVE, BETA);
+	cluster_run(c, span_ms(5000));
+	failed.as.resources.epoch++;
+	cluster_step(c, ALPHA, failed);
+	ck_assert_msg(!sees_it(c, ALPHA), "that is of another epoch");
+	failed.as.resources.epoch--;
+	cluster_step(c, ALPHA, failed);
+	cluster_run(c, span_ms(600000));
+	ck_assert(sees_it(c, ALPHA) && sees_it(c, BETA) && sees_it(c, THIRD));
+	ck_assert(!claim_of(c, ALPHA)->forced);
+	ck_assert_uint_eq(c->starts[BETA], 0);
+	prove(c);
+	ck_assert(!sees_it(c, THIRD));
+	ck_assert_uint_eq(cluster_owner(c), BETA);
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -204,6 +230,7 @@ int main(void)
 	    who_may_still_run_it_is_waited_for_until_it_is_heard_no_more,
 	    a_worker_that_begins_again_says_it_still,
 	    a_daemon_that_ends_before_it_is_down_says_so,
+	    a_failed_stop_in_a_move_is_reported_and_keeps_the_lease,
 	};
 	return suite_run(&(struct suite){.name = "overdue"}, tests);
 }

@@ -265,7 +265,7 @@ static DWORD WINAPI strike_soon(void *context)
 	struct instant *struck = context;
 	Sleep(200);
 	*struck = platform_now();
-	while (!service_strike(UNIT))
+	while (!service_strike(UNIT, (struct service_mark){0}))
 		Sleep(1);
 	return 0;
 }
@@ -308,7 +308,7 @@ START_TEST(a_service_that_stays_pending_is_killed)
 		ck_assert(instant_before(platform_now(), end));
 	until(manager, SERVICE_STARTING);
 	ck_assert_uint_eq(WaitForSingleObject(thread, DEATH_MS), WAIT_TIMEOUT);
-	while (!service_strike(STUCK))
+	while (!service_strike(STUCK, (struct service_mark){0}))
 		Sleep(1);
 	ck_assert_uint_eq(WaitForSingleObject(thread, PATIENCE_MS), WAIT_OBJECT_0);
 	/* Some systems do not say that it failed. */

@@ -51,6 +51,7 @@ platform_sources = files(
   'secret.c',
   'self.c',
   'service_group.c',
+  'stop_commands.c',
   'services.c',
   'services_remedy.c',
   'settings.c',

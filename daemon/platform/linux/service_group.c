@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/childgroup.h"
+#include "daemon/platform/linux/stop_commands.h"
 #include "daemon/platform/service_manager.h"
 
 /* Slices within slices, and groups within that of a unit: nobody makes deeper ones. */
@@ -83,15 +84,15 @@ static bool is_populated(int group)
 	return strstr(text, "populated 0") == NULL;
 }
 
-/* Closes `group`. */
-static void kill_below(int group, int depth)
+/* Closes `group`. `spared` NULL: no process is. */
+static void kill_below(int group, const struct service_mark *spared, int depth)
 {
 	char line[NUMBER_BYTES];
 	const int list = openat(group, "cgroup.procs", O_RDONLY | O_CLOEXEC);
 	FILE *file = list < 0 ? NULL : fdopen(list, "r");
 	while (file != NULL && fgets(line, sizeof line, file) != NULL) {
 		const long pid = strtol(line, NULL, 10);
-		if (pid > 1)
+		if (pid > 1 && (spared == NULL || !stop_commands_include(*spared, pid)))
 			(void)kill((pid_t)pid, SIGKILL);
 	}
 	if (file != NULL)
@@ -106,12 +107,12 @@ static void kill_below(int group, int depth)
 		                      ? open_below(group, entry->d_name)
 		                      : -1;
 		if (below >= 0)
-			kill_below(below, depth - 1);
+			kill_below(below, spared, depth - 1);
 	}
 	(void)closedir(stream);
 }
 
-bool service_strike(const char *name)
+bool service_strike(const char *name, struct service_mark mark)
 {
 	const int group = service_group_find(name);
 	if (group < 0)
@@ -120,7 +121,7 @@ bool service_strike(const char *name)
 	if (is_empty)
 		(void)close(group);
 	else
-		kill_below(group, DEPTH_MAX);
+		kill_below(group, stop_commands_are_possible(name, mark) ? &mark : NULL, DEPTH_MAX);
 	return is_empty;
 }
 

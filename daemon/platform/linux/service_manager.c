@@ -20,6 +20,7 @@
 #include "daemon/platform/linux/unit_facts.h"
 #include "daemon/platform/linux/unit_links.h"
 #include "daemon/platform/linux/unit_shutdown.h"
+#include "daemon/platform/platform.h"
 
 static const char SYSTEMD[] = "org.freedesktop.systemd1";
 static const char MANAGER_PATH[] = "/org/freedesktop/systemd1";
@@ -39,13 +40,49 @@ struct service_manager {
 	const char *unit;   /* borrowed */
 	char *path;         /* of the unit; owned */
 	struct unit_facts facts;
-	sd_bus_message *properties; /* as first read; owned, NULL: not yet */
-	bool is_known;              /* the properties were asked for */
-	char *job;                  /* that was ordered here; owned, NULL: none */
-	bool is_job_done;           /* the result of the last one was "done" */
+	sd_bus_message *properties;  /* as first read; owned, NULL: not yet */
+	bool is_known;               /* the properties were asked for */
+	char *job;                   /* that was ordered here; owned, NULL: none */
+	bool is_job_done;            /* the result of the last one was "done" */
+	void (*busy)(void *context); /* NULL: nothing follows the orders */
+	void *busy_context;
 };
 
 /* --- properties */
+
+static int take_command(const struct sd_bus_api *api, sd_bus_message *message,
+                        struct unit_commands *commands)
+{
+	struct unit_command command;
+	uint64_t time_of_day;
+	uint32_t pid;
+	int result = api->message_read(message, "s", &command.path);
+	if (result >= 0)
+		result = api->message_skip(message, "as");
+	if (result >= 0)
+		result = api->message_read(message, "bttttuii", &command.ignores_failure,
+		                           &time_of_day, &command.began, &time_of_day,
+		                           &command.ended, &pid, &command.code, &command.status);
+	if (result < 0)
+		return result;
+	unit_commands_add(commands, &command);
+	return api->message_exit_container(message);
+}
+
+static int take_commands(const struct sd_bus_api *api, sd_bus_message *message, const char *type,
+                         struct unit_commands *commands)
+{
+	*commands = (struct unit_commands){0};
+	int result = api->message_enter_container(message, 'v', type);
+	if (result >= 0)
+		result = api->message_enter_container(message, 'a', type + 1);
+	while (result >= 0 &&
+	       (result = api->message_enter_container(message, 'r', UNIT_COMMAND_TYPE)) > 0)
+		result = take_command(api, message, commands);
+	if (result >= 0)
+		result = api->message_exit_container(message);
+	return result < 0 ? result : api->message_exit_container(message);
+}
 
 static int take_value(struct service_manager *manager, sd_bus_message *message,
                       const struct unit_property *property)
@@ -54,6 +91,8 @@ static int take_value(struct service_manager *manager, sd_bus_message *message,
 	char *at = (char *)&manager->facts + property->offset;
 	const char *text, *path;
 	int result;
+	if (property->type[0] == 'a')
+		return take_commands(api, message, property->type, (void *)at);
 	if (property->type[0] == '(')
 		return api->message_read(message, "v", property->type, at, &path);
 	if (property->type[0] != 's')
@@ -182,7 +221,7 @@ static int load(struct service_manager *manager, sd_bus_error *refusal)
 
 /* Before the properties are asked for, so that no change is missed. systemd sends nothing to the
  * bus unless somebody subscribed. */
-static int listen(struct service_manager *manager)
+static int subscribe(struct service_manager *manager)
 {
 	int result =
 	    manager->api.match_signal(manager->bus, NULL, manager->sender, manager->path,
@@ -217,7 +256,7 @@ enum code service_manager_open(struct service_manager **manager, const char *nam
 	if (result >= 0)
 		result = load(made, &refusal);
 	if (result >= 0)
-		result = listen(made);
+		result = subscribe(made);
 	enum code code = CODE_OK;
 	if (made->api.error_has_name(&refusal, SD_BUS_ERROR_INVALID_ARGS))
 		code = error_set(error, CODE_INVALID, "%s: no unit can have this name", name);
@@ -285,7 +324,12 @@ static bool is_launching(uint32_t pid)
 enum code service_look(struct service_manager *manager, struct service_view *view,
                        struct error *error)
 {
-	int result = manager->is_known ? hear(manager) : ask_properties(manager);
+	const bool was_known = manager->is_known;
+	int result = was_known ? hear(manager) : ask_properties(manager);
+	/* How its stop commands ended is not signalled. A failed unit stays loaded. */
+	if (result >= 0 && was_known && unit_state(&manager->facts) == SERVICE_FAILED &&
+	    (manager->facts.stop.exist || manager->facts.stop_post.exist))
+		result = ask_properties(manager);
 	if (result < 0)
 		return fail(manager, result, error);
 	unit_view(&manager->facts, view);
@@ -295,17 +339,40 @@ enum code service_look(struct service_manager *manager, struct service_view *vie
 	return CODE_OK;
 }
 
+void service_follow_orders(struct service_manager *manager, void (*busy)(void *context),
+                           void *context)
+{
+	manager->busy = busy;
+	manager->busy_context = context;
+}
+
+/* systemd ends a job when its unit takes too long, so one that lasts is within its time-outs, as
+ * long as systemd works. */
+static void tell_busy(struct service_manager *manager)
+{
+	if (manager->busy != NULL &&
+	    manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH,
+	                             "org.freedesktop.DBus.Peer", "Ping", NULL, NULL, NULL) >= 0)
+		manager->busy(manager->busy_context);
+}
+
 static enum code wait_for_job(struct service_manager *manager, enum service_order order,
                               struct error *error)
 {
 	bool may_be_blocked = order == ORDER_STOP;
+	struct instant next = instant_plus(platform_now(), span_ms(SERVICE_BUSY_MS));
 	int result = hear(manager);
 	while (result >= 0 && manager->job != NULL) {
 		may_be_blocked &= unit_state(&manager->facts) != SERVICE_STOPPING;
-		result = manager->api.wait(manager->bus, may_be_blocked ? BLOCKED_US : UINT64_MAX);
+		result = manager->api.wait(manager->bus,
+		                           may_be_blocked ? BLOCKED_US : SERVICE_BUSY_MS * 1000);
 		if (result == 0 && may_be_blocked)
 			may_be_blocked = unit_shutdown_unblock(&manager->api, manager->bus,
 			                                       manager->unit, manager->job) <= 0;
+		if (instant_reached(platform_now(), next)) {
+			next = instant_plus(platform_now(), span_ms(SERVICE_BUSY_MS));
+			tell_busy(manager);
+		}
 		if (result >= 0)
 			result = hear(manager);
 	}
@@ -319,9 +386,11 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	sd_bus_message *reply = NULL;
 	const char *job;
 	/* Resets the start limit of the unit, which would refuse the start. */
-	if (order == ORDER_START)
+	if (order == ORDER_START || order == ORDER_RESET)
 		(void)manager->api.call_method(manager->bus, SYSTEMD, MANAGER_PATH, MANAGER,
 		                               "ResetFailedUnit", NULL, NULL, "s", manager->unit);
+	if (order == ORDER_RESET)
+		return CODE_OK;
 	static const char *const methods[] = {
 	    [ORDER_START] = "StartUnit", [ORDER_STOP] = "StopUnit", [ORDER_RELOAD] = "ReloadUnit"};
 	/* A reload must not cancel a stop job that is queued. */

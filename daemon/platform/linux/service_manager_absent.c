@@ -44,6 +44,14 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	return absent(error);
 }
 
+void service_follow_orders(struct service_manager *manager, void (*busy)(void *context),
+                           void *context)
+{
+	(void)manager;
+	(void)busy;
+	(void)context;
+}
+
 enum code service_may_order(struct service_manager *manager, struct error *error)
 {
 	(void)manager;

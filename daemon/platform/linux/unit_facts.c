@@ -21,6 +21,15 @@ static const struct unit_property properties[] = {
     {"MainPID", "u", offsetof(struct unit_facts, main_pid), 4},
     {"ExecMainCode", "i", offsetof(struct unit_facts, main_code), 4},
     {"ExecMainStatus", "i", offsetof(struct unit_facts, main_status), 4},
+    {"ExecMainExitTimestampMonotonic", "t", offsetof(struct unit_facts, main_ended), 8},
+    {"InactiveExitTimestampMonotonic", "t", offsetof(struct unit_facts, run_began), 8},
+    {"ActiveEnterTimestampMonotonic", "t", offsetof(struct unit_facts, became_active), 8},
+    {"Type", "s", offsetof(struct unit_facts, type), UNIT_WORD_BYTES},
+    {"RemainAfterExit", "b", offsetof(struct unit_facts, remains), 4},
+    {"TimeoutStartUSec", "t", offsetof(struct unit_facts, start_timeout), 8},
+    {"TimeoutStopUSec", "t", offsetof(struct unit_facts, stop_timeout), 8},
+    {"ExecStop", "a(" UNIT_COMMAND_TYPE ")", offsetof(struct unit_facts, stop), 0},
+    {"ExecStopPost", "a(" UNIT_COMMAND_TYPE ")", offsetof(struct unit_facts, stop_post), 0},
 };
 
 const struct unit_property *unit_property_find(const char *name)
@@ -142,10 +151,109 @@ static void write_reason(const struct unit_facts *facts, char *text, size_t size
 		(void)snprintf(text, size, "%s", phrase_of(results, facts->result));
 }
 
+/* --- whether a failed unit is down */
+
+static bool is_client(const char *path)
+{
+	static const char *const clients[] = {"docker", "podman",     "nerdctl", "lxc",
+	                                      "incus",  "machinectl", "virsh"};
+	const char *slash = strrchr(path, '/'), *name = slash == NULL ? path : slash + 1;
+	for (size_t i = 0; i < sizeof clients / sizeof *clients; i++)
+		if (strncmp(name, clients[i], strlen(clients[i])) == 0)
+			return true;
+	return false;
+}
+
+void unit_commands_add(struct unit_commands *commands, const struct unit_command *command)
+{
+	commands->exist = true;
+	commands->is_client |= is_client(command->path);
+	if (command->began == 0)
+		return;
+	commands->have_run = true;
+	if (command->code == CLD_EXITED && command->status == 0)
+		return;
+	commands->any_failed = true;
+	commands->any_killed |= command->code != CLD_EXITED;
+	if (!command->ignores_failure)
+		commands->failed_at = command->ended != 0 ? command->ended : command->began;
+}
+
+static bool have_succeeded(const struct unit_commands *commands)
+{
+	return commands->have_run && !commands->any_failed;
+}
+
+static bool have_failed(const struct unit_commands *commands)
+{
+	return commands->failed_at != 0 || commands->any_killed;
+}
+
+/* Only its stop commands end the work of a unit that stays active without a process. */
+static const char *doubt_without_process(const struct unit_facts *facts)
+{
+	const bool was_active = facts->became_active >= facts->run_began;
+	const bool was_skipped =
+	    facts->stop.exist && !facts->stop.have_run && !have_succeeded(&facts->stop_post);
+	if (!was_active)
+		return was_skipped && facts->main_code == CLD_KILLED
+		           ? "its start was interrupted, so its ExecStop= did not run"
+		           : NULL;
+	if (have_failed(&facts->stop))
+		return facts->stop.any_killed ? "its ExecStop= was killed" : "its ExecStop= failed";
+	if (have_failed(&facts->stop_post))
+		return "its ExecStopPost= failed";
+	return was_skipped ? "its ExecStop= has not succeeded" : NULL;
+}
+
+/* Many stop commands fail when they find the main process gone; that failure means nothing, unless
+ * the process was only a client, and was killed. */
+static const char *doubt_with_process(const struct unit_facts *facts)
+{
+	/* systemd collects two processes that end together in any order. */
+	enum { TOGETHER_US = 100 * 1000 };
+	const bool was_killed = facts->main_code == CLD_KILLED && facts->main_status == SIGKILL;
+	const bool was_gone =
+	    facts->main_ended <= facts->stop.failed_at + (was_killed ? TOGETHER_US : 0) &&
+	    strcmp(facts->result, "timeout") != 0;
+	if (have_succeeded(&facts->stop) ||
+	    (facts->stop_post.is_client && have_succeeded(&facts->stop_post)))
+		return NULL;
+	if (facts->stop.is_client && was_killed)
+		return "its main process was killed, and its ExecStop= has not succeeded";
+	if (facts->stop.failed_at == 0 || was_gone)
+		return NULL;
+	return facts->stop.any_killed ? "its ExecStop= was killed" : "its ExecStop= failed";
+}
+
+/* Why its work may go on although it has failed; NULL: there is no such reason. */
+static const char *doubt_of(const struct unit_facts *facts)
+{
+	if (unit_state(facts) != SERVICE_FAILED)
+		return NULL;
+	return facts->remains ? doubt_without_process(facts) : doubt_with_process(facts);
+}
+
+static struct span span_of(uint64_t us, struct span infinity)
+{
+	return us > (uint64_t)SERVICE_TIMEOUT_MAX.ns / 1000 ? infinity
+	                                                    : (struct span){(int64_t)us * 1000};
+}
+
 void unit_view(const struct unit_facts *facts, struct service_view *view)
 {
 	char reason[SERVICE_TEXT_BYTES / 2];
+	const char *doubt = doubt_of(facts);
+	/* For Type=oneshot infinity is the default, and says nothing of the work that it starts. */
+	const bool is_oneshot = strcmp(facts->type, "oneshot") == 0;
 	*view = (struct service_view){
+	    .has_stop_command = facts->stop.exist || facts->stop_post.exist,
+	    .needs_stop_command = facts->stop.exist && facts->remains,
+	    .may_still_run = doubt != NULL,
+	    .main_pid = facts->main_pid,
+	    .start_timeout =
+		span_of(facts->start_timeout, is_oneshot ? (struct span){0} : SERVICE_TIMEOUT_MAX),
+	    .stop_timeout = span_of(facts->stop_timeout, SERVICE_TIMEOUT_MAX),
 	    .state = unit_state(facts),
 	    .is_ordered = facts->was_ordered,
 	    .is_outdated = facts->need_reload,
@@ -157,7 +265,9 @@ void unit_view(const struct unit_facts *facts, struct service_view *view)
 		return;
 	}
 	reason[0] = '\0';
-	if (view->state != SERVICE_UP)
+	if (doubt != NULL)
+		(void)snprintf(reason, sizeof reason, "%s", doubt);
+	else if (view->state != SERVICE_UP)
 		write_reason(facts, reason, sizeof reason);
 	const bool is_plain = strcmp(facts->active_state, facts->sub_state) == 0;
 	(void)snprintf(view->text, sizeof view->text, is_plain ? "%s%.0s%s%s" : "%s (%s)%s%s",

@@ -15,6 +15,26 @@
 
 enum { UNIT_WORD_BYTES = 32 };
 
+#define UNIT_COMMAND_TYPE "sasbttttuii"
+
+/* One command of ExecStop= or ExecStopPost=, and its last run. */
+struct unit_command {
+	const char *path;
+	int ignores_failure;   /* it has the prefix "-" */
+	uint64_t began, ended; /* in microseconds; 0: it has not */
+	int32_t code, status;  /* as main_code and main_status */
+};
+
+/* All commands of one of the two. */
+struct unit_commands {
+	bool exist;
+	bool is_client;  /* one is the client of a manager of containers or guests */
+	bool have_run;   /* in the last run of the unit; a daemon-reload forgets it */
+	bool any_failed; /* or was killed, whether or not that is ignored */
+	bool any_killed;
+	uint64_t failed_at; /* the end of one whose failure is not ignored; 0: there is none */
+};
+
 /* Properties of org.freedesktop.systemd1(5). "" and 0: not told. */
 struct unit_facts {
 	char id[SERVICE_ID_BYTES];
@@ -29,6 +49,11 @@ struct unit_facts {
 	uint32_t main_pid;
 	int32_t main_code; /* as the si_code of SIGCHLD */
 	int32_t main_status;
+	uint64_t main_ended, run_began, became_active; /* in microseconds */
+	char type[UNIT_WORD_BYTES];
+	int remains;                          /* RemainAfterExit= */
+	uint64_t start_timeout, stop_timeout; /* in microseconds; UINT64_MAX: infinity */
+	struct unit_commands stop, stop_post; /* changes of these are not signalled */
 
 	bool was_up;
 	bool was_ordered; /* it left that state because of a job */
@@ -44,6 +69,9 @@ struct unit_property {
 const struct unit_property *unit_property_find(const char *name);
 /* After each change, in the order in which systemd tells of them. */
 void unit_follow(struct unit_facts *facts);
+
+/* To what began as all zero, for each command in turn. */
+void unit_commands_add(struct unit_commands *commands, const struct unit_command *command);
 
 enum service_state unit_state(const struct unit_facts *facts);
 /* All that follows from the properties; whether there are processes does not. */

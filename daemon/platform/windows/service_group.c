@@ -189,9 +189,10 @@ bool service_group_is_empty(const char *unit)
 	return has_empty_job(unit, false);
 }
 
-/* The job first: it takes no answer. */
-bool service_strike(const char *name)
+/* The job first: it takes no answer. Services have no stop commands here. */
+bool service_strike(const char *name, struct service_mark mark)
 {
+	(void)mark;
 	const bool is_empty = has_empty_job(name, true);
 	return ask(name, true) == HEARD_EMPTY && is_empty;
 }

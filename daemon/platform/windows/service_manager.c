@@ -34,6 +34,7 @@ struct service_manager {
 	struct instant take_at;
 	struct span take_again;
 	bool was_ordered;
+	struct service_progress progress;
 	SERVICE_NOTIFYW notice;
 	bool is_told; /* a notice is on its way */
 };
@@ -243,11 +244,22 @@ void service_wait(struct service_manager *manager, struct span limit)
 static enum code start(struct service_manager *manager, struct error *error)
 {
 	struct service_view view;
-	const enum code code = service_order_start(manager->manager, manager->name, error);
+	const enum code code =
+	    service_order_start(manager->manager, manager->name, &manager->progress, error);
 	while (code == CODE_OK && service_look(manager, &view, NULL) == CODE_OK &&
-	       view.state == SERVICE_STARTING)
+	       view.state == SERVICE_STARTING) {
+		SERVICE_STATUS_PROCESS status;
+		if (scm_query(manager->service, &status))
+			service_progress_follow(&manager->progress, &status);
 		service_wait(manager, LOOK_AT_START);
+	}
 	return code;
+}
+
+void service_follow_orders(struct service_manager *manager, void (*busy)(void *context),
+                           void *context)
+{
+	manager->progress = (struct service_progress){.busy = busy, .context = context};
 }
 
 enum code service_order(struct service_manager *manager, enum service_order order,
@@ -258,8 +270,11 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	if (order == ORDER_RELOAD)
 		return error_set(error, CODE_UNSUPPORTED,
 		                 "%s: services of Windows are not reloaded", manager->unit);
-	return order == ORDER_START ? start(manager, error)
-	                            : service_order_stop(manager->manager, manager->name, error);
+	if (order == ORDER_RESET) /* no failure keeps a service from counting as down here */
+		return CODE_OK;
+	return order == ORDER_START
+	           ? start(manager, error)
+	           : service_order_stop(manager->manager, manager->name, &manager->progress, error);
 }
 
 enum code service_may_order(struct service_manager *manager, struct error *error)

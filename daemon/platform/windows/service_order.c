@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/platform/platform.h"
+#include "daemon/platform/service_manager.h"
 #include "daemon/platform/windows/dependants.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/system.h"
@@ -45,13 +47,34 @@ static enum code refuse(const wchar_t *name, const char *what, struct error *err
 	return system_failure(error, reason, "%s: cannot %s it", title_of(name).text, what);
 }
 
+/* A service that is starting or stopping has the time of its wait hint to reach its next
+ * checkpoint. */
+void service_progress_follow(struct service_progress *progress,
+                             const SERVICE_STATUS_PROCESS *status)
+{
+	const struct instant now = platform_now();
+	const SERVICE_STATUS_PROCESS *last = &progress->last;
+	if (status->dwCheckPoint != last->dwCheckPoint || status->dwWaitHint != last->dwWaitHint ||
+	    status->dwCurrentState != last->dwCurrentState ||
+	    status->dwProcessId != last->dwProcessId)
+		progress->until = instant_plus(now, span_ms(status->dwWaitHint + INT64_C(1)));
+	progress->last = *status;
+	if (progress->busy == NULL || !instant_before(now, progress->until) ||
+	    instant_before(now, progress->next))
+		return;
+	progress->next = instant_plus(now, span_ms(SERVICE_BUSY_MS));
+	progress->busy(progress->context);
+}
+
 /* Until it is in another state, or its process is gone, of which the manager may not know. */
-static void wait_while(SC_HANDLE service, DWORD state)
+static void wait_while(SC_HANDLE service, DWORD state, struct service_progress *progress)
 {
 	SERVICE_STATUS_PROCESS status;
 	while (scm_query(service, &status) && status.dwCurrentState == state &&
-	       !scm_has_died(&status))
+	       !scm_has_died(&status)) {
+		service_progress_follow(progress, &status);
 		Sleep(LOOK_MS);
+	}
 }
 
 /* The guard kills the process of a service whose lease is over: nobody else may live in it. */
@@ -67,13 +90,14 @@ static enum code check_process(SC_HANDLE service, const wchar_t *name, struct er
 	                 title_of(name).text, title_of(name).text);
 }
 
-enum code service_order_start(SC_HANDLE manager, const wchar_t *name, struct error *error)
+enum code service_order_start(SC_HANDLE manager, const wchar_t *name,
+                              struct service_progress *progress, struct error *error)
 {
 	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_START | SERVICE_QUERY_STATUS);
 	if (service == NULL)
 		return refuse(name, "start", error);
 	/* One that is still stopping counts as running already. */
-	wait_while(service, SERVICE_STOP_PENDING);
+	wait_while(service, SERVICE_STOP_PENDING, progress);
 	enum code code = check_process(service, name, error);
 	if (code == CODE_OK && !StartServiceW(service, 0, NULL) &&
 	    GetLastError() != ERROR_SERVICE_ALREADY_RUNNING)
@@ -93,15 +117,18 @@ static bool is_down(SC_HANDLE service)
 
 /* A service may take the order and still say that it runs, for as long as it likes. Another process
  * means that somebody has started it again. */
-static void wait_for_end(SC_HANDLE service, DWORD pid)
+static void wait_for_end(SC_HANDLE service, DWORD pid, struct service_progress *progress)
 {
 	SERVICE_STATUS_PROCESS status;
 	while (scm_query(service, &status) && status.dwCurrentState != SERVICE_STOPPED &&
-	       status.dwProcessId == pid && !scm_has_died(&status))
+	       status.dwProcessId == pid && !scm_has_died(&status)) {
+		service_progress_follow(progress, &status);
 		Sleep(LOOK_MS);
+	}
 }
 
-static enum code stop_one(SC_HANDLE manager, const wchar_t *name, struct error *error)
+static enum code stop_one(SC_HANDLE manager, const wchar_t *name, struct service_progress *progress,
+                          struct error *error)
 {
 	SERVICE_STATUS status;
 	SERVICE_STATUS_PROCESS before;
@@ -110,7 +137,7 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, struct error *
 	if (service == NULL)
 		return refuse(name, "stop", error);
 	/* What is starting takes no orders until it runs. */
-	wait_while(service, SERVICE_START_PENDING);
+	wait_while(service, SERVICE_START_PENDING, progress);
 	(void)scm_query(service, &before);
 	if (!is_down(service) && !ControlService(service, SERVICE_CONTROL_STOP, &status)) {
 		const DWORD reason = GetLastError();
@@ -119,7 +146,7 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, struct error *
 		code = is_late ? CODE_OK : refuse(name, "stop", error);
 	}
 	if (code == CODE_OK)
-		wait_for_end(service, before.dwProcessId);
+		wait_for_end(service, before.dwProcessId, progress);
 	CloseServiceHandle(service);
 	return code;
 }
@@ -158,7 +185,7 @@ static bool read_table(SC_HANDLE manager, struct table *table)
 }
 
 static enum code stop_dependants(SC_HANDLE manager, const wchar_t *name, struct table *table,
-                                 struct error *error)
+                                 struct service_progress *progress, struct error *error)
 {
 	enum code code = CODE_OK;
 	if (!read_table(manager, table))
@@ -166,19 +193,20 @@ static enum code stop_dependants(SC_HANDLE manager, const wchar_t *name, struct 
 		                 title_of(name).text);
 	const size_t count = dependants_of(table->rows, table->count, name, table->order);
 	for (size_t i = 0; i < count && code == CODE_OK; i++)
-		code = stop_one(manager, table->rows[table->order[i]].name, error);
+		code = stop_one(manager, table->rows[table->order[i]].name, progress, error);
 	return code;
 }
 
-enum code service_order_stop(SC_HANDLE manager, const wchar_t *name, struct error *error)
+enum code service_order_stop(SC_HANDLE manager, const wchar_t *name,
+                             struct service_progress *progress, struct error *error)
 {
 	struct table *table = calloc(1, sizeof *table);
 	if (table == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	enum code code = stop_dependants(manager, name, table, error);
+	enum code code = stop_dependants(manager, name, table, progress, error);
 	for (size_t i = 0; i < DEPENDANTS_ROWS; i++)
 		free(table->needs[i]);
 	free(table->services);
 	free(table);
-	return code == CODE_OK ? stop_one(manager, name, error) : code;
+	return code == CODE_OK ? stop_one(manager, name, progress, error) : code;
 }

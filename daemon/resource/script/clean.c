@@ -63,7 +63,7 @@ static void on_late(void *context)
 	struct stopping *stopping = context;
 	char limit[SPAN_TEXT_BYTES];
 	const struct instant now = platform_now();
-	const bool is_struck = script_task_strike(&stopping->config);
+	const bool is_struck = script_task_strike(&stopping->resource);
 	if (instant_before(now, stopping->due)) {
 		timer_set(stopping->late,
 		          is_struck ? STRIKE_AGAIN : instant_since(stopping->due, now));
@@ -113,6 +113,7 @@ static void fill_stopping(struct stopping *stopping, const struct cleaning *clea
 	stopping->resource.ops = resource_kind(stopping->config.type);
 	stopping->resource.role = leftover->role;
 	stopping->resource.epoch = leftover->epoch;
+	stopping->resource.mark = service_mark_of(&leftover->child);
 	stopping->resource.occasion = (struct occasion){"cleanup", ""};
 }
 

@@ -44,6 +44,36 @@ void script_down_init(struct script *script)
 	script->rest = REST_FIRST;
 }
 
+static const struct dialect *dialect_of(const struct script *script)
+{
+	return script->resource->ops->dialect;
+}
+
+void script_down_retime(struct script *script)
+{
+	struct span limit = resource_times(script->resource).stop;
+	if (script->phase != SCRIPT_STOPPING || script->strikes > 0)
+		return;
+	if (script->resource->is_stop_final)
+		limit = span_plus(limit, dialect_of(script)->final_wait);
+	timer_set(script->limit,
+	          instant_since(instant_plus(script->stop_began, limit), platform_now()));
+}
+
+static enum code run_stop(struct script *script, struct error *error)
+{
+	struct script_task *stop = &script->commands[COMMAND_STOP];
+	struct command instead;
+	if (!script->resource->is_stop_final)
+		return script_task_run(stop, error);
+	dialect_of(script)->final_stop(script->resource->config,
+	                               script->clearance == CLEAR_CHECKING, &instead);
+	stop->instead = &instead;
+	const enum code code = script_task_run(stop, error);
+	stop->instead = NULL;
+	return code;
+}
+
 static void enter_stop(struct script *script)
 {
 	const struct config_resource *config = script->resource->config;
@@ -57,8 +87,8 @@ static void enter_stop(struct script *script)
 	script->strikes = 0;
 	script->ends_in_time = script_task_has_processes(config);
 	script->stop_began = platform_now();
-	timer_set(script->limit, resource_times(script->resource).stop);
-	if (script_task_run(&script->commands[COMMAND_STOP], &error) != CODE_OK)
+	script_down_retime(script);
+	if (run_stop(script, &error) != CODE_OK)
 		script_down_stop_ended(script, error.text);
 }
 
@@ -66,7 +96,7 @@ static void enter_stop(struct script *script)
 static void measure(struct script *script)
 {
 	struct resource *resource = script->resource;
-	if (script->ends_in_time)
+	if (script->ends_in_time || resource->is_stop_final)
 		return;
 	stop_time_add(&resource->stop_time, resource->site->run_dir, resource->config,
 	              instant_since(platform_now(), script->stop_began));
@@ -89,10 +119,17 @@ static void enter_asking(struct script *script)
 static void finish(struct script *script)
 {
 	struct resource *resource = script->resource;
-	if (script->attempts > 1)
+	if (script->clearance != NOT_CLEARED)
+		log_write(resource->site->log, LEVEL_WARNING,
+		          "resource %s: counts as down: cleared by an operator",
+		          resource->config->name);
+	else if (script->attempts > 1)
 		log_write(resource->site->log, LEVEL_WARNING, "resource %s: down after %u attempts",
 		          resource->config->name, script->attempts);
 	script->phase = SCRIPT_AWAY;
+	script->clearance = NOT_CLEARED;
+	resource->may_run = resource->is_stop_final = false;
+	resource->mark = (struct service_mark){0};
 	script->attempts = script->not_up = 0;
 	script->rest = REST_FIRST;
 	timer_stop(script->next);
@@ -102,20 +139,45 @@ static void finish(struct script *script)
 	resource_report(resource, REPORT_DOWN);
 }
 
+static void rest_for(struct script *script, struct span pause)
+{
+	struct resource *resource = script->resource;
+	script->phase = SCRIPT_RESTING;
+	script->clearance = NOT_CLEARED;
+	timer_set(script->next, pause);
+	resource->may_run = true;
+	resource->listener->stop_failed(resource);
+}
+
 static void enter_resting(struct script *script, const char *why)
 {
 	struct resource *resource = script->resource;
+	const struct span rest = script->rest;
 	char pause[SPAN_TEXT_BYTES];
-	span_text(script->rest, pause);
-	script->phase = SCRIPT_RESTING;
+	span_text(rest, pause);
 	log_write(resource->site->log, LEVEL_ERROR,
 	          "resource %s: may still run here: %s%s%s; repeating the stop in %s",
 	          resource->config->name, resource->detail, resource->detail[0] == '\0' ? "" : "; ",
 	          why, pause);
-	timer_set(script->next, script->rest);
 	script->rest = span_times(script->rest, 2);
 	if (script->rest.ns > REST_LIMIT.ns)
 		script->rest = REST_LIMIT;
+	rest_for(script, rest);
+}
+
+/* What replaces `stop` does the waiting. It would miss a stop by hand during a pause, so there is
+ * one only if it ends at once. */
+static void await_operator(struct script *script)
+{
+	const struct resource *resource = script->resource;
+	const struct instant again =
+	    resource->may_run ? instant_plus(script->stop_began, REST_FIRST) : platform_now();
+	log_write(
+	    resource->site->log, LEVEL_ERROR,
+	    "resource %s: may still run here, and its stop cannot be repeated: start and stop "
+	    "%s, or stop its work by hand and run `failoverd clear %s %s`",
+	    resource->config->name, resource->config->unit, resource->role, resource->site->node);
+	rest_for(script, instant_since(again, platform_now()));
 }
 
 static void enter_cleaning(struct script *script)
@@ -125,11 +187,28 @@ static void enter_cleaning(struct script *script)
 	script_down_proceed(script);
 }
 
+/* An operator's word replaces a missing proof, but does not overrule what is seen to run: `clear`
+ * is also typed for other reasons. */
+static void check_clearance(struct script *script)
+{
+	script->clearance = CLEAR_CHECKING;
+	if (script->resource->is_stop_final)
+		enter_stop(script);
+	else if (script->resource->config->status.word_count > 0)
+		enter_asking(script);
+	else
+		finish(script);
+}
+
 static void leave_cleaning(struct script *script)
 {
-	const struct dialect *dialect = script->resource->ops->dialect;
-	if (!script->stop_failed && !dialect->is_stop_confirmed)
+	const struct dialect *dialect = dialect_of(script);
+	if (script->clearance == CLEAR_ASKED)
+		check_clearance(script);
+	else if (!script->stop_failed && !dialect->is_stop_confirmed)
 		finish(script);
+	else if (script->resource->is_stop_final)
+		await_operator(script);
 	else if (script->resource->config->status.word_count > 0)
 		enter_asking(script);
 	else if (script->left_processes)
@@ -149,7 +228,11 @@ static void leave_asking(struct script *script)
 		enter_cleaning(script);
 		return;
 	}
-	if (!script->stop_failed) {
+	if (script->clearance == CLEAR_CHECKING && script->verdict != STATUS_SAYS_UP) {
+		finish(script);
+		return;
+	}
+	if (!script->stop_failed && script->clearance == NOT_CLEARED) {
 		snprintf(resource->detail, sizeof resource->detail, "stop exited with status 0");
 		measure(script); /* others wait until `status` has agreed */
 	}
@@ -201,6 +284,24 @@ void script_down_proceed(struct script *script)
 	}
 }
 
+static void note_stop_failure(struct script *script, const char *problem)
+{
+	struct resource *resource = script->resource;
+	const struct task *task = script->commands[COMMAND_STOP].task;
+	const struct task_end end = task == NULL ? (struct task_end){0} : task_end(task);
+	const bool is_final =
+	    end.exited && end.number != 0 && end.number == dialect_of(script)->stop_is_final;
+	snprintf(resource->detail, sizeof resource->detail, "%s%s", is_final ? "" : "stop ",
+	         is_final ? end.last_line : problem);
+	if (!is_final) {
+		log_write(resource->site->log, LEVEL_ERROR, "resource %s: stop %s",
+		          resource->config->name, problem);
+		return;
+	}
+	resource->is_stop_final = true;
+	(void)script_task_record(resource, SCRIPT_ENDS, NULL);
+}
+
 void script_down_stop_ended(struct script *script, const char *problem)
 {
 	if (script->phase != SCRIPT_STOPPING)
@@ -211,12 +312,8 @@ void script_down_stop_ended(struct script *script, const char *problem)
 	                     may_spare(script);
 	if (problem == NULL)
 		measure(script);
-	if (problem != NULL) {
-		struct resource *resource = script->resource;
-		snprintf(resource->detail, sizeof resource->detail, "stop %s", problem);
-		log_write(resource->site->log, LEVEL_ERROR, "resource %s: stop %s",
-		          resource->config->name, problem);
-	}
+	else
+		note_stop_failure(script, problem);
 	enter_cleaning(script);
 }
 
@@ -225,7 +322,7 @@ void script_down_stop_late(struct script *script)
 	struct resource *resource = script->resource;
 	char limit[SPAN_TEXT_BYTES];
 	/* `stop` sees it, and ends by itself. */
-	if (script->strikes < STRIKES_MAX && script_task_strike(resource->config)) {
+	if (script->strikes < STRIKES_MAX && script_task_strike(resource)) {
 		if (script->strikes++ == 0)
 			log_write(resource->site->log, LEVEL_WARNING,
 			          "resource %s: its processes did not end in time: killing them",
@@ -256,4 +353,14 @@ void script_down_begin(struct script *script)
 void script_down_again(struct script *script)
 {
 	enter_stop(script);
+}
+
+void script_down_clear(struct script *script)
+{
+	if (!script->resource->may_run || script->phase == SCRIPT_HERE)
+		return;
+	script->clearance = CLEAR_ASKED;
+	script->is_sparing = false;
+	timer_stop(script->next);
+	enter_cleaning(script);
 }

@@ -8,8 +8,9 @@
  * nodes must not have at once is gone only when somebody says so who can know. The resource is down
  * when `stop` ended with 0 (in dialects that take its word for it), or `status` says that it is not
  * up, or, where the script has no `status`, when all processes are gone that `start` left running.
- * A command that was killed proves nothing. Until then `stop` is tried again, without limit of
- * time. What it takes beyond `release` others do not wait for: the claim stays `releasing`, and
+ * A command that was killed proves nothing. Until then, or until an operator clears it, `stop` is
+ * tried again without limit of time; in an orderly release the lease is kept meanwhile. In a forced
+ * one, what it takes beyond `release` others do not wait for: the claim stays `releasing`, and
  * everybody is told (proto/election.c). Whatever processes the commands left behind are killed
  * after `stop`, and in a forced release within it.
  */
@@ -35,6 +36,8 @@ enum script_phase {
 	SCRIPT_RESTING,  /* nothing proves that it is down; `stop` comes again */
 };
 
+enum clearance { NOT_CLEARED, CLEAR_ASKED, CLEAR_CHECKING };
+
 /* What is killed dies within a moment, and may have started more. */
 static const struct span STRIKE_AGAIN = {20 * 1000000LL};
 
@@ -53,6 +56,7 @@ struct script {
 	bool stop_failed;
 	bool ends_in_time; /* whatever `stop` takes: what is up can be killed */
 	bool stop_was_killed;
+	enum clearance clearance; /* by an operator, after a failed stop */
 	bool is_sparing; /* `status` is asked while what `start` left may still end by itself */
 	struct instant grace_end;       /* not beyond this */
 	enum verdict_of_status verdict; /* after a stop */
@@ -65,7 +69,8 @@ struct script {
 	struct timer *limit;            /* owned: for the status or the stop under way */
 	struct timer *sweep; /* owned: when a forced release kills the processes of `start` */
 	struct user user;
-	struct advice *advice; /* owned by the kind `ocf`; else NULL */
+	struct action_times reported; /* of the kind `service`: the time-outs of its unit */
+	struct advice *advice;        /* owned by the kind `ocf`; else NULL */
 };
 
 /* Of one that is all zero but for what script.c opened. */
@@ -81,3 +86,7 @@ void script_down_proceed(struct script *script);
 void script_down_stop_ended(struct script *script, const char *problem);
 /* Kills a `stop` that has had its time. */
 void script_down_stop_late(struct script *script);
+/* The stop time-out has changed: applies it to a `stop` under way. */
+void script_down_retime(struct script *script);
+/* See `clear` in struct resource_ops. */
+void script_down_clear(struct script *script);

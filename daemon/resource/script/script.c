@@ -225,7 +225,7 @@ static void on_sweep(void *context)
 	kill_command(script, COMMAND_START);
 	if (script->phase != SCRIPT_ASKING)
 		kill_command(script, COMMAND_STATUS);
-	if (script_task_strike(script->resource->config))
+	if (script_task_strike(script->resource))
 		timer_set(script->sweep, STRIKE_AGAIN);
 }
 
@@ -237,6 +237,7 @@ void script_start(struct resource *resource)
 	struct error error;
 	script->is_forced = script->start_ended = false;
 	script->never_started = script->not_installed = script->left_processes = false;
+	resource->mark = (struct service_mark){0};
 	enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
 	if (code == CODE_OK && !resource_may_act(resource)) {
 		script->phase = SCRIPT_AWAY;
@@ -275,6 +276,9 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 		code = script_task_adopt(&script->commands[COMMAND_START], error);
 	if (code != CODE_OK)
 		return code;
+	resource->mark = service_mark_of(&record.child);
+	resource->may_run = resource->is_stop_final =
+	    record.is_stop_final && dialect_of(script)->final_stop != NULL;
 	const bool is_up = script_continues(resource->config, &record);
 	*found = is_up ? FOUND_UP : FOUND_REMAINS;
 	log_write(resource->site->log, LEVEL_INFO, "resource %s: continues%s",
@@ -305,6 +309,11 @@ void script_stop(struct resource *resource)
 	script_down_begin(resource->kind);
 }
 
+void script_clear(struct resource *resource)
+{
+	script_down_clear(resource->kind);
+}
+
 void script_kill(struct resource *resource, struct span limit)
 {
 	struct script *script = resource->kind;
@@ -325,7 +334,7 @@ void script_kill(struct resource *resource, struct span limit)
 			script_down_begin(script);
 		break;
 	case SCRIPT_STOPPING:
-		if (limit.ns == 0) /* it has had its time */
+		if (limit.ns == 0 && !resource->is_stop_final) /* it has had its time */
 			script_down_stop_late(script);
 		break;
 	case SCRIPT_ENDING:

@@ -15,6 +15,7 @@ bool script_continues(const struct config_resource *config, const struct leftove
 void script_start(struct resource *resource);
 void script_stop(struct resource *resource);
 void script_kill(struct resource *resource, struct span limit);
+void script_clear(struct resource *resource);
 void script_look(struct resource *resource);
 void script_reload(struct resource *resource, struct reload_answer answer);
 /* The same records for all of them: a resource may change its type while it is up. */
@@ -23,7 +24,8 @@ extern const struct resource_part script_parts[];
 /* Of struct resource_ops; a kind adds its dialect and its check. */
 #define SCRIPT_OPS_ONCE_STARTED                                                                    \
 	.adopt = script_adopt, .continues = script_continues, .stop = script_stop,                 \
-	.kill = script_kill, .look = script_look, .reload = script_reload, .parts = script_parts
+	.kill = script_kill, .clear = script_clear, .look = script_look, .reload = script_reload,  \
+	.parts = script_parts
 #define SCRIPT_OPS                                                                                 \
 	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 

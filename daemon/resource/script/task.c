@@ -46,6 +46,13 @@ static void on_heard(void *context)
 	task->heard(task->context);
 }
 
+static bool on_line(void *context, const char *line)
+{
+	struct script_task *task = context;
+	const struct dialect *dialect = task->resource->ops->dialect;
+	return dialect->take != NULL && dialect->take(task->resource, task->which, line);
+}
+
 static void add_variables(void *context, struct task_environment *environment)
 {
 	const struct script_task *task = context;
@@ -67,7 +74,7 @@ static struct task_options options_of(struct script_task *task)
 	    .resource = task->resource,
 	    .what = name_of(task),
 	    .event = names[task->which],
-	    .command = words[task->which],
+	    .command = task->instead != NULL ? task->instead : words[task->which],
 	    .user = task->user,
 	    .add_variables = add_variables,
 	    .context = task,
@@ -81,6 +88,7 @@ static struct task_events events_of(struct script_task *task)
 	return (struct task_events){.context = task,
 	                            .ended = on_ended,
 	                            .gone = on_gone,
+	                            .take = on_line,
 	                            .heard = task->heard != NULL ? on_heard : NULL};
 }
 
@@ -180,6 +188,8 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 	leftover.is_up = moment == SCRIPT_IS_UP;
 	if (can_be_killed(config, moment))
 		memcpy(leftover.child.group, config->unit, sizeof leftover.child.group);
+	service_mark_put(resource->mark, &leftover.child);
+	leftover.is_stop_final = resource->is_stop_final;
 	leftover.stop = config->stop;
 	leftover.stop_timeout = resource_times(resource).stop;
 	(void)snprintf(leftover.type, sizeof leftover.type, "%s", type_word(config->type));
@@ -197,7 +207,8 @@ bool script_task_has_processes(const struct config_resource *config)
 	return config->unit[0] != '\0' && !service_is_empty(config->unit);
 }
 
-bool script_task_strike(const struct config_resource *config)
+bool script_task_strike(const struct resource *resource)
 {
-	return config->unit[0] != '\0' && !service_strike(config->unit);
+	const char *unit = resource->config->unit;
+	return unit[0] != '\0' && !service_strike(unit, resource->mark);
 }

@@ -21,6 +21,8 @@ struct script_task {
 	struct timer *spare_limit; /* owned; NULL: there never was one */
 	struct refrain refrain;    /* of what it writes, in the background */
 	const struct user *user;   /* borrowed; NULL: as the daemon */
+	/* Runs instead of the configured command; borrowed for script_task_run. NULL: none does. */
+	const struct command *instead;
 	/* From the loop. `problem` as in struct task_events. */
 	void (*ended)(void *context, enum which which, const char *problem);
 	void (*gone)(void *context);
@@ -50,6 +52,16 @@ struct dialect {
 	bool is_stop_confirmed;
 	/* Its commands are all that runs of it: it is down when they have ended, without `stop`. */
 	bool ends_with_commands;
+	/* The status by which `stop` says that it failed and that running it again would only seem
+	 * to succeed. 0: there is none. */
+	int stop_is_final;
+	/* What replaces `stop` from then on. It ends with 0 when a stop has really succeeded, and
+	 * waits up to `final_wait` for one; or, if `is_cleared`, when nothing is seen to run. */
+	void (*final_stop)(const struct config_resource *config, bool is_cleared,
+	                   struct command *command);
+	struct span final_wait;
+	/* As `take` in struct task_events. May be NULL. */
+	bool (*take)(struct resource *resource, enum which which, const char *line);
 };
 
 enum code script_task_run(struct script_task *task, struct error *error);
@@ -72,5 +84,5 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 
 /* Processes of a service; of other types nobody knows what `start` left in the care of others. */
 bool script_task_has_processes(const struct config_resource *config);
-/* Kills them. True: something was there. */
-bool script_task_strike(const struct config_resource *config);
+/* Kills them, except for the stop commands of its unit. True: something was there. */
+bool script_task_strike(const struct resource *resource);

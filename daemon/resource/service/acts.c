@@ -16,6 +16,7 @@
 #include "daemon/platform/services.h"
 #include "daemon/resource/service/dependencies.h"
 #include "daemon/resource/service/judge.h"
+#include "daemon/resource/service/report.h"
 
 /* The watching process is replaced this often, in case it hangs. Where starting one is slow, it
  * prints a sign of life this often instead. */
@@ -73,6 +74,56 @@ static enum service_result end(struct service_manager *manager, enum service_res
 	return result;
 }
 
+static struct span at_least(struct span timeout, struct span taken)
+{
+	const struct span least = span_plus(taken, SERVICE_TIME_AHEAD);
+	return timeout.ns > least.ns ? timeout : least;
+}
+
+/* `start` and `stop`: how long this act has been at it. `up_at`: when `view` was taken;
+ * INSTANT_NEVER: it may be out of date. */
+static void report(const struct service_view *view, struct span start, struct span stop,
+                   struct instant up_at)
+{
+	char line[SERVICE_REPORT_BYTES];
+	/* Such a stop is waited for while its job lasts; what the manager leaves alone is not. */
+	const bool is_stop_endless = view->stop_timeout.ns == SERVICE_TIMEOUT_MAX.ns;
+	struct service_report made = {
+	    .start = at_least(view->start_timeout, start),
+	    .stop = at_least(is_stop_endless ? (struct span){0} : view->stop_timeout, stop),
+	    .is_up = view->state == SERVICE_UP && up_at.ns != INSTANT_NEVER.ns,
+	};
+	if (getenv("FAILOVERD_RESOURCE") == NULL)
+		return;
+	if (made.is_up && view->has_stop_command)
+		made.mark = (struct service_mark){up_at, view->main_pid};
+	service_report_write(&made, line);
+	(void)say(SERVICE_IS_FINE, line);
+}
+
+static void report_now(const struct service_view *view)
+{
+	report(view, (struct span){0}, (struct span){0}, platform_now());
+}
+
+struct progress {
+	const struct service_view *view;
+	bool is_start;
+	struct instant began;
+};
+
+static void report_progress(const struct progress *progress, struct instant up_at)
+{
+	const struct span taken = instant_since(platform_now(), progress->began), none = {0};
+	report(progress->view, progress->is_start ? taken : none, progress->is_start ? none : taken,
+	       up_at);
+}
+
+static void on_busy(void *context)
+{
+	report_progress(context, INSTANT_NEVER);
+}
+
 /* Gives the order and waits until it has had its effect, or cannot have it any more. */
 static enum service_result carry_out(struct service_manager *manager, enum service_order order,
                                      enum service_judgement (*judge)(const struct service_view *),
@@ -126,11 +177,15 @@ static enum service_result start(struct service_manager *manager, const char *na
 		(void)printf("%s: its files have changed and are not in effect: %s\n", name,
 		             remedy);
 	}
+	struct progress progress = {.view = &view, .is_start = true, .began = platform_now()};
+	service_follow_orders(manager, on_busy, &progress);
 	/* Else it would be started when its manager meant to, which may be long from now. */
 	if (view.state == SERVICE_RETURNING)
 		result = carry_out(manager, ORDER_STOP, service_judge_stop, &view);
 	if (result == SERVICE_IS_FINE)
 		result = carry_out(manager, ORDER_START, service_judge_start, &view);
+	if (result == SERVICE_IS_FINE)
+		report_progress(&progress, platform_now());
 	return end(manager, result);
 }
 
@@ -152,15 +207,75 @@ enum service_result service_await(const char *name)
 	return getchar() == '\n' ? start(manager, name) : end(manager, SERVICE_IS_NOT);
 }
 
+static enum service_result look_again(struct service_manager *manager, struct service_view *view,
+                                      struct span limit)
+{
+	struct error error;
+	service_wait(manager, limit);
+	return service_look(manager, view, &error) == CODE_OK ? SERVICE_IS_FINE
+	                                                      : say(SERVICE_IS_UNKNOWN, error.text);
+}
+
+/* Closes `manager`. `result` is that of the look that gave `view`. */
+static enum service_result stop(struct service_manager *manager, struct service_view *view,
+                                enum service_result result)
+{
+	struct progress progress = {.view = view, .began = platform_now()};
+	/* An interrupted start would leave behind what only the stop command ends. */
+	while (result == SERVICE_IS_FINE && view->needs_stop_command &&
+	       view->state == SERVICE_STARTING)
+		result = look_again(manager, view, LOOK_AWAY);
+	/* What nobody knows cannot be told to stop. */
+	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
+		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
+	report_progress(&progress, platform_now());
+	service_follow_orders(manager, on_busy, &progress);
+	result = carry_out(manager, ORDER_STOP, service_judge_stop, view);
+	if (result == SERVICE_IS_FINE && view->may_still_run)
+		result = say(SERVICE_MAY_RUN, view->text);
+	return end(manager, result);
+}
+
 enum service_result service_stop(const char *name)
 {
 	struct service_manager *manager = NULL;
 	struct service_view view;
+	const enum service_result result = begin(&manager, name, &view);
+	return stop(manager, &view, result);
+}
+
+static bool is_running(const struct service_view *view)
+{
+	return view->state == SERVICE_UP || view->state == SERVICE_LAUNCHED;
+}
+
+/* Only a unit that was up has run its stop command. That it is merely not failed any more may be
+ * the work of a `systemctl reset-failed` for all units. */
+enum service_result service_confirm(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	const struct instant until =
+	    instant_plus(platform_now(), span_ms(SERVICE_CONFIRM_S * 1000));
 	enum service_result result = begin(&manager, name, &view);
-	/* What nobody knows cannot be told to stop. */
-	if (result == SERVICE_IS_FINE && (view.state != SERVICE_ABSENT || view.has_processes))
-		result = carry_out(manager, ORDER_STOP, service_judge_stop, &view);
-	return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
+	while (result == SERVICE_IS_FINE && !is_running(&view) && !view.is_ordered) {
+		if (instant_reached(platform_now(), until))
+			return end(manager,
+			           say(SERVICE_MAY_RUN,
+			               view.may_still_run ? view.text : "its last stop failed"));
+		result = look_again(manager, &view, LOOK_AWAY);
+	}
+	return stop(manager, &view, result);
+}
+
+enum service_result service_clear(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	enum service_result result = begin(&manager, name, &view);
+	if (result == SERVICE_IS_FINE)
+		(void)service_order(manager, ORDER_RESET, NULL);
+	return stop(manager, &view, result);
 }
 
 enum service_result service_reload(const char *name)
@@ -186,6 +301,8 @@ enum service_result service_status(const char *name)
 	if (view.state != SERVICE_UP)
 		result =
 		    service_judge_stop(&view) == JUDGED_FINE ? SERVICE_IS_DOWN : SERVICE_IS_NOT;
+	if (result == SERVICE_IS_DOWN && view.may_still_run)
+		result = SERVICE_MAY_RUN;
 	return end(manager, say(result, view.text));
 }
 
@@ -254,9 +371,12 @@ enum service_result service_watch(const char *name, struct span grace)
 		return watch_alone(name, end(manager, begun));
 	/* Here and not at the start, which it would delay. `check` reports a failure. */
 	(void)service_outlast_daemon(manager, false, &error);
-	for (;;) {
+	for (bool was_up = false;;) {
 		const enum service_judgement judgement = service_judge_up(&view);
 		const struct instant now = platform_now();
+		if (view.state == SERVICE_UP && !was_up)
+			report_now(&view);
+		was_up = view.state == SERVICE_UP;
 		if (judgement == JUDGED_FINE)
 			note_return(&absence, name, now);
 		if (judgement == JUDGED_FINE && instant_reached(now, until)) {

@@ -11,6 +11,7 @@
 #include "daemon/platform/service_manager.h"
 #include "daemon/platform/services.h"
 #include "daemon/resource/script/script.h"
+#include "daemon/resource/service/check_times.h"
 #include "daemon/resource/stop_time.h"
 
 enum { ROW_BYTES = NAME_BYTES + 16 };
@@ -92,6 +93,7 @@ void service_check(struct check *check, const struct config_resource *config)
 	(void)snprintf(unit.row, sizeof unit.row, "%s unit", config->name);
 	if (check_services(check, config)) {
 		services_of(&config->start, judge, &unit);
+		service_check_times(check, config);
 	} else {
 		services_remedy(SERVICE_FAULT_SILENT, config->unit, remedy);
 		(void)snprintf(text, sizeof text,

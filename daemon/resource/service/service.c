@@ -2,7 +2,8 @@
 /*
  * Kind `service`: a unit of the host's own manager of services. A script whose commands are acts of
  * this program (service_acts.h); and since its processes can be found without asking anybody, what
- * does not end in time is killed.
+ * does not end in time is killed. The stop commands of its unit are not: what they end may be
+ * anywhere.
  */
 #include "config/act.h"
 #include "daemon/resource/kinds.h"
@@ -11,6 +12,7 @@
 #include "daemon/resource/service/acts.h"
 #include "daemon/resource/service/check.h"
 #include "daemon/resource/service/managed.h"
+#include "daemon/resource/service/report.h"
 
 static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
 {
@@ -46,11 +48,56 @@ static void add_variables(struct task_environment *environment, const struct scr
 	task_environment_add(environment, "%s", word);
 }
 
-static const struct dialect dialect = {.add_variables = add_variables,
-                                       .is_plain = true,
-                                       .watch_goes_on = true,
-                                       .not_implemented = SERVICE_CANNOT_RELOAD,
-                                       .verdict = verdict};
+static void final_stop(const struct config_resource *config, bool is_cleared,
+                       struct command *command)
+{
+	act_begin(command, "unit", is_cleared ? "clear" : "confirm");
+	act_add(command, config->unit);
+}
+
+static void take_times(struct script *script, enum which which, const struct service_report *report)
+{
+	struct resource *resource = script->resource;
+	struct action_times *times = &script->reported;
+	/* Probes may still be waiting within a start time-out that was extended. */
+	if (which == COMMAND_START || report->start.ns > times->start.ns)
+		times->start = report->start;
+	times->stop = report->stop;
+	resource->advised = times;
+	resource->listener->retimed(resource);
+	script_down_retime(script);
+}
+
+static bool take(struct resource *resource, enum which which, const char *line)
+{
+	struct script *script = resource->kind;
+	struct service_report report;
+	if (!service_report_read(line, &report))
+		return false;
+	if (script == NULL) /* a leftover is being cleaned up */
+		return true;
+	take_times(script, which, &report);
+	if (!report.is_up || report.mark.up_at.ns == resource->mark.up_at.ns)
+		return true;
+	resource->mark = report.mark;
+	/* For the guard. The end of a start writes the record anyway. */
+	if (script->phase == SCRIPT_HERE || script->phase == SCRIPT_STOPPING)
+		(void)script_task_record(
+		    resource, script->phase == SCRIPT_HERE ? SCRIPT_IS_UP : SCRIPT_ENDS, NULL);
+	return true;
+}
+
+static const struct dialect dialect = {
+    .add_variables = add_variables,
+    .is_plain = true,
+    .watch_goes_on = true,
+    .not_implemented = SERVICE_CANNOT_RELOAD,
+    .verdict = verdict,
+    .stop_is_final = SERVICE_MAY_RUN,
+    .final_stop = final_stop,
+    .final_wait = {SERVICE_CONFIRM_S * 1000000000LL},
+    .take = take,
+};
 
 const struct resource_ops service_ops = {
     SCRIPT_OPS, .expect = expect, .basis = BASIS_UNIT, .dialect = &dialect, .check = service_check,

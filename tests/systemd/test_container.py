@@ -1,0 +1,113 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The container of failoverd-examples(7), set up as it stands there, with podman of the
+distribution. Its image is made of local files, and has a beacon beside its web server."""
+
+import shutil
+import signal
+
+import pytest
+
+from conftest import OPEN_CLUSTERS
+from lab import Lab, boottime, paths, stalls
+from nodes import PATIENCE, EquippedCluster, Manual, make_product
+from nodes.fresh import make_installed
+
+EXAMPLES = Manual("failoverd-examples.7")
+PACKAGES = ("podman", "crun", "busybox-static")
+#: These machines are containers themselves, on an overlay and without keys of the kernel.
+NESTED = {
+    "storage.conf": '[storage]\ndriver = "vfs"\ngraphroot = "/var/lib/containers/storage"\n'
+                    'runroot = "/run/containers/storage"\n',
+    "containers.conf": '[containers]\nkeyring = false\ndefault_sysctls = []\ndefault_ulimits = []\n'
+                       'volumes = ["/srv/beacon:/srv/beacon"]\n',
+}
+IMAGE = r"""
+mkdir -p /srv/beacon /var/tmp/image/www
+cd /var/tmp/image
+cp --parents -L /bin/busybox /usr/local/bin/beacon $(ldd /usr/local/bin/beacon | grep -o '/[^ ]*') .
+echo wiki >www/index.html
+cat >serve <<'END'
+#!/bin/busybox sh
+trap 'echo $$ >>/srv/beacon/orderly; exit 0' TERM
+/usr/local/bin/beacon /srv/beacon/wiki &
+/bin/busybox httpd -f -p 8080 -h /www &
+wait
+END
+chmod +x serve
+tar -c . | podman import --change 'CMD ["/serve"]' - localhost/wiki
+"""
+
+
+@pytest.fixture(scope="module")
+def shared_wiki(tmp_path_factory):
+    system = make_installed("systemd-podman", PACKAGES)
+    lab = Lab()
+    try:
+        product = make_product(tmp_path_factory.mktemp("wiki"), system)
+        cluster = EquippedCluster(lab, system, product, timing="lan")
+        OPEN_CLUSTERS.append(cluster)
+        for name in cluster.nodes:
+            for directory in ("usr/local/bin", "etc/containers"):
+                (cluster.upper(name) / directory).mkdir(parents=True, exist_ok=True)
+            shutil.copy(paths.tool("beacon"), cluster.upper(name) / "usr/local/bin")
+            for file, text in NESTED.items():
+                (cluster.upper(name) / "etc/containers" / file).write_text(text)
+        cluster.start(*cluster.members)
+        cluster.everywhere(IMAGE + EXAMPLES.block("podman run"))
+        cluster.add(EXAMPLES.block("[role wiki]"))
+        yield cluster
+    finally:
+        for cluster in lab.clusters:
+            cluster.close()
+            OPEN_CLUSTERS.remove(cluster)
+        lab.close()
+
+
+def wait_well(cluster):
+    def is_well():
+        page = cluster.containers["w1"].run("busybox", "wget", "-qO-", "http://10.0.0.107:8080/")
+        return page[1] == "wiki\n" and \
+            [name for name in cluster.nodes if cluster.is_beating(name, "wiki")] \
+            == [cluster.owner("wiki")] and \
+            all(cluster.status(member).json["healthy"] for member in cluster.members)
+    cluster.wait_up("wiki", timeout=PATIENCE)
+    cluster.wait_for(is_well, "all is well", PATIENCE)
+
+
+@pytest.fixture
+def wiki(shared_wiki):
+    """It is on alpha."""
+    wait_well(shared_wiki)
+    shared_wiki.bring("wiki", "alpha")
+    wait_well(shared_wiki)
+    since = boottime()
+    yield shared_wiki
+    wait_well(shared_wiki)
+    assert not shared_wiki.meetings("wiki", since), f"{stalls.NEVER_REPEATED}: it ran twice"
+
+
+def test_a_container_is_stopped_in_order_and_moves(wiki):
+    wiki.shell("alpha", "rm -f /srv/beacon/orderly")
+    wiki.must("alpha", "move", "wiki", "beta", "--wait", timeout=PATIENCE)
+    wiki.shell("alpha", 'test -s /srv/beacon/orderly; test -z "$(podman ps -aq)"')
+
+
+def test_a_container_that_dies_is_started_again(wiki):
+    wiki.shell("alpha", "podman kill wiki")
+    wiki.wait_for(lambda: wiki.status("alpha").restarts("wiki-container") > 0, "it is restarted",
+                  PATIENCE)
+    wiki.wait_up("wiki", "alpha", timeout=PATIENCE)
+
+
+def test_the_container_of_an_owner_that_is_cut_off_ends_before_another_starts(wiki):
+    wiki.isolate("alpha")
+    try:
+        wiki.wait_up("wiki", "beta", seen_by="beta", timeout=PATIENCE)
+    finally:
+        wiki.heal()
+
+
+def test_the_container_of_an_owner_whose_worker_hangs_ends_before_another_starts(wiki):
+    wiki.signal("alpha", signal.SIGSTOP, wiki.worker("alpha"))
+    wiki.wait_up("wiki", "beta", seen_by="beta", timeout=PATIENCE)
+    wiki.wait_for(lambda: wiki.status("alpha"), "alpha has a new worker", PATIENCE)

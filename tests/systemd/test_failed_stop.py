@@ -1,0 +1,221 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Units whose work lives outside their control group, as that of containers and guests does: only
+their ExecStop= ends it, and one that failed or was killed means that it may still run."""
+
+import shutil
+import signal
+
+import pytest
+
+from conftest import OPEN_CLUSTERS
+from lab import Lab, Role, paths, stalls
+from nodes import PATIENCE, UNIT, Beacons, UnitCluster, make_base
+
+WORK = """#!/bin/sh
+case $1 in
+start)
+    systemctl -q is-active "$2-work" ||
+        systemd-run -q --collect --unit="$2-work" /usr/local/bin/beacon "/srv/beacon/$2"
+    while test -e "/run/slow-$2"; do sleep 0.1; done ;;
+stop)
+    sleep 2
+    test -e "/run/stuck-$2" && exit 1
+    while test -e "/run/hangs-$2"; do sleep 0.1; done
+    systemctl stop "$2-work" || true ;;
+esac
+"""
+STOP = "ExecStop=/usr/local/bin/work stop %N\nTimeoutStopSec=8\n"
+UNITS = {
+    "guest": "Type=oneshot\nRemainAfterExit=yes\nExecStart=/usr/local/bin/work start %N\n" + STOP,
+    # Its main process only waits for the work, like `docker run`.
+    "client": "ExecStartPre=/usr/local/bin/work start %N\nExecStart=/bin/sleep infinity\n" + STOP,
+}
+
+
+class Guests(Beacons, UnitCluster):
+    def equip(self):
+        for name in self.nodes:
+            upper = self.upper(name)
+            for directory in ("etc/systemd/system", "usr/local/bin", "srv/beacon"):
+                (upper / directory).mkdir(parents=True, exist_ok=True)
+            shutil.copy(paths.tool("beacon"), upper / "usr/local/bin")
+            (upper / "usr/local/bin/work").write_text(WORK)
+            (upper / "usr/local/bin/work").chmod(0o755)
+            for unit, text in UNITS.items():
+                (upper / f"etc/systemd/system/{unit}.service").write_text("[Service]\n" + text)
+
+    def type(self, name, line):
+        return self.containers[name].must("sh", "-c", line, timeout=PATIENCE)
+
+    def where(self, unit):
+        return [name for name in self.nodes if self.containers[name].run(
+            "systemctl", "-q", "is-active", f"{unit}-work")[0] == 0]
+
+    def is_well(self):
+        return all(self.command(member, "status")[0] == 0 for member in self.members) and all(
+            self.where(unit) == [self.owner(unit)] for unit in UNITS)
+
+    def wait_well(self):
+        self.wait_for(self.is_well, "all is well", PATIENCE)
+
+    def reports(self, member, role):
+        code, out, _ = self.command(member, "status")
+        return code == 3 and f"{role} may still run on alpha" in out and \
+            f"`failoverd clear {role} alpha`" in out
+
+    def wait_reported(self, role, *members):
+        for member in members or self.members:
+            self.wait_for(lambda m=member: self.reports(m, role), f"{member} reports it", 30)
+
+    def wait_blocked(self, role):
+        """Every member reports it, and no other node starts it."""
+        self.wait_reported(role)
+        assert self.holds_for(2 * self.promise, lambda: self.where(role) == ["alpha"]), \
+            f"{stalls.NEVER_REPEATED}: {role} runs on {self.where(role)}"
+        assert all(self.reports(member, role) for member in self.members)
+
+    def stop_by_hand(self, role):
+        self.type("alpha", f"rm -f /run/stuck-{role}; systemctl stop {role}-work")
+        self.must("w1", "clear", role, "alpha")
+        self.wait_well()
+
+
+@pytest.fixture(scope="module")
+def shared_guests(product):
+    lab = Lab()
+    try:
+        cluster = Guests(lab, make_base(), product, timing="lan", roles=[
+            Role(unit, resources={f"{unit}-unit": {"type": "service", "unit": unit,
+                                                   "restart_grace": "1s"}}) for unit in UNITS])
+        cluster.equip()
+        OPEN_CLUSTERS.append(cluster)
+        yield cluster.boot()
+    finally:
+        for cluster in lab.clusters:
+            cluster.close()
+            OPEN_CLUSTERS.remove(cluster)
+        lab.close()
+
+
+@pytest.fixture
+def guests(shared_guests):
+    """Both roles are on alpha, whatever the test before has left."""
+    cluster = shared_guests
+    for name in cluster.nodes:
+        cluster.type(name, f"rm -f /run/stuck-* /run/hangs-* /run/slow-*; systemctl start {UNIT}")
+    for unit in UNITS:
+        if cluster.owner(unit) != "alpha" and "alpha" in cluster.where(unit):
+            cluster.systemctl("alpha", "stop", f"{unit}-work")
+        cluster.command("beta", "clear", unit)
+        cluster.bring(unit, "alpha")
+    cluster.wait_well()
+    return cluster
+
+
+def lose_lease(cluster):
+    cluster.isolate("alpha")
+    try:
+        for unit in UNITS:
+            cluster.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
+    finally:
+        cluster.heal()
+
+
+@pytest.mark.ci
+def test_a_slow_stop_command_is_not_killed_when_the_lease_ends(guests):
+    lose_lease(guests)
+    guests.wait_for(lambda: all(guests.where(unit) == ["beta"] for unit in UNITS),
+                    "the work has ended on alpha", 30)
+    guests.wait_well()
+
+
+def test_the_guard_does_not_kill_the_stop_command_of_a_worker_that_hangs(guests):
+    for unit in UNITS:
+        guests.must("beta", "move", unit, "beta")
+    guests.wait_for(lambda: guests.systemctl("alpha", "show", "-P", "SubState", *UNITS).split()
+                    == ["stop", "stop"], "the stop commands run")
+    guests.type("alpha", "touch /run/hangs-guest /run/hangs-client")
+    guests.signal("alpha", signal.SIGSTOP, guests.worker("alpha"))
+    for unit in UNITS:
+        guests.wait_up(unit, "beta", seen_by="beta", timeout=PATIENCE)
+    guests.type("alpha", "rm /run/hangs-*")
+    guests.wait_well()
+
+
+@pytest.mark.parametrize("unit", [pytest.param("guest", marks=pytest.mark.ci), "client"])
+def test_a_failing_stop_command_keeps_a_move_from_going_on_until_it_is_cleared(guests, unit):
+    guests.type("alpha", f"touch /run/stuck-{unit}")
+    guests.must("beta", "move", unit, "beta")
+    guests.wait_blocked(unit)
+    guests.stop_by_hand(unit)
+    assert guests.owner(unit) == "beta"
+
+
+def test_a_failed_stop_is_remembered_until_a_stop_succeeds(guests):
+    """By a new worker and a new daemon, and although systemd has forgotten it."""
+    guests.type("alpha", "touch /run/stuck-guest")
+    guests.must("beta", "move", "guest", "beta")
+    guests.wait_reported("guest")
+    guests.type("alpha", "systemctl reset-failed; systemctl daemon-reload")
+    for with_guard in (False, True):
+        old = guests.worker("alpha")
+        guests.signal("alpha", signal.SIGKILL, old, *[guests.guard("alpha")] * with_guard)
+        guests.wait_for(lambda o=old: guests.worker("alpha") not in (0, o), "a new worker")
+        guests.wait_reported("guest")
+        assert guests.holds_for(3, lambda: guests.reports("alpha", "guest"))
+    guests.type("alpha", "rm /run/stuck-guest; systemctl start guest")
+    guests.wait_well()
+    assert guests.owner("guest") == "beta"
+
+
+def test_a_stop_command_that_systemd_kills_may_have_left_its_work(guests):
+    guests.type("alpha", "touch /run/hangs-guest /run/hangs-client")
+    for unit in UNITS:
+        guests.must("beta", "move", unit, "beta")
+    for unit in UNITS:
+        guests.wait_blocked(unit)
+    assert "its ExecStop= was killed" in guests.command("alpha", "status", "guest")[1]
+    guests.systemctl("alpha", "stop", "client-work")
+    guests.must("beta", "clear", "client")
+    guests.stop_by_hand("guest")
+
+
+def test_a_stop_command_that_fails_when_the_lease_ends_is_reported(guests):
+    guests.type("alpha", "touch /run/stuck-guest")
+    lose_lease(guests)
+    guests.wait_for(lambda: "failed" in guests.type("alpha", "systemctl show -P SubState guest"),
+                    "the stop has failed")
+    guests.wait_reported("guest")
+    assert guests.holds_for(3, lambda: guests.reports("w1", "guest"))
+    guests.stop_by_hand("guest")
+
+
+def test_a_stop_command_that_fails_by_hand_is_reported(guests):
+    """The restart in place cannot get past it."""
+    guests.type("alpha", "touch /run/stuck-guest; systemctl stop guest")
+    guests.wait_blocked("guest")
+    guests.stop_by_hand("guest")
+
+
+def test_a_start_is_finished_before_it_is_undone(guests):
+    """systemd does not run ExecStop= after a start that it has interrupted."""
+    guests.type("beta", "touch /run/slow-guest")
+    guests.must("beta", "move", "guest", "beta")
+    guests.wait_for(lambda: guests.where("guest") == ["beta"], "beta starts it", PATIENCE)
+    guests.must("beta", "stop", "guest")
+    guests.pass_time(1)
+    guests.type("beta", "rm /run/slow-guest")
+    guests.wait_for(lambda: guests.where("guest") == [], "its work has ended", 30)
+    guests.must("beta", "start", "guest")
+    guests.wait_well()
+
+
+def test_a_stop_command_that_fails_in_a_shutdown_is_reported_by_the_others(guests):
+    guests.type("alpha", "touch /run/stuck-guest")
+    guests.systemctl("alpha", "stop", UNIT, timeout=PATIENCE)
+    guests.wait_up("guest", "beta", seen_by="beta", timeout=PATIENCE)
+    guests.wait_reported("guest", "beta", "w1")
+    assert guests.containers["alpha"].run(guests.program, "cleanup")[0] != 0
+    guests.systemctl("alpha", "start", UNIT)
+    guests.wait_reported("guest")
+    guests.stop_by_hand("guest")
