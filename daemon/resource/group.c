@@ -30,6 +30,7 @@ enum slot_event {
 	EVENT_REMAINS = 1 << 9,  /* by group_adopt: something is left of it */
 	EVENT_RESTART = 1 << 10, /* on request, or with what it needs */
 	EVENT_FREE = 1 << 11,    /* its dependents are down */
+	EVENT_DOUBT = 1 << 12,   /* a release begins, and it is believed to be down */
 };
 
 static void step(struct group *group, struct group_slot *slot, enum slot_event event);
@@ -245,7 +246,8 @@ enum {
 	BROKEN = 1 << SLOT_BROKEN,
 	STOPPING = 1 << SLOT_STOPPING,
 	KILLING = 1 << SLOT_KILLING,
-	NOT_CLEAN = STARTING | UP | PENDING | MENDING | CLEARING | BROKEN | STOPPING | KILLING,
+	NOT_CLEAN =
+	    WAITING | STARTING | UP | PENDING | MENDING | CLEARING | BROKEN | STOPPING | KILLING,
 };
 
 static const struct transition {
@@ -261,7 +263,8 @@ static const struct transition {
     {DOWN,                    EVENT_FOUND,              NULL,          SLOT_UP,       come_up},
     {DOWN,                    EVENT_REMAINS,            NULL,          SLOT_PENDING,  schedule},
     {WAITING,                 EVENT_TURN,               delay_is_over, SLOT_STARTING, begin_start},
-    {WAITING,                 EVENT_END | EVENT_FORCE,  NULL,          SLOT_DOWN,     rest},
+    {DOWN | WAITING,          EVENT_DOUBT,              NULL,          SLOT_WAITING,  rest},
+    {WAITING,                 EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
     {STARTING,                EVENT_UP,                 NULL,          SLOT_UP,       come_up},
     {STARTING | PENDING,      EVENT_REFUSED,            NULL,          SLOT_WAITING,  ask_later},
     {STARTING | UP,           EVENT_BROKE | EVENT_LATE, is_fatal,      SLOT_BROKEN,   fail_role},
@@ -326,27 +329,17 @@ static void settle_up(struct group *group)
 	}
 }
 
-/* The number of slots that are not down. */
-static unsigned end_all(struct group *group)
-{
-	unsigned left = 0;
-	for (uint8_t i = group->count; i > 0; i--) {
-		struct group_slot *slot = &group->slots[i - 1];
-		if (group->phase == GROUP_STOPPING &&
-		    (group_slots_needed(group->slots, group->count) >> (i - 1) & 1) == 0)
-			step(group, slot, EVENT_END);
-		left += slot->state != SLOT_DOWN;
-	}
-	return left;
-}
-
 static void settle_down(struct group *group)
 {
-	/* What was not started yet is down at once, and others may follow that stand behind it. */
-	unsigned before = GROUP_SLOTS_MAX + 1, left;
-	while ((left = end_all(group)) < before)
-		before = left;
-	if (left > 0)
+	const uint16_t needed = group_slots_needed(group->slots, group->count);
+	bool is_down = true;
+	for (uint8_t i = group->count; i > 0; i--) {
+		struct group_slot *slot = &group->slots[i - 1];
+		if (group->phase == GROUP_STOPPING && (needed >> (i - 1) & 1) == 0)
+			step(group, slot, EVENT_END);
+		is_down = is_down && slot->state == SLOT_DOWN;
+	}
+	if (!is_down)
 		return;
 	group->phase = GROUP_DOWN;
 	emit(group, ACT_RELEASED, NULL);
@@ -455,6 +448,17 @@ uint16_t group_retry(struct group *group, uint16_t slots, struct instant now)
 	return retried;
 }
 
+/* What the group believes to be down may have been started by hand, so a release stops it, too.
+ * While the group is held, what it has not started is not its own yet. */
+static void distrust_down(struct group *group)
+{
+	for (uint8_t i = 0; i < group->count; i++) {
+		struct group_slot *slot = &group->slots[i];
+		if (slot->state == SLOT_WAITING || (slot->state == SLOT_DOWN && !group->is_held))
+			step(group, slot, EVENT_DOUBT);
+	}
+}
+
 static void force_all(struct group *group, bool addresses)
 {
 	for (uint8_t i = 0; i < group->count; i++)
@@ -468,6 +472,8 @@ void group_release(struct group *group, uint64_t epoch, bool forced, struct span
 	group->now = now;
 	group->release_epoch = epoch;
 	abandon_restart(group, NULL);
+	if (group_is_active(group))
+		distrust_down(group);
 	if (forced) {
 		group->phase = GROUP_FORCING;
 		group->limit = limit;

@@ -87,7 +87,8 @@ void group_start(struct group *group, uint64_t epoch, struct instant now);
  */
 void group_adopt(struct group *group, uint64_t epoch, const enum group_found *found,
                  struct instant now);
-/* At any time. A graceful release never softens a forced one. */
+/* At any time. Stops every resource of an active group, also those that are believed to be down. A
+ * graceful release never softens a forced one. */
 void group_release(struct group *group, uint64_t epoch, bool forced, struct span limit,
                    struct instant now);
 /*

@@ -16,7 +16,7 @@ enum { GROUP_SLOTS_MAX = CONFIG_ROLE_RESOURCES_MAX };
 /* One resource in the group. Each state reads as "the resource is ...". */
 enum slot_state {
 	SLOT_DOWN,
-	SLOT_WAITING, /* down, and to be started when its time has come */
+	SLOT_WAITING, /* down, and to be started when its time has come; a release stops it */
 	SLOT_STARTING,
 	SLOT_UP,
 	SLOT_PENDING,  /* to be restarted: it is stopped as soon as its dependents are down */

@@ -182,7 +182,8 @@ struct resource_ops {
 	/* This node has requested votes for the role at `epoch`. Does slow parts of `start` early;
 	 * that must be harmless if `start` never follows. NULL: there are none. */
 	void (*prepare)(struct resource *resource, uint64_t epoch);
-	/* An orderly end, also of a start under way and of what is broken. Answers down. */
+	/* An orderly end, also of a start under way, of what is broken, and of what it never started
+	 * or has stopped before. Answers down. */
 	void (*stop)(struct resource *resource);
 	/* An end at once, also during stop. `limit` is what an orderly end may still take; 0: none.
 	 * Tries until nothing is left and answers down only then. May be called again. */

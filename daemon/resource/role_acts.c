@@ -38,6 +38,7 @@ static void explain_end(const struct local_role *role, struct resource *resource
 	const bool is_released =
 	    role->group.phase == GROUP_STOPPING || role->group.phase == GROUP_FORCING;
 	const bool is_failed = role->group.slots[resource->slot].is_failed;
+	resource->epoch = role->group.epoch; /* it may never have been started */
 	explain(role, resource, is_released ? NULL : is_failed ? "failed" : "restart");
 }
 

@@ -239,6 +239,8 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	const struct resource *resource = shared_behind(&role->resources[slot]);
 	const bool cannot_restart = resource->may_run && states[in->state] == RESOURCE_STARTING;
 	view->state = in->given_up || cannot_restart ? RESOURCE_FAILED : states[in->state];
+	if (in->state == SLOT_WAITING && !group_is_active(&role->group))
+		view->state = RESOURCE_DOWN;
 	view->since_known = in->since.ns != 0;
 	view->since = in->since;
 	view->restarts = in->restarts;

@@ -213,10 +213,12 @@ static bool leave(struct face *face)
 {
 	struct shared *shared = face->shared;
 	const struct face *other = other_user(face);
-	if (shared->state != IS_DOWN && !(is_here(shared) && other != NULL))
+	if (shared->state == IS_DOWN) /* it may have been started by hand */
+		run_for(shared, face->resource);
+	if (!is_here(shared) || other == NULL)
 		return false;
 	face->want = WANT_NOTHING;
-	if (shared->state != IS_DOWN && shared->behind.role_id == face->resource->role_id) {
+	if (shared->behind.role_id == face->resource->role_id) {
 		run_for(shared, other->resource);
 		run_tracking_hand_over(&shared->behind);
 	}

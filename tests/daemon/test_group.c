@@ -170,8 +170,9 @@ START_TEST(nothing_is_restarted_while_the_role_comes_down)
 	play_report(&play, 1, REPORT_DOWN); /* waits for its restart */
 	play.story[0] = '\0';
 	play_release(&play, false);
+	play_report(&play, 1, REPORT_DOWN);
 	play_report(&play, 0, REPORT_DOWN);
-	play_expect(&play, "released");
+	play_expect(&play, "stop 1, released");
 	play_pass(&play, 100000);
 	play_expect(&play, "");
 }
@@ -345,6 +346,27 @@ START_TEST(whatever_happens_a_role_can_be_brought_down)
 }
 END_TEST
 
+START_TEST(a_release_stops_also_what_is_believed_to_be_down)
+{
+	struct play play;
+	struct group_slot_options options[] = {play_optional(), play_critical(), play_critical()};
+	options[0].restarts = 0;
+	for (int forced = 0; forced < 2; forced++) {
+		play_begin(&play, options, 3);
+		play_start(&play);
+		play_report(&play, 0, REPORT_FAILED);
+		play_report(&play, 0, REPORT_DOWN);
+		play_expect(&play, "start 0, stop 0, start 1");
+		play_release(&play, forced);
+		for (uint8_t i = 3; i > 0; i--)
+			play_report(&play, i - 1, REPORT_DOWN);
+		play_expect(&play, forced
+		                       ? "kill 0, forced, kill 1, forced, kill 2, forced, released"
+		                       : "stop 2, stop 1, stop 0, released");
+	}
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -363,6 +385,7 @@ int main(void)
 	    what_is_not_found_is_started_in_its_turn,
 	    what_ended_while_nobody_watched_is_mended_in_place,
 	    remains_are_stopped_before_the_start,
+	    a_release_stops_also_what_is_believed_to_be_down,
 	};
 	const struct suite suite = {.name = "group",
 	                            .loops = {{whatever_happens_a_role_can_be_brought_down, 200}}};

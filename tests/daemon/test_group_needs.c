@@ -58,8 +58,10 @@ START_TEST(what_is_needed_may_stand_behind_what_needs_it)
 	play_expect(&play, "start 1");
 	play_report(&play, 1, REPORT_UP);
 	play_expect(&play, "start 0");
-	play_report(&play, 0, REPORT_REFUSED); /* it waits, and has nothing to stop */
+	play_report(&play, 0, REPORT_REFUSED); /* it waits */
 	play_release(&play, false);
+	play_expect(&play, "stop 0");
+	play_report(&play, 0, REPORT_DOWN);
 	play_expect(&play, "stop 1");
 	play_report(&play, 1, REPORT_DOWN);
 	play_expect(&play, "released");

@@ -193,7 +193,8 @@ START_TEST(a_resource_that_is_not_critical_and_never_restarts_stays_down)
 	play_pass(&play, 10000000);
 	play_expect(&play, "");
 	play_release(&play, false);
-	play_expect(&play, "released");
+	play_report(&play, 0, REPORT_DOWN);
+	play_expect(&play, "stop 0, released");
 }
 END_TEST
 

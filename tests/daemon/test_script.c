@@ -450,6 +450,28 @@ START_TEST(only_late_statuses_in_a_row_are_a_failure)
 }
 END_TEST
 
+/* The stop of the last one fails the first time. Without a sign that it runs that is the end. */
+START_TEST(a_release_stops_what_was_never_started_and_insists_only_if_it_runs)
+{
+	static const char *const statuses[] = {NULL, "/bin/sh -c 'exit 4'",
+	                                       "/bin/sh -c 'test $(wc -l <acts) -lt 2'"};
+	struct stage *stage = stage_new();
+	char text[64];
+	stage_script(stage, 0, "db", "/bin/false", "/bin/true");
+	struct config_resource *app =
+	    stage_script(stage, 0, "app", "/bin/true", "/bin/sh -c 'echo - >>acts; exit 1'");
+	snprintf(app->directory, sizeof app->directory, "%s", stage->directory);
+	app->status_timeout = app->stop_timeout = span_ms(4000);
+	if (statuses[_i] != NULL)
+		stage_command(&app->status, statuses[_i]);
+	stage_open(stage);
+	stage_start_fails(stage, 0, 1);
+	stage_release(stage, 0, 1, false);
+	ck_assert_str_eq(stage_file(stage, "acts", text, sizeof text), _i == 2 ? "-\n-\n" : "-\n");
+	stage_close(stage);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -476,8 +498,10 @@ int main(void)
 	    the_last_line_of_a_command_that_fails_is_in_the_detail,
 	    no_start_runs_without_the_right_to_act,
 	};
-	const struct suite suite = {.name = "script",
-	                            .seconds = 20,
-	                            .loops = {{only_late_statuses_in_a_row_are_a_failure, 2}}};
+	const struct suite suite = {
+	    .name = "script",
+	    .seconds = 20,
+	    .loops = {{only_late_statuses_in_a_row_are_a_failure, 2},
+	              {a_release_stops_what_was_never_started_and_insists_only_if_it_runs, 3}}};
 	return suite_run(&suite, tests);
 }

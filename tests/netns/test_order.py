@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Resources stop and start in order when one of them is restarted in place."""
+"""Resources stop and start in order when one of them is restarted in place, and all of them stop
+in a release.
+"""
 import shutil
 from pathlib import Path
 
@@ -112,3 +114,29 @@ def test_only_what_needs_a_resource_restarts_with_it(make, services):
         services.wait(cluster, story)
         cluster.wait_for(lambda: cluster.command("alpha", "status")[0] == 0, "health", PATIENCE)
         assert services.story() == story
+
+
+def marker(directory, name, **keys):
+    """A script that is up on a node while its file is there, and starts unless it is `broken`."""
+    file = f"{directory}/{name}-$FAILOVERD_NODE"
+    return {"type": "script", "start": f"/bin/sh -c 'test ! -e {file}.broken && touch {file}'",
+            "stop": f"/bin/sh -c 'rm -f {file}'", **keys}
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("how", ["move", "partition"])
+def test_what_was_given_up_and_started_by_hand_does_not_run_twice(make, tmp_path, how):
+    (tmp_path / "helper-alpha.broken").touch()
+    cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24", resources={
+        "helper": marker(tmp_path, "helper", critical="no", restart="none"),
+        "app": marker(tmp_path, "app")})]).boot()
+    cluster.wait_log("alpha", "continues without it")
+    cluster.wait_for(lambda: not list((cluster.members["alpha"].directory / "run").glob("*.helper")),
+                     "the end of its stop", PATIENCE)
+    (tmp_path / "helper-alpha").touch()
+    if how == "move":
+        cluster.must("w1", "move", "web", "beta", "--wait")
+    else:
+        cluster.isolate("alpha")
+    cluster.wait_for((tmp_path / "helper-beta").exists, "the start on beta", PATIENCE)
+    assert not (tmp_path / "helper-alpha").exists(), f"{stalls.NEVER_REPEATED}: two copies"

@@ -130,6 +130,7 @@ static void finish(struct script *script)
 	script->clearance = NOT_CLEARED;
 	resource->may_run = resource->is_stop_final = false;
 	resource->mark = (struct service_mark){0};
+	script->was_down = false;
 	script->attempts = script->not_up = 0;
 	script->rest = REST_FIRST;
 	timer_stop(script->next);
@@ -211,7 +212,7 @@ static void leave_cleaning(struct script *script)
 		await_operator(script);
 	else if (script->resource->config->status.word_count > 0)
 		enter_asking(script);
-	else if (script->left_processes)
+	else if (script->left_processes || script->was_down)
 		finish(script);
 	else
 		enter_resting(script, "without a status command only a stop that exits with 0 "
@@ -237,7 +238,9 @@ static void leave_asking(struct script *script)
 		measure(script); /* others wait until `status` has agreed */
 	}
 	script->not_up = is_not_up ? script->not_up + 1 : 0;
-	if (is_not_up && (!script->stop_was_killed || script->not_up >= NOT_UP_NEEDED_AFTER_KILL))
+	script->was_down = script->was_down && script->verdict != STATUS_SAYS_UP;
+	if (script->was_down ||
+	    (is_not_up && (!script->stop_was_killed || script->not_up >= NOT_UP_NEEDED_AFTER_KILL)))
 		finish(script);
 	else if (is_not_up)
 		enter_resting(
@@ -333,6 +336,7 @@ void script_down_stop_late(struct script *script)
 	span_text(resource_times(resource).stop, limit);
 	snprintf(resource->detail, sizeof resource->detail, "stop took longer than %s", limit);
 	script->stop_failed = script->stop_was_killed = true;
+	script->was_down = false;
 	measure(script);
 	enter_cleaning(script);
 }

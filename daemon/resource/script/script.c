@@ -304,8 +304,19 @@ void script_look(struct resource *resource)
 	on_next(resource->kind);
 }
 
+/* One that is believed to be down may have been started by hand. */
+static void note_precaution(struct script *script)
+{
+	if (script->phase != SCRIPT_AWAY)
+		return;
+	script->was_down = true;
+	script->never_started = !script->has_account;
+	script->is_forced = script->left_processes = false;
+}
+
 void script_stop(struct resource *resource)
 {
+	note_precaution(resource->kind);
 	script_down_begin(resource->kind);
 }
 
@@ -317,6 +328,7 @@ void script_clear(struct resource *resource)
 void script_kill(struct resource *resource, struct span limit)
 {
 	struct script *script = resource->kind;
+	note_precaution(script);
 	bool is_first = !script->is_forced;
 	script->is_forced = script->is_forced || limit.ns > 0;
 	/* A quarter is kept for killing what does not end at once. */
@@ -374,6 +386,7 @@ enum code script_open(struct resource *resource, struct error *error)
 	}
 	bool has_user;
 	task_user(resource, &script->user, &has_user);
+	script->has_account = resource->is_fit;
 	for (int i = 0; i < COMMANDS; i++)
 		script->commands[i] = (struct script_task){.resource = resource,
 		                                           .which = (enum which)i,
