@@ -240,7 +240,9 @@ uint32_t lease_votes(const struct step *step, uint8_t r)
 void lease_prove(struct step *step, uint8_t r, uint64_t epoch, struct instant at)
 {
 	struct claim *claim = &step->m->roles[r].claim;
-	if (claim->state != CLAIM_HOLDING || claim->epoch != epoch)
+	/* An orderly release needs the lease for as long as it takes. */
+	if ((claim->state != CLAIM_HOLDING && claim->state != CLAIM_RELEASING) ||
+	    claim->epoch != epoch)
 		return;
 	const bool is_over = at.ns == INSTANT_NEVER.ns;
 	claim->proven_epoch = is_over ? 0 : epoch;

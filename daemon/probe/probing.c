@@ -235,8 +235,20 @@ static void on_gone(void *context)
 
 /* --- between the resource and its listener */
 
+/* It has ended in a way that its kind noticed: probes that have stopped are no sign of a hang. */
+static void withdraw_proof(const struct probing *probing)
+{
+	struct resource *resource = probing->resource;
+	if (!resource->config->probe_lease)
+		return;
+	resource->proven_at = INSTANT_NEVER;
+	probing->listener->proven(resource);
+}
+
 static void hear_report(struct resource *resource, enum group_report report)
 {
+	if (report == REPORT_FAILED && resource->probing->is_confirmed)
+		withdraw_proof(resource->probing);
 	resource->probing->kind_failed = report == REPORT_FAILED;
 	if (report != REPORT_UP)
 		report_end(resource->probing, report);

@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "daemon/resource/consequence.h"
+
 /* Delay of the first restart; it doubles, so that a crash loop does not eat the host. */
 static const struct span RESTART_DELAY = {200 * 1000000LL};
 static const struct span RESTART_DELAY_MAX = {5 * 1000000000LL};
@@ -63,17 +65,15 @@ static bool delay_is_over(const struct group *group, const struct group_slot *sl
 	return instant_reached(group->now, slot->until);
 }
 
-/* A critical resource that never came up since the role was started is no better after a second try
- * here; another node may do. */
-static bool may_restart(const struct group *group, const struct group_slot *slot)
+/* What a maintenance defers is not reported to the group. */
+static enum consequence of_failure(const struct group *group, const struct group_slot *slot)
 {
-	return (slot->was_up || !slot->options.critical) &&
-	       group_slot_restarts(slot, group->now) < slot->options.restarts;
+	return consequence_of(TROUBLE_FAILED, slot, (struct circumstances){.now = group->now});
 }
 
 static bool is_fatal(const struct group *group, const struct group_slot *slot)
 {
-	return slot->options.critical && !may_restart(group, slot);
+	return of_failure(group, slot) == CONSEQUENCE_FAILOVER;
 }
 
 static void begin_start(struct group *group, struct group_slot *slot)
@@ -143,7 +143,7 @@ static void note_failure(struct group *group, struct group_slot *slot)
 static void try_again(struct group *group, struct group_slot *slot)
 {
 	note_failure(group, slot);
-	slot->given_up = !may_restart(group, slot);
+	slot->given_up = of_failure(group, slot) == CONSEQUENCE_OMISSION;
 	if (!slot->given_up)
 		group_slot_count_restart(slot, group->now);
 }
@@ -312,6 +312,21 @@ static void stop_pending(struct group *group)
 			step(group, &group->slots[i - 1], EVENT_FREE);
 }
 
+/* Once nothing else is awaited: an omitted resource may not start for a long time. */
+static void give_up_on_omitted(struct group *group)
+{
+	const struct group_slot *omitted = NULL;
+	for (uint8_t i = 0; i < group->count; i++) {
+		const struct group_slot *slot = &group->slots[i];
+		if ((group->awaited >> i & 1) == 0)
+			continue;
+		if (!slot->is_omitted || (slot->state != SLOT_DOWN && slot->state != SLOT_WAITING))
+			return;
+		omitted = slot;
+	}
+	abandon_restart(group, omitted);
+}
+
 static void settle_up(struct group *group)
 {
 	bool all_critical = true;
@@ -323,6 +338,7 @@ static void settle_up(struct group *group)
 			step(group, slot, EVENT_TURN);
 		all_critical = all_critical && (slot->state == SLOT_UP || !slot->options.critical);
 	}
+	give_up_on_omitted(group);
 	if (all_critical && group->phase == GROUP_STARTING) {
 		group->phase = GROUP_UP;
 		emit(group, ACT_STARTED, NULL);

@@ -10,7 +10,7 @@
  * until it has failed once. */
 static bool holds_up(const struct group_slot *slot)
 {
-	if (slot->state == SLOT_UP || slot->options.is_in_background)
+	if (slot->state == SLOT_UP || slot->options.is_in_background || slot->is_omitted)
 		return false;
 	return slot->options.critical || !slot->has_failed;
 }
@@ -20,7 +20,10 @@ uint16_t group_slots_blocked(const struct group_slot *slots, uint8_t count)
 	uint16_t missing = 0, blocked = 0;
 	for (uint8_t i = 0; i < count; i++) {
 		missing |= (uint16_t)(holds_up(&slots[i]) << i);
-		blocked |= slots[i].is_restarting ? slots[i].options.dependents : 0;
+		if (slots[i].is_omitted)
+			blocked |= (uint16_t)(1U << i);
+		else if (slots[i].is_restarting)
+			blocked |= slots[i].options.dependents;
 	}
 	for (uint8_t i = 0; i < count; i++)
 		blocked |= (uint16_t)(((slots[i].options.needs & missing) != 0) << i);

@@ -50,6 +50,7 @@ struct group_slot {
 	bool has_failed;      /* since the role was started */
 	bool given_up;        /* not critical, restarts used up: tried again after a window */
 	bool is_failed;       /* it has failed and has not been started since */
+	bool is_omitted;      /* set by the caller: it is not started, and nothing waits for it */
 	bool is_restarting;   /* its dependents wait for the outcome of its next start */
 	uint8_t cause;        /* the slot for whose restart it was last stopped; may be itself */
 	uint32_t restarts;    /* since the role was started */

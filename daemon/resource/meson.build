@@ -4,6 +4,7 @@
 resource_sources = files(
   'account.c',
   'clean.c',
+  'consequence.c',
   'follow.c',
   'group.c',
   'group_slot.c',

@@ -67,8 +67,8 @@ static struct maintenance recorded(const struct local_role *role, uint8_t scope,
 static bool is_spared(struct local_role *role, const struct resource *resource,
                       enum group_report report)
 {
-	if (report != REPORT_FAILED || !is_covered(role, resource->slot) ||
-	    role->group.slots[resource->slot].state != SLOT_UP)
+	if (report != REPORT_FAILED || role->group.slots[resource->slot].state != SLOT_UP ||
+	    role_consequence(role, resource->slot, TROUBLE_FAILED) != CONSEQUENCE_DEFERRED)
 		return false;
 	const uint8_t scope =
 	    role_is_maintained(role, resource->slot) ? resource->slot : MAINTENANCE_ROLE;
@@ -88,6 +88,8 @@ static void hear_report(struct resource *resource, enum group_report report)
 	const struct group_slot before = role->group.slots[resource->slot];
 	if (is_spared(role, resource, report))
 		return;
+	if (report == REPORT_DOWN)
+		resource->proven_at = INSTANT_NEVER;
 	group_report(&role->group, resource->slot, report, platform_now());
 	if (role->group.slots[resource->slot].state != before.state)
 		role_narrate(role, resource, &before);
@@ -97,6 +99,13 @@ static void hear_report(struct resource *resource, enum group_report report)
 static void hear_fitness(struct resource *resource)
 {
 	struct local_role *role = resource->owner;
+	struct group_slot *slot = &role->group.slots[resource->slot];
+	const bool was_omitted = slot->is_omitted;
+	slot->is_omitted =
+	    !resource->is_fit &&
+	    role_consequence(role, resource->slot, TROUBLE_UNFIT) == CONSEQUENCE_OMISSION;
+	if (slot->is_omitted != was_omitted)
+		role_narrate_omission(role, resource);
 	role->untold.fitness = true;
 	role->site->tell_soon(role->site);
 }
@@ -263,25 +272,25 @@ static bool take(bool *flag)
 	return was_set;
 }
 
+/* In a maintenance the node is unfit nevertheless, and the member defers the move. */
 static void tell_fitness(struct local_role *role)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
 	const char *unfit = hook_obstacle(role->hook);
+	if (group_is_active(&role->group))
+		on_alarm(role); /* for what is omitted now, or no longer */
 	for (uint8_t i = 0; i < role->group.count && unfit == NULL; i++)
-		unfit = role->resources[i].is_fit ? NULL : role->resources[i].unfit_why;
+		if (!role->resources[i].is_fit && !role->group.slots[i].is_omitted)
+			unfit = role->resources[i].unfit_why;
 	hooks->fitness(hooks->context, role->index, unfit == NULL, unfit == NULL ? "" : unfit);
 }
 
-/* In a time of maintenance nothing has to work. */
-static void tell_proven(const struct local_role *role)
+static void tell_proven(struct local_role *role)
 {
 	const struct runner_hooks *hooks = &role->site->hooks;
-	struct instant at = INSTANT_NEVER;
-	for (uint8_t i = 0; i < role->group.count; i++)
-		if (!is_covered(role, i))
-			at = instant_earlier(at, role->resources[i].proven_at);
+	role->proven_at = role_proven_at(role);
 	if (hooks->proven != NULL)
-		hooks->proven(hooks->context, role->index, role->group.epoch, at);
+		hooks->proven(hooks->context, role->index, role->group.epoch, role->proven_at);
 }
 
 void role_tell(struct local_role *role)
@@ -315,6 +324,7 @@ void role_start(struct local_role *role, uint64_t epoch)
 {
 	assert(role->is_listed);
 	role->untold.released = false;
+	role->proven_at = INSTANT_NEVER;
 	memset(role->is_spared, 0, sizeof role->is_spared);
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->resources[i].proven_at = INSTANT_NEVER;
@@ -460,6 +470,7 @@ enum code role_open(struct local_role *role, struct role_site *site, uint8_t ind
 	struct group_slot_options options[CONFIG_ROLE_RESOURCES_MAX];
 	role->site = site;
 	role->index = index;
+	role->proven_at = INSTANT_NEVER;
 	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
 		role->maintenance[scope].until = INSTANT_PAST;
 	role->is_listed = role_is_listed(&site->config->setup, index);

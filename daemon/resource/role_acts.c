@@ -25,6 +25,35 @@ bool role_is_maintained(const struct local_role *role, uint8_t scope)
 	return role->maintenance[scope].until.ns != INSTANT_PAST.ns;
 }
 
+enum consequence role_consequence(const struct local_role *role, uint8_t slot, enum trouble trouble)
+{
+	const struct circumstances circumstances = {
+	    .now = platform_now(),
+	    .is_maintained =
+		role_is_maintained(role, MAINTENANCE_ROLE) || role_is_maintained(role, slot),
+	    .is_released = !group_is_active(&role->group)};
+	return consequence_of(trouble, &role->group.slots[slot], circumstances);
+}
+
+struct instant role_proven_at(const struct local_role *role)
+{
+	struct instant at = INSTANT_NEVER;
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (role->resources[i].config->probe_lease &&
+		    role_consequence(role, i, TROUBLE_STALE) == CONSEQUENCE_FAILOVER)
+			at = instant_earlier(at, role->resources[i].proven_at);
+	return at;
+}
+
+/* Which resources count depends on their states. */
+static void note_proven(struct local_role *role)
+{
+	if (role->group.phase == GROUP_DOWN || role_proven_at(role).ns == role->proven_at.ns)
+		return;
+	role->untold.proven = true;
+	role->site->tell_soon(role->site);
+}
+
 /* The word of those that start or stop although their role does not. */
 static void explain(const struct local_role *role, struct resource *resource, const char *alone)
 {
@@ -119,9 +148,10 @@ static void act_restarted(struct local_role *role, const struct group_act *act)
 	else if (act->slot == GROUP_NO_SLOT)
 		snprintf(problem, WHY_BYTES, "role %s is being released", role_name(role));
 	else
-		snprintf(problem, WHY_BYTES, "resource %s: %s",
-		         role->resources[act->slot].config->name,
-		         role->resources[act->slot].detail);
+		snprintf(
+		    problem, WHY_BYTES, "resource %s: %s", role->resources[act->slot].config->name,
+		    role->group.slots[act->slot].is_omitted ? role->resources[act->slot].unfit_why
+							    : role->resources[act->slot].detail);
 	role->untold.restarted = true;
 	role->site->tell_soon(role->site);
 }
@@ -270,5 +300,6 @@ void role_carry_out(struct local_role *role)
 	role->is_busy = false;
 	note_dropped(role);
 	note_stop_failed(role);
+	note_proven(role);
 	role_set_alarm(role);
 }

@@ -5,12 +5,19 @@
  */
 #pragma once
 
+#include "daemon/resource/consequence.h"
 #include "daemon/resource/role_state.h"
 
 const char *role_name(const struct local_role *role);
 struct log *role_log(const struct local_role *role);
 /* Whether failures of its resources have no consequences now. */
 bool role_is_maintained(const struct local_role *role, uint8_t scope);
+/* What this trouble with the resource in `slot` would lead to now. */
+enum consequence role_consequence(const struct local_role *role, uint8_t slot,
+                                  enum trouble trouble);
+/* When the resources last proved that they work, of those whose stale probes would end the lease.
+ * INSTANT_NEVER: there are none. */
+struct instant role_proven_at(const struct local_role *role);
 
 /* Does all that the group asks for. Resources may answer from inside, which adds to the list. */
 void role_carry_out(struct local_role *role);

@@ -92,3 +92,18 @@ void role_narrate_probe(const struct local_role *role, const struct resource *re
 	log_write(role_log(role), LEVEL_WARNING, "%s", text);
 	tell_change(role, resource, CHANGE_PROBE_FAILED, (struct span){0}, text);
 }
+
+void role_narrate_omission(const struct local_role *role, const struct resource *resource)
+{
+	char text[NARRATED_BYTES];
+	if (resource->is_fit) {
+		log_write(role_log(role), LEVEL_INFO, "resource %s: possible here again",
+		          resource->config->name);
+		return;
+	}
+	snprintf(text, sizeof text, "resource %s: %s; on this node role %s runs without it",
+	         resource->config->name, resource->unfit_why, role_name(role));
+	log_write(role_log(role), LEVEL_WARNING, "%s", text);
+	if (group_is_active(&role->group))
+		tell_change(role, resource, CHANGE_FAILED, (struct span){0}, text);
+}

@@ -12,3 +12,5 @@ void role_narrate(const struct local_role *role, struct resource *resource,
 /* A probe of it failed; `fall` in a row are a failure of the resource. */
 void role_narrate_probe(const struct local_role *role, const struct resource *resource,
                         unsigned fall);
+/* One that is not critical has become unfit, or fit again. */
+void role_narrate_omission(const struct local_role *role, const struct resource *resource);

@@ -50,5 +50,6 @@ struct local_role {
 	struct maintenance maintenance[MAINTENANCE_SCOPES];
 	bool is_spared[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */
 	bool is_dropping; /* what it adopted and does not want is not known to be down yet */
+	struct instant proven_at;      /* as the hook `proven` last had it */
 	struct instant expected_until; /* of runner_expect; 0: it never was */
 };

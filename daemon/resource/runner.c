@@ -241,6 +241,8 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	view->state = in->given_up || cannot_restart ? RESOURCE_FAILED : states[in->state];
 	if (in->state == SLOT_WAITING && !group_is_active(&role->group))
 		view->state = RESOURCE_DOWN;
+	if (in->is_omitted && group_is_active(&role->group))
+		view->state = RESOURCE_FAILED;
 	view->since_known = in->since.ns != 0;
 	view->since = in->since;
 	view->restarts = in->restarts;
@@ -260,6 +262,8 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	const bool is_said =
 	    resource->says[0] != '\0' && (is_starting || resource->detail[0] == '\0');
 	memcpy(view->detail, is_said ? resource->says : resource->detail, sizeof view->detail);
+	if (in->is_omitted)
+		memcpy(view->detail, resource->unfit_why, sizeof view->detail);
 	if (view->state == RESOURCE_UP && view->detail[0] == '\0')
 		repairs_text(&resource->repairs, platform_now(), view->detail);
 }

@@ -12,6 +12,7 @@ foreach name : [
   'dates',
   'escalation',
   'findings_all',
+  'consequence',
   'group',
   'group_needs',
   'group_restarts',
