@@ -132,7 +132,7 @@ static void schedule(struct group *group, struct group_slot *slot)
 static void note_failure(struct group *group, struct group_slot *slot)
 {
 	slot->has_failed = slot->is_failed = true;
-	slot->is_restarting = false;
+	slot->is_restarting = slot->is_restarting && slot->options.critical;
 	slot->cause = index_of(group, slot);
 	slot->until = INSTANT_NEVER;
 	if ((group->awaited & bit_of(group, slot)) != 0)
@@ -187,7 +187,7 @@ static void tell_stuck(struct group *group, struct group_slot *slot)
 	if (!group_slot_is_hopeless(slot, STUCK_INTERVAL))
 		return;
 	/* Else the role would count as up for as long as its restart hangs. */
-	if (slot->options.critical || delays_critical(group, slot))
+	if (slot->options.critical || group->is_suspended || delays_critical(group, slot))
 		report_failure(group, slot);
 	if ((group->awaited & bit_of(group, slot)) != 0)
 		abandon_restart(group, slot);
@@ -306,6 +306,8 @@ static void step(struct group *group, struct group_slot *slot, enum slot_event e
 
 static void stop_pending(struct group *group)
 {
+	if (group->has_followers && !group->followers_are_down && group_interrupts_followers(group))
+		return;
 	for (uint8_t i = group->count; i > 0; i--)
 		if (group->slots[i - 1].state == SLOT_PENDING &&
 		    !group_slot_must_wait(group->slots, group->count, i - 1))
@@ -330,6 +332,8 @@ static void give_up_on_omitted(struct group *group)
 static void settle_up(struct group *group)
 {
 	bool all_critical = true;
+	if (group->is_suspended)
+		return;
 	/* Nothing that is started here is up at once. */
 	const uint16_t blocked = group_slots_blocked(group->slots, group->count);
 	for (uint8_t i = 0; i < group->count; i++) {
@@ -364,7 +368,7 @@ static void settle_down(struct group *group)
 
 static void settle(struct group *group)
 {
-	if (is_running(group))
+	if (is_running(group) || (group->is_suspended && group->phase == GROUP_FAILED))
 		stop_pending(group);
 	if ((group->phase == GROUP_STARTING && !group->is_held) || group->phase == GROUP_UP)
 		settle_up(group);
@@ -475,6 +479,32 @@ static void distrust_down(struct group *group)
 	}
 }
 
+static void interrupt(struct group *group, struct group_slot *slot)
+{
+	if (slot->state != SLOT_STARTING && slot->state != SLOT_UP && slot->state != SLOT_BROKEN)
+		return;
+	slot->cause = GROUP_NO_SLOT;
+	step(group, slot, EVENT_RESTART);
+}
+
+void group_interrupt(struct group *group, uint8_t slot, struct instant now)
+{
+	assert(slot < group->count);
+	group->now = now;
+	if (is_running(group))
+		interrupt(group, &group->slots[slot]);
+	settle(group);
+}
+
+void group_suspend(struct group *group, bool is_suspended, struct instant now)
+{
+	group->now = now;
+	group->is_suspended = is_suspended;
+	for (uint8_t i = 0; i < group->count && is_suspended && group_is_active(group); i++)
+		interrupt(group, &group->slots[i]);
+	settle(group);
+}
+
 static void force_all(struct group *group, bool addresses)
 {
 	for (uint8_t i = 0; i < group->count; i++)
@@ -530,6 +560,31 @@ void group_tick(struct group *group, struct instant now)
 bool group_is_active(const struct group *group)
 {
 	return is_running(group) || group->phase == GROUP_FAILED;
+}
+
+bool group_is_up(const struct group *group)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].options.critical && group->slots[i].state != SLOT_UP)
+			return false;
+	return group->phase == GROUP_UP && !group->is_suspended;
+}
+
+bool group_is_idle(const struct group *group)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].state != SLOT_DOWN && group->slots[i].state != SLOT_WAITING)
+			return false;
+	return group->is_suspended || !group_is_active(group);
+}
+
+bool group_interrupts_followers(const struct group *group)
+{
+	bool interrupts = group->is_suspended;
+	for (uint8_t i = 0; i < group->count; i++)
+		interrupts = interrupts || (group->slots[i].is_restarting &&
+		                            group->slots[i].options.restarts_followers);
+	return interrupts && group_is_active(group);
 }
 
 struct instant group_deadline(const struct group *group)

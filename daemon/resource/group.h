@@ -69,7 +69,11 @@ struct group {
 	struct span limit;  /* of a forced release */
 	struct instant now; /* of the call under way */
 	bool is_held; /* by the caller: nothing starts until it clears this and calls group_tick */
-	uint16_t awaited; /* slots, as bits, that group_restart waits for; 0: none is under way */
+	bool has_followers; /* set by the caller: other roles are `with` this one */
+	/* Likewise, followed by group_tick: the answer to group_interrupts_followers. */
+	bool followers_are_down;
+	bool is_suspended; /* see group_suspend */
+	uint16_t awaited;  /* slots, as bits, that group_restart waits for; 0: none is under way */
 	uint8_t count;
 	struct group_slot slots[GROUP_SLOTS_MAX];
 	uint8_t act_count;
@@ -100,12 +104,24 @@ void group_release(struct group *group, uint64_t epoch, bool forced, struct span
 void group_restart(struct group *group, uint16_t slots, struct instant now);
 /* Starts again, with all their restarts, those of these slots that were given up. Returns them. */
 uint16_t group_retry(struct group *group, uint16_t slots, struct instant now);
+/* Restarts a slot that is starting or up, and its dependents, for the sake of another role. */
+void group_interrupt(struct group *group, uint8_t slot, struct instant now);
+/* While the role that this one is `with` restarts: everything stops in order, and starts again when
+ * that is over. At any time; it outlasts a release. */
+void group_suspend(struct group *group, bool is_suspended, struct instant now);
 void group_report(struct group *group, uint8_t slot, enum group_report report, struct instant now);
 /* At group_deadline, harmless at any time. */
 void group_tick(struct group *group, struct instant now);
 
 /* Started, and not released since. */
 bool group_is_active(const struct group *group);
+/* It is up, and none of its critical resources is being restarted. */
+bool group_is_up(const struct group *group);
+/* Nothing of it runs, and nothing is about to start. */
+bool group_is_idle(const struct group *group);
+/* Whether a restart is under way for which its followers have to be down. It stops nothing for a
+ * restart before they are. */
+bool group_interrupts_followers(const struct group *group);
 /* INSTANT_NEVER: nothing to wait for. */
 struct instant group_deadline(const struct group *group);
 /* Takes the next act; the caller does them in this order. Reports may come between two. */

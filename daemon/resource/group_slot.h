@@ -30,8 +30,9 @@ enum { SLOT_STATES = SLOT_KILLING + 1 };
 
 struct group_slot_options {
 	bool critical;
-	bool is_address;       /* forced release takes these first */
-	bool is_in_background; /* those that need it do not wait until it is up */
+	bool is_address;         /* forced release takes these first */
+	bool is_in_background;   /* those that need it do not wait until it is up */
+	bool restarts_followers; /* the roles `with` its own are among its dependents */
 	/* Slots, as bits: it starts when they are up, and they stop when it is down. With what
 	 * those need, and never itself. */
 	uint16_t needs;
@@ -52,7 +53,7 @@ struct group_slot {
 	bool is_failed;       /* it has failed and has not been started since */
 	bool is_omitted;      /* set by the caller: it is not started, and nothing waits for it */
 	bool is_restarting;   /* its dependents wait for the outcome of its next start */
-	uint8_t cause;        /* the slot for whose restart it was last stopped; may be itself */
+	uint8_t cause;        /* the slot whose restart last stopped it, or GROUP_NO_SLOT */
 	uint32_t restarts;    /* since the role was started */
 	uint8_t recent_count;
 	uint16_t times_stuck;                    /* told to be, since it was last killed */

@@ -20,6 +20,7 @@ resource_sources = files(
   'role.c',
   'role_acts.c',
   'role_command.c',
+  'role_followers.c',
   'role_narrate.c',
   'run_file.c',
   'run_records.c',

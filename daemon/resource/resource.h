@@ -62,6 +62,8 @@ struct resource_listener {
 	void (*probe_failed)(struct resource *resource, unsigned fall);
 	/* A stop has failed, perhaps not for the first time; `may_run` is set. */
 	void (*stop_failed)(struct resource *resource);
+	/* Only of a face (shared.h): another role restarts it, and waits for this one. */
+	void (*interrupted)(struct resource *resource);
 };
 
 /* Why the commands of a resource run, for their environment. */
@@ -182,8 +184,8 @@ struct resource_ops {
 	/* This node has requested votes for the role at `epoch`. Does slow parts of `start` early;
 	 * that must be harmless if `start` never follows. NULL: there are none. */
 	void (*prepare)(struct resource *resource, uint64_t epoch);
-	/* An orderly end, also of a start under way, of what is broken, and of what it never started
-	 * or has stopped before. Answers down. */
+	/* An orderly end, also of a start under way, of what is broken, and of what it never
+	 * started or has stopped before. Answers down. */
 	void (*stop)(struct resource *resource);
 	/* An end at once, also during stop. `limit` is what an orderly end may still take; 0: none.
 	 * Tries until nothing is left and answers down only then. May be called again. */

@@ -143,7 +143,15 @@ static void hear_probe(struct resource *resource, unsigned fall)
 	role_narrate_probe(resource->owner, resource, fall);
 }
 
+static void hear_interruption(struct resource *resource)
+{
+	struct local_role *role = resource->owner;
+	group_interrupt(&role->group, resource->slot, platform_now());
+	role_carry_out(role);
+}
+
 static const struct resource_listener listener = {.report = hear_report,
+                                                  .interrupted = hear_interruption,
                                                   .probe_failed = hear_probe,
                                                   .fitness = hear_fitness,
                                                   .may_act = may_act,
@@ -247,6 +255,11 @@ static void on_alarm(void *context)
 	role_carry_out(role);
 }
 
+void role_wake(struct local_role *role)
+{
+	on_alarm(role);
+}
+
 unsigned role_announce(struct local_role *role)
 {
 	unsigned count = 0;
@@ -278,7 +291,7 @@ static void tell_fitness(struct local_role *role)
 	const struct runner_hooks *hooks = &role->site->hooks;
 	const char *unfit = hook_obstacle(role->hook);
 	if (group_is_active(&role->group))
-		on_alarm(role); /* for what is omitted now, or no longer */
+		role_wake(role); /* for what is omitted now, or no longer */
 	for (uint8_t i = 0; i < role->group.count && unfit == NULL; i++)
 		if (!role->resources[i].is_fit && !role->group.slots[i].is_omitted)
 			unfit = role->resources[i].unfit_why;
@@ -391,17 +404,21 @@ static uint16_t slots_in(const struct local_role *role, uint8_t scope)
 
 enum code role_restart(struct local_role *role, uint8_t scope, struct error *error)
 {
-	if (!group_is_active(&role->group) || slots_in(role, scope) == 0)
+	const uint16_t slots = slots_in(role, scope);
+	if (!group_is_active(&role->group) || slots == 0)
 		return error_set(error, CODE_NOT_FOUND, "role %s does not run on this node",
 		                 role_name(role));
-	if (role->group.awaited != 0 || role->untold.restarted)
+	if (role->group.awaited != 0 || role->awaits_followers || role->untold.restarted)
 		return error_set(error, CODE_EXISTS,
 		                 "a restart in role %s is under way; wait for its end",
 		                 role_name(role));
 	log_write(role_log(role), LEVEL_INFO, "%s %s: restarting on request", scope_kind(scope),
 	          scope_name(role, scope));
 	role->untold.failed = false;
-	group_restart(&role->group, slots_in(role, scope), platform_now());
+	group_restart(&role->group, slots, platform_now());
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if ((slots >> i & 1) != 0)
+			shared_restart(&role->resources[i]);
 	role_carry_out(role);
 	return CODE_OK;
 }
@@ -429,11 +446,20 @@ static void fill_options(const struct config *all, uint8_t role, uint8_t slot,
 	options->is_address = type_is_address(config);
 	options->needs = needs_of(all, role, slot);
 	options->dependents = needs_dependents(all, role, slot);
+	options->restarts_followers = options->critical && config->restart_dependents;
 	options->is_in_background = type_at(config->type)->is_in_background;
 	options->start_timeout = times_of(config, NULL).start;
 	options->stop_timeout = times_of(config, NULL).stop;
 	options->restarts = config->restarts;
 	options->window = config->restart_window;
+}
+
+static bool has_followers(const struct setup *setup, uint8_t role)
+{
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if ((setup->roles[r].with >> role & 1) != 0)
+			return true;
+	return false;
 }
 
 bool role_is_listed(const struct setup *setup, uint8_t role)
@@ -483,6 +509,7 @@ enum code role_open(struct local_role *role, struct role_site *site, uint8_t ind
 	for (uint8_t i = 0; i < config->resource_count; i++)
 		fill_options(site->config, index, i, &options[i]);
 	group_init(&role->group, options, config->resource_count);
+	role->group.has_followers = has_followers(&site->config->setup, index);
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		enum code code = open_resource(role, i, error);
 		if (code != CODE_OK) {

@@ -20,6 +20,8 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 void role_release(struct local_role *role, uint64_t epoch, bool forced, struct span limit);
 enum code role_restart(struct local_role *role, uint8_t scope, struct error *error);
 unsigned role_retry(struct local_role *role, uint8_t scope);
+/* After a change of what its group waits for. */
+void role_wake(struct local_role *role);
 unsigned role_announce(struct local_role *role);
 /* Replaces the one before; one whose end has passed ends it now. */
 void role_maintain(struct local_role *role, uint8_t scope, const struct maintenance *maintenance);

@@ -54,6 +54,14 @@ static void note_proven(struct local_role *role)
 	role->site->tell_soon(role->site);
 }
 
+static void note_followers(struct local_role *role)
+{
+	if (!role->group.has_followers && role->site->config->setup.roles[role->index].with == 0)
+		return;
+	role->site->followers_are_due = true;
+	role->site->tell_soon(role->site);
+}
+
 /* The word of those that start or stop although their role does not. */
 static void explain(const struct local_role *role, struct resource *resource, const char *alone)
 {
@@ -85,7 +93,7 @@ static void act_stop(struct local_role *role, const struct group_act *act)
 {
 	struct resource *resource = &role->resources[act->slot];
 	const struct group_slot *slot = &role->group.slots[act->slot];
-	if (slot->state == SLOT_MENDING && slot->cause != act->slot)
+	if (slot->state == SLOT_MENDING && slot->cause != act->slot && slot->cause != GROUP_NO_SLOT)
 		log_write(role_log(role), LEVEL_INFO, "resource %s: stopping it while %s restarts",
 		          resource->config->name, role->resources[slot->cause].config->name);
 	explain_end(role, resource);
@@ -152,7 +160,8 @@ static void act_restarted(struct local_role *role, const struct group_act *act)
 		    problem, WHY_BYTES, "resource %s: %s", role->resources[act->slot].config->name,
 		    role->group.slots[act->slot].is_omitted ? role->resources[act->slot].unfit_why
 							    : role->resources[act->slot].detail);
-	role->untold.restarted = true;
+	role->awaits_followers = act->kind == ACT_RESTARTED && role->group.has_followers;
+	role->untold.restarted = !role->awaits_followers;
 	role->site->tell_soon(role->site);
 }
 
@@ -301,5 +310,6 @@ void role_carry_out(struct local_role *role)
 	note_dropped(role);
 	note_stop_failed(role);
 	note_proven(role);
+	note_followers(role);
 	role_set_alarm(role);
 }

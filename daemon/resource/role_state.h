@@ -33,6 +33,7 @@ struct role_site {
 	struct resource_site resources;
 	struct runner_hooks hooks;
 	struct hook_debts *debts; /* owned by the runner; NULL: no role has a hook */
+	bool followers_are_due;   /* role_followers_update is, with the next role_tell */
 	void (*tell_soon)(struct role_site *site); /* has role_tell called from the loop */
 };
 
@@ -49,7 +50,8 @@ struct local_role {
 	struct occasion occasion; /* of the last start or release */
 	struct maintenance maintenance[MAINTENANCE_SCOPES];
 	bool is_spared[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */
-	bool is_dropping; /* what it adopted and does not want is not known to be down yet */
+	bool awaits_followers; /* its restart on request is not answered before they are up */
+	bool is_dropping;      /* what it adopted and does not want is not known to be down yet */
 	struct instant proven_at;      /* as the hook `proven` last had it */
 	struct instant expected_until; /* of runner_expect; 0: it never was */
 };

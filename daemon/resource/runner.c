@@ -17,6 +17,7 @@
 #include "daemon/resource/role.h"
 #include "daemon/resource/role_acts.h"
 #include "daemon/resource/role_command.h"
+#include "daemon/resource/role_followers.h"
 #include "daemon/resource/shared.h"
 #include "daemon/resource/vip/address_lifetime.h"
 
@@ -39,6 +40,10 @@ static void on_tell(uv_idle_t *teller)
 	struct runner *runner = teller->data;
 	uint8_t last = 0;
 	uv_idle_stop(teller); /* a hook may start it again */
+	if (runner->site.followers_are_due) {
+		runner->site.followers_are_due = false;
+		role_followers_update(runner->roles, runner->role_count);
+	}
 	for (uint8_t i = 0; i < runner->role_count; i++)
 		last = role_has_news(&runner->roles[i]) ? i : last;
 	for (uint8_t i = 0; i < runner->role_count; i++) {

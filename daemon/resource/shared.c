@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Where the resource is and what each face waits for. A failure is told to every face; each role
- * then stops and starts its own as it would any resource, and the first stop and the first start
- * are those of the one behind.
+ * then stops and starts its own as it would any resource. The last stop and the first start are
+ * those of the one behind, so that the dependents in all roles are down in between.
  */
 #include "daemon/resource/shared.h"
 
@@ -17,9 +17,10 @@
 /* What the role of a face wants. */
 enum want {
 	WANT_NOTHING,
-	WANT_START, /* it waits for the answer */
-	WANT_UP,    /* it was told that the resource is up */
-	WANT_DOWN,  /* it waits for the end */
+	WANT_START,   /* it waits for the answer */
+	WANT_UP,      /* it was told that the resource is up */
+	WANT_REMAINS, /* it was up and is to restart; the role still stops what needs it */
+	WANT_DOWN,    /* it waits for the end */
 };
 
 struct face {
@@ -101,7 +102,7 @@ static void hear_report(struct resource *behind, enum group_report report)
 			return;
 		shared->state = IS_BROKEN;
 		answer(shared, WANT_START, WANT_NOTHING, report);
-		answer(shared, WANT_UP, WANT_NOTHING, report);
+		answer(shared, WANT_UP, WANT_REMAINS, report);
 		return;
 	case REPORT_DOWN:
 		if (shared->state != IS_STOPPING)
@@ -124,7 +125,7 @@ static void hear_proven(struct resource *behind)
 {
 	const struct shared *shared = behind->owner;
 	for (struct face *face = shared->faces; face != NULL; face = face->next) {
-		if (face->want != WANT_UP && face->want != WANT_START)
+		if (face->want == WANT_NOTHING || face->want == WANT_DOWN)
 			continue;
 		face->resource->proven_at = behind->proven_at;
 		face->resource->listener->proven(face->resource);
@@ -193,19 +194,25 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .stop_failed = hear_stop_failed,
                                                   .proven = hear_proven};
 
+static bool is_here(const struct shared *shared)
+{
+	return shared->state == IS_STARTING || shared->state == IS_UP;
+}
+
+static bool is_user(const struct face *face)
+{
+	if (face->want == WANT_START)
+		return is_here(face->shared);
+	return face->want == WANT_UP || face->want == WANT_REMAINS;
+}
+
 /* Another role that has it here; NULL: there is none. */
 static const struct face *other_user(const struct face *leaving)
 {
 	const struct face *face = leaving->shared->faces;
-	while (face != NULL &&
-	       (face == leaving || (face->want != WANT_START && face->want != WANT_UP)))
+	while (face != NULL && (face == leaving || !is_user(face)))
 		face = face->next;
 	return face;
-}
-
-static bool is_here(const struct shared *shared)
-{
-	return shared->state == IS_STARTING || shared->state == IS_UP;
 }
 
 /* True: nothing is left of it for this role, and the rest is another's. */
@@ -215,7 +222,7 @@ static bool leave(struct face *face)
 	const struct face *other = other_user(face);
 	if (shared->state == IS_DOWN) /* it may have been started by hand */
 		run_for(shared, face->resource);
-	if (!is_here(shared) || other == NULL)
+	if (other == NULL)
 		return false;
 	face->want = WANT_NOTHING;
 	if (shared->behind.role_id == face->resource->role_id) {
@@ -226,10 +233,32 @@ static bool leave(struct face *face)
 	return true;
 }
 
+/* Also a role in maintenance, which has ignored the failure. */
+static void interrupt_all(const struct shared *shared)
+{
+	for (const struct face *face = shared->faces; face != NULL; face = face->next)
+		if (face->want == WANT_REMAINS)
+			face->resource->listener->interrupted(face->resource);
+}
+
+void shared_restart(struct resource *resource)
+{
+	if (resource->ops != &shared_ops)
+		return;
+	struct shared *shared = ((struct face *)resource->kind)->shared;
+	if (shared->state == IS_UP)
+		shared->state = IS_BROKEN;
+	for (struct face *face = shared->faces; face != NULL; face = face->next)
+		if (face->want == WANT_UP)
+			face->want = WANT_REMAINS;
+	interrupt_all(shared);
+}
+
 static void shared_start(struct resource *resource)
 {
 	struct face *face = resource->kind;
 	face->want = WANT_START;
+	interrupt_all(face->shared);
 	proceed(face->shared);
 }
 

@@ -65,6 +65,12 @@ static void on_answered(void *context, uint8_t role, enum verdict verdict)
 	stage->roles[role].verdict = verdict;
 }
 
+static void on_restarted(void *context, uint8_t role, const char *problem)
+{
+	struct stage *stage = context;
+	stage->roles[role].restarted += problem == NULL;
+}
+
 static void on_stuck(void *context, uint8_t role)
 {
 	struct stage *stage = context;
@@ -216,6 +222,7 @@ void stage_again(struct stage *stage)
 	    .failed = on_failed,
 	    .fitness = on_fitness,
 	    .stuck = on_stuck,
+	    .restarted = on_restarted,
 	    .answered = on_answered,
 	    .may_act = may_act,
 	};

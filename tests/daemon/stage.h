@@ -18,6 +18,7 @@ enum { STAGE_ROLES = 3, STAGE_WORDS_BYTES = 512, STAGE_REPORT_BYTES = 2048 };
 struct stage_role {
 	bool may_act;
 	unsigned started, dropped, released, failed, stuck; /* hooks called */
+	unsigned restarted;                                 /* with success */
 	unsigned answers;                                   /* to runner_command; the last was: */
 	enum verdict verdict;
 	uint64_t epoch; /* of the last hook */

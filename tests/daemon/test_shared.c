@@ -117,6 +117,43 @@ START_TEST(its_death_is_mended_once_for_both_roles)
 }
 END_TEST
 
+static bool is_restarted(struct stage *stage)
+{
+	return stage->roles[SQL_ONE].restarted > 0;
+}
+
+START_TEST(a_restart_on_request_in_one_role_restarts_it_for_both)
+{
+	struct stage *stage = start_both("/bin/sleep 60");
+	const int64_t pid = pid_of(stage, "ssis"), two = pid_of(stage, "two");
+	ck_assert_int_eq(runner_restart(stage->runner, SQL_ONE, 1, NULL), CODE_OK);
+	ck_assert_int_eq(runner_restart(stage->runner, SQL_ONE, 1, NULL), CODE_EXISTS);
+	stage_until(stage, is_restarted, "the restart is answered");
+	ck_assert(!stage_is_alive(pid) && stage_is_alive(pid_of(stage, "ssis")) &&
+	          stage_is_alive(two));
+	ck_assert_uint_eq(stage_view(stage, "ssis").restarts, 0);
+	end_both(stage);
+}
+END_TEST
+
+/* Role 1 follows role 0, and both have ssis. */
+START_TEST(a_restart_on_request_is_answered_when_the_follower_is_up_again)
+{
+	struct stage *stage = open_lab("/bin/sleep 60");
+	stage->config.setup.roles[SQL_TWO].with = 1 << SQL_ONE;
+	stage->config.resources[1].ready_delay = span_ms(200);
+	stage_open(stage);
+	stage_start(stage, SQL_ONE, 1);
+	stage_start(stage, SQL_TWO, 7);
+	const int64_t pid = pid_of(stage, "ssis"), two = pid_of(stage, "two");
+	ck_assert_int_eq(runner_restart(stage->runner, SQL_ONE, RUNNER_WHOLE_ROLE, NULL), CODE_OK);
+	stage_until(stage, is_restarted, "the restart is answered");
+	ck_assert(!stage_is_alive(pid) && !stage_is_alive(two));
+	ck_assert_int_eq(stage_view(stage, "two").state, RESOURCE_UP);
+	end_both(stage);
+}
+END_TEST
+
 static bool role_one_failed(struct stage *stage)
 {
 	return stage->roles[SQL_ONE].failed > 0;
@@ -210,6 +247,8 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_forced_release_of_one_role_leaves_it_to_the_other,
 	    its_death_is_mended_once_for_both_roles,
+	    a_restart_on_request_in_one_role_restarts_it_for_both,
+	    a_restart_on_request_is_answered_when_the_follower_is_up_again,
 	    its_failure_concerns_only_the_role_whose_line_says_so,
 	    one_role_may_come_while_the_other_one_stops_it,
 	    the_next_worker_goes_on_with_it_for_both_roles,

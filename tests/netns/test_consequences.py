@@ -1,18 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """A missing carrier and a stale probe obey `critical` and `restart`, as a failure does."""
-import os
-import signal
-
 import pytest
 
 from lab import Role
 from services import PATIENCE, Services
 
 VIP = "10.77.0.100/24"
-
-
-def is_healthy(cluster):
-    return cluster.command("w1", "status")[0] == 0
 
 
 @pytest.mark.ci
@@ -29,14 +22,14 @@ def test_an_optional_address_without_carrier_neither_moves_nor_bars_its_role(mak
     for name, host in zip(cluster.nodes, hosts):
         host.ip("link set cable down")
         cluster.wait_log(name, "interface spare is down or has no carrier", timeout=PATIENCE)
-    assert "no carrier" in cluster.command("alpha", "status", "web")[1]
-    cluster.wait_for(lambda: not is_healthy(cluster), "a problem on the witness", PATIENCE)
+    warning = "backup: the role runs without it: interface spare is down or has no carrier"
+    assert warning in " ".join(cluster.command("alpha", "status")[1].split())
     assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
 
     cluster.must("w1", "move", "web", "beta", "--wait")
     hosts[1].ip("link set cable up")
     cluster.wait_log("beta", "resource backup: up", timeout=PATIENCE)
-    cluster.wait_for(lambda: is_healthy(cluster), "health", PATIENCE)
+    assert "runs without it" not in cluster.command("beta", "status")[1]
 
 
 @pytest.mark.ci
@@ -58,7 +51,8 @@ def test_with_probe_lease_a_crash_is_restarted_in_place_however_long_that_takes(
         "db": services("db", **keys), "app": services("app", linger=3, **keys)})]).boot()
     epoch = cluster.status("alpha").epoch("web")
     services.forget()
-    os.kill(int((tmp_path / "db.pid").read_text()), signal.SIGKILL)
+    alpha = cluster.members["alpha"].host
+    assert alpha.run(["sh", "-c", f"kill -9 $(cat {tmp_path}/db.pid)"])[0] == 0
     services.wait(cluster, "-app +db +app")
     assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
 

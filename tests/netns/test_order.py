@@ -3,6 +3,7 @@
 in a release.
 """
 import shutil
+import signal
 from pathlib import Path
 
 import pytest
@@ -85,16 +86,15 @@ def marker(directory, name, **keys):
             "stop": f"/bin/sh -c 'rm -f {file}'", **keys}
 
 
-@pytest.mark.ci
-@pytest.mark.parametrize("how", ["move", "partition"])
+@pytest.mark.parametrize("how", [pytest.param("move", marks=pytest.mark.ci), "partition"])
 def test_what_was_given_up_and_started_by_hand_does_not_run_twice(make, tmp_path, how):
     (tmp_path / "helper-alpha.broken").touch()
     cluster = make(timing="lan", roles=[Role("web", "10.77.0.100/24", resources={
         "helper": marker(tmp_path, "helper", critical="no", restart="none"),
         "app": marker(tmp_path, "app")})]).boot()
     cluster.wait_log("alpha", "continues without it")
-    cluster.wait_for(lambda: not list((cluster.members["alpha"].directory / "run").glob("*.helper")),
-                     "the end of its stop", PATIENCE)
+    record = cluster.members["alpha"].directory / "run" / "left.script.helper"
+    cluster.wait_for(lambda: not record.exists(), "the end of its stop", PATIENCE)
     (tmp_path / "helper-alpha").touch()
     if how == "move":
         cluster.must("w1", "move", "web", "beta", "--wait")
@@ -102,3 +102,40 @@ def test_what_was_given_up_and_started_by_hand_does_not_run_twice(make, tmp_path
         cluster.isolate("alpha")
     cluster.wait_for((tmp_path / "helper-beta").exists, "the start on beta", PATIENCE)
     assert not (tmp_path / "helper-alpha").exists(), f"{stalls.NEVER_REPEATED}: two copies"
+
+
+def test_roles_that_follow_stop_before_their_leader_restarts_and_start_after_it(make, services):
+    cluster = make(timing="lan", roles=[
+        Role("front", resources={"proxy": services("proxy")}, **{"with": "web"}),
+        Role("store", resources={"cache": services("cache", restart_dependents="no"),
+                                 "data": services("data"), "db": services("db")}),
+        Role("web", resources={"app": services("app")}, **{"with": "store"}),
+        Role("reports", resources={"report": {"type": "process", "command": "/bin/sleep 1000"}},
+             after="store")]).boot()
+    epochs = [cluster.status("alpha").epoch(role.name) for role in cluster.roles]
+    for name, story in [("data", "-proxy -app -db -data +data +db +app +proxy"),
+                        ("cache", "-cache +cache"), ("app", "-proxy -app +app +proxy")]:
+        services.forget()
+        services.fail(name)
+        services.wait(cluster, story)
+        cluster.wait_for(lambda: cluster.command("alpha", "status")[0] == 0, "health", PATIENCE)
+        assert services.story() == story
+    assert epochs == [cluster.status("alpha").epoch(role.name) for role in cluster.roles]
+    assert cluster.log("alpha").count("resource report: up") == 1
+
+    services.forget()
+    cluster.end_daemon("alpha", signal.SIGTERM)
+    services.wait(cluster, "-proxy -app -db -data -cache +cache +data +db +app +proxy")
+
+
+def test_a_shared_resource_restarts_when_its_dependents_in_all_roles_are_down(make, services):
+    cluster = make(timing="lan", roles=[Role("one", others=["db", "quick"]),
+                                        Role("two", others=["db", "slow"])])
+    for name, linger in [("db", 0.2), ("quick", 0), ("slow", 2)]:
+        cluster.add_section("resource", name, services(name, linger=linger, user="root"))
+    cluster.boot()
+    services.forget()
+    services.fail("db")
+    cluster.wait_for(lambda: len(services.story().split()) == 6, "the restart", PATIENCE)
+    assert services.story() in [f"-quick -slow -db +db +{first} +{second}"
+                                for first, second in (("quick", "slow"), ("slow", "quick"))]

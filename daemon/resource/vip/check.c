@@ -204,9 +204,10 @@ void vip_check(struct check *check, const struct config_resource *resource)
 		check_lack(check, resource->name, &error);
 		break;
 	case LINK_DOWN:
-		(void)error_set(&error, CODE_NOT_FOUND,
-		                "interface %s is down or has no carrier: its role cannot run here",
-		                resource->interface);
+		(void)error_set(
+		    &error, CODE_NOT_FOUND,
+		    "interface %s is down or has no carrier: the address cannot be used here",
+		    resource->interface);
 		check_warn(check, resource->name, error.text);
 		break;
 	case LINK_UP:
