@@ -76,8 +76,7 @@ static const char *const refused[VERDICTS] = {
 		     "{role}",
     [VERDICT_FAILED] = "{name} did not come up again on {target}: {why}",
     [VERDICT_NOT_UP] = "{name} is not up on {target}; see `failoverd status {role}`",
-    [VERDICT_UNSUPPORTED] = "{name} is shared with another role that is up on {target}; move or "
-			    "stop that role first",
+    [VERDICT_UNSUPPORTED] = "{name} does not support this on {target}",
 };
 
 /* Where a restart or a reload has other words than the above. */

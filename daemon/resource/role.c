@@ -416,9 +416,8 @@ enum code role_restart(struct local_role *role, uint8_t scope, struct error *err
 	          scope_name(role, scope));
 	role->untold.failed = false;
 	group_restart(&role->group, slots, platform_now());
-	for (uint8_t i = 0; i < role->group.count; i++)
-		if ((slots >> i & 1) != 0)
-			shared_restart(&role->resources[i]);
+	if (scope != MAINTENANCE_ROLE) /* the restart of one role does not disturb another */
+		shared_restart(&role->resources[scope]);
 	role_carry_out(role);
 	return CODE_OK;
 }

@@ -25,19 +25,6 @@ static uint8_t find_slot(const struct local_role *role, uint64_t resource)
 	return slot;
 }
 
-/* Then it would keep running for the other role, and the restart would be none. */
-static bool is_used_by_another(const struct local_role *roles, uint8_t count, uint8_t index,
-                               uint64_t resource)
-{
-	for (uint8_t r = 0; r < count; r++) {
-		const uint8_t slot = find_slot(&roles[r], resource);
-		if (r != index && slot < roles[r].group.count &&
-		    roles[r].group.slots[slot].state == SLOT_UP)
-			return true;
-	}
-	return false;
-}
-
 static void restart(struct local_role *role, uint8_t scope)
 {
 	struct error error;
@@ -60,10 +47,8 @@ static void reload(struct local_role *role, uint8_t slot)
 	}
 }
 
-void role_command(struct local_role *roles, uint8_t count, uint8_t index, uint64_t resource,
-                  bool reloads)
+void role_command(struct local_role *role, uint64_t resource, bool reloads)
 {
-	struct local_role *role = &roles[index];
 	const uint8_t slot = find_slot(role, resource);
 	if (resource == 0 && !reloads)
 		restart(role, MAINTENANCE_ROLE);
@@ -71,8 +56,6 @@ void role_command(struct local_role *roles, uint8_t count, uint8_t index, uint64
 		answer(role, VERDICT_MISMATCH);
 	else if (reloads)
 		reload(role, slot);
-	else if (is_used_by_another(roles, count, index, resource))
-		answer(role, VERDICT_UNSUPPORTED);
 	else
 		restart(role, slot);
 }

@@ -6,6 +6,5 @@
 
 #include "daemon/resource/role_state.h"
 
-/* As runner_command, for roles[index]; the others may share the resource. */
-void role_command(struct local_role *roles, uint8_t count, uint8_t index, uint64_t resource,
-                  bool reloads);
+/* As runner_command. */
+void role_command(struct local_role *role, uint64_t resource, bool reloads);

@@ -290,7 +290,7 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads)
 {
 	assert(role < runner->role_count);
-	role_command(runner->roles, runner->role_count, role, resource, reloads);
+	role_command(&runner->roles[role], resource, reloads);
 }
 
 void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_t size)

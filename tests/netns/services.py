@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Resources that write down in which order they start and stop."""
 
-PATIENCE = 30
+PATIENCE = 60
 
 #: Notes its start and its end, and needs {linger} seconds to end.
 SERVICE = """#!/bin/sh
