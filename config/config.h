@@ -60,6 +60,9 @@ struct config_network {
 	uint8_t prefix;
 };
 
+/* What a node does about a resource that runs there although it does not own its role. */
+enum config_stray { STRAY_STOP, STRAY_REPORT, STRAY_IGNORE };
+
 struct config_resource {
 	char name[NAME_BYTES];
 	enum resource_type type;
@@ -103,6 +106,7 @@ struct config_resource {
 	char stop_signal[CONFIG_SIGNAL_BYTES];       /* process: "": TERM */
 	char reload_signal[CONFIG_SIGNAL_BYTES];     /* process: "": HUP */
 	struct command reload;   /* of types that are scripts; no words: it has none */
+	enum config_stray stray; /* likewise */
 	uint64_t memory_max;     /* process: bytes; 0: no limit, as for the next */
 	uint16_t tasks_max;      /* processes and threads */
 	bool tells_ready;        /* process: it is up when it says so, not when it runs */

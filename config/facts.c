@@ -57,6 +57,7 @@ static const char *const value_words[VALUES] = {
     [VALUE_SERVER] = "address, or address:port",
     [VALUE_MAC] = "interface or virtual",
     [VALUE_OWNED_ROLE] = "name of a role",
+    [VALUE_STRAY] = "stop, report or ignore",
     [VALUE_MISMATCH] = "warn or not_ready",
     [VALUE_COMPARE] = "list of fingerprint, subject, issuer, public_key",
     [VALUE_REGISTRY] = "value of the registry",

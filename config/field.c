@@ -246,6 +246,7 @@ static const struct form {
     [VALUE_NEEDS] = {true, take_need, format_needs},
     [VALUE_MAC] = {false, take_mac, format_mac},
     [VALUE_OWNED_ROLE] = {false, take_match_role, format_match_role},
+    [VALUE_STRAY] = {false, take_stray, format_stray},
     [VALUE_MISMATCH] = {false, take_mismatch, format_mismatch},
     [VALUE_COMPARE] = {true, take_compare, format_compare},
     [VALUE_REGISTRY] = {false, take_registry, format_word},

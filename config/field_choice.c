@@ -236,6 +236,28 @@ enum code take_mac(const struct field *field, void *at, const char *text, struct
 	return choose_second(text, words, at, error);
 }
 
+static const char *const stray_words[] = {
+    [STRAY_STOP] = "stop", [STRAY_REPORT] = "report", [STRAY_IGNORE] = "ignore"};
+
+enum code take_stray(const struct field *field, void *at, const char *text, struct error *error)
+{
+	uint8_t choice = 0;
+	(void)field;
+	enum code code =
+	    choose(text, stray_words, sizeof stray_words / sizeof *stray_words, &choice, error);
+	if (code == CODE_OK)
+		*(enum config_stray *)at = (enum config_stray)choice;
+	return code;
+}
+
+bool format_stray(const void *at, const struct config *config, struct text *out)
+{
+	const enum config_stray stray = *(const enum config_stray *)at;
+	(void)config;
+	text_add(out, stray_words[stray]);
+	return stray != STRAY_STOP;
+}
+
 static const char *const mismatch_words[] = {"warn", "not_ready"};
 
 enum code take_mismatch(const struct field *field, void *at, const char *text, struct error *error)

@@ -32,6 +32,8 @@ bool format_gated(const void *at, const struct config *config, struct text *out)
 bool format_holds(const void *at, const struct config *config, struct text *out);
 bool format_ready(const void *at, const struct config *config, struct text *out);
 bool format_witness_type(const void *at, const struct config *config, struct text *out);
+enum code take_stray(const struct field *field, void *at, const char *text, struct error *error);
+bool format_stray(const void *at, const struct config *config, struct text *out);
 enum code take_mismatch(const struct field *field, void *at, const char *text, struct error *error);
 bool format_mismatch(const void *at, const struct config *config, struct text *out);
 /* One more of a list, and the whole list. */

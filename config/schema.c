@@ -264,6 +264,8 @@ static const struct row rows[ROWS] = {
     {"environment", IN_RESOURCE, VALUE_ENVIRONMENT, false,
      offsetof(struct config, resources[0].environment), RESOURCE, .otherwise = "nothing",
      .help = "additional environment variables for its commands"},
+    {"stray", IN_RESOURCE, VALUE_STRAY, false, offsetof(struct config, resources[0].stray),
+     RESOURCE, .otherwise = "stop", .help = "what a node does if it runs there without its role"},
     {"stop_signal", IN_RESOURCE, VALUE_SIGNAL, false,
      offsetof(struct config, resources[0].stop_signal), RESOURCE, .otherwise = "TERM",
      .help = "the signal that asks it to exit"},

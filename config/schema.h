@@ -71,6 +71,7 @@ enum value_kind {
 	VALUE_MAC,
 	VALUE_OWNED_ROLE,
 	VALUE_MISMATCH,
+	VALUE_STRAY,
 	VALUE_COMPARE,
 	VALUE_REGISTRY,
 	VALUE_WINDOWS_SERVICE,
@@ -107,7 +108,7 @@ struct row {
 };
 
 /* Row `index` of all, in the order in which they are printed. */
-enum { ROWS = 125 };
+enum { ROWS = 126 };
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
 /* The rows of one kind of section, in that order: NULL before the first and after the last. */

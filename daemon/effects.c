@@ -6,6 +6,8 @@
  */
 #include "daemon/effects.h"
 
+#include <string.h>
+
 #include "config/plain.h"
 #include "daemon/journal/events.h"
 #include "daemon/notify/notice.h"
@@ -158,6 +160,7 @@ static void apply_status(struct daemon *daemon, const struct effect *effect)
 static void apply_clear(struct daemon *daemon, const struct effect *effect)
 {
 	runner_clear(daemon->runner, effect->as.resources.role);
+	standby_clear(daemon->standby, effect->as.resources.role);
 	(void)runner_retry(daemon->runner, effect->as.resources.role, RUNNER_WHOLE_ROLE);
 }
 
@@ -184,7 +187,22 @@ static void apply_turn(struct daemon *daemon, unsigned turn)
 
 static void look(const void *context, uint8_t resource, struct resource_view *view)
 {
-	runner_view(context, resource, view);
+	const struct daemon *daemon = context;
+
+	runner_view(daemon->runner, resource, view);
+}
+
+static bool find_stray(const void *context, uint8_t resource, struct resource_view *view)
+{
+	const struct daemon *daemon = context;
+	const struct stray *stray = strays_get(&daemon->strays, resource, platform_now());
+
+	if (stray == NULL)
+		return false;
+	*view = (struct resource_view){
+	    .state = stray->state, .since_known = true, .since = stray->since};
+	memcpy(view->detail, stray->detail, sizeof stray->detail);
+	return true;
 }
 
 static bool next_page(struct daemon *daemon)
@@ -203,7 +221,7 @@ static void say_more(struct daemon *daemon)
 
 	hosts_say(&daemon->hosts, &daemon->page);
 	matcher_say(daemon->matcher, &daemon->page, now);
-	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, daemon->runner},
+	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, find_stray, daemon},
 	                  &daemon->leases, &daemon->page, now);
 	receipt_say(&daemon->admission, &daemon->config.setup, &daemon->page, now);
 }

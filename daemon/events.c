@@ -44,12 +44,12 @@ void events_step(struct daemon *daemon, struct event event)
 	leases_read(&daemon->leases, &daemon->member, daemon->config.setup.role_count);
 	self_fencing_follow(&daemon->self_fencing);
 	strays_follow(&daemon->strays);
+	standby_follow(daemon->standby);
 	effects_apply(daemon);
 	if (!uv_is_closing((uv_handle_t *)&daemon->prepare)) /* the runner is, too */
 		reannounce_follow(&daemon->reannounce, &daemon->effects, daemon->runner);
 	retire_follow(&daemon->retire);
 	realtime_follow(&daemon->realtime, &daemon->leases);
-	standby_follow(daemon->standby, &daemon->leases);
 	daemon->stepping = false;
 	followers_after_step(&daemon->verbs.followers);
 }
@@ -125,7 +125,7 @@ struct store_hooks events_store_hooks(struct daemon *daemon)
 	    .context = daemon, .written = written, .trouble = store_in_trouble};
 }
 
-/* --- addresses in the wrong place */
+/* --- resources in the wrong place */
 
 static bool is_silent(void *context, uint8_t role)
 {
@@ -142,12 +142,26 @@ static void strays_changed(void *context, bool is_any)
 	events_step(context, event);
 }
 
+static void record_stray(void *context, uint8_t role, uint8_t resource, bool runs, const char *text)
+{
+	const struct daemon *daemon = context;
+	const struct resource_change change = {.kind = runs ? CHANGE_STRAY : CHANGE_STRAY_GONE,
+	                                       .role = role,
+	                                       .resource = daemon->config.resources[resource].name,
+	                                       .text = text};
+
+	journal_resource(daemon->journal, &daemon->config, &change);
+	notifier_tell_stray(daemon->notifier,
+	                    &(struct stray_notice){role, change.resource, runs, text});
+}
+
 struct strays_hooks events_strays_hooks(struct daemon *daemon)
 {
 	return (struct strays_hooks){
 	    .context = daemon,
 	    .is_silent = is_silent,
 	    .changed = strays_changed,
+	    .record = record_stray,
 	};
 }
 

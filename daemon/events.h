@@ -7,9 +7,9 @@
 #include "daemon/host_role.h"
 #include "daemon/net.h"
 #include "daemon/resource/runner.h"
-#include "daemon/resource/vip/strays.h"
 #include "daemon/self_fencing/self_fencing.h"
 #include "daemon/state/store.h"
+#include "daemon/worker/strays.h"
 #include "proto/event.h"
 
 struct daemon;

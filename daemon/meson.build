@@ -54,6 +54,7 @@ running_sources = files(
   'control/status_nodes.c',
   'control/status_resource.c',
   'control/status_role.c',
+  'control/status_strays.c',
   'control/status_timing.c',
   'control/status_voters.c',
   'control/status_witness.c',
@@ -109,7 +110,9 @@ running_sources = files(
   'witness/verified.c',
   'witness/witness.c',
   'worker/address_use.c',
+  'worker/basis.c',
   'worker/guard_link.c',
+  'worker/monitor.c',
   'worker/realtime.c',
   'worker/reannounce.c',
   'worker/refused_log.c',
@@ -119,6 +122,8 @@ running_sources = files(
   'worker/self_check.c',
   'worker/shutdown.c',
   'worker/standby.c',
+  'worker/stray_stop.c',
+  'worker/strays.c',
 )
 # What they run in some clusters.
 optional_sources = files(

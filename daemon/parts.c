@@ -361,6 +361,10 @@ enum code parts_open_self_check(struct daemon *daemon, const struct daemon_setti
 	};
 	const struct standby_settings standby = {.config = &daemon->config,
 	                                         .member = &daemon->member,
+	                                         .runner = daemon->runner,
+	                                         .strays = &daemon->strays,
+	                                         .log = daemon->log,
+	                                         .run_dir = daemon->run_dir,
 	                                         .loop = &daemon->loop,
 	                                         .context = daemon,
 	                                         .fitness = host_fitness};

@@ -15,7 +15,7 @@
  *   │  ├─ audit                what admission refused, for the log
  *   │  ├─ priority             its place among the processes of this host
  *   │  ├─ run_directory        whether what stands in it is still there
- *   │  ├─ strays               addresses of roles that stand here without a claim
+ *   │  ├─ strays               resources that are up here without a claim to their role
  *   │  ├─ net                  a socket on each path
  *   │  ├─ store                the state file, written by a worker thread
  *   │  ├─ witness              the store of the passive one, read by another process
@@ -28,7 +28,7 @@
  *   │  ├─ rehearsals           when each role was last on all of its nodes
  *   │  ├─ notifier             runs the commands of `notify`
  *   │  ├─ self_check           what `check` finds here now
- *   │  ├─ standby              whether the units and agents of roles are here
+ *   │  ├─ standby              watches and stops what other nodes own; whether it is installed
  *   │  ├─ address_use          whether the addresses of roles that are down are free
  *   │  ├─ remote               questions to other members, and answers to theirs
  *   │  └─ control              the socket for commands; verbs answers what comes in
@@ -58,7 +58,6 @@
 #include "daemon/recorder/recorder.h"
 #include "daemon/remote/remote.h"
 #include "daemon/resource/runner.h"
-#include "daemon/resource/vip/strays.h"
 #include "daemon/self_fencing/self_fencing.h"
 #include "daemon/state/rehearsals.h"
 #include "daemon/state/store.h"
@@ -74,6 +73,7 @@
 #include "daemon/worker/self_check.h"
 #include "daemon/worker/shutdown.h"
 #include "daemon/worker/standby.h"
+#include "daemon/worker/strays.h"
 #include "proto/admission.h"
 #include "proto/effect.h"
 #include "proto/member.h"

@@ -22,7 +22,7 @@ enum event_kind {
 	EVENT_WORKS,  /* the resources of role at epoch last proved that they work at `at`; from the
 	                  first of these on, the lease needs such proofs */
 	EVENT_FITNESS,   /* whether this host has what the role's resources need */
-	EVENT_STRAY,     /* whether this host has an address of a role to which it has no claim */
+	EVENT_STRAY,     /* whether this host runs a resource of a role to which it has no claim */
 	EVENT_PERSISTED, /* the snapshot with this generation is on disk */
 	EVENT_REQUEST,   /* a command typed on this member */
 	EVENT_LEAVE,     /* shut down: hand over or release every role, then EFFECT_LEFT */

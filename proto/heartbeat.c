@@ -305,9 +305,13 @@ const char *phase_word(enum role_phase phase)
 const char *resource_word(enum resource_state state)
 {
 	static const char *const words[RESOURCE_STATES] = {
-	    [RESOURCE_DOWN] = "down",     [RESOURCE_STARTING] = "starting",
-	    [RESOURCE_UP] = "up",         [RESOURCE_STOPPING] = "stopping",
+	    [RESOURCE_DOWN] = "down",
+	    [RESOURCE_STARTING] = "starting",
+	    [RESOURCE_UP] = "up",
+	    [RESOURCE_STOPPING] = "stopping",
 	    [RESOURCE_FAILED] = "failed",
+	    [RESOURCE_STRAY] = "stray",
+	    [RESOURCE_WAS_STRAY] = "was-stray",
 	};
 	return words[state];
 }

@@ -202,7 +202,7 @@ struct heartbeat {
 	    relearned_ms; /* since that ended, rounded up; UINT32_MAX: not in this incarnation */
 	bool abstaining;  /* grants nothing new until the longest promise it may have made ends */
 	bool leaving;     /* shutting down: do not expect more */
-	bool stray;       /* its host has an address of a role to which it has no claim */
+	bool stray;       /* its host runs a resource of a role to which it has no claim */
 	/* Which epochs up to here it used before its host restarted, it does not know yet; 0: it
 	 * knows. */
 	uint64_t unsure_epoch;

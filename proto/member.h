@@ -95,7 +95,7 @@ struct peer_view {
 	uint32_t incarnation;
 	uint8_t minor; /* version of the protocol it speaks */
 	bool paused, relearning, abstaining, leaving;
-	bool stray; /* it has an address of a role to which it has no claim */
+	bool stray; /* it runs a resource of a role to which it has no claim */
 	bool disarmed;
 	struct span quarantine; /* what is left of it; 0: it is in none */
 	bool voters_differ, config_differs;

@@ -14,10 +14,13 @@ enum resource_state {
 	RESOURCE_UP,
 	RESOURCE_STOPPING,
 	RESOURCE_FAILED, /* not critical, restarts used up; or the one that made its role fail */
+	/* Of a role that the sender does not own: */
+	RESOURCE_STRAY,     /* it runs there */
+	RESOURCE_WAS_STRAY, /* it did so recently */
 };
-enum { RESOURCE_STATES = RESOURCE_FAILED + 1 };
+enum { RESOURCE_STATES = RESOURCE_WAS_STRAY + 1 };
 
-/* One resource of a role that the sender owns. */
+/* One resource of a role that the sender owns, or a stray. */
 struct resource_report {
 	uint64_t role;
 	uint64_t resource; /* name_id of its name */

@@ -187,10 +187,10 @@ static const struct subcommand table[] = {
      "For resources of type service with a user other than root. Exit code 1: there are none."},
     {"unit", "ACT UNIT", 1U << OPTION_TIMEOUT, 2, 2, command_unit,
      "start, stop, watch or ask for a service, as the daemon does",
-     "For type service. ACT is start, await, stop, confirm, clear, reload, status, find or watch;\n"
-     "none asks the cluster. With watch, --timeout is how long the unit may be down when somebody\n"
-     "else restarts it. Exit code 0: done, and it is up; 1: not done; 3: it is down; 4: systemd\n"
-     "does not tell; 5: its stop command failed, and it may still run."},
+     "For type service. ACT is start, await, stop, confirm, clear, reload, status, find, standby\n"
+     "or watch; none asks the cluster. With watch, --timeout is how long the unit may be down\n"
+     "when somebody else restarts it. Exit code 0: done, and it is up; 1: not done; 3: it is\n"
+     "down; 4: systemd does not tell; 5: its stop command failed, and it may still run."},
     {"probe", "KIND WORD...", 0, 1, OPERANDS_MAX, command_probe,
      "run one probe, as the daemon does for a resource",
      "Takes the words that the key 'probe' has in the configuration, except for exec, whose\n"

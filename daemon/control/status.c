@@ -16,6 +16,7 @@
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_role.h"
 #include "daemon/control/status_sources.h"
+#include "daemon/control/status_strays.h"
 #include "daemon/control/status_timing.h"
 #include "daemon/control/status_voters.h"
 #include "daemon/control/status_witness.h"
@@ -149,14 +150,7 @@ static void add_member(cJSON *list, cJSON *problems, cJSON *warnings,
 	status_witness(json, warnings, from, member, now);
 	if (!is_passive)
 		warn_of_member(warnings, setup->members[member].name, &view);
-	if (view.stray && view.fresh && !is_self) {
-		char sentence[SENTENCE_BYTES];
-
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s has an address of a role that it does not own: see status there",
-		               setup->members[member].name);
-		json_sentence(problems, sentence);
-	}
+	status_strays(problems, warnings, from, member, now);
 }
 
 /* A network that went dead while others carry on: once for all, or for each member on it. */

@@ -132,28 +132,6 @@ static void add_escalation(cJSON *json, cJSON *warnings, const struct status_sou
 	json_sentence(warnings, sentence);
 }
 
-static void add_strays(cJSON *problems, const struct status_sources *from)
-{
-	const struct config *config = from->config;
-
-	for (uint8_t i = 0; i < config->resource_count; i++) {
-		const struct network_place *place = strays_find(from->strays, i);
-		char address[ADDRESS_TEXT_BYTES], sentence[SENTENCE_BYTES];
-		bool is_deaf = place != NULL && place->swallowed[0] != '\0';
-
-		if (place == NULL)
-			continue;
-		address_format(&config->resources[i].address, address);
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s: %s is on interface %s of this host, which does not own its "
-		               "role%s%s: remove it there",
-		               config->resources[i].name, address, place->interface,
-		               is_deaf ? " and so reaches no other host in " : "",
-		               place->swallowed);
-		json_sentence(problems, sentence);
-	}
-}
-
 static void warn_of_notices(const struct status_verdict *verdict, const struct status_sources *from)
 {
 	const struct notifier_backlog backlog = notifier_backlog(from->notifier);
@@ -200,7 +178,6 @@ void status_host(cJSON *json, const struct status_verdict *verdict,
 	add_senses(json, from, now);
 	warn_of_conflicts(warnings, from, now);
 	warn_of_use(warnings, from);
-	add_strays(verdict->problems, from);
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);
 	warn_of_notices(verdict, from);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What the status document says of this host and this process: guard, watchdog, pauses, conflicts,
- * stray addresses, disk, log, strangers. Knows no roles.
+ * disk, log, strangers. Knows no roles.
  */
 #pragma once
 

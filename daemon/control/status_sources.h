@@ -14,7 +14,6 @@
 #include "daemon/net.h"
 #include "daemon/notify/notifier.h"
 #include "daemon/resource/runner.h"
-#include "daemon/resource/vip/strays.h"
 #include "daemon/self_fencing/self_fencing.h"
 #include "daemon/state/rehearsals.h"
 #include "daemon/state/store.h"
@@ -24,6 +23,7 @@
 #include "daemon/worker/reannounce.h"
 #include "daemon/worker/resource_news.h"
 #include "daemon/worker/self_check.h"
+#include "daemon/worker/strays.h"
 #include "proto/admission.h"
 #include "proto/member.h"
 

@@ -183,6 +183,8 @@ void journal_resource(struct journal *journal, const struct config *config,
 	    [CHANGE_DOWN] = {"resource-down", "stop_ms", LEVEL_INFO, 0},
 	    [CHANGE_FAILED] = {"resource-failed", "silent_ms", LEVEL_WARNING, WSFC_RESOURCE_FAILED},
 	    [CHANGE_PROBE_FAILED] = {"probe-failed", NULL, LEVEL_WARNING, 0},
+	    [CHANGE_STRAY] = {"stray", NULL, LEVEL_ERROR, 0},
+	    [CHANGE_STRAY_GONE] = {"stray-gone", NULL, LEVEL_INFO, 0},
 	};
 	struct journal_entry entry = {.level = kinds[change->kind].level,
 	                              .epoch = (int64_t)change->epoch,

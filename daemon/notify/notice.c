@@ -69,6 +69,22 @@ static void add(struct notice *notice, const char *name, const char *value)
 		notice->lines[used] = '\0';
 }
 
+static void begin(struct notice *notice, const struct config *config, const char *event)
+{
+	memset(notice, 0, sizeof *notice);
+	add(notice, "FAILOVERD_EVENT=", event);
+	add(notice, "FAILOVERD_CLUSTER=", config->cluster);
+	add(notice, "FAILOVERD_NODE=", config->setup.members[config->setup.self].name);
+}
+
+static void finish(struct notice *notice, int64_t time, const char *text)
+{
+	char number[24];
+	(void)snprintf(number, sizeof number, "%" PRId64, time);
+	add(notice, "FAILOVERD_TIME=", number);
+	add(notice, "FAILOVERD_TEXT=", text);
+}
+
 /* A failure and the end of a lease are noted before the release that they cause. */
 static const char *reason_of(const struct notice_past *past, const struct note *note, uint8_t role)
 {
@@ -85,10 +101,7 @@ bool notice_make(const struct config *config, struct notice_past *past, const st
 	char number[24];
 	if (!is_news(past, note))
 		return false;
-	memset(notice, 0, sizeof *notice);
-	add(notice, "FAILOVERD_EVENT=", note_word(note->kind));
-	add(notice, "FAILOVERD_CLUSTER=", config->cluster);
-	add(notice, "FAILOVERD_NODE=", setup->members[setup->self].name);
+	begin(notice, config, note_word(note->kind));
 	if (role < setup->role_count) {
 		add(notice, ROLE, setup->roles[role].name);
 		(void)snprintf(number, sizeof number, "%" PRIu64, note->epoch);
@@ -100,10 +113,17 @@ bool notice_make(const struct config *config, struct notice_past *past, const st
 	}
 	if (note->peer < setup->member_count)
 		add(notice, "FAILOVERD_MEMBER=", setup->members[note->peer].name);
-	(void)snprintf(number, sizeof number, "%" PRId64, time);
-	add(notice, "FAILOVERD_TIME=", number);
-	add(notice, "FAILOVERD_TEXT=", text);
+	finish(notice, time, text);
 	return true;
+}
+
+void notice_make_stray(const struct config *config, const struct stray_notice *stray, int64_t time,
+                       struct notice *notice)
+{
+	begin(notice, config, stray->runs ? "stray" : "stray-gone");
+	add(notice, ROLE, config->setup.roles[stray->role].name);
+	add(notice, "FAILOVERD_RESOURCE=", stray->resource);
+	finish(notice, time, stray->text);
 }
 
 static const struct command *set_or_null(const struct command *command)

@@ -37,6 +37,16 @@ enum event_id notice_id(enum note_kind kind);
 bool notice_make(const struct config *config, struct notice_past *past, const struct note *note,
                  const char *text, int64_t time, struct notice *notice);
 
+/* A resource was found on this host without a claim to its role, or is gone again. */
+struct stray_notice {
+	uint8_t role;
+	const char *resource; /* its name */
+	bool runs;
+	const char *text; /* the line of the log */
+};
+void notice_make_stray(const struct config *config, const struct stray_notice *stray, int64_t time,
+                       struct notice *notice);
+
 /* The command to run: that of the role, else that of the cluster. NULL: none is set. */
 const struct command *notice_command(const struct config *config, const struct notice *notice);
 /* Points `words` at its lines, of which *scratch gets a copy; NULL behind the last. */

@@ -275,6 +275,16 @@ void notifier_explain(struct notifier *notifier, uint8_t role, const char *reaso
 	notifier->past.previous_owners[role] = previous_owner;
 }
 
+static void submit(struct notifier *notifier, const struct notice *notice)
+{
+	if (notice_command(notifier->settings.config, notice) == NULL)
+		return;
+	const bool is_first = notifier->queue->count == 0;
+	add(notifier, notice);
+	if (is_first)
+		timer_set(notifier->retry, span_ms(RUN_AFTER_MS));
+}
+
 void notifier_tell(struct notifier *notifier, const struct note *note, const char *text)
 {
 	struct notice notice;
@@ -282,14 +292,20 @@ void notifier_tell(struct notifier *notifier, const struct note *note, const cha
 	if (notifier == NULL)
 		return;
 	(void)uv_gettimeofday(&now);
-	if (!notice_make(notifier->settings.config, &notifier->past, note, text, now.tv_sec,
-	                 &notice) ||
-	    notice_command(notifier->settings.config, &notice) == NULL)
+	if (notice_make(notifier->settings.config, &notifier->past, note, text, now.tv_sec,
+	                &notice))
+		submit(notifier, &notice);
+}
+
+void notifier_tell_stray(struct notifier *notifier, const struct stray_notice *stray)
+{
+	struct notice notice;
+	uv_timeval64_t now = {0};
+	if (notifier == NULL)
 		return;
-	const bool is_first = notifier->queue->count == 0;
-	add(notifier, &notice);
-	if (is_first)
-		timer_set(notifier->retry, span_ms(RUN_AFTER_MS));
+	(void)uv_gettimeofday(&now);
+	notice_make_stray(notifier->settings.config, stray, now.tv_sec, &notice);
+	submit(notifier, &notice);
 }
 
 struct notifier_backlog notifier_backlog(const struct notifier *notifier)

@@ -11,6 +11,7 @@
 
 #include "config/config.h"
 #include "daemon/log.h"
+#include "daemon/notify/notice.h"
 #include "proto/error.h"
 #include "proto/note.h"
 
@@ -40,6 +41,8 @@ void notifier_explain(struct notifier *notifier, uint8_t role, const char *reaso
                       const char *previous_owner);
 /* `text`: the line of the log. Does not block. Accepts NULL. */
 void notifier_tell(struct notifier *notifier, const struct note *note, const char *text);
+/* Likewise. */
+void notifier_tell_stray(struct notifier *notifier, const struct stray_notice *stray);
 /* Accepts NULL. */
 struct notifier_backlog notifier_backlog(const struct notifier *notifier);
 /* Ends with the loop's next turns, once its file is written. Accepts NULL. */

@@ -72,6 +72,9 @@ enum code service_manager_open(struct service_manager **manager, const char *nam
  * NULL. */
 void service_manager_close(struct service_manager *manager);
 
+/* The service is not this daemon's: from now on a look does not tie its processes to the daemon, on
+ * a system where it otherwise does. */
+void service_spare(struct service_manager *manager);
 enum code service_look(struct service_manager *manager, struct service_view *view,
                        struct error *error);
 /*

@@ -42,7 +42,6 @@ resource_sources = files(
   'vip/leftover.c',
   'vip/link.c',
   'vip/repair.c',
-  'vip/strays.c',
   'vip/trail.c',
   'vip/vip.c',
   'vip/voice.c',
@@ -69,6 +68,7 @@ resource_program_sources = files(
   'service/managed.c',
   'service/report.c',
   'service/service.c',
+  'service/standby.c',
 )
 resource_check_sources = files(
   'foresee.c',

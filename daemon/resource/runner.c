@@ -205,6 +205,16 @@ struct role_times runner_times(const struct runner *runner, uint8_t role)
 	return all;
 }
 
+const struct action_times *runner_advice(const struct runner *runner, uint8_t resource)
+{
+	const struct config_resource *wanted = &runner->site.config->resources[resource];
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		for (uint8_t j = 0; j < runner->roles[i].group.count; j++)
+			if (runner->roles[i].resources[j].config == wanted)
+				return runner->roles[i].resources[j].advised;
+	return NULL;
+}
+
 static void view_maintenance(const struct local_role *role, uint8_t slot,
                              struct resource_view *view)
 {

@@ -24,6 +24,7 @@
 #include "proto/error.h"
 #include "proto/heartbeat.h"
 
+struct action_times;
 struct shared_memory;
 struct runner;
 
@@ -162,6 +163,10 @@ struct role_times {
 	bool is_blocked;         /* a stop has failed, and only an operator can help */
 };
 struct role_times runner_times(const struct runner *runner, uint8_t role);
+
+/* The times that the agent of a resource advises; NULL: none are known here. Borrowed until the
+ * runner is closed. */
+const struct action_times *runner_advice(const struct runner *runner, uint8_t resource);
 
 void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view);
 /* What is not down of the role, for people: "db: does not go away, app". */

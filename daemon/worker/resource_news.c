@@ -46,21 +46,19 @@ static bool is_due(const struct resource_said *said, const struct resource_repor
 }
 
 /* False: it is due and does not fit. */
-static bool say_one(struct resource_news *news, uint8_t resource, struct resource_eyes eyes,
+static bool say_one(struct resource_news *news, uint8_t resource, const struct resource_view *view,
                     struct heartbeat *page, struct instant now)
 {
 	struct resource_said *said = &news->said[resource];
 	struct resource_report *report = &page->resources[page->resource_count];
-	struct resource_view view;
-	eyes.look(eyes.context, resource, &view);
 	memset(report, 0, sizeof *report);
 	report->role = news->config->setup.roles[news->role_of[resource]].id;
 	report->resource = news->ids[resource];
-	report->state = view.state;
-	report->seconds = resource_news_seconds(&view, now);
-	memcpy(report->detail, view.detail, strnlen(view.detail, sizeof report->detail - 1));
-	report->maintenance_s = view.maintenance_s;
-	memcpy(report->note, view.note, strnlen(view.note, sizeof report->note - 1));
+	report->state = view->state;
+	report->seconds = resource_news_seconds(view, now);
+	memcpy(report->detail, view->detail, strnlen(view->detail, sizeof report->detail - 1));
+	report->maintenance_s = view->maintenance_s;
+	memcpy(report->note, view->note, strnlen(view->note, sizeof report->note - 1));
 	if (!is_due(said, report, now))
 		return true;
 	page->resource_count++;
@@ -84,10 +82,14 @@ void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
 		const uint8_t resource = news->next < count ? news->next : 0;
 		const uint8_t role = news->role_of[resource];
 		bool is_ours = role < leases->count && leases->end[role].ns != INSTANT_PAST.ns;
-		if (is_ours && (page->resource_count == RESOURCES_SAID_MAX ||
-		                !say_one(news, resource, eyes, page, now)))
+		struct resource_view view;
+		const bool is_stray = eyes.find_stray(eyes.context, resource, &view);
+		if (is_ours && !is_stray)
+			eyes.look(eyes.context, resource, &view);
+		if ((is_ours || is_stray) && (page->resource_count == RESOURCES_SAID_MAX ||
+		                              !say_one(news, resource, &view, page, now)))
 			return;
-		if (!is_ours)
+		if (!is_ours && !is_stray)
 			news->said[resource].is_known = false;
 		news->next = (uint8_t)(resource + 1);
 	}
@@ -101,6 +103,41 @@ static bool is_about(const struct resource_news *news, uint8_t resource,
 	       news->config->setup.roles[role].id == report->role;
 }
 
+static bool is_fresh(const struct resource_heard *heard, struct instant now)
+{
+	return heard->is_known && instant_since(now, heard->at).ns < STALE.ns;
+}
+
+/* Its own entry, else a free one, else that of one that is gone. NULL: there is no room. */
+static struct resource_heard *place_of(struct resource_heard *strays,
+                                       const struct resource_heard *heard)
+{
+	struct resource_heard *unused = NULL, *gone = NULL;
+	for (struct resource_heard *at = strays; at < strays + STRAYS_HEARD_MAX; at++) {
+		if (at->is_known && at->resource == heard->resource)
+			return at;
+		if (!is_fresh(at, heard->at))
+			unused = unused != NULL ? unused : at;
+		else if (at->report.state == RESOURCE_WAS_STRAY)
+			gone = at;
+	}
+	return unused != NULL ? unused : gone;
+}
+
+static void keep(struct resource_news *news, const struct resource_heard *heard)
+{
+	const enum resource_state state = heard->report.state;
+	struct resource_heard *stray = place_of(news->strays[heard->member], heard);
+	if (state == RESOURCE_STRAY || state == RESOURCE_WAS_STRAY) {
+		if (stray != NULL)
+			*stray = *heard;
+		return;
+	}
+	news->heard[heard->resource] = *heard;
+	if (stray != NULL && stray->is_known && stray->resource == heard->resource)
+		stray->is_known = false;
+}
+
 void resource_news_hear(struct resource_news *news, const struct heartbeat *page, uint8_t member,
                         struct instant now)
 {
@@ -108,10 +145,11 @@ void resource_news_hear(struct resource_news *news, const struct heartbeat *page
 		const struct resource_report *report = &page->resources[i];
 		for (uint8_t r = 0; r < news->config->resource_count; r++)
 			if (is_about(news, r, report))
-				news->heard[r] = (struct resource_heard){.is_known = true,
-				                                         .member = member,
-				                                         .at = now,
-				                                         .report = *report};
+				keep(news, &(struct resource_heard){.is_known = true,
+				                                    .resource = r,
+				                                    .member = member,
+				                                    .at = now,
+				                                    .report = *report});
 	}
 }
 
@@ -119,8 +157,12 @@ const struct resource_heard *resource_news_find(const struct resource_news *news
                                                 uint8_t member, struct instant now)
 {
 	const struct resource_heard *heard = &news->heard[resource];
-	if (!heard->is_known || heard->member != member ||
-	    instant_since(now, heard->at).ns >= STALE.ns)
-		return NULL;
-	return heard;
+	return is_fresh(heard, now) && heard->member == member ? heard : NULL;
+}
+
+const struct resource_heard *resource_news_stray(const struct resource_news *news, uint8_t member,
+                                                 uint8_t place, struct instant now)
+{
+	const struct resource_heard *heard = &news->strays[member][place];
+	return is_fresh(heard, now) ? heard : NULL;
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The state of a role's resources, as its owner reports it to the other members, so that each can
- * answer for it. For people only: no rule reads it. What an owner says fills what is left of
- * its pages, a changed resource first and each once a second at least, in turn: where pages are
- * full it is late, and nothing else is. Knows the configuration and pages, and no sockets.
+ * answer for it; and likewise each member's strays. For people only: no rule reads it. What a
+ * member says fills what is left of its pages, a changed resource first and each once a second at
+ * least, in turn: where pages are full it is late, and nothing else is. Knows the configuration and
+ * pages, and no sockets.
  */
 #pragma once
 
@@ -29,9 +30,13 @@ struct resource_said {
 struct resource_heard {
 	bool is_known;
 	uint8_t member;
+	uint8_t resource; /* index of the configuration */
 	struct instant at;
 	struct resource_report report;
 };
+
+/* Of one member; any more are not named. */
+enum { STRAYS_HEARD_MAX = CONFIG_ROLE_RESOURCES_MAX };
 
 struct resource_news {
 	const struct config *config; /* borrowed */
@@ -40,6 +45,7 @@ struct resource_news {
 	uint8_t next;                          /* whose turn it is to be said */
 	struct resource_said said[CONFIG_RESOURCES_MAX];
 	struct resource_heard heard[CONFIG_RESOURCES_MAX];
+	struct resource_heard strays[MEMBERS_MAX][STRAYS_HEARD_MAX];
 };
 
 /* *news is all zero before; `config` is borrowed from then on. */
@@ -47,10 +53,13 @@ void resource_news_open(struct resource_news *news, const struct config *config)
 /* How the resources of this host are: runner_view. */
 struct resource_eyes {
 	void (*look)(const void *context, uint8_t resource, struct resource_view *view);
+	/* False: it is no stray, nor was it recently, and *view is untouched. */
+	bool (*find_stray)(const void *context, uint8_t resource, struct resource_view *view);
 	const void *context;
 };
 
-/* Adds to a page what is due of roles to which this host has a claim, as far as there is room. */
+/* Adds to a page what is due of roles to which this host has a claim and of its strays, as far as
+ * there is room. */
 void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
                        const struct leases *leases, struct heartbeat *page, struct instant now);
 /* Of a page that was let in, from that member. */
@@ -60,5 +69,8 @@ void resource_news_hear(struct resource_news *news, const struct heartbeat *page
  * within the last moments. Borrowed until the next call. */
 const struct resource_heard *resource_news_find(const struct resource_news *news, uint8_t resource,
                                                 uint8_t member, struct instant now);
+/* The stray of that member at `place`, below STRAYS_HEARD_MAX; NULL and borrowed as above. */
+const struct resource_heard *resource_news_stray(const struct resource_news *news, uint8_t member,
+                                                 uint8_t place, struct instant now);
 /* As a view of a resource is said: seconds since its state, UINT32_MAX: not known. */
 uint32_t resource_news_seconds(const struct resource_view *view, struct instant now);

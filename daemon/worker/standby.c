@@ -1,155 +1,309 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One search at a time, and never on the loop: a process asks for a unit, and a thread for the file
- * of an agent. Only a clear "it is not there" counts as missing.
+ * Monitors and stops only note their results; processes are started by `on_turn`, at most one
+ * each time.
  */
 #include "daemon/worker/standby.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
-#include "config/act.h"
-#include "daemon/platform/platform.h"
-#include "daemon/program.h"
-#include "daemon/resource/output_lines.h"
-#include "daemon/resource/resource.h"
-#include "daemon/resource/service/acts.h"
-#include "daemon/resource/service/managed.h"
-#include "daemon/resource/timers.h"
+#include "config/type.h"
+#include "daemon/resource/account.h"
+#include "daemon/resource/run_records.h"
+#include "daemon/worker/basis.h"
+#include "daemon/worker/monitor.h"
+#include "daemon/worker/stray_stop.h"
 
 enum {
-	/* At most one search begins in a tick, however many resources there are. */
 	TICK_MS = 500,
-	PRESENT_EVERY_MS = 10 * 1000,
-	/* Somebody may be waiting for the repair to show. */
-	MISSING_EVERY_MS = 2 * 1000,
-	TIME_LIMIT_MS = 10 * 1000,
+	/* From one process to the next: no lease is renewed while one is made. */
+	STAGGER_MS = 20,
+	STAGGER_SLOW_MS = 250,
+	STATUS_AT_ONCE_MAX = 4,
+	/* After a change of owner, so that it is not slowed by processes that come and go. */
+	SETTLE_MS = 300,
+	/* To cancel the start of a unit fails the command that asked for it, such as the upgrade of
+	 * a package. */
+	STARTING_FOR_MS = 5000,
+	/* How long the stop of a unit waits for the `status` of the resources after it. */
+	UNIT_WAITS_MS = 500,
+	RETRY_FIRST_MS = 1000,
+	RETRY_LAST_MS = 60 * 1000,
 };
 
-/* A resource of a role. */
+/* What is known of a resource while it is a stray. */
+struct episode {
+	bool is_open;
+	struct instant found_at;
+	struct instant stop_at; /* not before; INSTANT_NEVER: the monitor has to answer first */
+	unsigned attempts;
+	bool is_confirmed; /* it still ran after the last of them */
+	bool is_doubtful;  /* see FINDING_DOUBTFUL */
+	bool is_cleared;   /* of that doubt, by an operator */
+};
+
 struct subject {
-	const struct config_resource *resource;
-	uint8_t role;
-	struct instant due;             /* of the next search, or of the end of this one */
-	char lack[HOST_ROLE_WHY_BYTES]; /* "": none is known */
+	struct standby *standby;
+	struct resource resource;
+	uint8_t index; /* in config->resources */
+	struct user user;
+	bool has_user; /* false: as the daemon */
+	uint64_t bars; /* the roles for which this node is not ready without it */
+	unsigned rank; /* greater than that of the resources before it in any role */
+	bool is_claimed;
+	bool was_down; /* its `status` has said so, and therefore depends on the host */
+	bool is_blind; /* its `status` has never said so, not even after a stop */
+	struct episode episode;
+	const char *outcome;     /* of the last episode, as in struct stray */
+	struct monitor *monitor; /* owned; NULL: it is not watched */
+	struct basis *basis;     /* owned; NULL: it bars no role */
+	struct stray_stop stop;
 };
 
 struct standby {
 	struct standby_settings settings;
-	struct timer *timer;     /* owned */
-	struct subject *sought;  /* NULL: no search is under way */
-	struct program *program; /* owned; NULL: none runs */
-	struct output_lines lines;
-	uv_fs_t request;
-	bool is_resting;                          /* the timer: every role is owned here */
-	bool is_closed;                           /* freed when the request ends */
+	struct resource_site site;
+	struct user self;
+	struct timer *timer; /* owned */
+	uint64_t claims;     /* as of the last standby_follow */
+	bool is_drained;
+	struct instant paused_until;
+	struct instant seek_at;                   /* no search for a unit or agent begins before */
 	const struct subject *barring[ROLES_MAX]; /* why the node is not ready; NULL: it is */
+	unsigned next; /* who is offered a process first, so that none starves */
 	unsigned count;
 	struct subject subjects[];
 };
 
-/* --- searching */
-
-static void conclude(struct standby *standby, const char *lack)
+static uint64_t roles_of(const struct subject *subject)
 {
-	struct subject *subject = standby->sought;
-
-	(void)snprintf(subject->lack, sizeof subject->lack, "%.*s", HOST_ROLE_WHY_BYTES - 1, lack);
-	subject->due = instant_plus(platform_now(),
-	                            span_ms(lack[0] != '\0' ? MISSING_EVERY_MS : PRESENT_EVERY_MS));
-	standby->sought = NULL;
+	return subject->standby->settings.strays->of[subject->index].roles;
 }
 
-static void on_agent(uv_fs_t *request)
+static bool is_unit(const struct subject *subject)
 {
-	struct standby *standby = request->data;
-	const bool is_missing = request->result == UV_ENOENT;
-	char lack[HOST_ROLE_WHY_BYTES];
+	return subject->resource.ops->basis == BASIS_UNIT;
+}
 
-	uv_fs_req_cleanup(request);
-	if (standby->is_closed) {
-		free(standby);
+static const struct user *user_of(const struct subject *subject)
+{
+	return subject->has_user ? &subject->user : NULL;
+}
+
+/* Whether `a` comes after `b` in a role. */
+static bool follows(const struct subject *a, const struct subject *b)
+{
+	return a->rank > b->rank && (roles_of(a) & roles_of(b)) != 0;
+}
+
+/* --- results */
+
+static void close_episode(struct subject *subject, const char *outcome)
+{
+	subject->episode.is_open = false;
+	subject->outcome = outcome;
+}
+
+static void open_episode(struct subject *subject, struct instant now)
+{
+	struct standby *standby = subject->standby;
+	struct leftover record;
+
+	/* What this daemon started has a record, and is stopped by the runner. */
+	if (leftover_find(standby->site.run_dir, "script", subject->resource.config->name, &record,
+	                  NULL) == CODE_OK)
 		return;
+	subject->episode = (struct episode){.is_open = true,
+	                                    .found_at = now,
+	                                    .stop_at = instant_plus(now, span_ms(STARTING_FOR_MS))};
+	for (unsigned i = 0; i < standby->count; i++)
+		if (standby->subjects[i].monitor != NULL && follows(&standby->subjects[i], subject))
+			monitor_hasten(standby->subjects[i].monitor);
+}
+
+static struct span retry_delay(unsigned attempts)
+{
+	int64_t ms = RETRY_FIRST_MS;
+
+	while (attempts-- > 1 && ms < RETRY_LAST_MS)
+		ms *= 2;
+	return span_ms(ms < RETRY_LAST_MS ? ms : RETRY_LAST_MS);
+}
+
+/* The first answer after a stop, if it is not "down". */
+static void judge_stop(struct subject *subject, enum finding finding, struct instant now)
+{
+	const bool is_believed =
+	    subject->stop.problem[0] == '\0' && !subject->resource.ops->dialect->is_stop_confirmed;
+
+	if (is_believed && finding == FINDING_UNKNOWN) {
+		close_episode(subject, "stopped");
+	} else if (is_believed && !subject->was_down) {
+		subject->is_blind = true;
+		close_episode(subject, "stopped, but its status never fails: mend it, or set "
+		                       "stray = ignore");
+	} else {
+		subject->episode.is_confirmed = true;
+		subject->episode.stop_at =
+		    instant_plus(now, retry_delay(subject->episode.attempts));
 	}
-	(void)snprintf(lack, sizeof lack, "%.128s is not installed",
-	               standby->sought->resource->agent);
-	conclude(standby, is_missing ? lack : "");
 }
 
-static bool seek_agent(struct standby *standby, const char *path)
+static void on_found(void *context, enum finding finding)
 {
-	standby->request.data = standby;
-	return uv_fs_stat(standby->settings.loop, &standby->request, path, on_agent) == 0;
+	struct subject *subject = context;
+	struct episode *episode = &subject->episode;
+	const struct instant now = platform_now();
+
+	timer_set(subject->standby->timer, (struct span){0});
+	if (episode->is_open && episode->is_doubtful && finding != FINDING_DOUBTFUL &&
+	    finding != FINDING_UNKNOWN)
+		close_episode(subject, "");
+	if (finding == FINDING_DOUBTFUL) {
+		if (!episode->is_open)
+			open_episode(subject, now);
+		episode->is_doubtful = true;
+	} else if (finding == FINDING_DOWN) {
+		subject->was_down = true;
+		subject->is_blind = false;
+		if (episode->is_open)
+			close_episode(subject, episode->attempts > 0 ? "stopped" : "");
+	} else if (episode->is_open && episode->stop_at.ns == INSTANT_NEVER.ns) {
+		judge_stop(subject, finding, now);
+	} else if (finding != FINDING_UNKNOWN && !subject->is_blind) {
+		if (!episode->is_open)
+			open_episode(subject, now);
+		if (finding == FINDING_UP && episode->attempts == 0)
+			episode->stop_at = now;
+	}
 }
 
-static void ignore_line(void *context, const char *line, uint64_t left_out)
+static void on_stopped(void *context)
 {
-	(void)context, (void)line, (void)left_out;
+	struct subject *subject = context;
+
+	timer_set(subject->standby->timer, (struct span){0});
+	if (!subject->is_claimed)
+		monitor_reset(subject->monitor, INSTANT_PAST);
+	/* That of a unit succeeds only when nothing of it runs. */
+	if (subject->stop.problem[0] == '\0' && (is_unit(subject) || subject->is_claimed))
+		close_episode(subject, subject->episode.is_doubtful ? "cleared" : "stopped");
 }
 
-static void on_output(void *context, const char *bytes, size_t length)
+/* --- stopping */
+
+/* Whether its first stop is still to come, or any is under way. A failed one holds up neither the
+ * resources before it nor a takeover. */
+static bool is_pending(const struct subject *subject)
 {
-	struct standby *standby = context;
-
-	output_lines_feed(&standby->lines, bytes, length, platform_now());
+	if (stray_stop_runs(&subject->stop))
+		return true;
+	return subject->episode.is_open && subject->episode.attempts == 0 &&
+	       !subject->episode.is_doubtful && subject->resource.config->stray == STRAY_STOP &&
+	       (subject->is_claimed || !subject->standby->is_drained);
 }
 
-static void on_cut(void *context)
+static bool has_turn(const struct subject *subject, struct instant now)
 {
-	(void)context; /* it prints one line */
+	const struct standby *standby = subject->standby;
+	const struct instant found_at = subject->episode.found_at;
+	const bool is_patient =
+	    !subject->is_claimed &&
+	    (!is_unit(subject) || instant_since(now, found_at).ns < span_ms(UNIT_WAITS_MS).ns);
+
+	for (unsigned i = 0; i < standby->count; i++) {
+		const struct subject *other = &standby->subjects[i];
+
+		if (follows(other, subject) &&
+		    (is_pending(other) ||
+		     (is_patient && other->monitor != NULL && !other->is_claimed &&
+		      !monitor_has_answered(other->monitor, found_at))))
+			return false;
+	}
+	return true;
 }
 
-static void on_unit(void *context, const struct program_end *end)
+static bool is_due(const struct subject *subject, struct instant now)
 {
-	struct standby *standby = context;
-	const bool is_missing = end->child.exited && end->child.status == SERVICE_IS_DOWN;
-
-	output_lines_end(&standby->lines, platform_now());
-	program_close(standby->program);
-	standby->program = NULL;
-	conclude(standby, is_missing ? standby->lines.last : "");
+	if (!subject->episode.is_open || stray_stop_runs(&subject->stop))
+		return false;
+	if (subject->episode.is_doubtful)
+		return subject->episode.is_cleared;
+	if (subject->resource.config->stray != STRAY_STOP)
+		return false;
+	if (subject->is_claimed)
+		return is_pending(subject) && has_turn(subject, now);
+	return !subject->standby->is_drained && instant_reached(now, subject->episode.stop_at) &&
+	       has_turn(subject, now);
 }
 
-static bool seek_unit(struct standby *standby, const struct config_resource *resource)
+static void begin_stop(struct subject *subject)
 {
-	struct managed managed;
-	char units[MANAGED_WORD_BYTES];
-	struct command command;
-	struct error error;
-	const struct child_options options = {.command = &command,
-	                                      .environment = (const char *const[]){units, NULL},
-	                                      .directory = "",
-	                                      .name = "standby"};
-	const struct program_events events = {
-	    .context = standby, .output = on_output, .cut = on_cut, .ended = on_unit};
+	const bool is_cleared = subject->episode.is_doubtful;
+	struct command clear;
 
-	act_begin(&command, "unit", "find");
-	act_add(&command, resource->unit);
-	managed_list(&managed, standby->settings.config, resource);
-	managed_format(&managed, units);
-	output_lines_init(&standby->lines, ignore_line, NULL);
-	return program_start(&standby->program, standby->settings.loop, &options, &events,
-	                     &error) == CODE_OK;
+	if (is_cleared)
+		subject->resource.ops->dialect->final_stop(subject->resource.config, true, &clear);
+	subject->episode.is_cleared = false;
+	subject->episode.attempts++;
+	subject->episode.stop_at = INSTANT_NEVER;
+	monitor_reset(subject->monitor, INSTANT_NEVER);
+	if (!stray_stop_begin(&subject->stop, &subject->resource, user_of(subject),
+	                      is_cleared ? &clear : NULL))
+		on_stopped(subject);
 }
 
-static void seek_next(struct standby *standby, struct instant now)
+static void report(struct subject *subject)
 {
-	struct subject *next = &standby->subjects[0];
+	struct strays *strays = subject->standby->settings.strays;
+	const struct episode *episode = &subject->episode;
+	const char *detail = "stopping it";
+	char failure[DETAIL_BYTES + 8];
 
-	for (unsigned i = 1; i < standby->count; i++)
-		if (instant_before(standby->subjects[i].due, next->due))
-			next = &standby->subjects[i];
-	if (instant_before(now, next->due))
-		return;
-	standby->sought = next;
-	next->due = instant_plus(now, span_ms(TIME_LIMIT_MS));
-	if (resource_kind(next->resource->type)->basis == BASIS_AGENT
-	        ? !seek_agent(standby, next->resource->start.words)
-	        : !seek_unit(standby, next->resource))
-		conclude(standby, "");
+	/* From here on it is the role's. */
+	if (episode->is_open && subject->is_claimed && !is_pending(subject))
+		close_episode(subject, "");
+	(void)snprintf(failure, sizeof failure, "stop %s", subject->stop.problem);
+	if (!episode->is_open)
+		detail = subject->outcome;
+	else if (episode->is_doubtful)
+		detail = "its stop failed, so it may still run: end it, then clear the role on "
+		         "that node";
+	else if (subject->resource.config->stray == STRAY_REPORT)
+		detail = "stop it there (stray = report)";
+	else if (subject->standby->is_drained && !is_pending(subject))
+		detail = "left alone while the node is drained";
+	else if (episode->is_confirmed && episode->stop_at.ns == INSTANT_NEVER.ns)
+		return; /* the last failure is reported until this attempt has a result */
+	else if (episode->is_confirmed)
+		detail = subject->stop.problem[0] != '\0' ? failure : "still runs after its stop";
+	strays_set(strays, subject->index, episode->is_open, detail);
 }
 
-/* --- judging */
+void standby_clear(struct standby *standby, uint8_t role)
+{
+	for (unsigned i = 0; standby != NULL && i < standby->count; i++) {
+		struct subject *subject = &standby->subjects[i];
+
+		if ((roles_of(subject) >> role & 1) == 0 || !subject->episode.is_doubtful)
+			continue;
+		subject->episode.is_cleared = true;
+		timer_set(standby->timer, (struct span){0});
+	}
+}
+
+bool standby_allows(const struct standby *standby, uint8_t role)
+{
+	for (unsigned i = 0; standby != NULL && i < standby->count; i++)
+		if ((roles_of(&standby->subjects[i]) >> role & 1) != 0 &&
+		    is_pending(&standby->subjects[i]))
+			return false;
+	return true;
+}
+
+/* --- readiness */
 
 /* A bar begins only under another owner. Otherwise two nodes that lack the same thing could give
  * way to each other for ever. It lasts while another node is ready. */
@@ -161,120 +315,313 @@ static bool may_bar(const struct role_view *view, bool is_barred)
 	return view->owner != NO_MEMBER;
 }
 
-/* True: this node owns the role. */
-static bool judge(struct standby *standby, struct subject *subject, struct instant now)
+static void judge(struct standby *standby, uint8_t role, struct instant now)
 {
 	const struct standby_settings *settings = &standby->settings;
-	const struct subject **barring = &standby->barring[subject->role];
+	const struct subject *lacking = NULL;
 	struct role_view view;
 
-	member_view_role(settings->member, subject->role, now, &view);
-	if (view.claim != CLAIM_NONE) { /* an owner finds out by running it */
-		subject->lack[0] = '\0';
-		subject->due = instant_plus(now, span_ms(TICK_MS));
+	for (unsigned i = 0; lacking == NULL && i < standby->count; i++)
+		if ((standby->subjects[i].bars >> role & 1) != 0 &&
+		    !standby->subjects[i].is_claimed &&
+		    basis_lack(standby->subjects[i].basis)[0] != '\0')
+			lacking = &standby->subjects[i];
+	if (lacking != NULL) {
+		member_view_role(settings->member, role, now, &view);
+		/* An owner finds out by running it. */
+		if (view.claim != CLAIM_NONE || !may_bar(&view, standby->barring[role] != NULL))
+			lacking = NULL;
 	}
-	const bool bars = subject->lack[0] != '\0' && may_bar(&view, *barring != NULL);
-	if (bars ? *barring == NULL : *barring == subject) {
-		*barring = bars ? subject : NULL;
-		settings->fitness(settings->context, subject->role, FIT_STANDBY,
-		                  bars ? subject->lack : NULL);
-	}
-	return view.claim == CLAIM_HOLDING;
+	if (lacking == standby->barring[role])
+		return;
+	standby->barring[role] = lacking;
+	settings->fitness(settings->context, role, FIT_STANDBY,
+	                  lacking != NULL ? basis_lack(lacking->basis) : NULL);
 }
 
-static void on_tick(void *context)
+/* One search at a time, and at most one in a tick, however many resources there are. */
+static void seek_next(struct standby *standby, struct instant now)
+{
+	struct basis *next = NULL;
+
+	for (unsigned i = 0; i < standby->count; i++) {
+		struct basis *basis = standby->subjects[i].basis;
+
+		if (basis != NULL && basis_is_sought(basis)) {
+			next = basis;
+			break;
+		}
+		if (basis != NULL && !standby->subjects[i].is_claimed &&
+		    (next == NULL || instant_before(basis_due(basis), basis_due(next))))
+			next = basis;
+	}
+	if (next == NULL ||
+	    instant_before(now,
+	                   instant_later(basis_due(next),
+	                                 instant_later(standby->seek_at, standby->paused_until))))
+		return;
+	standby->seek_at = instant_plus(now, span_ms(TICK_MS));
+	basis_seek(next, now);
+}
+
+/* --- the turn */
+
+/* True: a process was started. A stop has precedence. */
+static bool start_one(struct standby *standby, struct instant now)
+{
+	bool has_started = false;
+	unsigned busy = 0;
+
+	for (unsigned i = 0; i < standby->count; i++) {
+		struct subject *subject = &standby->subjects[i];
+
+		busy += subject->monitor != NULL && monitor_is_busy(subject->monitor);
+		subject->resource.advised = runner_advice(standby->settings.runner, subject->index);
+		if (!has_started && is_due(subject, now)) {
+			begin_stop(subject);
+			has_started = true;
+		}
+	}
+	for (unsigned i = 0; i < standby->count; i++) {
+		struct subject *subject = &standby->subjects[(standby->next + i) % standby->count];
+		const bool may_start = !has_started &&
+		                       instant_reached(now, standby->paused_until) &&
+		                       (is_unit(subject) || busy < STATUS_AT_ONCE_MAX);
+
+		if (subject->monitor != NULL && monitor_turn(subject->monitor, now, may_start))
+			has_started = true;
+	}
+	standby->next += has_started;
+	return has_started;
+}
+
+static void on_turn(void *context)
 {
 	struct standby *standby = context;
 	const struct instant now = platform_now();
-	bool owns_all = true;
+	struct member_view view;
+	bool is_idle = true, is_waiting = false;
 
-	for (unsigned i = 0; i < standby->count; i++)
-		owns_all = judge(standby, &standby->subjects[i], now) && owns_all;
-	standby->is_resting = owns_all && standby->sought == NULL;
-	if (standby->is_resting)
-		return;
-	timer_set(standby->timer, span_ms(TICK_MS));
-	if (standby->sought == NULL)
+	member_view(standby->settings.member, now, &view);
+	standby->is_drained = view.paused;
+	for (unsigned i = 0; i < standby->count; i++) {
+		struct subject *subject = &standby->subjects[i];
+
+		report(subject);
+		is_idle = is_idle && subject->is_claimed && !subject->episode.is_open;
+		is_waiting =
+		    is_waiting || (is_pending(subject) && !stray_stop_runs(&subject->stop));
+	}
+	const bool is_active = start_one(standby, now) || is_waiting;
+
+	if (!is_active)
 		seek_next(standby, now);
-	else if (standby->program != NULL && instant_reached(now, standby->sought->due))
-		(void)program_kill(standby->program);
+	if (is_active)
+		timer_set(standby->timer, span_ms(CHILD_IS_SLOW ? STAGGER_SLOW_MS : STAGGER_MS));
+	else if (!is_idle)
+		timer_set(standby->timer, span_ms(TICK_MS));
+	for (uint8_t r = 0; r < standby->settings.config->setup.role_count; r++)
+		judge(standby, r, now);
 }
 
-void standby_follow(struct standby *standby, const struct leases *leases)
+void standby_follow(struct standby *standby)
 {
-	for (unsigned i = 0; standby != NULL && standby->is_resting && i < standby->count; i++) {
-		if (leases->end[standby->subjects[i].role].ns != INSTANT_PAST.ns)
-			continue;
-		standby->is_resting = false;
-		timer_set(standby->timer, span_ms(TICK_MS));
+	if (standby == NULL || standby->claims == standby->settings.strays->claims)
+		return;
+	const struct instant now = platform_now();
+	bool is_changed = false, is_urgent = false;
+
+	standby->claims = standby->settings.strays->claims;
+	for (unsigned i = 0; i < standby->count; i++) {
+		struct subject *subject = &standby->subjects[i];
+		const bool is_claimed = (roles_of(subject) & standby->claims) != 0;
+
+		if (is_claimed != subject->is_claimed) {
+			const bool rests = is_claimed || stray_stop_runs(&subject->stop);
+
+			subject->is_claimed = is_claimed;
+			is_changed = true;
+			/* Its role may start it at once, so no later stop must be left over. */
+			if (is_claimed && !is_pending(subject) && subject->episode.is_open)
+				close_episode(subject, "");
+			if (subject->monitor != NULL)
+				monitor_reset(subject->monitor, rests ? INSTANT_NEVER : now);
+			if (subject->basis != NULL)
+				basis_reset(subject->basis, now);
+		}
+		is_urgent = is_urgent || subject->episode.is_open;
 	}
+	if (is_changed)
+		timer_set(standby->timer, span_ms(is_urgent ? 0 : SETTLE_MS));
 }
 
 void standby_pause(struct standby *standby, struct instant until)
 {
-	for (unsigned i = 0; standby != NULL && i < standby->count; i++)
-		if (&standby->subjects[i] != standby->sought)
-			standby->subjects[i].due = instant_later(standby->subjects[i].due, until);
+	if (standby != NULL)
+		standby->paused_until = instant_later(standby->paused_until, until);
 }
 
 /* --- opening */
 
-/* Returns how many there are. `subjects` NULL: only counts. */
-static unsigned list_subjects(const struct config *config, struct subject *subjects)
+/* The roles of this node that cannot start without its unit or agent. */
+static uint64_t bars_of(const struct config *config, uint8_t resource)
 {
-	unsigned count = 0;
+	uint64_t roles = 0;
 
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		const struct setup_role *role = &config->setup.roles[r];
-
-		if (!setup_role_lists(role, config->setup.self))
+		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
 			continue;
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
-			const struct config_resource *resource =
-			    &config->resources[config->roles[r].resources[i]];
-			const struct resource_ops *kind = resource_kind(resource->type);
+			const uint8_t index = config->roles[r].resources[i];
+			const struct resource_ops *kind =
+			    resource_kind(config->resources[index].type);
 
-			if (kind->basis != BASIS_NONE && config_is_critical(config, r, i)) {
-				if (subjects != NULL)
-					subjects[count] =
-					    (struct subject){.resource = resource, .role = r};
-				count++;
-			}
+			if (index == resource && kind->basis != BASIS_NONE &&
+			    config_is_critical(config, r, i))
+				roles |= (uint64_t)1 << r;
 			if (kind->may_provide)
 				break;
 		}
 	}
-	return count;
+	return roles;
+}
+
+static bool is_constant(const struct command *status)
+{
+	return status->word_count == 0 || strcmp(status->words, "/bin/true") == 0 ||
+	       strcmp(status->words, "/usr/bin/true") == 0;
+}
+
+static bool can_stray(const struct standby_settings *settings, uint8_t index)
+{
+	const struct config *config = settings->config;
+	const struct config_resource *resource = &config->resources[index];
+	const struct stray *stray = &settings->strays->of[index];
+
+	return config->setup.members[config->setup.self].is_node && stray->roles != 0 &&
+	       !config->setup.roles[stray->role].retired &&
+	       type_key(resource->type, "stray") != NULL && resource->stray != STRAY_IGNORE &&
+	       !is_constant(&resource->status);
+}
+
+static bool is_subject(const struct standby_settings *settings, uint8_t index)
+{
+	return can_stray(settings, index) || bars_of(settings->config, index) != 0;
+}
+
+/* Ranks follow each role's list. If roles disagree on the order of what they share, the rounds end
+ * all the same, and no two resources wait for each other. */
+static void rank_subjects(struct standby *standby)
+{
+	const struct config *config = standby->settings.config;
+	unsigned ranks[CONFIG_RESOURCES_MAX] = {0};
+
+	for (uint8_t round = 0; round < config->setup.role_count; round++)
+		for (uint8_t r = 0; r < config->setup.role_count; r++) {
+			const uint8_t *list = config->roles[r].resources;
+
+			for (uint8_t i = 1; i < config->roles[r].resource_count; i++)
+				if (ranks[list[i]] <= ranks[list[i - 1]])
+					ranks[list[i]] = ranks[list[i - 1]] + 1;
+		}
+	for (unsigned i = 0; i < standby->count; i++)
+		standby->subjects[i].rank = ranks[standby->subjects[i].index];
+}
+
+/* False: out of memory. */
+static bool add_subject(struct standby *standby, uint8_t index)
+{
+	const struct standby_settings *settings = &standby->settings;
+	const struct config_resource *config = &settings->config->resources[index];
+	const struct setup_role *role =
+	    &settings->config->setup.roles[settings->strays->of[index].role];
+	struct subject *subject = &standby->subjects[standby->count++];
+	struct error error;
+
+	subject->standby = standby;
+	subject->index = index;
+	subject->resource = (struct resource){.config = config,
+	                                      .site = &standby->site,
+	                                      .ops = resource_kind(config->type),
+	                                      .role = role->name,
+	                                      .role_id = role->id,
+	                                      .occasion = {"stray", ""}};
+	subject->bars = bars_of(settings->config, index);
+	subject->outcome = "";
+	subject->stop.context = subject;
+	subject->stop.done = on_stopped;
+	if (subject->bars != 0 && (subject->basis = basis_open(&subject->resource)) == NULL)
+		return false;
+	/* Without its user, its commands must not run as the daemon's instead. */
+	if (!can_stray(settings, index) ||
+	    account_become(config->user, standby->site.self, &subject->user, &subject->has_user,
+	                   &error) != CODE_OK)
+		return true;
+	subject->monitor = monitor_open(&(struct monitor_settings){.resource = &subject->resource,
+	                                                           .user = user_of(subject),
+	                                                           .context = subject,
+	                                                           .found = on_found});
+	return subject->monitor != NULL;
+}
+
+static enum code fill(struct standby *standby, struct error *error)
+{
+	const struct standby_settings *settings = &standby->settings;
+	const struct setup *setup = &settings->config->setup;
+
+	/* Without a ledger: the guard would end whatever is entered there without a lease. */
+	standby->site = (struct resource_site){
+	    .config = settings->config,
+	    .loop = settings->loop,
+	    .log = settings->log,
+	    .run_dir = settings->run_dir,
+	    .node = setup->members[setup->self].name,
+	    .self = platform_self(&standby->self, NULL) == CODE_OK ? &standby->self : NULL};
+	standby->paused_until = standby->seek_at = INSTANT_PAST;
+	standby->timer = timer_open(settings->loop, on_turn, standby);
+	bool has_memory = standby->timer != NULL;
+
+	for (uint8_t i = 0; has_memory && i < settings->config->resource_count; i++)
+		has_memory = !is_subject(settings, i) || add_subject(standby, i);
+	if (!has_memory)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	rank_subjects(standby);
+	timer_set(standby->timer, span_ms(STAGGER_MS));
+	standby_follow(standby);
+	return platform_boot(&standby->site.boot, error);
 }
 
 enum code standby_open(struct standby **standby, const struct standby_settings *settings,
                        struct error *error)
 {
-	const unsigned count = list_subjects(settings->config, NULL);
+	unsigned count = 0;
 
+	for (uint8_t i = 0; i < settings->config->resource_count; i++)
+		count += is_subject(settings, i);
 	if (count == 0)
 		return CODE_OK;
 	struct standby *made = calloc(1, sizeof *made + count * sizeof *made->subjects);
-	if (made == NULL || (made->timer = timer_open(settings->loop, on_tick, made)) == NULL) {
-		free(made);
+	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	}
 	made->settings = *settings;
-	made->count = list_subjects(settings->config, made->subjects);
-	timer_set(made->timer, span_ms(TICK_MS));
-	*standby = made;
-	return CODE_OK;
+	const enum code code = fill(made, error);
+
+	if (code == CODE_OK)
+		*standby = made;
+	else
+		standby_close(made);
+	return code;
 }
 
 void standby_close(struct standby *standby)
 {
 	if (standby == NULL)
 		return;
-	const bool awaits_thread = standby->sought != NULL && standby->program == NULL;
-
+	for (unsigned i = 0; i < standby->count; i++) {
+		basis_close(standby->subjects[i].basis);
+		monitor_close(standby->subjects[i].monitor);
+		stray_stop_close(&standby->subjects[i].stop);
+	}
 	timer_close(standby->timer);
-	program_close(standby->program);
-	standby->is_closed = true;
-	if (!awaits_thread)
-		free(standby);
+	free(standby);
 }

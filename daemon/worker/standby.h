@@ -1,8 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether this node has the units and agents of the roles that other nodes own. If one is missing,
- * the node is not ready, so no planned move stops the role in vain. This never affects an owner,
- * and never keeps a role down: the last node that is left may always try.
+ * What a node does about the units, scripts and agents of the roles that it does not own.
+ *
+ * If one runs here, it is a stray (strays.h), and is stopped in the reverse order of its role,
+ * unless its key `stray` says otherwise or the node is drained. A role that comes here starts only
+ * after those stops; it never waits for a monitor.
+ *
+ * If a unit or agent is missing, the node is not ready, so no planned move stops the role in vain.
+ * This never affects an owner, and never keeps a role down: the last node that is left may always
+ * try.
  */
 #pragma once
 
@@ -10,7 +16,8 @@
 
 #include "config/config.h"
 #include "daemon/host_role.h"
-#include "daemon/leases.h"
+#include "daemon/resource/runner.h"
+#include "daemon/worker/strays.h"
 #include "proto/error.h"
 #include "proto/member.h"
 
@@ -19,19 +26,27 @@ struct standby;
 struct standby_settings {
 	const struct config *config; /* this and the others: borrowed until closed */
 	const struct member *member;
+	const struct runner *runner;
+	struct strays *strays;
+	struct log *log;
+	const char *run_dir;
 	uv_loop_t *loop;
 	void *context;
 	/* Called from the loop for each change. `why` NULL: the node is ready again. */
 	void (*fitness)(void *context, uint8_t role, enum fitness_source source, const char *why);
 };
 
-/* Leaves *standby alone if no role of this node has a unit or an agent. */
+/* Leaves *standby alone if there is nothing to watch. May block to look up users. */
 enum code standby_open(struct standby **standby, const struct standby_settings *settings,
                        struct error *error);
-/* After each step of the member: a node that owns all its roles has nothing to look for until it
- * loses one. Accepts NULL. */
-void standby_follow(struct standby *standby, const struct leases *leases);
-/* No search begins before `until`: it would hold up a takeover. Accepts NULL. */
+/* After strays_follow, and before a role is started. Writes to memory and nothing else. Accepts
+ * NULL. */
+void standby_follow(struct standby *standby);
+/* Whether the role may start: no stray of it is being stopped, or about to be. Accepts NULL. */
+bool standby_allows(const struct standby *standby, uint8_t role);
+/* An operator vouches that the role's units whose stop failed here are down. Accepts NULL. */
+void standby_clear(struct standby *standby, uint8_t role);
+/* No monitor or search is started before `until`: it would hold up a takeover. Accepts NULL. */
 void standby_pause(struct standby *standby, struct instant until);
-/* Kills a search that is under way. Accepts NULL. */
+/* Kills the monitors. Accepts NULL. */
 void standby_close(struct standby *standby);

@@ -167,6 +167,7 @@ static const struct edit {
      DEFINITION},
     {SECTION_RESOURCE, "status_depth", "[resource disk]", "[resource disk]\nstatus_depth = 10",
      DEFINITION},
+    {SECTION_RESOURCE, "stray", "[resource job]", "[resource job]\nstray = report", DEFINITION},
     {SECTION_RESOURCE, "status_timeout", "[resource job]", "[resource job]\nstatus_timeout = 9s",
      DEFINITION},
     {SECTION_RESOURCE, "user", "[resource app]", "[resource app]\nuser = nobody",

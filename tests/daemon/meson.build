@@ -158,7 +158,7 @@ foreach name : ['in_maintenance', 'restart',
     'bundle', 'check', 'check_html', 'check_ocf', 'cleanup', 'cli', 'clusters',
     'complete', 'dns',
     'ends', 'guard_process', 'history', 'init', 'life', 'local', 'long_history', 'notify', 'owner',
-    'probe', 'placing', 'replay', 'screen', 'self_fencing', 'status', 'watch']
+    'probe', 'placing', 'replay', 'screen', 'self_fencing', 'status', 'strays', 'watch']
   # These wait longest, so several of their tests run at a time.
   at_once = name in ['dns', 'guard_process', 'local'] ? ['--numprocesses', '3'] : []
   test(name, daemon_python,

@@ -135,6 +135,7 @@ def test_a_new_worker_starts_what_is_missing_in_the_order_of_with(cluster):
         return (f"[resource {name}]\ntype = script\nstart = {start}\n"
                 f"stop = /bin/rm -rf {cluster.path / name}\n"
                 f"status = /usr/bin/test -e {cluster.path / name}\n"
+                "stray = ignore\n"      # the members share that file
                 f"user = {pwd.getpwuid(os.geteuid()).pw_name}\n")
     first, second, early = (cluster.path / name for name in ("first", "second", "early"))
     text = (cluster.config.read_text() + "[role job]\nwith = web\nresources = task\n"

@@ -29,6 +29,15 @@ static void look(const void *context, uint8_t resource, struct resource_view *vi
 	*view = scene->views[resource];
 }
 
+static bool find_stray(const void *context, uint8_t resource, struct resource_view *view)
+{
+	const struct scene *scene = context;
+	const bool is = scene->views[resource].state >= RESOURCE_STRAY;
+	if (is)
+		*view = scene->views[resource];
+	return is;
+}
+
 static struct scene *scene_new(void)
 {
 	struct scene *scene = calloc(1, sizeof *scene);
@@ -57,8 +66,8 @@ static struct instant at_ms(int64_t ms)
 
 static void say(struct scene *scene, struct heartbeat *page, int64_t ms)
 {
-	resource_news_say(&scene->news, (struct resource_eyes){look, scene}, &scene->leases, page,
-	                  at_ms(ms));
+	resource_news_say(&scene->news, (struct resource_eyes){look, find_stray, scene},
+	                  &scene->leases, page, at_ms(ms));
 }
 
 /* Which were said in `pages` pages, 10 ms apart, as a set; fails when one was said twice. */
@@ -143,9 +152,41 @@ START_TEST(what_was_heard_is_of_that_member_and_for_a_while)
 }
 END_TEST
 
+START_TEST(strays_are_kept_for_each_member_beside_what_the_owner_says)
+{
+	struct scene *scene = scene_new(), *other = scene_new();
+	struct heartbeat page = {.resource_count = 1};
+	page.resources[0] = (struct resource_report){
+	    .role = 2, .resource = scene->news.ids[OWN], .state = RESOURCE_UP};
+	resource_news_hear(&other->news, &page, 0, at_ms(0));
+	scene->leases.end[0] = INSTANT_PAST;
+	scene->views[OWN].state = RESOURCE_STRAY;
+	page.resource_count = 0;
+	for (int i = 0; i < 2; i++)
+		resource_news_say(&scene->news, (struct resource_eyes){look, find_stray, scene},
+		                  &scene->leases, &page, at_ms(0));
+	ck_assert_uint_eq(page.resource_count, 1);
+	for (uint8_t member = 1; member <= 2; member++) {
+		resource_news_hear(&other->news, &page, member, at_ms(0));
+		ck_assert_uint_eq(resource_news_stray(&other->news, member, 0, at_ms(1))->resource,
+		                  OWN);
+	}
+	ck_assert_int_eq(resource_news_find(&other->news, OWN, 0, at_ms(1))->report.state,
+	                 RESOURCE_UP);
+	ck_assert_ptr_null(resource_news_stray(&other->news, 2, 0, at_ms(10000)));
+	page.resources[0].state = RESOURCE_STARTING; /* the role has come there */
+	resource_news_hear(&other->news, &page, 1, at_ms(2));
+	ck_assert_ptr_null(resource_news_stray(&other->news, 1, 0, at_ms(3)));
+	ck_assert_ptr_nonnull(resource_news_stray(&other->news, 2, 0, at_ms(3)));
+	free(scene);
+	free(other);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    strays_are_kept_for_each_member_beside_what_the_owner_says,
 	    all_of_our_roles_are_said_in_turn_and_no_others,
 	    a_change_is_said_before_the_second_is_over,
 	    a_full_page_says_nothing_and_the_next_goes_on,

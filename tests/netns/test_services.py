@@ -19,8 +19,9 @@ def process(script, **settings):
 
 
 def script(start="exit 0", stop="exit 0", status="exit 0", **settings):
+    """A status that ends with `exit 0` succeeds on a standby, too."""
     return {"type": "script", "start": shell(start), "stop": shell(stop), "status": shell(status),
-            **settings}
+            "stray": "ignore" if status.endswith("exit 0") else "stop", **settings}
 
 
 @pytest.mark.smoke

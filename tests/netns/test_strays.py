@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A role's address on a node that does not own the role: somebody else put it there."""
+"""A role's address or script on a node that does not own the role: somebody else put it there."""
 
 import pytest
 
@@ -34,8 +34,8 @@ def test_an_address_on_a_standby_is_told_everywhere_and_never_answered(make, vip
     beta.ip(f"addr add {vip} dev {interface}{flags}")
     line = cluster.wait_for(lambda: tells(cluster, "beta", address), "beta tells of it")
     assert f"on interface {interface} of this host" in line
-    cluster.wait_for(lambda: tells(cluster, "alpha", "beta has an address"), "alpha tells of it")
-    cluster.wait_for(lambda: tells(cluster, "w1", "beta has an address"), "w1 tells of it")
+    cluster.wait_for(lambda: tells(cluster, "alpha", "web-ip: runs on beta"), "alpha tells of it")
+    cluster.wait_for(lambda: tells(cluster, "w1", "web-ip: runs on beta"), "w1 tells of it")
     assert f"{address} is on interface {interface} of this host" in cluster.log("beta")
     out = cluster.command("beta", "check")[1]
     assert f"web-ip: its address is on interface {interface} of this host" in out
@@ -44,7 +44,7 @@ def test_an_address_on_a_standby_is_told_everywhere_and_never_answered(make, vip
         assert set(knocker.stop().values()) == {0}, "beta never answers"
     beta.ip(f"addr del {vip} dev {interface}")
     cluster.wait_for(lambda: not tells(cluster, "beta", address)
-                     and not tells(cluster, "alpha", "beta has an address"), "it is over")
+                     and not tells(cluster, "alpha", "web-ip: runs on beta"), "it is over")
     cluster.wait_log("beta", f"{address} is no longer on this host")
     assert cluster.owner("web") == "alpha"
 
@@ -125,3 +125,18 @@ def test_roles_with_the_same_command_are_no_strays(make):
     cluster.wait_for(lambda: not cluster.status("alpha").process("app"), "it is down")
     alpha.host.start("by-hand", job["command"].split())
     cluster.wait_for(lambda: told in alpha.host.run(check)[1], "a process of somebody else is told")
+
+
+@pytest.mark.keys(resource="stray")
+def test_a_node_that_a_role_does_not_list_reports_its_stray_too(make, tmp_path):
+    flag = f"{tmp_path}/up-on-$(uname -n)"
+    app = {"type": "script", "start": f'/bin/sh -c "touch {flag}"', "status_interval": "1s",
+           "stop": f'/bin/sh -c "rm -f {flag}"', "status": f'/bin/sh -c "test -e {flag}"',
+           "stray": "report"}
+    role = Role("web", nodes=["alpha"], resources={"app": app})
+    cluster = make(timing="lan", roles=[role]).boot()
+    (tmp_path / "up-on-beta").touch()
+    for name in cluster.members:
+        cluster.wait_for(lambda n=name: tells(cluster, n, "app: runs on beta"), f"{name} tells")
+    (tmp_path / "up-on-beta").unlink()
+    cluster.wait_for(lambda: not tells(cluster, "w1", "app: runs on beta"), "it is over")

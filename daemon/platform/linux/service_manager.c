@@ -321,6 +321,11 @@ static bool is_launching(uint32_t pid)
 	return first == '(';
 }
 
+void service_spare(struct service_manager *manager)
+{
+	(void)manager; /* a look changes nothing here */
+}
+
 enum code service_look(struct service_manager *manager, struct service_view *view,
                        struct error *error)
 {

@@ -28,6 +28,11 @@ void service_manager_close(struct service_manager *manager)
 	(void)manager;
 }
 
+void service_spare(struct service_manager *manager)
+{
+	(void)manager;
+}
+
 enum code service_look(struct service_manager *manager, struct service_view *view,
                        struct error *error)
 {

@@ -31,6 +31,7 @@ struct service_manager {
 	char unit[SERVICE_ID_BYTES];
 	HANDLE process; /* of the service when it was last up; NULL: none */
 	bool is_taken;  /* that process is in the job, with its children */
+	bool is_spared; /* it is not to be put there */
 	struct instant take_at;
 	struct span take_again;
 	bool was_ordered;
@@ -146,7 +147,7 @@ static void open_process(struct service_manager *manager, const SERVICE_STATUS_P
 static void follow_process(struct service_manager *manager, const SERVICE_STATUS_PROCESS *status)
 {
 	const struct instant now = platform_now();
-	if (status->dwProcessId == 0)
+	if (status->dwProcessId == 0 || manager->is_spared)
 		return;
 	if (manager->process == NULL || GetProcessId(manager->process) != status->dwProcessId)
 		open_process(manager, status);
@@ -170,6 +171,11 @@ static void follow_orders(struct service_manager *manager, const struct service_
 		manager->was_ordered = false;
 	else if (view->state == SERVICE_DOWN || view->state == SERVICE_STOPPING)
 		manager->was_ordered = true;
+}
+
+void service_spare(struct service_manager *manager)
+{
+	manager->is_spared = true;
 }
 
 enum code service_look(struct service_manager *manager, struct service_view *view,

@@ -50,6 +50,8 @@ static bool on_line(void *context, const char *line)
 {
 	struct script_task *task = context;
 	const struct dialect *dialect = task->resource->ops->dialect;
+	if (task->take != NULL)
+		return task->take(task->context, line);
 	return dialect->take != NULL && dialect->take(task->resource, task->which, line);
 }
 
@@ -59,6 +61,16 @@ static void add_variables(void *context, struct task_environment *environment)
 	const struct dialect *dialect = task->resource->ops->dialect;
 	if (dialect->add_variables != NULL)
 		dialect->add_variables(environment, task);
+}
+
+void script_task_probe_environment(struct task_environment *environment, struct resource *resource,
+                                   const struct user *user)
+{
+	struct script_task probe = {
+	    .resource = resource, .which = COMMAND_STATUS, .is_probe = true};
+	task_environment_fill(environment, resource, names[COMMAND_STATUS],
+	                      user != NULL ? user : resource->site->self);
+	add_variables(&probe, environment);
 }
 
 static struct task_options options_of(struct script_task *task)

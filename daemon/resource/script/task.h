@@ -26,7 +26,8 @@ struct script_task {
 	/* From the loop. `problem` as in struct task_events. */
 	void (*ended)(void *context, enum which which, const char *problem);
 	void (*gone)(void *context);
-	void (*heard)(void *context); /* as in struct task_events */
+	void (*heard)(void *context);                  /* as in struct task_events */
+	bool (*take)(void *context, const char *line); /* likewise; NULL: that of the dialect */
 	void *context;
 };
 
@@ -74,6 +75,11 @@ enum code script_task_adopt(struct script_task *task, struct error *error);
 /* True when nothing of it is left; otherwise `gone` is called. */
 bool script_task_kill(struct script_task *task);
 void script_task_close(struct script_task *task);
+
+/* That of a `status` of a resource that should be down, for one that is run without a task. As
+ * task_environment_fill; `user` NULL: as the daemon. */
+void script_task_probe_environment(struct task_environment *environment, struct resource *resource,
+                                   const struct user *user);
 
 enum script_moment { SCRIPT_BEGINS, SCRIPT_IS_UP, SCRIPT_ENDS };
 

@@ -310,6 +310,8 @@ enum service_result service_find(const char *name)
 {
 	struct service_manager *manager = NULL;
 	struct service_view view;
+	if (service_manager_open(&manager, name, NULL) == CODE_OK)
+		service_spare(manager);
 	enum service_result result = begin(&manager, name, &view);
 	if (result == SERVICE_IS_FINE && view.state == SERVICE_ABSENT)
 		result = say(SERVICE_IS_DOWN, view.text);
