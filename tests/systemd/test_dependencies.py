@@ -189,9 +189,12 @@ def test_a_unit_that_was_edited_does_not_start_the_database_of_another_role(edit
 
 
 def test_a_standby_is_not_ready_for_a_unit_that_pulls_in_another_role(edited):
+    def is_ready():
+        return edited.status("alpha").is_ready("front", "beta")
+    edited.wait_for(is_ready, "beta is ready", PATIENCE)
     edited.edit("beta", {"front.service": "Wants=db.service"})
-    edited.wait_for(lambda: "front.service pulls in db.service"
-                    in edited.command("beta", "status", "front")[1], "beta is not ready", PATIENCE)
+    edited.wait_for(lambda: not is_ready(), "beta is not ready", PATIENCE)
+    assert "front.service pulls in db.service" in edited.command("beta", "status", "front")[1]
     before = edited.events("alpha")
     assert edited.command("alpha", "move", "front", "beta", "--wait")[0] != 0
     assert edited.events("alpha") == before
