@@ -13,13 +13,15 @@ from nodes import PATIENCE, EquippedCluster, Manual, make_product
 from nodes.fresh import make_installed
 
 EXAMPLES = Manual("failoverd-examples.7")
-PACKAGES = ("podman", "crun", "busybox-static")
-#: These machines are containers themselves, on an overlay and without keys of the kernel.
+PACKAGES = ("podman", "runc", "busybox-static")
+#: These machines are containers themselves, on an overlay, without keys of the kernel and
+#: without the right to raise limits, on which crun insists.
 NESTED = {
     "storage.conf": '[storage]\ndriver = "vfs"\ngraphroot = "/var/lib/containers/storage"\n'
                     'runroot = "/run/containers/storage"\n',
     "containers.conf": '[containers]\nkeyring = false\ndefault_sysctls = []\ndefault_ulimits = []\n'
-                       'volumes = ["/srv/beacon:/srv/beacon"]\n',
+                       'pids_limit = 0\nvolumes = ["/srv/beacon:/srv/beacon"]\n'
+                       '[engine]\nruntime = "runc"\n',
 }
 IMAGE = r"""
 mkdir -p /srv/beacon /var/tmp/image/www
