@@ -26,7 +26,8 @@ esac
 """
 STOP = "ExecStop=/usr/local/bin/work stop %N\nTimeoutStopSec=8\n"
 UNITS = {
-    "guest": "Type=oneshot\nRemainAfterExit=yes\nExecStart=/usr/local/bin/work start %N\n" + STOP,
+    "guest": "Type=oneshot\nRemainAfterExit=yes\nEnvironmentFile=/etc/guest.conf\n"
+             "ExecStart=/usr/local/bin/work start %N\n" + STOP,
     # Its main process only waits for the work, like `docker run`.
     "client": "ExecStartPre=/usr/local/bin/work start %N\nExecStart=/bin/sleep infinity\n" + STOP,
 }
@@ -41,6 +42,7 @@ class Guests(Beacons, UnitCluster):
             shutil.copy(paths.tool("beacon"), upper / "usr/local/bin")
             (upper / "usr/local/bin/work").write_text(WORK)
             (upper / "usr/local/bin/work").chmod(0o755)
+            (upper / "etc/guest.conf").touch()
             for unit, text in UNITS.items():
                 (upper / f"etc/systemd/system/{unit}.service").write_text("[Service]\n" + text)
 
@@ -208,6 +210,16 @@ def test_a_start_is_finished_before_it_is_undone(guests):
     guests.wait_for(lambda: guests.where("guest") == [], "its work has ended", 30)
     guests.must("beta", "start", "guest")
     guests.wait_well()
+
+
+def test_a_unit_that_could_start_nothing_does_not_hold_up_its_role(guests):
+    guests.type("beta", "rm /etc/guest.conf")
+    try:
+        guests.must("beta", "move", "guest", "beta")
+        guests.wait_for(lambda: "guest: cannot run here" in guests.log("beta"), "it fails there")
+        guests.wait_up("guest", "alpha", timeout=30)
+    finally:
+        guests.type("beta", "touch /etc/guest.conf")
 
 
 def test_a_stop_command_that_fails_in_a_shutdown_is_reported_by_the_others(guests):

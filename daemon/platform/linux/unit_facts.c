@@ -193,11 +193,14 @@ static bool have_failed(const struct unit_commands *commands)
 static const char *doubt_without_process(const struct unit_facts *facts)
 {
 	const bool was_active = facts->became_active >= facts->run_began;
-	const bool was_skipped =
-	    facts->stop.exist && !facts->stop.have_run && !have_succeeded(&facts->stop_post);
+	/* Without a main process nothing was started, and the times may be of an earlier run. */
+	const bool was_skipped = facts->main_code != 0 && facts->stop.exist &&
+	                         !facts->stop.have_run && !have_succeeded(&facts->stop_post);
+	/* An ExecStart= that reports its own failure is trusted to have cleaned up. */
+	const bool start_failed = facts->main_code == CLD_EXITED && facts->main_status != 0;
 	if (!was_active)
-		return was_skipped && facts->main_code == CLD_KILLED
-		           ? "its start was interrupted, so its ExecStop= did not run"
+		return was_skipped && !start_failed
+		           ? "its start did not finish, so its ExecStop= did not run"
 		           : NULL;
 	if (have_failed(&facts->stop))
 		return facts->stop.any_killed ? "its ExecStop= was killed" : "its ExecStop= failed";
