@@ -159,10 +159,11 @@ static void print_roles(const cJSON *found)
 		(void)printf("\nAt worst, a role whose owner fails starts elsewhere after:\n");
 	cJSON_ArrayForEach(role, roles)
 	{
-		(void)printf("  %-*s %.3f s, and its resources take at most %.0f s to start\n",
-		             NAME_WIDTH - 2, view_text(role, "name", "?"),
-		             check_takeover_ms(found, role) / 1000,
-		             view_number(role, "start_ms") / 1000);
+		(void)printf(
+		    "  %-*s %.3f s, and its resources take at most %.0f s to start%s\n",
+		    NAME_WIDTH - 2, view_text(role, "name", "?"),
+		    check_takeover_ms(found, role) / 1000, view_number(role, "start_ms") / 1000,
+		    view_is(role, "may_start_longer") ? ", or what their units allow" : "");
 	}
 }
 

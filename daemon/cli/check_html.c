@@ -149,9 +149,10 @@ static void print_roles(const cJSON *found)
 	{
 		(void)printf("<tr>");
 		print_element("th", view_text(role, "name", "?"));
-		(void)printf("<td>%.3f s</td><td>at most %.0f s</td></tr>\n",
+		(void)printf("<td>%.3f s</td><td>at most %.0f s%s</td></tr>\n",
 		             check_takeover_ms(found, role) / 1000,
-		             view_number(role, "start_ms") / 1000);
+		             view_number(role, "start_ms") / 1000,
+		             view_is(role, "may_start_longer") ? ", or what its units allow" : "");
 	}
 	(void)printf("</table>\n");
 }

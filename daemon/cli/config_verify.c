@@ -424,18 +424,27 @@ static void print_rest(const struct verification *verification)
 	}
 }
 
+/* A unit's time-outs are known only once it starts, and it may extend them. */
+static bool is_overdue(struct verification *verification, struct instant began)
+{
+	if (!instant_reached(platform_now(), instant_plus(began, total_limit(verification))))
+		return false;
+	read_limits(verification);
+	return instant_reached(platform_now(), instant_plus(began, total_limit(verification)));
+}
+
 bool verification_wait(struct verification *verification)
 {
 	struct instant busy_at = platform_now();
 	enum outcome outcome;
 
 	read_limits(verification);
-	const struct instant end = instant_plus(busy_at, total_limit(verification));
+	const struct instant began = busy_at;
 	for (;; uv_sleep(POLL_MS)) {
 		refresh(verification);
 		if (is_any_in_transition(verification))
 			busy_at = platform_now();
-		outcome = judge_all(verification, busy_at, instant_reached(platform_now(), end));
+		outcome = judge_all(verification, busy_at, is_overdue(verification, began));
 		if (outcome != OUTCOME_PENDING)
 			break;
 	}

@@ -97,6 +97,18 @@ static void add_check(cJSON *json, const struct self_check *check, struct instan
 
 /* How long each role may be without an owner after one has failed, and how long its resources may
  * then take to start, or to stop. */
+/* The daemon learns it only when it starts the unit, and the unit may extend it. */
+static bool has_unit_timeout(const struct config *config, const struct config_role *role)
+{
+	for (uint8_t i = 0; i < role->resource_count; i++) {
+		const struct config_resource *resource = &config->resources[role->resources[i]];
+
+		if (resource->unit[0] != '\0' && resource->start_timeout.ns == 0)
+			return true;
+	}
+	return false;
+}
+
 static void add_roles(cJSON *json, const struct status_sources *from)
 {
 	const struct config *config = from->config;
@@ -125,6 +137,8 @@ static void add_roles(cJSON *json, const struct status_sources *from)
 		     gatekeeper_silences(&from->self_fencing->gatekeeper, r)))
 			json_ms(item, "gated_takeover_ms", gated);
 		json_ms(item, "start_ms", runner_times(from->runner, r).start);
+		if (has_unit_timeout(config, &config->roles[r]))
+			(void)cJSON_AddTrueToObject(item, "may_start_longer");
 		json_ms(item, "stop_ms", runner_times(from->runner, r).stop);
 	}
 }
