@@ -89,7 +89,8 @@ class Build:
         words = [word for word in self.compiles[source] if word != "-Werror"]
         words[words.index("-o") + 1], words[words.index("-c") + 1] = str(target), str(copy)
         words[words.index("-MF") + 1] = str(place / "dependencies")
-        made = run([*words, "-w", f"-I{source.parent}"], self.directory)
+        # One file is slow then, and all mutants are made in half the time.
+        made = run([*words, "-w", "-O0", "-g0", f"-I{source.parent}"], self.directory)
         if made.returncode != 0:
             fail(f"{mutant.name} does not compile:\n{made.stderr}")
         return target
@@ -108,7 +109,7 @@ class Build:
         words = [word for word in self.link_of(program) if word != "-Wl,--whole-archive"]
         target = place / pathlib.Path(program).name
         at = words.index("-o") + 1
-        words[at:at + 1] = [str(target), str(changed)]
+        words[at:at + 1] = [str(target), "-Wl,--strip-debug", str(changed)]
         made = run(words, self.directory)
         if made.returncode != 0:
             fail(f"{target} does not link:\n{made.stderr}")
