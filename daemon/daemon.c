@@ -20,6 +20,7 @@
 #include "daemon/journal/tail.h"
 #include "daemon/member_keys.h"
 #include "daemon/parts.h"
+#include "daemon/platform/guard_host.h"
 #include "daemon/platform/pages.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
@@ -272,6 +273,8 @@ enum code daemon_open(struct daemon **daemon, const struct daemon_settings *sett
 		code = open_loop(made, settings, error);
 	platform_pages_for_tables(false);
 	if (code != CODE_OK) {
+		if (!made->guard_link.is_open)
+			guard_channel_close(settings->guard);
 		daemon_close(made);
 		return code;
 	}

@@ -119,6 +119,7 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 		    options->run_dir);
 	if (code != CODE_OK) {
 		host_close(host);
+		guard_channel_close(settings->guard);
 		shared_memory_close(settings->memory);
 		return fail(&error);
 	}
@@ -192,6 +193,7 @@ static enum exit_code run(const struct options *options)
 		/* Also after a guard became this program, which cannot go back. */
 		if (!is_worker)
 			guard_release(options->run_dir);
+		guard_channel_close(settings.guard);
 		host_close(host);
 		return result;
 	}
