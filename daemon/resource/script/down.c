@@ -254,6 +254,8 @@ static void leave_asking(struct script *script)
 
 void script_down_proceed(struct script *script)
 {
+	const bool needs_stop =
+	    !script->never_started && !script->resource->ops->dialect->ends_with_commands;
 	bool start_gone, status_gone, stop_gone;
 	switch (script->phase) {
 	case SCRIPT_AWAY:
@@ -265,10 +267,10 @@ void script_down_proceed(struct script *script)
 		break;
 	case SCRIPT_ENDING:
 		/* A start that ended well may have left the very thing `stop` is there for. */
-		start_gone = script->start_ended || kill_command(script, COMMAND_START);
+		start_gone =
+		    (script->start_ended && needs_stop) || kill_command(script, COMMAND_START);
 		status_gone = kill_command(script, COMMAND_STATUS);
-		if (start_gone && status_gone &&
-		    (script->never_started || script->resource->ops->dialect->ends_with_commands))
+		if (start_gone && status_gone && !needs_stop)
 			finish(script);
 		else if (start_gone && status_gone)
 			enter_stop(script);
