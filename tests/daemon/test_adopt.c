@@ -240,6 +240,12 @@ START_TEST(a_script_goes_on_and_its_status_is_asked)
 }
 END_TEST
 
+static bool start_has_begun(struct stage *stage)
+{
+	char text[16];
+	return stage_file(stage, "order", text, sizeof text)[0] == '+';
+}
+
 START_TEST(a_script_whose_start_was_under_way_is_stopped_and_started)
 {
 	struct stage *stage = open_lab();
@@ -249,7 +255,7 @@ START_TEST(a_script_whose_start_was_under_way_is_stopped_and_started)
 	             "/bin/sh -c 'echo - >>order'");
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
-	stage_for(stage, 100);
+	stage_until(stage, start_has_begun, "the start has begun");
 	stage_forget(stage);
 	snprintf(text, sizeof text, "%s/quick", stage->directory);
 	fclose(fopen(text, "we"));
