@@ -58,7 +58,9 @@ class Windows:
 
     def command(self, *words):
         """What runs this program of Windows there."""
-        return ["env", f"WINEPREFIX={self._disk}", "WINEDEBUG=-all", "USER=tester", "wine", *words]
+        # Why the addresses are not random: see tests/windows/session.
+        return ["setarch", "-R", "env", f"WINEPREFIX={self._disk}", "WINEDEBUG=-all", "USER=tester",
+                "wine", *words]
 
     def boot(self, host):
         """It runs until the host has no power any more."""
