@@ -7,8 +7,7 @@
 # dash is a piece of the part before the dash. In ci the longest of each list are started first.
 computing_quick=(unit-pure golden tidy scenario sim)
 waiting_quick=(netns)
-computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure systemd-image mutants sim
-	fuzz)
+computing_ci=(unit-pure golden tidy scenario windows-pure sanitizers-pure systemd-image mutants sim)
 waiting_ci=(systemd sanitizers windows netns chaos)
 computing_release=(unit-pure golden tidy scenario sim model clang fuzz sanitizers-pure windows-pure)
 waiting_release=(unit program sanitizers windows gate_silence netns netns-alone systemd services
@@ -143,6 +142,8 @@ part_mutants() {
 # One build for all that clang is needed for. Reports name lines, for which the least debug
 # information (-g1) is enough. If it fails, the part has been reported.
 build_sanitized() {
+	local -a targets=()
+	[ "$set" != ci ] || targets=(meson-test-prereq tests/netns/flood) # not the fuzzers
 	if ! command -v clang >/dev/null; then
 		skip "clang is not installed"
 		return 1
@@ -156,10 +157,8 @@ build_sanitized() {
 part_clang() { build_sanitized && report 1 0 0; }
 
 part_fuzz() {
-	local seconds=10
-	[ "$set" != ci ] || seconds=1
 	build_sanitized || return
-	tests/fuzz/run $seconds build-sanitized >>"$log" 2>&1
+	tests/fuzz/run 10 build-sanitized >>"$log" 2>&1
 	tally $? fuzz "$log"
 }
 
@@ -175,7 +174,7 @@ with_reports() {
 	ASAN_OPTIONS=allow_addr2line=1:log_exe_name=1:log_path=$open/report \
 		UBSAN_OPTIONS=log_exe_name=1:log_path=$open/report "$@"
 	code=$?
-	cp -r "$open/." "$reports"
+	find "$open" -type f -exec cp -p {} "$reports" \;
 	rm -rf "$open"
 	return $code
 }
@@ -190,8 +189,8 @@ sanitized() {
 }
 
 part_sanitizers-pure() {
-	local -a suites=(--suite pure --suite golden --suite scenario)
-	[ "$set" = ci ] || suites+=(--suite sim)
+	local -a suites=(--suite pure --suite golden)
+	[ "$set" = ci ] || suites+=(--suite scenario --suite sim)
 	sanitized "${suites[@]}"
 }
 
@@ -221,7 +220,12 @@ under_wine() {
 	fi
 }
 
-part_windows-pure() { under_wine --suite pure --suite golden --suite scenario; }
+part_windows-pure() {
+	local -a suites=(--suite pure --suite golden)
+	[ "$set" = ci ] || suites+=(--suite scenario)
+	under_wine "${suites[@]}"
+}
+
 part_windows() { under_wine --no-suite pure --no-suite golden --no-suite scenario; }
 
 # --- pytest

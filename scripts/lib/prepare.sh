@@ -123,14 +123,16 @@ configure() {
 	optional_dependencies >"$known"
 }
 
-# build DIRECTORY OPTION...: configures, then brings it up to date. Quiet unless it fails.
+# build DIRECTORY OPTION...: configures, then brings it up to date. Quiet unless it fails. The
+# caller may set `targets` to less than all.
 build() {
 	local log
 	log=$(mktemp)
 	mkdir -p "$1"
 	# Parts of scripts/test that run beside each other may want the same build.
 	# shellcheck disable=SC2094 # the directory is only locked
-	if ! { flock 9 && configure "$@" && ninja -C "$1"; } >"$log" 2>&1 9<"$1"; then
+	if ! { flock 9 && configure "$@" && ninja -C "$1" ${targets[@]+"${targets[@]}"}; } \
+		>"$log" 2>&1 9<"$1"; then
 		tail -n 60 "$log" >&2
 		rm -f "$log"
 		return 1
