@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Roles of a daemon on Windows: a service that hangs, and a file and a value of the registry that
-only the owner has.
+"""Roles of a daemon on Windows: a service that hangs, one that comes back without its role, and a
+file and a value of the registry that only the owner has.
 
 usage: roles.py FAILOVERD ACTOR EXAMPLE
 """
@@ -57,6 +57,21 @@ def a_service_that_hangs_is_restarted():
     assert re.search(r"beacon.*probe.*C:/beats", read_log()), read_log()
 
 
+def a_service_that_comes_back_without_its_role_is_stopped(program):
+    """As by its recovery actions, which wine does not have."""
+    def is_stopped():
+        return "STOPPED" in run("sc", "query", "probed")
+
+    run(program, "stop", "app")
+    wait_until(lambda: "app: released" in read_log() and is_stopped(), LOG)
+    run("sc", "start", "probed")
+    wait_until(lambda: "beacon: ran on alpha, which did not own its role: stopped" in read_log(),
+               LOG)
+    assert is_stopped()
+    run(program, "start", "app")
+    wait_until(lambda: read_log().count("app: up") == 2, LOG)
+
+
 def expect_settings(sections, whose):
     key = re.search(r"HKLM[^']*", sections).group()
     assert f"{whose}.xml" in run("reg", "query", key, "/ve")
@@ -78,6 +93,7 @@ def main(program, actor, example):
         with role_up(program, "file, registry, beacon", settings + PROBED):
             expect_settings(settings, "owner")
             a_service_that_hangs_is_restarted()
+            a_service_that_comes_back_without_its_role_is_stopped(program)
         expect_settings(settings, "standby")
     finally:
         run("sc", "delete", "probed")
