@@ -63,11 +63,14 @@ def hide_installation():
     if kept == tables and not directories or ctypes.CDLL(None).unshare(CLONE_NEWNS) != 0:
         return
     subprocess.run(["mount", "--make-rslave", "/"], check=True)
-    for path, lines in kept.items():
-        with tempfile.NamedTemporaryFile("w") as file:
-            file.writelines(lines)
-            file.flush()
-            os.chmod(file.name, 0o644)
-            subprocess.run(["mount", "--bind", file.name, path], check=True)
+    # The copies stay in memory: nothing can be mounted over a file whose source was deleted.
+    with tempfile.TemporaryDirectory() as place:
+        subprocess.run(["mount", "-t", "tmpfs", "tmpfs", place], check=True)
+        for path, lines in kept.items():
+            copy = Path(place, Path(path).name)
+            copy.write_text("".join(lines))
+            copy.chmod(0o644)
+            subprocess.run(["mount", "--bind", copy, path], check=True)
+        subprocess.run(["umount", place], check=True)
     for path in directories:
         subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", path], check=True)
