@@ -133,7 +133,8 @@ def test_a_role_has_a_command_of_its_own_and_one_that_hangs_is_killed(make, tmp_
 @pytest.mark.keys(node="capacity", role="load avoid priority")
 def test_roles_keep_apart_and_within_the_capacity_of_a_node(make):
     cluster = make(timing="lan", settings={"boot_wait": "1m"}, roles=[
-        role("big", load=3, priority=2), role("shy", avoid="big", priority=1), role("spare")])
+        role("big", load=3, priority=2), role("shy", avoid="big", priority=1, failback="0"),
+        role("spare")])
     for node in cluster.nodes:
         add_to(cluster, f"node {node}", "capacity = 4")
     cluster.start_all()
