@@ -173,6 +173,7 @@ command_sources = files(
   'cli/check_rights.c',
   'cli/check_stray.c',
   'cli/check_timing.c',
+  'cli/check_unfencing.c',
   'cli/check_unit.c',
   'cli/check_witness.c',
   'cli/cleanup.c',

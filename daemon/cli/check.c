@@ -233,6 +233,7 @@ static void tell_fence(void *context, const char *name, enum code code, const st
 static void check_fences(struct check *check)
 {
 	probe_fences(check->config, tell_fence, check);
+	check_unfencing(check);
 }
 
 static void check_groups(struct check *check)

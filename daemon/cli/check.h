@@ -55,3 +55,6 @@ void check_strays(struct check *check);
 cJSON *check_ask_status(const struct check *check);
 /* For struct check. Without an answer nothing is taken for down. */
 bool check_is_down(const struct check *check, const struct config_resource *resource);
+
+/* Fence agents that cut a node off from its storage. Runs them, and blocks for their time-outs. */
+void check_unfencing(struct check *check);

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "daemon/buffer.h"
 #include "daemon/fence/agent_stdin.h"
 #include "daemon/fence/commands.h"
 #include "daemon/platform/platform.h"
@@ -21,10 +22,13 @@
 
 enum { LAST_LINE_BYTES = 120 };
 
-enum stage { STAGE_PREPARING, STAGE_OFF, STAGE_STATUS };
+static const char METADATA_INPUT[] = "action=metadata\n";
+
+enum stage { STAGE_PREPARING, STAGE_METADATA, STAGE_OFF, STAGE_STATUS };
 
 static const char *const stage_words[] = {
     [STAGE_PREPARING] = "reading its secrets",
+    [STAGE_METADATA] = "metadata",
     [STAGE_OFF] = "off",
     [STAGE_STATUS] = "status",
 };
@@ -32,18 +36,20 @@ static const char *const stage_words[] = {
 struct agent {
 	uv_loop_t *loop;
 	struct config_fence fence;
-	enum fence_purpose purpose;
+	struct agent_order order; /* its method is set once that is known */
 	struct agent_events events;
 	enum stage stage;
 	struct timer *timeout;   /* owned, like the next */
 	struct program *program; /* NULL: none runs */
 	bool is_late;            /* the time-out rang while it ran */
 	bool is_on;              /* its status said so */
-	bool is_over;            /* the result was told */
+	bool is_missing;
+	bool is_over; /* the result was told */
 	/* Of one program's output. */
 	struct redact mask;
 	struct output_lines lines;
 	char last_line[LAST_LINE_BYTES];
+	struct buffer metadata;
 
 	/* The thread's while it prepares. */
 	uv_work_t work;
@@ -59,9 +65,10 @@ struct agent {
 static void prepare(uv_work_t *work)
 {
 	struct agent *agent = work->data;
+	const enum fence_purpose purpose = agent->order.purpose;
 	agent->prepared =
-	    fence_commands_find(&agent->fence, agent->purpose, &agent->commands, &agent->why);
-	if (agent->prepared == CODE_OK)
+	    fence_commands_find(&agent->fence, purpose, &agent->commands, &agent->why);
+	if (agent->prepared == CODE_OK && purpose != FENCE_TO_IDENTIFY)
 		agent->prepared = agent_stdin_open(&agent->input, &agent->fence, &agent->why);
 	if (platform_self(&agent->self, NULL) != CODE_OK)
 		agent->self.name[0] = '\0';
@@ -72,6 +79,7 @@ static void let_go(struct agent *agent)
 	if (agent->is_preparing || !agent->is_closed)
 		return;
 	agent_stdin_close(agent->input);
+	buffer_clear(&agent->metadata);
 	free(agent);
 }
 
@@ -79,7 +87,10 @@ static void let_go(struct agent *agent)
  * afterwards. */
 static void finish(struct agent *agent, bool is_off, const char *text)
 {
-	struct agent_result result = {.is_off = is_off, .is_on = agent->is_on};
+	struct agent_result result = {.method = agent->order.method,
+	                              .is_missing = agent->is_missing,
+	                              .is_off = is_off,
+	                              .is_on = agent->is_on};
 	agent->is_over = true;
 	timer_stop(agent->timeout);
 	snprintf(result.text, sizeof result.text, "%s", text);
@@ -109,7 +120,10 @@ static void end_output(struct agent *agent)
 static void on_output(void *context, const char *bytes, size_t length)
 {
 	struct agent *agent = context;
-	redact_feed(&agent->mask, bytes, length);
+	if (agent->stage == STAGE_METADATA)
+		buffer_add(&agent->metadata, "%.*s", (int)length, bytes);
+	else
+		redact_feed(&agent->mask, bytes, length);
 }
 
 static void on_cut(void *context)
@@ -117,6 +131,7 @@ static void on_cut(void *context)
 	struct agent *agent = context;
 	end_output(agent);
 	agent->last_line[0] = '\0'; /* it was not the last */
+	agent->metadata.has_failed |= agent->stage == STAGE_METADATA;
 	agent->events.said(agent->events.context, "further output is left out", 0);
 }
 
@@ -155,16 +170,21 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	agent->stage = stage;
 	agent->last_line[0] = '\0';
 	redact_init(&agent->mask, take_masked, agent);
-	agent_stdin_hide_secrets(agent->input, &agent->mask);
 	output_lines_init(&agent->lines, show_line, agent);
 	fill_environment(&environment, &agent->self);
 	struct child_options options = {
-	    .command = stage == STAGE_OFF ? &agent->commands.off : &agent->commands.status,
+	    .command = stage == STAGE_STATUS ? &agent->commands.status : &agent->commands.off,
 	    .environment = environment.words,
 	    .directory = "",
 	    .name = "fence",
+	    .input = METADATA_INPUT,
+	    .input_length = strlen(METADATA_INPUT),
 	};
-	options.input = agent_stdin_text(agent->input, stage_words[stage], &options.input_length);
+	if (stage != STAGE_METADATA) {
+		agent_stdin_hide_secrets(agent->input, &agent->mask);
+		options.input =
+		    agent_stdin_text(agent->input, stage_words[stage], &options.input_length);
+	}
 	return program_start(&agent->program, agent->loop, &options, &events, error);
 }
 
@@ -220,7 +240,7 @@ static void judge_status(struct agent *agent, int status)
 {
 	char text[AGENT_TEXT_BYTES];
 	const char *word = agent->commands.word;
-	const bool only_asks = agent->purpose == FENCE_TO_ASK;
+	const bool only_asks = agent->order.purpose == FENCE_TO_ASK;
 	if (status == agent->commands.says_off &&
 	    (word == NULL || strcmp(agent->last_line, word) == 0)) {
 		finish(agent, true, only_asks ? "status: off" : "powered off and verified");
@@ -241,6 +261,35 @@ static void judge_status(struct agent *agent, int status)
 	finish(agent, false, text);
 }
 
+/* Runs the first action that is due. */
+static void begin(struct agent *agent)
+{
+	const enum stage first = agent->order.purpose == FENCE_TO_ASK ? STAGE_STATUS : STAGE_OFF;
+	const struct agent_order *order = &agent->order;
+	struct error error;
+	if (order->method != FENCE_UNKNOWN && order->purpose == FENCE_TO_IDENTIFY)
+		finish(agent, false, "");
+	else if (order->method == FENCE_FABRIC)
+		finish(agent, false,
+		       "is not used: it needs unfencing and does not power the node off");
+	else if (run(agent, order->method == FENCE_UNKNOWN ? STAGE_METADATA : first, &error) !=
+	         CODE_OK)
+		finish(agent, false, error.text);
+}
+
+/* Any exit status will do: an agent without metadata is one that switches the power. */
+static void judge_metadata(struct agent *agent)
+{
+	if (agent->metadata.has_failed) {
+		finish(agent, false, "metadata: too long");
+		return;
+	}
+	agent->order.method =
+	    metadata_method(agent->metadata.text != NULL ? agent->metadata.text : "");
+	timer_set(agent->timeout, agent->fence.timeout);
+	begin(agent);
+}
+
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct agent *agent = context;
@@ -252,10 +301,12 @@ static void on_ended(void *context, const struct program_end *end)
 	agent->program = NULL;
 	if (problem != NULL)
 		finish(agent, false, problem);
-	else if (agent->stage == STAGE_OFF)
-		judge_off(agent, status);
-	else
+	else if (agent->stage == STAGE_METADATA)
+		judge_metadata(agent);
+	else if (agent->stage == STAGE_STATUS)
 		judge_status(agent, status);
+	else
+		judge_off(agent, status);
 }
 
 static void on_timeout(void *context)
@@ -283,22 +334,25 @@ static void prepare_done(uv_work_t *work, int status)
 	}
 	if (agent->is_over)
 		return;
+	agent->is_missing =
+	    agent->commands.off.word_count == 0 && agent->commands.status.word_count == 0;
 	if (agent->prepared == CODE_OK)
-		agent->prepared = run(
-		    agent, agent->purpose == FENCE_TO_ASK ? STAGE_STATUS : STAGE_OFF, &agent->why);
-	if (agent->prepared != CODE_OK)
+		begin(agent);
+	else
 		finish(agent, false, agent->why.text);
 }
 
 struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
-                          enum fence_purpose purpose, const struct agent_events *events)
+                          const struct agent_order *order, const struct agent_events *events)
 {
 	struct agent *agent = calloc(1, sizeof *agent);
 	if (agent == NULL)
 		return NULL;
 	agent->loop = loop;
 	agent->fence = *fence;
-	agent->purpose = purpose;
+	agent->order = *order;
+	if (order->method == FENCE_UNKNOWN)
+		agent->order.method = metadata_assumed(fence);
 	agent->events = *events;
 	agent->work.data = agent;
 	agent->timeout = timer_open(loop, on_timeout, agent);

@@ -8,6 +8,9 @@
  * its command line or in its environment, where everybody could read it. Exit status 0 of `off`
  * says that it was done; exit status 2 of `status` says that the node is off. Ordinary
  * commands can stand in for one: see commands.h.
+ *
+ * An agent whose method is not known is first asked for its metadata. It gets no options for that,
+ * so one that does not know the action has no node to act on. One that needs unfencing fails.
  */
 #pragma once
 
@@ -18,13 +21,21 @@
 
 #include "config/config.h"
 #include "daemon/fence/commands.h"
+#include "daemon/fence/metadata.h"
 #include "proto/error.h"
 
 enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 
+struct agent_order {
+	enum fence_purpose purpose;
+	enum fence_method method; /* as an earlier result had it */
+};
+
 struct agent_result {
-	bool is_off; /* confirmed; false: it may be off or not */
-	bool is_on;  /* its status says so */
+	enum fence_method method;
+	bool is_missing; /* this host does not have its program */
+	bool is_off;     /* confirmed; false: it may be off or not */
+	bool is_on;      /* its status says so */
 	/* A sentence part that follows the agent's name: "switched it off, and says that it is
 	 * off", "off: exited with status 1: cannot log in". */
 	char text[AGENT_TEXT_BYTES];
@@ -44,7 +55,7 @@ struct agent;
 
 /* Begins at once; the options are copied. NULL: out of memory. */
 struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
-                          enum fence_purpose purpose, const struct agent_events *events);
+                          const struct agent_order *order, const struct agent_events *events);
 /* No more events; what it runs is killed. It may have switched the node off by then, or still do
  * so. Accepts NULL. */
 void agent_close(struct agent *agent);

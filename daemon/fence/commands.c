@@ -55,6 +55,8 @@ enum code fence_commands_find(const struct config_fence *fence, enum fence_purpo
 	if (strcmp(fence->agent, "command") != 0)
 		return find_agent(fence->agent, commands, error);
 	*commands = (struct fence_commands){.says_off = 0, .says_on = 1, .word = "off"};
+	if (purpose == FENCE_TO_IDENTIFY)
+		return CODE_OK;
 	if (purpose == FENCE_TO_ASK)
 		return find_command(fence, "is_off", &commands->status, error);
 	const enum code code = find_command(fence, "off", &commands->off, error);

@@ -15,8 +15,9 @@ struct fence_commands {
 };
 
 enum fence_purpose {
-	FENCE_TO_SWITCH, /* `off`, and `status` to verify it */
-	FENCE_TO_ASK,    /* `status` alone */
+	FENCE_TO_SWITCH,   /* `off`, and `status` to verify it */
+	FENCE_TO_ASK,      /* `status` alone */
+	FENCE_TO_IDENTIFY, /* `metadata` alone */
 };
 
 /* CODE_NOT_FOUND: a program is missing. CODE_INVALID: an option is missing, or is no command. May

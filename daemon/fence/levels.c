@@ -16,8 +16,8 @@
 
 struct run {
 	struct fence *fence;
-	uint64_t member; /* 0: nothing runs here */
-	enum fence_purpose purpose;
+	uint64_t member;          /* 0: nothing runs here */
+	struct agent_order order; /* but for the method */
 	char node[NAME_BYTES];
 	struct instant began;
 	unsigned count, turn; /* of the agents; `turn` is the one that runs */
@@ -30,7 +30,31 @@ struct fence {
 	uv_loop_t *loop;
 	struct fence_events events;
 	struct run runs[MEMBERS_MAX];
+	unsigned known_count;
+	struct {
+		char agent[CONFIG_PATH_BYTES];
+		enum fence_method method;
+	} known[CONFIG_FENCES_MAX];
 };
+
+static enum fence_method fence_method_of(const struct fence *fence,
+                                         const struct config_fence *section)
+{
+	for (unsigned i = 0; i < fence->known_count; i++)
+		if (strcmp(fence->known[i].agent, section->agent) == 0)
+			return fence->known[i].method;
+	return metadata_assumed(section);
+}
+
+static void fence_remember(struct fence *fence, const struct config_fence *section,
+                           enum fence_method method)
+{
+	if (method == FENCE_UNKNOWN || fence_method_of(fence, section) != FENCE_UNKNOWN ||
+	    fence->known_count == CONFIG_FENCES_MAX)
+		return;
+	memcpy(fence->known[fence->known_count].agent, section->agent, sizeof section->agent);
+	fence->known[fence->known_count++].method = method;
+}
 
 struct fence *fence_open(uv_loop_t *loop, const struct fence_events *events)
 {
@@ -86,7 +110,7 @@ static void on_said(void *context, const char *line, uint64_t left_out)
 {
 	const struct run *run = context;
 	const struct fence_events *events = &run->fence->events;
-	if (run->purpose == FENCE_TO_SWITCH)
+	if (run->order.purpose == FENCE_TO_SWITCH)
 		events->said(events->context, run->node, run->agents[run->turn].agent, line,
 		             left_out);
 }
@@ -103,7 +127,8 @@ static void on_ended(void *context, const struct agent_result *result);
 static bool start_agent(struct run *run)
 {
 	const struct agent_events events = {.context = run, .said = on_said, .ended = on_ended};
-	run->agent = agent_start(run->fence->loop, &run->agents[run->turn], run->purpose, &events);
+	run->order.method = fence_method_of(run->fence, &run->agents[run->turn]);
+	run->agent = agent_start(run->fence->loop, &run->agents[run->turn], &run->order, &events);
 	return run->agent != NULL;
 }
 
@@ -114,6 +139,7 @@ static void on_ended(void *context, const struct agent_result *result)
 	char node[NAME_BYTES], text[FENCE_TEXT_BYTES];
 	add_text(run, result->text);
 	const bool is_off = result->is_off, is_on = result->is_on;
+	fence_remember(fence, &run->agents[run->turn], result->method);
 	agent_close(run->agent);
 	run->agent = NULL;
 	if (!is_off && ++run->turn < run->count && start_agent(run))
@@ -121,7 +147,7 @@ static void on_ended(void *context, const struct agent_result *result)
 	struct fence_result outcome = {
 	    .node = node,
 	    .member = run->member,
-	    .purpose = run->purpose,
+	    .purpose = run->order.purpose,
 	    .is_off = is_off,
 	    .is_on = is_on,
 	    .took = instant_since(platform_now(), run->began),
@@ -175,7 +201,7 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 		return error_set(error, CODE_NOT_FOUND, "there is no section [fence %s]",
 		                 member->name);
 	run->fence = fence;
-	run->purpose = purpose;
+	run->order.purpose = purpose;
 	run->turn = 0;
 	run->text[0] = '\0';
 	run->began = platform_now();
@@ -192,7 +218,7 @@ enum code fence_start(struct fence *fence, const struct config *config, uint8_t 
 	assert(index < config->setup.member_count);
 	/* A question may hang until its time-out, and hold the only session of the device. */
 	const size_t place = find_run(fence, config->setup.members[index].id);
-	if (place < MEMBERS_MAX && fence->runs[place].purpose == FENCE_TO_ASK)
+	if (place < MEMBERS_MAX && fence->runs[place].order.purpose == FENCE_TO_ASK)
 		end_run(&fence->runs[place]);
 	return begin(fence, config, index, FENCE_TO_SWITCH, error);
 }

@@ -4,6 +4,7 @@ fence_sources = files(
   'agent.c',
   'commands.c',
   'levels.c',
+  'metadata.c',
   'agent_stdin.c',
   'redact.c',
 )

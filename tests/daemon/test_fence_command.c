@@ -5,6 +5,7 @@
 #include <check.h>
 #include <string.h>
 
+#include "daemon/fence/metadata.h"
 #include "tests/daemon/fence_fixture.h"
 #include "tests/suite.h"
 
@@ -67,6 +68,27 @@ START_TEST(a_question_needs_no_command_that_switches)
 }
 END_TEST
 
+static const struct {
+	const char *text;
+	enum fence_method method;
+} metadata[] = {
+    {"<actions>\n\t<action name=\"on\" on_target=\"1\" automatic=\"1\"/>", FENCE_FABRIC},
+    {"a warning\n<action automatic = '1'\nname='on'>", FENCE_FABRIC},
+    {"<action name=\"on\" required=\"true\"/>", FENCE_FABRIC},
+    {"<action name=\"on\" automatic=\"0\"/>", FENCE_POWER},
+    {"<action name=\"on\"/><action name=\"off\" automatic=\"1\"/>", FENCE_POWER},
+    {"<action name=\"online\" automatic=\"1\"/>", FENCE_POWER},
+    {"<parameter name=\"on\" required=\"1\">", FENCE_POWER},
+    {"<action name=\"on\" automatic=", FENCE_POWER},
+    {"", FENCE_POWER},
+};
+
+START_TEST(only_an_automatic_on_asks_for_unfencing)
+{
+	ck_assert_int_eq(metadata_method(metadata[_i].text), metadata[_i].method);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {NULL};
@@ -74,6 +96,7 @@ int main(void)
 	    .name = "fence by commands",
 	    .seconds = 60,
 	    .loops = {{a_node_is_off_only_if_both_commands_succeed, sizeof rows / sizeof *rows},
+	              {only_an_automatic_on_asks_for_unfencing, sizeof metadata / sizeof *metadata},
 	              {a_question_needs_no_command_that_switches,
 	               sizeof answers / sizeof *answers}},
 	};

@@ -39,11 +39,12 @@ static void expect(struct config_fence *fence, const char *text)
 	struct loop_fixture loop;
 	struct outcome outcome = {0};
 	const struct agent_events events = {&outcome, on_said, on_ended};
+	const struct agent_order order = {.purpose = FENCE_TO_SWITCH};
 	fence->timeout = span_ms(PATIENCE_MS);
 	fence->verify = true;
 	ck_assert_int_ge(sodium_init(), 0);
 	loop_fixture_open(&loop);
-	struct agent *agent = agent_start(&loop.loop, fence, FENCE_TO_SWITCH, &events);
+	struct agent *agent = agent_start(&loop.loop, fence, &order, &events);
 	ck_assert(loop_fixture_run(&loop, &outcome.has_ended, PATIENCE_MS));
 	agent_close(agent);
 	loop_fixture_close(&loop);
