@@ -14,6 +14,7 @@
 #include "daemon/platform/services.h"
 #include "daemon/platform/windows/job.h"
 #include "daemon/platform/windows/service_group.h"
+#include "daemon/platform/windows/service_order.h"
 #include "tests/suite.h"
 
 #include <sddl.h>
@@ -379,6 +380,39 @@ START_TEST(a_service_can_be_left_to_its_role)
 }
 END_TEST
 
+static void count_busy(void *context)
+{
+	++*(int *)context;
+}
+
+/* As if SERVICE_BUSY_MS had passed. */
+static bool is_busy(struct service_progress *progress, DWORD checkpoint, DWORD hint_ms)
+{
+	const SERVICE_STATUS_PROCESS status = {.dwCurrentState = SERVICE_START_PENDING,
+	                                       .dwCheckPoint = checkpoint,
+	                                       .dwWaitHint = hint_ms};
+	int calls = 0;
+	progress->busy = count_busy;
+	progress->context = &calls;
+	progress->next = INSTANT_PAST;
+	service_progress_follow(progress, &status);
+	return calls > 0;
+}
+
+START_TEST(a_pending_service_has_its_wait_hint_for_each_checkpoint)
+{
+	struct service_progress progress = {0};
+	ck_assert(is_busy(&progress, 1, 20));
+	while (instant_before(platform_now(), progress.until))
+		Sleep(1);
+	ck_assert(!is_busy(&progress, 1, 20));
+	ck_assert(is_busy(&progress, 2, 20));
+	ck_assert(is_busy(&progress, 2, 600000));
+	Sleep(40);
+	ck_assert(is_busy(&progress, 2, 600000));
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -393,6 +427,7 @@ int main(void)
 	    what_windows_starts_by_itself_is_found,
 	    a_service_can_be_left_to_its_role,
 	    a_service_that_stays_pending_is_killed,
+	    a_pending_service_has_its_wait_hint_for_each_checkpoint,
 	    the_death_of_a_service_is_noticed_at_once,
 	};
 	const struct suite suite = {
