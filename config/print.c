@@ -69,10 +69,12 @@ static bool is_idle(const struct config *config, const struct row *row, uint8_t 
 static bool format_advised(const struct row *row, const struct config_resource *resource,
                            struct text *out)
 {
-	if (row_default(row, resource->type) != TYPE_ADVISED)
-		return false;
-	text_add(out, strcmp(row->key, "status_interval") == 0 ? "10s" : "1m");
-	return true;
+	const char *text = row_default(row, resource->type);
+	if (text == TYPE_OF_UNIT)
+		text_add(out, row->defaults[0]);
+	else if (text == TYPE_ADVISED)
+		text_add(out, strcmp(row->key, "status_interval") == 0 ? "10s" : "1m");
+	return text == TYPE_OF_UNIT || text == TYPE_ADVISED;
 }
 
 static const char *default_of(const struct config *config, const struct row *row,

@@ -217,7 +217,7 @@ def test_a_role_that_cannot_be_stopped_is_a_problem_on_every_member(ledger):
 
     def is_told(member):
         code, out, _ = cluster.command(member, "status")
-        return code == 3 and "web is not down yet: stopping on alpha" in out
+        return code == 3 and PROBLEM in out
     for member in cluster.members:
         cluster.wait_for(lambda m=member: is_told(m), f"{member} tells it", PATIENCE)
     assert cluster.holds_for(2 * cluster.promise, lambda: all(map(is_told, cluster.members)))
