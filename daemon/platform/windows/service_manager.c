@@ -91,7 +91,9 @@ void service_manager_close(struct service_manager *manager)
 	CloseServiceHandle(manager->manager);
 	if (manager->process != NULL)
 		CloseHandle(manager->process);
-	free(manager);
+	/* Wine still delivers a notice that was asked for, into this memory. */
+	if (!manager->is_told)
+		free(manager);
 }
 
 /* --- looking */
