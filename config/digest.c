@@ -150,6 +150,26 @@ uint32_t digest_identity(const struct config_resource *resource)
 	return (uint32_t)type_at(resource->type)->identity(resource);
 }
 
+uint32_t digest_name(const struct config_resource *resource)
+{
+	return (uint32_t)name_id(resource->name);
+}
+
+static bool is_shared(const struct config *config, uint8_t role, uint8_t resource)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (r != role && memchr(config->roles[r].resources, resource,
+		                        config->roles[r].resource_count) != NULL)
+			return true;
+	return false;
+}
+
+/* At most two for each resource, so there is room. */
+static void add_identity(struct setup_role *role, uint32_t id)
+{
+	(void)identities_add(&role->identities, &(struct identities){.count = 1, .ids = {id}});
+}
+
 static bool is_in_another(const struct config *config, uint8_t role, uint32_t identity)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
@@ -166,13 +186,14 @@ void digest_identities(struct config *config)
 		struct setup_role *role = &config->setup.roles[r];
 		role->identities.count = 0;
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
-			uint32_t id =
-			    digest_identity(&config->resources[config->roles[r].resources[i]]);
-			if (is_in_another(config, r, id))
-				id ^= (uint32_t)role->id;
-			/* One for each resource, so there is room. */
-			(void)identities_add(&role->identities,
-			                     &(struct identities){.count = 1, .ids = {id}});
+			const uint8_t index = config->roles[r].resources[i];
+			const struct config_resource *resource = &config->resources[index];
+			const uint32_t id = digest_identity(resource);
+			add_identity(role,
+			             is_in_another(config, r, id) ? id ^ (uint32_t)role->id : id);
+			/* Another address is another thing, whatever it is called. */
+			if (!type_is_address(resource) && !is_shared(config, r, index))
+				add_identity(role, digest_name(resource));
 		}
 	}
 }

@@ -19,7 +19,9 @@ uint32_t digest_role(const struct config *config, uint8_t role);
 /* What the resource is, whatever it is called and whatever else is set of it: the identity of its
  * type, one of those below. */
 uint32_t digest_identity(const struct config_resource *resource);
-/* Fills setup.roles[i].identities. What one file has in two roles is meant to run twice: there the
+/* A resource stays the same one when its command changes, as long as it keeps its name. */
+uint32_t digest_name(const struct config_resource *resource);
+/* Fills setup.roles[i].identities with both. What one file has in two roles is meant to run twice: there the
  * name of the role belongs to it. */
 void digest_identities(struct config *config);
 /* Of what a process or script starts: the command, its user, directory and environment. What this

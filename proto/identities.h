@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What the resources of a role are, whatever the role is called and whichever file describes it:
- * short hashes of their addresses and commands. Two roles that have one in common may not be up on
+ * short hashes of their names, addresses and commands. Two roles that have one in common may not be up on
  * two members. Two different things with the same hash cost a wait, never safety. Pure.
  */
 #pragma once
@@ -9,8 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* One for each resource of a role (CONFIG_ROLE_RESOURCES_MAX). */
-enum { IDENTITIES_MAX = 16 };
+/* Two for each resource of a role (CONFIG_ROLE_RESOURCES_MAX). */
+enum { IDENTITIES_MAX = 32 };
 
 struct identities {
 	uint8_t count;

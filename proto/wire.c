@@ -21,8 +21,10 @@ enum {
 	REQUESTS_BYTES = WIRE_SECTION_BYTES + 2 + REQUESTS_MAX * WIRE_REQUEST_BYTES +
 	                 ANSWERS_MAX * WIRE_ANSWER_BYTES,
 	LARGEST_BYTES = WIRE_ROLE_BYTES + WIRE_IDENTITIES_BYTES,
-	ROLES_FIRST_PAGE = (WIRE_BODY_BYTES - FIXED_BYTES - REQUESTS_BYTES) / LARGEST_BYTES,
-	ROLES_OTHER_PAGE = (WIRE_BODY_BYTES - FIXED_BYTES) / LARGEST_BYTES,
+	/* Only a resource of one role has two identities, so few roles have more than half. */
+	LARGE_BYTES = LARGEST_BYTES - IDENTITIES_MAX / 2 * 4,
+	ROLES_FIRST_PAGE = (WIRE_BODY_BYTES - FIXED_BYTES - REQUESTS_BYTES) / LARGE_BYTES,
+	ROLES_OTHER_PAGE = (WIRE_BODY_BYTES - FIXED_BYTES) / LARGE_BYTES,
 	FENCED_BYTES = WIRE_SECTION_BYTES + 1 + (MEMBERS_MAX - 1) * WIRE_FENCED_BYTES,
 };
 
@@ -32,7 +34,8 @@ static_assert(FIXED_BYTES + REQUESTS_BYTES + WIRE_SECTION_BYTES + WIRE_DISARM_BY
                   WIRE_BODY_BYTES,
               "the first page holds all echoes, all requests and answers, and why nothing moves");
 static_assert(ROLES_FIRST_PAGE + (PAGES_MAX - 1) * ROLES_OTHER_PAGE >= ROLES_MAX,
-              "PAGES_MAX pages hold ROLES_MAX of the largest role reports");
+              "PAGES_MAX pages hold ROLES_MAX of large role reports");
+static_assert(FIXED_BYTES + LARGEST_BYTES <= WIRE_BODY_BYTES, "a page holds the largest report");
 
 /* Who was switched off is said on a page of its own, beside the others; see page.c. */
 static_assert(FIXED_BYTES + FENCED_BYTES <= WIRE_BODY_BYTES,

@@ -72,7 +72,7 @@ enum { WITNESS_ANSWERS = WITNESS_UNREADABLE + 1 };
 void witness_mark_pack(struct packer *packer, struct witness_mark *mark);
 bool witness_mark_equal(const struct witness_mark *a, const struct witness_mark *b);
 
-enum { WITNESS_VOTES_BYTES = 16384 }; /* all roles, each with the most identities, fit */
+enum { WITNESS_VOTES_BYTES = 20480 }; /* all roles, each with the most identities, fit */
 
 /* Writes the votes, or reads them into memory that is all zero. After reading,
  * packer->has_failed says that these bytes are no votes, or cannot be meant. */

@@ -86,7 +86,9 @@ static bool has_to_wait(const struct order *order, struct delay *delay)
 			    &before->resources[before->roles[r].resources[i]];
 			delay->resource = resource->name;
 			if (order_waits_for(then, now, before->setup.roles[r].id,
-			                    digest_identity(resource), &delay->wait))
+			                    digest_identity(resource), &delay->wait) ||
+			    order_waits_for(then, now, before->setup.roles[r].id,
+			                    digest_name(resource), &delay->wait))
 				return true;
 		}
 	}
