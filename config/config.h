@@ -67,6 +67,7 @@ struct config_resource {
 	char name[NAME_BYTES];
 	enum resource_type type;
 	bool critical;
+	bool was_alone; /* of a retired role that did not share it; see retire.h */
 	struct span start_timeout, stop_timeout; /* 0: as advised, see times.h */
 	uint8_t restarts;                        /* restart = 3/15m: at most 3 in place ... */
 	struct span restart_window;              /* ... within 15 minutes, then the role moves */
@@ -131,7 +132,7 @@ struct config_resource {
 	char keytab[CONFIG_PATH_BYTES];
 };
 
-static_assert((int)CONFIG_ROLE_RESOURCES_MAX <= (int)IDENTITIES_MAX, "each has an identity");
+static_assert(2 * CONFIG_ROLE_RESOURCES_MAX <= (int)IDENTITIES_MAX, "each has two identities");
 
 struct config_role {
 	uint8_t resource_count;

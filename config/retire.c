@@ -35,14 +35,29 @@ static void translate_needs(struct config_resource *resource, const struct confi
 	}
 }
 
+static unsigned count_roles(const struct config *config, uint8_t resource)
+{
+	unsigned count = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		count += memchr(config->roles[r].resources, resource,
+		                config->roles[r].resource_count) != NULL;
+	return count;
+}
+
 static void take_resources(struct config *config, const struct config *before,
                            const struct config_role *from, struct config_role *to)
 {
 	const uint8_t first = config->resource_count;
 	to->resource_count = 0;
+	to->optional = from->optional;
+	to->notify = from->notify;
+	to->notify_wait = from->notify_wait;
+	if (first + from->resource_count > CONFIG_RESOURCES_MAX)
+		return;
 	for (uint8_t i = 0; i < from->resource_count; i++) {
 		struct config_resource *resource = &config->resources[config->resource_count];
 		*resource = before->resources[from->resources[i]];
+		resource->was_alone = count_roles(before, from->resources[i]) == 1;
 		translate_needs(resource, from, first);
 		to->resources[to->resource_count++] = config->resource_count++;
 	}
@@ -56,8 +71,7 @@ bool config_retire(struct config *config, const struct config *before, uint8_t i
 	bool is_known = at < setup->role_count;
 	if (is_known && setup_role_lists(&setup->roles[at], setup->self))
 		return true;
-	if (at == ROLES_MAX ||
-	    config->resource_count + before->roles[index].resource_count > CONFIG_RESOURCES_MAX)
+	if (at == ROLES_MAX)
 		return false;
 	struct setup_role *role = &setup->roles[at];
 	struct setup_role present = *role;

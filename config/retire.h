@@ -10,7 +10,7 @@
 
 /*
  * Makes role `index` of `before` a retired role of `config` (setup_role.retired), with the
- * resources that it had. A role of that name that `config` has for other nodes keeps those nodes.
+ * hook and, if there is room, the resources that it had. A role of that name that `config` has for other nodes keeps those nodes.
  * Nothing happens to a role that `config` lists setup.self for. False: there is no room for it.
  */
 bool config_retire(struct config *config, const struct config *before, uint8_t index);

@@ -138,9 +138,14 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	    .guard = daemon->guard_link.settings.channel,
 	};
 	enum code code = runner_open(&daemon->runner, &daemon->loop, &settings, &hooks, error);
+	uint64_t adopted[ROLES_MAX] = {0};
 
-	for (uint8_t r = 0; r < setup->role_count; r++)
-		daemon->roles[r].is_adopting = kept_epoch(kept, setup->roles[r].id) != 0;
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		adopted[r] = kept_epoch(kept, setup->roles[r].id);
+		daemon->roles[r].is_adopting = adopted[r] != 0;
+	}
+	if (code == CODE_OK)
+		code = runner_review(daemon->runner, adopted, error);
 	for (uint8_t r = 0; code == CODE_OK && r < setup->role_count; r++) {
 		uint64_t epoch = kept_epoch(kept, setup->roles[r].id);
 
@@ -387,7 +392,6 @@ void daemon_close(struct daemon *daemon)
 {
 	if (daemon->loop_open)
 		close_loop(daemon);
-	retire_close(&daemon->retire);
 	log_close(daemon->log);
 	sodium_free(daemon->secret);
 	free(daemon);

@@ -9,6 +9,7 @@
 #include "daemon/journal/events.h"
 #include "daemon/platform/platform.h"
 #include "daemon/root.h"
+#include "daemon/self_fencing/slots.h"
 
 static void resources_step(struct daemon *daemon, enum event_kind kind, uint8_t role,
                            uint64_t epoch)
@@ -208,11 +209,14 @@ static bool may_act(void *context, uint8_t role)
 	       !waits_for_leader(daemon, role);
 }
 
-static bool silence(void *context, const char *resource, const struct gate_processes *processes)
+static bool silence(void *context, const char *resource, uint8_t role,
+                    const struct gate_processes *processes)
 {
 	struct daemon *daemon = context;
+	const uint64_t roles =
+	    role < ROLES_MAX ? UINT64_C(1) << role : slots_of_resource(&daemon->config, resource);
 
-	return gatekeeper_guard_processes(&daemon->self_fencing.gatekeeper, resource, processes);
+	return gatekeeper_guard_processes(&daemon->self_fencing.gatekeeper, roles, processes);
 }
 
 static void network_changed(void *context, const struct network_change *change)

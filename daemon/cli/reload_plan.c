@@ -16,6 +16,7 @@
 #include "daemon/control/facts.h"
 #include "daemon/resource/foresee.h"
 #include "daemon/resource/role.h"
+#include "daemon/worker/retire.h"
 #include "proto/quorum.h"
 
 enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
@@ -62,21 +63,34 @@ static bool is_here(const struct plan *plan, const cJSON *role)
 static void foresee(struct plan *plan, const char *run_dir)
 {
 	uint64_t epochs[ROLES_MAX] = {0};
+	struct config *config = calloc(1, sizeof *config);
 	const struct runner_cleaning asked = {
-	    .config = plan->after, .run_dir = run_dir, .adopted = epochs};
+	    .config = config, .run_dir = run_dir, .adopted = epochs};
 	struct error error;
 	const cJSON *role;
 
+	if (config == NULL) {
+		buffer_add(plan->lines, "resources: not known: out of memory\n");
+		return;
+	}
+	config_copy(config, plan->after);
 	cJSON_ArrayForEach(role, view_get(plan->status, "roles"))
 	{
-		const uint8_t index = role_of(plan, view_text(role, "name", ""));
+		const uint64_t id = name_id(view_text(role, "name", ""));
 
-		if (is_here(plan, role) && may_stay(plan, index))
+		if (!is_here(plan, role))
+			continue;
+		/* A role that leaves may share resources with one that stays. */
+		retire_foresee(config, run_dir, id);
+		const uint8_t index = setup_role_of(&config->setup, id);
+
+		if (index < config->setup.role_count)
 			epochs[index] =
 			    strtoull(view_text(role, "epoch_text", "0"), NULL, NUMBER_BASE);
 	}
 	if (runner_foresee(&asked, note_act, plan, &error) != CODE_OK)
 		buffer_add(plan->lines, "resources: not known: %s\n", error.text);
+	free(config);
 }
 
 static void add_change(struct plan *plan, const char *what, const char *name, const char *becomes)

@@ -14,6 +14,7 @@
 #include "config/value.h"
 #include "daemon/probe/count.h"
 #include "daemon/probe/run.h"
+#include "daemon/resource/run_tracking.h"
 
 enum { TIMES_BYTES = 32 };
 
@@ -211,7 +212,9 @@ static void take_success(struct entry *entry)
 	probing->is_confirmed = true;
 	prove(probing);
 	probing->resource->detail[0] = '\0';
+	probing->resource->awaits_probe = false;
 	probing->listener->report(probing->resource, REPORT_UP);
+	run_tracking_mark(probing->resource, MARK_UNCHANGED);
 }
 
 static void on_answered(void *context, const char *reason)
@@ -270,9 +273,16 @@ static enum code probed_adopt(struct resource *resource, enum group_found *found
                               struct error *error)
 {
 	struct probing *probing = resource->probing;
+	struct leftover record;
+	resource->awaits_probe = run_tracking_last(resource, &record) && record.awaits_probe;
 	enum code code = probing->kind->adopt(resource, found, error);
 	if (code != CODE_OK || *found != FOUND_UP)
 		return code;
+	if (resource->awaits_probe) {
+		*found = FOUND_STARTING;
+		begin_all(probing, false);
+		return CODE_OK;
+	}
 	begin_all(probing, true);
 	for (uint8_t i = 0; i < probing->count; i++)
 		probing->entries[i].proven_at = platform_now();
@@ -284,6 +294,7 @@ static void probed_start(struct resource *resource)
 {
 	end_all(resource->probing);
 	set_unfit(resource->probing, false);
+	resource->awaits_probe = true;
 	resource->probing->kind->start(resource);
 }
 

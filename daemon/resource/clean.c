@@ -95,51 +95,24 @@ static bool is_of_this_boot(const struct cleaning *cleaning, const struct leftov
 	return memcmp(&leftover->boot, &cleaning->site.boot, sizeof leftover->boot) == 0;
 }
 
-/* The role of the record, if it is to be adopted; NULL: it is not. */
-static const struct config_role *adopted_role(const struct cleaning *cleaning,
-                                              const struct leftover *leftover)
+uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftover *leftover)
 {
-	const struct config *config = cleaning->config;
+	const struct setup *setup = &cleaning->config->setup;
 	const uint64_t *adopted = cleaning->asked->adopted;
-	if (adopted == NULL || !is_of_this_boot(cleaning, leftover))
-		return NULL;
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		if (strcmp(config->setup.roles[r].name, leftover->role) == 0)
-			return adopted[r] != 0 && adopted[r] == leftover->epoch &&
-			               role_is_listed(&config->setup, r)
-			           ? &config->roles[r]
-			           : NULL;
-	return NULL;
+	uint8_t r = 0;
+	while (r < setup->role_count && strcmp(setup->roles[r].name, leftover->role) != 0)
+		r++;
+	if (adopted == NULL || r == setup->role_count || !is_of_this_boot(cleaning, leftover))
+		return ROLES_MAX;
+	return adopted[r] != 0 && adopted[r] == leftover->epoch && role_is_listed(setup, r)
+	           ? r
+	           : ROLES_MAX;
 }
 
-static const struct config_resource *adopted_resource(const struct cleaning *cleaning,
-                                                      const struct leftover *leftover)
+static bool is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
+                       const struct leftover *leftover)
 {
-	const struct config_role *role = adopted_role(cleaning, leftover);
-	for (uint8_t i = 0; role != NULL && i < role->resource_count; i++) {
-		const struct config_resource *resource =
-		    &cleaning->config->resources[role->resources[i]];
-		if (strcmp(resource->name, leftover->resource) == 0)
-			return resource;
-	}
-	return NULL;
-}
-
-static bool has_part(const struct resource_ops *ops, const struct resource_part *wanted)
-{
-	const struct resource_part *part = ops->parts;
-	while (part->what != NULL && part != wanted)
-		part++;
-	return part->what != NULL;
-}
-
-bool clean_is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
-                      const struct leftover *leftover)
-{
-	const struct config_resource *resource = adopted_resource(cleaning, leftover);
-	return resource != NULL && part->is_adopted != NULL &&
-	       has_part(resource_kind(resource->type), part) &&
-	       part->is_adopted(&cleaning->site, resource, leftover);
+	return part->is_adopted && clean_adopting_role(cleaning, leftover) < ROLES_MAX;
 }
 
 /* Without it nobody can tell what the commands of a script say. */
@@ -159,8 +132,7 @@ static const struct resource_part *part_among(const struct resource_part *part, 
 	return NULL;
 }
 
-/* What the record tells of, whatever the configuration says its resource is now. */
-static const struct resource_part *part_of(const char *name, const struct leftover *leftover)
+const struct resource_part *clean_part_of(const char *name, const struct leftover *leftover)
 {
 	if (!is_of_known_type(leftover))
 		return NULL;
@@ -206,20 +178,32 @@ static enum code clean_record(void *context, const char *name, const struct left
                               struct error *error)
 {
 	struct cleaning *cleaning = context;
-	const struct resource_part *part = part_of(name, leftover);
+	const struct resource_part *part = clean_part_of(name, leftover);
 	enum code code = CODE_OK;
 	if (part == NULL)
 		return clean_unknown(cleaning, name, leftover, error);
 	cleaning->kinds |= 1U << leftover->kind;
 	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
-	    is_in_doubt(cleaning, name, part, leftover) ||
-	    clean_is_adopted(cleaning, part, leftover))
+	    is_in_doubt(cleaning, name, part, leftover) || is_adopted(cleaning, part, leftover))
 		return CODE_OK;
 	if (is_of_this_boot(cleaning, leftover))
 		code = part->end(cleaning, leftover, error);
 	if (code == CODE_OK)
 		run_tracking_forget_part(&cleaning->site, part, leftover->resource);
 	return code;
+}
+
+static enum code note_address(void *context, const char *name, const struct leftover *leftover,
+                              struct error *error)
+{
+	struct cleaning *cleaning = context;
+	(void)name, (void)error;
+	if (leftover->kind == LEFTOVER_ADDRESS &&
+	    clean_adopting_role(cleaning, leftover) < ROLES_MAX &&
+	    cleaning->adopted_address_count < CONFIG_RESOURCES_MAX)
+		cleaning->adopted_addresses[cleaning->adopted_address_count++] =
+		    leftover->address.address;
+	return CODE_OK;
 }
 
 /* Also what has no record. */
@@ -242,7 +226,8 @@ enum code clean_begin(struct cleaning *cleaning, const struct runner_cleaning *a
 	*cleaning = (struct cleaning){
 	    .asked = asked,
 	    .config = asked->config,
-	    .site = {.run_dir = asked->run_dir,
+	    .site = {.config = asked->config,
+	             .run_dir = asked->run_dir,
 	             .memory = asked->memory,
 	             .node = setup->members[setup->self].name},
 	};
@@ -264,6 +249,8 @@ enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
 	                                           LEFTOVER_SCRIPT};
 	enum code code = clean_begin(&cleaning, asked, error);
 	run_file_discard_all(asked->run_dir);
+	/* A damaged record is reported below, when the addresses are gone. */
+	(void)run_records_read(asked->run_dir, note_address, &cleaning, &(struct error){0});
 	if (code == CODE_OK)
 		code = sweep(&cleaning, error);
 	for (size_t i = 0; code == CODE_OK && i < sizeof order / sizeof order[0]; i++) {

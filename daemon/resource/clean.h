@@ -18,6 +18,8 @@ struct cleaning {
 	enum leftover_kind kind;   /* of the records that are looked at now */
 	unsigned kinds;            /* of those that were seen, a bit each */
 	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
+	size_t adopted_address_count;
+	struct address adopted_addresses[CONFIG_RESOURCES_MAX];
 };
 
 /* Fills in what is known of this host. clean_end follows in either case. */
@@ -26,9 +28,10 @@ enum code clean_begin(struct cleaning *cleaning, const struct runner_cleaning *a
 void clean_end(struct cleaning *cleaning);
 /* Something was ended: "process 17: ended". */
 void clean_report(const struct cleaning *cleaning, const char *resource, const char *what);
-/* Whether the record is left alone, for the kind's `adopt`. `part` is what it tells of. */
-bool clean_is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
-                      const struct leftover *leftover);
+/* The role that continues here under the epoch of the record; ROLES_MAX: none. */
+uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftover *leftover);
+/* What the record of that file name is about, whatever the configuration says now; NULL: unknown. */
+const struct resource_part *clean_part_of(const char *name, const struct leftover *leftover);
 /* For parts that are processes: kills them and what they started. */
 enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,
                       struct error *error);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a reload does to the resources that are up here, by the rules of runner_clean and
- * runner_adopt themselves. Changes nothing. Knows neither the daemon nor votes.
+ * What a reload does to the resources that are up here, by the decision that the next worker
+ * takes (transition.h). Changes nothing. Knows neither the daemon nor votes.
  */
 #pragma once
 

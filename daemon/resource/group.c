@@ -30,6 +30,7 @@ enum slot_event {
 	EVENT_FORCE = 1 << 7,
 	EVENT_FOUND = 1 << 8,    /* by group_adopt: it is up */
 	EVENT_REMAINS = 1 << 9,  /* by group_adopt: something is left of it */
+	EVENT_BEGUN = 1 << 15,   /* by group_adopt: it is starting */
 	EVENT_RESTART = 1 << 10, /* on request, or with what it needs */
 	EVENT_FREE = 1 << 11,    /* its dependents are down */
 	EVENT_DOUBT = 1 << 12,   /* a release begins, and it is believed to be down */
@@ -196,6 +197,13 @@ static void tell_stuck(struct group *group, struct group_slot *slot)
 		emit(group, ACT_ESCALATE, slot);
 }
 
+/* A new worker may have missed its success, so a failure is no verdict on this node. */
+static void resume_start(struct group *group, struct group_slot *slot)
+{
+	slot->until = after(group, slot->options.start_timeout);
+	slot->was_up = true;
+}
+
 static void come_up(struct group *group, struct group_slot *slot)
 {
 	slot->until = INSTANT_NEVER;
@@ -261,6 +269,7 @@ static const struct transition {
     /* from                  on                        when           to             then */
     {DOWN,                    EVENT_TURN,               NULL,          SLOT_STARTING, begin_start},
     {DOWN,                    EVENT_FOUND,              NULL,          SLOT_UP,       come_up},
+    {DOWN,                    EVENT_BEGUN,              NULL,          SLOT_STARTING, resume_start},
     {DOWN,                    EVENT_REMAINS,            NULL,          SLOT_PENDING,  schedule},
     {WAITING,                 EVENT_TURN,               delay_is_over, SLOT_STARTING, begin_start},
     {DOWN | WAITING,          EVENT_DOUBT,              NULL,          SLOT_WAITING,  rest},
@@ -406,8 +415,8 @@ void group_adopt(struct group *group, uint64_t epoch, const enum group_found *fo
 		slot->is_failed = slot->is_restarting = false;
 		slot->restarts = slot->recent_count = 0;
 		slot->cause = i;
-		if (found[i] == FOUND_UP)
-			step(group, slot, EVENT_FOUND);
+		if (found[i] == FOUND_UP || found[i] == FOUND_STARTING)
+			step(group, slot, found[i] == FOUND_UP ? EVENT_FOUND : EVENT_BEGUN);
 	}
 	for (uint8_t i = 0; i < group->count; i++)
 		if (found[i] == FOUND_REMAINS)

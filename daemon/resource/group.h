@@ -59,7 +59,8 @@ enum group_report {
 enum group_found {
 	FOUND_NOTHING,
 	FOUND_UP,
-	FOUND_REMAINS, /* something that is not as it should be: restarted, with its dependents */
+	FOUND_STARTING, /* it reports as after ACT_START */
+	FOUND_REMAINS,  /* something that is not as it should be: restarted, with its dependents */
 };
 
 struct group {

@@ -56,6 +56,12 @@ static const struct field {
     {"vlan",      FORM_U16,   offsetof(struct leftover, address.vlan), 2},
     {"station",   FORM_BYTES, offsetof(struct leftover, address.station), STATION_BYTES},
     {"final",     FORM_U64,   offsetof(struct leftover, is_stop_final), 8},
+    {"signal",    FORM_TEXT,  offsetof(struct leftover, stop_signal), CONFIG_SIGNAL_BYTES},
+    {"stopping",  FORM_U64,   offsetof(struct leftover, is_stopping), 8},
+    {"unprobed",  FORM_U64,   offsetof(struct leftover, awaits_probe), 8},
+    {"identity",  FORM_U64,   offsetof(struct leftover, place.identity), 8},
+    {"shared",    FORM_U64,   offsetof(struct leftover, place.is_shared), 8},
+    {"needs",     FORM_TEXT,  offsetof(struct leftover, place.needs), CONFIG_RESOURCES_MAX * NAME_BYTES + 1},
     /* clang-format on */
 };
 

@@ -21,7 +21,16 @@ enum leftover_kind {
 };
 enum { LEFTOVER_KINDS = LEFTOVER_ADDRESS + 1 };
 
-enum { RECORD_BYTES = 16384, TYPE_WORD_BYTES = 16 };
+enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16 };
+
+/* What the configuration said about the place of a resource among the others. */
+struct leftover_place {
+	uint64_t identity;  /* digest_identity */
+	uint64_t is_shared; /* by several roles */
+	/* The names of the resources that must outlast it. Each is followed by "!" if it restarts
+	 * with that one, and else by ",". */
+	char needs[CONFIG_RESOURCES_MAX * NAME_BYTES + 1];
+};
 
 struct leftover {
 	uint64_t kind; /* enum leftover_kind */
@@ -44,6 +53,10 @@ struct leftover {
 	struct command status;      /* script: what tells whether it is up, if anything does */
 	struct span status_timeout;
 	struct agent_options parameters; /* script: of its agent, if it has one */
+	char stop_signal[CONFIG_SIGNAL_BYTES];
+	uint64_t is_stopping;  /* it has got its stop signal, or `stop` was begun */
+	uint64_t awaits_probe; /* its probes have not succeeded since it was started */
+	struct leftover_place place;
 };
 
 /* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */

@@ -54,6 +54,9 @@ bool resource_may_act(const struct resource *resource)
 void resource_has_processes(struct resource *resource, const struct gate_processes *processes)
 {
 	const struct runner_hooks *hooks = resource->site->hooks;
-	resource->is_gated = hooks != NULL && hooks->silence != NULL &&
-	                     hooks->silence(hooks->context, resource->config->name, processes);
+	resource->is_gated =
+	    hooks != NULL && hooks->silence != NULL &&
+	    hooks->silence(hooks->context, resource->config->name,
+	                   resource->recorded != NULL ? resource_role(resource) : ROLES_MAX,
+	                   processes);
 }

@@ -28,6 +28,7 @@
 enum { DETAIL_BYTES = 160 };
 
 struct gate_processes;
+struct leftover;
 struct runner_hooks;
 struct shared;
 
@@ -101,6 +102,9 @@ struct resource {
 	struct instant first_status_at;
 	/* With a failure that a probe found: the time since its last success; else 0. */
 	struct span silent_for;
+	bool awaits_probe; /* it was started, and its probes have not succeeded yet */
+	/* Borrowed; of an outgoing resource (outgoing.h), whose `config` was made from it. */
+	const struct leftover *recorded;
 	struct probing *probing; /* between it and its listener; NULL: it has no probes */
 	const struct action_times *advised; /* borrowed from its kind; NULL: no advice */
 
@@ -115,7 +119,6 @@ struct resource {
 struct check;
 struct cleaning;
 struct dialect;
-struct leftover;
 struct probing;
 
 /*
@@ -128,9 +131,14 @@ struct resource_part {
 	bool is_in_ledger;
 	enum ledger_kind kind;
 	bool has_output;
-	/* Whether `adopt` takes it over, as the configuration is now. NULL: it never does. */
-	bool (*is_adopted)(const struct resource_site *site, const struct config_resource *config,
-	                   const struct leftover *leftover);
+	bool is_adopted; /* if its role is; else it is ended before the loop runs */
+	/* Of the first part only, like the next: whether `config` describes the recorded thing. */
+	bool (*matches)(const struct resource_site *site, const struct config_resource *config,
+	                const struct leftover *leftover);
+	/* Fills in the type and as much of *config as it takes to adopt and stop the recorded
+	 * thing. Blocks for looking up users. */
+	enum code (*define)(const struct resource_site *site, const struct leftover *leftover,
+	                    struct config_resource *config, struct error *error);
 	/* Ends it and reports that. Blocks until nothing is left. */
 	enum code (*end)(const struct cleaning *cleaning, const struct leftover *leftover,
 	                 struct error *error);
@@ -172,9 +180,10 @@ struct resource_ops {
 	 * a report. On failure it is not known what is up, and nothing may be started.
 	 */
 	enum code (*adopt)(struct resource *resource, enum group_found *found, struct error *error);
-	/* By what `adopt` decides: whether what the record of the first part tells of can stay as
-	 * it is under this configuration. NULL: always. */
-	bool (*continues)(const struct config_resource *config, const struct leftover *record);
+	/* Whether `adopt` can continue from the state in this record of the first part, which
+	 * matches `config` and is not stopping. NULL: always. */
+	bool (*continues)(const struct resource_site *site, const struct config_resource *config,
+	                  const struct leftover *record);
 	/* Answers up, failed or refused. Only called when nothing of the resource is left from
 	 * before. */
 	void (*start)(struct resource *resource);

@@ -16,6 +16,7 @@
 #include "daemon/probe/probing.h"
 #include "daemon/resource/role_acts.h"
 #include "daemon/resource/role_narrate.h"
+#include "daemon/resource/run_tracking.h"
 #include "daemon/resource/shared.h"
 
 /* What resources say. */
@@ -341,7 +342,8 @@ void role_start(struct local_role *role, uint64_t epoch)
 	memset(role->is_spared, 0, sizeof role->is_spared);
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->resources[i].proven_at = INSTANT_NEVER;
-	role->group.is_held = role->hook != NULL;
+	role->awaits_hook = role->hook != NULL;
+	role_hold(role);
 	if (role->hook != NULL)
 		hook_start(role->hook, epoch, role->occasion);
 	group_start(&role->group, epoch, platform_now());
@@ -352,7 +354,7 @@ void role_start(struct local_role *role, uint64_t epoch)
 enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *error)
 {
 	enum group_found found[GROUP_SLOTS_MAX] = {FOUND_NOTHING};
-	bool has_begun = false;
+	bool has_begun = outgoing_has_role(role->site->outgoing, role->index);
 	/* What is missing is started again; who owned the role before is not known any more. */
 	role->occasion = (struct occasion){"restart", ""};
 	find_maintenance(role, MAINTENANCE_ROLE, epoch);
@@ -362,17 +364,23 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 		find_maintenance(role, i, epoch);
 		resource->occasion = role->occasion;
 		resource->proven_at = INSTANT_NEVER;
+		if (outgoing_find(role->site->outgoing, resource->config->name) != NULL)
+			continue;
 		enum code code = resource->ops->adopt(resource, &found[i], error);
 		if (code != CODE_OK)
 			return error_wrap(error, "continuing with resource %s",
 			                  resource->config->name);
+		run_tracking_mark(shared_behind(resource), MARK_UNCHANGED);
 		/* What it shares or follows has no parts, and may be up without it. */
 		has_begun |= found[i] != FOUND_NOTHING && resource->ops->parts->what != NULL;
 		found[i] = keep_spared(role, i, epoch, found[i]);
 	}
-	role->group.is_held =
+	role->awaits_hook =
 	    role->hook != NULL && hook_adopt(role->hook, epoch, role->occasion, has_begun);
+	role->group.is_held = true; /* what blocks it depends on what was found */
 	group_adopt(&role->group, epoch, found, platform_now());
+	role_hold(role);
+	group_tick(&role->group, platform_now());
 	role->is_dropping = true;
 	role_carry_out(role);
 	return CODE_OK;
@@ -384,7 +392,25 @@ void role_release(struct local_role *role, uint64_t epoch, bool forced, struct s
 	role->is_dropping = false;
 	if (role->hook != NULL)
 		hook_release(role->hook, role->occasion, forced);
-	group_release(&role->group, epoch, forced, limit, platform_now());
+	/* What is kept needs nothing that is outgoing, so those stop first. */
+	outgoing_release(role->site->outgoing, role->index, role->occasion, forced, limit);
+	role->is_release_due = outgoing_has_role(role->site->outgoing, role->index);
+	role->group.release_epoch = epoch;
+	if (forced || !role->is_release_due)
+		group_release(&role->group, epoch, forced, limit, platform_now());
+	role_carry_out(role);
+}
+
+void role_resume(struct local_role *role)
+{
+	if (role->is_release_due && !outgoing_has_role(role->site->outgoing, role->index)) {
+		role->is_release_due = false;
+		group_release(&role->group, role->group.release_epoch, false, (struct span){0},
+		              platform_now());
+	} else if (role->group.is_held) {
+		role_hold(role);
+		on_alarm(role);
+	}
 	role_carry_out(role);
 }
 

@@ -22,6 +22,8 @@ enum code role_restart(struct local_role *role, uint8_t scope, struct error *err
 unsigned role_retry(struct local_role *role, uint8_t scope);
 /* After a change of what its group waits for. */
 void role_wake(struct local_role *role);
+/* What it may have waited for is down: an outgoing resource, or a retired role. */
+void role_resume(struct local_role *role);
 unsigned role_announce(struct local_role *role);
 /* Replaces the one before; one whose end has passed ends it now. */
 void role_maintain(struct local_role *role, uint8_t scope, const struct maintenance *maintenance);

@@ -170,6 +170,10 @@ static void on_released(void *context)
 	struct local_role *role = context;
 	role->untold.released = true;
 	role->site->tell_soon(role->site);
+	if (role->is_retiring) {
+		role->is_retiring = false;
+		role->site->retired(role->site);
+	}
 }
 
 /* It belongs to the ownership, which ends here. */
@@ -187,12 +191,19 @@ static void drop_maintenance(struct local_role *role)
 
 static void act_released(struct local_role *role, const struct group_act *act)
 {
+	if (role->is_release_due)
+		return; /* role_resume asks again */
 	role->untold.epoch = act->epoch;
 	drop_maintenance(role);
 	if (role->hook != NULL)
 		hook_down(role->hook);
 	else
 		on_released(role);
+}
+
+void role_hold(struct local_role *role)
+{
+	role->group.is_held = role->awaits_hook || role->site->is_blocked(role->site, role->index);
 }
 
 static void on_prepared(void *context, const char *problem)
@@ -205,7 +216,8 @@ static void on_prepared(void *context, const char *problem)
 		role->site->tell_soon(role->site);
 		return;
 	}
-	role->group.is_held = false;
+	role->awaits_hook = false;
+	role_hold(role);
 	group_tick(&role->group, platform_now());
 	role_carry_out(role);
 }
@@ -249,10 +261,11 @@ void role_set_alarm(struct local_role *role)
 		timer_stop(role->alarm);
 }
 
-/* What was not adopted at all was ended before the loop began (clean.c); what was, although the
- * file describes it otherwise, is being stopped. */
+/* Nothing runs for it any more that the file describes otherwise, or not at all. */
 static void note_dropped(struct local_role *role)
 {
+	if (outgoing_has_role(role->site->outgoing, role->index))
+		return;
 	for (uint8_t i = 0; role->is_dropping && i < role->group.count; i++) {
 		enum slot_state state = role->group.slots[i].state;
 		if (state != SLOT_DOWN && state != SLOT_WAITING && state != SLOT_UP)
@@ -267,6 +280,14 @@ static void note_dropped(struct local_role *role)
 
 static void note_stop_failed(struct local_role *role)
 {
+	const struct resource *outgoing;
+	for (size_t at = 0; role->is_release_due &&
+	                    (outgoing = outgoing_next(role->site->outgoing, &at)) != NULL;) {
+		if (resource_role(outgoing) != role->index || !outgoing->may_run)
+			continue;
+		role->untold.stop_failed = true;
+		role->site->tell_soon(role->site);
+	}
 	for (uint8_t i = 0; role->group.phase == GROUP_STOPPING && i < role->group.count; i++) {
 		const struct group_slot *slot = &role->group.slots[i];
 		const bool may_run = shared_behind(&role->resources[i])->may_run ||
@@ -287,6 +308,18 @@ void role_hear_stop_failed(struct resource *resource)
 	if (is_wanted && behind->is_stop_final &&
 	    role->group.slots[resource->slot].options.critical)
 		act_failed(role, &(struct group_act){.kind = ACT_FAILED, .slot = resource->slot});
+	note_stop_failed(role);
+}
+
+/* The role can start nothing, so it fails; its release then shows every member what may still run. */
+void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_stuck)
+{
+	if (!role->is_release_due && (is_stuck || outgoing->is_stop_final)) {
+		snprintf(role->untold.why, sizeof role->untold.why, "resource %s cannot be stopped",
+		         outgoing->config->name);
+		role->untold.failed = true;
+		role->site->tell_soon(role->site);
+	}
 	note_stop_failed(role);
 }
 

@@ -23,8 +23,12 @@ struct instant role_proven_at(const struct local_role *role);
 void role_carry_out(struct local_role *role);
 /* See struct resource_listener. */
 void role_hear_stop_failed(struct resource *resource);
+/* The same for an outgoing resource; see struct outgoing_events. */
+void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_stuck);
 /* For the next time at which the group, or a maintenance, wants to be woken. */
 void role_set_alarm(struct local_role *role);
+/* Holds up its start, or lets it continue at the next call of the group. */
+void role_hold(struct local_role *role);
 /* Its hook, if it has one, which holds up starts and releases. */
 enum code role_open_hook(struct local_role *role, struct error *error);
 /* Whether role_tell has something to tell. */

@@ -11,6 +11,7 @@
 #include "daemon/resource/group.h"
 #include "daemon/resource/hook.h"
 #include "daemon/resource/maintenance.h"
+#include "daemon/resource/outgoing.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/runner_hooks.h"
 #include "daemon/resource/timers.h"
@@ -32,8 +33,12 @@ struct role_site {
 	const struct config *config;
 	struct resource_site resources;
 	struct runner_hooks hooks;
-	struct hook_debts *debts; /* owned by the runner; NULL: no role has a hook */
-	bool followers_are_due;   /* role_followers_update is, with the next role_tell */
+	struct hook_debts *debts;  /* owned by the runner; NULL: no role has a hook */
+	bool followers_are_due;    /* role_followers_update is, with the next role_tell */
+	struct outgoing *outgoing; /* owned by the runner; NULL: there are none */
+	/* Whether the role must not start anything yet. role_resume follows when that may be over. */
+	bool (*is_blocked)(struct role_site *site, uint8_t role);
+	void (*retired)(struct role_site *site);   /* a role that was retiring is down */
 	void (*tell_soon)(struct role_site *site); /* has role_tell called from the loop */
 };
 
@@ -53,5 +58,8 @@ struct local_role {
 	bool awaits_followers; /* its restart on request is not answered before they are up */
 	bool is_dropping;      /* what it adopted and does not want is not known to be down yet */
 	struct instant proven_at;      /* as the hook `proven` last had it */
+	bool awaits_hook;              /* its start does */
+	bool is_retiring;              /* adopted only to be given up, and not down yet */
+	bool is_release_due;           /* its release waits for outgoing resources */
 	struct instant expected_until; /* of runner_expect; 0: it never was */
 };

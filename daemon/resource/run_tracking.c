@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "daemon/resource/place.h"
 
 static const char OUTPUT[] = "output";
 
@@ -28,6 +29,18 @@ static const struct resource_part *part_of(const struct resource *resource, cons
 	return part;
 }
 
+/* What may change while it runs. */
+static void describe(const struct resource *resource, struct leftover *leftover)
+{
+	leftover->stop_timeout = resource_times(resource).stop;
+	memcpy(leftover->stop_signal, resource->config->stop_signal, sizeof leftover->stop_signal);
+	leftover->awaits_probe = resource->awaits_probe;
+	if (resource->recorded != NULL)
+		leftover->place = resource->recorded->place;
+	else if (resource->site->config != NULL)
+		place_find(resource->site->config, resource->config, &leftover->place);
+}
+
 void run_tracking_begin(const struct resource *resource, enum leftover_kind kind,
                         struct leftover *leftover)
 {
@@ -37,7 +50,11 @@ void run_tracking_begin(const struct resource *resource, enum leftover_kind kind
 	snprintf(leftover->role, sizeof leftover->role, "%s", resource->role);
 	leftover->epoch = resource->epoch;
 	leftover->boot = resource->site->boot;
-	leftover->digest = digest_program(resource->config);
+	leftover->digest = resource->recorded != NULL ? resource->recorded->digest
+	                                              : digest_program(resource->config);
+	/* Not for the commands of a resource that is no process itself. */
+	if (kind != LEFTOVER_CHILD || resource->ops->parts->kind == LEDGER_CHILD)
+		describe(resource, leftover);
 }
 
 static enum code enter(const struct resource *resource, const char *what,
@@ -87,14 +104,18 @@ enum code run_tracking_commit(const struct resource *resource, const char *what,
 	           : run_tracking_leave(resource, what, leftover, error);
 }
 
-void run_tracking_mark_up(const struct resource *resource, const char *what)
+void run_tracking_mark(const struct resource *resource, enum run_mark mark)
 {
-	struct leftover leftover;
-	const char *run_dir = resource->site->run_dir;
-	if (leftover_find(run_dir, what, resource->config->name, &leftover, NULL) != CODE_OK)
+	struct leftover before, leftover;
+	const char *what = resource->ops->parts->what;
+	if (what == NULL || run_tracking_find(resource, what, &before, NULL) != CODE_OK)
 		return;
-	leftover.is_up = 1;
-	(void)leftover_write(run_dir, what, &leftover, NULL);
+	memcpy(&leftover, &before, sizeof leftover);
+	leftover.is_up |= mark == MARK_UP;
+	leftover.is_stopping |= mark == MARK_STOPPING;
+	describe(resource, &leftover);
+	if (memcmp(&leftover, &before, sizeof leftover) != 0)
+		(void)leftover_write(resource->site->run_dir, what, &leftover, NULL);
 }
 
 static enum code output_path(const char *run_dir, const char *what, const char *resource,

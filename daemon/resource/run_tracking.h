@@ -20,9 +20,14 @@ enum code run_tracking_leave(const struct resource *resource, const char *what,
 /* The same after leftover_draft of this record. */
 enum code run_tracking_commit(const struct resource *resource, const char *what,
                               const struct leftover *leftover, struct error *error);
-/* It is up, and not only started. Where that cannot be recorded, the next incarnation of the daemon
- * starts it again. */
-void run_tracking_mark_up(const struct resource *resource, const char *what);
+enum run_mark {
+	MARK_UNCHANGED,
+	MARK_UP, /* and not only started */
+	MARK_STOPPING,
+};
+/* Brings the record of the resource itself, if there is one, up to date with this state, its probes
+ * and its configuration. If that fails, the next incarnation of the daemon finds the state before. */
+void run_tracking_mark(const struct resource *resource, enum run_mark mark);
 /* With the pipe of its output. */
 void run_tracking_forget(const struct resource *resource, const char *what);
 /* Also of a resource that is not there any more. */

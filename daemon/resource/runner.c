@@ -18,6 +18,7 @@
 #include "daemon/resource/role_acts.h"
 #include "daemon/resource/role_command.h"
 #include "daemon/resource/role_followers.h"
+#include "daemon/resource/run_tracking.h"
 #include "daemon/resource/shared.h"
 #include "daemon/resource/vip/address_lifetime.h"
 
@@ -27,8 +28,9 @@ struct runner {
 	struct shared *shared;             /* the list of resource/shared.c */
 	struct network_listener *listener; /* owned */
 	uv_idle_t teller;
-	bool is_open;    /* the handle */
-	bool tells_more; /* after the role whose hooks are being called */
+	bool is_open;     /* the handle */
+	bool has_remains; /* of an earlier configuration, or has had some */
+	bool tells_more;  /* after the role whose hooks are being called */
 	void (*closed)(void *context);
 	void *closed_context;
 	uint8_t role_count;
@@ -123,6 +125,103 @@ void runner_start(struct runner *runner, uint8_t role, uint64_t epoch)
 	role_start(&runner->roles[role], epoch);
 }
 
+/* Records and the guard's ledger know a resource by its name. */
+static bool is_name_retiring(const struct runner *runner, const struct resource *resource)
+{
+	for (uint8_t r = 0; r < runner->role_count; r++)
+		for (uint8_t i = 0;
+		     runner->roles[r].is_retiring && i < runner->roles[r].group.count; i++) {
+			const struct resource *other = &runner->roles[r].resources[i];
+			if (shared_behind(other) != shared_behind(resource) &&
+			    strcmp(other->config->name, resource->config->name) == 0)
+				return true;
+		}
+	return false;
+}
+
+static bool is_blocked(struct role_site *site, uint8_t index)
+{
+	const struct runner *runner = (struct runner *)site;
+	const struct local_role *role = &runner->roles[index];
+	if (role->is_retiring || outgoing_has_role(site->outgoing, index))
+		return true;
+	for (uint8_t i = 0; runner->has_remains && i < role->group.count; i++)
+		if (role->group.slots[i].state == SLOT_DOWN &&
+		    (outgoing_collides(site->outgoing, role->resources[i].config) ||
+		     is_name_retiring(runner, &role->resources[i])))
+			return true;
+	return false;
+}
+
+static void resume_all(struct role_site *site)
+{
+	struct runner *runner = (struct runner *)site;
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		role_resume(&runner->roles[i]);
+}
+
+static void on_outgoing_gone(void *context)
+{
+	resume_all(context);
+}
+
+static void on_outgoing_failed(void *context, const struct resource *resource, bool is_stuck)
+{
+	struct runner *runner = context;
+	role_hear_outgoing(&runner->roles[resource_role(resource)], resource, is_stuck);
+}
+
+/* As for other resources, only a release that hangs is escalated. */
+static void on_outgoing_stuck(void *context, uint8_t role)
+{
+	const struct runner *runner = context;
+	const struct runner_hooks *hooks = &runner->site.hooks;
+	if (hooks->stuck != NULL && runner->roles[role].is_release_due &&
+	    !role_is_maintained(&runner->roles[role], MAINTENANCE_ROLE))
+		hooks->stuck(hooks->context, role);
+}
+
+/* A shared resource that ran for a role which does not have it any more. */
+static void hand_over(struct runner *runner, struct transition_step *step, uint64_t epoch)
+{
+	const struct setup_role *role = &runner->site.config->setup.roles[step->role];
+	if (strcmp(step->record.role, role->name) == 0)
+		return;
+	run_tracking_hand_over(&(struct resource){.config = step->config,
+	                                          .site = &runner->site.resources,
+	                                          .ops = resource_kind(step->config->type),
+	                                          .role = role->name,
+	                                          .role_id = role->id,
+	                                          .epoch = epoch});
+	memcpy(step->record.role, role->name, sizeof step->record.role);
+	step->record.epoch = epoch;
+}
+
+enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error)
+{
+	struct role_site *site = &runner->site;
+	const struct runner_cleaning asked = {.adopted = adopted};
+	const struct cleaning cleaning = {
+	    .asked = &asked, .config = site->config, .site = site->resources};
+	const struct outgoing_events events = {runner, on_outgoing_gone, on_outgoing_failed,
+	                                       on_outgoing_stuck};
+	struct transition transition;
+	assert(site->outgoing == NULL);
+	enum code code = transition_make(&transition, &cleaning, error);
+	for (size_t i = 0; code == CODE_OK && i < transition.count; i++)
+		hand_over(runner, &transition.steps[i], adopted[transition.steps[i].role]);
+	if (code == CODE_OK)
+		code =
+		    outgoing_open(&site->outgoing, &site->resources, &transition, &events, error);
+	transition_clear(&transition);
+	for (uint8_t r = 0; r < runner->role_count; r++) {
+		runner->roles[r].is_retiring =
+		    adopted[r] != 0 && site->config->setup.roles[r].retired;
+		runner->has_remains |= runner->roles[r].is_retiring || site->outgoing != NULL;
+	}
+	return code;
+}
+
 enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error)
 {
 	assert(role < runner->role_count);
@@ -186,6 +285,10 @@ void runner_clear(struct runner *runner, uint8_t role)
 		if (resource->ops->clear != NULL)
 			resource->ops->clear(resource);
 	}
+	struct resource *outgoing;
+	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
+		if (resource_role(outgoing) == role && outgoing->ops->clear != NULL)
+			outgoing->ops->clear(outgoing);
 }
 
 struct role_times runner_times(const struct runner *runner, uint8_t role)
@@ -202,6 +305,12 @@ struct role_times runner_times(const struct runner *runner, uint8_t role)
 		all.stop = span_plus(all.stop, times.stop);
 		all.is_blocked |= shared_behind(&runner->roles[role].resources[i])->is_stop_final;
 	}
+	const struct resource *outgoing;
+	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
+		if (resource_role(outgoing) == role) {
+			all.stop = span_plus(all.stop, resource_times(outgoing).stop);
+			all.is_blocked |= outgoing->is_stop_final;
+		}
 	return all;
 }
 
@@ -295,6 +404,13 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 			if (role->resources[j].config == wanted)
 				view_slot(role, j, view);
 	}
+	const struct resource *outgoing = outgoing_find(runner->site.outgoing, wanted->name);
+	if (outgoing == NULL)
+		return;
+	view->state = RESOURCE_STOPPING;
+	view->has_pid = outgoing->pid != 0;
+	view->pid = outgoing->pid;
+	memcpy(view->detail, outgoing->detail, sizeof view->detail);
 }
 
 void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads)
@@ -303,21 +419,27 @@ void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool
 	role_command(&runner->roles[role], resource, reloads);
 }
 
+static void list_one(char *out, size_t size, const char *name, const char *detail)
+{
+	const size_t length = strlen(out);
+	(void)snprintf(out + length, size - length, "%s%s%s%s", length > 0 ? ", " : "", name,
+	               detail[0] != '\0' ? ": " : "", detail);
+}
+
 void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_t size)
 {
 	const struct local_role *role = &runner->roles[index];
-	size_t length = 0;
+	const struct resource *outgoing;
 	out[0] = '\0';
-	for (uint8_t i = 0; i < role->group.count && length < size; i++) {
+	for (uint8_t i = 0; i < role->group.count; i++) {
 		struct resource_view view;
 		view_slot(role, i, &view);
-		if (view.state == RESOURCE_DOWN)
-			continue;
-		int written = snprintf(out + length, size - length, "%s%s%s%s",
-		                       length > 0 ? ", " : "", role->resources[i].config->name,
-		                       view.detail[0] != '\0' ? ": " : "", view.detail);
-		length += written < 0 ? size : (size_t)written;
+		if (view.state != RESOURCE_DOWN)
+			list_one(out, size, role->resources[i].config->name, view.detail);
 	}
+	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
+		if (resource_role(outgoing) == index)
+			list_one(out, size, outgoing->config->name, outgoing->detail);
 }
 
 /* Also of a role that is never here: its address may be here by mistake. */
@@ -380,6 +502,8 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 	made->site.config = settings->config;
 	made->site.hooks = *hooks;
 	made->site.tell_soon = tell_soon;
+	made->site.is_blocked = is_blocked;
+	made->site.retired = resume_all;
 	made->site.resources.loop = loop;
 	made->site.resources.config = settings->config;
 	made->site.resources.log = settings->log;
@@ -421,6 +545,8 @@ void runner_close(struct runner *runner, void (*closed)(void *context), void *co
 	for (uint8_t i = 0; i < runner->role_count; i++)
 		role_close(&runner->roles[i]);
 	runner->role_count = 0;
+	outgoing_close(runner->site.outgoing);
+	runner->site.outgoing = NULL;
 	hook_debts_close(runner->site.debts);
 	network_listener_close(runner->listener);
 	if (runner->is_open)

@@ -73,10 +73,8 @@ struct runner_cleaning {
 /*
  * Ends what an earlier incarnation of this daemon left on this host: every virtual address of the
  * configuration on its interface, every process or script resource recorded in the run directory.
- * Left alone is what is to be adopted and can be: of that role and epoch, and the same address, or
- * the same start of a script, as the configuration says now. (A process that is another now is left
- * to runner_adopt, which stops it without haste.) Blocks, for as long as the `stop` of a script
- * takes that cannot be adopted; called before the loop runs and before the first heartbeat. Not
+ * Left alone is what runs for a role and epoch that is to be adopted, whatever the configuration
+ * says of it now: see runner_review. Blocks, for as long as the `stop` of a script takes; called before the loop runs and before the first heartbeat. Not
  * getting rid of something is an error: the caller must not go on, for its first heartbeat would
  * free promises.
  */
@@ -103,7 +101,13 @@ void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch);
 /* Answered by one of started, failed; never if a release comes first. */
 void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
 /*
- * Instead of runner_start, right after runner_open and before anything is asked of the role: goes
+ * Once, between runner_open and runner_adopt; `adopted` as in struct runner_cleaning. Adopts what
+ * runs for these roles and cannot be kept (transition.h), and stops it in order (outgoing.h). Until
+ * that is down, its role starts nothing and is not released. Fails like runner_adopt.
+ */
+enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error);
+/*
+ * Instead of runner_start, right after runner_review and before anything is asked of the role: goes
  * on with what an earlier incarnation left up of it under this epoch, unchanged: no address is
  * touched, no process started or stopped that is as it should be. What is missing is started.
  * Answered like runner_start. On failure something may be up that nobody looks after: the caller

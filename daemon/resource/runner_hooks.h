@@ -62,8 +62,9 @@ struct runner_hooks {
 	 * inside a runner_ function. May be NULL. */
 	void (*changed)(void *context, const struct resource_change *change);
 	/* These are now the processes of the resource of that name. True: they are silenced when
-	 * its lease expires. Called from anywhere. May be NULL. */
-	bool (*silence)(void *context, const char *resource,
+	 * the lease of `role` expires; for ROLES_MAX, those of the roles that list it. Called from
+	 * anywhere. May be NULL. */
+	bool (*silence)(void *context, const char *resource, uint8_t role,
 	                const struct gate_processes *processes);
 	/* News of the network as it comes, before the resources hear it. May be NULL. */
 	void (*network)(void *context, const struct network_change *change);

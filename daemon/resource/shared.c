@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/digest.h"
 #include "config/type.h"
 #include "daemon/probe/probing.h"
 #include "daemon/resource/run_tracking.h"
@@ -292,8 +293,10 @@ static void shared_kill(struct resource *resource, struct span limit)
  * role had not gone on here, clean.c would have ended it. */
 static enum code adopt_behind(struct shared *shared, struct error *error)
 {
-	static const enum state states[] = {
-	    [FOUND_NOTHING] = IS_DOWN, [FOUND_UP] = IS_UP, [FOUND_REMAINS] = IS_BROKEN};
+	static const enum state states[] = {[FOUND_NOTHING] = IS_DOWN,
+	                                    [FOUND_UP] = IS_UP,
+	                                    [FOUND_STARTING] = IS_STARTING,
+	                                    [FOUND_REMAINS] = IS_BROKEN};
 	enum group_found found = FOUND_NOTHING;
 	struct leftover record;
 	if (!run_tracking_last(&shared->behind, &record))
@@ -314,17 +317,27 @@ static enum code shared_adopt(struct resource *resource, enum group_found *found
 	struct shared *shared = face->shared;
 	enum code code = shared->is_adopted ? CODE_OK : adopt_behind(shared, error);
 	shared->is_adopted = true;
-	*found = shared->state == IS_DOWN ? FOUND_NOTHING
-	         : shared->state == IS_UP ? FOUND_UP
-	                                  : FOUND_REMAINS;
-	face->want = shared->state == IS_UP ? WANT_UP : WANT_NOTHING;
+	*found = shared->state == IS_DOWN       ? FOUND_NOTHING
+	         : shared->state == IS_UP       ? FOUND_UP
+	         : shared->state == IS_STARTING ? FOUND_STARTING
+	                                        : FOUND_REMAINS;
+	face->want = *found == FOUND_UP         ? WANT_UP
+	             : *found == FOUND_STARTING ? WANT_START
+	                                        : WANT_NOTHING;
 	return code;
+}
+
+/* A retired role has copies of its resources, with their earlier definition. */
+static bool is_same(const struct config_resource *a, const struct config_resource *b)
+{
+	return a == b || (!a->was_alone && !b->was_alone && a->type == b->type &&
+	                  strcmp(a->name, b->name) == 0 && digest_program(a) == digest_program(b));
 }
 
 static struct shared *find(const struct resource *face)
 {
 	struct shared *shared = *face->site->shared;
-	while (shared != NULL && strcmp(shared->behind.config->name, face->config->name) != 0)
+	while (shared != NULL && !is_same(shared->behind.config, face->config))
 		shared = shared->next;
 	return shared;
 }
@@ -402,8 +415,7 @@ bool shared_is(const struct config *config, const struct config_resource *resour
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 			const struct config_resource *other =
 			    &config->resources[config->roles[r].resources[i]];
-			roles += other->type == resource->type &&
-			         strcmp(other->name, resource->name) == 0;
+			roles += is_same(other, resource);
 		}
 	return roles > 1 && !type_is_address(resource);
 }

@@ -18,8 +18,8 @@
 /* The kind of each face. */
 extern const struct resource_ops shared_ops;
 
-/* Whether more than one role lists the resource, or another of the same name and type, as one does
- * that is about to end here with its former role. An address is never shared. */
+/* Whether more than one role lists the resource, or shared it before it was retired.
+ * An address is never shared. */
 bool shared_is(const struct config *config, const struct config_resource *resource);
 /* The role of this face has begun to restart it on request, so the others have to as well. Does
  * nothing for any other resource. */

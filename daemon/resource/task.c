@@ -365,13 +365,19 @@ bool task_signal(struct task *task, const char *signal)
 	return !task->has_ended && platform_child_signal(task->child, signal);
 }
 
-void task_ask(struct task *task)
+void task_await(struct task *task)
 {
 	if (task->ending != ENDING_NOT)
 		return;
 	task->ending = ENDING_ASKED;
-	platform_child_ask(task->child, task->resource->config->stop_signal);
 	look_soon(task);
+}
+
+void task_ask(struct task *task)
+{
+	if (task->ending == ENDING_NOT)
+		platform_child_ask(task->child, task->resource->config->stop_signal);
+	task_await(task);
 }
 
 void task_kill(struct task *task)

@@ -91,6 +91,8 @@ bool task_is_gone(const struct task *task);
 bool task_signal(struct task *task, const char *signal);
 /* Asks it to end and waits, however long it takes. */
 void task_ask(struct task *task);
+/* Only waits: it was asked before. */
+void task_await(struct task *task);
 void task_kill(struct task *task);
 /* Accepts NULL. What still runs goes on, and its record stays. */
 void task_close(struct task *task);

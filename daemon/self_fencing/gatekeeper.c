@@ -172,14 +172,13 @@ static bool cover_others(struct gatekeeper *keeper, struct instant until)
 	return true;
 }
 
-bool gatekeeper_guard_processes(struct gatekeeper *keeper, const char *resource,
+bool gatekeeper_guard_processes(struct gatekeeper *keeper, uint64_t roles,
                                 const struct gate_processes *processes)
 {
 	struct error error;
 	if (keeper->gate == NULL)
 		return false;
-	const enum code code = gate_guard_processes(
-	    keeper->gate, processes, slots_of_resource(config_of(keeper), resource), &error);
+	const enum code code = gate_guard_processes(keeper->gate, processes, roles, &error);
 	if (code != CODE_OK && code != CODE_NOT_FOUND) {
 		(void)error_wrap(&error, "a resource can still send when its lease has expired");
 		tell_trouble(keeper, error.text);

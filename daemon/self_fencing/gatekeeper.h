@@ -95,9 +95,9 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_set
 void gatekeeper_follow(struct gatekeeper *keeper);
 /* News from the network, before any resource acts on them. */
 void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *change);
-/* Binds the processes of the resource of that name to the leases of all roles that list it. False:
+/* Binds the processes of a resource to the leases of `roles`, a bit for each. False:
  * there is no gate for them; where that is a surprise, the log says why. */
-bool gatekeeper_guard_processes(struct gatekeeper *keeper, const char *resource,
+bool gatekeeper_guard_processes(struct gatekeeper *keeper, uint64_t roles,
                                 const struct gate_processes *processes);
 /* Whether all addresses of the role are silent from its lease end on. */
 bool gatekeeper_silences(const struct gatekeeper *keeper, uint8_t role);

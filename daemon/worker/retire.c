@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The configuration is kept in its printed form, without fence agents: a retired role switches
- * nobody off, and their options may hold a secret.
+ * nobody off, and their options may hold a secret. Each retired role has a copy of the last one
+ * that listed this node for it, so any number of reloads may follow before it is down.
  */
 #include "daemon/worker/retire.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +23,7 @@
 #include "proto/member.h"
 
 static const char NAME[] = "running.ini";
-enum { LINE_BYTES = 256 };
+enum { COPY_NAME_BYTES = 40 };
 
 /* What is read and what is written, too large for a stack. */
 struct work {
@@ -42,78 +44,122 @@ static bool is_listed(const struct setup *setup, uint64_t id)
 	return r < setup->role_count && setup_role_lists(&setup->roles[r], setup->self);
 }
 
-static enum code read_before(struct work *work, const char *run_dir, struct error *error)
+static enum code read_before(struct work *work, const char *run_dir, const char *name,
+                             struct error *error)
 {
 	char path[FILE_PATH_BYTES];
-	const enum code code = file_path(path, run_dir, NAME, error);
+	const enum code code = file_path(path, run_dir, name, error);
 	return code != CODE_OK ? code
 	                       : file_read_own(path, (uint8_t *)work->text, sizeof work->text,
 	                                       &work->length, error);
 }
 
-static enum code load_before(struct work *work, struct error *error)
+/* As this member read it, with its own values, unless its key was another then. */
+static enum code load_before(struct work *work, const struct config *now, struct error *error)
 {
-	if (config_load(work->text, work->length, NULL, &work->config, &work->findings) != CODE_OK)
+	const struct public_key *self = &now->members[now->setup.self].keys[0];
+	if (config_load(work->text, work->length, self, &work->config, &work->findings) !=
+	        CODE_OK &&
+	    config_load(work->text, work->length, NULL, &work->config, &work->findings) != CODE_OK)
 		return error_set(error, CODE_DAMAGED, "%s: %s", NAME, work->findings.items[0].text);
 	account_fill(&work->config);
 	return CODE_OK;
 }
 
-/* With the sentence for the log on what becomes of the role. */
-static bool add_retired(struct config *config, const struct work *work, const struct error *error,
-                        uint64_t id, char line[LINE_BYTES])
+static void name_copy(char name[COPY_NAME_BYTES], uint64_t role)
 {
-	const struct setup *before = &work->config.setup;
-	bool is_retired = false;
-	uint8_t r = error->code == CODE_OK ? setup_role_of(before, id) : 0;
-	if (error->code != CODE_OK)
-		snprintf(line, LINE_BYTES,
-		         "a role that is up here is no longer in the configuration, and its "
-		         "definition is unknown (%.120s): killing its resources",
-		         error->text);
-	else if (r == before->role_count)
-		snprintf(line, LINE_BYTES,
-		         "a role that is up here was in no configuration: killing its resources");
-	else if (config_retire(config, &work->config, r))
-		is_retired = true;
-	else
-		snprintf(line, LINE_BYTES,
-		         "%s: up here, but the configuration no longer lets this node own it, and "
-		         "there is no room for its definition: killing its resources",
-		         before->roles[r].name);
-	if (is_retired)
-		snprintf(line, LINE_BYTES,
-		         "%s: up here, but the configuration no longer lets this node own it: "
-		         "stopping it in order, as in a move",
-		         before->roles[r].name);
-	return is_retired;
+	(void)snprintf(name, COPY_NAME_BYTES, "retired.%016" PRIx64 ".ini", role);
 }
 
-static bool retire_load(struct config *config, const char *run_dir, const struct kept *kept,
-                        void (*report)(void *context, const char *line), void *context)
+/* CODE_NOT_FOUND: that file does not list this member for the role. */
+static enum code load_with_role(struct work *work, const struct config *config, const char *run_dir,
+                                const char *name, uint64_t role, struct error *error)
+{
+	struct setup *before = &work->config.setup;
+	enum code code = read_before(work, run_dir, name, error);
+	if (code == CODE_OK)
+		code = load_before(work, config, error);
+	if (code != CODE_OK)
+		return code;
+	const uint8_t self = setup_member_of(before, config->setup.members[config->setup.self].id);
+	const uint8_t r = setup_role_of(before, role);
+	return r < before->role_count && setup_role_lists(&before->roles[r], self)
+	           ? CODE_OK
+	           : error_set(error, CODE_NOT_FOUND, "it was in no configuration");
+}
+
+/* Leaves the text that defines the role in `work`. */
+static enum code add_retired(struct config *config, struct work *work, const char *run_dir,
+                             uint64_t role, struct error *error)
+{
+	char name[COPY_NAME_BYTES];
+	name_copy(name, role);
+	if (load_with_role(work, config, run_dir, NAME, role, error) != CODE_OK &&
+	    load_with_role(work, config, run_dir, name, role, &(struct error){0}) != CODE_OK)
+		return error->code;
+	return config_retire(config, &work->config, setup_role_of(&work->config.setup, role))
+	           ? CODE_OK
+	           : error_set(error, CODE_TOO_LARGE, "there is no room for another role");
+}
+
+void retire_foresee(struct config *config, const char *run_dir, uint64_t role)
+{
+	struct work *work = is_listed(&config->setup, role) ? NULL : calloc(1, sizeof *work);
+	if (work != NULL)
+		(void)add_retired(config, work, run_dir, role, &(struct error){0});
+	free(work);
+}
+
+static enum code copy_path(char path[FILE_PATH_BYTES], const char *run_dir, uint64_t role,
+                           struct error *error)
+{
+	char name[COPY_NAME_BYTES];
+	name_copy(name, role);
+	return file_path(path, run_dir, name, error);
+}
+
+static void retire_role(struct retire *retire, struct work *work, uint64_t role)
+{
+	const struct retire_settings *settings = &retire->settings;
+	const struct setup *setup = &settings->config->setup;
+	char path[FILE_PATH_BYTES];
+	struct error error;
+	/* Its commands would run with the rights of this process. */
+	const enum code code =
+	    vet_is_needed(settings->run_dir)
+		? error_set(&error, CODE_DENIED, "another user can write %s", NAME)
+		: add_retired(settings->config, work, settings->run_dir, role, &error);
+	if (code != CODE_OK) {
+		log_write(settings->log, LEVEL_WARNING,
+		          "a role that is up here is no longer in the configuration, and its "
+		          "definition is not available (%s): killing its resources",
+		          error.text);
+		return;
+	}
+	const uint8_t r = setup_role_of(setup, role);
+	retire->roles |= UINT64_C(1) << r;
+	log_write(settings->log, LEVEL_WARNING,
+	          "%s: up here, but the configuration no longer lets this node own it: "
+	          "stopping it in order, as in a move",
+	          setup->roles[r].name);
+	if (copy_path(path, settings->run_dir, role, &error) != CODE_OK ||
+	    file_replace(path, (const uint8_t *)work->text, work->length, &error) != CODE_OK)
+		log_write(settings->log, LEVEL_WARNING, "%s", error.text);
+}
+
+static void retire_load(struct retire *retire, const struct kept *kept)
 {
 	struct work *work = NULL;
-	struct error error = {.code = CODE_OK};
-	bool is_any = false;
 	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++) {
-		char line[LINE_BYTES];
-		if (!has_claim(&kept->roles[i]) || is_listed(&config->setup, kept->roles[i].role))
+		const struct kept_role *role = &kept->roles[i];
+		if (!has_claim(role) || is_listed(&retire->settings.config->setup, role->role))
 			continue;
-		if (work == NULL) {
+		if (work == NULL)
 			work = calloc(1, sizeof *work);
-			if (work == NULL)
-				return false;
-			/* Its commands would run with the rights of this process. */
-			if (vet_is_needed(run_dir))
-				error_set(&error, CODE_DENIED, "another user can write %s", NAME);
-			else if (read_before(work, run_dir, &error) == CODE_OK)
-				(void)load_before(work, &error);
-		}
-		is_any |= add_retired(config, work, &error, kept->roles[i].role, line);
-		report(context, line);
+		if (work != NULL)
+			retire_role(retire, work, role->role);
 	}
 	free(work);
-	return is_any;
 }
 
 /* A restart by hand asks nobody whether the members still hear each other. */
@@ -122,7 +168,7 @@ static void warn_of_cuts(const struct config *config, struct log *log, struct wo
 	char why[CUT_OFF_WHY_BYTES];
 	struct error error;
 
-	if (load_before(before, &error) != CODE_OK)
+	if (load_before(before, config, &error) != CODE_OK)
 		return;
 	for (uint8_t i = 0; i < config->setup.member_count; i++)
 		if (cut_off_is(&before->config, config, i, why))
@@ -136,7 +182,7 @@ static bool compare_with_copy(const struct config *config, const struct retire_s
 	struct work *work = calloc(1, sizeof *work);
 	struct error error;
 	const bool is_read =
-	    work != NULL && read_before(work, settings->run_dir, &error) == CODE_OK;
+	    work != NULL && read_before(work, settings->run_dir, NAME, &error) == CODE_OK;
 	const bool is_same = is_read && work->length == fresh->length &&
 	                     memcmp(work->text, fresh->text, fresh->length) == 0;
 
@@ -169,11 +215,6 @@ static enum code retire_save(const struct config *config, const struct retire_se
 	return code == CODE_OK ? code : error_wrap(error, "the configuration of this daemon");
 }
 
-static void log_line(void *context, const char *line)
-{
-	log_write(context, LEVEL_WARNING, "%s", line);
-}
-
 static bool is_here(const struct retire *retire, uint8_t role)
 {
 	struct role_view view;
@@ -188,35 +229,22 @@ void retire_open(struct retire *retire, const struct retire_settings *settings,
 {
 	struct error error;
 	retire->settings = *settings;
-	retire->file =
-	    retire_load(settings->config, settings->run_dir, kept, log_line, settings->log)
-		? malloc(sizeof *retire->file)
-		: NULL;
-	if (retire->file != NULL)
-		*retire->file = *file;
-	else if (settings->is_kept && retire_save(file, settings, &error) != CODE_OK)
+	retire_load(retire, kept);
+	if (settings->is_kept && retire_save(file, settings, &error) != CODE_OK)
 		log_write(settings->log, LEVEL_WARNING, "%s", error.text);
 }
 
 void retire_follow(struct retire *retire)
 {
-	bool is_any_here = false;
-	struct error error;
-	if (retire->file == NULL)
-		return;
-	for (uint8_t r = 0; r < retire->settings.config->setup.role_count; r++)
-		is_any_here |= is_here(retire, r);
-	if (is_any_here)
-		return;
-	if (retire_save(retire->file, &retire->settings, &error) != CODE_OK)
-		log_write(retire->settings.log, LEVEL_WARNING, "%s", error.text);
-	retire_close(retire);
-}
-
-void retire_close(struct retire *retire)
-{
-	free(retire->file);
-	retire->file = NULL;
+	char path[FILE_PATH_BYTES];
+	for (uint8_t r = 0; r < ROLES_MAX && retire->roles >> r != 0; r++) {
+		if ((retire->roles >> r & 1) == 0 || is_here(retire, r))
+			continue;
+		retire->roles &= ~(UINT64_C(1) << r);
+		if (copy_path(path, retire->settings.run_dir,
+		              retire->settings.config->setup.roles[r].id, NULL) == CODE_OK)
+			file_remove(path);
+	}
 }
 
 static bool share_something(const struct config *config, uint8_t a, uint8_t b)
@@ -234,7 +262,7 @@ static bool share_something(const struct config *config, uint8_t a, uint8_t b)
 bool retire_allows(const struct retire *retire, uint8_t role)
 {
 	const struct config *config = retire->settings.config;
-	for (uint8_t r = 0; retire->file != NULL && r < config->setup.role_count; r++)
+	for (uint8_t r = 0; retire->roles != 0 && r < config->setup.role_count; r++)
 		if (r != role && is_here(retire, r) && share_something(config, r, role))
 			return false;
 	return true;

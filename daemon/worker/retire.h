@@ -17,7 +17,7 @@ struct log;
 struct member;
 
 struct retire_settings {
-	struct config *config; /* borrowed until retire_close, as are the rest; see retire_open */
+	struct config *config; /* borrowed, as are the rest; see retire_open */
 	const char *run_dir;
 	const struct member *member; /* not asked before retire_follow */
 	struct log *log;
@@ -26,7 +26,7 @@ struct retire_settings {
 
 struct retire {
 	struct retire_settings settings;
-	struct config *file; /* owned: while a role is being given up; else NULL */
+	uint64_t roles; /* that are being given up, a bit for each */
 };
 
 /*
@@ -38,10 +38,11 @@ struct retire {
 void retire_open(struct retire *retire, const struct retire_settings *settings,
                  const struct config *file, const struct kept *kept);
 
-/* After each step: once all retired roles are down here, the next incarnation begins with `file` as
- * its earlier configuration. */
+/* Adds to `config` what retire_open would for a claim to this role. Changes no file. Blocks. */
+void retire_foresee(struct config *config, const char *run_dir, uint64_t role);
+
+/* After each step: forgets the definition of a retired role that is down. */
 void retire_follow(struct retire *retire);
-void retire_close(struct retire *retire);
 
 /* Whether `role` may start: nothing it would start is a resource of a retired role that is not down
  * yet, or has the name of one. */

@@ -354,7 +354,11 @@ void stage_adopt(struct stage *stage, uint8_t role, uint64_t epoch)
 	struct error error;
 	stage->now = &stage->roles[role];
 	stage->now->started = stage->now->failed = 0;
-	enum code code = runner_adopt(stage->runner, role, epoch, &error);
+	uint64_t adopted[ROLES_MAX] = {0};
+	adopted[role] = epoch;
+	enum code code = runner_review(stage->runner, adopted, &error);
+	if (code == CODE_OK)
+		code = runner_adopt(stage->runner, role, epoch, &error);
 	ck_assert_msg(code == CODE_OK, "%s", error.text);
 	wait_for_start(stage, epoch);
 }

@@ -229,21 +229,27 @@ START_TEST(the_next_daemon_goes_on_listening)
 }
 END_TEST
 
-START_TEST(a_process_that_was_not_ready_is_started_again_by_the_next_daemon)
+START_TEST(the_next_daemon_waits_for_a_process_that_was_not_ready)
 {
 	struct stage *stage = stage_new();
-	add_process(stage, "", "STATUS=recovering '?go' READY=1");
+	const bool is_lost = _i == 1; /* its READY=1, while no worker runs */
+	add_process(stage, "",
+	            is_lost ? "STATUS=recovering '?done' READY=1"
+	                    : "STATUS=recovering '<next' AGAIN READY=1");
+	ck_assert_int_eq(mkfifo(path_of(stage, "next"), 0600), 0);
 	stage_open(stage);
 	runner_start(stage->runner, 0, 1);
 	until_detail(stage, "waiting for READY=1: recovering");
 	const int64_t pid = stage_view(stage, "db").pid;
 	stage_forget(stage);
-	close(open(path_of(stage, "go"), O_CREAT | O_WRONLY, 0600));
+	stage->config.resources[0].start_timeout = span_ms(is_lost ? 1500 : 20000);
 	stage_again(stage);
-	stage_adopt(stage, 0, 1);
-	ck_assert_int_ne(stage_view(stage, "db").pid, pid);
-	ck_assert(!stage_is_alive(pid));
-	ck_assert(stage_logged(stage, "but it was not ready yet: stopping it"));
+	ck_assert_int_eq(runner_adopt(stage->runner, 0, 1, NULL), CODE_OK);
+	ck_assert_int_eq(stage_view(stage, "db").state, RESOURCE_STARTING);
+	close(open(path_of(stage, is_lost ? "done" : "next"), O_CREAT | O_WRONLY, 0600));
+	stage_until(stage, is_started, "it is ready");
+	ck_assert_int_eq(stage_view(stage, "db").pid != pid, is_lost);
+	ck_assert_int_eq(stage_is_alive(pid), !is_lost);
 	stage_release(stage, 0, 1, false);
 	stage_close(stage);
 }
@@ -338,12 +344,15 @@ int main(int argc, char **argv)
 	    a_process_of_another_user_may_say_so,
 	    what_others_say_does_not_count,
 	    the_next_daemon_goes_on_listening,
-	    a_process_that_was_not_ready_is_started_again_by_the_next_daemon,
 	    a_process_that_was_up_stays_when_it_has_to_say_so_from_now_on,
 	    a_process_beyond_its_memory_limit_is_ended,
 	    a_process_cannot_start_more_processes_than_its_limit,
 	};
 	if (argc > 1)
 		return be_process(argv + 1);
-	return suite_run(&(struct suite){.name = "process", .seconds = 20}, tests);
+	return suite_run(
+	    &(struct suite){.name = "process",
+	                    .loops = {{the_next_daemon_waits_for_a_process_that_was_not_ready, 2}},
+	                    .seconds = 20},
+	    tests);
 }

@@ -29,6 +29,7 @@ struct process {
 	bool is_ready;
 	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
 	bool is_leaving;
+	bool was_asked;              /* to end, by an earlier worker */
 	struct readiness *readiness; /* owned; NULL: nobody listens to it */
 	struct says says;
 };
@@ -40,7 +41,7 @@ static void come_up(void *context)
 	struct process *process = context;
 	if (process->is_leaving)
 		return;
-	run_tracking_mark_up(process->resource, "process");
+	run_tracking_mark(process->resource, MARK_UP);
 	resource_report(process->resource, REPORT_UP);
 }
 
@@ -201,7 +202,7 @@ static void process_start(struct resource *resource)
 {
 	struct process *process = resource->kind;
 	struct error error;
-	process->is_ready = process->is_leaving = false;
+	process->is_ready = process->is_leaving = process->was_asked = false;
 	if (!resource_may_act(resource)) {
 		resource_report(resource, REPORT_REFUSED);
 	} else if (run(process, &error) != CODE_OK) {
@@ -213,30 +214,40 @@ static void process_start(struct resource *resource)
 	}
 }
 
-/* Why the process of an earlier daemon has to be restarted; NULL: it continues. If it was not ready
- * then, its READY=1 may have been lost. */
-static const char *objection(const struct config_resource *config, const struct leftover *record)
+static bool matches(const struct resource_site *site, const struct config_resource *config,
+                    const struct leftover *record)
 {
-	if (record->digest != digest_program(config))
-		return "its configuration has changed";
-	if ((config->tells_ready || config->ready_delay.ns > 0) && record->is_up == 0)
-		return "it was not ready yet";
-	return NULL;
+	(void)site;
+	return record->digest == digest_program(config);
 }
 
-static bool process_continues(const struct config_resource *config, const struct leftover *record)
-{
-	return objection(config, record) == NULL;
-}
-
-/* One that is up and whose messages cannot be heard has no status to show, and nothing else. */
+/* One that is up and whose messages cannot be heard has no status to show, and nothing else. One
+ * that sent READY=1 while no worker ran is restarted after its start_timeout. */
 static void listen_again(struct process *process)
 {
 	struct error error;
 	if (listen_to(process, &error) != CODE_OK)
 		log_write(process->resource->site->log, LEVEL_WARNING, "resource %s: %s",
 		          process->resource->config->name, error.text);
-	process->says.phase = SAYS_READY;
+	if (process->is_ready)
+		process->says.phase = SAYS_READY;
+}
+
+static enum group_found resume(struct process *process, const struct leftover *record)
+{
+	const struct config_resource *config = process->resource->config;
+	process->was_asked = record->is_stopping;
+	process->is_leaving =
+	    record->is_stopping || !matches(process->resource->site, config, record);
+	if (process->is_leaving)
+		return FOUND_REMAINS;
+	process->is_ready = record->is_up || !config->tells_ready;
+	listen_again(process);
+	if (record->is_up || (process->is_ready && process->delay == NULL))
+		return FOUND_UP;
+	if (process->is_ready)
+		timer_set(process->delay, config->ready_delay);
+	return FOUND_STARTING;
 }
 
 /* One that ended while nobody watched is taken over like one that runs: its end is told at once,
@@ -256,17 +267,13 @@ static enum code process_adopt(struct resource *resource, enum group_found *foun
 		code = task_adopt(&process->task, &options, &record, &events, error);
 	if (code != CODE_OK)
 		return code;
-	const char *why = objection(resource->config, &record);
-	process->is_ready = why == NULL;
-	process->is_leaving = why != NULL;
 	resource->pid = task_pid(process->task);
 	put_behind_gate(process);
-	if (why == NULL)
-		listen_again(process);
-	log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s%s%s",
-	          resource->config->name, (long long)resource->pid, why == NULL ? "" : ", but ",
-	          why == NULL ? "" : why, why == NULL ? "" : ": stopping it");
-	*found = why == NULL ? FOUND_UP : FOUND_REMAINS;
+	*found = resume(process, &record);
+	if (*found != FOUND_REMAINS)
+		log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s",
+		          resource->config->name, (long long)resource->pid,
+		          *found == FOUND_STARTING ? " to start" : "");
 	return CODE_OK;
 }
 
@@ -274,13 +281,18 @@ static void process_stop(struct resource *resource)
 {
 	struct process *process = resource->kind;
 	process->is_leaving = true;
-	if (process->task == NULL)
+	if (process->task == NULL) {
 		resource_report(resource, REPORT_DOWN);
-	else if (task_has_ended(process->task))
+	} else if (process->was_asked) {
+		/* Many programs take a second signal as an order to end at once. */
+		task_await(process->task);
+	} else if (task_has_ended(process->task)) {
 		/* What a crashed program leaves of itself has nobody to tell it to end. */
 		task_kill(process->task);
-	else
+	} else {
 		task_ask(process->task);
+		run_tracking_mark(resource, MARK_STOPPING);
+	}
 }
 
 static void process_kill(struct resource *resource, struct span limit)
@@ -334,19 +346,18 @@ static enum code process_open(struct resource *resource, struct error *error)
 	return error_set(error, CODE_SYSTEM, "out of memory");
 }
 
-/* One that the configuration names otherwise now is taken over, too, to be stopped in order. */
-static bool is_adopted(const struct resource_site *site, const struct config_resource *config,
-                       const struct leftover *leftover)
+static enum code define(const struct resource_site *site, const struct leftover *record,
+                        struct config_resource *config, struct error *error)
 {
-	(void)site;
-	(void)config;
-	(void)leftover;
-	return true;
+	(void)site, (void)error;
+	config->type = RESOURCE_PROCESS;
+	memcpy(config->stop_signal, record->stop_signal, sizeof config->stop_signal);
+	return CODE_OK;
 }
 
 static const struct resource_part parts[] = {
-    {"process", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true,
-     .is_adopted = is_adopted, .end = clean_child},
+    {"process", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true, .is_adopted = true,
+     .matches = matches, .define = define, .end = clean_child},
     {.what = NULL},
 };
 
@@ -365,7 +376,6 @@ const struct resource_ops process_ops = {
     .open = process_open,
     .close = process_close,
     .adopt = process_adopt,
-    .continues = process_continues,
     .start = process_start,
     .stop = process_stop,
     .kill = process_kill,

@@ -74,18 +74,6 @@ static void on_late(void *context)
 	script_task_kill(&stopping->command);
 }
 
-/* Without its unit, only the stop command ends a service. */
-static void take_unit(struct stopping *stopping, const struct cleaning *cleaning,
-                      const struct leftover *leftover)
-{
-	const struct vet vet = {cleaning->site.run_dir, cleaning->config};
-	struct error why;
-	if (vet_target(&vet, LEDGER_SCRIPT, leftover->resource, &leftover->child, &why) == CODE_OK)
-		memcpy(stopping->config.unit, leftover->child.group, sizeof stopping->config.unit);
-	else
-		cleaning->asked->report(cleaning->asked->context, why.text);
-}
-
 static void fill_stopping(struct stopping *stopping, const struct cleaning *cleaning,
                           const struct leftover *leftover)
 {
@@ -97,20 +85,9 @@ static void fill_stopping(struct stopping *stopping, const struct cleaning *clea
 	if (platform_self(&stopping->self, NULL) == CODE_OK)
 		stopping->site.self = &stopping->self;
 	memcpy(stopping->config.name, leftover->resource, sizeof stopping->config.name);
-	memcpy(stopping->config.directory, leftover->directory, sizeof stopping->config.directory);
-	memcpy(stopping->config.user, leftover->user, sizeof stopping->config.user);
-	stopping->config.stop = leftover->stop;
 	stopping->config.stop_timeout = leftover->stop_timeout;
-	stopping->config.environment = leftover->environment;
-	take_unit(stopping, cleaning, leftover);
-	stopping->config.status = leftover->status;
-	stopping->config.status_timeout = leftover->status_timeout;
-	stopping->config.parameters = leftover->parameters;
-	stopping->config.type = RESOURCE_SCRIPT;
-	(void)type_find(leftover->type, &stopping->config.type);
 	stopping->resource.config = &stopping->config;
 	stopping->resource.site = &stopping->site;
-	stopping->resource.ops = resource_kind(stopping->config.type);
 	stopping->resource.role = leftover->role;
 	stopping->resource.epoch = leftover->epoch;
 	stopping->resource.mark = service_mark_of(&leftover->child);
@@ -132,20 +109,65 @@ static bool is_configured(const struct config *config, const struct config_resou
 	return false;
 }
 
-/* As whom its commands run. A record is written by the daemon's user, and must not let that one run
- * commands as root when root cleans up: what the configuration does not confirm runs with the
- * rights of who could write the record. CODE_NOT_FOUND: as this process. */
-static enum code find_user(const struct stopping *stopping, const struct cleaning *cleaning,
-                           struct user *user, struct error *error)
+/* A record is written by the daemon's user, and must not let that one run commands as root when root
+ * cleans up: what the configuration does not confirm runs with the rights of who could write the
+ * record. CODE_NOT_FOUND: as the recorded user. */
+static enum code find_writer(const struct resource_site *site,
+                             const struct config_resource *recorded, struct user *user,
+                             struct error *error)
+{
+	return is_configured(site->config, recorded)
+	           ? CODE_NOT_FOUND
+	           : platform_lesser_writer(site->run_dir, user, error);
+}
+
+/* Without its unit, only the stop command ends a service. Fails if the unit is left out. */
+static enum code read_record(const struct resource_site *site, const struct leftover *leftover,
+                             struct config_resource *config, struct error *error)
+{
+	const struct vet vet = {site->run_dir, site->config};
+	memcpy(config->directory, leftover->directory, sizeof config->directory);
+	memcpy(config->user, leftover->user, sizeof config->user);
+	config->stop = leftover->stop;
+	config->environment = leftover->environment;
+	config->status = leftover->status;
+	config->status_timeout = leftover->status_timeout;
+	config->parameters = leftover->parameters;
+	config->type = RESOURCE_SCRIPT;
+	(void)type_find(leftover->type, &config->type);
+	const enum code code =
+	    vet_target(&vet, LEDGER_SCRIPT, leftover->resource, &leftover->child, error);
+	if (code == CODE_OK)
+		memcpy(config->unit, leftover->child.group, sizeof config->unit);
+	return code;
+}
+
+enum code script_define(const struct resource_site *site, const struct leftover *leftover,
+                        struct config_resource *config, struct error *error)
+{
+	struct user writer;
+	struct error why;
+	if (read_record(site, leftover, config, &why) != CODE_OK)
+		log_write(site->log, LEVEL_WARNING, "%s", why.text);
+	const enum code code = find_writer(site, config, &writer, error);
+	if (code != CODE_OK)
+		return code == CODE_NOT_FOUND ? CODE_OK : code;
+	/* An empty name would stand for this process. */
+	if (writer.name[0] == '\0' || strlen(writer.name) >= sizeof config->user)
+		return error_set(error, CODE_DENIED, "the owner of %s has no usable name",
+		                 site->run_dir);
+	memcpy(config->user, writer.name, strlen(writer.name) + 1);
+	return CODE_OK;
+}
+
+/* As whom its commands run. CODE_NOT_FOUND: as this process. */
+static enum code find_user(const struct stopping *stopping, struct user *user, struct error *error)
 {
 	const struct config_resource *recorded = &stopping->config;
-	if (!is_configured(cleaning->config, recorded)) {
-		enum code code = platform_lesser_writer(cleaning->site.run_dir, user, error);
-		if (code != CODE_NOT_FOUND)
-			return code;
-	}
-	return recorded->user[0] == '\0' ? CODE_NOT_FOUND
-	                                 : platform_user(recorded->user, user, error);
+	const enum code code = find_writer(&stopping->site, recorded, user, error);
+	if (code != CODE_NOT_FOUND || recorded->user[0] == '\0')
+		return code;
+	return platform_user(recorded->user, user, error);
 }
 
 /* Returns when nothing is left of the command. */
@@ -188,11 +210,10 @@ static enum code confirm(struct stopping *stopping, struct error *error)
 	return code;
 }
 
-static enum code stop(struct stopping *stopping, const struct cleaning *cleaning,
-                      struct error *error)
+static enum code stop(struct stopping *stopping, struct error *error)
 {
 	const struct config_resource *config = &stopping->config;
-	enum code code = find_user(stopping, cleaning, &stopping->user, error);
+	enum code code = find_user(stopping, &stopping->user, error);
 	stopping->has_user = code == CODE_OK;
 	if (code != CODE_OK && (code != CODE_NOT_FOUND || config->user[0] != '\0'))
 		return code;
@@ -207,11 +228,15 @@ enum code script_clean(const struct cleaning *cleaning, const struct leftover *l
                        struct error *error)
 {
 	struct stopping stopping;
+	struct error why;
 	fill_stopping(&stopping, cleaning, leftover);
+	if (read_record(&stopping.site, leftover, &stopping.config, &why) != CODE_OK)
+		cleaning->asked->report(cleaning->asked->context, why.text);
+	stopping.resource.ops = resource_kind(stopping.config.type);
 	int failed = uv_loop_init(&stopping.loop);
 	if (failed != 0)
 		return error_set(error, CODE_SYSTEM, "cannot make a loop: %s", uv_strerror(failed));
-	enum code code = stop(&stopping, cleaning, error);
+	enum code code = stop(&stopping, error);
 	uv_loop_close(&stopping.loop);
 	if (code == CODE_OK && stopping.problem[0] != '\0')
 		return error_set(error, CODE_SYSTEM,

@@ -46,12 +46,13 @@ struct script {
 	struct script_task commands[COMMANDS];
 	struct script_reload reload;
 	enum script_phase phase;
-	bool start_ended;    /* by itself, with 0 */
-	bool never_started;  /* the program of `start` has not run: there is nothing to stop */
-	bool not_installed;  /* said `start`, see struct dialect */
-	bool left_processes; /* `start` did, and they ran until now: their end proves something */
-	bool has_account;    /* the user of its commands exists */
-	bool was_down;       /* it is stopped as a precaution: there is no sign that it runs */
+	bool start_ended;      /* by itself, with 0 */
+	bool never_started;    /* the program of `start` has not run: there is nothing to stop */
+	bool not_installed;    /* said `start`, see struct dialect */
+	bool left_processes;   /* `start` did, and they ran until now: their end proves something */
+	bool has_account;      /* the user of its commands exists */
+	bool was_down;         /* it is stopped as a precaution: there is no sign that it runs */
+	bool is_start_adopted; /* from an earlier worker: its exit status is lost */
 	bool is_forced;
 	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
 	unsigned late;       /* how often in a row that happened while it is up */

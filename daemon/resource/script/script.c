@@ -79,6 +79,24 @@ static void report_failure(struct script *script, enum which which, const char *
 		                        problem);
 }
 
+static void finish_start(struct script *script)
+{
+	/* Without it a later incarnation does not know how the start ended. */
+	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
+	come_here(script);
+	resource_report(script->resource, REPORT_UP);
+}
+
+/* The start's time-out limits this, too. */
+static void ask_after_start(struct script *script)
+{
+	struct error error;
+	script->start_ended = true;
+	script->commands[COMMAND_STATUS].is_probe = true;
+	if (run(script, COMMAND_STATUS, &error) != CODE_OK)
+		resource_report_problem(script->resource, REPORT_FAILED, "%s", error.text);
+}
+
 static void start_ended(struct script *script, const char *problem)
 {
 	const struct task_end end = task_end(script->commands[COMMAND_START].task);
@@ -90,14 +108,12 @@ static void start_ended(struct script *script, const char *problem)
 		run_tracking_forget(script->resource, "script");
 	if (script->phase != SCRIPT_STARTING)
 		return;
-	if (problem != NULL) {
+	if (script->is_start_adopted)
+		ask_after_start(script);
+	else if (problem != NULL)
 		report_failure(script, COMMAND_START, problem);
-		return;
-	}
-	/* Without it a later incarnation stops it and starts it again. */
-	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
-	come_here(script);
-	resource_report(script->resource, REPORT_UP);
+	else
+		finish_start(script);
 }
 
 static void status_ended(struct script *script, const char *problem)
@@ -116,6 +132,13 @@ static void status_ended(struct script *script, const char *problem)
 	kill_command(script, COMMAND_STATUS); /* and what it left */
 	if (problem == NULL)
 		script->resource->first_status_at = (struct instant){0};
+	if (script->phase == SCRIPT_STARTING && script->is_start_adopted) {
+		if (problem == NULL)
+			finish_start(script);
+		else
+			report_failure(script, COMMAND_STATUS, problem);
+		return;
+	}
 	if (script->phase != SCRIPT_HERE || script->is_status_late)
 		return;
 	script->late = 0;
@@ -235,7 +258,7 @@ void script_start(struct resource *resource)
 {
 	struct script *script = resource->kind;
 	struct error error;
-	script->is_forced = script->start_ended = false;
+	script->is_forced = script->start_ended = script->is_start_adopted = false;
 	script->never_started = script->not_installed = script->left_processes = false;
 	resource->mark = (struct service_mark){0};
 	enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
@@ -256,14 +279,32 @@ void script_start(struct resource *resource)
 	resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
 }
 
-bool script_continues(const struct config_resource *config, const struct leftover *record)
+static bool matches(const struct resource_site *site, const struct config_resource *config,
+                    const struct leftover *record)
 {
-	return record->is_up && record->digest == digest_program(config);
+	(void)site;
+	return record->digest == digest_program(config);
 }
 
-/* What `start` left running is killed after `stop`, as ever. A start or stop under way ended with
- * the earlier incarnation, or runner_clean ended it; how far it came nobody knows: stopped,
- * started. */
+/* Only its parent learns the exit status of a `start` under way, so it takes `status` to judge it. */
+bool script_continues(const struct resource_site *site, const struct config_resource *config,
+                      const struct leftover *record)
+{
+	struct leftover start;
+	return record->is_up ||
+	       (config->status.word_count > 0 &&
+	        leftover_find(site->run_dir, "start", config->name, &start, NULL) == CODE_OK);
+}
+
+static enum group_found find_state(const struct resource *resource, const struct leftover *record)
+{
+	if (record->is_stopping || !matches(resource->site, resource->config, record) ||
+	    !script_continues(resource->site, resource->config, record))
+		return FOUND_REMAINS;
+	return record->is_up ? FOUND_UP : FOUND_STARTING;
+}
+
+/* What `start` left running is killed after `stop`, as ever. */
 enum code script_adopt(struct resource *resource, enum group_found *found, struct error *error)
 {
 	struct script *script = resource->kind;
@@ -279,12 +320,16 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 	resource->mark = service_mark_of(&record.child);
 	resource->may_run = resource->is_stop_final =
 	    record.is_stop_final && dialect_of(script)->final_stop != NULL;
-	const bool is_up = script_continues(resource->config, &record);
-	*found = is_up ? FOUND_UP : FOUND_REMAINS;
-	log_write(resource->site->log, LEVEL_INFO, "resource %s: continues%s",
-	          resource->config->name,
-	          is_up ? "" : ", but the state of its start or stop is unknown: stopping it");
-	if (!is_up) {
+	*found = find_state(resource, &record);
+	script->start_ended = record.is_up || record.is_stopping;
+	if (*found != FOUND_REMAINS)
+		log_write(resource->site->log, LEVEL_INFO, "resource %s: continues%s",
+		          resource->config->name, *found == FOUND_STARTING ? " to start" : "");
+	if (*found == FOUND_STARTING) {
+		script->phase = SCRIPT_STARTING;
+		script->is_start_adopted = true;
+	}
+	if (*found != FOUND_UP) {
 		put_behind_gate(script);
 		return CODE_OK;
 	}
@@ -399,26 +444,19 @@ enum code script_open(struct resource *resource, struct error *error)
 	return CODE_OK;
 }
 
-static bool is_adopted(const struct resource_site *site, const struct config_resource *config,
-                       const struct leftover *leftover)
-{
-	(void)site;
-	return leftover->digest == digest_program(config);
-}
-
-/* A `status` or `stop` under way is not taken over: it is asked again. A `stop` is not in the
+/* A `status` under way is not taken over: it is asked again. For `stop`, see outgoing.c. A `stop` is not in the
  * ledger: the guard would end it, at the very moment when it is all that brings down what a script
  * set up. Nor is the `status` behind it, its probe, which is all that proves it. */
 const struct resource_part script_parts[] = {
-    {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = is_adopted,
-     .end = script_clean},
-    {"start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true,
-     .is_adopted = is_adopted, .end = clean_child},
+    {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true, .matches = matches,
+     .define = script_define, .end = script_clean},
+    {"start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true, .is_adopted = true,
+     .end = clean_child},
     {"status", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,
      .end = clean_quietly},
     {"reload", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,
      .end = clean_quietly},
-    {"stop", .has_output = true, .end = clean_child},
+    {"stop", .has_output = true, .is_adopted = true, .end = clean_child},
     {"probe", .has_output = true, .end = clean_child},
     {.what = NULL},
 };

@@ -11,7 +11,8 @@
 enum code script_open(struct resource *resource, struct error *error);
 void script_close(struct resource *resource);
 enum code script_adopt(struct resource *resource, enum group_found *found, struct error *error);
-bool script_continues(const struct config_resource *config, const struct leftover *record);
+bool script_continues(const struct resource_site *site, const struct config_resource *config,
+                      const struct leftover *record);
 void script_start(struct resource *resource);
 void script_stop(struct resource *resource);
 void script_kill(struct resource *resource, struct span limit);
@@ -29,6 +30,10 @@ extern const struct resource_part script_parts[];
 #define SCRIPT_OPS                                                                                 \
 	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
 
+/* As `define` of struct resource_part. What site->config does not confirm gets no more rights than
+ * the user who can write the record has. */
+enum code script_define(const struct resource_site *site, const struct leftover *leftover,
+                        struct config_resource *config, struct error *error);
 /* Stops a script resource left by an earlier incarnation. Blocks for up to its stop_timeout, and
  * interprets the result in the dialect it was started with. On failure it may still be up. */
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,

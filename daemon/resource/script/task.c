@@ -108,6 +108,10 @@ enum code script_task_run(struct script_task *task, struct error *error)
 {
 	const struct task_options options = options_of(task);
 	const struct task_events events = events_of(task);
+	/* The user that it was started as may have been removed since. */
+	if (task->resource->recorded != NULL && !task->resource->is_fit)
+		return error_set(error, CODE_NOT_FOUND, "cannot run: %s",
+		                 task->resource->unfit_why);
 	if (task->spare == NULL || !task_begin(task->spare, &events))
 		return task_start(&task->task, &options, &events, error);
 	log_write(task->resource->site->log, LEVEL_DEBUG, "resource %s: its start was prepared",
@@ -198,12 +202,12 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 	const struct config_resource *config = resource->config;
 	run_tracking_begin(resource, LEFTOVER_SCRIPT, &leftover);
 	leftover.is_up = moment == SCRIPT_IS_UP;
+	leftover.is_stopping = moment == SCRIPT_ENDS;
 	if (can_be_killed(config, moment))
 		memcpy(leftover.child.group, config->unit, sizeof leftover.child.group);
 	service_mark_put(resource->mark, &leftover.child);
 	leftover.is_stop_final = resource->is_stop_final;
 	leftover.stop = config->stop;
-	leftover.stop_timeout = resource_times(resource).stop;
 	(void)snprintf(leftover.type, sizeof leftover.type, "%s", type_word(config->type));
 	leftover.status = config->status;
 	leftover.status_timeout = resource_times(resource).status;

@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "config/type.h"
 #include "daemon/resource/clean.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/vip/address_lifetime.h"
@@ -27,8 +26,8 @@ struct network_address vip_address(const struct config_resource *resource)
 }
 
 /* On the same interface, if not by its name then by what the name stands for now. */
-static bool is_adopted(const struct resource_site *site, const struct config_resource *config,
-                       const struct leftover *leftover)
+static bool matches(const struct resource_site *site, const struct config_resource *config,
+                    const struct leftover *leftover)
 {
 	const struct network_address asked = vip_address(config), *found = &leftover->address;
 	return asked.address.family == found->address.family && asked.prefix == found->prefix &&
@@ -38,6 +37,20 @@ static bool is_adopted(const struct resource_site *site, const struct config_res
 	       (strcmp(asked.interface, found->interface) == 0 ||
 	        (found->index != 0 &&
 	         network_index(site->network, asked.interface) == found->index));
+}
+
+static enum code define(const struct resource_site *site, const struct leftover *leftover,
+                        struct config_resource *config, struct error *error)
+{
+	const struct network_address *address = &leftover->address;
+	(void)site, (void)error;
+	config->type = RESOURCE_VIP;
+	config->address = address->address;
+	config->prefix = address->prefix;
+	config->vlan = address->vlan;
+	memcpy(config->interface, address->interface, sizeof config->interface);
+	memcpy(config->station, address->station, sizeof config->station);
+	return CODE_OK;
 }
 
 static enum code remove_and_tell(const struct cleaning *cleaning, const char *resource,
@@ -97,8 +110,7 @@ static enum code find_address(struct vip *vip, bool *stands, bool *is_here, stru
 	return *stands ? CODE_OK : network_present(network, &vip->address, is_here, error);
 }
 
-/* What is recorded as another address was removed by runner_clean; one that is not there although
- * it was recorded was removed by the guard, or never added: it comes back by a start. */
+/* One that is not there although it was recorded was removed by the guard, or never added: it comes back by a start. */
 enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error)
 {
 	struct vip *vip = resource->kind;
@@ -132,25 +144,18 @@ enum code vip_adopt(struct resource *resource, enum group_found *found, struct e
 }
 
 const struct resource_part vip_parts[] = {
-    {"address", .is_in_ledger = true, .kind = LEDGER_ADDRESS, .is_adopted = is_adopted, .end = end},
+    {"address", .is_in_ledger = true, .kind = LEDGER_ADDRESS, .is_adopted = true,
+     .matches = matches, .define = define, .end = end},
     {.what = NULL},
 };
 
-/* A record that says that it is not to be touched: its own, or that of a resource of a retired role
- * which is the same address. */
+/* Under whatever name. */
 static bool is_kept(const struct cleaning *cleaning, const struct config_resource *resource)
 {
-	const struct config *config = cleaning->config;
-	struct leftover leftover;
-	for (uint8_t i = 0; i < config->resource_count; i++) {
-		const struct config_resource *same = &config->resources[i];
-		if (type_is_address(same) &&
-		    memcmp(&same->address, &resource->address, sizeof same->address) == 0 &&
-		    leftover_find(cleaning->site.run_dir, vip_parts->what, same->name, &leftover,
-		                  NULL) == CODE_OK &&
-		    clean_is_adopted(cleaning, vip_parts, &leftover))
+	for (size_t i = 0; i < cleaning->adopted_address_count; i++)
+		if (memcmp(&cleaning->adopted_addresses[i], &resource->address,
+		           sizeof resource->address) == 0)
 			return true;
-	}
 	return false;
 }
 
