@@ -103,6 +103,58 @@ static uint64_t kept_epoch(const struct kept *kept, uint64_t role)
 	return 0;
 }
 
+static bool has_claim(const struct kept *kept, uint64_t role)
+{
+	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++)
+		if (kept->roles[i].role == role)
+			return kept->roles[i].claim == CLAIM_HOLDING ||
+			       kept->roles[i].claim == CLAIM_RELEASING;
+	return false;
+}
+
+/* What runs without a claim, because the memory was lost, is adopted too and then released by force:
+ * its stop may take long or fail, and the other roles must not wait for that. */
+static void find_remains(struct daemon *daemon, const struct kept *kept)
+{
+	struct runner_remains found;
+
+	runner_find_remains(daemon->run_dir, &found);
+	for (uint8_t i = 0; i < found.count; i++)
+		if (!has_claim(kept, found.roles[i].role))
+			daemon->remains.roles[daemon->remains.count++] = found.roles[i];
+}
+
+static uint64_t remains_epoch(const struct daemon *daemon, uint8_t role)
+{
+	const struct setup *setup = &daemon->config.setup;
+
+	for (uint8_t i = 0; i < daemon->remains.count; i++)
+		if (daemon->remains.roles[i].role == setup->roles[role].id &&
+		    setup_role_lists(&setup->roles[role], setup->self))
+			return daemon->remains.roles[i].epoch;
+	return 0;
+}
+
+static uint64_t adopted_epoch(const struct daemon *daemon, const struct kept *kept, uint8_t role)
+{
+	const uint64_t epoch = kept_epoch(kept, daemon->config.setup.roles[role].id);
+
+	return epoch != 0 ? epoch : remains_epoch(daemon, role);
+}
+
+static void release_remains(struct daemon *daemon)
+{
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++) {
+		if (remains_epoch(daemon, r) == 0)
+			continue;
+		log_write(daemon->log, LEVEL_WARNING,
+		          "%s: an earlier daemon left resources running without a lease: releasing "
+		          "them by force",
+		          daemon->config.setup.roles[r].name);
+		member_find_remains(&daemon->member, r, remains_epoch(daemon, r), platform_now());
+	}
+}
+
 /* Nothing else may be up here when the first heartbeat says `none`. */
 static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
@@ -118,7 +170,7 @@ static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct
 	};
 
 	for (uint8_t r = 0; r < setup->role_count; r++)
-		adopted[r] = kept_epoch(kept, setup->roles[r].id);
+		adopted[r] = adopted_epoch(daemon, kept, r);
 	if (runner_clean(&cleaning, error) != CODE_OK)
 		return error_wrap(error, "releasing what an earlier daemon left running");
 	return CODE_OK;
@@ -141,13 +193,13 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	uint64_t adopted[ROLES_MAX] = {0};
 
 	for (uint8_t r = 0; r < setup->role_count; r++) {
-		adopted[r] = kept_epoch(kept, setup->roles[r].id);
+		adopted[r] = adopted_epoch(daemon, kept, r);
 		daemon->roles[r].is_adopting = adopted[r] != 0;
 	}
 	if (code == CODE_OK)
 		code = runner_review(daemon->runner, adopted, error);
 	for (uint8_t r = 0; code == CODE_OK && r < setup->role_count; r++) {
-		uint64_t epoch = kept_epoch(kept, setup->roles[r].id);
+		uint64_t epoch = adopted_epoch(daemon, kept, r);
 
 		if (epoch == 0)
 			continue;
@@ -181,6 +233,7 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	randombytes_buf(&seed, sizeof seed);
 	member_init(&daemon->member, setup, remembered ? &daemon->durable : NULL, kept, seed,
 	            platform_now());
+	release_remains(daemon);
 	if (joins)
 		member_join(&daemon->member);
 	leases_read(&daemon->leases, &daemon->member, setup->role_count);
@@ -215,6 +268,7 @@ static enum code open_loop(struct daemon *daemon, const struct daemon_settings *
 		return error_set(error, CODE_SYSTEM, "event loop: %s", uv_strerror(failed));
 	daemon->loop_open = true;
 	member_keys_load(&daemon->admission, &daemon->config, daemon->secret);
+	find_remains(daemon, kept);
 	parts_open_retire(daemon, settings, kept);
 	code = parts_open_shutdown(daemon, error);
 	if (code == CODE_OK)

@@ -381,6 +381,7 @@ void parts_open_retire(struct daemon *daemon, const struct daemon_settings *sett
 	    .run_dir = daemon->run_dir,
 	    .member = &daemon->member,
 	    .log = daemon->log,
+	    .remains = &daemon->remains,
 	    .is_kept = daemon->self_fencing.memory != NULL,
 	};
 

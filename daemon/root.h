@@ -138,5 +138,6 @@ struct daemon {
 	struct control *control;           /* owned */
 	struct control *readers;           /* owned; NULL: this host has no group for them */
 	struct verbs verbs;
+	struct runner_remains remains; /* found at the start, of roles without a kept claim */
 	struct retire retire;
 };

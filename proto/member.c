@@ -127,6 +127,11 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	m->incarnation_generation = m->reserved_generation = m->longest_generation = 1;
 }
 
+void member_find_remains(struct member *m, uint8_t role, uint64_t epoch, struct instant now)
+{
+	snapshot_take_remains(m, role, epoch, now);
+}
+
 static void abstention_update(struct step *step)
 {
 	struct member *m = step->m;

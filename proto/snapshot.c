@@ -5,6 +5,7 @@
  */
 #include "proto/snapshot.h"
 
+#include <assert.h>
 #include <stddef.h>
 
 #include "proto/cause.h"
@@ -78,6 +79,28 @@ static void resume_lease(struct member *m, uint8_t r, const struct kept_role *ke
 	gated_resume(m, r, kept->is_gated);
 }
 
+static void resume_claim(struct member *m, struct role *role, const struct kept_role *kept,
+                         struct instant now)
+{
+	/* It goes on as if it had only been slow. To say `none` would free promises under resources
+	 * that are still up; a lease that is over must end in a release. */
+	struct claim *claim = &role->claim;
+	resume_lease(m, (uint8_t)(role - m->roles), kept, now);
+	bool holds = kept->claim == CLAIM_HOLDING && !kept->releasing &&
+	             instant_before(now, claim->lease_end);
+	claim->state = holds ? CLAIM_HOLDING : CLAIM_RELEASING;
+	claim->reason = RELEASE_RESTARTED;
+	claim->placed = holds && kept->placed;
+	claim->first_seq = 1;
+	claim->release_due = !holds;
+	/* What was not proven before is no better proven now. */
+	claim->may_run = !holds && kept->may_run;
+	claim->since = now;
+	role->phase = holds ? kept->phase : PHASE_STOPPING;
+	role->up_since = role->phase == PHASE_UP ? now : INSTANT_NEVER;
+	cause_see_owner(role, m->self_id, claim->epoch);
+}
+
 static void take_kept_role(struct member *m, const struct kept_role *kept, struct instant now)
 {
 	struct role *role = slot_of(m, kept->role);
@@ -105,23 +128,21 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 			role->voter.holder = 0;
 		return;
 	}
-	/* It goes on as if it had only been slow. To say `none` would free promises under resources
-	 * that are still up; a lease that is over must end in a release. */
-	struct claim *claim = &role->claim;
-	resume_lease(m, (uint8_t)(role - m->roles), kept, now);
-	bool holds = kept->claim == CLAIM_HOLDING && !kept->releasing &&
-	             instant_before(now, claim->lease_end);
-	claim->state = holds ? CLAIM_HOLDING : CLAIM_RELEASING;
-	claim->reason = RELEASE_RESTARTED;
-	claim->placed = holds && kept->placed;
-	claim->first_seq = 1;
-	claim->release_due = !holds;
-	/* What was not proven before is no better proven now. */
-	claim->may_run = !holds && kept->may_run;
-	claim->since = now;
-	role->phase = holds ? kept->phase : PHASE_STOPPING;
-	role->up_since = role->phase == PHASE_UP ? now : INSTANT_NEVER;
-	cause_see_owner(role, m->self_id, claim->epoch);
+	resume_claim(m, role, kept, now);
+}
+
+void snapshot_take_remains(struct member *m, uint8_t r, uint64_t epoch, struct instant now)
+{
+	struct role *role = &m->roles[r];
+	const struct kept_role kept = {.claim = CLAIM_RELEASING,
+	                               .covers = m->setup->roles[r].identities,
+	                               .lease_end = now,
+	                               .release_limit = m->timing.release};
+	assert(role->claim.state == CLAIM_NONE && election_is_candidate(m, r));
+	/* Any epoch will do to give a role up, but it must be one that this member can have used. */
+	role->claim.epoch = epoch > 0 && epoch <= m->reserved_on_disk ? epoch : 1;
+	voter_raise_top(&role->voter, role->claim.epoch);
+	resume_claim(m, role, &kept, now);
 }
 
 /* Which pages before the newest were heard is not kept: all count as heard. */

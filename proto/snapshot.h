@@ -12,3 +12,5 @@
 
 void snapshot_take_durable(struct member *m, const struct durable *durable);
 void snapshot_take_kept(struct member *m, const struct kept *kept, struct instant now);
+/* See member_find_remains. */
+void snapshot_take_remains(struct member *m, uint8_t role, uint64_t epoch, struct instant now);

@@ -46,20 +46,20 @@ enum code clean_child(const struct cleaning *cleaning, const struct leftover *le
 	return CODE_OK;
 }
 
-static void say_nothing(void *context, const char *line)
-{
-	(void)context;
-	(void)line;
-}
-
+/* One that hangs in a dead disk must neither hold up nor end the daemon. */
 enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
                         struct error *error)
 {
-	struct runner_cleaning asked = *cleaning->asked;
-	struct cleaning quiet = *cleaning;
-	asked.report = say_nothing;
-	quiet.asked = &asked;
-	return clean_child(&quiet, leftover, error);
+	char mark[TASK_MARK_BYTES];
+	bool was_there = false;
+	task_mark(mark, leftover->resource);
+	if (cleaning->asked->adopted == NULL)
+		return platform_child_end(&leftover->child, mark, KILL_LIMIT, &was_there, error) ==
+		               CODE_OK
+		           ? CODE_OK
+		           : error_wrap(error, "resource %s", leftover->resource);
+	(void)platform_child_end(&leftover->child, mark, GLANCE_LIMIT, &was_there, error);
+	return CODE_OK;
 }
 
 /* It may run beside the next owner. If it hangs in a dead disk, it must not keep this daemon from
@@ -104,9 +104,7 @@ uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftov
 		r++;
 	if (adopted == NULL || r == setup->role_count || !is_of_this_boot(cleaning, leftover))
 		return ROLES_MAX;
-	return adopted[r] != 0 && adopted[r] == leftover->epoch && role_is_listed(setup, r)
-	           ? r
-	           : ROLES_MAX;
+	return adopted[r] != 0 && role_is_listed(setup, r) ? r : ROLES_MAX;
 }
 
 static bool is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
@@ -217,6 +215,41 @@ static enum code sweep(const struct cleaning *cleaning, struct error *error)
 			return error_wrap(error, "resource %s", resource->name);
 	}
 	return CODE_OK;
+}
+
+struct search {
+	struct cleaning cleaning;
+	struct runner_remains *remains;
+};
+
+static enum code note_role(void *context, const char *name, const struct leftover *leftover,
+                           struct error *error)
+{
+	const struct search *search = context;
+	struct runner_remains *remains = search->remains;
+	const struct resource_part *part = clean_part_of(name, leftover);
+	const uint64_t role = name_id(leftover->role);
+	uint8_t at = 0;
+	(void)error;
+	if (part == NULL || part->matches == NULL || leftover->kind == LEFTOVER_ADDRESS ||
+	    !is_of_this_boot(&search->cleaning, leftover))
+		return CODE_OK;
+	while (at < remains->count && remains->roles[at].role != role)
+		at++;
+	if (at < remains->count || at == ROLES_MAX)
+		return CODE_OK;
+	remains->roles[remains->count].role = role;
+	remains->roles[remains->count++].epoch = leftover->epoch > 0 ? leftover->epoch : 1;
+	return CODE_OK;
+}
+
+void runner_find_remains(const char *run_dir, struct runner_remains *remains)
+{
+	struct search search = {.cleaning.site.run_dir = run_dir, .remains = remains};
+	struct error error;
+	remains->count = 0;
+	if (platform_boot(&search.cleaning.site.boot, &error) == CODE_OK)
+		(void)run_records_read(run_dir, note_role, &search, &error);
 }
 
 enum code clean_begin(struct cleaning *cleaning, const struct runner_cleaning *asked,

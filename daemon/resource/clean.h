@@ -28,7 +28,7 @@ enum code clean_begin(struct cleaning *cleaning, const struct runner_cleaning *a
 void clean_end(struct cleaning *cleaning);
 /* Something was ended: "process 17: ended". */
 void clean_report(const struct cleaning *cleaning, const char *resource, const char *what);
-/* The role that continues here under the epoch of the record; ROLES_MAX: none. */
+/* The role of the record, if it is adopted; ROLES_MAX: none. */
 uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftover *leftover);
 /* What the record of that file name is about, whatever the configuration says now; NULL: unknown. */
 const struct resource_part *clean_part_of(const char *name, const struct leftover *leftover);

@@ -59,6 +59,17 @@ struct resource_view {
 	char note[MAINTENANCE_NOTE_BYTES]; /* of that, or else of the maintenance of its role */
 };
 
+/* The roles of which a process or a script may run on this host. */
+struct runner_remains {
+	uint8_t count;
+	struct {
+		uint64_t role;  /* its id */
+		uint64_t epoch; /* never 0 */
+	} roles[ROLES_MAX];
+};
+/* By the records in the run directory; runner_clean reports those that cannot be read. Blocks. */
+void runner_find_remains(const char *run_dir, struct runner_remains *remains);
+
 struct runner_cleaning {
 	const struct config *config;
 	const char *run_dir;
@@ -73,7 +84,7 @@ struct runner_cleaning {
 /*
  * Ends what an earlier incarnation of this daemon left on this host: every virtual address of the
  * configuration on its interface, every process or script resource recorded in the run directory.
- * Left alone is what runs for a role and epoch that is to be adopted, whatever the configuration
+ * Left alone is what runs for a role that is to be adopted, whatever the configuration
  * says of it now: see runner_review. Blocks, for as long as the `stop` of a script takes; called before the loop runs and before the first heartbeat. Not
  * getting rid of something is an error: the caller must not go on, for its first heartbeat would
  * free promises.

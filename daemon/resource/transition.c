@@ -67,6 +67,8 @@ static bool consult_sharers(const struct cleaning *cleaning, struct transition_s
 static enum fate judge(const struct cleaning *cleaning, struct transition_step *step)
 {
 	step->config = find_in_role(cleaning->config, step->role, step->record.resource);
+	if (step->record.epoch != cleaning->asked->adopted[step->role])
+		return FATE_STALE;
 	if (step->record.place.is_shared && !consult_sharers(cleaning, step))
 		return FATE_CHANGED;
 	if (step->config == NULL)

@@ -12,6 +12,7 @@ enum fate {
 	FATE_KEPT,
 	FATE_DROPPED,     /* its role does not have it any more */
 	FATE_CHANGED,     /* the configuration describes another thing under its name */
+	FATE_STALE,       /* left from another epoch of its role */
 	FATE_STOPPING,    /* already */
 	FATE_INTERRUPTED, /* its start cannot be continued */
 	FATE_DEPENDENT,   /* it needs one that is outgoing, or one that is new */

@@ -19,6 +19,7 @@
 #include "daemon/log.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/account.h"
+#include "daemon/resource/runner.h"
 #include "daemon/resource/vet.h"
 #include "proto/member.h"
 
@@ -147,19 +148,23 @@ static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 		log_write(settings->log, LEVEL_WARNING, "%s", error.text);
 }
 
+static void retire_if_unlisted(struct retire *retire, uint64_t role)
+{
+	struct work *work =
+	    is_listed(&retire->settings.config->setup, role) ? NULL : calloc(1, sizeof *work);
+	if (work != NULL)
+		retire_role(retire, work, role);
+	free(work);
+}
+
 static void retire_load(struct retire *retire, const struct kept *kept)
 {
-	struct work *work = NULL;
-	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++) {
-		const struct kept_role *role = &kept->roles[i];
-		if (!has_claim(role) || is_listed(&retire->settings.config->setup, role->role))
-			continue;
-		if (work == NULL)
-			work = calloc(1, sizeof *work);
-		if (work != NULL)
-			retire_role(retire, work, role->role);
-	}
-	free(work);
+	const struct runner_remains *remains = retire->settings.remains;
+	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++)
+		if (has_claim(&kept->roles[i]))
+			retire_if_unlisted(retire, kept->roles[i].role);
+	for (uint8_t i = 0; i < remains->count; i++)
+		retire_if_unlisted(retire, remains->roles[i].role);
 }
 
 /* A restart by hand asks nobody whether the members still hear each other. */

@@ -302,7 +302,7 @@ static enum code age(void *context, const char *name, const struct leftover *lef
 	return leftover_write(context, "process", &older, error);
 }
 
-START_TEST(what_is_of_another_epoch_is_ended_before_and_what_has_changed_in_order)
+START_TEST(what_is_another_now_or_of_another_epoch_is_ended)
 {
 	struct stage *stage = open_lab();
 	char text[STAGE_REPORT_BYTES];
@@ -322,10 +322,10 @@ START_TEST(what_is_of_another_epoch_is_ended_before_and_what_has_changed_in_orde
 	stage_command(&fs->stop, "/bin/sh -c 'echo new >>stopped'");
 	clean(stage, text);
 	ck_assert(stage_has_address("10.9.0.100"));
-	ck_assert(!stage_is_alive(other) && !stage_is_alive(old));
+	ck_assert(!stage_is_alive(other));
 	stage_again(stage);
 	stage_adopt(stage, 0, 1);
-	ck_assert(!stage_has_address("10.9.0.100"));
+	ck_assert(!stage_has_address("10.9.0.100") && !stage_is_alive(old));
 	ck_assert_str_eq(stage_file(stage, "stopped", text, sizeof text), "old\n");
 	ck_assert(stage_has_address("10.9.0.7"));
 	stage_release(stage, 0, 1, false);
@@ -445,7 +445,7 @@ int main(void)
 	    a_script_goes_on_and_its_status_is_asked,
 	    a_script_whose_start_was_under_way_is_stopped_and_started,
 	    a_process_with_another_command_is_asked_to_end_and_started_anew,
-	    what_is_of_another_epoch_is_ended_before_and_what_has_changed_in_order,
+	    what_is_another_now_or_of_another_epoch_is_ended,
 	    what_may_change_under_a_resource_does_not_end_it,
 	    a_role_that_is_to_be_released_is_released_after_all,
 	    a_killed_worker_leaves_everything_for_the_next,

@@ -387,3 +387,28 @@ def test_a_removed_resource_whose_stop_fails_may_still_run(scene):
     assert "beta app start 1" not in scene.events()
     scene.let_go("data")
     scene.wait("alpha data end 1", "beta app start 1")
+
+
+@pytest.mark.parametrize("is_removed", [pytest.param(False, marks=pytest.mark.ci), True],
+                         ids=["listed", "removed"])
+def test_a_slow_stop_of_what_has_no_lease_holds_up_no_other_role(scene, is_removed):
+    web = Role("web", resources={"data": scene.script("data")})
+    mail = Role("mail", nodes=["alpha"], resources={"mta": scene.process("mta")})
+    cluster = scene.boot(web, mail)
+    scene.hold("data")
+    cluster.members["alpha"].daemon.kill_both()
+    (cluster.members["alpha"].directory / "run/memory").unlink()
+    if is_removed:
+        cluster.roles.remove(web)
+        cluster.write_configuration("alpha")
+    cluster.start("alpha")
+    scene.wait("alpha data stop 1", "alpha mta start 1")
+
+    def may_still_run():
+        return any(node["may_still_run"] for node in cluster.status("w1").role("web")["nodes"])
+
+    cluster.wait_for(may_still_run, "the others know that it may still run")
+    scene.let_go("data")
+    scene.wait("alpha data end 1")
+    cluster.wait_for(lambda: not may_still_run(), "it is proven to be down")
+    cluster.wait_up("web", seen_by="w1")

@@ -457,7 +457,7 @@ const struct resource_part script_parts[] = {
     {"reload", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,
      .end = clean_quietly},
     {"stop", .has_output = true, .is_adopted = true, .end = clean_child},
-    {"probe", .has_output = true, .end = clean_child},
+    {"probe", .has_output = true, .end = clean_quietly},
     {.what = NULL},
 };
 
