@@ -21,8 +21,8 @@ uint32_t digest_role(const struct config *config, uint8_t role);
 uint32_t digest_identity(const struct config_resource *resource);
 /* A resource stays the same one when its command changes, as long as it keeps its name. */
 uint32_t digest_name(const struct config_resource *resource);
-/* Fills setup.roles[i].identities with both. What one file has in two roles is meant to run twice: there the
- * name of the role belongs to it. */
+/* Fills setup.roles[i].identities with both. What one file has in two roles is meant to run twice:
+ * there the name of the role belongs to it. */
 void digest_identities(struct config *config);
 /* Of what a process or script starts: the command, its user, directory and environment. What this
  * says must end before it can be as the file now says; everything else of a resource can change

@@ -112,8 +112,8 @@ static bool has_claim(const struct kept *kept, uint64_t role)
 	return false;
 }
 
-/* What runs without a claim, because the memory was lost, is adopted too and then released by force:
- * its stop may take long or fail, and the other roles must not wait for that. */
+/* What runs without a claim, because the memory was lost, is adopted too and then released by
+ * force: its stop may take long or fail, and the other roles must not wait for that. */
 static void find_remains(struct daemon *daemon, const struct kept *kept)
 {
 	struct runner_remains found;

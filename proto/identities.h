@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What the resources of a role are, whatever the role is called and whichever file describes it:
- * short hashes of their names, addresses and commands. Two roles that have one in common may not be up on
- * two members. Two different things with the same hash cost a wait, never safety. Pure.
+ * short hashes of their names, addresses and commands. Two roles that have one in common may not be
+ * up on two members. Two different things with the same hash cost a wait, never safety. Pure.
  */
 #pragma once
 

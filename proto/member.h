@@ -34,8 +34,8 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
                  const struct kept *kept, uint64_t seed, struct instant now);
 
 /* Between member_init and the first step: something of the role may run here from `epoch`, although
- * no claim was kept. It is released like a role whose lease has just ended. The setup must list this
- * member for it. */
+ * no claim was kept. It is released like a role whose lease has just ended. The setup must list
+ * this member for it. */
 void member_find_remains(struct member *m, uint8_t role, uint64_t epoch, struct instant now);
 
 /* Applies one event. Cannot fail, does not allocate; *out is overwritten. A state that breaks a

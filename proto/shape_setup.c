@@ -31,7 +31,11 @@ static const struct shape setup_member_shape = {sizeof(struct setup_member), set
 
 static const struct field identities_fields[] = {
     {.kind = FIELD_U8, .at = offsetof(struct identities, count), .below = IDENTITIES_MAX + 1},
-    {.kind = FIELD_U32, .at = offsetof(struct identities, ids), .count = IDENTITIES_MAX},
+    {.kind = FIELD_U32, .at = offsetof(struct identities, ids), .count = IDENTITIES_MAX / 2},
+    /* A field of its own: recordings made before it was added stay readable. */
+    {.kind = FIELD_U32,
+     .at = offsetof(struct identities, ids[IDENTITIES_MAX / 2]),
+     .count = IDENTITIES_MAX / 2},
 };
 const struct shape identities_shape = {sizeof(struct identities), identities_fields,
                                        sizeof identities_fields / sizeof identities_fields[0]};

@@ -139,7 +139,8 @@ void snapshot_take_remains(struct member *m, uint8_t r, uint64_t epoch, struct i
 	                               .lease_end = now,
 	                               .release_limit = m->timing.release};
 	assert(role->claim.state == CLAIM_NONE && election_is_candidate(m, r));
-	/* Any epoch will do to give a role up, but it must be one that this member can have used. */
+	/* Any epoch will do to give a role up, but it must be one that this member can have
+	 * used. */
 	role->claim.epoch = epoch > 0 && epoch <= m->reserved_on_disk ? epoch : 1;
 	voter_raise_top(&role->voter, role->claim.epoch);
 	resume_claim(m, role, &kept, now);

@@ -11,10 +11,9 @@
 #include "config/type.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
-#include "daemon/resource/role.h"
+#include "daemon/resource/cleaning.h"
 #include "daemon/resource/run_file.h"
 #include "daemon/resource/run_tracking.h"
-#include "daemon/resource/runner.h"
 #include "daemon/resource/task.h"
 #include "daemon/resource/vet.h"
 
@@ -104,7 +103,7 @@ uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftov
 		r++;
 	if (adopted == NULL || r == setup->role_count || !is_of_this_boot(cleaning, leftover))
 		return ROLES_MAX;
-	return adopted[r] != 0 && role_is_listed(setup, r) ? r : ROLES_MAX;
+	return adopted[r] != 0 && setup_role_lists(&setup->roles[r], setup->self) ? r : ROLES_MAX;
 }
 
 static bool is_adopted(const struct cleaning *cleaning, const struct resource_part *part,

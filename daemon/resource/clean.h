@@ -30,7 +30,8 @@ void clean_end(struct cleaning *cleaning);
 void clean_report(const struct cleaning *cleaning, const char *resource, const char *what);
 /* The role of the record, if it is adopted; ROLES_MAX: none. */
 uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftover *leftover);
-/* What the record of that file name is about, whatever the configuration says now; NULL: unknown. */
+/* What the record of that file name is about, whatever the configuration says now; NULL:
+ * unknown. */
 const struct resource_part *clean_part_of(const char *name, const struct leftover *leftover);
 /* For parts that are processes: kills them and what they started. */
 enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,

@@ -132,6 +132,14 @@ static void hear_stop_failed(struct resource *resource)
 	entry->outgoing->events.stop_failed(entry->outgoing->events.context, resource, false);
 }
 
+static void hear_times(struct resource *resource)
+{
+	struct entry *entry = resource->owner;
+	const struct action_times times = resource_times(resource);
+	group_slot_retime(&entry->group.slots[0], times.start, times.stop);
+	proceed_soon(entry->outgoing);
+}
+
 static void ignore(struct resource *resource)
 {
 	(void)resource;
@@ -153,7 +161,7 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .fitness = ignore,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
-                                                  .retimed = ignore,
+                                                  .retimed = hear_times,
                                                   .stop_failed = hear_stop_failed,
                                                   .proven = ignore};
 

@@ -9,7 +9,7 @@
 
 #include "config/digest.h"
 #include "config/needs.h"
-#include "daemon/resource/shared.h"
+#include "config/type.h"
 
 /* The position of the sign behind that name; 0: it is not there. */
 static size_t find(const struct leftover_place *place, const char *resource)
@@ -67,12 +67,31 @@ static void add_of_leader(struct leftover_place *place, const struct config *con
 	}
 }
 
+/* A retired role has copies of its resources, with their earlier definition. */
+bool place_is_same(const struct config_resource *a, const struct config_resource *b)
+{
+	return a == b || (!a->was_alone && !b->was_alone && a->type == b->type &&
+	                  strcmp(a->name, b->name) == 0 && digest_program(a) == digest_program(b));
+}
+
+bool place_is_shared(const struct config *config, const struct config_resource *resource)
+{
+	unsigned roles = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
+			const struct config_resource *other =
+			    &config->resources[config->roles[r].resources[i]];
+			roles += place_is_same(other, resource);
+		}
+	return roles > 1 && !type_is_address(resource);
+}
+
 void place_find(const struct config *config, const struct config_resource *resource,
                 struct leftover_place *place)
 {
 	memset(place, 0, sizeof *place);
 	place->identity = digest_identity(resource);
-	place->is_shared = shared_is(config, resource);
+	place->is_shared = place_is_shared(config, resource);
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 			if (&config->resources[config->roles[r].resources[i]] != resource)

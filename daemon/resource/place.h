@@ -11,6 +11,10 @@
  * the roles that those are `with`. */
 void place_find(const struct config *config, const struct config_resource *resource,
                 struct leftover_place *place);
+/* Whether two roles that list these have one resource between them. */
+bool place_is_same(const struct config_resource *a, const struct config_resource *b);
+/* As shared_is. */
+bool place_is_shared(const struct config *config, const struct config_resource *resource);
 bool place_needs(const struct leftover_place *place, const char *resource);
 /* Whether it stops and starts with that resource; see needs_dependents. */
 bool place_restarts_with(const struct leftover_place *place, const char *resource);

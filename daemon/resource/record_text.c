@@ -61,7 +61,8 @@ static const struct field {
     {"unprobed",  FORM_U64,   offsetof(struct leftover, awaits_probe), 8},
     {"identity",  FORM_U64,   offsetof(struct leftover, place.identity), 8},
     {"shared",    FORM_U64,   offsetof(struct leftover, place.is_shared), 8},
-    {"needs",     FORM_TEXT,  offsetof(struct leftover, place.needs), CONFIG_RESOURCES_MAX * NAME_BYTES + 1},
+    {"needs",     FORM_TEXT,  offsetof(struct leftover, place.needs), NEEDS_BYTES},
+    {"advised",   FORM_U64,   offsetof(struct leftover, is_timeout_advised), 8},
     /* clang-format on */
 };
 

@@ -22,6 +22,7 @@ enum leftover_kind {
 enum { LEFTOVER_KINDS = LEFTOVER_ADDRESS + 1 };
 
 enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16 };
+enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };
 
 /* What the configuration said about the place of a resource among the others. */
 struct leftover_place {
@@ -29,7 +30,7 @@ struct leftover_place {
 	uint64_t is_shared; /* by several roles */
 	/* The names of the resources that must outlast it. Each is followed by "!" if it restarts
 	 * with that one, and else by ",". */
-	char needs[CONFIG_RESOURCES_MAX * NAME_BYTES + 1];
+	char needs[NEEDS_BYTES];
 };
 
 struct leftover {
@@ -57,6 +58,7 @@ struct leftover {
 	uint64_t is_stopping;  /* it has got its stop signal, or `stop` was begun */
 	uint64_t awaits_probe; /* its probes have not succeeded since it was started */
 	struct leftover_place place;
+	uint64_t is_timeout_advised; /* stop_timeout is not from the file */
 };
 
 /* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */

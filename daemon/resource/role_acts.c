@@ -311,7 +311,8 @@ void role_hear_stop_failed(struct resource *resource)
 	note_stop_failed(role);
 }
 
-/* The role can start nothing, so it fails; its release then shows every member what may still run. */
+/* The role can start nothing, so it fails; its release then shows every member what may still
+ * run. */
 void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_stuck)
 {
 	if (!role->is_release_due && (is_stuck || outgoing->is_stop_final)) {

@@ -36,7 +36,8 @@ struct role_site {
 	struct hook_debts *debts;  /* owned by the runner; NULL: no role has a hook */
 	bool followers_are_due;    /* role_followers_update is, with the next role_tell */
 	struct outgoing *outgoing; /* owned by the runner; NULL: there are none */
-	/* Whether the role must not start anything yet. role_resume follows when that may be over. */
+	/* Whether the role must not start anything yet. role_resume follows when that may be
+	 * over. */
 	bool (*is_blocked)(struct role_site *site, uint8_t role);
 	void (*retired)(struct role_site *site);   /* a role that was retiring is down */
 	void (*tell_soon)(struct role_site *site); /* has role_tell called from the loop */

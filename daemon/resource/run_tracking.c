@@ -34,6 +34,7 @@ static void describe(const struct resource *resource, struct leftover *leftover)
 {
 	leftover->stop_timeout = resource_times(resource).stop;
 	memcpy(leftover->stop_signal, resource->config->stop_signal, sizeof leftover->stop_signal);
+	leftover->is_timeout_advised = resource->config->stop_timeout.ns == 0;
 	leftover->awaits_probe = resource->awaits_probe;
 	if (resource->recorded != NULL)
 		leftover->place = resource->recorded->place;

@@ -26,7 +26,8 @@ enum run_mark {
 	MARK_STOPPING,
 };
 /* Brings the record of the resource itself, if there is one, up to date with this state, its probes
- * and its configuration. If that fails, the next incarnation of the daemon finds the state before. */
+ * and its configuration. If that fails, the next incarnation of the daemon finds the state
+ * before. */
 void run_tracking_mark(const struct resource *resource, enum run_mark mark);
 /* With the pipe of its output. */
 void run_tracking_forget(const struct resource *resource, const char *what);

@@ -222,6 +222,11 @@ enum code runner_review(struct runner *runner, const uint64_t *adopted, struct e
 	return code;
 }
 
+bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource)
+{
+	return outgoing_collides(runner->site.outgoing, resource);
+}
+
 enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error)
 {
 	assert(role < runner->role_count);

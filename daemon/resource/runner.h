@@ -14,6 +14,7 @@
 #include "config/config.h"
 #include "daemon/log.h"
 #include "daemon/platform/network.h"
+#include "daemon/resource/cleaning.h"
 #include "daemon/resource/maintenance.h"
 #include "daemon/resource/repairs.h"
 #include "daemon/resource/runner_hooks.h"
@@ -59,38 +60,6 @@ struct resource_view {
 	char note[MAINTENANCE_NOTE_BYTES]; /* of that, or else of the maintenance of its role */
 };
 
-/* The roles of which a process or a script may run on this host. */
-struct runner_remains {
-	uint8_t count;
-	struct {
-		uint64_t role;  /* its id */
-		uint64_t epoch; /* never 0 */
-	} roles[ROLES_MAX];
-};
-/* By the records in the run directory; runner_clean reports those that cannot be read. Blocks. */
-void runner_find_remains(const char *run_dir, struct runner_remains *remains);
-
-struct runner_cleaning {
-	const struct config *config;
-	const char *run_dir;
-	struct shared_memory *memory; /* as in struct runner_settings */
-	/* By index of config->roles: the epoch of what runner_adopt is to take over, 0: nothing.
-	 * NULL: nothing of any role. */
-	const uint64_t *adopted;
-	void (*report)(void *context, const char *line); /* gets one line for each thing ended */
-	void *context;
-};
-
-/*
- * Ends what an earlier incarnation of this daemon left on this host: every virtual address of the
- * configuration on its interface, every process or script resource recorded in the run directory.
- * Left alone is what runs for a role that is to be adopted, whatever the configuration
- * says of it now: see runner_review. Blocks, for as long as the `stop` of a script takes; called before the loop runs and before the first heartbeat. Not
- * getting rid of something is an error: the caller must not go on, for its first heartbeat would
- * free promises.
- */
-enum code runner_clean(const struct runner_cleaning *cleaning, struct error *error);
-
 /* Watches what the resources of roles owned by setup.self need; starts nothing. */
 enum code runner_open(struct runner **runner, uv_loop_t *loop,
                       const struct runner_settings *settings, const struct runner_hooks *hooks,
@@ -117,6 +86,8 @@ void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
  * that is down, its role starts nothing and is not released. Fails like runner_adopt.
  */
 enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error);
+/* Whether the resource still runs here under an earlier configuration, by whatever name. */
+bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource);
 /*
  * Instead of runner_start, right after runner_review and before anything is asked of the role: goes
  * on with what an earlier incarnation left up of it under this epoch, unchanged: no address is

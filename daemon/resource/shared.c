@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/digest.h"
 #include "config/type.h"
 #include "daemon/probe/probing.h"
+#include "daemon/resource/place.h"
 #include "daemon/resource/run_tracking.h"
 
 /* What the role of a face wants. */
@@ -327,17 +327,10 @@ static enum code shared_adopt(struct resource *resource, enum group_found *found
 	return code;
 }
 
-/* A retired role has copies of its resources, with their earlier definition. */
-static bool is_same(const struct config_resource *a, const struct config_resource *b)
-{
-	return a == b || (!a->was_alone && !b->was_alone && a->type == b->type &&
-	                  strcmp(a->name, b->name) == 0 && digest_program(a) == digest_program(b));
-}
-
 static struct shared *find(const struct resource *face)
 {
 	struct shared *shared = *face->site->shared;
-	while (shared != NULL && !is_same(shared->behind.config, face->config))
+	while (shared != NULL && !place_is_same(shared->behind.config, face->config))
 		shared = shared->next;
 	return shared;
 }
@@ -410,14 +403,7 @@ const struct resource *shared_behind(const struct resource *resource)
 
 bool shared_is(const struct config *config, const struct config_resource *resource)
 {
-	unsigned roles = 0;
-	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
-			const struct config_resource *other =
-			    &config->resources[config->roles[r].resources[i]];
-			roles += is_same(other, resource);
-		}
-	return roles > 1 && !type_is_address(resource);
+	return place_is_shared(config, resource);
 }
 
 static void shared_reload(struct resource *resource, struct reload_answer answer)

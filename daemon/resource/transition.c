@@ -9,9 +9,8 @@
 #include <string.h>
 
 #include "config/needs.h"
+#include "daemon/resource/cleaning.h"
 #include "daemon/resource/place.h"
-#include "daemon/resource/role.h"
-#include "daemon/resource/runner.h"
 
 /* Those of one configuration, and as many outgoing ones. */
 enum { STEPS_MAX = 2 * CONFIG_RESOURCES_MAX };
@@ -24,7 +23,7 @@ struct making {
 static bool is_here(const struct cleaning *cleaning, uint8_t role)
 {
 	return cleaning->asked->adopted[role] != 0 &&
-	       role_is_listed(&cleaning->config->setup, role);
+	       setup_role_lists(&cleaning->config->setup.roles[role], cleaning->config->setup.self);
 }
 
 static const struct config_resource *find_in_role(const struct config *config, uint8_t role,

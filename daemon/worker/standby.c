@@ -113,7 +113,9 @@ static void open_episode(struct subject *subject, struct instant now)
 
 	/* What this daemon started has a record, and is stopped by the runner. */
 	if (leftover_find(standby->site.run_dir, "script", subject->resource.config->name, &record,
-	                  NULL) == CODE_OK)
+	                  NULL) == CODE_OK ||
+	    (standby->settings.runner != NULL &&
+	     runner_is_outgoing(standby->settings.runner, subject->resource.config)))
 		return;
 	subject->episode = (struct episode){.is_open = true,
 	                                    .found_at = now,
@@ -270,7 +272,7 @@ static void report(struct subject *subject)
 		detail = subject->outcome;
 	else if (episode->is_doubtful)
 		detail = "its stop failed, so it may still run: end it, then clear the role on "
-		         "that node";
+			 "that node";
 	else if (subject->resource.config->stray == STRAY_REPORT)
 		detail = "stop it there (stray = report)";
 	else if (subject->standby->is_drained && !is_pending(subject))

@@ -119,7 +119,8 @@ VOTES = [
         "only the tag of the pair stands in for a signature", killers=("proto/renewal",)),
     Mutant(
         "records-command-root", "daemon/resource/script/clean.c",
-        "if (!is_configured(cleaning->config, recorded)) {", "if (recorded->name[0] == 0) {",
+        "return is_configured(site->config, recorded)",
+        "return (is_configured(site->config, recorded) || recorded->name[0] != 0)",
         "root runs no command that only the daemon's user vouches for",
         killers=("daemon/clean",)),
     Mutant(

@@ -366,7 +366,8 @@ def test_a_resource_that_goes_to_another_node_never_runs_on_both(scene, case, or
     for name in order.replace("w1", "gamma").split():
         scene.reload(name)
     scene.wait("alpha db TERM 1")
-    assert cluster.holds_for(cluster.promise, lambda: f"beta db start {version}" not in scene.events()), \
+    second = f"beta db start {version}"
+    assert cluster.holds_for(cluster.promise, lambda: second not in scene.events()), \
         "what must never happen: it runs on both nodes"
     assert code == 1 and "reload beta first" in err, err
     scene.let_go("db")

@@ -36,13 +36,13 @@ def make_script(role):
 #: What is edited, and what becomes of the role on its owner.
 EDITS = [
     ("nothing", lambda role: None, "kept, nothing restarts"),
-    ("a command", change(command="/usr/bin/sleep 7777"), "restarts app"),
-    ("its environment", change(environment="A=b"), "restarts app"),
+    ("a command", change(command="/usr/bin/sleep 7777"), "restarts app, restarts log"),
+    ("its environment", change(environment="A=b"), "restarts app, restarts log"),
     ("a time-out", change(stop_timeout="9s"), "kept, nothing restarts"),
     ("a new resource", lambda role: role.resources.update(more=sleeper(3333)), "starts more"),
     ("one less", lambda role: role.resources.pop("log"), "stops log"),
-    ("another name", rename, "starts fresh, stops app"),
-    ("another type", make_script, "restarts app"),
+    ("another name", rename, "restarts log, starts fresh, stops app"),
+    ("another type", make_script, "restarts app, restarts log"),
     ("an address", add_address, "starts extra"),
 ]
 

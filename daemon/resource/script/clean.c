@@ -109,9 +109,9 @@ static bool is_configured(const struct config *config, const struct config_resou
 	return false;
 }
 
-/* A record is written by the daemon's user, and must not let that one run commands as root when root
- * cleans up: what the configuration does not confirm runs with the rights of who could write the
- * record. CODE_NOT_FOUND: as the recorded user. */
+/* A record is written by the daemon's user, and must not let that one run commands as root when
+ * root cleans up: what the configuration does not confirm runs with the rights of who could write
+ * the record. CODE_NOT_FOUND: as the recorded user. */
 static enum code find_writer(const struct resource_site *site,
                              const struct config_resource *recorded, struct user *user,
                              struct error *error)
@@ -149,6 +149,9 @@ enum code script_define(const struct resource_site *site, const struct leftover 
 	struct error why;
 	if (read_record(site, leftover, config, &why) != CODE_OK)
 		log_write(site->log, LEVEL_WARNING, "%s", why.text);
+	/* A unit reports its own time-out while it stops, and may extend it. */
+	if (leftover->is_timeout_advised && resource_kind(config->type)->basis == BASIS_UNIT)
+		config->stop_timeout = (struct span){0};
 	const enum code code = find_writer(site, config, &writer, error);
 	if (code != CODE_OK)
 		return code == CODE_NOT_FOUND ? CODE_OK : code;

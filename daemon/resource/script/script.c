@@ -286,7 +286,8 @@ static bool matches(const struct resource_site *site, const struct config_resour
 	return record->digest == digest_program(config);
 }
 
-/* Only its parent learns the exit status of a `start` under way, so it takes `status` to judge it. */
+/* Only its parent learns the exit status of a `start` under way, so it takes `status` to judge
+ * it. */
 bool script_continues(const struct resource_site *site, const struct config_resource *config,
                       const struct leftover *record)
 {
@@ -444,9 +445,9 @@ enum code script_open(struct resource *resource, struct error *error)
 	return CODE_OK;
 }
 
-/* A `status` under way is not taken over: it is asked again. For `stop`, see outgoing.c. A `stop` is not in the
- * ledger: the guard would end it, at the very moment when it is all that brings down what a script
- * set up. Nor is the `status` behind it, its probe, which is all that proves it. */
+/* A `status` under way is not taken over: it is asked again. For `stop`, see outgoing.c. A `stop`
+ * is not in the ledger: the guard would end it, at the very moment when it is all that brings down
+ * what a script set up. Nor is the `status` behind it, its probe, which is all that proves it. */
 const struct resource_part script_parts[] = {
     {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true, .matches = matches,
      .define = script_define, .end = script_clean},

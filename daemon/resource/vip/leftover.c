@@ -110,7 +110,8 @@ static enum code find_address(struct vip *vip, bool *stands, bool *is_here, stru
 	return *stands ? CODE_OK : network_present(network, &vip->address, is_here, error);
 }
 
-/* One that is not there although it was recorded was removed by the guard, or never added: it comes back by a start. */
+/* One that is not there although it was recorded was removed by the guard, or never added: it comes
+ * back by a start. */
 enum code vip_adopt(struct resource *resource, enum group_found *found, struct error *error)
 {
 	struct vip *vip = resource->kind;

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What an earlier incarnation of the daemon left on this host, before there is a runner. Carried
+ * out in clean.c.
+ */
+#pragma once
+
+#include "config/config.h"
+#include "proto/error.h"
+
+struct shared_memory;
+
+/* The roles of which a process or a script may run on this host. */
+struct runner_remains {
+	uint8_t count;
+	struct {
+		uint64_t role;  /* its id */
+		uint64_t epoch; /* never 0 */
+	} roles[ROLES_MAX];
+};
+/* By the records in the run directory; runner_clean reports those that cannot be read. Blocks. */
+void runner_find_remains(const char *run_dir, struct runner_remains *remains);
+
+struct runner_cleaning {
+	const struct config *config;
+	const char *run_dir;
+	struct shared_memory *memory; /* as in struct runner_settings */
+	/* By index of config->roles: the epoch of what runner_adopt is to take over, 0: nothing.
+	 * NULL: nothing of any role. */
+	const uint64_t *adopted;
+	void (*report)(void *context, const char *line); /* gets one line for each thing ended */
+	void *context;
+};
+
+/*
+ * Ends what an earlier incarnation of this daemon left on this host: every virtual address of the
+ * configuration on its interface, every process or script resource recorded in the run directory.
+ * Left alone is what runs for a role that is to be adopted, whatever the configuration says of it
+ * now: see runner_review. Blocks, for as long as the `stop` of a script takes; called before the
+ * loop runs and before the first heartbeat. Not getting rid of something is an error: the caller
+ * must not go on, for its first heartbeat would free promises.
+ */
+enum code runner_clean(const struct runner_cleaning *cleaning, struct error *error);
