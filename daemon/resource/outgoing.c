@@ -193,7 +193,9 @@ static bool is_needed(const struct outgoing *outgoing, const struct entry *entry
 {
 	for (size_t i = 0; i < outgoing->count; i++)
 		if (!outgoing->entries[i].is_down &&
-		    place_needs(&outgoing->entries[i].record.place, entry->config.name))
+		    (place_needs(&outgoing->entries[i].record.place, entry->config.name) ||
+		     transition_follows(&outgoing->site->config->setup, outgoing->entries[i].role,
+		                        entry->role)))
 			return true;
 	return false;
 }

@@ -153,11 +153,46 @@ static bool awaits_need_in(const struct transition *transition, const struct tra
 	return false;
 }
 
+/* `with` forms no circle. */
+bool transition_follows(const struct setup *setup, uint8_t follower, uint8_t leader)
+{
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if ((setup->roles[follower].with >> r & 1) != 0)
+			return r == leader || transition_follows(setup, r, leader);
+	return false;
+}
+
+/* As in any restart in place, see role_followers.h. */
+static bool interrupts_followers(const struct transition *transition, const struct config *config,
+                                 uint8_t role)
+{
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct config_resource *resource =
+		    &config->resources[config->roles[role].resources[i]];
+		const struct transition_step *running = transition_find(transition, resource->name);
+		if (running != NULL && running->fate != FATE_KEPT && resource->restart_dependents &&
+		    config_is_critical(config, role, i))
+			return true;
+	}
+	return false;
+}
+
+/* A shared resource keeps running for its other roles. */
+static bool awaits_leader(const struct transition *transition, const struct transition_step *step,
+                          const struct config *config, uint8_t role)
+{
+	return !step->record.place.is_shared &&
+	       transition_follows(&config->setup, step->role, role) &&
+	       interrupts_followers(transition, config, role);
+}
+
 static bool is_dependent(const struct transition *transition, const struct transition_step *step,
                          const struct cleaning *cleaning)
 {
 	for (uint8_t r = 0; r < cleaning->config->setup.role_count; r++)
-		if (is_here(cleaning, r) && awaits_need_in(transition, step, cleaning->config, r))
+		if (is_here(cleaning, r) &&
+		    (awaits_need_in(transition, step, cleaning->config, r) ||
+		     awaits_leader(transition, step, cleaning->config, r)))
 			return true;
 	return loses_recorded_need(transition, step);
 }

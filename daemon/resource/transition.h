@@ -37,6 +37,8 @@ struct transition {
 enum code transition_make(struct transition *transition, const struct cleaning *cleaning,
                           struct error *error);
 void transition_clear(struct transition *transition);
+/* Whether one role is `with` the other, directly or through further roles. */
+bool transition_follows(const struct setup *setup, uint8_t follower, uint8_t leader);
 /* NULL: nothing of that name runs. */
 const struct transition_step *transition_find(const struct transition *transition,
                                               const char *resource);

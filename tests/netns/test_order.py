@@ -139,3 +139,15 @@ def test_a_shared_resource_restarts_when_its_dependents_in_all_roles_are_down(ma
     cluster.wait_for(lambda: len(services.story().split()) == 6, "the restart", PATIENCE)
     assert services.story() in [f"-quick -slow -db +db +{first} +{second}"
                                 for first, second in (("quick", "slow"), ("slow", "quick"))]
+
+
+def test_an_edit_of_the_leader_stops_its_followers_first_as_foretold(make, services):
+    roles = [Role("store", resources={"db": services("db", linger=0)}),
+             Role("web", resources={"app": services("app", linger=0.5)}, **{"with": "store"})]
+    cluster = make(timing="lan", roles=roles).boot()
+    services.forget()
+    cluster.roles[0].resources["db"]["environment"] = "A=b"
+    cluster.write_configuration()
+    assert "role web: restarts app" in cluster.must("alpha", "reload", "--dry-run")
+    cluster.must("alpha", "reload", "--binary")
+    services.wait(cluster, "-app -db +db +app")
