@@ -26,7 +26,7 @@ run)
     linger hold
     say end $version ;;
 start) say start $version; linger slow; touch "$state" ;;
-stop) [ -e "$state" ] || exit 0; say stop $version; linger hold; rm "$state"; say end $version ;;
+stop) [ -e "$state" ] || exit 0; say stop $version; linger hold; say end $version; rm "$state" ;;
 status) [ -e "$state" ] || exit 3 ;;
 monitor) [ -e "$state" ] || exit 7 ;;
 esac
