@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Units that depend on others, and the order in which a host that shuts down stops its units.
+"""Units that depend on others, and the order in which an edit or a shutdown stops units.
 
 Each unit notes in /srv/events when it has started, and when its stop begins and ends.
 """
@@ -20,6 +20,9 @@ UNITS = {
     # Common in units that administrators write.
     "cache.service": "[Unit]\nAfter=multi-user.target\n" + SERVICE,
     "storage.service": SERVICE,
+    # A stop that is killed does not get as far as "saved".
+    "slow@.service": SERVICE + "ExecStop=/bin/sh -c 'sleep 1 && kill -0 $MAINPID'\n"
+                               f"ExecStop={NOTE.format('saved')}\n",
     "resource-agents-deps.target": "[Unit]\nRequires=storage.service\nAfter=storage.service\n",
     "db.socket": "[Socket]\nListenStream=/run/db\n",
     "front.socket": "[Socket]\nListenStream=/run/front\n",
@@ -210,6 +213,39 @@ def test_a_resource_with_an_alias_leaves_the_unit_of_another_role_alone(cluster)
         assert cluster.events("alpha") == before
     finally:
         cluster.configure(cluster.configuration)
+
+
+def slow_role(cluster, **units):
+    """The configuration with one more role, of {resource: instance of slow@.service}."""
+    return cluster.configuration + Role("slow", nodes=["alpha"], resources={
+        name: {"type": "service", "unit": f"slow@{unit}"} for name, unit in units.items()
+    }).text(cluster.nodes)
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("edit", [{"client": "app"}, {"renamed": "db", "client": "app"}],
+                         ids=["removed", "renamed"])
+def test_a_unit_that_an_edit_drops_is_stopped_in_order_and_not_killed(cluster, edit):
+    def events_until(last):
+        cluster.wait_for(lambda: last in cluster.events("alpha")[before:], last, PATIENCE)
+        return cluster.events("alpha")[before:]
+    try:
+        cluster.configure(slow_role(cluster, store="db", client="app"))
+        cluster.wait_up("slow", "alpha", timeout=PATIENCE)
+        before = len(cluster.events("alpha"))
+        epoch = cluster.status("alpha").epoch("slow")
+        cluster.configure(slow_role(cluster, **edit))
+        stops = [f"{event} slow@{unit}" for unit in ("app", "db")
+                 for event in ("stopping", "saved", "stopped")]
+        assert events_until("stopped slow@db")[:len(stops)] == stops
+        assert events_until("start slow@app") == stops + [f"start slow@{unit}"
+                                                          for unit in edit.values()]
+        assert cluster.status("alpha").epoch("slow") == epoch
+    finally:
+        cluster.configure(cluster.configuration)
+        running = ("list-units", "--no-legend", "--state=activating,active,deactivating", "slow@*")
+        cluster.wait_for(lambda: not cluster.systemctl("alpha", *running),
+                         "the units of the removed role have stopped", PATIENCE)
 
 
 def in_order(*units):
