@@ -146,7 +146,9 @@ class Share:
         self.prober = self.cluster.probe("web")
 
     def health(self, seen_by):
-        return self.cluster.status(seen_by).member("share")["witness"]["health"]
+        """None while its daemon does not answer yet."""
+        status = self.cluster.status(seen_by)
+        return status and status.member("share")["witness"]["health"]
 
     def wait_health(self, *words):
         """Until every node that runs says one of them."""
