@@ -17,6 +17,8 @@ SERVICE = paths.BUILD / "tests" / "chaos" / "service"
 REST = 90
 #: Longer than the time between two looks at a script, and than failback.
 CALM = 1.5
+#: Seconds after which an operator types a refused reload again.
+RETRY = 0.5
 HEALTHY = (0, 6)
 AGENT = """#!/bin/sh
 case $1 in
@@ -97,7 +99,8 @@ class Driver:
         return oracle.Oracle(self.files).judge(oracle.parse((self.place / "events").read_text()))
 
     def say(self, text):
-        self._diary.append((boottime(), f"* {text}"))
+        if f"* {text}" not in [said for _, said in self._diary[-2:]]:
+            self._diary.append((boottime(), f"* {text}"))
 
     def story(self):
         """The steps and the events, in the order of their times."""
@@ -112,14 +115,21 @@ class Driver:
         """In words, what went wrong in the first round in which something did."""
         with Remote(self.cluster) as self._remote:
             self.cluster.start_all()
-            found = self.heal()
-            for steps in self.plan.rounds:
-                if found:
+            for steps in [[], *self.plan.rounds]:
+                if found := self.play(steps):
                     break
-                for step in steps:
-                    self._take(step)
-                found = self.heal()
         return found
+
+    def play(self, steps):
+        """Takes the steps and heals; in words, what went wrong so far."""
+        found = []
+        try:
+            for step in steps:
+                self._take(step)
+            self._heal()
+        except LabError as error:
+            found = [str(error)]
+        return self.violations() + self.cluster.complaints() + found
 
     def _take(self, step):
         member = step.member or self._owner(step.role)
@@ -176,7 +186,8 @@ class Driver:
         return not self._unloaded
 
     def _load_all(self):
-        self.cluster.wait_for(self._load, f"{self._unloaded} take the valid file", REST)
+        self.cluster.wait_for(lambda: self._load() or self.cluster.pass_time(RETRY),
+                              lambda: f"{self._unloaded} take the valid file", REST)
 
     def _crash(self, step, node):
         for copy in self.note("look"):
@@ -286,19 +297,14 @@ class Driver:
         before = count()
         return self.cluster.holds_for(CALM, lambda: count() == before) and not self.unrest()
 
-    def heal(self):
-        """Until all that could run runs; in words, what went wrong so far."""
+    def _heal(self):
+        """Until all that could run runs."""
         self.say("heal")
-        try:
-            self._repair()
-            self._load_all()
-            self._undo_commands()
-            self.cluster.wait_for(self._is_calm, lambda: "rest: " + "; ".join(self.unrest()),
-                                  REST)
-        except LabError as error:
-            return [*self.violations(), str(error), *self.cluster.complaints()]
+        self._repair()
+        self._load_all()
+        self._undo_commands()
+        self.cluster.wait_for(self._is_calm, lambda: "rest: " + "; ".join(self.unrest()), REST)
         if self._harmed:
             (self.place / f"hurry-{self._harmed}").unlink(missing_ok=True)
         self._harmed = None
         self.note("rest")
-        return self.violations() + self.cluster.complaints()

@@ -13,8 +13,8 @@
  * until it is removed; that of a process counts while the process holds its lock. TAG stands for
  * the parameters of a real service: a `stop` with another TAG stops nothing.
  *
- * A line of PLACE/events is "SECONDS EVENT COPY DETAIL COPY...". Both change
- * under one lock, so the order of the lines is the order of the events.
+ * A line of PLACE/events is "SECONDS EVENT COPY DETAIL COPY...". Copies change and lines are
+ * written under one lock, so the order of the lines is the order of the events.
  */
 #include <dirent.h>
 #include <fcntl.h>
@@ -57,19 +57,25 @@ static void lock(struct service *service)
 	require(service->events != NULL && flock(fileno(service->events), LOCK_EX) == 0, "events");
 }
 
+static bool is_held(const char *path)
+{
+	const int file = open(path, O_RDONLY | O_CLOEXEC);
+	const bool is_locked = file >= 0 && flock(file, LOCK_SH | LOCK_NB) != 0;
+	if (file >= 0)
+		close(file);
+	return is_locked;
+}
+
 /* Forgets the copy of a process that was killed. */
 static bool exists(const char *copy)
 {
 	const char *pid = strrchr(copy, ',');
 	if (pid == NULL || strcmp(pid, ",0") == 0)
 		return pid != NULL;
-	const int file = open(copy, O_RDONLY | O_CLOEXEC);
-	const bool is_held = file >= 0 && flock(file, LOCK_SH | LOCK_NB) != 0;
-	if (file >= 0)
-		close(file);
-	if (!is_held)
-		unlink(copy);
-	return is_held;
+	if (is_held(copy))
+		return true;
+	unlink(copy);
+	return false;
 }
 
 static void record_and_unlock(struct service *service, const char *event, const char *detail)
@@ -137,13 +143,12 @@ static int run(struct service *service)
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);
 	lock(service);
-	unlink(service->ready);
 	require(flock(create(service->copy), LOCK_EX) == 0, service->copy);
 	record_and_unlock(service, "start", variable("FAILOVERD_ROLE"));
 	int signal = sigtimedwait(&all, NULL, &delay);
 	if (signal < 0) {
 		record(service, "up", "-");
-		close(create(service->ready));
+		require(flock(create(service->ready), LOCK_EX) == 0, service->ready);
 	}
 	while (signal < 0)
 		signal = sigwaitinfo(&all, NULL);
@@ -154,7 +159,7 @@ static int run(struct service *service)
 
 static int ready(struct service *service)
 {
-	return access(service->ready, F_OK) == 0 ? 0 : 1;
+	return is_held(service->ready) ? 0 : 1;
 }
 
 static int start(struct service *service)

@@ -68,7 +68,7 @@ def test_a_worker_that_ends_is_found(driver):
     daemon = driver.cluster.members["w1"].daemon
     daemon.kill_worker()
     daemon.deaths_caused -= 1
-    assert "a worker of w1 ended by itself" in str(driver.heal())
+    assert "a worker of w1 ended by itself" in str(driver.play([]))
     daemon.deaths_caused += 1
 
 
