@@ -70,6 +70,17 @@ static void look_around(struct order *order, const cJSON *status)
 	}
 }
 
+/* A command or a name that two roles have is no identity of either (digest.h). If one of them gives
+ * it up, it has not moved to the other. */
+static bool waits_for(struct order_view then, struct order_view now, uint8_t role,
+                      uint32_t identity, struct delay *delay)
+{
+	const struct setup_role *from = &then.setup->roles[role];
+
+	return identities_have(&from->identities, identity) &&
+	       order_waits_for(then, now, from->id, identity, &delay->wait);
+}
+
 /* Whether after->setup.self has to wait. */
 static bool has_to_wait(const struct order *order, struct delay *delay)
 {
@@ -85,10 +96,8 @@ static bool has_to_wait(const struct order *order, struct delay *delay)
 			const struct config_resource *resource =
 			    &before->resources[before->roles[r].resources[i]];
 			delay->resource = resource->name;
-			if (order_waits_for(then, now, before->setup.roles[r].id,
-			                    digest_identity(resource), &delay->wait) ||
-			    order_waits_for(then, now, before->setup.roles[r].id,
-			                    digest_name(resource), &delay->wait))
+			if (waits_for(then, now, r, digest_identity(resource), delay) ||
+			    waits_for(then, now, r, digest_name(resource), delay))
 				return true;
 		}
 	}

@@ -375,6 +375,18 @@ def test_a_resource_that_goes_to_another_node_never_runs_on_both(scene, case, or
     assert "beta mta TERM 1" not in scene.events() and "alpha app TERM 1" not in scene.events()
 
 
+def test_an_edit_of_one_of_two_resources_with_the_same_command_is_accepted(scene):
+    """The command is then that of the other role alone, but nothing has moved there."""
+    web = Role("web", nodes=["alpha", "beta"], resources={"db": scene.process("db")})
+    mail = Role("mail", nodes=["beta", "alpha"], resources={"twin": scene.process("db")})
+    cluster = scene.cluster = scene.make(timing="lan", roles=[web, mail]).boot()
+    web.resources["db"] = scene.process("db", 2)
+    cluster.write_configuration()
+    for name in ("beta", "alpha", "w1"):
+        cluster.must(name, "reload")
+    cluster.wait_for(lambda: "alpha db start 2" in scene.events(), "the new command runs")
+
+
 def test_a_removed_resource_whose_stop_fails_may_still_run(scene):
     data = scene.script("data", stop_timeout="1s")
     web = Role("web", resources={"app": scene.process("app"), "data": data})
