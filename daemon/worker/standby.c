@@ -53,8 +53,6 @@ struct subject {
 	uint64_t bars; /* the roles for which this node is not ready without it */
 	unsigned rank; /* greater than that of the resources before it in any role */
 	bool is_claimed;
-	bool was_down; /* its `status` has said so, and therefore depends on the host */
-	bool is_blind; /* its `status` has never said so, not even after a stop */
 	struct episode episode;
 	const char *outcome;     /* of the last episode, as in struct stray */
 	struct monitor *monitor; /* owned; NULL: it is not watched */
@@ -142,10 +140,6 @@ static void judge_stop(struct subject *subject, enum finding finding, struct ins
 
 	if (is_believed && finding == FINDING_UNKNOWN) {
 		close_episode(subject, "stopped");
-	} else if (is_believed && !subject->was_down) {
-		subject->is_blind = true;
-		close_episode(subject, "stopped, but its status never fails: mend it, or set "
-		                       "stray = ignore");
 	} else {
 		subject->episode.is_confirmed = true;
 		subject->episode.stop_at =
@@ -168,13 +162,11 @@ static void on_found(void *context, enum finding finding)
 			open_episode(subject, now);
 		episode->is_doubtful = true;
 	} else if (finding == FINDING_DOWN) {
-		subject->was_down = true;
-		subject->is_blind = false;
 		if (episode->is_open)
 			close_episode(subject, episode->attempts > 0 ? "stopped" : "");
 	} else if (episode->is_open && episode->stop_at.ns == INSTANT_NEVER.ns) {
 		judge_stop(subject, finding, now);
-	} else if (finding != FINDING_UNKNOWN && !subject->is_blind) {
+	} else if (finding != FINDING_UNKNOWN) {
 		if (!episode->is_open)
 			open_episode(subject, now);
 		if (finding == FINDING_UP && episode->attempts == 0)
@@ -280,7 +272,9 @@ static void report(struct subject *subject)
 	else if (episode->is_confirmed && episode->stop_at.ns == INSTANT_NEVER.ns)
 		return; /* the last failure is reported until this attempt has a result */
 	else if (episode->is_confirmed)
-		detail = subject->stop.problem[0] != '\0' ? failure : "still runs after its stop";
+		detail = subject->stop.problem[0] != '\0'
+		             ? failure
+		             : "still runs after its stop (if status is wrong: stray = ignore)";
 	strays_set(strays, subject->index, episode->is_open, detail);
 }
 

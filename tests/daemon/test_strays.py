@@ -164,12 +164,10 @@ def test_a_role_that_comes_during_the_stop_of_a_stray_starts_after_it(scene):
 def test_a_status_that_hangs_fails_or_lies_on_a_standby_holds_up_nothing(scene):
     scene.touch("beta.disk.status-fails", "beta.db.status-lies")
     cluster = scene.write().start()
-    scene.all_say("warnings", "db: ran on beta, which did not own its role: stopped, but its "
-                              "status never fails")
+    scene.all_say("problems", "still runs after its stop")
     scene.touch("beta.app.status-hangs")
     scene.wait_asked("beta", "db")
-    assert scene.acts("beta") == ["stop db", "stopped db"]
-    scene.all_healthy()
+    assert set(scene.acts("beta")) == {"stop db", "stopped db"}
     assert cluster.w1.ask("move", "web", "beta", "--wait").returncode == DONE
 
 
