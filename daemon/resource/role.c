@@ -343,11 +343,20 @@ void role_start(struct local_role *role, uint64_t epoch)
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->resources[i].proven_at = INSTANT_NEVER;
 	role->awaits_hook = role->hook != NULL;
+	role->awaits_leader = false;
 	role_hold(role);
 	if (role->hook != NULL)
 		hook_start(role->hook, epoch, role->occasion);
 	group_start(&role->group, epoch, platform_now());
 	role_carry_out(role);
+}
+
+static bool lacks_any(const enum group_found *found, uint8_t count)
+{
+	for (uint8_t i = 0; i < count; i++)
+		if (found[i] == FOUND_NOTHING)
+			return true;
+	return false;
 }
 
 /* A role that is not this node's any more has nothing to adopt, and is up until it is released. */
@@ -377,6 +386,8 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 	}
 	role->awaits_hook =
 	    role->hook != NULL && hook_adopt(role->hook, epoch, role->occasion, has_begun);
+	role->awaits_leader = role->site->config->setup.roles[role->index].with != 0 &&
+	                      lacks_any(found, role->group.count);
 	role->group.is_held = true; /* what blocks it depends on what was found */
 	group_adopt(&role->group, epoch, found, platform_now());
 	role_hold(role);

@@ -203,7 +203,8 @@ static void act_released(struct local_role *role, const struct group_act *act)
 
 void role_hold(struct local_role *role)
 {
-	role->group.is_held = role->awaits_hook || role->site->is_blocked(role->site, role->index);
+	role->group.is_held = role->awaits_hook || role->awaits_leader ||
+	                      role->site->is_blocked(role->site, role->index);
 }
 
 static void on_prepared(void *context, const char *problem)

@@ -151,3 +151,21 @@ def test_an_edit_of_the_leader_stops_its_followers_first_as_foretold(make, servi
     assert "role web: restarts app" in cluster.must("alpha", "reload", "--dry-run")
     cluster.must("alpha", "reload", "--binary")
     services.wait(cluster, "-app -db +db +app")
+
+
+@pytest.mark.parametrize("critical", ["yes", "no"])
+def test_after_an_edit_a_follower_starts_only_when_its_leader_is_up(make, services, critical):
+    store = {"disk": services("disk", linger=0), "db": services("db", linger=0.5)}
+    store["disk"]["ready_delay"] = "1s"
+    cluster = make(timing="lan", roles=[
+        Role("web", resources={"app": services("app", linger=0, critical=critical)},
+             **{"with": "store"}),
+        Role("store", resources=store)])
+    cluster.start_all()
+    services.wait(cluster, "+disk +db +app")
+    owner = cluster.wait_up("web")
+    services.forget()
+    store["disk"]["command"] += " edited"
+    cluster.write_configuration()
+    cluster.must(owner, "reload")
+    services.wait(cluster, "-app -db -disk +disk +db +app")
