@@ -306,6 +306,24 @@ def test_clear_ends_a_stop_that_can_never_succeed(make):
     cluster.wait_for(lambda: cluster.command("w1", "status")[0] == 0, "all is well")
 
 
+def test_a_reload_does_not_turn_a_failed_stop_into_a_release(make):
+    app = {"type": "script", "start": "/bin/true", "stop": "/bin/false"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})])
+    cluster.boot()
+    cluster.must("beta", "move", "web", "beta")
+    cluster.wait_for(lambda: PROBLEM in cluster.command("w1", "status")[1], "w1 reports it")
+
+    cluster.upgrade("alpha")
+
+    def since_reload():
+        return cluster.log("alpha").partition("joined as incarnation 2")[2]
+
+    cluster.wait_for(lambda: "resource app: may still run here" in since_reload()
+                     or "resource app: down" in since_reload(), since_reload)
+    assert "resource app: down" not in since_reload()
+    assert PROBLEM in cluster.command("w1", "status")[1]
+
+
 def test_cleanup_does_not_succeed_before_the_service_is_down(stuck):
     cluster = stuck.cluster
     cluster.members["alpha"].daemon.kill_both()

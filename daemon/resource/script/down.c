@@ -130,7 +130,7 @@ static void finish(struct script *script)
 	script->clearance = NOT_CLEARED;
 	resource->may_run = resource->is_stop_final = false;
 	resource->mark = (struct service_mark){0};
-	script->was_down = false;
+	script->was_down = script->is_left_over = false;
 	script->attempts = script->not_up = 0;
 	script->rest = REST_FIRST;
 	timer_stop(script->next);

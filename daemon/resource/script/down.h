@@ -52,6 +52,7 @@ struct script {
 	bool left_processes;   /* `start` did, and they ran until now: their end proves something */
 	bool has_account;      /* the user of its commands exists */
 	bool was_down;         /* it is stopped as a precaution: there is no sign that it runs */
+	bool is_left_over;     /* by an earlier worker: it may run, although its phase is away */
 	bool is_start_adopted; /* from an earlier worker: its exit status is lost */
 	bool is_forced;
 	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */

@@ -322,6 +322,7 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 	resource->may_run = resource->is_stop_final =
 	    record.is_stop_final && dialect_of(script)->final_stop != NULL;
 	*found = find_state(resource, &record);
+	script->is_left_over = *found == FOUND_REMAINS;
 	script->start_ended = record.is_up || record.is_stopping;
 	if (*found != FOUND_REMAINS)
 		log_write(resource->site->log, LEVEL_INFO, "resource %s: continues%s",
@@ -353,7 +354,7 @@ void script_look(struct resource *resource)
 /* One that is believed to be down may have been started by hand. */
 static void note_precaution(struct script *script)
 {
-	if (script->phase != SCRIPT_AWAY)
+	if (script->phase != SCRIPT_AWAY || script->is_left_over)
 		return;
 	script->was_down = true;
 	script->never_started = !script->has_account;
