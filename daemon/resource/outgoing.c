@@ -189,13 +189,18 @@ static bool is_waiting(const struct entry *entry)
 	return entry->group.phase == GROUP_STARTING && entry->earlier_stop == NULL;
 }
 
+/* A shared resource may be the leader's own, whichever role it is recorded for. */
+static bool needs(const struct entry *one, const struct entry *other)
+{
+	return place_needs(&one->record.place, other->config.name) ||
+	       (!one->record.place.is_shared &&
+	        transition_follows(&one->outgoing->site->config->setup, one->role, other->role));
+}
+
 static bool is_needed(const struct outgoing *outgoing, const struct entry *entry)
 {
 	for (size_t i = 0; i < outgoing->count; i++)
-		if (!outgoing->entries[i].is_down &&
-		    (place_needs(&outgoing->entries[i].record.place, entry->config.name) ||
-		     transition_follows(&outgoing->site->config->setup, outgoing->entries[i].role,
-		                        entry->role)))
+		if (!outgoing->entries[i].is_down && needs(&outgoing->entries[i], entry))
 			return true;
 	return false;
 }

@@ -67,6 +67,18 @@ static void add_of_leader(struct leftover_place *place, const struct config *con
 	}
 }
 
+/* Whether a role that this one is `with`, directly or not, has the resource, too. */
+static bool belongs_to_leader(const struct config *config, uint8_t role, uint8_t resource)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		const struct config_role *of = &config->roles[r];
+		if ((config->setup.roles[role].with >> r & 1) != 0)
+			return memchr(of->resources, resource, of->resource_count) != NULL ||
+			       belongs_to_leader(config, r, resource);
+	}
+	return false;
+}
+
 /* A retired role has copies of its resources, with their earlier definition. */
 bool place_is_same(const struct config_resource *a, const struct config_resource *b)
 {
@@ -97,6 +109,9 @@ void place_find(const struct config *config, const struct config_resource *resou
 			if (&config->resources[config->roles[r].resources[i]] != resource)
 				continue;
 			add_of_role(place, config, r, i);
+			/* Else it would need what needs it there. */
+			if (belongs_to_leader(config, r, config->roles[r].resources[i]))
+				continue;
 			for (uint8_t leader = 0; leader < config->setup.role_count; leader++)
 				if ((config->setup.roles[r].with >> leader & 1) != 0)
 					add_of_leader(place, config, r, leader);

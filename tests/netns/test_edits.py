@@ -425,3 +425,27 @@ def test_a_slow_stop_of_what_has_no_lease_holds_up_no_other_role(scene, is_remov
     scene.wait("alpha data end 1")
     cluster.wait_for(lambda: not may_still_run(), "it is proven to be down")
     cluster.wait_up("web", seen_by="w1")
+
+
+def share_with_follower(scene):
+    web = Role("web", resources={"db": scene.script("db"), "app": scene.process("app")})
+    cron = Role("cron", resources={"job": scene.process("job")}, others=["db"], **{"with": "web"})
+    cron.settings["resources"] = "db, job"
+    scene.boot(web, cron)
+    return web
+
+
+def test_an_edited_resource_that_a_follower_shares_stops_last(scene):
+    share_with_follower(scene).resources["db"] = scene.script("db", 2)
+    scene.reload()
+    scene.wait("alpha job start 1")
+    assert scene.events()[:7] == ["alpha job TERM 1", "alpha job end 1", "alpha app TERM 1",
+                                  "alpha app end 1", "alpha db stop 1", "alpha db end 1",
+                                  "alpha db start 2"]
+
+
+def test_a_resource_that_a_follower_shares_outlasts_an_edit_of_what_needs_it(scene):
+    share_with_follower(scene).resources["app"] = scene.process("app", 2)
+    scene.reload()
+    scene.wait("alpha app start 2", "alpha job start 1")
+    assert [line for line in scene.events() if " db " in line] == []
