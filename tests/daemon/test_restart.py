@@ -147,6 +147,19 @@ def test_a_script_reloads_by_its_command_and_keeps_running_if_that_fails(cluster
     assert (app["state"], app["detail"]) == ("up", None)
 
 
+def test_what_a_failed_reload_has_started_keeps_running(cluster):
+    """It may be the new instance of the service."""
+    reload = "/bin/sh -c '(%s/service app new >/dev/null 2>&1; %s/service app alive) & exit 1'"
+    begin(cluster, "app", script(cluster, "app", f"reload = {reload % ((cluster.path,) * 2)}\n"))
+    (cluster.path / "app.new.waits").touch()
+    try:
+        assert cluster.w1.ask("restart", "app", "--reload").returncode == REFUSED
+        until(lambda: not list((cluster.alpha.path / "run").glob("left.reload.*")), "it is over")
+    finally:
+        (cluster.path / "app.new.waits").unlink()
+    until(lambda: "alive app" in (cluster.path / "acts").read_text(), "it has survived")
+
+
 def test_a_move_ends_a_reload_that_hangs(cluster):
     begin(cluster, "app", script(cluster, "app", f"reload = {cluster.path}/service app reload\n"))
     (cluster.path / "app.reload.waits").touch()

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A reload that fails is no failure of the resource: `status` decides that. What a successful one
- * leaves running is not killed, as it may be the new instance of the service.
+ * A reload that fails is no failure of the resource: `status` decides that. What it leaves
+ * running when it exits is not killed, as that may be the new instance of the service.
  */
 #include "daemon/resource/script/reload.h"
 
@@ -52,16 +52,18 @@ static void on_ended(void *context, const char *problem)
 	if (problem == NULL) {
 		if (strncmp(resource->detail, PREFIX, strlen(PREFIX)) == 0)
 			resource->detail[0] = '\0';
-		on_gone(reload);
-		run_tracking_forget(resource, "reload");
 		give(reload, VERDICT_ACCEPTED);
+	} else if (end.exited && end.number == resource->ops->dialect->not_implemented) {
+		give(reload, VERDICT_UNSUPPORTED);
+	} else {
+		fail(reload, problem);
+	}
+	if (problem != NULL && !end.exited) {
+		task_kill(reload->task);
 		return;
 	}
-	if (end.exited && end.number == resource->ops->dialect->not_implemented)
-		give(reload, VERDICT_UNSUPPORTED);
-	else
-		fail(reload, problem);
-	task_kill(reload->task);
+	on_gone(reload);
+	run_tracking_forget(resource, "reload");
 }
 
 static void on_limit(void *context)
