@@ -63,6 +63,32 @@ static void take_resources(struct config *config, const struct config *before,
 	}
 }
 
+/* Whether `role` is `other`, or is with it, directly or not. */
+static bool leads_to(const struct setup *setup, uint8_t role, uint8_t other)
+{
+	for (uint8_t r = 0; role != other && r < setup->role_count; r++)
+		if ((setup->roles[role].with >> r & 1) != 0)
+			return leads_to(setup, r, other);
+	return role == other;
+}
+
+/* A role that the file has dropped still stops before the retired role that it was with. The two
+ * may come from different files, which must not result in a circle. */
+static void restore_leaders(struct setup *setup, const struct setup *before)
+{
+	for (uint8_t f = 0; f < before->role_count; f++)
+		for (uint8_t l = 0; l < before->role_count; l++) {
+			if ((before->roles[f].with >> l & 1) == 0)
+				continue;
+			const uint8_t follower = setup_role_of(setup, before->roles[f].id);
+			const uint8_t leader = setup_role_of(setup, before->roles[l].id);
+			if (follower < setup->role_count && leader < setup->role_count &&
+			    setup->roles[follower].forgotten && setup->roles[leader].retired &&
+			    !leads_to(setup, leader, follower))
+				setup->roles[follower].with = UINT64_C(1) << leader;
+		}
+}
+
 bool config_retire(struct config *config, const struct config *before, uint8_t index)
 {
 	struct setup *setup = &config->setup;
@@ -94,5 +120,6 @@ bool config_retire(struct config *config, const struct config *before, uint8_t i
 	role->retired = true;
 	role->forgotten = !is_known;
 	take_resources(config, before, &before->roles[index], &config->roles[at]);
+	restore_leaders(setup, &before->setup);
 	return true;
 }

@@ -449,3 +449,24 @@ def test_a_resource_that_a_follower_shares_outlasts_an_edit_of_what_needs_it(sce
     scene.reload()
     scene.wait("alpha app start 2", "alpha job start 1")
     assert [line for line in scene.events() if " db " in line] == []
+
+
+@pytest.mark.parametrize("is_renamed", [False, True], ids=["removed", "renamed"])
+def test_a_follower_stops_before_its_leader_when_both_leave_the_file(scene, is_renamed):
+    web = Role("web", resources={"db": scene.script("db")})
+    cron = Role("cron", resources={"job": scene.process("job")}, **{"with": "web"})
+    cluster = scene.boot(web, cron, Role("mail", resources={"mta": scene.process("mta")}))
+    scene.hold("job")
+    if is_renamed:
+        web.name, cron.name, cron.settings["with"] = "site", "batch", "site"
+    else:
+        cluster.roles.remove(web), cluster.roles.remove(cron)
+    scene.reload("beta", "w1", "alpha")
+    scene.wait("alpha job TERM 1")
+    scene.stays(1)
+    scene.let_go("job")
+    scene.wait("alpha db end 1")
+    assert scene.events()[:4] == ["alpha job TERM 1", "alpha job end 1", "alpha db stop 1",
+                                  "alpha db end 1"]
+    if is_renamed:
+        cluster.wait_up("batch", seen_by="w1")
