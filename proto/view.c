@@ -2,6 +2,8 @@
 /*
  * What people want to know of a member. Reads, never changes.
  */
+#include "proto/view.h"
+
 #include <string.h>
 
 #include "proto/chain.h"
@@ -159,6 +161,18 @@ const char *owner_phase_word(const struct role_view *view)
 	return view->is_phase_unknown ? "unknown" : phase_word(view->owner_phase);
 }
 
+bool member_may_still_run(const struct member *m, uint8_t role, uint8_t node, struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[node].roles[role];
+	if (node == m->setup->self)
+		return m->roles[role].claim.may_run;
+	const bool is_listed =
+	    role < m->setup->role_count && setup_role_lists(&m->setup->roles[role], node);
+	return heard->known && heard->report.may_run &&
+	       !instant_before(heard->at, m->peers[node].fencing.off_at) &&
+	       (is_listed || instant_before(now, heard->fresh_until));
+}
+
 static void view_candidate(const struct member *m, uint8_t r, uint8_t member, struct instant now,
                            struct candidate_view *view)
 {
@@ -182,11 +196,7 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, st
 	    .failed_ago = instant_since(now, failed_at),
 	    .claim = self ? role->claim.state : heard->report.claim,
 	    .phase = self ? role->phase : heard->report.phase,
-	    /* The last word of one that is silent by now stands, unless it was switched off since.
-	     */
-	    .may_run = self ? role->claim.may_run
-	                    : heard->known && heard->report.may_run &&
-	                          !instant_before(heard->at, m->peers[member].fencing.off_at),
+	    .may_run = member_may_still_run(m, r, member, now),
 	};
 }
 

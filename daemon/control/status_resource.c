@@ -102,16 +102,14 @@ static void warn_of_repairs(cJSON *warnings, const struct config_resource *confi
 }
 
 /* The role is up, so nothing else would tell. */
-static void warn_of_failure(cJSON *warnings, const struct config_resource *config,
-                            const struct resource_view *view)
+static void warn_of_failure(cJSON *warnings, const char *name, enum resource_state state,
+                            const char *detail)
 {
 	char sentence[SENTENCE_BYTES];
 
-	if ((view->state != RESOURCE_STARTING && view->state != RESOURCE_FAILED) ||
-	    view->detail[0] == '\0')
+	if ((state != RESOURCE_STARTING && state != RESOURCE_FAILED) || detail[0] == '\0')
 		return;
-	(void)snprintf(sentence, sizeof sentence, "%s: the role runs without it: %s", config->name,
-	               view->detail);
+	(void)snprintf(sentence, sizeof sentence, "%s: the role runs without it: %s", name, detail);
 	json_sentence(warnings, sentence);
 }
 
@@ -134,7 +132,7 @@ static void warn_of_resource(cJSON *warnings, const struct status_sources *from,
 	warn_of_stop_time(warnings, config, &view.stop_time, from->config->setup.timing);
 	warn_of_repairs(warnings, config, &view.repairs, now);
 	if (!config_is_critical(from->config, role, place))
-		warn_of_failure(warnings, config, &view);
+		warn_of_failure(warnings, config->name, view.state, view.detail);
 }
 
 static void add_resource(cJSON *list, const struct status_sources *from, uint8_t role,
@@ -224,6 +222,55 @@ bool status_look_at(const struct status_sources *from, uint8_t resource, uint8_t
 	               RESOURCE_DETAIL_BYTES - 1, view.detail);
 	seen->report.maintenance_s = view.maintenance_s;
 	return true;
+}
+
+/* A restart that is over within a second raises no alarm. status_maintenance reports a failure
+ * that is deferred. */
+static bool is_missing(const struct role_view *view, const struct resource_report *report)
+{
+	if (report->state == RESOURCE_FAILED)
+		return !view->defers_failure;
+	return (report->state == RESOURCE_STARTING || report->state == RESOURCE_STOPPING) &&
+	       report->seconds > 0;
+}
+
+void status_missing(cJSON *problems, cJSON *warnings, const struct status_sources *from,
+                    const struct role_view *view, struct instant now)
+{
+	const struct config *config = from->config;
+	const uint8_t role = view->setup_role;
+	char sentence[SENTENCE_BYTES];
+	bool is_reported = false;
+
+	if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
+		return;
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const uint8_t resource = config->roles[role].resources[i];
+		const char *name = config->resources[resource].name;
+		struct resource_heard seen;
+
+		if (!status_look_at(from, resource, view->owner, now, &seen))
+			continue;
+		const struct resource_report *report = &seen.report;
+		const bool is_failed = report->state == RESOURCE_FAILED;
+
+		if (!config_is_critical(config, role, i)) {
+			/* The owner has the whole text, see warn_of_resource. */
+			if (is_failed && view->owner != config->setup.self)
+				warn_of_failure(warnings, name, report->state, report->detail);
+			continue;
+		}
+		/* Those that follow the first mostly just wait for it. */
+		if (!is_missing(view, report) || (is_reported && !is_failed))
+			continue;
+		(void)snprintf(sentence, sizeof sentence, "%s is not up on %s: %s %s %s%s%s",
+		               config->setup.roles[role].name,
+		               config->setup.members[view->owner].name, name,
+		               is_failed ? "has" : "is", resource_word(report->state),
+		               report->detail[0] != '\0' ? ": " : "", report->detail);
+		json_sentence(problems, sentence);
+		is_reported = true;
+	}
 }
 
 void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, uint8_t owner,

@@ -22,6 +22,12 @@ void status_own_detail(cJSON *to, const struct status_sources *from, uint8_t rol
 void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, uint8_t owner,
                   struct instant now);
 
+struct role_view;
+/* For a role of the configuration that has come up on its owner: adds a problem if a critical
+ * resource is not up now, and a warning for another that has failed there. */
+void status_missing(cJSON *problems, cJSON *warnings, const struct status_sources *from,
+                    const struct role_view *view, struct instant now);
+
 struct resource_heard;
 /* A resource of the configuration as its owner last reported it, or as it is if this node is the
  * owner; then without the note. False: not known. */

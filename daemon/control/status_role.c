@@ -15,6 +15,7 @@
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/resource/vip/address_lifetime.h"
+#include "proto/view.h"
 
 enum { SENTENCE_BYTES = 512, SECOND_NS = 1000000000 };
 
@@ -32,6 +33,35 @@ static void warn_of_second(cJSON *problems, const struct status_sources *from, c
 		               "%s may still run on %s: its stop has not succeeded; see the log "
 		               "there, stop it by hand, then run `failoverd clear %s %s`",
 		               name, node, name, node);
+		json_sentence(problems, sentence);
+	}
+}
+
+static bool is_candidate(const struct role_view *view, uint8_t member)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].member == member)
+			return true;
+	return false;
+}
+
+/* The same for a node that the file no longer lists for the role, or a role that it has dropped.
+ * Only that node still knows the name of such a role. */
+static void warn_of_retired(cJSON *problems, const struct status_sources *from, uint8_t role,
+                            const struct role_view *view, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const bool is_named = view->setup_role < setup->role_count;
+	char sentence[SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		if (is_candidate(view, i) || !member_may_still_run(from->member, role, i, now))
+			continue;
+		(void)snprintf(sentence, sizeof sentence,
+		               "%s may still run on %s: its stop has not succeeded; see `failoverd "
+		               "status` there",
+		               is_named ? setup->roles[view->setup_role].name : "a removed role",
+		               setup->members[i].name);
 		json_sentence(problems, sentence);
 	}
 }
@@ -258,7 +288,6 @@ static void warn_of_unheard_owner(cJSON *warnings, const struct setup *setup, co
 static void judge_role(const struct status_verdict *verdict, const struct status_sources *from,
                        const char *name, const struct role_view *view, bool quorum)
 {
-	warn_of_second(verdict->problems, from, name, view);
 	if (view->is_held)
 		warn_of_hold(verdict->problems, name);
 	if (view->wanted != WANTED_STARTED) {
@@ -328,9 +357,11 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	if (!from->is_overview)
 		add_details(json, from, view, now);
 	status_nodes(json, from, view);
+	warn_of_second(verdict->problems, from, name, view);
 	if (!configured)
 		return;
 	judge_role(verdict, from, name, view, quorum);
+	status_missing(verdict->problems, verdict->warnings, from, view, now);
 	warn_of_shared_cause(verdict->warnings, name, view);
 	warn_of_failures(verdict->warnings, from, name, view);
 }
@@ -347,6 +378,7 @@ void status_roles(cJSON *json, const struct status_verdict *verdict,
 		struct role_view view;
 
 		member_view_role(from->member, i, now, &view);
+		warn_of_retired(verdict->problems, from, i, &view, now);
 		if (is_shown(from, &view))
 			add_role(list, verdict, from, &view, self.quorum, now);
 	}

@@ -412,7 +412,8 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 	const struct resource *outgoing = outgoing_find(runner->site.outgoing, wanted->name);
 	if (outgoing == NULL)
 		return;
-	view->state = RESOURCE_STOPPING;
+	const bool is_released = runner->roles[resource_role(outgoing)].is_release_due;
+	view->state = outgoing->may_run && !is_released ? RESOURCE_FAILED : RESOURCE_STOPPING;
 	view->has_pid = outgoing->pid != 0;
 	view->pid = outgoing->pid;
 	memcpy(view->detail, outgoing->detail, sizeof view->detail);
