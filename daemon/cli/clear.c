@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * `failoverd clear`: lets a role be tried again at once where it has failed: on one node, or on
- * each that the status document shows with failures, in quarantine, or with a resource that was
- * given up.
+ * each that the status document shows with failures, in quarantine, with a resource that was
+ * given up, or with a stray.
  */
 #include <stdio.h>
 #include <string.h>
@@ -19,6 +19,21 @@ static bool has_given_up(const cJSON *role, const char *node)
 	cJSON_ArrayForEach(resource, view_get(role, "resources"))
 	{
 		if (strcmp(view_text(resource, "state", ""), "failed") == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Of any role: the document names strays only among its problems. */
+static bool has_stray(const cJSON *status, const char *node)
+{
+	const cJSON *problem;
+	char words[NAME_BYTES + 32];
+
+	(void)snprintf(words, sizeof words, ": runs on %s, which", node);
+	cJSON_ArrayForEach(problem, view_get(status, "problems"))
+	{
+		if (cJSON_IsString(problem) && strstr(problem->valuestring, words) != NULL)
 			return true;
 	}
 	return false;
@@ -64,7 +79,8 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 		enum exit_code code;
 
 		if (!view_is(node, "may_still_run") && view_number(node, "failures") <= 0 &&
-		    view_number(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name))
+		    view_number(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name) &&
+		    !has_stray(status, node_name))
 			continue;
 		count++;
 		code = client_command(options, "clear", name, node_name);

@@ -45,6 +45,10 @@ struct service_view {
 	/* It counts as up without a process, so only its stop command ends its work. The manager
 	 * skips that command if the start is interrupted. */
 	bool needs_stop_command;
+	/* It is up without a process, and the manager has lost its definition, and with it any stop
+	 * command. */
+	bool has_lost_commands;
+	bool is_reloading; /* the manager skips the stop command if a reload is interrupted */
 	/* The manager takes it for down, but its stop command failed, was killed or was skipped. */
 	bool may_still_run;
 	int64_t main_pid; /* 0: it has none, or none is known */

@@ -350,6 +350,9 @@ static enum code adopt_earlier_stop(struct entry *entry, struct error *error)
 	    run_tracking_find(&entry->resource, options.what, &record, error) != CODE_OK)
 		return CODE_OK;
 	entry->earlier_until = instant_plus(platform_now(), resource_times(&entry->resource).stop);
+	/* This one only waits for an operator, and its success would be lost. */
+	if (entry->resource.is_stop_final)
+		entry->earlier_until = platform_now();
 	return task_adopt(&entry->earlier_stop, &options, &record, &events, error);
 }
 

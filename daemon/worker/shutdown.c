@@ -48,8 +48,15 @@ static struct span graceful_limit(const struct shutdown_settings *settings)
 {
 	const struct config *config = settings->config;
 	struct span longest = {0};
+	bool is_any_blocked = false;
 
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		is_any_blocked |=
+		    settings->roles[r].active && runner_times(*settings->runner, r).is_blocked;
 	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		/* Roles that are elsewhere must not prolong the wait for an operator. */
+		if (is_any_blocked && !settings->roles[r].active)
+			continue;
 		const struct role_times times = runner_times(*settings->runner, r);
 		const struct span all =
 		    times.is_blocked ? span_ms(BLOCKED_MS) : span_times(times.stop, 2);

@@ -5,12 +5,16 @@
  */
 #include "daemon/worker/standby.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/digest.h"
 #include "config/type.h"
+#include "daemon/file.h"
 #include "daemon/resource/account.h"
+#include "daemon/resource/run_file.h"
 #include "daemon/resource/run_records.h"
 #include "daemon/worker/basis.h"
 #include "daemon/worker/monitor.h"
@@ -53,6 +57,7 @@ struct subject {
 	uint64_t bars; /* the roles for which this node is not ready without it */
 	unsigned rank; /* greater than that of the resources before it in any role */
 	bool is_claimed;
+	bool has_failed_stop; /* as its file in the run directory says */
 	struct episode episode;
 	const char *outcome;     /* of the last episode, as in struct stray */
 	struct monitor *monitor; /* owned; NULL: it is not watched */
@@ -96,12 +101,49 @@ static bool follows(const struct subject *a, const struct subject *b)
 	return a->rank > b->rank && (roles_of(a) & roles_of(b)) != 0;
 }
 
+/* --- failed stops, which systemd forgets when the unit is reset */
+
+/* After its stop command, so that the resource may be renamed. */
+static void name_failed_stop(const struct subject *subject, char name[LEFTOVER_NAME_BYTES])
+{
+	(void)snprintf(name, LEFTOVER_NAME_BYTES, "stray.%016" PRIx64,
+	               digest_stop(subject->resource.config));
+}
+
+static bool find_failed_stop(const struct subject *subject)
+{
+	char name[LEFTOVER_NAME_BYTES], path[FILE_PATH_BYTES];
+	uint8_t text[CONFIG_UNIT_BYTES];
+	size_t length;
+
+	name_failed_stop(subject, name);
+	return file_path(path, subject->standby->site.run_dir, name, NULL) == CODE_OK &&
+	       file_read_own(path, text, sizeof text, &length, NULL) == CODE_OK;
+}
+
+static void record_failed_stop(struct subject *subject, bool has_failed)
+{
+	const char *run_dir = subject->standby->site.run_dir;
+	const char *unit = subject->resource.config->unit;
+	char name[LEFTOVER_NAME_BYTES];
+
+	if (subject->has_failed_stop == has_failed)
+		return;
+	subject->has_failed_stop = has_failed;
+	name_failed_stop(subject, name);
+	if (has_failed)
+		(void)run_file_replace(run_dir, name, unit, strlen(unit), NULL);
+	else
+		leftover_forget_file(run_dir, name);
+}
+
 /* --- results */
 
 static void close_episode(struct subject *subject, const char *outcome)
 {
 	subject->episode.is_open = false;
 	subject->outcome = outcome;
+	record_failed_stop(subject, false);
 }
 
 static void open_episode(struct subject *subject, struct instant now)
@@ -154,6 +196,8 @@ static void on_found(void *context, enum finding finding)
 	const struct instant now = platform_now();
 
 	timer_set(subject->standby->timer, (struct span){0});
+	if (finding == FINDING_DOWN && subject->has_failed_stop)
+		finding = FINDING_DOUBTFUL;
 	if (episode->is_open && episode->is_doubtful && finding != FINDING_DOUBTFUL &&
 	    finding != FINDING_UNKNOWN)
 		close_episode(subject, "");
@@ -161,6 +205,7 @@ static void on_found(void *context, enum finding finding)
 		if (!episode->is_open)
 			open_episode(subject, now);
 		episode->is_doubtful = true;
+		record_failed_stop(subject, episode->is_open);
 	} else if (finding == FINDING_DOWN) {
 		if (episode->is_open)
 			close_episode(subject, episode->attempts > 0 ? "stopped" : "");
@@ -440,6 +485,8 @@ void standby_follow(struct standby *standby)
 			/* Its role may start it at once, so no later stop must be left over. */
 			if (is_claimed && !is_pending(subject) && subject->episode.is_open)
 				close_episode(subject, "");
+			if (is_claimed)
+				record_failed_stop(subject, false);
 			if (subject->monitor != NULL)
 				monitor_reset(subject->monitor, rests ? INSTANT_NEVER : now);
 			if (subject->basis != NULL)
@@ -544,6 +591,7 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	                                      .occasion = {"stray", ""}};
 	subject->bars = bars_of(settings->config, index);
 	subject->outcome = "";
+	subject->has_failed_stop = is_unit(subject) && find_failed_stop(subject);
 	subject->stop.context = subject;
 	subject->stop.done = on_stopped;
 	if (subject->bars != 0 && (subject->basis = basis_open(&subject->resource)) == NULL)

@@ -4,6 +4,7 @@ their ExecStop= ends it, and one that failed or was killed means that it may sti
 
 import shutil
 import signal
+import time
 
 import pytest
 
@@ -17,6 +18,8 @@ start)
     systemctl -q is-active "$2-work" ||
         systemd-run -q --collect --unit="$2-work" /usr/local/bin/beacon "/srv/beacon/$2"
     while test -e "/run/slow-$2"; do sleep 0.1; done ;;
+reload)
+    while test -e "/run/slow-$2"; do sleep 0.1; done ;;
 stop)
     sleep 2
     test -e "/run/stuck-$2" && exit 1
@@ -29,7 +32,8 @@ UNITS = {
     "guest": "Type=oneshot\nRemainAfterExit=yes\nEnvironmentFile=/etc/guest.conf\n"
              "ExecStart=/usr/local/bin/work start %N\n" + STOP,
     # Its main process only waits for the work, like `docker run`.
-    "client": "ExecStartPre=/usr/local/bin/work start %N\nExecStart=/bin/sleep infinity\n" + STOP,
+    "client": "ExecStartPre=/usr/local/bin/work start %N\nExecStart=/bin/sleep infinity\n"
+              "ExecReload=/usr/local/bin/work reload %N\n" + STOP,
 }
 
 
@@ -199,6 +203,79 @@ def test_a_stop_command_that_fails_by_hand_is_reported(guests):
     guests.stop_by_hand("guest")
 
 
+@pytest.mark.parametrize("unit", UNITS)
+def test_a_stop_command_that_fails_by_hand_is_reported_although_the_unit_is_reset(guests, unit):
+    guests.must("alpha", "maintenance", unit, "--for", "1m")
+    guests.type("alpha", f"touch /run/stuck-{unit}; systemctl stop {unit}; systemctl reset-failed")
+    guests.must("beta", "move", unit, "beta")
+    guests.wait_blocked(unit)
+    guests.stop_by_hand(unit)
+
+
+def test_a_restart_by_hand_makes_up_for_a_stop_command_that_failed(guests):
+    guests.must("alpha", "maintenance", "guest", "--for", "1m")
+    guests.type("alpha", "touch /run/stuck-guest; systemctl stop guest; rm /run/stuck-guest; "
+                         "systemctl start guest")
+    guests.must("beta", "move", "guest", "beta")
+    guests.wait_up("guest", "beta", timeout=30)
+    guests.wait_well()
+
+
+@pytest.mark.parametrize("remedy", ["restore", "clear"])
+def test_a_unit_that_has_lost_its_file_keeps_a_move_from_going_on(guests, remedy):
+    """systemd forgets its ExecStop= with the file."""
+    guests.type("alpha", "mv /etc/systemd/system/guest.service /srv; systemctl daemon-reload")
+    try:
+        guests.must("beta", "move", "guest", "beta")
+        guests.wait_blocked("guest")
+        if remedy == "clear":
+            guests.systemctl("alpha", "stop", "guest-work")
+            guests.must("w1", "clear", "guest", "alpha")
+            guests.wait_up("guest", "beta", timeout=30)
+    finally:
+        guests.type("alpha", "mv /srv/guest.service /etc/systemd/system; systemctl daemon-reload")
+    guests.wait_up("guest", "beta", timeout=30)
+    guests.wait_well()
+
+
+def test_a_unit_is_watched_again_after_a_maintenance(guests):
+    guests.must("alpha", "maintenance", "client", "--for", "8s")
+    guests.systemctl("alpha", "stop", "client")
+    guests.wait_for(lambda: guests.where("client") != [], "it is started again", 60)
+    guests.wait_well()
+
+
+def test_the_failed_stop_of_a_unit_that_an_edit_has_removed_can_be_cleared(guests):
+    def deploy(old, new):
+        for member in guests.members:
+            guests.type(member, f"sed -i 's/^unit = {old}$/unit = {new}/' "
+                                "/etc/failoverd/failoverd.ini")
+            guests.command(member, "reload")
+
+    guests.type("alpha", "touch /run/stuck-guest")
+    for name in guests.nodes:
+        guests.type(name, "cd /etc/systemd/system; sed s/%N/guest/ guest.service >guest2.service")
+    deploy("guest", "guest2")
+    try:
+        guests.wait_reported("guest")
+        guests.stop_by_hand("guest")
+    finally:
+        deploy("guest2", "guest")
+    guests.wait_for(lambda: guests.containers[guests.owner("guest") or "alpha"].run(
+        "systemctl", "-q", "is-active", "guest")[0] == 0, "the old unit is back", PATIENCE)
+    guests.wait_well()
+
+
+def test_a_reload_is_finished_before_the_unit_is_stopped(guests):
+    """systemd does not run ExecStop= after a reload that it has interrupted."""
+    guests.type("alpha", "touch /run/slow-client; systemctl reload --no-block client")
+    guests.must("beta", "move", "client", "beta")
+    assert guests.holds_for(3, lambda: guests.where("client") == ["alpha"])
+    guests.type("alpha", "rm /run/slow-client")
+    guests.wait_for(lambda: guests.where("client") == ["beta"], "its work has moved", 30)
+    guests.wait_well()
+
+
 def test_a_start_is_finished_before_it_is_undone(guests):
     """systemd does not run ExecStop= after a start that it has interrupted."""
     guests.type("beta", "touch /run/slow-guest")
@@ -231,3 +308,16 @@ def test_a_stop_command_that_fails_in_a_shutdown_is_reported_by_the_others(guest
     guests.systemctl("alpha", "start", UNIT)
     guests.wait_reported("guest")
     guests.stop_by_hand("guest")
+
+
+def test_a_role_that_is_elsewhere_does_not_prolong_a_shutdown_after_a_failed_stop(guests):
+    """The daemon waits 30 s for an operator; twice the time-out of the other role is 60 s."""
+    guests.bring("client", "beta")
+    guests.type("alpha", "touch /run/stuck-guest")
+    began = time.monotonic()
+    guests.systemctl("alpha", "stop", UNIT, timeout=PATIENCE)
+    took = time.monotonic() - began
+    guests.systemctl("alpha", "start", UNIT)
+    guests.wait_reported("guest")
+    guests.stop_by_hand("guest")
+    assert took < 55

@@ -5,7 +5,7 @@ import pytest
 
 from conftest import OPEN_CLUSTERS
 from lab import Lab, Role
-from nodes import PATIENCE, UnitCluster, make_base
+from nodes import PATIENCE, UNIT, UnitCluster, make_base
 from test_ocf import furnish, is_mounted
 
 UNITS = {
@@ -137,4 +137,18 @@ def test_a_stray_whose_stop_command_fails_is_a_problem_until_it_is_cleared(clust
             "guest: runs on beta, which does not own its role: its stop failed")
     beta.must("rm", "/run/guest-is-stuck", "/run/guest")
     cluster.must("alpha", "clear", "web", "beta")
+    all_say(cluster, "warnings", "guest: ran on beta, which did not own its role: cleared")
+
+
+def test_the_failed_stop_of_a_stray_outlasts_a_reset_and_a_restart_of_the_daemon(cluster):
+    words = "guest: runs on beta, which does not own its role: its stop failed"
+    beta = cluster.containers["beta"]
+    beta.must("touch", "/run/guest-is-stuck")
+    cluster.systemctl("beta", "start", "guest.service")
+    all_say(cluster, "problems", words)
+    cluster.systemctl("beta", "reset-failed")
+    cluster.systemctl("beta", "restart", UNIT, timeout=PATIENCE)
+    all_say(cluster, "problems", words)
+    beta.must("rm", "/run/guest-is-stuck", "/run/guest")
+    cluster.must("alpha", "clear", "web")
     all_say(cluster, "warnings", "guest: ran on beta, which did not own its role: cleared")

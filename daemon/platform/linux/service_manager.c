@@ -42,6 +42,7 @@ struct service_manager {
 	struct unit_facts facts;
 	sd_bus_message *properties;  /* as first read; owned, NULL: not yet */
 	bool is_known;               /* the properties were asked for */
+	bool is_failure_known;       /* and again since facts.has_failed */
 	char *job;                   /* that was ordered here; owned, NULL: none */
 	bool is_job_done;            /* the result of the last one was "done" */
 	void (*busy)(void *context); /* NULL: nothing follows the orders */
@@ -134,6 +135,7 @@ static int on_changed(sd_bus_message *message, void *context, sd_bus_error *erro
 	if (manager->api.message_read(message, "s", &interface) > 0 &&
 	    take_properties(manager, message) >= 0)
 		unit_follow(&manager->facts);
+	manager->is_failure_known &= manager->facts.has_failed;
 	return 0;
 }
 
@@ -295,6 +297,7 @@ static int ask_properties(struct service_manager *manager)
 	manager->properties = reply;
 	manager->is_known = result >= 0;
 	unit_follow(&manager->facts);
+	manager->is_failure_known = manager->facts.has_failed;
 	return result;
 }
 
@@ -326,14 +329,23 @@ void service_spare(struct service_manager *manager)
 	(void)manager; /* a look changes nothing here */
 }
 
+/* How its stop commands ended is not signalled. A failed unit stays loaded; one that was reset may
+ * not, and is asked only once. */
+static bool is_stale(const struct service_manager *manager)
+{
+	const struct unit_facts *facts = &manager->facts;
+	if (!facts->stop.exist && !facts->stop_post.exist)
+		return unit_has_lost_commands(facts);
+	return unit_state(facts) == SERVICE_FAILED ||
+	       (facts->has_failed && !manager->is_failure_known);
+}
+
 enum code service_look(struct service_manager *manager, struct service_view *view,
                        struct error *error)
 {
 	const bool was_known = manager->is_known;
 	int result = was_known ? hear(manager) : ask_properties(manager);
-	/* How its stop commands ended is not signalled. A failed unit stays loaded. */
-	if (result >= 0 && was_known && unit_state(&manager->facts) == SERVICE_FAILED &&
-	    (manager->facts.stop.exist || manager->facts.stop_post.exist))
+	if (result >= 0 && was_known && is_stale(manager))
 		result = ask_properties(manager);
 	if (result < 0)
 		return fail(manager, result, error);

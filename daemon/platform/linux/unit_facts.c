@@ -74,9 +74,19 @@ enum service_state unit_state(const struct unit_facts *facts)
 	                                                                        : state;
 }
 
+bool unit_has_lost_commands(const struct unit_facts *facts)
+{
+	return strcmp(facts->load_state, "loaded") != 0 && strcmp(facts->sub_state, "exited") == 0;
+}
+
 void unit_follow(struct unit_facts *facts)
 {
-	const bool is_up = unit_state(facts) == SERVICE_UP;
+	const enum service_state state = unit_state(facts);
+	const bool is_up = state == SERVICE_UP;
+	if (state != SERVICE_DOWN)
+		facts->has_failed = state == SERVICE_FAILED && facts->has_run;
+	if (state != SERVICE_FAILED)
+		facts->has_run = is_up || state == SERVICE_STOPPING;
 	/* Later jobs may be systemd's own: those of Restart=. */
 	if (is_up || facts->was_up)
 		facts->was_ordered = !is_up && facts->job != 0;
@@ -232,7 +242,7 @@ static const char *doubt_with_process(const struct unit_facts *facts)
 /* Why its work may go on although it has failed; NULL: there is no such reason. */
 static const char *doubt_of(const struct unit_facts *facts)
 {
-	if (unit_state(facts) != SERVICE_FAILED)
+	if (unit_state(facts) != SERVICE_FAILED && !facts->has_failed)
 		return NULL;
 	return facts->remains ? doubt_without_process(facts) : doubt_with_process(facts);
 }
@@ -252,6 +262,8 @@ void unit_view(const struct unit_facts *facts, struct service_view *view)
 	*view = (struct service_view){
 	    .has_stop_command = facts->stop.exist || facts->stop_post.exist,
 	    .needs_stop_command = facts->stop.exist && facts->remains,
+	    .has_lost_commands = unit_has_lost_commands(facts),
+	    .is_reloading = strcmp(facts->active_state, "reloading") == 0,
 	    .may_still_run = doubt != NULL,
 	    .main_pid = facts->main_pid,
 	    .start_timeout =

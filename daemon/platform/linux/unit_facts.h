@@ -57,6 +57,8 @@ struct unit_facts {
 
 	bool was_up;
 	bool was_ordered; /* it left that state because of a job */
+	bool has_run;     /* it was seen up or stopping in its present or failed run */
+	bool has_failed;  /* and that run has failed, even if the unit has been reset since */
 };
 
 struct unit_property {
@@ -74,5 +76,7 @@ void unit_follow(struct unit_facts *facts);
 void unit_commands_add(struct unit_commands *commands, const struct unit_command *command);
 
 enum service_state unit_state(const struct unit_facts *facts);
+/* As in service_view. Changes of the load state are not signalled. */
+bool unit_has_lost_commands(const struct unit_facts *facts);
 /* All that follows from the properties; whether there are processes does not. */
 void unit_view(const struct unit_facts *facts, struct service_view *view);

@@ -177,8 +177,24 @@ static void await_operator(struct script *script)
 	    resource->site->log, LEVEL_ERROR,
 	    "resource %s: may still run here, and its stop cannot be repeated: start and stop "
 	    "%s, or stop its work by hand and run `failoverd clear %s %s`",
-	    resource->config->name, resource->config->unit, resource->role, resource->site->node);
+	    resource->config->name,
+	    resource->config->unit[0] != '\0' ? resource->config->unit : "its unit", resource->role,
+	    resource->site->node);
 	rest_for(script, instant_since(again, platform_now()));
+}
+
+/* Its stop was not the daemon's, and was seen to fail while it should have been up. */
+static bool has_failed_before(const struct script *script)
+{
+	return script->resource->is_stop_final && !script->resource->may_run;
+}
+
+/* Continues in script_down_again: the listener must not hear of it from within its own call. */
+static void skip_stop(struct script *script)
+{
+	script->phase = SCRIPT_RESTING;
+	(void)snprintf(script->resource->detail, DETAIL_BYTES, "its last stop failed");
+	timer_set(script->next, (struct span){0});
 }
 
 static void enter_cleaning(struct script *script)
@@ -272,6 +288,8 @@ void script_down_proceed(struct script *script)
 		status_gone = kill_command(script, COMMAND_STATUS);
 		if (start_gone && status_gone && !needs_stop)
 			finish(script);
+		else if (start_gone && status_gone && has_failed_before(script))
+			skip_stop(script);
 		else if (start_gone && status_gone)
 			enter_stop(script);
 		break;
@@ -358,7 +376,10 @@ void script_down_begin(struct script *script)
 
 void script_down_again(struct script *script)
 {
-	enter_stop(script);
+	if (has_failed_before(script))
+		await_operator(script);
+	else
+		enter_stop(script);
 }
 
 void script_down_clear(struct script *script)

@@ -56,7 +56,8 @@ struct script {
 	bool is_start_adopted; /* from an earlier worker: its exit status is lost */
 	bool is_forced;
 	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
-	unsigned late;       /* how often in a row that happened while it is up */
+	bool is_observed;    /* `status` is the observer of its dialect */
+	unsigned late;       /* how often in a row it was late while it is up */
 	bool stop_failed;
 	bool ends_in_time; /* whatever `stop` takes: what is up can be killed */
 	bool stop_was_killed;

@@ -15,6 +15,8 @@
 #include "daemon/resource/runner.h"
 #include "daemon/resource/script/down.h"
 
+static const struct span OBSERVE_AGAIN = {1000000000LL};
+
 static enum code run(struct script *script, enum which which, struct error *error)
 {
 	return script_task_run(&script->commands[which], error);
@@ -53,7 +55,7 @@ static void come_here(struct script *script)
 		resource->first_status_at =
 		    instant_plus(platform_now(), resource_times(resource).interval);
 	script->late = 0;
-	script->is_status_late = false;
+	script->is_status_late = script->is_observed = false;
 	watch_on(script);
 }
 
@@ -116,6 +118,18 @@ static void start_ended(struct script *script, const char *problem)
 		finish_start(script);
 }
 
+/* A failure may have no consequences for hours, as in a maintenance. */
+static void observe(struct script *script)
+{
+	const struct dialect *dialect = dialect_of(script);
+	struct command command;
+	if (script->phase != SCRIPT_HERE || dialect->observer == NULL ||
+	    !dialect->observer(script->resource, &command))
+		return;
+	timer_set(script->next, script->is_observed ? OBSERVE_AGAIN : (struct span){0});
+	script->is_observed = true;
+}
+
 static void status_ended(struct script *script, const char *problem)
 {
 	const struct task *task = script->commands[COMMAND_STATUS].task;
@@ -142,10 +156,13 @@ static void status_ended(struct script *script, const char *problem)
 	if (script->phase != SCRIPT_HERE || script->is_status_late)
 		return;
 	script->late = 0;
-	if (problem != NULL)
-		report_failure(script, COMMAND_STATUS, problem);
-	else
+	if (problem == NULL) {
 		watch_on(script);
+		return;
+	}
+	if (!script->is_observed)
+		report_failure(script, COMMAND_STATUS, problem);
+	observe(script);
 }
 
 static void on_command_ended(void *context, enum which which, const char *problem)
@@ -203,9 +220,15 @@ static void count_late(struct script *script)
 
 static void ask_status(struct script *script)
 {
+	struct script_task *status = &script->commands[COMMAND_STATUS];
+	struct command observer;
 	struct error error;
 	script->is_status_late = false;
-	if (run(script, COMMAND_STATUS, &error) != CODE_OK)
+	if (script->is_observed && dialect_of(script)->observer(script->resource, &observer))
+		status->instead = &observer;
+	const enum code code = run(script, COMMAND_STATUS, &error);
+	status->instead = NULL;
+	if (code != CODE_OK)
 		resource_report_problem(script->resource, REPORT_FAILED, "%s", error.text);
 	else
 		timer_set(script->limit, status_limit(script));
@@ -319,8 +342,8 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 	if (code != CODE_OK)
 		return code;
 	resource->mark = service_mark_of(&record.child);
-	resource->may_run = resource->is_stop_final =
-	    record.is_stop_final && dialect_of(script)->final_stop != NULL;
+	resource->is_stop_final = record.is_stop_final && dialect_of(script)->final_stop != NULL;
+	resource->may_run = resource->is_stop_final && !record.is_up;
 	*found = find_state(resource, &record);
 	script->is_left_over = *found == FOUND_REMAINS;
 	script->start_ended = record.is_up || record.is_stopping;
@@ -348,7 +371,14 @@ void script_reload(struct resource *resource, struct reload_answer answer)
 
 void script_look(struct resource *resource)
 {
-	on_next(resource->kind);
+	struct script *script = resource->kind;
+	/* The end of the observer is no answer. */
+	if (script->is_observed && script->phase == SCRIPT_HERE) {
+		script->is_status_late = true;
+		kill_command(script, COMMAND_STATUS);
+	}
+	script->is_observed = false;
+	on_next(script);
 }
 
 /* One that is believed to be down may have been started by hand. */

@@ -26,6 +26,8 @@ static const struct span LOOK_AGAIN = {10 * 1000000LL};
 /* At one that somebody else stopped: only for the end of its grace. */
 static const struct span LOOK_AWAY = {1000000000LL};
 
+static const char LOST_COMMANDS[] = "its unit file is gone or masked: restore it";
+
 /* After a manager that does not answer. */
 enum { ASK_AGAIN_MS = 1000 };
 
@@ -92,6 +94,7 @@ static void report(const struct service_view *view, struct span start, struct sp
 	    .start = at_least(view->start_timeout, start),
 	    .stop = at_least(is_stop_endless ? (struct span){0} : view->stop_timeout, stop),
 	    .is_up = view->state == SERVICE_UP && up_at.ns != INSTANT_NEVER.ns,
+	    .may_run = view->may_still_run,
 	};
 	if (getenv("FAILOVERD_RESOURCE") == NULL)
 		return;
@@ -216,15 +219,29 @@ static enum service_result look_again(struct service_manager *manager, struct se
 	                                                      : say(SERVICE_IS_UNKNOWN, error.text);
 }
 
+/* The manager skips the stop command if a start or a reload is interrupted, and so leaves behind
+ * what only that command ends. */
+static bool must_wait(const struct service_view *view)
+{
+	return view->state == SERVICE_STARTING ? view->needs_stop_command
+	                                       : view->is_reloading && view->has_stop_command;
+}
+
 /* Closes `manager`. `result` is that of the look that gave `view`. */
 static enum service_result stop(struct service_manager *manager, struct service_view *view,
                                 enum service_result result)
 {
 	struct progress progress = {.view = view, .began = platform_now()};
-	/* An interrupted start would leave behind what only the stop command ends. */
-	while (result == SERVICE_IS_FINE && view->needs_stop_command &&
-	       view->state == SERVICE_STARTING)
+	while (result == SERVICE_IS_FINE && must_wait(view)) {
+		/* The start time-out is also that of a reload. */
+		if (view->is_reloading &&
+		    instant_since(platform_now(), progress.began).ns < view->start_timeout.ns)
+			report_progress(&progress, INSTANT_NEVER);
 		result = look_again(manager, view, LOOK_AWAY);
+	}
+	/* Left active, it is stopped properly once its file is back. */
+	if (result == SERVICE_IS_FINE && view->has_lost_commands)
+		return end(manager, say(SERVICE_MAY_RUN, LOST_COMMANDS));
 	/* What nobody knows cannot be told to stop. */
 	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
 		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
@@ -244,9 +261,18 @@ enum service_result service_stop(const char *name)
 	return stop(manager, &view, result);
 }
 
-static bool is_running(const struct service_view *view)
+static bool can_run_stop_command(const struct service_view *view)
 {
-	return view->state == SERVICE_UP || view->state == SERVICE_LAUNCHED;
+	if (view->has_lost_commands || view->state == SERVICE_ABSENT)
+		return false;
+	return view->state == SERVICE_UP || view->state == SERVICE_LAUNCHED || view->is_ordered;
+}
+
+static const char *doubt_of(const struct service_view *view)
+{
+	if (view->has_lost_commands)
+		return LOST_COMMANDS;
+	return view->may_still_run ? view->text : "its last stop failed";
 }
 
 /* Only a unit that was up has run its stop command. That it is merely not failed any more may be
@@ -258,11 +284,9 @@ enum service_result service_confirm(const char *name)
 	const struct instant until =
 	    instant_plus(platform_now(), span_ms(SERVICE_CONFIRM_S * 1000));
 	enum service_result result = begin(&manager, name, &view);
-	while (result == SERVICE_IS_FINE && !is_running(&view) && !view.is_ordered) {
+	while (result == SERVICE_IS_FINE && !can_run_stop_command(&view)) {
 		if (instant_reached(platform_now(), until))
-			return end(manager,
-			           say(SERVICE_MAY_RUN,
-			               view.may_still_run ? view.text : "its last stop failed"));
+			return end(manager, say(SERVICE_MAY_RUN, doubt_of(&view)));
 		result = look_again(manager, &view, LOOK_AWAY);
 	}
 	return stop(manager, &view, result);
@@ -275,6 +299,7 @@ enum service_result service_clear(const char *name)
 	enum service_result result = begin(&manager, name, &view);
 	if (result == SERVICE_IS_FINE)
 		(void)service_order(manager, ORDER_RESET, NULL);
+	view.has_lost_commands = false; /* the operator has done their work */
 	return stop(manager, &view, result);
 }
 
@@ -373,11 +398,12 @@ enum service_result service_watch(const char *name, struct span grace)
 		return watch_alone(name, end(manager, begun));
 	/* Here and not at the start, which it would delay. `check` reports a failure. */
 	(void)service_outlast_daemon(manager, false, &error);
-	for (bool was_up = false;;) {
+	for (bool was_up = false, was_doubtful = false;;) {
 		const enum service_judgement judgement = service_judge_up(&view);
 		const struct instant now = platform_now();
-		if (view.state == SERVICE_UP && !was_up)
+		if ((view.state == SERVICE_UP && !was_up) || (view.may_still_run && !was_doubtful))
 			report_now(&view);
+		was_doubtful = view.may_still_run;
 		was_up = view.state == SERVICE_UP;
 		if (judgement == JUDGED_FINE)
 			note_return(&absence, name, now);

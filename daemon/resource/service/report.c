@@ -10,17 +10,21 @@
 #define LINE_FORMAT "failoverd-unit %" PRId64 " %" PRId64 " %d %" PRId64 " %" PRId64
 #define LINE_SCAN   "failoverd-unit %18" SCNd64 " %18" SCNd64 " %1d %18" SCNd64 " %18" SCNd64
 
+enum { STATE_OTHER, STATE_UP, STATE_MAY_RUN };
+
 void service_report_write(const struct service_report *report, char line[SERVICE_REPORT_BYTES])
 {
+	const int state = report->is_up ? STATE_UP : report->may_run ? STATE_MAY_RUN : STATE_OTHER;
 	(void)snprintf(line, SERVICE_REPORT_BYTES, LINE_FORMAT, report->start.ns, report->stop.ns,
-	               report->is_up, report->mark.up_at.ns, report->mark.main_pid);
+	               state, report->mark.up_at.ns, report->mark.main_pid);
 }
 
 bool service_report_read(const char *line, struct service_report *report)
 {
-	int is_up = 0;
-	const int count = sscanf(line, LINE_SCAN, &report->start.ns, &report->stop.ns, &is_up,
+	int state = STATE_OTHER;
+	const int count = sscanf(line, LINE_SCAN, &report->start.ns, &report->stop.ns, &state,
 	                         &report->mark.up_at.ns, &report->mark.main_pid);
-	report->is_up = is_up != 0;
+	report->is_up = state == STATE_UP;
+	report->may_run = state == STATE_MAY_RUN;
 	return count == 5 && report->mark.up_at.ns >= 0 && report->mark.main_pid >= 0;
 }

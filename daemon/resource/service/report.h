@@ -18,6 +18,7 @@ static const struct span SERVICE_TIME_AHEAD = {30 * 1000000000LL};
 struct service_report {
 	struct span start, stop; /* how long each may take in all */
 	bool is_up;              /* else the mark is not known */
+	bool may_run;            /* it is not up, and its stop command has not succeeded */
 	struct service_mark mark;
 };
 

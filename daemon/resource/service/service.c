@@ -5,6 +5,8 @@
  * does not end in time is killed. The stop commands of its unit are not: what they end may be
  * anywhere.
  */
+#include <string.h>
+
 #include "config/act.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/script/down.h"
@@ -13,6 +15,7 @@
 #include "daemon/resource/service/check.h"
 #include "daemon/resource/service/managed.h"
 #include "daemon/resource/service/report.h"
+#include "daemon/resource/service/standby.h"
 
 static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
 {
@@ -48,11 +51,29 @@ static void add_variables(struct task_environment *environment, const struct scr
 	task_environment_add(environment, "%s", word);
 }
 
+/* The last word of the stop command. A resource that is known only by its record has no `unit`
+ * unless it had processes to kill. */
+static const char *unit_of(const struct config_resource *config)
+{
+	const char *word = config->stop.words;
+	for (uint8_t i = 1; i < config->stop.word_count; i++)
+		word += strlen(word) + 1;
+	return strlen(word) < sizeof config->unit ? word : "";
+}
+
 static void final_stop(const struct config_resource *config, bool is_cleared,
                        struct command *command)
 {
 	act_begin(command, "unit", is_cleared ? "clear" : "confirm");
-	act_add(command, config->unit);
+	act_add(command, unit_of(config));
+}
+
+/* Only a unit with a stop command has a mark. */
+static bool observer(const struct resource *resource, struct command *command)
+{
+	act_begin(command, "unit", "standby");
+	act_add(command, resource->config->unit);
+	return resource->mark.up_at.ns != 0;
 }
 
 static void take_times(struct script *script, enum which which, const struct service_report *report)
@@ -68,15 +89,34 @@ static void take_times(struct script *script, enum which which, const struct ser
 	script_down_retime(script);
 }
 
+/* A stop by hand that failed must outlast a reset of the unit. A new start makes up for it. */
+static void take_doubt(struct resource *resource, bool is_up, bool may_run)
+{
+	const struct script *script = resource->kind;
+	if (script->phase != SCRIPT_HERE || (!is_up && !may_run) ||
+	    resource->is_stop_final == may_run)
+		return;
+	resource->is_stop_final = may_run;
+	(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
+}
+
 static bool take(struct resource *resource, enum which which, const char *line)
 {
 	struct script *script = resource->kind;
 	struct service_report report;
+	if (script != NULL && script->is_observed && which == COMMAND_STATUS &&
+	    !script->commands[COMMAND_STATUS].is_probe) {
+		const enum service_sight sight = service_sight_read(line);
+		take_doubt(resource, sight == SIGHT_UP, sight == SIGHT_DOUBTFUL);
+		return true;
+	}
 	if (!service_report_read(line, &report))
 		return false;
 	if (script == NULL) /* a leftover is being cleaned up */
 		return true;
 	take_times(script, which, &report);
+	if (which == COMMAND_STATUS)
+		take_doubt(resource, report.is_up, report.may_run);
 	if (!report.is_up || report.mark.up_at.ns == resource->mark.up_at.ns)
 		return true;
 	resource->mark = report.mark;
@@ -96,6 +136,7 @@ static const struct dialect dialect = {
     .stop_is_final = SERVICE_MAY_RUN,
     .final_stop = final_stop,
     .final_wait = {SERVICE_CONFIRM_S * 1000000000LL},
+    .observer = observer,
     .take = take,
 };
 

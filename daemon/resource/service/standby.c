@@ -52,6 +52,9 @@ static enum service_sight sight_of(const struct service_view *view)
 	const enum service_sight sight = sights[view->state];
 	if (sight != SIGHT_DOWN)
 		return sight;
+	/* The first process of a start can be seen before the manager has announced the start. */
+	if (view->state == SERVICE_DOWN && view->has_processes)
+		return SIGHT_STARTING;
 	return view->has_processes ? SIGHT_UP : view->may_still_run ? SIGHT_DOUBTFUL : SIGHT_DOWN;
 }
 
