@@ -120,6 +120,7 @@ def test_the_layers_and_the_clock_of_a_host_are_reported(make):
 def test_a_role_has_a_command_of_its_own_and_one_that_hangs_is_killed(make, tmp_path):
     told = tmp_path / "told"
     note = script(tmp_path, "note", f"echo $1 $FAILOVERD_ROLE $FAILOVERD_EVENT >>{told}\n"
+                  "test $1 = own && exit\n"     # either role may be first in the queue
                   f"test $FAILOVERD_EVENT = before-start || {{ echo $$ >>{told}.$1; sleep 99; }}")
     cluster = make(nodes=1, witnesses=0, timing="lan", settings={
         "notify": f"{note} all", "notify_user": "root", "notify_timeout": "1s",
