@@ -155,7 +155,9 @@ class Bench:
         """A program made with Check: tests/LAYER/test_NAME.c."""
         program, (layer, _, name) = self.program(killer, changed, place), killer.partition("/")
         fake = str(self.build.root / "tests" / "daemon" / "fence_fake.py")
-        ran = run([program], CK_DEFAULT_TIMEOUT="60", FENCE_FAKE=fake)
+        # Some mutants make a test loop for ever; those of pure code need under a second.
+        limit = "60" if layer == "daemon" else "15"
+        ran = run([program], CK_DEFAULT_TIMEOUT=limit, FENCE_FAKE=fake)
         if ran.returncode == 0:
             return ""
         failed = re.search(r"^\S+:\d+:[FE]:[^:]*:(\w+):", ran.stdout, re.MULTILINE)

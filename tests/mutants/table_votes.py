@@ -28,7 +28,7 @@ VOTES = [
         "sizeof statement.bytes) == 0", "0) == 0",
         "what changes a claim, a vote or a record needs a signature", killers=("proto/renewal",)),
     Mutant(
-        "renewals-far-ahead", "proto/renewal.h", "AHEAD_MAX = 64", "AHEAD_MAX = 1 << 30",
+        "renewals-far-ahead", "proto/renewal.c", "<= RENEWAL_AHEAD_MAX", "<= 1 << 30",
         "a forged renewal makes few real pages look like replays", killers=("proto/renewal",)),
     Mutant(
         "changes-without-signature", "proto/receipt.c", "seq < receipts->since_seq ||", "",
