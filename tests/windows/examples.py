@@ -8,6 +8,7 @@ usage: examples.py FAILOVERD.EXE ACTOR DIRECTORY
 
 FAILOVERD_BUILD names the build for Linux.
 """
+import contextlib
 import json
 import os
 import re
@@ -91,9 +92,6 @@ def start_example(program, actor, example, port):
     file = prepare(program) / "failoverd.ini"
     key = re.search(r"key = (\S+)", file.read_text())[1]
     file.write_text(for_one_host(example.read_text(), key, actor, port))
-    services = set(re.findall(r"^unit += (\S+)", file.read_text(), re.M))
-    for name in services:
-        run("sc", "create", name, "start=", "demand", "binPath=", f"Z:{actor} service")
     shutil.rmtree(file.parent / "state", ignore_errors=True)    # that of another cluster
     daemon = start(program, LOG)
     try:
@@ -101,9 +99,21 @@ def start_example(program, actor, example, port):
         assert not re.search("worker.*(died|ended|killed)", LOG.read_text()), LOG.read_text()
     finally:
         stop(daemon)
-        for name in services:
-            run("sc", "delete", name)
         shutil.rmtree(file.parent / "state", ignore_errors=True)
+
+
+@contextlib.contextmanager
+def services_of(examples, actor):
+    """Created once for all: the name of a deleted service is taken while a handle is open."""
+    names = {name for example in examples
+             for name in re.findall(r"^unit += (\S+)", example.read_text(), re.M)}
+    for name in names:
+        run("sc", "create", name, "start=", "demand", "binPath=", f"Z:{actor} service")
+    try:
+        yield
+    finally:
+        for name in names:
+            run("sc", "delete", name)
 
 
 def main(program, actor, directory):
@@ -118,7 +128,8 @@ def main(program, actor, directory):
     run(program, "install")  # makes the directory
     run(program, "uninstall")
     make_files()
-    with socket.create_server(("127.0.0.1", 0), backlog=1024) as probed:
+    with socket.create_server(("127.0.0.1", 0), backlog=1024) as probed, \
+            services_of(examples, Path(actor).resolve()):
         for example in examples:
             print("running", example.name, flush=True)
             start_example(program, Path(actor).resolve(), example, probed.getsockname()[1])
