@@ -226,7 +226,12 @@ part_windows-pure() {
 	under_wine "${suites[@]}"
 }
 
-part_windows() { under_wine --no-suite pure --no-suite golden --no-suite scenario; }
+
+# Services that an earlier run has deleted can remain in its prefix, and their names are taken.
+part_windows() {
+	rm -rf build-windows/wine
+	under_wine --no-suite pure --no-suite golden --no-suite scenario
+}
 
 # --- pytest
 
