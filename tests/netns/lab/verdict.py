@@ -4,6 +4,7 @@ what the machines said.
 """
 
 import signal
+import threading
 
 import pytest
 
@@ -12,7 +13,9 @@ from . import paths, stalls
 
 def end_in_order():
     """Asked to end, the tests close their labs first."""
-    signal.signal(signal.SIGTERM, lambda *_: pytest.exit("asked to end", 143))
+    # A worker of xdist does not always run in the main thread, where alone this is allowed.
+    if threading.current_thread() is threading.main_thread():
+        signal.signal(signal.SIGTERM, lambda *_: pytest.exit("asked to end", 143))
 
 
 def keep_report(item, report, clusters):
