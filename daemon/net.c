@@ -229,8 +229,8 @@ static void do_nothing(void *context)
 	(void)context;
 }
 
-enum code net_open(struct net **net, uv_loop_t *loop, const struct config *config,
-                   const struct net_hooks *hooks, struct error *error)
+static enum code open_once(struct net **net, uv_loop_t *loop, const struct config *config,
+                           const struct net_hooks *hooks, struct error *error)
 {
 	/* Most of it is the batch, which must stay untouched: no memset over it. */
 	struct net *made = malloc(sizeof *made);
@@ -249,6 +249,21 @@ enum code net_open(struct net **net, uv_loop_t *loop, const struct config *confi
 	fill_peers(made);
 	*net = made;
 	return CODE_OK;
+}
+
+/* The port of the previous worker can outlast it for a moment: a child that it has just made holds
+ * its sockets until that child runs another program. */
+enum code net_open(struct net **net, uv_loop_t *loop, const struct config *config,
+                   const struct net_hooks *hooks, struct error *error)
+{
+	enum { RETRIES = 40, RETRY_MS = 5 };
+	enum code code = open_once(net, loop, config, hooks, error);
+
+	for (unsigned i = 0; code == CODE_EXISTS && i < RETRIES; i++) {
+		uv_sleep(RETRY_MS);
+		code = open_once(net, loop, config, hooks, error);
+	}
+	return code;
 }
 
 /* On Windows libuv stops reading after an error, such as a network that is down. Reading begins

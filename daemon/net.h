@@ -23,7 +23,7 @@ struct net_hooks {
 
 struct net;
 
-/* `config` is borrowed until closed. CODE_EXISTS: the port is taken. */
+/* `config` is borrowed until closed. CODE_EXISTS: the port is taken; blocks 200 ms then. */
 enum code net_open(struct net **net, uv_loop_t *loop, const struct config *config,
                    const struct net_hooks *hooks, struct error *error);
 
