@@ -86,6 +86,12 @@ class Driver:
             self.cluster.roles[-1].settings["resources"] = ", ".join(address + role.resources)
             described |= set(role.resources)
 
+    def _write(self, name):
+        """At once: a daemon that is starting must not read half a file."""
+        directory = self.cluster.members[name].directory
+        self.cluster.write_configuration(name, file="edited.ini")
+        (directory / "edited.ini").rename(directory / "failoverd.ini")
+
     # What the resources have recorded
 
     def note(self, text):
@@ -162,7 +168,7 @@ class Driver:
         self._describe(step.file)
         self._unloaded = list(step.order)
         if is_pushed and self._harmed is None:
-            self.cluster.write_configuration(step.order[0])
+            self._write(step.order[0])
             code, text = self._remote.config(step.order[0], "push")
             self.say(f"push: exit code {code}: {text!r}")
             self._unloaded = self._unloaded if code != 0 else []
@@ -175,7 +181,7 @@ class Driver:
         """Gives the file to the members that take it; a member may want another to go first."""
         for _ in list(self._unloaded):
             for name in list(self._unloaded):
-                self.cluster.write_configuration(name)
+                self._write(name)
                 is_down = self.cluster.members[name].daemon is None
                 code, out, err = (0, "", "") if is_down else self.cluster.command(name, "reload")
                 self.say(f"reload at {name}: exit code {code}: {out + err!r}")

@@ -136,7 +136,7 @@ class Cluster(Faults):
 
     # configuration
 
-    def write_configuration(self, *names, keys=None):
+    def write_configuration(self, *names, keys=None, file="failoverd.ini"):
         """Into the files of these members, of all if none is named; `keys`: more than the first of
         each."""
         text = section("cluster", "", {"name": "lab", "timing": self.timing, **self._settings})
@@ -152,7 +152,7 @@ class Cluster(Faults):
         nodes = [name for name in self.nodes if name not in self.unlisted]
         self.configuration = text + "".join(role.text(nodes) for role in self.roles)
         for name in names or self.members:
-            (self.members[name].directory / "failoverd.ini").write_text(self.configuration)
+            (self.members[name].directory / file).write_text(self.configuration)
 
     def add_section(self, kind, name, values):
         self._sections[(kind, name)] = values
