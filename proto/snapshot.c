@@ -82,7 +82,7 @@ static void resume_lease(struct member *m, uint8_t r, const struct kept_role *ke
 static void resume_claim(struct member *m, struct role *role, const struct kept_role *kept,
                          struct instant now)
 {
-	/* It goes on as if it had only been slow. To say `none` would free promises under resources
+	/* It continues as if it had been slow. To say `none` would free promises under resources
 	 * that are still up; a lease that is over must end in a release. */
 	struct claim *claim = &role->claim;
 	resume_lease(m, (uint8_t)(role - m->roles), kept, now);

@@ -189,7 +189,7 @@ static const struct subcommand table[] = {
      "start, stop, watch or ask for a service, as the daemon does",
      "For type service. ACT is start, await, stop, confirm, clear, reload, status, find, standby\n"
      "or watch; none asks the cluster. With watch, --timeout is how long the unit may be down\n"
-     "when somebody else restarts it. Exit code 0: done, and it is up; 1: not done; 3: it is\n"
+     "during a restart by others. Exit code 0: done, and it is up; 1: not done; 3: it is\n"
      "down; 4: systemd does not tell; 5: its stop command failed, and it may still run."},
     {"probe", "KIND WORD...", 0, 1, OPERANDS_MAX, command_probe,
      "run one probe, as the daemon does for a resource",
