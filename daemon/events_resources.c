@@ -101,6 +101,16 @@ static void stop_failed(void *context, uint8_t role, uint64_t epoch)
 	resources_step(context, EVENT_STOP_FAILED, role, epoch);
 }
 
+static void stopped(void *context, uint8_t role, uint16_t slots)
+{
+	struct daemon *daemon = context;
+
+	strays_set_stopped(&daemon->strays, role, slots);
+	standby_follow(daemon->standby);
+	if (slots != 0)
+		standby_follow_release(daemon->standby);
+}
+
 static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)
 {
 	struct daemon *daemon = context;
@@ -235,6 +245,7 @@ struct runner_hooks events_runner_hooks(struct daemon *daemon)
 	    .dropped = dropped,
 	    .released = released,
 	    .stop_failed = stop_failed,
+	    .stopped = stopped,
 	    .failed = failed,
 	    .fitness = fitness,
 	    .proven = proven,

@@ -18,6 +18,8 @@ static const struct span RESTART_DELAY_MAX = {5 * 1000000000LL};
 static const struct span REFUSED_DELAY = {20 * 1000000LL};
 /* How often to tell that something does not die. */
 static const struct span STUCK_INTERVAL = {5 * 1000000000LL};
+/* How long a release relies on having seen a resource down, so that a quick one checks nothing. */
+static const struct span SEEN_DOWN_FOR = {100 * 1000000LL};
 
 enum slot_event {
 	EVENT_TURN = 1 << 0, /* everything it needs is up */
@@ -242,6 +244,22 @@ static void rest(struct group *group, struct group_slot *slot)
 	slot->until = INSTANT_NEVER;
 }
 
+/* What was stopped a while ago may have been started again. */
+static void doubt_stopped(struct group *group)
+{
+	for (uint8_t i = 0; i < group->count && group->phase == GROUP_STOPPING; i++)
+		if (group->slots[i].state == SLOT_DOWN &&
+		    instant_since(group->now, group->slots[i].seen_down_at).ns > SEEN_DOWN_FOR.ns)
+			group->unconfirmed |= (uint16_t)(group->watched & 1U << i);
+}
+
+static void go_down(struct group *group, struct group_slot *slot)
+{
+	rest(group, slot);
+	slot->seen_down_at = group->now;
+	doubt_stopped(group);
+}
+
 /* Sets of states, for the table. */
 enum {
 	DOWN = 1 << SLOT_DOWN,
@@ -288,7 +306,7 @@ static const struct transition {
     {CLEARING,                EVENT_END,                NULL,          SLOT_KILLING,  NULL},
     {STARTING | UP | BROKEN,  EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
     {STOPPING,                EVENT_LATE,               NULL,          SLOT_KILLING,  begin_kill},
-    {STOPPING | KILLING,      EVENT_GONE,               NULL,          SLOT_DOWN,     rest},
+    {STOPPING | KILLING,      EVENT_GONE,               NULL,          SLOT_DOWN,     go_down},
     {KILLING,                 EVENT_LATE,               NULL,          SLOT_KILLING,  tell_stuck},
     {CLEARING,                EVENT_LATE,               NULL,          SLOT_CLEARING, tell_stuck},
     {NOT_CLEAN,               EVENT_FORCE,              NULL,          SLOT_KILLING,  begin_kill},
@@ -360,8 +378,11 @@ static void settle_up(struct group *group)
 
 static void settle_down(struct group *group)
 {
-	const uint16_t needed = group_slots_needed(group->slots, group->count);
-	bool is_down = true;
+	uint16_t needed = group_slots_needed(group->slots, group->count);
+	bool is_down = group->unconfirmed == 0;
+	for (uint8_t i = 0; i < group->count; i++)
+		if ((group->unconfirmed >> i & 1) != 0)
+			needed |= group->slots[i].options.needs;
 	for (uint8_t i = group->count; i > 0; i--) {
 		struct group_slot *slot = &group->slots[i - 1];
 		if (group->phase == GROUP_STOPPING && (needed >> (i - 1) & 1) == 0)
@@ -532,12 +553,28 @@ void group_release(struct group *group, uint64_t epoch, bool forced, struct span
 	if (forced) {
 		group->phase = GROUP_FORCING;
 		group->limit = limit;
+		group->unconfirmed = 0;
 		/* Clients must not reach this node any more, whatever the rest takes. */
 		force_all(group, true);
 		force_all(group, false);
 	} else if (group->phase != GROUP_FORCING) {
 		group->phase = GROUP_STOPPING;
 	}
+	settle(group);
+}
+
+void group_confirm(struct group *group, uint8_t index, bool is_down, struct instant now)
+{
+	assert(index < group->count);
+	struct group_slot *slot = &group->slots[index];
+	if (group->phase != GROUP_STOPPING || slot->state != SLOT_DOWN)
+		return;
+	group->now = now;
+	group->unconfirmed &= (uint16_t)~bit_of(group, slot);
+	if (is_down)
+		slot->seen_down_at = now;
+	else
+		step(group, slot, EVENT_DOUBT);
 	settle(group);
 }
 

@@ -75,6 +75,9 @@ struct group {
 	bool followers_are_down;
 	bool is_suspended; /* see group_suspend */
 	uint16_t awaited;  /* slots, as bits, that group_restart waits for; 0: none is under way */
+	uint16_t watched;  /* set by the caller: slots that it can check while they are down */
+	/* Those of them that an orderly release waits for: see group_confirm. */
+	uint16_t unconfirmed;
 	uint8_t count;
 	struct group_slot slots[GROUP_SLOTS_MAX];
 	uint8_t act_count;
@@ -96,6 +99,12 @@ void group_adopt(struct group *group, uint64_t epoch, const enum group_found *fo
  * graceful release never softens a forced one. */
 void group_release(struct group *group, uint64_t epoch, bool forced, struct span limit,
                    struct instant now);
+/*
+ * The result of checking a slot that an orderly release has stopped. If it runs, it is stopped
+ * again. While it is `unconfirmed` or runs, what it needs is not stopped and the release does not
+ * end. Ignored at any other time.
+ */
+void group_confirm(struct group *group, uint8_t slot, bool is_down, struct instant now);
 /*
  * Restarts these slots (bits, at least one) and their dependents in order; that counts as no
  * failure. One that is down is started, even if it was given up. The group must be active, and

@@ -47,14 +47,15 @@ struct group_slot {
 	enum slot_state state;
 	struct instant since; /* it is in this state; 0: from the beginning */
 	struct instant until; /* when the state has lasted too long, or WAITING long enough */
-	bool was_up;          /* since the role was started */
-	bool has_failed;      /* since the role was started */
-	bool given_up;        /* not critical, restarts used up: tried again after a window */
-	bool is_failed;       /* it has failed and has not been started since */
-	bool is_omitted;      /* set by the caller: it is not started, and nothing waits for it */
-	bool is_restarting;   /* its dependents wait for the outcome of its next start */
-	uint8_t cause;        /* the slot whose restart last stopped it, or GROUP_NO_SLOT */
-	uint32_t restarts;    /* since the role was started */
+	struct instant seen_down_at; /* by its stop, or by group_confirm */
+	bool was_up;                 /* since the role was started */
+	bool has_failed;             /* since the role was started */
+	bool given_up;      /* not critical, restarts used up: tried again after a window */
+	bool is_failed;     /* it has failed and has not been started since */
+	bool is_omitted;    /* set by the caller: it is not started, and nothing waits for it */
+	bool is_restarting; /* its dependents wait for the outcome of its next start */
+	uint8_t cause;      /* the slot whose restart last stopped it, or GROUP_NO_SLOT */
+	uint32_t restarts;  /* since the role was started */
 	uint8_t recent_count;
 	uint16_t times_stuck;                    /* told to be, since it was last killed */
 	struct instant recent[CONFIG_TIMES_MAX]; /* the last restarts, oldest first */

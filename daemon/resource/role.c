@@ -337,7 +337,8 @@ void role_tell(struct local_role *role)
 void role_start(struct local_role *role, uint64_t epoch)
 {
 	assert(role->is_listed);
-	role->untold.released = false;
+	role->untold.released = role->is_releasing = false;
+	role_note_stopped(role);
 	role->proven_at = INSTANT_NEVER;
 	memset(role->is_spared, 0, sizeof role->is_spared);
 	for (uint8_t i = 0; i < role->group.count; i++)
@@ -401,6 +402,7 @@ void role_release(struct local_role *role, uint64_t epoch, bool forced, struct s
 {
 	role->untold.started = role->untold.failed = role->untold.dropped = false;
 	role->is_dropping = false;
+	role->is_releasing = true;
 	if (role->hook != NULL)
 		hook_release(role->hook, role->occasion, forced);
 	/* What is kept needs nothing that is outgoing, so those stop first. */

@@ -169,6 +169,7 @@ static void on_released(void *context)
 {
 	struct local_role *role = context;
 	role->untold.released = true;
+	role->is_releasing = false;
 	role->site->tell_soon(role->site);
 	if (role->is_retiring) {
 		role->is_retiring = false;
@@ -325,6 +326,16 @@ void role_hear_outgoing(struct local_role *role, const struct resource *outgoing
 	note_stop_failed(role);
 }
 
+void role_note_stopped(const struct local_role *role)
+{
+	const struct runner_hooks *hooks = &role->site->hooks;
+	uint16_t slots = 0;
+	for (uint8_t i = 0; role->is_releasing && i < role->group.count; i++)
+		slots |= (uint16_t)((role->group.slots[i].state == SLOT_DOWN) << i);
+	if (hooks->stopped != NULL)
+		hooks->stopped(hooks->context, role->index, slots);
+}
+
 /* Carries out what the group asks for. Resources may answer from inside, which adds to the list. */
 void role_carry_out(struct local_role *role)
 {
@@ -342,6 +353,8 @@ void role_carry_out(struct local_role *role)
 	while (group_next(&role->group, &act))
 		acts[act.kind](role, &act);
 	role->is_busy = false;
+	if (role->is_releasing)
+		role_note_stopped(role);
 	note_dropped(role);
 	note_stop_failed(role);
 	note_proven(role);

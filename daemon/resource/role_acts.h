@@ -21,6 +21,8 @@ struct instant role_proven_at(const struct local_role *role);
 
 /* Does all that the group asks for. Resources may answer from inside, which adds to the list. */
 void role_carry_out(struct local_role *role);
+/* Calls the hook `stopped`. */
+void role_note_stopped(const struct local_role *role);
 /* See struct resource_listener. */
 void role_hear_stop_failed(struct resource *resource);
 /* The same for an outgoing resource; see struct outgoing_events. */

@@ -62,6 +62,7 @@ struct local_role {
 	bool awaits_hook;         /* its start does */
 	bool awaits_leader;  /* with what it did not find at its adoption; see role_followers.h */
 	bool is_retiring;    /* adopted only to be given up, and not down yet */
+	bool is_releasing;   /* from the request of a release until its answer */
 	bool is_release_due; /* its release waits for outgoing resources */
 	struct instant expected_until; /* of runner_expect; 0: it never was */
 };

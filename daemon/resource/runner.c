@@ -240,6 +240,51 @@ void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool fo
 	role_release(&runner->roles[role], epoch, forced, limit);
 }
 
+/* GROUP_NO_SLOT: the role does not have it on this node. */
+static uint8_t slot_of(const struct local_role *role, uint8_t resource)
+{
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (role->site->config->roles[role->index].resources[i] == resource)
+			return i;
+	return GROUP_NO_SLOT;
+}
+
+void runner_watch(struct runner *runner, uint8_t resource)
+{
+	for (uint8_t r = 0; r < runner->role_count; r++)
+		runner->roles[r].group.watched |=
+		    (uint16_t)(1U << slot_of(&runner->roles[r], resource));
+}
+
+enum release_need runner_release_need(const struct runner *runner, uint8_t resource)
+{
+	enum release_need need = RELEASE_NEEDS_NOTHING;
+	for (uint8_t r = 0; r < runner->role_count; r++) {
+		const struct group *group = &runner->roles[r].group;
+		const uint8_t slot = group->phase == GROUP_STOPPING
+		                         ? slot_of(&runner->roles[r], resource)
+		                         : GROUP_NO_SLOT;
+		if (slot == GROUP_NO_SLOT || group->slots[slot].state != SLOT_DOWN)
+			continue;
+		if ((group->unconfirmed >> slot & 1) != 0)
+			return RELEASE_NEEDS_CONFIRMATION;
+		need = RELEASE_NEEDS_IT_DOWN;
+	}
+	return need;
+}
+
+void runner_confirm(struct runner *runner, uint8_t resource, bool is_down)
+{
+	for (uint8_t r = 0; r < runner->role_count; r++) {
+		struct local_role *role = &runner->roles[r];
+		const uint8_t slot = slot_of(role, resource);
+		if (slot == GROUP_NO_SLOT || role->group.phase != GROUP_STOPPING)
+			continue;
+		group_confirm(&role->group, slot, is_down, platform_now());
+		role_carry_out(role);
+	}
+}
+
 enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, struct error *error)
 {
 	assert(role < runner->role_count);

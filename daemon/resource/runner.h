@@ -104,6 +104,18 @@ enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, stru
 void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool forced,
                     struct span limit);
 
+/* From now on, an orderly release waits for runner_confirm if it stopped this resource a while
+ * ago. `resource` is an index of config->resources, here and in the next two. */
+void runner_watch(struct runner *runner, uint8_t resource);
+enum release_need {
+	RELEASE_NEEDS_NOTHING, /* no orderly release that has stopped it is under way */
+	RELEASE_NEEDS_IT_DOWN,
+	RELEASE_NEEDS_CONFIRMATION, /* and waits for runner_confirm */
+};
+enum release_need runner_release_need(const struct runner *runner, uint8_t resource);
+/* Such a release continues if `is_down`, and otherwise stops the resource again. */
+void runner_confirm(struct runner *runner, uint8_t resource, bool is_down);
+
 /* In place of the slot of one resource, which is its place in the role's list. */
 enum { RUNNER_WHOLE_ROLE = MAINTENANCE_ROLE };
 /*

@@ -41,6 +41,9 @@ struct runner_hooks {
 	/* An orderly release is held up by a stop that failed or timed out. Repeated every few
 	 * seconds. May be NULL. */
 	void (*stop_failed)(void *context, uint8_t role, uint64_t epoch);
+	/* These slots (bits) are down during a release of the role; 0 before its start. Repeated,
+	 * and called from anywhere. May be NULL. */
+	void (*stopped)(void *context, uint8_t role, uint16_t slots);
 	void (*failed)(void *context, uint8_t role, uint64_t epoch, const char *why);
 	/* Answers runner_restart. `problem` NULL: all is up again. May be NULL. */
 	void (*restarted)(void *context, uint8_t role, const char *problem);

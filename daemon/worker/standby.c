@@ -33,6 +33,8 @@ enum {
 	STARTING_FOR_MS = 5000,
 	/* How long the stop of a unit waits for the `status` of the resources after it. */
 	UNIT_WAITS_MS = 500,
+	/* How long a release waits for a monitor that does not answer. */
+	RELEASE_WAITS_MS = 5000,
 	RETRY_FIRST_MS = 1000,
 	RETRY_LAST_MS = 60 * 1000,
 };
@@ -58,6 +60,9 @@ struct subject {
 	unsigned rank; /* greater than that of the resources before it in any role */
 	bool is_claimed;
 	bool has_failed_stop; /* as its file in the run directory says */
+	/* A release has stopped it again, and its status has not failed since: it may never. */
+	bool is_always_up;
+	struct instant awaited_since; /* by a release; INSTANT_NEVER: it is not */
 	struct episode episode;
 	const char *outcome;     /* of the last episode, as in struct stray */
 	struct monitor *monitor; /* owned; NULL: it is not watched */
@@ -70,7 +75,7 @@ struct standby {
 	struct resource_site site;
 	struct user self;
 	struct timer *timer; /* owned */
-	uint64_t claims;     /* as of the last standby_follow */
+	uint64_t changes;    /* as of the last standby_follow */
 	bool is_drained;
 	struct instant paused_until;
 	struct instant seek_at;                   /* no search for a unit or agent begins before */
@@ -196,6 +201,8 @@ static void on_found(void *context, enum finding finding)
 	const struct instant now = platform_now();
 
 	timer_set(subject->standby->timer, (struct span){0});
+	if (finding == FINDING_DOWN)
+		subject->is_always_up = false;
 	if (finding == FINDING_DOWN && subject->has_failed_stop)
 		finding = FINDING_DOUBTFUL;
 	if (episode->is_open && episode->is_doubtful && finding != FINDING_DOUBTFUL &&
@@ -229,6 +236,68 @@ static void on_stopped(void *context)
 	/* That of a unit succeeds only when nothing of it runs. */
 	if (subject->stop.problem[0] == '\0' && (is_unit(subject) || subject->is_claimed))
 		close_episode(subject, subject->episode.is_doubtful ? "cleared" : "stopped");
+}
+
+/* --- releases */
+
+static enum release_need need_of(const struct subject *subject)
+{
+	return subject->monitor == NULL || subject->standby->settings.runner == NULL
+	           ? RELEASE_NEEDS_NOTHING
+	           : runner_release_need(subject->standby->settings.runner, subject->index);
+}
+
+/* Whether it runs, and is left to the release of its role. */
+static bool holds_up_release(const struct subject *subject)
+{
+	return subject->episode.is_open && !subject->is_claimed && !subject->is_always_up &&
+	       need_of(subject) != RELEASE_NEEDS_NOTHING;
+}
+
+static void stop_again(struct subject *subject)
+{
+	subject->is_always_up =
+	    !is_unit(subject) && !subject->resource.ops->dialect->is_stop_confirmed;
+	close_episode(subject, "left to the release of the role");
+	runner_confirm(subject->standby->settings.runner, subject->index, false);
+}
+
+/* True: a release waits for its monitor. */
+static bool serve_release(struct subject *subject, struct instant now)
+{
+	const struct instant since = instant_earlier(subject->awaited_since, now);
+
+	subject->awaited_since = INSTANT_NEVER;
+	if (holds_up_release(subject)) {
+		if (!subject->episode.is_doubtful && !stray_stop_runs(&subject->stop) &&
+		    instant_reached(now, subject->episode.stop_at))
+			stop_again(subject);
+		return false;
+	}
+	if (need_of(subject) != RELEASE_NEEDS_CONFIRMATION)
+		return false;
+	if (subject->is_claimed || monitor_has_answered(subject->monitor, since) ||
+	    instant_since(now, since).ns >= span_ms(RELEASE_WAITS_MS).ns) {
+		runner_confirm(subject->standby->settings.runner, subject->index, true);
+		return false;
+	}
+	subject->awaited_since = since;
+	monitor_hasten(subject->monitor);
+	return true;
+}
+
+static bool is_awaited(const struct standby *standby)
+{
+	for (unsigned i = 0; i < standby->count; i++)
+		if (need_of(&standby->subjects[i]) == RELEASE_NEEDS_CONFIRMATION)
+			return true;
+	return false;
+}
+
+void standby_follow_release(struct standby *standby)
+{
+	if (standby != NULL && is_awaited(standby))
+		timer_set(standby->timer, (struct span){0});
 }
 
 /* --- stopping */
@@ -270,7 +339,7 @@ static bool is_due(const struct subject *subject, struct instant now)
 		return false;
 	if (subject->episode.is_doubtful)
 		return subject->episode.is_cleared;
-	if (subject->resource.config->stray != STRAY_STOP)
+	if (subject->resource.config->stray != STRAY_STOP || holds_up_release(subject))
 		return false;
 	if (subject->is_claimed)
 		return is_pending(subject) && has_turn(subject, now);
@@ -310,6 +379,8 @@ static void report(struct subject *subject)
 	else if (episode->is_doubtful)
 		detail = "its stop failed, so it may still run: end it, then clear the role on "
 			 "that node";
+	else if (holds_up_release(subject))
+		detail = "stopping it again";
 	else if (subject->resource.config->stray == STRAY_REPORT)
 		detail = "stop it there (stray = report)";
 	else if (subject->standby->is_drained && !is_pending(subject))
@@ -426,7 +497,8 @@ static bool start_one(struct standby *standby, struct instant now)
 	for (unsigned i = 0; i < standby->count; i++) {
 		struct subject *subject = &standby->subjects[(standby->next + i) % standby->count];
 		const bool may_start = !has_started &&
-		                       instant_reached(now, standby->paused_until) &&
+		                       (instant_reached(now, standby->paused_until) ||
+		                        subject->awaited_since.ns != INSTANT_NEVER.ns) &&
 		                       (is_unit(subject) || busy < STATUS_AT_ONCE_MAX);
 
 		if (subject->monitor != NULL && monitor_turn(subject->monitor, now, may_start))
@@ -440,6 +512,7 @@ static void on_turn(void *context)
 {
 	struct standby *standby = context;
 	const struct instant now = platform_now();
+	const uint64_t changes = standby->changes; /* a release may continue from inside */
 	struct member_view view;
 	bool is_idle = true, is_waiting = false;
 
@@ -449,15 +522,19 @@ static void on_turn(void *context)
 		struct subject *subject = &standby->subjects[i];
 
 		report(subject);
+		is_waiting = serve_release(subject, now) || is_waiting;
 		is_idle = is_idle && subject->is_claimed && !subject->episode.is_open;
 		is_waiting =
 		    is_waiting || (is_pending(subject) && !stray_stop_runs(&subject->stop));
 	}
-	const bool is_active = start_one(standby, now) || is_waiting;
+	const bool has_started = start_one(standby, now);
+	const bool is_active = has_started || is_waiting;
 
 	if (!is_active)
 		seek_next(standby, now);
-	if (is_active)
+	if (standby->changes != changes || (has_started && is_awaited(standby)))
+		timer_set(standby->timer, span_ms(1));
+	else if (is_active)
 		timer_set(standby->timer, span_ms(CHILD_IS_SLOW ? STAGGER_SLOW_MS : STAGGER_MS));
 	else if (!is_idle)
 		timer_set(standby->timer, span_ms(TICK_MS));
@@ -467,15 +544,15 @@ static void on_turn(void *context)
 
 void standby_follow(struct standby *standby)
 {
-	if (standby == NULL || standby->claims == standby->settings.strays->claims)
+	if (standby == NULL || standby->changes == standby->settings.strays->changes)
 		return;
 	const struct instant now = platform_now();
 	bool is_changed = false, is_urgent = false;
 
-	standby->claims = standby->settings.strays->claims;
+	standby->changes = standby->settings.strays->changes;
 	for (unsigned i = 0; i < standby->count; i++) {
 		struct subject *subject = &standby->subjects[i];
-		const bool is_claimed = (roles_of(subject) & standby->claims) != 0;
+		const bool is_claimed = strays_is_claimed(standby->settings.strays, subject->index);
 
 		if (is_claimed != subject->is_claimed) {
 			const bool rests = is_claimed || stray_stop_runs(&subject->stop);
@@ -495,7 +572,8 @@ void standby_follow(struct standby *standby)
 		is_urgent = is_urgent || subject->episode.is_open;
 	}
 	if (is_changed)
-		timer_set(standby->timer, span_ms(is_urgent ? 0 : SETTLE_MS));
+		timer_set(standby->timer,
+		          span_ms(is_urgent || is_awaited(standby) ? 0 : SETTLE_MS));
 }
 
 void standby_pause(struct standby *standby, struct instant until)
@@ -591,6 +669,7 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	                                      .occasion = {"stray", ""}};
 	subject->bars = bars_of(settings->config, index);
 	subject->outcome = "";
+	subject->awaited_since = INSTANT_NEVER;
 	subject->has_failed_stop = is_unit(subject) && find_failed_stop(subject);
 	subject->stop.context = subject;
 	subject->stop.done = on_stopped;
@@ -605,6 +684,8 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	                                                           .user = user_of(subject),
 	                                                           .context = subject,
 	                                                           .found = on_found});
+	if (subject->monitor != NULL && settings->runner != NULL)
+		runner_watch(settings->runner, index);
 	return subject->monitor != NULL;
 }
 

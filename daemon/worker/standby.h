@@ -6,6 +6,9 @@
  * unless its key `stray` says otherwise or the node is drained. A role that comes here starts only
  * after those stops; it never waits for a monitor.
  *
+ * A resource is watched as soon as a release has stopped it. While an orderly release lasts, that
+ * release stops it again instead, and so keeps the lease and the order.
+ *
  * If a unit or agent is missing, the node is not ready, so no planned move stops the role in vain.
  * This never affects an owner, and never keeps a role down: the last node that is left may always
  * try.
@@ -26,7 +29,7 @@ struct standby;
 struct standby_settings {
 	const struct config *config; /* this and the others: borrowed until closed */
 	const struct member *member;
-	const struct runner *runner;
+	struct runner *runner;
 	struct strays *strays;
 	struct log *log;
 	const char *run_dir;
@@ -42,6 +45,9 @@ enum code standby_open(struct standby **standby, const struct standby_settings *
 /* After strays_follow, and before a role is started. Writes to memory and nothing else. Accepts
  * NULL. */
 void standby_follow(struct standby *standby);
+/* After a step of a release, which may now wait for a monitor. Writes to memory and nothing else.
+ * Accepts NULL. */
+void standby_follow_release(struct standby *standby);
 /* Whether the role may start: no stray of it is being stopped, or about to be. Accepts NULL. */
 bool standby_allows(const struct standby *standby, uint8_t role);
 /* An operator vouches that the role's units whose stop failed here are down. Accepts NULL. */

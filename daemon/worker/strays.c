@@ -28,9 +28,26 @@ static const struct config *config_of(const struct strays *strays)
 	return strays->settings.config;
 }
 
+static bool are_alike(const struct strays *strays, uint8_t one, uint8_t other)
+{
+	const struct config_resource *all = config_of(strays)->resources;
+	const struct stray_marks a = strays->of[one].marks, b = strays->of[other].marks;
+	return one == other || (a.seen != 0 && a.seen == b.seen) ||
+	       (a.stopped != 0 && a.stopped == b.stopped) ||
+	       (!type_is_address(&all[one]) && strcmp(all[one].name, all[other].name) == 0);
+}
+
 bool strays_is_claimed(const struct strays *strays, uint8_t resource)
 {
-	return (strays->of[resource].roles & strays->claims) != 0;
+	const uint64_t roles = strays->of[resource].roles & strays->claims;
+	for (uint8_t r = 0; r < ROLES_MAX && roles >> r != 0; r++) {
+		const struct config_role *role = &config_of(strays)->roles[r];
+		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < role->resource_count; i++)
+			if ((strays->stopped[r] >> i & 1) == 0 &&
+			    are_alike(strays, resource, role->resources[i]))
+				return true;
+	}
+	return false;
 }
 
 /* --- recording */
@@ -190,8 +207,22 @@ void strays_follow(struct strays *strays)
 {
 	const uint64_t before = strays->claims;
 	strays->claims = claims_of(strays->settings.leases);
-	if (strays->claims != before)
-		look_soon(strays);
+	if (strays->claims == before)
+		return;
+	for (uint8_t r = 0; r < ROLES_MAX; r++)
+		if (((strays->claims ^ before) >> r & 1) != 0)
+			strays->stopped[r] = 0;
+	strays->changes++;
+	look_soon(strays);
+}
+
+void strays_set_stopped(struct strays *strays, uint8_t role, uint16_t slots)
+{
+	if (strays->stopped[role] == slots)
+		return;
+	strays->stopped[role] = slots;
+	strays->changes++;
+	look_soon(strays);
 }
 
 /* An owner hears each renewal of its addresses, and looks anyway when its claim ends. */
@@ -227,22 +258,13 @@ const struct network_place *strays_find(const struct strays *strays, uint8_t res
 
 /* --- opening */
 
-/* By which a resource is seen, and by which it is stopped; 0: there is no such thing. */
-struct marks {
-	uint64_t seen, stopped;
-};
-
-static struct marks marks_of(const struct config_resource *resource)
+static struct stray_marks marks_of(const struct config_resource *resource)
 {
 	if (type_is_address(resource) || resource->unit[0] != '\0')
-		return (struct marks){.seen = type_at(resource->type)->identity(resource)};
-	return (struct marks){.seen = resource->status.word_count > 0 ? digest_status(resource) : 0,
-	                      .stopped = resource->stop.word_count > 0 ? digest_stop(resource) : 0};
-}
-
-static bool are_alike(struct marks a, struct marks b)
-{
-	return (a.seen != 0 && a.seen == b.seen) || (a.stopped != 0 && a.stopped == b.stopped);
+		return (struct stray_marks){.seen = type_at(resource->type)->identity(resource)};
+	return (struct stray_marks){
+	    .seen = resource->status.word_count > 0 ? digest_status(resource) : 0,
+	    .stopped = resource->stop.word_count > 0 ? digest_stop(resource) : 0};
 }
 
 /* A resource can be there twice, under one name or two: in roles that share it, or in one that ends
@@ -250,7 +272,6 @@ static bool are_alike(struct marks a, struct marks b)
 static void list_roles(struct strays *strays)
 {
 	const struct config *config = config_of(strays);
-	struct marks marks[CONFIG_RESOURCES_MAX];
 	uint64_t listed[CONFIG_RESOURCES_MAX] = {0};
 	for (uint8_t r = config->setup.role_count; r-- > 0;)
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
@@ -258,14 +279,11 @@ static void list_roles(struct strays *strays)
 			strays->of[config->roles[r].resources[i]].role = r;
 		}
 	for (uint8_t i = 0; i < config->resource_count; i++)
-		marks[i] = marks_of(&config->resources[i]);
+		strays->of[i].marks = marks_of(&config->resources[i]);
 	for (uint8_t i = 0; i < config->resource_count; i++) {
-		const struct config_resource *resource = &config->resources[i];
 		strays->of[i].quiet_until = INSTANT_PAST;
 		for (uint8_t j = 0; listed[i] != 0 && j < config->resource_count; j++)
-			if (are_alike(marks[i], marks[j]) ||
-			    (!type_is_address(resource) &&
-			     strcmp(resource->name, config->resources[j].name) == 0))
+			if (are_alike(strays, i, j))
 				strays->of[i].roles |= listed[j];
 	}
 }
@@ -275,6 +293,7 @@ enum code strays_open(struct strays *strays, const struct strays_settings *setti
 {
 	strays->settings = *settings;
 	strays->claims = claims_of(settings->leases);
+	strays->changes++;
 	list_roles(strays);
 	enum code code = network_open_deaf(&strays->network, error);
 	if (code != CODE_OK)

@@ -44,7 +44,13 @@ struct strays_settings {
 	struct strays_hooks hooks;
 };
 
+/* By which a resource is seen, and by which it is stopped; 0: there is no such thing. */
+struct stray_marks {
+	uint64_t seen, stopped;
+};
+
 struct stray {
+	struct stray_marks marks;
 	/* RESOURCE_STRAY, RESOURCE_WAS_STRAY, or RESOURCE_DOWN if it never was one. */
 	enum resource_state state;
 	struct instant since;
@@ -62,9 +68,11 @@ struct strays {
 	struct strays_settings settings;
 	struct network *network; /* owned */
 	uv_timer_t look;
-	bool is_open;    /* `look` is a handle of the loop */
-	bool is_any;     /* as last passed to `changed` */
-	uint64_t claims; /* the roles that this host holds or is releasing */
+	bool is_open;                /* `look` is a handle of the loop */
+	bool is_any;                 /* as last passed to `changed` */
+	uint64_t claims;             /* the roles that this host holds or is releasing */
+	uint16_t stopped[ROLES_MAX]; /* of each of them: the slots that its release has stopped */
+	uint64_t changes;            /* counts those of the two */
 	struct stray of[CONFIG_RESOURCES_MAX];
 };
 
@@ -73,10 +81,12 @@ enum code strays_open(struct strays *strays, const struct strays_settings *setti
                       struct error *error);
 /* After each step of the member: claims that came or went. Writes to memory and nothing else. */
 void strays_follow(struct strays *strays);
+/* The claim to the role no longer covers these slots (bits). Writes to memory and nothing else. */
+void strays_set_stopped(struct strays *strays, uint8_t role, uint16_t slots);
 /* News of the network. An address of a role is looked for in the next turn of the loop. */
 void strays_hear(struct strays *strays, const struct network_change *change);
 /* Whether this host has a claim to a role that lists the resource, or another that cannot be told
- * apart from it. */
+ * apart from it, and has not stopped that for a release. */
 bool strays_is_claimed(const struct strays *strays, uint8_t resource);
 /* Whether the resource runs here without a claim now; `detail` as in struct stray, and cut to fit.
  * Calls the hooks, so never from inside a step of the member. */
