@@ -98,3 +98,20 @@ def test_a_stray_is_stopped_on_a_node_where_its_role_may_still_run(cluster):
         cluster.wait_for(lambda n=name: f"{n}: ran on alpha" in cluster.command("w1", "status")[1],
                          f"{name} is named", 30)
     assert "may still run on alpha" in cluster.command("w1", "status")[1]
+    type_on_alpha(cluster, "rm stuck-guest work-guest")
+    cluster.must("w1", "clear", "web", "alpha")
+
+
+def test_the_owner_reports_the_failed_stop_of_a_role_that_only_its_own_file_has_dropped(cluster):
+    def reports(member):
+        code, out, _ = cluster.command(member, "status")
+        return code == 3 and "web may still run on alpha" in out
+
+    type_on_alpha(cluster, "touch stuck-guest")
+    other = Role("other", resources={"idle": {"type": "process", "command": "/bin/sleep 1000"}})
+    text = cluster.configuration.replace(cluster.roles[0].text(cluster.nodes),
+                                         other.text(cluster.nodes))
+    cluster.containers["alpha"].must("tee", "/etc/failoverd/failoverd.ini", text=text)
+    cluster.must("alpha", "reload")
+    for member in cluster.members:
+        cluster.wait_for(lambda m=member: reports(m), f"{member} reports it", 30)
