@@ -156,6 +156,7 @@ struct config_fence {
 	struct span timeout;            /* of the agent, with the question whether it was right */
 	bool verify;                    /* ask whether the node is off */
 	enum config_early early_status; /* and ask that of a silent node, before it is fenced */
+	char user[NAME_BYTES];          /* as whom it runs; "": as the daemon */
 	struct agent_options options;   /* passed to the agent */
 };
 

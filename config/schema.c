@@ -322,6 +322,8 @@ static const struct row rows[ROWS] = {
     {"early_status", IN_FENCE, VALUE_EARLY, false, offsetof(struct config, fences[0].early_status),
      FENCE, .defaults = {"auto"}, .is_newer = true,
      .help = "whether it is asked as soon as the node is silent"},
+    {"user", IN_FENCE, VALUE_ACCOUNT, false, offsetof(struct config, fences[0].user), FENCE,
+     .otherwise = "that of the daemon", .help = "the user the agent runs as"},
 
     {"role", IN_MATCH, VALUE_OWNED_ROLE, true, offsetof(struct config, matches[0].role), MATCH,
      .help = "the role whose nodes are compared"},

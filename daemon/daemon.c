@@ -411,6 +411,8 @@ static void close_loop(struct daemon *daemon)
 	verbs_close(&daemon->verbs);
 	parts_close_remote(daemon);
 	journal_tail_close(daemon->journal_tail);
+	unfencer_close(daemon->unfencer);
+	daemon->unfencer = NULL;
 	fencer_close(&daemon->fencer);
 	notifier_close(daemon->notifier);
 	journal_close(daemon->journal);

@@ -6,6 +6,7 @@
  */
 #include "daemon/effects.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "config/plain.h"
@@ -50,6 +51,7 @@ static void apply_start(struct daemon *daemon, const struct effect *effect)
 	role->epoch = effect->as.resources.epoch;
 	daemon->writers.has_started = true;
 	explain(daemon, effect);
+	unfencer_require(daemon->unfencer, effect->as.resources.role);
 	runner_start(daemon->runner, effect->as.resources.role, effect->as.resources.epoch);
 }
 
@@ -120,11 +122,28 @@ void effects_prepare(struct daemon *daemon)
 	}
 }
 
+/* The member takes all fencing for a power-off, and a fenced node that lives for a fault. */
+static bool is_about_fabric(const struct daemon *daemon, const struct note *note)
+{
+	if (note->kind == NOTE_CALLED_OFF)
+		return unfencer_is_needed(daemon->unfencer);
+	return (note->kind == NOTE_FENCED || note->kind == NOTE_NOT_OFF) &&
+	       daemon->fencer.runs[note->peer].is_cut_off;
+}
+
 static void apply_note(struct daemon *daemon, const struct effect *effect)
 {
+	const bool is_fabric = is_about_fabric(daemon, &effect->as.note);
 	char text[NOTE_TEXT_BYTES];
 
-	note_format(&daemon->config.setup, &effect->as.note, text, sizeof text);
+	if (is_fabric && effect->as.note.kind != NOTE_FENCED)
+		return;
+	if (is_fabric)
+		(void)snprintf(text, sizeof text,
+		               "%s fenced, cut off from its storage: the votes for it are free",
+		               daemon->config.setup.members[effect->as.note.peer].name);
+	else
+		note_format(&daemon->config.setup, &effect->as.note, text, sizeof text);
 	plain_make(text); /* words of people on other members may be in it */
 	log_event(daemon->log, notice_id(effect->as.note.kind), note_level(&effect->as.note), "%s",
 	          text);

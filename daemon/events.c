@@ -49,6 +49,7 @@ void events_step(struct daemon *daemon, struct event event)
 	if (!uv_is_closing((uv_handle_t *)&daemon->prepare)) /* the runner is, too */
 		reannounce_follow(&daemon->reannounce, &daemon->effects, daemon->runner);
 	retire_follow(&daemon->retire);
+	unfencer_follow(daemon->unfencer);
 	realtime_follow(&daemon->realtime, &daemon->leases);
 	daemon->stepping = false;
 	followers_after_step(&daemon->verbs.followers);

@@ -215,8 +215,8 @@ static bool may_act(void *context, uint8_t role)
 
 	return member_may_act(&daemon->member, role, platform_now()) &&
 	       self_fencing_allow(&daemon->self_fencing, role) &&
-	       standby_allows(daemon->standby, role) && retire_allows(&daemon->retire, role) &&
-	       !waits_for_leader(daemon, role);
+	       unfencer_allows(daemon->unfencer, role) && standby_allows(daemon->standby, role) &&
+	       retire_allows(&daemon->retire, role) && !waits_for_leader(daemon, role);
 }
 
 static bool silence(void *context, const char *resource, uint8_t role,

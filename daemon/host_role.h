@@ -18,6 +18,7 @@ enum fitness_source {
 	FIT_MATCH,
 	FIT_CLOCK,
 	FIT_VERSION,
+	FIT_UNFENCING,
 	FIT_STANDBY,
 };
 enum { FITNESS_SOURCES = FIT_STANDBY + 1 };

@@ -64,6 +64,7 @@ running_sources = files(
   'control/what_if.c',
   'control/where.c',
   'fence/fencer.c',
+  'fence/unfencer.c',
   'guard/enforce.c',
   'guard/guard.c',
   'guard/guard_log.c',

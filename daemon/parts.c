@@ -270,6 +270,27 @@ enum code parts_open_run_directory(struct daemon *daemon, struct error *error)
 	return run_directory_open(&daemon->run_directory, &settings, error);
 }
 
+static void unfencing_fitness(void *context, uint8_t role, const char *why)
+{
+	events_fitness(context, role, FIT_UNFENCING, why);
+}
+
+static enum code open_unfencer(struct daemon *daemon, struct error *error)
+{
+	const struct unfencer_settings settings = {
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .leases = &daemon->leases,
+	    .fence = daemon->fencer.fence,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .context = daemon,
+	    .fitness = unfencing_fitness,
+	};
+
+	return unfencer_open(&daemon->unfencer, &settings, error);
+}
+
 enum code parts_open_fencer(struct daemon *daemon, struct error *error)
 {
 	const struct fencer_settings settings = {
@@ -280,8 +301,9 @@ enum code parts_open_fencer(struct daemon *daemon, struct error *error)
 	    .ended = events_fenced,
 	    .answered = events_status,
 	};
+	const enum code code = fencer_open(&daemon->fencer, &settings, error);
 
-	return fencer_open(&daemon->fencer, &settings, error);
+	return code == CODE_OK ? open_unfencer(daemon, error) : code;
 }
 
 static void match_fitness(void *context, uint8_t role, const char *why)

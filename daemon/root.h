@@ -25,6 +25,7 @@
  *   │  ├─ hosts                wall clocks and versions of the members
  *   │  ├─ runner               the resources
  *   │  ├─ fencer               switches other nodes off
+ *   │  ├─ unfencer             gives this node access to its storage
  *   │  ├─ rehearsals           when each role was last on all of its nodes
  *   │  ├─ notifier             runs the commands of `notify`
  *   │  ├─ self_check           what `check` finds here now
@@ -46,6 +47,7 @@
 #include "daemon/control/control.h"
 #include "daemon/control/verbs.h"
 #include "daemon/fence/fencer.h"
+#include "daemon/fence/unfencer.h"
 #include "daemon/host_role.h"
 #include "daemon/journal/commands.h"
 #include "daemon/leases.h"
@@ -126,6 +128,7 @@ struct daemon {
 	struct hosts hosts;
 	struct runner *runner; /* owned */
 	struct fencer fencer;
+	struct unfencer *unfencer; /* owned; NULL: this node has no fence agent */
 	struct rehearsals rehearsals;
 	struct journal *journal; /* owned */
 	struct typed_commands typed_commands;

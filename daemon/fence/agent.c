@@ -17,6 +17,7 @@
 #include "daemon/fence/commands.h"
 #include "daemon/platform/platform.h"
 #include "daemon/program.h"
+#include "daemon/resource/account.h"
 #include "daemon/resource/output_lines.h"
 #include "daemon/resource/timers.h"
 
@@ -24,12 +25,13 @@ enum { LAST_LINE_BYTES = 120 };
 
 static const char METADATA_INPUT[] = "action=metadata\n";
 
-enum stage { STAGE_PREPARING, STAGE_METADATA, STAGE_OFF, STAGE_STATUS };
+enum stage { STAGE_PREPARING, STAGE_METADATA, STAGE_OFF, STAGE_ON, STAGE_STATUS, STAGE_WAITING };
 
 static const char *const stage_words[] = {
     [STAGE_PREPARING] = "reading its secrets",
     [STAGE_METADATA] = "metadata",
     [STAGE_OFF] = "off",
+    [STAGE_ON] = "on",
     [STAGE_STATUS] = "status",
 };
 
@@ -37,6 +39,7 @@ struct agent {
 	uv_loop_t *loop;
 	struct config_fence fence;
 	struct agent_order order; /* its method is set once that is known */
+	struct instant began;
 	struct agent_events events;
 	enum stage stage;
 	struct timer *timeout;   /* owned, like the next */
@@ -59,8 +62,23 @@ struct agent {
 	struct error why;
 	struct agent_stdin *input;
 	struct fence_commands commands;
-	struct user self; /* whose rights it has; name "": not known */
+	struct user self;   /* whose rights it has; name "": not known */
+	bool is_other_user; /* than the daemon */
 };
+
+static enum code find_user(struct agent *agent)
+{
+	struct user self;
+	if (platform_self(&self, NULL) != CODE_OK)
+		self.name[0] = '\0';
+	enum code code = CODE_OK;
+	if (agent->fence.user[0] != '\0')
+		code = account_become(agent->fence.user, self.name[0] != '\0' ? &self : NULL,
+		                      &agent->self, &agent->is_other_user, &agent->why);
+	if (!agent->is_other_user)
+		agent->self = self;
+	return code;
+}
 
 static void prepare(uv_work_t *work)
 {
@@ -70,8 +88,8 @@ static void prepare(uv_work_t *work)
 	    fence_commands_find(&agent->fence, purpose, &agent->commands, &agent->why);
 	if (agent->prepared == CODE_OK && purpose != FENCE_TO_IDENTIFY)
 		agent->prepared = agent_stdin_open(&agent->input, &agent->fence, &agent->why);
-	if (platform_self(&agent->self, NULL) != CODE_OK)
-		agent->self.name[0] = '\0';
+	if (agent->prepared == CODE_OK)
+		agent->prepared = find_user(agent);
 }
 
 static void let_go(struct agent *agent)
@@ -176,6 +194,7 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	    .command = stage == STAGE_STATUS ? &agent->commands.status : &agent->commands.off,
 	    .environment = environment.words,
 	    .directory = "",
+	    .user = agent->is_other_user ? &agent->self : NULL,
 	    .name = "fence",
 	    .input = METADATA_INPUT,
 	    .input_length = strlen(METADATA_INPUT),
@@ -220,30 +239,63 @@ static void add_last_line(const struct agent *agent, char text[AGENT_TEXT_BYTES]
 		snprintf(text + used, AGENT_TEXT_BYTES - used, ": %s", agent->last_line);
 }
 
+static void finish_off(struct agent *agent)
+{
+	char text[AGENT_TEXT_BYTES];
+	snprintf(text, sizeof text, "%s%s",
+	         agent->order.method == FENCE_FABRIC ? "cut off from the storage" : "powered off",
+	         agent->fence.verify ? " and verified" : ", not verified");
+	finish(agent, true, text);
+}
+
+/* A node that is only cut off still runs, and may need its release time for the rest of a role. */
+static void switched_off(struct agent *agent)
+{
+	const struct instant now = platform_now();
+	const struct instant released = instant_plus(agent->began, agent->order.release);
+	if (agent->order.method != FENCE_FABRIC || instant_reached(now, released)) {
+		finish_off(agent);
+		return;
+	}
+	agent->stage = STAGE_WAITING;
+	timer_set(agent->timeout, instant_since(released, now));
+}
+
 /* A failure of `off` is not followed by `status`: agents also exit with 2 when they do not
  * understand what they are told, and then they would not understand that question either. */
-static void judge_off(struct agent *agent, int status)
+static void judge_switch(struct agent *agent, int status)
 {
 	char text[AGENT_TEXT_BYTES];
 	struct error error;
 	if (status != 0) {
-		snprintf(text, sizeof text, "off: exited with status %d", status);
+		snprintf(text, sizeof text, "%s: exited with status %d", stage_words[agent->stage],
+		         status);
 		add_last_line(agent, text);
 		finish(agent, false, text);
-	} else if (!agent->fence.verify)
-		finish(agent, true, "powered off, not verified");
-	else if (run(agent, STAGE_STATUS, &error) != CODE_OK)
-		finish(agent, false, error.text);
+	} else if (agent->fence.verify) {
+		if (run(agent, STAGE_STATUS, &error) != CODE_OK)
+			finish(agent, false, error.text);
+	} else if (agent->stage == STAGE_OFF) {
+		switched_off(agent);
+	} else {
+		agent->is_on = true;
+		finish(agent, false, "on, not verified");
+	}
 }
 
 static void judge_status(struct agent *agent, int status)
 {
 	char text[AGENT_TEXT_BYTES];
 	const char *word = agent->commands.word;
-	const bool only_asks = agent->order.purpose == FENCE_TO_ASK;
+	const bool only_asks = agent->order.purpose != FENCE_TO_SWITCH;
 	if (status == agent->commands.says_off &&
 	    (word == NULL || strcmp(agent->last_line, word) == 0)) {
-		finish(agent, true, only_asks ? "status: off" : "powered off and verified");
+		if (agent->order.purpose == FENCE_TO_UNFENCE)
+			finish(agent, true, "on: reported success, but its status is off");
+		else if (only_asks)
+			finish(agent, true, "status: off");
+		else
+			switched_off(agent);
 		return;
 	}
 	/* A command may exit with 0 whatever it finds, and say it in words. */
@@ -264,16 +316,18 @@ static void judge_status(struct agent *agent, int status)
 /* Runs the first action that is due. */
 static void begin(struct agent *agent)
 {
-	const enum stage first = agent->order.purpose == FENCE_TO_ASK ? STAGE_STATUS : STAGE_OFF;
+	static const enum stage first[] = {[FENCE_TO_SWITCH] = STAGE_OFF,
+	                                   [FENCE_TO_ASK] = STAGE_STATUS,
+	                                   [FENCE_TO_UNFENCE] = STAGE_ON};
 	const struct agent_order *order = &agent->order;
 	struct error error;
 	if (order->method != FENCE_UNKNOWN && order->purpose == FENCE_TO_IDENTIFY)
 		finish(agent, false, "");
-	else if (order->method == FENCE_FABRIC)
+	else if (order->method == FENCE_FABRIC && order->needs_power)
 		finish(agent, false,
 		       "is not used: it needs unfencing and does not power the node off");
-	else if (run(agent, order->method == FENCE_UNKNOWN ? STAGE_METADATA : first, &error) !=
-	         CODE_OK)
+	else if (run(agent, order->method == FENCE_UNKNOWN ? STAGE_METADATA : first[order->purpose],
+	             &error) != CODE_OK)
 		finish(agent, false, error.text);
 }
 
@@ -306,12 +360,16 @@ static void on_ended(void *context, const struct program_end *end)
 	else if (agent->stage == STAGE_STATUS)
 		judge_status(agent, status);
 	else
-		judge_off(agent, status);
+		judge_switch(agent, status);
 }
 
 static void on_timeout(void *context)
 {
 	struct agent *agent = context;
+	if (agent->stage == STAGE_WAITING) {
+		finish_off(agent);
+		return;
+	}
 	if (agent->program == NULL) {
 		char text[AGENT_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 		span_text(agent->fence.timeout, limit);
@@ -353,6 +411,7 @@ struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
 	agent->order = *order;
 	if (order->method == FENCE_UNKNOWN)
 		agent->order.method = metadata_assumed(fence);
+	agent->began = platform_now();
 	agent->events = *events;
 	agent->work.data = agent;
 	agent->timeout = timer_open(loop, on_timeout, agent);

@@ -10,7 +10,7 @@
  * commands can stand in for one: see commands.h.
  *
  * An agent whose method is not known is first asked for its metadata. It gets no options for that,
- * so one that does not know the action has no node to act on. One that needs unfencing fails.
+ * so one that does not know the action has no node to act on.
  */
 #pragma once
 
@@ -29,6 +29,9 @@ enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 struct agent_order {
 	enum fence_purpose purpose;
 	enum fence_method method; /* as an earlier result had it */
+	bool needs_power;         /* an agent of another method fails, and does nothing */
+	struct span
+	    release; /* a node that is only cut off counts as off this late at the earliest */
 };
 
 struct agent_result {

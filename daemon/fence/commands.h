@@ -17,6 +17,7 @@ struct fence_commands {
 enum fence_purpose {
 	FENCE_TO_SWITCH,   /* `off`, and `status` to verify it */
 	FENCE_TO_ASK,      /* `status` alone */
+	FENCE_TO_UNFENCE,  /* `on`, and `status` to verify it */
 	FENCE_TO_IDENTIFY, /* `metadata` alone */
 };
 

@@ -69,6 +69,8 @@ static void ended(void *context, const struct fence_result *result)
 	}
 	run = &fencer->runs[member];
 	run->is_running = false;
+	if (is_off)
+		run->is_cut_off = result->method == FENCE_FABRIC;
 	remember(run, is_off, result->took, result->text);
 	log_write(fencer->settings.log, is_off ? LEVEL_WARNING : LEVEL_ERROR,
 	          "fence %s: %s after %" PRId64 " ms: %s", result->node,

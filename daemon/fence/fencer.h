@@ -37,6 +37,7 @@ struct fencer_run {
 	uint32_t question;    /* its number */
 	bool is_known;        /* the rest means something: of the last run that ended */
 	bool is_off;
+	bool is_cut_off; /* from its storage, by the last run that succeeded; it kept running */
 	struct instant ended;
 	struct span took;
 	char text[FENCE_TEXT_BYTES]; /* what each agent did */

@@ -37,8 +37,7 @@ struct fence {
 	} known[CONFIG_FENCES_MAX];
 };
 
-static enum fence_method fence_method_of(const struct fence *fence,
-                                         const struct config_fence *section)
+enum fence_method fence_method_of(const struct fence *fence, const struct config_fence *section)
 {
 	for (unsigned i = 0; i < fence->known_count; i++)
 		if (strcmp(fence->known[i].agent, section->agent) == 0)
@@ -46,8 +45,8 @@ static enum fence_method fence_method_of(const struct fence *fence,
 	return metadata_assumed(section);
 }
 
-static void fence_remember(struct fence *fence, const struct config_fence *section,
-                           enum fence_method method)
+void fence_remember(struct fence *fence, const struct config_fence *section,
+                    enum fence_method method)
 {
 	if (method == FENCE_UNKNOWN || fence_method_of(fence, section) != FENCE_UNKNOWN ||
 	    fence->known_count == CONFIG_FENCES_MAX)
@@ -139,7 +138,8 @@ static void on_ended(void *context, const struct agent_result *result)
 	char node[NAME_BYTES], text[FENCE_TEXT_BYTES];
 	add_text(run, result->text);
 	const bool is_off = result->is_off, is_on = result->is_on;
-	fence_remember(fence, &run->agents[run->turn], result->method);
+	const enum fence_method method = result->method;
+	fence_remember(fence, &run->agents[run->turn], method);
 	agent_close(run->agent);
 	run->agent = NULL;
 	if (!is_off && ++run->turn < run->count && start_agent(run))
@@ -150,6 +150,7 @@ static void on_ended(void *context, const struct agent_result *result)
 	    .purpose = run->order.purpose,
 	    .is_off = is_off,
 	    .is_on = is_on,
+	    .method = method,
 	    .took = instant_since(platform_now(), run->began),
 	    .text = text,
 	};
@@ -201,7 +202,12 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 		return error_set(error, CODE_NOT_FOUND, "there is no section [fence %s]",
 		                 member->name);
 	run->fence = fence;
-	run->order.purpose = purpose;
+	/* Two nodes alone renew leases by their own votes, so one that is only cut off from its
+	 * storage would keep its roles. Nor does a status tell of them while the lease lasts. */
+	run->order = (struct agent_order){
+	    .purpose = purpose,
+	    .needs_power = config->setup.is_pair || purpose == FENCE_TO_ASK,
+	    .release = timing_promise((struct timing){.release = config->setup.timing.release})};
 	run->turn = 0;
 	run->text[0] = '\0';
 	run->began = platform_now();

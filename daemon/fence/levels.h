@@ -21,8 +21,9 @@ struct fence_result {
 	const char *node; /* its name; borrowed until the call returns, like `text` */
 	uint64_t member;  /* its id */
 	enum fence_purpose purpose;
-	bool is_off; /* confirmed; false: it may be off or not */
-	bool is_on;  /* the status of the last agent says so */
+	bool is_off;              /* confirmed; false: it may be off or not */
+	bool is_on;               /* the status of the last agent says so */
+	enum fence_method method; /* of the last agent */
 	struct span took;
 	/* What each agent that was tried did, "; " between them: "fence_ipmilan off: exited with
 	 * status 1: cannot log in; fence_apc switched it off, and says that it is off". */
@@ -62,5 +63,10 @@ enum code fence_ask(struct fence *fence, const struct config *config, uint8_t in
 bool fence_is_running(const struct fence *fence, uint64_t member);
 /* No result; the agent is killed. The node may have been switched off by then, or still be. */
 void fence_cancel(struct fence *fence, uint64_t member);
+/* The method of the section's agent, as far as it is known without running that. */
+enum fence_method fence_method_of(const struct fence *fence, const struct config_fence *section);
+/* Spares later runs the question for the metadata. FENCE_UNKNOWN is ignored. */
+void fence_remember(struct fence *fence, const struct config_fence *section,
+                    enum fence_method method);
 /* The longest a run against the member can take; 0: it has no fence section. */
 struct span fence_limit(const struct config *config, uint8_t index);

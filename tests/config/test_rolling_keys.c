@@ -200,6 +200,7 @@ static const struct edit {
     {SECTION_FENCE, "timeout", "[fence alpha]", "[fence alpha]\ntimeout = 9s", SAME},
     {SECTION_FENCE, "verify", "[fence alpha]", "[fence alpha]\nverify = no", SAME},
     {SECTION_FENCE, "early_status", "[fence alpha]", "[fence alpha]\nearly_status = no", SAME},
+    {SECTION_FENCE, "user", "[fence alpha]", "[fence alpha]\nuser = root", SAME},
     {SECTION_MATCH, "role", "role = ledger", "role = mail", SAME},
     {SECTION_MATCH, "file", "/etc/a", "/etc/new", SAME},
     {SECTION_MATCH, "glob", "/etc/b*", "/etc/new*", SAME},

@@ -1,0 +1,364 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A node that is cut off from its storage keeps running, and could let itself in again at any time.
+ * So it does that only with a quorum, and only when everything that lost its lease here is down.
+ *
+ * It need not learn that it was fenced: that happens only to a node without a quorum or a lease, so
+ * it assumes the worst whenever it has been one. A late `off` or a disk that forgets its keys can
+ * still take the access away unnoticed. So access is confirmed again before each start of a role,
+ * and once a minute. That also makes sure that a reservation exists before the new owner writes,
+ * without which "already off" would keep no node from the disk.
+ *
+ * While roles run here the agent is first asked for the status: an `on` that is under way when the
+ * machine is paused would undo the fencing when it resumes.
+ */
+#include "daemon/fence/unfencer.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "daemon/host_role.h"
+#include "daemon/log.h"
+#include "daemon/platform/platform.h"
+#include "daemon/resource/timers.h"
+
+enum { RETRY_FIRST_MS = 2000, RECHECK_MS = 60 * 1000 };
+
+static_assert(ROLES_MAX <= 64, "a set of roles is 64 bits");
+
+struct unfencer {
+	struct unfencer_settings settings;
+	struct timer *timer; /* owned */
+	uint64_t roles;      /* that need it, as a set like the next three */
+	uint64_t waiting;    /* their start waits for an attempt */
+	uint64_t covered;    /* of these, for the attempt under way */
+	uint64_t unfit;      /* as reported */
+	bool is_needed;      /* an agent is known to be of this kind, or did not tell */
+	bool is_unfenced;
+	const char *obstacle; /* as of the last step; NULL: it may unfence */
+	char why[HOST_ROLE_WHY_BYTES];
+	bool is_why_new;
+
+	/* An attempt visits each section of this node. */
+	bool is_attempting;
+	struct instant due; /* of the next one */
+	struct span retry;
+	uint8_t section;     /* index in config.fences */
+	struct agent *agent; /* owned; NULL: none runs */
+	enum fence_purpose purpose;
+};
+
+static uint64_t bit(uint8_t role)
+{
+	return UINT64_C(1) << role;
+}
+
+static const struct config_fence *section_of(const struct unfencer *unfencer)
+{
+	return &unfencer->settings.config->fences[unfencer->section];
+}
+
+/* --- the state of this node */
+
+/* Whether every agent of this node is known to switch the power. */
+static bool is_power_only(const struct unfencer *unfencer)
+{
+	const struct config *config = unfencer->settings.config;
+
+	for (uint8_t i = 0; i < config->fence_count; i++)
+		if (config->fences[i].member == config->setup.self &&
+		    fence_method_of(unfencer->settings.fence, &config->fences[i]) != FENCE_POWER)
+			return false;
+	return true;
+}
+
+/* The roles that have a valid lease here and may have begun to start. */
+static uint64_t running_roles(const struct unfencer *unfencer, struct instant now)
+{
+	const struct leases *leases = unfencer->settings.leases;
+	uint64_t running = 0;
+
+	for (uint8_t r = 0; r < leases->count; r++)
+		running |= instant_before(now, leases->end[r]) ? bit(r) : 0;
+	return running & ~unfencer->waiting;
+}
+
+static const char *find_obstacle(const struct unfencer *unfencer, struct instant now)
+{
+	const struct leases *leases = unfencer->settings.leases;
+	struct member_view view;
+
+	for (uint8_t r = 0; r < leases->count; r++)
+		if (leases->end[r].ns != INSTANT_PAST.ns && instant_reached(now, leases->end[r]))
+			return "a role has lost its lease here and is not down yet";
+	member_view(unfencer->settings.member, now, &view);
+	return view.quorum ? NULL : "this node has no quorum";
+}
+
+/* An owner keeps its roles: they fail by themselves if the storage is gone. */
+static uint64_t unfit_roles(const struct unfencer *unfencer)
+{
+	if (!unfencer->is_needed || unfencer->is_unfenced)
+		return 0;
+	return unfencer->roles & ~running_roles(unfencer, platform_now());
+}
+
+static void set_fenced(struct unfencer *unfencer, const char *why)
+{
+	unfencer->is_unfenced = false;
+	unfencer->is_why_new = true;
+	(void)snprintf(unfencer->why, sizeof unfencer->why, "not unfenced: %.*s",
+	               (int)(sizeof unfencer->why - sizeof "not unfenced: "), why);
+}
+
+static void report_fitness(struct unfencer *unfencer)
+{
+	const uint64_t unfit = unfit_roles(unfencer);
+	const uint64_t news = (unfit ^ unfencer->unfit) | (unfencer->is_why_new ? unfit : 0);
+
+	unfencer->unfit = unfit;
+	unfencer->is_why_new = false;
+	for (uint8_t r = 0; r < unfencer->settings.config->setup.role_count; r++)
+		if ((news & bit(r)) != 0)
+			unfencer->settings.fitness(unfencer->settings.context, r,
+			                           (unfit & bit(r)) != 0 ? unfencer->why : NULL);
+}
+
+/* --- an attempt */
+
+static void end_attempt(struct unfencer *unfencer, struct instant next)
+{
+	agent_close(unfencer->agent);
+	unfencer->agent = NULL;
+	unfencer->is_attempting = false;
+	unfencer->due = next;
+	timer_set(unfencer->timer, (struct span){0});
+}
+
+static void fail(struct unfencer *unfencer, const char *text)
+{
+	const struct span doubled = span_times(unfencer->retry, 2);
+	char why[CONFIG_PATH_BYTES + AGENT_TEXT_BYTES];
+
+	(void)snprintf(why, sizeof why, "%s %s", metadata_agent_name(section_of(unfencer)), text);
+	log_write(unfencer->settings.log, LEVEL_ERROR, "fence %s: unfencing failed: %s",
+	          section_of(unfencer)->name, why);
+	unfencer->is_needed = true;
+	set_fenced(unfencer, why);
+	end_attempt(unfencer, instant_plus(platform_now(), unfencer->retry));
+	unfencer->retry = doubled.ns < span_ms(RECHECK_MS).ns ? doubled : span_ms(RECHECK_MS);
+}
+
+static void succeed(struct unfencer *unfencer)
+{
+	if (is_power_only(unfencer)) { /* it may have failed to tell at first */
+		unfencer->is_needed = false;
+		unfencer->obstacle = NULL;
+	}
+	if (unfencer->is_needed && !unfencer->is_unfenced)
+		log_write(unfencer->settings.log, LEVEL_INFO,
+		          "unfenced: this node has access to its storage");
+	unfencer->is_unfenced = true;
+	unfencer->waiting &= ~unfencer->covered;
+	unfencer->retry = span_ms(RETRY_FIRST_MS);
+	end_attempt(unfencer, unfencer->waiting != 0
+	                          ? INSTANT_PAST
+	                          : instant_plus(platform_now(), span_ms(RECHECK_MS)));
+}
+
+static void on_said(void *context, const char *line, uint64_t left_out)
+{
+	const struct unfencer *unfencer = context;
+
+	(void)left_out;
+	log_write(unfencer->settings.log,
+	          unfencer->purpose == FENCE_TO_UNFENCE ? LEVEL_INFO : LEVEL_DEBUG,
+	          "fence %s: %s: %s", section_of(unfencer)->name, section_of(unfencer)->agent,
+	          line);
+}
+
+static void on_ended(void *context, const struct agent_result *result);
+
+static void run(struct unfencer *unfencer, enum fence_purpose purpose)
+{
+	const struct agent_events events = {unfencer, on_said, on_ended};
+	const struct agent_order order = {
+	    .purpose = purpose,
+	    .method = fence_method_of(unfencer->settings.fence, section_of(unfencer))};
+
+	unfencer->purpose = purpose;
+	unfencer->agent =
+	    agent_start(unfencer->settings.loop, section_of(unfencer), &order, &events);
+	if (unfencer->agent == NULL)
+		fail(unfencer, "was not started: out of memory");
+}
+
+/* By the clock of now: the machine may have been paused since the last step. */
+static void run_if_allowed(struct unfencer *unfencer, enum fence_purpose purpose)
+{
+	unfencer->obstacle = find_obstacle(unfencer, platform_now());
+	if (unfencer->obstacle == NULL) {
+		run(unfencer, purpose);
+		return;
+	}
+	set_fenced(unfencer, unfencer->obstacle);
+	end_attempt(unfencer, INSTANT_NEVER);
+}
+
+/* False: there is nothing to do for this section. */
+static bool visit_fabric(struct unfencer *unfencer)
+{
+	const bool is_busy = running_roles(unfencer, platform_now()) != 0;
+	const bool is_doubted = !unfencer->is_unfenced || (unfencer->covered != 0 && !is_busy);
+
+	if (!unfencer->is_needed) {
+		unfencer->is_needed = true;
+		set_fenced(unfencer, "its agent has yet to run");
+		timer_set(unfencer->timer, (struct span){0});
+	}
+	if (section_of(unfencer)->verify && (is_busy || !is_doubted))
+		run_if_allowed(unfencer, FENCE_TO_ASK);
+	else if (is_doubted)
+		run_if_allowed(unfencer, FENCE_TO_UNFENCE);
+	else
+		return false;
+	return true;
+}
+
+/* Continues at the current section. */
+static void proceed(struct unfencer *unfencer)
+{
+	const struct config *config = unfencer->settings.config;
+
+	for (; unfencer->section < config->fence_count; unfencer->section++) {
+		const struct config_fence *section = section_of(unfencer);
+		const enum fence_method method = fence_method_of(unfencer->settings.fence, section);
+
+		if (section->member != config->setup.self)
+			continue;
+		if (method == FENCE_UNKNOWN) {
+			run(unfencer, FENCE_TO_IDENTIFY);
+			return;
+		}
+		if (method == FENCE_FABRIC && unfencer->roles != 0 && visit_fabric(unfencer))
+			return;
+	}
+	succeed(unfencer);
+}
+
+static void on_ended(void *context, const struct agent_result *ended)
+{
+	struct unfencer *unfencer = context;
+	const struct agent_result result = *ended;
+
+	agent_close(unfencer->agent);
+	unfencer->agent = NULL;
+	fence_remember(unfencer->settings.fence, section_of(unfencer), result.method);
+	if (unfencer->purpose == FENCE_TO_IDENTIFY && result.method != FENCE_UNKNOWN) {
+		proceed(unfencer);
+	} else if (result.is_on || unfencer->roles == 0 ||
+	           (unfencer->purpose == FENCE_TO_IDENTIFY && result.is_missing)) {
+		/* A node need not have the agent that powers it off. */
+		unfencer->section++;
+		proceed(unfencer);
+	} else if (unfencer->purpose == FENCE_TO_ASK && result.is_off) {
+		set_fenced(unfencer, "its agent reports that it is cut off");
+		timer_set(unfencer->timer, (struct span){0});
+		run_if_allowed(unfencer, FENCE_TO_UNFENCE);
+	} else {
+		fail(unfencer, result.text);
+	}
+}
+
+static void on_timer(void *context)
+{
+	struct unfencer *unfencer = context;
+
+	report_fitness(unfencer);
+	if (unfencer->is_attempting || unfencer->due.ns == INSTANT_NEVER.ns)
+		return;
+	const struct instant now = platform_now();
+	if (instant_before(now, unfencer->due)) {
+		timer_set(unfencer->timer, instant_since(unfencer->due, now));
+		return;
+	}
+	unfencer->is_attempting = true;
+	unfencer->covered = unfencer->waiting;
+	unfencer->section = 0;
+	proceed(unfencer);
+}
+
+/* --- what the daemon calls */
+
+void unfencer_follow(struct unfencer *unfencer)
+{
+	if (unfencer == NULL || !unfencer->is_needed)
+		return;
+	const char *obstacle = find_obstacle(unfencer, platform_now());
+
+	for (uint8_t r = 0; r < unfencer->settings.leases->count; r++)
+		if (unfencer->settings.leases->end[r].ns == INSTANT_PAST.ns)
+			unfencer->waiting &= ~bit(r);
+	unfencer->covered &= unfencer->waiting;
+	if (obstacle != unfencer->obstacle) {
+		unfencer->obstacle = obstacle;
+		set_fenced(unfencer, obstacle != NULL ? obstacle : "its agent has yet to run");
+		end_attempt(unfencer, obstacle != NULL ? INSTANT_NEVER : INSTANT_PAST);
+	} else if (unfit_roles(unfencer) != unfencer->unfit) {
+		timer_set(unfencer->timer, (struct span){0});
+	}
+}
+
+void unfencer_require(struct unfencer *unfencer, uint8_t role)
+{
+	if (unfencer == NULL || (unfencer->roles & bit(role)) == 0 || is_power_only(unfencer))
+		return;
+	unfencer->waiting |= bit(role);
+	unfencer->covered &= ~bit(role);
+	if (unfencer->obstacle == NULL)
+		unfencer->due = INSTANT_PAST;
+	timer_set(unfencer->timer, (struct span){0});
+}
+
+bool unfencer_allows(const struct unfencer *unfencer, uint8_t role)
+{
+	return unfencer == NULL || (unfencer->waiting & bit(role)) == 0;
+}
+
+bool unfencer_is_needed(const struct unfencer *unfencer)
+{
+	return unfencer != NULL && unfencer->is_needed;
+}
+
+enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settings *settings,
+                        struct error *error)
+{
+	const struct setup *setup = &settings->config->setup;
+
+	if (setup->members[setup->self].fence_limit.ns == 0)
+		return CODE_OK;
+	struct unfencer *made = calloc(1, sizeof *made);
+	if (made == NULL || (made->timer = timer_open(settings->loop, on_timer, made)) == NULL) {
+		free(made);
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	}
+	made->settings = *settings;
+	made->due = INSTANT_PAST;
+	made->retry = span_ms(RETRY_FIRST_MS);
+	/* Two nodes alone use no such agent, see levels.c. */
+	for (uint8_t r = 0; r < setup->role_count && !setup->is_pair; r++)
+		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self))
+			made->roles |= bit(r);
+	timer_set(made->timer, (struct span){0});
+	*unfencer = made;
+	return CODE_OK;
+}
+
+void unfencer_close(struct unfencer *unfencer)
+{
+	if (unfencer == NULL)
+		return;
+	agent_close(unfencer->agent);
+	timer_close(unfencer->timer);
+	free(unfencer);
+}

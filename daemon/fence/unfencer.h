@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Unfencing: gives this node access to its storage, through those of its own fence agents that cut
+ * a node off instead of powering it off. Until that has succeeded the node is unfit for roles with
+ * `fence = before-takeover`. Never blocks.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <uv.h>
+
+#include "config/config.h"
+#include "daemon/fence/levels.h"
+#include "daemon/leases.h"
+#include "proto/member.h"
+
+struct log;
+
+/* All borrowed until unfencer_close. */
+struct unfencer_settings {
+	const struct config *config;
+	const struct member *member;
+	const struct leases *leases;
+	struct fence *fence; /* remembers the methods of agents */
+	struct log *log;
+	uv_loop_t *loop;
+	void *context;
+	/* `why` NULL: it is fit again. Called from the loop, outside of a step of the member. */
+	void (*fitness)(void *context, uint8_t role, const char *why);
+};
+
+struct unfencer;
+
+/* *unfencer stays NULL if this node has no fence section; all other functions accept that. */
+enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settings *settings,
+                        struct error *error);
+/* Kills a running agent. */
+void unfencer_close(struct unfencer *unfencer);
+
+/* After each step of the member, when its effects are applied. */
+void unfencer_follow(struct unfencer *unfencer);
+/* The role is about to start here: unfencer_allows is false until access is confirmed. */
+void unfencer_require(struct unfencer *unfencer, uint8_t role);
+bool unfencer_allows(const struct unfencer *unfencer, uint8_t role);
+/* Whether this node has such an agent, and so outlives being fenced. */
+bool unfencer_is_needed(const struct unfencer *unfencer);
