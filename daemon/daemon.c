@@ -291,11 +291,11 @@ static enum code open_loop(struct daemon *daemon, const struct daemon_settings *
 	if (code == CODE_OK)
 		code = net_open(&daemon->net, &daemon->loop, &daemon->config, &net_hooks, error);
 	if (code == CODE_OK)
+		code = parts_open_fencer(daemon, error);
+	if (code == CODE_OK)
 		code = open_runner(daemon, kept, error);
 	if (code == CODE_OK)
 		code = parts_open_news(daemon, error);
-	if (code == CODE_OK)
-		code = parts_open_fencer(daemon, error);
 	if (code == CODE_OK)
 		code = parts_open_notifier(daemon, error);
 	if (code == CODE_OK)

@@ -281,6 +281,8 @@ static enum code open_unfencer(struct daemon *daemon, struct error *error)
 	    .config = &daemon->config,
 	    .member = &daemon->member,
 	    .leases = &daemon->leases,
+	    .strays = &daemon->strays,
+	    .run_dir = daemon->run_dir,
 	    .fence = daemon->fencer.fence,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,

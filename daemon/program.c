@@ -71,6 +71,11 @@ static void on_look(void *context)
 	program->events.ended(program->events.context, &end);
 }
 
+const struct child_id *program_id(const struct program *program)
+{
+	return platform_child_id(program->child);
+}
+
 bool program_kill(struct program *program)
 {
 	if (program->has_ended)

@@ -40,6 +40,8 @@ struct program;
 enum code program_start(struct program **program, uv_loop_t *loop,
                         const struct child_options *options, const struct program_events *events,
                         struct error *error);
+/* Borrowed until program_close. */
+const struct child_id *program_id(const struct program *program);
 /* Answered by `ended`. False: the program has ended by itself, and that is about to be told. */
 bool program_kill(struct program *program);
 /* No more events; what runs is killed, as far as it can be found now. Accepts NULL. */

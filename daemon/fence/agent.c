@@ -15,15 +15,19 @@
 #include "daemon/buffer.h"
 #include "daemon/fence/agent_stdin.h"
 #include "daemon/fence/commands.h"
+#include "daemon/file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/program.h"
 #include "daemon/resource/account.h"
 #include "daemon/resource/output_lines.h"
+#include "daemon/resource/run_file.h"
 #include "daemon/resource/timers.h"
 
-enum { LAST_LINE_BYTES = 120 };
+enum { LAST_LINE_BYTES = 120, ORPHAN_MS = 20 };
 
 static const char METADATA_INPUT[] = "action=metadata\n";
+/* The file in the run directory that identifies the last `on`, and a word of its environment. */
+static const char ON_RECORD[] = "unfencing", ON_MARK[] = "FAILOVERD_UNFENCING=1";
 
 enum stage { STAGE_PREPARING, STAGE_METADATA, STAGE_OFF, STAGE_ON, STAGE_STATUS, STAGE_WAITING };
 
@@ -156,12 +160,13 @@ static void on_cut(void *context)
 enum { ENVIRONMENT_WORDS = 6, ENVIRONMENT_WORD_BYTES = 8 + USER_PATH_BYTES };
 
 struct environment {
-	const char *words[ENVIRONMENT_WORDS + 1]; /* NULL behind the last */
+	const char *words[ENVIRONMENT_WORDS + 2]; /* with ON_MARK, and NULL behind the last */
 	char texts[ENVIRONMENT_WORDS][ENVIRONMENT_WORD_BYTES];
 };
 
 /* Agents that log in by ssh or at a cloud look for keys and settings at home. */
-static void fill_environment(struct environment *environment, const struct user *self)
+static void fill_environment(struct environment *environment, const struct user *self,
+                             enum stage stage)
 {
 	const struct {
 		const char *name, *value;
@@ -176,6 +181,7 @@ static void fill_environment(struct environment *environment, const struct user 
 		               rows[i].value);
 		environment->words[i] = environment->texts[i];
 	}
+	environment->words[count] = stage == STAGE_ON ? ON_MARK : NULL;
 }
 
 static void on_ended(void *context, const struct program_end *end);
@@ -189,7 +195,7 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 	agent->last_line[0] = '\0';
 	redact_init(&agent->mask, take_masked, agent);
 	output_lines_init(&agent->lines, show_line, agent);
-	fill_environment(&environment, &agent->self);
+	fill_environment(&environment, &agent->self, stage);
 	struct child_options options = {
 	    .command = stage == STAGE_STATUS ? &agent->commands.status : &agent->commands.off,
 	    .environment = environment.words,
@@ -204,7 +210,13 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 		options.input =
 		    agent_stdin_text(agent->input, stage_words[stage], &options.input_length);
 	}
-	return program_start(&agent->program, agent->loop, &options, &events, error);
+	const enum code code =
+	    program_start(&agent->program, agent->loop, &options, &events, error);
+	if (code != CODE_OK || stage != STAGE_ON)
+		return code;
+	return run_file_replace(agent->order.run_dir, ON_RECORD,
+	                        (const char *)program_id(agent->program), sizeof(struct child_id),
+	                        error);
 }
 
 /* What the program's end says of what it did; NULL: it exited with *status. */
@@ -248,7 +260,8 @@ static void finish_off(struct agent *agent)
 	finish(agent, true, text);
 }
 
-/* A node that is only cut off still runs, and may need its release time for the rest of a role. */
+/* A node that is only cut off still runs, and the votes for all its roles come free: each
+ * of their leases has to run out, and the release after it. */
 static void switched_off(struct agent *agent)
 {
 	const struct instant now = platform_now();
@@ -437,4 +450,20 @@ void agent_close(struct agent *agent)
 	}
 	agent->is_closed = true;
 	let_go(agent);
+}
+
+void agent_end_orphan(const char *run_dir)
+{
+	char path[FILE_PATH_BYTES];
+	struct child_id id;
+	struct error error;
+	size_t length = 0;
+	bool was_there = false;
+	if (file_path(path, run_dir, ON_RECORD, &error) != CODE_OK ||
+	    file_read_own(path, (uint8_t *)&id, sizeof id, &length, &error) != CODE_OK ||
+	    length != sizeof id)
+		return;
+	id.group[sizeof id.group - 1] = '\0';
+	if (platform_child_end(&id, ON_MARK, span_ms(ORPHAN_MS), &was_there, &error) == CODE_OK)
+		file_remove(path);
 }

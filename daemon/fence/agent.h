@@ -30,6 +30,7 @@ struct agent_order {
 	enum fence_purpose purpose;
 	enum fence_method method; /* as an earlier result had it */
 	bool needs_power;         /* an agent of another method fails, and does nothing */
+	const char *run_dir;      /* borrowed; with FENCE_TO_UNFENCE, for agent_end_orphan */
 	struct span
 	    release; /* a node that is only cut off counts as off this late at the earliest */
 };
@@ -62,3 +63,6 @@ struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
 /* No more events; what it runs is killed. It may have switched the node off by then, or still do
  * so. Accepts NULL. */
 void agent_close(struct agent *agent);
+/* Kills an `on` that a killed worker left running: it could undo a later fencing. Blocks for at
+ * most 20 ms. */
+void agent_end_orphan(const char *run_dir);

@@ -204,10 +204,10 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 	run->fence = fence;
 	/* Two nodes alone renew leases by their own votes, so one that is only cut off from its
 	 * storage would keep its roles. Nor does a status tell of them while the lease lasts. */
-	run->order = (struct agent_order){
-	    .purpose = purpose,
-	    .needs_power = config->setup.is_pair || purpose == FENCE_TO_ASK,
-	    .release = timing_promise((struct timing){.release = config->setup.timing.release})};
+	run->order =
+	    (struct agent_order){.purpose = purpose,
+	                         .needs_power = config->setup.is_pair || purpose == FENCE_TO_ASK,
+	                         .release = timing_promise(config->setup.timing)};
 	run->turn = 0;
 	run->text[0] = '\0';
 	run->began = platform_now();

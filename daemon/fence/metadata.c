@@ -53,12 +53,15 @@ const char *metadata_agent_name(const struct config_fence *fence)
 	return slash == NULL ? fence->agent : slash + 1;
 }
 
-/* A site's own script that does not know `status` may power the node off whatever it is asked. */
+/* The agents for disks must not pass for power switches when they are missing or broken.
+ * A site's own script that does not know `status` may power the node off whatever it is asked. */
 enum fence_method metadata_assumed(const struct config_fence *fence)
 {
-	const bool is_packaged =
-	    strncmp(metadata_agent_name(fence), "fence_", strlen("fence_")) == 0;
+	const char *name = metadata_agent_name(fence);
+	const bool is_packaged = strncmp(name, "fence_", strlen("fence_")) == 0;
 
+	if (strcmp(name, "fence_scsi") == 0 || strcmp(name, "fence_mpath") == 0)
+		return FENCE_FABRIC;
 	return strcmp(fence->agent, "command") == 0 || (!fence->verify && !is_packaged)
 	           ? FENCE_POWER
 	           : FENCE_UNKNOWN;

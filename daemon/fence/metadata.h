@@ -18,7 +18,8 @@ enum fence_method {
 /* By the output of `action=metadata`, any text: fabric if the action `on` is automatic. */
 enum fence_method metadata_method(const char *text);
 
-/* FENCE_POWER for what must not be asked for metadata, else FENCE_UNKNOWN. */
+/* FENCE_POWER for what must not be asked for metadata, FENCE_FABRIC for fence_scsi and
+ * fence_mpath, else FENCE_UNKNOWN. */
 enum fence_method metadata_assumed(const struct config_fence *fence);
 
 /* The name of the program without its directory; borrowed from the section. */

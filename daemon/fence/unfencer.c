@@ -9,8 +9,8 @@
  * and once a minute. That also makes sure that a reservation exists before the new owner writes,
  * without which "already off" would keep no node from the disk.
  *
- * While roles run here the agent is first asked for the status: an `on` that is under way when the
- * machine is paused would undo the fencing when it resumes.
+ * Before a start only `on` will do: the status of fence_scsi is "on" with a key on any one disk,
+ * and without a reservation.
  */
 #include "daemon/fence/unfencer.h"
 
@@ -24,6 +24,8 @@
 
 enum { RETRY_FIRST_MS = 2000, RECHECK_MS = 60 * 1000 };
 
+static const char NO_QUORUM[] = "this node has no quorum";
+
 static_assert(ROLES_MAX <= 64, "a set of roles is 64 bits");
 
 struct unfencer {
@@ -35,12 +37,14 @@ struct unfencer {
 	uint64_t unfit;      /* as reported */
 	bool is_needed;      /* an agent is known to be of this kind, or did not tell */
 	bool is_unfenced;
+	bool has_failed;      /* the last attempt that had a result */
 	const char *obstacle; /* as of the last step; NULL: it may unfence */
 	char why[HOST_ROLE_WHY_BYTES];
 	bool is_why_new;
 
 	/* An attempt visits each section of this node. */
 	bool is_attempting;
+	bool has_fabric;    /* one of them was found to be of this kind */
 	struct instant due; /* of the next one */
 	struct span retry;
 	uint8_t section;     /* index in config.fences */
@@ -60,27 +64,18 @@ static const struct config_fence *section_of(const struct unfencer *unfencer)
 
 /* --- the state of this node */
 
-/* Whether every agent of this node is known to switch the power. */
-static bool is_power_only(const struct unfencer *unfencer)
+static bool has_stray(const struct unfencer *unfencer)
 {
 	const struct config *config = unfencer->settings.config;
 
-	for (uint8_t i = 0; i < config->fence_count; i++)
-		if (config->fences[i].member == config->setup.self &&
-		    fence_method_of(unfencer->settings.fence, &config->fences[i]) != FENCE_POWER)
-			return false;
-	return true;
-}
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		const struct stray *stray = &unfencer->settings.strays->of[i];
 
-/* The roles that have a valid lease here and may have begun to start. */
-static uint64_t running_roles(const struct unfencer *unfencer, struct instant now)
-{
-	const struct leases *leases = unfencer->settings.leases;
-	uint64_t running = 0;
-
-	for (uint8_t r = 0; r < leases->count; r++)
-		running |= instant_before(now, leases->end[r]) ? bit(r) : 0;
-	return running & ~unfencer->waiting;
+		if (stray->state == RESOURCE_STRAY && (stray->roles & unfencer->roles) != 0 &&
+		    stray->place.interface[0] == '\0')
+			return true;
+	}
+	return false;
 }
 
 static const char *find_obstacle(const struct unfencer *unfencer, struct instant now)
@@ -91,16 +86,33 @@ static const char *find_obstacle(const struct unfencer *unfencer, struct instant
 	for (uint8_t r = 0; r < leases->count; r++)
 		if (leases->end[r].ns != INSTANT_PAST.ns && instant_reached(now, leases->end[r]))
 			return "a role has lost its lease here and is not down yet";
+	if (!unfencer->is_unfenced && has_stray(unfencer))
+		return "a resource runs here without its role";
 	member_view(unfencer->settings.member, now, &view);
-	return view.quorum ? NULL : "this node has no quorum";
+	return view.quorum ? NULL : NO_QUORUM;
 }
 
-/* An owner keeps its roles: they fail by themselves if the storage is gone. */
+/* An owner keeps the roles that are up: they fail by themselves if the storage is gone. It gives up
+ * one whose start waits for an access that is not about to come. */
 static uint64_t unfit_roles(const struct unfencer *unfencer)
 {
 	if (!unfencer->is_needed || unfencer->is_unfenced)
 		return 0;
-	return unfencer->roles & ~running_roles(unfencer, platform_now());
+	const struct instant now = platform_now();
+	const bool is_refused =
+	    unfencer->has_failed || (unfencer->obstacle != NULL && unfencer->obstacle != NO_QUORUM);
+	uint64_t unfit = unfencer->roles;
+	struct role_view view;
+
+	for (uint8_t r = 0; r < unfencer->settings.leases->count; r++) {
+		if (instant_reached(now, unfencer->settings.leases->end[r]))
+			continue;
+		member_view_role(unfencer->settings.member, r, now, &view);
+		if (!is_refused || (unfencer->waiting & bit(r)) == 0 ||
+		    view.owner_phase != PHASE_STARTING)
+			unfit &= ~bit(r);
+	}
+	return unfit;
 }
 
 static void set_fenced(struct unfencer *unfencer, const char *why)
@@ -143,7 +155,7 @@ static void fail(struct unfencer *unfencer, const char *text)
 	(void)snprintf(why, sizeof why, "%s %s", metadata_agent_name(section_of(unfencer)), text);
 	log_write(unfencer->settings.log, LEVEL_ERROR, "fence %s: unfencing failed: %s",
 	          section_of(unfencer)->name, why);
-	unfencer->is_needed = true;
+	unfencer->is_needed = unfencer->has_failed = true;
 	set_fenced(unfencer, why);
 	end_attempt(unfencer, instant_plus(platform_now(), unfencer->retry));
 	unfencer->retry = doubled.ns < span_ms(RECHECK_MS).ns ? doubled : span_ms(RECHECK_MS);
@@ -151,7 +163,7 @@ static void fail(struct unfencer *unfencer, const char *text)
 
 static void succeed(struct unfencer *unfencer)
 {
-	if (is_power_only(unfencer)) { /* it may have failed to tell at first */
+	if (!unfencer->has_fabric) { /* an agent may have failed to tell at first */
 		unfencer->is_needed = false;
 		unfencer->obstacle = NULL;
 	}
@@ -159,11 +171,12 @@ static void succeed(struct unfencer *unfencer)
 		log_write(unfencer->settings.log, LEVEL_INFO,
 		          "unfenced: this node has access to its storage");
 	unfencer->is_unfenced = true;
-	unfencer->waiting &= ~unfencer->covered;
+	unfencer->has_failed = false;
+	unfencer->waiting &= unfencer->is_needed ? ~unfencer->covered : 0;
 	unfencer->retry = span_ms(RETRY_FIRST_MS);
-	end_attempt(unfencer, unfencer->waiting != 0
-	                          ? INSTANT_PAST
-	                          : instant_plus(platform_now(), span_ms(RECHECK_MS)));
+	const struct instant next =
+	    unfencer->is_needed ? instant_plus(platform_now(), span_ms(RECHECK_MS)) : INSTANT_NEVER;
+	end_attempt(unfencer, unfencer->waiting != 0 ? INSTANT_PAST : next);
 }
 
 static void on_said(void *context, const char *line, uint64_t left_out)
@@ -184,6 +197,7 @@ static void run(struct unfencer *unfencer, enum fence_purpose purpose)
 	const struct agent_events events = {unfencer, on_said, on_ended};
 	const struct agent_order order = {
 	    .purpose = purpose,
+	    .run_dir = unfencer->settings.run_dir,
 	    .method = fence_method_of(unfencer->settings.fence, section_of(unfencer))};
 
 	unfencer->purpose = purpose;
@@ -208,18 +222,16 @@ static void run_if_allowed(struct unfencer *unfencer, enum fence_purpose purpose
 /* False: there is nothing to do for this section. */
 static bool visit_fabric(struct unfencer *unfencer)
 {
-	const bool is_busy = running_roles(unfencer, platform_now()) != 0;
-	const bool is_doubted = !unfencer->is_unfenced || (unfencer->covered != 0 && !is_busy);
-
+	unfencer->has_fabric = true;
 	if (!unfencer->is_needed) {
 		unfencer->is_needed = true;
 		set_fenced(unfencer, "its agent has yet to run");
 		timer_set(unfencer->timer, (struct span){0});
 	}
-	if (section_of(unfencer)->verify && (is_busy || !is_doubted))
-		run_if_allowed(unfencer, FENCE_TO_ASK);
-	else if (is_doubted)
+	if (!unfencer->is_unfenced || unfencer->covered != 0)
 		run_if_allowed(unfencer, FENCE_TO_UNFENCE);
+	else if (section_of(unfencer)->verify)
+		run_if_allowed(unfencer, FENCE_TO_ASK);
 	else
 		return false;
 	return true;
@@ -263,8 +275,10 @@ static void on_ended(void *context, const struct agent_result *ended)
 		proceed(unfencer);
 	} else if (unfencer->purpose == FENCE_TO_ASK && result.is_off) {
 		set_fenced(unfencer, "its agent reports that it is cut off");
-		timer_set(unfencer->timer, (struct span){0});
-		run_if_allowed(unfencer, FENCE_TO_UNFENCE);
+		/* A machine that was paused with its clock believes in its leases for this long. */
+		end_attempt(unfencer,
+		            instant_plus(platform_now(),
+		                         timing_promise(unfencer->settings.config->setup.timing)));
 	} else {
 		fail(unfencer, result.text);
 	}
@@ -283,6 +297,7 @@ static void on_timer(void *context)
 		return;
 	}
 	unfencer->is_attempting = true;
+	unfencer->has_fabric = false;
 	unfencer->covered = unfencer->waiting;
 	unfencer->section = 0;
 	proceed(unfencer);
@@ -311,13 +326,20 @@ void unfencer_follow(struct unfencer *unfencer)
 
 void unfencer_require(struct unfencer *unfencer, uint8_t role)
 {
-	if (unfencer == NULL || (unfencer->roles & bit(role)) == 0 || is_power_only(unfencer))
+	if (unfencer == NULL || (unfencer->roles & bit(role)) == 0 ||
+	    (unfencer->is_unfenced && !unfencer->is_needed))
 		return;
 	unfencer->waiting |= bit(role);
 	unfencer->covered &= ~bit(role);
 	if (unfencer->obstacle == NULL)
 		unfencer->due = INSTANT_PAST;
 	timer_set(unfencer->timer, (struct span){0});
+}
+
+void unfencer_started(struct unfencer *unfencer, uint8_t role)
+{
+	if (unfencer != NULL)
+		unfencer->waiting &= ~bit(role);
 }
 
 bool unfencer_allows(const struct unfencer *unfencer, uint8_t role)
@@ -335,6 +357,7 @@ enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settin
 {
 	const struct setup *setup = &settings->config->setup;
 
+	agent_end_orphan(settings->run_dir);
 	if (setup->members[setup->self].fence_limit.ns == 0)
 		return CODE_OK;
 	struct unfencer *made = calloc(1, sizeof *made);
@@ -349,6 +372,10 @@ enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settin
 	for (uint8_t r = 0; r < setup->role_count && !setup->is_pair; r++)
 		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self))
 			made->roles |= bit(r);
+	/* What is missing of an adopted role is started, too. */
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (settings->leases->end[r].ns != INSTANT_PAST.ns)
+			made->waiting |= made->roles & bit(r);
 	timer_set(made->timer, (struct span){0});
 	*unfencer = made;
 	return CODE_OK;

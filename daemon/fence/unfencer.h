@@ -13,6 +13,7 @@
 #include "config/config.h"
 #include "daemon/fence/levels.h"
 #include "daemon/leases.h"
+#include "daemon/worker/strays.h"
 #include "proto/member.h"
 
 struct log;
@@ -22,6 +23,8 @@ struct unfencer_settings {
 	const struct config *config;
 	const struct member *member;
 	const struct leases *leases;
+	const struct strays *strays;
+	const char *run_dir;
 	struct fence *fence; /* remembers the methods of agents */
 	struct log *log;
 	uv_loop_t *loop;
@@ -32,7 +35,8 @@ struct unfencer_settings {
 
 struct unfencer;
 
-/* *unfencer stays NULL if this node has no fence section; all other functions accept that. */
+/* *unfencer stays NULL if this node has no fence section; all other functions accept that.
+ * To be called before roles are adopted. May block as agent_end_orphan does. */
 enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settings *settings,
                         struct error *error);
 /* Kills a running agent. */
@@ -42,6 +46,8 @@ void unfencer_close(struct unfencer *unfencer);
 void unfencer_follow(struct unfencer *unfencer);
 /* The role is about to start here: unfencer_allows is false until access is confirmed. */
 void unfencer_require(struct unfencer *unfencer, uint8_t role);
+/* The role is up: one that was adopted whole has nothing to wait for. */
+void unfencer_started(struct unfencer *unfencer, uint8_t role);
 bool unfencer_allows(const struct unfencer *unfencer, uint8_t role);
 /* Whether this node has such an agent, and so outlives being fenced. */
 bool unfencer_is_needed(const struct unfencer *unfencer);

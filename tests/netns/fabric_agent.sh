@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A fence agent for tests that behaves like fence_scsi: a node is "on" while the directory `place`
-# has its key, and "off" succeeds for one that never had any. The file PLUG.fails makes `on` fail.
+# has its key, and "off" succeeds for one that never had any. The file PLUG.fails makes `on` fail,
+# and `on` waits while PLUG.hangs exists.
 set -u
 
 while IFS='=' read -r name value; do
@@ -19,6 +20,8 @@ fi
 echo "$action $plug" >>"$place/journal"
 case $action in
 on)
+	echo $$ >"$place/$plug.pid"
+	while [ -e "$place/$plug.hangs" ]; do sleep 0.05; done
 	if [ -e "$place/$plug.fails" ]; then
 		echo "cannot open the disk" >&2
 		exit 1

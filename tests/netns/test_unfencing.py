@@ -3,10 +3,11 @@
 heavy/test_scsi.py has the real one."""
 
 import pathlib
+import re
 
 import pytest
 
-from lab import Role, boottime
+from lab import Role
 
 VIP = "10.77.0.100/24"
 AGENT = pathlib.Path(__file__).with_name("fabric_agent.sh")
@@ -15,15 +16,18 @@ AGENT = pathlib.Path(__file__).with_name("fabric_agent.sh")
 class Disk:
     """The role fails to start on a node without a key."""
 
-    def __init__(self, make, place, fence="before-takeover", stop="/bin/true", keys=None, **wishes):
+    def __init__(self, make, place, fence="before-takeover", stop="/bin/true", keys=None,
+                 data=None, more_roles=(), **wishes):
         self.place = place
         place.mkdir()
-        data = {"type": "script", "user": "root", "stop": stop.replace("PLACE", str(place)),
-                "start": f"/bin/sh -c 'test -e {place}/$FAILOVERD_NODE.key'"}
+        data = {"type": "script", "user": "root", "stop": stop,
+                "start": "/bin/sh -c 'test -e PLACE/$FAILOVERD_NODE.key'", **(data or {})}
+        data = {key: value.replace("PLACE", str(place)) for key, value in data.items()}
         sections = {("fence", name): {"agent": AGENT, "user": "root", "place": place, "plug": name,
                                       **(keys or {})} for name in ("alpha", "beta")}
         self.cluster = make(timing="lan", sections=sections, **wishes,
-                            roles=[Role("web", VIP, fence=fence, resources={"data": data})])
+                            roles=[Role("web", VIP, fence=fence, resources={"data": data}),
+                                   *more_roles])
 
     def keys(self):
         return sorted(path.stem for path in self.place.glob("*.key"))
@@ -31,6 +35,19 @@ class Disk:
     def journal(self):
         path = self.place / "journal"
         return path.read_text().splitlines() if path.exists() else []
+
+    def hang_next_on(self, name):
+        (self.place / f"{name}.pid").unlink(missing_ok=True)
+        (self.place / f"{name}.hangs").touch()
+
+    def wait_hanging(self, name):
+        """Returns a predicate: whether that agent is gone."""
+        path = self.place / f"{name}.pid"
+        self.cluster.wait_for(lambda: path.exists() and path.read_text(), "the agent runs")
+        look = ["grep", "-qs", "fabric_agent", f"/proc/{path.read_text().strip()}/cmdline"]
+        host = self.cluster.members[name].host
+        assert host.run(look)[0] == 0
+        return lambda: host.run(look)[0] != 0
 
     def why_not(self, name):
         status = self.cluster.status(name)
@@ -123,6 +140,95 @@ def test_a_standby_that_has_lost_its_key_gets_it_before_it_starts_the_role(disk)
     assert lab.cluster.status("beta").failures("web", "beta") == 0
 
 
+def test_a_node_with_another_role_registers_again_before_it_starts_the_role(disk):
+    """The status of fence_scsi is "on" with a key on any one disk, and without a reservation."""
+    lab = disk(more_roles=[Role("mail", "10.77.0.101/24", nodes=["beta", "alpha"])])
+    lab.cluster.boot()
+    lab.wait_ready("beta")
+    before = lab.journal().count("on beta")
+    lab.cluster.must("alpha", "move", "web", "beta", "--wait")
+    assert lab.journal().count("on beta") == before + 1
+
+
+def test_a_killed_worker_leaves_no_agent_behind_and_the_role_still_waits_for_its_key(disk):
+    lab = disk()
+    cluster = lab.cluster.boot()
+    lab.wait_ready("beta")
+    (lab.place / "beta.key").unlink()
+    lab.hang_next_on("beta")
+    cluster.must("alpha", "move", "web", "beta")
+    is_gone = lab.wait_hanging("beta")
+
+    lab.hang_next_on("beta")
+    cluster.members["beta"].daemon.kill_worker()
+
+    lab.wait_hanging("beta")
+    assert not cluster.said_anywhere("web: cannot run here")
+    assert is_gone()
+    (lab.place / "beta.hangs").unlink()
+    cluster.wait_up("web", "beta")
+    assert not cluster.said_anywhere("web: cannot run here")
+
+
+def test_a_hanging_agent_is_killed_when_the_quorum_is_lost(disk):
+    lab = disk()
+    lab.hang_next_on("beta")
+    lab.cluster.start_all()
+    lab.cluster.wait_up("web", "alpha")
+    is_gone = lab.wait_hanging("beta")
+    lab.cluster.isolate("beta")
+    lab.cluster.wait_for(is_gone, "the agent is killed", timeout=30)
+    assert lab.keys() == ["alpha"]
+
+
+def test_the_role_leaves_a_node_whose_agent_hangs_before_the_start(disk):
+    lab = disk(keys={"timeout": "3s"})
+    cluster = lab.cluster.boot()
+    lab.wait_ready("beta")
+    epoch = cluster.status("alpha").epoch("web")
+    lab.hang_next_on("beta")
+    cluster.command("alpha", "move", "web", "beta")
+    lab.wait_why_not("beta", "on: timed out after 3")
+    cluster.wait_up("web", "alpha")
+    assert cluster.status("alpha").epoch("web") > epoch and "web: up at" not in cluster.log("beta")
+
+
+def test_a_node_is_not_unfenced_while_a_stray_of_the_role_runs_there(disk):
+    lab = disk(data={"stray": "report", "status_interval": "1s",
+                     "status": "/bin/sh -c 'test -e PLACE/$FAILOVERD_NODE.runs'",
+                     "start": "/bin/sh -c 'touch PLACE/$FAILOVERD_NODE.runs'"},
+               stop="/bin/sh -c 'rm -f PLACE/$FAILOVERD_NODE.runs'")
+    cluster = lab.cluster.boot()
+    lab.wait_ready("beta")
+    cluster.isolate("alpha")
+    cluster.wait_up("web", "beta")
+    (lab.place / "alpha.runs").touch()
+    cluster.wait_log("alpha", "which does not own its role")
+
+    cluster.heal()
+
+    lab.wait_why_not("alpha", "not unfenced: a resource runs here without its role")
+    assert cluster.holds_for(2, lambda: lab.keys() == ["beta"])
+    (lab.place / "alpha.runs").unlink()
+    cluster.wait_for(lambda: lab.keys() == ["alpha", "beta"], "alpha is unfenced")
+
+
+@pytest.mark.parametrize("agent", ["fence_scsi", "fence_mpath"])
+def test_a_node_that_lacks_the_agent_for_its_disks_gets_no_role(disk, agent):
+    lab = disk(keys={"agent": f"/nowhere/{agent}"})
+    lab.cluster.start_all()
+    lab.wait_why_not("alpha", f"not unfenced: {agent} ")
+    assert not lab.cluster.said_anywhere("web: acquired")
+
+
+@pytest.mark.parametrize("agent", ["fence_scsi", "fence_mpath"])
+def test_real_agents_are_known_by_their_metadata_under_another_name(disk, tmp_path, agent):
+    (tmp_path / "disks").symlink_to(f"/usr/sbin/{agent}")
+    lab = disk(fence="never", keys={"agent": tmp_path / "disks"})
+    code, text = lab.check("alpha")
+    assert code != 0 and "disks needs unfencing and does not power the node off" in text, text
+
+
 def test_a_reload_of_the_owner_keeps_the_role_even_if_unfencing_fails(disk):
     lab = disk()
     cluster = lab.cluster.boot()
@@ -136,14 +242,14 @@ def test_a_reload_of_the_owner_keeps_the_role_even_if_unfencing_fails(disk):
     assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
 
 
-def test_the_role_waits_for_the_release_of_an_owner_that_is_only_cut_off(disk):
+def test_the_role_waits_for_every_lease_and_release_of_an_owner_that_is_only_cut_off(disk):
     lab = disk(settings={"release": "3s"})
     cluster = lab.cluster.boot()
     lab.wait_ready("beta")
-    cut = boottime()
     cluster.isolate("alpha")
     cluster.wait_up("web", "beta")
-    assert boottime() - cut > cluster.promise
+    took = re.search(r"fence alpha: off after (\d+) ms", cluster.log("beta"))
+    assert int(took[1]) / 1000 > cluster.lease + 3
 
 
 @pytest.mark.ci

@@ -115,7 +115,8 @@ def test_a_hung_owner_cannot_write_after_the_takeover_and_gets_its_key_back(mach
 
     must("for node in alpha beta w1; do on $node run >/mnt/$node.log 2>&1 & done\n"
          "soon grep -qs wrote /mnt/writes\n"
-         "for node in alpha beta; do soon grep -q 'unfenced: this node has access' /mnt/$node.log; done")
+         "for node in alpha beta; do\n"
+         "soon grep -q 'unfenced: this node has access' /mnt/$node.log; done")
     old = must("head -n 1 /mnt/writes").split()[0]
     new, key = ("beta", "b2") if old == "alpha" else ("alpha", "a1")
     assert keys() == ["a1", "b2"]
@@ -130,6 +131,8 @@ def test_a_hung_owner_cannot_write_after_the_takeover_and_gets_its_key_back(mach
     must(f"kill -CONT {daemon}")
     must(f"soon sh -c 'test $(grep -c \"unfenced: this node has access\" /mnt/{old}.log) -ge 2'")
     assert keys() == ["a1", "b2"]
+    log = must(f"cat /mnt/{old}.log").partition("lease expired")[2]
+    assert 0 <= log.find("db: released") < log.find("Powered ON"), log
     writes = must("cat /mnt/writes").splitlines()
     assert f"{old} wrote" not in writes[writes.index(f"{new} wrote"):], "what must never happen"
     assert f"{new} refused" not in writes
