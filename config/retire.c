@@ -72,8 +72,8 @@ static bool leads_to(const struct setup *setup, uint8_t role, uint8_t other)
 	return role == other;
 }
 
-/* A role that the file has dropped still stops before the retired role that it was with. The two
- * may come from different files, which must not result in a circle. */
+/* A role that the file has dropped still stops before the role that it was with. The two may come
+ * from different files, which must not result in a circle. */
 static void restore_leaders(struct setup *setup, const struct setup *before)
 {
 	for (uint8_t f = 0; f < before->role_count; f++)
@@ -83,8 +83,7 @@ static void restore_leaders(struct setup *setup, const struct setup *before)
 			const uint8_t follower = setup_role_of(setup, before->roles[f].id);
 			const uint8_t leader = setup_role_of(setup, before->roles[l].id);
 			if (follower < setup->role_count && leader < setup->role_count &&
-			    setup->roles[follower].forgotten && setup->roles[leader].retired &&
-			    !leads_to(setup, leader, follower))
+			    setup->roles[follower].forgotten && !leads_to(setup, leader, follower))
 				setup->roles[follower].with = UINT64_C(1) << leader;
 		}
 }

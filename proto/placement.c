@@ -296,7 +296,7 @@ uint8_t placement_leaves_behind(const struct member *m, uint8_t r, uint8_t membe
                                 struct instant now)
 {
 	for (uint8_t o = 0; (m->leaders & bit(r)) != 0 && o < m->setup->role_count; o++)
-		if ((m->setup->roles[o].with & bit(r)) != 0 &&
+		if ((m->setup->roles[o].with & bit(r)) != 0 && !m->setup->roles[o].forgotten &&
 		    m->roles[o].record.wanted == WANTED_STARTED && !could_run(m, o, member, now))
 			return o;
 	return ROLES_MAX;
