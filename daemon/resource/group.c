@@ -337,6 +337,7 @@ static void stop_pending(struct group *group)
 		return;
 	for (uint8_t i = group->count; i > 0; i--)
 		if (group->slots[i - 1].state == SLOT_PENDING &&
+		    (group->pinned >> (i - 1) & 1) == 0 &&
 		    !group_slot_must_wait(group->slots, group->count, i - 1))
 			step(group, &group->slots[i - 1], EVENT_FREE);
 }

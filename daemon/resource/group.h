@@ -75,7 +75,10 @@ struct group {
 	bool followers_are_down;
 	bool is_suspended; /* see group_suspend */
 	uint16_t awaited;  /* slots, as bits, that group_restart waits for; 0: none is under way */
-	uint16_t watched;  /* set by the caller: slots that it can check while they are down */
+	/* Set by the caller, followed by group_tick: slots whose restart waits for dependents that
+	 * are not in any group of a role. */
+	uint16_t pinned;
+	uint16_t watched; /* set by the caller: slots that it can check while they are down */
 	/* Those of them that an orderly release waits for: see group_confirm. */
 	uint16_t unconfirmed;
 	uint8_t count;

@@ -312,6 +312,15 @@ const struct resource *outgoing_find(struct outgoing *outgoing, const char *name
 	return NULL;
 }
 
+bool outgoing_restarts_with(struct outgoing *outgoing, const char *name)
+{
+	const struct resource *resource;
+	for (size_t at = 0; (resource = outgoing_next(outgoing, &at)) != NULL;)
+		if (place_restarts_with(&resource->recorded->place, name))
+			return true;
+	return false;
+}
+
 bool outgoing_collides(struct outgoing *outgoing, const struct config_resource *resource)
 {
 	const struct resource *other;

@@ -38,5 +38,7 @@ struct resource *outgoing_next(struct outgoing *outgoing, size_t *at);
 bool outgoing_has_role(struct outgoing *outgoing, uint8_t role);
 /* The one of that name; NULL: none. */
 const struct resource *outgoing_find(struct outgoing *outgoing, const char *name);
+/* Whether one is a dependent of the resource of that name. */
+bool outgoing_restarts_with(struct outgoing *outgoing, const char *name);
 /* Whether one has the name of this resource, or is the same thing under another name. */
 bool outgoing_collides(struct outgoing *outgoing, const struct config_resource *resource);

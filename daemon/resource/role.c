@@ -389,6 +389,7 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 	    role->hook != NULL && hook_adopt(role->hook, epoch, role->occasion, has_begun);
 	role->awaits_leader = role->site->config->setup.roles[role->index].with != 0 &&
 	                      lacks_any(found, role->group.count);
+	role_hold(role);
 	role->group.is_held = true; /* what blocks it depends on what was found */
 	group_adopt(&role->group, epoch, found, platform_now());
 	role_hold(role);
@@ -420,7 +421,7 @@ void role_resume(struct local_role *role)
 		role->is_release_due = false;
 		group_release(&role->group, role->group.release_epoch, false, (struct span){0},
 		              platform_now());
-	} else if (role->group.is_held) {
+	} else if (role->group.is_held || role->group.pinned != 0) {
 		role_hold(role);
 		on_alarm(role);
 	}

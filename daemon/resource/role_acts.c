@@ -206,6 +206,10 @@ void role_hold(struct local_role *role)
 {
 	role->group.is_held = role->awaits_hook || role->awaits_leader ||
 	                      role->site->is_blocked(role->site, role->index);
+	role->group.pinned = 0;
+	for (uint8_t i = 0; role->site->outgoing != NULL && i < role->group.count; i++)
+		if (outgoing_restarts_with(role->site->outgoing, role->resources[i].config->name))
+			role->group.pinned |= (uint16_t)(1U << i);
 }
 
 static void on_prepared(void *context, const char *problem)

@@ -29,7 +29,7 @@ void role_hear_stop_failed(struct resource *resource);
 void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_stuck);
 /* For the next time at which the group, or a maintenance, wants to be woken. */
 void role_set_alarm(struct local_role *role);
-/* Holds up its start, or lets it continue at the next call of the group. */
+/* Holds up its start and its restarts, or lets them continue at the next call of the group. */
 void role_hold(struct local_role *role);
 /* Its hook, if it has one, which holds up starts and releases. */
 enum code role_open_hook(struct local_role *role, struct error *error);

@@ -139,6 +139,13 @@ static bool is_name_retiring(const struct runner *runner, const struct resource 
 	return false;
 }
 
+/* It would start beneath them, unless it runs for another role already. */
+static bool has_outgoing_dependents(const struct role_site *site, const struct resource *resource)
+{
+	return !shared_runs(resource) &&
+	       outgoing_restarts_with(site->outgoing, resource->config->name);
+}
+
 static bool is_blocked(struct role_site *site, uint8_t index)
 {
 	const struct runner *runner = (struct runner *)site;
@@ -148,6 +155,7 @@ static bool is_blocked(struct role_site *site, uint8_t index)
 	for (uint8_t i = 0; runner->has_remains && i < role->group.count; i++)
 		if (role->group.slots[i].state == SLOT_DOWN &&
 		    (outgoing_collides(site->outgoing, role->resources[i].config) ||
+		     has_outgoing_dependents(site, &role->resources[i]) ||
 		     is_name_retiring(runner, &role->resources[i])))
 			return true;
 	return false;

@@ -401,6 +401,11 @@ const struct resource *shared_behind(const struct resource *resource)
 	return face != NULL ? &face->shared->behind : resource;
 }
 
+bool shared_runs(const struct resource *resource)
+{
+	return resource->ops == &shared_ops && is_here(((struct face *)resource->kind)->shared);
+}
+
 bool shared_is(const struct config *config, const struct config_resource *resource)
 {
 	return place_is_shared(config, resource);

@@ -10,6 +10,7 @@
 
 #include "config/needs.h"
 #include "daemon/resource/cleaning.h"
+#include "daemon/resource/maintenance.h"
 #include "daemon/resource/place.h"
 
 /* Those of one configuration, and as many outgoing ones. */
@@ -127,8 +128,8 @@ static bool loses_recorded_need(const struct transition *transition,
 	return false;
 }
 
-/* A file system that is put before a running database must not be mounted over its files. What was
- * needed before and is down has failed, which is not the business of a reload. */
+/* A file system that is put before a running database must not be mounted over its files. For what
+ * was needed before and is down, see awaits_crashed. */
 static bool is_to_start(const struct transition *transition, const struct transition_step *step,
                         const struct config_resource *needed)
 {
@@ -186,13 +187,35 @@ static bool awaits_leader(const struct transition *transition, const struct tran
 	       interrupts_followers(transition, config, role);
 }
 
+/* A process that has crashed leaves no record, and the previous worker may not have stopped all its
+ * dependents yet. What a maintenance ignores is not restarted. */
+static bool awaits_crashed(const struct transition *transition, const struct transition_step *step,
+                           const struct cleaning *cleaning, uint8_t role)
+{
+	const struct config *config = cleaning->config;
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct config_resource *needed =
+		    &config->resources[config->roles[role].resources[i]];
+		if (resource_kind(needed->type)->parts->what != NULL &&
+		    config_is_critical(config, role, i) &&
+		    place_restarts_with(&step->record.place, needed->name) &&
+		    transition_find(transition, needed->name) == NULL &&
+		    !maintenance_ignores(cleaning->site.run_dir, &cleaning->site.boot,
+		                         config->setup.roles[role].name, needed->name,
+		                         cleaning->asked->adopted[role]))
+			return true;
+	}
+	return false;
+}
+
 static bool is_dependent(const struct transition *transition, const struct transition_step *step,
                          const struct cleaning *cleaning)
 {
 	for (uint8_t r = 0; r < cleaning->config->setup.role_count; r++)
 		if (is_here(cleaning, r) &&
 		    (awaits_need_in(transition, step, cleaning->config, r) ||
-		     awaits_leader(transition, step, cleaning->config, r)))
+		     awaits_leader(transition, step, cleaning->config, r) ||
+		     awaits_crashed(transition, step, cleaning, r)))
 			return true;
 	return loses_recorded_need(transition, step);
 }

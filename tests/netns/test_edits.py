@@ -21,6 +21,7 @@ case $action in
 run)
     trap 'say TERM $version; asked=1' TERM
     trap 'say INT $version; asked=1' INT
+    echo $$ >"pid-$FAILOVERD_NODE-$name"
     say start $version
     while [ -z "$asked" ]; do sleep 0.02; done
     linger hold
@@ -74,6 +75,10 @@ class Scene:
 
     def let_go(self, name, what="hold"):
         (self.place / f"{what}-{name}").unlink()
+
+    def crash(self, name):
+        pid = (self.place / f"pid-alpha-{name}").read_text()
+        self.cluster.inside("alpha", ["sh", "-c", f"kill -KILL {pid}"])
 
     def reload(self, *names):
         """What the first of them says."""
@@ -470,3 +475,65 @@ def test_a_follower_stops_before_its_leader_when_both_leave_the_file(scene, is_r
                                   "alpha db end 1"]
     if is_renamed:
         cluster.wait_up("batch", seen_by="w1")
+
+
+def database_and_two_users(scene, how):
+    """app and job need db: in its role, in a follower, or in a role that shares it."""
+    db, users = {"db": scene.process("db")}, {name: scene.process(name) for name in ("app", "job")}
+    roles = {"own": [Role("web", resources=db | users)],
+             "follower": [Role("store", resources=db),
+                          Role("web", resources=users, **{"with": "store"})],
+             "shared": [Role("store", resources=db), Role("web", resources=users, others=["db"])]}
+    roles["shared"][1].settings["resources"] = "db, app, job"
+    scene.boot(*roles[how])
+    return roles[how][-1]
+
+
+STOPS_BEFORE_THE_RESTART = ["alpha job TERM 1", "alpha job end 1", "alpha app TERM 1",
+                            "alpha app end 1", "alpha db start 1"]
+
+
+@pytest.mark.parametrize("how", ["follower", "shared"])
+def test_a_restart_after_a_crash_keeps_its_order_through_a_reload(scene, how):
+    database_and_two_users(scene, how)
+    scene.hold("job")
+    scene.crash("db")
+    scene.wait("alpha job TERM 1")
+    scene.reload()
+    scene.stays(1)
+    scene.let_go("job")
+    scene.wait("alpha job start 1")
+    assert scene.events()[:5] == STOPS_BEFORE_THE_RESTART
+
+
+@pytest.mark.parametrize("how", ["own", "follower", "shared"])
+def test_a_restart_after_a_crash_waits_for_what_an_edit_is_stopping(scene, how):
+    web = database_and_two_users(scene, how)
+    scene.hold("job")
+    web.resources["job"] = scene.process("job", 2)
+    scene.reload()
+    scene.wait("alpha job TERM 1")
+    scene.crash("db")
+    scene.stays(1)
+    assert scene.events() == ["alpha job TERM 1"]
+    scene.let_go("job")
+    scene.wait("alpha job start 2")
+    assert scene.events()[:5] == STOPS_BEFORE_THE_RESTART
+
+
+@pytest.mark.parametrize("cause", ["move", "crash"])
+def test_a_removed_follower_still_stops_before_its_leader(scene, cause):
+    web = database_and_two_users(scene, "follower")
+    cluster = scene.cluster
+    scene.hold("job")
+    cluster.roles.remove(web)
+    scene.reload("beta", "w1", "alpha")
+    if cause == "move":
+        cluster.must("w1", "move", "store", "beta")
+    else:
+        scene.crash("db")
+    scene.wait("alpha job TERM 1")
+    scene.stays(1)
+    scene.let_go("job")
+    scene.wait(f"{'beta' if cause == 'move' else 'alpha'} db start 1")
+    assert scene.events()[:4] == STOPS_BEFORE_THE_RESTART[:4]
