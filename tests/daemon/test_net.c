@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "config/value.h"
@@ -185,10 +186,30 @@ START_TEST(a_second_daemon_of_the_same_user_does_not_share_the_port)
 }
 END_TEST
 
+/* The child is one that a killed worker had made, and that has not run its program yet. */
+START_TEST(a_new_worker_waits_for_a_port_that_is_about_to_be_free)
+{
+	struct ear ear;
+	enter();
+	ck_assert_int_eq(ear_open(&ear, 0), CODE_OK);
+	const pid_t child = fork();
+	ck_assert_int_ge(child, 0);
+	if (child == 0) {
+		uv_sleep(20);
+		_exit(0);
+	}
+	ear_close(&ear);
+	ck_assert_int_eq(ear_open(&ear, 0), CODE_OK);
+	ear_close(&ear);
+	ck_assert_int_eq(waitpid(child, NULL, 0), child);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_second_daemon_of_the_same_user_does_not_share_the_port,
+	    a_new_worker_waits_for_a_port_that_is_about_to_be_free,
 	    a_socket_that_stopped_reading_reads_again_with_the_next_heartbeat,
 	};
 	const struct suite suite = {
