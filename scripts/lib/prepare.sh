@@ -89,13 +89,11 @@ need_clang_runtime() {
 
 # The agent for IPMI has a package of its own in newer systems.
 need_fence_agent() {
-	local package
-	for package in fence-agents-ipmilan fence-agents; do
-		if apt-cache show "$package" >/dev/null 2>&1; then
-			need_packages "$package"
-			return
-		fi
-	done
+	if apt-cache show fence-agents-ipmilan >/dev/null 2>&1; then
+		need_packages fence-agents-ipmilan fence-agents-mpath fence-agents-scsi
+	elif apt-cache show fence-agents >/dev/null 2>&1; then
+		need_packages fence-agents
+	fi
 }
 
 # Only some distributions have it as a package of this kind.
