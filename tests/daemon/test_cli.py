@@ -140,6 +140,18 @@ def test_a_daemon_that_hangs_is_told_soon_and_gets_no_command(words, listener, t
     assert listener.accept()[0].recv(1000) == b"{\"verb\":\"version\"}\n"
 
 
+def test_a_new_command_says_that_the_daemon_is_older(listener, tmp_path):
+    """The package was upgraded, and its daemon was not."""
+    with subprocess.Popen([BINARY, "status", "--run-dir", tmp_path], stderr=subprocess.PIPE,
+                          text=True) as client:
+        with listener.accept()[0] as connection, connection.makefile() as questions:
+            for question in questions:
+                connection.sendall(b'{"ok":true}\n' if '"version"' in question else
+                                   b'{"ok":false,"error":"unknown verb \\"status\\""}\n')
+        assert "the daemon here runs an older version without this command" in client.stderr.read()
+    assert client.returncode == REFUSED
+
+
 def test_one_who_watches_hears_of_each_failure_once(listener, tmp_path):
     with subprocess.Popen([BINARY, "status", "--watch", "--json", "--run-dir", tmp_path],
                           stderr=subprocess.PIPE, text=True) as watch:

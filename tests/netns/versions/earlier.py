@@ -8,8 +8,8 @@ from pathlib import Path
 
 from lab import LabError, paths
 
-#: The last version that was released; until there is one, a commit that users may have installed.
-COMMIT = "0193b2e8b6443eb75d7d76004957e8c244a1ea52"
+#: The last version that was released; until there is one, a commit with the present formats.
+COMMIT = "408ef2d3c47b8b85cdfdb377e5c3bbfcffde68cc"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 

@@ -65,13 +65,6 @@ def test_an_upgrade_in_place_and_the_way_back_move_nothing(cluster, earlier):
     assert long_outages(cluster, since) == []
 
 
-def test_a_new_command_says_that_the_daemon_is_older(cluster):
-    """The package was upgraded, and its daemon was not."""
-    code, _, error = cluster.command("alpha", "check", "--all")
-    assert code == 1
-    assert "the daemon here runs an older version without this command" in error
-
-
 def test_members_are_restarted_with_the_other_version(cluster, earlier):
     """Fault 57: each reads the state that the other version wrote, and hands its role to it."""
     since = boottime()
