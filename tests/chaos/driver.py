@@ -208,11 +208,14 @@ class Driver:
             self.cluster.members[copy.node].host.run(["sh", "-c", f"kill -{number:d} {copy.pid}"])
 
     def _stray(self, step, owner):
-        """Started by hand on a standby. No daemon can know of a process that was."""
+        """Started by hand on a standby. No daemon can know of a process that was, nor tell
+        apart two resources with the same commands."""
         resource = self.files[-1].resources[step.words[0]]
         standbys = [node for node in self.files[-1].roles[step.role].nodes
                     if node not in (owner, self._harmed)]
-        if resource.kind != "process" and standbys and not self._unloaded:
+        has_twin = any((other.kind, other.tag) == (resource.kind, resource.tag)
+                       for other in self.files[-1].resources.values() if other is not resource)
+        if resource.kind != "process" and not has_twin and standbys and not self._unloaded:
             copy = oracle.Copy(resource.name, standbys[0], resource.tag, "0")
             self.note(f"stray={copy}")
             (self.place / "copies" / str(copy)).touch()
@@ -294,6 +297,9 @@ class Driver:
         for name in [] if found else self.plan.members:
             code, out, _ = self.cluster.command(name, "status")
             found += [] if code in HEALTHY else [f"status at {name} exits {code}:\n{out}"]
+            # Or the next fault would leave no majority.
+            status = self.cluster.status(name)
+            found += [f"{name} abstains"] if status and status.json["abstaining"] else []
         return found
 
     def _is_calm(self):
