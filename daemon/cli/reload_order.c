@@ -34,7 +34,7 @@ static bool has_read_another(const cJSON *role, const char *member)
 	cJSON_ArrayForEach(node, view_get(role, "nodes"))
 	{
 		if (strcmp(view_text(node, "member", ""), member) == 0)
-			return strcmp(view_text(node, "reason", ""), "config-mismatch") == 0;
+			return view_is(node, "config_differs");
 	}
 	return false;
 }

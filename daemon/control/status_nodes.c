@@ -34,6 +34,7 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 	else
 		(void)cJSON_AddNullToObject(json, "failed_ago_ms");
 	(void)cJSON_AddBoolToObject(json, "may_still_run", view->may_run);
+	(void)cJSON_AddBoolToObject(json, "config_differs", view->mismatch);
 }
 
 void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view)

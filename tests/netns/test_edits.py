@@ -380,6 +380,18 @@ def test_a_resource_that_goes_to_another_node_never_runs_on_both(scene, case, or
     assert "beta mta TERM 1" not in scene.events() and "alpha app TERM 1" not in scene.events()
 
 
+def test_a_resource_can_be_given_to_a_role_on_a_paused_node(scene):
+    web = Role("web", nodes=["alpha", "beta"],
+               resources={"app": scene.process("app"), "db": scene.process("db")})
+    mail = Role("mail", nodes=["beta", "alpha"], resources={"mta": scene.process("mta")})
+    cluster = scene.boot(web, mail)
+    cluster.must("beta", "pause", "beta")
+    mail.resources["db"] = web.resources.pop("db")
+    scene.reload("beta")
+    cluster.wait_for(lambda: cluster.command("alpha", "reload")[0] == 0, "alpha takes the file")
+    scene.wait("alpha db end 1", "beta db start 1")
+
+
 def test_an_edit_of_one_of_two_resources_with_the_same_command_is_accepted(scene):
     """The command is then that of the other role alone, but nothing has moved there."""
     web = Role("web", nodes=["alpha", "beta"], resources={"db": scene.process("db")})
