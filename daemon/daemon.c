@@ -119,6 +119,7 @@ static void find_remains(struct daemon *daemon, const struct kept *kept)
 	struct runner_remains found;
 
 	runner_find_remains(daemon->run_dir, &found);
+	daemon->remains.count = 0;
 	for (uint8_t i = 0; i < found.count; i++)
 		if (!has_claim(kept, found.roles[i].role))
 			daemon->remains.roles[daemon->remains.count++] = found.roles[i];
@@ -155,12 +156,9 @@ static void release_remains(struct daemon *daemon)
 	}
 }
 
-/* Nothing else may be up here when the first heartbeat says `none`. */
-static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct error *error)
+static struct runner_cleaning cleaning_of(struct daemon *daemon, const uint64_t *adopted)
 {
-	const struct setup *setup = &daemon->config.setup;
-	uint64_t adopted[ROLES_MAX] = {0};
-	const struct runner_cleaning cleaning = {
+	return (struct runner_cleaning){
 	    .config = &daemon->config,
 	    .run_dir = daemon->run_dir,
 	    .memory = daemon->self_fencing.memory,
@@ -168,10 +166,27 @@ static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct
 	    .report = log_line,
 	    .context = daemon,
 	};
+}
 
-	for (uint8_t r = 0; r < setup->role_count; r++)
+static enum code clean_once(struct daemon *daemon, const struct kept *kept, struct error *error)
+{
+	uint64_t adopted[ROLES_MAX] = {0};
+	const struct runner_cleaning cleaning = cleaning_of(daemon, adopted);
+
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		adopted[r] = adopted_epoch(daemon, kept, r);
-	if (runner_clean(&cleaning, error) != CODE_OK)
+	return runner_clean(&cleaning, error);
+}
+
+/* Nothing else may be up here when the first heartbeat says `none`. What cannot be ended is
+ * adopted instead, so its role is reported as one that may still run. */
+static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct error *error)
+{
+	if (clean_once(daemon, kept, error) == CODE_OK)
+		return CODE_OK;
+	find_remains(daemon, kept);
+	retire_load(&daemon->retire, kept);
+	if (clean_once(daemon, kept, error) != CODE_OK)
 		return error_wrap(error, "releasing what an earlier daemon left running");
 	return CODE_OK;
 }
@@ -256,6 +271,19 @@ static enum code open_address_use(struct daemon *daemon, struct error *error)
 	return address_use_open(&daemon->address_use, &settings, error);
 }
 
+static enum code open_remains(struct daemon *daemon, const struct daemon_settings *settings,
+                              const struct kept *kept, struct error *error)
+{
+	const struct runner_cleaning cleaning = cleaning_of(daemon, NULL);
+	const enum code code = runner_sift(&cleaning, error);
+
+	if (code != CODE_OK)
+		return code;
+	find_remains(daemon, kept);
+	parts_open_retire(daemon, settings, kept);
+	return CODE_OK;
+}
+
 static enum code open_loop(struct daemon *daemon, const struct daemon_settings *settings,
                            struct error *error)
 {
@@ -268,9 +296,9 @@ static enum code open_loop(struct daemon *daemon, const struct daemon_settings *
 		return error_set(error, CODE_SYSTEM, "event loop: %s", uv_strerror(failed));
 	daemon->loop_open = true;
 	member_keys_load(&daemon->admission, &daemon->config, daemon->secret);
-	find_remains(daemon, kept);
-	parts_open_retire(daemon, settings, kept);
-	code = parts_open_shutdown(daemon, error);
+	code = open_remains(daemon, settings, kept, error);
+	if (code == CODE_OK)
+		code = parts_open_shutdown(daemon, error);
 	if (code == CODE_OK)
 		code = events_open(daemon, error);
 	refused_log_open(&daemon->refused_log, &daemon->loop, daemon->log, &daemon->config.setup,

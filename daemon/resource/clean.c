@@ -15,6 +15,7 @@
 #include "daemon/resource/run_file.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/task.h"
+#include "daemon/resource/unknown.h"
 #include "daemon/resource/vet.h"
 
 enum { LINE_BYTES = 256 };
@@ -136,6 +137,8 @@ const struct resource_part *clean_part_of(const char *name, const struct leftove
 	const struct resource_part *part = part_among(probe_parts, name, leftover);
 	if (part == NULL)
 		part = part_among(hook_parts, name, leftover);
+	if (part == NULL)
+		part = part_among(unknown_parts, name, leftover);
 	for (enum resource_type i = 0; part == NULL && i < RESOURCE_TYPES; i++)
 		part = part_among(resource_kind(i)->parts, name, leftover);
 	return part;
@@ -155,20 +158,37 @@ static enum code clean_unknown(const struct cleaning *cleaning, const char *name
 	return CODE_OK;
 }
 
-/* A process in doubt may be a real leftover: its record stays, and the cleaning fails once it has
- * ended the rest. A script is vetted when it is stopped. */
-static bool is_in_doubt(struct cleaning *cleaning, const char *name,
-                        const struct resource_part *part, const struct leftover *leftover)
+/* A script is vetted when it is stopped. */
+static bool may_be_forged(const struct cleaning *cleaning, const struct resource_part *part,
+                          const struct leftover *leftover, struct error *why)
 {
 	const struct vet vet = {cleaning->site.run_dir, cleaning->config};
 	const enum ledger_kind kind = part->is_in_ledger ? part->kind : LEDGER_COMMAND;
+	return kind != LEDGER_SCRIPT && part != unknown_parts &&
+	       is_of_this_boot(cleaning, leftover) &&
+	       vet_target(&vet, kind, leftover->resource, &leftover->child, why) != CODE_OK;
+}
+
+/* A process in doubt may be a real leftover: its record stays, and the cleaning fails once it has
+ * ended the rest. */
+static bool is_in_doubt(struct cleaning *cleaning, const char *name,
+                        const struct resource_part *part, const struct leftover *leftover)
+{
 	struct error why;
-	if (kind == LEDGER_SCRIPT || !is_of_this_boot(cleaning, leftover) ||
-	    vet_target(&vet, kind, leftover->resource, &leftover->child, &why) == CODE_OK)
+	if (!may_be_forged(cleaning, part, leftover, &why))
 		return false;
 	error_set(&cleaning->doubt, why.code, "%s; stop the resource by hand, then delete %s/%s",
-	          why.text, vet.run_dir, name);
+	          why.text, cleaning->site.run_dir, name);
 	return true;
+}
+
+/* *error says why the thing was not ended. The cleaning fails once it has ended the rest. */
+static enum code give_up(struct cleaning *cleaning, const char *name, const char *resource,
+                         const char *role, struct error *error)
+{
+	cleaning->doubt = *error;
+	return unknown_record(cleaning->asked, &cleaning->site, name, resource, role,
+	                      cleaning->doubt.text, error);
 }
 
 static enum code clean_record(void *context, const char *name, const struct leftover *leftover,
@@ -183,10 +203,16 @@ static enum code clean_record(void *context, const char *name, const struct left
 	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
 	    is_in_doubt(cleaning, name, part, leftover) || is_adopted(cleaning, part, leftover))
 		return CODE_OK;
+	if (is_of_this_boot(cleaning, leftover) && part->end == NULL)
+		return error_set(error, CODE_DAMAGED,
+		                 "resource %s may still run: stop it by hand, then delete %s/%s",
+		                 leftover->resource, cleaning->site.run_dir, name);
 	if (is_of_this_boot(cleaning, leftover))
 		code = part->end(cleaning, leftover, error);
 	if (code == CODE_OK)
 		run_tracking_forget_part(&cleaning->site, part, leftover->resource);
+	else if (cleaning->asked->adopted != NULL)
+		return give_up(cleaning, name, leftover->resource, leftover->role, error);
 	return code;
 }
 
@@ -204,14 +230,22 @@ static enum code note_address(void *context, const char *name, const struct left
 }
 
 /* Also what has no record. */
-static enum code sweep(const struct cleaning *cleaning, struct error *error)
+static enum code sweep(struct cleaning *cleaning, struct error *error)
 {
 	const struct config *config = cleaning->config;
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		const struct config_resource *resource = &config->resources[i];
 		const struct resource_ops *ops = resource_kind(resource->type);
-		if (ops->sweep != NULL && ops->sweep(cleaning, resource, error) != CODE_OK)
-			return error_wrap(error, "resource %s", resource->name);
+		struct leftover known;
+		if (ops->sweep == NULL || ops->sweep(cleaning, resource, error) == CODE_OK)
+			continue;
+		const enum code code = error_wrap(error, "resource %s", resource->name);
+		if (cleaning->asked->adopted == NULL)
+			return code;
+		if (leftover_find(cleaning->site.run_dir, unknown_parts->what, resource->name,
+		                  &known, NULL) != CODE_OK &&
+		    give_up(cleaning, NULL, resource->name, NULL, error) != CODE_OK)
+			return error->code;
 	}
 	return CODE_OK;
 }
@@ -238,8 +272,43 @@ static enum code note_role(void *context, const char *name, const struct leftove
 	if (at < remains->count || at == ROLES_MAX)
 		return CODE_OK;
 	remains->roles[remains->count].role = role;
+	memcpy(remains->roles[remains->count].name, leftover->role, NAME_BYTES);
 	remains->roles[remains->count++].epoch = leftover->epoch > 0 ? leftover->epoch : 1;
 	return CODE_OK;
+}
+
+static enum code sift_record(void *context, const char *name, const struct leftover *leftover,
+                             struct error *error)
+{
+	const struct cleaning *cleaning = context;
+	const struct resource_part *part = clean_part_of(name, leftover);
+	struct error why;
+	if (part == NULL && is_of_this_boot(cleaning, leftover))
+		error_set(&why, CODE_DAMAGED, "this version does not know the record %s", name);
+	else if (part == NULL || !may_be_forged(cleaning, part, leftover, &why))
+		return CODE_OK;
+	return unknown_record(cleaning->asked, &cleaning->site, name, leftover->resource,
+	                      leftover->role, why.text, error);
+}
+
+static enum code sift_damaged(void *context, const char *name, const char *resource,
+                              struct error *error)
+{
+	const struct cleaning *cleaning = context;
+	char why[LINE_BYTES];
+	snprintf(why, sizeof why, "the record %s is damaged", name);
+	return unknown_record(cleaning->asked, &cleaning->site, name, resource, NULL, why, error);
+}
+
+enum code runner_sift(const struct runner_cleaning *asked, struct error *error)
+{
+	struct cleaning cleaning;
+	enum code code = clean_begin(&cleaning, asked, error);
+	if (code == CODE_OK)
+		code =
+		    run_records_sift(asked->run_dir, sift_record, sift_damaged, &cleaning, error);
+	clean_end(&cleaning);
+	return code;
 }
 
 void runner_find_remains(const char *run_dir, struct runner_remains *remains)
@@ -278,7 +347,7 @@ enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
 	/* Processes of a script before its stop command: as in a release, commands under way are
 	 * ended for `stop` to run alone. */
 	static const enum leftover_kind order[] = {LEFTOVER_ADDRESS, LEFTOVER_CHILD,
-	                                           LEFTOVER_SCRIPT};
+	                                           LEFTOVER_SCRIPT, LEFTOVER_UNKNOWN};
 	enum code code = clean_begin(&cleaning, asked, error);
 	run_file_discard_all(asked->run_dir);
 	/* A damaged record is reported below, when the addresses are gone. */

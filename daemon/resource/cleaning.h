@@ -16,9 +16,10 @@ struct runner_remains {
 	struct {
 		uint64_t role;  /* its id */
 		uint64_t epoch; /* never 0 */
+		char name[NAME_BYTES];
 	} roles[ROLES_MAX];
 };
-/* By the records in the run directory; runner_clean reports those that cannot be read. Blocks. */
+/* By the records in the run directory, after runner_sift. Blocks. */
 void runner_find_remains(const char *run_dir, struct runner_remains *remains);
 
 struct runner_cleaning {
@@ -32,12 +33,17 @@ struct runner_cleaning {
 	void *context;
 };
 
+/* Replaces each record that is damaged, of another version or possibly forged by one that the
+ * daemon can adopt; see unknown.h. Ignores `adopted`. Blocks. */
+enum code runner_sift(const struct runner_cleaning *cleaning, struct error *error);
+
 /*
  * Ends what an earlier incarnation of this daemon left on this host: every virtual address of the
  * configuration on its interface, every process or script resource recorded in the run directory.
  * Left alone is what runs for a role that is to be adopted, whatever the configuration says of it
  * now: see runner_review. Blocks, for as long as the `stop` of a script takes; called before the
  * loop runs and before the first heartbeat. Not getting rid of something is an error: the caller
- * must not go on, for its first heartbeat would free promises.
+ * must not go on, for its first heartbeat would free promises. With `adopted`, the thing is
+ * then recorded as unknown, and a second call succeeds if its role is adopted.
  */
 enum code runner_clean(const struct runner_cleaning *cleaning, struct error *error);

@@ -34,6 +34,7 @@ resource_sources = files(
   'task_environment.c',
   'timers.c',
   'transition.c',
+  'unknown.c',
   'verdict.c',
   'vet.c',
   'vip/address_conflict.c',

@@ -16,6 +16,7 @@
 #include "daemon/resource/runner_hooks.h"
 #include "daemon/resource/task.h"
 #include "daemon/resource/timers.h"
+#include "daemon/resource/unknown.h"
 
 struct entry {
 	struct outgoing *outgoing;
@@ -393,18 +394,18 @@ static enum code open_entry(struct entry *entry, const struct transition_step *s
 	enum code code = define(entry, step, error);
 	if (code != CODE_OK)
 		return code;
-	entry->resource =
-	    (struct resource){.config = &entry->config,
-	                      .site = site,
-	                      .ops = resource_kind(entry->config.type),
-	                      .role = entry->record.role,
-	                      .role_id = site->config->setup.roles[step->role].id,
-	                      .epoch = entry->record.epoch,
-	                      .occasion = {step->config != NULL ? "restart" : "reload", ""},
-	                      .recorded = &entry->record,
-	                      .listener = &listener,
-	                      .owner = entry,
-	                      .is_fit = true};
+	entry->resource = (struct resource){
+	    .config = &entry->config,
+	    .site = site,
+	    .ops = step->part == unknown_parts ? &unknown_ops : resource_kind(entry->config.type),
+	    .role = entry->record.role,
+	    .role_id = site->config->setup.roles[step->role].id,
+	    .epoch = entry->record.epoch,
+	    .occasion = {step->config != NULL ? "restart" : "reload", ""},
+	    .recorded = &entry->record,
+	    .listener = &listener,
+	    .owner = entry,
+	    .is_fit = true};
 	begin_group(entry);
 	code = entry->resource.ops->open(&entry->resource, error);
 	entry->is_open = code == CODE_OK;
@@ -412,7 +413,7 @@ static enum code open_entry(struct entry *entry, const struct transition_step *s
 		code = entry->resource.ops->adopt(&entry->resource, &found, error);
 	if (code == CODE_OK)
 		code = adopt_earlier_stop(entry, error);
-	if (code == CODE_OK)
+	if (code == CODE_OK && step->part != unknown_parts)
 		log_write(site->log, LEVEL_INFO, "resource %s: %s: stopping it", entry->config.name,
 		          reasons[step->fate]);
 	return code;

@@ -18,8 +18,9 @@ enum leftover_kind {
 	LEFTOVER_CHILD,   /* a process: child */
 	LEFTOVER_SCRIPT,  /* something `stop` must be run for */
 	LEFTOVER_ADDRESS, /* address */
+	LEFTOVER_UNKNOWN, /* something that only an operator can end; see unknown.h */
 };
-enum { LEFTOVER_KINDS = LEFTOVER_ADDRESS + 1 };
+enum { LEFTOVER_KINDS = LEFTOVER_UNKNOWN + 1 };
 
 enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16 };
 enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };

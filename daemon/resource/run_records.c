@@ -119,6 +119,16 @@ enum code run_records_read(const char *run_dir,
                                              const struct leftover *leftover, struct error *error),
                            void *context, struct error *error)
 {
+	return run_records_sift(run_dir, each, NULL, context, error);
+}
+
+enum code run_records_sift(const char *run_dir,
+                           enum code (*each)(void *context, const char *name,
+                                             const struct leftover *leftover, struct error *error),
+                           enum code (*damaged)(void *context, const char *name,
+                                                const char *resource, struct error *error),
+                           void *context, struct error *error)
+{
 	uv_fs_t request;
 	uv_dirent_t entry;
 	int count = uv_fs_scandir(NULL, &request, run_dir, 0, NULL);
@@ -133,6 +143,8 @@ enum code run_records_read(const char *run_dir,
 		code = read_record(run_dir, entry.name, &leftover, error);
 		if (code == CODE_OK)
 			code = each(context, entry.name, &leftover, error);
+		else if (damaged != NULL && (code == CODE_DAMAGED || code == CODE_TOO_LARGE))
+			code = damaged(context, entry.name, resource_of(entry.name), error);
 	}
 	uv_fs_req_cleanup(&request);
 	return code;

@@ -33,6 +33,14 @@ enum code run_records_read(const char *run_dir,
                            enum code (*each)(void *context, const char *name,
                                              const struct leftover *leftover, struct error *error),
                            void *context, struct error *error);
+/* The same, but a file that is no valid record is passed to `damaged` with the name of its
+ * resource, which may be no valid name, and with the reason in *error. */
+enum code run_records_sift(const char *run_dir,
+                           enum code (*each)(void *context, const char *name,
+                                             const struct leftover *leftover, struct error *error),
+                           enum code (*damaged)(void *context, const char *name,
+                                                const char *resource, struct error *error),
+                           void *context, struct error *error);
 void leftover_forget_file(const char *run_dir, const char *name);
 /* Whether this is the name of the record of that task. */
 bool leftover_is(const char *name, const char *what, const char *resource);

@@ -116,13 +116,15 @@ const struct transition_step *transition_find(const struct transition *transitio
 	return NULL;
 }
 
+/* A second step of the same name is an unknown part of it, see unknown.h. */
 static bool loses_recorded_need(const struct transition *transition,
                                 const struct transition_step *step)
 {
 	for (size_t i = 0; i < transition->count; i++) {
 		const struct transition_step *other = &transition->steps[i];
 		if (other->fate != FATE_KEPT &&
-		    place_restarts_with(&step->record.place, other->record.resource))
+		    (place_restarts_with(&step->record.place, other->record.resource) ||
+		     strcmp(step->record.resource, other->record.resource) == 0))
 			return true;
 	}
 	return false;

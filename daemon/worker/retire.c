@@ -119,6 +119,25 @@ static enum code copy_path(char path[FILE_PATH_BYTES], const char *run_dir, uint
 	return file_path(path, run_dir, name, error);
 }
 
+/* Without resources, order or hook: all that it has running is stopped as recorded. */
+static bool add_by_name(const struct retire_settings *settings, struct work *work, uint64_t role)
+{
+	const struct setup *setup = &settings->config->setup;
+	struct setup *before = &work->config.setup;
+	struct runner_remains remains;
+	runner_find_remains(settings->run_dir, &remains);
+	memset(&work->config, 0, sizeof work->config);
+	for (uint8_t i = 0; setup->members[setup->self].is_node && i < remains.count; i++) {
+		if (remains.roles[i].role != role)
+			continue;
+		before->role_count = 1;
+		before->roles[0].id = role;
+		memcpy(before->roles[0].name, remains.roles[i].name, NAME_BYTES);
+		return config_retire(settings->config, &work->config, 0);
+	}
+	return false;
+}
+
 static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 {
 	const struct retire_settings *settings = &retire->settings;
@@ -133,12 +152,15 @@ static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 	if (code != CODE_OK) {
 		log_write(settings->log, LEVEL_WARNING,
 		          "a role that is up here is no longer in the configuration, and its "
-		          "definition is not available (%s): killing its resources",
+		          "definition is not available (%s): stopping its resources as recorded",
 		          error.text);
-		return;
+		if (!add_by_name(settings, work, role))
+			return;
 	}
 	const uint8_t r = setup_role_of(setup, role);
 	retire->roles |= UINT64_C(1) << r;
+	if (code != CODE_OK)
+		return;
 	log_write(settings->log, LEVEL_WARNING,
 	          "%s: up here, but the configuration no longer lets this node own it: "
 	          "stopping it in order, as in a move",
@@ -157,7 +179,7 @@ static void retire_if_unlisted(struct retire *retire, uint64_t role)
 	free(work);
 }
 
-static void retire_load(struct retire *retire, const struct kept *kept)
+void retire_load(struct retire *retire, const struct kept *kept)
 {
 	const struct runner_remains *remains = retire->settings.remains;
 	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++)

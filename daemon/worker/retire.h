@@ -33,12 +33,15 @@ struct retire {
 
 /*
  * Before anything is cleaned up: adds to settings->config, which is `file` so far, the roles that
- * `kept` has a claim to and that it does not list setup.self for, as they were. A role of which
- * nothing is known is left out: what it has running here is then ended like any leftover. Says in
+ * `kept` has a claim to and that it does not list setup.self for, as they were. A role whose
+ * definition is lost is added without resources if it has records of more than addresses. Says in
  * the log what becomes of each. Blocks.
  */
 void retire_open(struct retire *retire, const struct retire_settings *settings,
                  const struct config *file, const struct kept *kept);
+
+/* The same for what settings->remains has gained since; before the member is initialized. */
+void retire_load(struct retire *retire, const struct kept *kept);
 
 /* Adds to `config` what retire_open would for a claim to this role. Changes no file. Blocks. */
 void retire_foresee(struct config *config, const char *run_dir, uint64_t role);

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What a daemon finds and cannot stop, or an edit drops and cannot stop, is a problem in status
+until it is down or cleared. It holds up neither the daemon nor any other role."""
+
+import re
+import signal
+
+import pytest
+
+from lab import Role
+from test_edits import scene  # noqa: F401 (a fixture)
+
+
+def problems(cluster, name):
+    code, out, _ = cluster.command(name, "status")
+    return out if code == 3 else ""
+
+
+def wait_problem(cluster, text, *names):
+    for name in names:
+        cluster.wait_for(lambda: re.search(text, problems(cluster, name)),
+                         lambda: f"{name} reports {text}: {cluster.command(name, 'status')}")
+
+
+def wait_no_problem(cluster):
+    for name in ("alpha", "beta", "w1"):
+        cluster.wait_for(lambda: cluster.command(name, "status")[0] in (0, 6),
+                         lambda: f"{name} has no problem: {cluster.command(name, 'status')}")
+
+
+def web_and_mail(scene):
+    web = Role("web", resources={"data": scene.script("data")})
+    mail = Role("mail", nodes=["alpha"], resources={"mta": scene.process("mta")})
+    cluster = scene.boot(web, mail)
+    return cluster, web, cluster.members["alpha"].directory / "run"
+
+
+@pytest.mark.parametrize("has_lease", [False, True], ids=["crash", "reload"])
+def test_a_role_whose_definition_is_lost_holds_up_no_other(scene, has_lease):
+    cluster, web, run = web_and_mail(scene)
+    scene.hold("data")
+    cluster.roles.remove(web)
+    (run / "running.ini").write_text("[what")
+    if has_lease:
+        scene.reload()
+        scene.wait("alpha data stop 1")
+        scene.stays()
+    else:
+        cluster.members["alpha"].daemon.kill_both()
+        (run / "memory").unlink()
+        cluster.write_configuration("alpha")
+        cluster.start("alpha")
+        scene.wait("alpha data stop 1", "alpha mta start 1")
+        wait_problem(cluster, "web may still run on alpha", "alpha", "w1")
+    assert cluster.status("alpha").owner("mail") == "alpha"
+    scene.let_go("data")
+    scene.wait("alpha data end 1")
+    cluster.wait_up("web", "beta", seen_by="w1")
+
+
+@pytest.mark.parametrize("spoil", [lambda text: text[:40],
+                                   lambda text: text.replace("\ntype ", "\ntype x")],
+                         ids=["damaged", "unknown"])
+def test_an_unusable_record_may_still_run_until_it_is_cleared(scene, spoil):
+    cluster, _, run = web_and_mail(scene)
+    record = run / "left.script.data"
+    record.write_text(spoil(record.read_text()))
+    scene.reload()
+    wait_problem(cluster, "web may still run on alpha", "alpha", "w1")
+    scene.reload()
+    scene.stays()
+    assert scene.events() == []
+    wait_problem(cluster, "web may still run on alpha", "alpha", "w1")
+    (scene.place / "up-alpha-data-1").unlink()
+    cluster.must("w1", "clear", "web", "alpha")
+    cluster.wait_for(lambda: any("data start" in line for line in scene.events()), "web starts")
+    wait_no_problem(cluster)
+    assert not any("mta" in line for line in scene.events())
+
+
+def test_a_damaged_record_of_no_role_is_cleared_under_the_name_of_its_resource(scene):
+    cluster, _, run = web_and_mail(scene)
+    cluster.end_daemon("alpha")
+    (run / "left.process.old").write_text("what")
+    cluster.start("alpha")
+    wait_problem(cluster, "old may still run on alpha", "alpha")
+    cluster.wait_up("mail", "alpha")
+    cluster.must("alpha", "clear", "old", "alpha")
+    wait_no_problem(cluster)
+
+
+def test_an_address_that_cannot_be_removed_holds_up_no_other_role(scene):
+    address = "10.77.0.100/24"
+    mail = Role("mail", nodes=["alpha"], resources={"mta": scene.process("mta")})
+    cluster = scene.boot(Role("web", address), mail)
+    cluster.must("w1", "stop", "web")
+    cluster.end_daemon("alpha", signal.SIGTERM)
+    alpha = cluster.members["alpha"]
+    cluster.inside("alpha", ["ip", "address", "add", address, "dev", "eth0"])
+    wrapper = scene.place / "without-net-admin"
+    wrapper.write_text(f'#!/bin/sh\nexec setpriv --bounding-set -net_admin --inh-caps -all '
+                       f'{alpha.binary} "$@"\n')
+    wrapper.chmod(0o755)
+    alpha.binary = wrapper
+    cluster.start("alpha")
+    scene.wait("alpha mta start 1")
+    wait_problem(cluster, "web may still run on alpha", "alpha", "w1")
+    cluster.inside("alpha", ["ip", "address", "del", address, "dev", "eth0"])
+    cluster.must("w1", "clear", "web", "alpha")
+    wait_no_problem(cluster)
