@@ -218,7 +218,8 @@ void request_typed(struct step *step, const struct event *event)
 	bool about_role =
 	    event->as.request.kind != REQUEST_PAUSE && event->as.request.kind != REQUEST_RESUME;
 	uint8_t r = event->as.request.role;
-	assert(!about_role || r < m->setup->role_count);
+	assert(!about_role || r < m->setup->role_count ||
+	       (event->as.request.kind == REQUEST_CLEAR && r < m->role_count));
 	if (m->request_count == REQUESTS_MAX) {
 		struct answer refused = {.requester = m->self_id, .verdict = VERDICT_TABLE_FULL};
 		step_answer(step, event->as.request.handle, refused);
@@ -227,7 +228,7 @@ void request_typed(struct step *step, const struct event *event)
 	m->requests[m->request_count++] = (struct own_request){
 	    .request = {.id = (uint64_t)m->incarnation << 32 | ++m->request_counter,
 	                .kind = event->as.request.kind,
-	                .role = about_role ? m->setup->roles[r].id : 0,
+	                .role = about_role ? m->roles[r].id : 0,
 	                .target = event->as.request.target == NO_MEMBER
 	                              ? 0
 	                              : m->setup->members[event->as.request.target].id},

@@ -15,6 +15,7 @@
 #include "proto/placement.h"
 #include "proto/quarantine.h"
 #include "proto/rank.h"
+#include "proto/roles.h"
 #include "proto/silent_paths.h"
 #include "proto/step.h"
 #include "proto/wire.h"
@@ -171,6 +172,20 @@ bool member_may_still_run(const struct member *m, uint8_t role, uint8_t node, st
 	return heard->known && heard->report.may_run &&
 	       !instant_before(heard->at, m->peers[node].fencing.off_at) &&
 	       (is_listed || instant_before(now, heard->fresh_until));
+}
+
+bool member_is_releasing(const struct member *m, uint8_t role, uint8_t node, struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[node].roles[role];
+	if (node == m->setup->self)
+		return m->roles[role].claim.state == CLAIM_RELEASING;
+	return heard->known && heard->report.claim == CLAIM_RELEASING &&
+	       instant_before(now, heard->fresh_until);
+}
+
+uint8_t member_find_role(const struct member *m, uint64_t id)
+{
+	return roles_find(m, id);
 }
 
 static void view_candidate(const struct member *m, uint8_t r, uint8_t member, struct instant now,

@@ -52,16 +52,24 @@ static void warn_of_retired(cJSON *problems, const struct status_sources *from, 
 {
 	const struct setup *setup = &from->config->setup;
 	const bool is_named = view->setup_role < setup->role_count;
+	const bool is_removed = !is_named || setup->roles[view->setup_role].forgotten;
+	const char *name = is_named ? setup->roles[view->setup_role].name : "a removed role";
 	char sentence[SENTENCE_BYTES];
 
 	for (uint8_t i = 0; i < setup->member_count; i++) {
-		if (is_candidate(view, i) || !member_may_still_run(from->member, role, i, now))
+		const bool may_run = member_may_still_run(from->member, role, i, now);
+
+		if (may_run && !is_candidate(view, i))
+			(void)snprintf(sentence, sizeof sentence,
+			               "%s may still run on %s: its stop has not succeeded; see "
+			               "`failoverd status` there",
+			               name, setup->members[i].name);
+		else if (!may_run && is_removed && member_is_releasing(from->member, role, i, now))
+			(void)snprintf(sentence, sizeof sentence,
+			               "%s is not down yet: stopping on %s", name,
+			               setup->members[i].name);
+		else
 			continue;
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s may still run on %s: its stop has not succeeded; see `failoverd "
-		               "status` there",
-		               is_named ? setup->roles[view->setup_role].name : "a removed role",
-		               setup->members[i].name);
 		json_sentence(problems, sentence);
 	}
 }

@@ -21,6 +21,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/version.h"
 #include "proto/event.h"
+#include "proto/view.h"
 
 struct verb {
 	const char *name;
@@ -126,13 +127,27 @@ static void submit(struct verbs *verbs, struct control_client *client,
 	verbs->settings.hooks.step(verbs->settings.hooks.context, &event);
 }
 
+/* A role that the file does not have, but that another member has reported. */
+static bool find_removed(const struct verbs *verbs, const char *name, struct answer_about *about)
+{
+	const uint8_t role = member_find_role(verbs->settings.member, name_id(name));
+
+	if (role == ROLES_MAX || role < verbs->settings.config->setup.role_count)
+		return false;
+	about->role = role;
+	(void)snprintf(about->removed, sizeof about->removed, "%.*s", NAME_BYTES - 1, name);
+	return true;
+}
+
 static void verb_command(struct verbs *verbs, struct control_client *client,
                          const struct verb *verb, const struct control_request *request)
 {
 	struct answer_about about = {
 	    .kind = verb->kind, .target = NO_MEMBER, .limit = request->limit};
+	const bool is_removed =
+	    about.kind == REQUEST_CLEAR && find_removed(verbs, request->role, &about);
 
-	if (verb->needs_role) {
+	if (verb->needs_role && !is_removed) {
 		about.role = names_role(&verbs->settings.config->setup, client, request->role);
 		if (about.role == ROLES_MAX)
 			return;
@@ -142,7 +157,7 @@ static void verb_command(struct verbs *verbs, struct control_client *client,
 		if (about.target == NO_MEMBER)
 			return;
 	}
-	if (about.kind == REQUEST_CLEAR) {
+	if (about.kind == REQUEST_CLEAR && !is_removed) {
 		const struct status_sources sources =
 		    verbs->settings.hooks.sources(verbs->settings.hooks.context);
 

@@ -201,6 +201,8 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	    .why = unfit_sentences[why],
 	};
 
+	if (about->removed[0] != '\0')
+		words.role = about->removed;
 	constraint_text(setup, about->constraint, constraint);
 	if (why == UNFIT_CONSTRAINT && constraint[0] != '\0')
 		words.why = constraint;

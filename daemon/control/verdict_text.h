@@ -15,8 +15,9 @@
 /* What was asked, to explain what was answered. */
 struct answer_about {
 	enum request_kind kind;
-	uint8_t role;   /* index of setup.roles; ignored for pause and resume */
-	uint8_t target; /* index of a member; NO_MEMBER: none was named */
+	uint8_t role;             /* index of setup.roles; ignored for pause and resume */
+	uint8_t target;           /* index of a member; NO_MEMBER: none was named */
+	char removed[NAME_BYTES]; /* the name of `role` if the setup lacks it; else "" */
 	struct span limit;
 	struct constraint constraint; /* what is known to keep the role from the target */
 	bool is_unowned;              /* nobody has the role */

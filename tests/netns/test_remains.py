@@ -108,3 +108,36 @@ def test_an_address_that_cannot_be_removed_holds_up_no_other_role(scene):
     cluster.inside("alpha", ["ip", "address", "del", address, "dev", "eth0"])
     cluster.must("w1", "clear", "web", "alpha")
     wait_no_problem(cluster)
+
+
+def test_a_removed_role_is_a_problem_while_it_stops(scene):
+    cluster, web, _ = web_and_mail(scene)
+    scene.hold("data")
+    cluster.roles.remove(web)
+    scene.reload("beta", "w1", "alpha")
+    wait_problem(cluster, "web is not down yet: stopping on alpha", "alpha")
+    wait_problem(cluster, "a removed role is not down yet: stopping on alpha", "beta", "w1")
+    scene.let_go("data")
+    wait_no_problem(cluster)
+
+
+def unstoppable(scene, name, **more):
+    """Its stop fails while the file stuck exists, and it has no status that could contradict."""
+    return {"type": "script", "start": f"{scene.program} start {name} 1", **more,
+            "stop": f"/bin/sh -c '! test -e {scene.place}/stuck && {scene.program} stop {name} 1'"}
+
+
+@pytest.mark.parametrize("edit", ["removed", "given away"])
+def test_a_role_that_left_the_node_is_cleared_on_any_member(scene, edit):
+    web = Role("web", resources={"data": unstoppable(scene, "data")})
+    cluster = scene.boot(web, Role("mail", resources={"mta": scene.process("mta")}))
+    (scene.place / "stuck").touch()
+    if edit == "removed":
+        cluster.roles.remove(web)
+    else:
+        web.nodes = ["beta"]
+    scene.reload("beta", "w1", "alpha")
+    wait_problem(cluster, "may still run on alpha", "w1")
+    assert "there is no role wed" in cluster.command("w1", "clear", "wed", "alpha")[2]
+    assert "web on alpha" in cluster.must("w1", "clear", "web", "alpha")
+    wait_no_problem(cluster)
