@@ -242,6 +242,10 @@ static void say_more(struct daemon *daemon)
 	matcher_say(daemon->matcher, &daemon->page, now);
 	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, find_stray, daemon},
 	                  &daemon->leases, &daemon->page, now);
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		resource_news_say_unstopped(&daemon->resource_news, r,
+		                            runner_unstopped(daemon->runner, r), &daemon->page,
+		                            now);
 	receipt_say(&daemon->admission, &daemon->config.setup, &daemon->page, now);
 }
 

@@ -234,6 +234,26 @@ static bool is_missing(const struct role_view *view, const struct resource_repor
 	       report->seconds > 0;
 }
 
+static void warn_of_unstopped(cJSON *problems, const struct status_sources *from, uint8_t role,
+                              uint8_t owner, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const char *node = setup->members[owner].name;
+	const char *name = owner == setup->self
+	                       ? runner_unstopped(from->runner, role)
+	                       : resource_news_unstopped(from->resource_news, role, owner, now);
+	char sentence[SENTENCE_BYTES];
+
+	if (name == NULL)
+		return;
+	(void)snprintf(
+	    sentence, sizeof sentence,
+	    "%s may still run on %s: its stop after an edit has failed; stop it by hand, "
+	    "then run `failoverd clear %s %s`",
+	    name, node, setup->roles[role].name, node);
+	json_sentence(problems, sentence);
+}
+
 void status_missing(cJSON *problems, cJSON *warnings, const struct status_sources *from,
                     const struct role_view *view, struct instant now)
 {
@@ -242,6 +262,8 @@ void status_missing(cJSON *problems, cJSON *warnings, const struct status_source
 	char sentence[SENTENCE_BYTES];
 	bool is_reported = false;
 
+	if (view->owner != NO_MEMBER)
+		warn_of_unstopped(problems, from, role, view->owner, now);
 	if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
 		return;
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {

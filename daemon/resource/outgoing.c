@@ -26,6 +26,7 @@ struct entry {
 	struct group group;
 	uint8_t role;
 	bool is_open, is_busy, is_down;
+	bool is_optional; /* as recorded, and in the file if that still has it */
 	/* Owned: the `stop` command of an earlier worker. It may finish, but its exit status is
 	 * lost, so the command is run again. NULL: there is none. */
 	struct task *earlier_stop;
@@ -76,15 +77,48 @@ static void kill_entry(struct entry *entry, struct span limit)
 	entry->resource.ops->kill(&entry->resource, limit);
 }
 
+/* A shared resource may be the leader's own, whichever role it is recorded for. */
+static bool needs(const struct entry *one, const struct entry *other)
+{
+	return place_needs(&one->record.place, other->config.name) ||
+	       (!one->record.place.is_shared &&
+	        transition_follows(&one->outgoing->site->config->setup, one->role, other->role));
+}
+
+/* Whether its role can run while it does not stop. */
+static bool is_dispensable(const struct entry *entry)
+{
+	const struct outgoing *outgoing = entry->outgoing;
+	for (size_t i = 0; i < outgoing->count; i++) {
+		const struct entry *other = &outgoing->entries[i];
+		if (!other->is_down && !other->is_optional && needs(entry, other))
+			return false;
+	}
+	return entry->is_optional;
+}
+
+static void note_failure(struct entry *entry, bool is_stuck)
+{
+	struct outgoing *outgoing = entry->outgoing;
+	const bool is_final = is_stuck || entry->resource.is_stop_final;
+	outgoing->events.stop_failed(outgoing->events.context, &entry->resource,
+	                             is_final && !is_dispensable(entry));
+	if (entry->is_optional) {
+		outgoing->has_news = true;
+		proceed_soon(outgoing);
+	}
+}
+
 static void note_stuck(struct entry *entry)
 {
 	const struct outgoing *outgoing = entry->outgoing;
 	struct resource *resource = &entry->resource;
 	log_write(outgoing->site->log, LEVEL_ERROR,
-	          "resource %s: cannot be stopped, so role %s waits%s%s", entry->config.name,
-	          resource->role, resource->detail[0] == '\0' ? "" : ": ", resource->detail);
+	          "resource %s: cannot be stopped, so role %s cannot be released%s%s",
+	          entry->config.name, resource->role, resource->detail[0] == '\0' ? "" : ": ",
+	          resource->detail);
 	resource->may_run = true;
-	outgoing->events.stop_failed(outgoing->events.context, resource, true);
+	note_failure(entry, true);
 }
 
 static void carry_out(struct entry *entry)
@@ -129,8 +163,7 @@ static void hear_report(struct resource *resource, enum group_report report)
 
 static void hear_stop_failed(struct resource *resource)
 {
-	const struct entry *entry = resource->owner;
-	entry->outgoing->events.stop_failed(entry->outgoing->events.context, resource, false);
+	note_failure(resource->owner, false);
 }
 
 static void hear_times(struct resource *resource)
@@ -188,14 +221,6 @@ static void on_earlier_gone(void *context)
 static bool is_waiting(const struct entry *entry)
 {
 	return entry->group.phase == GROUP_STARTING && entry->earlier_stop == NULL;
-}
-
-/* A shared resource may be the leader's own, whichever role it is recorded for. */
-static bool needs(const struct entry *one, const struct entry *other)
-{
-	return place_needs(&one->record.place, other->config.name) ||
-	       (!one->record.place.is_shared &&
-	        transition_follows(&one->outgoing->site->config->setup, one->role, other->role));
 }
 
 static bool is_needed(const struct outgoing *outgoing, const struct entry *entry)
@@ -304,6 +329,25 @@ bool outgoing_has_role(struct outgoing *outgoing, uint8_t role)
 	return false;
 }
 
+const struct resource *outgoing_failed(struct outgoing *outgoing, uint8_t role)
+{
+	const struct resource *resource;
+	for (size_t at = 0; (resource = outgoing_next(outgoing, &at)) != NULL;)
+		if (resource_role(resource) == role && resource->may_run)
+			return resource;
+	return NULL;
+}
+
+bool outgoing_holds_role(struct outgoing *outgoing, uint8_t role)
+{
+	const struct resource *resource;
+	for (size_t at = 0; (resource = outgoing_next(outgoing, &at)) != NULL;)
+		if (resource_role(resource) == role &&
+		    (!is_dispensable(resource->owner) || outgoing_failed(outgoing, role) == NULL))
+			return true;
+	return false;
+}
+
 const struct resource *outgoing_find(struct outgoing *outgoing, const char *name)
 {
 	const struct resource *resource;
@@ -313,11 +357,18 @@ const struct resource *outgoing_find(struct outgoing *outgoing, const char *name
 	return NULL;
 }
 
+/* It must not keep a critical resource from restarting for ever. */
+static bool is_passed_over(const struct resource *resource)
+{
+	return resource->may_run && is_dispensable(resource->owner);
+}
+
 bool outgoing_restarts_with(struct outgoing *outgoing, const char *name)
 {
 	const struct resource *resource;
 	for (size_t at = 0; (resource = outgoing_next(outgoing, &at)) != NULL;)
-		if (place_restarts_with(&resource->recorded->place, name))
+		if (!is_passed_over(resource) &&
+		    place_restarts_with(&resource->recorded->place, name))
 			return true;
 	return false;
 }
@@ -376,6 +427,14 @@ static void begin_group(struct entry *entry)
 	            (enum group_found[GROUP_SLOTS_MAX]){FOUND_UP}, platform_now());
 }
 
+static bool is_optional(const struct config *config, const struct transition_step *step)
+{
+	struct leftover_place now = {.is_optional = true};
+	if (step->config != NULL)
+		place_find(config, step->config, &now);
+	return step->record.place.is_optional && now.is_optional;
+}
+
 static enum code open_entry(struct entry *entry, const struct transition_step *step,
                             struct error *error)
 {
@@ -391,6 +450,7 @@ static enum code open_entry(struct entry *entry, const struct transition_step *s
 	enum group_found found;
 	entry->record = step->record;
 	entry->role = step->role;
+	entry->is_optional = is_optional(site->config, step);
 	enum code code = define(entry, step, error);
 	if (code != CODE_OK)
 		return code;

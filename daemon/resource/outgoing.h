@@ -13,9 +13,9 @@ struct outgoing;
 
 struct outgoing_events {
 	void *context;
-	void (*gone)(void *context); /* one of them is down; from the loop */
-	/* Its `may_run` is set. `is_stuck`: it has outlasted its stop_timeout and a kill. */
-	void (*stop_failed)(void *context, const struct resource *resource, bool is_stuck);
+	void (*gone)(void *context); /* one is down, or holds its role no more; from the loop */
+	/* Its `may_run` is set. `is_fatal`: its role cannot run until an operator acts. */
+	void (*stop_failed)(void *context, const struct resource *resource, bool is_fatal);
 	void (*stuck)(void *context, uint8_t role); /* as in struct runner_hooks */
 };
 
@@ -36,6 +36,11 @@ void outgoing_release(struct outgoing *outgoing, uint8_t role, struct occasion o
  * tells the role of each. */
 struct resource *outgoing_next(struct outgoing *outgoing, size_t *at);
 bool outgoing_has_role(struct outgoing *outgoing, uint8_t role);
+/* Whether the role must not start anything yet. One that is not critical holds it only until its
+ * stop has failed. */
+bool outgoing_holds_role(struct outgoing *outgoing, uint8_t role);
+/* One of the role that may still run; NULL: none. */
+const struct resource *outgoing_failed(struct outgoing *outgoing, uint8_t role);
 /* The one of that name; NULL: none. */
 const struct resource *outgoing_find(struct outgoing *outgoing, const char *name);
 /* Whether one is a dependent of the resource of that name. */

@@ -101,6 +101,7 @@ bool place_is_shared(const struct config *config, const struct config_resource *
 void place_find(const struct config *config, const struct config_resource *resource,
                 struct leftover_place *place)
 {
+	bool is_critical = false;
 	memset(place, 0, sizeof *place);
 	place->identity = digest_identity(resource);
 	place->is_shared = place_is_shared(config, resource);
@@ -108,6 +109,8 @@ void place_find(const struct config *config, const struct config_resource *resou
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 			if (&config->resources[config->roles[r].resources[i]] != resource)
 				continue;
+			is_critical = is_critical || config_is_critical(config, r, i);
+			place->is_optional = !is_critical;
 			add_of_role(place, config, r, i);
 			/* Else it would need what needs it there. */
 			if (belongs_to_leader(config, r, config->roles[r].resources[i]))

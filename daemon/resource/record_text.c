@@ -63,6 +63,7 @@ static const struct field {
     {"shared",    FORM_U64,   offsetof(struct leftover, place.is_shared), 8},
     {"needs",     FORM_TEXT,  offsetof(struct leftover, place.needs), NEEDS_BYTES},
     {"advised",   FORM_U64,   offsetof(struct leftover, is_timeout_advised), 8},
+    {"optional",  FORM_U64,   offsetof(struct leftover, place.is_optional), 8},
     /* clang-format on */
 };
 

@@ -27,8 +27,9 @@ enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };
 
 /* What the configuration said about the place of a resource among the others. */
 struct leftover_place {
-	uint64_t identity;  /* digest_identity */
-	uint64_t is_shared; /* by several roles */
+	uint64_t identity;    /* digest_identity */
+	uint64_t is_shared;   /* by several roles */
+	uint64_t is_optional; /* critical for none of its roles */
 	/* The names of the resources that must outlast it. Each is followed by "!" if it restarts
 	 * with that one, and else by ",". */
 	char needs[NEEDS_BYTES];

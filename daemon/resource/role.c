@@ -102,9 +102,7 @@ static void hear_fitness(struct resource *resource)
 	struct local_role *role = resource->owner;
 	struct group_slot *slot = &role->group.slots[resource->slot];
 	const bool was_omitted = slot->is_omitted;
-	slot->is_omitted =
-	    !resource->is_fit &&
-	    role_consequence(role, resource->slot, TROUBLE_UNFIT) == CONSEQUENCE_OMISSION;
+	slot->is_omitted = role_omits(role, resource->slot);
 	if (slot->is_omitted != was_omitted)
 		role_narrate_omission(role, resource);
 	role->untold.fitness = true;
@@ -415,13 +413,21 @@ void role_release(struct local_role *role, uint64_t epoch, bool forced, struct s
 	role_carry_out(role);
 }
 
+static bool omits_any(const struct local_role *role)
+{
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (role->group.slots[i].is_omitted)
+			return true;
+	return false;
+}
+
 void role_resume(struct local_role *role)
 {
 	if (role->is_release_due && !outgoing_has_role(role->site->outgoing, role->index)) {
 		role->is_release_due = false;
 		group_release(&role->group, role->group.release_epoch, false, (struct span){0},
 		              platform_now());
-	} else if (role->group.is_held || role->group.pinned != 0) {
+	} else if (role->group.is_held || role->group.pinned != 0 || omits_any(role)) {
 		role_hold(role);
 		on_alarm(role);
 	}

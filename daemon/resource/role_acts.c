@@ -202,8 +202,20 @@ static void act_released(struct local_role *role, const struct group_act *act)
 		on_released(role);
 }
 
+bool role_omits(const struct local_role *role, uint8_t slot)
+{
+	const struct resource *resource = &role->resources[slot];
+	struct outgoing *outgoing = role->site->outgoing;
+	return (!resource->is_fit || (role->group.slots[slot].state != SLOT_UP &&
+	                              outgoing_failed(outgoing, role->index) != NULL &&
+	                              outgoing_collides(outgoing, resource->config))) &&
+	       role_consequence(role, slot, TROUBLE_UNFIT) == CONSEQUENCE_OMISSION;
+}
+
 void role_hold(struct local_role *role)
 {
+	for (uint8_t i = 0; role->site->outgoing != NULL && i < role->group.count; i++)
+		role->group.slots[i].is_omitted = role_omits(role, i);
 	role->group.is_held = role->awaits_hook || role->awaits_leader ||
 	                      role->site->is_blocked(role->site, role->index);
 	role->group.pinned = 0;
@@ -319,9 +331,9 @@ void role_hear_stop_failed(struct resource *resource)
 
 /* The role can start nothing, so it fails; its release then shows every member what may still
  * run. */
-void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_stuck)
+void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_fatal)
 {
-	if (!role->is_release_due && (is_stuck || outgoing->is_stop_final)) {
+	if (!role->is_release_due && is_fatal) {
 		snprintf(role->untold.why, sizeof role->untold.why, "resource %s cannot be stopped",
 		         outgoing->config->name);
 		role->untold.failed = true;

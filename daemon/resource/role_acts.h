@@ -26,11 +26,14 @@ void role_note_stopped(const struct local_role *role);
 /* See struct resource_listener. */
 void role_hear_stop_failed(struct resource *resource);
 /* The same for an outgoing resource; see struct outgoing_events. */
-void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_stuck);
+void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_fatal);
 /* For the next time at which the group, or a maintenance, wants to be woken. */
 void role_set_alarm(struct local_role *role);
 /* Holds up its start and its restarts, or lets them continue at the next call of the group. */
 void role_hold(struct local_role *role);
+/* Whether it is not critical and cannot start now: it is unfit, or its earlier version may still
+ * run. */
+bool role_omits(const struct local_role *role, uint8_t slot);
 /* Its hook, if it has one, which holds up starts and releases. */
 enum code role_open_hook(struct local_role *role, struct error *error);
 /* Whether role_tell has something to tell. */

@@ -150,11 +150,19 @@ static bool is_blocked(struct role_site *site, uint8_t index)
 {
 	const struct runner *runner = (struct runner *)site;
 	const struct local_role *role = &runner->roles[index];
-	if (role->is_retiring || outgoing_has_role(site->outgoing, index))
+	if (role->is_retiring || outgoing_holds_role(site->outgoing, index))
 		return true;
+	/* What it has adopted in place of its own outgoing ones is not down, but waiting. */
+	for (uint8_t i = 0; outgoing_has_role(site->outgoing, index) && i < role->group.count; i++)
+		if (role->group.slots[i].state == SLOT_WAITING &&
+		    !role->group.slots[i].is_omitted &&
+		    outgoing_collides(site->outgoing, role->resources[i].config))
+			return true;
 	for (uint8_t i = 0; runner->has_remains && i < role->group.count; i++)
 		if (role->group.slots[i].state == SLOT_DOWN &&
-		    (outgoing_collides(site->outgoing, role->resources[i].config) ||
+		    ((outgoing_collides(site->outgoing, role->resources[i].config) &&
+		      !(role->group.slots[i].is_omitted &&
+		        outgoing_failed(site->outgoing, index) != NULL)) ||
 		     has_outgoing_dependents(site, &role->resources[i]) ||
 		     is_name_retiring(runner, &role->resources[i])))
 			return true;
@@ -173,10 +181,10 @@ static void on_outgoing_gone(void *context)
 	resume_all(context);
 }
 
-static void on_outgoing_failed(void *context, const struct resource *resource, bool is_stuck)
+static void on_outgoing_failed(void *context, const struct resource *resource, bool is_fatal)
 {
 	struct runner *runner = context;
-	role_hear_outgoing(&runner->roles[resource_role(resource)], resource, is_stuck);
+	role_hear_outgoing(&runner->roles[resource_role(resource)], resource, is_fatal);
 }
 
 /* As for other resources, only a release that hangs is escalated. */
@@ -233,6 +241,12 @@ enum code runner_review(struct runner *runner, const uint64_t *adopted, struct e
 bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource)
 {
 	return outgoing_collides(runner->site.outgoing, resource);
+}
+
+const char *runner_unstopped(const struct runner *runner, uint8_t role)
+{
+	const struct resource *failed = outgoing_failed(runner->site.outgoing, role);
+	return failed == NULL || runner->roles[role].is_releasing ? NULL : failed->config->name;
 }
 
 enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error)

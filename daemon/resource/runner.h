@@ -161,6 +161,9 @@ struct role_times {
 	bool is_blocked;         /* a stop has failed, and only an operator can help */
 };
 struct role_times runner_times(const struct runner *runner, uint8_t role);
+/* The name of a resource that an edit has dropped or changed and whose stop has failed, unless its
+ * role is being released; borrowed. NULL: there is none. */
+const char *runner_unstopped(const struct runner *runner, uint8_t role);
 
 /* The times that the agent of a resource advises; NULL: none are known here. Borrowed until the
  * runner is closed. */

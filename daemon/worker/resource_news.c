@@ -4,6 +4,7 @@
  */
 #include "daemon/worker/resource_news.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "proto/setup.h"
@@ -25,6 +26,10 @@ void resource_news_open(struct resource_news *news, const struct config *config)
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
 		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
 			news->role_of[config->roles[r].resources[i]] = r;
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		news->ids[CONFIG_RESOURCES_MAX + r] = name_id("(unstopped)");
+		news->role_of[CONFIG_RESOURCES_MAX + r] = r;
+	}
 }
 
 uint32_t resource_news_seconds(const struct resource_view *view, struct instant now)
@@ -95,6 +100,28 @@ void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
 	}
 }
 
+/* Its end is said once; if that page is lost, the last report goes stale. */
+void resource_news_say_unstopped(struct resource_news *news, uint8_t role, const char *name,
+                                 struct heartbeat *page, struct instant now)
+{
+	const uint8_t subject = (uint8_t)(CONFIG_RESOURCES_MAX + role);
+	if ((name == NULL && news->said[subject].state != RESOURCE_FAILED) ||
+	    page->fenced_count != 0 || page->resource_count == RESOURCES_SAID_MAX)
+		return;
+	struct resource_view view = {.state = name != NULL ? RESOURCE_FAILED : RESOURCE_DOWN};
+	(void)snprintf(view.detail, sizeof view.detail, "%s", name != NULL ? name : "");
+	(void)say_one(news, subject, &view, page, now);
+}
+
+const char *resource_news_unstopped(const struct resource_news *news, uint8_t role, uint8_t member,
+                                    struct instant now)
+{
+	const struct resource_heard *heard =
+	    resource_news_find(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), member, now);
+	return heard != NULL && heard->report.state == RESOURCE_FAILED ? heard->report.detail
+	                                                               : NULL;
+}
+
 static bool is_about(const struct resource_news *news, uint8_t resource,
                      const struct resource_report *report)
 {
@@ -143,7 +170,7 @@ void resource_news_hear(struct resource_news *news, const struct heartbeat *page
 {
 	for (uint8_t i = 0; i < page->resource_count; i++) {
 		const struct resource_report *report = &page->resources[i];
-		for (uint8_t r = 0; r < news->config->resource_count; r++)
+		for (uint8_t r = 0; r < CONFIG_RESOURCES_MAX + news->config->setup.role_count; r++)
 			if (is_about(news, r, report))
 				keep(news, &(struct resource_heard){.is_known = true,
 				                                    .resource = r,

@@ -38,13 +38,16 @@ struct resource_heard {
 /* Of one member; any more are not named. */
 enum { STRAYS_HEARD_MAX = CONFIG_ROLE_RESOURCES_MAX };
 
+/* After the resources, one for each role: what resource_news_say_unstopped reports. */
+enum { NEWS_SUBJECTS = CONFIG_RESOURCES_MAX + ROLES_MAX };
+
 struct resource_news {
 	const struct config *config; /* borrowed */
-	uint64_t ids[CONFIG_RESOURCES_MAX];
-	uint8_t role_of[CONFIG_RESOURCES_MAX]; /* ROLES_MAX: of none */
-	uint8_t next;                          /* whose turn it is to be said */
-	struct resource_said said[CONFIG_RESOURCES_MAX];
-	struct resource_heard heard[CONFIG_RESOURCES_MAX];
+	uint64_t ids[NEWS_SUBJECTS];
+	uint8_t role_of[NEWS_SUBJECTS]; /* ROLES_MAX: of none */
+	uint8_t next;                   /* whose turn it is to be said */
+	struct resource_said said[NEWS_SUBJECTS];
+	struct resource_heard heard[NEWS_SUBJECTS];
 	struct resource_heard strays[MEMBERS_MAX][STRAYS_HEARD_MAX];
 };
 
@@ -62,6 +65,12 @@ struct resource_eyes {
  * there is room. */
 void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
                        const struct leases *leases, struct heartbeat *page, struct instant now);
+/* Likewise `name`, as runner_unstopped gives it: the others' files may not have that resource. */
+void resource_news_say_unstopped(struct resource_news *news, uint8_t role, const char *name,
+                                 struct heartbeat *page, struct instant now);
+/* That name, as the member has reported it; NULL and borrowed as for resource_news_find. */
+const char *resource_news_unstopped(const struct resource_news *news, uint8_t role, uint8_t member,
+                                    struct instant now);
 /* Of a page that was let in, from that member. */
 void resource_news_hear(struct resource_news *news, const struct heartbeat *page, uint8_t member,
                         struct instant now);

@@ -141,3 +141,46 @@ def test_a_role_that_left_the_node_is_cleared_on_any_member(scene, edit):
     assert "there is no role wed" in cluster.command("w1", "clear", "wed", "alpha")[2]
     assert "web on alpha" in cluster.must("w1", "clear", "web", "alpha")
     wait_no_problem(cluster)
+
+
+def drop_optional(scene, replacement=None):
+    """The same edit changes a critical resource, which has to start again all the same."""
+    web = Role("web", resources={
+        "db": scene.process("db"),
+        "opt": unstoppable(scene, "opt", critical="no", stop_timeout="1s"),
+        "app": scene.process("app")})
+    cluster = scene.boot(web)
+    (scene.place / "stuck").touch()
+    web.resources["app"] = scene.process("app", 2)
+    if replacement:
+        web.resources["opt"] = replacement
+    else:
+        del web.resources["opt"]
+    scene.reload("beta", "w1", "alpha")
+    scene.wait("alpha app start 2")
+    wait_problem(cluster, "opt may still run on alpha", "alpha", "beta", "w1")
+    return cluster
+
+
+def test_an_optional_resource_that_cannot_be_stopped_blocks_only_a_release(scene):
+    cluster = drop_optional(scene)
+    scene.stays(7)  # the stop is given up after stop_timeout and 5 s
+    assert cluster.status("w1").role("web")["phase"] == "up"
+    scene.crash("db")
+    scene.wait("alpha db start 1")
+    cluster.wait_up("web", "alpha")
+    cluster.must("w1", "move", "web", "beta")
+    wait_problem(cluster, "web may still run on alpha", "w1")
+    assert "beta db start 1" not in scene.events()
+    cluster.must("w1", "clear", "web", "alpha")
+    scene.wait("beta app start 2")
+    wait_no_problem(cluster)
+
+
+def test_an_edited_optional_resource_starts_once_its_old_version_is_cleared(scene):
+    cluster = drop_optional(scene, scene.script("opt", 2, critical="no"))
+    assert "alpha opt start 2" not in scene.events()
+    cluster.must("w1", "clear", "web", "alpha")
+    scene.wait("alpha opt start 2")
+    wait_no_problem(cluster)
+    assert "alpha db TERM 1" not in scene.events()
