@@ -45,6 +45,11 @@ struct watched {
 	char owner[NAME_BYTES];
 	double restarts;         /* on that owner; more than these are new */
 	struct instant up_since; /* INSTANT_NEVER: it is not up */
+	double incarnation;      /* of that owner, as last seen */
+	bool is_switched;        /* the owner or its daemon has been replaced */
+	/* Unchanged resources that a maintenance had left down before, by name_id. */
+	uint64_t excused[CONFIG_ROLE_RESOURCES_MAX];
+	unsigned excused_count;
 };
 
 struct verification {
@@ -170,6 +175,30 @@ static double count_restarts(const cJSON *status, const char *role, const cJSON 
 	return count;
 }
 
+static bool is_left_down(const cJSON *resource)
+{
+	return view_is(resource, "failure_ignored") || has_text(resource, "state", "failed");
+}
+
+/* The first critical resource that has failed with the new file and is not being restarted, as in a
+ * maintenance; NULL: there is none. */
+static const cJSON *find_left_down(const cJSON *status, const struct watched *role)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, view_get(status, "resources"))
+	{
+		bool is_new = role->is_switched && is_critical_in(resource, role->name) &&
+		              is_left_down(resource);
+
+		for (unsigned i = 0; i < role->excused_count; i++)
+			is_new &= role->excused[i] != name_id(view_text(resource, "name", ""));
+		if (is_new)
+			return resource;
+	}
+	return NULL;
+}
+
 /* Whether a role starts or stops anywhere; another one may be waiting for that. */
 static bool is_any_in_transition(const struct verification *verification)
 {
@@ -245,7 +274,11 @@ static bool has_restarted(const struct verification *verification, struct watche
 
 	if (!has_text(status, "self", owner) || status == NULL)
 		return false;
-	if (strcmp(owner, role->owner) != 0) {
+	/* Each daemon counts from 0. */
+	if (strcmp(owner, role->owner) != 0 ||
+	    view_number(status, "incarnation") != role->incarnation) {
+		role->incarnation = view_number(status, "incarnation");
+		role->is_switched = true;
 		(void)snprintf(role->owner, sizeof role->owner, "%s", owner);
 		role->restarts = 0;
 		role->up_since = INSTANT_NEVER;
@@ -254,11 +287,12 @@ static bool has_restarted(const struct verification *verification, struct watche
 	role->restarts = restarts;
 	if (is_new)
 		role->up_since = INSTANT_NEVER;
-	if (!is_new || !role->is_changed || verification->is_restoring)
+	const cJSON *failed = is_new ? worst : find_left_down(status, role);
+	if (failed == NULL || !role->is_changed || verification->is_restoring)
 		return false;
 	(void)fprintf(stderr, "failoverd: config: role %s failed on %s: resource %s: %s\n",
-	              role->name, owner, view_text(worst, "name", "?"),
-	              view_text(worst, "last_failure", "see the log there"));
+	              role->name, owner, view_text(failed, "name", "?"),
+	              view_text(failed, is_new ? "last_failure" : "detail", "see the log there"));
 	return true;
 }
 
@@ -493,6 +527,7 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 		failures += view_number(report, "failures");
 	}
 	role->restarts = count_restarts(status_of(verification, role->owner), role->name, &worst);
+	role->incarnation = view_number(status_of(verification, role->owner), "incarnation");
 	role->was_up =
 	    has_text(seen, "wanted", "started") &&
 	    (has_text(seen, "phase", "up") ? role->restarts == 0 || find_missing(seen) == NULL
@@ -513,6 +548,32 @@ static bool find_role(const struct config *config, const char *name, uint8_t *in
 	return *index < config->setup.role_count && !config->setup.roles[*index].forgotten;
 }
 
+/* 0: the configuration has no such resource. */
+static uint64_t program_of(const struct config *config, const char *name)
+{
+	for (unsigned i = 0; i < config->resource_count; i++)
+		if (strcmp(config->resources[i].name, name) == 0)
+			return digest_program(&config->resources[i]);
+	return 0;
+}
+
+/* `loaded` NULL: what changes is not known. */
+static void excuse(struct watched *role, const cJSON *status, const struct loaded *loaded)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, view_get(status, "resources"))
+	{
+		const char *name = view_text(resource, "name", "");
+
+		if (is_critical_in(resource, role->name) && is_left_down(resource) &&
+		    role->excused_count < CONFIG_ROLE_RESOURCES_MAX &&
+		    (loaded == NULL ||
+		     program_of(&loaded->before, name) == program_of(&loaded->after, name)))
+			role->excused[role->excused_count++] = name_id(name);
+	}
+}
+
 static void compare(struct verification *verification, struct loaded *loaded,
                     const struct version *before, const struct version *after)
 {
@@ -528,6 +589,7 @@ static void compare(struct verification *verification, struct loaded *loaded,
 		uint8_t was, is;
 
 		role->is_removed = !find_role(&loaded->after, role->name, &is);
+		excuse(role, status_of(verification, role->owner), is_known ? loaded : NULL);
 		if (is_known)
 			role->is_changed =
 			    role->is_removed || !find_role(&loaded->before, role->name, &was) ||

@@ -155,6 +155,7 @@ static void add_resource(cJSON *list, const struct status_sources *from, uint8_t
 	json_since(json, resource_news_seconds(&view, now));
 	json_number(json, "restarts", view.restarts);
 	json_text(json, "last_failure", view.last_failure, true);
+	(void)cJSON_AddBoolToObject(json, "failure_ignored", view.is_failure_ignored);
 	if (view.is_unverified)
 		json_ms(json, "unverified_ms", view.unverified_for);
 	else

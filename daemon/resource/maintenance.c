@@ -55,23 +55,6 @@ struct maintenance maintenance_find(const char *run_dir, const struct boot *boot
 	return found;
 }
 
-static bool lasts(struct maintenance maintenance, uint64_t epoch)
-{
-	return maintenance.epoch == epoch && instant_before(platform_now(), maintenance.until);
-}
-
-bool maintenance_ignores(const char *run_dir, const struct boot *boot, const char *role,
-                         const char *resource, uint64_t epoch)
-{
-	char subject[MAINTENANCE_SUBJECT_BYTES];
-	(void)snprintf(subject, sizeof subject, "%s.%s+failed", role, resource);
-	if (maintenance_find(run_dir, boot, subject).epoch != epoch)
-		return false;
-	(void)snprintf(subject, sizeof subject, "%s.%s", role, resource);
-	return lasts(maintenance_find(run_dir, boot, subject), epoch) ||
-	       lasts(maintenance_find(run_dir, boot, role), epoch);
-}
-
 enum code maintenance_record(const struct maintenance *maintenance, const char *run_dir,
                              const struct boot *boot, const char *subject, struct error *error)
 {

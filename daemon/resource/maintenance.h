@@ -29,10 +29,6 @@ struct maintenance {
  * in memory. `subject` names the record, as ROLE or ROLE.RESOURCE. */
 struct maintenance maintenance_find(const char *run_dir, const struct boot *boot,
                                     const char *subject);
-/* Whether the resource has failed in this epoch of the role, and a maintenance that still lasts
- * ignores that. Blocks like maintenance_find. */
-bool maintenance_ignores(const char *run_dir, const struct boot *boot, const char *role,
-                         const char *resource, uint64_t epoch);
 /* Without the record it ends when the daemon is replaced. */
 enum code maintenance_record(const struct maintenance *maintenance, const char *run_dir,
                              const struct boot *boot, const char *subject, struct error *error);

@@ -37,30 +37,30 @@ static const char *scope_name(const struct local_role *role, uint8_t scope)
 }
 
 /* The name of its record. Roles that share a resource have an epoch each. */
-static void subject_of(const struct local_role *role, uint8_t scope, const char *suffix,
+static void subject_of(const struct local_role *role, uint8_t scope,
                        char subject[MAINTENANCE_SUBJECT_BYTES])
 {
 	const bool is_role = scope == MAINTENANCE_ROLE;
-	(void)snprintf(subject, MAINTENANCE_SUBJECT_BYTES, "%s%s%s%s", role_name(role),
-	               is_role ? "" : ".", is_role ? "" : scope_name(role, scope), suffix);
+	(void)snprintf(subject, MAINTENANCE_SUBJECT_BYTES, "%s%s%s", role_name(role),
+	               is_role ? "" : ".", is_role ? "" : scope_name(role, scope));
 }
 
-static void record(const struct local_role *role, uint8_t scope, const char *suffix,
-                   const struct maintenance *maintenance)
+static void record(const struct local_role *role, uint8_t scope)
 {
 	const struct resource_site *site = &role->site->resources;
 	char subject[MAINTENANCE_SUBJECT_BYTES];
 	struct error error;
-	subject_of(role, scope, suffix, subject);
-	if (maintenance_record(maintenance, site->run_dir, &site->boot, subject, &error) != CODE_OK)
+	subject_of(role, scope, subject);
+	if (maintenance_record(&role->maintenance[scope], site->run_dir, &site->boot, subject,
+	                       &error) != CODE_OK)
 		log_write(site->log, LEVEL_WARNING, "%s", error.text);
 }
 
-static struct maintenance recorded(const struct local_role *role, uint8_t scope, const char *suffix)
+static struct maintenance recorded(const struct local_role *role, uint8_t scope)
 {
 	const struct resource_site *site = &role->site->resources;
 	char subject[MAINTENANCE_SUBJECT_BYTES];
-	subject_of(role, scope, suffix, subject);
+	subject_of(role, scope, subject);
 	return maintenance_find(site->run_dir, &site->boot, subject);
 }
 
@@ -77,8 +77,6 @@ static bool is_spared(struct local_role *role, const struct resource *resource,
 	          "resource %s: %s; ignored until the maintenance of %s %s ends",
 	          resource->config->name, resource->detail, scope_kind(scope),
 	          scope_name(role, scope));
-	if (!role->is_spared[resource->slot])
-		record(role, resource->slot, "+failed", &role->maintenance[scope]);
 	role->is_spared[resource->slot] = true;
 	return true;
 }
@@ -184,23 +182,9 @@ static void end_maintenance(struct local_role *role, uint8_t scope)
 /* Continues what the previous worker recorded for this epoch. */
 static void find_maintenance(struct local_role *role, uint8_t scope, uint64_t epoch)
 {
-	const struct maintenance found = recorded(role, scope, "");
+	const struct maintenance found = recorded(role, scope);
 	if (found.epoch == epoch && instant_before(platform_now(), found.until))
 		role->maintenance[scope] = found;
-}
-
-/* A process that ended during the maintenance has left nothing to adopt. It must not start before
- * the maintenance ends, so it counts as up and failed, as it did for the previous worker. */
-static enum group_found keep_spared(struct local_role *role, uint8_t slot, uint64_t epoch,
-                                    enum group_found found)
-{
-	if (found != FOUND_NOTHING || !is_covered(role, slot) ||
-	    role->resources[slot].config->type != RESOURCE_PROCESS ||
-	    recorded(role, slot, "+failed").epoch != epoch)
-		return found;
-	role->is_spared[slot] = true;
-	(void)snprintf(role->resources[slot].detail, DETAIL_BYTES, "ended during a maintenance");
-	return FOUND_UP;
 }
 
 void role_maintain(struct local_role *role, uint8_t scope, const struct maintenance *maintenance)
@@ -218,7 +202,7 @@ void role_maintain(struct local_role *role, uint8_t scope, const struct maintena
 	role->maintenance[scope].epoch = role->group.epoch;
 	role->untold.proven = role->untold.maintenance = true;
 	role->site->tell_soon(role->site);
-	record(role, scope, "", &role->maintenance[scope]);
+	record(role, scope);
 	role_set_alarm(role);
 }
 
@@ -381,7 +365,6 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 		run_tracking_mark(shared_behind(resource), MARK_UNCHANGED);
 		/* What it shares or follows has no parts, and may be up without it. */
 		has_begun |= found[i] != FOUND_NOTHING && resource->ops->parts->what != NULL;
-		found[i] = keep_spared(role, i, epoch, found[i]);
 	}
 	role->awaits_hook =
 	    role->hook != NULL && hook_adopt(role->hook, epoch, role->occasion, has_begun);

@@ -415,8 +415,8 @@ static void view_verification(const struct resource *resource, struct resource_v
 {
 	const struct instant now = platform_now();
 	const bool awaits_probe = probing_is_pending(resource);
-	view->is_unverified =
-	    view->state == RESOURCE_UP && (awaits_probe || resource->first_status_at.ns != 0);
+	view->is_unverified = view->state == RESOURCE_UP && !view->is_failure_ignored &&
+	                      (awaits_probe || resource->first_status_at.ns != 0);
 	if (view->is_unverified && !awaits_probe)
 		view->unverified_for =
 		    instant_since(instant_later(resource->first_status_at, now), now);
@@ -449,6 +449,7 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	view->is_unfit = !role->resources[slot].is_fit;
 	view->pid = resource->pid;
 	view->is_gated = resource->is_gated && view->state == RESOURCE_UP;
+	view->is_failure_ignored = role->is_spared[slot] && group_is_active(&role->group);
 	view_verification(resource, view);
 	view->conflict = resource->conflict;
 	view->stop_time = resource->stop_time;

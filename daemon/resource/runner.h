@@ -42,9 +42,10 @@ struct runner_settings {
 struct resource_view {
 	enum resource_state state;
 	bool since_known;
-	struct instant since;   /* it is in this state */
-	uint32_t restarts;      /* in place, since the role came up here */
-	char last_failure[160]; /* the error behind the last of them, or "" */
+	struct instant since;    /* it is in this state */
+	uint32_t restarts;       /* in place, since the role came up here */
+	char last_failure[160];  /* the error behind the last of them, or "" */
+	bool is_failure_ignored; /* until its maintenance ends */
 	bool has_pid;
 	bool is_unfit; /* this host lacks what it needs */
 	int64_t pid;

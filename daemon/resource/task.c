@@ -43,6 +43,7 @@ struct task {
 	struct output_lines lines;
 	char problem[PROBLEM_BYTES];
 	bool is_waiting; /* for task_begin: a record of its name is another task's */
+	bool keeps_record;
 	bool never_began;
 	struct child_end end;
 	bool has_ended;
@@ -91,6 +92,13 @@ static void forget(struct task *task)
 	task->is_gone = true;
 	if (!task->is_waiting)
 		run_tracking_forget(task->resource, task->what);
+}
+
+static void forget_if_gone(struct task *task)
+{
+	if (platform_child_is_gone(task->child) &&
+	    (!task->keeps_record || task->ending != ENDING_NOT))
+		forget(task);
 }
 
 /* Looks whether everything is gone, and tells; else comes again. */
@@ -185,8 +193,7 @@ static void on_ended(void *context, struct child_end end)
 	task->end = end;
 	output_lines_end(&task->lines, platform_now());
 	describe_end(task, end);
-	if (platform_child_is_gone(task->child))
-		forget(task);
+	forget_if_gone(task);
 	if (task->ending != ENDING_NOT)
 		look_soon(task);
 	/* May close the task: nothing of it is touched afterwards. */
@@ -250,6 +257,7 @@ static struct task *task_new(const struct task_options *options, const struct ta
 	made->what = options->what;
 	made->meaning = options->meaning;
 	made->is_quiet = options->is_quiet;
+	made->keeps_record = options->keeps_record;
 	made->is_waiting = options->waits;
 	made->refrain = options->refrain;
 	made->events = *events;
@@ -391,8 +399,8 @@ void task_close(struct task *task)
 {
 	if (task == NULL)
 		return;
-	if (task->has_ended && !task->is_gone && platform_child_is_gone(task->child))
-		forget(task);
+	if (task->has_ended && !task->is_gone)
+		forget_if_gone(task);
 	platform_child_close(task->child);
 	timer_close(task->alarm);
 	free(task);

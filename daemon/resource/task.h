@@ -49,6 +49,8 @@ struct task_options {
 	const char *(*meaning)(int status);
 	/* What it writes is not for the log: only the last line counts, if it fails. */
 	bool is_quiet;
+	/* Its record stays until task_ask or task_kill, so the next worker learns of its end. */
+	bool keeps_record;
 	/* It runs in the root directory, not in that of the resource. */
 	bool ignores_directory;
 	/* The command does nothing until it reads an empty line, and ends when its input does,
@@ -66,7 +68,7 @@ enum code task_start(struct task **task, const struct task_options *options,
  * ended or is being ended, without having done anything; it has no record, and keeps its events. */
 bool task_begin(struct task *task, const struct task_events *events);
 /* Adopts the task in `record`, which an earlier incarnation started. `ended` is called from the
- * loop, even if the task has already ended. Only the options `resource` and `what` are used. On
+ * loop, even if the task has already ended. Only `resource`, `what` and `keeps_record` are used. On
  * failure the task is left alone. */
 enum code task_adopt(struct task **task, const struct task_options *options,
                      const struct leftover *record, const struct task_events *events,

@@ -10,7 +10,6 @@
 
 #include "config/needs.h"
 #include "daemon/resource/cleaning.h"
-#include "daemon/resource/maintenance.h"
 #include "daemon/resource/place.h"
 
 /* Those of one configuration, and as many outgoing ones. */
@@ -189,8 +188,8 @@ static bool awaits_leader(const struct transition *transition, const struct tran
 	       interrupts_followers(transition, config, role);
 }
 
-/* A process that has crashed leaves no record, and the previous worker may not have stopped all its
- * dependents yet. What a maintenance ignores is not restarted. */
+/* What has failed and was cleaned up has no record, and the previous worker may not have stopped
+ * all its dependents yet. */
 static bool awaits_crashed(const struct transition *transition, const struct transition_step *step,
                            const struct cleaning *cleaning, uint8_t role)
 {
@@ -201,10 +200,7 @@ static bool awaits_crashed(const struct transition *transition, const struct tra
 		if (resource_kind(needed->type)->parts->what != NULL &&
 		    config_is_critical(config, role, i) &&
 		    place_restarts_with(&step->record.place, needed->name) &&
-		    transition_find(transition, needed->name) == NULL &&
-		    !maintenance_ignores(cleaning->site.run_dir, &cleaning->site.boot,
-		                         config->setup.roles[role].name, needed->name,
-		                         cleaning->asked->adopted[role]))
+		    transition_find(transition, needed->name) == NULL)
 			return true;
 	}
 	return false;

@@ -171,6 +171,7 @@ static struct task_options options_of(struct process *process)
 	    .resource = process->resource,
 	    .what = "process",
 	    .event = "start",
+	    .keeps_record = true,
 	    .command = &process->resource->config->start,
 	    .user = process->has_user ? &process->user : NULL,
 	    .limits = limits_of(process->resource->config),
