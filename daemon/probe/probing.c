@@ -42,6 +42,7 @@ struct probing {
 	bool kind_is_unfit;             /* its kind says so */
 	char kind_why[DETAIL_BYTES];    /* and why */
 	bool kind_failed;               /* and not only a probe */
+	bool kind_is_starting;          /* it has not come up since `start` */
 	bool delays_stop;               /* `stop` of the kind is called when all runs have gone */
 	char problem[DETAIL_BYTES + 2]; /* ": " and that of the last run that failed; or "" */
 	uint8_t count;
@@ -253,6 +254,7 @@ static void hear_report(struct resource *resource, enum group_report report)
 	if (report == REPORT_FAILED && resource->probing->is_confirmed)
 		withdraw_proof(resource->probing);
 	resource->probing->kind_failed = report == REPORT_FAILED;
+	resource->probing->kind_is_starting &= report != REPORT_UP;
 	if (report != REPORT_UP)
 		report_end(resource->probing, report);
 	if (report == REPORT_DOWN)
@@ -294,7 +296,7 @@ static void probed_start(struct resource *resource)
 {
 	end_all(resource->probing);
 	set_unfit(resource->probing, false);
-	resource->awaits_probe = true;
+	resource->awaits_probe = resource->probing->kind_is_starting = true;
 	resource->probing->kind->start(resource);
 }
 
@@ -319,12 +321,14 @@ static void probed_kill(struct resource *resource, struct span limit)
 static void probed_look(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
-	if (probing->kind_failed && probing->kind->look == NULL) {
+	const bool asks_kind = probing->kind_failed || probing->kind_is_starting;
+	if (asks_kind && probing->kind->look == NULL) {
 		probing->listener->report(resource, REPORT_FAILED);
 		return;
 	}
-	begin_all(probing, true);
-	if (probing->kind_failed)
+	if (!probing->kind_is_starting)
+		begin_all(probing, !resource->awaits_probe);
+	if (asks_kind)
 		probing->kind->look(resource);
 }
 

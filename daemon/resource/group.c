@@ -485,6 +485,27 @@ void group_restart(struct group *group, uint16_t slots, struct instant now)
 	settle(group);
 }
 
+void group_defer(struct group *group, uint8_t index, struct instant now)
+{
+	struct group_slot *slot = &group->slots[index];
+	assert(slot->state == SLOT_STARTING);
+	group->now = now;
+	slot->until = INSTANT_NEVER;
+	slot->has_failed = true;
+	slot->is_restarting = slot->is_restarting && slot->options.critical;
+	if (slot->options.critical || (group->awaited & bit_of(group, slot)) != 0)
+		abandon_restart(group, slot);
+	settle(group);
+}
+
+void group_resume(struct group *group, uint8_t index, struct instant now)
+{
+	struct group_slot *slot = &group->slots[index];
+	assert(slot->state == SLOT_STARTING);
+	group->now = slot->since = now;
+	slot->until = after(group, slot->options.start_timeout);
+}
+
 uint16_t group_retry(struct group *group, uint16_t slots, struct instant now)
 {
 	uint16_t retried = 0;

@@ -115,6 +115,11 @@ void group_confirm(struct group *group, uint8_t slot, bool is_down, struct insta
  * ACT_NOT_RESTARTED.
  */
 void group_restart(struct group *group, uint16_t slots, struct instant now);
+/* The start of this slot has failed, and the consequences are put off: it stays starting without a
+ * time-out, and a restart that waits for it has failed. */
+void group_defer(struct group *group, uint8_t slot, struct instant now);
+/* Ends that: it has its time-out again for a report. */
+void group_resume(struct group *group, uint8_t slot, struct instant now);
 /* Starts again, with all their restarts, those of these slots that were given up. Returns them. */
 uint16_t group_retry(struct group *group, uint16_t slots, struct instant now);
 /* Restarts a slot that is starting or up, and its dependents, for the sake of another role. */

@@ -203,7 +203,7 @@ struct resource_ops {
 	 * to run. NULL: whether it is down can always be seen. */
 	void (*clear)(struct resource *resource);
 	/* It has failed without consequences (maintenance.h), and that time is over: asks how it
-	 * is, and reports if it has still failed. NULL: what has failed does not recover. */
+	 * is, and reports if it has still failed; after a failed start, also if it is up. NULL: what has failed does not recover. */
 	void (*look)(struct resource *resource);
 	/* Tells the neighbours again where it is; false: it is not up. NULL: nobody has to know. */
 	bool (*announce)(struct resource *resource);

@@ -64,11 +64,13 @@ static struct maintenance recorded(const struct local_role *role, uint8_t scope)
 	return maintenance_find(site->run_dir, &site->boot, subject);
 }
 
-/* A failure in a time of maintenance has no consequences before its end. */
-static bool is_spared(struct local_role *role, const struct resource *resource,
-                      enum group_report report)
+/* A failure during a maintenance has no consequences before its end. A role that is not up yet
+ * fails as usual, and the member defers that. */
+static bool spare(struct local_role *role, const struct resource *resource)
 {
-	if (report != REPORT_FAILED || role->group.slots[resource->slot].state != SLOT_UP ||
+	const enum slot_state state = role->group.slots[resource->slot].state;
+	const bool is_restart = state == SLOT_STARTING && role->group.phase == GROUP_UP;
+	if ((state != SLOT_UP && !is_restart) ||
 	    role_consequence(role, resource->slot, TROUBLE_FAILED) != CONSEQUENCE_DEFERRED)
 		return false;
 	const uint8_t scope =
@@ -77,7 +79,9 @@ static bool is_spared(struct local_role *role, const struct resource *resource,
 	          "resource %s: %s; ignored until the maintenance of %s %s ends",
 	          resource->config->name, resource->detail, scope_kind(scope),
 	          scope_name(role, scope));
-	role->is_spared[resource->slot] = true;
+	role_set_spared(role, resource->slot, true);
+	if (is_restart)
+		group_defer(&role->group, resource->slot, platform_now());
 	return true;
 }
 
@@ -85,8 +89,12 @@ static void hear_report(struct resource *resource, enum group_report report)
 {
 	struct local_role *role = resource->owner;
 	const struct group_slot before = role->group.slots[resource->slot];
-	if (is_spared(role, resource, report))
+	if (report == REPORT_FAILED && spare(role, resource)) {
+		role_carry_out(role);
 		return;
+	}
+	if (report == REPORT_UP && before.state == SLOT_STARTING)
+		role_set_spared(role, resource->slot, false);
 	if (report == REPORT_DOWN)
 		resource->proven_at = INSTANT_NEVER;
 	group_report(&role->group, resource->slot, report, platform_now());
@@ -170,8 +178,12 @@ static void end_maintenance(struct local_role *role, uint8_t scope)
 			continue;
 		if (resource->proven_at.ns != INSTANT_NEVER.ns)
 			resource->proven_at = platform_now(); /* it has a lease to prove itself */
-		const bool was_spared = role->is_spared[i] && role->group.slots[i].state == SLOT_UP;
-		role->is_spared[i] = false;
+		const enum slot_state state = role->group.slots[i].state;
+		const bool was_spared =
+		    role->is_spared[i] && (state == SLOT_UP || state == SLOT_STARTING);
+		role_set_spared(role, i, false);
+		if (was_spared && state == SLOT_STARTING)
+			group_resume(&role->group, i, platform_now());
 		if (was_spared && resource->ops->look != NULL)
 			resource->ops->look(resource);
 		else if (was_spared)
@@ -228,8 +240,10 @@ static void on_alarm(void *context)
 	for (uint8_t i = 0; i < role->group.count; i++) {
 		const struct group_slot *slot = &role->group.slots[i];
 		before[i] = *slot;
-		if (slot->state == SLOT_STARTING && instant_reached(now, slot->until))
-			explain_late(&role->resources[i]);
+		if (slot->state != SLOT_STARTING || !instant_reached(now, slot->until))
+			continue;
+		explain_late(&role->resources[i]);
+		(void)spare(role, &role->resources[i]);
 	}
 	group_tick(&role->group, now);
 	for (uint8_t i = 0; i < role->group.count; i++)
@@ -433,7 +447,7 @@ static uint16_t slots_in(const struct local_role *role, uint8_t scope)
 
 enum code role_restart(struct local_role *role, uint8_t scope, struct error *error)
 {
-	const uint16_t slots = slots_in(role, scope);
+	uint16_t slots = slots_in(role, scope);
 	if (!group_is_active(&role->group) || slots == 0)
 		return error_set(error, CODE_NOT_FOUND, "role %s does not run on this node",
 		                 role_name(role));
@@ -444,6 +458,11 @@ enum code role_restart(struct local_role *role, uint8_t scope, struct error *err
 	log_write(role_log(role), LEVEL_INFO, "%s %s: restarting on request", scope_kind(scope),
 	          scope_name(role, scope));
 	role->untold.failed = false;
+	/* The others might wait for a start that has failed. */
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (role->is_spared[i] && role->group.slots[i].state == SLOT_STARTING &&
+		    role->group.slots[i].options.critical)
+			slots |= (uint16_t)(1U << i);
 	group_restart(&role->group, slots, platform_now());
 	if (scope != MAINTENANCE_ROLE) /* the restart of one role does not disturb another */
 		shared_restart(&role->resources[scope]);

@@ -25,6 +25,15 @@ bool role_is_maintained(const struct local_role *role, uint8_t scope)
 	return role->maintenance[scope].until.ns != INSTANT_PAST.ns;
 }
 
+void role_set_spared(struct local_role *role, uint8_t slot, bool is_spared)
+{
+	if (role->is_spared[slot] == is_spared)
+		return;
+	role->is_spared[slot] = is_spared;
+	role->untold.maintenance = true; /* that of a failed resource covers its role */
+	role->site->tell_soon(role->site);
+}
+
 enum consequence role_consequence(const struct local_role *role, uint8_t slot, enum trouble trouble)
 {
 	const struct circumstances circumstances = {
@@ -84,7 +93,7 @@ static void act_start(struct local_role *role, const struct group_act *act)
 	struct resource *resource = &role->resources[act->slot];
 	const struct group_slot *slot = &role->group.slots[act->slot];
 	resource->epoch = act->epoch;
-	role->is_spared[act->slot] = false;
+	role_set_spared(role, act->slot, false);
 	explain(role, resource, slot->has_failed || slot->was_up ? "restart" : NULL);
 	resource->ops->start(resource);
 }

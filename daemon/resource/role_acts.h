@@ -12,6 +12,8 @@ const char *role_name(const struct local_role *role);
 struct log *role_log(const struct local_role *role);
 /* Whether failures of its resources have no consequences now. */
 bool role_is_maintained(const struct local_role *role, uint8_t scope);
+/* Whether a maintenance ignores a failure of this slot. */
+void role_set_spared(struct local_role *role, uint8_t slot, bool is_spared);
 /* What this trouble with the resource in `slot` would lead to now. */
 enum consequence role_consequence(const struct local_role *role, uint8_t slot,
                                   enum trouble trouble);

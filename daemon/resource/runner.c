@@ -439,6 +439,8 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 		view->state = RESOURCE_DOWN;
 	if (in->is_omitted && group_is_active(&role->group))
 		view->state = RESOURCE_FAILED;
+	if (in->state == SLOT_STARTING && role->is_spared[slot])
+		view->state = RESOURCE_FAILED;
 	view->since_known = in->since.ns != 0;
 	view->since = in->since;
 	view->restarts = in->restarts;

@@ -83,6 +83,7 @@ static void report_failure(struct script *script, enum which which, const char *
 
 static void finish_start(struct script *script)
 {
+	script->never_started = script->not_installed = false;
 	/* Without it a later incarnation does not know how the start ended. */
 	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
 	come_here(script);
@@ -369,11 +370,29 @@ void script_reload(struct resource *resource, struct reload_answer answer)
 	script_reload_begin(&script->reload, &script->commands[COMMAND_START], answer);
 }
 
+/* It may have been started by hand. */
+static void look_after_start(struct script *script)
+{
+	const struct task *start = script->commands[COMMAND_START].task;
+	if (script->resource->config->status.word_count == 0 ||
+	    script->commands[COMMAND_STATUS].task != NULL ||
+	    (start != NULL && !task_has_ended(start))) {
+		resource_report(script->resource, REPORT_FAILED);
+		return;
+	}
+	script->is_start_adopted = true;
+	ask_after_start(script);
+}
+
 void script_look(struct resource *resource)
 {
 	struct script *script = resource->kind;
+	if (script->phase != SCRIPT_HERE) {
+		look_after_start(script);
+		return;
+	}
 	/* The end of the observer is no answer. */
-	if (script->is_observed && script->phase == SCRIPT_HERE) {
+	if (script->is_observed) {
 		script->is_status_late = true;
 		kill_command(script, COMMAND_STATUS);
 	}
