@@ -52,7 +52,9 @@ void events_step(struct daemon *daemon, struct event event)
 	unfencer_follow(daemon->unfencer);
 	realtime_follow(&daemon->realtime, &daemon->leases);
 	daemon->stepping = false;
-	followers_after_step(&daemon->verbs.followers);
+	followers_after_step(&daemon->verbs.followers,
+	                     uv_is_closing((uv_handle_t *)&daemon->prepare) ? NULL
+	                                                                    : daemon->runner);
 }
 
 /* --- the network */

@@ -11,12 +11,14 @@
 #include "daemon/control/where.h"
 
 struct member;
+struct runner;
 struct setup;
 
 struct follower {
 	struct control_client *client; /* borrowed until followers_forget; NULL: a free place */
 	uint8_t role;
-	struct where told; /* last */
+	struct where told;   /* last */
+	const char *missing; /* likewise, while the role is up here: see runner_missing */
 };
 
 struct followers {
@@ -26,8 +28,9 @@ struct followers {
 };
 
 /* Answers the client, or refuses it if it follows a role already or there are too many. */
-void followers_add(struct followers *followers, struct control_client *client, uint8_t role);
-/* Tells what the step changed. */
-void followers_after_step(struct followers *followers);
+void followers_add(struct followers *followers, const struct runner *runner,
+                   struct control_client *client, uint8_t role);
+/* Reports what has changed. `runner` may be NULL. */
+void followers_after_step(struct followers *followers, const struct runner *runner);
 /* The client is not used any more. */
 void followers_forget(struct followers *followers, const struct control_client *client);

@@ -64,9 +64,15 @@ enum code restart_resolve(const struct status_sources *from, const struct contro
 	about->kind = request->reloads ? REQUEST_RELOAD : REQUEST_RESTART;
 	about->resource = NULL;
 	/* A role hides a resource of the same name, but only a resource can be reloaded. */
-	for (about->role = 0; !request->reloads && about->role < setup->role_count; about->role++)
-		if (strcmp(setup->roles[about->role].name, request->role) == 0)
-			return CODE_OK;
+	for (about->role = 0; !request->reloads && about->role < setup->role_count; about->role++) {
+		const struct config_role *role = &from->config->roles[about->role];
+
+		if (strcmp(setup->roles[about->role].name, request->role) != 0)
+			continue;
+		if (role->resource_count > 0)
+			about->first = from->config->resources[role->resources[0]].name;
+		return CODE_OK;
+	}
 	return resolve_resource(from, request->role, about, error);
 }
 

@@ -206,7 +206,9 @@ static void verb_follow(struct verbs *verbs, struct control_client *client, cons
 
 	(void)verb;
 	if (role != ROLES_MAX)
-		followers_add(&verbs->followers, client, role);
+		followers_add(&verbs->followers,
+		              verbs->settings.hooks.sources(verbs->settings.hooks.context).runner,
+		              client, role);
 }
 
 static void verb_watch(struct verbs *verbs, struct control_client *client, const struct verb *verb,

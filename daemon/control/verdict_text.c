@@ -86,6 +86,8 @@ static const char *const not_restarted[VERDICTS] = {
     [VERDICT_SUPERSEDED] = "{role} left its owner, or the daemon there was lost or replaced, "
 			   "before the result was known; see `failoverd status {role}`",
     [VERDICT_NO_OWNER] = "no owner of {role} is known here; `failoverd status` shows why",
+    [VERDICT_UNSUPPORTED] = "nothing was restarted: other roles on {target} use all resources of "
+			    "{role}; `failoverd restart {why}` restarts that one for all of them",
 };
 static const char *const not_reloaded[VERDICTS] = {
     [VERDICT_FAILED] = "the reload failed on {target}: {why}",
@@ -211,6 +213,8 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	if (answer->verdict == VERDICT_FAILED)
 		words.why = about->cause != NULL && about->cause[0] != '\0' ? about->cause
 		                                                            : "see the log there";
+	if (answer->verdict == VERDICT_UNSUPPORTED)
+		words.why = about->first != NULL ? about->first : "RESOURCE";
 	words.name = about->resource != NULL ? about->resource : words.role;
 	if (target == NO_MEMBER)
 		target = about->target;

@@ -25,6 +25,7 @@ struct answer_about {
 	/* The resource to restart or reload, or one that a clear retries; borrowed from the
 	 * configuration. NULL: the role as a whole. */
 	const char *resource;
+	const char *first; /* of a role to restart, its first resource; borrowed like that */
 	const char *cause; /* of VERDICT_FAILED; NULL or "": not known */
 };
 

@@ -7,6 +7,7 @@
 
 #include "daemon/resource/role.h"
 #include "daemon/resource/role_acts.h"
+#include "daemon/resource/shared.h"
 
 static void answer(void *context, enum verdict verdict)
 {
@@ -23,6 +24,15 @@ static uint8_t find_slot(const struct local_role *role, uint64_t resource)
 	while (slot < role->group.count && name_id(role->resources[slot].config->name) != resource)
 		slot++;
 	return slot;
+}
+
+/* Whether a restart of the role would neither stop nor start anything. */
+static bool is_all_held(const struct local_role *role)
+{
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (role->group.slots[i].state != SLOT_UP || !shared_is_held(&role->resources[i]))
+			return false;
+	return role->group.count > 0;
 }
 
 static void restart(struct local_role *role, uint8_t scope)
@@ -50,7 +60,9 @@ static void reload(struct local_role *role, uint8_t slot)
 void role_command(struct local_role *role, uint64_t resource, bool reloads)
 {
 	const uint8_t slot = find_slot(role, resource);
-	if (resource == 0 && !reloads)
+	if (resource == 0 && !reloads && is_all_held(role))
+		answer(role, VERDICT_UNSUPPORTED);
+	else if (resource == 0 && !reloads)
 		restart(role, MAINTENANCE_ROLE);
 	else if (slot == role->group.count)
 		answer(role, VERDICT_MISMATCH);

@@ -489,6 +489,15 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 	memcpy(view->detail, outgoing->detail, sizeof view->detail);
 }
 
+const char *runner_missing(const struct runner *runner, uint8_t index)
+{
+	const struct local_role *role = &runner->roles[index];
+	for (uint8_t i = 0; group_is_active(&role->group) && i < role->group.count; i++)
+		if (role->group.slots[i].options.critical && role->group.slots[i].state != SLOT_UP)
+			return role->resources[i].config->name;
+	return NULL;
+}
+
 void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads)
 {
 	assert(role < runner->role_count);

@@ -138,6 +138,9 @@ void runner_clear(struct runner *runner, uint8_t role);
  * turn. */
 bool runner_has_news(const struct runner *runner);
 
+/* The name of the first critical resource of the role that is not up here, borrowed from the
+ * configuration; NULL: there is none, or the role does not run here. */
+const char *runner_missing(const struct runner *runner, uint8_t role);
 /* Until its end or the release of the role, failures within the scope (maintenance.h) have no
  * consequences. Only for a role that was started here. */
 void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,

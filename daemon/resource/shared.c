@@ -401,6 +401,11 @@ const struct resource *shared_behind(const struct resource *resource)
 	return face != NULL ? &face->shared->behind : resource;
 }
 
+bool shared_is_held(const struct resource *resource)
+{
+	return shared_runs(resource) && other_user(resource->kind) != NULL;
+}
+
 bool shared_runs(const struct resource *resource)
 {
 	return resource->ops == &shared_ops && is_here(((struct face *)resource->kind)->shared);

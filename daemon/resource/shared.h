@@ -26,5 +26,7 @@ bool shared_is(const struct config *config, const struct config_resource *resour
 void shared_restart(struct resource *resource);
 /* The one behind a face; any other resource is itself. */
 const struct resource *shared_behind(const struct resource *resource);
+/* Whether it is shared, and stopping it for this role would leave it up for another. */
+bool shared_is_held(const struct resource *resource);
 /* Whether it is shared, and is starting or up for any role. */
 bool shared_runs(const struct resource *resource);

@@ -185,3 +185,32 @@ def test_clear_retries_a_resource_that_was_given_up(cluster):
         (cluster.path / "backup.start.fails").touch()
         assert cluster.w1.ask("restart", "backup").returncode == REFUSED
     assert not {"stop app", "start app"} & set(acts(cluster))
+
+
+def test_am_i_says_no_during_a_restart_in_place(cluster):
+    begin(cluster, "app", script(cluster, "app"))
+    words = [BINARY, "am-i", "web", "--watch", "--run-dir", cluster.alpha.path / "run"]
+    lines = cluster.path / "answers"
+    with lines.open("w") as out, subprocess.Popen(words, stdout=out) as watching:
+        try:
+            until(lambda: lines.read_text() == "yes\n", "it watches")
+            (cluster.path / "app.start.waits").touch()
+            cluster.w1.ask("restart", "app", "--timeout", "1s")
+            result = cluster.alpha.ask("am-i", "web")
+            assert (result.returncode, result.stdout) == (REFUSED, "no: app is not up here\n")
+            (cluster.path / "app.start.waits").unlink()
+            until(lambda: lines.read_text() == "yes\nno: app is not up here\nyes\n", "it saw both")
+        finally:
+            watching.kill()
+            (cluster.path / "app.start.waits").unlink(missing_ok=True)
+
+
+def test_a_role_with_only_shared_resources_names_the_one_to_restart(cluster):
+    begin(cluster, "db", script(cluster, "db") + "[role mail]\nnodes = alpha\nresources = db\n")
+    until(lambda: all(seen["phase"] == "up" for seen in cluster.w1.status()["roles"]), "both run")
+    result = cluster.w1.ask("restart", "web")
+    assert result.returncode == REFUSED and "`failoverd restart db`" in result.stderr, result
+    assert acts(cluster) == []
+    assert cluster.w1.ask("stop", "mail").returncode == DONE
+    until(lambda: cluster.w1.ask("restart", "web").returncode == DONE, "web alone has it")
+    assert acts(cluster) == ["stop db", "start db"]
