@@ -102,7 +102,8 @@ struct resource {
 	struct instant first_status_at;
 	/* With a failure that a probe found: the time since its last success; else 0. */
 	struct span silent_for;
-	bool awaits_probe; /* it was started, and its probes have not succeeded yet */
+	bool is_found_dead; /* by `adopt`, and that is about to be reported */
+	bool awaits_probe;  /* it was started, and its probes have not succeeded yet */
 	/* Borrowed; of an outgoing resource (outgoing.h), whose `config` was made from it. */
 	const struct leftover *recorded;
 	struct probing *probing; /* between it and its listener; NULL: it has no probes */
@@ -203,7 +204,8 @@ struct resource_ops {
 	 * to run. NULL: whether it is down can always be seen. */
 	void (*clear)(struct resource *resource);
 	/* It has failed without consequences (maintenance.h), and that time is over: asks how it
-	 * is, and reports if it has still failed; after a failed start, also if it is up. NULL: what has failed does not recover. */
+	 * is, and reports if it has still failed; after a failed start, also if it is up.
+	 * NULL: what has failed does not recover. */
 	void (*look)(struct resource *resource);
 	/* Tells the neighbours again where it is; false: it is not up. NULL: nobody has to know. */
 	bool (*announce)(struct resource *resource);

@@ -89,8 +89,10 @@ static void hear_report(struct resource *resource, enum group_report report)
 {
 	struct local_role *role = resource->owner;
 	const struct group_slot before = role->group.slots[resource->slot];
+	if (role->group.is_held)
+		role_hold(role);
 	if (report == REPORT_FAILED && spare(role, resource)) {
-		role_carry_out(role);
+		role_wake(role);
 		return;
 	}
 	if (report == REPORT_UP && before.state == SLOT_STARTING)

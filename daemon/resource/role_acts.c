@@ -227,6 +227,10 @@ void role_hold(struct local_role *role)
 		role->group.slots[i].is_omitted = role_omits(role, i);
 	role->group.is_held = role->awaits_hook || role->awaits_leader ||
 	                      role->site->is_blocked(role->site, role->index);
+	/* Nothing may start on top of it. */
+	for (uint8_t i = 0; i < role->group.count; i++)
+		role->group.is_held |= role->group.slots[i].state == SLOT_UP &&
+		                       shared_behind(&role->resources[i])->is_found_dead;
 	role->group.pinned = 0;
 	for (uint8_t i = 0; role->site->outgoing != NULL && i < role->group.count; i++)
 		if (outgoing_restarts_with(role->site->outgoing, role->resources[i].config->name))

@@ -491,7 +491,9 @@ def test_a_follower_stops_before_its_leader_when_both_leave_the_file(scene, is_r
 
 def database_and_two_users(scene, how):
     """app and job need db: in its role, in a follower, or in a role that shares it."""
-    db, users = {"db": scene.process("db")}, {name: scene.process(name) for name in ("app", "job")}
+    # Without a delay, its dependents may record their start before it does.
+    db = {"db": scene.process("db", ready_delay="500ms")}
+    users = {name: scene.process(name) for name in ("app", "job")}
     roles = {"own": [Role("web", resources=db | users)],
              "follower": [Role("store", resources=db),
                           Role("web", resources=users, **{"with": "store"})],

@@ -128,6 +128,7 @@ static void on_ended(void *context, const char *problem)
 {
 	struct process *process = context;
 	process->resource->pid = 0;
+	process->resource->is_found_dead = false;
 	if (process->delay != NULL)
 		timer_stop(process->delay);
 	if (!process->is_leaving)
@@ -271,7 +272,8 @@ static enum code process_adopt(struct resource *resource, enum group_found *foun
 	resource->pid = task_pid(process->task);
 	put_behind_gate(process);
 	*found = resume(process, &record);
-	if (*found != FOUND_REMAINS)
+	resource->is_found_dead = *found != FOUND_REMAINS && task_is_gone(process->task);
+	if (*found != FOUND_REMAINS && !resource->is_found_dead)
 		log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s",
 		          resource->config->name, (long long)resource->pid,
 		          *found == FOUND_STARTING ? " to start" : "");
