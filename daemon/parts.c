@@ -182,6 +182,7 @@ enum code parts_open_shutdown(struct daemon *daemon, struct error *error)
 	const struct shutdown_settings settings = {
 	    .config = &daemon->config,
 	    .runner = &daemon->runner,
+	    .standby = &daemon->standby,
 	    .roles = daemon->roles,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,

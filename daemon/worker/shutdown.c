@@ -10,6 +10,7 @@
 #include "daemon/platform/host_requests.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/runner.h"
+#include "daemon/worker/standby.h"
 #include "proto/event.h"
 
 enum {
@@ -25,6 +26,7 @@ enum {
 	BLOCKED_MS = 30000,
 	/* Units extend their time-outs while they stop. */
 	RECOMPUTE_MS = 1000,
+	STRAYS_POLL_MS = 50,
 };
 
 static void limit_reached(uv_timer_t *timer);
@@ -126,6 +128,23 @@ static void give_up(struct shutdown *leave)
 	leave->settings.hooks.step(leave->settings.hooks.context, &event);
 }
 
+static void finish(struct shutdown *leave)
+{
+	leave->stage = LEAVE_DONE;
+	last_words(leave);
+}
+
+/* False: each has had its stop, or the time for that is over. */
+static bool wait_for_strays(struct shutdown *leave)
+{
+	const struct span limit = standby_stop_limit(*leave->settings.standby);
+
+	if (instant_reached(platform_now(), instant_plus(leave->left_at, limit)))
+		return false;
+	set_limit(leave, span_ms(STRAYS_POLL_MS));
+	return true;
+}
+
 /* The next stage, by a signal or because the present one took too long. */
 static void go_on(struct shutdown *leave)
 {
@@ -139,8 +158,12 @@ static void go_on(struct shutdown *leave)
 	case LEAVE_FORCED:
 		give_up(leave);
 		break;
+	case LEAVE_STRAYS:
+		finish(leave);
+		break;
 	case LEAVE_DONE:
 	case LEAVE_GIVEN_UP:
+		standby_log_remaining(*leave->settings.standby);
 		uv_stop(leave->settings.loop);
 		break;
 	}
@@ -151,6 +174,8 @@ static void limit_reached(uv_timer_t *timer)
 	struct shutdown *leave = timer->data;
 
 	if (leave->stage == LEAVE_ASKED && wait_gracefully(leave))
+		return;
+	if (leave->stage == LEAVE_STRAYS && wait_for_strays(leave))
 		return;
 	if (leave->stage == LEAVE_ASKED || leave->stage == LEAVE_FORCED)
 		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown takes too long");
@@ -187,10 +212,16 @@ static void on_request(void *context, enum host_request request)
 
 void shutdown_done(struct shutdown *leave)
 {
-	if (leave->stage == LEAVE_DONE)
+	if (leave->stage == LEAVE_DONE || leave->stage == LEAVE_STRAYS)
 		return;
-	leave->stage = LEAVE_DONE;
-	last_words(leave);
+	leave->left_at = platform_now();
+	if (leave->stage == LEAVE_ASKED && wait_for_strays(leave)) {
+		leave->stage = LEAVE_STRAYS;
+		log_write(leave->settings.log, LEVEL_INFO,
+		          "shutting down: stopping strays first (signal again to exit)");
+	} else {
+		finish(leave);
+	}
 }
 
 enum code shutdown_open(struct shutdown *leave, const struct shutdown_settings *settings,

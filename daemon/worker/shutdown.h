@@ -19,6 +19,7 @@ struct event;
 struct host_role;
 struct log;
 struct runner;
+struct standby;
 
 /* Called from the loop. */
 struct shutdown_hooks {
@@ -31,9 +32,10 @@ struct shutdown_hooks {
 };
 
 struct shutdown_settings {
-	const struct config *config;   /* borrowed until shutdown_close, as are the next four */
-	const struct host_role *roles; /* by index of the configuration */
-	struct runner *const *runner;  /* open before the loop runs */
+	const struct config *config;    /* borrowed until shutdown_close, as are the next five */
+	const struct host_role *roles;  /* by index of the configuration */
+	struct runner *const *runner;   /* open before the loop runs */
+	struct standby *const *standby; /* likewise, if there is one */
 	struct log *log;
 	uv_loop_t *loop; /* stopped when it is over */
 	struct shutdown_hooks hooks;
@@ -43,6 +45,7 @@ enum leave_stage {
 	LEAVE_NOT,      /* running */
 	LEAVE_ASKED,    /* handing over, releasing */
 	LEAVE_FORCED,   /* forcing release */
+	LEAVE_STRAYS,   /* the roles are down; each stray gets one stop */
 	LEAVE_DONE,     /* everything is down; the last heartbeats go out */
 	LEAVE_GIVEN_UP, /* something may still be up */
 };
@@ -51,7 +54,7 @@ struct shutdown {
 	struct shutdown_settings settings;
 	enum leave_stage stage;
 	struct host_requests *requests; /* owned */
-	struct instant asked_at;
+	struct instant asked_at, left_at;
 	uv_timer_t limit;
 };
 

@@ -415,6 +415,36 @@ bool standby_allows(const struct standby *standby, uint8_t role)
 	return true;
 }
 
+struct span standby_stop_limit(const struct standby *standby)
+{
+	struct span limit = span_ms(STARTING_FOR_MS);
+	bool is_any = false;
+
+	for (unsigned i = 0; standby != NULL && i < standby->count; i++) {
+		const struct subject *subject = &standby->subjects[i];
+		const struct episode *episode = &subject->episode;
+
+		is_any |= is_pending(subject) || (episode->is_open && episode->attempts == 1 &&
+		                                  !episode->is_confirmed && !episode->is_doubtful);
+		/* Those that are down by now have used a part of the time. */
+		if (episode->attempts > 0)
+			limit = span_plus(limit, subject->stop.allowed);
+		else if (episode->is_open)
+			limit = span_plus(limit, resource_times(&subject->resource).stop);
+	}
+	return is_any ? limit : (struct span){0};
+}
+
+void standby_log_remaining(const struct standby *standby)
+{
+	for (unsigned i = 0; standby != NULL && i < standby->count; i++)
+		if (standby->subjects[i].episode.is_open)
+			log_write(standby->settings.log, LEVEL_ERROR,
+			          "resource %s: may still run here as a stray, and the daemon "
+			          "exits; stop it by hand",
+			          standby->subjects[i].resource.config->name);
+}
+
 /* --- readiness */
 
 /* A bar begins only under another owner. Otherwise two nodes that lack the same thing could give

@@ -50,6 +50,11 @@ void standby_follow(struct standby *standby);
 void standby_follow_release(struct standby *standby);
 /* Whether the role may start: no stray of it is being stopped, or about to be. Accepts NULL. */
 bool standby_allows(const struct standby *standby, uint8_t role);
+/* For a shutdown: how long the strays may take in all to have one stop each, and its result. Zero:
+ * none is still to have that. Accepts NULL. */
+struct span standby_stop_limit(const struct standby *standby);
+/* Logs an error for each stray that the daemon leaves behind as it exits. Accepts NULL. */
+void standby_log_remaining(const struct standby *standby);
 /* An operator vouches that the role's units whose stop failed here are down. Accepts NULL. */
 void standby_clear(struct standby *standby, uint8_t role);
 /* No monitor or search is started before `until`: it would hold up a takeover. Accepts NULL. */

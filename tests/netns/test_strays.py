@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """A role's address or script on a node that does not own the role: somebody else put it there."""
 
+import os
+import signal
+
 import pytest
 
 from lab import Knocker, Role, boottime, paths
@@ -140,3 +143,33 @@ def test_a_node_that_a_role_does_not_list_reports_its_stray_too(make, tmp_path):
         cluster.wait_for(lambda n=name: tells(cluster, n, "app: runs on beta"), f"{name} tells")
     (tmp_path / "up-on-beta").unlink()
     cluster.wait_for(lambda: not tells(cluster, "w1", "app: runs on beta"), "it is over")
+
+
+def flagged(place, name, before_stop="true"):
+    """A script that runs on a node while the file NAME-on-NODE exists."""
+    flag = f"{place}/{name}-on-$(uname -n)"
+    return {"type": "script", "start": f'/bin/sh -c "touch {flag}"', "status_interval": "1s",
+            "stop": f'/bin/sh -c "{before_stop} && rm -f {flag}"', "stop_timeout": "60s",
+            "status": f'/bin/sh -c "test -e {flag}"'}
+
+
+def test_a_shutdown_gives_each_stray_one_stop_and_names_what_remains(make, tmp_path):
+    hold, fail = tmp_path / "hold", tmp_path / "fail"
+    cluster = make(timing="lan", roles=[Role("web", resources={
+        "fs": flagged(tmp_path, "fs"), "db": flagged(tmp_path, "db", f"test ! -e {fail}"),
+        "app": flagged(tmp_path, "app", f"while test -e {hold}; do sleep 0.1; done")})]).boot()
+    hold.touch()
+    fail.touch()
+    for name in ("app", "db", "fs"):
+        (tmp_path / f"{name}-on-beta").touch()
+        cluster.wait_for(lambda n=name: tells(cluster, "w1", f"{n}: runs on beta"), "it is found")
+    daemon = cluster.members["beta"].daemon
+    daemon.is_expected_to_end = daemon.program.is_expected_to_end = True
+    os.kill(daemon.guard, signal.SIGTERM)
+    cluster.wait_log("beta", "stopping strays first")
+    hold.unlink()
+    assert daemon.program.wait_end(60) == 0
+    assert [flag.name for flag in tmp_path.glob("*-on-beta")] == ["db-on-beta"]
+    left = [line for line in daemon.program.text().splitlines() if "as a stray" in line]
+    assert len(left) == 1 and "resource db:" in left[0], left
+    fail.unlink()
