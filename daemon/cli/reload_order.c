@@ -280,6 +280,58 @@ static bool is_vote_at_stake(const cJSON *status, const struct setup_member *mem
 	        view_number(quorum, "voters_heard") <= view_number(quorum, "votes_needed"));
 }
 
+/* The document names strays only among its problems. */
+static bool is_stray_here(const cJSON *status, const char *name)
+{
+	const cJSON *problem;
+	char words[2 * NAME_BYTES + 32];
+
+	(void)snprintf(words, sizeof words, "%s: runs on %s, which", name,
+	               view_text(status, "self", ""));
+	cJSON_ArrayForEach(problem, view_get(status, "problems"))
+	{
+		if (cJSON_IsString(problem) &&
+		    strncmp(problem->valuestring, words, strlen(words)) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Whether a role of `after` has the same unit or status command, under any name. */
+static bool can_find(const struct config *after, const struct config_resource *stray)
+{
+	for (uint8_t r = 0; r < after->setup.role_count; r++)
+		for (uint8_t i = 0; i < after->roles[r].resource_count; i++) {
+			const struct config_resource *resource =
+			    &after->resources[after->roles[r].resources[i]];
+
+			if (stray->unit[0] != '\0'
+			        ? digest_unit(resource) == digest_unit(stray)
+			        : digest_status(resource) == digest_status(stray))
+				return true;
+		}
+	return false;
+}
+
+static bool forgets_stray(const struct config *before, const struct config *after,
+                          const cJSON *status, char why[RELOAD_WHY_BYTES])
+{
+	for (uint8_t i = 0; i < before->resource_count; i++) {
+		const struct config_resource *resource = &before->resources[i];
+
+		if (!is_stray_here(status, resource->name) || can_find(after, resource))
+			continue;
+		(void)snprintf(
+		    why, RELOAD_WHY_BYTES,
+		    "resource %s runs here as a stray, and the new file changes or removes "
+		    "it, so nothing would stop or report it: stop it by hand first, or, if "
+		    "its status is wrong, first set only stray = ignore",
+		    resource->name);
+		return true;
+	}
+	return false;
+}
+
 static bool cuts_off(const struct config *before, const struct config *after, const cJSON *status,
                      char why[RELOAD_WHY_BYTES])
 {
@@ -298,7 +350,7 @@ static bool cuts_off(const struct config *before, const struct config *after, co
 		if (is_heard(status, after->setup.members[i].name) &&
 		    cut_off_is(before, after, i, why))
 			return true;
-	return false;
+	return forgets_stray(before, after, status, why);
 }
 
 bool reload_cuts_off(const char *run_dir, const struct config *after, const cJSON *status,

@@ -29,6 +29,7 @@ bool reload_is_circle(const char *run_dir, struct config *after, const cJSON *st
 
 /* Whether a member that the daemon here hears now would not be heard any more between the reloads
  * of the two, or this one by nobody, or whether a name or a vote changes that cannot while the
- * cluster runs; then `why` says which, and what to do. */
+ * cluster runs, or a stray that runs here would no longer be found; then `why` says which, and what
+ * to do. */
 bool reload_cuts_off(const char *run_dir, const struct config *after, const cJSON *status,
                      char why[RELOAD_WHY_BYTES]);

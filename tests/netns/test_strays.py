@@ -173,3 +173,26 @@ def test_a_shutdown_gives_each_stray_one_stop_and_names_what_remains(make, tmp_p
     left = [line for line in daemon.program.text().splitlines() if "as a stray" in line]
     assert len(left) == 1 and "resource db:" in left[0], left
     fail.unlink()
+
+
+def test_a_reload_that_would_forget_a_running_stray_is_refused(make, tmp_path):
+    fail = tmp_path / "fail"
+    web = Role("web", VIP, resources={"fs": flagged(tmp_path, "fs", f"test ! -e {fail}")})
+    cluster = make(timing="lan", roles=[web]).boot()
+    fail.touch()
+    (tmp_path / "fs-on-beta").touch()
+    cluster.wait_for(lambda: tells(cluster, "beta", "fs: runs on beta"), "it is found")
+
+    def reload_with(resources, *words):
+        web.resources = resources
+        cluster.write_configuration("beta")
+        return cluster.command("beta", "reload", *words)
+
+    for resources in ({"fs": flagged(tmp_path, "other")}, {}):
+        code, _, errors = reload_with(resources)
+        assert code == 1 and "resource fs runs here as a stray" in errors, errors
+    assert reload_with({}, "--dry-run", "--force")[0] == 0
+    # With another name and a stop that works, it is found again.
+    assert reload_with({"data": flagged(tmp_path, "fs")})[0] == 0
+    cluster.wait_for(lambda: not (tmp_path / "fs-on-beta").exists(), "it is stopped")
+    fail.unlink()
