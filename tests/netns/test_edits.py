@@ -115,6 +115,21 @@ def test_a_slow_stop_of_an_edited_script_disturbs_no_other_role(scene):
     assert [cluster.status("alpha").epoch(role) for role in ("web", "mail")] == epochs
 
 
+def test_the_first_monitor_after_a_reload_comes_at_the_advised_interval(scene):
+    if not os.path.isdir(AGENTS):
+        pytest.skip("resource-agents is not installed")
+    advice = ('<resource-agent name="program"><actions><action name="monitor" timeout="20s" '
+              'interval="1s"/></actions></resource-agent>')
+    scene.program.write_text(scene.program.read_text().replace(
+        "esac", f"meta-data) echo '{advice}' ;;\nesac"))
+    agent = {"type": "ocf", "agent": "ocf:lab:program", "param.version": 1}
+    cluster = scene.boot(Role("web", resources={"data": agent}))
+    scene.reload()
+    (scene.place / "up-alpha-data-1").unlink()
+    # Without the advice, the interval is 10 s.
+    cluster.wait_for(scene.events, "it is started again", timeout=7)
+
+
 def test_an_agent_is_stopped_with_its_old_parameters(scene):
     if not os.path.isdir(AGENTS):
         pytest.skip("resource-agents is not installed")

@@ -139,6 +139,7 @@ static void fail_unstarted(struct script *script, const char *problem)
 static void on_advice(struct resource *resource, const char *problem)
 {
 	struct script *script = resource->kind;
+	script_retime(resource);
 	resource->listener->retimed(resource);
 	if (script->phase == SCRIPT_PREPARING && problem != NULL)
 		fail_unstarted(script, problem);

@@ -59,6 +59,17 @@ static void come_here(struct script *script)
 	watch_on(script);
 }
 
+void script_retime(struct resource *resource)
+{
+	struct script *script = resource->kind;
+	const struct instant due = instant_plus(platform_now(), resource_times(resource).interval);
+	if (script->phase != SCRIPT_HERE || script->is_observed ||
+	    resource->first_status_at.ns == 0 || !instant_before(due, resource->first_status_at))
+		return;
+	resource->first_status_at = due;
+	watch_on(script);
+}
+
 static const struct dialect *dialect_of(const struct script *script)
 {
 	return script->resource->ops->dialect;

@@ -14,6 +14,8 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 bool script_continues(const struct resource_site *site, const struct config_resource *config,
                       const struct leftover *record);
 void script_start(struct resource *resource);
+/* After its times have changed: brings the first `status` forward, if that is still to come. */
+void script_retime(struct resource *resource);
 void script_stop(struct resource *resource);
 void script_kill(struct resource *resource, struct span limit);
 void script_clear(struct resource *resource);
