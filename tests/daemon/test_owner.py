@@ -318,6 +318,16 @@ def test_root_kills_real_leftovers_but_not_what_a_forged_record_names(alpha, bys
     assert not runs(left["service"][0]) and (alpha.path / "run/left.process.a").exists()
 
 
+def test_a_daemon_runs_beside_a_forged_record_and_kills_nothing_for_it(alpha, bystander, left):
+    forge_record(alpha, pid=bystander[0], started=bystander[1])
+    start(alpha)
+    until(lambda: "web may still run on alpha" in alpha.ask("status").stdout, "a problem")
+    assert f"not killing process {bystander[0]}" in alpha.log
+    assert alpha.ask("clear", "web", "alpha").returncode == DONE
+    until(lambda: "may still run" not in alpha.ask("status").stdout, "it is cleared")
+    assert runs(bystander[0]) and not runs(left["service"][0])
+
+
 def test_root_removes_no_directory_that_a_record_calls_a_control_group(alpha, left):
     directory = alpha.path / "failoverd.a.1.1"
     directory.mkdir()
