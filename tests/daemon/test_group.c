@@ -367,6 +367,52 @@ START_TEST(a_release_stops_also_what_is_believed_to_be_down)
 }
 END_TEST
 
+static void confirm(struct play *play, uint8_t slot, bool is_down)
+{
+	group_confirm(&play->group, slot, is_down, play->now);
+	play_report(play, slot, REPORT_UP); /* changes nothing, and collects the acts */
+}
+
+START_TEST(a_slow_release_stops_again_what_was_started_meanwhile)
+{
+	struct play play;
+	play_begin(&play,
+	           (struct group_slot_options[]){play_critical(), play_critical(), play_critical()},
+	           3);
+	play.group.watched = 1U << 2;
+	play_adopt(&play, (enum group_found[]){FOUND_UP, FOUND_UP, FOUND_UP});
+	play_release(&play, false);
+	play_report(&play, 2, REPORT_DOWN);
+	play_pass(&play, 500);
+	play_report(&play, 1, REPORT_DOWN);
+	play_expect(&play, "up, stop 2, stop 1");
+	confirm(&play, 2, false);
+	play_expect(&play, "stop 2");
+	play_report(&play, 2, REPORT_DOWN);
+	play_pass(&play, 500);
+	play_report(&play, 0, REPORT_DOWN);
+	play_expect(&play, "stop 0");
+	confirm(&play, 2, true);
+	play_expect(&play, "released");
+}
+END_TEST
+
+START_TEST(a_restart_waits_for_dependents_outside_the_group)
+{
+	struct play play;
+	play_begin(&play, (struct group_slot_options[]){play_critical()}, 1);
+	play_adopt(&play, (enum group_found[]){FOUND_UP});
+	play.group.pinned = 1U << 0;
+	play_restart(&play, 1U << 0);
+	play_pass(&play, 10000);
+	play_expect(&play, "up");
+	play.group.pinned = 0;
+	group_tick(&play.group, play.now);
+	play_report(&play, 0, REPORT_DOWN);
+	play_expect(&play, "stop 0");
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -386,6 +432,8 @@ int main(void)
 	    what_ended_while_nobody_watched_is_mended_in_place,
 	    remains_are_stopped_before_the_start,
 	    a_release_stops_also_what_is_believed_to_be_down,
+	    a_slow_release_stops_again_what_was_started_meanwhile,
+	    a_restart_waits_for_dependents_outside_the_group,
 	};
 	const struct suite suite = {.name = "group",
 	                            .loops = {{whatever_happens_a_role_can_be_brought_down, 200}}};
