@@ -25,6 +25,7 @@
 enum { RETRY_FIRST_MS = 2000, RECHECK_MS = 60 * 1000 };
 
 static const char NO_QUORUM[] = "this node has no quorum";
+static const char UNCHECKED[] = "its resources are still being checked for strays";
 
 static_assert(ROLES_MAX <= 64, "a set of roles is 64 bits");
 
@@ -89,7 +90,12 @@ static const char *find_obstacle(const struct unfencer *unfencer, struct instant
 	if (!unfencer->is_unfenced && has_stray(unfencer))
 		return "a resource runs here without its role";
 	member_view(unfencer->settings.member, now, &view);
-	return view.quorum ? NULL : NO_QUORUM;
+	if (!view.quorum)
+		return NO_QUORUM;
+	return !unfencer->is_unfenced &&
+	               (unfencer->settings.strays->unchecked & unfencer->roles) != 0
+	           ? UNCHECKED
+	           : NULL;
 }
 
 /* An owner keeps the roles that are up: they fail by themselves if the storage is gone. It gives up
@@ -99,8 +105,9 @@ static uint64_t unfit_roles(const struct unfencer *unfencer)
 	if (!unfencer->is_needed || unfencer->is_unfenced)
 		return 0;
 	const struct instant now = platform_now();
-	const bool is_refused =
-	    unfencer->has_failed || (unfencer->obstacle != NULL && unfencer->obstacle != NO_QUORUM);
+	const bool is_refused = unfencer->has_failed ||
+	                        (unfencer->obstacle != NULL && unfencer->obstacle != NO_QUORUM &&
+	                         unfencer->obstacle != UNCHECKED);
 	uint64_t unfit = unfencer->roles;
 	struct role_view view;
 

@@ -59,6 +59,7 @@ struct subject {
 	uint64_t bars; /* the roles for which this node is not ready without it */
 	unsigned rank; /* greater than that of the resources before it in any role */
 	bool is_claimed;
+	bool was_checked;     /* recently enough for unfencing */
 	bool has_failed_stop; /* as its file in the run directory says */
 	/* A release has stopped it again, and its status has not failed since: it may never. */
 	bool is_always_up;
@@ -201,6 +202,7 @@ static void on_found(void *context, enum finding finding)
 	const struct instant now = platform_now();
 
 	timer_set(subject->standby->timer, (struct span){0});
+	subject->was_checked = true;
 	if (finding == FINDING_DOWN)
 		subject->is_always_up = false;
 	if (finding == FINDING_DOWN && subject->has_failed_stop)
@@ -538,6 +540,37 @@ static bool start_one(struct standby *standby, struct instant now)
 	return has_started;
 }
 
+static bool is_fenced(const struct subject *subject)
+{
+	const struct setup *setup = &subject->standby->settings.config->setup;
+
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if ((roles_of(subject) >> r & 1) != 0 && setup->roles[r].fences)
+			return true;
+	return false;
+}
+
+/* A node without a quorum may have been fenced. It is not unfenced on an answer from that time. */
+static void check_for_unfencing(struct standby *standby, bool has_quorum)
+{
+	uint64_t roles = 0;
+
+	for (unsigned i = 0; i < standby->count; i++) {
+		struct subject *subject = &standby->subjects[i];
+
+		if (subject->monitor == NULL || subject->is_claimed || !is_fenced(subject))
+			continue;
+		if (!has_quorum && !is_unit(subject))
+			subject->was_checked = false;
+		if (subject->was_checked)
+			continue;
+		roles |= roles_of(subject);
+		if (has_quorum && !is_unit(subject))
+			monitor_hasten(subject->monitor);
+	}
+	standby->settings.strays->unchecked = roles;
+}
+
 static void on_turn(void *context)
 {
 	struct standby *standby = context;
@@ -557,6 +590,7 @@ static void on_turn(void *context)
 		is_waiting =
 		    is_waiting || (is_pending(subject) && !stray_stop_runs(&subject->stop));
 	}
+	check_for_unfencing(standby, view.quorum);
 	const bool has_started = start_one(standby, now);
 	const bool is_active = has_started || is_waiting;
 
@@ -588,6 +622,7 @@ void standby_follow(struct standby *standby)
 			const bool rests = is_claimed || stray_stop_runs(&subject->stop);
 
 			subject->is_claimed = is_claimed;
+			subject->was_checked = false;
 			is_changed = true;
 			/* Its role may start it at once, so no later stop must be left over. */
 			if (is_claimed && !is_pending(subject) && subject->episode.is_open)
@@ -743,6 +778,7 @@ static enum code fill(struct standby *standby, struct error *error)
 	rank_subjects(standby);
 	timer_set(standby->timer, span_ms(STAGGER_MS));
 	standby_follow(standby);
+	check_for_unfencing(standby, false);
 	return platform_boot(&standby->site.boot, error);
 }
 

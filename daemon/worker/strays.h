@@ -73,6 +73,7 @@ struct strays {
 	uint64_t claims;             /* the roles that this host holds or is releasing */
 	uint16_t stopped[ROLES_MAX]; /* of each of them: the slots that its release has stopped */
 	uint64_t changes;            /* counts those of the two */
+	uint64_t unchecked;          /* roles whose strays are not known well enough to unfence */
 	struct stray of[CONFIG_RESOURCES_MAX];
 };
 

@@ -213,6 +213,29 @@ def test_a_node_is_not_unfenced_while_a_stray_of_the_role_runs_there(disk):
     cluster.wait_for(lambda: lab.keys() == ["alpha", "beta"], "alpha is unfenced")
 
 
+@pytest.mark.parametrize("absence", ["power cut", "partition"])
+def test_a_node_that_returns_looks_for_strays_before_it_is_unfenced(disk, absence):
+    status = ("/bin/sh -c 'while test -e PLACE/$FAILOVERD_NODE.slow; do sleep 0.02; done; "
+              "test -e PLACE/$FAILOVERD_NODE.runs'")
+    lab = disk(data={"stray": "report", "status_interval": "20s", "status": status,
+                     "status_timeout": "60s",
+                     "start": "/bin/sh -c 'touch PLACE/$FAILOVERD_NODE.runs'"},
+               stop="/bin/sh -c 'rm -f PLACE/$FAILOVERD_NODE.runs'")
+    cluster = lab.cluster.boot()
+    lab.wait_ready("beta")
+    (cluster.power_off if absence == "power cut" else cluster.isolate)("alpha")
+    cluster.wait_up("web", "beta")
+    (lab.place / "alpha.slow").touch()
+    (lab.place / "alpha.runs").touch()
+
+    cluster.power_on("alpha") if absence == "power cut" else cluster.heal()
+
+    assert cluster.holds_for(cluster.promise + 1, lambda: lab.keys() == ["beta"])
+    (lab.place / "alpha.slow").unlink()
+    lab.wait_why_not("alpha", "not unfenced: a resource runs here without its role")
+    assert lab.keys() == ["beta"]
+
+
 @pytest.mark.parametrize("agent", ["fence_scsi", "fence_mpath"])
 def test_a_node_that_lacks_the_agent_for_its_disks_gets_no_role(disk, agent):
     lab = disk(keys={"agent": f"/nowhere/{agent}"})
