@@ -342,7 +342,7 @@ void role_start(struct local_role *role, uint64_t epoch)
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->resources[i].proven_at = INSTANT_NEVER;
 	role->awaits_hook = role->hook != NULL;
-	role->awaits_leader = false;
+	role->awaits_leader = role->site->config->setup.roles[role->index].with != 0;
 	role_hold(role);
 	if (role->hook != NULL)
 		hook_start(role->hook, epoch, role->occasion);
@@ -396,6 +396,14 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 	return CODE_OK;
 }
 
+/* The member releases followers before their leader, but those of a retired one may name another
+ * leader by now. */
+static bool awaits_outgoing(const struct local_role *role)
+{
+	return outgoing_has_role(role->site->outgoing, role->index) ||
+	       (role->site->config->setup.roles[role->index].retired && role_pinned(role) != 0);
+}
+
 void role_release(struct local_role *role, uint64_t epoch, bool forced, struct span limit)
 {
 	role->untold.started = role->untold.failed = role->untold.dropped = false;
@@ -405,7 +413,7 @@ void role_release(struct local_role *role, uint64_t epoch, bool forced, struct s
 		hook_release(role->hook, role->occasion, forced);
 	/* What is kept needs nothing that is outgoing, so those stop first. */
 	outgoing_release(role->site->outgoing, role->index, role->occasion, forced, limit);
-	role->is_release_due = outgoing_has_role(role->site->outgoing, role->index);
+	role->is_release_due = awaits_outgoing(role);
 	role->group.release_epoch = epoch;
 	if (forced || !role->is_release_due)
 		group_release(&role->group, epoch, forced, limit, platform_now());
@@ -422,7 +430,7 @@ static bool omits_any(const struct local_role *role)
 
 void role_resume(struct local_role *role)
 {
-	if (role->is_release_due && !outgoing_has_role(role->site->outgoing, role->index)) {
+	if (role->is_release_due && !awaits_outgoing(role)) {
 		role->is_release_due = false;
 		group_release(&role->group, role->group.release_epoch, false, (struct span){0},
 		              platform_now());

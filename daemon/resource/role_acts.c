@@ -221,6 +221,15 @@ bool role_omits(const struct local_role *role, uint8_t slot)
 	       role_consequence(role, slot, TROUBLE_UNFIT) == CONSEQUENCE_OMISSION;
 }
 
+uint16_t role_pinned(const struct local_role *role)
+{
+	uint16_t slots = 0;
+	for (uint8_t i = 0; role->site->outgoing != NULL && i < role->group.count; i++)
+		if (outgoing_restarts_with(role->site->outgoing, role->resources[i].config->name))
+			slots |= (uint16_t)(1U << i);
+	return slots;
+}
+
 void role_hold(struct local_role *role)
 {
 	for (uint8_t i = 0; role->site->outgoing != NULL && i < role->group.count; i++)
@@ -231,10 +240,7 @@ void role_hold(struct local_role *role)
 	for (uint8_t i = 0; i < role->group.count; i++)
 		role->group.is_held |= role->group.slots[i].state == SLOT_UP &&
 		                       shared_behind(&role->resources[i])->is_found_dead;
-	role->group.pinned = 0;
-	for (uint8_t i = 0; role->site->outgoing != NULL && i < role->group.count; i++)
-		if (outgoing_restarts_with(role->site->outgoing, role->resources[i].config->name))
-			role->group.pinned |= (uint16_t)(1U << i);
+	role->group.pinned = role_pinned(role);
 }
 
 static void on_prepared(void *context, const char *problem)

@@ -31,6 +31,8 @@ void role_hear_stop_failed(struct resource *resource);
 void role_hear_outgoing(struct local_role *role, const struct resource *outgoing, bool is_fatal);
 /* For the next time at which the group, or a maintenance, wants to be woken. */
 void role_set_alarm(struct local_role *role);
+/* Slots, as bits, that have outgoing dependents in any role. */
+uint16_t role_pinned(const struct local_role *role);
 /* Holds up its start and its restarts, or lets them continue at the next call of the group. */
 void role_hold(struct local_role *role);
 /* Whether it is not critical and cannot start now: it is unfit, or its earlier version may still

@@ -22,7 +22,7 @@ static void follow(struct local_role *follower, const struct local_role *leader)
 	struct group *group = &follower->group;
 	const bool suspends = group_interrupts_followers(&leader->group) ||
 	                      (group->is_suspended && !group_is_up(&leader->group));
-	/* The member orders a start after that of the leader, but knows nothing of an adoption. */
+	/* The member orders a start after that of the leader, but knows nothing of an edit. */
 	if (follower->awaits_leader && group_is_up(&leader->group)) {
 		follower->awaits_leader = false;
 		role_resume(follower);

@@ -58,11 +58,11 @@ struct local_role {
 	bool is_spared[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */
 	bool awaits_followers; /* its restart on request is not answered before they are up */
 	bool is_dropping;      /* what it adopted and does not want is not known to be down yet */
-	struct instant proven_at; /* as the hook `proven` last had it */
-	bool awaits_hook;         /* its start does */
-	bool awaits_leader;  /* with what it did not find at its adoption; see role_followers.h */
-	bool is_retiring;    /* adopted only to be given up, and not down yet */
-	bool is_releasing;   /* from the request of a release until its answer */
-	bool is_release_due; /* its release waits for outgoing resources */
+	struct instant proven_at;      /* as the hook `proven` last had it */
+	bool awaits_hook;              /* its start does */
+	bool awaits_leader;            /* its start does, until that is up; see role_followers.h */
+	bool is_retiring;              /* adopted only to be given up, and not down yet */
+	bool is_releasing;             /* from the request of a release until its answer */
+	bool is_release_due;           /* its release waits for outgoing resources */
 	struct instant expected_until; /* of runner_expect; 0: it never was */
 };

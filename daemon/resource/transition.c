@@ -116,12 +116,21 @@ const struct transition_step *transition_find(const struct transition *transitio
 }
 
 /* A second step of the same name is an unknown part of it, see unknown.h. */
+/* A retired role is about to be released, and the file no longer says which of the others follow
+ * it. What it shares with them stays. */
+static bool leaves_without(const struct setup *setup, const struct transition_step *needed,
+                           const struct transition_step *step)
+{
+	return setup->roles[needed->role].retired && !setup->roles[step->role].retired &&
+	       !needed->record.place.is_shared;
+}
+
 static bool loses_recorded_need(const struct transition *transition,
-                                const struct transition_step *step)
+                                const struct transition_step *step, const struct setup *setup)
 {
 	for (size_t i = 0; i < transition->count; i++) {
 		const struct transition_step *other = &transition->steps[i];
-		if (other->fate != FATE_KEPT &&
+		if ((other->fate != FATE_KEPT || leaves_without(setup, other, step)) &&
 		    (place_restarts_with(&step->record.place, other->record.resource) ||
 		     strcmp(step->record.resource, other->record.resource) == 0))
 			return true;
@@ -215,7 +224,7 @@ static bool is_dependent(const struct transition *transition, const struct trans
 		     awaits_leader(transition, step, cleaning->config, r) ||
 		     awaits_crashed(transition, step, cleaning, r)))
 			return true;
-	return loses_recorded_need(transition, step);
+	return loses_recorded_need(transition, step, &cleaning->config->setup);
 }
 
 enum code transition_make(struct transition *transition, const struct cleaning *cleaning,

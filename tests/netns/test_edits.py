@@ -566,3 +566,33 @@ def test_a_removed_follower_still_stops_before_its_leader(scene, cause):
     scene.let_go("job")
     scene.wait(f"{'beta' if cause == 'move' else 'alpha'} db start 1")
     assert scene.events()[:4] == STOPS_BEFORE_THE_RESTART[:4]
+
+
+def test_a_follower_stops_before_its_leader_when_only_that_is_renamed(scene):
+    web = database_and_two_users(scene, "follower")
+    scene.hold("job")
+    scene.cluster.roles[0].name = web.settings["with"] = "data"
+    assert "role web: restarts app, restarts job" in scene.reload("alpha", "beta", "w1")
+    scene.wait("alpha job TERM 1")
+    scene.stays(1)
+    scene.let_go("job")
+    scene.wait(f"{scene.cluster.wait_up('web', seen_by='w1')} job start 1")
+    assert scene.events()[:6] == [*STOPS_BEFORE_THE_RESTART[:4], "alpha db TERM 1",
+                                  "alpha db end 1"]
+
+
+def test_a_follower_that_is_split_off_starts_after_the_edit_of_its_leader(scene):
+    web = Role("web", resources={"db": scene.process("db"), "job": scene.process("job")})
+    cluster = scene.boot(web)
+    scene.hold("db")
+    cluster.roles.append(Role("cron", resources={"job": web.resources.pop("job")},
+                              **{"with": "web"}))
+    web.resources["db"] = scene.process("db", 2)
+    scene.reload("w1", "beta", "alpha")
+    scene.wait("alpha db TERM 1")
+    cluster.wait_log("alpha", "cron: acquired")
+    scene.stays(1)
+    scene.let_go("db")
+    scene.wait("alpha job start 1", "alpha db start 2")
+    assert scene.events()[:4] == ["alpha job TERM 1", "alpha job end 1", "alpha db TERM 1",
+                                  "alpha db end 1"]
