@@ -97,7 +97,8 @@ def test_an_address_that_comes_and_goes_on_a_standby_does_not_fill_the_log(make)
     # What it is at the end is told, however much came before.
     cluster.wait_for(lambda: tells(cluster, "beta", "10.77.0.100"), "beta tells of it")
     lines = [line for line in beta.daemon.program.text().splitlines() if "10.77.0.100 is " in line]
-    assert 1 <= len(lines) <= 2 + (boottime() - since) / TOLD_EVERY_S, lines
+    # In each period, that it has come and that it has gone.
+    assert 1 <= len(lines) <= 2 * (1 + (boottime() - since) // TOLD_EVERY_S), lines
 
 
 def test_an_interface_that_answers_for_no_role_is_told(make):
