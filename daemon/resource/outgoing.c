@@ -385,6 +385,18 @@ bool outgoing_collides(struct outgoing *outgoing, const struct config_resource *
 
 /* --- opening */
 
+/* A stop under way cannot wait for the advice of its agent, which the record has. */
+static void keep_advice(struct config_resource *config, const struct leftover *record)
+{
+	const struct action_times advised = {.stop = record->stop_timeout,
+	                                     .status = record->status_timeout};
+	const struct action_times times = times_of(config, &advised);
+	config->start_timeout = times.start;
+	config->stop_timeout = times.stop;
+	config->status_timeout = times.status;
+	config->status_interval = times.interval;
+}
+
 /* A stop that has begun is repeated as the file describes it now: that may be its repair. */
 static enum code define(struct entry *entry, const struct transition_step *step,
                         struct error *error)
@@ -392,6 +404,8 @@ static enum code define(struct entry *entry, const struct transition_step *step,
 	struct config_resource *config = &entry->config;
 	if (step->fate == FATE_STOPPING) {
 		*config = *step->config;
+		if (resource_kind(config->type)->basis == BASIS_AGENT)
+			keep_advice(config, &step->record);
 		return CODE_OK;
 	}
 	memcpy(config->name, step->record.resource, sizeof config->name);

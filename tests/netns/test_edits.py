@@ -30,6 +30,8 @@ start) say start $version; linger slow; touch "$state" ;;
 stop) [ -e "$state" ] || exit 0; say stop $version; linger hold; say end $version; rm "$state" ;;
 status) [ -e "$state" ] || exit 3 ;;
 monitor) [ -e "$state" ] || exit 7 ;;
+meta-data) echo '<resource-agent><actions><action name="stop" timeout="3s"/></actions>
+</resource-agent>' ;;
 esac
 """
 
@@ -145,6 +147,20 @@ def test_an_agent_is_stopped_with_its_old_parameters(scene):
     scene.wait("alpha app start 1")
     assert scene.events() == ["alpha app TERM 1", "alpha app end 1", "alpha data stop 1",
                               "alpha data end 1", "alpha data start 2", "alpha app start 1"]
+
+
+def test_a_stop_under_way_keeps_the_time_that_its_agent_advises(scene):
+    """Here less than the default, so that its end can be seen; databases advise more."""
+    if not os.path.isdir(AGENTS):
+        pytest.skip("resource-agents is not installed")
+    agent = {"type": "ocf", "agent": "ocf:lab:program", "param.version": 1}
+    cluster = scene.boot(Role("web", resources={"data": agent}))
+    scene.hold("data")
+    cluster.must("w1", "move", "web", "beta")
+    scene.wait("alpha data stop 1")
+    cluster.members["alpha"].daemon.kill_worker()
+    cluster.wait_for(lambda: scene.events().count("alpha data stop 1") > 1, "a second stop", 15)
+    scene.let_go("data")
 
 
 def remove(scene, web, mail):
@@ -518,8 +534,8 @@ def database_and_two_users(scene, how):
     return roles[how][-1]
 
 
-STOPS_BEFORE_THE_RESTART = ["alpha job TERM 1", "alpha job end 1", "alpha app TERM 1",
-                            "alpha app end 1", "alpha db start 1"]
+USERS_STOP = ["alpha job TERM 1", "alpha job end 1", "alpha app TERM 1",
+                            "alpha app end 1"]
 
 
 @pytest.mark.parametrize("how", ["follower", "shared"])
@@ -531,8 +547,8 @@ def test_a_restart_after_a_crash_keeps_its_order_through_a_reload(scene, how):
     scene.reload()
     scene.stays(1)
     scene.let_go("job")
-    scene.wait("alpha job start 1")
-    assert scene.events()[:5] == STOPS_BEFORE_THE_RESTART
+    scene.wait("alpha db start 1", "alpha job start 1")
+    assert scene.events()[:4] == USERS_STOP
 
 
 @pytest.mark.parametrize("how", ["own", "follower", "shared"])
@@ -546,8 +562,8 @@ def test_a_restart_after_a_crash_waits_for_what_an_edit_is_stopping(scene, how):
     scene.stays(1)
     assert scene.events() == ["alpha job TERM 1"]
     scene.let_go("job")
-    scene.wait("alpha job start 2")
-    assert scene.events()[:5] == STOPS_BEFORE_THE_RESTART
+    scene.wait("alpha db start 1", "alpha job start 2")
+    assert scene.events()[:4] == USERS_STOP
 
 
 @pytest.mark.parametrize("cause", ["move", "crash"])
@@ -565,7 +581,7 @@ def test_a_removed_follower_still_stops_before_its_leader(scene, cause):
     scene.stays(1)
     scene.let_go("job")
     scene.wait(f"{'beta' if cause == 'move' else 'alpha'} db start 1")
-    assert scene.events()[:4] == STOPS_BEFORE_THE_RESTART[:4]
+    assert scene.events()[:4] == USERS_STOP
 
 
 def test_a_follower_stops_before_its_leader_when_only_that_is_renamed(scene):
@@ -577,7 +593,7 @@ def test_a_follower_stops_before_its_leader_when_only_that_is_renamed(scene):
     scene.stays(1)
     scene.let_go("job")
     scene.wait(f"{scene.cluster.wait_up('web', seen_by='w1')} job start 1")
-    assert scene.events()[:6] == [*STOPS_BEFORE_THE_RESTART[:4], "alpha db TERM 1",
+    assert scene.events()[:6] == [*USERS_STOP, "alpha db TERM 1",
                                   "alpha db end 1"]
 
 
