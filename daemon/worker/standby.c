@@ -5,16 +5,12 @@
  */
 #include "daemon/worker/standby.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/digest.h"
 #include "config/type.h"
-#include "daemon/file.h"
 #include "daemon/resource/account.h"
-#include "daemon/resource/run_file.h"
 #include "daemon/resource/run_records.h"
 #include "daemon/worker/basis.h"
 #include "daemon/worker/monitor.h"
@@ -107,40 +103,11 @@ static bool follows(const struct subject *a, const struct subject *b)
 	return a->rank > b->rank && (roles_of(a) & roles_of(b)) != 0;
 }
 
-/* --- failed stops, which systemd forgets when the unit is reset */
-
-/* After its stop command, so that the resource may be renamed. */
-static void name_failed_stop(const struct subject *subject, char name[LEFTOVER_NAME_BYTES])
-{
-	(void)snprintf(name, LEFTOVER_NAME_BYTES, "stray.%016" PRIx64,
-	               digest_stop(subject->resource.config));
-}
-
-static bool find_failed_stop(const struct subject *subject)
-{
-	char name[LEFTOVER_NAME_BYTES], path[FILE_PATH_BYTES];
-	uint8_t text[CONFIG_UNIT_BYTES];
-	size_t length;
-
-	name_failed_stop(subject, name);
-	return file_path(path, subject->standby->site.run_dir, name, NULL) == CODE_OK &&
-	       file_read_own(path, text, sizeof text, &length, NULL) == CODE_OK;
-}
-
 static void record_failed_stop(struct subject *subject, bool has_failed)
 {
-	const char *run_dir = subject->standby->site.run_dir;
-	const char *unit = subject->resource.config->unit;
-	char name[LEFTOVER_NAME_BYTES];
-
-	if (subject->has_failed_stop == has_failed)
-		return;
+	if (subject->has_failed_stop != has_failed)
+		stray_stop_record_failure(&subject->resource, has_failed);
 	subject->has_failed_stop = has_failed;
-	name_failed_stop(subject, name);
-	if (has_failed)
-		(void)run_file_replace(run_dir, name, unit, strlen(unit), NULL);
-	else
-		leftover_forget_file(run_dir, name);
 }
 
 /* --- results */
@@ -735,7 +702,7 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	subject->bars = bars_of(settings->config, index);
 	subject->outcome = "";
 	subject->awaited_since = INSTANT_NEVER;
-	subject->has_failed_stop = is_unit(subject) && find_failed_stop(subject);
+	subject->has_failed_stop = is_unit(subject) && stray_stop_has_failed(&subject->resource);
 	subject->stop.context = subject;
 	subject->stop.done = on_stopped;
 	if (subject->bars != 0 && (subject->basis = basis_open(&subject->resource)) == NULL)

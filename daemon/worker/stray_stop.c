@@ -4,9 +4,15 @@
  */
 #include "daemon/worker/stray_stop.h"
 
+#include <inttypes.h>
+#include <string.h>
 #include <stdio.h>
 
+#include "config/digest.h"
 #include "config/print.h"
+#include "daemon/file.h"
+#include "daemon/resource/run_file.h"
+#include "daemon/resource/run_records.h"
 #include "daemon/resource/script/down.h"
 #include "daemon/resource/service/report.h"
 
@@ -111,4 +117,33 @@ void stray_stop_close(struct stray_stop *stop)
 	script_task_close(&stop->command);
 	timer_close(stop->limit);
 	stop->limit = NULL;
+}
+
+/* After its stop command, so that the resource may be renamed. */
+static void name_failure(const struct resource *unit, char name[LEFTOVER_NAME_BYTES])
+{
+	(void)snprintf(name, LEFTOVER_NAME_BYTES, "stray.%016" PRIx64, digest_stop(unit->config));
+}
+
+void stray_stop_record_failure(const struct resource *unit, bool has_failed)
+{
+	const char *text = unit->config->unit;
+	char name[LEFTOVER_NAME_BYTES];
+
+	name_failure(unit, name);
+	if (has_failed)
+		(void)run_file_replace(unit->site->run_dir, name, text, strlen(text), NULL);
+	else
+		leftover_forget_file(unit->site->run_dir, name);
+}
+
+bool stray_stop_has_failed(const struct resource *unit)
+{
+	char name[LEFTOVER_NAME_BYTES], path[FILE_PATH_BYTES];
+	uint8_t text[CONFIG_UNIT_BYTES];
+	size_t length;
+
+	name_failure(unit, name);
+	return file_path(path, unit->site->run_dir, name, NULL) == CODE_OK &&
+	       file_read_own(path, text, sizeof text, &length, NULL) == CODE_OK;
 }

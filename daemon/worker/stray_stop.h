@@ -26,3 +26,8 @@ bool stray_stop_begin(struct stray_stop *stop, struct resource *resource, const 
 bool stray_stop_runs(const struct stray_stop *stop);
 /* A command under way is left running. */
 void stray_stop_close(struct stray_stop *stop);
+
+/* systemd forgets a failed stop when the unit is reset, so a file in the run directory keeps it.
+ * Both block for a file system in memory. */
+void stray_stop_record_failure(const struct resource *unit, bool has_failed);
+bool stray_stop_has_failed(const struct resource *unit);
