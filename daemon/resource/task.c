@@ -373,6 +373,14 @@ bool task_signal(struct task *task, const char *signal)
 	return !task->has_ended && platform_child_signal(task->child, signal);
 }
 
+bool task_kill_foreground(struct task *task)
+{
+	if (!task_signal(task, "KILL"))
+		return false;
+	platform_child_ask(task->child, "KILL");
+	return true;
+}
+
 void task_await(struct task *task)
 {
 	if (task->ending != ENDING_NOT)

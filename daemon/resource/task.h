@@ -91,6 +91,9 @@ struct task_end task_end(const struct task *task);
 bool task_is_gone(const struct task *task);
 /* Sends its own process a signal; false: it has ended. */
 bool task_signal(struct task *task, const char *signal);
+/* Kills it and its process group, but not what has left that, as a daemon does. Only `ended`
+ * follows. False: it has ended, or this system has no process groups. */
+bool task_kill_foreground(struct task *task);
 /* Asks it to end and waits, however long it takes. */
 void task_ask(struct task *task);
 /* Only waits: it was asked before. */

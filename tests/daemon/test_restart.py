@@ -5,7 +5,7 @@ import os
 import signal
 import subprocess
 
-from local import BINARY, DONE, PATIENCE, REFUSED, USAGE, USER, until
+from local import BINARY, DONE, PATIENCE, REFUSED, USAGE, USER, runs, until
 
 #: Every action is written down. It fails while NAME.fails exists, and waits while NAME.waits does.
 SERVICE = """#!/bin/sh
@@ -158,6 +158,23 @@ def test_what_a_failed_reload_has_started_keeps_running(cluster):
     finally:
         (cluster.path / "app.new.waits").unlink()
     until(lambda: "alive app" in (cluster.path / "acts").read_text(), "it has survived")
+
+
+def test_a_reload_that_takes_too_long_is_killed_without_its_daemon(cluster):
+    service = cluster.path / "service"
+    (cluster.path / "reload").write_text(
+        f"setsid sh -c '{service} app new; {service} app alive' >/dev/null 2>&1 &\n"
+        f"sh -c 'echo $$ >{cluster.path}/pid; exec sleep 1000'\n:\n")
+    begin(cluster, "app", script(cluster, "app", f"reload = /bin/sh {cluster.path}/reload\n"
+                                 "start_timeout = 2s\n"))
+    (cluster.path / "app.new.waits").touch()
+    try:
+        assert "took longer than 2s" in cluster.w1.ask("restart", "app", "--reload").stderr
+        until(lambda: not list((cluster.alpha.path / "run").glob("left.reload.*")), "it is over")
+        until(lambda: not runs(int((cluster.path / "pid").read_text())), "what hung is gone")
+    finally:
+        (cluster.path / "app.new.waits").unlink()
+    until(lambda: "alive app" in (cluster.path / "acts").read_text(), "the daemon has survived")
 
 
 def test_a_move_ends_a_reload_that_hangs(cluster):

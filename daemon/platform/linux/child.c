@@ -161,7 +161,7 @@ static int number_of(const char *signal)
 	} signals[] = {
 	    {"", SIGTERM},   {"TERM", SIGTERM}, {"INT", SIGINT},   {"QUIT", SIGQUIT},
 	    {"HUP", SIGHUP}, {"USR1", SIGUSR1}, {"USR2", SIGUSR2}, {"WINCH", SIGWINCH},
-	    {"PWR", SIGPWR}, {"ABRT", SIGABRT}, {"ALRM", SIGALRM},
+	    {"PWR", SIGPWR}, {"ABRT", SIGABRT}, {"ALRM", SIGALRM}, {"KILL", SIGKILL},
 	};
 	for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++)
 		if (strcmp(signals[i].name, signal) == 0)

@@ -42,11 +42,21 @@ static void on_gone(void *context)
 	reload->task = NULL;
 }
 
+static void forget(struct script_reload *reload)
+{
+	on_gone(reload);
+	run_tracking_forget(reload->resource, "reload");
+}
+
 static void on_ended(void *context, const char *problem)
 {
 	struct script_reload *reload = context;
 	struct resource *resource = reload->resource;
 	const struct task_end end = task_end(reload->task);
+	if (reload->is_late) {
+		forget(reload);
+		return;
+	}
 	if (reload->answer.give == NULL)
 		return; /* it is being killed */
 	if (problem == NULL) {
@@ -62,8 +72,7 @@ static void on_ended(void *context, const char *problem)
 		task_kill(reload->task);
 		return;
 	}
-	on_gone(reload);
-	run_tracking_forget(resource, "reload");
+	forget(reload);
 }
 
 static void on_limit(void *context)
@@ -73,7 +82,9 @@ static void on_limit(void *context)
 	span_text(resource_times(reload->resource).start, limit);
 	(void)snprintf(problem, sizeof problem, "took longer than %s", limit);
 	fail(reload, problem);
-	task_kill(reload->task);
+	reload->is_late = task_kill_foreground(reload->task);
+	if (!reload->is_late)
+		task_kill(reload->task);
 }
 
 static void add_variables(void *context, struct task_environment *environment)
@@ -118,6 +129,7 @@ void script_reload_begin(struct script_reload *reload, const struct script_task 
 	}
 	reload->resource = resource;
 	reload->answer = answer;
+	reload->is_late = false;
 	if (resource->config->reload.word_count == 0)
 		give(reload, VERDICT_UNSUPPORTED);
 	else if (!resource_may_act(resource))

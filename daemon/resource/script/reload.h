@@ -12,6 +12,7 @@ struct script_reload {
 	struct task *task;           /* owned; NULL: none runs */
 	struct timer *limit;         /* owned; NULL: there never was one */
 	struct reload_answer answer; /* `give` NULL: it was given */
+	bool is_late;                /* it was killed for that, without its daemons */
 };
 
 /* As resource_ops.reload. Runs with the user, the variables and the time-out of `start`. */
