@@ -105,7 +105,8 @@ static struct voter voter_of(const struct kept_role *kept)
 /* One that read another number would take an owner for none, or the reverse. */
 static bool its_states_exist(const struct kept_role *kept)
 {
-	return (unsigned)kept->claim < CLAIM_STATES && (unsigned)kept->phase < ROLE_PHASES;
+	return (unsigned)kept->claim < CLAIM_STATES && (unsigned)kept->phase < ROLE_PHASES &&
+	       (unsigned)kept->reason < RELEASE_REASONS;
 }
 
 /* Resources are taken over by their epoch. */

@@ -89,7 +89,9 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	bool holds = kept->claim == CLAIM_HOLDING && !kept->releasing &&
 	             instant_before(now, claim->lease_end);
 	claim->state = holds ? CLAIM_HOLDING : CLAIM_RELEASING;
-	claim->reason = RELEASE_RESTARTED;
+	claim->reason = kept->releasing && instant_before(now, claim->lease_end)
+	                    ? kept->reason
+	                    : RELEASE_RESTARTED;
 	claim->placed = holds && kept->placed;
 	claim->first_seq = 1;
 	claim->release_due = !holds;
@@ -256,6 +258,7 @@ void member_keep(const struct member *m, struct kept *out)
 		    .lease_end = slew_kept_lease(m, &role->claim),
 		    .release_limit = role->claim.release_limit,
 		    .releasing = role->claim.state == CLAIM_RELEASING,
+		    .reason = role->claim.forced ? RELEASE_RESTARTED : role->claim.reason,
 		    .may_run = role->claim.may_run,
 		    .placed = role->claim.placed,
 		    .is_gated = role->claim.is_gated,

@@ -14,6 +14,7 @@
 #include "proto/generation.h"
 #include "proto/heartbeat.h"
 #include "proto/limits.h"
+#include "proto/note.h"
 #include "proto/setup.h"
 
 struct durable_role {
@@ -56,12 +57,13 @@ struct kept_role {
 	uint64_t claim_epoch, won;
 	struct identities covers; /* what may be up under it */
 	struct instant lease_end;
-	struct span release_limit; /* promised together with lease_end */
-	bool releasing;            /* a release was under way */
-	bool may_run;              /* which nothing proved in time */
-	bool placed;               /* an operator put it here */
-	bool is_gated;             /* its lease rests on the packet gate */
-	enum role_phase phase;     /* of the resources, as this member saw them */
+	struct span release_limit;  /* promised together with lease_end */
+	bool releasing;             /* a release was under way */
+	bool may_run;               /* which nothing proved in time */
+	bool placed;                /* an operator put it here */
+	bool is_gated;              /* its lease rests on the packet gate */
+	enum release_reason reason; /* of that release; RELEASE_RESTARTED if it was forced */
+	enum role_phase phase;      /* of the resources, as this member saw them */
 };
 
 struct kept_peer {

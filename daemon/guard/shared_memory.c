@@ -12,7 +12,7 @@
 #include "daemon/platform/shared.h"
 
 static const char MAGIC[8] = "FOVDMEM";
-enum { LAYOUT_VERSION = 6 };
+enum { LAYOUT_VERSION = 7 };
 
 static uint64_t layout(void)
 {

@@ -31,6 +31,17 @@ def test_hooks_of_two_nodes_run_in_the_order_of_a_move(make, tmp_path):
                       "beta before-start move alpha", "alpha before-start takeover beta"]
 
 
+def test_a_move_keeps_its_reason_through_a_new_worker(make, tmp_path):
+    cluster, done = boot(make, tmp_path)
+    (tmp_path / "alpha-after-stop").touch()
+    cluster.must("w1", "move", "web", "beta")
+    cluster.wait_for(lambda: hangs(cluster, "alpha"), "the hook hangs")
+    (tmp_path / "alpha-after-stop").unlink()
+    cluster.must("alpha", "reload", "--force")
+    cluster.wait_up("web", "beta")
+    assert done()[1] == "alpha after-stop move"
+
+
 def test_after_stop_follows_a_power_cut(make, tmp_path):
     cluster, done = boot(make, tmp_path)
     cluster.power_off("alpha")
