@@ -17,6 +17,7 @@
 #include "daemon/resource/foresee.h"
 #include "daemon/resource/role.h"
 #include "daemon/worker/retire.h"
+#include "proto/placement.h"
 #include "proto/quorum.h"
 
 enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
@@ -99,6 +100,36 @@ static void add_change(struct plan *plan, const char *what, const char *name, co
 	plan->is_any = true;
 }
 
+/* It is here, and the new file lets it stay, as well as the role that it is with. */
+static bool stays(const struct plan *plan, uint8_t role)
+{
+	const struct setup *setup = &plan->after->setup;
+	const uint8_t leader = placement_leader(setup, role);
+
+	return is_here(plan,
+	               view_named(view_get(plan->status, "roles"), setup->roles[role].name)) &&
+	       may_stay(plan, role) && (leader == ROLES_MAX || stays(plan, leader));
+}
+
+/* Of a role that is here. True: a constraint of the new file takes it away, or may. */
+static bool add_constraint(struct plan *plan, uint8_t role)
+{
+	const struct setup *setup = &plan->after->setup;
+	char text[NAME_BYTES + 80] = "";
+
+	if (!stays(plan, role))
+		(void)snprintf(text, sizeof text,
+		               "stopped: it follows role %s, and starts again where that is up",
+		               setup->roles[placement_leader(setup, role)].name);
+	for (uint8_t r = 0; text[0] == '\0' && r < setup->role_count; r++)
+		if ((setup->roles[role].never_with >> r & 1) != 0 && stays(plan, r))
+			(void)snprintf(text, sizeof text, "this or role %s moves away (never_with)",
+			               setup->roles[r].name);
+	if (text[0] != '\0')
+		add_change(plan, "role", setup->roles[role].name, text);
+	return text[0] != '\0';
+}
+
 static void add_role(struct plan *plan, const cJSON *role)
 {
 	const char *name = view_text(role, "name", "?");
@@ -113,6 +144,8 @@ static void add_role(struct plan *plan, const cJSON *role)
 	else if (is_here(plan, role) && !may_stay(plan, index))
 		add_change(plan, "role", name,
 		           "moves away: the new file does not list this node for it");
+	else if (is_here(plan, role) && add_constraint(plan, index))
+		return;
 	else if (is_here(plan, role) && plan->acts[index].length > 0)
 		add_change(plan, "role", name, plan->acts[index].text);
 	else if (is_here(plan, role))

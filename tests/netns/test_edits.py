@@ -588,7 +588,7 @@ def test_a_follower_stops_before_its_leader_when_only_that_is_renamed(scene):
     web = database_and_two_users(scene, "follower")
     scene.hold("job")
     scene.cluster.roles[0].name = web.settings["with"] = "data"
-    assert "role web: restarts app, restarts job" in scene.reload("alpha", "beta", "w1")
+    assert "role web: stopped: it follows role data" in scene.reload("alpha", "beta", "w1")
     scene.wait("alpha job TERM 1")
     scene.stays(1)
     scene.let_go("job")
@@ -612,3 +612,22 @@ def test_a_follower_that_is_split_off_starts_after_the_edit_of_its_leader(scene)
     scene.wait("alpha job start 1", "alpha db start 2")
     assert scene.events()[:4] == ["alpha job TERM 1", "alpha job end 1", "alpha db TERM 1",
                                   "alpha db end 1"]
+
+
+@pytest.mark.parametrize("edit", ["with", "never_with", "nodes of its leader"])
+def test_a_dry_run_names_a_role_that_a_constraint_will_move(scene, edit):
+    first = ["beta", "alpha"] if edit == "with" else ["alpha", "beta"]
+    store = Role("store", nodes=first, resources={"db": scene.process("db")})
+    web = Role("web", resources={"app": scene.process("app")},
+               **({"with": "store"} if edit == "nodes of its leader" else {}))
+    cluster = scene.boot(store, web)
+    if edit == "nodes of its leader":
+        store.nodes = ["beta"]
+    else:
+        web.settings[edit] = "store"
+    cluster.write_configuration()
+    plan = "".join(cluster.command("alpha", "reload", "--dry-run", "--force")[1:])
+    assert ("role web: this or role store moves away" if edit == "never_with" else
+            "role web: stopped: it follows role store") in plan, plan
+    scene.reload("w1", "beta", "alpha")
+    scene.wait("alpha app end 1", "beta app start 1")
