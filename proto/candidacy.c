@@ -222,7 +222,8 @@ static void explain(struct step *step, uint8_t r)
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
 	bool unowned = role->record.wanted == WANTED_STARTED && role->obstacle != OBSTACLE_NONE &&
-	               !others_claim(step, r) && passive_owner(m, r, step->now) == NO_MEMBER;
+	               !m->setup->roles[r].forgotten && !others_claim(step, r) &&
+	               passive_owner(m, r, step->now) == NO_MEMBER;
 	if (!unowned) {
 		role->unowned_since = INSTANT_NEVER;
 		role->explained = OBSTACLE_NONE;

@@ -631,3 +631,13 @@ def test_a_dry_run_names_a_role_that_a_constraint_will_move(scene, edit):
             "role web: stopped: it follows role store") in plan, plan
     scene.reload("w1", "beta", "alpha")
     scene.wait("alpha app end 1", "beta app start 1")
+
+
+def test_a_removed_role_is_not_reported_as_unowned(scene):
+    mail = Role("mail", resources={"mta": scene.process("mta")})
+    cluster = scene.boot(Role("web", resources={"app": scene.process("app")}), mail)
+    cluster.roles.remove(mail)
+    scene.reload("beta", "w1", "alpha")
+    scene.wait("alpha mta end 1")
+    assert cluster.holds_for(2 * cluster.promise + 1,
+                             lambda: "mail: no owner for" not in cluster.log("alpha"))
