@@ -57,6 +57,7 @@ struct status_sources parts_sources(void *context)
 	    .matcher = daemon->matcher,
 	    .hosts = &daemon->hosts,
 	    .fencer = &daemon->fencer,
+	    .unfencer = &daemon->unfencer,
 	    .witness = daemon->witness,
 	    .notifier = daemon->notifier,
 	    .self_check = &daemon->self_check,

@@ -299,6 +299,8 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	status_matches(json, &verdict, from, now);
 	status_host(json, &verdict, from, now);
 	status_journal(json, from->journal);
+	if (unfencer_problem(*from->unfencer) != NULL)
+		json_sentence(verdict.problems, unfencer_problem(*from->unfencer));
 	healthy = cJSON_GetArraySize(verdict.problems) == 0;
 	(void)cJSON_ReplaceItemInObject(json, "healthy", cJSON_CreateBool(healthy));
 	(void)cJSON_ReplaceItemInObject(

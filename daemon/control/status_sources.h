@@ -6,6 +6,7 @@
 
 #include "config/config.h"
 #include "daemon/fence/fencer.h"
+#include "daemon/fence/unfencer.h"
 #include "daemon/host_role.h"
 #include "daemon/journal/journal.h"
 #include "daemon/log.h"
@@ -43,6 +44,7 @@ struct status_sources {
 	const struct matcher *matcher; /* may be NULL where nothing is compared */
 	const struct hosts *hosts;
 	const struct fencer *fencer;
+	struct unfencer *const *unfencer;
 	const struct passive_witness *witness; /* NULL: there is no passive one */
 	const struct notifier *notifier;       /* may be NULL */
 	const struct self_check *self_check;

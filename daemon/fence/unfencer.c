@@ -354,6 +354,15 @@ bool unfencer_allows(const struct unfencer *unfencer, uint8_t role)
 	return unfencer == NULL || (unfencer->waiting & bit(role)) == 0;
 }
 
+const char *unfencer_problem(const struct unfencer *unfencer)
+{
+	for (uint8_t r = 0; unfencer != NULL && r < unfencer->settings.leases->count; r++)
+		if (unfencer->has_failed && (unfencer->roles & bit(r)) != 0 &&
+		    unfencer->settings.leases->end[r].ns != INSTANT_PAST.ns)
+			return unfencer->why;
+	return NULL;
+}
+
 bool unfencer_is_needed(const struct unfencer *unfencer)
 {
 	return unfencer != NULL && unfencer->is_needed;

@@ -260,6 +260,8 @@ def test_a_reload_of_the_owner_keeps_the_role_even_if_unfencing_fails(disk):
     (lab.place / "alpha.fails").touch()
     cluster.upgrade("alpha")
     cluster.wait_log("alpha", "unfencing failed")
+    code, out, _ = cluster.command("alpha", "status")
+    assert code == 3 and "not unfenced: " in out, out
     (lab.place / "alpha.fails").unlink()
     cluster.wait_for(lambda: "alpha" in lab.keys(), "alpha is unfenced")
     assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
