@@ -30,8 +30,8 @@ start) say start $version; linger slow; touch "$state" ;;
 stop) [ -e "$state" ] || exit 0; say stop $version; linger hold; say end $version; rm "$state" ;;
 status) [ -e "$state" ] || exit 3 ;;
 monitor) [ -e "$state" ] || exit 7 ;;
-meta-data) echo '<resource-agent><actions><action name="stop" timeout="3s"/></actions>
-</resource-agent>' ;;
+meta-data) echo '<resource-agent><actions><action name="stop" timeout="3s"/>
+<action name="monitor" timeout="20s" interval="1s"/></actions></resource-agent>' ;;
 esac
 """
 
@@ -120,10 +120,6 @@ def test_a_slow_stop_of_an_edited_script_disturbs_no_other_role(scene):
 def test_the_first_monitor_after_a_reload_comes_at_the_advised_interval(scene):
     if not os.path.isdir(AGENTS):
         pytest.skip("resource-agents is not installed")
-    advice = ('<resource-agent name="program"><actions><action name="monitor" timeout="20s" '
-              'interval="1s"/></actions></resource-agent>')
-    scene.program.write_text(scene.program.read_text().replace(
-        "esac", f"meta-data) echo '{advice}' ;;\nesac"))
     agent = {"type": "ocf", "agent": "ocf:lab:program", "param.version": 1}
     cluster = scene.boot(Role("web", resources={"data": agent}))
     scene.reload()
