@@ -115,7 +115,6 @@ const struct transition_step *transition_find(const struct transition *transitio
 	return NULL;
 }
 
-/* A second step of the same name is an unknown part of it, see unknown.h. */
 /* A retired role is about to be released, and the file no longer says which of the others follow
  * it. What it shares with them stays. */
 static bool leaves_without(const struct setup *setup, const struct transition_step *needed,
@@ -125,6 +124,7 @@ static bool leaves_without(const struct setup *setup, const struct transition_st
 	       !needed->record.place.is_shared;
 }
 
+/* A second step of the same name is an unknown part of it, see unknown.h. */
 static bool loses_recorded_need(const struct transition *transition,
                                 const struct transition_step *step, const struct setup *setup)
 {
