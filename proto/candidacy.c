@@ -6,6 +6,7 @@
  */
 #include "proto/candidacy.h"
 
+#include "proto/added.h"
 #include "proto/disarm.h"
 #include "proto/fence.h"
 #include "proto/flapping.h"
@@ -318,7 +319,9 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 		       step_reached(step, role->lease_retry_at));
 	role->obstacle = obstacle_of(step, r, &to_run);
 	bool is_successor = candidacy_is_successor(step, r);
-	if (role->obstacle == OBSTACLE_NONE && !is_successor && better_is_still_starting(step, r))
+	bool is_added = added_holds_back(step, r);
+	if (role->obstacle == OBSTACLE_NONE && !is_successor &&
+	    (is_added || better_is_still_starting(step, r)))
 		role->obstacle = OBSTACLE_BOOT;
 	explain(step, r);
 	if (role->obstacle != OBSTACLE_NONE) {

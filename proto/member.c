@@ -7,6 +7,7 @@
 #include <assert.h>
 #include <string.h>
 
+#include "proto/added.h"
 #include "proto/ballot.h"
 #include "proto/chain.h"
 #include "proto/clock_pause.h"
@@ -54,7 +55,7 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		role->claim.candidacy_after = now;
 		role->claim.open_since = INSTANT_NEVER;
 		role->retry_at = role->lease_retry_at = now;
-		role->failed_at = role->returned_at = INSTANT_PAST;
+		role->failed_at = role->returned_at = role->added_until = INSTANT_PAST;
 		role->up_since = INSTANT_NEVER;
 		role->better_since = INSTANT_NEVER;
 		role->unowned_since = INSTANT_NEVER;
@@ -116,8 +117,10 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	m->longest_promise = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
 	m->abstain_until = instant_plus(now, m->longest_promise);
 	m->needed_since = now;
-	if (kept != NULL)
+	if (kept != NULL) {
 		snapshot_take_kept(m, kept, now);
+		added_begin(m);
+	}
 	pair_begin(m, kept != NULL && kept->is_current);
 	m->abstaining = instant_before(now, m->abstain_until);
 	m->incarnation++;

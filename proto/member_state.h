@@ -140,6 +140,7 @@ struct role {
 	uint64_t record_generation; /* snapshot that first contains it */
 
 	struct instant unheard_since; /* see hearing.c; INSTANT_NEVER: it is heard */
+	struct instant added_until;   /* left to a preferred node so long; see added.c */
 
 	struct identities promised; /* what the vote is for, while it stands */
 

@@ -12,6 +12,7 @@ proto_sources = files(
   'contest.c',
   'counted.c',
   'credible.c',
+  'added.c',
   'admission.c',
   'declared.c',
   'disarm.c',

@@ -58,7 +58,7 @@ const char *obstacle_text(enum obstacle obstacle)
 		"a resource of it may still be up in another role, as configured on another node",
 	    [OBSTACLE_QUORUM] = "too few voters are reachable",
 	    [OBSTACLE_VOTES] = "the other voters have promised or withhold their votes",
-	    [OBSTACLE_BOOT] = "a preferred node may still be booting",
+	    [OBSTACLE_BOOT] = "a preferred node may still be booting or reloading",
 	    [OBSTACLE_SUCCESSOR] = "the node it was handed to has precedence",
 	    [OBSTACLE_FENCING] = "the last owner is being fenced first",
 	    [OBSTACLE_FENCE_TURN] = "a higher-ranked node has to fence the last owner first",

@@ -42,10 +42,14 @@ uint8_t member_index(const struct member *m, uint64_t id)
 /* A member that is there is heard within one heartbeat, and hears within another. */
 enum { EXPECTED_HEARTBEATS = 3 };
 
+struct instant peers_expected_until(const struct member *m)
+{
+	return instant_plus(m->started_at, span_times(m->timing.heartbeat, EXPECTED_HEARTBEATS));
+}
+
 bool peers_are_expected(const struct member *m, struct instant now)
 {
-	struct span moment = span_times(m->timing.heartbeat, EXPECTED_HEARTBEATS);
-	return instant_before(now, instant_plus(m->started_at, moment));
+	return instant_before(now, peers_expected_until(m));
 }
 
 bool peer_is_fresh(const struct member *m, uint8_t peer, struct instant now)

@@ -19,6 +19,7 @@ bool peer_counts(const struct member *m, uint8_t peer, struct instant now);
 bool peer_same_voters(const struct member *m, uint8_t peer);
 /* This member has just begun: that it does not reach another yet says nothing about that one. */
 bool peers_are_expected(const struct member *m, struct instant now);
+struct instant peers_expected_until(const struct member *m); /* when that ends */
 void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct heartbeat *page);
 void peers_twin(struct step *step, uint8_t sender, uint8_t path, struct stamp stamp);
 void peers_update(struct step *step);

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """`config push` and `config rollback` succeed only when the roles that were up are up again."""
 
+import time
+
 import pytest
 
 from lab import Role
@@ -102,3 +104,17 @@ def test_roles_that_are_removed_or_stopped_are_not_waited_for(make):
         code, text = remote.config("alpha", "push")
     assert code == 0 and "not up" not in text, text
     assert files(cluster) == {file_of(cluster, "alpha")}
+
+
+def test_an_added_role_starts_on_its_first_node_although_that_switches_last(cluster):
+    cluster.roles.append(Role("mail", OTHER))
+    cluster.write_configuration("alpha")
+    # A slow login: the witness switches seconds after beta, and alpha after both.
+    cluster.remote.before = lambda member, words: (
+        time.sleep(3) if (member, words[2]) == ("w1", "switch") else None)
+
+    code, text = cluster.remote.config("alpha", "push")
+
+    assert code == 0, text
+    assert cluster.wait_up("mail") == "alpha"
+    assert [name for name, _, _ in cluster.watch.intervals(cluster.roles[1].address)] == ["alpha"]
