@@ -56,6 +56,7 @@ running_sources = files(
   'control/status_role.c',
   'control/status_strays.c',
   'control/status_timing.c',
+  'control/status_verdict.c',
   'control/status_voters.c',
   'control/status_witness.c',
   'control/verbs.c',

@@ -75,7 +75,7 @@ static const struct subcommand table[] = {
      TAKES_CLIENT | 1U << OPTION_JSON | 1U << OPTION_WATCH | UINT64_C(1) << OPTION_OF_CLUSTER, 0, 1,
      command_status, "show problems, members and roles; or the details of one of them",
      "As this member sees it. Exit code 0: quorum, and every wanted role is up; 6: degraded, "
-     "one\nmore failure would be an outage; 3: not healthy; 4: the daemon is not running."},
+     "all is\nup but something needs attention; 3: not healthy; 4: the daemon is not running."},
     {"history", "[ROLE]", 1U << OPTION_STATE_DIR | 1U << OPTION_SINCE | 1U << OPTION_JSON, 0, 1,
      command_history, "show what happened on this member, and who asked for it",
      "Reads the journal of this member, also while no daemon runs. With --json, prints its lines "

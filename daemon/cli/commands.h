@@ -19,7 +19,7 @@ enum exit_code {
 	EXIT_UNHEALTHY = 3,   /* status: no quorum, or a wanted role is not active */
 	EXIT_NOT_RUNNING = 4, /* the daemon of this host does not answer */
 	EXIT_CONFIG = 5,      /* the configuration or the key cannot be used */
-	EXIT_DEGRADED = 6,    /* status: all is up, and one more failure would be an outage */
+	EXIT_DEGRADED = 6,    /* status: every role is up, and something needs attention */
 };
 
 struct subcommand {

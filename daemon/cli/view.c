@@ -27,6 +27,15 @@ enum {
 	SENTENCE_ROWS_LEAST = 3,
 };
 
+static const char *verdict_text(const cJSON *status)
+{
+	if (!view_is(status, "healthy"))
+		return "NOT HEALTHY";
+	if (view_is(status, "single_point_of_failure"))
+		return "degraded: one more failure would be an outage";
+	return view_is(status, "degraded") ? "degraded" : "healthy";
+}
+
 static void print_title(const cJSON *status, const struct paint *paint)
 {
 	const cJSON *quorum = view_get(status, "quorum");
@@ -36,9 +45,7 @@ static void print_title(const cJSON *status, const struct paint *paint)
 
 	(void)snprintf(title, sizeof title, "cluster %s, seen by %s: %s",
 	               view_text(status, "cluster", "?"), view_text(status, "self", "?"),
-	               !healthy   ? "NOT HEALTHY"
-	               : degraded ? "degraded: one more failure would be an outage"
-	                          : "healthy");
+	               verdict_text(status));
 	paint_rest(paint, colour, title, 0);
 	view_generation(status, generation);
 	paint_text(paint, "%.0f of %.0f voters reachable, %.0f needed%s%s\n",

@@ -65,22 +65,28 @@ static const char *member_state(const struct peer_view *view, bool is_self, bool
 	return view->ever ? "silent" : "never-heard";
 }
 
-static void warn_of_member(cJSON *warnings, const char *name, const struct peer_view *view)
+static void warn_of_member(const struct status_verdict *verdict, const char *name,
+                           const struct peer_view *view)
 {
 	const struct {
 		bool holds;
+		cJSON *list;
 		const char *text;
 	} rows[] = {
-	    {!view->heard && !view->leaving && view->ever, " is unreachable"},
-	    {!view->heard && !view->leaving && !view->ever,
+	    {!view->heard && !view->leaving && view->ever, verdict->causes, " is unreachable"},
+	    {!view->heard && !view->leaving && !view->ever, verdict->causes,
 	     " was never heard: is its daemon running, and the UDP port open between the two?"},
-	    {!view->heard && view->leaving, " was shut down"},
-	    {view->heard && !view->fresh, " is heard but does not hear this member"},
-	    {view->voters_differ, " has a different voter set: its votes do not count"},
-	    {view->config_differs, " has a different configuration"},
-	    {view->disbelieved, " is not believed: see the log; does somebody else have its key?"},
-	    {view->crowds, " claims too many roles that no other member has: reload the others"},
-	    {view->paused, " is paused"},
+	    {view->leaving, verdict->causes, view->heard ? " is shutting down" : " was shut down"},
+	    {view->heard && !view->fresh && !view->leaving, verdict->causes,
+	     " is heard but does not hear this member"},
+	    {view->voters_differ, verdict->causes,
+	     " has a different voter set: its votes do not count"},
+	    {view->config_differs, verdict->warnings, " has a different configuration"},
+	    {view->disbelieved, verdict->warnings,
+	     " is not believed: see the log; does somebody else have its key?"},
+	    {view->crowds, verdict->warnings,
+	     " claims too many roles that no other member has: reload the others"},
+	    {view->paused, verdict->causes, " is paused"},
 	};
 	char sentence[SENTENCE_BYTES];
 
@@ -88,11 +94,11 @@ static void warn_of_member(cJSON *warnings, const char *name, const struct peer_
 		if (!rows[i].holds)
 			continue;
 		(void)snprintf(sentence, sizeof sentence, "%s%s", name, rows[i].text);
-		json_sentence(warnings, sentence);
+		json_sentence(rows[i].list, sentence);
 	}
 }
 
-static void add_quarantine(cJSON *to, cJSON *warnings, const char *name, struct span left)
+static void add_quarantine(cJSON *to, cJSON *causes, const char *name, struct span left)
 {
 	char sentence[SENTENCE_BYTES], span[SPAN_TEXT_BYTES];
 
@@ -104,10 +110,10 @@ static void add_quarantine(cJSON *to, cJSON *warnings, const char *name, struct 
 	               "%s keeps dropping out: in quarantine for another %s; `failoverd clear ROLE "
 	               "%s` once the cause is fixed",
 	               name, span, name);
-	json_sentence(warnings, sentence);
+	json_sentence(causes, sentence);
 }
 
-static void add_member(cJSON *list, cJSON *problems, cJSON *warnings,
+static void add_member(cJSON *list, const struct status_verdict *verdict,
                        const struct status_sources *from, uint8_t member, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
@@ -140,17 +146,17 @@ static void add_member(cJSON *list, cJSON *problems, cJSON *warnings,
 	(void)cJSON_AddBoolToObject(json, "config_differs", view.config_differs);
 	(void)cJSON_AddBoolToObject(json, "disbelieved", view.disbelieved);
 	(void)cJSON_AddBoolToObject(json, "too_many_roles", view.crowds);
-	add_quarantine(json, warnings, setup->members[member].name, view.quarantine);
+	add_quarantine(json, verdict->causes, setup->members[member].name, view.quarantine);
 	status_member_host(json, from, member, now);
 	paths = cJSON_AddArrayToObject(json, "paths");
 	for (uint8_t i = 0; i < view.path_count; i++)
 		add_path(paths, from, member, i, &view.paths[i]);
 	json_refused(json, from->admission->refused[member]);
-	status_fence(json, warnings, from, member, now);
-	status_witness(json, warnings, from, member, now);
+	status_fence(json, verdict->warnings, from, member, now);
+	status_witness(json, verdict->causes, from, member, now);
 	if (!is_passive)
-		warn_of_member(warnings, setup->members[member].name, &view);
-	status_strays(problems, warnings, from, member, now);
+		warn_of_member(verdict, setup->members[member].name, &view);
+	status_strays(verdict->problems, verdict->warnings, from, member, now);
 }
 
 /* A network that went dead while others carry on: once for all, or for each member on it. */
@@ -200,21 +206,21 @@ static void judge_quorum(const struct status_verdict *verdict, const struct memb
 		(void)snprintf(sentence, sizeof sentence,
 		               "losing one more voter loses quorum: %u of %u reachable, %u needed",
 		               view->voters_heard, view->voters_total, view->votes_needed);
-		json_sentence(verdict->risks, sentence);
+		json_sentence(verdict->outages, sentence);
 	} else if (is_last && view->file_voters_differ && view->voters_total == 1) {
-		json_sentence(verdict->risks, "losing the only voter loses quorum");
+		json_sentence(verdict->outages, "losing the only voter loses quorum");
 	} else if (is_last && view->file_voters_differ) {
 		(void)snprintf(sentence, sizeof sentence,
 		               "losing one voter loses quorum: all %u are needed until the voters "
 		               "of the configuration count",
 		               view->votes_needed);
-		json_sentence(verdict->risks, sentence);
+		json_sentence(verdict->outages, sentence);
 	}
 	if (view->quorum)
 		return;
 	(void)snprintf(sentence, sizeof sentence, "no quorum: %u of %u voters reachable, %u needed",
 	               view->voters_heard, view->voters_total, view->votes_needed);
-	json_sentence(verdict->problems, sentence);
+	json_sentence(verdict->consequences, sentence);
 }
 
 static void add_disarmed(cJSON *to, const struct status_verdict *verdict, const struct setup *setup,
@@ -236,7 +242,7 @@ static void add_disarmed(cJSON *to, const struct status_verdict *verdict, const 
 	span_text(span_ms((view->disarmed_for.ns / SECOND_NS + 1) * 1000), left);
 	(void)snprintf(sentence, sizeof sentence, "disarmed for another %s: no failover%s%s", left,
 	               view->disarmed_note[0] != '\0' ? ": " : "", view->disarmed_note);
-	json_sentence(verdict->risks, sentence);
+	json_sentence(verdict->outages, sentence);
 }
 
 static void add_self(cJSON *json, const struct status_verdict *verdict,
@@ -273,7 +279,6 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	cJSON *json = cJSON_CreateObject();
 	struct status_verdict verdict;
 	cJSON *list;
-	bool healthy;
 
 	json_number(json, "schema", STATUS_SCHEMA);
 	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
@@ -282,16 +287,11 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	json_ms(json, "uptime_ms", instant_since(now, from->started));
 	(void)cJSON_AddBoolToObject(json, "starting", member_is_starting(from->member, now));
 	json_ms(json, "clock_ms", instant_since(now, (struct instant){0}));
-	/* Both are set when the sentences are known. */
-	(void)cJSON_AddBoolToObject(json, "healthy", false);
-	(void)cJSON_AddBoolToObject(json, "degraded", false);
-	verdict.problems = cJSON_AddArrayToObject(json, "problems");
-	verdict.risks = cJSON_AddArrayToObject(json, "risks");
-	verdict.warnings = cJSON_AddArrayToObject(json, "warnings");
+	verdict = status_verdict_open(json);
 	add_self(json, &verdict, from, now);
 	list = cJSON_AddArrayToObject(json, "members");
 	for (uint8_t i = 0; i < setup->member_count; i++)
-		add_member(list, verdict.problems, verdict.warnings, from, i, now);
+		add_member(list, &verdict, from, i, now);
 	for (uint8_t path = 0; path < PATHS_MAX; path++)
 		warn_of_path(verdict.warnings, from, path, now);
 	status_roles(json, &verdict, from, now);
@@ -301,9 +301,6 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	status_journal(json, from->journal);
 	if (unfencer_problem(*from->unfencer) != NULL)
 		json_sentence(verdict.problems, unfencer_problem(*from->unfencer));
-	healthy = cJSON_GetArraySize(verdict.problems) == 0;
-	(void)cJSON_ReplaceItemInObject(json, "healthy", cJSON_CreateBool(healthy));
-	(void)cJSON_ReplaceItemInObject(
-	    json, "degraded", cJSON_CreateBool(healthy && cJSON_GetArraySize(verdict.risks) > 0));
+	status_verdict_close(&verdict, json);
 	return json;
 }

@@ -172,7 +172,7 @@ void status_host(cJSON *json, const struct status_verdict *verdict,
 	cJSON *strangers = cJSON_AddObjectToObject(json, "strangers");
 
 	json_refused(strangers, from->admission->refused_strangers);
-	add_store(json, verdict->risks, from);
+	add_store(json, status_verdict_faults(verdict), from);
 	json_number(json, "log_lines_lost", log_dropped(from->log));
 	add_guard(json, warnings, from);
 	add_senses(json, from, now);

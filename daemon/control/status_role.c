@@ -183,7 +183,8 @@ static void warn_of_shared_cause(cJSON *warnings, const char *name, const struct
 }
 
 /* What failed where, how long ago, and the command that ends the wait. */
-static void warn_of_failures(cJSON *warnings, const struct status_sources *from, const char *name,
+static void warn_of_failures(const struct status_verdict *verdict,
+                             const struct status_sources *from, const char *name,
                              const struct role_view *view)
 {
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
@@ -202,7 +203,10 @@ static void warn_of_failures(cJSON *warnings, const struct status_sources *from,
 		    "%s failed on %s %u time%s%s; `failoverd clear %s %s` once the cause is fixed",
 		    name, node, candidate->failures, candidate->failures == 1 ? "" : "s", ago, name,
 		    node);
-		json_sentence(warnings, sentence);
+		json_sentence(view->owner == NO_MEMBER || candidate->unfit == UNFIT_FAILED
+		                  ? verdict->causes
+		                  : verdict->warnings,
+		              sentence);
 	}
 }
 
@@ -307,10 +311,10 @@ static void judge_role(const struct status_verdict *verdict, const struct status
 	if (view->is_phase_unknown)
 		warn_of_unheard_owner(verdict->warnings, &from->config->setup, name, view->owner);
 	else if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
-		explain_role(verdict->problems, from, name, view, quorum);
+		explain_role(verdict->consequences, from, name, view, quorum);
 	else if (view->candidate_count > 1) {
-		add_risk(verdict->risks, name, view);
-		add_flapping(verdict->risks, name, view->flaps_for);
+		add_risk(verdict->outages, name, view);
+		add_flapping(verdict->outages, name, view->flaps_for);
 	}
 }
 
@@ -371,7 +375,7 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	judge_role(verdict, from, name, view, quorum);
 	status_missing(verdict->problems, verdict->warnings, from, view, now);
 	warn_of_shared_cause(verdict->warnings, name, view);
-	warn_of_failures(verdict->warnings, from, name, view);
+	warn_of_failures(verdict, from, name, view);
 }
 
 void status_roles(cJSON *json, const struct status_verdict *verdict,

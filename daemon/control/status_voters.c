@@ -185,7 +185,8 @@ void status_voters(cJSON *to, const struct status_verdict *verdict, const struct
 	json_number(json, "floor", setup_floor(setup));
 	json_text(json, "pair", pair_states[view.pair].word, true);
 	if (pair_states[view.pair].text != NULL)
-		json_sentence(verdict->risks, pair_states[view.pair].text);
+		json_sentence(view.pair == PAIR_FORMING ? verdict->outages : verdict->risks,
+		              pair_states[view.pair].text);
 	add_change(json, setup, &view);
 	json_text(json, "hindrance", hindrances[view.hindrance].word, true);
 	tell_state(setup, &view, &text);

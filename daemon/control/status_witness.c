@@ -79,8 +79,8 @@ void status_witness_no_vote(cJSON *list, const struct status_sources *from, stru
 	json_sentence(list, sentence.text);
 }
 
-void status_witness(cJSON *member, cJSON *warnings, const struct status_sources *from,
-                    uint8_t index, struct instant now)
+void status_witness(cJSON *member, cJSON *causes, const struct status_sources *from, uint8_t index,
+                    struct instant now)
 {
 	const struct config_member *config = &from->config->members[index];
 	const char *name = from->config->setup.members[index].name;
@@ -101,10 +101,10 @@ void status_witness(cJSON *member, cJSON *warnings, const struct status_sources 
 	add_times(json, &view, now);
 	add_roles(json, from);
 	add_holders(json, from, index);
-	status_witness_no_vote(warnings, from, now);
+	status_witness_no_vote(causes, from, now);
 	if (view.why[0] == '\0')
 		return;
 	(void)snprintf(sentence, sizeof sentence, "%s is %s: %s", name,
 	               witness_health_word(view.health), view.why);
-	json_sentence(warnings, sentence);
+	json_sentence(causes, sentence);
 }

@@ -118,8 +118,10 @@ function showStatus(status) {
 	show(byId("cluster"), `cluster ${status.cluster}`);
 	if (!status.healthy)
 		showVerdict("✗ Not healthy", "bad", `✗ ${status.cluster}`);
-	else if (status.degraded)
+	else if (status.single_point_of_failure)
 		showVerdict("! One more failure would be an outage", "warn", `! ${status.cluster}`);
+	else if (status.degraded)
+		showVerdict("! Degraded", "warn", `! ${status.cluster}`);
 	else
 		showVerdict("✓ Healthy", "good", `✓ ${status.cluster}`);
 	show(byId("seen"), `seen by ${status.self}; ${status.quorum.voters_heard} of ` +

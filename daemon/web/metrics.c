@@ -103,8 +103,10 @@ static bool is_disarmed(const struct sample *sample)
 /* A name that ends in _total is a counter, every other one a gauge. */
 static const struct metric metrics[] = {
     {OF_THIS, "failoverd_healthy", "Quorum, and every wanted role is up.", .member = "healthy"},
-    {OF_THIS, "failoverd_degraded", "Healthy, but one more failure would be an outage.",
+    {OF_THIS, "failoverd_degraded", "Healthy, but something needs attention.",
      .member = "degraded"},
+    {OF_THIS, "failoverd_single_point_of_failure", "One more failure would be an outage.",
+     .member = "single_point_of_failure"},
     {OF_THIS, "failoverd_quorum", "This member reaches a majority of the voters.",
      .member = "quorum.seen"},
     {OF_THIS, "failoverd_voters", "Voters of the cluster.", .member = "quorum.voters_total"},

@@ -49,7 +49,15 @@ groups:
           description: "Other nodes have its roles. `systemctl status failoverd` there says more."
 
       - alert: FailoverdDegraded
-        expr: failoverd_degraded == 1
+        expr: failoverd_degraded == 1 unless failoverd_single_point_of_failure == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the cluster is degraded, as {{ $labels.instance }} sees it"
+          description: "`failoverd status` says why."
+
+      - alert: FailoverdSinglePointOfFailure
+        expr: failoverd_single_point_of_failure == 1
         for: 10m
         labels: {severity: warning}
         annotations:

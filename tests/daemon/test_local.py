@@ -97,7 +97,7 @@ def test_a_member_alone_is_not_healthy_and_says_why(cluster):
     assert "no quorum: 1 of 3 voters reachable, 2 needed" in status["problems"]
     assert "web: owner unknown: no quorum here" in status["problems"]
     assert ("beta was never heard: is its daemon running, and the UDP port open between the two?"
-            in status["warnings"])
+            == status["problems"][0])
     assert [m["state"] for m in status["members"]] == ["self", "never-heard", "never-heard"]
 
 

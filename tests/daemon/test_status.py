@@ -61,10 +61,12 @@ def test_the_loss_of_the_witness_is_no_outage_yet_and_has_an_exit_code_of_its_ow
     cluster.start().owned("alpha")
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "all is well")
     cluster.w1.end()
-    until(lambda: cluster.alpha.ask("status").returncode == DEGRADED, "alpha says so")
+    until(lambda: cluster.alpha.status()["members"][2]["state"] == "silent", "alpha misses it")
+    assert cluster.alpha.ask("status").returncode == DEGRADED
     status = cluster.alpha.status()
-    assert status["healthy"] and status["degraded"]
-    assert status["risks"] == ["losing one more voter loses quorum: 2 of 3 reachable, 2 needed"]
+    assert status["healthy"] and status["degraded"] and status["single_point_of_failure"]
+    assert status["risks"] == ["w1 was shut down",
+                               "losing one more voter loses quorum: 2 of 3 reachable, 2 needed"]
     text = cluster.alpha.ask("status").stdout
     assert "degraded: one more failure would be an outage" in text.splitlines()[0]
 
@@ -73,7 +75,8 @@ def test_a_role_without_a_standby_is_degraded(cluster):
     cluster.start().owned("alpha")
     assert cluster.alpha.ask("pause", "beta").returncode == DONE
     until(lambda: cluster.alpha.ask("status").returncode == DEGRADED, "alpha says so")
-    assert cluster.alpha.status()["risks"] == ["web has no standby: no other node can acquire it"]
+    assert cluster.alpha.status()["risks"] == ["beta is paused",
+                                               "web has no standby: no other node can acquire it"]
     role, = [line for line in cluster.alpha.ask("status").stdout.splitlines()
              if line.startswith("web ")]
     assert role.endswith("none: beta paused")
@@ -99,11 +102,11 @@ def test_failures_are_shown_with_their_time_and_the_command_that_clears_them(clu
     cluster.config.write_text(text)
     cluster.start()
     def warned():
-        return [line for line in (cluster.w1.status() or {"warnings": []})["warnings"]
+        return [line for line in (cluster.w1.status() or {"problems": []})["problems"]
                 if line.startswith("web failed on alpha ")]
-    until(warned, "the witness says so")
+    line, = until(warned, "the witness says so")
     assert re.fullmatch(r"web failed on alpha \d+ times?, last \d[^,;]* ago; "
-                        r"`failoverd clear web alpha` once the cause is fixed", warned()[0])
+                        r"`failoverd clear web alpha` once the cause is fixed", line)
     good.touch()
     result = cluster.w1.ask("clear", "web")
     assert result.returncode == DONE, result.stderr
@@ -125,8 +128,9 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
     until(lambda: cluster.alpha.status()["generation"]["hindrance"] == "absent", "alpha says why")
     assert cluster.alpha.ask("status").returncode == DEGRADED
     status = cluster.alpha.status()
-    assert status["risks"] == ["losing one voter loses quorum: all 2 are needed until the voters "
-                               "of the configuration count"]
+    assert status["risks"][0].startswith("w1 was never heard")
+    assert status["risks"][1:] == ["losing one voter loses quorum: all 2 are needed until the "
+                                   "voters of the configuration count"]
     assert ("the voters are not those of the configuration: w1 gets its vote when it is reachable"
             in status["warnings"])
     assert (status["members"][2]["votes"], status["members"][2]["votes_in_file"]) == (False, True)
@@ -142,7 +146,21 @@ def test_what_is_wrong_stands_before_everything_else(cluster):
     alpha = cluster.alpha.start().ready()
     lines = alpha.ask("status").stdout.splitlines()
     assert "NOT HEALTHY" in lines[0]
-    assert lines[2].startswith("! no quorum: 1 of 3")
+    assert [line.split(":")[0] for line in lines[2:5]] == [
+        "! beta was never heard", "! w1 was never heard", "! no quorum"]
+
+
+def test_a_dead_node_is_listed_above_its_consequences(cluster):
+    add_roles(cluster, 4)
+    cluster.config.write_text(cluster.config.read_text().replace("nodes = beta, alpha",
+                                                                 "nodes = beta", 1))
+    cluster.start()
+    all_up(cluster.w1)
+    cluster.beta.end()
+    for member in (cluster.alpha, cluster.w1):
+        until(lambda m=member: m.status()["members"][1]["state"] == "silent", "beta is missed")
+        assert member.status()["problems"][0] == "beta was shut down"
+        assert member.ask("status").stdout.splitlines()[2] == "! beta was shut down"
 
 
 def test_status_of_a_role_shows_its_nodes_and_resources(cluster):

@@ -112,6 +112,8 @@ def test_the_layers_and_the_clock_of_a_host_are_reported(make):
     assert "watchdog: not used: /nowhere/dog" in cluster.log("alpha")
     cluster.set_wall_clock("beta", 4)       # within the default
     cluster.wait_for(lambda: "the clock of beta is" in risks(cluster), "alpha reports it")
+    cluster.wait_for(lambda: cluster.command("alpha", "status")[1].splitlines()[0].endswith(
+        ": degraded"), "the first line does not speak of an outage")
 
 
 @pytest.mark.ci

@@ -52,8 +52,8 @@ def test_status_tells_whose_vote_the_share_holds_and_when_it_has_lost_it(directo
                          cluster.command(name, "status", "share")[1], f"{name} tells the holder")
     assert "; needed now" in cluster.command("alpha", "status")[1]
     directory.store.restore()
-    cluster.wait_for(lambda: any("share has no votes, or has lost them" in text
-                                 for text in cluster.status("beta").json["warnings"]), "it is told")
+    cluster.wait_for(lambda: "share has no votes, or has lost them"
+                     in cluster.command("beta", "status")[1], "it is told")
     assert re.search(r"^share .*; no vote$", cluster.command("beta", "status")[1], re.M)
 
 
@@ -93,7 +93,7 @@ def test_a_dead_share_moves_nothing_and_is_told(share, calm):
         share.cluster.wait_for(lambda: share.health("alpha") == share.store.MISSED, "alpha says it")
     status = share.cluster.status("alpha").json
     assert any(f"share is {share.store.MISSED}" in text
-               for text in status["warnings"]), status["warnings"]
+               for text in status["risks"]), status["risks"]
     share.store.bring_back()
     share.cluster.wait_for(lambda: share.health("alpha") == "good", "it is back")
 
