@@ -18,11 +18,12 @@
 #include "daemon/cli/watch.h"
 #include "daemon/platform/host_requests.h"
 
-#define ENTER       "\033[?1049h\033[?25l\033[?7l" /* another screen, no cursor, lines are cut */
-#define LEAVE       "\033[?7h\033[?25h\033[?1049l"
-#define TOP         "\033[H"
-#define END_OF_LINE "\033[K\r\n"
-#define REST        "\033[J"
+#define ENTER "\033[?1049h\033[?25l\033[?7l" /* another screen, no cursor, lines are cut */
+#define LEAVE "\033[?7h\033[?25h\033[?1049l"
+#define TOP   "\033[H"
+#define REST  "\033[J"
+/* Before a line, not after it: a full line leaves the cursor on its last character. */
+#define ERASE_LINE "\033[K"
 
 enum { KEY_BYTES = 64 };
 
@@ -99,7 +100,7 @@ static void copy_lines(struct buffer *out, const char *text, int top, int rows)
 		const size_t length = strcspn(text, "\n");
 
 		if (line >= top)
-			buffer_add(out, "%.*s" END_OF_LINE, (int)length, text);
+			buffer_add(out, ERASE_LINE "%.*s\r\n", (int)length, text);
 		text += length + (text[length] != '\0');
 	}
 }
@@ -155,7 +156,6 @@ static void draw(struct screen *screen)
 	                           : "q quit   up, down, enter: a role   s sort: ");
 	if (!screen->is_open)
 		buffer_add(&out, "%s", role_order_name(screen->order));
-	buffer_add(&out, "\033[K");
 	if (!out.has_failed)
 		(void)fwrite(out.text, 1, out.length, stdout);
 	(void)fflush(stdout);

@@ -114,3 +114,11 @@ def test_a_daemon_that_ends_leaves_no_old_status(cluster, terminal):
     assert "ROLE" not in terminal.shown()
     cluster.alpha.start()
     until(lambda: "ROLE" in terminal.shown(), "it is back")
+
+
+def test_a_line_as_wide_as_the_terminal_keeps_its_last_column(terminal):
+    title = "cluster local, seen by alpha: healthy"
+    terminal.run("resize-window", "-x", str(len(title)))
+    terminal.press("Down")
+    until(lambda: is_chosen(terminal, "mail"), "it is drawn at the new width")
+    assert terminal.shown().splitlines()[0] == title
