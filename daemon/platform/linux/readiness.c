@@ -27,7 +27,7 @@ static_assert(sizeof "NOTIFY_SOCKET=" + sizeof((struct sockaddr_un *)0)->sun_pat
                   READINESS_VARIABLE_BYTES,
               "each path has room");
 
-struct readiness {
+struct readiness_socket {
 	uv_poll_t poll;
 	int fd;
 	readiness_heard heard;
@@ -82,7 +82,7 @@ static bool receive(int fd, struct arrival *arrival)
 
 static void on_readable(uv_poll_t *poll, int status, int events)
 {
-	struct readiness *readiness = poll->data;
+	struct readiness_socket *readiness = poll->data;
 	struct arrival arrival;
 	(void)status;
 	(void)events;
@@ -109,10 +109,10 @@ static bool bind_to(int fd, const char *path)
 	       path_share_socket(path, (gid_t)-1, 0666);
 }
 
-enum code readiness_open(struct readiness **readiness, uv_loop_t *loop, const char *path,
+enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, const char *path,
                          readiness_heard heard, void *context, struct error *error)
 {
-	struct readiness *made = calloc(1, sizeof *made);
+	struct readiness_socket *made = calloc(1, sizeof *made);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->heard = heard;
@@ -133,19 +133,19 @@ enum code readiness_open(struct readiness **readiness, uv_loop_t *loop, const ch
 	return CODE_OK;
 }
 
-const char *readiness_variable(const struct readiness *readiness)
+const char *readiness_variable(const struct readiness_socket *readiness)
 {
 	return readiness->variable;
 }
 
 static void on_closed(uv_handle_t *handle)
 {
-	struct readiness *readiness = handle->data;
+	struct readiness_socket *readiness = handle->data;
 	close(readiness->fd);
 	free(readiness);
 }
 
-void readiness_close(struct readiness *readiness)
+void readiness_close(struct readiness_socket *readiness)
 {
 	if (readiness == NULL)
 		return;

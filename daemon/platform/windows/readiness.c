@@ -4,7 +4,7 @@
  */
 #include "daemon/platform/readiness.h"
 
-enum code readiness_open(struct readiness **readiness, uv_loop_t *loop, const char *path,
+enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, const char *path,
                          readiness_heard heard, void *context, struct error *error)
 {
 	(void)readiness;
@@ -17,13 +17,13 @@ enum code readiness_open(struct readiness **readiness, uv_loop_t *loop, const ch
 	                 "of `ready = notify`");
 }
 
-const char *readiness_variable(const struct readiness *readiness)
+const char *readiness_variable(const struct readiness_socket *readiness)
 {
 	(void)readiness; /* none was ever opened */
 	return "";
 }
 
-void readiness_close(struct readiness *readiness)
+void readiness_close(struct readiness_socket *readiness)
 {
 	(void)readiness;
 }

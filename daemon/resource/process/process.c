@@ -29,8 +29,8 @@ struct process {
 	bool is_ready;
 	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
 	bool is_leaving;
-	bool was_asked;              /* to end, by an earlier worker */
-	struct readiness *readiness; /* owned; NULL: nobody listens to it */
+	bool was_asked;                     /* to end, by an earlier worker */
+	struct readiness_socket *readiness; /* owned; NULL: nobody listens to it */
 	struct says says;
 };
 
