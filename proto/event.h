@@ -38,6 +38,7 @@ enum event_kind {
 	                      first of all after a restart of the daemon */
 	EVENT_RESTARTED,   /* answers EFFECT_RESTART */
 	EVENT_STOP_FAILED, /* a stop of the release of role at epoch failed or timed out */
+	EVENT_WRITES,      /* whether the state file and the passive witness can be written */
 };
 
 /* What a fence agent says of a node. */
@@ -121,5 +122,8 @@ struct event {
 			uint8_t role;
 			enum verdict verdict;
 		} restarted;
+		struct {
+			bool disk_fails, witness_fails; /* both false until the first such event */
+		} writes;
 	} as;
 };

@@ -287,6 +287,8 @@ const char *unfit_word(enum unfit unfit)
 	    [UNFIT_LEASE] = "lease-cannot-be-held",
 	    [UNFIT_NETWORK] = "not-heard-on-network",
 	    [UNFIT_CONSTRAINT] = "constraint",
+	    [UNFIT_DISK] = "disk-not-writable",
+	    [UNFIT_QUORUM] = "no-quorum",
 	};
 	return words[unfit];
 }

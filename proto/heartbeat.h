@@ -16,6 +16,7 @@
 #include "proto/limits.h"
 #include "proto/match_report.h"
 #include "proto/node_report.h"
+#include "proto/readiness_report.h"
 #include "proto/receipt_report.h"
 #include "proto/resource_report.h"
 #include "proto/setup.h"
@@ -40,8 +41,11 @@ enum unfit {
 	UNFIT_NETWORK, /* nobody hears it on the network of an address of the role; the pages say
 	                  UNFIT_RESOURCE */
 	UNFIT_MUTE,    /* it may not vote yet, so it cannot own; only said of others, on no page */
+	/* On no page either; see readiness_unfit. */
+	UNFIT_DISK,
+	UNFIT_QUORUM,
 };
-enum { UNFIT_REASONS = UNFIT_MUTE + 1 };
+enum { UNFIT_REASONS = UNFIT_QUORUM + 1 };
 
 /* How far the resources of a role are on the node that says it. */
 enum role_phase { PHASE_DOWN, PHASE_STARTING, PHASE_UP, PHASE_STOPPING };
@@ -170,6 +174,8 @@ struct role_report {
 	bool placed;         /* where it is, or goes, an operator decided: no failback undoes it */
 	bool in_maintenance; /* holding, and the role or one of its resources is */
 	uint32_t maintenance_s; /* left of that of the whole role, rounded up; 0: there is none */
+	/* Why it could not take over if the owner failed; READINESS_LIMIT at most. */
+	enum readiness readiness;
 
 	/* The sender as voter. */
 	uint64_t holder;  /* to whom its standing grant goes; 0: it is free */
@@ -206,6 +212,7 @@ struct heartbeat {
 	/* Which epochs up to here it used before its host restarted, it does not know yet; 0: it
 	 * knows. */
 	uint64_t unsure_epoch;
+	struct readiness_report readiness;
 
 	uint8_t echo_count;
 	struct echo echoes[MEMBERS_MAX];

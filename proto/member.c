@@ -31,6 +31,7 @@
 #include "proto/peers.h"
 #include "proto/placement.h"
 #include "proto/quarantine.h"
+#include "proto/readiness.h"
 #include "proto/record.h"
 #include "proto/relearn.h"
 #include "proto/request.h"
@@ -116,7 +117,7 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	/* What this member may have promised before it lost its memory is over by then. */
 	m->longest_promise = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
 	m->abstain_until = instant_plus(now, m->longest_promise);
-	m->needed_since = now;
+	m->needed_since = m->votes_lacked_at = now;
 	if (kept != NULL) {
 		snapshot_take_kept(m, kept, now);
 		added_begin(m);
@@ -242,6 +243,7 @@ static void update(struct step *step)
 	request_update(step);
 	disarm_update(step);
 	pair_update(step);
+	readiness_update(step);
 	for (uint8_t i = 0; i < m->role_count; i++) {
 		uint8_t r = i < m->setup->role_count ? m->order[i] : i;
 		if (election_is_candidate(m, r)) {
@@ -292,6 +294,8 @@ static void hear_of_host(struct step *step, const struct event *event)
 		fitness(step, event->as.fitness.role, event->as.fitness.fit);
 	} else if (event->kind == EVENT_WATCHDOG) {
 		step->m->has_watchdog = event->as.has_watchdog;
+	} else if (event->kind == EVENT_WRITES) {
+		readiness_hear_writes(step, event);
 	} else if (event->kind == EVENT_GATES) {
 		gated_hear(step->m, event->as.gates);
 		step_changed(step);
@@ -349,6 +353,7 @@ static void dispatch(struct step *step, const struct event *event)
 	case EVENT_STRAY:
 	case EVENT_WATCHDOG:
 	case EVENT_GATES:
+	case EVENT_WRITES:
 		hear_of_host(step, event);
 		break;
 	case EVENT_PERSISTED:

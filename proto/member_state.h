@@ -209,8 +209,10 @@ struct member {
 	bool paused;
 	uint32_t pause_counter;
 	bool leaving, left;
-	bool stray;        /* as page->stray */
-	bool has_watchdog; /* one works here, required or not; see retract.c */
+	bool stray;                     /* as page->stray */
+	bool has_watchdog;              /* one works here, required or not; see retract.c */
+	bool disk_fails, witness_fails; /* as in EVENT_WRITES */
+	struct instant votes_lacked_at; /* it could not have got a majority; see readiness.c */
 	bool quorum_seen;
 	uint8_t dead_paths;              /* bits: nobody is heard on it; see silent_paths.c */
 	struct instant paths_changed_at; /* and is not said yet; INSTANT_NEVER: all is */

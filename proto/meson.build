@@ -70,6 +70,7 @@ proto_sources = files(
   'question.c',
   'quorum.c',
   'rank.c',
+  'readiness.c',
   'receipt.c',
   'record.c',
   'relearn.c',

@@ -192,6 +192,11 @@ static struct span quickest(const struct peer *peer)
  * quickest of many, for a machine that stood still a while is not far away. Nothing is known
  * against whom nobody measured yet.
  */
+bool pace_is_near(const struct member *m, uint8_t p)
+{
+	return 2 * quickest(&m->peers[p]).ns <= m->timing.lease.ns;
+}
+
 bool pace_holds_lease(const struct member *m, struct instant now)
 {
 	uint8_t near = voters_contain(&m->voters, m->self_id), reachable = near;
@@ -199,7 +204,7 @@ bool pace_holds_lease(const struct member *m, struct instant now)
 		if (p == m->setup->self || !peer_counts(m, p, now))
 			continue;
 		reachable++;
-		near = (uint8_t)(near + (2 * quickest(&m->peers[p]).ns <= m->timing.lease.ns));
+		near = (uint8_t)(near + pace_is_near(m, p));
 	}
 	uint8_t needed = quorum_of(m->voters.count);
 	return near >= needed || reachable < needed;

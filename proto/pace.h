@@ -16,6 +16,8 @@ struct span pace_of(const struct member *m, struct instant now);
 struct span pace_in_step(const struct member *m, struct instant now);
 /* A lease of this member can be renewed in time, as far as can be told. */
 bool pace_holds_lease(const struct member *m, struct instant now);
+/* The same of the vote of one peer. */
+bool pace_is_near(const struct member *m, uint8_t peer);
 void pace_update(struct step *step);
 /* The lease of this member's claim is over. */
 void pace_lease_lost(struct step *step, uint8_t role);

@@ -15,6 +15,7 @@
 #include "proto/maintenance.h"
 #include "proto/pair.h"
 #include "proto/quarantine.h"
+#include "proto/readiness.h"
 #include "proto/retire.h"
 #include "proto/retract.h"
 #include "proto/sharing.h"
@@ -101,6 +102,7 @@ static void say_candidate(const struct member *m, uint8_t r, struct instant now,
 		report->unfit = UNFIT_FAILED;
 	if (report->unfit == UNFIT_NETWORK)
 		report->unfit = UNFIT_RESOURCE;
+	report->readiness = readiness_of_role(m, r, now);
 	report->phase = role->phase;
 	report->failures = role->failures;
 	report->definition = m->setup->roles[r].definition;
@@ -157,6 +159,7 @@ static void say_sender(const struct member *m, struct instant now, struct heartb
 	page->leaving = m->left;
 	page->stray = m->stray;
 	page->unsure_epoch = m->epoch_jump;
+	page->readiness = m->peers[m->setup->self].readiness;
 	page->has_clock = true;
 	page->clock = now;
 }

@@ -126,6 +126,8 @@ struct peer {
 	struct path paths[PATHS_MAX];
 	uint8_t silent_paths;       /* bits, as last said; see silent_paths.c */
 	uint8_t hears[MEMBERS_MAX]; /* bits: on which paths it hears each member; see hearing.c */
+	struct readiness_report readiness; /* also of this member itself */
+	uint16_t votes;                    /* the members that are not in readiness.lacks */
 	struct fencing fencing;
 	struct status_query status;
 	struct lag lag;

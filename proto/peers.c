@@ -27,6 +27,7 @@
 #include "proto/pair.h"
 #include "proto/passive.h"
 #include "proto/rank.h"
+#include "proto/readiness.h"
 #include "proto/record.h"
 #include "proto/relearn.h"
 #include "proto/request.h"
@@ -305,6 +306,7 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		margin_hear(step, sender, echoed);
 		hear_sender(step, sender, page);
 		hearing_take(step, sender, page);
+		readiness_hear(step, sender, page);
 		clock_pause_hear(step, sender, page);
 		if (instant_before(step->now, fresh_until))
 			fence_hear(step, sender, page, echoed);

@@ -15,6 +15,7 @@
 #include "proto/peers.h"
 #include "proto/placement.h"
 #include "proto/quarantine.h"
+#include "proto/readiness.h"
 #include "proto/retire.h"
 #include "proto/step.h"
 
@@ -52,7 +53,8 @@ struct instant peer_role_failed_at(const struct peer_role_report *before,
 	return report->failures > before->report.failures ? now : before->failed_at;
 }
 
-struct standing rank_standing(const struct member *m, uint8_t r, uint8_t member, struct instant now)
+static struct standing reported_standing(const struct member *m, uint8_t r, uint8_t member,
+                                         struct instant now)
 {
 	if (member == m->setup->self)
 		return (struct standing){.reachable = true,
@@ -77,6 +79,17 @@ struct standing rank_standing(const struct member *m, uint8_t r, uint8_t member,
 	standing.mismatch = (role != NULL && heard->report.definition != role->definition) ||
 	                    standing.has_other_voters;
 	standing.failures = heard->report.failures;
+	return standing;
+}
+
+struct standing rank_standing(const struct member *m, uint8_t r, uint8_t member, struct instant now)
+{
+	struct standing standing = reported_standing(m, r, member, now);
+	if (standing.unfit != UNFIT_NOT && standing.unfit != UNFIT_CONSTRAINT)
+		return standing;
+	const enum unfit unfit = readiness_unfit(m, r, member);
+	if (unfit != UNFIT_NOT)
+		standing.unfit = unfit;
 	return standing;
 }
 

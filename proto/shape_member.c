@@ -252,6 +252,9 @@ static const struct field member_fields[] = {
     {.kind = FIELD_U64, .at = offsetof(struct member, gates)},
     {.kind = FIELD_PART, .at = offsetof(struct member, chain), .shape = &chain_shape},
     {.kind = FIELD_PART, .at = offsetof(struct member, pair), .shape = &pair_shape},
+    {.kind = FIELD_BOOL, .at = offsetof(struct member, disk_fails)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct member, witness_fails)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct member, votes_lacked_at)},
 };
 const struct shape member_shape = {sizeof(struct member), member_fields,
                                    sizeof member_fields / sizeof member_fields[0]};

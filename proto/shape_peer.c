@@ -122,6 +122,7 @@ static const struct field role_report_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct role_report, gated)},
     {.kind = FIELD_BOOL, .at = offsetof(struct role_report, in_maintenance)},
     {.kind = FIELD_U32, .at = offsetof(struct role_report, maintenance_s)},
+    {.kind = FIELD_ENUM, .at = offsetof(struct role_report, readiness), .below = READINESS_REASONS},
 };
 static const struct shape role_report_shape = {sizeof(struct role_report), role_report_fields,
                                                sizeof role_report_fields /
@@ -145,6 +146,17 @@ static const struct field peer_role_report_fields[] = {
 static const struct shape peer_role_report_shape = {
     sizeof(struct peer_role_report), peer_role_report_fields,
     sizeof peer_role_report_fields / sizeof peer_role_report_fields[0]};
+
+static const struct field readiness_report_fields[] = {
+    {.kind = FIELD_U16, .at = offsetof(struct readiness_report, lacks)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct readiness_report, disk_fails)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct readiness_report, cannot_vote)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct readiness_report, witness_refuses)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct readiness_report, may_go_alone)},
+};
+static const struct shape readiness_report_shape = {
+    sizeof(struct readiness_report), readiness_report_fields,
+    sizeof readiness_report_fields / sizeof readiness_report_fields[0]};
 
 static const struct field peer_fields[] = {
     {.kind = FIELD_PART, .at = offsetof(struct peer, heard), .shape = &stamp_shape},
@@ -208,6 +220,8 @@ static const struct field peer_fields[] = {
     {.kind = FIELD_U64, .at = offsetof(struct peer, highest_said)},
     {.kind = FIELD_PART, .at = offsetof(struct peer, status), .shape = &status_query_shape},
     {.kind = FIELD_INSTANT, .at = offsetof(struct peer, link_since)},
+    {.kind = FIELD_PART, .at = offsetof(struct peer, readiness), .shape = &readiness_report_shape},
+    {.kind = FIELD_U16, .at = offsetof(struct peer, votes)},
 };
 const struct shape peer_shape = {sizeof(struct peer), peer_fields,
                                  sizeof peer_fields / sizeof peer_fields[0]};

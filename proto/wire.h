@@ -27,7 +27,7 @@ enum {
 	WIRE_SECTION_BYTES = 4,
 	/* The largest body of each section, without its own head. */
 	WIRE_TIMING_BYTES = 16,
-	WIRE_MEMBERSHIP_BYTES = 33,
+	WIRE_MEMBERSHIP_BYTES = 36,
 	WIRE_PATH_BYTES = 5,
 	WIRE_ECHO_BYTES = 25 + PATHS_MAX * WIRE_PATH_BYTES,
 	WIRE_REQUEST_BYTES = 33,

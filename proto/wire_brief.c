@@ -53,7 +53,7 @@ static uint64_t source_of(const struct heartbeat *page, const struct role_report
 bool wire_is_brief(const struct heartbeat *page, const struct role_report *report)
 {
 	if (page->roles_id == 0 || report->number == 0 || report->successor != 0 ||
-	    report->expired || report->in_maintenance)
+	    report->expired || report->in_maintenance || report->readiness != READY)
 		return false;
 	const struct source source = source_at(page, source_of(page, report));
 	return report->holder == 0 ||

@@ -185,6 +185,7 @@ enum {
 	MORE_EXPIRED = 1 << 1,
 	MORE_GATED = 1 << 2,
 	MORE_MAINTENANCE = 1 << 3,
+	MORE_READINESS = 1 << 4, /* a number of two bits */
 };
 
 /* An idle role on a witness is ten bytes because of these. */
@@ -298,7 +299,8 @@ void wire_put_role(struct writer *writer, const struct role_report *report)
 			groups[i].put(writer, report);
 	const unsigned more =
 	    (report->placed ? MORE_PLACED : 0u) | (report->expired ? MORE_EXPIRED : 0u) |
-	    (report->gated ? MORE_GATED : 0u) | (report->in_maintenance ? MORE_MAINTENANCE : 0u);
+	    (report->gated ? MORE_GATED : 0u) | (report->in_maintenance ? MORE_MAINTENANCE : 0u) |
+	    (unsigned)report->readiness * MORE_READINESS;
 	if (report->is_candidate && more != 0)
 		writer_put(writer, more, 1);
 	/* An owner names no successor, so the report is no longer than WIRE_ROLE_BYTES. */
@@ -325,6 +327,7 @@ static void get_role(struct reader *reader, struct role_report *report)
 	report->expired = (more & MORE_EXPIRED) != 0;
 	report->gated = (more & MORE_GATED) != 0;
 	report->in_maintenance = (more & MORE_MAINTENANCE) != 0;
+	report->readiness = (enum readiness)(more / MORE_READINESS & 3);
 	if (report->in_maintenance)
 		report->maintenance_s = (uint32_t)reader_take(&part, 4);
 	reader->truncated |= part.truncated;

@@ -48,6 +48,39 @@ enum {
 	BIT_SPEAKS = 1 << 7,
 };
 
+enum {
+	BIT_DISK_FAILS = 1 << 0,
+	BIT_CANNOT_VOTE = 1 << 1,
+	BIT_WITNESS_REFUSES = 1 << 2,
+	BIT_MAY_GO_ALONE = 1 << 3,
+};
+
+/* Left out where it is all zero. */
+static void put_readiness(struct writer *writer, const struct readiness_report *report)
+{
+	const unsigned bits = (report->disk_fails ? BIT_DISK_FAILS : 0u) |
+	                      (report->cannot_vote ? BIT_CANNOT_VOTE : 0u) |
+	                      (report->witness_refuses ? BIT_WITNESS_REFUSES : 0u) |
+	                      (report->may_go_alone ? BIT_MAY_GO_ALONE : 0u);
+
+	if (bits == 0 && report->lacks == 0)
+		return;
+	writer_put(writer, report->lacks, 2);
+	writer_put(writer, bits, 1);
+}
+
+static void get_readiness(struct reader *reader, struct readiness_report *report)
+{
+	if (reader->left == 0)
+		return;
+	report->lacks = (uint16_t)reader_take(reader, 2);
+	const uint64_t bits = reader_take(reader, 1);
+	report->disk_fails = (bits & BIT_DISK_FAILS) != 0;
+	report->cannot_vote = (bits & BIT_CANNOT_VOTE) != 0;
+	report->witness_refuses = (bits & BIT_WITNESS_REFUSES) != 0;
+	report->may_go_alone = (bits & BIT_MAY_GO_ALONE) != 0;
+}
+
 void wire_put_membership(struct writer *writer, const struct heartbeat *heartbeat)
 {
 	unsigned bits =
@@ -65,6 +98,7 @@ void wire_put_membership(struct writer *writer, const struct heartbeat *heartbea
 	writer_put(writer, heartbeat->pause_counter, 4);
 	if (heartbeat->unsure_epoch != 0)
 		writer_put(writer, heartbeat->unsure_epoch, 8);
+	put_readiness(writer, &heartbeat->readiness);
 }
 
 enum code wire_get_membership(struct reader *reader, struct heartbeat *heartbeat,
@@ -84,5 +118,6 @@ enum code wire_get_membership(struct reader *reader, struct heartbeat *heartbeat
 	heartbeat->relearned_ms = (uint32_t)reader_take(reader, 4);
 	heartbeat->pause_counter = (uint32_t)reader_take(reader, 4);
 	heartbeat->unsure_epoch = (bits & BIT_UNSURE) != 0 ? reader_take(reader, 8) : 0;
+	get_readiness(reader, &heartbeat->readiness);
 	return CODE_OK;
 }

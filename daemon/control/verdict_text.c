@@ -109,6 +109,8 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_LEASE] =
 	"its lease is too short for the response times of the voters: see the log there",
     [UNFIT_MUTE] = is_mute,
+    [UNFIT_DISK] = "it cannot write its state to disk: see `failoverd status` there",
+    [UNFIT_QUORUM] = "it does not reach a majority of the voters: see `failoverd status` there",
     /* When it is known which role that is, its name is said instead. */
     [UNFIT_CONSTRAINT] = is_mute,
 };

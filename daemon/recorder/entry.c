@@ -239,6 +239,13 @@ static void pack_restarted(struct packer *packer, struct entry_history *history,
 	entry->event.as.restarted.verdict = verdict;
 }
 
+static void pack_writes(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_flag(packer, &entry->event.as.writes.disk_fails);
+	pack_flag(packer, &entry->event.as.writes.witness_fails);
+}
+
 static void pack_nothing(struct packer *packer, struct entry_history *history, struct entry *entry)
 {
 	(void)packer;
@@ -261,6 +268,7 @@ static pack_event *const events[] = {
     [EVENT_WATCHDOG] = pack_watchdog,   [EVENT_GATES] = pack_gates,
     [EVENT_FORCE] = pack_force,         [EVENT_MAINTENANCE] = pack_maintenance,
     [EVENT_RESTARTED] = pack_restarted, [EVENT_STOP_FAILED] = pack_resources,
+    [EVENT_WRITES] = pack_writes,
 };
 enum { EVENT_KINDS = sizeof events / sizeof events[0] };
 

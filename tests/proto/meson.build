@@ -46,6 +46,7 @@ proto_tests = [
   'question',
   'quorum',
   'receipt',
+  'readiness',
   'record',
   'renewal',
   'retract',

@@ -48,6 +48,7 @@ struct heartbeat page_crowded(void)
 	page.has_clock = true;
 	page.clock = (struct instant){span_us(77).ns};
 	page.unsure_epoch = 12345;
+	page.readiness.lacks = 1;
 	for (; page.echo_count < MEMBERS_MAX - 1; page.echo_count++) {
 		struct echo *echo = &page.echoes[page.echo_count];
 		*echo = (struct echo){100u + page.echo_count, {1, 2}, 3, PATHS_MAX, {{0}}};
@@ -173,6 +174,7 @@ static struct role_report some_role(struct random *random)
 		report.gated = report.claim != CLAIM_NONE && report.failures % 2 == 0;
 		report.in_maintenance = report.claim == CLAIM_HOLDING && report.failures % 3 == 0;
 		report.maintenance_s = report.in_maintenance ? report.failures : 0;
+		report.readiness = (enum readiness)random_upto(random, READINESS_LIMIT);
 	}
 	if (random_upto(random, 1) == 0) {
 		report.holder = some_id(random);
@@ -254,6 +256,15 @@ static void add_matches(struct heartbeat *page, struct random *random)
 	keep_if_valid(page, &made);
 }
 
+static void add_readiness(struct heartbeat *page, struct random *random)
+{
+	const uint64_t bits = random_upto(random, 1) == 0 ? 0 : random_upto(random, 0xfffff);
+	page->unsure_epoch = random_upto(random, 1) == 0 ? 0 : random_upto(random, 5000);
+	page->readiness =
+	    (struct readiness_report){(uint16_t)(bits >> 4), (bits & 1) != 0, (bits & 2) != 0,
+	                              (bits & 4) != 0, (bits & 8) != 0};
+}
+
 struct heartbeat page_random(struct random *random)
 {
 	struct heartbeat page = page_plain();
@@ -279,7 +290,7 @@ struct heartbeat page_random(struct random *random)
 	page.abstaining = random_upto(random, 1) == 0;
 	page.leaving = random_upto(random, 1) == 0;
 	page.stray = random_upto(random, 1) == 0;
-	page.unsure_epoch = random_upto(random, 1) == 0 ? 0 : random_upto(random, 5000);
+	add_readiness(&page, random);
 	page.has_requests = random_upto(random, 1) == 0;
 	page.disarm = some_disarm(random);
 	page.dropouts = some_dropouts(random);
@@ -353,7 +364,8 @@ static bool role_equal(const struct role_report *a, const struct role_report *b)
 	       a->record.counter == b->record.counter && a->record.wanted == b->record.wanted &&
 	       a->fences == b->fences && a->endless == b->endless && a->may_run == b->may_run &&
 	       a->placed == b->placed && a->expired == b->expired && a->gated == b->gated &&
-	       a->in_maintenance == b->in_maintenance && a->maintenance_s == b->maintenance_s;
+	       a->in_maintenance == b->in_maintenance && a->maintenance_s == b->maintenance_s &&
+	       a->readiness == b->readiness;
 }
 
 static bool generation_equal(const struct generation_report *a, const struct generation_report *b)
@@ -392,12 +404,14 @@ static bool head_equal(const struct heartbeat *a, const struct heartbeat *b)
 	       a->relearning == b->relearning && a->longest_promise.ns == b->longest_promise.ns &&
 	       a->relearned_ms == b->relearned_ms && a->pause_counter == b->pause_counter &&
 	       a->abstaining == b->abstaining && a->leaving == b->leaving && a->stray == b->stray &&
-	       a->unsure_epoch == b->unsure_epoch && a->has_requests == b->has_requests &&
-	       a->echo_count == b->echo_count && a->request_count == b->request_count &&
-	       a->answer_count == b->answer_count && a->role_count == b->role_count &&
-	       a->fenced_count == b->fenced_count && a->has_clock == b->has_clock &&
-	       a->clock.ns == b->clock.ns && a->resource_count == b->resource_count &&
-	       a->match_count == b->match_count && a->host.wall_ms == b->host.wall_ms &&
+	       a->unsure_epoch == b->unsure_epoch &&
+	       memcmp(&a->readiness, &b->readiness, sizeof a->readiness) == 0 &&
+	       a->has_requests == b->has_requests && a->echo_count == b->echo_count &&
+	       a->request_count == b->request_count && a->answer_count == b->answer_count &&
+	       a->role_count == b->role_count && a->fenced_count == b->fenced_count &&
+	       a->has_clock == b->has_clock && a->clock.ns == b->clock.ns &&
+	       a->resource_count == b->resource_count && a->match_count == b->match_count &&
+	       a->host.wall_ms == b->host.wall_ms &&
 	       strcmp(a->host.version, b->host.version) == 0 &&
 	       a->receipt.member == b->receipt.member &&
 	       a->receipt.incarnation == b->receipt.incarnation &&

@@ -138,6 +138,17 @@ static void written(struct world *world, uint8_t h, uint64_t generation)
 		disk_write(world, h);
 }
 
+/* The daemon tries its disk and the store from time to time; here, whenever its timer rings. */
+static void try_writes(struct world *world, uint8_t h)
+{
+	const struct host *host = &world->hosts[h];
+	struct event event = {.kind = EVENT_WRITES,
+	                      .as.writes = {host->disk.full, (world->store.refuses >> h & 1) != 0}};
+	if (host_is_up(host) && (event.as.writes.disk_fails != host->member->disk_fails ||
+	                         event.as.writes.witness_fails != host->member->witness_fails))
+		host_step(world, h, &event);
+}
+
 void process_handle(struct world *world, uint8_t h, const struct happening *item)
 {
 	assert(world->hosts[h].state == HOST_RUNNING);
@@ -148,6 +159,7 @@ void process_handle(struct world *world, uint8_t h, const struct happening *item
 		break;
 	case HAPPEN_WAKE:
 		wake(world, h);
+		try_writes(world, h);
 		break;
 	case HAPPEN_WRITTEN:
 		written(world, h, item->as.number);

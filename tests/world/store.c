@@ -40,6 +40,7 @@ void store_reset(struct world *world)
 	struct witness_votes *votes = written(store, 0);
 	const uint8_t w = setup_passive(&world->setup);
 	store->count = store->decided = 0;
+	store->refuses = 0;
 	store->delay = world->plan.store_delay;
 	store->stale_permille = world->plan.store_stale_permille;
 	if (w == NO_MEMBER || !world->plan.formed)
@@ -99,7 +100,9 @@ void store_land(struct world *world, const struct happening *item)
 	const struct witness_votes *found = newest(store);
 	if (slot->serial != item->serial)
 		return; /* so late that the ring went round: lost */
-	if (slot->request.writes && witness_mark_equal(&found->mark, &slot->request.follows))
+	const bool is_refused = slot->request.writes && (store->refuses >> item->role & 1) != 0;
+	if (slot->request.writes && !is_refused &&
+	    witness_mark_equal(&found->mark, &slot->request.follows))
 		replace(store, &slot->request.votes);
 	else if (!slot->request.writes && store->count > 4 &&
 	         rng_chance(&world->rng, store->stale_permille))
@@ -108,6 +111,8 @@ void store_land(struct world *world, const struct happening *item)
 		found = newest(store);
 	slot->request.votes = *found;
 	slot->answer = found->mark.version == 0 ? WITNESS_NONE : WITNESS_VOTES;
+	if (is_refused)
+		slot->answer = WITNESS_SILENT;
 	if (passes(world, item->host, item->role))
 		travel(world, &(struct happening){.kind = HAPPEN_STORED,
 		                                  .host = item->role,

@@ -25,10 +25,11 @@ struct store {
 		uint32_t serial;
 		struct witness_request request; /* then the answer */
 		enum witness_answer answer;
-	} *requests; /* owned; a ring */
+	} * requests; /* owned; a ring */
 	uint32_t serial;
 	int64_t delay;
 	unsigned stale_permille;
+	uint16_t refuses; /* the hosts that can read it but not write, as a set */
 	uint64_t decided; /* writes that gave a vote */
 };
 
