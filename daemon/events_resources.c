@@ -179,6 +179,8 @@ void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source sou
 	}
 	event.as.fitness.role = role;
 	event.as.fitness.fit = after[0] == '\0';
+	event.as.fitness.follows =
+	    host_role_lacks_only(known, FIT_RESOURCES) && runner_only_follows(daemon->runner, role);
 	events_step(daemon, event);
 }
 

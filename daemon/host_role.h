@@ -41,3 +41,12 @@ static inline const char *host_role_why(const struct host_role *role)
 		source++;
 	return role->unfit[source];
 }
+
+/* Whether that source, and no other, says that it cannot run here. */
+static inline bool host_role_lacks_only(const struct host_role *role, enum fitness_source source)
+{
+	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
+		if ((role->unfit[i][0] != '\0') != (i == source))
+			return false;
+	return true;
+}

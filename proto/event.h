@@ -71,6 +71,7 @@ struct event {
 		struct {
 			uint8_t role;
 			bool fit;
+			bool follows; /* not fit, and only for the reason of UNFIT_FOLLOW */
 		} fitness;
 		bool is_stray;
 		bool has_watchdog;

@@ -289,6 +289,7 @@ const char *unfit_word(enum unfit unfit)
 	    [UNFIT_CONSTRAINT] = "constraint",
 	    [UNFIT_DISK] = "disk-not-writable",
 	    [UNFIT_QUORUM] = "no-quorum",
+	    [UNFIT_FOLLOW] = "follows",
 	};
 	return words[unfit];
 }

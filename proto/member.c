@@ -275,9 +275,10 @@ static void give_up(struct step *step)
 		overdue_give_up(step, r);
 }
 
-static void fitness(struct step *step, uint8_t r, bool fit)
+static void fitness(struct step *step, uint8_t r, bool fit, bool follows)
 {
 	struct role *role = &step->m->roles[r];
+	role->follows = follows;
 	if (role->resources_fit == fit)
 		return;
 	role->resources_fit = fit;
@@ -291,7 +292,8 @@ static void fitness(struct step *step, uint8_t r, bool fit)
 static void hear_of_host(struct step *step, const struct event *event)
 {
 	if (event->kind == EVENT_FITNESS) {
-		fitness(step, event->as.fitness.role, event->as.fitness.fit);
+		fitness(step, event->as.fitness.role, event->as.fitness.fit,
+		        event->as.fitness.follows);
 	} else if (event->kind == EVENT_WATCHDOG) {
 		step->m->has_watchdog = event->as.has_watchdog;
 	} else if (event->kind == EVENT_WRITES) {

@@ -21,17 +21,9 @@ bool election_is_candidate(const struct member *m, uint8_t r)
 	return r < m->setup->role_count && setup_role_lists(&m->setup->roles[r], m->setup->self);
 }
 
-enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
+static enum unfit trouble_of(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
-	if (!election_is_candidate(m, r) || m->setup->roles[r].retired)
-		return UNFIT_UNLISTED;
-	if (m->leaving)
-		return UNFIT_LEAVING;
-	if (m->paused)
-		return UNFIT_PAUSED;
-	if (!role->resources_fit)
-		return UNFIT_RESOURCE;
 	if (hearing_is_cut_off(m, r, now))
 		return UNFIT_NETWORK;
 	/* Nothing is handed to it either. */
@@ -44,6 +36,23 @@ enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
 	bool lost = instant_before(now, role->lease_retry_at);
 	if (lost || m->is_too_far)
 		return UNFIT_LEASE;
+	return UNFIT_NOT;
+}
+
+enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	if (!election_is_candidate(m, r) || m->setup->roles[r].retired)
+		return UNFIT_UNLISTED;
+	if (m->leaving)
+		return UNFIT_LEAVING;
+	if (m->paused)
+		return UNFIT_PAUSED;
+	const enum unfit trouble = trouble_of(m, r, now);
+	if (!role->resources_fit)
+		return role->follows && trouble == UNFIT_NOT ? UNFIT_FOLLOW : UNFIT_RESOURCE;
+	if (trouble != UNFIT_NOT)
+		return trouble;
 	/* Last: who hears this knows that nothing else is in the way. */
 	bool is_free = placement_forbids(m, r, m->setup->self).kind == CONSTRAINT_NONE;
 	return is_free ? UNFIT_NOT : UNFIT_CONSTRAINT;

@@ -140,6 +140,7 @@ static const struct field role_fields[] = {
     {.kind = FIELD_PART, .at = offsetof(struct role, restart), .shape = &operation_shape},
     {.kind = FIELD_ENUM, .at = offsetof(struct role, restart_verdict), .below = VERDICTS},
     {.kind = FIELD_INSTANT, .at = offsetof(struct role, added_until)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct role, follows)},
 };
 const struct shape role_shape = {sizeof(struct role), role_fields,
                                  sizeof role_fields / sizeof role_fields[0]};

@@ -129,9 +129,9 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	json_sentence(problems, sentence);
 }
 
-/* A role that is up although nobody else could take it over now. One that lists a single node, or
- * that another role keeps from a node which is ready, is built like that: nothing about it changes
- * at run time. */
+/* A role that is up although nobody else could take it over now. One that lists a single node, that
+ * follows another system, or that another role keeps from a node which is ready, is built like
+ * that. */
 static void add_risk(cJSON *risks, const char *name, const struct role_view *view)
 {
 	char sentence[SENTENCE_BYTES];
@@ -140,7 +140,9 @@ static void add_risk(cJSON *risks, const char *name, const struct role_view *vie
 		return;
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
 		const struct candidate_view *node = &view->candidates[i];
-		const bool is_barred = node->unfit == UNFIT_CONSTRAINT && node->reachable;
+		const bool is_barred =
+		    (node->unfit == UNFIT_CONSTRAINT || node->unfit == UNFIT_FOLLOW) &&
+		    node->reachable;
 
 		if (node->member != view->owner && is_barred)
 			return;

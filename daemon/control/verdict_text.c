@@ -105,6 +105,7 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_PAUSED] = "it is paused: `failoverd resume` it first",
     [UNFIT_RESOURCE] = "it lacks what a resource needs: see `failoverd status` there",
     [UNFIT_FAILED] = "it failed there recently or may still run there: see status and log there",
+    [UNFIT_FOLLOW] = "what the role follows is not there",
     [UNFIT_NETWORK] = "no member hears it on the network of the role's address",
     [UNFIT_LEASE] =
 	"its lease is too short for the response times of the voters: see the log there",
@@ -210,7 +211,7 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	constraint_text(setup, about->constraint, constraint);
 	if (why == UNFIT_CONSTRAINT && constraint[0] != '\0')
 		words.why = constraint;
-	if (why == UNFIT_RESOURCE && about->lack != NULL)
+	if ((why == UNFIT_RESOURCE || why == UNFIT_FOLLOW) && about->lack != NULL)
 		words.why = about->lack;
 	if (answer->verdict == VERDICT_FAILED)
 		words.why = about->cause != NULL && about->cause[0] != '\0' ? about->cause

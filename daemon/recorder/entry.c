@@ -94,9 +94,15 @@ static void pack_resources(struct packer *packer, struct entry_history *history,
 
 static void pack_fitness(struct packer *packer, struct entry_history *history, struct entry *entry)
 {
+	enum { UNFIT, FIT, FOLLOWS };
+	struct event *event = &entry->event;
+	uint64_t word = event->as.fitness.fit ? FIT : event->as.fitness.follows ? FOLLOWS : UNFIT;
+
 	(void)history;
-	pack_role(packer, &entry->event.as.fitness.role);
-	pack_flag(packer, &entry->event.as.fitness.fit);
+	pack_role(packer, &event->as.fitness.role);
+	pack_number(packer, &word);
+	event->as.fitness.fit = word == FIT;
+	event->as.fitness.follows = word == FOLLOWS;
 }
 
 static void pack_stray(struct packer *packer, struct entry_history *history, struct entry *entry)

@@ -45,8 +45,10 @@ static void answer_start(struct follow *follow)
 		                        follow->resource->unfit_why);
 }
 
-static void conclude(struct follow *follow, bool is_here, const char *why)
+/* `is_answer`: it could be looked for. */
+static void conclude(struct follow *follow, bool is_here, bool is_answer, const char *why)
 {
+	follow->resource->is_elsewhere = !is_here && is_answer;
 	follow->is_known = true;
 	follow->is_here = is_here;
 	resource_set_fit(follow->resource, is_here, why);
@@ -73,7 +75,7 @@ static void look_for_address(struct follow *follow)
 		snprintf(why, sizeof why, "%s is not on this host", text);
 	else
 		snprintf(why, sizeof why, "%.*s", DETAIL_BYTES - 1, error.text);
-	conclude(follow, code == CODE_OK, why);
+	conclude(follow, code == CODE_OK, code == CODE_NOT_FOUND, why);
 }
 
 static void follow_hear(struct resource *resource, const struct network_change *change)
@@ -124,8 +126,8 @@ static void describe(const struct follow *follow, const struct program_end *end,
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct follow *follow = context;
-	const bool is_here = end->problem[0] == '\0' && !follow->is_late && end->child.exited &&
-	                     end->child.status == 0;
+	const bool is_answer = end->problem[0] == '\0' && !follow->is_late && end->child.exited;
+	const bool is_here = is_answer && end->child.status == 0;
 	char why[DETAIL_BYTES];
 	timer_stop(follow->limit);
 	output_lines_end(&follow->lines, platform_now());
@@ -138,7 +140,7 @@ static void on_ended(void *context, const struct program_end *end)
 	if (follow->is_late && follow->is_here &&
 	    follow->late < follow->resource->config->status_fall)
 		return;
-	conclude(follow, is_here, why);
+	conclude(follow, is_here, is_answer, why);
 }
 
 static void on_limit(void *context)
@@ -170,7 +172,7 @@ static void run_command(struct follow *follow)
 		return;
 	}
 	timer_set(follow->next, config->status_interval);
-	conclude(follow, false, error.text);
+	conclude(follow, false, false, error.text);
 }
 
 static void on_next(void *context)

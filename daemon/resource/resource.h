@@ -115,6 +115,7 @@ struct resource {
 	uint8_t slot;
 	bool is_fit;
 	char unfit_why[DETAIL_BYTES];
+	bool is_elsewhere; /* of kind `follow`: it is unfit because it was seen not to be here */
 };
 
 struct check;

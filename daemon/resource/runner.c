@@ -489,6 +489,16 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 	memcpy(view->detail, outgoing->detail, sizeof view->detail);
 }
 
+bool runner_only_follows(const struct runner *runner, uint8_t index)
+{
+	const struct local_role *role = &runner->roles[index];
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (!role->resources[i].is_fit && !role->group.slots[i].is_omitted &&
+		    !shared_behind(&role->resources[i])->is_elsewhere)
+			return false;
+	return hook_obstacle(role->hook) == NULL;
+}
+
 const char *runner_missing(const struct runner *runner, uint8_t index)
 {
 	const struct local_role *role = &runner->roles[index];

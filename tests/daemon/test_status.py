@@ -84,6 +84,28 @@ def test_a_role_without_a_standby_is_degraded(cluster):
     until(lambda: cluster.alpha.ask("status").returncode == DONE, "all is well again")
 
 
+def test_a_role_that_follows_is_degraded_only_if_no_other_node_could(cluster):
+    for name in ("alpha", "beta"):
+        (cluster.path / f"look-{name}").write_text(f"#!/bin/sh\ntest {name} = alpha\n")
+        (cluster.path / f"look-{name}").chmod(0o755)
+    cluster.config.write_text(
+        cluster.config.read_text().replace("resources = app", "resources = db, app")
+        + f"[resource db]\ntype = follow\ncommand = {cluster.path}/look-alpha\n"
+          f"command.beta = {cluster.path}/look-beta\n{USER}")
+    cluster.start().owned("alpha")
+
+    def all_say(code, reason):
+        for member in cluster.members:
+            until(lambda m=member: m.status()["roles"][0]["nodes"][1]["reason"] == reason
+                  and m.ask("status").returncode == code, f"{member.name} says {code}: {reason}")
+    all_say(DONE, "follows")
+    assert cluster.alpha.ask("pause", "beta").returncode == DONE
+    all_say(DEGRADED, "paused")
+    assert cluster.alpha.ask("resume", "beta").returncode == DONE
+    (cluster.path / "look-beta").unlink()
+    all_say(DEGRADED, "resource-unfit")
+
+
 def test_a_member_without_quorum_says_that_it_cannot_know_the_owner(cluster):
     alpha = cluster.alpha.start().ready()
     result = alpha.ask("status")
