@@ -36,7 +36,7 @@ enum unfit {
 	/* Another role does not let it; see constraint.h. An older version takes it for a node that
 	 * may not vote yet, which no page says. */
 	UNFIT_CONSTRAINT,
-	UNFIT_FOLLOW,  /* nothing but that what a `follow` resource follows is elsewhere */
+	UNFIT_FOLLOW,  /* fit, but the system that it follows is active elsewhere */
 	UNFIT_LEASE,   /* its lease is too short for these voters, or ended as soon as it was won;
 	                   the pages say UNFIT_FAILED, which every version reads */
 	UNFIT_NETWORK, /* nobody hears it on the network of an address of the role; the pages say

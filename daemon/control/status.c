@@ -83,7 +83,7 @@ static void warn_of_member(const struct status_verdict *verdict, const char *nam
 	     " has a different voter set: its votes do not count"},
 	    {view->config_differs, verdict->warnings, " has a different configuration"},
 	    {view->disbelieved, verdict->warnings,
-	     " is not believed: see the log; does somebody else have its key?"},
+	     " sends implausible reports and its key may be compromised: see the log"},
 	    {view->crowds, verdict->warnings,
 	     " claims too many roles that no other member has: reload the others"},
 	    {view->paused, verdict->causes, " is paused"},

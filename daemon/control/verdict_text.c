@@ -105,7 +105,7 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_PAUSED] = "it is paused: `failoverd resume` it first",
     [UNFIT_RESOURCE] = "it lacks what a resource needs: see `failoverd status` there",
     [UNFIT_FAILED] = "it failed there recently or may still run there: see status and log there",
-    [UNFIT_FOLLOW] = "what the role follows is not there",
+    [UNFIT_FOLLOW] = "the system that the role follows is not active there",
     [UNFIT_NETWORK] = "no member hears it on the network of the role's address",
     [UNFIT_LEASE] =
 	"its lease is too short for the response times of the voters: see the log there",

@@ -134,7 +134,7 @@ unsigned runner_retry(struct runner *runner, uint8_t role, uint8_t slot);
  * to run stay as they are. */
 void runner_clear(struct runner *runner, uint8_t role);
 
-/* Whether all that the resources of the role lack here is what one of kind `follow` follows. */
+/* Whether the role is unfit here only because a system that it follows is active elsewhere. */
 bool runner_only_follows(const struct runner *runner, uint8_t role);
 
 /* Whether a hook is about to be called: for another role in this turn of the loop, or in the next
