@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """`config push` and `config rollback` succeed only when the roles that were up are up again."""
 
-import time
-
 import pytest
 
 from lab import Role
@@ -109,9 +107,14 @@ def test_roles_that_are_removed_or_stopped_are_not_waited_for(make):
 def test_an_added_role_starts_on_its_first_node_although_that_switches_last(cluster):
     cluster.roles.append(Role("mail", OTHER))
     cluster.write_configuration("alpha")
-    # A slow login: the witness switches seconds after beta, and alpha after both.
-    cluster.remote.before = lambda member, words: (
-        time.sleep(3) if (member, words[2]) == ("w1", "switch") else None)
+
+    def hold_back_the_witness(member, words):
+        """Beta switches first, then the witness, then alpha."""
+        if (member, words[2]) == ("w1", "switch"):
+            cluster.wait_for(lambda: any(f"mail: {text}" in cluster.log("beta")
+                                         for text in ("acquired", "no owner for")),
+                             "beta has acquired the role or left it alone")
+    cluster.remote.before = hold_back_the_witness
 
     code, text = cluster.remote.config("alpha", "push")
 
