@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "2f446d470592181b76c6a8d26889a0ca720146e8"
+COMMIT = "b88a50b34796aa5b365919cd86c9065337425ea6"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 
