@@ -22,8 +22,11 @@ START_TEST(failback_waits_for_the_time_of_day)
 	}
 	c->minute = 12 * 60;
 	cluster_run(c, span_ms(6000));
-	cluster_step(c, ALPHA, (struct event){.kind = EVENT_FITNESS, .as.fitness = {0, false}});
-	cluster_step(c, ALPHA, (struct event){.kind = EVENT_FITNESS, .as.fitness = {0, true}});
+	cluster_step(
+	    c, ALPHA,
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
+	cluster_step(c, ALPHA,
+	             (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = true}});
 	static const uint16_t closed[] = {4 * 60 + 30, 21 * 60 + 59};
 	for (unsigned i = 0; i < sizeof closed / sizeof *closed; i++) {
 		c->minute = closed[i];
@@ -45,8 +48,11 @@ START_TEST(failback_waits_for_its_time)
 		c->setups[i].roles[0].failback = span_ms(10000);
 	}
 	cluster_run(c, span_ms(6000));
-	cluster_step(c, ALPHA, (struct event){.kind = EVENT_FITNESS, .as.fitness = {0, false}});
-	cluster_step(c, ALPHA, (struct event){.kind = EVENT_FITNESS, .as.fitness = {0, true}});
+	cluster_step(
+	    c, ALPHA,
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
+	cluster_step(c, ALPHA,
+	             (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = true}});
 	cluster_run(c, span_ms(9000));
 	ck_assert_uint_eq(cluster_owner(c), BETA);
 	cluster_run(c, span_ms(2000));

@@ -275,7 +275,9 @@ static struct cluster *with_two_roles(void)
 		cluster_boot(c, i, NULL, NULL);
 	}
 	/* The fixture knows the resources of one role only. */
-	cluster_step(c, THIRD, (struct event){.kind = EVENT_FITNESS, .as.fitness = {1, false}});
+	cluster_step(
+	    c, THIRD,
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 1, .fit = false}});
 	cluster_run(c, span_ms(6000));
 	ck_assert_uint_eq(cluster_owner(c), ALPHA);
 	return c;

@@ -302,9 +302,12 @@ END_TEST
 START_TEST(an_unfit_node_gives_the_role_away)
 {
 	struct cluster *c = cluster_settled(false);
-	cluster_step(c, ALPHA, (struct event){.kind = EVENT_FITNESS, .as.fitness = {0, false}});
+	cluster_step(
+	    c, ALPHA,
+	    (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = false}});
 	ck_assert_uint_eq(cluster_owner(c), BETA);
-	cluster_step(c, ALPHA, (struct event){.kind = EVENT_FITNESS, .as.fitness = {0, true}});
+	cluster_step(c, ALPHA,
+	             (struct event){.kind = EVENT_FITNESS, .as.fitness = {.role = 0, .fit = true}});
 	cluster_run(c, span_ms(10000));
 	ck_assert_uint_eq(cluster_owner(c), BETA); /* no failback unless asked */
 	cluster_free(c);
