@@ -222,6 +222,27 @@ START_TEST(what_another_epoch_dropped_says_nothing)
 }
 END_TEST
 
+/* The owner has valid votes, but all of them are for pages without the new resource. */
+START_TEST(what_a_file_adds_waits_for_votes_that_cover_it)
+{
+	struct cluster *c = settled();
+	struct claim *claim = &c->members[ALPHA].roles[0].claim;
+	c->setups[ALPHA].roles[0].identities = (struct identities){.count = 2, .ids = {6, 77}};
+	read_again(c, ALPHA);
+	claim->grow_at = instant_plus(c->now, span_ms(1000));
+	cluster_run(c, span_ms(900));
+	c->mute[ALPHA] = true;
+	cluster_run(c, span_ms(700));
+	ck_assert_uint_eq(claim->state, CLAIM_HOLDING);
+	ck_assert(!identities_have(&claim->covers, 6));
+	c->mute[ALPHA] = false;
+	cluster_run(c, span_ms(2000));
+	ck_assert(identities_have(&claim->covers, 6));
+	ck_assert(member_may_act(&c->members[ALPHA], 0, c->now));
+	cluster_free(c);
+}
+END_TEST
+
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
@@ -232,6 +253,7 @@ int main(void)
 	    what_a_file_adds_waits_until_the_other_file_has_dropped_it,
 	    two_roles_change_places,
 	    what_another_epoch_dropped_says_nothing,
+	    what_a_file_adds_waits_for_votes_that_cover_it,
 	};
 	return suite_run(&(struct suite){.name = "sharing"}, tests);
 }
