@@ -138,14 +138,15 @@ static void written(struct world *world, uint8_t h, uint64_t generation)
 		disk_write(world, h);
 }
 
-/* The daemon tries its disk and the store from time to time; here, whenever its timer rings. */
+/* Reports whether the disk and the store take writes, whenever the timer of the daemon fires. */
 static void try_writes(struct world *world, uint8_t h)
 {
 	const struct host *host = &world->hosts[h];
 	struct event event = {.kind = EVENT_WRITES,
 	                      .as.writes = {host->disk.full, (world->store.refuses >> h & 1) != 0}};
-	if (host_is_up(host) && (event.as.writes.disk_fails != host->member->disk_fails ||
-	                         event.as.writes.witness_fails != host->member->witness_fails))
+	if (host->state == HOST_RUNNING &&
+	    (event.as.writes.disk_fails != host->member->disk_fails ||
+	     event.as.writes.witness_fails != host->member->witness_fails))
 		host_step(world, h, &event);
 }
 
