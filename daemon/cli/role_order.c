@@ -42,16 +42,16 @@ void role_order_apply(cJSON *status, enum role_order order)
 	cJSON *roles = cJSON_GetObjectItemCaseSensitive(status, "roles");
 	const int count = cJSON_GetArraySize(roles);
 
-	/* Each one moves before the first of those that belong behind it. */
-	for (int i = 1; i < count; i++) {
-		const cJSON *role = cJSON_GetArrayItem(roles, i);
-		int to = i;
+	/* A stable selection sort that only appends: cJSON_InsertItemInArray of Debian's
+	 * 1.7.15-1+deb12u4 fails for a place in the middle. */
+	for (int left = count; left > 0; left--) {
+		int first = 0;
 
-		while (to > 0 && is_before(role, cJSON_GetArrayItem(roles, to - 1), order))
-			to--;
-		if (to < i)
-			(void)cJSON_InsertItemInArray(roles, to,
-			                              cJSON_DetachItemFromArray(roles, i));
+		for (int i = 1; i < left; i++)
+			if (is_before(cJSON_GetArrayItem(roles, i),
+			              cJSON_GetArrayItem(roles, first), order))
+				first = i;
+		(void)cJSON_AddItemToArray(roles, cJSON_DetachItemFromArray(roles, first));
 	}
 }
 

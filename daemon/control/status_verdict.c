@@ -26,11 +26,16 @@ static bool has_any(const cJSON *list)
 	return list != NULL && list->child != NULL;
 }
 
-/* Moves the sentences of `from` into `to`, starting at `place`, and frees `from`. */
-static void merge(cJSON *to, int place, cJSON *from)
+static void move_all(cJSON *to, cJSON *from)
 {
 	while (to != NULL && has_any(from))
-		(void)cJSON_InsertItemInArray(to, place++, cJSON_DetachItemFromArray(from, 0));
+		(void)cJSON_AddItemToArray(to, cJSON_DetachItemFromArray(from, 0));
+}
+
+/* Appends the sentences of `from` to `to`, and frees `from`. */
+static void merge(cJSON *to, cJSON *from)
+{
+	move_all(to, from);
 	cJSON_Delete(from);
 }
 
@@ -46,9 +51,11 @@ void status_verdict_close(const struct status_verdict *verdict, cJSON *document)
 	                 : has_outages                  ? verdict->risks
 	                                                : verdict->warnings;
 
-	merge(effects, 0, verdict->causes);
-	merge(verdict->problems, cJSON_GetArraySize(verdict->problems), verdict->consequences);
-	merge(verdict->risks, cJSON_GetArraySize(verdict->risks), verdict->outages);
+	/* Only by appending: see role_order_apply. */
+	move_all(verdict->causes, effects);
+	merge(effects, verdict->causes);
+	merge(verdict->problems, verdict->consequences);
+	merge(verdict->risks, verdict->outages);
 	set(document, "healthy", !has_any(verdict->problems));
 	set(document, "degraded", !has_any(verdict->problems) && has_any(verdict->risks));
 	set(document, "single_point_of_failure", has_outages);

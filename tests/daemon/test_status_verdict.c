@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * daemon/control/status_verdict.c: the order of the sentences in the status document.
+ */
+#include "daemon/control/status_verdict.h"
+
+#include <check.h>
+
+#include "daemon/control/json.h"
+#include "tests/suite.h"
+
+START_TEST(every_cause_is_kept_and_comes_before_what_the_list_has_already)
+{
+	cJSON *status = cJSON_CreateObject();
+	const struct status_verdict verdict = status_verdict_open(status);
+	json_sentence(verdict.consequences, "consequence");
+	json_sentence(verdict.problems, "problem");
+	json_sentence(verdict.causes, "first");
+	json_sentence(verdict.causes, "second");
+	status_verdict_close(&verdict, status);
+	char *text = cJSON_PrintUnformatted(cJSON_GetObjectItem(status, "problems"));
+	ck_assert_str_eq(text, "[\"first\",\"second\",\"problem\",\"consequence\"]");
+	cJSON_free(text);
+	cJSON_Delete(status);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    every_cause_is_kept_and_comes_before_what_the_list_has_already,
+	};
+	return suite_run(&(struct suite){.name = "status_verdict"}, tests);
+}
