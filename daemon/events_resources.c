@@ -181,6 +181,7 @@ void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source sou
 	event.as.fitness.fit = after[0] == '\0';
 	event.as.fitness.follows =
 	    host_role_lacks_only(known, FIT_RESOURCES) && runner_only_follows(daemon->runner, role);
+	event.as.fitness.yields = host_role_only_yields(known);
 	events_step(daemon, event);
 }
 

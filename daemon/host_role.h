@@ -29,6 +29,7 @@ struct host_role {
 	uint64_t epoch;   /* of the last start or release */
 	uint64_t sought;  /* epoch of a request for votes that is not prepared for yet; 0: none */
 	char unfit[FITNESS_SOURCES][HOST_ROLE_WHY_BYTES]; /* of each source; "" when fit */
+	bool is_last_resort;                              /* with FIT_MATCH; see matcher_settings */
 	char failure[HOST_ROLE_WHY_BYTES]; /* of the last failure here, "" for none */
 };
 
@@ -49,4 +50,14 @@ static inline bool host_role_lacks_only(const struct host_role *role, enum fitne
 		if ((role->unfit[i][0] != '\0') != (i == source))
 			return false;
 	return true;
+}
+
+/* Whether it cannot run here only for reasons that lapse when no other node is ready. */
+static inline bool host_role_only_yields(const struct host_role *role)
+{
+	for (unsigned i = 0; i < FITNESS_SOURCES; i++)
+		if (role->unfit[i][0] != '\0' && i != FIT_CLOCK && i != FIT_VERSION &&
+		    (i != FIT_MATCH || !role->is_last_resort))
+			return false;
+	return host_role_why(role)[0] != '\0';
 }

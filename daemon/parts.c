@@ -310,9 +310,12 @@ enum code parts_open_fencer(struct daemon *daemon, struct error *error)
 	return code == CODE_OK ? open_unfencer(daemon, error) : code;
 }
 
-static void match_fitness(void *context, uint8_t role, const char *why)
+static void match_fitness(void *context, uint8_t role, const char *why, bool is_last_resort)
 {
-	events_fitness(context, role, FIT_MATCH, why);
+	struct daemon *daemon = context;
+
+	daemon->roles[role].is_last_resort = is_last_resort;
+	events_fitness(daemon, role, FIT_MATCH, why);
 }
 
 static void host_fitness(void *context, uint8_t role, enum fitness_source source, const char *why)

@@ -72,6 +72,7 @@ struct event {
 			uint8_t role;
 			bool fit;
 			bool follows; /* not fit, and only for the reason of UNFIT_FOLLOW */
+			bool yields;  /* likewise UNFIT_YIELDS */
 		} fitness;
 		bool is_stray;
 		bool has_watchdog;

@@ -290,6 +290,7 @@ const char *unfit_word(enum unfit unfit)
 	    [UNFIT_DISK] = "disk-not-writable",
 	    [UNFIT_QUORUM] = "no-quorum",
 	    [UNFIT_FOLLOW] = "follows",
+	    [UNFIT_YIELDS] = "last-resort",
 	};
 	return words[unfit];
 }
@@ -315,6 +316,7 @@ const char *resource_word(enum resource_state state)
 	    [RESOURCE_FAILED] = "failed",
 	    [RESOURCE_STRAY] = "stray",
 	    [RESOURCE_WAS_STRAY] = "was-stray",
+	    [RESOURCE_UNFIT] = "unfit",
 	};
 	return words[state];
 }

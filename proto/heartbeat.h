@@ -37,6 +37,7 @@ enum unfit {
 	 * may not vote yet, which no page says. */
 	UNFIT_CONSTRAINT,
 	UNFIT_FOLLOW,  /* fit, but the system that it follows is active elsewhere */
+	UNFIT_YIELDS,  /* it takes over only if no other node can; see readiness_yields */
 	UNFIT_LEASE,   /* its lease is too short for these voters, or ended as soon as it was won;
 	                   the pages say UNFIT_FAILED, which every version reads */
 	UNFIT_NETWORK, /* nobody hears it on the network of an address of the role; the pages say

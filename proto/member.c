@@ -275,10 +275,13 @@ static void give_up(struct step *step)
 		overdue_give_up(step, r);
 }
 
-static void fitness(struct step *step, uint8_t r, bool fit, bool follows)
+static void fitness(struct step *step, const struct event *event)
 {
+	const uint8_t r = event->as.fitness.role;
+	const bool fit = event->as.fitness.fit;
 	struct role *role = &step->m->roles[r];
-	role->follows = follows;
+	role->follows = event->as.fitness.follows;
+	role->yields = event->as.fitness.yields;
 	if (role->resources_fit == fit)
 		return;
 	role->resources_fit = fit;
@@ -292,8 +295,7 @@ static void fitness(struct step *step, uint8_t r, bool fit, bool follows)
 static void hear_of_host(struct step *step, const struct event *event)
 {
 	if (event->kind == EVENT_FITNESS) {
-		fitness(step, event->as.fitness.role, event->as.fitness.fit,
-		        event->as.fitness.follows);
+		fitness(step, event);
 	} else if (event->kind == EVENT_WATCHDOG) {
 		step->m->has_watchdog = event->as.has_watchdog;
 	} else if (event->kind == EVENT_WRITES) {

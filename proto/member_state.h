@@ -104,7 +104,7 @@ struct role {
 	struct claim claim;
 	enum role_phase phase;
 	bool resources_fit;
-	bool follows; /* as in EVENT_FITNESS */
+	bool follows, yields; /* as in EVENT_FITNESS */
 	uint8_t failures;
 	struct instant failed_at; /* the last time in this incarnation; INSTANT_PAST: not yet */
 	struct instant retry_at;

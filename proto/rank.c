@@ -85,7 +85,8 @@ static struct standing reported_standing(const struct member *m, uint8_t r, uint
 struct standing rank_standing(const struct member *m, uint8_t r, uint8_t member, struct instant now)
 {
 	struct standing standing = reported_standing(m, r, member, now);
-	if (standing.unfit != UNFIT_NOT && standing.unfit != UNFIT_CONSTRAINT)
+	if (standing.unfit != UNFIT_NOT && standing.unfit != UNFIT_CONSTRAINT &&
+	    standing.unfit != UNFIT_YIELDS)
 		return standing;
 	const enum unfit unfit = readiness_unfit(m, r, member);
 	if (unfit != UNFIT_NOT)

@@ -14,6 +14,7 @@
 #include "proto/pair.h"
 #include "proto/passive.h"
 #include "proto/peers.h"
+#include "proto/rank.h"
 #include "proto/retire.h"
 
 static_assert(MEMBERS_MAX <= 16, "a set of members fits 16 bits");
@@ -239,6 +240,12 @@ enum unfit readiness_unfit(const struct member *m, uint8_t r, uint8_t node)
 	return lacks_quorum(m, node) ? UNFIT_QUORUM : UNFIT_NOT;
 }
 
+bool readiness_yields(const struct member *m, uint8_t r, uint8_t node, struct instant now)
+{
+	const struct standing standing = rank_standing(m, r, node, now);
+	return standing.reachable && standing.unfit == UNFIT_YIELDS && !standing.has_other_voters;
+}
+
 /* --- for people */
 
 static const struct {
@@ -248,7 +255,7 @@ static const struct {
     [READINESS_DISK] = {"disk-not-writable", "it cannot write its state to disk"},
     [READINESS_FENCE] = {"cannot-fence", "it has no working fence agent for the owner"},
     [READINESS_LIMIT] = {"failover-limit", "failover_limit is reached"},
-    [READINESS_QUORUM] = {"no-quorum", "it would not reach a majority of the voters"},
+    [READINESS_QUORUM] = {"no-quorum", "it cannot get a majority of the remaining voters"},
     [READINESS_WITNESS] = {"witness-not-writable", "it cannot write to the witness"},
     [READINESS_MUTE] = {"may-not-vote-yet", "it has just started and may not vote yet"},
     [READINESS_UNHEARD] = {"unreachable", "it is unreachable"},

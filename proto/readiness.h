@@ -26,10 +26,9 @@ uint8_t readiness_votes(const struct member *m, uint8_t node, uint16_t down);
 /* UNFIT_DISK or UNFIT_QUORUM if `node` cannot acquire the role whatever the others do; otherwise
  * UNFIT_NOT. Never UNFIT_QUORUM for this member, whose candidacy counts the votes itself. */
 enum unfit readiness_unfit(const struct member *m, uint8_t role, uint8_t node);
-
-/* One word for JSON, and a clause about the node ("its state disk ..."); "" for READY. */
-const char *readiness_word(enum readiness readiness);
-const char *readiness_text(enum readiness readiness);
+/* Whether `node` is unfit only because of a [match], its clock or its version. It acquires the role
+ * when no other node can, but accepts no planned move. */
+bool readiness_yields(const struct member *m, uint8_t role, uint8_t node, struct instant now);
 
 /* For the other steps of a member: */
 

@@ -20,6 +20,10 @@ enum readiness {
 };
 enum { READINESS_REASONS = READINESS_UNHEARD + 1 };
 
+/* One word for JSON, and a clause about the node ("it cannot ..."); "" for READY. */
+const char *readiness_word(enum readiness readiness);
+const char *readiness_text(enum readiness readiness);
+
 /* All zero: nothing is wrong. */
 struct readiness_report {
 	/* The voters whose vote the sender cannot get now: bit i is voters.ids[i]. */

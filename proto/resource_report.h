@@ -17,8 +17,9 @@ enum resource_state {
 	/* Of a role that the sender does not own: */
 	RESOURCE_STRAY,     /* it runs there */
 	RESOURCE_WAS_STRAY, /* it did so recently */
+	RESOURCE_UNFIT,     /* the role cannot run there; `note` continues the reason in `detail` */
 };
-enum { RESOURCE_STATES = RESOURCE_WAS_STRAY + 1 };
+enum { RESOURCE_STATES = RESOURCE_UNFIT + 1 };
 
 /* One resource of a role that the sender owns, or a stray. */
 struct resource_report {

@@ -49,8 +49,10 @@ enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
 	if (m->paused)
 		return UNFIT_PAUSED;
 	const enum unfit trouble = trouble_of(m, r, now);
+	if (!role->resources_fit && trouble == UNFIT_NOT && (role->follows || role->yields))
+		return role->follows ? UNFIT_FOLLOW : UNFIT_YIELDS;
 	if (!role->resources_fit)
-		return role->follows && trouble == UNFIT_NOT ? UNFIT_FOLLOW : UNFIT_RESOURCE;
+		return UNFIT_RESOURCE;
 	if (trouble != UNFIT_NOT)
 		return trouble;
 	/* Last: who hears this knows that nothing else is in the way. */

@@ -141,6 +141,7 @@ static const struct field role_fields[] = {
     {.kind = FIELD_ENUM, .at = offsetof(struct role, restart_verdict), .below = VERDICTS},
     {.kind = FIELD_INSTANT, .at = offsetof(struct role, added_until)},
     {.kind = FIELD_BOOL, .at = offsetof(struct role, follows)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct role, yields)},
 };
 const struct shape role_shape = {sizeof(struct role), role_fields,
                                  sizeof role_fields / sizeof role_fields[0]};

@@ -106,6 +106,7 @@ static const char *const unfit_sentences[UNFIT_REASONS] = {
     [UNFIT_RESOURCE] = "it lacks what a resource needs: see `failoverd status` there",
     [UNFIT_FAILED] = "it failed there recently or may still run there: see status and log there",
     [UNFIT_FOLLOW] = "the system that the role follows is not active there",
+    [UNFIT_YIELDS] = "a [match], its clock or its version differs: see `failoverd status`",
     [UNFIT_NETWORK] = "no member hears it on the network of the role's address",
     [UNFIT_LEASE] =
 	"its lease is too short for the response times of the voters: see the log there",
@@ -211,7 +212,8 @@ void verdict_text(const struct setup *setup, const struct answer_about *about,
 	constraint_text(setup, about->constraint, constraint);
 	if (why == UNFIT_CONSTRAINT && constraint[0] != '\0')
 		words.why = constraint;
-	if ((why == UNFIT_RESOURCE || why == UNFIT_FOLLOW) && about->lack != NULL)
+	if ((why == UNFIT_RESOURCE || why == UNFIT_FOLLOW || why == UNFIT_YIELDS) &&
+	    about->lack != NULL)
 		words.why = about->lack;
 	if (answer->verdict == VERDICT_FAILED)
 		words.why = about->cause != NULL && about->cause[0] != '\0' ? about->cause

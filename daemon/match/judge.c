@@ -24,11 +24,13 @@ static const struct setup_role *role_of(const struct matcher *matcher, uint8_t m
 	            .roles[matcher->settings.config->matches[match].role];
 }
 
-/* An owner that is heard keeps the role, whatever speaks against it as a candidate. */
+/* An owner that is heard keeps the role, whatever speaks against it as a candidate. A node that
+ * yields stops doing so once the others agree with it. */
 static bool is_fit(const struct candidate_view *candidate, const struct role_view *view)
 {
-	return candidate->member == view->owner ? candidate->reachable
-	                                        : candidate_is_ready(candidate);
+	return candidate->member == view->owner || candidate->unfit == UNFIT_YIELDS
+	           ? candidate->reachable
+	           : candidate_is_ready(candidate);
 }
 
 static void survey(const struct matcher *matcher, uint8_t match, struct instant now,
@@ -241,20 +243,40 @@ static void find_reason(const struct matcher *matcher, uint8_t match, const stru
 	               list(matcher, match, item->verdict.good, good, sizeof good));
 }
 
-static void tell_fitness(struct matcher *matcher, char why[ROLES_MAX][BINDING_WHY_BYTES])
+/* Whether this host would still yield if the nodes that agree with the owner were lost. */
+static bool is_outranked(const struct match_item *item, struct scene scene)
 {
+	if (!item->match->binds || scene.self == scene.count)
+		return false;
+	for (uint8_t i = 0; i < scene.count; i++)
+		if ((item->verdict.good >> i & 1) != 0)
+			scene.nodes[i].report = NULL;
+	const struct match_verdict then =
+	    match_judge(scene.nodes, scene.count, scene.count, item->match->differs);
+
+	return match_yields(&then, scene.nodes, scene.count, scene.self);
+}
+
+static void tell_fitness(struct matcher *matcher, char why[ROLES_MAX][BINDING_WHY_BYTES],
+                         uint64_t outranked)
+{
+	const uint64_t changed = outranked ^ matcher->outranked;
+
+	matcher->outranked = outranked;
 	for (uint8_t r = 0; r < matcher->settings.config->setup.role_count; r++) {
-		if (strcmp(why[r], matcher->why[r]) == 0)
+		if (strcmp(why[r], matcher->why[r]) == 0 && (changed >> r & 1) == 0)
 			continue;
 		memcpy(matcher->why[r], why[r], sizeof matcher->why[r]);
 		matcher->settings.fitness(matcher->settings.context, r,
-		                          why[r][0] == '\0' ? NULL : why[r]);
+		                          why[r][0] == '\0' ? NULL : why[r],
+		                          (outranked >> r & 1) == 0);
 	}
 }
 
 void matcher_judge(struct matcher *matcher, struct instant now)
 {
 	char why[ROLES_MAX][BINDING_WHY_BYTES] = {{0}};
+	uint64_t outranked = 0;
 
 	for (uint8_t i = 0; i < matcher->count; i++) {
 		struct match_item *item = &matcher->items[i];
@@ -266,6 +288,8 @@ void matcher_judge(struct matcher *matcher, struct instant now)
 		    match_judge(scene.nodes, scene.count, scene.owner, item->match->differs);
 		note_troubles(matcher, i, &scene, now);
 		find_reason(matcher, i, &scene, why[item->match->role]);
+		if (is_outranked(item, scene))
+			outranked |= (uint64_t)1 << item->match->role;
 	}
-	tell_fitness(matcher, why);
+	tell_fitness(matcher, why, outranked);
 }

@@ -24,6 +24,7 @@ struct matcher {
 
 	uint8_t next;                           /* whose turn it is to be said */
 	char why[ROLES_MAX][BINDING_WHY_BYTES]; /* this host cannot own the role; "": it can */
+	uint64_t outranked;                     /* roles for which it is not even the last resort */
 	uint8_t count;
 	struct match_item items[]; /* of the matches of the configuration */
 };

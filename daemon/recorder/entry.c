@@ -94,15 +94,19 @@ static void pack_resources(struct packer *packer, struct entry_history *history,
 
 static void pack_fitness(struct packer *packer, struct entry_history *history, struct entry *entry)
 {
-	enum { UNFIT, FIT, FOLLOWS };
+	enum { UNFIT, FIT, FOLLOWS, YIELDS };
 	struct event *event = &entry->event;
-	uint64_t word = event->as.fitness.fit ? FIT : event->as.fitness.follows ? FOLLOWS : UNFIT;
+	uint64_t word = event->as.fitness.fit       ? FIT
+	                : event->as.fitness.follows ? FOLLOWS
+	                : event->as.fitness.yields  ? YIELDS
+	                                            : UNFIT;
 
 	(void)history;
 	pack_role(packer, &event->as.fitness.role);
 	pack_number(packer, &word);
 	event->as.fitness.fit = word == FIT;
 	event->as.fitness.follows = word == FOLLOWS;
+	event->as.fitness.yields = word == YIELDS;
 }
 
 static void pack_stray(struct packer *packer, struct entry_history *history, struct entry *entry)
