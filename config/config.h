@@ -108,6 +108,7 @@ struct config_resource {
 	char reload_signal[CONFIG_SIGNAL_BYTES];     /* process: "": HUP */
 	struct command reload;   /* of types that are scripts; no words: it has none */
 	enum config_stray stray; /* likewise */
+	struct command standby;  /* script; no words: it has none */
 	uint64_t memory_max;     /* process: bytes; 0: no limit, as for the next */
 	uint16_t tasks_max;      /* processes and threads */
 	bool tells_ready;        /* process: it is up when it says so, not when it runs */

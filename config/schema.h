@@ -108,7 +108,7 @@ struct row {
 };
 
 /* Row `index` of all, in the order in which they are printed. */
-enum { ROWS = 127 };
+enum { ROWS = 128 };
 const struct row *schema_row(size_t index);
 size_t row_index(const struct row *row);
 /* The rows of one kind of section, in that order: NULL before the first and after the last. */

@@ -48,6 +48,7 @@ static const struct type types[RESOURCE_TYPES] = {
                                   {"stop", REQUIRED},
                                   {"reload", OPTIONAL},
                                   {"status", OPTIONAL},
+                                  {"standby", OPTIONAL},
                                   {"stray", OPTIONAL},
                                   {"status_interval", OPTIONAL},
                                   {"status_timeout", OPTIONAL},

@@ -10,7 +10,7 @@
 
 #include "config/config.h"
 
-enum { TYPE_KEYS_MAX = 12, TYPE_DEFAULTS_MAX = 5 };
+enum { TYPE_KEYS_MAX = 13, TYPE_DEFAULTS_MAX = 5 };
 
 /* In place of a default: the key stays unset, see times.h. */
 extern const char TYPE_ADVISED[], TYPE_OF_UNIT[];

@@ -76,7 +76,7 @@ struct standby {
 	bool is_drained;
 	struct instant paused_until;
 	struct instant seek_at;                   /* no search for a unit or agent begins before */
-	const struct subject *barring[ROLES_MAX]; /* why the node is not ready; NULL: it is */
+	char barring[ROLES_MAX][HOST_ROLE_WHY_BYTES]; /* why the node is not ready; "": it is */
 	unsigned next; /* who is offered a process first, so that none starves */
 	unsigned count;
 	struct subject subjects[];
@@ -430,24 +430,30 @@ static void judge(struct standby *standby, uint8_t role, struct instant now)
 {
 	const struct standby_settings *settings = &standby->settings;
 	const struct subject *lacking = NULL;
+	char *barring = standby->barring[role];
 	struct role_view view;
 
-	for (unsigned i = 0; lacking == NULL && i < standby->count; i++)
-		if ((standby->subjects[i].bars >> role & 1) != 0 &&
-		    !standby->subjects[i].is_claimed &&
-		    basis_lack(standby->subjects[i].basis)[0] != '\0')
-			lacking = &standby->subjects[i];
+	for (unsigned i = 0; i < standby->count; i++) {
+		const struct subject *subject = &standby->subjects[i];
+
+		if ((subject->bars >> role & 1) != 0 && !subject->is_claimed &&
+		    basis_lack(subject->basis)[0] != '\0' &&
+		    (lacking == NULL || !basis_is_command(lacking->basis)))
+			lacking = subject;
+	}
 	if (lacking != NULL) {
 		member_view_role(settings->member, role, now, &view);
 		/* An owner finds out by running it. */
-		if (view.claim != CLAIM_NONE || !may_bar(&view, standby->barring[role] != NULL))
+		if (view.claim != CLAIM_NONE ||
+		    (!basis_is_command(lacking->basis) && !may_bar(&view, barring[0] != '\0')))
 			lacking = NULL;
 	}
-	if (lacking == standby->barring[role])
+	const char *why = lacking != NULL ? basis_lack(lacking->basis) : "";
+
+	if (strcmp(why, barring) == 0)
 		return;
-	standby->barring[role] = lacking;
-	settings->fitness(settings->context, role, FIT_STANDBY,
-	                  lacking != NULL ? basis_lack(lacking->basis) : NULL);
+	(void)snprintf(barring, HOST_ROLE_WHY_BYTES, "%s", why);
+	settings->fitness(settings->context, role, FIT_STANDBY, lacking != NULL ? why : NULL);
 }
 
 /* One search at a time, and at most one in a tick, however many resources there are. */
@@ -458,11 +464,13 @@ static void seek_next(struct standby *standby, struct instant now)
 	for (unsigned i = 0; i < standby->count; i++) {
 		struct basis *basis = standby->subjects[i].basis;
 
-		if (basis != NULL && basis_is_sought(basis)) {
+		if (basis == NULL || basis_is_command(basis))
+			continue;
+		if (basis_is_sought(basis)) {
 			next = basis;
 			break;
 		}
-		if (basis != NULL && !standby->subjects[i].is_claimed &&
+		if (!standby->subjects[i].is_claimed &&
 		    (next == NULL || instant_before(basis_due(basis), basis_due(next))))
 			next = basis;
 	}
@@ -501,6 +509,10 @@ static bool start_one(struct standby *standby, struct instant now)
 		                       (is_unit(subject) || busy < STATUS_AT_ONCE_MAX);
 
 		if (subject->monitor != NULL && monitor_turn(subject->monitor, now, may_start))
+			has_started = true;
+		if (subject->basis != NULL && basis_is_command(subject->basis) &&
+		    basis_turn(subject->basis, now,
+		               may_start && !has_started && !subject->is_claimed))
 			has_started = true;
 	}
 	standby->next += has_started;
@@ -553,7 +565,8 @@ static void on_turn(void *context)
 
 		report(subject);
 		is_waiting = serve_release(subject, now) || is_waiting;
-		is_idle = is_idle && subject->is_claimed && !subject->episode.is_open;
+		is_idle = is_idle && subject->is_claimed && !subject->episode.is_open &&
+		          (subject->basis == NULL || !basis_is_sought(subject->basis));
 		is_waiting =
 		    is_waiting || (is_pending(subject) && !stray_stop_runs(&subject->stop));
 	}
@@ -616,29 +629,6 @@ void standby_pause(struct standby *standby, struct instant until)
 
 /* --- opening */
 
-/* The roles of this node that cannot start without its unit or agent. */
-static uint64_t bars_of(const struct config *config, uint8_t resource)
-{
-	uint64_t roles = 0;
-
-	for (uint8_t r = 0; r < config->setup.role_count; r++) {
-		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
-			continue;
-		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
-			const uint8_t index = config->roles[r].resources[i];
-			const struct resource_ops *kind =
-			    resource_kind(config->resources[index].type);
-
-			if (index == resource && kind->basis != BASIS_NONE &&
-			    config_is_critical(config, r, i))
-				roles |= (uint64_t)1 << r;
-			if (kind->may_provide)
-				break;
-		}
-	}
-	return roles;
-}
-
 static bool is_constant(const struct command *status)
 {
 	return status->word_count == 0 || strcmp(status->words, "/bin/true") == 0 ||
@@ -659,7 +649,7 @@ static bool can_stray(const struct standby_settings *settings, uint8_t index)
 
 static bool is_subject(const struct standby_settings *settings, uint8_t index)
 {
-	return can_stray(settings, index) || bars_of(settings->config, index) != 0;
+	return can_stray(settings, index) || basis_roles(settings->config, index) != 0;
 }
 
 /* Ranks follow each role's list. If roles disagree on the order of what they share, the rounds end
@@ -699,7 +689,7 @@ static bool add_subject(struct standby *standby, uint8_t index)
 	                                      .role = role->name,
 	                                      .role_id = role->id,
 	                                      .occasion = {"stray", ""}};
-	subject->bars = bars_of(settings->config, index);
+	subject->bars = basis_roles(settings->config, index);
 	subject->outcome = "";
 	subject->awaited_since = INSTANT_NEVER;
 	subject->has_failed_stop = is_unit(subject) && stray_stop_has_failed(&subject->resource);

@@ -11,7 +11,7 @@
  *
  * If a unit or agent is missing, the node is not ready, so no planned move stops the role in vain.
  * This never affects an owner, and never keeps a role down: the last node that is left may always
- * try.
+ * try. A node whose `standby` command fails may not.
  */
 #pragma once
 

@@ -162,6 +162,8 @@ static const struct edit {
     {SECTION_RESOURCE, "stop", "/opt/stop", "/opt/new", DEFINITION},
     {SECTION_RESOURCE, "reload", "[resource job]", "[resource job]\nreload = /opt/again",
      DEFINITION},
+    {SECTION_RESOURCE, "standby", "[resource job]", "[resource job]\nstandby = /opt/ready",
+     DEFINITION},
     {SECTION_RESOURCE, "status", "/opt/ok", "/opt/new", DEFINITION},
     {SECTION_RESOURCE, "status_interval", "[resource job]", "[resource job]\nstatus_interval = 9s",
      DEFINITION},

@@ -186,4 +186,5 @@ void check_program(struct check *check, const struct config_resource *resource, 
 	check_command(&on, key, &resource->start);
 	check_command(&on, "stop", &resource->stop);
 	check_command(&on, "status", &resource->status);
+	check_command(&on, "standby", &resource->standby);
 }
