@@ -236,6 +236,7 @@ command_sources = files(
   'cli/roll_progress.c',
   'cli/rotate.c',
   'cli/screen.c',
+  'cli/standby.c',
   'cli/start.c',
   'cli/status.c',
   'cli/status_clusters.c',

@@ -153,6 +153,10 @@ static const struct subcommand table[] = {
      "tell programs whether this host runs a role",
      "Prints yes or no. Exit code 0: the role is up here; 1: it is not. With --watch, prints a "
      "line\nfor each change."},
+    {"standby", "[ROLE]", TAKES_CLIENT, 0, 1, command_standby,
+     "tell programs whether this host could take over",
+     "Exit code 0: it could take over ROLE now, or every role that lists it; 1: it could not, and\n"
+     "the last line says why. Changes nothing: `pause` and `drain` take a node out of service."},
     {"reload", "",
      TAKES_HOST | 1U << OPTION_BINARY | 1U << OPTION_DRY_RUN | 1U << OPTION_TIMEOUT |
          UINT64_C(1) << OPTION_FORCE,

@@ -67,6 +67,7 @@ enum exit_code command_arm(const struct options *options);
 enum exit_code command_restart(const struct options *options);
 enum exit_code command_resume(const struct options *options);
 enum exit_code command_am_i(const struct options *options);
+enum exit_code command_standby(const struct options *options);
 enum exit_code command_clear(const struct options *options);
 enum exit_code command_reload(const struct options *options);
 enum exit_code command_polkit(const struct options *options);

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd standby`: whether this host could take over, for scripts.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/cli/client.h"
+#include "daemon/cli/view_values.h"
+
+/* NULL: the role does not list this host. */
+static const cJSON *own_node(const cJSON *role, const char *self)
+{
+	const cJSON *node;
+
+	cJSON_ArrayForEach(node, view_get(role, "nodes"))
+	{
+		if (strcmp(view_text(node, "member", ""), self) == 0)
+			return node;
+	}
+	return NULL;
+}
+
+/* Why this host could not take the role over; NULL: it could. */
+static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON *node)
+{
+	const char *reason = view_text(node, "reason", "not ready");
+	const char *no_takeover = view_text(node, "no_takeover", NULL);
+
+	if (node == NULL)
+		return "the role does not list this host";
+	if (strcmp(view_text(role, "owner", ""), view_text(node, "member", "?")) == 0 &&
+	    strcmp(view_text(role, "phase", ""), "up") == 0)
+		return NULL;
+	if (!view_is(node, "ready") && strcmp(reason, "last-resort") != 0)
+		return view_text(node, "detail", reason);
+	if (no_takeover != NULL)
+		return view_is(node, "ready") ? view_text(node, "detail", no_takeover)
+		                              : no_takeover;
+	return cJSON_IsObject(view_get(status, "disarmed")) ? "failover is disarmed" : NULL;
+}
+
+/* Of the role `name`; NULL: of those that list this host. */
+static bool print_readiness(const cJSON *status, const char *name)
+{
+	const cJSON *role;
+	bool is_listed = false, is_ready = true;
+
+	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	{
+		const char *its_name = view_text(role, "name", "?");
+		const cJSON *node = own_node(role, view_text(status, "self", ""));
+		const char *why = obstacle(status, role, node);
+
+		if (name != NULL ? strcmp(name, its_name) != 0 : node == NULL)
+			continue;
+		is_listed = true;
+		is_ready = is_ready && why == NULL;
+		if (why != NULL)
+			(void)printf("not ready for %s: %s\n", its_name, why);
+	}
+	if (is_ready)
+		(void)puts(is_listed ? "ready" : "not ready: no role lists this host");
+	return is_ready && is_listed;
+}
+
+enum exit_code command_standby(const struct options *options)
+{
+	const char *name = options->operand_count > 0 ? options->operands[0] : NULL;
+	const struct client_question question = {.verb = "status"};
+	cJSON *status = NULL;
+	enum exit_code result = client_fetch(options, &question, &status);
+
+	if (result == EXIT_DONE && name != NULL &&
+	    view_named(view_get(status, "roles"), name) == NULL) {
+		(void)fprintf(
+		    stderr,
+		    "failoverd: standby: no role is called %s; `failoverd status` lists them\n",
+		    name);
+		result = EXIT_USAGE;
+	}
+	if (result == EXIT_DONE && !print_readiness(status, name))
+		result = EXIT_REFUSED;
+	cJSON_Delete(status);
+	return result;
+}
