@@ -255,6 +255,7 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	(void)member_durable(&daemon->member, &daemon->durable);
 	if (store_write_now(daemon->store, &daemon->durable, error) != CODE_OK)
 		return error_wrap(error, "this member cannot store its promises");
+	store_watch(daemon->store);
 	if (joins)
 		recall_has_joined(daemon->state_dir);
 	return CODE_OK;

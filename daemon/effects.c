@@ -246,6 +246,9 @@ static void say_more(struct daemon *daemon)
 		resource_news_say_unstopped(&daemon->resource_news, r,
 		                            runner_unstopped(daemon->runner, r), &daemon->page,
 		                            now);
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		resource_news_say_why(&daemon->resource_news, r, host_role_why(&daemon->roles[r]),
+		                      &daemon->page, now);
 	receipt_say(&daemon->admission, &daemon->config.setup, &daemon->page, now);
 }
 

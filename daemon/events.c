@@ -109,6 +109,16 @@ static void written(void *context, uint64_t generation)
 	events_step(context, event);
 }
 
+void events_writes(void *context)
+{
+	struct daemon *daemon = context;
+	struct event event = {.kind = EVENT_WRITES};
+
+	event.as.writes.disk_fails = store_trouble(daemon->store) != NULL;
+	event.as.writes.witness_fails = passive_witness_refuses(daemon->witness);
+	events_step(daemon, event);
+}
+
 static void store_in_trouble(void *context, const struct error *error)
 {
 	struct daemon *daemon = context;
@@ -120,6 +130,7 @@ static void store_in_trouble(void *context, const struct error *error)
 		          error->text);
 	else
 		log_write(daemon->log, LEVEL_INFO, "state: writable again");
+	events_writes(daemon);
 }
 
 struct store_hooks events_store_hooks(struct daemon *daemon)

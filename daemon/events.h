@@ -38,6 +38,9 @@ void events_resume_maintenance(struct daemon *daemon);
  * before the first page. */
 void events_gates(void *context);
 
+/* Whether the disk and the passive witness accept writes has changed; `context` is the daemon. */
+void events_writes(void *context);
+
 /* For the fencer; `context` is the daemon. */
 void events_fenced(void *context, uint8_t member, uint32_t incarnation, bool is_off);
 void events_status(void *context, uint8_t member, uint32_t number, enum power power);

@@ -350,14 +350,29 @@ enum code file_set_aside(const char *path, const char *suffix, struct error *err
 	return failed == 0 ? CODE_OK : file_failure(error, path, "rename", failed);
 }
 
+static enum code create_fresh(const char *path, char fresh[FILE_PATH_BYTES + 4],
+                              const uint8_t *bytes, size_t length, struct error *error)
+{
+	(void)snprintf(fresh, FILE_PATH_BYTES + 4, "%s.new", path);
+	file_remove(fresh);
+	return file_create(fresh, 0600, bytes, length, error);
+}
+
+enum code file_try_replace(const char *path, const uint8_t *bytes, size_t length,
+                           struct error *error)
+{
+	char fresh[FILE_PATH_BYTES + 4];
+	const enum code code = create_fresh(path, fresh, bytes, length, error);
+
+	file_remove(fresh);
+	return code;
+}
+
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error)
 {
 	char fresh[FILE_PATH_BYTES + 4];
-	enum code code;
+	const enum code code = create_fresh(path, fresh, bytes, length, error);
 
-	(void)snprintf(fresh, sizeof fresh, "%s.new", path);
-	file_remove(fresh);
-	code = file_create(fresh, 0600, bytes, length, error);
 	if (code != CODE_OK)
 		return code;
 	keep_old(path);

@@ -55,6 +55,9 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 /* Replaces path by way of path.new: at every moment there is a whole file of that name, and when
  * the call returns the new one survives a power cut. What stood there is kept as path.old. */
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error);
+/* Writes and syncs like file_replace, but then removes what it wrote and leaves `path` alone. */
+enum code file_try_replace(const char *path, const uint8_t *bytes, size_t length,
+                           struct error *error);
 
 /* Opens a file (no symbolic link) with these flags, and makes it if it is missing: then it has
  * this mode, and the owner of its directory. Returns the number of the open file, or an error of

@@ -96,6 +96,7 @@ static enum code open_witness(struct daemon *daemon, struct error *error)
 	    .loop = &daemon->loop,
 	    .context = daemon,
 	    .answered = witness_answered,
+	    .tried = events_writes,
 	};
 
 	return passive_witness_open(&daemon->witness, &settings, error);

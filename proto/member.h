@@ -102,7 +102,8 @@ struct peer_view {
 	bool paused, relearning, abstaining, leaving;
 	bool stray; /* it runs a resource of a role to which it has no claim */
 	bool disarmed;
-	struct span quarantine; /* what is left of it; 0: it is in none */
+	bool disk_fails, witness_refuses; /* while it is heard; see readiness_report */
+	struct span quarantine;           /* what is left of it; 0: it is in none */
 	bool voters_differ, config_differs;
 	bool disbelieved; /* within the last minute it reported numbers that cannot be meant */
 	bool crowds;      /* likewise it claimed more roles than it may that no other member has */
@@ -133,6 +134,7 @@ struct candidate_view {
 	bool known; /* it has said something about the role */
 	enum unfit unfit;
 	struct constraint constraint; /* with UNFIT_CONSTRAINT, as far as it is known here */
+	enum readiness readiness;     /* to take over if the owner failed now */
 	bool mismatch;                /* its definition of the role differs from ours */
 	uint8_t failures;
 	bool failed_known;      /* since when this member has known of the last one: */
@@ -142,7 +144,7 @@ struct candidate_view {
 	bool may_run; /* it is not the owner any more, and could not prove that it is down there */
 };
 
-/* It could take the role over now. */
+/* The owner could hand the role over to it now. A takeover also needs `readiness`. */
 bool candidate_is_ready(const struct candidate_view *view);
 /* What is to be said against it, in one word; "": nothing. */
 const char *candidate_word(const struct candidate_view *view);

@@ -15,6 +15,7 @@
 #include "proto/placement.h"
 #include "proto/quarantine.h"
 #include "proto/rank.h"
+#include "proto/readiness.h"
 #include "proto/roles.h"
 #include "proto/silent_paths.h"
 #include "proto/step.h"
@@ -71,6 +72,8 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		    .abstaining = m->abstaining,
 		    .leaving = m->leaving,
 		    .stray = m->stray,
+		    .disk_fails = peer->readiness.disk_fails,
+		    .witness_refuses = peer->readiness.witness_refuses,
 		    .disarmed = disarm_is_on(m, now),
 		    .quarantine = quarantine_left(m, member, now),
 		};
@@ -97,6 +100,8 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->abstaining = peer->abstaining;
 	view->leaving = peer->leaving;
 	view->stray = peer->stray;
+	view->disk_fails = view->heard && peer->readiness.disk_fails;
+	view->witness_refuses = view->heard && peer->readiness.witness_refuses;
 	view->disarmed = peer->disarmed != 0;
 	view->quarantine = quarantine_left(m, member, now);
 	view->voters_differ = peer->voters_differ && !chain_is_passing(m, member, now);
@@ -188,14 +193,15 @@ uint8_t member_find_role(const struct member *m, uint64_t id)
 	return roles_find(m, id);
 }
 
-static void view_candidate(const struct member *m, uint8_t r, uint8_t member, struct instant now,
-                           struct candidate_view *view)
+static void view_candidate(const struct member *m, uint8_t r, uint8_t member, uint8_t owner,
+                           struct instant now, struct candidate_view *view)
 {
 	struct standing standing = rank_standing(m, r, member, now);
 	const struct peer_role_report *heard = &m->peers[member].roles[r];
 	const struct role *role = &m->roles[r];
 	bool self = member == m->setup->self;
 	struct instant failed_at = self ? role->failed_at : heard->failed_at;
+	const uint16_t down = owner == NO_MEMBER ? 0 : (uint16_t)(1u << owner);
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
 	if (standing.unfit == UNFIT_CONSTRAINT)
 		constraint = member_constraint(m, r, member, now);
@@ -205,6 +211,8 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, st
 	    .known = standing.known,
 	    .unfit = standing.unfit,
 	    .constraint = constraint,
+	    .readiness =
+		member == owner ? READY : readiness_to_acquire(m, r, member, owner, down, now),
 	    .mismatch = standing.mismatch,
 	    .failures = standing.failures,
 	    .failed_known = standing.failures > 0 && failed_at.ns != INSTANT_PAST.ns,
@@ -299,7 +307,7 @@ void member_view_role(const struct member *m, uint8_t r, struct instant now, str
 	view->flaps_for = flapping_wait(m, r, now);
 	view->next = find_next(m, r, view->owner, now);
 	for (uint8_t i = 0; i < setup->node_count; i++)
-		view_candidate(m, r, setup->nodes[i], now,
+		view_candidate(m, r, setup->nodes[i], view->owner, now,
 		               &view->candidates[view->candidate_count++]);
 	for (uint8_t i = view->candidate_count; i-- > 0 && view->owner == NO_MEMBER;)
 		if (view->candidates[i].constraint.kind != CONSTRAINT_NONE)

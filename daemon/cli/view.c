@@ -218,7 +218,9 @@ static void list_standbys(const cJSON *role, char out[REST_BYTES])
 	out[0] = '\0';
 	cJSON_ArrayForEach(node, view_get(role, "nodes"))
 	{
-		const bool is_ready = cJSON_IsString(node) || view_is(node, "ready");
+		const char *no_takeover = view_text(node, "no_takeover", NULL);
+		const bool is_ready =
+		    cJSON_IsString(node) || (view_is(node, "ready") && no_takeover == NULL);
 		const char *name =
 		    cJSON_IsString(node) ? node->valuestring : view_text(node, "member", "?");
 
@@ -229,9 +231,10 @@ static void list_standbys(const cJSON *role, char out[REST_BYTES])
 			used += (size_t)snprintf(out + used, REST_BYTES - used, "%s%s",
 			                         used > 0 ? ", " : "", name);
 		else if (told < sizeof reasons)
-			told += (size_t)snprintf(reasons + told, sizeof reasons - told, "%s%s %s",
-			                         told > 0 ? ", " : "", name,
-			                         view_text(node, "reason", "?"));
+			told += (size_t)snprintf(
+			    reasons + told, sizeof reasons - told, "%s%s %s", told > 0 ? ", " : "",
+			    name,
+			    view_text(node, "reason", no_takeover != NULL ? no_takeover : "?"));
 	}
 	if (view_is(role, "owner_unknown"))
 		(void)snprintf(out, REST_BYTES, "unknown");

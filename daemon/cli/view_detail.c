@@ -16,6 +16,7 @@ static void print_node(const cJSON *role, const cJSON *node, const struct paint 
 {
 	const bool owns = strcmp(view_text(role, "owner", ""), view_text(node, "member", "?")) == 0;
 	const bool ready = view_is(node, "ready");
+	const bool takes_over = ready && view_text(node, "no_takeover", NULL) == NULL;
 	const char *detail = view_text(node, "detail", "");
 	char text[TEXT_BYTES], failed[VIEW_CELL_BYTES] = "";
 
@@ -24,14 +25,15 @@ static void print_node(const cJSON *role, const cJSON *node, const struct paint 
 		               view_number(node, "failures"),
 		               view_number(node, "failures") == 1 ? "" : "s");
 	(void)snprintf(text, sizeof text, "%s%s%s%s%s%s",
-	               owns    ? "owner"
-	               : ready ? "ready"
-	                       : "not ready: ",
+	               owns         ? "owner"
+	               : takes_over ? "ready"
+	               : ready      ? "ready for a move only"
+	                            : "not ready: ",
 	               owns || ready ? "" : view_text(node, "reason", "?"),
 	               detail[0] != '\0' ? " (" : "", detail, detail[0] != '\0' ? ")" : "", failed);
 	paint_text(paint, "  ");
 	paint_cell(paint, PAINT_PLAIN, view_text(node, "member", "?"), NAME_WIDTH);
-	paint_rest(paint, owns || ready ? PAINT_GOOD : PAINT_WARN, text, NAME_WIDTH + 3);
+	paint_rest(paint, owns || takes_over ? PAINT_GOOD : PAINT_WARN, text, NAME_WIDTH + 3);
 }
 
 static void print_kernel(const cJSON *kernel, const struct paint *paint)

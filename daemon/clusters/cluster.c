@@ -230,8 +230,11 @@ static void written(void *context, uint64_t generation)
 
 static void store_in_trouble(void *context, const struct error *error)
 {
-	const struct cluster *cluster = context;
+	struct cluster *cluster = context;
 
+	if (cluster->has_begun && !cluster->is_broken)
+		step(cluster,
+		     (struct event){.kind = EVENT_WRITES, .as.writes.disk_fails = error != NULL});
 	if (error != NULL)
 		log_write(cluster->site->log, LEVEL_ERROR,
 		          "%s: state: %s; retrying every second; until then this member grants no "

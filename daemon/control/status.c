@@ -140,6 +140,8 @@ static void add_member(cJSON *list, const struct status_verdict *verdict,
 	(void)cJSON_AddBoolToObject(json, "paused", view.paused);
 	(void)cJSON_AddBoolToObject(json, "relearning", view.relearning);
 	(void)cJSON_AddBoolToObject(json, "abstaining", view.abstaining);
+	(void)cJSON_AddBoolToObject(json, "disk_fails", view.disk_fails);
+	(void)cJSON_AddBoolToObject(json, "witness_refuses", view.witness_refuses);
 	(void)cJSON_AddBoolToObject(json, "leaving", view.leaving);
 	(void)cJSON_AddBoolToObject(json, "disarmed", view.disarmed);
 	(void)cJSON_AddBoolToObject(json, "voters_differ", view.voters_differ);
@@ -190,6 +192,35 @@ static void warn_of_path(cJSON *warnings, const struct status_sources *from, uin
 		(void)snprintf(sentence, sizeof sentence, "network %u to %s is silent", path + 1u,
 		               setup->members[i].name);
 		json_sentence(warnings, sentence);
+	}
+}
+
+/* After the roles. This member has the error of its own disk; see status_host. */
+static void warn_of_writes(const struct status_verdict *verdict, const struct status_sources *from,
+                           struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const uint8_t witness = setup_passive(setup);
+	char sentence[SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const char *name = setup->members[i].name;
+		struct peer_view view;
+
+		member_view_peer(from->member, i, now, &view);
+		if (view.disk_fails && i != setup->self) {
+			(void)snprintf(
+			    sentence, sizeof sentence,
+			    "%s cannot write its state to disk: see `failoverd status` there",
+			    name);
+			json_sentence(status_verdict_faults(verdict), sentence);
+		}
+		if (view.witness_refuses && witness != NO_MEMBER) {
+			(void)snprintf(sentence, sizeof sentence,
+			               "%s cannot write to %s, so it cannot get its vote", name,
+			               setup->members[witness].name);
+			json_sentence(status_verdict_faults(verdict), sentence);
+		}
 	}
 }
 
@@ -295,6 +326,7 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	for (uint8_t path = 0; path < PATHS_MAX; path++)
 		warn_of_path(verdict.warnings, from, path, now);
 	status_roles(json, &verdict, from, now);
+	warn_of_writes(&verdict, from, now);
 	status_resources(json, verdict.warnings, from, now);
 	status_matches(json, &verdict, from, now);
 	status_host(json, &verdict, from, now);

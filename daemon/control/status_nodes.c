@@ -9,23 +9,36 @@
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_sources.h"
 
+static void add_detail(cJSON *json, const struct status_sources *from, uint8_t role,
+                       const struct candidate_view *view, struct instant now)
+{
+	char constraint[CONSTRAINT_TEXT_BYTES];
+
+	constraint_text(&from->config->setup, view->constraint, constraint);
+	if (constraint[0] != '\0')
+		json_text(json, "detail", constraint, true);
+	else if (view->unfit == UNFIT_DISK || view->unfit == UNFIT_QUORUM ||
+	         (candidate_is_ready(view) && view->readiness != READY))
+		json_text(json, "detail", readiness_text(view->readiness), true);
+	else if (view->member == from->config->setup.self)
+		status_own_detail(json, from, role);
+	else
+		json_text(json, "detail",
+		          resource_news_why(from->resource_news, role, view->member, now),
+		          view->reachable && view->unfit != UNFIT_NOT);
+}
+
 static void add_candidate(cJSON *list, const struct status_sources *from, uint8_t role,
-                          const struct candidate_view *view)
+                          const struct candidate_view *view, struct instant now)
 {
 	cJSON *json = cJSON_CreateObject();
-	const bool is_self = view->member == from->config->setup.self;
-	const char *reason = candidate_word(view);
-	char constraint[CONSTRAINT_TEXT_BYTES];
 
 	(void)cJSON_AddItemToArray(list, json);
 	json_member(json, "member", &from->config->setup, view->member);
 	(void)cJSON_AddBoolToObject(json, "ready", candidate_is_ready(view));
-	json_text(json, "reason", reason, true);
-	constraint_text(&from->config->setup, view->constraint, constraint);
-	if (constraint[0] != '\0' || !is_self)
-		json_text(json, "detail", constraint, true);
-	else
-		status_own_detail(json, from, role);
+	json_text(json, "reason", candidate_word(view), true);
+	json_text(json, "no_takeover", readiness_word(view->readiness), true);
+	add_detail(json, from, role, view, now);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
 	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
 	json_number(json, "failures", view->failures);
@@ -37,7 +50,8 @@ static void add_candidate(cJSON *list, const struct status_sources *from, uint8_
 	(void)cJSON_AddBoolToObject(json, "config_differs", view->mismatch);
 }
 
-void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view)
+void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view,
+                  struct instant now)
 {
 	cJSON *list = cJSON_AddArrayToObject(to, "nodes");
 
@@ -45,9 +59,10 @@ void status_nodes(cJSON *to, const struct status_sources *from, const struct rol
 		const struct candidate_view *node = &view->candidates[i];
 		const char *name = from->config->setup.members[node->member].name;
 
-		if (from->is_overview && candidate_word(node)[0] == '\0')
+		if (from->is_overview && candidate_word(node)[0] == '\0' &&
+		    node->readiness == READY)
 			(void)cJSON_AddItemToArray(list, cJSON_CreateString(name));
 		else
-			add_candidate(list, from, view->setup_role, node);
+			add_candidate(list, from, view->setup_role, node, now);
 	}
 }

@@ -6,8 +6,11 @@
 
 #include <cjson/cJSON.h>
 
+#include "proto/clock.h"
+
 struct role_view;
 struct status_sources;
 
 /* Adds "nodes" to the object of a role: whether each is ready, and why not. */
-void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view);
+void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view,
+                  struct instant now);

@@ -370,7 +370,7 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	status_maintenance(json, verdict->warnings, verdict->problems, from, view, now);
 	if (!from->is_overview)
 		add_details(json, from, view, now);
-	status_nodes(json, from, view);
+	status_nodes(json, from, view, now);
 	warn_of_second(verdict->problems, from, name, view);
 	if (!configured)
 		return;

@@ -60,7 +60,7 @@ struct matcher_settings {
 	struct log *log;
 	uv_loop_t *loop;
 	void *context;
-	/* Whether this host may own the role; `why` NULL: yes. `is_last_resort`: it would if the nodes
-	 * that agree with the owner were lost. Called from the loop only. */
+	/* Whether this host may own the role; `why` NULL: yes. `is_last_resort`: it would if the
+	 * nodes that agree with the owner were lost. Called from the loop only. */
 	void (*fitness)(void *context, uint8_t role, const char *why, bool is_last_resort);
 };

@@ -6,6 +6,7 @@
 #include "daemon/state/store.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,15 +15,27 @@
 /* A full or failing disk is not asked more often than this. */
 enum { RETRY_MS = 1000 };
 
+/* A watched disk is looked at as often. That writes nothing, unless there is reason for doubt. */
+enum {
+	TRIAL_LOOKS = 60, /* one in so many writes anyway: quotas and I/O errors show no sooner */
+	ROOM_BYTES = 1024 * 1024,
+	ROOM_FILES = 16,
+	HANGS_S = 10,
+};
+
 struct store {
-	char path[FILE_PATH_BYTES];
+	char directory[FILE_PATH_BYTES], path[FILE_PATH_BYTES];
 	struct state_owner owner;
 	struct store_hooks hooks; /* context borrowed */
 	uv_loop_t *loop;          /* borrowed */
-	uv_timer_t retry;
+	uv_timer_t timer;
+	bool is_watched;
+	bool must_retry; /* the last write of the state has failed */
+	unsigned looks;  /* since the last trial */
 	uv_work_t work;
 
-	bool busy; /* `work` is with the worker thread, which alone reads the next five */
+	bool busy; /* `work` is with the worker thread, which alone reads the next seven */
+	bool is_look, is_trial; /* it leaves the state alone; and writes beside it in any case */
 	uint8_t bytes[STATE_FILE_BYTES];
 	size_t length;
 	uint64_t generation;
@@ -136,12 +149,13 @@ enum code store_open(struct store **store, uv_loop_t *loop, const char *director
 		free(made);
 		return code;
 	}
+	(void)snprintf(made->directory, sizeof made->directory, "%s", directory);
 	made->owner = *owner;
 	made->hooks = *hooks;
 	made->loop = loop;
 	made->work.data = made;
-	(void)uv_timer_init(loop, &made->retry);
-	made->retry.data = made;
+	(void)uv_timer_init(loop, &made->timer);
+	made->timer.data = made;
 	*store = made;
 	return CODE_OK;
 }
@@ -179,12 +193,31 @@ enum code store_write_now(struct store *store, const struct durable *durable, st
 	return code;
 }
 
+static bool looks_writable(const char *directory)
+{
+	uv_fs_t request;
+	bool is_well = uv_fs_access(NULL, &request, directory, W_OK, NULL) == 0;
+
+	uv_fs_req_cleanup(&request);
+	if (uv_fs_statfs(NULL, &request, directory, NULL) == 0) {
+		const uv_statfs_t *facts = request.ptr;
+
+		is_well = is_well && facts->f_bavail * facts->f_bsize >= ROOM_BYTES &&
+		          (facts->f_files == 0 || facts->f_ffree >= ROOM_FILES);
+	}
+	uv_fs_req_cleanup(&request);
+	return is_well;
+}
+
 static void write_in_thread(uv_work_t *work)
 {
 	struct store *store = work->data;
 
 	store->failed.code = CODE_OK;
-	(void)write_timed(store, &store->failed);
+	if (!store->is_look)
+		(void)write_timed(store, &store->failed);
+	else if (store->is_trial || !looks_writable(store->directory))
+		(void)file_try_replace(store->path, store->bytes, store->length, &store->failed);
 }
 
 static void free_store(uv_handle_t *handle)
@@ -195,53 +228,67 @@ static void free_store(uv_handle_t *handle)
 	free(store);
 }
 
-static void begin_write(struct store *store);
+/* `trouble` has the code CODE_OK where there is none. */
+static void set_trouble(struct store *store, const struct error *trouble)
+{
+	const bool was_well = store->trouble.code == CODE_OK, is_well = trouble->code == CODE_OK;
 
-static void retry_due(uv_timer_t *timer)
+	store->trouble = *trouble;
+	if (is_well != was_well)
+		store->hooks.trouble(store->hooks.context, is_well ? NULL : &store->trouble);
+}
+
+static void begin_work(struct store *store);
+
+static void on_timer(uv_timer_t *timer)
 {
 	struct store *store = timer->data;
+	struct error hangs;
 
-	begin_write(store);
+	if (!store->busy) {
+		begin_work(store);
+	} else if (since(store->queued_ns).ns > span_ms(HANGS_S * 1000).ns) {
+		(void)error_set(&hangs, CODE_TIMEOUT, "%s: the disk has not answered for %d s",
+		                store->directory, HANGS_S);
+		set_trouble(store, &hangs);
+	}
 }
 
-/* The same again after a while, or what waits by then. */
-static void write_failed(struct store *store)
+static void start_timer(struct store *store)
 {
-	const bool first = store->trouble.code == CODE_OK;
-
-	store->trouble = store->failed;
-	(void)uv_timer_start(&store->retry, retry_due, RETRY_MS, 0);
-	if (first)
-		store->hooks.trouble(store->hooks.context, &store->trouble);
+	(void)uv_timer_start(&store->timer, on_timer, RETRY_MS, store->is_watched ? RETRY_MS : 0);
 }
 
-static void write_done(uv_work_t *work, int status)
+static void work_done(uv_work_t *work, int status)
 {
 	struct store *store = work->data;
 	const uint64_t written = store->generation;
+	const struct error failed = store->failed;
+	const bool is_written = !store->is_look && failed.code == CODE_OK;
 
 	(void)status; /* it is never cancelled */
 	store->busy = false;
 	if (store->closed != NULL) {
-		uv_close((uv_handle_t *)&store->retry, free_store);
+		uv_close((uv_handle_t *)&store->timer, free_store);
 		return;
 	}
-	if (store->failed.code != CODE_OK) {
-		write_failed(store);
-		return;
-	}
-	add_time(&store->times, store->took);
-	if (store->trouble.code != CODE_OK) {
-		store->trouble.code = CODE_OK;
-		store->hooks.trouble(store->hooks.context, NULL);
-	}
-	if (store->waiting)
-		begin_write(store);
-	store->hooks.written(store->hooks.context, written);
+	store->must_retry = !store->is_look && !is_written;
+	if (is_written)
+		add_time(&store->times, store->took);
+	if (store->must_retry) /* the same again after a while, or what waits by then */
+		start_timer(store);
+	else if (store->waiting)
+		begin_work(store);
+	set_trouble(store, &failed);
+	if (is_written)
+		store->hooks.written(store->hooks.context, written);
 }
 
-static void begin_write(struct store *store)
+static void begin_work(struct store *store)
 {
+	store->is_look = !store->waiting && !store->must_retry;
+	store->looks = store->is_look ? (store->looks + 1) % TRIAL_LOOKS : 0;
+	store->is_trial = store->looks == 0 || store->trouble.code != CODE_OK;
 	if (store->waiting) {
 		store->length = state_file_encode(&store->owner, &store->next, store->bytes);
 		store->generation = store->next_generation;
@@ -250,7 +297,7 @@ static void begin_write(struct store *store)
 	store->busy = true;
 	store->queued_ns = uv_hrtime();
 	/* Fails only without a callback. */
-	(void)uv_queue_work(store->loop, &store->work, write_in_thread, write_done);
+	(void)uv_queue_work(store->loop, &store->work, write_in_thread, work_done);
 }
 
 void store_write(struct store *store, const struct durable *durable, uint64_t generation)
@@ -258,8 +305,14 @@ void store_write(struct store *store, const struct durable *durable, uint64_t ge
 	store->next = *durable;
 	store->next_generation = generation;
 	store->waiting = true;
-	if (!store->busy && !uv_is_active((const uv_handle_t *)&store->retry))
-		begin_write(store);
+	if (!store->busy && !store->must_retry)
+		begin_work(store);
+}
+
+void store_watch(struct store *store)
+{
+	store->is_watched = true;
+	start_timer(store);
 }
 
 struct store_times store_times(const struct store *store)
@@ -267,7 +320,7 @@ struct store_times store_times(const struct store *store)
 	struct store_times times = store->times;
 	const struct span pending = since(store->queued_ns);
 
-	if (store->busy && pending.ns > times.last.ns)
+	if (store->busy && !store->is_look && pending.ns > times.last.ns)
 		add_time(&times, pending);
 	return times;
 }
@@ -281,6 +334,7 @@ void store_close(struct store *store, void (*closed)(void *context), void *conte
 {
 	store->closed = closed;
 	store->closed_context = context;
+	(void)uv_timer_stop(&store->timer);
 	if (!store->busy)
-		uv_close((uv_handle_t *)&store->retry, free_store);
+		uv_close((uv_handle_t *)&store->timer, free_store);
 }

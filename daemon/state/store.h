@@ -63,13 +63,16 @@ enum code store_write_now(struct store *store, const struct durable *durable, st
 /* Copies *durable and returns at once; answered by `written`, for this generation or a later one.
  */
 void store_write(struct store *store, const struct durable *durable, uint64_t generation);
+/* After a first write: from now on `trouble` is also called within a second or so when the disk
+ * is full, read-only or hangs, and within a minute when writes would fail for another reason. */
+void store_watch(struct store *store);
 /* How long successful writes took, with their syncs. */
 struct store_times {
 	struct span last, slowest;
 };
 /* Since store_open. A write under way counts once it has taken longer than the last one. */
 struct store_times store_times(const struct store *store);
-/* NULL: the last write succeeded. */
+/* NULL: the last write succeeded, and nothing suggests that the next would fail. */
 const char *store_trouble(const struct store *store);
 /* A write that is under way is finished first; one that waits is dropped. Frees the store. */
 void store_close(struct store *store, void (*closed)(void *context), void *context);

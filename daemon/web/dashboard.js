@@ -22,6 +22,8 @@ function nodeState(node, role) {
 		return ["owner", "good"];
 	const failures = node.failures > 0 ? `, failed ${node.failures} times` : "";
 	const why = [node.reason, node.detail].filter(Boolean).join(": ");
+	if (node.ready && node.no_takeover)
+		return [`ready for a move only: ${node.detail}${failures}`, "warn"];
 	return [(node.ready ? "ready" : why || "not ready") + failures, node.ready ? "" : "warn"];
 }
 

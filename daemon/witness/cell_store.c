@@ -67,6 +67,25 @@ static enum code write_value(struct vote_store *store, const struct value_mark *
 	return finish(base, code, error);
 }
 
+/* A server may keep every version for ever. So this is a write whose condition cannot hold: it
+ * passes the checks of rights and quotas, and stores nothing. */
+static enum code try_write(struct vote_store *store, struct error *error)
+{
+	struct cell_store *base = (struct cell_store *)store;
+	struct store_value newest;
+	enum code code = cell_read(&base->cell, &store->place, &newest, NULL);
+
+	/* MinIO ignores the condition if the object is missing, so write only what was read. */
+	if (code != CODE_OK && (code = read_value(store, &newest, error)) != CODE_OK)
+		return code;
+	base->next = base->cell;
+	(void)snprintf(base->cell.tag, sizeof base->cell.tag, "%s", base->kind->unused_tag);
+	code = base->kind->replace(base, error);
+	if (code != CODE_OK)
+		base->cell = base->next;
+	return finish(base, code, error);
+}
+
 /* A value takes the place of the one before it. */
 static void sweep(struct vote_store *store)
 {
@@ -124,6 +143,7 @@ enum code cell_store_open(struct cell_store *base, const struct store_place *pla
 	static const struct store_kind common = {
 	    .read = read_value,
 	    .write = write_value,
+	    .try_write = try_write,
 	    .sweep = sweep,
 	    .clear = clear,
 	    .identify = identify,

@@ -21,6 +21,7 @@ struct cell_server {
 	 * content, written at the same time. */
 	enum code (*replace)(struct cell_store *base, struct error *error);
 	enum code (*remove)(struct cell_store *base, struct error *error);
+	const char *unused_tag; /* well-formed, and never that of a cell */
 };
 
 enum { CELL_PASSWORD_BYTES = 256 };

@@ -223,16 +223,22 @@ static void take_oldest(struct directory *directory, const char *name, void *con
 		*oldest = number;
 }
 
+static enum code create_fresh(char fresh[NAME_LENGTH], const uint8_t *bytes, size_t length,
+                              struct error *error)
+{
+	uint64_t random;
+	randombytes_buf(&random, sizeof random);
+	(void)snprintf(fresh, NAME_LENGTH, "%s%016" PRIx64, fresh_prefix, random);
+	return file_create(fresh, MODE, bytes, length, error);
+}
+
 /* The value is whole and on disk before it gets its name. */
 static enum code add(struct directory *directory, const uint8_t *bytes, size_t length,
                      struct error *error)
 {
-	uint64_t random;
 	char fresh[NAME_LENGTH], name[NAME_LENGTH];
-	randombytes_buf(&random, sizeof random);
-	(void)snprintf(fresh, sizeof fresh, "%s%016" PRIx64, fresh_prefix, random);
 	name_of(directory, directory->newest + 1, name);
-	const enum code code = file_create(fresh, MODE, bytes, length, error);
+	const enum code code = create_fresh(fresh, bytes, length, error);
 	if (code != CODE_OK)
 		return code;
 	int failed = platform_file_claim(fresh, name);
@@ -271,6 +277,18 @@ static enum code write_value(struct vote_store *store, const struct value_mark *
 		if (code == CODE_OK)
 			code = read_newest(directory, newest, error);
 	}
+	leave();
+	return code == CODE_OK ? code : error_wrap(error, "%s", store->place.at.path);
+}
+
+static enum code try_write(struct vote_store *store, struct error *error)
+{
+	char fresh[NAME_LENGTH];
+	if (enter(&store->place, error) != CODE_OK)
+		return error->code;
+	const enum code code =
+	    create_fresh(fresh, (const uint8_t *)identity_name, sizeof identity_name, error);
+	file_remove(fresh);
 	leave();
 	return code == CODE_OK ? code : error_wrap(error, "%s", store->place.at.path);
 }
@@ -382,6 +400,7 @@ enum code directory_open(struct vote_store **store, const struct store_place *pl
 	static const struct store_kind kind = {
 	    .read = read_value,
 	    .write = write_value,
+	    .try_write = try_write,
 	    .sweep = sweep,
 	    .clear = clear,
 	    .identify = identify,

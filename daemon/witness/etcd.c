@@ -211,7 +211,7 @@ static void set_key(struct etcd *etcd)
 enum code etcd_open(struct vote_store **store, const struct store_place *place, struct error *error)
 {
 	static const struct cell_server kind = {
-	    .get = get, .replace = replace, .remove = remove_cell};
+	    .get = get, .replace = replace, .remove = remove_cell, .unused_tag = "1"};
 	struct etcd *made = calloc(1, sizeof *made);
 
 	if (made == NULL)

@@ -61,6 +61,8 @@ static enum code act(struct vote_store *store, const struct store_message *messa
 	case ACT_WRITE:
 		return store->kind->write(store, &message->mark, message->bytes, message->length,
 		                          newest, error);
+	case ACT_TRY:
+		return store->kind->try_write(store, error);
 	case ACT_CLEAR:
 		return store->kind->clear(store, error);
 	case ACT_IDENTIFY:

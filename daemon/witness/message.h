@@ -11,7 +11,7 @@
 #include "daemon/witness/vote_store.h"
 
 /* The answer to ACT_IDENTIFY has the identity as its bytes, and the number 1 if it is new. */
-enum message_act { ACT_READ, ACT_WRITE, ACT_CLEAR, ACT_IDENTIFY, ACT_DISOWN };
+enum message_act { ACT_READ, ACT_WRITE, ACT_CLEAR, ACT_IDENTIFY, ACT_DISOWN, ACT_TRY };
 
 struct store_message {
 	uint64_t id;                 /* of the request; repeated by its answer */

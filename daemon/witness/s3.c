@@ -148,7 +148,7 @@ static enum code remove_object(struct cell_store *base, struct error *error)
 enum code s3_open(struct vote_store **store, const struct store_place *place, struct error *error)
 {
 	static const struct cell_server server = {
-	    .get = get, .replace = replace, .remove = remove_object};
+	    .get = get, .replace = replace, .remove = remove_object, .unused_tag = "\"0\""};
 	struct s3 *made = calloc(1, sizeof *made);
 
 	if (made == NULL)

@@ -62,6 +62,8 @@ struct store_kind {
 	enum code (*write)(struct vote_store *store, const struct value_mark *follows,
 	                   const uint8_t *bytes, size_t length, struct store_value *newest,
 	                   struct error *error);
+	/* Finds out whether a write would be accepted, and changes no value. Errors as above. */
+	enum code (*try_write)(struct vote_store *store, struct error *error);
 	/* Removes some of what is old. To be called after the answer to each write: it may take as
 	 * long as the store wants. */
 	void (*sweep)(struct vote_store *store);

@@ -26,6 +26,9 @@ enum {
 	SLOW_PART = 4,
 	TIMES = 100,
 	RESEAL_MS = 10 * 1000, /* between tries: a store that takes no write is still read */
+	/* Between trial writes. Those to an object store cost money. */
+	TRY_MS = 3000,
+	TRY_S3_MS = 10 * 1000,
 };
 
 struct passive_witness {
@@ -49,6 +52,10 @@ struct passive_witness {
 	struct instant reseal_at;
 	struct store_message message; /* scratch */
 
+	bool is_trying;                  /* the helper has a trial write, and not the request */
+	struct instant try_at;           /* the next one follows the first answer after this */
+	char refusal[WITNESS_WHY_BYTES]; /* of the last one; "": it succeeded */
+
 	enum witness_health health;
 	char why[WITNESS_WHY_BYTES];
 	bool has_answered;
@@ -65,6 +72,7 @@ const char *witness_health_word(enum witness_health health)
 	    [HEALTH_UNKNOWN] = "unknown",
 	    [HEALTH_GOOD] = "good",
 	    [HEALTH_SLOW] = "slow",
+	    [HEALTH_READ_ONLY] = "read-only",
 	    [HEALTH_UNMOUNTED] = "not-mounted",
 	    [HEALTH_EMPTY] = "empty",
 	    [HEALTH_OTHER] = "other-identity",
@@ -117,6 +125,10 @@ static void judge_time(struct passive_witness *witness)
 	const struct span took = most_took(witness);
 	char text[SPAN_TEXT_BYTES], why[WITNESS_WHY_BYTES];
 
+	if (passive_witness_refuses(witness)) {
+		become(witness, HEALTH_READ_ONLY, witness->refusal);
+		return;
+	}
 	if (took.ns <= span_divided(lease, SLOW_PART).ns) {
 		become(witness, HEALTH_GOOD, "");
 		return;
@@ -143,6 +155,67 @@ void passive_witness_view(const struct passive_witness *witness, struct passive_
 		view->took = witness->took[(witness->took_count - 1) % TIMES];
 }
 
+/* --- trial writes */
+
+bool passive_witness_refuses(const struct passive_witness *witness)
+{
+	return witness != NULL && witness->refusal[0] != '\0';
+}
+
+/* `refusal` "": a write has succeeded. */
+static void set_refusal(struct passive_witness *witness, const char *refusal)
+{
+	const bool is_s3 = witness->settings.config->members[witness->index].type == WITNESS_S3;
+	const bool refused = passive_witness_refuses(witness);
+
+	witness->try_at = instant_plus(platform_now(), span_ms(is_s3 ? TRY_S3_MS : TRY_MS));
+	(void)snprintf(witness->refusal, sizeof witness->refusal, "%s", refusal);
+	if (refused == passive_witness_refuses(witness))
+		return;
+	judge_time(witness);
+	witness->settings.tried(witness->settings.context);
+}
+
+static void set_limit(struct passive_witness *witness)
+{
+	witness->asked_at = platform_now();
+	timer_set(witness->limit,
+	          span_times(witness->settings.config->setup.timing.lease, PATIENCE_LEASES));
+}
+
+/* Right after an answer, when the next request is furthest away. Only nodes write votes. */
+static void try_write(struct passive_witness *witness)
+{
+	const struct setup *setup = &witness->settings.config->setup;
+	struct store_message *message = &witness->message;
+	struct error error;
+
+	if (witness->is_asked || instant_before(platform_now(), witness->try_at) ||
+	    !setup->members[setup->self].is_node || witness->settings.tried == NULL)
+		return;
+	message->id = witness->requests;
+	message->what = ACT_TRY;
+	message->length = 0;
+	if (helper_ask(witness->helper, message, &error) != CODE_OK)
+		return;
+	witness->passed_on = message->id;
+	witness->is_trying = true;
+	set_limit(witness);
+}
+
+static void pass_on(struct passive_witness *witness);
+
+static void end_trial(struct passive_witness *witness, const char *refusal)
+{
+	witness->is_trying = false;
+	witness->passed_on = 0;
+	timer_stop(witness->limit);
+	if (witness->is_asked)
+		pass_on(witness);
+	if (refusal != NULL)
+		set_refusal(witness, refusal);
+}
+
 /* --- answers */
 
 static void answer(struct passive_witness *witness, enum witness_answer answer)
@@ -166,10 +239,9 @@ static void fail(struct passive_witness *witness, enum code code, const char *wh
 	       : code == CODE_INVALID ? HEALTH_OTHER
 	                              : HEALTH_UNREACHABLE,
 	       why);
+	witness->try_at = INSTANT_PAST;
 	answer(witness, WITNESS_SILENT);
 }
-
-static void pass_on(struct passive_witness *witness);
 
 /* During a rolling change of the configuration, a new member may write votes that this one cannot
  * read. A new mark for each change shows that the votes are in use. */
@@ -227,22 +299,30 @@ static void on_answered(void *context, const struct store_message *message)
 {
 	struct passive_witness *witness = context;
 	const bool is_latest = witness->passed_on == witness->requests;
+	const bool was_write = witness->message.what == ACT_WRITE;
+	char why[WITNESS_WHY_BYTES] = "";
 
 	if (message->id != witness->passed_on)
 		return;
+	if (message->what != CODE_OK)
+		(void)snprintf(why, sizeof why, "%.*s", (int)message->length,
+		               (const char *)message->bytes);
+	if (witness->is_trying) {
+		end_trial(witness, why);
+		return;
+	}
 	witness->passed_on = 0;
 	if (message->what == CODE_OK)
 		take_value(witness, message);
 	if (!is_latest) {
 		pass_on(witness);
 	} else if (message->what != CODE_OK) {
-		char why[WITNESS_WHY_BYTES];
-
-		(void)snprintf(why, sizeof why, "%.*s", (int)message->length,
-		               (const char *)message->bytes);
 		fail(witness, (enum code)message->what, why);
 	} else {
 		answer(witness, witness->found);
+		if (was_write)
+			set_refusal(witness, "");
+		try_write(witness);
 	}
 }
 
@@ -250,6 +330,10 @@ static void on_ended(void *context, const char *why)
 {
 	struct passive_witness *witness = context;
 
+	if (witness->is_trying) {
+		end_trial(witness, NULL);
+		return;
+	}
 	if (witness->passed_on == 0)
 		return;
 	witness->passed_on = 0;
@@ -267,7 +351,15 @@ static void on_limit(void *context)
 		return;
 	}
 	helper_give_up(witness->helper);
+	const bool was_trying = witness->is_trying;
+
+	witness->is_trying = false;
 	witness->passed_on = 0;
+	if (was_trying)
+		set_refusal(witness, "no answer to a write within two leases");
+	/* That may have led to another request. */
+	if (witness->passed_on != 0)
+		return;
 	if (witness->is_asked)
 		fail(witness, CODE_TIMEOUT,
 		     witness->health == HEALTH_UNREACHABLE ? witness->why
@@ -320,9 +412,7 @@ static void pass_on(struct passive_witness *witness)
 		                                         &witness->request.votes,
 		                                         witness->settings.secret, message->bytes);
 	}
-	witness->asked_at = platform_now();
-	timer_set(witness->limit,
-	          span_times(witness->settings.config->setup.timing.lease, PATIENCE_LEASES));
+	set_limit(witness);
 	if (helper_ask(witness->helper, message, &error) == CODE_OK)
 		return;
 	/* The time limit ends the request: to ask again at once would not help. */
@@ -357,7 +447,7 @@ enum code passive_witness_open(struct passive_witness **witness,
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->settings = *settings;
 	made->index = index;
-	made->reseal_at = INSTANT_PAST;
+	made->reseal_at = made->try_at = INSTANT_PAST;
 	made->verified = verified_open(settings->state_dir, settings->loop, settings->log);
 	const struct helper_settings helper = {
 	    .loop = settings->loop,

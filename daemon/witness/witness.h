@@ -27,6 +27,8 @@ struct passive_witness_settings {
 	 * borrowed for the call. */
 	void (*answered)(void *context, uint64_t id, enum witness_answer answer,
 	                 const struct witness_votes *votes);
+	/* passive_witness_refuses has changed; called from the loop. NULL: no trial writes. */
+	void (*tried)(void *context);
 };
 
 /* *witness stays NULL where the cluster has no passive witness. */
@@ -36,6 +38,9 @@ enum code passive_witness_open(struct passive_witness **witness,
 /* Takes the place of a request that was not answered. Never blocks; gives up after two leases.
  * Accepts NULL: then nobody answers. */
 void passive_witness_ask(struct passive_witness *witness, const struct witness_request *request);
+/* Whether the store can be read, but refused the last trial write. One is made after the first read
+ * and then every few seconds, except while votes are being written. Accepts NULL. */
+bool passive_witness_refuses(const struct passive_witness *witness);
 void passive_witness_close(struct passive_witness *witness); /* accepts NULL */
 
 /* What people want to know. */
@@ -44,6 +49,7 @@ enum witness_health {
 	HEALTH_UNKNOWN, /* it was not asked yet */
 	HEALTH_GOOD,
 	HEALTH_SLOW,      /* it answers too late too often for this lease */
+	HEALTH_READ_ONLY, /* see passive_witness_refuses */
 	HEALTH_UNMOUNTED, /* the directory has no identity */
 	HEALTH_EMPTY,     /* the server has no votes of this cluster */
 	HEALTH_OTHER,     /* it has another identity */

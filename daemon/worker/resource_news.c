@@ -54,7 +54,9 @@ static bool is_due(const struct resource_said *said, const struct resource_repor
 static bool say_one(struct resource_news *news, uint8_t resource, const struct resource_view *view,
                     struct heartbeat *page, struct instant now)
 {
-	struct resource_said *said = &news->said[resource];
+	struct resource_said *said = view->state == RESOURCE_UNFIT
+	                                 ? &news->unfit_said[news->role_of[resource]]
+	                                 : &news->said[resource];
 	struct resource_report *report = &page->resources[page->resource_count];
 	memset(report, 0, sizeof *report);
 	report->role = news->config->setup.roles[news->role_of[resource]].id;
@@ -122,6 +124,25 @@ const char *resource_news_unstopped(const struct resource_news *news, uint8_t ro
 	                                                               : NULL;
 }
 
+void resource_news_say_why(struct resource_news *news, uint8_t role, const char *why,
+                           struct heartbeat *page, struct instant now)
+{
+	if (why[0] == '\0' || page->fenced_count != 0 || page->resource_count == RESOURCES_SAID_MAX)
+		return;
+	const int part = RESOURCE_DETAIL_BYTES - 1;
+	struct resource_view view = {.state = RESOURCE_UNFIT};
+	(void)snprintf(view.detail, sizeof view.detail, "%.*s", part, why);
+	(void)snprintf(view.note, sizeof view.note, "%.*s", part, why + strlen(view.detail));
+	(void)say_one(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), &view, page, now);
+}
+
+const char *resource_news_why(const struct resource_news *news, uint8_t role, uint8_t member,
+                              struct instant now)
+{
+	const struct unfit_heard *heard = &news->unfit[role][member];
+	return instant_since(now, heard->at).ns < STALE.ns ? heard->why : "";
+}
+
 static bool is_about(const struct resource_news *news, uint8_t resource,
                      const struct resource_report *report)
 {
@@ -155,6 +176,14 @@ static void keep(struct resource_news *news, const struct resource_heard *heard)
 {
 	const enum resource_state state = heard->report.state;
 	struct resource_heard *stray = place_of(news->strays[heard->member], heard);
+	if (state == RESOURCE_UNFIT) {
+		struct unfit_heard *unfit =
+		    &news->unfit[news->role_of[heard->resource]][heard->member];
+		unfit->at = heard->at;
+		(void)snprintf(unfit->why, sizeof unfit->why, "%s%s", heard->report.detail,
+		               heard->report.note);
+		return;
+	}
 	if (state == RESOURCE_STRAY || state == RESOURCE_WAS_STRAY) {
 		if (stray != NULL)
 			*stray = *heard;

@@ -41,6 +41,12 @@ enum { STRAYS_HEARD_MAX = CONFIG_ROLE_RESOURCES_MAX };
 /* After the resources, one for each role: what resource_news_say_unstopped reports. */
 enum { NEWS_SUBJECTS = CONFIG_RESOURCES_MAX + ROLES_MAX };
 
+/* Why a role cannot run on a member, as that last reported it. */
+struct unfit_heard {
+	struct instant at;
+	char why[2 * RESOURCE_DETAIL_BYTES - 1]; /* "": it never did */
+};
+
 struct resource_news {
 	const struct config *config; /* borrowed */
 	uint64_t ids[NEWS_SUBJECTS];
@@ -49,6 +55,8 @@ struct resource_news {
 	struct resource_said said[NEWS_SUBJECTS];
 	struct resource_heard heard[NEWS_SUBJECTS];
 	struct resource_heard strays[MEMBERS_MAX][STRAYS_HEARD_MAX];
+	struct resource_said unfit_said[ROLES_MAX];
+	struct unfit_heard unfit[ROLES_MAX][MEMBERS_MAX];
 };
 
 /* *news is all zero before; `config` is borrowed from then on. */
@@ -71,6 +79,12 @@ void resource_news_say_unstopped(struct resource_news *news, uint8_t role, const
 /* That name, as the member has reported it; NULL and borrowed as for resource_news_find. */
 const char *resource_news_unstopped(const struct resource_news *news, uint8_t role, uint8_t member,
                                     struct instant now);
+/* Likewise why the role cannot run here; nothing where `why` is "". */
+void resource_news_say_why(struct resource_news *news, uint8_t role, const char *why,
+                           struct heartbeat *page, struct instant now);
+/* That reason, as the member has reported it lately, or "". Borrowed until the next call. */
+const char *resource_news_why(const struct resource_news *news, uint8_t role, uint8_t member,
+                              struct instant now);
 /* Of a page that was let in, from that member. */
 void resource_news_hear(struct resource_news *news, const struct heartbeat *page, uint8_t member,
                         struct instant now);

@@ -90,6 +90,21 @@ START_TEST(of_many_writers_one_gets_each_number)
 }
 END_TEST
 
+START_TEST(a_probe_for_writes_changes_no_value)
+{
+	struct store_bench *bench = store_bench_open();
+
+	ck_assert_int_eq(store_bench_write(bench, "votes"), CODE_OK);
+	ck_assert_int_eq(bench->store->kind->try_write(bench->store, NULL), CODE_OK);
+	ck_assert_int_eq(store_bench_read(bench), CODE_OK);
+	store_bench_expect(bench, 1, "votes");
+	ck_assert_int_eq(bench->store->kind->try_write(bench->store, NULL), CODE_OK);
+	ck_assert_int_eq(store_bench_write(bench, "more"), CODE_OK);
+	store_bench_expect(bench, 2, "more");
+	store_bench_close(bench);
+}
+END_TEST
+
 START_TEST(a_trial_is_beside_the_votes)
 {
 	struct store_bench *bench = store_bench_open();
@@ -181,6 +196,7 @@ int main(int argc, char **argv)
 	const TTest *const all[SUITE_TESTS_MAX] = {
 	    of_many_writers_one_gets_each_number,
 	    a_value_replaces_the_one_that_it_follows,
+	    a_probe_for_writes_changes_no_value,
 	    a_trial_is_beside_the_votes,
 	    a_store_without_identity_stays_empty,
 	    the_longest_votes_fit,

@@ -21,7 +21,7 @@ LAYERS = [
         killers=("daemon/store",)),
     Mutant(
         "written-although-it-failed", "daemon/store.c",
-        "\tif (store->failed.code != CODE_OK) {\n\t\twrite_failed(store);", "\tif (false) {",
+        "!store->is_look && failed.code == CODE_OK;", "!store->is_look;",
         "what the disk refused is not on it",
         killers=("daemon/store",)),
     Mutant(

@@ -1,0 +1,148 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Only a node knows whether it could take over. Every member shows what it says, and the failure
+that follows proves it right."""
+
+import pytest
+
+from lab import Role
+from lab.own_files import give_place
+from lab.status import named
+from shares import Directory, Share
+
+VIP = "10.77.0.100/24"
+DEGRADED = 6
+
+
+def node_seen_by(cluster, name, node):
+    return named(cluster.status(name).role("web")["nodes"], node, "member")
+
+
+def wait_reason(cluster, node, reason, detail="", names=None):
+    """Until these members, or all, give it for the node; None: the node is ready."""
+    def seen():
+        return {name: node_seen_by(cluster, name, node) for name in names or cluster.running()}
+    cluster.wait_for(
+        lambda: all((said["reason"] or said["no_takeover"]) == reason
+                    and detail in (said["detail"] or "") for said in seen().values()),
+        lambda: f"{node}: {reason} in {seen()}")
+
+
+def wait_shown(cluster, code, words="", names=None):
+    """Until `status` exits so on these members, or on all, and prints the words."""
+    def seen():
+        return {name: cluster.command(name, "status")[:2] for name in names or cluster.running()}
+    cluster.wait_for(
+        lambda: all(got == code and words in " ".join(out.split()) for got, out in seen().values()),
+        lambda: f"{code} and {words!r} in {seen()}")
+
+
+def standby(cluster, name, *role):
+    """The exit code and the last line."""
+    code, out, _ = cluster.command(name, "standby", *role)
+    return code, out.splitlines()[-1]
+
+
+def cut(cluster, one, other):
+    for direction in ("in", "out"):
+        cluster.switch.lose(one, direction, [other], 100)
+
+
+def set_share(share, name, mode):
+    """`ro` or `rw`, on this node only."""
+    path = share.store.path
+    share.cluster.inside(name, ["sh", "-c", f"mountpoint -q {path} || mount --bind {path} {path}; "
+                                            f"mount -o remount,bind,{mode} {path}"])
+
+
+def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    cut(cluster, "beta", "w1")
+    wait_reason(cluster, "beta", "no-quorum", "majority", ["alpha", "beta"])
+    assert standby(cluster, "beta") == (
+        1, "not ready for web: it cannot get a majority of the remaining voters")
+    cluster.heal()
+    wait_reason(cluster, "beta", None)
+    assert standby(cluster, "beta") == standby(cluster, "alpha", "web") == (0, "ready")
+    assert standby(cluster, "w1") == (1, "not ready: no role lists this host")
+    assert cluster.command("beta", "standby", "nothing")[0] == 2
+
+
+def test_a_full_disk_of_a_standby_is_shown_before_anything_is_written(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    cluster.give_disk("beta")
+    cluster.boot()
+    wait_shown(cluster, 0)
+    cluster.fill_disk("beta")
+    wait_shown(cluster, DEGRADED, "beta cannot write its state", ["alpha", "w1"])
+    wait_shown(cluster, DEGRADED, "no space left", ["beta"])
+    cluster.empty_disk("beta")
+    wait_shown(cluster, 0)
+
+
+def test_a_witness_that_can_only_be_read_is_shown_on_every_node(make, tmp_path):
+    share = Share(make, tmp_path / "share", Directory)
+    wait_shown(share.cluster, 0)
+    set_share(share, "alpha", "ro")
+    wait_shown(share.cluster, DEGRADED, "alpha cannot write to share")
+    assert share.health("alpha") == "read-only" and share.health("beta") == "good"
+    set_share(share, "alpha", "rw")
+    wait_shown(share.cluster, 0)
+
+
+def differing(make, tmp_path, **contents):
+    """A cluster whose nodes have these texts in a file that has to match; None: no file."""
+    place = tmp_path / "etc"
+    place.mkdir()
+    cluster = make(nodes=len(contents), witnesses=5 - len(contents) if len(contents) > 2 else 1,
+                   timing="lan", roles=[Role("web", VIP)], sections={
+        ("match", "keys"): {"role": "web", "file": place / "keys", "on_mismatch": "not_ready"}})
+    give_place(cluster, place)
+    for name, text in contents.items():
+        if text is not None:
+            (cluster.members[name].directory / "etc" / "keys").write_text(text)
+    return cluster.boot()
+
+
+def test_a_node_that_differs_in_a_match_is_the_last_resort(make, tmp_path):
+    cluster = differing(make, tmp_path, alpha="new", beta="old")
+    wait_reason(cluster, "beta", "last-resort", "does not agree with alpha")
+    cluster.power_off("alpha")
+    cluster.wait_up("web", "beta")
+
+
+def test_a_node_that_differs_goes_before_one_that_lacks_the_file(make, tmp_path):
+    cluster = differing(make, tmp_path, alpha="new", beta=None, gamma="old")
+    wait_reason(cluster, "gamma", "last-resort")
+    wait_reason(cluster, "beta", "resource-unfit", "match keys")
+    cluster.power_off("alpha")
+    cluster.wait_up("web", "gamma")
+
+
+@pytest.mark.ci
+@pytest.mark.keys(resource="standby")
+def test_a_node_whose_standby_command_fails_gets_no_role(make, tmp_path):
+    act = tmp_path / "act"
+    act.write_text(f"""#!/bin/sh
+[ $FAILOVERD_EVENT = standby ] || exit 0
+[ ! -e {tmp_path}/hangs ] || sleep 99
+[ -e {tmp_path}/behind.$FAILOVERD_NODE ] || exit 0
+echo "error: an earlier line"; echo "the replica is 3 hours behind"; exit 1
+""")
+    act.chmod(0o755)
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"db": {
+        "type": "script", "start": act, "stop": act, "standby": act, "user": "root",
+        "status_interval": "1s", "status_timeout": "2s"}})]).boot()
+    (tmp_path / "hangs").touch()
+    wait_reason(cluster, "beta", "resource-unfit", "took longer than status_timeout")
+    for name in cluster.nodes:
+        (tmp_path / f"behind.{name}").touch()
+    (tmp_path / "hangs").unlink()
+    wait_reason(cluster, "beta", "resource-unfit", "db: the replica is 3 hours behind")
+    assert standby(cluster, "beta") == (1, "not ready for web: db: the replica is 3 hours behind")
+    assert cluster.command("alpha", "move", "web", "beta")[0] == 1
+    assert cluster.owner("web") == "alpha", "an owner does not run the command"
+    cluster.power_off("alpha")
+    cluster.wait_for(lambda: cluster.status("beta").owner("web") is None, "alpha is missed")
+    assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner("web") is None)
+    (tmp_path / "behind.beta").unlink()
+    cluster.wait_up("web", "beta")
