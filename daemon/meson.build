@@ -199,6 +199,7 @@ command_sources = files(
   'cli/entries.c',
   'cli/explain.c',
   'cli/findings_all.c',
+  'cli/first_quorum.c',
   'cli/first_start.c',
   'cli/force.c',
   'cli/gather.c',

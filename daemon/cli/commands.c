@@ -15,6 +15,10 @@ enum {
 	    1U << OPTION_CONFIG | 1U << OPTION_KEY | 1U << OPTION_STATE_DIR | 1U << OPTION_RUN_DIR,
 };
 
+/* Beyond the range of an enumeration. */
+#define TAKES_START                                                                                \
+	(UINT64_C(1) << OPTION_START | UINT64_C(1) << OPTION_NO_WAIT | 1U << OPTION_TIMEOUT)
+
 static enum exit_code command_help(const struct options *options);
 
 static const struct subcommand table[] = {
@@ -35,8 +39,7 @@ static const struct subcommand table[] = {
      TAKES_FILES | UINT64_C(1) << OPTION_CLUSTER | UINT64_C(1) << OPTION_NAME |
          UINT64_C(1) << OPTION_ADDRESS | UINT64_C(1) << OPTION_MEMBERS |
          UINT64_C(1) << OPTION_PRESET | UINT64_C(1) << OPTION_ROLE |
-         UINT64_C(1) << OPTION_VIRTUAL_ADDRESS | UINT64_C(1) << OPTION_INTERFACE |
-         UINT64_C(1) << OPTION_START,
+         UINT64_C(1) << OPTION_VIRTUAL_ADDRESS | UINT64_C(1) << OPTION_INTERFACE | TAKES_START,
      0, 0, command_init, "begin a new cluster on this host, and let the others join",
      "Asks for what its options do not say, makes the key of this host if there is none, prints "
      "a\ncommand for each other host, and waits until all have joined. Then all get the "
@@ -46,7 +49,7 @@ static const struct subcommand table[] = {
      "Then\nprints what to type on the other members. The cluster can run meanwhile."},
     {"join", "ADDRESS TOKEN",
      TAKES_FILES | UINT64_C(1) << OPTION_NAME | UINT64_C(1) << OPTION_ADDRESS |
-         UINT64_C(1) << OPTION_WITNESS | UINT64_C(1) << OPTION_START,
+         UINT64_C(1) << OPTION_WITNESS | TAKES_START,
      2, 2, command_join, "make this host a member of a cluster",
      "`failoverd init` or `failoverd invite` on another host prints this command. Makes the key of "
      "this\nhost if there is none, and gets the configuration."},

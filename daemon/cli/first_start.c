@@ -9,6 +9,7 @@
 
 #include "daemon/cli/config_file.h"
 #include "daemon/cli/config_here.h"
+#include "daemon/cli/first_quorum.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/installation.h"
 
@@ -22,6 +23,12 @@ enum code first_start_is_possible(const struct options *options, struct error *e
 		                 "--start: the service reads %s and %s; omit --config and --key",
 		                 places->config, places->key);
 	return config_file_is_missing(options->config, error);
+}
+
+bool first_start_is_witness_only(const struct options *options)
+{
+	return strcmp(options->config, platform_places()->config) == 0 &&
+	       platform_is_witness_only();
 }
 
 static bool run_start_command(const char *verb)
@@ -62,6 +69,8 @@ enum exit_code first_start(const struct options *options, const char *verb, cons
 	}
 	if (config_run_here(options, options->config, check, NULL, (struct span){0}) == EXIT_DONE &&
 	    start(options, verb)) {
+		if (!options->no_wait)
+			return first_quorum(options, verb);
 		(void)puts("The daemon runs; `failoverd status` shows the cluster");
 		return EXIT_DONE;
 	}

@@ -11,6 +11,9 @@
  * with files that the service would not read. */
 enum code first_start_is_possible(const struct options *options, struct error *error);
 
-/* With --start, runs `check`, starts the service if nothing is missing, and blocks until it runs.
- * Without it, prints both commands behind the words `when`. `verb` is for messages. */
+/* Whether the configuration is for a service that can only be a witness. */
+bool first_start_is_witness_only(const struct options *options);
+
+/* With --start, runs `check`, starts the service if nothing is missing, and waits as first_quorum
+ * does. Without it, prints both commands behind the words `when`. `verb` is for messages. */
 enum exit_code first_start(const struct options *options, const char *verb, const char *when);

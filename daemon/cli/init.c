@@ -80,6 +80,10 @@ static enum code prepare(const struct options *options, struct answers_of_init *
                          struct first_file *file, struct error *error)
 {
 	enum code code = first_start_is_possible(options, error);
+	if (code == CODE_OK && first_start_is_witness_only(options))
+		code = error_set(error, CODE_DENIED,
+		                 "this host is installed as a witness, and the first member is a "
+		                 "node: type this on a node, and `failoverd join` here");
 	if (code == CODE_OK)
 		code = ask(options, answers, error);
 	if (code == CODE_OK)

@@ -114,8 +114,8 @@ static void print_commands(const struct invitation *invitation, const struct inv
 {
 	char address[ADDRESS_TEXT_BYTES], token[JOIN_TOKEN_TEXT_BYTES];
 	address_format(&invitation->address, address);
-	(void)printf("Within %d minutes, type one of these on each other host, as root "
-	             "(with --witness where it only votes):\n\n",
+	(void)printf("Within %d minutes, type one of these on each other host, as root\n"
+	             "(add --witness where it only votes, unless it has the witness package):\n\n",
 	             JOIN_MINUTES);
 	for (uint8_t i = 0; i < invitation->count; i++) {
 		join_token_format(inviter_token(inviter, i), token);
@@ -150,8 +150,9 @@ static enum exit_code wait_for_guests(struct waiting *waiting)
 	if (waiting->end == INVITER_EXPIRED)
 		(void)fprintf(stderr,
 		              "failoverd: %s: not all hosts came within %d minutes; nothing was "
-		              "written: begin again\n",
-		              invitation->command, JOIN_MINUTES);
+		              "written: make sure that they reach TCP port %u of this host, and "
+		              "begin again\n",
+		              invitation->command, JOIN_MINUTES, invitation->port);
 	return waiting->end == INVITER_DONE ? EXIT_DONE : EXIT_REFUSED;
 }
 

@@ -87,7 +87,7 @@ enum exit_code command_join(const struct options *options)
 	struct guest_settings settings = {
 	    .loop = &loop,
 	    .port = FIRST_PORT,
-	    .self.is_witness = options->witness,
+	    .self.is_witness = options->witness || first_start_is_witness_only(options),
 	    .hooks = {&joining, accepted, store, ended},
 	};
 	struct error error;
@@ -96,6 +96,8 @@ enum exit_code command_join(const struct options *options)
 	if (code == CODE_OK && uv_loop_init(&loop) != 0)
 		code = error_set(&error, CODE_SYSTEM, "no event loop");
 	if (code == CODE_OK) {
+		if (settings.self.is_witness && !options->witness)
+			(void)puts("This host is installed as a witness, and joins as one");
 		(void)platform_outlive_readers(true);
 		code = guest_open(&joining.guest, &settings, &error);
 		(void)uv_run(&loop, UV_RUN_DEFAULT);

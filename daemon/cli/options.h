@@ -73,6 +73,7 @@ enum option_kind {
 	OPTION_REASON,
 	OPTION_OTHERS_ARE_OFF,
 	OPTION_RELOAD,
+	OPTION_NO_WAIT,
 	OPTION_HELP,
 };
 enum { OPTIONS = OPTION_HELP + 1, OPERANDS_MAX = 2 * MEMBERS_MAX };
@@ -127,12 +128,14 @@ struct options {
 	const char *role, *virtual_address, *interface;
 	bool witness;
 	bool start;
+	bool no_wait;
 	const char *without; /* members that are left out, with commas; NULL: none */
 	bool help;
 	/* A key that only the daemon can read will do; then nobody is `self`; no option. */
 	bool may_lack_key;
-	bool may_lack_id; /* a witness, to which the command gives one; no option */
-	bool only_errors; /* what was warned of a moment ago is not said again; no option */
+	bool may_lack_id;    /* a witness, to which the command gives one; no option */
+	bool only_errors;    /* what was warned of a moment ago is not said again; no option */
+	const char *invited; /* a member that a push skips; NULL: none; no option */
 	int operand_count;
 	const char *operands[OPERANDS_MAX]; /* borrowed from argv */
 };

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "proto/clock.h"
@@ -17,6 +18,10 @@ enum { INSTALLATION_LACKING_BYTES = 400 };
 extern const char PLATFORM_START[];
 /* What stands between two commands that are typed one after the other. */
 extern const char PLATFORM_THEN[];
+
+/* Whether the service is set up without the rights that a node needs, as by the package for
+ * witnesses. */
+bool platform_is_witness_only(void);
 
 struct installation {
 	const char *const

@@ -4,8 +4,29 @@
  */
 #include "daemon/platform/installation.h"
 
+#include <stdio.h>
+#include <sys/stat.h>
+
+enum { PATH_BYTES = 128 };
+
 const char PLATFORM_START[] = "systemctl enable --now failoverd";
 const char PLATFORM_THEN[] = " && ";
+
+bool platform_is_witness_only(void)
+{
+	static const char *const places[] = {"/etc", "/usr/local/lib", "/usr/lib"};
+	char path[PATH_BYTES];
+	struct stat facts;
+
+	/* The first drop-in of that name counts; an empty one, or /dev/null, masks the others. */
+	for (size_t i = 0; i < sizeof places / sizeof *places; i++) {
+		(void)snprintf(path, sizeof path,
+		               "%s/systemd/system/failoverd.service.d/witness.conf", places[i]);
+		if (stat(path, &facts) == 0)
+			return facts.st_size > 0;
+	}
+	return false;
+}
 
 static enum code advise(const char *what, struct error *error)
 {

@@ -260,6 +260,11 @@ static bool make_line(const char *const *given, wchar_t line[ARGUMENTS_UNITS])
 	       arguments_join(words, line);
 }
 
+bool platform_is_witness_only(void)
+{
+	return false;
+}
+
 enum code platform_install(struct installation *installation, struct error *error)
 {
 	static const char what[] = "install a service";
