@@ -7,6 +7,7 @@
 #include "daemon/control/status_sources.h"
 #include "daemon/events.h"
 #include "daemon/file.h"
+#include "daemon/known_keys.h"
 #include "daemon/platform/access.h"
 #include "daemon/root.h"
 #include "daemon/settings.h"
@@ -413,6 +414,10 @@ void parts_open_retire(struct daemon *daemon, const struct daemon_settings *sett
 	    .remains = &daemon->remains,
 	    .is_kept = daemon->self_fencing.memory != NULL,
 	};
+	struct error error;
 
 	retire_open(&daemon->retire, &retire, settings->config, kept);
+	if (retire.is_kept &&
+	    known_keys_add(daemon->state_dir, settings->config, &error) != CODE_OK)
+		log_write(daemon->log, LEVEL_WARNING, "%s", error.text);
 }

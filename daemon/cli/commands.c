@@ -16,6 +16,7 @@ enum {
 };
 
 /* Beyond the range of an enumeration. */
+#define TAKES_PUSH (TAKES_HOST | 1U << OPTION_TIMEOUT | UINT64_C(1) << OPTION_WITHOUT)
 #define TAKES_START                                                                                \
 	(UINT64_C(1) << OPTION_START | UINT64_C(1) << OPTION_NO_WAIT | 1U << OPTION_TIMEOUT)
 
@@ -31,10 +32,11 @@ static const struct subcommand table[] = {
     {"keygen", "", 1U << OPTION_OUT, 0, 0, command_keygen, "generate the key pair of this host",
      "Writes the secret key to a new file that only its owner can read and prints the public\nkey, "
      "which belongs in the configuration. Never overwrites an existing file."},
-    {"key", "rotate", TAKES_HOST | 1U << OPTION_TIMEOUT, 1, 1, command_key,
+    {"key", "rotate [-- COMMAND WORD...]", TAKES_PUSH, 1, OPERANDS_MAX, command_key,
      "replace the key of this host while the cluster runs",
-     "To be typed once for each of three steps; each prints what to do before the next. Names the "
-     "members\nthat are not ready for it."},
+     "COMMAND reaches a member, as for `config push`: -- ssh root@%m. After an interruption, "
+     "repeat it.\nWithout COMMAND, takes one of three steps, and prints what to do before the "
+     "next."},
     {"init", "",
      TAKES_FILES | UINT64_C(1) << OPTION_CLUSTER | UINT64_C(1) << OPTION_NAME |
          UINT64_C(1) << OPTION_ADDRESS | UINT64_C(1) << OPTION_MEMBERS |
@@ -43,16 +45,20 @@ static const struct subcommand table[] = {
      0, 0, command_init, "begin a new cluster on this host, and let the others join",
      "Asks for what its options do not say, makes the key of this host if there is none, prints "
      "a\ncommand for each other host, and waits until all have joined. Then all get the "
-     "configuration.\nNever overwrites one."},
-    {"invite", "", TAKES_FILES, 0, 0, command_invite, "let another host join this cluster",
+     "configuration.\nNever overwrites one. With --start, waits for a quorum (60s), and names "
+     "ports that seem closed."},
+    {"invite", "[-- COMMAND WORD...]", TAKES_PUSH, 0, OPERANDS_MAX - 1, command_invite,
+     "let another host join this cluster",
      "Prints a command for that host and waits for it. A node gets no vote, a witness does. "
-     "Then\nprints what to type on the other members. The cluster can run meanwhile."},
+     "Then pushes\nthe file to the other members with COMMAND, as `config push` does: -- ssh "
+     "root@%m. Without\nCOMMAND, prints what is left to type."},
     {"join", "ADDRESS TOKEN",
      TAKES_FILES | UINT64_C(1) << OPTION_NAME | UINT64_C(1) << OPTION_ADDRESS |
          UINT64_C(1) << OPTION_WITNESS | TAKES_START,
      2, 2, command_join, "make this host a member of a cluster",
      "`failoverd init` or `failoverd invite` on another host prints this command. Makes the key of "
-     "this\nhost if there is none, and gets the configuration."},
+     "this\nhost if there is none, and gets the configuration. With --start, waits for a quorum "
+     "as\n`init` does."},
     {"check", "",
      TAKES_HOST | 1U << OPTION_TIMING | 1U << OPTION_ALL | 1U << OPTION_JSON |
          UINT64_C(1) << OPTION_HTML,
@@ -62,8 +68,8 @@ static const struct subcommand table[] = {
      "key\ncannot be used; 1: this host lacks something; 0: ready, perhaps with warnings.\n"
      "With --all, the daemon asks every member, and compares clocks, configurations and networks."},
     {"config", "ACT [MEMBER|WORD...]",
-     TAKES_HOST | 1U << OPTION_TIMEOUT | 1U << OPTION_DRY_RUN | UINT64_C(1) << OPTION_WITHOUT, 1,
-     OPERANDS_MAX, command_config, "compare, push or roll back the configuration of the members",
+     TAKES_PUSH | 1U << OPTION_DRY_RUN | UINT64_C(1) << OPTION_FORCE, 1, OPERANDS_MAX,
+     command_config, "compare, push or roll back the configuration of the members",
      "diff MEMBER: in which lines that of MEMBER (+) differs from the one here (-), both as the\n"
      "daemons use them. Exit code 0: they mean the same; 1: they differ, or there is no answer.\n"
      "push -- COMMAND WORD...: bring the file of this host to all members, or to none. COMMAND "

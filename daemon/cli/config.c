@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd config`: the table of its acts.
+ * `failoverd config`: the table of its acts, and how other commands prepare a push.
  */
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/cli/client.h"
 #include "daemon/cli/config_acts.h"
+#include "daemon/cli/reload_plan.h"
 
 static const struct act {
 	const char *name;
@@ -16,7 +18,7 @@ static const struct act {
     {"push", 1, OPERANDS_MAX, config_push},
     {"rollback", 0, OPERANDS_MAX, config_rollback},
     {"receive", 1, 1, config_receive},
-    {"switch", 1, 1, config_switch},
+    {"switch", 1, 2, config_switch},
     {"discard", 0, 0, config_discard},
     {"send", 0, 0, config_send},
 };
@@ -34,4 +36,28 @@ enum exit_code command_config(const struct options *options)
 	    "see `failoverd help config`\n",
 	    stderr);
 	return EXIT_USAGE;
+}
+
+enum exit_code config_prepare(const struct options *options, const char *verb,
+                              struct config *config)
+{
+	struct options trial = *options;
+	struct reload_plan plan;
+	struct error error;
+	const enum code code = reload_plan_make(&plan, options, config, &error);
+	const bool is_current = plan.is_current;
+
+	reload_plan_clear(&plan);
+	if (code != CODE_OK)
+		return client_failed(verb, &error);
+	if (!is_current) {
+		(void)fprintf(stderr,
+		              "failoverd: %s: %s has changes that are not in use, and they would "
+		              "reach all members: `failoverd config push` or `rollback` first\n",
+		              verb, options->config);
+		return EXIT_REFUSED;
+	}
+	(void)puts("Trying whether every member can be reached");
+	trial.dry_run = true;
+	return config_push(&trial);
 }

@@ -76,21 +76,3 @@ enum code config_file_replace(const char *path, const uint8_t *bytes, size_t len
 		file_remove(fresh);
 	return code;
 }
-
-void config_file_print_copy(const char *path, const struct address *to, const char *name)
-{
-	char text[ADDRESS_TEXT_BYTES];
-	const bool is_v4 = to->family == ADDRESS_IPV4;
-	address_format(to, text);
-	(void)printf("    scp %s root@%s%s%s:%s    # %s\n", path, is_v4 ? "" : "[", text,
-	             is_v4 ? "" : "]", path, name);
-}
-
-void config_file_print_copies(const char *path, const struct config *config)
-{
-	const struct setup *setup = &config->setup;
-	for (uint8_t i = 0; i < setup->member_count; i++)
-		if (i != setup->self && !setup->members[i].is_passive)
-			config_file_print_copy(path, &config->members[i].addresses[0],
-			                       setup->members[i].name);
-}

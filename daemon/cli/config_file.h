@@ -24,7 +24,3 @@ enum code config_file_create(const char *path, const uint8_t *bytes, size_t leng
 /* Keeps the one before with the ending .old, and gives the new one its owner and mode. */
 enum code config_file_replace(const char *path, const uint8_t *bytes, size_t length,
                               struct error *error);
-
-/* Prints the command that copies it to an address, and those for all members but this one. */
-void config_file_print_copy(const char *path, const struct address *to, const char *name);
-void config_file_print_copies(const char *path, const struct config *config);

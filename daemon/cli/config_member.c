@@ -10,6 +10,7 @@
 
 #include "daemon/cli/config_acts.h"
 #include "daemon/cli/config_here.h"
+#include "daemon/cli/config_keys.h"
 #include "daemon/cli/config_versions.h"
 #include "daemon/cli/host.h"
 #include "daemon/cli/reload_plan.h"
@@ -116,11 +117,27 @@ static enum exit_code foresee(const struct options *options, const char *staged,
 	return result;
 }
 
+static enum exit_code check_keys(const struct options *options, const struct version *version)
+{
+	struct error error;
+
+	if (options->force ||
+	    config_keys_check(options, version->text, version->length, &error) == CODE_OK)
+		return EXIT_DONE;
+	(void)fprintf(stderr,
+	              "failoverd: config: %s: push a file that does not list it, or add --force "
+	              "if its secret key is still to be trusted\n",
+	              error.text);
+	return EXIT_REFUSED;
+}
+
 static enum exit_code stage(const struct options *options, const struct versions *versions,
                             const struct version *version, struct buffer *changes)
 {
 	struct error error;
 
+	if (check_keys(options, version) != EXIT_DONE)
+		return EXIT_REFUSED;
 	if (version_write(versions, versions->staged, version, &error) != CODE_OK)
 		return fail(&error);
 	enum exit_code result = versions_try_switch(versions, &error) == CODE_OK
@@ -275,29 +292,36 @@ static enum exit_code take_over(const struct options *options, const struct vers
 }
 
 static enum exit_code switch_to(const struct options *options, const struct versions *versions,
-                                const char *digest, struct version *version, const char **answer)
+                                const char *digest, struct version *version, bool is_back,
+                                const char **answer)
 {
 	struct error error;
 	bool is_in_use = false;
 
 	if (find_staged(versions, digest, version, &is_in_use, &error) != CODE_OK)
 		return fail(&error);
+	struct config *undone = is_back ? config_keys_in_use(options) : NULL;
 	const enum exit_code result = take_over(options, versions, is_in_use, answer);
-	if (result == EXIT_DONE)
+	if (result == EXIT_DONE) {
 		file_remove(versions->staged);
+		config_keys_undo(options, undone);
+	}
+	free(undone);
 	return result;
 }
 
 enum exit_code config_switch(const struct options *options)
 {
 	const char *digest = options->operands[1], *answer = "";
+	const bool is_back =
+	    options->operand_count > 2 && strcmp(options->operands[2], SWITCH_BACK) == 0;
 	struct versions versions;
 	struct version *version = NULL;
 	struct error error;
 	const enum code code = begin(options, &versions, &version, &error);
-	const enum exit_code result = code != CODE_OK
-	                                  ? fail(&error)
-	                                  : switch_to(options, &versions, digest, version, &answer);
+	const enum exit_code result =
+	    code != CODE_OK ? fail(&error)
+			    : switch_to(options, &versions, digest, version, is_back, &answer);
 
 	if (result == EXIT_DONE)
 		(void)printf("%s%s\n", answer, digest);
@@ -359,7 +383,7 @@ enum exit_code config_rollback_here(const struct options *options)
 		const char *answer = "";
 
 		memcpy(digest, version->digest, sizeof digest);
-		result = switch_to(options, &versions, digest, version, &answer);
+		result = switch_to(options, &versions, digest, version, true, &answer);
 	}
 	buffer_clear(&changes);
 	free(version);

@@ -46,6 +46,8 @@ static void add_target(struct push *push, const struct member_turn *turn, const 
 	                    .is_known = view_named(view_get(status, "members"), turn->name) != NULL,
 	                    .state = turn->is_left_out ? TARGET_LEFT_OUT : TARGET_UNCHANGED};
 	memcpy(target->name, turn->name, sizeof target->name);
+	if (turns_is_listed(push->site.options->invited, turn->name))
+		target->state = TARGET_INSTALLED;
 }
 
 static bool has_member(const struct setup *setup, const char *name)
@@ -113,7 +115,8 @@ static void print_word(const char *word, FILE *out)
 /* The command as it was typed, with another act; `without`: members to leave out, or NULL. */
 static void print_command(const struct push *push, const char *act, const char *without, FILE *out)
 {
-	(void)fprintf(out, "    failoverd config %s%s%s --", act,
+	(void)fprintf(out, "    failoverd config %s%s%s%s --", act,
+	              push->site.options->force ? " --force" : "",
 	              without != NULL ? " --without " : "", without != NULL ? without : "");
 	for (int i = 0; i < push->site.transport.count; i++)
 		print_word(push->site.transport.words[i], out);
@@ -273,6 +276,7 @@ static void go_back(struct push *push, const struct version *before,
 		return;
 	}
 	(void)fputs("failoverd: config: going back to the configuration of before\n", stderr);
+	push->site.is_back = push->site.is_forced = true; /* a push that fails retires no key */
 	push->site.version = before;
 	push->site.config_digest = version_meaning(before);
 	if (!stage_again(push) || switch_all(push) != EXIT_DONE) {
@@ -402,6 +406,8 @@ static enum exit_code bring(const struct options *options, const char *act, cons
 		    (struct target_site){.options = options,
 		                         .transport = transport,
 		                         .version = version,
+		                         .is_back = strcmp(act, "rollback") == 0,
+		                         .is_forced = options->force,
 		                         .config_digest = host->config.setup.config_digest};
 		result = run(push, &host->config, version);
 	}

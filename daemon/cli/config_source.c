@@ -33,7 +33,7 @@ static bool find(const struct source *source, struct version *found)
 	for (unsigned i = 0; next != NULL && i < source->count && !is_best; i++) {
 		const struct target *target = &source->targets[i];
 
-		if (target->state == TARGET_LEFT_OUT || target->is_self ||
+		if (target->state == TARGET_LEFT_OUT || target->is_self || !target->is_known ||
 		    !target_fetch(source->site, target, next) ||
 		    strcmp(next->digest, source->site->version->digest) == 0)
 			continue;

@@ -29,14 +29,16 @@ static void talk_end(struct talk *talk)
 	buffer_clear(&talk->problems);
 }
 
-/* `digest` NULL: the act has none. `limits`: how many times --timeout it may take. */
+/* `digest` NULL: the act has no operands. `limits`: how many times --timeout it may take. */
 static void ask(const struct target_site *site, const struct target *target, const char *act,
                 const char *digest, int limits, struct talk *talk)
 {
 	char timeout[SPAN_TEXT_BYTES];
-	const char *const words[] = {"failoverd", "config", act, "--timeout",
-	                             timeout,     digest,   NULL};
 	const bool has_input = strcmp(act, "receive") == 0;
+	const char *more =
+	    has_input ? (site->is_forced ? "--force" : NULL) : (site->is_back ? SWITCH_BACK : NULL);
+	const char *const words[] = {"failoverd", "config", act,  "--timeout",
+	                             timeout,     digest,   more, NULL};
 	const struct transport_pipes pipes = {.input = has_input ? site->version->text : NULL,
 	                                      .length = has_input ? site->version->length : 0,
 	                                      .output = &talk->output,

@@ -37,6 +37,8 @@ struct target_site {
 	struct transport transport;
 	const struct version *version;
 	uint64_t config_digest; /* of what it means, as daemons compare it */
+	bool is_back;           /* the members return to it */
+	bool is_forced;         /* it may list retired keys */
 };
 
 /* Has the member check the file and stage it; prints what it would change there, or why the member

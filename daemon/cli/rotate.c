@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd key rotate`: replaces the key of this host while the cluster runs. Typed once for each
- * step; which step it is stands in the files:
+ * `failoverd key rotate`: replaces the key of this host while the cluster runs. The files say which
+ * step is next, so an interrupted rotation continues where it was:
  *
  *   node.key.new is missing      make it, and list both keys in the configuration
  *   node.key.new is there        once every member knows both keys, sign with the new one, and list
  *                                only that
  *   node.key.old is there        once no member lists the old key any more, remove it
  *
- * Members accept both keys between the first step and the last, so none is ever unheard.
+ * Members accept both keys between the first step and the last, so none is ever unheard. With the
+ * operator's command all steps follow each other, with a `config push` between two; without it,
+ * one is taken. Only the configuration is sent, never a secret key.
  */
 #include <sodium.h>
 #include <stdio.h>
@@ -18,6 +20,7 @@
 
 #include "config/print.h"
 #include "daemon/cli/client.h"
+#include "daemon/cli/config_acts.h"
 #include "daemon/cli/config_file.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/host.h"
@@ -27,7 +30,7 @@
 #include "daemon/file.h"
 #include "daemon/key.h"
 
-enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES };
+enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES, STEPS = 3 };
 
 struct rotation {
 	const struct options *options;
@@ -41,6 +44,11 @@ static enum exit_code fail(const struct error *error)
 {
 	(void)fprintf(stderr, "failoverd: key: %s\n", error->text);
 	return EXIT_REFUSED;
+}
+
+static bool pushes(const struct options *options)
+{
+	return options->operand_count > 1;
 }
 
 static bool is_there(const char *path)
@@ -103,8 +111,8 @@ static enum exit_code ask_all(const struct options *options, const char *key, bo
 			              view_text(member, "error", "no answer"));
 		else if (lists(view_get(member, "document"), key) != is_wanted)
 			(void)fprintf(stderr,
-			              "failoverd: key: %s %s: copy the configuration there, and "
-			              "type `failoverd reload`\n",
+			              "failoverd: key: %s %s: bring it the configuration, and "
+			              "repeat this command\n",
 			              name,
 			              is_wanted ? "does not know the new key"
 			                        : "still lists the old key");
@@ -147,11 +155,18 @@ static enum code edit(const struct rotation *rotation, const char *from, const c
 
 static void print_next(const struct rotation *rotation, const char *what)
 {
-	(void)printf("%s\n\nCopy it to the others:\n\n", what);
-	config_file_print_copies(rotation->options->config, &rotation->host->config);
-	(void)printf("\nThen, on each member, one after the other:\n\n"
-	             "    failoverd reload\n\nThen here again:\n\n"
-	             "    failoverd key rotate\n");
+	(void)puts(what);
+	if (!pushes(rotation->options))
+		(void)puts("\nBring it to all members, then take the next step:\n\n"
+		           "    " CONFIG_PUSH_EXAMPLE "\n    failoverd key rotate");
+}
+
+/* A push may leave members out, so the daemons are asked in any case. */
+static enum exit_code ensure_known(const struct rotation *rotation, const char *key, bool is_wanted)
+{
+	const struct options *options = rotation->options;
+	const enum exit_code result = pushes(options) ? config_push(options) : EXIT_DONE;
+	return result == EXIT_DONE ? ask_all(options, key, is_wanted) : result;
 }
 
 static enum exit_code begin(const struct rotation *rotation)
@@ -159,6 +174,12 @@ static enum exit_code begin(const struct rotation *rotation)
 	struct public_key fresh;
 	struct error error;
 	char text[KEY_TEXT_BYTES], both[2 * KEY_TEXT_BYTES + 2];
+	const enum exit_code result =
+	    pushes(rotation->options)
+		? config_prepare(rotation->options, "key", &rotation->host->config)
+		: EXIT_DONE;
+	if (result != EXIT_DONE)
+		return result;
 	if (own_key(rotation->fresh, &fresh, &error) != CODE_OK)
 		return fail(&error);
 	key_format(&fresh, text);
@@ -174,18 +195,8 @@ static enum exit_code begin(const struct rotation *rotation)
 /* At every moment there is a secret key at its place. */
 static enum code put(const char *from, const char *to, const char *kept, struct error *error)
 {
-	uv_fs_t request;
-	int failed = 0;
-	if (kept != NULL) {
-		failed = uv_fs_link(NULL, &request, to, kept, NULL);
-		uv_fs_req_cleanup(&request);
-	}
-	if (failed == 0) {
-		failed = uv_fs_rename(NULL, &request, from, to, NULL);
-		uv_fs_req_cleanup(&request);
-	}
-	return failed == 0 ? CODE_OK
-	                   : error_set(error, CODE_SYSTEM, "%s: %s", to, uv_strerror(failed));
+	const enum code code = file_link(to, kept, error);
+	return code == CODE_OK ? file_rename(from, to, error) : code;
 }
 
 /* The daemon here has to sign with the new key before anybody forgets the old one: so it reloads
@@ -238,7 +249,7 @@ static enum exit_code change(struct rotation *rotation)
 		return fail(&error);
 	if (!is_listed(&rotation->host->config, fresh))
 		return begin(rotation); /* it was interrupted, or the file was put back */
-	const enum exit_code result = ask_all(rotation->options, fresh, true);
+	const enum exit_code result = ensure_known(rotation, fresh, true);
 	if (result != EXIT_DONE)
 		return result;
 	if (put(rotation->fresh, rotation->options->key, rotation->old, &error) != CODE_OK)
@@ -258,7 +269,7 @@ static enum exit_code end(const struct rotation *rotation)
 		return fail(&error);
 	if (is_listed(&rotation->host->config, old))
 		return settle(rotation, old); /* it was interrupted */
-	const enum exit_code result = ask_all(rotation->options, old, false);
+	const enum exit_code result = ensure_known(rotation, old, false);
 	if (result != EXIT_DONE)
 		return result;
 	if (remove(rotation->old) != 0) {
@@ -280,23 +291,44 @@ static bool is_half_put(const struct rotation *rotation)
 	       strcmp(old, rotation->own_key) == 0;
 }
 
-static enum exit_code rotate(const struct options *options, struct host *host)
+/* *is_under_way: a rotation has begun, and has not ended with this step. */
+static enum exit_code take_step(const struct options *options, bool *is_under_way)
 {
-	struct rotation rotation = {.options = options, .host = host, .own = host->public};
+	struct rotation rotation = {.options = options};
+	enum exit_code result = host_open(&rotation.host, options);
 	(void)snprintf(rotation.fresh, sizeof rotation.fresh, "%s.new", options->key);
 	(void)snprintf(rotation.old, sizeof rotation.old, "%s.old", options->key);
-	key_format(&host->public, rotation.own_key);
-	if (is_half_put(&rotation))
-		file_remove(rotation.old);
-	if (is_there(rotation.old))
-		return end(&rotation);
-	return is_there(rotation.fresh) ? change(&rotation) : begin(&rotation);
+	if (result == EXIT_DONE) {
+		rotation.own = rotation.host->public;
+		key_format(&rotation.own, rotation.own_key);
+		if (is_half_put(&rotation))
+			file_remove(rotation.old);
+		result = is_there(rotation.old)     ? end(&rotation)
+		         : is_there(rotation.fresh) ? change(&rotation)
+		                                    : begin(&rotation);
+	}
+	host_close(rotation.host);
+	*is_under_way = is_there(rotation.old) || is_there(rotation.fresh);
+	return result;
+}
+
+static enum exit_code take_all_steps(const struct options *options)
+{
+	enum exit_code result = EXIT_DONE;
+	bool is_under_way = true;
+	for (int step = 0; step < STEPS && result == EXIT_DONE && is_under_way; step++)
+		result = take_step(options, &is_under_way);
+	if (!is_under_way)
+		return result;
+	(void)fflush(stdout);
+	(void)fputs("failoverd: key: the rotation is not finished; the members still accept this "
+	            "host. Repeat this command to continue\n",
+	            stderr);
+	return result == EXIT_DONE ? EXIT_REFUSED : result;
 }
 
 enum exit_code command_key(const struct options *options)
 {
-	struct host *host = NULL;
-	enum exit_code result;
 	if (strcmp(options->operands[0], "rotate") != 0) {
 		(void)fprintf(stderr, "failoverd: key: expected rotate, not %s\n",
 		              options->operands[0]);
@@ -308,9 +340,5 @@ enum exit_code command_key(const struct options *options)
 		            stderr);
 		return EXIT_REFUSED;
 	}
-	result = host_open(&host, options);
-	if (result == EXIT_DONE)
-		result = rotate(options, host);
-	host_close(host);
-	return result;
+	return pushes(options) ? take_all_steps(options) : take_step(options, &(bool){false});
 }

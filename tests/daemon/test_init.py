@@ -78,7 +78,7 @@ def test_a_cluster_grows_by_a_node_without_a_vote(invite, tmp_path):
     assert failoverd(*line, *files(tmp_path / "beta"), "--name", "beta",
                      "--address", "127.0.73.2").code == DONE
     out, _ = process.communicate(timeout=30)
-    assert process.returncode == 0 and "scp" in out
+    assert process.returncode == 0 and "failoverd config push -- " in out and "scp" not in out
     text = (tmp_path / "alpha/failoverd.ini").read_text()
     assert text.startswith(before) and text.endswith("votes   = 0\n")
     assert (tmp_path / "beta/failoverd.ini").read_text() == text
@@ -91,7 +91,8 @@ def test_an_invited_witness_has_a_vote(invite, tmp_path):
     assert failoverd(*line, *files(tmp_path / "w1"), "--name", "w1", "--witness",
                      "--address", "127.0.73.2").code == DONE
     out, _ = process.communicate(timeout=30)
-    assert process.returncode == 0 and "w1 gets its vote when every member has that file" in out
+    assert process.returncode == 0
+    assert "w1 gets its vote when it runs and every member has that file" in out
     text = (tmp_path / "alpha/failoverd.ini").read_text()
     assert "[witness w1]" in text and "votes" not in text
 

@@ -83,8 +83,7 @@ def join(cluster, first, command, *others):
     printed = wait_printed(cluster, first, "/root/typed", "^    (failoverd join .*)\n")
     assert len(printed) == len(others)
     for name, line in zip(others, printed):
-        witness = " --witness" if name.startswith("w") else ""
-        cluster.shell(name, f"({line}{witness}; echo ended $?) >typed 2>&1 </dev/null &")
+        cluster.shell(name, f"({line}; echo ended $?) >typed 2>&1 </dev/null &")
         wait_printed(cluster, name, "/root/typed", "Accepted")
     for name in (first, *others):
         assert wait_printed(cluster, name, "/root/typed", r"^ended (\d+)") == ["0"]
@@ -121,7 +120,9 @@ def test_the_readme_makes_a_cluster_that_is_kept_grown_upgraded_and_removed(fres
     day_to_day(fresh)
     serve(fresh, text)
     look(fresh)
-    grow(fresh)
+    with fresh.logins("alpha"):
+        grow(fresh)
+        rotate(fresh)
     upgrade(fresh)
     upgrade_library(fresh)
     stop(fresh)
@@ -147,7 +148,8 @@ def begin(fresh):
     assert len({file_of(fresh, name) for name in FIRST}) == 1
     for name in FIRST:
         out = fresh.shell(name, f"systemctl is-enabled {UNIT}; cat typed")
-        assert "0 missing, 0 warnings" in out, out
+        assert "0 missing, 0 warnings" in out and "There is a quorum" in out, out
+    assert "[witness w1]" in file_of(fresh, "alpha")
     owner = agree(fresh, *FIRST)
     print(f"a cluster after {boottime() - since:.1f} s")
     assert boottime() - since < THREE_MINUTES
@@ -218,23 +220,27 @@ def look(fresh):
 
 
 def grow(fresh):
-    """With a node that has no vote, as `invite` says."""
+    """With a node that has no vote."""
     fresh.members["gamma"].host.ip("addr add 10.0.0.14/24 dev eth0")
     fresh.shell("gamma", block("apt install ./failoverd_*.deb\n"))
-    told = join(fresh, "alpha", re.search("`(failoverd invite)`", README).group(1), "gamma")
-    text = file_of(fresh, "alpha").replace("= alpha, beta", "= alpha, beta, gamma")
-    copies = re.findall(f"^    scp {CONFIGURATION} root@.*:{CONFIGURATION} +# (\\w+)$", told, re.M)
-    assert sorted(copies) == sorted(set(fresh.members) - {"alpha"})
-    for name in fresh.members:
-        fresh.containers[name].must("tee", CONFIGURATION, text=text)
-    reload, start = re.findall("^    (failoverd reload.*|systemctl .*)$", told, re.M)
-    for name in FIRST:
-        fresh.shell(name, reload)
-    fresh.shell("gamma", start)
+    join(fresh, "alpha", re.search("`(failoverd invite .*?)`", README)[1], "gamma")
+    assert len({file_of(fresh, name) for name in fresh.members}) == 1
+    fresh.shell("alpha", f"sed -i 's/= alpha, beta/= alpha, beta, gamma/' {CONFIGURATION}")
+    fresh.shell("alpha", block("failoverd config push"))
     assert agree(fresh, *fresh.members) == "alpha"
     fresh.shell("beta", "failoverd move web gamma --wait")
     assert agree(fresh, *fresh.members) == "gamma"
     fresh.shell("beta", "failoverd move web alpha --wait")
+
+
+def rotate(fresh):
+    """The key of the owner."""
+    before, kept = file_of(fresh, "alpha"), held(fresh)
+    fresh.shell("alpha", re.search("`(failoverd key rotate .*?)`", README)[1])
+    after, = {file_of(fresh, name) for name in fresh.members}
+    assert after != before and held(fresh) == kept
+    code, _, err = fresh.command("alpha", "config", "rollback", "--", "ssh", "root@%m")
+    assert code == 1 and "of alpha was retired" in err, err
 
 
 def is_another_worker(fresh, before):

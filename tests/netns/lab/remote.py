@@ -81,15 +81,15 @@ class Remote:
             input=given, capture_output=True, text=True, env=os.environ)
         return done.returncode, done.stdout, done.stderr
 
-    def start(self, name, *words):
-        """Begins `failoverd config WORDS -- COMMAND` on the machine of a member."""
+    def start(self, name, *words, verb="config"):
+        """Begins `failoverd VERB WORDS -- COMMAND` on the machine of a member."""
         member = self.cluster.members[name]
-        return member.host.start("config", [
-            member.binary, "config", *words,
+        return member.host.start(verb, [
+            member.binary, verb, *words,
             *member.options("config", "key", "state-dir", "run-dir"), "--", *self.command])
 
-    def config(self, name, *words):
+    def config(self, name, *words, verb="config"):
         """The same to its end: (exit code, output)."""
-        program = self.start(name, *words)
+        program = self.start(name, *words, verb=verb)
         program.is_expected_to_end = True
         return program.wait_end(120), program.text()
