@@ -10,6 +10,7 @@
 
 #include "daemon/journal/context.h"
 #include "daemon/journal/dates.h"
+#include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
 #include "daemon/version.h"
 #include "proto/note_word.h"
@@ -165,8 +166,29 @@ void journal_note(struct journal *journal, const struct member *member, const st
 		journal_set(entry.peer, sizeof entry.peer, member_name(setup, note->peer));
 	journal_set(entry.text, sizeof entry.text, text);
 	add_evidence(&entry, note);
+	if (note->kind == NOTE_PEER_SILENT || note->kind == NOTE_FOUND_OFF ||
+	    note->kind == NOTE_LEASE_OVER)
+		journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / 1000000);
 	journal_write(journal, &entry);
 	journal_context(journal, member, note, role);
+}
+
+void journal_restart(struct journal *journal, const struct member *member, uint8_t peer)
+{
+	struct journal_entry entry = {.level = LEVEL_INFO};
+	struct peer_view view;
+	member_view_peer(member, peer, platform_now(), &view);
+	/* A longer silence was reported as a lost member, and a shorter one is none. */
+	if (!view.heard || view.age.ns < member->timing.heartbeat.ns)
+		return;
+	journal_set(entry.event, sizeof entry.event, "member-restarted");
+	journal_set(entry.peer, sizeof entry.peer, member_name(member->setup, peer));
+	(void)snprintf(entry.text, sizeof entry.text,
+	               "the daemon on %s has restarted: no heartbeat for %" PRId64 " ms",
+	               member_name(member->setup, peer), view.age.ns / 1000000);
+	journal_add_number(&entry, "silent_ms", view.age.ns / 1000000);
+	journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / 1000000);
+	journal_write(journal, &entry);
 }
 
 /* --- resources */
@@ -185,6 +207,8 @@ void journal_resource(struct journal *journal, const struct config *config,
 	    [CHANGE_PROBE_FAILED] = {"probe-failed", NULL, LEVEL_WARNING, 0},
 	    [CHANGE_STRAY] = {"stray", NULL, LEVEL_ERROR, 0},
 	    [CHANGE_STRAY_GONE] = {"stray-gone", NULL, LEVEL_INFO, 0},
+	    [CHANGE_INTERRUPTED] = {"interrupted", "silent_ms", LEVEL_INFO, 0},
+	    [CHANGE_RESTORED] = {"restored", NULL, LEVEL_INFO, 0},
 	};
 	struct journal_entry entry = {.level = kinds[change->kind].level,
 	                              .epoch = (int64_t)change->epoch,
@@ -195,6 +219,12 @@ void journal_resource(struct journal *journal, const struct config *config,
 	journal_set(entry.text, sizeof entry.text, change->text);
 	if (kinds[change->kind].span != NULL)
 		journal_add_number(&entry, kinds[change->kind].span, change->took.ns / 1000000);
+	if (change->unchecked.ns > 0)
+		journal_add_number(&entry, "interval_ms", change->unchecked.ns / 1000000);
+	if (change->is_optional)
+		journal_add_number(&entry, "optional", 1);
+	if (change->reason != NULL)
+		journal_set(entry.reason, sizeof entry.reason, change->reason);
 	journal_write(journal, &entry);
 }
 
@@ -235,7 +265,7 @@ static enum ending how_it_ended(const struct journal_entry *before, const char *
 	/* The clock counts from the boot; lines of earlier versions do not name that. */
 	if (before->clock_ms <= now.clock_ms && (before->boot == 0 || before->boot == now.boot))
 		return was_orderly ? ENDED_START : ENDED_KILLED;
-	if (was_orderly)
+	if (was_orderly && strcmp(before->reason, "replaced") != 0)
 		return ENDED_BOOT;
 	return platform_watchdog_look(device, &watchdog, NULL) == CODE_OK && watchdog.caused_boot
 	           ? ENDED_WATCHDOG

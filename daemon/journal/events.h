@@ -18,6 +18,8 @@ void journal_end(struct journal *journal, const char *reason, const char *text);
 /* A decision of the member; `text` is its line of the log. */
 void journal_note(struct journal *journal, const struct member *member, const struct note *note,
                   const char *text);
+/* A heartbeat of a later incarnation of `peer` has arrived; call this before the member sees it. */
+void journal_restart(struct journal *journal, const struct member *member, uint8_t peer);
 void journal_resource(struct journal *journal, const struct config *config,
                       const struct resource_change *change);
 /* A role cannot run on this host; `why` is a part of a sentence. */

@@ -24,6 +24,7 @@ struct entry {
 	struct probe_count count;
 	struct probe_run *run;    /* owned */
 	struct instant proven_at; /* its last success */
+	struct instant failed_at; /* the first run that failed since then began */
 	bool has_succeeded;       /* since it began */
 	bool is_leaving;          /* it was ended, and something is left of its run */
 };
@@ -57,7 +58,8 @@ static void begin_all(struct probing *probing, bool is_up)
 	probing->is_confirmed = is_up;
 	probing->is_standby = probing->delays_stop = false;
 	probing->problem[0] = '\0';
-	probing->resource->silent_for = (struct span){0};
+	probing->resource->silent_for = probing->resource->unchecked_for = (struct span){0};
+	probing->resource->unready_at = platform_now();
 	for (uint8_t i = 0; i < probing->count; i++) {
 		struct entry *entry = &probing->entries[i];
 		entry->count.is_up = is_up;
@@ -154,7 +156,9 @@ static void note_problem(const struct entry *entry, unsigned failures, const cha
 
 static void report_fall(const struct entry *entry)
 {
-	entry->probing->resource->silent_for = instant_since(platform_now(), entry->proven_at);
+	struct resource *resource = entry->probing->resource;
+	resource->silent_for = instant_since(platform_now(), entry->proven_at);
+	resource->unchecked_for = instant_since(entry->failed_at, entry->proven_at);
 	report_end(entry->probing, REPORT_FAILED);
 }
 
@@ -163,6 +167,10 @@ static void take_failure(struct entry *entry, const char *reason)
 	struct probing *probing = entry->probing;
 	const bool matters = (probing->is_confirmed || probing->is_standby) && entry->count.is_up;
 	note_problem(entry, matters ? entry->count.in_row + 1U : 0, reason);
+	if (entry->count.in_row == 0)
+		entry->failed_at = probe_run_began(entry->run);
+	if (!probing->is_confirmed)
+		probing->resource->unready_at = probe_run_began(entry->run);
 	const enum probe_change change = probe_count_add(&entry->count, false);
 	if (matters && probing->is_standby)
 		set_unfit(probing, probing->is_unfit || change == PROBE_FELL);
@@ -296,6 +304,7 @@ static void probed_start(struct resource *resource)
 {
 	end_all(resource->probing);
 	set_unfit(resource->probing, false);
+	resource->silent_for = resource->unchecked_for = (struct span){0};
 	resource->awaits_probe = resource->probing->kind_is_starting = true;
 	resource->probing->kind->start(resource);
 }

@@ -149,6 +149,11 @@ void probe_run_begin(struct probe_run *run, bool is_up)
 	timer_set(run->timer, run->task != NULL && run->is_due ? interval_of(run) : delay);
 }
 
+struct instant probe_run_began(const struct probe_run *run)
+{
+	return run->began;
+}
+
 bool probe_run_end(struct probe_run *run)
 {
 	run->is_on = false;

@@ -51,5 +51,7 @@ void probe_run_close(struct probe_run *run);
  * are expected at first, as a program needs a moment before it answers, and the next tries come
  * soon, each twice as late as the one before it, up to the interval. */
 void probe_run_begin(struct probe_run *run, bool is_up);
+/* When the last run began. */
+struct instant probe_run_began(const struct probe_run *run);
 /* Not any more; what runs is killed. False: nothing is left, and `gone` is not called. */
 bool probe_run_end(struct probe_run *run);

@@ -24,6 +24,7 @@ resource_sources = files(
   'role_command.c',
   'role_followers.c',
   'role_narrate.c',
+  'role_record.c',
   'run_file.c',
   'run_records.c',
   'run_tracking.c',

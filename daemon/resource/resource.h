@@ -100,8 +100,11 @@ struct resource {
 	struct instant proven_at;
 	/* When its first status since it came up is due, until one has succeeded; else 0. */
 	struct instant first_status_at;
-	/* With a failure that a probe found: the time since its last success; else 0. */
-	struct span silent_for;
+	/* With a failure that a probe or `status` found: the time since its last success, and from
+	 * then to the first check that failed; else 0. */
+	struct span silent_for, unchecked_for;
+	/* It was not ready before this, as far as its probes show; 0: it has none. */
+	struct instant unready_at;
 	bool is_found_dead; /* by `adopt`, and that is about to be reported */
 	bool awaits_probe;  /* it was started, and its probes have not succeeded yet */
 	/* Borrowed; of an outgoing resource (outgoing.h), whose `config` was made from it. */

@@ -336,6 +336,7 @@ void role_start(struct local_role *role, uint64_t epoch)
 {
 	assert(role->is_listed);
 	role->untold.released = role->is_releasing = false;
+	role->service = SERVICE_STARTING;
 	role_note_stopped(role);
 	role->proven_at = INSTANT_NEVER;
 	memset(role->is_spared, 0, sizeof role->is_spared);
@@ -365,6 +366,7 @@ enum code role_adopt(struct local_role *role, uint64_t epoch, struct error *erro
 	bool has_begun = outgoing_has_role(role->site->outgoing, role->index);
 	/* What is missing is started again; who owned the role before is not known any more. */
 	role->occasion = (struct occasion){"restart", ""};
+	role->service = SERVICE_ADOPTED;
 	find_maintenance(role, MAINTENANCE_ROLE, epoch);
 	for (uint8_t i = 0; i < role->group.count; i++) {
 		struct resource *resource = &role->resources[i];

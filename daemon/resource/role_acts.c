@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "config/print.h"
+#include "daemon/resource/role_record.h"
 #include "daemon/resource/shared.h"
 
 const char *role_name(const struct local_role *role)
@@ -249,6 +250,9 @@ static void on_prepared(void *context, const char *problem)
 	if (problem != NULL) {
 		snprintf(role->untold.why, sizeof role->untold.why, "hook before-start: %s",
 		         problem);
+		role_record(role, (struct resource_change){.kind = CHANGE_FAILED,
+		                                           .resource = "",
+		                                           .text = role->untold.why});
 		role->untold.failed = true;
 		role->site->tell_soon(role->site);
 		return;
@@ -388,6 +392,7 @@ void role_carry_out(struct local_role *role)
 	while (group_next(&role->group, &act))
 		acts[act.kind](role, &act);
 	role->is_busy = false;
+	role_record_service(role);
 	if (role->is_releasing)
 		role_note_stopped(role);
 	note_dropped(role);

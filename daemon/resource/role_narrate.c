@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "daemon/resource/role_acts.h"
+#include "daemon/resource/role_record.h"
 #include "daemon/resource/shared.h"
 
 /* A reason with the names around it. */
@@ -22,15 +23,18 @@ static bool is_news(const struct group_slot *slot, struct resource *resource)
 static void tell_change(const struct local_role *role, const struct resource *resource,
                         enum resource_change_kind kind, struct span took, const char *text)
 {
-	const struct runner_hooks *hooks = &role->site->hooks;
-	const struct resource_change change = {.kind = kind,
-	                                       .role = role->index,
-	                                       .epoch = role->group.epoch,
-	                                       .resource = resource->config->name,
-	                                       .took = took,
-	                                       .text = text};
-	if (hooks->changed != NULL)
-		hooks->changed(hooks->context, &change);
+	const struct group_slot *slot = &role->group.slots[resource->slot];
+	const struct instant unready_at = shared_behind(resource)->unready_at;
+	struct resource_change change = {.kind = kind,
+	                                 .resource = resource->config->name,
+	                                 .took = took,
+	                                 .is_optional = !slot->options.critical,
+	                                 .text = text};
+	if (kind == CHANGE_UP && unready_at.ns != 0)
+		change.unchecked = instant_since(platform_now(), unready_at);
+	if (change.unchecked.ns > took.ns) /* a shared one was up before */
+		change.unchecked = took;
+	role_record(role, change);
 }
 
 static void narrate_failure(const struct local_role *role, struct resource *resource,
@@ -55,8 +59,8 @@ static void narrate_failure(const struct local_role *role, struct resource *reso
 	}
 	log_event(role_log(role), EVENT_ID_RESOURCE_FAILED, level, "%s", text);
 	if (level != LEVEL_DEBUG)
-		tell_change(role, resource, CHANGE_FAILED, resource->silent_for, text);
-	resource->silent_for = (struct span){0};
+		tell_change(role, resource, CHANGE_FAILED, shared_behind(resource)->silent_for,
+		            text);
 }
 
 void role_narrate(const struct local_role *role, struct resource *resource,

@@ -43,6 +43,9 @@ struct role_site {
 	void (*tell_soon)(struct role_site *site); /* has role_tell called from the loop */
 };
 
+/* Whether clients are served, as the journal last had it. */
+enum service { SERVICE_STARTING, SERVICE_ADOPTED, SERVICE_UP, SERVICE_INTERRUPTED };
+
 struct local_role {
 	struct role_site *site; /* borrowed */
 	uint8_t index;          /* in config->roles */
@@ -53,6 +56,7 @@ struct local_role {
 	struct timer *alarm; /* owned */
 	struct hook *hook;   /* owned; NULL: it has none */
 	struct untold untold;
+	enum service service;
 	struct occasion occasion; /* of the last start or release */
 	struct maintenance maintenance[MAINTENANCE_SCOPES];
 	bool is_spared[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */

@@ -19,6 +19,8 @@ enum resource_change_kind {
 	CHANGE_PROBE_FAILED, /* once; it has not failed yet */
 	CHANGE_STRAY,        /* it runs here without a claim to its role */
 	CHANGE_STRAY_GONE,
+	CHANGE_INTERRUPTED, /* the role was up, and this critical resource failed or is stopped */
+	CHANGE_RESTORED,    /* the role is up again without a new owner; names no resource */
 };
 
 struct resource_change {
@@ -27,7 +29,11 @@ struct resource_change {
 	uint64_t epoch;
 	const char *resource; /* its name */
 	struct span took; /* the start, the stop, or the silence that a probe found; 0: unknown */
-	const char *text; /* for people */
+	/* Where a check found the change: the time between the two checks that enclose it. */
+	struct span unchecked;
+	bool is_optional;   /* the role is up without the resource */
+	const char *reason; /* one word; may be NULL */
+	const char *text;   /* for people */
 };
 
 /* Called from the loop, never from inside a runner_ function. `why` is a sentence part for the log

@@ -58,6 +58,7 @@ struct script {
 	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
 	bool is_observed;    /* `status` is the observer of its dialect */
 	unsigned late;       /* how often in a row it was late while it is up */
+	struct instant seen_up_at; /* by `start` or `status` */
 	bool stop_failed;
 	bool ends_in_time; /* whatever `stop` takes: what is up can be killed */
 	bool stop_was_killed;

@@ -55,6 +55,7 @@ static void come_here(struct script *script)
 		resource->first_status_at =
 		    instant_plus(platform_now(), resource_times(resource).interval);
 	script->late = 0;
+	script->seen_up_at = platform_now();
 	script->is_status_late = script->is_observed = false;
 	watch_on(script);
 }
@@ -80,11 +81,21 @@ static bool says_not_installed(const struct script *script, const struct task_en
 	return end->exited && end->number != 0 && end->number == dialect_of(script)->not_installed;
 }
 
+/* When it failed between two runs of `status` is not known. A watch ends at once. */
+static void date_failure(const struct script *script)
+{
+	struct resource *resource = script->resource;
+	if (script->phase == SCRIPT_HERE && resource->config->watch.word_count == 0)
+		resource->silent_for = resource->unchecked_for =
+		    instant_since(platform_now(), script->seen_up_at);
+}
+
 static void report_failure(struct script *script, enum which which, const char *problem)
 {
 	static const char *const names[] = {[COMMAND_START] = "start", [COMMAND_STATUS] = "status"};
 	const struct task *task = script->commands[which].task;
 	const struct task_end end = task == NULL ? (struct task_end){0} : task_end(task);
+	date_failure(script);
 	if (dialect_of(script)->is_plain && end.exited && end.last_line[0] != '\0')
 		resource_report_problem(script->resource, REPORT_FAILED, "%s", end.last_line);
 	else
@@ -169,6 +180,7 @@ static void status_ended(struct script *script, const char *problem)
 		return;
 	script->late = 0;
 	if (problem == NULL) {
+		script->seen_up_at = platform_now();
 		watch_on(script);
 		return;
 	}
@@ -220,6 +232,7 @@ static void count_late(struct script *script)
 		snprintf(times, sizeof times, " %u times in a row", late);
 	snprintf(resource->detail, DETAIL_BYTES, "status took longer than %s%s", limit, times);
 	if (late >= fall) {
+		date_failure(script);
 		resource_report(resource, REPORT_FAILED);
 		return;
 	}
@@ -296,6 +309,7 @@ void script_start(struct resource *resource)
 	script->is_forced = script->start_ended = script->is_start_adopted = false;
 	script->never_started = script->not_installed = script->left_processes = false;
 	resource->mark = (struct service_mark){0};
+	resource->silent_for = resource->unchecked_for = (struct span){0};
 	enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
 	if (code == CODE_OK && !resource_may_act(resource)) {
 		script->phase = SCRIPT_AWAY;
@@ -371,6 +385,8 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 		return CODE_OK;
 	}
 	come_here(script);
+	/* The last worker may have been about to ask. */
+	script->seen_up_at = instant_minus(script->seen_up_at, resource_times(resource).interval);
 	/* Its stop may be another now. */
 	return script_task_record(resource, SCRIPT_IS_UP, error);
 }

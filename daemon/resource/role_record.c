@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A role serves its clients while all its critical resources do. That ends later than its release
+ * begins, and also without a release.
+ */
+#include "daemon/resource/role_record.h"
+
+#include <stdio.h>
+
+#include "daemon/resource/shared.h"
+
+enum { TEXT_BYTES = DETAIL_BYTES + 4 * NAME_BYTES + 80 };
+
+void role_record(const struct local_role *role, struct resource_change change)
+{
+	const struct runner_hooks *hooks = &role->site->hooks;
+	change.role = role->index;
+	change.epoch = role->group.epoch;
+	if (hooks->changed != NULL)
+		hooks->changed(hooks->context, &change);
+}
+
+static const char *name_of(const struct local_role *role)
+{
+	return role->site->config->setup.roles[role->index].name;
+}
+
+static bool has_failed(const struct local_role *role, uint8_t slot)
+{
+	return role->group.slots[slot].is_failed || role->is_spared[slot];
+}
+
+/* One that waits for its turn to stop still serves. One that a reload adds has never served, so
+ * nothing is lost unless it replaces another. */
+static bool is_lost(const struct local_role *role, uint8_t index)
+{
+	const struct group_slot *slot = &role->group.slots[index];
+	const bool is_new = role->service == SERVICE_ADOPTED && group_is_active(&role->group) &&
+	                    !slot->is_restarting &&
+	                    (slot->state == SLOT_DOWN || slot->state == SLOT_WAITING ||
+	                     slot->state == SLOT_STARTING);
+	if (!slot->options.critical || has_failed(role, index))
+		return slot->options.critical;
+	/* It runs on for another role. */
+	if (role->resources[index].ops == &shared_ops && slot->state == SLOT_DOWN &&
+	    role->group.phase == GROUP_STOPPING)
+		return false;
+	if (is_new)
+		return outgoing_has_role(role->site->outgoing, role->index);
+	return slot->state != SLOT_UP && slot->state != SLOT_PENDING;
+}
+
+static const char *leader_of(const struct local_role *role)
+{
+	const struct setup *setup = &role->site->config->setup;
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if ((setup->roles[role->index].with >> r & 1) != 0)
+			return setup->roles[r].name;
+	return "";
+}
+
+/* Why a resource that has not failed is stopped: sets the reason, and returns it in words that
+ * *name completes. */
+static const char *explain_stop(const struct local_role *role, uint8_t slot, const char **reason,
+                                const char **name)
+{
+	const struct group *group = &role->group;
+	const struct {
+		bool applies;
+		const char *reason, *words, *name;
+	} stops[] = {
+	    {!group_is_active(group), "release", "the release of ", name_of(role)},
+	    {group->is_suspended, "leader", "a restart of ", leader_of(role)},
+	    {group->awaited != 0, "restart", "a restart of ", name_of(role)},
+	    {group->slots[slot].cause == GROUP_NO_SLOT, "shared", "a restart in another role", ""},
+	    {true, "reload", "a reload or a restart of the daemon", ""},
+	};
+	size_t i = 0;
+	while (!stops[i].applies)
+		i++;
+	*reason = stops[i].reason;
+	*name = stops[i].name;
+	return stops[i].words;
+}
+
+static void record_interruption(const struct local_role *role, uint8_t slot)
+{
+	const uint8_t cause = role->group.slots[slot].cause;
+	if (group_is_active(&role->group) && cause != GROUP_NO_SLOT && has_failed(role, cause))
+		slot = cause;
+	const struct resource *resource = &role->resources[slot];
+	const char *name = resource->config->name, *why = resource->detail, *other = "";
+	char text[TEXT_BYTES];
+	struct resource_change change = {
+	    .kind = CHANGE_INTERRUPTED, .resource = name, .reason = "failed", .text = text};
+	if (has_failed(role, slot)) {
+		change.took = shared_behind(resource)->silent_for;
+		change.unchecked = shared_behind(resource)->unchecked_for;
+	} else {
+		why = explain_stop(role, slot, &change.reason, &other);
+	}
+	snprintf(text, sizeof text, "%s: interrupted: resource %s%s%s%s", name_of(role), name,
+	         has_failed(role, slot) ? ": " : " is stopped for ", why, other);
+	role_record(role, change);
+}
+
+static bool serves(const struct local_role *role)
+{
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (role->group.slots[i].options.critical &&
+		    (role->is_spared[i] || shared_behind(&role->resources[i])->is_found_dead))
+			return false;
+	return group_is_up(&role->group);
+}
+
+void role_record_service(struct local_role *role)
+{
+	char text[TEXT_BYTES];
+	const enum service before = role->service;
+	uint8_t lost = GROUP_NO_SLOT;
+	if (before != SERVICE_UP && serves(role)) {
+		role->service = SERVICE_UP;
+		snprintf(text, sizeof text, "%s: %s", name_of(role),
+		         before == SERVICE_ADOPTED ? "all its resources are up" : "up again");
+		if (before != SERVICE_STARTING)
+			role_record(role,
+			            (struct resource_change){
+					.kind = CHANGE_RESTORED,
+					.resource = "",
+					.reason = before == SERVICE_ADOPTED ? "adopted" : NULL,
+					.text = text});
+	}
+	if (role->service != SERVICE_UP && role->service != SERVICE_ADOPTED)
+		return;
+	/* One that has failed, else the one that stops first. */
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (is_lost(role, i) && (lost == GROUP_NO_SLOT || !has_failed(role, lost)))
+			lost = i;
+	if (lost == GROUP_NO_SLOT)
+		return;
+	role->service = SERVICE_INTERRUPTED;
+	record_interruption(role, lost);
+}
