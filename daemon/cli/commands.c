@@ -89,14 +89,15 @@ static const struct subcommand table[] = {
      command_history, "show what happened on this member, and who asked for it",
      "Reads the journal of this member, also while no daemon runs. With --json, prints its lines "
      "as\nfailoverd(8) describes them under JOURNAL."},
-    {"timeline", "[ROLE]", 1U << OPTION_RUN_DIR | 1U << OPTION_SINCE | 1U << OPTION_JSON, 0, 1,
+    {"timeline", "[ROLE]",
+     1U << OPTION_RUN_DIR | 1U << OPTION_SINCE | 1U << OPTION_JSON | 1U << OPTION_ALL, 0, 1,
      command_timeline, "print what happened on all members, as one journal",
-     "The last lines of the journal of each member that answers, each with the name of its member "
-     "and\nin the order in which things happened, also where clocks differ."},
+     "Commands, failures, lost members and changes of owner, in the order in which they "
+     "happened, even\nif clocks differ. With --all, every line of the journals, including votes."},
     {"why", "ROLE", 1U << OPTION_STATE_DIR | 1U << OPTION_RUN_DIR | 1U << OPTION_AT, 1, 1,
      command_why, "explain the last takeover, move, failure or outage of a role",
-     "From the journal of this member, also while no daemon runs. Asks the member that knows the "
-     "cause,\nor prints its name."},
+     "The whole outage, from the journals of all members that answer; from that of this member "
+     "alone\nwhile no daemon runs."},
     {"move", "ROLE [NODE]", TAKES_CLIENT | 1U << OPTION_WAIT | UINT64_C(1) << OPTION_HOME, 1, 2,
      command_move, "move a role to NODE, or to the best other node",
      "Refused before anything stops when the target cannot take the role. With --wait, "

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * At most what two files have room for: JOURNAL_FILE_BYTES.
+ * At most what two files have room for, JOURNAL_FILE_BYTES, and JOURNAL_TAIL_BYTES of each other
+ * member.
  */
 #include "daemon/cli/entries.h"
 
@@ -10,8 +11,8 @@
 #include "daemon/cli/view_values.h"
 #include "daemon/journal/read.h"
 
-/* Two clocks are compared to half a round trip. */
-enum { COMPARED_MS = 20 };
+/* Times are rounded to milliseconds. */
+enum { ROUNDING_US = 2000 };
 
 static enum code add(struct entries *entries, const struct journal_entry *entry,
                      struct error *error)
@@ -31,19 +32,13 @@ static enum code add(struct entries *entries, const struct journal_entry *entry,
 	return CODE_OK;
 }
 
-static bool is_about(const struct journal_entry *entry, const char *role)
-{
-	return entry->role[0] == '\0' || strcmp(entry->role, role) == 0;
-}
-
 static void correct_times(struct entries *entries, const struct dates *dates, int64_t ahead_ms)
 {
 	for (size_t i = 0; i < entries->count; i++)
 		entries->items[i].time_ms = dates_find(dates, &entries->items[i]) - ahead_ms;
 }
 
-enum code entries_read(struct entries *entries, const char *state_dir, const char *role,
-                       struct error *error)
+enum code entries_read(struct entries *entries, const char *state_dir, struct error *error)
 {
 	struct journal_reader *reader;
 	struct journal_entry entry;
@@ -54,8 +49,7 @@ enum code entries_read(struct entries *entries, const char *state_dir, const cha
 		return code;
 	while (code == CODE_OK && journal_reader_next(reader, &entry)) {
 		dates_look(&dates, &entry);
-		if (is_about(&entry, role))
-			code = add(entries, &entry, error);
+		code = add(entries, &entry, error);
 	}
 	journal_reader_close(reader);
 	dates_look_now(&dates);
@@ -63,66 +57,59 @@ enum code entries_read(struct entries *entries, const char *state_dir, const cha
 	return code;
 }
 
-enum code entries_take(struct entries *entries, const cJSON *document, const char *role,
-                       int64_t ahead_ms, struct error *error)
+int64_t entries_ahead_ms(const cJSON *member)
 {
+	const double ahead_us = view_number(member, "clock_ahead_us");
+	const double doubt_us = view_number(member, "round_trip_us") / 2 + ROUNDING_US;
+
+	return ahead_us > doubt_us || ahead_us < -doubt_us ? (int64_t)(ahead_us / 1000) : 0;
+}
+
+static enum code take(struct entries *entries, const cJSON *member, struct error *error)
+{
+	const cJSON *line, *document = view_get(member, "document");
 	struct journal_entry entry;
 	struct dates dates = {0};
 	enum code code = CODE_OK;
-	const cJSON *line;
 
 	cJSON_ArrayForEach(line, view_get(document, "lines"))
 	{
 		const char *text = cJSON_GetStringValue(line);
 
-		if (code == CODE_OK && text != NULL && journal_decode(text, strlen(text), &entry) &&
-		    is_about(&entry, role))
+		if (code == CODE_OK && text != NULL && journal_decode(text, strlen(text), &entry))
 			code = add(entries, &entry, error);
 	}
 	entries_find_dates(document, &dates);
-	correct_times(entries, &dates, ahead_ms);
+	correct_times(entries, &dates, entries_ahead_ms(member));
 	return code;
 }
 
-/* Moves the last entry, a command, to its place. It keeps no time of a clock that the others do not
- * have: see entry_ms_between. */
-static void place_last(struct entries *entries)
+static bool is_later(const struct journal_entry *a, const struct journal_entry *b)
 {
-	struct journal_entry *last = &entries->items[entries->count - 1], moved = *last;
-
-	while (last > entries->items && last[-1].time_ms > moved.time_ms - COMPARED_MS) {
-		last[0] = last[-1];
-		last--;
-		if (last->time_ms < moved.time_ms)
-			moved.time_ms = last->time_ms;
-	}
-	moved.incarnation = 0;
-	moved.clock_ms = moved.time_ms;
-	*last = moved;
+	return a->time_ms != b->time_ms ? a->time_ms > b->time_ms
+	                                : strcmp(a->member, b->member) > 0;
 }
 
-enum code entries_add_commands(struct entries *entries, const cJSON *document, int64_t ahead_ms,
-                               struct error *error)
+/* From the back, in place; each journal keeps its order. */
+enum code entries_merge(struct entries *entries, const cJSON *member, struct error *error)
 {
-	struct journal_entry entry;
-	struct dates dates = {0};
-	enum code code = CODE_OK;
-	const cJSON *line;
+	struct entries other = {0};
+	enum code code = take(&other, member, error);
+	size_t old = entries->count, left = other.count;
 
-	entries_find_dates(document, &dates);
-	cJSON_ArrayForEach(line, view_get(document, "lines"))
-	{
-		const char *text = cJSON_GetStringValue(line);
+	for (size_t i = 0; code == CODE_OK && i < other.count; i++)
+		code = add(entries, &other.items[i], error);
+	if (code != CODE_OK)
+		entries->count = old;
+	while (code == CODE_OK && left > 0) {
+		struct journal_entry *place = &entries->items[old + left - 1];
 
-		if (code != CODE_OK || text == NULL ||
-		    !journal_decode(text, strlen(text), &entry) ||
-		    strcmp(entry.event, "command") != 0)
-			continue;
-		entry.time_ms = dates_find(&dates, &entry) - ahead_ms;
-		code = add(entries, &entry, error);
-		if (code == CODE_OK)
-			place_last(entries);
+		if (old > 0 && is_later(&entries->items[old - 1], &other.items[left - 1]))
+			*place = entries->items[--old];
+		else
+			*place = other.items[--left];
 	}
+	entries_free(&other);
 	return code;
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The journal of a member in memory, with the right times: from the files of this host, or as
- * another member has sent it. Knows no event.
+ * The journals of the members in memory, as one and with the right times: from the files of this
+ * host, and as other members have sent them. Knows no event.
  */
 #pragma once
 
@@ -18,20 +18,16 @@ struct entries {
 	size_t count, room;
 };
 
-/* Adds the entries about `role` and about none. Codes of journal_reader_open, CODE_SYSTEM without
- * memory. */
-enum code entries_read(struct entries *entries, const char *state_dir, const char *role,
-                       struct error *error);
-/* The same from the document `journal` of a member whose clock is `ahead_ms` ahead of the one here.
- * CODE_SYSTEM without memory. */
-enum code entries_take(struct entries *entries, const cJSON *document, const char *role,
-                       int64_t ahead_ms, struct error *error);
-/* Puts the commands that were typed on another member, from such a document, where they belong
- * between these entries. Others know who typed them, but not when by the clock here: they come
- * before what happened at the same time. */
-enum code entries_add_commands(struct entries *entries, const cJSON *document, int64_t ahead_ms,
-                               struct error *error);
+/* Reads the journal of this host into empty `entries`. Codes of journal_reader_open, CODE_SYSTEM
+ * without memory. */
+enum code entries_read(struct entries *entries, const char *state_dir, struct error *error);
+/* Merges the journal of one of the "members" of `gather` into them. The result does not depend on
+ * which journal came first. CODE_SYSTEM without memory. */
+enum code entries_merge(struct entries *entries, const cJSON *member, struct error *error);
 void entries_free(struct entries *entries);
 
-/* Only the dates of such a document. */
+/* How far the clock of such a member is ahead; 0 unless the comparison proves a difference, so that
+ * all members tell the same times where the clocks agree. */
+int64_t entries_ahead_ms(const cJSON *member);
+/* Only the dates of its "document". */
 void entries_find_dates(const cJSON *document, struct dates *dates);

@@ -102,7 +102,7 @@ static const struct option table[OPTIONS] = {
                     offsetof(struct options, out)},
     [OPTION_JSON] = {"--json", NULL, NULL, "print JSON, as failoverd(8) describes",
                      offsetof(struct options, json)},
-    [OPTION_ALL] = {"--all", NULL, NULL, "every member, as the daemons there see it",
+    [OPTION_ALL] = {"--all", NULL, NULL, "check: every member; timeline: every line",
                     offsetof(struct options, all)},
     [OPTION_WATCH] = {"--watch", NULL, NULL, "follow the changes until interrupted",
                       offsetof(struct options, watch)},

@@ -13,6 +13,7 @@
 #include "daemon/cli/moment.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/journal/entry.h"
+#include "daemon/journal/news.h"
 #include "proto/limits.h"
 
 /* A whole journal over a slow link. */
@@ -35,6 +36,8 @@ struct timeline {
 	struct strand strands[MEMBERS_MAX];
 	const char *role; /* NULL: all */
 	int64_t since;
+	bool is_all; /* with what only explains how the members came to agree */
+	struct news news;
 };
 
 /* Damaged lines are skipped, as the first often is: the rest of the journal stays where it is. */
@@ -114,7 +117,7 @@ static void begin(struct timeline *timeline, const cJSON *members)
 		entries_find_dates(view_get(member, "document"), &strand->dates);
 		strand->line =
 		    cJSON_GetArrayItem(view_get(view_get(member, "document"), "lines"), 0);
-		strand->ahead_ms = (int64_t)(view_number(member, "clock_ahead_us") / 1000);
+		strand->ahead_ms = entries_ahead_ms(member);
 		advance(timeline, strand);
 		timeline->count++;
 	}
@@ -135,6 +138,7 @@ static void print_all(struct timeline *timeline, bool is_json)
 {
 	struct strand *next = find_next(timeline);
 	char zone[ZONE_BYTES];
+	bool has_printed = false;
 	int width = 0;
 
 	for (unsigned i = 0; i < timeline->count; i++) {
@@ -142,19 +146,21 @@ static void print_all(struct timeline *timeline, bool is_json)
 
 		width = length > width ? length : width;
 	}
-	if (next == NULL)
-		(void)fprintf(stderr, "failoverd: timeline: the journals have no such entries\n");
-	if (next != NULL && !is_json) {
-		moment_zone(next->entry.time_ms, zone);
-		(void)printf("Times are in %s.\n", zone);
-	}
-	for (; next != NULL; next = find_next(timeline)) {
+	for (; next != NULL; advance(timeline, next), next = find_next(timeline)) {
+		if (!timeline->is_all && !news_take(&timeline->news, &next->entry))
+			continue;
+		if (!has_printed && !is_json) {
+			moment_zone(next->entry.time_ms, zone);
+			(void)printf("Times are in %s.\n", zone);
+		}
+		has_printed = true;
 		if (is_json)
 			(void)puts(next->text);
 		else
 			print_entry(next, width);
-		advance(timeline, next);
 	}
+	if (!has_printed)
+		(void)fprintf(stderr, "failoverd: timeline: the journals have no such entries\n");
 }
 
 enum exit_code command_timeline(const struct options *options)
@@ -168,6 +174,7 @@ enum exit_code command_timeline(const struct options *options)
 	if (timeline == NULL)
 		return EXIT_REFUSED;
 	timeline->role = options->operand_count > 0 ? options->operands[0] : NULL;
+	timeline->is_all = options->all;
 	if (options->moment != NULL &&
 	    moment_parse(options->moment, moment_now(), &timeline->since, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: timeline: --since: %s\n", error.text);

@@ -1,167 +1,192 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd why`: the last thing that happened to a role, from the journal of this member; if
- * another one knows the cause better, also from the journal there.
+ * `failoverd why`: the last outage of a role, from the journals of all members that answer.
  */
 #include "daemon/journal/why.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <uv.h>
 
 #include "daemon/cli/entries.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/moment.h"
 #include "daemon/cli/view_values.h"
 
-/* For the answers of all members. */
-enum { LIMIT_MS = 1000 };
+enum {
+	/* For the answers of all members. One that is unreachable is not waited for. */
+	LIMIT_MS = 10000,
+	/* A member sends the same copy of its journal for so long: see remote/documents.c. */
+	KEPT_MS = 1100,
+};
 
 struct telling {
 	const struct options *options;
-	int64_t at;
-	char self[NAME_BYTES];  /* whose journal it is; a copy, as entries move when they grow */
+	struct why_question question;
+	bool is_stale;          /* a journal was read before it was asked for */
+	char self[NAME_BYTES];  /* a copy, as entries move when they grow */
+	char owner[NAME_BYTES]; /* likewise */
 	struct entries entries; /* owned */
 	struct why why;         /* borrows from them */
 };
 
-/* Adds the commands of all members but the one whose entries these are. */
-static void add_commands(struct entries *entries, const cJSON *members, const char *writer)
+static bool is_older(const cJSON *member, int64_t ms)
 {
+	const char *line = view_text(view_get(member, "document"), "now", "");
+	struct journal_entry now;
+
+	return journal_decode(line, strlen(line), &now) &&
+	       now.time_ms - entries_ahead_ms(member) < ms;
+}
+
+/* NULL: no daemon answers, or it is not the one whose journal was read. */
+static cJSON *ask(const struct telling *telling, const char *document, const char *members)
+{
+	const struct gather_question question = {"why", document, members, span_ms(LIMIT_MS)};
+	cJSON *found = NULL;
+	struct error error;
+
+	if (gather_quietly(telling->options->run_dir, &question, &found, &error) == CODE_OK &&
+	    strcmp(view_text(found, "self", ""), telling->self) == 0)
+		return found;
+	cJSON_Delete(found);
+	return NULL;
+}
+
+/* The files of this host reach further back than what members send each other. */
+static enum code read_journals(struct telling *telling, struct error *error)
+{
+	struct entries *entries = &telling->entries;
+	const int64_t asked_ms = moment_now();
 	const cJSON *member;
+	int answers = 0;
 
-	cJSON_ArrayForEach(member, members)
+	entries_free(entries);
+	enum code code = entries_read(entries, telling->options->state_dir, error);
+	if (code != CODE_OK || entries->count == 0)
+		return code;
+	memcpy(telling->self, entries->items[entries->count - 1].member, sizeof telling->self);
+	cJSON *found = ask(telling, "journal", NULL);
+
+	cJSON_ArrayForEach(member, view_get(found, "members"))
 	{
-		const int64_t ahead_ms = (int64_t)(view_number(member, "clock_ahead_us") / 1000);
-
-		if (strcmp(view_text(member, "name", ""), writer) != 0)
-			(void)entries_add_commands(entries, view_get(member, "document"), ahead_ms,
-			                           NULL);
+		answers += view_is(member, "ok");
+		if (code != CODE_OK || strcmp(view_text(member, "name", ""), telling->self) == 0)
+			continue;
+		code = entries_merge(entries, member, error);
+		telling->is_stale |= is_older(member, asked_ms);
 	}
+	telling->question.is_running = found != NULL;
+	telling->question.is_majority =
+	    2 * answers > cJSON_GetArraySize(view_get(found, "members"));
+	cJSON_Delete(found);
+	return code;
 }
 
-/* The owner before knows why it let go. */
-static void ask_owner_before(struct telling *telling, const cJSON *members)
+/* The daemon may know of an owner whose journal is missing or behind. */
+static void ask_for_owner(struct telling *telling)
 {
-	const char *role = telling->options->operands[0], *name = telling->why.asks;
-	const cJSON *member = view_named(members, name);
-	const int64_t ahead_ms = (int64_t)(view_number(member, "clock_ahead_us") / 1000);
-	struct entries entries = {0};
-	struct why why;
+	cJSON *found = ask(telling, "status", telling->self);
+	const cJSON *status =
+	    view_get(view_named(view_get(found, "members"), telling->self), "document");
+	const cJSON *role = view_named(view_get(status, "roles"), telling->question.role);
+	const char *phase = view_text(role, "phase", "");
 
-	if (entries_take(&entries, view_get(member, "document"), role, ahead_ms, NULL) == CODE_OK) {
-		add_commands(&entries, members, name);
-		if (why_tell_same(entries.items, entries.count, role, telling->at, &telling->why,
-		                  &why))
-			why_learn(&telling->why, &why);
-	}
-	entries_free(&entries);
-}
-
-/* Who gave a command is written down where it was typed. What cannot be asked leaves the cause as
- * it is known here. */
-static void ask_others(struct telling *telling)
-{
-	const struct gather_question question = {"why", "journal", NULL, span_ms(LIMIT_MS)};
-	const char *role = telling->options->operands[0];
-	const char *self = telling->self;
-	const cJSON *members;
-	cJSON *found = NULL;
-	struct error error;
-
-	if (gather_quietly(telling->options->run_dir, &question, &found, &error) != CODE_OK)
-		return;
-	/* Else the journal is that of another host. */
-	if (strcmp(view_text(found, "self", ""), self) == 0) {
-		members = view_get(found, "members");
-		add_commands(&telling->entries, members, self);
-		(void)why_tell(telling->entries.items, telling->entries.count, role, telling->at,
-		               &telling->why);
-		if (telling->why.asks[0] != '\0')
-			ask_owner_before(telling, members);
-	}
+	(void)snprintf(telling->owner, sizeof telling->owner, "%s", view_text(role, "owner", ""));
+	telling->question.is_unheard = strcmp(phase, "unknown") == 0;
+	if (telling->question.is_unheard || strcmp(phase, "up") == 0)
+		telling->question.owner = telling->owner;
 	cJSON_Delete(found);
 }
 
-/* The journal has no entry for an owner that only the passive witness shows. */
-static void ask_for_unheard_owner(struct telling *telling)
+static bool tell(struct telling *telling)
 {
-	const char *role = telling->options->operands[0];
-	const char *self = telling->self;
-	const struct gather_question question = {"why", "status", self, span_ms(LIMIT_MS)};
-	cJSON *found = NULL;
-	struct error error;
-
-	if (gather_quietly(telling->options->run_dir, &question, &found, &error) != CODE_OK)
-		return;
-	const cJSON *status = view_get(view_named(view_get(found, "members"), self), "document");
-	const cJSON *now = view_named(view_get(status, "roles"), role);
-
-	if (strcmp(view_text(now, "phase", ""), "unknown") == 0)
-		why_add_unheard_owner(&telling->why, role, view_text(now, "owner", "?"));
-	cJSON_Delete(found);
+	telling->question.now_ms = moment_now();
+	if (telling->options->moment == NULL)
+		telling->question.at_ms = INT64_MAX;
+	return why_tell(telling->entries.items, telling->entries.count, &telling->question,
+	                &telling->why);
 }
 
-static void print_why(const struct why *why, const char *role)
+static void print_steps(const struct steps *steps, int64_t began_ms, const char *role)
 {
 	const size_t head = strlen(role);
-	char time[MOMENT_BYTES], zone[ZONE_BYTES];
+	int width = 0;
 
-	moment_format(why->time_ms, time);
-	moment_zone(why->time_ms, zone);
-	(void)printf("%s\n\n%s %s\n", why->cause, time, zone);
-	for (unsigned i = 0; i < why->count; i++) {
-		const struct journal_entry *entry = why->lines[i].entry;
+	for (unsigned i = 0; i < steps->count; i++)
+		if ((int)strlen(steps->entries[i]->member) > width)
+			width = (int)strlen(steps->entries[i]->member);
+	for (unsigned i = 0; i < steps->count; i++) {
+		const struct journal_entry *entry = steps->entries[i];
 		const char *text = entry->text;
 
 		/* The role is known. */
 		if (strncmp(text, role, head) == 0 && strncmp(text + head, ": ", 2) == 0)
 			text += head + 2;
-		(void)printf("%+9" PRId64 " ms  %s%s%s%s\n", why->lines[i].ms, text,
-		             entry->user[0] != '\0' ? " (by " : "", entry->user,
-		             entry->user[0] != '\0' ? ")" : "");
+		if (i == STEPS_MAX / 2 && steps->left_out > 0)
+			(void)printf("%12s  %zu more lines: see `failoverd timeline %s`\n", "...",
+			             steps->left_out, role);
+		(void)printf("%+9" PRId64 " ms  %-*s  %s%s%s%s\n", entry->time_ms - began_ms, width,
+		             entry->member, text, entry->user[0] != '\0' ? " (by " : "",
+		             entry->user, entry->user[0] != '\0' ? ")" : "");
 	}
-	if (why->outage[0] != '\0')
-		(void)printf("\n%s\n", why->outage);
-	if (why->more[0] != '\0')
-		(void)printf("%s%s\n", why->outage[0] == '\0' ? "\n" : "", why->more);
+}
+
+static void print_why(const struct why *why, const char *role)
+{
+	const char *const ends[] = {why->outage, why->attempts, why->more};
+	char time[MOMENT_BYTES], zone[ZONE_BYTES];
+	const char *gap = "\n";
+
+	moment_format(why->time_ms, time);
+	moment_zone(why->time_ms, zone);
+	(void)printf("%s\n\n%s %s\n", why->cause, time, zone);
+	print_steps(&why->steps, why->time_ms, role);
+	for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
+		if (ends[i][0] == '\0')
+			continue;
+		(void)printf("%s%s\n", gap, ends[i]);
+		gap = "";
+	}
 }
 
 static enum exit_code explain(struct telling *telling)
 {
-	const char *role = telling->options->operands[0];
+	const char *role = telling->question.role;
 	struct error error;
+	enum code code = read_journals(telling, &error);
 
-	if (entries_read(&telling->entries, telling->options->state_dir, role, &error) != CODE_OK) {
+	if (code == CODE_OK && telling->is_stale && !(tell(telling) && telling->why.is_whole)) {
+		uv_sleep(KEPT_MS);
+		code = read_journals(telling, &error);
+	}
+	if (code != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: why: %s\n", error.text);
 		return EXIT_REFUSED;
 	}
-	if (!why_tell(telling->entries.items, telling->entries.count, role, telling->at,
-	              &telling->why)) {
-		(void)fprintf(
-		    stderr,
-		    "failoverd: why: nothing happened to a role %s, as far as the journal "
-		    "of this member reaches\n",
-		    role);
+	if (tell(telling) && !telling->why.is_whole)
+		ask_for_owner(telling);
+	if (!tell(telling)) {
+		(void)fprintf(stderr,
+		              "failoverd: why: nothing happened to a role %s, as far as the "
+		              "journals reach\n",
+		              role);
 		return EXIT_REFUSED;
 	}
-	(void)snprintf(telling->self, sizeof telling->self, "%s", telling->entries.items[0].member);
-	if (telling->why.asks[0] != '\0')
-		ask_others(telling);
-	if (telling->why.kind == INCIDENT_DOWN && telling->options->moment == NULL)
-		ask_for_unheard_owner(telling);
 	print_why(&telling->why, role);
 	return EXIT_DONE;
 }
 
 enum exit_code command_why(const struct options *options)
 {
-	struct telling telling = {.options = options, .at = moment_now()};
+	struct telling telling = {.options = options, .question.role = options->operands[0]};
 	struct error error;
 	enum exit_code result;
 
-	if (options->moment != NULL &&
-	    moment_parse(options->moment, telling.at, &telling.at, &error) != CODE_OK) {
+	telling.question.self = telling.self;
+	if (options->moment != NULL && moment_parse(options->moment, moment_now(),
+	                                            &telling.question.at_ms, &error) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: why: --at: %s\n", error.text);
 		return EXIT_USAGE;
 	}

@@ -9,10 +9,10 @@
 #include <string.h>
 
 enum {
-	/* What led to the end of a lease happened at most so long before it. */
-	NEAR_MS = 10000,
 	/* Between a command and what it does. */
 	COMMAND_MS = 30000,
+	/* Two clocks are compared to half a round trip. */
+	COMPARED_MS = 20,
 };
 
 static void say(struct cause *cause, const char *format, ...) __attribute__((format(printf, 2, 3)));
@@ -26,15 +26,25 @@ static void say(struct cause *cause, const char *format, ...)
 	va_end(arguments);
 }
 
-static size_t index_of(const struct incident *incident, const struct journal_entry *entry)
+/* The last such entry of the owner before `entry`. */
+static const struct journal_entry *own_last(const struct incident *incident,
+                                            const struct journal_entry *entry, const char *event)
 {
-	return (size_t)(entry - incident->entries);
+	return incident_last(incident, incident_index(incident, entry),
+	                     (struct wanted_entry){event, incident->from, NULL});
+}
+
+static const struct journal_entry *own_next(const struct incident *incident,
+                                            const struct journal_entry *entry, const char *event)
+{
+	return incident_next(incident, incident_index(incident, entry),
+	                     (struct wanted_entry){event, incident->from, NULL});
 }
 
 static bool is_near(const struct journal_entry *earlier, const struct journal_entry *later,
                     int64_t ms)
 {
-	return earlier != NULL && earlier <= later && entry_ms_between(earlier, later) <= ms;
+	return earlier != NULL && earlier <= later && later->time_ms - earlier->time_ms <= ms;
 }
 
 static bool is_later(const struct journal_entry *entry, const struct journal_entry *than)
@@ -52,80 +62,85 @@ static const char *after_name(const char *text)
 /* --- operators */
 
 /* What was typed last and has to do with the entry; NULL: nothing is known. `about`: the role or
- * the node that it names; `asked`: the entry that names the member where it was typed, if one does.
- * The commands of other members may stand among the entries, see why.h. */
+ * the node that it names, NULL: any; `asked_on`: the member where it was typed, "": any. */
 static const struct journal_entry *command_before(const struct incident *incident,
                                                   const struct journal_entry *entry,
                                                   const char *verb, const char *about,
-                                                  const struct journal_entry *asked)
+                                                  const char *asked_on)
 {
-	const struct journal_entry *first = incident->entries + incident->first;
-	for (const struct journal_entry *at = entry; at > first; at--) {
+	const struct journal_entry *at = entry, *end = incident->entries + incident->count;
+	while (at < end && at->time_ms <= entry->time_ms + COMPARED_MS)
+		at++;
+	for (; at > incident->entries && at[-1].time_ms >= entry->time_ms - COMMAND_MS; at--) {
 		const struct journal_entry *command = at - 1;
-		if (!is_near(command, entry, COMMAND_MS))
-			return NULL;
 		if (entry_is(command, "command") && strcmp(command->reason, verb) == 0 &&
-		    (asked->asked_on[0] == '\0' || strcmp(command->member, asked->asked_on) == 0) &&
-		    (strcmp(command->role, about) == 0 || strcmp(command->peer, about) == 0))
+		    (asked_on[0] == '\0' || strcmp(command->member, asked_on) == 0) &&
+		    (about == NULL || strcmp(command->role, about) == 0 ||
+		     strcmp(command->peer, about) == 0))
 			return command;
 	}
 	return NULL;
 }
 
-/* "moved by root, on w1"; `asked`: the entry that names the member; `command`: as above. */
+/* "moved by root, on w1"; `asked`: the entry that the command caused; the rest as above. */
 static void say_who(struct cause *cause, const struct incident *incident, const char *did,
-                    const struct journal_entry *asked, const struct journal_entry *command)
+                    const struct journal_entry *asked, const char *verb, const char *about)
 {
-	const char *where = asked->asked_on[0] != '\0' ? asked->asked_on
-	                    : command != NULL          ? command->member
-	                                               : incident->self;
-	cause->is_certain = command != NULL && command->user[0] != '\0';
-	say(cause, "%s by %s", did, cause->is_certain ? command->user : "an operator");
-	if (asked->asked_on[0] != '\0' || command != NULL)
-		say(cause, ", on %s", where);
-	if (strcmp(where, incident->self) != 0)
-		cause->knows_more = where;
+	const struct journal_entry *command =
+	    command_before(incident, asked, verb, about, asked->asked_on);
+	cause->command = command;
+	cause->asked_on = command != NULL ? command->member : asked->asked_on;
+	say(cause, "%s by %s", did,
+	    command != NULL && command->user[0] != '\0' ? command->user : "an operator");
+	if (cause->asked_on[0] != '\0')
+		say(cause, ", on %s", cause->asked_on);
 }
 
-/* --- as its owner saw it */
+/* --- from the journal of its owner */
 
 static void say_move(struct cause *cause, const struct incident *incident,
                      const struct journal_entry *loss)
 {
-	const size_t end = index_of(incident, loss);
-	const struct journal_entry *paused = incident_last(incident, end, "paused", NULL);
-	const struct journal_entry *resumed = incident_last(incident, end, "resumed", NULL);
-	if (!is_later(paused, resumed)) {
-		say_who(cause, incident, "it was moved", loss,
-		        command_before(incident, loss, "move", incident->role, loss));
+	struct incident whole = *incident;
+	whole.first = 0; /* a node can be paused while the role starts */
+	const struct journal_entry *paused = own_last(&whole, loss, "paused");
+	if (!is_later(paused, own_last(&whole, loss, "resumed"))) {
+		say_who(cause, incident, "it was moved", loss, "move", incident->role);
 		return;
 	}
-	say(cause, "%s was ", incident->self);
-	say_who(cause, incident, "drained", paused,
-	        command_before(incident, loss, "pause", incident->self, paused));
+	say(cause, "%s was ", incident->from);
+	say_who(cause, incident, "drained", paused, "pause", incident->from);
 }
 
 static void say_stop(struct cause *cause, const struct incident *incident,
                      const struct journal_entry *loss)
 {
-	const struct journal_entry *wanted =
-	    incident_last(incident, index_of(incident, loss), "wanted", NULL);
-	const struct journal_entry *asked = wanted == NULL ? loss : wanted;
-	say_who(cause, incident, "it was stopped", asked,
-	        command_before(incident, loss, "stop", incident->role, asked));
+	const struct journal_entry *wanted = own_last(incident, loss, "wanted");
+	say_who(cause, incident, "it was stopped", wanted == NULL ? loss : wanted, "stop",
+	        incident->role);
+}
+
+/* Whether its resource had failed before in the same ownership. */
+static bool failed_before(const struct incident *incident, const struct journal_entry *failed)
+{
+	for (const struct journal_entry *entry = incident->entries; entry < failed; entry++)
+		if (entry_is(entry, "resource-failed") && entry->epoch == failed->epoch &&
+		    strcmp(entry->role, failed->role) == 0 &&
+		    strcmp(entry->resource, failed->resource) == 0)
+			return true;
+	return false;
 }
 
 static void say_failure(struct cause *cause, const struct incident *incident,
                         const struct journal_entry *loss)
 {
-	const size_t end = index_of(incident, loss);
-	const struct journal_entry *failed = incident_last(incident, end, "resource-failed", NULL);
-	say(cause, "it failed on %s", incident->self);
+	const struct journal_entry *failed = own_last(incident, loss, "resource-failed");
+	while (failed != NULL && !entry_is_failure(failed))
+		failed = own_last(incident, failed, "resource-failed");
+	say(cause, "it failed on %s", incident->from);
 	if (failed == NULL)
 		return;
-	if (journal_number(failed, "silent_ms") > 0)
-		cause->loss = failed;
-	if (incident_failed_before(incident, failed))
+	if (failed_before(incident, failed))
 		say(cause, ", and its restarts were used up");
 	say(cause, ": %s", failed->text);
 }
@@ -133,9 +148,8 @@ static void say_failure(struct cause *cause, const struct incident *incident,
 static void say_unfit(struct cause *cause, const struct incident *incident,
                       const struct journal_entry *loss)
 {
-	const struct journal_entry *unable =
-	    incident_last(incident, index_of(incident, loss), "unable", NULL);
-	say(cause, "%s cannot run it", incident->self);
+	const struct journal_entry *unable = own_last(incident, loss, "unable");
+	say(cause, "%s cannot run it", incident->from);
 	if (unable != NULL)
 		say(cause, ": %s", after_name(after_name(unable->text)));
 }
@@ -143,8 +157,12 @@ static void say_unfit(struct cause *cause, const struct incident *incident,
 static void say_shutdown(struct cause *cause, const struct incident *incident,
                          const struct journal_entry *loss)
 {
-	const char *how = incident_crash_loop(incident, loss) ? "kept crashing" : "was shut down";
-	say(cause, "the daemon on %s %s", incident->self, how);
+	struct incident whole = *incident;
+	whole.first = 0;
+	const struct journal_entry *started = own_last(&whole, loss, "daemon-started");
+	const bool is_loop = started != NULL && strcmp(started->reason, "crash-loop") == 0;
+	say(cause, "the daemon on %s %s", incident->from,
+	    is_loop ? "kept crashing" : "was shut down");
 }
 
 /* What is said of it in the log. */
@@ -155,17 +173,7 @@ static void say_reason(struct cause *cause, const struct incident *incident,
 	say(cause, "%s", after_name(after_name(loss->text)));
 }
 
-static const struct {
-	const char *reason;
-	void (*say)(struct cause *cause, const struct incident *incident,
-	            const struct journal_entry *loss);
-} releases[] = {
-    {"move", say_move},   {"stop", say_stop},         {"failed", say_failure},
-    {"unfit", say_unfit}, {"shutdown", say_shutdown}, {"", say_reason},
-};
-
-static void say_start(struct cause *cause, const struct incident *incident,
-                      const struct journal_entry *started)
+static void say_start(struct cause *cause, const struct journal_entry *started)
 {
 	static const struct {
 		const char *reason, *before, *after;
@@ -179,113 +187,189 @@ static void say_start(struct cause *cause, const struct incident *incident,
 	size_t i = 0;
 	while (starts[i].reason[0] != '\0' && strcmp(starts[i].reason, started->reason) != 0)
 		i++;
-	say(cause, "%s%s%s", starts[i].before, incident->self, starts[i].after);
+	say(cause, "%s%s%s", starts[i].before, started->member, starts[i].after);
 }
 
-/* Who has a majority of the voters and does not notice is cut off one way: the others do not hear
- * it. */
+/* An owner that hears the voters and gets no votes is cut off one way. */
 static void say_lease_over(struct cause *cause, const struct incident *incident,
                            const struct journal_entry *loss)
 {
-	const size_t end = index_of(incident, loss);
-	const struct journal_entry *started = incident_last(incident, end, "daemon-started", NULL);
-	const struct journal_entry *paused = incident_last(incident, end, "process-paused", NULL);
-	const struct journal_entry *stood = incident_last(incident, end, "clock-stood", NULL);
-	const struct journal_entry *back = incident_next(incident, end, "quorum-back", NULL);
-	const struct journal_entry *lost = incident_next(incident, end, "member-lost", NULL);
-	const struct journal_entry *one_way = incident_next(incident, end, "member-one-way", NULL);
-	const struct journal_entry *votes = incident_next(incident, end, "last-votes", NULL);
-	/* A start or a pause before the last renewal did no harm. */
-	const int64_t silent_ms = journal_number(loss, "silent_ms");
-	const bool was_paused = is_near(paused, loss, silent_ms);
-	if (is_near(started, loss, silent_ms < NEAR_MS ? silent_ms : NEAR_MS)) {
-		say_start(cause, incident, started);
-	} else if (was_paused || is_near(stood, loss, NEAR_MS)) {
-		say(cause, "%s stood still: %s", incident->self,
-		    (was_paused ? paused : stood)->text);
-	} else if (votes != NULL && votes->epoch == loss->epoch &&
-	           strcmp(votes->reason, "late") == 0) {
+	const char *from = incident->from;
+	const struct journal_entry *started = incident_restart(incident);
+	const struct journal_entry *absent = incident_absent_voter(incident);
+	const struct journal_entry *paused = incident_pause(incident);
+	const struct journal_entry *back = own_next(incident, loss, "quorum-back");
+	const struct journal_entry *lost = own_next(incident, loss, "member-lost");
+	const struct journal_entry *one_way = own_next(incident, loss, "member-one-way");
+	if (started != NULL) {
+		say_start(cause, started);
+	} else if (paused != NULL) {
+		say(cause, "%s stood still: %s", from, paused->text);
+	} else if (incident_votes_were_late(incident)) {
 		say(cause,
 		    "the timing is too short: votes reached %s too late for its lease of %u ms; "
 		    "see `failoverd check --timing`",
-		    incident->self, (unsigned)journal_number(votes, "lease_ms"));
+		    from,
+		    (unsigned)journal_number(own_next(incident, loss, "last-votes"), "lease_ms"));
+	} else if (absent != NULL) {
+		say(cause, "%s lost its quorum: ", from);
+		say_start(cause, absent);
 	} else if (one_way != NULL && (back == NULL || one_way < back)) {
 		say(cause,
 		    "the network of %s worked one way only: the others did not hear it, although "
 		    "it heard them",
-		    incident->self);
-	} else if (is_near(incident_last(incident, end, "member-lost", NULL), loss, NEAR_MS) ||
+		    from);
+	} else if (is_near(own_last(incident, loss, "member-lost"), loss, INCIDENT_NEAR_MS) ||
 	           (lost != NULL && (back == NULL || lost < back))) {
-		say(cause, "%s was cut off from the other members", incident->self);
+		say(cause, "%s was cut off from the other members", from);
 	} else {
-		say(cause, "%s had no quorum: the others did not hear it, or not in time",
-		    incident->self);
+		say(cause, "%s had no quorum: the others did not hear it, or not in time", from);
 	}
 }
 
-static void say_own_loss(struct cause *cause, const struct incident *incident,
-                         const struct journal_entry *loss)
+static void say_release(struct cause *cause, const struct incident *incident,
+                        const struct journal_entry *releasing)
 {
-	cause->loss = loss;
-	if (entry_is(loss, "lease-over")) {
-		say_lease_over(cause, incident, loss);
-		return;
-	}
-	if (entry_is(loss, "stalled")) {
-		say(cause, "its resources on %s did not answer any more", incident->self);
-		return;
-	}
+	static const struct {
+		const char *reason;
+		void (*say)(struct cause *cause, const struct incident *incident,
+		            const struct journal_entry *loss);
+	} releases[] = {
+	    {"move", say_move},   {"stop", say_stop},         {"failed", say_failure},
+	    {"unfit", say_unfit}, {"shutdown", say_shutdown}, {"", say_reason},
+	};
 	size_t i = 0;
-	while (releases[i].reason[0] != '\0' && strcmp(releases[i].reason, loss->reason) != 0)
+	while (releases[i].reason[0] != '\0' && strcmp(releases[i].reason, releasing->reason) != 0)
 		i++;
-	releases[i].say(cause, incident, loss);
+	releases[i].say(cause, incident, releasing);
 }
 
-/* The first one: a forced release may follow an orderly one. */
-static const struct journal_entry *own_loss(const struct incident *incident)
+/* `entry`: with which the owner stops the role, or begins to. */
+static void say_decision(struct cause *cause, const struct incident *incident,
+                         const struct journal_entry *entry)
 {
-	static const char *const events[] = {"releasing", "lease-over", "stalled"};
-	const struct journal_entry *first = NULL;
-	for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
-		const struct journal_entry *found =
-		    incident_next(incident, incident->first, events[i], NULL);
-		if (found != NULL && index_of(incident, found) <= incident->turn &&
-		    (first == NULL || found < first))
-			first = found;
-	}
-	return first;
-}
-
-static void explain_as_owner(struct cause *cause, const struct incident *incident)
-{
-	const struct journal_entry *loss = own_loss(incident);
-	const struct journal_entry *started =
-	    incident_last(incident, incident->turn, "daemon-started", NULL);
-	if (loss != NULL)
-		say_own_loss(cause, incident, loss);
-	else if (started != NULL)
-		say_start(cause, incident, started);
+	if (entry_is(entry, "releasing"))
+		say_release(cause, incident, entry);
+	else if (entry_is(entry, "restarting"))
+		say_who(cause, incident, "it was restarted", entry, "restart", NULL);
+	else if (entry_is(entry, "stalled"))
+		say(cause, "its resources on %s did not answer any more", incident->from);
+	else if (entry_is(entry, "lease-over"))
+		say_lease_over(cause, incident, entry);
 	else
-		say(cause, "another node won it at a higher epoch");
+		say_reason(cause, incident, entry);
 }
 
-/* --- as another member saw it */
-
-static void say_silence(struct cause *cause, const struct incident *incident,
-                        const struct journal_entry *lost)
+/* Whether the text ends a clause with "of ROLE", as in "only on the node of db; next is beta". */
+static bool names_role(const char *text, const char *role)
 {
+	const size_t length = strlen(role);
+	for (const char *at = text; length > 0 && (at = strstr(at, " of ")) != NULL; at += 4)
+		if (strncmp(at + 4, role, length) == 0 &&
+		    (at[4 + length] == '\0' || at[4 + length] == ';'))
+			return true;
+	return false;
+}
+
+/* What befell the role for whose sake `entry` stops this one; NULL: nothing, or it is not known. */
+static const struct journal_entry *find_leader(const struct incident *incident,
+                                               const struct journal_entry *entry)
+{
+	static const char *const events[] = {"releasing", "lease-over", "stalled", "restarting",
+	                                     NULL};
+	const bool is_shared = strcmp(entry->reason, "shared") == 0;
+	if (!is_shared && strcmp(entry->reason, "leader") != 0 &&
+	    strcmp(entry->reason, "constraint") != 0)
+		return NULL;
+	for (const struct journal_entry *at = entry; at-- > incident->entries;) {
+		if (!is_near(at, entry, COMMAND_MS))
+			break;
+		if (strcmp(at->member, entry->member) != 0 || strcmp(at->role, entry->role) == 0)
+			continue;
+		const bool is_interruption =
+		    entry_is(at, "interrupted") &&
+		    (strcmp(at->reason, "failed") == 0 || strcmp(at->reason, "reload") == 0);
+		if (is_shared ? entry_is(at, "restarting") ||
+		                    (is_interruption && strcmp(at->resource, entry->resource) == 0)
+		              : names_role(entry->text, at->role) &&
+		                    (is_interruption || entry_is_any(at, events)))
+			return at;
+	}
+	return NULL;
+}
+
+/* The decision behind the first resource that stopped or failed. */
+static const struct journal_entry *find_decision(const struct incident *incident)
+{
+	const struct journal_entry *loss = incident->loss;
+	const struct journal_entry *before = own_last(incident, loss, "releasing");
+	const struct journal_entry *after = own_next(incident, loss, "releasing");
+	const struct journal_entry *restarting = own_last(incident, loss, "restarting");
+	if (entry_is(loss, "lease-over") || entry_is(loss, "stalled"))
+		return loss;
+	if (before != NULL && strcmp(loss->reason, "failed") != 0)
+		return before;
+	if (strcmp(loss->reason, "restart") == 0 && restarting != NULL)
+		return restarting;
+	if (after != NULL && incident_index(incident, after) < incident->end &&
+	    after->epoch == incident->epoch &&
+	    (strcmp(after->reason, loss->reason) == 0 || strcmp(loss->reason, "release") == 0))
+		return after;
+	return loss;
+}
+
+static void explain_by_owner(struct cause *cause, const struct incident *incident)
+{
+	const struct journal_entry *decision = find_decision(incident);
+	const struct journal_entry *leader = find_leader(incident, decision);
+	struct incident its = *incident;
+	if (incident->silence != NULL && !entry_is(decision, "lease-over")) {
+		say(cause, "%s was cut off from the other members", incident->from);
+	} else if (leader != NULL) {
+		its.role = leader->role;
+		its.loss = leader;
+		its.epoch = leader->epoch;
+		say(cause, "it stopped with %s: ", leader->role);
+		say_decision(cause, &its, leader);
+	} else {
+		say_decision(cause, incident, decision);
+	}
+}
+
+/* --- from the journals of the others */
+
+/* The last such entry about the owner, up to the first sign of the outage. */
+static const struct journal_entry *seen_last(const struct incident *incident, const char *event)
+{
+	return incident_last(incident, incident->sign + 1,
+	                     (struct wanted_entry){event, NULL, incident->from});
+}
+
+static void say_silence(struct cause *cause, const struct incident *incident)
+{
+	const struct journal_entry *lost = incident->silence;
 	const struct journal_entry *back =
-	    incident_next(incident, index_of(incident, lost), "member-back", incident->from);
-	cause->loss = lost;
-	cause->knows_more = back == NULL ? "" : incident->from;
+	    incident_next(incident, incident_index(incident, lost),
+	                  (struct wanted_entry){"member-back", lost->member, incident->from});
 	say(cause, "%s fell silent", incident->from);
-	if (back == NULL)
+	if (seen_last(incident, "found-off") != NULL &&
+	    seen_last(incident, "found-off")->time_ms >= incident->began.earliest_ms)
+		say(cause, ", and its fence agent found it powered off");
+	else if (back == NULL)
 		say(cause, ", and was not heard since: it has no power, hangs, or is cut off");
 	else if (journal_number(back, "incarnation") == journal_number(lost, "incarnation"))
 		say(cause, "; its daemon did not end, so its network was interrupted, or the host "
 		           "stood still");
 	else
-		say(cause, "; its daemon started anew later, so it or its host had failed");
+		say(cause, "; its daemon started again later, so it or its host had failed");
+}
+
+/* The word of `list_candidates` for a node, as in "web: nodes: alpha paused, beta ready". */
+static bool calls_node(const struct journal_entry *candidates, const char *node, const char *word)
+{
+	char said[2 * NAME_BYTES + JOURNAL_WORD_BYTES];
+	(void)snprintf(said, sizeof said, " %s %s", node, word);
+	return candidates != NULL && strstr(candidates->text, said) != NULL;
 }
 
 static void say_hand_over(struct cause *cause, const struct incident *incident)
@@ -294,104 +378,76 @@ static void say_hand_over(struct cause *cause, const struct incident *incident)
 		const char *word, *text;
 	} reasons[] = {
 	    {"failed-here", "it failed on %s"},
+	    {"unreachable", "%s was not heard in time"},
 	    {"paused", "%s was drained"},
 	    {"leaving", "the daemon on %s was shut down"},
 	    {"resource-unfit", "%s cannot run it"},
 	    {"not-heard-on-network", "%s was not heard on the network of its address"},
 	    {"constraint", "another role does not allow it on %s"},
 	};
-	const struct journal_entry *candidates =
-	    incident_last(incident, incident->turn + 1, "candidates", NULL);
-	const struct journal_entry *turn = &incident->entries[incident->turn];
-	const struct journal_entry *drained =
-	    command_before(incident, turn, "pause", incident->from, turn);
-	const struct journal_entry *moved =
-	    command_before(incident, turn, "move", incident->role, turn);
-	cause->knows_more = incident->from;
-	if (drained != NULL) {
+	const struct journal_entry *sign = &incident->entries[incident->sign];
+	const struct journal_entry *candidates = incident_last(
+	    incident, incident->sign, (struct wanted_entry){"candidates", NULL, NULL});
+	if (command_before(incident, sign, "pause", incident->from, "") != NULL) {
 		say(cause, "%s was ", incident->from);
-		say_who(cause, incident, "drained", turn, drained);
+		say_who(cause, incident, "drained", sign, "pause", incident->from);
 		return;
 	}
 	for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
-		if (!entry_calls_node(candidates, incident->from, reasons[i].word))
+		if (!calls_node(candidates, incident->from, reasons[i].word))
 			continue;
 		const char *gap = strstr(reasons[i].text, "%s");
 		say(cause, "%.*s%s%s", (int)(gap - reasons[i].text), reasons[i].text,
 		    incident->from, gap + 2);
 		return;
 	}
-	if (moved != NULL)
-		say_who(cause, incident, "it was moved", turn, moved);
+	if (command_before(incident, sign, "move", incident->role, "") != NULL)
+		say_who(cause, incident, "it was moved", sign, "move", incident->role);
 	else
 		say(cause, "%s released it", incident->from);
 }
 
-static void explain_as_other(struct cause *cause, const struct incident *incident)
+static void explain_by_others(struct cause *cause, const struct incident *incident)
 {
-	const struct journal_entry *unowned = incident_first_unowned(incident);
-	/* What becomes of the owner after it has let go is not the cause. */
-	const size_t end = unowned != NULL && index_of(incident, unowned) < incident->turn
-	                       ? index_of(incident, unowned)
-	                       : incident->turn;
-	const char *from = incident->from;
-	const struct journal_entry *lost = incident_last(incident, end, "member-lost", from);
-	const struct journal_entry *back = incident_last(incident, end, "member-back", from);
-	const struct journal_entry *leaving = incident_last(incident, end, "member-leaving", from);
-	const struct journal_entry *one_way = incident_last(incident, end, "member-one-way", from);
-	/* It was fenced because of what is explained here: later, as a rule. */
-	const struct journal_entry *fenced =
-	    incident_last(incident, incident->turn, "fenced", from);
-	const struct journal_entry *off =
-	    incident_last(incident, incident->turn, "found-off", from);
-	if (is_later(leaving, back)) {
-		cause->knows_more = from;
-		say(cause, "the daemon on %s was shut down", from);
-	} else if (is_later(off, back)) {
-		cause->loss = off;
-		say(cause, "%s fell silent, and its fence agent found it powered off", from);
-	} else if (is_later(lost, back)) {
-		say_silence(cause, incident, lost);
-		if (is_later(fenced, lost))
-			say(cause, "; it was fenced");
-	} else if (is_later(one_way, back)) {
-		cause->loss = one_way;
-		cause->knows_more = from;
-		say(cause, "%s was heard, but did not hear the others", from);
-	} else {
+	const struct journal_entry *started = incident_restart(incident);
+	const struct journal_entry *back = seen_last(incident, "member-back");
+	if (started != NULL)
+		say_start(cause, started);
+	else if (incident->silence != NULL)
+		say_silence(cause, incident);
+	else if (is_later(seen_last(incident, "member-leaving"), back))
+		say(cause, "the daemon on %s was shut down", incident->from);
+	else if (is_later(seen_last(incident, "member-one-way"), back))
+		say(cause, "%s was heard, but did not hear the others", incident->from);
+	else
 		say_hand_over(cause, incident);
-	}
 }
 
 /* --- all of them */
 
-static void explain_restart(struct cause *cause, const struct incident *incident)
-{
-	cause->loss = incident_last(incident, incident->turn + 1, "resource-failed", NULL);
-	if (cause->loss != NULL)
-		say(cause, "%s", cause->loss->text);
-}
-
-/* Why this node does not take it either. */
+/* What keeps a role down that no node is starting. */
 static void say_obstacle(struct cause *cause, const struct incident *incident)
 {
-	const struct journal_entry *turn = &incident->entries[incident->turn];
-	if (entry_is(turn, "unowned"))
-		say(cause, "; %s cannot acquire it: %s", incident->self,
-		    after_name(after_name(turn->text)));
+	const struct journal_entry *unowned =
+	    incident_last(incident, incident->end, (struct wanted_entry){"unowned", NULL, NULL});
+	if (is_later(unowned, incident->next) && strcmp(unowned->reason, "stopped") != 0)
+		say(cause, "; %s cannot acquire it: %s", unowned->member,
+		    after_name(after_name(unowned->text)));
 }
 
 void cause_find(const struct incident *incident, struct cause *cause)
 {
-	*cause = (struct cause){.knows_more = ""};
-	if (incident->kind == INCIDENT_RESTARTED)
-		explain_restart(cause, incident);
-	else if (incident->from[0] == '\0')
-		say(cause, "nobody owned it before, as far as this journal reaches");
-	else if (strcmp(incident->from, incident->self) == 0)
-		explain_as_owner(cause, incident);
+	const struct journal_entry *fenced = incident_last(
+	    incident, incident->end, (struct wanted_entry){"fenced", NULL, incident->from});
+	*cause = (struct cause){.asked_on = ""};
+	if (incident->from[0] == '\0')
+		say(cause, "it was not up before, as far as the journals reach");
+	else if (incident->loss != NULL)
+		explain_by_owner(cause, incident);
 	else
-		explain_as_other(cause, incident);
-	if (incident->kind == INCIDENT_DOWN && strcmp(incident->from, incident->self) != 0)
+		explain_by_others(cause, incident);
+	if (fenced != NULL && fenced->time_ms >= incident->began.earliest_ms)
+		say(cause, "; it was fenced");
+	if (!incident->is_over)
 		say_obstacle(cause, incident);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The cause of an incident in words, as the member that wrote the journal can know it. Pure.
+ * The cause of an outage in words, as far as the journals at hand tell it. Pure.
  */
 #pragma once
 
@@ -8,12 +8,11 @@
 
 enum { CAUSE_BYTES = 512 };
 
+/* All pointers are borrowed. */
 struct cause {
 	char text[CAUSE_BYTES];
-	/* The entry with which the role went down, as far as that was seen; NULL: it was not. */
-	const struct journal_entry *loss;
-	const char *knows_more; /* a member; "": none; borrowed */
-	bool is_certain;        /* nobody knows the cause better, although one may know more */
+	const struct journal_entry *command; /* that led to it; NULL: none is known */
+	const char *asked_on;                /* where one was typed; "": nowhere */
 };
 
 void cause_find(const struct incident *incident, struct cause *cause);

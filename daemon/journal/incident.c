@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An incident ends with a new owner, and reaches back to the beginning of the one before.
+ * The entries of one member are in the order in which it wrote them. Between members the order is
+ * only as good as their clocks.
  */
 #include "daemon/journal/incident.h"
 
-#include <stdio.h>
 #include <string.h>
 
 bool entry_is(const struct journal_entry *entry, const char *event)
@@ -12,211 +12,144 @@ bool entry_is(const struct journal_entry *entry, const char *event)
 	return strcmp(entry->event, event) == 0;
 }
 
-static bool is_any(const struct journal_entry *entry, const char *const *events)
+bool entry_is_any(const struct journal_entry *entry, const char *const *events)
 {
 	while (*events != NULL && !entry_is(entry, *events))
 		events++;
 	return *events != NULL;
 }
 
-int64_t entry_ms_between(const struct journal_entry *from, const struct journal_entry *to)
+const char *entry_owner(const struct journal_entry *entry)
 {
-	return from->incarnation == to->incarnation ? to->clock_ms - from->clock_ms
-	                                            : to->time_ms - from->time_ms;
+	return entry_is(entry, "owner-seen") ? entry->peer : entry->member;
 }
 
-static bool is_about(const struct incident *incident, const struct journal_entry *entry,
-                     const char *event, const char *peer)
+int64_t entry_last_heard_ms(const struct journal_entry *entry)
 {
-	return entry_is(entry, event) &&
+	return entry->time_ms - journal_number(entry, "silent_ms");
+}
+
+bool entry_is_failure(const struct journal_entry *entry)
+{
+	return entry_is(entry, "resource-failed") && journal_number(entry, "optional") == 0;
+}
+
+bool entry_is_fresh_start(const struct journal_entry *entry)
+{
+	if (entry_is(entry, "daemon-started"))
+		return strcmp(entry->reason, "power-lost") == 0 ||
+		       strcmp(entry->reason, "watchdog") == 0 || strcmp(entry->reason, "boot") == 0;
+	return entry_is(entry, "joined") && journal_number(entry, "abstains_ms") > 0;
+}
+
+size_t incident_index(const struct incident *incident, const struct journal_entry *entry)
+{
+	return (size_t)(entry - incident->entries);
+}
+
+static bool matches(const struct incident *incident, size_t index, struct wanted_entry wanted)
+{
+	const struct journal_entry *entry = &incident->entries[index];
+	return (wanted.event == NULL || entry_is(entry, wanted.event)) &&
 	       (entry->role[0] == '\0' || strcmp(entry->role, incident->role) == 0) &&
-	       (peer == NULL || strcmp(entry->peer, peer) == 0);
-}
-
-bool entry_calls_node(const struct journal_entry *candidates, const char *node, const char *word)
-{
-	char said[2 * NAME_BYTES + JOURNAL_WORD_BYTES];
-	(void)snprintf(said, sizeof said, " %s %s", node, word);
-	return candidates != NULL && strstr(candidates->text, said) != NULL;
+	       (wanted.member == NULL || strcmp(entry->member, wanted.member) == 0) &&
+	       (wanted.peer == NULL || strcmp(entry->peer, wanted.peer) == 0);
 }
 
 const struct journal_entry *incident_last(const struct incident *incident, size_t end,
-                                          const char *event, const char *peer)
+                                          struct wanted_entry wanted)
 {
 	for (size_t i = end; i > incident->first; i--)
-		if (is_about(incident, &incident->entries[i - 1], event, peer))
+		if (matches(incident, i - 1, wanted))
 			return &incident->entries[i - 1];
 	return NULL;
 }
 
 const struct journal_entry *incident_next(const struct incident *incident, size_t from,
-                                          const char *event, const char *peer)
+                                          struct wanted_entry wanted)
 {
 	for (size_t i = from; i < incident->count; i++)
-		if (is_about(incident, &incident->entries[i], event, peer))
+		if (matches(incident, i, wanted))
 			return &incident->entries[i];
 	return NULL;
 }
 
-static bool is_owner_news(const struct incident *incident, const struct journal_entry *entry)
+static const struct journal_entry *oldest_of(const struct incident *incident, const char *member)
 {
-	static const char *const events[] = {"acquired", "owner-seen", NULL};
-	return is_any(entry, events) && strcmp(entry->role, incident->role) == 0;
+	for (size_t i = 0; i < incident->count; i++)
+		if (strcmp(incident->entries[i].member, member) == 0)
+			return &incident->entries[i];
+	return NULL;
 }
 
-/* Each ownership begins with such an entry. After a restart the daemon may tell of one again. */
-static bool is_beginning(const struct incident *incident, size_t index)
+bool incident_has_journal(const struct incident *incident, const char *member)
 {
-	const struct journal_entry *entry = &incident->entries[index];
-	if (!is_owner_news(incident, entry))
-		return false;
-	for (size_t i = index; i > 0; i--)
-		if (is_owner_news(incident, &incident->entries[i - 1]))
-			return incident->entries[i - 1].epoch != entry->epoch;
-	return true;
+	return oldest_of(incident, member) != NULL;
 }
 
-/* A member without quorum sees no owner, although there may be one: if it hears of no other later,
- * there was. */
-bool incident_is_loss(const struct incident *incident, const struct journal_entry *entry)
+bool incident_is_cut(const struct incident *incident, const char *member, size_t index)
 {
-	static const char *const events[] = {"releasing", "lease-over", "stalled", "released",
-	                                     NULL};
-	const size_t index = (size_t)(entry - incident->entries);
-	if (entry_is(entry, "unowned"))
-		return strcmp(entry->reason, "no-quorum") != 0 ||
-		       incident_next(incident, index, "quorum-back", NULL) == NULL;
-	return is_any(entry, events);
+	const struct journal_entry *oldest = oldest_of(incident, member);
+	return oldest != NULL && oldest->sequence > 1 && incident_index(incident, oldest) > index;
 }
 
-const struct journal_entry *incident_first_unowned(const struct incident *incident)
+const struct journal_entry *incident_restart(const struct incident *incident)
 {
-	const struct journal_entry *unowned =
-	    incident_next(incident, incident->first, "unowned", NULL);
-	while (unowned != NULL && !incident_is_loss(incident, unowned))
-		unowned = incident_next(incident, (size_t)(unowned - incident->entries) + 1,
-		                        "unowned", NULL);
-	return unowned;
-}
-
-static const char *owner_of(const struct journal_entry *beginning)
-{
-	return entry_is(beginning, "acquired") ? beginning->member : beginning->peer;
-}
-
-/* The last thing until then that says that something happened; `count`: nothing does. */
-static size_t find_anchor(const struct incident *incident, int64_t at_ms)
-{
-	for (size_t i = incident->count; i > 0; i--) {
-		const struct journal_entry *entry = &incident->entries[i - 1];
-		if (entry->time_ms <= at_ms && strcmp(entry->role, incident->role) == 0 &&
-		    (is_beginning(incident, i - 1) || incident_is_loss(incident, entry) ||
-		     entry_is(entry, "resource-failed")))
-			return i - 1;
+	const struct wanted_entry start = {"daemon-started", incident->from, NULL};
+	const struct journal_entry *loss = incident->loss;
+	if (loss != NULL) {
+		/* An earlier one had time to renew the lease. */
+		const struct journal_entry *last =
+		    incident_last(incident, incident_index(incident, loss), start);
+		const int64_t since_ms = loss->time_ms - journal_number(loss, "silent_ms") / 2;
+		return last != NULL && last->time_ms >= since_ms ? last : NULL;
 	}
-	return incident->count;
+	for (size_t i = incident->first; i < incident->count; i++)
+		if (strcmp(incident->entries[i].member, incident->from) == 0 &&
+		    entry_is_fresh_start(&incident->entries[i]))
+			return incident_last(incident, i + 1, start);
+	return incident_next(incident, incident->sign, start);
 }
 
-/* From the anchor on: the next owner, if there is one. What was only restarted ends when it is up.
- */
-static void find_turn(struct incident *incident, size_t anchor)
+const struct journal_entry *incident_absent_voter(const struct incident *incident)
 {
-	bool is_lost = !entry_is(&incident->entries[anchor], "resource-failed");
-	incident->turn = anchor;
-	for (size_t i = anchor; i < incident->count; i++) {
+	const char *from = incident->from;
+	const size_t loss = incident_index(incident, incident->loss);
+	const int64_t heard_ms = entry_last_heard_ms(incident->loss);
+	for (size_t i = incident->first; i < incident->end; i++) {
 		const struct journal_entry *entry = &incident->entries[i];
-		if (strcmp(entry->role, incident->role) != 0)
+		const bool is_own = strcmp(entry->member, from) == 0;
+		if (entry->time_ms <= heard_ms)
 			continue;
-		is_lost = is_lost || incident_is_loss(incident, entry);
-		if (is_beginning(incident, i)) {
-			incident->kind = INCIDENT_MOVED;
-			incident->turn = i;
-			incident->to = owner_of(entry);
-			return;
-		}
-		if (!is_lost && entry_is(entry, "resource-up")) {
-			incident->kind = INCIDENT_RESTARTED;
-			incident->turn = i;
-			return;
-		}
-		if (incident_is_loss(incident, entry))
-			incident->turn = i;
+		if (is_own ? i > loss && entry_is(entry, "quorum-back")
+		           : entry_is(entry, "member-lost") && strcmp(entry->peer, from) == 0)
+			break;
+		if (!is_own && i > loss && entry_is(entry, "daemon-started"))
+			return entry;
 	}
-	incident->kind = is_lost ? INCIDENT_DOWN : INCIDENT_RESTARTED;
+	return NULL;
 }
 
-/* The last entry of the start that this member began with `beginning`. */
-static size_t end_of_start(const struct incident *incident, size_t beginning)
+const struct journal_entry *incident_pause(const struct incident *incident)
 {
-	size_t last = beginning;
-	if (!entry_is(&incident->entries[beginning], "acquired"))
-		return beginning;
-	for (size_t i = beginning; i < incident->count; i++) {
-		const struct journal_entry *entry = &incident->entries[i];
-		if (strcmp(entry->role, incident->role) != 0)
-			continue;
-		if (incident_is_loss(incident, entry) ||
-		    (i > beginning && is_owner_news(incident, entry)))
-			return last;
-		last = i;
-		if (entry_is(entry, "up"))
-			return i;
-	}
-	return last;
+	const struct journal_entry *loss = incident->loss;
+	const size_t end = incident_index(incident, loss);
+	const struct journal_entry *paused = incident_last(
+	    incident, end, (struct wanted_entry){"process-paused", incident->from, NULL});
+	const struct journal_entry *stood = incident_last(
+	    incident, end, (struct wanted_entry){"clock-stood", incident->from, NULL});
+	/* A pause before the last renewal did no harm, nor did a short one. */
+	if (paused != NULL &&
+	    loss->time_ms - paused->time_ms <= journal_number(loss, "silent_ms") / 2)
+		return paused;
+	return stood != NULL && loss->time_ms - stood->time_ms <= INCIDENT_NEAR_MS ? stood : NULL;
 }
 
-/* Whoever releases a role has owned it, even if the journal lacks how that began: it does not reach
- * back so far, or the daemon was killed before the disk had the entry. */
-static void find_owner_before(struct incident *incident)
+bool incident_votes_were_late(const struct incident *incident)
 {
-	static const char *const ends[] = {"releasing", "lease-over", NULL};
-	const struct journal_entry *end = NULL;
-	incident->from = "";
-	for (size_t i = incident->turn; i > 0; i--) {
-		const struct journal_entry *entry = &incident->entries[i - 1];
-		if (is_any(entry, ends) && strcmp(entry->role, incident->role) == 0) {
-			end = entry;
-			incident->from = entry->member;
-		}
-		if (!is_owner_news(incident, entry))
-			continue;
-		if (end == NULL || end->epoch <= entry->epoch)
-			incident->from = owner_of(entry);
-		incident->first = end_of_start(incident, i - 1) + 1;
-		return;
-	}
-}
-
-bool incident_find(const struct journal_entry *entries, size_t count, const char *role,
-                   int64_t at_ms, struct incident *incident)
-{
-	*incident = (struct incident){
-	    .entries = entries, .count = count, .role = role, .self = "", .to = ""};
-	const size_t anchor = find_anchor(incident, at_ms);
-	if (anchor == count)
-		return false;
-	incident->self = entries[anchor].member;
-	find_turn(incident, anchor);
-	find_owner_before(incident);
-	if (incident->kind == INCIDENT_RESTARTED)
-		incident->from = incident->to = incident->self;
-	incident->last = end_of_start(incident, incident->turn);
-	return true;
-}
-
-bool incident_failed_before(const struct incident *incident, const struct journal_entry *failed)
-{
-	const struct journal_entry *before = failed;
-	do
-		before = incident_last(incident, (size_t)(before - incident->entries),
-		                       "resource-failed", NULL);
-	while (before != NULL && strcmp(before->resource, failed->resource) != 0);
-	return before != NULL;
-}
-
-bool incident_crash_loop(const struct incident *incident, const struct journal_entry *entry)
-{
-	while (entry > incident->entries && !entry_is(entry, "daemon-started"))
-		entry--;
-	return strcmp(entry->reason, "crash-loop") == 0;
+	const struct journal_entry *votes =
+	    incident_next(incident, incident_index(incident, incident->loss),
+	                  (struct wanted_entry){"last-votes", incident->from, NULL});
+	return votes != NULL && votes->epoch == incident->epoch &&
+	       strcmp(votes->reason, "late") == 0;
 }

@@ -1,285 +1,218 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The cause comes from cause.c; here it gets its first sentence, the lines that led to it, and the
- * time that it took.
+ * outage.c finds the outage, cause.c its cause and steps.c its lines; here they become sentences.
  */
 #include "daemon/journal/why.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "daemon/journal/cause.h"
+#include "daemon/journal/outage.h"
 
 enum {
-	/* What belongs to a takeover happened within so long before it. */
-	LEAD_MS = 60 * 1000,
-	/* Failures that use up the restarts of a resource may be so far apart: 15m by default. */
-	FAILURES_MS = 15 * 60 * 1000,
+	/* A smaller doubt about the length of an outage is not mentioned. */
+	DOUBT_MS = 10,
+	/* Pairs of a resource and a node that the summary of the attempts names. */
+	PLACES_MAX = 8,
 };
 
-enum about {
-	ABOUT_ROLE,  /* that role */
-	ABOUT_OWNER, /* the owner before */
-	ABOUT_BACK,  /* the same, if it was missed since it had the role */
-	ABOUT_SELF,  /* this member, where it was the owner */
-	ABOUT_BOTH,  /* this member, or the role if one is named */
-	ABOUT_NEXT,  /* the owner after, if that is another member */
-};
-
-/* What is told. Everything else is in `history`. */
-static const struct told {
-	const char *event;
-	enum about about;
-	int64_t lead_ms; /* so long before the turn at most */
-} told[] = {
-    {"resource-failed", ABOUT_ROLE, FAILURES_MS},
-    {"probe-failed", ABOUT_ROLE, LEAD_MS},
-    {"unable", ABOUT_ROLE, LEAD_MS},
-    {"command", ABOUT_BOTH, LEAD_MS},
-    {"wanted", ABOUT_ROLE, LEAD_MS},
-    {"paused", ABOUT_SELF, LEAD_MS},
-    {"daemon-started", ABOUT_SELF, LEAD_MS},
-    {"process-paused", ABOUT_SELF, LEAD_MS},
-    {"clock-stood", ABOUT_SELF, LEAD_MS},
-    {"voters-too-slow", ABOUT_SELF, LEAD_MS},
-    {"quorum-lost", ABOUT_SELF, LEAD_MS},
-    {"member-lost", ABOUT_OWNER, LEAD_MS},
-    {"last-heartbeats", ABOUT_OWNER, LEAD_MS},
-    {"member-back", ABOUT_BACK, LEAD_MS},
-    {"member-one-way", ABOUT_OWNER, LEAD_MS},
-    {"member-leaving", ABOUT_OWNER, LEAD_MS},
-    {"fencing", ABOUT_ROLE, FAILURES_MS},
-    {"fenced", ABOUT_OWNER, FAILURES_MS},
-    {"fence-failed", ABOUT_OWNER, FAILURES_MS},
-    {"found-off", ABOUT_OWNER, LEAD_MS},
-    {"lease-over", ABOUT_ROLE, LEAD_MS},
-    {"last-votes", ABOUT_ROLE, LEAD_MS},
-    {"stalled", ABOUT_ROLE, LEAD_MS},
-    {"failed", ABOUT_ROLE, LEAD_MS},
-    {"releasing", ABOUT_ROLE, LEAD_MS},
-    {"resource-down", ABOUT_ROLE, LEAD_MS},
-    {"released", ABOUT_ROLE, LEAD_MS},
-    {"may-run", ABOUT_ROLE, LEAD_MS},
-    {"seeking", ABOUT_ROLE, LEAD_MS},
-    {"candidates", ABOUT_ROLE, LEAD_MS},
-    {"withdrawn", ABOUT_ROLE, LEAD_MS},
-    {"vote-granted", ABOUT_NEXT, LEAD_MS},
-    {"vote-refused", ABOUT_ROLE, LEAD_MS},
-    {"acquired", ABOUT_ROLE, LEAD_MS},
-    {"owner-seen", ABOUT_ROLE, LEAD_MS},
-    {"waiting", ABOUT_ROLE, LEAD_MS},
-    {"waited", ABOUT_ROLE, LEAD_MS},
-    {"resource-up", ABOUT_ROLE, LEAD_MS},
-    {"up", ABOUT_ROLE, LEAD_MS},
-    {"unowned", ABOUT_ROLE, FAILURES_MS},
-};
-
-static bool was_missed(const struct incident *incident, const struct journal_entry *back)
+__attribute__((format(__printf__, 2, 3))) static void say(char sentence[WHY_SENTENCE_BYTES],
+                                                          const char *format, ...)
 {
-	const size_t end = (size_t)(back - incident->entries);
-	return incident_last(incident, end, "member-lost", back->peer) != NULL ||
-	       incident_last(incident, end, "member-one-way", back->peer) != NULL ||
-	       incident_last(incident, end, "member-leaving", back->peer) != NULL;
+	const size_t used = strlen(sentence);
+	va_list arguments;
+	va_start(arguments, format);
+	(void)vsnprintf(sentence + used, WHY_SENTENCE_BYTES - used, format, arguments);
+	va_end(arguments);
 }
 
-static bool is_told(const struct incident *incident, const struct journal_entry *entry)
+static void say_span(char sentence[WHY_SENTENCE_BYTES], int64_t ms)
 {
-	const bool was_here = strcmp(incident->from, incident->self) == 0;
-	const bool is_role = strcmp(entry->role, incident->role) == 0;
-	const struct told *row = told, *end = told + sizeof told / sizeof told[0];
-	while (row < end && !entry_is(entry, row->event))
-		row++;
-	if (row == end ||
-	    entry_ms_between(entry, &incident->entries[incident->turn]) > row->lead_ms)
-		return false;
-	switch (row->about) {
-	case ABOUT_ROLE:
-		return is_role;
-	case ABOUT_OWNER:
-		return strcmp(entry->peer, incident->from) == 0;
-	case ABOUT_BACK:
-		return strcmp(entry->peer, incident->from) == 0 && was_missed(incident, entry);
-	case ABOUT_NEXT:
-		return is_role && strcmp(entry->peer, incident->to) == 0 &&
-		       strcmp(incident->to, incident->self) != 0;
-	case ABOUT_SELF:
-		return was_here;
-	case ABOUT_BOTH:
-		return is_role || entry->role[0] == '\0';
-	}
-	return false;
-}
-
-/* Without the older ones where there are too many. */
-static void add_lines(const struct incident *incident, struct why *why)
-{
-	size_t first = incident->last + 1;
-	for (; first > incident->first && why->count < WHY_LINES_MAX; first--)
-		why->count += is_told(incident, &incident->entries[first - 1]);
-	why->count = 0;
-	for (size_t i = first; i <= incident->last; i++) {
-		const struct journal_entry *entry = &incident->entries[i];
-		if (!is_told(incident, entry))
-			continue;
-		const struct journal_entry *zero = why->count == 0 ? entry : why->lines[0].entry;
-		why->lines[why->count++] = (struct why_line){entry_ms_between(zero, entry), entry};
-	}
-	why->time_ms = why->count > 0 ? why->lines[0].entry->time_ms
-	                              : incident->entries[incident->turn].time_ms;
-}
-
-/* Another node may own the role by now, and this member would not hear of it. */
-static bool is_cut_off(const struct incident *incident)
-{
-	const struct journal_entry *lost =
-	    incident_last(incident, incident->count, "quorum-lost", NULL);
-	return lost != NULL && incident_next(incident, (size_t)(lost - incident->entries),
-	                                     "quorum-back", NULL) == NULL;
-}
-
-static void write_cause(const struct incident *incident, const struct cause *cause, struct why *why)
-{
-	const char *role = incident->role, *from = incident->from, *to = incident->to;
-	const char *text = cause->text;
-	char *out = why->cause;
-	const size_t size = sizeof why->cause;
-	(void)snprintf(why->from, sizeof why->from, "%s", from);
-	if (incident->kind == INCIDENT_RESTARTED)
-		(void)snprintf(out, size, "%s stayed on %s, and was interrupted: %s", role, from,
-		               text);
-	else if (incident->kind == INCIDENT_DOWN && is_cut_off(incident))
-		(void)snprintf(out, size, "%s has no owner that %s knows of: %s", role,
-		               incident->self, text);
-	else if (incident->kind == INCIDENT_DOWN)
-		(void)snprintf(out, size, "%s is down: %s", role, text);
-	else if (from[0] == '\0')
-		(void)snprintf(out, size, "%s started on %s: %s", role, to, text);
-	else if (strcmp(from, to) == 0)
-		(void)snprintf(out, size, "%s was interrupted on %s: %s", role, to, text);
+	if (ms < 10000)
+		say(sentence, "%" PRId64 " ms", ms < 0 ? 0 : ms);
+	else if (ms < 600000)
+		say(sentence, "%" PRId64 ".%d s", ms / 1000, (int)(ms % 1000 / 100));
 	else
-		(void)snprintf(out, size, "%s went from %s to %s: %s", role, from, to, text);
+		say(sentence, "%" PRId64 " min", (ms + 30000) / 60000);
 }
 
-/* A member that was cut off or did not run hears of the next owner late: when that one had its
- * votes, it cannot tell. */
-static bool heard_late(const struct incident *incident, const struct journal_entry *loss)
+static int64_t middle_of(struct window window)
 {
-	const size_t index = (size_t)(loss - incident->entries);
-	const struct journal_entry *lost =
-	    incident_last(incident, incident->turn, "quorum-lost", NULL);
-	const struct journal_entry *back = incident_last(incident, index, "quorum-back", NULL);
-	const struct journal_entry *started =
-	    incident_last(incident, incident->turn, "daemon-started", NULL);
-	if (strcmp(incident->to, incident->self) == 0)
+	return window.earliest_ms + (window.latest_ms - window.earliest_ms) / 2;
+}
+
+static const char *last_owner(const struct incident *incident)
+{
+	return incident->next != NULL ? entry_owner(incident->next) : incident->from;
+}
+
+/* The status knows that the role is up where the journals cannot: on a node other than the last
+ * owner that they show, or on one whose journal is missing. */
+static bool is_up_elsewhere(const struct incident *incident, const struct why_question *question)
+{
+	return !incident->is_over && question->owner != NULL &&
+	       (strcmp(question->owner, last_owner(incident)) != 0 ||
+	        !incident_has_journal(incident, question->owner));
+}
+
+/* A member that is cut off, or has only just resumed, would not know of another owner. */
+static bool is_surely_down(const struct incident *incident, const struct why_question *question)
+{
+	const struct journal_entry *last = incident->next != NULL ? incident->next : incident->loss;
+	if (question->is_majority)
+		return true;
+	if (!question->is_running || last == NULL || strcmp(last->member, question->self) != 0)
 		return false;
-	return entry_is(loss, "lease-over") || (lost != NULL && (back == NULL || back < lost)) ||
-	       (started != NULL && started > loss);
+	for (; last < incident->entries + incident->count; last++)
+		if (strcmp(last->member, question->self) == 0 &&
+		    strcmp(last->role, incident->role) == 0 &&
+		    (entry_is(last, "lease-over") || entry_is(last, "released")))
+			return false;
+	return true;
 }
 
-static void write_wait(struct why *why, int64_t ms, bool is_up)
+static void write_cause(const struct incident *incident, const struct why_question *question,
+                        const struct cause *cause, char *out)
 {
-	(void)snprintf(why->outage, sizeof why->outage,
-	               "Clients waited up to %" PRId64
-	               " ms from the last successful probe until %s.",
-	               ms, is_up ? "the role was up" : "the next owner had its votes");
+	const char *role = incident->role, *from = incident->from, *to = last_owner(incident);
+	if (is_up_elsewhere(incident, question))
+		say(out, "%s is on %s now%s; before that", role, question->owner,
+		    question->is_unheard ? ", as the witness shows" : "");
+	else if (!incident->is_over && is_surely_down(incident, question))
+		say(out, "%s is down", role);
+	else if (!incident->is_over)
+		say(out, "%s has no owner that %s knows of", role, question->self);
+	else if (from[0] == '\0')
+		say(out, "%s started on %s", role, to);
+	else if (incident->next == NULL)
+		say(out, "%s stayed on %s, and was interrupted", role, from);
+	else if (strcmp(from, to) == 0)
+		say(out, "%s was interrupted on %s", role, to);
+	else
+		say(out, "%s went from %s to %s", role, from, to);
+	say(out, ": %s", cause->text);
 }
 
-/* From what this member saw first to what it saw last. */
-static void write_outage(const struct incident *incident, const struct cause *cause,
-                         struct why *why)
+static void write_outage(const struct incident *incident, const struct why_question *question,
+                         char *out)
 {
-	const struct journal_entry *end = &incident->entries[incident->last];
-	const bool is_up = entry_is(end, "up") || entry_is(end, "resource-up");
-	const struct journal_entry *loss =
-	    cause->loss != NULL ? cause->loss
-				: incident_last(incident, incident->turn, "seeking", NULL);
-	if (loss == NULL || incident->kind == INCIDENT_DOWN || incident->from[0] == '\0' ||
-	    heard_late(incident, loss))
+	static const char *const onsets[] = {
+	    [ONSET_UNKNOWN] = "the first sign of it",
+	    [ONSET_STOP] = "the first resource that stopped on ",
+	    [ONSET_CHECK] = "a failure between two checks on ",
+	    [ONSET_SILENCE] = "the loss of contact with ",
+	    [ONSET_LEASE] = "the end of the lease on ",
+	};
+	const bool is_over = incident->is_over, is_known = incident->onset != ONSET_UNKNOWN;
+	const struct window began = incident->began;
+	const struct window ended =
+	    is_over ? incident->ended : (struct window){question->now_ms, question->now_ms};
+	const int64_t doubt_ms =
+	    (began.latest_ms - began.earliest_ms + ended.latest_ms - ended.earliest_ms + 1) / 2;
+	/* A member that was away hears of the next owner long after that had its votes. */
+	if (is_over ? !incident->is_up
+	            : !is_surely_down(incident, question) || is_up_elsewhere(incident, question))
 		return;
-	const int64_t silent_ms = journal_number(loss, "silent_ms");
-	const int64_t ms = entry_ms_between(loss, end) + silent_ms;
-	why->up_ms = is_up ? end->time_ms : 0;
-	if (silent_ms > 0 && entry_is(loss, "resource-failed")) {
-		why->probed_ms = loss->time_ms - silent_ms;
-		/* A restart that is still under way has no end yet. */
-		if (end != loss)
-			write_wait(why, ms, is_up);
-		return;
+	say(out, "%s %s down for %s", incident->role, is_over ? "was" : "has been",
+	    is_known ? "" : "at least ");
+	say_span(out, middle_of(ended) - middle_of(began));
+	if (doubt_ms >= DOUBT_MS) {
+		say(out, ", give or take ");
+		say_span(out, doubt_ms);
 	}
-	(void)snprintf(why->outage, sizeof why->outage,
-	               "%s was down for %s%" PRId64 " ms, as seen from %s: from %s until %s.",
-	               incident->role, is_up && cause->loss != NULL ? "" : "at least ", ms,
-	               incident->self,
-	               silent_ms > 0                          ? "the last heartbeat"
-	               : cause->loss == NULL                  ? "the first request for votes"
-	               : incident->kind == INCIDENT_RESTARTED ? "the failure"
-	                                                      : "the beginning of its stop",
-	               is_up ? "it was up" : "the next owner had its votes");
+	say(out, ": %s %s%s", is_over ? "from" : "since", onsets[incident->onset],
+	    is_known ? incident->from : "");
+	if (is_over)
+		say(out, " until it was up on %s", last_owner(incident));
+	say(out, ".");
 }
 
-bool why_tell(const struct journal_entry *entries, size_t count, const char *role, int64_t at_ms,
-              struct why *why)
+/* No member can know whether clients were cut off from the owner too. */
+static void write_partition(const struct incident *incident, char *out)
+{
+	const struct journal_entry *loss = incident->loss;
+	if (incident->onset != ONSET_SILENCE || !incident->is_up || loss == NULL ||
+	    incident_index(incident, loss) >= incident->end || incident_pause(incident) != NULL)
+		return;
+	say(out, "\nClients that could still reach %s were served longer, and waited ",
+	    incident->from);
+	say_span(out, middle_of(incident->ended) - loss->time_ms);
+	say(out, ".");
+}
+
+/* "3 attempts to start it failed: app on beta (2 times), db on alpha." */
+static void write_attempts(const struct incident *incident, char *out)
+{
+	struct place {
+		const struct journal_entry *entry;
+		unsigned count;
+	} places[PLACES_MAX + 1] = {{0}};
+	unsigned count = 0;
+	for (size_t i = incident->sign + 1; i < incident->end; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		struct place *place = places;
+		if (!entry_is_failure(entry) || strcmp(entry->role, incident->role) != 0)
+			continue;
+		while (place < places + PLACES_MAX && place->entry != NULL &&
+		       (strcmp(place->entry->member, entry->member) != 0 ||
+		        strcmp(place->entry->resource, entry->resource) != 0))
+			place++;
+		*place = (struct place){entry, place->count + 1};
+		count++;
+	}
+	if (count == 0)
+		return;
+	say(out, "%u attempt%s to start it failed:", count, count == 1 ? "" : "s");
+	for (unsigned i = 0; i < PLACES_MAX && places[i].entry != NULL; i++) {
+		const struct journal_entry *entry = places[i].entry;
+		say(out, "%s %s on %s", i == 0 ? "" : ",",
+		    entry->resource[0] != '\0' ? entry->resource : "the hook", entry->member);
+		if (places[i].count > 1)
+			say(out, " (%u times)", places[i].count);
+	}
+	say(out, "%s.", places[PLACES_MAX].count > 0 ? ", and others" : "");
+}
+
+static void write_more(const struct incident *incident, const struct cause *cause, char *out)
+{
+	const char *const members[] = {incident->from, last_owner(incident), cause->asked_on};
+	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
+		bool is_named = members[i][0] == '\0' || incident_has_journal(incident, members[i]);
+		for (size_t j = 0; j < i; j++)
+			is_named = is_named || strcmp(members[i], members[j]) == 0;
+		if (!is_named)
+			say(out, "%s%s", out[0] == '\0' ? "Told without the journal of " : " or ",
+			    members[i]);
+	}
+	if (out[0] != '\0')
+		say(out, ", which could not be asked.");
+	if (incident->onset == ONSET_UNKNOWN &&
+	    incident_is_cut(incident, incident->from, incident->first))
+		say(out,
+		    "%sThe journal of %s, as far as it is at hand, does not reach back further.",
+		    out[0] != '\0' ? "\n" : "", incident->from);
+}
+
+bool why_tell(const struct journal_entry *entries, size_t count,
+              const struct why_question *question, struct why *why)
 {
 	struct incident incident;
 	struct cause cause;
 	memset(why, 0, sizeof *why);
-	if (!incident_find(entries, count, role, at_ms, &incident))
+	if (!outage_find(entries, count, question->role, question->at_ms, &incident))
 		return false;
 	cause_find(&incident, &cause);
-	write_cause(&incident, &cause, why);
-	add_lines(&incident, why);
-	write_outage(&incident, &cause, why);
-	why->kind = incident.kind;
-	if (incident.to[0] != '\0')
-		why->epoch = entries[incident.turn].epoch;
-	const char *knows = cause.knows_more;
-	if (!cause.is_certain && strcmp(knows, incident.self) != 0)
-		(void)snprintf(why->asks, sizeof why->asks, "%s", knows);
-	/* Who starts a role knows when it was up. */
-	if (knows[0] == '\0' && incident.to[0] != '\0')
-		knows = incident.to;
-	if (knows[0] != '\0' && strcmp(knows, incident.self) != 0)
-		(void)snprintf(why->more, sizeof why->more,
-		               "%s knows more: `failoverd why %s` there.", knows, role);
+	write_cause(&incident, question, &cause, why->cause);
+	why->time_ms = middle_of(incident.began);
+	steps_find(&incident, cause.command, &why->steps);
+	write_attempts(&incident, why->attempts);
+	if (incident.from[0] != '\0' || why->attempts[0] != '\0')
+		write_outage(&incident, question, why->outage);
+	write_partition(&incident, why->outage);
+	write_more(&incident, &cause, why->more);
+	why->is_whole = incident.is_up;
 	return true;
-}
-
-/* When the member heard of the owner with that epoch; INT64_MAX: it never did. */
-static int64_t time_of_owner(const struct journal_entry *entries, size_t count, const char *role,
-                             int64_t epoch)
-{
-	for (size_t i = 0; i < count; i++)
-		if ((entry_is(&entries[i], "acquired") || entry_is(&entries[i], "owner-seen")) &&
-		    strcmp(entries[i].role, role) == 0 && entries[i].epoch == epoch)
-			return entries[i].time_ms;
-	return INT64_MAX;
-}
-
-bool why_tell_same(const struct journal_entry *entries, size_t count, const char *role,
-                   int64_t at_ms, const struct why *known, struct why *why)
-{
-	if (known->epoch != 0)
-		at_ms = time_of_owner(entries, count, role, known->epoch);
-	return why_tell(entries, count, role, at_ms, why) && why->kind == known->kind &&
-	       why->epoch == known->epoch && strcmp(why->from, known->from) == 0;
-}
-
-void why_learn(struct why *why, const struct why *other)
-{
-	memcpy(why->cause, other->cause, sizeof why->cause);
-	if (other->probed_ms != 0 && why->up_ms > other->probed_ms)
-		write_wait(why, why->up_ms - other->probed_ms, true);
-}
-
-void why_add_unheard_owner(struct why *why, const char *role, const char *owner)
-{
-	const char *colon = strchr(why->cause, ':');
-	char text[WHY_SENTENCE_BYTES];
-	(void)snprintf(text, sizeof text,
-	               "%s is on %s now, as the witness shows; before that%.450s", role, owner,
-	               colon != NULL ? colon : " it was down");
-	memcpy(why->cause, text, sizeof text);
-	(void)snprintf(why->more, sizeof why->more, "%s knows more: `failoverd why %s` there.",
-	               owner, role);
 }

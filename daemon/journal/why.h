@@ -1,54 +1,40 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Why a role moved or was down, as a short story from the journal of one member: the cause, what
- * happened in its order, how long it took, and who knows more. Pure; decides nothing, and claims no
- * more than that member can know.
+ * The story of an outage, from the merged journals of the members: its cause, its steps, its length
+ * and the attempts that failed. Pure, so members that have the same journals tell the same story.
  */
 #pragma once
 
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "daemon/journal/incident.h"
+#include "daemon/journal/steps.h"
 
-enum {
-	WHY_LINES_MAX = 40, /* older ones are left out */
-	WHY_SENTENCE_BYTES = 640,
+enum { WHY_SENTENCE_BYTES = 704 };
+
+/* All pointers are borrowed. */
+struct why_question {
+	const char *role;
+	const char *self;      /* the member that was asked */
+	int64_t at_ms, now_ms; /* since 1970; the outage is the last that began until `at_ms` */
+	bool is_running;       /* its daemon has answered, so its journal is up to date */
+	bool is_majority;      /* most members have sent their journals, so none misses an owner */
+	const char *owner;     /* where the status says that the role is up; NULL: it does not */
+	bool is_unheard;       /* only the passive witness shows that owner */
 };
 
-struct why_line {
-	int64_t ms;                        /* since the first line */
-	const struct journal_entry *entry; /* borrowed */
-};
-
+/* A sentence that does not apply is "". */
 struct why {
 	char cause[WHY_SENTENCE_BYTES];
-	int64_t time_ms; /* of the first line, since 1970 */
-	unsigned count;
-	struct why_line lines[WHY_LINES_MAX];
-	char outage[WHY_SENTENCE_BYTES]; /* how long the role was down; "": it is not known here */
-	char more[WHY_SENTENCE_BYTES];   /* which member knows more; "": none */
-	char asks[NAME_BYTES];           /* which may know the cause better; "": none */
-	char from[NAME_BYTES];           /* the owner before; "": none is known */
-	enum incident_kind kind;
-	int64_t epoch; /* of the owner after; 0: there is none */
-	/* Since 1970, the last successful probe and when the role was up again; 0: not known. */
-	int64_t probed_ms, up_ms;
+	int64_t time_ms; /* when the outage began, since 1970 */
+	struct steps steps;
+	char outage[WHY_SENTENCE_BYTES];   /* how long the role was down */
+	char attempts[WHY_SENTENCE_BYTES]; /* which starts failed */
+	char more[WHY_SENTENCE_BYTES];     /* whose journal is missing or too short */
+	bool is_whole;                     /* the journals show the role up again */
 };
 
-/* What the journal of another member tells of the incident that *known is about. The times of its
- * entries are those of the same clock as `at_ms`. False: it does not tell of it. */
-bool why_tell_same(const struct journal_entry *entries, size_t count, const char *role,
-                   int64_t at_ms, const struct why *known, struct why *why);
-
-/* Takes from a result of why_tell_same what the other member knows better. */
-void why_learn(struct why *why, const struct why *other);
-
-/* The role that *why calls down has an owner, which only the passive witness shows. */
-void why_add_unheard_owner(struct why *why, const char *role, const char *owner);
-
-/* Explains what last happened to the role until `at_ms` (since 1970). `entries`: of one journal, in
- * their order, and perhaps the commands of other members among them; borrowed as long as *why is
- * used. False: nothing happened to it. */
-bool why_tell(const struct journal_entry *entries, size_t count, const char *role, int64_t at_ms,
-              struct why *why);
+/* `entries`: of all members, oldest first by one clock; borrowed as long as *why is used. False:
+ * nothing happened to the role. */
+bool why_tell(const struct journal_entry *entries, size_t count,
+              const struct why_question *question, struct why *why);

@@ -6,251 +6,286 @@
 #include "daemon/journal/why.h"
 
 #include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "daemon/journal/utc.h"
 #include "tests/suite.h"
 
-enum { ROWS_MAX = 8 };
+enum { LINES_MAX = 24, NOW_MS = 100000 };
 
-struct row {
-	int64_t ms;
-	const char *event, *peer, *reason, *asked_on, *text;
-	int64_t number; /* silent_ms, or the incarnation of `peer` */
-	const char *resource;
-};
+#define UP_ON_ALPHA  "0 alpha acquired 1", "9 alpha up 1"
+#define SEEN_ON_BETA "0 alpha owner-seen 1 peer=beta"
+#define EXITED       " resource=app :resource app: exited"
 
+/* A line is "MS MEMBER EVENT EPOCH KEY=VALUE... :TEXT"; with an epoch it is about web. */
 static const struct story {
-	struct row rows[ROWS_MAX];
-	const char *cause, *outage, *more;
+	const char *lines[LINES_MAX];
+	struct why_question question;
+	const char *cause, *outage, *attempts, *more; /* NULL: not compared */
 } stories[] = {
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {5000, "wanted", .asked_on = "w1"},
-                 {5001, "releasing", .reason = "stop"},
-                 {.ms = 5004, .event = "released"}},
+	.lines = {UP_ON_ALPHA, "5000 alpha wanted 1 asked_on=w1",
+                  "5001 alpha releasing 1 reason=stop", "5004 alpha released 1"},
+	.question = {.is_majority = true},
 	.cause = "web is down: it was stopped by an operator, on w1",
-	.more = "w1 knows more: `failoverd why web` there.",
+	.outage = "web has been down for 94.9 s: since the first resource that stopped on alpha.",
+	.more = "Told without the journal of w1, which could not be asked.",
     },
     {
 	/* That it had acquired the role never reached the disk. */
-	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
-                 {5000, "daemon-started", .reason = "crash-loop"},
-                 {5400, "releasing", .reason = "shutdown"},
-                 {.ms = 5410, .event = "owner-seen", .peer = "beta"}},
+	.lines = {SEEN_ON_BETA, "5000 alpha daemon-started 0 reason=crash-loop",
+                  "5400 alpha releasing 2 reason=shutdown", "5405 alpha released 2",
+                  "5410 alpha owner-seen 3 peer=beta"},
 	.cause = "web went from alpha to beta: the daemon on alpha kept crashing",
     },
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {5000, "process-paused", .text = "this process was not scheduled for 3000 ms"},
-                 {5000, "lease-over", .number = 3000},
-                 {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
-	.cause = "web went from alpha to beta: alpha stood still: this process was not scheduled "
-		 "for 3000 ms",
+	.lines = {UP_ON_ALPHA, "5000 alpha process-paused 0 :not scheduled for 3000 ms",
+                  "5000 alpha lease-over 1 silent_ms=3000", "5100 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: alpha stood still: not scheduled for 3000 ms",
 	.outage = "",
-	.more = "beta knows more: `failoverd why web` there.",
+	.more = "Told without the journal of beta, which could not be asked.",
     },
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {.ms = 5000, .event = "stalled"},
-                 {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
+	/* It has resumed, and has not heard the others yet. */
+	.lines = {UP_ON_ALPHA, "5000 alpha process-paused 0 :not scheduled for 3000 ms",
+                  "5000 alpha lease-over 1 silent_ms=3000"},
+	.question = {.is_running = true},
+	.cause = "web has no owner that alpha knows of: alpha stood still: not scheduled for "
+		 "3000 ms",
+	.outage = "",
+    },
+    {
+	/* What it writes when it resumes begins no other outage. */
+	.lines = {UP_ON_ALPHA, "2200 beta member-lost 0 peer=alpha silent_ms=200",
+                  "2300 beta acquired 2", "2310 beta up 2",
+                  "5000 alpha process-paused 0 :not scheduled for 3000 ms",
+                  "5000 alpha lease-over 1 silent_ms=3000", "5001 alpha released 1"},
+	.question = {.is_majority = true},
+	.cause = "web went from alpha to beta: alpha stood still: not scheduled for 3000 ms",
+	.outage = "web was down for 310 ms: from the loss of contact with alpha until it was up on "
+		  "beta.",
+	.more = "",
+    },
+    {
+	.lines = {UP_ON_ALPHA, "5000 alpha stalled 1", "5100 alpha owner-seen 2 peer=beta"},
 	.cause = "web went from alpha to beta: its resources on alpha did not answer any more",
     },
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {50, "unable", .text = "web: not possible here: resource ip: eth0 has no carrier"},
-                 {51, "releasing", .reason = "unfit", .peer = "beta"},
-                 {.ms = 60, .event = "owner-seen", .peer = "beta"}},
+	.lines = {UP_ON_ALPHA,
+                  "50 alpha unable 1 :web: not possible here: resource ip: eth0 has no carrier",
+                  "51 alpha releasing 1 reason=unfit", "52 alpha interrupted 1 reason=release",
+                  "60 alpha owner-seen 2 peer=beta"},
 	.cause =
 	    "web went from alpha to beta: alpha cannot run it: resource ip: eth0 has no carrier",
     },
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {50, "releasing", "beta", "failback",
-                  .text = "web: releasing at epoch 1: failback to a preferred node; next is beta"},
-                 {.ms = 60, .event = "owner-seen", .peer = "beta"}},
-	.cause = "web went from alpha to beta: failback to a preferred node; next is beta",
+	.lines = {UP_ON_ALPHA,
+                  "50 alpha releasing 1 reason=failback :web: releasing: failback; next is beta",
+                  "52 alpha interrupted 1 reason=release", "60 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: failback; next is beta",
     },
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {99999, "daemon-started", .reason = "power-lost"},
-                 {.ms = 99999, .event = "owner-seen", .peer = "beta"}},
+	.lines = {UP_ON_ALPHA, "99999 alpha daemon-started 0 reason=power-lost",
+                  "99999 alpha owner-seen 2 peer=beta"},
 	.cause = "web went from alpha to beta: alpha lost its power, crashed or was reset",
     },
     {
-	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
-                 {5000, "member-lost", "beta", .number = 200},
-                 {.ms = 5001, .event = "fencing", .peer = "beta"},
-                 {.ms = 6000, .event = "fenced", .peer = "beta"},
-                 {.ms = 6010, .event = "acquired"},
-                 {.ms = 6020, .event = "up"}},
+	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
+                  "6000 alpha fenced 0 peer=beta", "6010 alpha acquired 2", "6019 alpha up 2"},
 	.cause =
 	    "web went from beta to alpha: beta fell silent, and was not heard since: it has no "
 	    "power, hangs, or is cut off; it was fenced",
-	.outage = "web was down for 1220 ms, as seen from alpha: from the last heartbeat until it "
-		  "was up.",
+	.outage = "web was down for 1219 ms: from the loss of contact with beta until it was up on "
+		  "alpha.",
     },
     {
 	/* It is reported as lost only when its lease would have ended. */
-	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
-                 {5000, "found-off", "beta", .number = 700},
-                 {.ms = 5010, .event = "acquired"},
-                 {.ms = 5020, .event = "up"},
-                 {6300, "member-lost", "beta", .number = 2000}},
+	.lines = {SEEN_ON_BETA, "5000 alpha found-off 0 peer=beta silent_ms=700 interval_ms=100",
+                  "5010 alpha acquired 2", "5019 alpha up 2",
+                  "6300 alpha member-lost 0 peer=beta silent_ms=2000 interval_ms=100"},
 	.cause = "web went from beta to alpha: beta fell silent, and its fence agent found it "
 		 "powered off",
-	.outage = "web was down for 720 ms, as seen from alpha: from the last heartbeat until it "
-		  "was up.",
+	.outage = "web was down for 669 ms, give or take 50 ms: from the loss of contact with beta "
+		  "until it was up on alpha.",
     },
     {
-	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
-                 {5000, "member-lost", "beta", .number = 200},
-                 {.ms = 5001, .event = "quorum-lost"},
-                 {.ms = 90000, .event = "quorum-back"},
-                 {.ms = 90001, .event = "owner-seen", .peer = "w2"}},
+	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
+                  "5001 alpha quorum-lost 0", "90000 alpha quorum-back 0",
+                  "90001 alpha owner-seen 2 peer=w2"},
 	.cause = "web went from beta to w2: beta fell silent, and was not heard since: it has no "
 		 "power, hangs, or is cut off",
 	.outage = "",
     },
     {
-	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
-                 {5000, "member-lost", "beta", .number = 200},
-                 {.ms = 5001, .event = "quorum-lost"},
-                 {9000, "unowned", .reason = "no-quorum", .text = "web: no owner: no quorum"}},
+	.lines = {SEEN_ON_BETA, "5000 alpha member-lost 0 peer=beta silent_ms=200",
+                  "5001 alpha quorum-lost 0",
+                  "9000 alpha unowned 1 reason=no-quorum :web: no owner: no quorum"},
 	.cause = "web has no owner that alpha knows of: beta fell silent, and was not heard since: "
 		 "it has no power, hangs, or is cut off; alpha cannot acquire it: no quorum",
     },
     {
-	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
-                 {.ms = 5001, .event = "quorum-lost"},
-                 {9000, "unowned", .reason = "no-quorum", .text = "web: no owner: no quorum"},
-                 {.ms = 9900, .event = "quorum-back"}},
-	.cause = "web started on beta: nobody owned it before, as far as this journal reaches",
+	.lines = {SEEN_ON_BETA, "5001 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
+                  "9900 alpha quorum-back 0"},
+	.cause = "web started on beta: it was not up before, as far as the journals reach",
     },
     {
-	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
-                 {.ms = 5000, .event = "quorum-lost"},
-                 {9000, "unowned", .reason = "no-quorum", .text = "web: no owner: no quorum"},
-                 {.ms = 9900, .event = "quorum-back"},
-                 {20000, "member-lost", "beta", .number = 200},
-                 {.ms = 20500, .event = "acquired"},
-                 {.ms = 20510, .event = "up"}},
+	.lines = {SEEN_ON_BETA, "5000 alpha quorum-lost 0", "9000 alpha unowned 1 reason=no-quorum",
+                  "9900 alpha quorum-back 0", "20000 alpha member-lost 0 peer=beta silent_ms=200",
+                  "20500 alpha acquired 2", "20509 alpha up 2"},
 	.cause = "web went from beta to alpha: beta fell silent, and was not heard since: it has "
 		 "no power, hangs, or is cut off",
     },
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {5000, "releasing", .reason = "shutdown", .peer = "beta"},
-                 {.ms = 5004, .event = "released"},
-                 {95000, "daemon-started", .reason = "start"},
-                 {.ms = 95010, .event = "owner-seen", .peer = "beta"}},
+	.lines = {UP_ON_ALPHA, "5000 alpha releasing 1 reason=shutdown", "5004 alpha released 1",
+                  "95000 alpha daemon-started 0 reason=start",
+                  "95010 alpha owner-seen 2 peer=beta"},
 	.cause = "web went from alpha to beta: the daemon on alpha was shut down",
 	.outage = "",
     },
     {
-	.rows = {{.ms = 0, .event = "owner-seen", .peer = "beta"},
-                 {.ms = 5000, .event = "member-one-way", .peer = "beta"},
-                 {.ms = 5300, .event = "acquired"},
-                 {.ms = 5310, .event = "up"}},
+	.lines = {SEEN_ON_BETA, "5000 alpha member-one-way 0 peer=beta", "5300 alpha acquired 2",
+                  "5309 alpha up 2"},
 	.cause = "web went from beta to alpha: beta was heard, but did not hear the others",
     },
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {70, "resource-failed", .text = "resource app: exited with status 1; restart 1"},
-                 {.ms = 90, .event = "resource-up"}},
-	.cause = "web stayed on alpha, and was interrupted: resource app: exited with status 1; "
-		 "restart 1",
-	.outage = "web was down for 20 ms, as seen from alpha: from the failure until it was up.",
-    },
-    {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {700, "resource-failed", .text = "resource app: probe failed", .number = 300},
-                 {.ms = 720, .event = "resource-up"}},
-	.cause = "web stayed on alpha, and was interrupted: resource app: probe failed",
+	.lines = {UP_ON_ALPHA, "5070 alpha resource-failed 1" EXITED,
+                  "5070 alpha interrupted 1 reason=failed :web: interrupted: resource app: exited",
+                  "5090 alpha restored 1"},
+	.cause = "web stayed on alpha, and was interrupted: resource app: exited",
 	.outage =
-	    "Clients waited up to 320 ms from the last successful probe until the role was up.",
+	    "web was down for 20 ms: from the first resource that stopped on alpha until it was "
+	    "up on alpha.",
+	.attempts = "",
     },
     {
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {1000, "process-paused", .text = "this process was not scheduled for 110 ms"},
-                 {5000, "member-lost", "beta", .number = 200},
-                 {5000, "lease-over", .number = 200},
-                 {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
+	.lines = {UP_ON_ALPHA,
+                  "5700 alpha interrupted 1 reason=failed silent_ms=300 interval_ms=100",
+                  "5720 alpha restored 1"},
+	.outage = "web was down for 270 ms, give or take 50 ms: from a failure between two checks "
+		  "on alpha until it was up on alpha.",
+    },
+    {
+	.lines = {UP_ON_ALPHA, "1000 alpha process-paused 0",
+                  "5000 alpha member-lost 0 peer=beta silent_ms=200",
+                  "5000 alpha lease-over 1 silent_ms=200", "5100 beta acquired 2",
+                  "5110 beta up 2"},
 	.cause = "web went from alpha to beta: alpha was cut off from the other members",
+	.outage = "web was down for 310 ms: from the loss of contact with alpha until it was up on "
+		  "beta.\nClients that could still reach alpha were served longer, and waited "
+		  "110 ms.",
     },
     {
 	/* The new daemon had renewed the lease. */
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {1000, "daemon-started", .reason = "killed"},
-                 {5000, "member-lost", "beta", .number = 200},
-                 {5000, "lease-over", .number = 200},
-                 {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
+	.lines = {UP_ON_ALPHA, "1000 alpha daemon-started 0 reason=killed",
+                  "5000 alpha member-lost 0 peer=beta silent_ms=200",
+                  "5000 alpha lease-over 1 silent_ms=200", "5100 alpha owner-seen 2 peer=beta"},
 	.cause = "web went from alpha to beta: alpha was cut off from the other members",
     },
     {
+	/* It had not, and stops what it found before it says why. */
+	.lines = {UP_ON_ALPHA, "5000 alpha daemon-started 0 reason=killed",
+                  "5000 alpha interrupted 1 reason=release",
+                  "5000 alpha lease-over 1 silent_ms=400", "5100 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: the daemon on alpha was killed or crashed",
+    },
+    {
 	/* What was restarted is another resource. */
-	.rows = {{.ms = 0, .event = "acquired"},
-                 {.ms = 9, .event = "up"},
-                 {70, "resource-failed", .text = "resource app: exited", .resource = "app"},
-                 {90, "resource-up", .resource = "app"},
-                 {5000, "resource-failed", .text = "resource db: exited", .resource = "db"},
-                 {5001, "releasing", "beta", .reason = "failed"},
-                 {.ms = 5100, .event = "owner-seen", .peer = "beta"}},
-	.cause = "web went from alpha to beta: it failed on alpha: resource db: exited",
+	.lines = {UP_ON_ALPHA, "2070 alpha resource-failed 1 resource=db",
+                  "2070 alpha interrupted 1 reason=failed", "2090 alpha restored 1",
+                  "5000 alpha resource-failed 1" EXITED, "5000 alpha interrupted 1 reason=failed",
+                  "5001 alpha releasing 1 reason=failed", "5100 alpha owner-seen 2 peer=beta"},
+	.cause = "web went from alpha to beta: it failed on alpha: resource app: exited",
+    },
+    {
+	/* Neither an owner that never came up nor a program that ends at once ends an outage. */
+	.lines = {UP_ON_ALPHA, "5000 alpha resource-failed 1" EXITED,
+                  "5000 alpha interrupted 1 reason=failed", "5001 alpha releasing 1 reason=failed",
+                  "5002 alpha released 1", "5010 beta acquired 2",
+                  "5020 beta resource-failed 2 resource=db", "5030 beta released 2",
+                  "10000 alpha acquired 3", "10010 alpha up 3",
+                  "10050 alpha resource-failed 3" EXITED, "10050 alpha interrupted 3 reason=failed",
+                  "10060 alpha released 3", "20000 beta acquired 4",
+                  "20020 beta resource-failed 4 resource=db", "20030 beta released 4",
+                  "82600 beta acquired 5", "83000 beta up 5"},
+	.cause = "web went from alpha to beta: it failed on alpha: resource app: exited",
+	.outage = "web was down for 78.0 s: from the first resource that stopped on alpha until it "
+		  "was up on beta.",
+	.attempts = "3 attempts to start it failed: db on beta (2 times), app on alpha.",
+	.more = "",
+    },
+    {
+	/* The journal of beta begins in the middle of an attempt. */
+	.lines = {SEEN_ON_BETA, "20 beta released 1 seq=900", "5000 alpha acquired 2",
+                  "5009 alpha up 2"},
+	.outage = "web was down for at least 4989 ms: from the first sign of it until it was up on "
+		  "alpha.",
+	.more = "The journal of beta, as far as it is at hand, does not reach back further.",
     },
 };
 
-static size_t make_entries(const struct row *rows, struct journal_entry entries[ROWS_MAX])
+static void set_field(struct journal_entry *entry, const char *key, const char *value)
+{
+	if (strcmp(key, "peer") == 0)
+		journal_set(entry->peer, sizeof entry->peer, value);
+	else if (strcmp(key, "reason") == 0)
+		journal_set(entry->reason, sizeof entry->reason, value);
+	else if (strcmp(key, "asked_on") == 0)
+		journal_set(entry->asked_on, sizeof entry->asked_on, value);
+	else if (strcmp(key, "resource") == 0)
+		journal_set(entry->resource, sizeof entry->resource, value);
+	else if (strcmp(key, "seq") == 0)
+		entry->sequence = strtol(value, NULL, 10);
+	else
+		journal_add_number(entry, key, strtol(value, NULL, 10));
+}
+
+static size_t make_entries(const char *const *lines, struct journal_entry entries[LINES_MAX])
 {
 	size_t count = 0;
-	for (; count < ROWS_MAX && rows[count].event != NULL; count++) {
-		const struct row *row = &rows[count];
+	for (; count < LINES_MAX && lines[count] != NULL; count++) {
 		struct journal_entry *entry = &entries[count];
-		const bool has_role = strncmp(row->event, "member-", 7) != 0 &&
-		                      strncmp(row->event, "daemon-", 7) != 0 &&
-		                      strncmp(row->event, "process-", 8) != 0 &&
-		                      strncmp(row->event, "quorum-", 7) != 0 &&
-		                      strcmp(row->event, "found-off") != 0 &&
-		                      strcmp(row->event, "fenced") != 0;
-		*entry = (struct journal_entry){
-		    .time_ms = row->ms, .clock_ms = row->ms, .epoch = (int64_t)count + 1};
-		journal_set(entry->member, sizeof entry->member, "alpha");
-		journal_set(entry->event, sizeof entry->event, row->event);
-		journal_set(entry->role, sizeof entry->role, has_role ? "web" : "");
-		journal_set(entry->peer, sizeof entry->peer, row->peer == NULL ? "" : row->peer);
-		journal_set(entry->reason, sizeof entry->reason,
-		            row->reason == NULL ? "" : row->reason);
-		journal_set(entry->asked_on, sizeof entry->asked_on,
-		            row->asked_on == NULL ? "" : row->asked_on);
-		journal_set(entry->text, sizeof entry->text, row->text == NULL ? "" : row->text);
-		journal_set(entry->resource, sizeof entry->resource,
-		            row->resource == NULL ? "" : row->resource);
-		journal_add_number(entry, "silent_ms", row->number);
+		const char *line = lines[count];
+		char key[16], value[16];
+		int ms, epoch, used;
+		*entry = (struct journal_entry){0};
+		ck_assert_int_eq(sscanf(line, "%d %15s %23s %d%n", &ms, entry->member, entry->event,
+		                        &epoch, &used),
+		                 4);
+		entry->time_ms = ms;
+		entry->epoch = epoch;
+		journal_set(entry->role, sizeof entry->role, epoch != 0 ? "web" : "");
+		for (line += used; sscanf(line, " %15[a-z_]=%15s%n", key, value, &used) == 2;
+		     line += used)
+			set_field(entry, key, value);
+		journal_set(entry->text, sizeof entry->text, line[0] != '\0' ? line + 2 : "");
 	}
 	return count;
+}
+
+static bool tell(const struct story *story, const char *role, int64_t at_ms, struct why *why)
+{
+	struct journal_entry entries[LINES_MAX];
+	struct why_question question = story->question;
+	question.role = role;
+	question.self = "alpha";
+	question.at_ms = at_ms;
+	question.now_ms = NOW_MS;
+	return why_tell(entries, make_entries(story->lines, entries), &question, why);
 }
 
 START_TEST(each_cause_is_explained)
 {
 	const struct story *story = &stories[_i];
-	struct journal_entry entries[ROWS_MAX];
-	const size_t count = make_entries(story->rows, entries);
 	struct why why;
-	ck_assert(why_tell(entries, count, "web", INT64_MAX, &why));
-	ck_assert_str_eq(why.cause, story->cause);
+	ck_assert(tell(story, "web", INT64_MAX, &why));
+	if (story->cause != NULL)
+		ck_assert_str_eq(why.cause, story->cause);
 	if (story->outage != NULL)
 		ck_assert_str_eq(why.outage, story->outage);
+	if (story->attempts != NULL)
+		ck_assert_str_eq(why.attempts, story->attempts);
 	if (story->more != NULL)
 		ck_assert_str_eq(why.more, story->more);
 }
@@ -258,12 +293,11 @@ END_TEST
 
 START_TEST(a_role_that_nothing_happened_to_has_no_story)
 {
-	struct journal_entry entries[ROWS_MAX];
-	const size_t count = make_entries(stories[0].rows, entries);
+	const struct story empty = {0};
 	struct why why;
-	ck_assert(!why_tell(entries, count, "other", INT64_MAX, &why));
-	ck_assert(!why_tell(entries, count, "web", -1, &why));
-	ck_assert(!why_tell(entries, 0, "web", INT64_MAX, &why));
+	ck_assert(!tell(&stories[0], "other", INT64_MAX, &why));
+	ck_assert(!tell(&stories[0], "web", -1, &why));
+	ck_assert(!tell(&empty, "web", INT64_MAX, &why));
 }
 END_TEST
 

@@ -30,6 +30,8 @@ if get_option('fuzzers')
       '../../daemon/journal/cause.c',
       '../../daemon/journal/entry.c',
       '../../daemon/journal/incident.c',
+      '../../daemon/journal/outage.c',
+      '../../daemon/journal/steps.c',
       '../../daemon/journal/utc.c',
       '../../daemon/journal/why.c',
       '../../daemon/platform/linux/above.c',

@@ -153,7 +153,7 @@ def test_the_journals_of_all_members_become_one(asked):
     asked.set_wall_clock("beta", 3600)
 
     lines = [json.loads(line) for line in
-             asked.must("w1", "timeline", "web", "--since", "1m", "--json").splitlines()]
+             asked.must("w1", "timeline", "web", "--since", "1m", "--json", "--all").splitlines()]
     taken = [line for line in lines if line["event"] in ("seeking", "acquired", "up")]
     epochs = [line["epoch"] for line in taken]
     assert [line["member"] for line in taken if line["event"] == "up"][-2:] == ["beta", "alpha"]

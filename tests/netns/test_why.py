@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`failoverd why` names the true cause of each fault, on each member as far as it can know it."""
 
+import json
 import re
 import signal
 import uuid
@@ -113,7 +114,7 @@ def test_every_cause_is_told(make, tmp_path):
     (tmp_path / "deaf-beta").touch()
     cluster.wait_up("api", "alpha")
     tell(cluster, "beta", "api", "it failed on beta: resource job: probe exec")
-    show(cluster, "alpha", "api", r"Clients waited up to \d+ ms .* until the role was up")
+    show(cluster, "alpha", "api", r"was down for \d+ ms.*: from a failure between two checks")
     capture(cluster, "probe-failure", "api")
     cluster.must("w1", "pause", "beta")     # else its next attempt may come first
     (tmp_path / "deaf-alpha").touch()
@@ -202,3 +203,111 @@ def test_a_reset_host_is_told(make, tmp_path, fault, bootstatus, cause):
     for member in "alpha", "beta":
         tell(cluster, member, "web", cause)
     capture(cluster, fault, "web")
+
+
+# --- the whole outage, on every member
+
+def story(cluster, role):
+    """What all members tell, once they tell the same of an outage that is over."""
+    def texts():
+        return {cluster.must(member, "why", role) for member in cluster.running()}
+    return cluster.wait_for(
+        lambda: len(told := texts()) == 1 and " was down for " in (text := told.pop()) and text,
+        lambda: "one story, not:\n" + "\n".join(texts()))
+
+
+def assert_length(text, prober, since):
+    """Within 10 % or 100 ms of the longest outage of the client."""
+    number, unit = re.search(r" was down for ([\d.]+) (ms|s)\b", text).groups()
+    told = float(number) / (1000 if unit == "ms" else 1)
+    measured = max(outage["end"] - outage["start"] for outage in prober.outages(since))
+    assert abs(told - measured) <= max(0.1, 0.1 * measured), f"{measured} s, not:\n{text}"
+
+
+def test_an_outage_is_told_whole_with_each_failed_attempt(make, tmp_path):
+    """The database fails on both nodes until it is repaired. The address comes up after it."""
+    broken = tmp_path / "broken"
+    db = {"type": "script", "start": f"/usr/bin/test ! -e {broken}", "stop": "/bin/true",
+          "status": "/bin/true", "restart": "none"}
+    app = {"type": "process", "command": "/bin/sleep 1000", "restart": "none"}
+    role = Role("web", VIP, resources={"db": db, "app": app})
+    role.settings["resources"] = "db, app, web-ip"
+    cluster = make(timing="lan", roles=[role]).boot()
+    since = boottime()
+    broken.touch()
+    kill(cluster, "alpha", "app")
+    cluster.wait_log("alpha", "web: failed on this node", since)
+    cluster.wait_log("beta", "web: failed on this node", since)
+    cluster.wait_log("alpha", "resource db: start", since, timeout=60)
+    for member in cluster.members:
+        show(cluster, member, "web", r"^web is down: it failed on alpha: resource app: was killed"
+                                     r"(?s:.*)web has been down for \d")
+    broken.unlink()
+    cluster.probe("web").wait_owner(timeout=60)
+
+    text = story(cluster, "web")
+    assert "it failed on alpha: resource app: was killed by signal 9" in text.splitlines()[0]
+    assert_length(text, cluster.probe("web"), since)
+    failures = [(node, entry) for node in cluster.nodes for entry in cluster.journal(node)
+                if entry["event"] == "resource-failed" and entry["resource"] == "db"]
+    assert sorted(re.findall(r" ms  (\w+) +resource db: start", text)) == [
+        node for node, _ in failures]
+    assert re.search(rf"{len(failures)} attempts to start it failed: db on beta.*db on alpha", text)
+    assert "journal" not in text and "knows more" not in text
+
+
+def test_no_member_refers_to_another_that_answers(make):
+    """The old owner knows the cause, the new one the end, and the witness who gave the command."""
+    slow = {"type": "script", "start": "/bin/sleep 0.5", "stop": "/bin/sleep 0.5",
+            "status": "/bin/true"}
+    role = Role("web", VIP, resources={"db": slow})
+    role.settings["resources"] = "db, web-ip"
+    cluster = make(timing="lan", roles=[role]).boot()
+    since = boottime()
+    move(cluster, "web", "beta")
+    cluster.probe("web").wait_owner("beta")
+
+    text = story(cluster, "web")
+    assert text.startswith("web went from alpha to beta: it was moved by root, on w1\n")
+    assert_length(text, cluster.probe("web"), since)
+    assert "journal" not in text and "knows more" not in text
+
+
+def test_a_thawed_node_does_not_call_a_role_down_that_is_up_elsewhere(make):
+    """Neither before it hears the others again, nor afterwards."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    if not cluster.rely_on_gate():
+        pytest.skip(NO_GATE)
+    since = cluster.freeze("alpha")
+    cluster.wait_up("web", "beta", seen_by="beta")
+    cluster.isolate("alpha")
+    cluster.thaw("alpha")
+    cluster.wait_for(lambda: "stood still" in why(cluster, "alpha", "web"), "alpha has noticed")
+    assert why(cluster, "alpha", "web").startswith("web has no owner that alpha knows of: ")
+    cluster.heal()
+    cluster.wait_all_agree()
+
+    assert story(cluster, "web").startswith("web went from alpha to beta: alpha stood still: ")
+
+
+def test_the_timeline_shows_what_an_operator_cares_about(make):
+    app = {"type": "process", "command": "/bin/sleep 1000"}
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={"app": app})]).boot()
+    move(cluster, "web", "beta")
+    since = boottime()
+    kill(cluster, "beta", "app")
+    cluster.wait_log("beta", "resource app: up", since)
+    cluster.power_off("beta")
+    cluster.wait_up("web", "alpha", seen_by="alpha")
+    cluster.power_on("beta")
+    cluster.wait_all_agree()
+
+    def events(*words):
+        lines = cluster.must("w1", "timeline", "--json", *words).splitlines()
+        names = [json.loads(line)["event"] for line in lines]
+        return names[len(names) - names[::-1].index("command") - 1:]
+    cluster.wait_for(lambda: "member-back" in events(), "the timeline has the return of beta")
+    assert sorted(events()) == sorted([
+        "command", "releasing", "command-done", "up", "resource-failed", "restored", "member-lost",
+        "up", "daemon-started", "member-back"])
+    assert {"seeking", "acquired", "owner-seen", "resource-up"} <= set(events("--all"))

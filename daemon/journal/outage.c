@@ -1,0 +1,406 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One pass follows the role from owner to owner. Epochs decide which entry is news, not times: a
+ * host that stood still writes of its old epoch long after the next owner is up.
+ */
+#include "daemon/journal/outage.h"
+
+#include <string.h>
+
+enum {
+	/* A program that ends by itself within this time has failed to start. */
+	STARTED_MS = 1000,
+	/* Between two entries that one event causes. */
+	SAME_MS = 50,
+	/* Of two clocks, after they were compared. */
+	SKEW_MS = 1000,
+	/* From the return of a node that has lost its roles to their next owner. */
+	TAKEOVER_MS = 10000,
+};
+
+static const char *const losses[] = {"interrupted", "lease-over", "stalled", "released", NULL};
+
+struct pass {
+	struct incident now; /* the outage under way, or the one that would come next */
+	const struct journal_entry *news; /* of the present owner; NULL: none so far */
+	bool is_down;
+	bool is_interrupted; /* the last word of the owner on its resources */
+	bool has_failure;    /* within this outage */
+};
+
+static bool is_of(const struct journal_entry *entry, const char *role,
+                  const struct journal_entry *news)
+{
+	return news != NULL && entry->epoch == news->epoch && strcmp(entry->role, role) == 0 &&
+	       strcmp(entry->member, entry_owner(news)) == 0;
+}
+
+/* --- when it began and ended */
+
+static struct window window_from(int64_t earliest_ms, const struct journal_entry *entry)
+{
+	const int64_t latest_ms = earliest_ms + journal_number(entry, "interval_ms");
+	return (struct window){earliest_ms,
+	                       latest_ms < entry->time_ms ? latest_ms : entry->time_ms};
+}
+
+static void begin_at(struct incident *incident, enum onset onset, const struct journal_entry *entry)
+{
+	const bool is_heard = onset == ONSET_SILENCE || onset == ONSET_CHECK;
+	incident->onset = onset;
+	incident->began =
+	    window_from(is_heard ? entry_last_heard_ms(entry) : entry->time_ms, entry);
+}
+
+/* A release that no `releasing` announced is forced, and its reason may be written after it. */
+static const struct journal_entry *find_loss(const struct incident *incident)
+{
+	const struct journal_entry *forced = NULL;
+	bool is_announced = false;
+	for (size_t i = incident->first; i < incident->count; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		if (entry->epoch != incident->epoch || strcmp(entry->role, incident->role) != 0 ||
+		    strcmp(entry->member, incident->from) != 0)
+			continue;
+		is_announced |= entry_is(entry, "releasing");
+		if (forced != NULL && (is_announced || entry_is(entry, "released")))
+			break;
+		if (!entry_is_any(entry, losses))
+			continue;
+		if (is_announced || strcmp(entry->reason, "release") != 0)
+			return entry;
+		forced = entry;
+	}
+	return forced;
+}
+
+/* The last heartbeat before `until_ms` after which a member did not hear the owner again until
+ * `again_ms`. */
+static const struct journal_entry *find_silence(const struct incident *incident, int64_t until_ms,
+                                                int64_t again_ms)
+{
+	static const char *const events[] = {"member-lost", "found-off", "member-restarted", NULL};
+	const struct journal_entry *found = NULL;
+	for (size_t i = incident->first; i < incident->count; i++) {
+		const struct journal_entry *entry = &incident->entries[i], *back = entry;
+		if (!entry_is_any(entry, events) || strcmp(entry->peer, incident->from) != 0 ||
+		    entry_last_heard_ms(entry) > until_ms)
+			continue;
+		if (!entry_is(entry, "member-restarted"))
+			back = incident_next(
+			    incident, i,
+			    (struct wanted_entry){"member-back", entry->member, entry->peer});
+		if ((back == NULL || back->time_ms >= again_ms) &&
+		    (found == NULL || entry_last_heard_ms(entry) > entry_last_heard_ms(found)))
+			found = entry;
+	}
+	return found;
+}
+
+/* The owner wrote nothing of it: its journal is missing, or its host failed. */
+static void begin_unrecorded(struct incident *incident)
+{
+	const struct journal_entry *sign = &incident->entries[incident->sign];
+	const struct journal_entry *restart = incident_restart(incident);
+	const struct journal_entry *silence =
+	    restart != NULL && restart <= sign
+		? find_silence(incident, restart->time_ms, restart->time_ms - SAME_MS)
+		: find_silence(incident, sign->time_ms, sign->time_ms - TAKEOVER_MS);
+	const struct journal_entry *left =
+	    incident_last(incident, incident->sign + 1,
+	                  (struct wanted_entry){"member-leaving", NULL, incident->from});
+	const struct journal_entry *seeking =
+	    incident_last(incident, incident->sign, (struct wanted_entry){"seeking", NULL, NULL});
+	/* A live owner that is heard again has let go for another reason. */
+	if (silence != NULL && entry_is(silence, "member-restarted") && restart == NULL)
+		silence = NULL;
+	if (silence != NULL && (left == NULL || left < silence)) {
+		incident->silence = silence;
+		begin_at(incident, ONSET_SILENCE, silence);
+	} else {
+		const bool has_sought = seeking != NULL && seeking->epoch == sign->epoch;
+		begin_at(incident, ONSET_UNKNOWN, has_sought ? seeking : sign);
+	}
+}
+
+/* Clients lose a host that is cut off at once. They keep one that only lacks votes or its daemon
+ * until the lease expires. */
+static void begin_without_lease(struct incident *incident)
+{
+	const struct journal_entry *loss = incident->loss;
+	const struct journal_entry *silence = find_silence(incident, loss->time_ms, loss->time_ms);
+	const struct journal_entry *stood =
+	    incident_last(incident, incident_index(incident, loss),
+	                  (struct wanted_entry){"clock-stood", incident->from, NULL});
+	if (incident_restart(incident) != NULL || incident_votes_were_late(incident) ||
+	    incident_absent_voter(incident) != NULL) {
+		const struct journal_entry *votes =
+		    incident_next(incident, incident_index(incident, loss),
+		                  (struct wanted_entry){"last-votes", incident->from, NULL});
+		const int64_t end_ms =
+		    votes == NULL ? loss->time_ms
+				  : entry_last_heard_ms(loss) + journal_number(votes, "lease_ms");
+		begin_at(incident, ONSET_LEASE, loss);
+		if (end_ms < loss->time_ms)
+			incident->began = (struct window){end_ms, end_ms};
+		return;
+	}
+	const bool is_heard_later =
+	    silence != NULL && !entry_is(silence, "member-restarted") &&
+	    (stood != NULL || entry_last_heard_ms(silence) > entry_last_heard_ms(loss));
+	incident->silence = is_heard_later ? silence : loss;
+	begin_at(incident, ONSET_SILENCE, incident->silence);
+}
+
+/* A host that is cut off may stop a resource for another reason before its lease expires. */
+static void begin_with_stop(struct incident *incident)
+{
+	const struct journal_entry *loss = incident->loss;
+	const struct journal_entry *silence = find_silence(incident, loss->time_ms, loss->time_ms);
+	const struct journal_entry *releasing =
+	    incident_last(incident, incident_index(incident, loss),
+	                  (struct wanted_entry){"releasing", incident->from, NULL});
+	const struct journal_entry *cut =
+	    incident_next(incident, incident_index(incident, loss),
+	                  (struct wanted_entry){"quorum-lost", incident->from, NULL});
+	begin_at(incident, journal_number(loss, "silent_ms") > 0 ? ONSET_CHECK : ONSET_STOP,
+	         entry_is(loss, "released") && releasing != NULL ? releasing : loss);
+	if (silence == NULL || entry_is(silence, "member-restarted") || cut == NULL ||
+	    cut->time_ms > silence->time_ms + SKEW_MS)
+		return;
+	const struct window heard = window_from(entry_last_heard_ms(silence), silence);
+	if (heard.latest_ms + SAME_MS < incident->began.earliest_ms) {
+		incident->silence = silence;
+		begin_at(incident, ONSET_SILENCE, silence);
+	}
+}
+
+static void find_beginning(struct incident *incident)
+{
+	incident->loss = incident->from[0] == '\0' ? NULL : find_loss(incident);
+	if (incident->from[0] == '\0')
+		begin_at(incident, ONSET_UNKNOWN, &incident->entries[incident->sign]);
+	else if (incident->loss == NULL)
+		begin_unrecorded(incident);
+	else if (entry_is(incident->loss, "lease-over"))
+		begin_without_lease(incident);
+	else
+		begin_with_stop(incident);
+	/* Nothing shows that the role was up there, so that may have been one of many attempts. */
+	if (incident->loss != NULL && entry_is(incident->loss, "released") &&
+	    incident_is_cut(incident, incident->from, incident->first))
+		incident->onset = ONSET_UNKNOWN;
+}
+
+/* A probe finds a resource ready some time after it is. */
+static void find_end(struct incident *incident)
+{
+	const struct journal_entry *last = &incident->entries[incident->end - 1];
+	int64_t earliest_ms = INT64_MIN;
+	for (size_t i = incident->sign; incident->is_up && i < incident->end; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		const int64_t ms = entry->time_ms - journal_number(entry, "interval_ms");
+		if (entry_is(entry, "resource-up") && is_of(entry, incident->role, last) &&
+		    journal_number(entry, "optional") == 0 && ms > earliest_ms)
+			earliest_ms = ms;
+	}
+	incident->ended =
+	    (struct window){earliest_ms == INT64_MIN ? last->time_ms : earliest_ms, last->time_ms};
+}
+
+/* --- from owner to owner */
+
+/* A journal may begin after the role was acquired. Epochs begin again when all state is lost. */
+static bool is_news(const struct pass *pass, const struct journal_entry *entry)
+{
+	static const char *const events[] = {"acquired",  "owner-seen", "up", "interrupted",
+	                                     "releasing", "lease-over", NULL};
+	if (!entry_is_any(entry, events))
+		return false;
+	if (pass->news == NULL || entry->epoch > pass->news->epoch)
+		return true;
+	return entry_is(entry, "acquired") && entry->time_ms > pass->news->time_ms + SKEW_MS &&
+	       !(entry_is(pass->news, "owner-seen") && is_of(entry, entry->role, pass->news));
+}
+
+/* The owner's own entry of how this ownership began; NULL: its journal lacks that. */
+static const struct journal_entry *find_start(const struct incident *incident,
+                                              const struct journal_entry *news)
+{
+	for (size_t i = incident_index(incident, news); i < incident->count; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		if (!entry_is(entry, "acquired") && !entry_is(entry, "up"))
+			continue;
+		if (is_of(entry, incident->role, news))
+			return entry;
+		if (strcmp(entry->role, incident->role) == 0 && entry->epoch > news->epoch &&
+		    entry->time_ms > news->time_ms + SKEW_MS)
+			break;
+	}
+	return NULL;
+}
+
+/* Whether what came up here failed before it can have served. SIGKILL comes from outside, so it
+ * says nothing about the start, unless the role keeps failing. */
+static bool is_false_start(const struct pass *pass, const struct journal_entry *up)
+{
+	const struct incident *incident = &pass->now;
+	const struct journal_entry *next =
+	    incident_next(incident, incident_index(incident, up),
+	                  (struct wanted_entry){"interrupted", up->member, NULL});
+	if (next == NULL || next->epoch != up->epoch || strcmp(next->reason, "failed") != 0)
+		return false;
+	if (journal_number(next, "silent_ms") > 0)
+		return pass->has_failure && entry_last_heard_ms(next) < up->time_ms + SAME_MS;
+	return next->time_ms < up->time_ms + STARTED_MS &&
+	       (pass->has_failure || strstr(next->text, "by signal 9") == NULL);
+}
+
+static void go_down(struct pass *pass, size_t index)
+{
+	if (pass->is_down)
+		return;
+	pass->is_down = true;
+	pass->has_failure = false;
+	pass->now.sign = index;
+}
+
+/* The owner has no memory of the role, or says itself that there is none. */
+static bool shows_loss(const struct pass *pass, const struct journal_entry *entry)
+{
+	if (pass->news == NULL || strcmp(entry->member, entry_owner(pass->news)) != 0)
+		return false;
+	return entry_is_fresh_start(entry) || entry_is(entry, "unowned") ||
+	       (entry_is_any(entry, losses) && entry->epoch == pass->news->epoch);
+}
+
+/* True: the outage in pass->now ends with this entry. */
+static bool take(struct pass *pass, size_t index)
+{
+	struct incident *now = &pass->now;
+	const struct journal_entry *entry = &now->entries[index];
+	const bool is_role = strcmp(entry->role, now->role) == 0;
+	if (!is_role && entry->role[0] != '\0')
+		return false;
+	if (is_role && is_news(pass, entry)) {
+		const struct journal_entry *start = find_start(now, entry);
+		go_down(pass, index);
+		pass->news = entry;
+		pass->is_interrupted = false;
+		now->next = start != NULL ? start : entry;
+		if (start == NULL)
+			return true;
+	}
+	if (shows_loss(pass, entry))
+		go_down(pass, index);
+	if (!is_of(entry, now->role, pass->news))
+		return false;
+	if (entry_is(entry, "interrupted") || entry_is(entry, "restored"))
+		pass->is_interrupted = entry_is(entry, "interrupted");
+	pass->has_failure |= entry_is_failure(entry) || (entry_is(entry, "interrupted") &&
+	                                                 strcmp(entry->reason, "failed") == 0);
+	now->is_up = pass->is_down && !pass->is_interrupted &&
+	             (entry_is(entry, "up") || entry_is(entry, "restored")) &&
+	             !is_false_start(pass, entry);
+	return now->is_up;
+}
+
+/* Whether the writer of this `member-lost` or the like has not heard that member since. */
+static bool still_misses(const struct incident *incident, const char *member)
+{
+	static const char *const events[] = {"member-lost", "member-leaving", "member-one-way",
+	                                     "found-off"};
+	const struct journal_entry *back =
+	    incident_last(incident, incident->count,
+	                  (struct wanted_entry){"member-back", member, incident->from});
+	for (size_t i = 0; i < sizeof events / sizeof events[0]; i++)
+		if (incident_next(incident,
+		                  back != NULL ? incident_index(incident, back) : incident->first,
+		                  (struct wanted_entry){events[i], member, incident->from}) != NULL)
+			return true;
+	return false;
+}
+
+/* Without the owner's journal: every other member misses it, or one that hears it sees no owner. */
+static void look_for_absence(struct pass *pass)
+{
+	const struct incident *now = &pass->now;
+	const char *members[MEMBERS_MAX];
+	unsigned count = 0, missing = 0;
+	size_t last = now->count;
+	for (size_t i = now->count; i > 0; i--) {
+		const struct journal_entry *entry = &now->entries[i - 1];
+		unsigned known = 0;
+		while (known < count && strcmp(members[known], entry->member) != 0)
+			known++;
+		if (known < count || count == MEMBERS_MAX || strcmp(entry->member, now->from) == 0)
+			continue;
+		members[count++] = entry->member;
+		const struct journal_entry *unowned = incident_last(
+		    now, now->count, (struct wanted_entry){"unowned", entry->member, NULL});
+		if (still_misses(now, entry->member))
+			missing++;
+		else if (unowned != NULL && strcmp(unowned->reason, "no-quorum") != 0 &&
+		         !incident_has_journal(now, now->from) &&
+		         incident_next(now, incident_index(now, unowned),
+		                       (struct wanted_entry){"member-back", entry->member,
+		                                             now->from}) == NULL)
+			last = incident_index(now, unowned);
+	}
+	if (count > 0 && missing == count)
+		last = now->count - 1;
+	if (last < now->count)
+		go_down(pass, last);
+}
+
+static struct incident finished(struct incident incident, size_t end, bool is_over)
+{
+	incident.end = end;
+	incident.is_over = is_over;
+	find_beginning(&incident);
+	if (incident.first > 0) {
+		const int64_t up_ms = incident.entries[incident.first - 1].time_ms;
+		struct window *began = &incident.began;
+		began->earliest_ms = began->earliest_ms > up_ms ? began->earliest_ms : up_ms;
+		began->latest_ms = began->latest_ms > up_ms ? began->latest_ms : up_ms;
+	}
+	find_end(&incident);
+	return incident;
+}
+
+bool outage_find(const struct journal_entry *entries, size_t count, const char *role, int64_t at_ms,
+                 struct incident *incident)
+{
+	struct pass pass = {.now = {.entries = entries, .count = count, .role = role, .from = ""}};
+	struct incident before = {0};
+	size_t i = 0;
+	bool is_over = false;
+	for (; i < count && !is_over; i++) {
+		if (!take(&pass, i))
+			continue;
+		is_over = entries[i].time_ms > at_ms;
+		if (is_over)
+			continue;
+		before = pass.now;
+		before.end = i + 1;
+		/* What shows a new owner may also show that it has lost the role. */
+		pass.is_down = entry_is_any(&entries[i], losses);
+		pass.now = (struct incident){.entries = entries,
+		                             .count = count,
+		                             .role = role,
+		                             .from = entry_owner(pass.news),
+		                             .epoch = pass.news->epoch,
+		                             .first = before.is_up ? i + 1 : i,
+		                             .sign = i};
+	}
+	if (!pass.is_down && pass.news != NULL)
+		look_for_absence(&pass);
+	if (pass.is_down) {
+		*incident = finished(pass.now, i, is_over);
+		if (incident->began.earliest_ms <= at_ms)
+			return true;
+	}
+	if (before.end != 0)
+		*incident = finished(before, before.end, true);
+	return before.end != 0;
+}
