@@ -7,7 +7,9 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
+#include "config/print.h"
 #include "daemon/resource/timers.h"
 
 /* Of killing until nothing is left: then it hangs in the kernel, and waiting is vain. */
@@ -117,4 +119,60 @@ void program_close(struct program *program)
 		platform_child_close(program->child);
 	}
 	free(program);
+}
+
+/* --- in a loop of its own */
+
+struct run {
+	struct program *program;
+	struct timer *limit;
+	struct program_result *result;
+	bool is_late;
+};
+
+static void keep_output(void *context, const char *bytes, size_t length)
+{
+	struct program_result *result = ((struct run *)context)->result;
+	if (length > result->size - result->length)
+		length = result->size - result->length;
+	memcpy(result->text + result->length, bytes, length);
+	result->length += length;
+}
+
+static void keep_end(void *context, const struct program_end *end)
+{
+	struct run *run = context;
+	run->result->end = *end;
+	program_close(run->program);
+	timer_close(run->limit);
+}
+
+static void on_late(void *context)
+{
+	struct run *run = context;
+	run->is_late = program_kill(run->program);
+}
+
+enum code program_run(const struct child_options *options, struct span limit,
+                      struct program_result *result, struct error *error)
+{
+	struct run run = {.result = result};
+	const struct program_events events = {
+	    .context = &run, .output = keep_output, .ended = keep_end};
+	char time[SPAN_TEXT_BYTES];
+	uv_loop_t loop;
+	if (uv_loop_init(&loop) != 0)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	run.limit = timer_open(&loop, on_late, &run);
+	const enum code code = run.limit == NULL
+	                           ? error_set(error, CODE_SYSTEM, "out of memory")
+	                           : program_start(&run.program, &loop, options, &events, error);
+	if (code == CODE_OK)
+		timer_set(run.limit, limit);
+	else
+		timer_close(run.limit);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&loop);
+	span_text(limit, time);
+	return run.is_late ? error_set(error, CODE_TIMEOUT, "took longer than %s", time) : code;
 }

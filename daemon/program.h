@@ -46,3 +46,15 @@ const struct child_id *program_id(const struct program *program);
 bool program_kill(struct program *program);
 /* No more events; what runs is killed, as far as it can be found now. Accepts NULL. */
 void program_close(struct program *program);
+
+struct program_result {
+	char *text; /* the caller's, for `size` bytes of its output; more is left out */
+	size_t size, length;
+	struct program_end end;
+};
+
+/* Runs it to its end in a loop of its own, so not for the daemon: blocks for at most `limit`.
+ * CODE_OK: result->end says how it ended, or why it could not begin. CODE_TIMEOUT: it was killed.
+ * Any other: no process could be made. */
+enum code program_run(const struct child_options *options, struct span limit,
+                      struct program_result *result, struct error *error);
