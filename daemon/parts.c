@@ -106,6 +106,7 @@ enum code parts_open_control(struct daemon *daemon, struct error *error)
 	              .replace = replace},
 	    .maintenance = {.context = daemon, .maintain = maintain},
 	    .remote = &daemon->remote,
+	    .self_check = &daemon->self_check,
 	};
 	const struct control_hooks answers = verbs_open(&daemon->verbs, &verbs);
 	const struct control_hooks hooks =

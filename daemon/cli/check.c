@@ -6,6 +6,7 @@
 #include "daemon/cli/check.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <uv.h>
@@ -16,11 +17,13 @@
 #include "daemon/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/programs.h"
 #include "daemon/platform/sandbox.h"
 #include "daemon/platform/self.h"
 #include "daemon/platform/standin.h"
 #include "daemon/resource/resource.h"
 #include "daemon/state/store.h"
+#include "daemon/worker/self_check.h"
 
 /* Bits of access(2), which libuv takes everywhere. */
 enum { MAY_EXECUTE = 1, MAY_WRITE = 2 };
@@ -107,7 +110,7 @@ static void check_directory(struct check *check, const char *option, const char 
 	struct error error;
 	int failed = look_at_directory(path);
 
-	if (failed == UV_ENOENT && (check->stands_in || sandbox_is_here()) && is_of_unit(path)) {
+	if (failed == UV_ENOENT && check->is_in_unit && is_of_unit(path)) {
 		check_fine(option, "created when the unit starts");
 		return;
 	}
@@ -257,6 +260,19 @@ static void check_resources(struct check *check)
 	check_each_resource(check, check_resource, NULL);
 }
 
+/* The scripts that come with the package need curl, which it only suggests. */
+static void check_curl(struct check *check, const char *program)
+{
+	char path[CONFIG_PATH_BYTES];
+	struct error error;
+
+	if (strstr(program, "/share/failoverd/notify-") == NULL ||
+	    platform_find_program(NULL, "curl", path))
+		return;
+	(void)error_set(&error, CODE_NOT_FOUND, "%s needs curl, which is not installed", program);
+	check_warn(check, "notify", error.text);
+}
+
 /* The commands of `notify`. */
 static void check_notify(struct check *check)
 {
@@ -269,8 +285,10 @@ static void check_notify(struct check *check)
 		    r == config->setup.role_count ? &config->notify : &config->roles[r].notify;
 
 		as.start = *command;
-		if (command->word_count > 0)
-			check_program(check, &as, "notify");
+		if (command->word_count == 0)
+			continue;
+		check_program(check, &as, "notify");
+		check_curl(check, command->words);
 	}
 }
 
@@ -292,7 +310,7 @@ static void become_daemon(struct check *check)
 
 	if (check->unit.code == CODE_SYSTEM)
 		check_lack(check, "unit", &check->unit);
-	if (sandbox_is_here())
+	if (sandbox_is_here() && check->guard == 0)
 		check_fine("user",
 		           "everything is checked as the user and in the sandbox of the unit");
 	const enum code code = platform_stand_in(check->guard > 0 ? check->guard : 0, &text);
@@ -302,6 +320,26 @@ static void become_daemon(struct check *check)
 	else if (text.text[0] != '\0')
 		check_fine("user", text.text);
 	check->stands_in = text.code == CODE_OK && text.text[0] != '\0';
+	check->is_in_unit = check->stands_in || sandbox_is_here() || sandbox_has(check->guard);
+}
+
+/* Root has read them so far. The daemon that runs has to read them again at its next start. */
+static void check_own_files(struct check *check)
+{
+	const struct platform_places *places = platform_places();
+	const char *const files[][2] = {{check->options->config, places->config},
+	                                {check->options->key, places->key}};
+
+	for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+		struct error error;
+
+		if (!check->stands_in || !sandbox_is_here() ||
+		    strcmp(files[i][0], files[i][1]) != 0 ||
+		    platform_may_use(NULL, files[i][0], USE_READ, &error) != CODE_DENIED)
+			continue;
+		(void)error_wrap(&error, "the daemon would not start again: %s", files[i][0]);
+		check_lack(check, "files", &error);
+	}
 }
 
 /* Of a daemon that runs, its own mounts tell what layers it has; where none does, root knows more
@@ -314,6 +352,7 @@ static void check_early(struct check *check)
 	if (check->guard == 0)
 		check_layers(check);
 	become_daemon(check);
+	check_own_files(check);
 	if (check->guard != 0)
 		check_layers(check);
 	/* The unit is given a control group of its own. */
@@ -335,8 +374,12 @@ enum exit_code command_check(const struct options *options)
 	    check_matches, check_strays,    check_fences,
 	};
 	struct host *host = NULL;
-	struct check check = {
-	    .options = options, .run_dir = options->run_dir, .is_down = check_is_down};
+	struct check check = {.options = options,
+	                      .run_dir = options->run_dir,
+	                      .is_down = check_is_down,
+	                      .is_up = check_is_up,
+	                      .is_file_in_use = check_is_file_in_use,
+	                      .is_periodic = getenv(SELF_CHECK_READS_ONLY) != NULL};
 	struct error error = {0};
 	enum exit_code result = EXIT_DONE;
 
@@ -365,6 +408,7 @@ enum exit_code command_check(const struct options *options)
 		check_print_bound(&check.config->setup);
 		check.warnings += host->findings.warnings;
 		print_sum(&check);
+		check_update_daemon(&check);
 		if (check.lacks > 0)
 			result = EXIT_REFUSED;
 	} else {

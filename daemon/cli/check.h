@@ -35,7 +35,7 @@ void check_operators(struct check *check);
 /* Whether the networks between the members are apart from each other here. */
 void check_paths(struct check *check);
 
-/* Asks everything in the sandbox of the unit instead, where that is possible and no daemon runs.
+/* Asks everything in the sandbox of the unit instead, where that is possible.
  * True: it did, printed the answers, and `result` is that of the command. */
 bool check_in_unit(struct check *check, enum exit_code *result);
 
@@ -55,6 +55,11 @@ void check_strays(struct check *check);
 cJSON *check_ask_status(const struct check *check);
 /* For struct check. Without an answer nothing is taken for down. */
 bool check_is_down(const struct check *check, const struct config_resource *resource);
+bool check_is_up(const struct check *check, const struct config_resource *resource);
+bool check_is_file_in_use(const struct check *check);
+/* Has the daemon that runs repeat its own check if its findings may be out of date, and waits for
+ * that. */
+void check_update_daemon(const struct check *check);
 
 /* Fence agents that cut a node off from its storage. Runs them, and blocks for their time-outs. */
 void check_unfencing(struct check *check);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether the daemon can compare what [match NAME] names: files that it may read, and programs that
- * are there. Whether the others have the same, `status` says.
+ * Whether the daemon can compare what [match NAME] names: files that it may read, and commands that
+ * succeed. Whether the others have the same, `status` says.
  */
 #include <stdio.h>
 
@@ -9,47 +9,81 @@
 #include "config/match.h"
 #include "daemon/cli/check.h"
 #include "daemon/match/look.h"
+#include "daemon/match/run.h"
 #include "daemon/platform/registry.h"
-#include "daemon/probe/ask.h"
 
 enum { WHAT_BYTES = NAME_BYTES + sizeof "match " };
 
-/* A key that only its user can read is no mistake. */
-static bool has_key(const struct config_match *match, struct error *error)
+static void on_ended(void *context, const struct match_content *content)
 {
-	const struct probe_question question = {.path = match->private_key,
-	                                        .certificate = match->certificate};
+	*(struct match_content *)context = *content;
+}
 
-	if (match->private_key[0] == '\0')
-		return true;
-	const enum code code = probe_ask_key(&question, error);
-	return code == CODE_OK || code == CODE_DENIED;
+/* Runs the command of the match as the daemon does. False: that cannot be done from here. */
+static bool run_once(const struct config_match *match, struct match_content *content)
+{
+	struct match_run run = {0};
+	struct user user;
+	struct error error;
+	uv_loop_t loop;
+	const bool is_other = platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK &&
+	                      platform_user(match->user, &user, NULL) == CODE_OK;
+
+	if (uv_loop_init(&loop) != 0)
+		return false;
+	const bool has_begun =
+	    match_run_open(&run, &loop, content, on_ended, &error) == CODE_OK &&
+	    match_run_start(&run, match, is_other ? &user : NULL, &error) == CODE_OK;
+	while (run.program != NULL)
+		(void)uv_run(&loop, UV_RUN_ONCE);
+	match_run_close(&run);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&loop);
+	return has_begun;
+}
+
+static void report(struct check *check, const char *what, const struct match_content *content)
+{
+	if (content->state == MATCH_READ)
+		check_fine(what, "can be compared");
+	else
+		check_warn(check, what, content->problem);
+}
+
+static void try_command(struct check *check, const char *what, const struct config_match *match)
+{
+	struct match_content content = {0};
+
+	if (run_once(match, &content))
+		report(check, what, &content);
+	else
+		check_unknown(what, "no process could be made to try it");
 }
 
 static void check_files(struct check *check, const char *what, const struct config_match *match)
 {
 	struct match_look look = {.match = match};
-	struct error error;
 
 	match_look_at(&look);
-	if (look.content.state == MATCH_READ && !has_key(match, &error))
-		check_warn(check, what, error.text);
-	else if (look.content.state == MATCH_READ)
-		check_fine(what, "can be compared");
+	if (look.content.state == MATCH_READ && match->private_key[0] != '\0')
+		try_command(check, what, match);
 	else
-		check_warn(check, what, look.content.problem);
+		report(check, what, &look.content);
 }
 
 /* As a resource has its commands asked about. */
 static void check_output(struct check *check, const char *what, const struct config_match *match)
 {
 	struct config_resource as = {.type = RESOURCE_PROCESS, .start = match->command};
+	const unsigned lacks = check->lacks;
 
 	(void)snprintf(as.name, sizeof as.name, "%.*s", NAME_BYTES - 1, what);
 	(void)snprintf(as.user, sizeof as.user, "%s", match->user);
 	if (match->version[0] != '\0')
 		act_add(&as.start, match->version);
 	check_program(check, &as, match->version[0] != '\0' ? "version" : "command");
+	if (check->lacks == lacks)
+		try_command(check, what, match);
 }
 
 void check_matches(struct check *check)

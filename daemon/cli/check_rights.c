@@ -77,6 +77,10 @@ static void check_right(struct check *check, enum right right, enum need need)
 		check_fine(rows[right].name, rows[right].fine);
 		return;
 	}
+	if (error.code == CODE_SYSTEM) {
+		check_unknown(rows[right].name, error.text);
+		return;
+	}
 	(void)error_wrap(&error, "%s", rows[right].cost);
 	if (need == NEED_DEMANDED)
 		check_lack(check, rows[right].name, &error);
@@ -93,7 +97,7 @@ void check_operators(struct check *check)
 	if (name[0] == '\0')
 		return;
 	const enum code code = platform_check_group(name, &error);
-	if (code == CODE_OK || (code == CODE_DENIED && check->stands_in)) {
+	if (code == CODE_OK || (code == CODE_DENIED && check->stands_in && check->guard == 0)) {
 		check_fine("group", name);
 		return;
 	}

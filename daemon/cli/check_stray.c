@@ -6,16 +6,19 @@
  */
 #include <stdio.h>
 #include <string.h>
+#include <uv.h>
 
 #include "daemon/cli/check.h"
 #include "daemon/cli/client.h"
 #include "daemon/cli/reload_order.h"
 #include "daemon/cli/view_values.h"
+#include "daemon/platform/platform.h"
 #include "proto/version.h"
 
-cJSON *check_ask_status(const struct check *check)
+/* NULL: the daemon does not answer. */
+static cJSON *ask_daemon(const struct check *check, const char *verb)
 {
-	const struct client_question question = {.verb = "status"};
+	const struct client_question question = {.verb = verb};
 	struct client *client = NULL;
 	cJSON *status = NULL;
 	struct error error;
@@ -30,24 +33,60 @@ cJSON *check_ask_status(const struct check *check)
 	return status;
 }
 
-bool check_is_down(const struct check *check, const struct config_resource *resource)
+cJSON *check_ask_status(const struct check *check)
 {
-	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
+	return ask_daemon(check, "status");
+}
+
+static bool has_state(const struct check *check, const struct config_resource *resource,
+                      const char *state)
+{
+	cJSON *status = check_ask_status(check);
 	const cJSON *item;
-	bool is_down = check->guard == 0;
+	bool has = false;
 
-	cJSON_ArrayForEach(item, cJSON_GetObjectItemCaseSensitive(status, "resources"))
+	cJSON_ArrayForEach(item, view_get(status, "resources"))
 	{
-		const char *name =
-		    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "name"));
-		const char *state =
-		    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(item, "state"));
-
-		if (name != NULL && state != NULL && strcmp(name, resource->name) == 0)
-			is_down = strcmp(state, "down") == 0;
+		if (strcmp(view_text(item, "name", ""), resource->name) == 0)
+			has = strcmp(view_text(item, "state", ""), state) == 0;
 	}
 	cJSON_Delete(status);
-	return is_down;
+	return has;
+}
+
+bool check_is_down(const struct check *check, const struct config_resource *resource)
+{
+	return check->guard == 0 || has_state(check, resource, "down");
+}
+
+bool check_is_up(const struct check *check, const struct config_resource *resource)
+{
+	return check->guard != 0 && has_state(check, resource, "up");
+}
+
+static bool daemon_says(const struct check *check, const char *verb, const char *flag)
+{
+	cJSON *answer = ask_daemon(check, verb);
+	const bool is = view_is(answer, flag);
+
+	cJSON_Delete(answer);
+	return is;
+}
+
+/* The daemon looks for itself: this check may have been of another file, or by a newer program. */
+void check_update_daemon(const struct check *check)
+{
+	enum { POLL_MS = 50, PATIENCE_MS = 20000 };
+	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+
+	if (check->guard == 0 || check->is_periodic ||
+	    (check->lacks == 0 && !daemon_says(check, "checking", "doubtful")))
+		return;
+	(void)fflush(stdout);
+	for (bool runs = daemon_says(check, "recheck", "running");
+	     runs && !instant_reached(platform_now(), end);
+	     runs = daemon_says(check, "checking", "running"))
+		uv_sleep(POLL_MS);
 }
 
 /* Whether `reload` would refuse. */

@@ -123,8 +123,7 @@ static bool are_disks_reserved(const struct config_fence *fence, struct error *t
 	return true;
 }
 
-/* Whether a daemon runs with the file that is checked. One that does not answer may. */
-static bool is_file_in_use(const struct check *check)
+bool check_is_file_in_use(const struct check *check)
 {
 	const struct setup *setup = &check->config->setup;
 	const char *self = setup->members[setup->self].name;
@@ -161,7 +160,7 @@ static void check_access(struct check *check, const char *row, const struct conf
 		(void)error_set(&text, CODE_SYSTEM, "this node cannot be unfenced: %s %s",
 		                metadata_agent_name(fence), answer.result.text);
 		check_lack(check, row, &text);
-	} else if (!is_file_in_use(check)) {
+	} else if (!check_is_file_in_use(check)) {
 		check_warn(check, row,
 		           "this node is not unfenced yet: the daemon does that when it has a "
 		           "quorum; run `failoverd check` again then");

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The whole check once more as the unit would run the daemon, while none runs: what the unit may
- * not see or do is missing, whatever root may.
+ * The whole check once more as the unit runs the daemon: what the unit may not see or do is
+ * missing, whatever root may.
  */
 #include <string.h>
 
@@ -20,12 +20,17 @@ bool check_in_unit(struct check *check, enum exit_code *result)
 	struct sandbox_call call = {.words = words,
 	                            .state = options->state_dir,
 	                            .run = options->run_dir,
-	                            .file = options->config};
+	                            .file = options->config,
+	                            .stands_in = check->guard != 0};
 	int code = -1;
-	if (check->guard != 0)
+	if (check->is_periodic || sandbox_is_here())
+		return false;
+	/* The files of the unit have to describe the daemon that runs. */
+	if (check->guard != 0 && (!sandbox_has(check->guard) || sandbox_is_outdated()))
 		return false;
 	/* The unit hands over its own. */
-	if (options->key != options->handed_key) {
+	if (options->key != options->handed_key &&
+	    strcmp(options->key, platform_places()->key) != 0) {
 		words[7] = "--key";
 		words[8] = options->key;
 	}

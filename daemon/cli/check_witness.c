@@ -4,14 +4,12 @@
  * for a value beside them. Tells if they give no vote. Never writes the votes.
  */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "config/print.h"
 #include "daemon/cli/check.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/witness/trial.h"
 #include "daemon/witness/verified.h"
-#include "daemon/worker/self_check.h"
 
 enum { READS = 10, RACES = 3, SLOW_PART = 4, WHAT_BYTES = NAME_BYTES + sizeof "witness " };
 
@@ -69,7 +67,7 @@ static void check_store(struct check *check, uint8_t witness)
 {
 	const struct config *config = check->config;
 	const struct span most = span_divided(config->setup.timing.lease, SLOW_PART);
-	const bool races = getenv(SELF_CHECK_READS_ONLY) == NULL;
+	const bool races = !check->is_periodic;
 	char what[WHAT_BYTES], longest[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 	struct span took = {0};
 	struct store_message newest;

@@ -20,6 +20,7 @@
 #include "daemon/control/what_if.h"
 #include "daemon/platform/platform.h"
 #include "daemon/version.h"
+#include "daemon/worker/self_check.h"
 #include "proto/event.h"
 #include "proto/view.h"
 
@@ -315,6 +316,23 @@ static void verb_force(struct verbs *verbs, struct control_client *client, const
 	(verb->needs_admin ? force_quorum : force_plan)(&way, client, request);
 }
 
+/* No command for the journal: it changes nothing but what the status knows. */
+static void verb_check(struct verbs *verbs, struct control_client *client, const struct verb *verb,
+                       const struct control_request *request)
+{
+	struct self_check *check = verbs->settings.self_check;
+	cJSON *json = cJSON_CreateObject();
+
+	(void)request;
+	if (strcmp(verb->name, "recheck") == 0 && control_is_admin(client))
+		self_check_repeat(check);
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	(void)cJSON_AddBoolToObject(json, "running", self_check_is_running(check));
+	(void)cJSON_AddBoolToObject(
+	    json, "doubtful", self_check_is_running(check) || self_check_shows_findings(check));
+	control_reply_json(client, json);
+}
+
 /* --- the table */
 
 static const struct verb table[] = {
@@ -322,6 +340,8 @@ static const struct verb table[] = {
     {"watch", false, false, false, REQUEST_MOVE, verb_watch},
     {"version", false, false, false, REQUEST_MOVE, verb_version},
     {"ask", false, false, false, REQUEST_MOVE, verb_ask},
+    {"checking", false, false, false, REQUEST_MOVE, verb_check},
+    {"recheck", false, false, false, REQUEST_MOVE, verb_check},
     {"what-if", false, false, false, REQUEST_MOVE, verb_what_if},
     {"follow", false, true, false, REQUEST_MOVE, verb_follow},
     {"reload-binary", true, false, false, REQUEST_MOVE, verb_reload},

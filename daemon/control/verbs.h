@@ -21,6 +21,7 @@ struct config;
 struct event;
 struct member;
 struct remote;
+struct self_check;
 struct status_sources;
 
 /* Called from the loop. */
@@ -42,7 +43,8 @@ struct verbs_settings {
 	const struct member *member;
 	struct verbs_hooks hooks;
 	struct maintain_hooks maintenance;
-	struct remote *remote; /* borrowed */
+	struct remote *remote; /* borrowed, as is the next */
+	struct self_check *self_check;
 };
 
 enum {

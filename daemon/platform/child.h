@@ -57,6 +57,7 @@ struct child_options {
 	bool listens; /* there is no `input`; what platform_child_say gives takes its place, and
 	               * ends when this process does */
 	struct child_limits limits; /* as far as platform_child_can_limit */
+	bool keeps_rights;          /* of the daemon; only for COMMAND_SELF without a `user` */
 };
 
 struct child_end {
@@ -103,8 +104,9 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
                                const struct child_options *options,
                                const struct child_events *events, struct error *error);
 
-/* Whether this host can keep such limits of children of this process. */
-enum code platform_child_can_limit(const struct child_limits *limits, struct error *error);
+/* Whether this host can keep such limits of children of the daemon `by`; 0: of this process. */
+enum code platform_child_can_limit(const struct child_limits *limits, int64_t by,
+                                   struct error *error);
 
 /* A child that an earlier incarnation of the daemon started on this boot, as that recorded it. */
 struct child_before {

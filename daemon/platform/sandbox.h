@@ -6,6 +6,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "proto/error.h"
 
@@ -17,6 +18,10 @@ struct sandbox_call {
 	const char *state, *run;
 	const char *file; /* passed on even if the unit cannot read it; NULL: none */
 	bool is_quiet;    /* what it says is not printed */
+	/* It begins as the administrator, so that platform_stand_in can give it the user and the
+	 * mounts of the running daemon. The unit supplies the rest, such as its system call
+	 * filter. */
+	bool stands_in;
 };
 
 /*
@@ -30,6 +35,9 @@ enum code sandbox_run(const struct sandbox_call *call, int *exit_code, struct er
 /* Whether the unit was changed after its daemon was started, which keeps what it had until it
  * is restarted. False where nobody can tell. */
 bool sandbox_is_outdated(void);
+
+/* Whether the process belongs to the daemon's unit. */
+bool sandbox_has(int64_t pid);
 
 /* Whether this process was started by sandbox_run. */
 bool sandbox_is_here(void);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include "daemon/platform/platform.h"
@@ -13,12 +14,21 @@
 
 /*
  * The administrator asks on behalf of the daemon: from now on this process is the daemon's user
- * with the rights of the daemon and no others, and sees the files that the running daemon `guard`
- * sees in its sandbox (0: none runs). There is no way back. CODE_OK: `text` says as whom, or is
- * empty where nothing had to change. CODE_UNSUPPORTED, CODE_SYSTEM: it goes on as it is, and `text`
- * says why.
+ * with the groups and rights of the daemon and no others, and sees the files that the running
+ * daemon `guard` sees in its sandbox (0: none runs). There is no way back. CODE_OK: `text` says as
+ * whom, or is empty where nothing had to change. CODE_UNSUPPORTED, CODE_SYSTEM: it continues as it
+ * is, and `text` says why.
  */
 enum code platform_stand_in(int64_t guard, struct error *text);
+
+/* Calls `ask` as the user; NULL: as this process. It may run in another process, of which only its
+ * changes to the `size` bytes at `data` remain. False: this process cannot become that user, and
+ * `ask` was not called. */
+bool platform_as_user(const struct user *user, void (*ask)(void *data), void *data, size_t size);
+
+/* What a program gains when it is run. */
+enum privilege { PRIVILEGE_NONE, PRIVILEGE_USER, PRIVILEGE_GROUP, PRIVILEGE_CAPABILITIES };
+enum privilege platform_privilege_of(const char *path);
 
 enum { PROGRAM_HEADER_BYTES = 4 };
 enum use { USE_EXECUTE = 1, USE_WRITE = 2, USE_READ = 4 };
@@ -34,7 +44,8 @@ enum code platform_may_use(const struct user *user, const char *path, enum use u
 bool platform_is_program(const char *path, const char header[PROGRAM_HEADER_BYTES]);
 
 /* Whether a program that runs as the administrator has only the rights of the process that starts
- * it. `by`: that process, such as the running daemon; 0: this one. */
+ * it, and no program gains a privilege. `by`: that process, such as the running daemon;
+ * 0: this one. */
 bool platform_root_is_limited(int64_t by);
 
 /* Whether this process can give a file of its own to the group. CODE_NOT_FOUND: there is no such

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A process of its own, as systemd and other services may take seconds to answer. It has the user
- * and the sandbox of the daemon, so it sees what the daemon sees.
+ * A process of its own, as systemd and other services may take seconds to answer. It has the user,
+ * the capabilities and the sandbox of the daemon, so it can become the user of each resource.
  */
 #include "daemon/worker/self_check.h"
 
@@ -16,6 +16,11 @@
 enum {
 	FIRST_AFTER_MS = 10 * 1000,
 	EVERY_MS = 10 * 60 * 1000,
+	/* While the status shows a lack, or a warning: an operator may be waiting for it to go. */
+	LACK_EVERY_MS = 2 * 1000,
+	WARNING_EVERY_MS = 60 * 1000,
+	/* Those runs take at most a tenth of the time. */
+	REST_TIMES = 10,
 	TIME_LIMIT_MS = 60 * 1000,
 	/* Longer than a member waits between two questions, see fetches.c. */
 	RECENT_MS = 2000,
@@ -73,8 +78,11 @@ static void take_line(struct self_check *check)
 	const char *text = check->line + strcspn(check->line, " ");
 
 	text += strspn(text, " ");
+	/* The status reports a command of `notify` that is missing when it is first needed. */
+	const bool is_shown = is_of_resource(check->settings.config, text) ||
+	                      (!is_lack && strncmp(text, "notify:", 7) == 0);
 	if (is_lack || strncmp(check->line, "warning ", 8) == 0)
-		add_finding(check, is_lack, is_of_resource(check->settings.config, text), text);
+		add_finding(check, is_lack, is_shown, text);
 }
 
 /* output_lines.h leaves lines out when there are many, which would lose findings. */
@@ -99,6 +107,27 @@ static void on_cut(void *context)
 	(void)context; /* there are more rows than anybody reads */
 }
 
+static bool shows(const struct self_check *check, bool is_lack)
+{
+	for (unsigned i = 0; i < check->told.count; i++)
+		if (check->told.items[i].is_of_resource && check->told.items[i].is_lack == is_lack)
+			return true;
+	return false;
+}
+
+static struct span pause_after_run(const struct self_check *check)
+{
+	const struct span rest =
+	    span_times(instant_since(check->tried_at, check->began_at), REST_TIMES);
+	const struct span pause = span_ms(shows(check, true)    ? LACK_EVERY_MS
+	                                  : shows(check, false) ? WARNING_EVERY_MS
+	                                                        : EVERY_MS);
+
+	return rest.ns > pause.ns ? rest : pause;
+}
+
+static void run(struct self_check *check, bool is_asked);
+
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct self_check *check = context;
@@ -110,11 +139,17 @@ static void on_ended(void *context, const struct program_end *end)
 		add_finding(check, true, false,
 		            "the configuration file or the key cannot be used, so the daemon would "
 		            "not start again: see `failoverd check` there");
-	if (end->child.exited) {
-		check->told = check->next;
+	/* Earlier findings may have been repaired since. */
+	if (end->child.exited)
 		check->ended_at = check->tried_at;
-	}
-	timer_set(check->timer, span_ms(EVERY_MS));
+	else
+		add_finding(check, false, true,
+		            "the check of this host did not finish: see `failoverd check` there");
+	check->told = check->next;
+	if (check->is_outdated)
+		run(check, false);
+	else
+		timer_set(check->timer, pause_after_run(check));
 }
 
 /* The words of the worker, but for the command. False: they do not fit. */
@@ -145,6 +180,7 @@ static enum code start(struct self_check *check, struct error *error)
 	                                         SELF_CHECK_READS_ONLY "=1", NULL},
 	    .directory = "",
 	    .name = "check",
+	    .keeps_rights = true,
 	};
 	const struct program_events events = {
 	    .context = check, .output = on_output, .cut = on_cut, .ended = on_ended};
@@ -154,10 +190,13 @@ static enum code start(struct self_check *check, struct error *error)
 	return program_start(&check->program, check->settings.loop, &options, &events, error);
 }
 
-static void run(struct self_check *check)
+static void run(struct self_check *check, bool is_asked)
 {
 	struct error error;
 
+	check->began_at = platform_now();
+	check->is_asked = is_asked;
+	check->is_outdated = false;
 	if (start(check, &error) == CODE_OK) {
 		timer_set(check->timer, span_ms(TIME_LIMIT_MS));
 	} else {
@@ -177,7 +216,7 @@ static void on_timer(void *context)
 	else if (pause.ns > 0)
 		timer_set(check->timer, pause);
 	else
-		run(check);
+		run(check, false);
 }
 
 void self_check_pause(struct self_check *check, struct instant until)
@@ -187,13 +226,35 @@ void self_check_pause(struct self_check *check, struct instant until)
 
 bool self_check_refresh(struct self_check *check)
 {
+	const bool is_recent =
+	    check->tried_at.ns != 0 &&
+	    instant_since(platform_now(), check->tried_at).ns < span_ms(RECENT_MS).ns;
+
+	/* A lack may have been repaired since a run that began before the question. */
 	if (check->timer == NULL ||
-	    (check->tried_at.ns != 0 &&
-	     instant_since(platform_now(), check->tried_at).ns < span_ms(RECENT_MS).ns))
+	    (is_recent && (!shows(check, true) || (check->is_asked && check->program == NULL))))
 		return true;
 	if (check->program == NULL)
-		run(check);
+		run(check, true);
 	return false;
+}
+
+void self_check_repeat(struct self_check *check)
+{
+	if (check->program != NULL)
+		check->is_outdated = true;
+	else if (check->timer != NULL)
+		run(check, false);
+}
+
+bool self_check_is_running(const struct self_check *check)
+{
+	return check->program != NULL;
+}
+
+bool self_check_shows_findings(const struct self_check *check)
+{
+	return shows(check, true) || shows(check, false);
 }
 
 enum code self_check_open(struct self_check *check, const struct self_check_settings *settings,

@@ -49,8 +49,11 @@ struct self_check {
 	struct command command;
 	struct timer *timer;     /* owned; rings for the next run, and when one takes too long */
 	struct program *program; /* owned; NULL: none runs */
-	struct self_check_list told; /* by the last run that ended in time, */
-	struct instant ended_at;     /* which was then; 0: there was none */
+	struct self_check_list told; /* by the last run */
+	struct instant began_at;     /* of the last run, or of the one under way */
+	bool is_asked;               /* self_check_refresh has started that one */
+	bool is_outdated;            /* another run follows it at once */
+	struct instant ended_at;     /* of the last run that ended in time; 0: there was none */
 	struct instant tried_at;     /* end of the last run, however it ended; 0: there was none */
 	struct instant calm_at;      /* no run begins by itself before */
 	struct self_check_list next; /* by the one under way */
@@ -61,8 +64,13 @@ struct self_check {
 enum code self_check_open(struct self_check *check, const struct self_check_settings *settings,
                           struct error *error);
 /* True: a run has ended a moment ago, or there are no runs. Otherwise one is under way now: ask
- * again. However often that is done, there are two seconds between runs. */
+ * again. However often that is done, there are two seconds between the runs that it starts. */
 bool self_check_refresh(struct self_check *check);
+/* Starts a run now, or right after the one under way, which may have looked before a repair. */
+void self_check_repeat(struct self_check *check);
+bool self_check_is_running(const struct self_check *check);
+/* Whether the status shows any finding. */
+bool self_check_shows_findings(const struct self_check *check);
 /* No run begins before `until`, unless somebody asks for it: it would hold up a takeover. */
 void self_check_pause(struct self_check *check, struct instant until);
 /* Kills a running command. Does nothing if the check is not open. */

@@ -110,6 +110,37 @@ def test_check_finds_a_log_that_cannot_be_written(host, words):
     assert not log.exists()
 
 
+@pytest.mark.parametrize("mount", [
+    "type = script\nstart = /bin/mount /dev/sdx /srv/my-data\nstop = /bin/umount /srv/my-data",
+    "type = script\nstart = /bin/echo 'srv-my\\x2ddata.mount'\nstop = /bin/true"])
+def test_check_cannot_tell_what_is_on_a_file_system_that_comes_with_the_role(host, mount):
+    for program, row in (("/srv/my-data/app", "unknown "), ("/srv/my-data2/app", "MISSING ")):
+        host.write(host.good().replace("/bin/sleep 1000", program).replace(
+            "resources = ", "resources = disk, ") + f"\n[resource disk]\n{USER}{mount}\n")
+        result = host.check()
+        assert f"{row} app command: {program}: " in result.out, result.text
+        assert result.code == (DONE if row == "unknown " else REFUSED)
+
+
+@pytest.mark.parametrize("script, row", [
+    ("test $FAILOVERD_RESOURCE = app", "ok       app probe trial: it succeeds"),
+    ("echo refused; exit 7", "ok       app probe trial: it runs, and fails as it should"),
+    ("echo x: Permission denied; exit 1", "warning  app probe trial: /bin/sh "),
+    ("kill -SEGV $$", "warning  app probe trial: /bin/sh "),
+    ("echo ping: socket: Operation not permitted; exit 2", "MISSING  app probe trial: /bin/sh "),
+    ("sleep 60", "unknown  app probe trial: took longer than ")])
+def test_check_runs_a_probe_once_and_judges_its_failure(host, script, row):
+    host.write(host.good() + f"probe = exec /bin/sh -c '{script}'\n")
+    result = host.check()
+    assert f"\n{row}" in result.out, result.text
+    assert result.code == (REFUSED if row.startswith("MISSING") else DONE)
+
+
+def test_check_runs_the_command_of_a_match(host):
+    host.write(host.good() + f"\n[match out]\nrole = web\n{USER}command = /bin/false\n")
+    assert "warning  match out: the command exited with status 1" in host.check().out
+
+
 SCRIPT = "type = script\nstart = {0} start\nstop = {0} stop\nstatus = {0} status"
 
 

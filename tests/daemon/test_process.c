@@ -278,7 +278,7 @@ static struct config_resource *add_limited(struct stage *stage, const char *comm
                                            struct child_limits limits)
 {
 	struct error error;
-	if (platform_child_can_limit(&limits, &error) != CODE_OK) {
+	if (platform_child_can_limit(&limits, 0, &error) != CODE_OK) {
 		puts(error.text);
 		exit(EXIT_SUCCESS);
 	}

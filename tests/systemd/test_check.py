@@ -133,6 +133,52 @@ def test_check_finds_a_program_that_needs_its_set_user_id_bit(web):
     assert row in rows(web, resource) and row in rows(web, resource, "stop")
 
 
+@pytest.mark.ci
+@pytest.mark.parametrize("daemon", ["start", "stop"])
+def test_check_runs_a_probe_as_confined_as_the_daemon_would(web, daemon):
+    script = ("grep -q ^Seccomp:.2 /proc/self/status && grep -q ^NoNewPrivs:.1 /proc/self/status "
+              "&& grep -q ^CapEff:.0*$ /proc/self/status && test $(id -un) = sam "
+              "&& test ! -w /var/spool")
+    web.containers["beta"].must("chmod", "777", "/var/spool")
+    try:
+        assert "ok       other probe trial: it succeeds" in rows(
+            web, f"type = process\ncommand = /bin/sleep 9\nuser = sam\n"
+            f"probe = exec /bin/sh -c '{script}'\n", daemon)
+    finally:
+        web.containers["beta"].must("chmod", "755", "/var/spool")
+
+
+@pytest.mark.ci
+def test_check_looks_into_a_directory_as_the_user_that_owns_it(web):
+    shell = web.containers["beta"]
+    shell.must("sh", "-ec", "install -d -m 700 -o sam /srv/sam /srv/sam/work")
+    shell.must("cp", "/bin/sleep", "/srv/sam")
+    resource = "type = process\ncommand = /srv/sam/sleep 9\ndirectory = /srv/sam/work\n"
+    try:
+        assert not any("MISSING" in row for row in rows(web, resource + "user = sam\n"))
+        assert ("MISSING  other command: /srv/sam/sleep: Permission denied"
+                in rows(web, resource + "user = olga\n"))
+    finally:
+        shell.must("rm", "-r", "/srv/sam")
+
+
+@pytest.mark.parametrize("script, warns", [
+    ("true; /bin/su -c true", True), ("if A=1 timeout 5 su; then :; fi", True),
+    ("/usr/bin/chage -l sam", True), ('echo su "; su"', False), ("case $1 in\tsu) ;; esac", False)])
+def test_check_finds_a_set_id_program_that_a_shell_runs(web, script, warns):
+    found = rows(web, f"type = process\ncommand = /bin/sh -c '{script}'\n")
+    assert any("-ID bits have no effect" in row for row in found) == warns
+
+
+def test_check_finds_that_a_daemon_that_runs_could_not_read_its_key_again(web):
+    web.containers["beta"].must("chmod", "600", "/etc/failoverd/node.key")
+    try:
+        code, out, _ = web.command("beta", "check")
+    finally:
+        web.containers["beta"].must("chmod", "640", "/etc/failoverd/node.key")
+    assert code == 1 and "MISSING  files: the daemon would not start again: " in out, out
+
+
 def test_check_finds_a_process_that_runs_already(other):
     shell = other.containers["beta"]
     shell.must("systemd-run", "--quiet", "--unit=by-hand", "--scope", "sh", "-c",
@@ -408,6 +454,7 @@ def test_services_can_be_started_without_root(unit):
                "start it: install what `failoverd polkit` prints, or set user = root")
     start = ("setpriv", "--reuid=failoverd", "--regid=failoverd", "--clear-groups", PROGRAM, "unit",
              "start")
+    assert missing in rows(unit, AS_SERVICE + "user = sam\n")
     assert missing in rows(unit, resource)
     assert shell.run(*start, "other.service")[0] == 1
     rule = shell.must(PROGRAM, "polkit", "--config", FILE)

@@ -92,8 +92,13 @@ static void leave_own(char path[CHILD_PATH_BYTES])
 
 bool childgroup_directory(const char *controller, char path[CHILD_PATH_BYTES])
 {
+	return childgroup_directory_of(0, controller, path);
+}
+
+bool childgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
+{
 	char own[CHILD_PATH_BYTES], root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
-	if (!group_of(0, controller, own) || !mount_point(controller, root, mount))
+	if (!group_of(pid, controller, own) || !mount_point(controller, root, mount))
 		return false;
 	leave_own(own);
 	const char *below = own;

@@ -29,6 +29,8 @@ uint64_t childgroup_share(void);
 /* Where those of children are made, in the hierarchy of version 2, or in that of this controller of
  * version 1. False: there is none. */
 bool childgroup_directory(const char *controller, char path[CHILD_PATH_BYTES]);
+/* The same for the children of another daemon. */
+bool childgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES]);
 /* Lets groups that are made there have this controller of version 2, if that is possible. */
 void childgroup_pass_on(const char *controller);
 /* A file of a group, of either version. */

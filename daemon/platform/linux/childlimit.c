@@ -71,14 +71,41 @@ bool childlimit_set(const struct child_id *child, const struct child_limits *lim
 	return are_set;
 }
 
-enum code platform_child_can_limit(const struct child_limits *limits, struct error *error)
+static bool can_set(const struct child_limits *limits)
 {
 	struct child_id nobody = {.pid = 0};
 	childgroup_make("check", nobody.group);
 	const bool can = nobody.group[0] != '\0' && childlimit_set(&nobody, limits);
 	childlimit_remove(nobody.group);
 	childgroup_remove(nobody.group);
-	if (can)
+	return can;
+}
+
+static bool has_text(const char *group, const char *file, const char *wanted)
+{
+	char text[EVENTS_BYTES];
+	return childgroup_read(group, file, text, sizeof text) && strstr(text, wanted) != NULL;
+}
+
+/* This process is in another control group than that daemon, so a trial here would say nothing. */
+static bool is_offered(int64_t by, const struct controller *controller)
+{
+	char group[CHILD_PATH_BYTES];
+	if (childgroup_directory_of(by, controller->name, group))
+		return access(group, W_OK) == 0;
+	if (!childgroup_directory_of(by, "", group))
+		return false;
+	const bool has_processes = has_text(group, "cgroup.procs", "\n");
+	return has_text(group, "cgroup.subtree_control", controller->name) ||
+	       (!has_processes && has_text(group, "cgroup.controllers", controller->name));
+}
+
+enum code platform_child_can_limit(const struct child_limits *limits, int64_t by,
+                                   struct error *error)
+{
+	if (can_set(limits) ||
+	    (by > 0 && (limits->memory == 0 || is_offered(by, &controllers[0])) &&
+	     (limits->tasks == 0 || is_offered(by, &controllers[1]))))
 		return CODE_OK;
 	return error_set(error, CODE_UNSUPPORTED,
 	                 "this host does not let the daemon limit the memory and tasks of what it "

@@ -166,6 +166,7 @@ static enum code start_watched(struct child *child, uv_loop_t *loop,
 		    .user = options->user,
 		    .group = child->id.group,
 		    .processes = childgroup_share(),
+		    .keeps_rights = options->keeps_rights,
 		    .input = ends.input,
 		    .output = ends.output,
 		    .channel = ends.channel,
@@ -192,6 +193,7 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 	assert(options->command->word_count > 0);
 	assert(options->input_length <= CHILD_INPUT_BYTES);
 	assert(options->input == NULL || !options->listens);
+	assert(!options->keeps_rights || options->user == NULL);
 	struct child *made = child_new(events);
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");

@@ -98,7 +98,8 @@ static void drop_rights(const struct launch *launch)
 {
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
 	struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3];
-	const struct sched_param ordinary = {.sched_priority = 0};
+	if (launch->keeps_rights)
+		return;
 	if (prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0) != 0 ||
 	    syscall(SYS_capget, &header, sets) != 0)
 		give_up(launch, STAGE_RIGHTS);
@@ -106,6 +107,11 @@ static void drop_rights(const struct launch *launch)
 		sets[i].inheritable = 0;
 	if (syscall(SYS_capset, &header, sets) != 0)
 		give_up(launch, STAGE_RIGHTS);
+}
+
+static void drop_priority(const struct launch *launch)
+{
+	const struct sched_param ordinary = {.sched_priority = 0};
 	(void)sched_setaffinity(0, sizeof launch->processors, &launch->processors);
 	/* Being before everybody else is the guard's and the worker's. */
 	if (sched_getscheduler(0) != SCHED_OTHER &&
@@ -172,6 +178,7 @@ _Noreturn void launch_run(const struct launch *launch)
 	be_first_to_end();
 	become_user(&moved);
 	drop_rights(&moved);
+	drop_priority(&moved);
 	if (chdir(launch->directory[0] == '\0' ? "/" : launch->directory) != 0)
 		give_up(&moved, STAGE_DIRECTORY);
 	/* Ours are all close-on-exec; this is for those the daemon itself inherited. */

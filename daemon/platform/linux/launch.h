@@ -19,6 +19,7 @@ struct launch {
 	const char *group;       /* "": none */
 	cpu_set_t processors;    /* where it may run */
 	uint64_t processes;      /* its user may have, unless that is root; 0: no limit of ours */
+	bool keeps_rights;       /* the capabilities of the daemon */
 	int input;
 	int output;
 	int channel; /* "go" comes here, a failure goes here, exec closes it */

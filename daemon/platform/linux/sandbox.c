@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/ask.h"
+#include "daemon/platform/linux/childgroup.h"
 
 enum { WORDS_MAX = 192, WORD_BYTES = 512, UNIT_BYTES = 64, PATIENCE_S = 5 };
 
@@ -66,6 +67,17 @@ static bool counts(const char *line)
 	for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
 		if (strncmp(line, keys[i], strlen(keys[i])) == 0)
 			return strchr(line, '=') != NULL;
+	return false;
+}
+
+/* What platform_stand_in takes from the daemon that runs, and needs the rights of root for. */
+static bool is_joined(const char *line)
+{
+	static const char *const joined[] = {"User=",   "Group=",     "SupplementaryGroups=",
+	                                     "Ambient", "Capability", "RestrictNamespaces="};
+	for (size_t i = 0; i < sizeof joined / sizeof *joined; i++)
+		if (strncmp(line, joined[i], strlen(joined[i])) == 0)
+			return true;
 	return false;
 }
 
@@ -177,11 +189,11 @@ static void add_directories(struct question *question, const char *line)
 }
 
 /* The unit and its drop-ins, in the order in which they count. False: there is no such unit. */
-static bool add_unit(struct question *question)
+static bool add_unit(struct question *question, bool stands_in)
 {
 	static const char *const show[] = {"systemctl", "cat", "--no-pager", "failoverd.service",
 	                                   NULL};
-	bool is_service = false;
+	bool is_service = false, bars_namespaces = false;
 	char *text = ask(show, -1, PATIENCE_S, NULL), *next = text;
 	while (next != NULL) {
 		char *line = next;
@@ -190,11 +202,17 @@ static bool add_unit(struct question *question)
 			*next++ = '\0';
 		if (line[0] == '[')
 			is_service = strcmp(line, "[Service]") == 0;
+		else if (stands_in && is_joined(line))
+			bars_namespaces = strncmp(line, "Restrict", 8) == 0
+			                      ? strcmp(line, "RestrictNamespaces=yes") == 0
+			                      : bars_namespaces;
 		else if (is_service && counts(line) && !add_right(question, line))
 			add_property(question, line);
 		else if (is_service)
 			add_directories(question, line);
 	}
+	if (bars_namespaces)
+		add_property(question, "RestrictNamespaces=mnt");
 	add_rights(question);
 	free(text);
 	return text != NULL;
@@ -228,6 +246,11 @@ static enum code judge(int code, struct error *text)
 			                 failures[i].why);
 	return error_set(text, CODE_SYSTEM,
 	                 "the unit cannot be started: systemd ends it with status %d", code);
+}
+
+bool sandbox_has(int64_t pid)
+{
+	return pid > 0 && childgroup_has("/failoverd.service", pid);
 }
 
 bool sandbox_is_here(void)
@@ -305,7 +328,7 @@ static bool make_question(struct question *question, const struct sandbox_call *
 	if (call->file != NULL)
 		add(question, file, call->file);
 	add(question, "--unit=", unit);
-	if (!add_unit(question))
+	if (!add_unit(question, call->stands_in))
 		return false;
 	add(question, "--property=ReadWritePaths=-", call->state);
 	add(question, "--property=ReadWritePaths=-", call->run);

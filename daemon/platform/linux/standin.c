@@ -11,11 +11,14 @@
 #include <linux/capability.h>
 #include <sched.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include "daemon/platform/linux/credentials.h"
@@ -57,12 +60,43 @@ static void limit_rights(int64_t guard)
 	(void)syscall(SYS_capset, &header, held.sets);
 }
 
-static bool become(const struct user *user)
+static bool become(const struct identity *who)
 {
-	const struct identity who = credentials_of(user);
-	return setgroups(who.group_count, who.groups) == 0 &&
-	       setresgid(who.group, who.group, who.group) == 0 &&
-	       setresuid(who.user, who.user, who.user) == 0;
+	return setgroups(who->group_count, who->groups) == 0 &&
+	       setresgid(who->group, who->group, who->group) == 0 &&
+	       setresuid(who->user, who->user, who->user) == 0;
+}
+
+enum { STATUS_LINE_BYTES = 1024 };
+
+/* What follows `key` in /proc/PID/status; `pid` 0: of this process. NULL: no such line. */
+static const char *status_of(int64_t pid, const char *key, char line[STATUS_LINE_BYTES])
+{
+	char path[64] = "/proc/self/status";
+	bool is_found = false;
+	if (pid > 0)
+		(void)snprintf(path, sizeof path, "/proc/%lld/status", (long long)pid);
+	FILE *file = fopen(path, "re");
+	while (file != NULL && !is_found && fgets(line, STATUS_LINE_BYTES, file) != NULL)
+		is_found = strncmp(line, key, strlen(key)) == 0;
+	if (file != NULL)
+		(void)fclose(file);
+	return is_found ? line + strlen(key) : NULL;
+}
+
+/* A unit may have more groups than its user. */
+static void take_groups(int64_t guard, struct identity *who)
+{
+	char line[STATUS_LINE_BYTES], *end = NULL;
+	const char *at = guard > 0 ? status_of(guard, "Groups:", line) : NULL;
+	if (at == NULL)
+		return;
+	for (who->group_count = 0; who->group_count < USER_GROUPS_MAX; at = end) {
+		const unsigned long group = strtoul(at, &end, 10);
+		if (end == at)
+			break;
+		who->groups[who->group_count++] = (gid_t)group;
+	}
 }
 
 /* The user of a running daemon, or that of the unit; false: there is nobody to stand in for. */
@@ -99,10 +133,16 @@ enum code platform_stand_in(int64_t guard, struct error *text)
 	struct user user;
 	text->code = CODE_OK;
 	text->text[0] = '\0';
+	/* Tools that this process runs, such as dig, do not inherit its capabilities. */
+	(void)prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0);
 	if (geteuid() != 0 || !find_user(guard, &user))
 		return CODE_OK;
+	struct identity who = credentials_of(&user);
+	take_groups(guard, &who);
 	const bool sees_sandbox = join_mounts(guard);
-	if (prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) != 0 || !become(&user))
+	if (guard > 0 && platform_root_is_limited(guard))
+		(void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+	if (prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) != 0 || !become(&who))
 		return error_set(
 		    text, CODE_SYSTEM,
 		    "this is checked as root, not as user %s, who has fewer rights: %s", UNIT_USER,
@@ -124,43 +164,76 @@ bool platform_is_program(const char *path, const char header[PROGRAM_HEADER_BYTE
 
 bool platform_root_is_limited(int64_t by)
 {
-	char path[64] = "/proc/self/status", line[128];
-	bool is = false;
-	if (by > 0)
-		(void)snprintf(path, sizeof path, "/proc/%lld/status", (long long)by);
-	FILE *file = fopen(path, "re");
-	while (file != NULL && !is && fgets(line, sizeof line, file) != NULL)
-		is = strcmp(line, "NoNewPrivs:\t1\n") == 0;
-	if (file != NULL)
-		(void)fclose(file);
-	return is;
+	char line[STATUS_LINE_BYTES];
+	const char *value = status_of(by, "NoNewPrivs:", line);
+	return value != NULL && strcmp(value, "\t1\n") == 0;
 }
 
-static int errno_of_use(const char *path, enum use use)
+enum privilege platform_privilege_of(const char *path)
 {
-	const int mode = ((use & USE_EXECUTE) != 0 ? X_OK : 0) |
-	                 ((use & USE_WRITE) != 0 ? W_OK : 0) | ((use & USE_READ) != 0 ? R_OK : 0);
-	return access(path, mode) == 0 ? 0 : errno;
+	struct stat facts;
+	if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode))
+		return PRIVILEGE_NONE;
+	if ((facts.st_mode & S_ISUID) != 0)
+		return PRIVILEGE_USER;
+	if ((facts.st_mode & S_ISGID) != 0)
+		return PRIVILEGE_GROUP;
+	return getxattr(path, "security.capability", NULL, 0) > 0 ? PRIVILEGE_CAPABILITIES
+	                                                          : PRIVILEGE_NONE;
 }
 
 /* In a child: a user cannot be left again. */
-static int errno_of_use_by(const struct user *user, const char *path, enum use use)
+bool platform_as_user(const struct user *user, void (*ask)(void *data), void *data, size_t size)
 {
+	if (user == NULL) {
+		ask(data);
+		return true;
+	}
+	const struct identity who = credentials_of(user);
+	void *shared = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	int status = 0;
+	if (shared == MAP_FAILED)
+		return false;
 	const pid_t child = fork();
-	if (child == 0)
-		_exit(become(user) ? errno_of_use(path, use) : UINT8_MAX);
-	if (child < 0 || waitpid(child, &status, 0) != child || !WIFEXITED(status) ||
-	    WEXITSTATUS(status) == UINT8_MAX)
-		return errno_of_use(path, use);
-	return WEXITSTATUS(status);
+	if (child == 0) {
+		if (!become(&who) && who.user != geteuid())
+			_exit(EXIT_FAILURE);
+		ask(data);
+		memcpy(shared, data, size);
+		_exit(EXIT_SUCCESS);
+	}
+	pid_t ended = -1;
+	while (child > 0 && (ended = waitpid(child, &status, 0)) < 0 && errno == EINTR)
+		continue;
+	const bool is_done = ended > 0 && WIFEXITED(status) && WEXITSTATUS(status) == EXIT_SUCCESS;
+	if (is_done)
+		memcpy(data, shared, size);
+	(void)munmap(shared, size);
+	return is_done;
+}
+
+struct attempt {
+	const char *path;
+	enum use use;
+	int reason; /* errno */
+};
+
+static void try_use(void *data)
+{
+	struct attempt *attempt = data;
+	const enum use use = attempt->use;
+	const int mode = ((use & USE_EXECUTE) != 0 ? X_OK : 0) |
+	                 ((use & USE_WRITE) != 0 ? W_OK : 0) | ((use & USE_READ) != 0 ? R_OK : 0);
+	attempt->reason = access(attempt->path, mode) == 0 ? 0 : errno;
 }
 
 enum code platform_may_use(const struct user *user, const char *path, enum use use,
                            struct error *error)
 {
-	const int reason =
-	    user == NULL ? errno_of_use(path, use) : errno_of_use_by(user, path, use);
+	struct attempt attempt = {.path = path, .use = use};
+	if (!platform_as_user(user, try_use, &attempt, sizeof attempt))
+		try_use(&attempt);
+	const int reason = attempt.reason;
 	if (reason == 0)
 		return CODE_OK;
 	return error_set(error,

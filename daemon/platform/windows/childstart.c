@@ -191,8 +191,10 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 }
 
 /* Windows counts processes, not threads. */
-enum code platform_child_can_limit(const struct child_limits *limits, struct error *error)
+enum code platform_child_can_limit(const struct child_limits *limits, int64_t by,
+                                   struct error *error)
 {
+	(void)by;
 	(void)limits;
 	(void)error;
 	return CODE_OK;

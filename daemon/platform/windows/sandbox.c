@@ -16,6 +16,12 @@ bool sandbox_is_outdated(void)
 	return false;
 }
 
+bool sandbox_has(int64_t pid)
+{
+	(void)pid;
+	return false;
+}
+
 bool sandbox_is_here(void)
 {
 	return false;

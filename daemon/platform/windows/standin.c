@@ -20,6 +20,20 @@ enum code platform_stand_in(int64_t guard, struct error *text)
 	return CODE_OK;
 }
 
+bool platform_as_user(const struct user *user, void (*ask)(void *data), void *data, size_t size)
+{
+	(void)size;
+	if (user == NULL)
+		ask(data);
+	return user == NULL;
+}
+
+enum privilege platform_privilege_of(const char *path)
+{
+	(void)path;
+	return PRIVILEGE_NONE;
+}
+
 /* By opening it for that, which changes nothing. */
 enum code platform_may_use(const struct user *user, const char *path, enum use use,
                            struct error *error)

@@ -35,3 +35,8 @@ void check_fine(const char *what, const char *text)
 {
 	print("ok", what, text);
 }
+
+void check_unknown(const char *what, const char *text)
+{
+	print("unknown", what, text);
+}

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the probes of a resource need of this host. They are not run: the resource may be elsewhere.
+ * What the probes of a resource need of this host. Those that run a command are tried once.
  */
 #include <stdio.h>
 #include <string.h>
@@ -52,6 +52,23 @@ static void check_user(struct subject *on, const struct config_resource *resourc
 		(void)subject_user(on, name, user);
 	else if (account_find(name, user, NULL) == CODE_OK)
 		on->user = user;
+	else
+		on->is_wanting = true;
+}
+
+/* Commands run there. For the user of the resource it has a row already. */
+static void check_directory(struct subject *on, const struct config_resource *resource)
+{
+	const char *path = resource->directory;
+	struct error error;
+
+	if (on->is_wanting || path[0] == '\0' ||
+	    platform_may_use(on->user, path, USE_EXECUTE, &error) == CODE_OK)
+		return;
+	if (error.code == CODE_DENIED && on->user != NULL &&
+	    strcmp(on->user->name, resource->user) != 0)
+		subject_refuse(on, "probe directory", path, USE_EXECUTE, &error);
+	on->is_wanting = true;
 }
 
 void check_probes(struct check *check, const struct config_resource *resource)
@@ -67,8 +84,11 @@ void check_probes(struct check *check, const struct config_resource *resource)
 	check_user(&on, resource, &user);
 	while ((probe = probe_next(check->config, index, probe)) != NULL) {
 		needs_library |= probe->kind == PROBE_HTTP || probe->kind == PROBE_TLS;
-		if (probe->kind == PROBE_EXEC)
-			check_command(&on, "probe", &probe->words);
+		if (probe->kind != PROBE_EXEC)
+			continue;
+		check_directory(&on, resource);
+		check_command(&on, "probe", &probe->words);
+		subject_try(&on, resource, "probe", &probe->words, probe_time_limit(resource));
 	}
 	if (needs_library)
 		check_library(check, resource);

@@ -32,14 +32,34 @@ bool subject_is_new(struct subject *on, const char *what, const char *path)
 	return true;
 }
 
-void subject_miss(const struct subject *on, const char *what, const char *path, const char *why)
+static void report(struct subject *on, const char *what, const char *path, const char *why,
+                   bool is_known)
 {
 	struct error error;
 	char row[ROW_BYTES + NAME_BYTES];
 
+	on->is_wanting = true;
 	(void)snprintf(row, sizeof row, "%s %s", on->resource, what);
 	(void)error_set(&error, CODE_NOT_FOUND, "%s: %s", path, why);
-	check_lack(on->check, row, &error);
+	if (is_known)
+		check_lack(on->check, row, &error);
+	else
+		check_unknown(row, error.text);
+}
+
+void subject_miss(struct subject *on, const char *what, const char *path, const char *why)
+{
+	struct error unmounted;
+
+	if (check_is_unmounted(on->check, path, &unmounted))
+		report(on, what, path, unmounted.text, false);
+	else
+		report(on, what, path, why, true);
+}
+
+void subject_lacks_user(struct subject *on, const char *name, const struct error *error)
+{
+	report(on, "user", name, error->text, error->code != CODE_SYSTEM);
 }
 
 void subject_find(const struct subject *on, const char *what, const char *path)
@@ -50,9 +70,22 @@ void subject_find(const struct subject *on, const char *what, const char *path)
 	check_fine(row, path);
 }
 
-bool subject_is_in_unit(const struct subject *on)
+bool subject_can_act(const struct subject *on)
 {
-	return on->check->stands_in || sandbox_is_here();
+	const int64_t guard = on->check->guard;
+	struct user self;
+
+	if (platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK)
+		return true;
+	if (guard > 0 && platform_check_right(guard, RIGHT_USERS, NULL) == CODE_OK)
+		return false;
+	return on->user == NULL ||
+	       (platform_self(&self, NULL) == CODE_OK && strcmp(self.name, on->user->name) == 0);
+}
+
+bool subject_is_root(const struct subject *on)
+{
+	return on->user != NULL && strcmp(on->user->name, "root") == 0;
 }
 
 static bool is_hidden(const struct subject *on, const char *path)
@@ -61,7 +94,7 @@ static bool is_hidden(const struct subject *on, const char *path)
 
 	for (size_t i = 0; i < sizeof homes / sizeof *homes; i++) {
 		const char *rest = path + strlen(homes[i]);
-		if (subject_is_in_unit(on) && strncmp(path, homes[i], strlen(homes[i])) == 0 &&
+		if (on->check->is_in_unit && strncmp(path, homes[i], strlen(homes[i])) == 0 &&
 		    (*rest == '/' || *rest == '\0'))
 			return true;
 	}
@@ -74,7 +107,7 @@ static bool sees_sandbox(const struct check *check)
 	return check->guard != 0 || sandbox_is_here();
 }
 
-void subject_place(const struct subject *on, const char *what, const char *path)
+void subject_place(struct subject *on, const char *what, const char *path)
 {
 	if (is_hidden(on, path) && !sees_sandbox(on->check))
 		subject_miss(on, what, path, HIDDEN);
@@ -82,9 +115,18 @@ void subject_place(const struct subject *on, const char *what, const char *path)
 		subject_find(on, what, path);
 }
 
-const char *subject_reason(const struct subject *on, const char *path, const struct error *error)
+void subject_refuse(struct subject *on, const char *what, const char *path, enum use use,
+                    const struct error *error)
 {
-	return is_hidden(on, path) ? HIDDEN : error->text;
+	/* Without the sandbox root regains its capabilities, but only once its program runs. */
+	const bool may_gain = subject_is_root(on) && use != USE_EXECUTE && on->check->is_in_unit &&
+	                      !platform_root_is_limited(0);
+
+	if (error->code == CODE_DENIED && (may_gain || !subject_can_act(on)))
+		report(on, what, path, "this check lacks the rights that the command will have",
+		       false);
+	else
+		subject_miss(on, what, path, is_hidden(on, path) ? HIDDEN : error->text);
 }
 
 bool subject_looks_up(const struct subject *on, const char *name)

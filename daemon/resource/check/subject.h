@@ -16,20 +16,26 @@ struct subject {
 	const struct user *user; /* NULL: that of the daemon */
 	char told[TOLD_BYTES];   /* each with its zero */
 	size_t told_length;
+	bool is_wanting;     /* something that its commands need is missing, or unknown */
+	bool has_privileged; /* one of them runs a program whose privilege the sandbox denies */
 };
 
 /* Whether nothing was told of this file in this respect; from now on something was. */
 bool subject_is_new(struct subject *on, const char *what, const char *path);
 
-void subject_miss(const struct subject *on, const char *what, const char *path, const char *why);
+/* A lack, unless the file is on a file system that comes with a role and is not mounted here. */
+void subject_miss(struct subject *on, const char *what, const char *path, const char *why);
+/* Reports why platform_may_use has refused this use: a lack, unless the commands may be allowed
+ * what this process is not. */
+void subject_refuse(struct subject *on, const char *what, const char *path, enum use use,
+                    const struct error *error);
 void subject_find(const struct subject *on, const char *what, const char *path);
 /* A file or directory that can be used here: also by the daemon? */
-void subject_place(const struct subject *on, const char *what, const char *path);
+void subject_place(struct subject *on, const char *what, const char *path);
 
-/* Whether the commands will run in the sandbox of the unit. */
-bool subject_is_in_unit(const struct subject *on);
-/* The system's reason why a file cannot be used, or a better one. */
-const char *subject_reason(const struct subject *on, const char *path, const struct error *error);
+/* Whether this process can run programs as the user that the daemon would run them as. */
+bool subject_can_act(const struct subject *on);
+bool subject_is_root(const struct subject *on);
 
 /* Whether the command can be run. `what`: its key. A program is reported once, under the first key
  * that runs it. */
@@ -37,7 +43,23 @@ void check_command(struct subject *on, const char *what, const struct command *c
 /* Looks up the user that the commands run as, and points on->user to it. False: there is no such
  * user, and that was reported. */
 bool subject_user(struct subject *on, const char *name, struct user *user);
+/* Reports why account_find has failed. A name service that does not answer is no lack. */
+void subject_lacks_user(struct subject *on, const char *name, const struct error *error);
 /* Files that the command names: what an interpreter is to run, and logs. */
 void check_words(struct subject *on, const struct command *command);
+/* What a file that a command runs, or has an interpreter read, runs in turn. */
+void check_contents(struct subject *on, const char *path, bool is_program);
+/* Warns if the program, which has this privilege, cannot gain it in the sandbox. */
+void check_privilege(struct subject *on, const char *path, enum privilege privilege);
+/* The same for each program that a text for a shell runs, as far as that can be told by reading. */
+void check_shell_text(struct subject *on, const char *text);
+/* Runs a command of the resource that changes nothing, as the daemon would, and reports a failure
+ * that a stopped resource does not explain. `event`: "probe" or "status". Blocks for `limit` at
+ * most. */
+void subject_try(struct subject *on, const struct config_resource *resource, const char *event,
+                 const struct command *command, struct span limit);
+/* Whether the file is on a file system that a resource mounts, and has not mounted here. Then
+ * `why` says so. */
+bool check_is_unmounted(const struct check *check, const char *path, struct error *why);
 /* Whether commands of the daemon find a program of this name. */
 bool subject_looks_up(const struct subject *on, const char *name);

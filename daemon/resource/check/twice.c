@@ -10,9 +10,9 @@
 #include <string.h>
 
 #include "daemon/platform/platform.h"
-#include "daemon/platform/sandbox.h"
 #include "daemon/platform/service_manager.h"
 #include "daemon/platform/services.h"
+#include "daemon/platform/standin.h"
 #include "daemon/resource/check/check.h"
 
 struct row {
@@ -69,18 +69,36 @@ bool check_is_user(const struct config_resource *resource)
 	return platform_self(&self, &error) == CODE_OK && strcmp(self.name, resource->user) == 0;
 }
 
+struct permission {
+	const char *unit;
+	enum code code;
+	struct error error;
+};
+
+static void ask_manager(void *data)
+{
+	struct permission *permission = data;
+	struct service_manager *manager = NULL;
+	permission->code = service_manager_open(&manager, permission->unit, &permission->error);
+	if (permission->code == CODE_OK)
+		permission->code = service_may_order(manager, &permission->error);
+	service_manager_close(manager);
+}
+
 /* Of a unit the manager can be asked, by the user who will give the orders. CODE_UNSUPPORTED: this
- * process is not that user, or the manager does not answer. */
+ * process cannot become that user, or the manager does not answer. */
 static enum code ask_permission(const struct config_resource *resource, struct error *error)
 {
-	struct service_manager *manager = NULL;
-	if (resource->unit[0] == '\0' || !check_is_user(resource))
+	struct permission permission = {.unit = resource->unit};
+	struct user user;
+	const bool is_other = !check_is_user(resource);
+	if (resource->unit[0] == '\0' ||
+	    (is_other && platform_user(resource->user, &user, NULL) != CODE_OK) ||
+	    !platform_as_user(is_other ? &user : NULL, ask_manager, &permission, sizeof permission))
 		return CODE_UNSUPPORTED;
-	enum code code = service_manager_open(&manager, resource->unit, error);
-	if (code == CODE_OK)
-		code = service_may_order(manager, error);
-	service_manager_close(manager);
-	return code == CODE_OK || code == CODE_DENIED ? code : CODE_UNSUPPORTED;
+	*error = permission.error;
+	return permission.code == CODE_OK || permission.code == CODE_DENIED ? permission.code
+	                                                                    : CODE_UNSUPPORTED;
 }
 
 /* The manager of services obeys root. Others it asks for a password, unless a rule says not to. */
@@ -89,8 +107,7 @@ static void check_permission(struct check *check, const struct config_resource *
 	char what[NAME_BYTES + 16];
 	struct error error;
 	const bool has_user = resource->user[0] != '\0';
-	const bool is_root = has_user ? strcmp(resource->user, "root") == 0
-	                              : !check->stands_in && !sandbox_is_here();
+	const bool is_root = has_user ? strcmp(resource->user, "root") == 0 : !check->is_in_unit;
 	if (is_root)
 		return;
 	(void)snprintf(what, sizeof what, "%s permission", resource->name);

@@ -18,6 +18,7 @@ static void check_operand(struct subject *on, const struct command *command)
 	const char *path = interpreter_operand(command);
 	const bool is_program = interpreter_of(command->words) == INTERPRETER_STARTS;
 	const char *what = is_program ? "program" : "script";
+	const enum use use = is_program ? USE_EXECUTE : USE_READ;
 	struct error error;
 
 	if (path == NULL || !subject_is_new(on, what, path))
@@ -27,11 +28,12 @@ static void check_operand(struct subject *on, const struct command *command)
 			subject_miss(on, what, path, "not found by /usr/bin/env");
 		return;
 	}
-	if (platform_may_use(on->user, path, is_program ? USE_EXECUTE : USE_READ, &error) ==
-	    CODE_OK)
-		subject_place(on, what, path);
-	else
-		subject_miss(on, what, path, subject_reason(on, path, &error));
+	if (platform_may_use(on->user, path, use, &error) != CODE_OK) {
+		subject_refuse(on, what, path, use, &error);
+		return;
+	}
+	subject_place(on, what, path);
+	check_contents(on, path, is_program);
 }
 
 /* A name ending in .log, or a file where logs are kept. "//" is from a URL. */
@@ -46,7 +48,7 @@ static bool is_log(const char *path)
 }
 
 /* A log that does not exist yet is created in its directory. */
-static void check_log(const struct subject *on, const char *path)
+static void check_log(struct subject *on, const char *path)
 {
 	char parent[FILE_PATH_BYTES];
 	struct error error;
@@ -59,10 +61,10 @@ static void check_log(const struct subject *on, const char *path)
 	}
 	if (code == CODE_OK)
 		subject_place(on, "log", path);
+	else if (code == CODE_UNSUPPORTED)
+		subject_miss(on, "log", path, READ_ONLY);
 	else
-		subject_miss(on, "log", path,
-		             code == CODE_UNSUPPORTED ? READ_ONLY
-		                                      : subject_reason(on, path, &error));
+		subject_refuse(on, "log", path, USE_WRITE, &error);
 }
 
 /* Wherever it is in a word: --log=FILE, -lFILE, or `>>FILE` in a word for a shell. */
@@ -82,8 +84,25 @@ static void check_logs(struct subject *on, const struct command *command)
 	}
 }
 
+/* sh -c TEXT, and its like: -ec. */
+static void check_inline(struct subject *on, const struct command *command)
+{
+	const char *word = command->words;
+
+	if (interpreter_of(word) != INTERPRETER_READS)
+		return;
+	for (uint8_t i = 1; i < command->word_count; i++) {
+		const bool is_text = word[0] == '-' && word[strlen(word) - 1] == 'c';
+
+		word += strlen(word) + 1;
+		if (is_text)
+			check_shell_text(on, word);
+	}
+}
+
 void check_words(struct subject *on, const struct command *command)
 {
 	check_operand(on, command);
+	check_inline(on, command);
 	check_logs(on, command);
 }

@@ -13,13 +13,13 @@
 
 enum { ROW_BYTES = NAME_BYTES + 16 };
 
-static void check_key(const struct subject *on, const char *key, const char *path)
+static void check_key(struct subject *on, const char *key, const char *path)
 {
 	struct error error;
 	if (path[0] == '\0')
 		return;
 	if (platform_may_use(on->user, path, USE_READ, &error) != CODE_OK)
-		subject_miss(on, key, path, subject_reason(on, path, &error));
+		subject_refuse(on, key, path, USE_READ, &error);
 	else
 		subject_place(on, key, path);
 }
@@ -44,7 +44,7 @@ static void check_server(struct check *check, const struct config_resource *conf
 }
 
 /* With their keys. False: one of the programs is missing. */
-static bool check_programs(const struct subject *on, const struct config_resource *config)
+static bool check_programs(struct subject *on, const struct config_resource *config)
 {
 	static const char *const programs[] = {"dig", "nsupdate"};
 	bool has_programs = true;
@@ -72,7 +72,7 @@ void dns_check(struct check *check, const struct config_resource *config)
 	struct error error;
 
 	if (config->user[0] != '\0' && account_find(config->user, &user, &error) != CODE_OK) {
-		subject_miss(&on, "user", config->user, error.text);
+		subject_lacks_user(&on, config->user, &error);
 		return;
 	}
 	on.user = config->user[0] != '\0' ? &user : NULL;

@@ -22,6 +22,7 @@ enum { ROW_BYTES = NAME_BYTES + 16, TEXT_BYTES = 512, LINE_BYTES = 160 };
 struct talk {
 	struct check *check;
 	const struct config_resource *resource;
+	const struct user *user; /* NULL: that of the daemon */
 	char row[ROW_BYTES];
 	struct ocf_answer answer;
 	struct ocf_metadata metadata;
@@ -146,7 +147,7 @@ static void check_metadata(struct talk *talk)
 	const struct config_resource *resource = talk->resource;
 	const struct ocf_metadata *metadata = &talk->metadata;
 	struct error error;
-	if (ocf_ask(resource, "meta-data", NULL, &talk->answer, &error) != CODE_OK) {
+	if (ocf_ask(resource, "meta-data", talk->user, &talk->answer, &error) != CODE_OK) {
 		check_warn(talk->check, talk->row, error.text);
 		return;
 	}
@@ -178,13 +179,10 @@ static void check_validation(struct talk *talk)
 	enum { NOT_SUPPORTED = 3 };
 	char text[TEXT_BYTES];
 	struct output_lines lines;
-	struct user user;
 	struct error error;
-	const bool has_user = resource->user[0] != '\0';
-	if (has_user && platform_user(resource->user, &user, &error) != CODE_OK)
+	if (resource->user[0] != '\0' && talk->user == NULL)
 		return; /* told already */
-	if (ocf_ask(resource, "validate-all", has_user ? &user : NULL, &talk->answer, &error) !=
-	        CODE_OK ||
+	if (ocf_ask(resource, "validate-all", talk->user, &talk->answer, &error) != CODE_OK ||
 	    !talk->answer.end.exited)
 		return;
 	const int status = talk->answer.end.status;
@@ -250,7 +248,10 @@ static void check_service(const struct talk *talk)
 void ocf_check(struct check *check, const struct config_resource *resource)
 {
 	struct talk talk = {.check = check, .resource = resource};
+	struct user user;
 	(void)snprintf(talk.row, sizeof talk.row, "%s agent", resource->name);
+	if (resource->user[0] != '\0' && platform_user(resource->user, &user, NULL) == CODE_OK)
+		talk.user = &user;
 	if (!is_here(&talk))
 		return;
 	check_program(check, resource, "agent");

@@ -160,7 +160,7 @@ static void warn_of_limits(const struct resource *resource)
 {
 	const struct child_limits limits = limits_of(resource->config);
 	struct error error;
-	if (has_limits(resource->config) && platform_child_can_limit(&limits, &error) != CODE_OK)
+	if (has_limits(resource->config) && platform_child_can_limit(&limits, 0, &error) != CODE_OK)
 		log_write(resource->site->log, LEVEL_WARNING,
 		          "resource %s: starts without memory_max and tasks_max: %s",
 		          resource->config->name, error.text);
@@ -369,7 +369,8 @@ static void process_check(struct check *check, const struct config_resource *con
 	const struct child_limits limits = limits_of(config);
 	struct error error;
 	check_program(check, config, "command");
-	if (has_limits(config) && platform_child_can_limit(&limits, &error) != CODE_OK)
+	if (has_limits(config) &&
+	    platform_child_can_limit(&limits, check->guard, &error) != CODE_OK)
 		check_lack(check, config->name, &error);
 	if (!check_services(check, config))
 		check_running(check, config);
