@@ -22,6 +22,7 @@
 #include "daemon/platform/self.h"
 #include "daemon/platform/standin.h"
 #include "daemon/resource/resource.h"
+#include "daemon/resource/service/check_times.h"
 #include "daemon/state/store.h"
 #include "daemon/worker/self_check.h"
 
@@ -258,6 +259,9 @@ static void check_resource(struct check *check, const struct config_resource *re
 static void check_resources(struct check *check)
 {
 	check_each_resource(check, check_resource, NULL);
+	for (uint8_t r = 0; r < check->config->setup.role_count; r++)
+		if (owns_role(check, r))
+			service_check_role_times(check, r);
 }
 
 /* The scripts that come with the package need curl, which it only suggests. */

@@ -170,6 +170,20 @@ def test_check_finds_a_set_id_program_that_a_shell_runs(web, script, warns):
     assert any("-ID bits have no effect" in row for row in found) == warns
 
 
+def test_check_adds_up_the_stops_of_a_role(web):
+    resource = ("type = process\ncommand = /bin/sleep 8\nstop_timeout = 70s\n\n"
+                "[resource more]\ntype = process\ncommand = /bin/sleep 9\nstop_timeout = {}\n")
+    shell = web.containers["beta"]
+    text = shell.must("cat", "/etc/failoverd/failoverd.ini")
+    text += ROLE.replace("= other", "= other, more")
+    told = ("warning  role other: its resources may take 130s to stop, but TimeoutStopSec of "
+            "failoverd.service is 2m: ")
+    for timeout, warns in (("60s", True), ("50s", False)):
+        shell.must("tee", FILE, text=text + resource.format(timeout))
+        out = web.command("beta", "check", "--config", FILE)[1]
+        assert (told in out) == ("warning  role other" in out) == warns, out
+
+
 def test_check_finds_that_a_daemon_that_runs_could_not_read_its_key_again(web):
     web.containers["beta"].must("chmod", "600", "/etc/failoverd/node.key")
     try:

@@ -8,3 +8,6 @@
 
 /* Asks the service manager, and blocks meanwhile. Says nothing if there is no answer. */
 void service_check_times(struct check *check, const struct config_resource *config);
+/* Whether the daemon's own unit allows for the stops of all resources of the role, one after the
+ * other. */
+void service_check_role_times(struct check *check, uint8_t role);
