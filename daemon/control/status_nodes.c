@@ -4,10 +4,14 @@
  */
 #include "daemon/control/status_nodes.h"
 
+#include <stdio.h>
+
 #include "config/print.h"
 #include "daemon/control/json.h"
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_sources.h"
+
+enum { SENTENCE_BYTES = 2 * NAME_BYTES + HOST_ROLE_WHY_BYTES + 32 };
 
 static void add_detail(cJSON *json, const struct status_sources *from, uint8_t role,
                        const struct candidate_view *view, struct instant now)
@@ -64,5 +68,29 @@ void status_nodes(cJSON *to, const struct status_sources *from, const struct rol
 			(void)cJSON_AddItemToArray(list, cJSON_CreateString(name));
 		else
 			add_candidate(list, from, view->setup_role, node, now);
+	}
+}
+
+void status_nodes_risks(cJSON *risks, const struct status_sources *from,
+                        const struct role_view *view, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	char sentence[SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+
+		if (!node->reachable || node->unfit != UNFIT_RESOURCE ||
+		    node->member == view->owner)
+			continue;
+		const char *why = node->member == setup->self
+		                      ? host_role_why(&from->roles[view->setup_role])
+		                      : resource_news_why(from->resource_news, view->setup_role,
+		                                          node->member, now);
+
+		(void)snprintf(sentence, sizeof sentence, "%s cannot run on %s%s%.160s",
+		               setup->roles[view->setup_role].name,
+		               setup->members[node->member].name, why[0] != '\0' ? ": " : "", why);
+		json_sentence(risks, sentence);
 	}
 }

@@ -378,6 +378,8 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	status_missing(verdict->problems, verdict->warnings, from, view, now);
 	warn_of_shared_cause(verdict->warnings, name, view);
 	warn_of_failures(verdict, from, name, view);
+	if (view->owner != NO_MEMBER)
+		status_nodes_risks(verdict->risks, from, view, now);
 }
 
 void status_roles(cJSON *json, const struct status_verdict *verdict,
