@@ -12,6 +12,7 @@ from lab import boottime
 from nodes import ADDRESSES, PATIENCE, Manual
 
 MANUAL = Manual("failoverd-examples.7")
+DEGRADED = 6
 CLIENT = "/usr/lib/postgresql/*/bin/psql -qw -h 10.0.0.100 -U replicator -d ledger"
 #: Each row has a connection of its own, as after each failure.
 WRITER = f"""
@@ -98,12 +99,19 @@ def is_streaming(cluster, *standbys):
     return {ADDRESSES[name] for name in standbys} <= set(addresses)
 
 
+def wait_ready(cluster, *names):
+    cluster.wait_for(lambda: all(cluster.status(by).is_ready("ledger", name)
+                                 for name in names for by in cluster.nodes), "ready", PATIENCE)
+
+
 def put_on_alpha(cluster):
     owner = cluster.wait_up("ledger", timeout=PATIENCE)
     if owner != "alpha":
         cluster.wait_for(lambda: is_streaming(cluster, "alpha"), "alpha is a standby", PATIENCE)
+        wait_ready(cluster, "alpha")
         cluster.bring("ledger", "alpha")
     cluster.wait_for(lambda: is_streaming(cluster, "beta", "gamma"), "two standbys", PATIENCE)
+    wait_ready(cluster, "beta", "gamma")
 
 
 def check_rows(cluster):
@@ -156,7 +164,26 @@ def test_no_row_is_lost_when_the_primary_moves(database):
 def test_it_moves_again_before_the_standbys_have_the_log_of_the_new_primary(database):
     """The old primary waits for a standby, and the next one for the rest of the log."""
     for node in ("beta", "alpha", "gamma"):
+        wait_ready(database, node)
         database.must("alpha", "move", "ledger", node, "--wait", timeout=PATIENCE)
+
+
+def test_a_standby_whose_server_is_stopped_is_not_next_and_refuses_a_move(database):
+    database.shell("beta", "systemctl stop 'postgresql@*'")
+    try:
+        for name in database.running():
+            database.wait_for(lambda: database.status(name).role("ledger")["next"] == "gamma",
+                              "gamma is next")
+            database.wait_for(lambda: "ledger-db: the server is not running"
+                              in database.command(name, "status", "ledger")[1], "the reason")
+            assert database.command(name, "status")[0] == DEGRADED
+        epoch = database.status("alpha").epoch("ledger")
+        assert database.command("alpha", "move", "ledger", "beta")[0] == 1
+        assert database.status("alpha").epoch("ledger") == epoch
+        database.must("alpha", "move", "ledger", "--wait", timeout=PATIENCE)
+        assert database.owner("ledger") == "gamma"
+    finally:
+        database.shell("beta", "systemctl start postgresql@$(ls /usr/lib/postgresql)-main")
 
 
 def test_no_row_is_lost_when_the_primary_is_cut_off(database):
