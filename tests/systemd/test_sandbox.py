@@ -195,6 +195,12 @@ def test_check_finds_that_ping_fails_in_the_sandbox(hosts, probe):
                for row in rows)
 
 
+def test_check_does_not_pass_a_ping_that_fails_without_a_word(hosts):
+    _, rows = hosts.check("beta", hosts.configuration + PING +
+                          "probe = exec /bin/sh -c 'ping -c 1 127.0.0.1 2>/dev/null'\n")
+    assert any(row.startswith("warning  pinged probe trial: ") for row in rows)
+
+
 def test_ping_works_as_check_advises(hosts):
     text = (hosts.configuration + PING +
             "probe = exec /usr/bin/ping -c 1 127.0.0.1\nprobe_user = root\n")

@@ -98,7 +98,7 @@ static void judge(const struct subject *on, const char *row, const char *program
 	if (sign != NULL && (sign->weight == WEIGHT_CERTAIN ||
 	                     (sign->weight == WEIGHT_PRIVILEGED && on->has_privileged)))
 		check_lack(on->check, row, &text);
-	else if (sign != NULL || !end->exited || is_up)
+	else if (sign != NULL || !end->exited || is_up || on->has_privileged)
 		check_warn(on->check, row, text.text);
 	else
 		check_fine(row, "it runs, and fails as it should while the resource is down");
