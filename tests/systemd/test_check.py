@@ -385,6 +385,7 @@ def test_check_asks_in_a_sandbox_that_a_drop_in_has_emptied(web):
     assert "in the sandbox of the unit" in out, out + err
 
 
+@pytest.mark.ci
 def test_status_says_what_check_finds_later(web):
     """Somebody enables on beta what alpha runs for the role; nobody types `check`."""
     shell, place = web.containers["beta"], "/etc/systemd/system/late.service"
@@ -397,6 +398,9 @@ def test_status_says_what_check_finds_later(web):
         web.wait_for(lambda: any(found in risk for risk in web.status("beta").json["risks"]),
                      "status warns of it", PATIENCE)
         assert "check: " not in str(web.status("alpha").json)
+        web.systemctl("beta", "disable", "late.service")
+        web.wait_for(lambda: found not in str(web.status("beta").json), "the repair is noticed",
+                     PATIENCE)
     finally:
         web.systemctl("beta", "disable", "late.service")
         shell.must("rm", place)
