@@ -45,11 +45,17 @@ static struct record newer(const struct record *a, const struct record *b)
 	return record_newer(a, b) ? *a : *b;
 }
 
-/* With all that this member knows: the witness may know nothing of the role. */
-static struct witness_vote free_vote(const struct role *role, const struct witness_vote *old)
+/* A witness that lost its record, or joins other voters, learns the epochs that were used without
+ * it. A former owner that only gives its vote back adds none: the highest that it has seen may be
+ * the one for which its successor is about to ask. */
+static struct witness_vote free_vote(const struct member *m, uint8_t r,
+                                     const struct witness_vote *old)
 {
+	const struct role *role = &m->roles[r];
+	const bool gives_back =
+	    old->holder == m->self_id && m->passive.votes.voters == m->voters_id;
 	return (struct witness_vote){.role = role->id,
-	                             .top = higher(old->top, role->voter.seen),
+	                             .top = higher(old->top, gives_back ? 0 : role->voter.seen),
 	                             .record = newer(&old->record, &role->stored)};
 }
 
@@ -99,7 +105,7 @@ static void write_votes(const struct member *m, struct witness_request *out)
 			continue;
 		if (passive_is_missing(m, r))
 			*vote = (struct witness_vote){0};
-		*vote = m->roles[r].claim.state == CLAIM_NONE ? free_vote(&m->roles[r], vote)
+		*vote = m->roles[r].claim.state == CLAIM_NONE ? free_vote(m, r, vote)
 		                                              : own_vote(m, r, vote);
 	}
 	out->votes.mark = (struct witness_mark){
