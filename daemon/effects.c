@@ -16,6 +16,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/root.h"
 #include "proto/auth.h"
+#include "proto/forecast.h"
 #include "proto/receipt.h"
 #include "proto/wire.h"
 
@@ -84,12 +85,12 @@ static void expect_roles(struct daemon *daemon, uint8_t silent)
 	const struct setup *setup = &daemon->config.setup;
 	const struct instant now = platform_now();
 	const struct span limit = span_plus(setup->timing.release, span_ms(EXPECTED_FOR_MS));
-	struct role_view view;
+	struct forecast forecast;
 
+	forecast_begin(&daemon->member, now, &forecast);
+	forecast_failure(&forecast, member_bit(silent));
 	for (uint8_t r = 0; r < setup->role_count; r++) {
-		member_view_role(&daemon->member, r, now, &view);
-		if (view.wanted != WANTED_STARTED || view.next != setup->self ||
-		    (view.owner != silent && view.owner != NO_MEMBER))
+		if (forecast.roles[r].next != setup->self || forecast.roles[r].owner == setup->self)
 			continue;
 		runner_expect(daemon->runner, r, limit);
 		standby_pause(daemon->standby, instant_plus(now, limit));

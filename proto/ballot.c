@@ -205,7 +205,7 @@ static uint8_t waiting(const struct member *m, uint8_t r, struct instant now)
 		if (!bids(m, r, p, CLAIM_SEEKING, now) ||
 		    m->peers[p].roles[r].report.claim_epoch <= m->roles[r].voter.top)
 			continue;
-		if (best == NO_MEMBER || rank_of(m, r, p, now) < rank_of(m, r, best, now))
+		if (best == NO_MEMBER || rank_is_better(m, r, p, best, now))
 			best = p;
 	}
 	return best;

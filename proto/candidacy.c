@@ -208,12 +208,11 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 }
 
 /* Nothing but the suspension of failover keeps the role from this node. */
-static bool would_take_over(const struct step *step, uint8_t r)
+static bool would_take_over(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	return m->roles[r].obstacle == OBSTACLE_DISARMED && m->quorum_seen &&
-	       election_unfit(m, r, step->now) == UNFIT_NOT &&
-	       rank_of(m, r, m->setup->self, step->now) == 0;
+	       election_unfit(m, r, step->now) == UNFIT_NOT && rank_own(step, r) == 0;
 }
 
 /* A role that should run and does not is a thing to explain: once for each reason, and not faster
@@ -258,8 +257,7 @@ static struct span turn(struct step *step, uint8_t r, bool to_run)
 {
 	const struct member *m = step->m;
 	struct span slot = span_divided(m->timing.heartbeat, 2);
-	uint8_t rank =
-	    candidacy_is_successor(step, r) ? 0 : rank_of(m, r, m->setup->self, step->now);
+	uint8_t rank = candidacy_is_successor(step, r) ? 0 : rank_own(step, r);
 	struct span delay = span_times(slot, rank);
 	if (rank > 0)
 		delay = span_plus(delay, step_jitter(step, span_divided(slot, 2)));
@@ -298,6 +296,23 @@ static bool better_is_still_starting(struct step *step, uint8_t r)
 	       !step_reached(step, instant_plus(m->started_at, wait));
 }
 
+/* The scheduler may keep this node for a role that needs longer to get here. If that role does not
+ * come, the nodes disagree on something, and this one does not wait for ever. */
+static bool waits_for_other_roles(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	struct claim *claim = &step->m->roles[r].claim;
+	struct span fencing = {0};
+	if (!rank_must_wait(step, r))
+		return false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->setup->members[p].fence_limit.ns > fencing.ns)
+			fencing = m->setup->members[p].fence_limit;
+	claim->reserved_since = instant_earlier(claim->reserved_since, step->now);
+	const struct span patience = span_plus(span_times(timing_promise(m->timing), 2), fencing);
+	return !step_reached(step, instant_plus(claim->reserved_since, patience));
+}
+
 /* Skips the back-off once the last owner has released its votes. */
 void candidacy_hear(struct step *step, uint8_t r, const struct peer_role_report *before,
                     const struct role_report *report)
@@ -323,6 +338,11 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 	if (role->obstacle == OBSTACLE_NONE && !is_successor &&
 	    (is_added || better_is_still_starting(step, r)))
 		role->obstacle = OBSTACLE_BOOT;
+	if (role->obstacle != OBSTACLE_NONE)
+		claim->reserved_since = INSTANT_NEVER;
+	else if (to_run && !is_successor && claim->open_since.ns == INSTANT_NEVER.ns &&
+	         waits_for_other_roles(step, r))
+		role->obstacle = OBSTACLE_RESERVED;
 	explain(step, r);
 	if (role->obstacle != OBSTACLE_NONE) {
 		claim->open_since = INSTANT_NEVER;

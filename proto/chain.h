@@ -41,11 +41,6 @@ bool chain_is_reached(const struct member *m, uint8_t member, struct instant now
 /* Both this member and the peer follow changes. */
 bool chain_is_shared(const struct member *m, uint8_t peer);
 
-static inline uint16_t member_bit(uint8_t member)
-{
-	return (uint16_t)(1u << member);
-}
-
 bool chain_has_vote(const struct member *m, uint8_t member);
 /* How many of these members are among the voters. */
 uint8_t chain_count(const struct member *m, uint16_t members, const struct voters *voters);

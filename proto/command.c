@@ -10,7 +10,6 @@
 
 #include "proto/election.h"
 #include "proto/peers.h"
-#include "proto/placement.h"
 #include "proto/quarantine.h"
 #include "proto/rank.h"
 #include "proto/record.h"
@@ -70,10 +69,21 @@ static enum verdict judge_target(const struct step *step, uint8_t r, uint8_t tar
 		return VERDICT_UNFIT;
 	if (standing.mismatch)
 		return VERDICT_MISMATCH;
-	if (placement_leaves_behind(m, r, target, step->now) == ROLES_MAX)
+	if (m->peers[target].readiness.disk_fails) {
+		*detail = UNFIT_DISK;
+		return VERDICT_UNFIT;
+	}
+	struct constraint constraint;
+	if (rank_move(m, r, member_bit(target), step->now, &constraint) == target)
 		return VERDICT_ACCEPTED;
 	*detail = UNFIT_CONSTRAINT;
 	return VERDICT_UNFIT;
+}
+
+static uint8_t best_target(const struct step *step, uint8_t r)
+{
+	struct constraint constraint;
+	return rank_move(step->m, r, rank_targets(step->m, r, step->now), step->now, &constraint);
 }
 
 static void move(struct step *step, uint8_t r, const struct asked *asked)
@@ -95,7 +105,7 @@ static void move(struct step *step, uint8_t r, const struct asked *asked)
 		verdict = VERDICT_STOPPED;
 	else if (request->target != 0)
 		verdict = judge_target(step, r, target = member_index(m, request->target), &detail);
-	else if ((target = rank_best_other(m, r, step->now)) == NO_MEMBER)
+	else if ((target = best_target(step, r)) == NO_MEMBER)
 		verdict = VERDICT_NO_TARGET;
 	uint64_t target_id = target == NO_MEMBER ? request->target : m->setup->members[target].id;
 	give_verdict(step, asked, verdict, detail, target_id);

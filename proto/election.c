@@ -54,7 +54,7 @@ static void enter(struct step *step, uint8_t r, enum claim_state state)
 	assert(allowed[claim->state] & 1u << state);
 	claim->state = state;
 	claim->since = step->now;
-	claim->open_since = INSTANT_NEVER;
+	claim->open_since = claim->reserved_since = INSTANT_NEVER;
 	claim->may_run = false;
 	claim->maintained = MAINTAINED_NOTHING;
 	claim->failure_due = claim->deferral_noted = false;
@@ -87,7 +87,7 @@ static void seek(struct step *step, uint8_t r)
 	                              .role = role->id,
 	                              .epoch = claim->epoch,
 	                              .peer = NO_MEMBER,
-	                              .count = rank_of(m, r, m->setup->self, step->now)});
+	                              .count = rank_own(step, r)});
 }
 
 static void withdraw(struct step *step, uint8_t r)
@@ -102,7 +102,7 @@ static void withdraw(struct step *step, uint8_t r)
 	                              .total = m->voters.count});
 	enter(step, r, CLAIM_NONE);
 	(void)ballot_none(step, r, m->self_id, (struct stamp){m->incarnation, m->seq + 1});
-	uint8_t rank = rank_of(m, r, m->setup->self, step->now);
+	uint8_t rank = rank_own(step, r);
 	struct span backoff = step_jitter(step, span_times(m->timing.heartbeat, 3));
 	backoff.ns += m->timing.heartbeat.ns / 2 * rank;
 	role->claim.candidacy_after = instant_plus(step->now, backoff);

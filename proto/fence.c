@@ -169,17 +169,17 @@ static uint8_t target_of(struct step *step, uint8_t r)
 
 /* A node that has returned since the target was last heard has to watch the votes for a whole lease
  * before it may ask. Nobody waits for that. Afterwards it has its turn again. */
-static uint8_t rank_for(const struct step *step, uint8_t r, uint8_t target)
+static uint8_t rank_for(struct step *step, uint8_t r, uint8_t target)
 {
 	const struct member *m = step->m;
 	const struct instant heard_at = m->peers[target].heard_at;
 	const struct instant lately =
 	    instant_minus(step->now, timing_promise(m->peers[target].timing));
-	uint8_t rank = rank_of(m, r, m->setup->self, step->now);
+	uint8_t rank = rank_own(step, r);
 	for (uint8_t p = 0; heard_at.ns != INSTANT_PAST.ns && p < m->setup->member_count; p++)
 		if (p != m->setup->self && rank_lists(m, r, p) && peer_is_fresh(m, p, step->now) &&
 		    instant_before(heard_at, m->peers[p].link_since) &&
-		    instant_before(lately, m->peers[p].link_since) &&
+		    instant_before(lately, m->peers[p].link_since) && rank > 0 &&
 		    rank_is_better(m, r, p, m->setup->self, step->now))
 			rank--;
 	return rank;

@@ -21,7 +21,7 @@
 #include "proto/step.h"
 
 /* Words against each other are noted once in so long. */
-enum { DOUBT_S = 60, HEIR_HEARTBEATS = 3 };
+enum { DOUBT_S = 60 };
 
 /* --- believing */
 
@@ -43,21 +43,6 @@ static bool can_be_off(const struct member *m, uint8_t r, uint8_t member)
 	const struct peer_role_report *heard = &m->peers[member].roles[r];
 	return setup->fence_limit.ns > 0 || (voter->holder == setup->id && voter->endless) ||
 	       (heard->known && heard->report.fences);
-}
-
-/* The votes come free for all candidates at once. The node that fenced goes first, as after a move.
- * A status query gives no such priority: it covers all roles, and each ranks its own nodes. */
-static void was_freed(struct step *step, uint8_t r, const struct fence_news *news)
-{
-	const struct setup_member *members = step->m->setup->members;
-	struct role *role = &step->m->roles[r];
-	peers_votes_come_free(step, r, members[news->member].id, ANY_INCARNATION);
-	if (peer_is_heard(step->m, news->member, step->now))
-		return;
-	role->successor = members[news->teller].id;
-	role->successor_placed = false;
-	role->successor_until =
-	    instant_plus(step->now, span_times(step->m->timing.heartbeat, HEIR_HEARTBEATS));
 }
 
 /* A member that is found off early would keep its rank, and be handed roles, for the rest of a
@@ -89,7 +74,8 @@ void fence_learn(struct step *step, const struct fence_news *news)
 		struct peer_role_report *heard = &m->peers[news->member].roles[r];
 		end_freshness(step, news);
 		if (ballot_off(step, r, news))
-			was_freed(step, r, news);
+			peers_votes_come_free(step, r, m->setup->members[news->member].id,
+			                      ANY_INCARNATION);
 		passive_hear_off(step, r, news);
 		if (heard->known && heard->stamp.incarnation <= news->incarnation &&
 		    instant_before(heard->at, news->off_after)) {

@@ -1,113 +1,420 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The forecast takes a copy of what this member knows, lets the others fall silent in it, and gives
- * the roles away in the order in which nodes decide about them. Each one counts for the next, so
- * that two roles do not both get the last free place.
+ * A forecast takes the input that the scheduler would get now (rank.c), changes it as the event
+ * would, and runs the scheduler. It names a node only if all nodes that take part in the decision
+ * would start from the same input; otherwise they race, and it says that it cannot tell.
  */
 #include "proto/forecast.h"
 
 #include "proto/disarm.h"
 #include "proto/pair.h"
+#include "proto/passive.h"
 #include "proto/peers.h"
-#include "proto/placement.h"
 #include "proto/rank.h"
+#include "proto/readiness.h"
 
-static_assert(MEMBERS_MAX <= 16, "a set of members fits 16 bits");
-
-static bool is_down(uint16_t down, uint8_t member)
+static bool has(uint64_t set, uint8_t index)
 {
-	return (down >> member & 1) != 0;
-}
-
-static void take_claim(struct member *m, uint8_t r, uint8_t member, enum claim_state claim)
-{
-	enum role_phase phase = claim == CLAIM_HOLDING ? PHASE_UP : PHASE_DOWN;
-	if (member == m->setup->self) {
-		m->roles[r].claim.state = claim;
-		m->roles[r].phase = phase;
-	} else {
-		m->peers[member].roles[r].report.claim = claim;
-		m->peers[member].roles[r].report.phase = phase;
-	}
-}
-
-static void let_fail(struct member *m, uint16_t down)
-{
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		if (!is_down(down, p))
-			continue;
-		m->peers[p].fresh_until = INSTANT_PAST;
-		for (uint8_t r = 0; r < m->setup->role_count; r++)
-			take_claim(m, r, p, CLAIM_NONE);
-	}
+	return index != NO_MEMBER && (set >> index & 1) != 0;
 }
 
 static uint8_t count_voters(const struct member *m, uint16_t down, struct instant now)
 {
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		count = (uint8_t)(count + (!is_down(down, p) && peer_counts(m, p, now)));
+		count = (uint8_t)(count + (!has(down, p) && peer_counts(m, p, now)));
 	return count;
 }
 
-/* Only constraints can change: a role that forbids this one may have moved. */
-static bool could_own(const struct member *m, uint8_t r, uint8_t node, struct instant now)
+static uint16_t listed_nodes(const struct setup_role *role)
 {
-	struct standing standing = rank_standing(m, r, node, now);
-	if (standing.unfit == UNFIT_CONSTRAINT)
-		standing.unfit = UNFIT_NOT;
-	return rank_can_take_over(standing);
+	uint16_t nodes = 0;
+	for (uint8_t i = 0; i < role->node_count; i++)
+		nodes |= member_bit(role->nodes[i]);
+	return nodes;
 }
 
-static uint8_t owner_of(const struct member *m, uint8_t r, struct instant now)
+/* --- whether it can be told */
+
+/* By the word of `listener`, which this member must hear. */
+static bool hears(const struct forecast *f, uint8_t listener, uint8_t speaker)
 {
-	struct role_view view;
-	member_view_role(m, r, now, &view);
-	return view.owner;
+	const struct member *m = f->member;
+	return listener == m->setup->self ? peer_is_heard(m, speaker, f->now)
+	                                  : m->peers[listener].hears[speaker] != 0;
 }
 
-static void find_next(const struct member *m, uint8_t r, uint16_t down, struct instant now,
-                      struct forecast_role *out)
+/* This member does not reach it, but another member or the passive witness shows that it runs. */
+static bool is_hidden(const struct forecast *f, uint8_t node)
 {
-	const struct setup_role *role = &m->setup->roles[r];
-	for (uint8_t i = 0; i < role->node_count; i++) {
-		uint8_t node = role->nodes[i];
-		if (is_down(down, node) || !could_own(m, r, node, now))
-			continue;
-		struct constraint constraint = placement_forbids(m, r, node);
-		if (constraint.kind != CONSTRAINT_NONE)
-			out->constraint = constraint;
-		else if (out->next == NO_MEMBER ||
-		         rank_of(m, r, node, now) < rank_of(m, r, out->next, now))
-			out->next = node;
+	const struct member *m = f->member;
+	if (peer_is_fresh(m, node, f->now) || m->peers[node].leaving)
+		return false;
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (passive_owner(m, r, f->now) == node)
+			return true;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != node && peer_is_fresh(m, p, f->now) && hears(f, p, node))
+			return true;
+	return false;
+}
+
+static void doubt(struct forecast_role *role, uint8_t deaf, uint8_t unheard)
+{
+	role->is_uncertain = true;
+	role->deaf = deaf;
+	role->unheard = unheard;
+}
+
+/* `listed` may get the roles of a scope; `deciding` have one of them, or are ready for one. */
+static void find_broken_link(const struct forecast *f, uint16_t listed, uint16_t deciding,
+                             struct forecast_role *out)
+{
+	const struct member *m = f->member;
+	const uint8_t self = m->setup->self;
+	for (uint8_t a = 0; a < m->setup->member_count; a++) {
+		if (has(listed, a) && is_hidden(f, a))
+			doubt(out, hears(f, self, a) ? a : self, hears(f, self, a) ? self : a);
+		for (uint8_t b = 0; has(deciding, a) && b < m->setup->member_count; b++)
+			if (a != b && has(deciding, b) && !hears(f, a, b))
+				doubt(out, a, b);
 	}
 }
 
-void member_forecast(const struct member *m, uint16_t down, struct instant now,
-                     struct member *scratch, struct forecast *out)
+/* Each node reads the passive witness at its own pace, so no rank decides who sees first that the
+ * vote of a lost owner has run out there. And the vote for a fenced role does not run out at all: a
+ * voter that misses the release by a living owner keeps it. Both take a broken link. */
+static bool needs_links_of_owner(const struct forecast *f, uint8_t r, uint16_t down)
 {
-	*scratch = *m;
-	let_fail(scratch, down);
-	*out = (struct forecast){.voters = count_voters(scratch, down, now),
-	                         .needed = pair_may_go_on(m) ? 1 : quorum_of(m->voters.count)};
-	for (uint8_t i = 0; i < m->setup->role_count; i++) {
-		uint8_t r = m->order[i];
-		struct forecast_role *role = &out->roles[r];
-		*role = (struct forecast_role){.owner = owner_of(m, r, now),
-		                               .next = NO_MEMBER,
-		                               .is_wanted =
-		                                   m->roles[r].record.wanted == WANTED_STARTED};
-		if (!role->is_wanted || out->voters < out->needed)
+	const struct member *m = f->member;
+	const struct forecast_role *role = &f->roles[r];
+	const uint8_t witness = setup_passive(m->setup);
+	const uint16_t ready = f->schedule.candidates[r].ready;
+	if (role->owner == NO_MEMBER || role->next == NO_MEMBER || role->next == role->owner)
+		return false;
+	if (!has(down, role->owner))
+		return m->setup->roles[r].fences;
+	return witness != NO_MEMBER && (ready & (ready - 1)) != 0 &&
+	       m->peers[witness].roles[r].report.holder == m->setup->members[role->owner].id;
+}
+
+static void find_broken_link_of(const struct forecast *f, uint8_t owner, struct forecast_role *out)
+{
+	const struct member *m = f->member;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (p == owner || m->setup->members[p].is_passive || !peer_is_fresh(m, p, f->now))
 			continue;
-		bool stays = role->owner != NO_MEMBER && !is_down(down, role->owner) &&
-		             placement_forbids(scratch, r, role->owner).kind == CONSTRAINT_NONE;
-		if (stays)
-			role->next = role->owner;
-		else if (!disarm_is_on(m, now))
-			find_next(scratch, r, down, now, role);
-		if (role->owner != NO_MEMBER)
-			take_claim(scratch, r, role->owner, CLAIM_NONE);
-		if (role->next != NO_MEMBER)
-			take_claim(scratch, r, role->next, CLAIM_HOLDING);
+		if (!hears(f, p, owner))
+			doubt(out, p, owner);
+		else if (!hears(f, owner, p))
+			doubt(out, owner, p);
+	}
+}
+
+/* Marks the roles of `scope` if any of them needs a node, and the outcome is open. */
+static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool is_takeover)
+{
+	const struct schedule *s = &f->schedule;
+	struct forecast_role verdict = {0};
+	uint16_t listed = 0, deciding = 0, gone = down;
+	for (uint8_t r = 0; r < s->setup->role_count; r++) {
+		const struct forecast_role *role = &f->roles[r];
+		if (!has(scope & s->wanted, r))
+			continue;
+		listed |= listed_nodes(&s->setup->roles[r]);
+		deciding |= s->candidates[r].ready | member_bit(role->next);
+		deciding |= is_takeover ? 0 : member_bit(role->owner);
+		if (needs_links_of_owner(f, r, down))
+			find_broken_link_of(f, role->owner, &verdict);
+		if (role->owner == NO_MEMBER)
+			gone = 0; /* a hidden node may have it, and lose it */
+		if (role->owner == NO_MEMBER || role->next != role->owner)
+			f->touched |= scope;
+	}
+	if ((f->touched & scope) != 0)
+		find_broken_link(f, listed & (uint16_t)~gone, deciding & (uint16_t)~down, &verdict);
+	for (uint8_t r = 0; verdict.is_uncertain && r < s->setup->role_count; r++)
+		if (has(scope, r))
+			doubt(&f->roles[r], verdict.deaf, verdict.unheard);
+}
+
+/* --- a step */
+
+void forecast_begin(const struct member *m, struct instant now, struct forecast *f)
+{
+	const uint8_t count = m->setup->role_count;
+	f->member = m;
+	f->now = now;
+	f->voters = count_voters(m, 0, now);
+	f->needed = pair_may_go_on(m) ? 1 : quorum_of(m->voters.count);
+	f->is_disarmed = false;
+	f->touched = 0;
+	rank_observe(m, count == 0 ? 0 : UINT64_MAX >> (64 - count), now, &f->schedule);
+	for (uint8_t r = 0; r < count; r++)
+		f->schedule.constraints[r] = (struct constraint){CONSTRAINT_NONE, 0};
+}
+
+static void open_step(struct forecast *f)
+{
+	const struct schedule *s = &f->schedule;
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		f->roles[r] = (struct forecast_role){.owner = s->nodes[r],
+		                                     .is_wanted = has(s->wanted, r),
+		                                     .deaf = NO_MEMBER,
+		                                     .unheard = NO_MEMBER,
+		                                     .unready = NO_MEMBER};
+}
+
+static void close_step(struct forecast *f, uint16_t down, bool is_takeover)
+{
+	const struct schedule *s = &f->schedule;
+	const bool has_quorum = count_voters(f->member, 0, f->now) >= f->needed;
+	for (uint8_t r = 0; r < s->setup->role_count; r++) {
+		struct forecast_role *role = &f->roles[r];
+		role->next = role->is_wanted ? s->nodes[r] : NO_MEMBER;
+		if (role->next == NO_MEMBER)
+			role->constraint = s->constraints[r];
+		role->is_uncertain = !has_quorum;
+	}
+	for (uint64_t left = has_quorum ? s->scope : 0; left != 0;) {
+		const uint64_t scope = scheduler_scope(s->setup, (uint8_t)__builtin_ctzll(left));
+		judge_scope(f, scope, down, is_takeover);
+		left &= ~scope;
+	}
+}
+
+/* The roles that have just got a node are up by the time of the next move. */
+static void settle(struct schedule *s)
+{
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		if (s->nodes[r] != NO_MEMBER)
+			s->stickiness.up |= role_bit(r);
+}
+
+/* Those of `nodes` that would get the votes for the role. *why is of the first that would not. */
+static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, uint16_t down,
+                          struct forecast_role *why)
+{
+	const struct setup_role *role = &f->schedule.setup->roles[r];
+	for (uint8_t i = role->node_count; i-- > 0;) {
+		const uint8_t node = role->nodes[i];
+		if (!has(nodes, node))
+			continue;
+		const enum readiness readiness =
+		    readiness_to_acquire(f->member, r, node, f->roles[r].owner, down, f->now);
+		if (readiness == READY)
+			continue;
+		nodes &= (uint16_t)~member_bit(node);
+		why->readiness = readiness;
+		why->unready = node;
+	}
+	return nodes;
+}
+
+/* A node that yields to others because of a [match] takes a role that would have no node. */
+static bool add_last_resorts(struct forecast *f, uint16_t down, struct forecast_role *reasons)
+{
+	struct schedule *s = &f->schedule;
+	bool has_added = false;
+	for (uint8_t r = 0; r < s->setup->role_count; r++) {
+		uint16_t nodes = 0;
+		if (s->nodes[r] != NO_MEMBER || f->is_disarmed)
+			continue;
+		for (uint8_t p = 0; p < s->setup->member_count; p++)
+			if (!has(down, p) && readiness_yields(f->member, r, p, f->now))
+				nodes |= member_bit(p);
+		nodes = electable(f, r, nodes, down, &reasons[r]);
+		s->candidates[r].ready |= nodes;
+		has_added |= nodes != 0;
+	}
+	return has_added;
+}
+
+void forecast_failure(struct forecast *f, uint16_t down)
+{
+	struct schedule *s = &f->schedule;
+	struct forecast_role reasons[ROLES_MAX];
+	open_step(f);
+	f->voters = count_voters(f->member, down, f->now);
+	f->is_disarmed = disarm_is_on(f->member, f->now);
+	for (uint8_t r = 0; r < s->setup->role_count; r++) {
+		const uint8_t owner = f->roles[r].owner;
+		const enum readiness keeps =
+		    owner == NO_MEMBER ? READY
+				       : readiness_to_keep(f->member, r, owner, down, f->now);
+		const uint16_t lost = down | (keeps == READY ? 0 : member_bit(owner));
+		uint16_t *ready = &s->candidates[r].ready;
+		reasons[r] = f->roles[r];
+		*ready = f->is_disarmed
+		             ? 0
+		             : electable(f, r, *ready & (uint16_t)~lost, down, &reasons[r]);
+		if (keeps == READY)
+			continue;
+		scheduler_evict(s, r);
+		if (!has(down, owner)) {
+			reasons[r].readiness = keeps;
+			reasons[r].unready = owner;
+		}
+	}
+	scheduler_run(s);
+	if (add_last_resorts(f, down, reasons))
+		scheduler_run(s);
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		if (s->nodes[r] == NO_MEMBER)
+			f->roles[r] = reasons[r];
+	close_step(f, down, true);
+}
+
+static bool move(struct forecast *f, uint8_t r, uint8_t target)
+{
+	struct schedule *s = &f->schedule;
+	struct forecast_role why = f->roles[r];
+	const uint16_t named = target == NO_MEMBER ? UINT16_MAX : member_bit(target);
+	const uint16_t others = s->candidates[r].ready & (uint16_t)~member_bit(s->nodes[r]);
+	f->touched |= role_bit(r);
+	if (s->nodes[r] == NO_MEMBER || s->nodes[r] == target)
+		return s->nodes[r] != NO_MEMBER;
+	const bool moves = scheduler_move(s, r, electable(f, r, named & others, 0, &why));
+	settle(s);
+	if (!moves) {
+		f->roles[r] = why;
+		f->roles[r].constraint = s->constraints[r];
+	}
+	return moves;
+}
+
+bool forecast_move(struct forecast *f, uint8_t r, uint8_t target)
+{
+	open_step(f);
+	const bool moves = move(f, r, target);
+	close_step(f, 0, false);
+	return moves;
+}
+
+bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
+{
+	struct schedule *s = &f->schedule;
+	const uint16_t was_paused = s->paused;
+	uint64_t was_ready = 0;
+	bool is_empty = true;
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		f->touched |= has(s->wanted, r) && s->nodes[r] == NO_MEMBER ? role_bit(r) : 0;
+	scheduler_run(s);
+	settle(s);
+	open_step(f);
+	s->paused |= member_bit(node);
+	for (uint8_t r = 0; r < s->setup->role_count; r++) {
+		was_ready |= has(s->candidates[r].ready, node) ? role_bit(r) : 0;
+		s->candidates[r].ready &= (uint16_t)~member_bit(node);
+	}
+	for (uint8_t i = 0; i < s->setup->role_count; i++) {
+		const uint8_t r = s->order[i];
+		if (s->nodes[r] == node && s->setup->roles[r].with == 0)
+			is_empty &= move(f, r, target);
+	}
+	close_step(f, 0, false);
+	s->paused = was_paused;
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		s->candidates[r].ready |= has(was_ready, r) ? member_bit(node) : 0;
+	return is_empty;
+}
+
+/* --- every single failure */
+
+static bool fits_beside(const struct schedule *s, uint8_t r, uint8_t node, uint64_t others)
+{
+	const struct stickiness stickiness = {.pinned = others};
+	return scheduler_conflict(s->setup, s->order, &stickiness, node, others, r).kind ==
+	       CONSTRAINT_NONE;
+}
+
+/* Whether `r` could run on `node` but for roles of a higher priority. */
+static bool yields_on(const struct schedule *s, uint8_t r, uint8_t node)
+{
+	const struct setup *setup = s->setup;
+	uint64_t leaders = 0, higher = 0;
+	for (uint8_t o = r; (o = scheduler_leader(setup, o)) != ROLES_MAX;)
+		leaders |= role_bit(o);
+	for (uint8_t o = 0; o < setup->role_count; o++)
+		if (s->nodes[o] == node && setup->roles[o].priority > setup->roles[r].priority)
+			higher |= role_bit(o);
+	return fits_beside(s, r, node, leaders) && !fits_beside(s, r, node, leaders | higher);
+}
+
+/* Another node would take the role if the system that it follows moved there. */
+static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t others)
+{
+	for (uint8_t p = 0; p < f->schedule.setup->member_count; p++) {
+		if (!has(others, p))
+			continue;
+		const struct standing standing = rank_standing(f->member, r, p, f->now);
+		if (standing.reachable && standing.unfit == UNFIT_FOLLOW)
+			return true;
+	}
+	return false;
+}
+
+/* The configuration asks for this outage, and no repair would prevent it: the role has no other
+ * node, or all its other nodes are ready and it yields them to a higher priority. A follower that
+ * goes down with its leader is covered by what is said of the leader. */
+static bool is_by_design(const struct forecast *f, uint8_t r, uint8_t failed)
+{
+	const struct setup *setup = f->schedule.setup;
+	const uint16_t others = listed_nodes(&setup->roles[r]) & (uint16_t)~member_bit(failed);
+	const uint8_t leader = scheduler_leader(setup, r);
+	if (others == 0 || (leader != ROLES_MAX && f->roles[leader].next == NO_MEMBER))
+		return true;
+	if (failed == f->roles[r].owner && awaits_other_system(f, r, others))
+		return true;
+	if (f->roles[r].is_uncertain || (others & ~f->schedule.candidates[r].ready) != 0)
+		return false;
+	for (uint8_t node = 0; node < setup->member_count; node++)
+		if (has(others, node) && !yields_on(&f->schedule, r, node))
+			return false;
+	return true;
+}
+
+static void add_failure(const struct forecast *f, uint8_t failed, struct exposure *exposures)
+{
+	for (uint8_t r = 0; r < f->schedule.setup->role_count; r++) {
+		const struct forecast_role *role = &f->roles[r];
+		struct exposure *exposure = &exposures[r];
+		const uint8_t next = role->is_uncertain ? NO_MEMBER : role->next;
+		if (role->owner == failed && role->is_wanted)
+			exposure->next = next;
+		if (next != NO_MEMBER || !role->is_wanted || role->owner == NO_MEMBER ||
+		    is_by_design(f, r, failed))
+			continue;
+		if (exposure->fatal == 0 || role->owner == failed) {
+			exposure->example = failed;
+			exposure->result = *role;
+		}
+		exposure->fatal |= member_bit(failed);
+	}
+}
+
+void forecast_exposure(const struct member *m, struct instant now,
+                       struct exposure exposures[ROLES_MAX])
+{
+	struct forecast present, after;
+	forecast_begin(m, now, &present);
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		exposures[r] = (struct exposure){.next = NO_MEMBER, .example = NO_MEMBER};
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		if (has(present.schedule.wanted, r))
+			continue;
+		after = present;
+		after.schedule.wanted |= role_bit(r);
+		forecast_failure(&after, 0);
+		if (!after.roles[r].is_uncertain)
+			exposures[r].next = after.roles[r].next;
+	}
+	after = present;
+	forecast_failure(&after, 0);
+	add_failure(&after, NO_MEMBER, exposures);
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		after = present;
+		forecast_failure(&after, member_bit(p));
+		add_failure(&after, p, exposures);
 	}
 }

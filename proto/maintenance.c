@@ -54,7 +54,7 @@ static enum maintained maintained_at(const struct member *m, uint8_t r, uint8_t 
 static bool follows(const struct setup *setup, uint8_t r, uint8_t leader)
 {
 	for (uint8_t i = 0; r != ROLES_MAX && r != leader && i < setup->role_count; i++)
-		r = placement_leader(setup, r);
+		r = scheduler_leader(setup, r);
 	return r == leader;
 }
 

@@ -54,7 +54,7 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		role->claim.lease_end = INSTANT_PAST;
 		role->claim.confirmed_at = INSTANT_PAST;
 		role->claim.candidacy_after = now;
-		role->claim.open_since = INSTANT_NEVER;
+		role->claim.open_since = role->claim.reserved_since = INSTANT_NEVER;
 		role->retry_at = role->lease_retry_at = now;
 		role->failed_at = role->returned_at = role->added_until = INSTANT_PAST;
 		role->up_since = INSTANT_NEVER;

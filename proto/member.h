@@ -162,7 +162,6 @@ struct role_view {
 	bool in_maintenance;   /* the role or one of its resources is, on its owner */
 	struct span maintenance_left; /* of the whole role; 0: it is not in maintenance */
 	bool defers_failure; /* maintenance, also of a follower, keeps it there if it fails */
-	uint8_t next;        /* who would take it if the owner failed now; NO_MEMBER: nobody */
 	/* Which other role keeps it down, on its owner or on a node that could be, if any does. */
 	struct constraint constraint;
 	uint64_t epoch;         /* of the owner, else the highest known */

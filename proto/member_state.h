@@ -48,6 +48,7 @@ struct claim {
 	struct instant candidacy_after; /* back-off */
 	struct instant open_since; /* all conditions for seeking hold since; INSTANT_NEVER: no */
 	struct span turn_delay;
+	struct instant reserved_since; /* nothing but OBSTACLE_RESERVED holds; INSTANT_NEVER: no */
 	bool release_due; /* it is still to be asked for: an earlier incarnation began it, or a role
 	                     that is only here with this one has to be down first */
 	uint8_t waits_noted; /* that its start waits for another role, and that it waited in vain */

@@ -27,6 +27,7 @@ proto_sources = files(
   'follow.c',
   'forced.c',
   'forecast.c',
+  'scheduler.c',
   'fresh.c',
   'gated.c',
   'generation.c',

@@ -170,8 +170,9 @@ enum obstacle {
 	OBSTACLE_NO_FENCE,     /* this node has no way to */
 	OBSTACLE_FLAPPING,     /* it was lost too often; see flapping.c */
 	OBSTACLE_RETRIED,      /* by its last owner, as it fails here too; see retry.c */
+	OBSTACLE_RESERVED,     /* other roles have to reach their nodes first */
 };
-enum { OBSTACLES = OBSTACLE_RETRIED + 1 };
+enum { OBSTACLES = OBSTACLE_RESERVED + 1 };
 
 /* Never NULL. */
 const char *obstacle_text(enum obstacle obstacle);

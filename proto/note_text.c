@@ -65,6 +65,7 @@ const char *obstacle_text(enum obstacle obstacle)
 	    [OBSTACLE_FENCE_FAILED] = "the last owner could not be fenced from here",
 	    [OBSTACLE_FLAPPING] = "it has failed over too often, and waits before it does again",
 	    [OBSTACLE_RETRIED] = "its failures seem to share a cause, so its last owner retries it",
+	    [OBSTACLE_RESERVED] = "other roles have to reach their nodes first",
 	    [OBSTACLE_NO_FENCE] =
 		("the last owner has to be fenced first, and this node has no fence agent for it"),
 	};

@@ -159,6 +159,7 @@ const char *obstacle_word(enum obstacle obstacle)
 	    [OBSTACLE_NO_FENCE] = "no-fence",
 	    [OBSTACLE_FLAPPING] = "failover-limit",
 	    [OBSTACLE_RETRIED] = "shared-cause",
+	    [OBSTACLE_RESERVED] = "reserved",
 	};
 	assert((unsigned)obstacle < OBSTACLES);
 	return words[obstacle];

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which roles may be on a node beside each other. No leader decides this: each node knows its own
+ * How a node enforces the constraints between roles. The scheduler (scheduler.c) says which node
+ * should have a role, but nodes may disagree on that. Each knows its own
  * claims, and does not seek what they forbid. So a hard constraint needs no word from anybody else:
  *
  *   - A role is not sought while this node has a claim to one that it never runs with, from the
@@ -23,54 +24,24 @@
 #include "proto/placement.h"
 
 #include "proto/maintenance.h"
-#include "proto/rank.h"
 #include "proto/request.h"
 #include "proto/retire.h"
 
-static uint64_t bit(uint8_t r)
-{
-	return UINT64_C(1) << r;
-}
-
-uint8_t placement_leader(const struct setup *setup, uint8_t r)
-{
-	for (uint8_t o = 0; setup->roles[r].with != 0 && o < setup->role_count; o++)
-		if ((setup->roles[r].with & bit(o)) != 0)
-			return o;
-	return ROLES_MAX;
-}
-
-/* How many roles it follows, one after the other. */
-static unsigned depth_of(const struct setup *setup, uint8_t r)
-{
-	unsigned depth = 0;
-	for (uint8_t o = placement_leader(setup, r); o != ROLES_MAX && depth < ROLES_MAX; depth++)
-		o = placement_leader(setup, o);
-	return depth;
-}
-
-static bool decides_before(const struct setup *setup, uint8_t r, uint8_t other)
-{
-	uint16_t own = setup->roles[r].priority, its = setup->roles[other].priority;
-	return own != its ? own > its : depth_of(setup, r) < depth_of(setup, other);
-}
+/* A role gets one retry at the expense of other roles. */
+enum { BROKEN_FAILURES = 2 };
 
 void placement_begin(struct member *m)
 {
-	for (uint8_t r = 0; r < m->setup->role_count; r++) {
-		uint8_t at = r;
-		for (; at > 0 && decides_before(m->setup, r, m->order[at - 1]); at--)
-			m->order[at] = m->order[at - 1];
-		m->order[at] = r;
+	scheduler_order(m->setup, m->order);
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
 		m->leaders |= m->setup->roles[r].with;
-	}
 }
 
 uint64_t placement_earlier(const struct member *m, uint8_t r)
 {
 	uint64_t earlier = 0;
 	for (uint8_t i = 0; m->order[i] != r; i++)
-		earlier |= bit(m->order[i]);
+		earlier |= role_bit(m->order[i]);
 	return earlier;
 }
 
@@ -82,6 +53,11 @@ static enum claim_state claim_at(const struct member *m, uint8_t r, uint8_t memb
 	return heard->known && heard->report.is_candidate ? heard->report.claim : CLAIM_NONE;
 }
 
+bool placement_is_claimed(const struct member *m, uint8_t r, uint8_t member)
+{
+	return claim_at(m, r, member) != CLAIM_NONE;
+}
+
 static bool is_up_at(const struct member *m, uint8_t r, uint8_t member)
 {
 	if (claim_at(m, r, member) == CLAIM_NONE)
@@ -90,24 +66,15 @@ static bool is_up_at(const struct member *m, uint8_t r, uint8_t member)
 	                                               : m->peers[member].roles[r].report.phase);
 }
 
-/* 0: no claim, 1: a claim, 2: up. */
-static unsigned presence_at(const struct member *m, uint8_t r, uint8_t member)
+void placement_add_stickiness(const struct member *m, uint8_t r, uint8_t member,
+                              struct stickiness *to)
 {
-	return is_up_at(m, r, member) ? 2 : claim_at(m, r, member) != CLAIM_NONE;
-}
-
-/* Of two roles on one node the one in maintenance stays, then the one with the higher priority,
- * then the one that is up, then the one with a claim, then the first in the file. */
-static bool outranks(const struct member *m, uint8_t other, uint8_t r, uint8_t member)
-{
-	const struct setup_role *roles = m->setup->roles;
-	unsigned its = presence_at(m, other, member), own = presence_at(m, r, member);
-	const bool stays = maintenance_blocks(m, other, member, RELEASE_CONSTRAINT);
-	if (stays != maintenance_blocks(m, r, member, RELEASE_CONSTRAINT))
-		return stays;
-	if (roles[other].priority != roles[r].priority)
-		return roles[other].priority > roles[r].priority;
-	return its != own ? its > own : other < r;
+	if (maintenance_blocks(m, r, member, RELEASE_CONSTRAINT))
+		to->pinned |= role_bit(r);
+	if (is_up_at(m, r, member))
+		to->up |= role_bit(r);
+	else if (placement_starts_after(m, r).kind == CONSTRAINT_NONE)
+		to->claimed |= role_bit(r);
 }
 
 static bool has_waited(const struct member *m, uint8_t r)
@@ -128,24 +95,13 @@ static bool is_to_run(const struct member *m, uint8_t r, uint8_t member)
 	        (placement_starts_after(m, r).kind == CONSTRAINT_NONE || has_waited(m, r)));
 }
 
-/* Whether `r` has to give way to `other`. An owner does so to another owner; a node without a
- * claim, to any claim. */
-static bool gives_way(const struct member *m, uint8_t r, uint8_t other, uint8_t member)
-{
-	enum claim_state claim = claim_at(m, other, member);
-	if (other == r || claim == CLAIM_NONE || !outranks(m, other, r, member))
-		return false;
-	return claim_at(m, r, member) != CLAIM_HOLDING ||
-	       (claim == CLAIM_HOLDING && is_to_run(m, other, member));
-}
-
 /* The first of `roles` that `is_so`; ROLES_MAX: none. */
 static uint8_t first_of(const struct member *m, uint64_t roles, uint8_t r, uint8_t member,
                         bool (*is_so)(const struct member *m, uint8_t r, uint8_t other,
                                       uint8_t member))
 {
 	for (uint8_t o = 0; roles != 0 && o < m->setup->role_count; o++)
-		if ((roles & bit(o)) != 0 && is_so(m, r, o, member))
+		if ((roles & role_bit(o)) != 0 && is_so(m, r, o, member))
 			return o;
 	return ROLES_MAX;
 }
@@ -156,45 +112,54 @@ static bool is_owned_elsewhere(const struct member *m, uint8_t r, uint8_t other,
 	return claim_at(m, other, member) != CLAIM_HOLDING;
 }
 
-static unsigned load_of(const struct setup_role *role)
+/* An owner gives way only to another owner; a node without a claim, to any claim. */
+static bool competes(const struct member *m, uint8_t r, uint8_t other, uint8_t member)
 {
-	return role->load == 0 ? 1 : role->load;
+	const enum claim_state claim = claim_at(m, other, member);
+	if (claim == CLAIM_NONE)
+		return false;
+	return other == r || claim_at(m, r, member) != CLAIM_HOLDING ||
+	       (claim == CLAIM_HOLDING && (is_to_run(m, other, member) ||
+	                                   (scheduler_family(m->setup, other) & role_bit(r)) != 0));
 }
 
-/* Whether the node has room for `r` beside all others that `count`. */
-static struct constraint compare_load(const struct member *m, uint8_t r, uint8_t member,
-                                      bool (*counts)(const struct member *m, uint8_t r,
-                                                     uint8_t other, uint8_t member))
+bool placement_is_broken(const struct member *m, uint8_t r, uint8_t member)
 {
-	const struct setup *setup = m->setup;
-	unsigned capacity = setup->members[member].capacity, load = load_of(&setup->roles[r]);
-	if (capacity == 0)
-		return (struct constraint){CONSTRAINT_NONE, 0};
-	if (load > capacity)
-		return (struct constraint){CONSTRAINT_LOAD, r};
-	uint8_t cause = r;
-	for (uint8_t i = 0; i < setup->role_count; i++) {
-		uint8_t other = m->order[i];
-		if (other == r || !counts(m, r, other, member))
-			continue;
-		load += load_of(&setup->roles[other]);
-		/* The newcomer, or else the most important of them. */
-		if (cause == r || (is_up_at(m, cause, member) && !is_up_at(m, other, member)))
-			cause = other;
-	}
-	return (struct constraint){load > capacity ? CONSTRAINT_CAPACITY : CONSTRAINT_NONE, cause};
+	const uint8_t failures = member == m->setup->self
+	                             ? m->roles[r].failures
+	                             : m->peers[member].roles[r].report.failures;
+	return failures >= BROKEN_FAILURES;
+}
+
+/* What keeps `r` from a node on which all of `others` stay, whatever their priority. */
+static struct constraint conflict_with_all(const struct member *m, uint8_t r, uint8_t member,
+                                           uint64_t others, struct stickiness stickiness)
+{
+	stickiness.pinned = others & ~scheduler_family(m->setup, r);
+	return scheduler_conflict(m->setup, m->order, &stickiness, member, others, r);
 }
 
 struct constraint placement_forbids(const struct member *m, uint8_t r, uint8_t member)
 {
-	const struct setup_role *role = &m->setup->roles[r];
-	uint8_t other = first_of(m, role->with, r, member, is_owned_elsewhere);
-	if (other != ROLES_MAX)
-		return (struct constraint){CONSTRAINT_WITH, other};
-	other = first_of(m, role->never_with, r, member, gives_way);
-	if (other != ROLES_MAX)
-		return (struct constraint){CONSTRAINT_NEVER_WITH, other};
-	return compare_load(m, r, member, gives_way);
+	const struct setup *setup = m->setup;
+	const struct setup_role *role = &setup->roles[r];
+	const uint8_t leader = first_of(m, role->with, r, member, is_owned_elsewhere);
+	if (leader != ROLES_MAX)
+		return (struct constraint){CONSTRAINT_WITH, leader};
+	if (setup->members[member].capacity == 0 &&
+	    first_of(m, role->never_with, r, member, competes) == ROLES_MAX)
+		return (struct constraint){CONSTRAINT_NONE, 0};
+	struct stickiness stickiness = {0};
+	uint64_t rivals = 0;
+	for (uint8_t o = 0; o < setup->role_count; o++) {
+		if (!competes(m, r, o, member))
+			continue;
+		rivals |= role_bit(o);
+		placement_add_stickiness(m, o, member, &stickiness);
+	}
+	if ((rivals & role_bit(r)) == 0 && placement_is_broken(m, r, member))
+		return conflict_with_all(m, r, member, rivals, stickiness);
+	return scheduler_conflict(setup, m->order, &stickiness, member, rivals, r);
 }
 
 static bool is_not_ready(const struct member *m, uint8_t r, uint8_t other, uint8_t member)
@@ -251,6 +216,22 @@ static struct constraint waits_for_others(struct step *step, uint8_t r)
 	return is_over ? (struct constraint){CONSTRAINT_NONE, 0} : after;
 }
 
+/* Counts all that is not down yet, including what is on its way out. */
+static struct constraint lacks_capacity(const struct member *m, uint8_t r)
+{
+	const struct setup *setup = m->setup;
+	const unsigned capacity = setup->members[setup->self].capacity;
+	unsigned load = setup_role_load(&setup->roles[r]);
+	for (uint8_t i = 0; capacity != 0 && i < setup->role_count; i++) {
+		const uint8_t other = m->order[i];
+		if (other != r && is_up_at(m, other, setup->self))
+			load += setup_role_load(&setup->roles[other]);
+		if (load > capacity)
+			return (struct constraint){CONSTRAINT_CAPACITY, other};
+	}
+	return (struct constraint){CONSTRAINT_NONE, 0};
+}
+
 struct constraint placement_waits_for(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
@@ -264,62 +245,13 @@ struct constraint placement_waits_for(struct step *step, uint8_t r)
 	other = first_of(m, role->never_with, r, self, is_still_up);
 	if (other != ROLES_MAX)
 		return (struct constraint){CONSTRAINT_NEVER_WITH, other};
-	return compare_load(m, r, self, is_still_up);
+	return lacks_capacity(m, r);
 }
 
 bool placement_is_needed(const struct member *m, uint8_t r)
 {
-	for (uint8_t o = 0; (m->leaders & bit(r)) != 0 && o < m->setup->role_count; o++)
-		if ((m->setup->roles[o].with & bit(r)) != 0 && m->roles[o].phase != PHASE_DOWN)
-			return true;
-	return false;
-}
-
-/* The role that it is with would be there, too. */
-static bool would_be_beside(const struct member *m, uint8_t r, uint8_t other, uint8_t member)
-{
-	return (m->setup->roles[r].with & bit(other)) != 0 || gives_way(m, r, other, member);
-}
-
-/* If the role that it is with were there. */
-static bool could_run(const struct member *m, uint8_t r, uint8_t member, struct instant now)
-{
-	const struct peer_role_report *heard = &m->peers[member].roles[r];
-	enum unfit unfit =
-	    member == m->setup->self ? election_unfit(m, r, now) : heard->report.unfit;
-	return rank_lists(m, r, member) && (unfit == UNFIT_NOT || unfit == UNFIT_CONSTRAINT) &&
-	       first_of(m, m->setup->roles[r].never_with, r, member, gives_way) == ROLES_MAX &&
-	       compare_load(m, r, member, would_be_beside).kind == CONSTRAINT_NONE;
-}
-
-uint8_t placement_leaves_behind(const struct member *m, uint8_t r, uint8_t member,
-                                struct instant now)
-{
-	for (uint8_t o = 0; (m->leaders & bit(r)) != 0 && o < m->setup->role_count; o++)
-		if ((m->setup->roles[o].with & bit(r)) != 0 && !m->setup->roles[o].forgotten &&
-		    m->roles[o].record.wanted == WANTED_STARTED && !could_run(m, o, member, now))
-			return o;
-	return ROLES_MAX;
-}
-
-static bool has_claim(const struct member *m, uint8_t r, uint8_t other, uint8_t member)
-{
-	(void)r;
-	return claim_at(m, other, member) != CLAIM_NONE;
-}
-
-bool placement_displaces(const struct member *m, uint8_t r, uint8_t member)
-{
-	if (m->setup->roles[r].priority == 0 || claim_at(m, r, member) != CLAIM_NONE)
-		return false;
-	return first_of(m, m->setup->roles[r].never_with, r, member, has_claim) != ROLES_MAX ||
-	       compare_load(m, r, member, has_claim).kind != CONSTRAINT_NONE;
-}
-
-bool placement_has_any(const struct member *m, uint64_t roles, uint8_t member)
-{
-	for (uint8_t r = 0; roles != 0 && r < m->setup->role_count; r++)
-		if ((roles & bit(r)) != 0 && claim_at(m, r, member) != CLAIM_NONE)
+	for (uint8_t o = 0; (m->leaders & role_bit(r)) != 0 && o < m->setup->role_count; o++)
+		if ((m->setup->roles[o].with & role_bit(r)) != 0 && m->roles[o].phase != PHASE_DOWN)
 			return true;
 	return false;
 }

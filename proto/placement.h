@@ -9,13 +9,11 @@
 #include <stdint.h>
 
 #include "proto/constraint.h"
+#include "proto/scheduler.h"
 #include "proto/step.h"
 
-/* Fixes the order in which a new member decides about its roles: by priority, each after the one
- * that it is with, then as in the file. */
+/* Fixes the order in which a new member decides about its roles; see scheduler_order. */
 void placement_begin(struct member *m);
-/* The role that `role` is with; ROLES_MAX: none. */
-uint8_t placement_leader(const struct setup *setup, uint8_t role);
 /* Those before `role` in it, as a set. */
 uint64_t placement_earlier(const struct member *m, uint8_t role);
 
@@ -29,11 +27,10 @@ struct constraint placement_starts_after(const struct member *m, uint8_t role);
 struct constraint placement_waits_for(struct step *step, uint8_t role);
 /* Whether a role is up here that is only where `role` is: it is stopped before. */
 bool placement_is_needed(const struct member *m, uint8_t role);
-/* A wanted role that is only where `role` is, and that could not run on `member`; ROLES_MAX: none.
- */
-uint8_t placement_leaves_behind(const struct member *m, uint8_t role, uint8_t member,
-                                struct instant now);
-/* Whether `role` would cost another one its place on `member`, if it went there. */
-bool placement_displaces(const struct member *m, uint8_t role, uint8_t member);
-/* Whether `member` has one of `roles`, a set of roles of setup. */
-bool placement_has_any(const struct member *m, uint64_t roles, uint8_t member);
+/* Whether `member` has any claim to `role`, as it last said. */
+bool placement_is_claimed(const struct member *m, uint8_t role, uint8_t member);
+/* Adds how firmly `role` holds `member`, which claims it. */
+void placement_add_stickiness(const struct member *m, uint8_t role, uint8_t member,
+                              struct stickiness *to);
+/* Whether `role` has failed on `member` so often that no other role is stopped for it there. */
+bool placement_is_broken(const struct member *m, uint8_t role, uint8_t member);

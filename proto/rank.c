@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Who should own a role: the ready before the others, those whose definition of it agrees with ours
- * before those whose differs, those where it did not fail before those where it did, those where no
- * other role has to go or stay behind for it before those where one has to, those not in quarantine
- * before those that are, those without a role that it avoids before those with one, and then the
- * order of `nodes`. A latecomer (latecomer.c) ranks as if it were not ready. Every node computes
- * this from the same heartbeats; when two disagree, both seek and one of them gets the majority.
+ * What the scheduler makes of the heartbeats: its input as this member knows it, and the rank of
+ * each node for a role. Every node computes this from the same heartbeats; when two disagree, both
+ * seek and one of them gets the majority. A latecomer (latecomer.c) ranks as if it were not ready.
  */
 #include "proto/rank.h"
 
 #include <stddef.h>
+#include <string.h>
 
+#include "proto/flapping.h"
 #include "proto/latecomer.h"
+#include "proto/passive.h"
 #include "proto/peers.h"
 #include "proto/placement.h"
 #include "proto/quarantine.h"
 #include "proto/readiness.h"
+#include "proto/request.h"
 #include "proto/retire.h"
 #include "proto/step.h"
 
@@ -104,114 +105,287 @@ bool rank_can_take_over(struct standing standing)
 	return rank_is_ready(standing) && !standing.has_other_voters;
 }
 
-/* The role would do harm there. */
-static bool is_costly(const struct member *m, uint8_t r, uint8_t member, struct instant now)
+/* --- the input of the scheduler */
+
+/* What `member` claims, if it has said so lately. */
+static enum claim_state fresh_claim(const struct member *m, uint8_t r, uint8_t member,
+                                    struct instant now)
 {
-	return placement_displaces(m, r, member) ||
-	       placement_leaves_behind(m, r, member, now) != ROLES_MAX;
+	const struct peer_role_report *heard = &m->peers[member].roles[r];
+	if (member == m->setup->self)
+		return m->roles[r].claim.state;
+	return heard->report.claim != CLAIM_NONE && heard->report.is_candidate && heard->known &&
+	               instant_before(now, heard->fresh_until)
+	           ? heard->report.claim
+	           : CLAIM_NONE;
 }
 
-static bool is_quarantined(const struct member *m, uint8_t member, struct instant now)
+/* Where a role that no node claims is all the same, or is about to be. */
+static uint8_t expected_on(const struct member *m, uint8_t r, struct instant now)
 {
-	return quarantine_left(m, member, now).ns > 0;
+	const struct role *role = &m->roles[r];
+	if (role->claim.state == CLAIM_RELEASING && role->claim.successor != 0)
+		return member_index(m, role->claim.successor);
+	if (role->successor != 0 && instant_before(now, role->successor_until) &&
+	    role->handed_epoch >= role->noted_owner_epoch)
+		return member_index(m, role->successor);
+	return NO_MEMBER;
 }
 
-/* Smaller is better. */
-static unsigned key_with(const struct member *m, uint8_t r, uint8_t member, uint64_t avoided,
+/* Adds the nodes that are releasing the role to *releasing. */
+static void locate(const struct member *m, uint8_t r, struct instant now, struct schedule *s,
+                   uint16_t *releasing)
+{
+	uint8_t node = NO_MEMBER;
+	uint16_t leaving = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const enum claim_state claim = fresh_claim(m, r, p, now);
+		if (claim == CLAIM_NONE)
+			continue;
+		if (claim == CLAIM_RELEASING ||
+		    (p == m->setup->self ? m->leaving : m->peers[p].leaving))
+			leaving |= member_bit(p);
+		else if (claim == CLAIM_HOLDING || node == NO_MEMBER)
+			node = p;
+	}
+	*releasing |= leaving;
+	if (node == NO_MEMBER && leaving == 0)
+		node = passive_owner(m, r, now);
+	s->nodes[r] = node != NO_MEMBER ? node : expected_on(m, r, now);
+	if (node != NO_MEMBER)
+		placement_add_stickiness(m, r, node, &s->stickiness);
+}
+
+/* The last owner, if it has fallen silent without handing the role over; else NO_MEMBER. */
+static uint8_t lost_owner(const struct member *m, uint8_t r, struct instant now)
+{
+	const uint8_t owner = member_index(m, m->roles[r].last_owner);
+	return owner != NO_MEMBER && !peer_is_fresh(m, owner, now) &&
+	               m->peers[owner].roles[r].report.claim != CLAIM_NONE
+	           ? owner
+	           : NO_MEMBER;
+}
+
+/* Whether `node` could get the votes now that `lost` is gone. All nodes count the same takeovers,
+ * so once failover_limit no longer holds this one back, a report that it does is out of date. */
+static bool is_electable(const struct member *m, uint8_t r, uint8_t node, uint8_t lost,
                          struct instant now)
 {
-	struct standing standing = rank_standing(m, r, member, now);
-	return (unsigned)!rank_is_ready(standing) << 13 | (unsigned)standing.mismatch << 12 |
-	       (unsigned)(standing.failures > 0) << 11 |
-	       (unsigned)placement_has_any(m, avoided, member) << 8 |
-	       place_of(&m->setup->roles[r], member);
+	const enum readiness readiness =
+	    lost == NO_MEMBER ? READY
+			      : readiness_to_acquire(m, r, node, lost, member_bit(lost), now);
+	return readiness == READY ||
+	       (readiness == READINESS_LIMIT && flapping_wait(m, r, now).ns == 0);
 }
 
-static unsigned key_of(const struct member *m, uint8_t r, uint8_t member, struct instant now)
+/* A node that reports a constraint is left to the scheduler, unless the scheduler cannot see the
+ * reason: a role that is still stopping there, or another configuration. */
+static struct candidates candidates_of(const struct member *m, uint8_t r, uint16_t opaque,
+                                       struct instant now)
 {
-	return key_with(m, r, member, m->setup->roles[r].avoid, now) |
-	       (unsigned)latecomer_is_put_off(m, r, member, now) << 13 |
-	       (unsigned)is_costly(m, r, member, now) << 10 |
-	       (unsigned)is_quarantined(m, member, now) << 9;
+	const struct setup_role *role = &m->setup->roles[r];
+	const uint8_t lost = lost_owner(m, r, now);
+	struct candidates candidates = {0};
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint8_t node = role->nodes[i];
+		const uint16_t bit = member_bit(node);
+		struct standing standing = rank_standing(m, r, node, now);
+		if (standing.unfit == UNFIT_CONSTRAINT && (role->with != 0 || (opaque & bit) == 0))
+			standing.unfit = UNFIT_NOT;
+		if (rank_can_take_over(standing) && !latecomer_is_put_off(m, r, node, now))
+			candidates.fit |= bit;
+		if ((candidates.fit & bit) != 0 && is_electable(m, r, node, lost, now))
+			candidates.ready |= bit;
+		if (standing.mismatch)
+			candidates.mismatch |= bit;
+		if (standing.failures > 0)
+			candidates.failed |= bit;
+		if (standing.failures > 0 && placement_is_broken(m, r, node))
+			candidates.broken |= bit;
+	}
+	return candidates;
 }
 
-bool rank_is_better(const struct member *m, uint8_t r, uint8_t a, uint8_t b, struct instant now)
+static bool is_wanted(const struct member *m, uint8_t r, struct instant now)
 {
-	return key_of(m, r, a, now) < key_of(m, r, b, now);
+	return !m->setup->roles[r].forgotten && (m->roles[r].record.wanted == WANTED_STARTED ||
+	                                         request_is_pending(m, r, REQUEST_START, now));
 }
 
-uint8_t rank_of(const struct member *m, uint8_t r, uint8_t member, struct instant now)
+void rank_observe(const struct member *m, uint64_t scope, struct instant now, struct schedule *s)
 {
-	const struct setup_role *role = setup_role_at(m, r);
-	if (role == NULL)
-		return member; /* only heard of: any fixed order will do */
-	unsigned own = key_of(m, r, member, now);
+	const struct setup *setup = m->setup;
+	uint16_t opaque = 0;
+	s->setup = setup;
+	s->order = m->order;
+	s->scope = scope;
+	s->wanted = s->forbidden = s->quarantined = s->paused = 0;
+	s->stickiness = (struct stickiness){0};
+	memset(s->nodes, NO_MEMBER, sizeof s->nodes);
+	for (uint8_t p = 0; p < setup->member_count; p++) {
+		if (quarantine_left(m, p, now).ns > 0)
+			s->quarantined |= member_bit(p);
+		if (p == setup->self ? m->paused : m->peers[p].paused)
+			s->paused |= member_bit(p);
+		if (m->peers[p].config_differs)
+			opaque |= member_bit(p);
+	}
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if ((scope & role_bit(r)) != 0)
+			locate(m, r, now, s, &opaque);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		if ((scope & role_bit(r)) == 0)
+			continue;
+		s->candidates[r] = candidates_of(m, r, opaque, now);
+		s->wanted |= is_wanted(m, r, now) ? role_bit(r) : 0;
+	}
+}
+
+/* --- its results */
+
+/* As if `r` had no node. */
+static void schedule_again(const struct member *m, uint8_t r, uint16_t without, struct instant now,
+                           struct schedule *s)
+{
+	rank_observe(m, scheduler_scope(m->setup, r), now, s);
+	scheduler_evict(s, r);
+	s->candidates[r].ready &= (uint16_t)~without;
+	scheduler_run(s);
+}
+
+static unsigned cost_of(const struct member *m, const struct schedule *s, uint8_t r, uint8_t member)
+{
+	return rank_lists(m, r, member) ? s->costs[r][member] : UINT32_MAX;
+}
+
+static uint8_t count_better(const struct member *m, const struct schedule *s, uint8_t r,
+                            uint8_t member, struct instant now)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	const unsigned own = cost_of(m, s, r, member);
 	uint8_t better = 0;
 	for (uint8_t i = 0; i < role->node_count; i++) {
-		uint8_t other = role->nodes[i];
-		bool reachable = rank_standing(m, r, other, now).reachable;
-		if (other != member && reachable && key_of(m, r, other, now) < own)
+		const uint8_t other = role->nodes[i];
+		if (s->costs[r][other] < own &&
+		    (other == m->setup->self || peer_is_fresh(m, other, now)))
 			better++;
 	}
 	return better;
 }
 
-bool rank_is_home(const struct member *m, uint8_t r, struct instant now)
+bool rank_is_better(const struct member *m, uint8_t r, uint8_t a, uint8_t b, struct instant now)
 {
-	return key_with(m, r, m->setup->self, m->setup->roles[r].avoid, now) == 0;
+	struct schedule s;
+	if (setup_role_at(m, r) == NULL)
+		return a < b; /* only heard of: any fixed order will do */
+	schedule_again(m, r, 0, now, &s);
+	return cost_of(m, &s, r, a) < cost_of(m, &s, r, b);
 }
 
-static bool is_target(const struct member *m, uint8_t r, uint8_t member, struct instant now)
+/* The scheduler has given this node to another role, or has given the role to a node that another
+ * one has to leave first. */
+static bool must_wait(const struct member *m, const struct schedule *s, uint8_t r)
 {
-	struct standing standing = rank_standing(m, r, member, now);
-	return member != m->setup->self && rank_is_ready(standing) && !standing.mismatch;
+	const uint8_t node = s->nodes[r], self = m->setup->self;
+	if (node == self || m->setup->roles[r].with != 0)
+		return false;
+	return (cost_of(m, s, r, self) & (COST_NOT_READY | COST_EXCLUDED)) == COST_EXCLUDED ||
+	       (node != NO_MEMBER && m->peers[node].roles[r].report.unfit == UNFIT_CONSTRAINT);
+}
+
+/* One run of the scheduler serves all roles that need a node in this step. */
+static void rank_all(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	struct schedule s;
+	uint64_t unplaced = 0;
+	if ((step->ranked & role_bit(r)) != 0)
+		return;
+	rank_observe(m, scheduler_scope(m->setup, r), step->now, &s);
+	scheduler_evict(&s, r);
+	for (uint8_t o = 0; o < m->setup->role_count; o++)
+		if ((s.scope & role_bit(o)) != 0 && s.nodes[o] == NO_MEMBER &&
+		    m->setup->roles[o].with == 0)
+			unplaced |= role_bit(o);
+	unplaced |= role_bit(r);
+	scheduler_run(&s);
+	for (uint8_t o = 0; o < m->setup->role_count; o++) {
+		if ((unplaced & ~step->ranked & role_bit(o)) == 0)
+			continue;
+		step->ranks[o] = count_better(m, &s, o, m->setup->self, step->now);
+		step->waiting |= must_wait(m, &s, o) ? role_bit(o) : 0;
+	}
+	step->ranked |= unplaced;
+}
+
+uint8_t rank_own(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const uint8_t leader = scheduler_leader(m->setup, r);
+	if (leader != ROLES_MAX && m->roles[leader].claim.state == CLAIM_HOLDING)
+		return 0;
+	rank_all(step, r);
+	return step->ranks[r];
+}
+
+bool rank_must_wait(struct step *step, uint8_t r)
+{
+	if (step->m->setup->roles[r].with != 0)
+		return false;
+	rank_all(step, r);
+	return (step->waiting & role_bit(r)) != 0;
+}
+
+bool rank_is_home(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	const uint8_t self = m->setup->self;
+	if (role->nodes[0] != self || election_unfit(m, r, now) != UNFIT_NOT ||
+	    m->roles[r].failures > 0)
+		return false;
+	for (uint8_t o = 0; role->avoid != 0 && o < m->setup->role_count; o++)
+		if ((role->avoid & role_bit(o)) != 0 && m->roles[o].claim.state != CLAIM_NONE)
+			return false;
+	return true;
 }
 
 uint8_t rank_next(const struct member *m, uint8_t r, uint8_t owner, struct instant now)
 {
+	struct schedule s;
+	while (scheduler_leader(m->setup, r) != ROLES_MAX)
+		r = scheduler_leader(m->setup, r);
+	schedule_again(m, r, member_bit(owner), now, &s);
+	return s.nodes[r];
+}
+
+uint16_t rank_targets(const struct member *m, uint8_t r, struct instant now)
+{
 	const struct setup_role *role = &m->setup->roles[r];
-	uint8_t best = NO_MEMBER;
+	uint16_t targets = 0;
 	for (uint8_t i = 0; i < role->node_count; i++) {
-		const uint8_t node = role->nodes[i];
-		if (node != owner && rank_can_take_over(rank_standing(m, r, node, now)) &&
-		    (best == NO_MEMBER || rank_is_better(m, r, node, best, now)))
-			best = node;
+		const struct standing standing = rank_standing(m, r, role->nodes[i], now);
+		if (role->nodes[i] != m->setup->self && rank_is_ready(standing) &&
+		    !standing.mismatch && !m->peers[role->nodes[i]].readiness.disk_fails)
+			targets |= member_bit(role->nodes[i]);
 	}
-	return best;
+	return targets;
 }
 
 uint8_t rank_best_other(const struct member *m, uint8_t r, struct instant now)
 {
-	const struct setup_role *role = setup_role_at(m, r);
-	uint8_t best = NO_MEMBER;
-	for (uint8_t i = 0; role != NULL && i < role->node_count; i++) {
-		uint8_t other = role->nodes[i];
-		if (is_target(m, r, other, now) &&
-		    (best == NO_MEMBER || rank_is_better(m, r, other, best, now)))
-			best = other;
-	}
-	return best;
+	struct schedule s;
+	if (setup_role_at(m, r) == NULL)
+		return NO_MEMBER;
+	schedule_again(m, r, member_bit(m->setup->self), now, &s);
+	return (rank_targets(m, r, now) & member_bit(s.nodes[r])) != 0 ? s.nodes[r] : NO_MEMBER;
 }
 
-/*
- * Of two roles that avoid each other only the later one moves away from the other, and none goes
- * where it would do harm. So every role moves because of earlier ones alone: the first comes to
- * rest, then the second, and so on. If both moved, they would meet on the next node, for ever.
- */
-uint8_t rank_preferred(const struct member *m, uint8_t r, struct instant now)
+uint8_t rank_move(const struct member *m, uint8_t r, uint16_t targets, struct instant now,
+                  struct constraint *constraint)
 {
-	const struct setup_role *role = &m->setup->roles[r];
-	uint64_t avoided = role->avoid & placement_earlier(m, r);
-	unsigned least = key_with(m, r, m->setup->self, avoided, now);
-	uint8_t best = NO_MEMBER;
-	for (uint8_t i = 0; i < role->node_count; i++) {
-		uint8_t other = role->nodes[i];
-		unsigned key = key_with(m, r, other, avoided, now);
-		if (key >= least || !is_target(m, r, other, now) || is_costly(m, r, other, now) ||
-		    is_quarantined(m, other, now))
-			continue;
-		least = key;
-		best = other;
-	}
-	return best;
+	struct schedule s;
+	rank_observe(m, scheduler_scope(m->setup, r), now, &s);
+	const bool moves = scheduler_move(&s, r, targets);
+	*constraint = moves ? (struct constraint){CONSTRAINT_NONE, 0} : s.constraints[r];
+	return moves ? s.nodes[r] : NO_MEMBER;
 }

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "proto/scheduler.h"
 #include "proto/step.h"
 
 struct standing {
@@ -31,16 +32,26 @@ bool rank_is_ready(struct standing standing);
 bool rank_can_take_over(struct standing standing);
 /* Among the nodes of a role of setup. */
 bool rank_lists(const struct member *m, uint8_t role, uint8_t member);
-/* How many nodes should rather take the role than `member`. */
-uint8_t rank_of(const struct member *m, uint8_t role, uint8_t member, struct instant now);
-/* The node that would take the role over if `owner` failed now; NO_MEMBER: none. */
-uint8_t rank_next(const struct member *m, uint8_t role, uint8_t owner, struct instant now);
-/* Best ready node other than this member and with no standing mismatch; NO_MEMBER: none. */
-uint8_t rank_best_other(const struct member *m, uint8_t role, struct instant now);
-/* The best one that this member should give back to what it owns; NO_MEMBER: none. */
-uint8_t rank_preferred(const struct member *m, uint8_t role, struct instant now);
-/* Of two reachable nodes of a role of the setup: whether `a` has the lower rank. Unlike rank_of, it
- * looks at no other node. */
+
+/* Fills in the input of the scheduler for the roles of `scope`. It borrows from `m`. */
+void rank_observe(const struct member *m, uint64_t scope, struct instant now,
+                  struct schedule *schedule);
+
+/* How many nodes should rather take a role of the setup than this one. */
+uint8_t rank_own(struct step *step, uint8_t role);
+/* Whether this node should leave the role alone until other roles have reached their nodes. */
+bool rank_must_wait(struct step *step, uint8_t role);
+/* Of two reachable nodes: whether `a` should rather take the role than `b`. */
 bool rank_is_better(const struct member *m, uint8_t role, uint8_t a, uint8_t b, struct instant now);
 /* Whether `nodes` lists this member first, and nothing lowers its rank. */
 bool rank_is_home(const struct member *m, uint8_t role, struct instant now);
+/* The node that would get the role if `owner` lost it now; NO_MEMBER: none. */
+uint8_t rank_next(const struct member *m, uint8_t role, uint8_t owner, struct instant now);
+/* The other nodes to which a role of the setup can be handed over at this moment. */
+uint16_t rank_targets(const struct member *m, uint8_t role, struct instant now);
+/* The successor for a role that this member has to give up; NO_MEMBER: none can be named. */
+uint8_t rank_best_other(const struct member *m, uint8_t role, struct instant now);
+/* The best of `targets` that can take the role with all its followers. NO_MEMBER: none; then
+ * *constraint names the role that is in the way, if one is. */
+uint8_t rank_move(const struct member *m, uint8_t role, uint16_t targets, struct instant now,
+                  struct constraint *constraint);

@@ -8,7 +8,6 @@
 #include "proto/retry.h"
 
 #include "proto/peers.h"
-#include "proto/placement.h"
 #include "proto/rank.h"
 
 enum { RETRY_FIRST_S = 5 };
@@ -27,7 +26,7 @@ bool retry_is_shared(const struct member *m, uint8_t r, uint8_t peer)
 	return peer != NO_MEMBER && peer != m->setup->self &&
 	       m->roles[r].failures >= RETRY_SHARED_FAILURES &&
 	       m->peers[peer].roles[r].report.failures >= RETRY_SHARED_FAILURES &&
-	       placement_leader(m->setup, r) == ROLES_MAX;
+	       scheduler_leader(m->setup, r) == ROLES_MAX;
 }
 
 static bool is_within(struct step *step, struct instant since, struct span span)

@@ -106,12 +106,29 @@ struct setup {
 };
 
 static_assert(ROLES_MAX <= 64, "a set of roles fits 64 bits");
+static_assert(MEMBERS_MAX <= 16, "a set of members fits 16 bits");
+
+static inline uint64_t role_bit(uint8_t role)
+{
+	return UINT64_C(1) << role;
+}
+
+/* The empty set for NO_MEMBER. */
+static inline uint16_t member_bit(uint8_t member)
+{
+	return member == NO_MEMBER ? 0 : (uint16_t)(1u << member);
+}
 
 /* Index of the member or role with this id; NO_MEMBER, or role_count, when there is none. */
 uint8_t setup_member_of(const struct setup *setup, uint64_t id);
 uint8_t setup_role_of(const struct setup *setup, uint64_t id);
 /* Whether the member with this index is among the nodes of the role. */
 bool setup_role_lists(const struct setup_role *role, uint8_t member);
+/* What the role takes of the capacity of its node. */
+static inline unsigned setup_role_load(const struct setup_role *role)
+{
+	return role->load == 0 ? 1 : role->load;
+}
 /* What the takeover of a gated role waits for: the whole promise where it needs the vote of a
  * passive witness, which knows no other. */
 struct span setup_gated_promise(const struct setup *setup);

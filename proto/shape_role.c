@@ -86,6 +86,7 @@ static const struct field claim_fields[] = {
     {.kind = FIELD_INSTANT, .at = offsetof(struct claim, maintained_until)},
     {.kind = FIELD_BOOL, .at = offsetof(struct claim, failure_due)},
     {.kind = FIELD_BOOL, .at = offsetof(struct claim, deferral_noted)},
+    {.kind = FIELD_INSTANT, .at = offsetof(struct claim, reserved_since)},
 };
 static const struct shape claim_shape = {sizeof(struct claim), claim_fields,
                                          sizeof claim_fields / sizeof claim_fields[0]};

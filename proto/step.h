@@ -19,6 +19,10 @@ struct step {
 	bool has_paid_for_records; /* those of one page are one write; see credible.c */
 	bool knows_claimed;
 	uint64_t claimed; /* a bit for each role that a peer claims: see sharing.c */
+	/* See rank.c. */
+	uint64_t ranked;  /* the roles for which the next two are known */
+	uint64_t waiting; /* as rank_must_wait */
+	uint8_t ranks[ROLES_MAX];
 };
 
 /* `member` was off at some moment after `off_after`, in this incarnation or a later one. */

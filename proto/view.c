@@ -204,7 +204,7 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	const uint16_t down = owner == NO_MEMBER ? 0 : (uint16_t)(1u << owner);
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
 	if (standing.unfit == UNFIT_CONSTRAINT)
-		constraint = member_constraint(m, r, member, now);
+		constraint = placement_forbids(m, r, member);
 	*view = (struct candidate_view){
 	    .member = member,
 	    .reachable = standing.reachable,
@@ -223,28 +223,18 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	};
 }
 
-/* Where a node other than the owner is ready; a role that is with another goes where that goes. */
-static uint8_t find_next(const struct member *m, uint8_t r, uint8_t owner, struct instant now)
-{
-	for (uint8_t o = r, i = 0; o != ROLES_MAX && i < m->setup->role_count; i++) {
-		r = o;
-		o = placement_leader(m->setup, r);
-	}
-	return rank_next(m, r, owner, now);
-}
-
 struct constraint member_constraint(const struct member *m, uint8_t r, uint8_t member,
                                     struct instant now)
 {
-	const struct constraint none = {CONSTRAINT_NONE, 0};
-	uint8_t leader = placement_leader(m->setup, r);
-	if (member == NO_MEMBER)
-		return leader == ROLES_MAX ? none : (struct constraint){CONSTRAINT_WITH, leader};
-	struct constraint constraint = placement_forbids(m, r, member);
-	if (constraint.kind != CONSTRAINT_NONE)
-		return constraint;
-	uint8_t left = placement_leaves_behind(m, r, member, now);
-	return left == ROLES_MAX ? none : (struct constraint){CONSTRAINT_FOLLOWER, left};
+	const uint8_t leader = scheduler_leader(m->setup, r);
+	struct constraint constraint = {leader == ROLES_MAX ? CONSTRAINT_NONE : CONSTRAINT_WITH,
+	                                leader == ROLES_MAX ? 0 : leader};
+	if (member != NO_MEMBER)
+		constraint = placement_forbids(m, r, member);
+	if (constraint.kind == CONSTRAINT_NONE)
+		(void)rank_move(m, r, member == NO_MEMBER ? UINT16_MAX : member_bit(member), now,
+		                &constraint);
+	return constraint;
 }
 
 bool member_is_starting(const struct member *m, struct instant now)
@@ -290,7 +280,7 @@ void member_view_role(const struct member *m, uint8_t r, struct instant now, str
 	view->claim = role->claim.state;
 	if (role->claim.state == CLAIM_HOLDING || role->claim.state == CLAIM_RELEASING)
 		view->lease_left = until(now, role->claim.lease_end);
-	view->next = view->holder = NO_MEMBER;
+	view->holder = NO_MEMBER;
 	view->leader = ROLES_MAX;
 	if (!voter_is_free(&role->voter, now)) {
 		view->holder = member_index(m, role->voter.holder);
@@ -303,9 +293,8 @@ void member_view_role(const struct member *m, uint8_t r, struct instant now, str
 	if (r >= m->setup->role_count)
 		return;
 	const struct setup_role *setup = &m->setup->roles[r];
-	view->leader = placement_leader(m->setup, r);
+	view->leader = scheduler_leader(m->setup, r);
 	view->flaps_for = flapping_wait(m, r, now);
-	view->next = find_next(m, r, view->owner, now);
 	for (uint8_t i = 0; i < setup->node_count; i++)
 		view_candidate(m, r, setup->nodes[i], view->owner, now,
 		               &view->candidates[view->candidate_count++]);

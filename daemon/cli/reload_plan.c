@@ -104,7 +104,7 @@ static void add_change(struct plan *plan, const char *what, const char *name, co
 static bool stays(const struct plan *plan, uint8_t role)
 {
 	const struct setup *setup = &plan->after->setup;
-	const uint8_t leader = placement_leader(setup, role);
+	const uint8_t leader = scheduler_leader(setup, role);
 
 	return is_here(plan,
 	               view_named(view_get(plan->status, "roles"), setup->roles[role].name)) &&
@@ -120,7 +120,7 @@ static bool add_constraint(struct plan *plan, uint8_t role)
 	if (!stays(plan, role))
 		(void)snprintf(text, sizeof text,
 		               "stopped: it follows role %s, and starts again where that is up",
-		               setup->roles[placement_leader(setup, role)].name);
+		               setup->roles[scheduler_leader(setup, role)].name);
 	for (uint8_t r = 0; text[0] == '\0' && r < setup->role_count; r++)
 		if ((setup->roles[role].never_with >> r & 1) != 0 && stays(plan, r))
 			(void)snprintf(text, sizeof text, "this or role %s moves away (never_with)",

@@ -16,8 +16,8 @@ static void print_role(const cJSON *role)
 
 	(void)printf("%s: ", view_text(role, "name", "?"));
 	if (next == NULL)
-		(void)printf("down%s%s\n", reason != NULL ? ": " : "",
-		             reason != NULL ? reason : "");
+		(void)printf("%s%s%s\n", view_is(role, "uncertain") ? "cannot tell" : "down",
+		             reason != NULL ? ": " : "", reason != NULL ? reason : "");
 	else if (owner != NULL && strcmp(owner, next) == 0)
 		(void)printf("stays on %s\n", next);
 	else

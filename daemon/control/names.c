@@ -51,7 +51,7 @@ uint8_t names_node(const struct setup *setup, struct control_client *client, con
 	return NO_MEMBER;
 }
 
-static uint8_t find_member(const struct setup *setup, const char *name, size_t length)
+uint8_t names_find_member(const struct setup *setup, const char *name, size_t length)
 {
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		const char *its = setup->members[i].name;
@@ -68,7 +68,7 @@ uint16_t names_members(const struct setup *setup, struct control_client *client,
 
 	while (*list != '\0') {
 		const size_t length = strcspn(list, ",");
-		const uint8_t member = find_member(setup, list, length);
+		const uint8_t member = names_find_member(setup, list, length);
 
 		if (member == NO_MEMBER) {
 			(void)snprintf(text, sizeof text, "there is no member %.*s", (int)length,

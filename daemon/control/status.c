@@ -226,8 +226,6 @@ static void warn_of_writes(const struct status_verdict *verdict, const struct st
 
 /* --- the whole */
 
-/* A cluster of two voters is built like that, and `check` says so once: what is told here is that
- * voters are missing, or that more were added to the file than count. */
 static void judge_quorum(const struct status_verdict *verdict, const struct member_view *view)
 {
 	const bool is_last = view->quorum && view->voters_heard == view->votes_needed;
@@ -246,6 +244,8 @@ static void judge_quorum(const struct status_verdict *verdict, const struct memb
 		               "of the configuration count",
 		               view->votes_needed);
 		json_sentence(verdict->outages, sentence);
+	} else if (is_last && view->voters_total == 2) {
+		json_sentence(verdict->outages, "losing either voter loses quorum: add a witness");
 	}
 	if (view->quorum)
 		return;

@@ -14,7 +14,9 @@
 #include "daemon/control/status_nodes.h"
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_sources.h"
+#include "daemon/control/what_if.h"
 #include "daemon/resource/vip/address_lifetime.h"
+#include "proto/readiness.h"
 #include "proto/view.h"
 
 enum { SENTENCE_BYTES = 512, SECOND_NS = 1000000000 };
@@ -104,7 +106,8 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	    view->obstacle == OBSTACLE_DISARMED || view->obstacle == OBSTACLE_BOOT ||
 	    view->obstacle == OBSTACLE_FENCING || view->obstacle == OBSTACLE_FENCE_TURN ||
 	    view->obstacle == OBSTACLE_FENCE_FAILED || view->obstacle == OBSTACLE_NO_FENCE ||
-	    view->obstacle == OBSTACLE_FLAPPING || view->obstacle == OBSTACLE_RETRIED;
+	    view->obstacle == OBSTACLE_FLAPPING || view->obstacle == OBSTACLE_RETRIED ||
+	    view->obstacle == OBSTACLE_RESERVED;
 	const uint8_t stopping = stopping_on(from, view);
 	char sentence[SENTENCE_BYTES], constraint[CONSTRAINT_TEXT_BYTES];
 
@@ -129,42 +132,56 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	json_sentence(problems, sentence);
 }
 
-/* A role that is up although nobody else could take it over now. One that lists a single node, that
- * follows another system, or that another role keeps from a node which is ready, is built like
- * that. */
-static void add_risk(cJSON *risks, const char *name, const struct role_view *view)
-{
-	char sentence[SENTENCE_BYTES];
+/* What the roles are judged by. */
+struct outlook {
+	struct member_view self;
+	struct exposure exposures[ROLES_MAX];
+};
 
-	if (view->next != NO_MEMBER)
-		return;
-	for (uint8_t i = 0; i < view->candidate_count; i++) {
-		const struct candidate_view *node = &view->candidates[i];
-		const bool is_barred =
-		    (node->unfit == UNFIT_CONSTRAINT || node->unfit == UNFIT_FOLLOW) &&
-		    node->reachable;
-
-		if (node->member != view->owner && is_barred)
-			return;
-	}
-	(void)snprintf(sentence, sizeof sentence, "%s has no standby: no other node can acquire it",
-	               name);
-	json_sentence(risks, sentence);
-}
-
-/* It is up, and would be down for a while if its owner were lost. */
-static void add_flapping(cJSON *risks, const char *name, struct span wait)
+static void warn_of_limit(cJSON *outages, const char *name, struct span wait)
 {
 	char sentence[SENTENCE_BYTES], span[SPAN_TEXT_BYTES];
 
-	if (wait.ns == 0)
-		return;
 	span_text(span_ms((wait.ns / SECOND_NS + 1) * 1000), span);
 	(void)snprintf(sentence, sizeof sentence,
 	               "%s has failed over as often as failover_limit allows: for %s no other node "
 	               "acquires it if its owner is lost",
 	               name, span);
-	json_sentence(risks, sentence);
+	json_sentence(outages, sentence);
+}
+
+/* A role that is up, and that one failure would take down. A suspension of failover and the last
+ * voter of a quorum are reported once for all roles. */
+static void warn_of_exposure(cJSON *outages, const struct setup *setup,
+                             const struct outlook *outlook, const struct role_view *view)
+{
+	const struct exposure *exposure = &outlook->exposures[view->setup_role];
+	const struct member_view *self = &outlook->self;
+	const char *name = setup->roles[view->setup_role].name;
+	const bool is_last_voter = self->voters_heard <= self->votes_needed &&
+	                           (self->voters_total > 1 || self->file_voters_differ);
+	const bool lacks_votes =
+	    exposure->example != view->owner || exposure->result.readiness == READINESS_QUORUM;
+	const bool is_uncertain = exposure->result.is_uncertain;
+	char sentence[SENTENCE_BYTES], reason[FORECAST_TEXT_BYTES];
+
+	if (exposure->fatal == 0 || self->disarmed_for.ns > 0 || (lacks_votes && is_last_voter))
+		return;
+	if (exposure->result.readiness == READINESS_LIMIT && view->flaps_for.ns > 0) {
+		warn_of_limit(outages, name, view->flaps_for);
+		return;
+	}
+	what_if_reason(setup, &exposure->result, reason);
+	if (exposure->example != view->owner)
+		(void)snprintf(sentence, sizeof sentence, "losing %s %s take %s down%s%s",
+		               setup->members[exposure->example].name,
+		               is_uncertain ? "may" : "would", name, reason[0] != '\0' ? ": " : "",
+		               reason);
+	else
+		(void)snprintf(sentence, sizeof sentence, "%s %s no standby: %s", name,
+		               is_uncertain ? "may have" : "has",
+		               reason[0] != '\0' ? reason : "no other node can acquire it");
+	json_sentence(outages, sentence);
 }
 
 /* Where it fails everywhere, the nodes are not what is broken. */
@@ -300,8 +317,11 @@ static void warn_of_unheard_owner(cJSON *warnings, const struct setup *setup, co
 
 /* What is wrong with a role of the configuration, or soon could be. */
 static void judge_role(const struct status_verdict *verdict, const struct status_sources *from,
-                       const char *name, const struct role_view *view, bool quorum)
+                       const char *name, const struct role_view *view,
+                       const struct outlook *outlook)
 {
+	const bool quorum = outlook->self.quorum;
+
 	if (view->is_held)
 		warn_of_hold(verdict->problems, name);
 	if (view->wanted != WANTED_STARTED) {
@@ -314,10 +334,8 @@ static void judge_role(const struct status_verdict *verdict, const struct status
 		warn_of_unheard_owner(verdict->warnings, &from->config->setup, name, view->owner);
 	else if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
 		explain_role(verdict->consequences, from, name, view, quorum);
-	else if (view->candidate_count > 1) {
-		add_risk(verdict->outages, name, view);
-		add_flapping(verdict->outages, name, view->flaps_for);
-	}
+	else
+		warn_of_exposure(verdict->outages, &from->config->setup, outlook, view);
 }
 
 static void add_details(cJSON *json, const struct status_sources *from,
@@ -345,8 +363,8 @@ static void add_details(cJSON *json, const struct status_sources *from,
 }
 
 static void add_role(cJSON *list, const struct status_verdict *verdict,
-                     const struct status_sources *from, const struct role_view *view, bool quorum,
-                     struct instant now)
+                     const struct status_sources *from, const struct role_view *view,
+                     const struct outlook *outlook, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
 	const bool configured = is_configured(from, view);
@@ -362,9 +380,11 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	(void)cJSON_AddBoolToObject(json, "configured", configured);
 	(void)cJSON_AddStringToObject(json, "wanted", wanted_word(view->wanted));
 	json_member(json, "owner", &from->config->setup, view->owner);
-	(void)cJSON_AddBoolToObject(json, "owner_unknown", view->owner == NO_MEMBER && !quorum);
+	(void)cJSON_AddBoolToObject(json, "owner_unknown",
+	                            view->owner == NO_MEMBER && !outlook->self.quorum);
 	json_text(json, "phase", owner_phase_word(view), view->owner != NO_MEMBER);
-	json_member(json, "next", &from->config->setup, view->next);
+	json_member(json, "next", setup,
+	            configured ? outlook->exposures[view->setup_role].next : NO_MEMBER);
 	json_number(json, "epoch", view->epoch);
 	json_exact(json, "epoch_text", view->epoch);
 	status_maintenance(json, verdict->warnings, verdict->problems, from, view, now);
@@ -374,7 +394,7 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	warn_of_second(verdict->problems, from, name, view);
 	if (!configured)
 		return;
-	judge_role(verdict, from, name, view, quorum);
+	judge_role(verdict, from, name, view, outlook);
 	status_missing(verdict->problems, verdict->warnings, from, view, now);
 	warn_of_shared_cause(verdict->warnings, name, view);
 	warn_of_failures(verdict, from, name, view);
@@ -387,15 +407,16 @@ void status_roles(cJSON *json, const struct status_verdict *verdict,
 {
 	cJSON *list = cJSON_AddArrayToObject(json, "roles");
 	const uint8_t count = member_role_count(from->member);
-	struct member_view self;
+	struct outlook outlook;
 
-	member_view(from->member, now, &self);
+	member_view(from->member, now, &outlook.self);
+	forecast_exposure(from->member, now, outlook.exposures);
 	for (uint8_t i = 0; i < count; i++) {
 		struct role_view view;
 
 		member_view_role(from->member, i, now, &view);
 		warn_of_retired(verdict->problems, from, i, &view, now);
 		if (is_shown(from, &view))
-			add_role(list, verdict, from, &view, self.quorum, now);
+			add_role(list, verdict, from, &view, &outlook, now);
 	}
 }

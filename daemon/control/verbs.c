@@ -291,13 +291,8 @@ static void verb_disarm(struct verbs *verbs, struct control_client *client, cons
 static void verb_what_if(struct verbs *verbs, struct control_client *client,
                          const struct verb *verb, const struct control_request *request)
 {
-	const uint16_t down =
-	    names_members(&verbs->settings.config->setup, client, request->members);
-
 	(void)verb;
-	if (down != 0)
-		control_reply_json(client,
-		                   what_if_json(verbs->settings.member, down, platform_now()));
+	what_if_answer(verbs->settings.member, client, request, platform_now());
 }
 
 static void verb_ask(struct verbs *verbs, struct control_client *client, const struct verb *verb,
@@ -343,6 +338,8 @@ static const struct verb table[] = {
     {"checking", false, false, false, REQUEST_MOVE, verb_check},
     {"recheck", false, false, false, REQUEST_MOVE, verb_check},
     {"what-if", false, false, false, REQUEST_MOVE, verb_what_if},
+    {"plan-move", false, true, false, REQUEST_MOVE, verb_what_if},
+    {"plan-drain", false, false, false, REQUEST_MOVE, verb_what_if},
     {"follow", false, true, false, REQUEST_MOVE, verb_follow},
     {"reload-binary", true, false, false, REQUEST_MOVE, verb_reload},
     {"move", true, true, false, REQUEST_MOVE, verb_command},

@@ -24,8 +24,7 @@ static void mix_role(uint64_t *digest, const struct role_view *role)
 	mix(digest, role->id);
 	mix(digest, role->epoch);
 	mix(digest, (uint64_t)role->wanted << 32 | (uint64_t)role->claim << 24 |
-	                (uint64_t)role->owner_phase << 16 | (uint64_t)role->owner << 8 |
-	                role->next);
+	                (uint64_t)role->owner_phase << 16 | (uint64_t)role->owner << 8);
 	for (uint8_t i = 0; i < role->candidate_count; i++) {
 		const struct candidate_view *node = &role->candidates[i];
 

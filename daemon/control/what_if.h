@@ -1,14 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The answer to "what if these members failed?", as JSON.
+ * Forecasts on the control socket: the verbs what-if, plan-move and plan-drain.
  */
 #pragma once
 
-#include <cjson/cJSON.h>
-#include <stdint.h>
+#include "daemon/control/control.h"
+#include "daemon/control/request.h"
+#include "proto/forecast.h"
 
-#include "proto/clock.h"
-#include "proto/member.h"
+enum { FORECAST_TEXT_BYTES = 256 };
 
-/* `down` has a bit for each member by its index. NULL: out of memory. The caller frees it. */
-cJSON *what_if_json(const struct member *member, uint16_t down, struct instant now);
+/*
+ * Answers or refuses the request.
+ *   what-if     `members` fail at once
+ *   plan-move   `role` moves to each of `members` in turn; without any, to its best other node
+ *   plan-drain  each of `members` in turn is drained, to `node` if that is given, and then resumed
+ * The answer is about the last step, or the first that would be refused: then "possible" is false.
+ */
+void what_if_answer(const struct member *member, struct control_client *client,
+                    const struct control_request *request, struct instant now);
+
+/* Why a role would have no node, could not move, or cannot be foreseen; "": nothing is known. */
+void what_if_reason(const struct setup *setup, const struct forecast_role *role,
+                    char out[FORECAST_TEXT_BYTES]);

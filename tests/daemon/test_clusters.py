@@ -262,7 +262,7 @@ def test_two_nodes_that_run_get_the_witness_as_their_third_voter(witness, pair):
     red = pair("red")
     red.config.write_text(re.sub(r"\[witness w1\][^[]*", "", red.text))
     red.start()
-    until(lambda: red.alpha.ask("status").returncode == DONE, "two nodes run")
+    until(lambda: red.alpha.ask("status").returncode == DEGRADED, "two nodes run")
     red.config.write_text(red.text)
     red.join()
     witness.start().ready()

@@ -210,6 +210,7 @@ def test_a_role_in_maintenance_stays_where_it_is(cluster):
 
 def test_what_would_happen_if_members_failed(cluster):
     cluster.start().owned("alpha")
+    until(lambda: cluster.w1.ask("status").returncode == DONE, "w1 knows that beta is ready")
     result = cluster.w1.ask("what-if", "alpha")
     assert (result.returncode, result.stdout) == (
         DONE, "quorum: 2 voters reachable, 2 needed\nweb: alpha -> beta\n"), result
@@ -217,7 +218,8 @@ def test_what_would_happen_if_members_failed(cluster):
     assert result.returncode == DONE and "web: stays on alpha" in result.stdout
     result = cluster.w1.ask("what-if", "alpha", "w1")
     assert result.returncode == UNHEALTHY, result
-    assert result.stdout == "no quorum: 1 voter reachable, 2 needed\nweb: down\n"
+    assert result.stdout == ("no quorum: 1 voter reachable, 2 needed\n"
+                             "web: down: beta: it cannot get a majority of the remaining voters\n")
     result = cluster.w1.ask("what-if", "alhpa")
     assert result.returncode == REFUSED and "there is no member alhpa" in result.stderr
     assert cluster.w1.ask("disarm").returncode == DONE

@@ -27,6 +27,7 @@ USES = [
     Use("status beta", (DONE, DEGRADED)), Use("history"), Use("history web --json"),
     Use("timeline"), Use("timeline web --json"), Use("why web"), Use("explain web"),
     Use("what-if alpha"), Use("what-if alpha beta", (UNHEALTHY,)), Use("quorum"), Use("am-i web"),
+    Use("standby web"),
     Use("check", (DONE, REFUSED)), Use("check --all", (DONE, REFUSED)),
     Use("check --all --html", (DONE, REFUSED)), Use("config diff beta"), Use("replay"),
     Use("audit"), Use("bundle {new}"), Use("complete -- failoverd move w"), Use("version"),

@@ -143,7 +143,9 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
     cluster.config.write_text(whole[:begin] + whole[whole.index("[role web]"):])
     cluster.alpha.start()
     cluster.beta.start()
-    until(lambda: cluster.alpha.ask("status").returncode == DONE, "all is well")
+    until(lambda: cluster.alpha.ask("status").returncode == DEGRADED and
+          cluster.alpha.status()["risks"] == ["losing either voter loses quorum: add a witness"],
+          "two voters are no safety either")
     cluster.config.write_text(whole)
     for member in (cluster.alpha, cluster.beta):
         assert member.command("reload", "--binary", *member.options()).returncode == DONE

@@ -465,7 +465,7 @@ MUTANTS = [
         killers=("proto/overdue", "scenario/script-stops-late")),
     Mutant(
         "shares-a-node", "proto/placement.c",
-        "other = first_of(m, role->never_with, r, member, gives_way);", "other = ROLES_MAX;",
+        "first_of(m, role->never_with, r, member, competes) == ROLES_MAX", "true",
         "a role does not go where one is that it never runs with",
         killers=("scenario/never-with",)),
     Mutant(

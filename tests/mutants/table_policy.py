@@ -16,12 +16,12 @@ POLICY = [
         killers=("scenario/maintenance-ends",)),
     Mutant(
         "quarantine-ignored", "proto/rank.c",
-        "is_quarantined(m, member, now) << 9", "false << 9",
+        "s->quarantined |= member_bit(p);", ";",
         "a takeover passes over a node in quarantine",
         killers=("scenario/quarantine",)),
     Mutant(
-        "quarantine-fails-back", "proto/rank.c",
-        "is_quarantined(m, other, now))", "false)",
+        "quarantine-fails-back", "proto/failback.c",
+        "quarantine_left(m, node, now).ns == 0", "true",
         "no role fails back to a node in quarantine",
         killers=("scenario/quarantine-cleared",)),
     Mutant(

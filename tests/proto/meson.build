@@ -6,6 +6,7 @@ proto_tests = [
   'cause',
   'clear',
   'restart',
+  'scheduler',
   'admission',
   'election',
   'epochs',

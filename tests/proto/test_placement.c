@@ -49,16 +49,16 @@ static void own(struct lab *lab, uint8_t r)
 	lab->m.roles[r].phase = PHASE_UP;
 }
 
-START_TEST(roles_decide_by_priority_then_after_the_one_they_follow_then_as_in_the_file)
+START_TEST(roles_decide_by_priority_then_family_by_family_as_in_the_file)
 {
-	static const uint8_t expected[ROLES] = {3, 1, 2, 0};
+	static const uint8_t expected[ROLES] = {3, 2, 0, 1};
 	struct lab *lab = lab_new();
 	lab->setup.roles[3].priority = 7;
 	lab->setup.roles[0].with = 1u << 2;
 	begin(lab);
 	for (uint8_t i = 0; i < ROLES; i++)
 		ck_assert_uint_eq(lab->m.order[i], expected[i]);
-	ck_assert_uint_eq(placement_earlier(&lab->m, 2), 1u << 3 | 1u << 1);
+	ck_assert_uint_eq(placement_earlier(&lab->m, 0), 1u << 3 | 1u << 2);
 	free(lab);
 }
 END_TEST
@@ -122,7 +122,7 @@ END_TEST
 int main(void)
 {
 	const TTest *const tests[SUITE_TESTS_MAX] = {
-	    roles_decide_by_priority_then_after_the_one_they_follow_then_as_in_the_file,
+	    roles_decide_by_priority_then_family_by_family_as_in_the_file,
 	    of_two_owned_roles_exactly_one_gives_way,
 	    a_node_without_capacity_keeps_what_it_has,
 	    answers_name_no_reason_that_older_versions_refuse,
