@@ -263,10 +263,9 @@ static void end_superseded(struct step *step, uint8_t w)
 
 void passive_hear(struct step *step, const struct event *event)
 {
-	static const struct witness_votes none;
+	static const struct witness_mark none;
 	const enum witness_answer answer = event->as.witness.answer;
-	const struct witness_votes *votes =
-	    answer == WITNESS_NONE ? &none : event->as.witness.votes;
+	const struct witness_votes *votes = event->as.witness.votes;
 	struct member *m = step->m;
 	struct passive *passive = &m->passive;
 	const uint8_t w = setup_passive(m->setup);
@@ -280,7 +279,7 @@ void passive_hear(struct step *step, const struct event *event)
 	m->peers[w].voters = m->voters_id;
 	if (answer != WITNESS_VOTES || votes->mark.version < passive->highest ||
 	    is_too_far(passive, votes->mark.version))
-		hear_older(step, &votes->mark);
+		hear_older(step, answer == WITNESS_NONE ? &none : &votes->mark);
 	else
 		hear_newest(step, w, votes);
 	m->peers[w].abstaining = !passive->is_known;
