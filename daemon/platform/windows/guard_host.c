@@ -23,6 +23,7 @@
 #include "daemon/platform/windows/power.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/terminal.h"
+#include "daemon/platform/windows/text.h"
 
 enum {
 	/* Something that should not fail fails: not again and again, before everybody else. */
@@ -131,8 +132,8 @@ static void name_handles(const struct guard_host *host)
 	wchar_t text[GUARD_VARIABLE_UNITS + 1];
 	int length = 0;
 	for (int i = 0; i < GUARD_HANDLES; i++)
-		length += swprintf(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length),
-		                   L"%llx ", (unsigned long long)(uintptr_t)host->shared[i]);
+		length += text_format(text + length, (size_t)(GUARD_VARIABLE_UNITS + 1 - length),
+		                      L"%I64x ", (unsigned long long)(uintptr_t)host->shared[i]);
 	(void)SetEnvironmentVariableW(GUARD_CHANNEL_NAME, text);
 	(void)SetEnvironmentVariableW(GUARD_MANAGED_NAME, host->manager != NULL ? L"1" : NULL);
 }

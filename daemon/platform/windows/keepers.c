@@ -12,6 +12,7 @@
 #include "daemon/platform/windows/accounts.h"
 #include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/job.h"
+#include "daemon/platform/windows/text.h"
 
 static const wchar_t VARIABLE[] = L"FAILOVERD_KEEPERS";
 
@@ -28,9 +29,9 @@ bool keepers_open(struct keepers *keepers)
 		keepers_close(keepers);
 		return false;
 	}
-	(void)swprintf(keepers->variable, KEEPERS_VARIABLE_UNITS, L"%ls=%llx %llx", VARIABLE,
-	               (unsigned long long)(uintptr_t)keepers->processes[0],
-	               (unsigned long long)(uintptr_t)keepers->processes[1]);
+	(void)text_format(keepers->variable, KEEPERS_VARIABLE_UNITS, L"%ls=%I64x %I64x", VARIABLE,
+	                  (unsigned long long)(uintptr_t)keepers->processes[0],
+	                  (unsigned long long)(uintptr_t)keepers->processes[1]);
 	return true;
 }
 

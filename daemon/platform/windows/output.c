@@ -62,8 +62,8 @@ static bool make_pipe(HANDLE *reader, HANDLE *writer)
 {
 	wchar_t name[NAME_UNITS];
 	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
-	(void)swprintf(name, NAME_UNITS, L"\\\\.\\pipe\\failoverd.output.%lu.%" PRIx64,
-	               GetCurrentProcessId(), (uint64_t)platform_now().ns);
+	(void)text_format(name, NAME_UNITS, L"\\\\.\\pipe\\failoverd.output.%lu.%I64x",
+	                  GetCurrentProcessId(), (uint64_t)platform_now().ns);
 	*writer = INVALID_HANDLE_VALUE;
 	*reader = CreateNamedPipeW(
 	    name, PIPE_ACCESS_INBOUND | FILE_FLAG_OVERLAPPED | FILE_FLAG_FIRST_PIPE_INSTANCE,

@@ -101,7 +101,8 @@ wchar_t *scm_copy_needs(const wchar_t *name)
 {
 	wchar_t key[SCM_NAME_UNITS + 64], *needs = calloc(1, NEEDS_BYTES);
 	DWORD size = NEEDS_BYTES;
-	(void)swprintf(key, SCM_NAME_UNITS + 64, L"SYSTEM\\CurrentControlSet\\Services\\%ls", name);
+	(void)text_format(key, SCM_NAME_UNITS + 64, L"SYSTEM\\CurrentControlSet\\Services\\%ls",
+	                  name);
 	/* Most need nothing, and have no such value. */
 	if (needs != NULL && RegGetValueW(HKEY_LOCAL_MACHINE, key, L"DependOnService",
 	                                  RRF_RT_REG_MULTI_SZ, NULL, needs, &size) != NO_ERROR)

@@ -100,7 +100,7 @@ enum code platform_shared_forget(const char *path, struct error *error)
 	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
 		return error_set(error, CODE_TOO_LARGE, "%s: the path is too long", path);
 	for (int i = 0; i < FORGOTTEN_MAX; i++) {
-		(void)swprintf(aside, TEXT_PATH_UNITS + 16, L"%ls.old%d", wide, i);
+		(void)text_format(aside, TEXT_PATH_UNITS + 16, L"%ls.old%d", wide, i);
 		(void)DeleteFileW(aside);
 		if (!is_done && MoveFileExW(wide, aside, 0)) {
 			is_done = true;

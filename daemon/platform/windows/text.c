@@ -4,6 +4,7 @@
  */
 #include "daemon/platform/windows/text.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <windows.h>
@@ -33,6 +34,18 @@ static bool write_message(unsigned long number, DWORD language, char *out, size_
 	                    FORMAT_MESSAGE_MAX_WIDTH_MASK;
 	return FormatMessageW(flags, NULL, number, language, wide, TEXT_REASON_BYTES, NULL) > 0 &&
 	       text_from_wide(wide, out, size);
+}
+
+int text_format(wchar_t *out, size_t size, const wchar_t *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	const int length = _vsnwprintf(out, size - 1, format, arguments);
+	va_end(arguments);
+	const int end = length < 0 ? (int)size - 1 : length;
+	out[end] = L'\0';
+	return end;
 }
 
 struct reason text_reason(unsigned long number)

@@ -18,6 +18,9 @@ enum {
 bool text_to_wide(const char *text, wchar_t *out, size_t size);
 /* False: it does not fit; then `out` is empty. */
 bool text_from_wide(const wchar_t *text, char *out, size_t size);
+/* In place of swprintf, which would add 14 KB to the program. The formats are those of msvcrt.dll:
+ * %I64x for 64 bits. `size` is at least 1, and what does not fit is cut off. Returns the length. */
+int text_format(wchar_t *out, size_t size, const wchar_t *format, ...);
 
 struct reason {
 	char text[TEXT_REASON_BYTES];
