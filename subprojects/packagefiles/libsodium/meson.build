@@ -23,12 +23,7 @@ own_headers = [headers, include_directories('src/libsodium/include/sodium')]
 partly_used = static_library('sodium_partly_used',
   'src/libsodium/crypto_core/ed25519/core_ed25519.c',
   'src/libsodium/crypto_core/ed25519/ref10/ed25519_ref10.c',
-  'src/libsodium/crypto_core/salsa/ref/core_salsa_ref.c',
-  'src/libsodium/crypto_pwhash/argon2/argon2-core.c',
-  'src/libsodium/crypto_pwhash/argon2/argon2-fill-block-ref.c',
-  'src/libsodium/crypto_pwhash/argon2/blake2b-long.c',
-  'src/libsodium/crypto_stream/salsa20/ref/salsa20_ref.c',
-  'src/libsodium/crypto_stream/salsa20/stream_salsa20.c',
+  'left_out.c',
   include_directories: own_headers, c_args: defines, override_options: 'optimization=2')
 # It counts on the compiler not seeing across these files.
 sodium = static_library('sodium',
