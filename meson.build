@@ -51,6 +51,8 @@ endif
 
 # The daemon locks its program in memory, and runs it with cold caches.
 small = get_option('optimization') in ['2', '3'] ? ['optimization=s'] : []
+# Smaller yet, for code that mostly waits for the system: not the protocol, nor the libraries.
+smaller = cc.get_supported_arguments(meson.get_external_property('failoverd_size_args', []))
 
 root = include_directories('.')
 sodium = dependency('libsodium')

@@ -62,7 +62,7 @@ config_sources = files(
   'witness.c',
   'words.c',
 )
-config_lib = static_library('config', config_sources, override_options: small,
+config_lib = static_library('config', config_sources, override_options: small, c_args: smaller,
   include_directories: root, dependencies: [proto, inih, sodium])
 config = declare_dependency(link_with: config_lib, include_directories: root,
   dependencies: [proto, inih, sodium])

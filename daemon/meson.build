@@ -283,7 +283,7 @@ daemon_lib = static_library('daemon',
   running_sources, platform_sources, resource_sources, fence_sources, probe_sources,
   resource_program_sources, http_sources, optional_sources,
   resource_check_sources, command_sources, import_sources,
-  c_pch: platform_headers, override_options: small,
+  c_pch: platform_headers, override_options: small, c_args: smaller,
   include_directories: root, dependencies: [config, uv, sodium, cjson, curl_headers,
     platform_dependencies])
 daemon = declare_dependency(link_with: daemon_lib, include_directories: root,
