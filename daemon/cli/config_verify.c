@@ -65,11 +65,6 @@ enum outcome { OUTCOME_UP, OUTCOME_PENDING, OUTCOME_FAILED };
 
 /* --- the documents */
 
-static bool has_text(const cJSON *object, const char *name, const char *text)
-{
-	return strcmp(view_text(object, name, ""), text) == 0;
-}
-
 static cJSON *ask_all(const struct verification *verification, const char *document)
 {
 	const struct gather_question question = {"config", document, NULL, span_ms(ANSWER_MS)};
@@ -108,7 +103,7 @@ static const cJSON *own_report(const cJSON *status, const char *role)
 
 	cJSON_ArrayForEach(node, view_get(role_in(status, role), "nodes"))
 	{
-		if (has_text(node, "member", view_text(status, "self", "?")))
+		if (view_equals(node, "member", view_text(status, "self", "?")))
 			return node;
 	}
 	return NULL;
@@ -125,7 +120,7 @@ static const cJSON *best_status(const struct verification *verification, const c
 
 static bool is_critical_in(const cJSON *resource, const char *role)
 {
-	return has_text(resource, "role", role) && view_is(resource, "critical");
+	return view_equals(resource, "role", role) && view_is(resource, "critical");
 }
 
 /* The first critical resource that is not up; NULL: there is none. */
@@ -135,7 +130,7 @@ static const cJSON *find_missing(const cJSON *role)
 
 	cJSON_ArrayForEach(resource, view_get(role, "resources"))
 	{
-		if (view_is(resource, "critical") && !has_text(resource, "state", "up"))
+		if (view_is(resource, "critical") && !view_equals(resource, "state", "up"))
 			return resource;
 	}
 	return NULL;
@@ -177,7 +172,7 @@ static double count_restarts(const cJSON *status, const char *role, const cJSON 
 
 static bool is_left_down(const cJSON *resource)
 {
-	return view_is(resource, "failure_ignored") || has_text(resource, "state", "failed");
+	return view_is(resource, "failure_ignored") || view_equals(resource, "state", "failed");
 }
 
 /* The first critical resource that has failed with the new file and is not being restarted, as in a
@@ -206,12 +201,12 @@ static bool is_any_in_transition(const struct verification *verification)
 
 	cJSON_ArrayForEach(role, view_get(status_here(verification), "roles"))
 	{
-		if (has_text(role, "phase", "up") && find_missing(role) != NULL)
+		if (view_equals(role, "phase", "up") && find_missing(role) != NULL)
 			return true;
 		cJSON_ArrayForEach(node, view_get(role, "nodes"))
 		{
-			if (has_text(node, "phase", "starting") ||
-			    has_text(node, "phase", "stopping"))
+			if (view_equals(node, "phase", "starting") ||
+			    view_equals(node, "phase", "stopping"))
 				return true;
 		}
 	}
@@ -272,7 +267,7 @@ static bool has_restarted(const struct verification *verification, struct watche
 	const char *owner = view_text(role_in(status, role->name), "owner", "");
 	const double restarts = count_restarts(status, role->name, &worst);
 
-	if (!has_text(status, "self", owner) || status == NULL)
+	if (!view_equals(status, "self", owner) || status == NULL)
 		return false;
 	/* Each daemon counts from 0. */
 	if (strcmp(owner, role->owner) != 0 ||
@@ -315,7 +310,7 @@ static bool has_failed(const struct verification *verification, struct watched *
 static bool is_wanted(const struct verification *verification, const struct watched *role)
 {
 	return (!role->is_removed || verification->is_restoring) &&
-	       !has_text(role_in(status_here(verification), role->name), "wanted", "stopped");
+	       !view_equals(role_in(status_here(verification), role->name), "wanted", "stopped");
 }
 
 static enum outcome judge(const struct verification *verification, struct watched *role,
@@ -329,7 +324,7 @@ static enum outcome judge(const struct verification *verification, struct watche
 		return OUTCOME_UP;
 	const cJSON *status = best_status(verification, role->name);
 	const cJSON *seen = role_in(status, role->name);
-	if (!has_text(seen, "phase", "up") || find_missing(seen) != NULL) {
+	if (!view_equals(seen, "phase", "up") || find_missing(seen) != NULL) {
 		role->up_since = INSTANT_NEVER;
 		return OUTCOME_PENDING;
 	}
@@ -338,7 +333,7 @@ static enum outcome judge(const struct verification *verification, struct watche
 		return OUTCOME_UP;
 	const int64_t up_ms = instant_since(now, role->up_since).ns / 1000000;
 	const cJSON *unverified = find_unverified(status, role->name);
-	const bool is_excused = up_ms >= MONITOR_MS && has_text(unverified, "detail", "");
+	const bool is_excused = up_ms >= MONITOR_MS && view_equals(unverified, "detail", "");
 	return up_ms >= SETTLE_MS && (unverified == NULL || is_excused) ? OUTCOME_UP
 	                                                                : OUTCOME_PENDING;
 }
@@ -440,9 +435,9 @@ static void print_rest(const struct verification *verification)
 		const char *name = view_text(role, "name", "?");
 		const cJSON *seen = role_in(best_status(verification, name), name);
 
-		if (!view_is(seen, "configured") || has_text(seen, "wanted", "stopped"))
+		if (!view_is(seen, "configured") || view_equals(seen, "wanted", "stopped"))
 			continue;
-		if (!has_text(seen, "phase", "up") || find_missing(seen) != NULL) {
+		if (!view_equals(seen, "phase", "up") || find_missing(seen) != NULL) {
 			(void)printf("role %s was not up before, and is not yet; see `failoverd "
 			             "status %s`\n",
 			             name, name);
@@ -450,7 +445,8 @@ static void print_rest(const struct verification *verification)
 		}
 		cJSON_ArrayForEach(resource, view_get(seen, "resources"))
 		{
-			if (!has_text(resource, "state", "up") && !has_text(resource, "detail", ""))
+			if (!view_equals(resource, "state", "up") &&
+			    !view_equals(resource, "detail", ""))
 				(void)printf("role %s runs without %s: %s\n", name,
 				             view_text(resource, "name", "?"),
 				             view_text(resource, "detail", ""));
@@ -528,10 +524,10 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 	}
 	role->restarts = count_restarts(status_of(verification, role->owner), role->name, &worst);
 	role->incarnation = view_number(status_of(verification, role->owner), "incarnation");
-	role->was_up =
-	    has_text(seen, "wanted", "started") &&
-	    (has_text(seen, "phase", "up") ? role->restarts == 0 || find_missing(seen) == NULL
-	                                   : has_text(seen, "phase", "starting") && failures == 0);
+	role->was_up = view_equals(seen, "wanted", "started") &&
+	               (view_equals(seen, "phase", "up")
+	                    ? role->restarts == 0 || find_missing(seen) == NULL
+	                    : view_equals(seen, "phase", "starting") && failures == 0);
 	role->is_changed = is_changed;
 	role->up_since = INSTANT_NEVER;
 }

@@ -28,6 +28,11 @@ double view_number(const cJSON *from, const char *name)
 	return cJSON_IsNumber(item) ? item->valuedouble : 0;
 }
 
+bool view_equals(const cJSON *from, const char *name, const char *text)
+{
+	return text != NULL && strcmp(view_text(from, name, ""), text) == 0;
+}
+
 bool view_is(const cJSON *from, const char *name)
 {
 	return cJSON_IsTrue(view_get(from, name));

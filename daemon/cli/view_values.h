@@ -15,6 +15,8 @@ const cJSON *view_get(const cJSON *from, const char *name);
 const char *view_text(const cJSON *from, const char *name, const char *otherwise);
 double view_number(const cJSON *from, const char *name); /* 0: there is none */
 bool view_is(const cJSON *from, const char *name);       /* true is there */
+/* Whether the string of that name is `text`; a missing one is "". False if `text` is NULL. */
+bool view_equals(const cJSON *from, const char *name, const char *text);
 /* "35 ms", "12.3 s", "5 min", or "-" for null. */
 void view_ms(const cJSON *item, char out[VIEW_CELL_BYTES]);
 /* The flags of a member that are set, as words with a blank before each. */
