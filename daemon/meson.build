@@ -231,6 +231,7 @@ command_sources = files(
   'cli/reload.c',
   'cli/reload_order.c',
   'cli/reload_plan.c',
+  'cli/reload_schedule.c',
   'cli/replay.c',
   'cli/restart.c',
   'cli/role_order.c',

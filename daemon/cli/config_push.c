@@ -23,6 +23,7 @@
 #include "daemon/cli/config_target.h"
 #include "daemon/cli/config_verify.h"
 #include "daemon/cli/host.h"
+#include "daemon/cli/reload_schedule.h"
 #include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
 
@@ -332,8 +333,33 @@ static enum exit_code commit(struct push *push, const struct source *source)
 	return result;
 }
 
+/* The verification would wait for such a role in vain, and go back after an outage. */
+static bool strands_roles(const struct setup *setup, const cJSON *status)
+{
+	struct reload_schedule placed;
+	bool is_any = false;
+
+	reload_schedule_make(&placed, setup, status);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		struct buffer why = {0};
+
+		if (!reload_schedule_strands(&placed, r))
+			continue;
+		reload_schedule_explain(&placed, r, &why);
+		(void)fprintf(stderr, "failoverd: config: role %s would be stopped: %s\n",
+		              setup->roles[r].name, why.text != NULL ? why.text : "");
+		buffer_clear(&why);
+		is_any = true;
+	}
+	if (is_any)
+		(void)fputs("failoverd: config: nothing was changed on any member; if that is "
+		            "intended, `failoverd stop` such a role first\n",
+		            stderr);
+	return is_any;
+}
+
 /* Roles that exchange resources would make the members wait for each other. */
-static enum exit_code check_order(const struct push *push, struct config *config)
+static enum exit_code check_roles(const struct push *push, struct config *config)
 {
 	char why[RELOAD_WHY_BYTES];
 	cJSON *status = NULL;
@@ -347,6 +373,8 @@ static enum exit_code check_order(const struct push *push, struct config *config
 		              why);
 		result = EXIT_REFUSED;
 	}
+	if (status != NULL && strands_roles(&config->setup, status))
+		result = EXIT_REFUSED;
 	cJSON_Delete(status);
 	return result;
 }
@@ -362,7 +390,7 @@ static enum exit_code run(struct push *push, struct config *config, struct versi
 		push->site.config_digest = version_meaning(version);
 	}
 	if (result == EXIT_DONE)
-		result = check_order(push, config);
+		result = check_roles(push, config);
 	if (result == EXIT_DONE)
 		result = stage_all(push);
 	if (result != EXIT_DONE || push->site.options->dry_run)

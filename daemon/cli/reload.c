@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd reload`: checks the configuration as the new program reads it, asks the
- * daemon to let that program take over, waits until it answers, and tells what has changed. With
- * --dry-run, tells what would change.
+ * `failoverd reload`: checks the configuration as the new program reads it, prints what will
+ * change, asks the daemon to let that program take over, and waits until it answers. With
+ * --dry-run, it ends after printing.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -102,10 +102,11 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 		              options->force ? "" : " (--force: all the same)");
 	if ((plan.is_too_early || plan.cuts_off) && !options->force)
 		result = EXIT_REFUSED;
-	if (result == EXIT_DONE && !options->dry_run)
-		result = replace(options);
 	if (result == EXIT_DONE && plan.changes.text != NULL && !plan.changes.has_failed)
 		(void)fputs(plan.changes.text, stdout);
+	(void)fflush(stdout);
+	if (result == EXIT_DONE && !options->dry_run)
+		result = replace(options);
 	reload_plan_clear(&plan);
 	return result;
 }

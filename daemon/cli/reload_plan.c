@@ -12,12 +12,12 @@
 #include "daemon/cli/client.h"
 #include "daemon/cli/config_diff.h"
 #include "daemon/cli/gather.h"
+#include "daemon/cli/reload_schedule.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/control/facts.h"
 #include "daemon/resource/foresee.h"
 #include "daemon/resource/role.h"
 #include "daemon/worker/retire.h"
-#include "proto/placement.h"
 #include "proto/quorum.h"
 
 enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
@@ -26,6 +26,7 @@ struct plan {
 	const struct config *after;
 	const cJSON *status;
 	const char *self;
+	struct reload_schedule placed;
 	struct buffer *lines;
 	struct buffer acts[ROLES_MAX]; /* of each role of `after` that stays here: "restarts db" */
 	bool is_any;                   /* change */
@@ -34,11 +35,6 @@ struct plan {
 static uint8_t role_of(const struct plan *plan, const char *name)
 {
 	return setup_role_of(&plan->after->setup, name_id(name));
-}
-
-static bool may_stay(const struct plan *plan, uint8_t role)
-{
-	return role < plan->after->setup.role_count && role_is_listed(&plan->after->setup, role);
 }
 
 static void note_act(void *context, uint8_t role, const char *resource, enum foreseen what)
@@ -100,34 +96,33 @@ static void add_change(struct plan *plan, const char *what, const char *name, co
 	plan->is_any = true;
 }
 
-/* It is here, and the new file lets it stay, as well as the role that it is with. */
-static bool stays(const struct plan *plan, uint8_t role)
+/* Of a role that its owner will stop. That may be another node, since a role that leaves this one
+ * can displace a role there. The next node is not named: it depends on which members have the new
+ * file by then. */
+static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
 {
 	const struct setup *setup = &plan->after->setup;
-	const uint8_t leader = scheduler_leader(setup, role);
+	const struct constraint constraint = plan->placed.schedule.constraints[index];
+	char why[CONSTRAINT_TEXT_BYTES];
 
-	return is_here(plan,
-	               view_named(view_get(plan->status, "roles"), setup->roles[role].name)) &&
-	       may_stay(plan, role) && (leader == ROLES_MAX || stays(plan, leader));
-}
-
-/* Of a role that is here. True: a constraint of the new file takes it away, or may. */
-static bool add_constraint(struct plan *plan, uint8_t role)
-{
-	const struct setup *setup = &plan->after->setup;
-	char text[NAME_BYTES + 80] = "";
-
-	if (!stays(plan, role))
-		(void)snprintf(text, sizeof text,
-		               "stopped: it follows role %s, and starts again where that is up",
-		               setup->roles[scheduler_leader(setup, role)].name);
-	for (uint8_t r = 0; text[0] == '\0' && r < setup->role_count; r++)
-		if ((setup->roles[role].never_with >> r & 1) != 0 && stays(plan, r))
-			(void)snprintf(text, sizeof text, "this or role %s moves away (never_with)",
-			               setup->roles[r].name);
-	if (text[0] != '\0')
-		add_change(plan, "role", setup->roles[role].name, text);
-	return text[0] != '\0';
+	constraint_text(setup, constraint, why);
+	buffer_add(plan->lines, "role %s", setup->roles[index].name);
+	if (!is_here(plan, role))
+		buffer_add(plan->lines, " on %s", view_text(role, "owner", "?"));
+	if (plan->placed.schedule.nodes[index] == NO_MEMBER) {
+		buffer_add(plan->lines, ": stopped: ");
+		reload_schedule_explain(&plan->placed, index, plan->lines);
+	} else if (constraint.kind == CONSTRAINT_WITH) {
+		buffer_add(plan->lines,
+		           ": stopped: it follows role %s, and starts again where that is up",
+		           setup->roles[constraint.role].name);
+	} else {
+		buffer_add(plan->lines, ": moves away: %s",
+		           why[0] != '\0' ? why : "the new file does not list this node for it");
+		reload_schedule_warn(&plan->placed, index, plan->lines);
+	}
+	buffer_add(plan->lines, "\n");
+	plan->is_any = true;
 }
 
 static void add_role(struct plan *plan, const cJSON *role)
@@ -141,11 +136,8 @@ static void add_role(struct plan *plan, const cJSON *role)
 		add_change(plan, "role", name,
 		           is_here(plan, role) ? "stopped: the new file does not have it"
 		                               : "removed");
-	else if (is_here(plan, role) && !may_stay(plan, index))
-		add_change(plan, "role", name,
-		           "moves away: the new file does not list this node for it");
-	else if (is_here(plan, role) && add_constraint(plan, index))
-		return;
+	else if (reload_schedule_stops(&plan->placed, index))
+		add_departure(plan, role, index);
 	else if (is_here(plan, role) && plan->acts[index].length > 0)
 		add_change(plan, "role", name, plan->acts[index].text);
 	else if (is_here(plan, role))
@@ -314,6 +306,7 @@ static void fill(struct reload_plan *made, const struct options *options,
 	if (ask_self(options, "config", plan.self, &configs, &config) == EXIT_DONE &&
 	    ask_self(options, "facts", plan.self, &facts, &fact) == EXIT_DONE) {
 		made->is_current = is_digest(fact, "config", after->setup.config_digest);
+		reload_schedule_make(&plan.placed, &after->setup, status);
 		foresee(&plan, options->run_dir);
 		add_roles(&plan);
 		add_settings(&plan, config);

@@ -623,7 +623,7 @@ def test_a_dry_run_names_a_role_that_a_constraint_will_move(scene, edit):
         web.settings[edit] = "store"
     cluster.write_configuration()
     plan = "".join(cluster.command("alpha", "reload", "--dry-run", "--force")[1:])
-    assert ("role web: this or role store moves away" if edit == "never_with" else
+    assert ("role web: moves away: never on the same node as store" if edit == "never_with" else
             "role web: stopped: it follows role store") in plan, plan
     scene.reload("w1", "beta", "alpha")
     scene.wait("alpha app end 1", "beta app start 1")

@@ -63,9 +63,13 @@ def test_a_rollback_to_a_file_that_fails_is_undone(cluster):
 
 
 def test_a_role_that_no_node_can_run_any_more_comes_back(cluster):
-    """Nothing fails: its only node is drained."""
+    """Nothing fails: its only node is drained during the push."""
     before = file_of(cluster, "alpha")
-    cluster.must("alpha", "drain", "beta")
+
+    def drain(member, words):
+        if (member, words[2]) == ("beta", "switch"):
+            cluster.must("alpha", "pause", "beta")
+    cluster.remote.before = drain
     cluster.roles[0].nodes = ["beta"]
     cluster.write_configuration("alpha")
 
@@ -74,6 +78,26 @@ def test_a_role_that_no_node_can_run_any_more_comes_back(cluster):
     assert code == 1 and "role web is not up" in text and "beta: paused" in text, text
     assert files(cluster) == {before}
     assert_up_without_failures(cluster)
+
+
+def test_a_file_that_leaves_a_role_without_a_node_is_refused_before_any_switch(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP, ["alpha"], priority=1),
+                                        Role("mail", OTHER)]).boot()
+    before = file_of(cluster, "beta")
+    cluster.must("alpha", "pause", "beta")
+    cluster.roles[1].settings["never_with"] = "web"
+    cluster.write_configuration("alpha")
+    with Remote(cluster) as remote:
+        for options in (["--dry-run"], []):
+            code, text = remote.config("alpha", "push", *options)
+            assert code == 1 and "role mail would be stopped" in text, text
+            assert "never on the same node as web; beta: paused" in text, text
+            assert file_of(cluster, "beta") == before
+        assert len(cluster.watch.intervals(cluster.roles[1].address)) == 1
+        assert cluster.owner("mail") == "alpha"
+        cluster.must("alpha", "stop", "mail")
+        code, text = remote.config("alpha", "push")
+    assert code == 0, text
 
 
 def test_a_corrected_role_does_not_wait_out_its_failures(make):
