@@ -224,6 +224,7 @@ command_sources = files(
   'cli/port_watch.c',
   'cli/probe.c',
   'cli/probes.c',
+  'cli/procedure.c',
   'cli/prompt.c',
   'cli/quorum.c',
   'cli/recordings.c',

@@ -98,12 +98,12 @@ static const struct subcommand table[] = {
      command_why, "explain the last takeover, move, failure or outage of a role",
      "The whole outage, from the journals of all members that answer; from that of this member "
      "alone\nwhile no daemon runs."},
-    {"move", "ROLE [NODE]", TAKES_CLIENT | 1U << OPTION_WAIT | UINT64_C(1) << OPTION_HOME, 1, 2,
+    {"move", "ROLE [NODE]",
+     TAKES_CLIENT | 1U << OPTION_WAIT | 1U << OPTION_DRY_RUN | UINT64_C(1) << OPTION_HOME, 1, 2,
      command_move, "move a role to NODE, or to the best other node",
-     "Refused before anything stops when the target cannot take the role. With --wait, "
-     "prints\neach phase with milliseconds and succeeds only when the role is up on the target; "
-     "without,\nsucceeds as soon as the owner has begun. A move leaves no location constraint "
-     "behind."},
+     "Refused before anything stops unless the target can take the role and its followers. With\n"
+     "--wait, prints each phase with milliseconds and succeeds only when all of them are up;\n"
+     "without, succeeds as soon as the owner has begun. A move leaves no location constraint."},
     {"stop", "[ROLE]", TAKES_CLIENT, 0, 1, command_stop,
      "stop a role on every node until it is started",
      "Succeeds when a majority of the voters has stored the decision; it survives restarts. "
@@ -118,7 +118,7 @@ static const struct subcommand table[] = {
     {"drain", "NODE [TARGET]", TAKES_CLIENT | 1U << OPTION_DRY_RUN, 1, 2, command_drain,
      "pause a node and move its roles away",
      "To TARGET, or each role to its best other node, highest priority first. --timeout is for\n"
-     "each role. Exit code 1: a role could not be moved."},
+     "each role. Exit code 1: a role cannot move, and the drain was refused or undone."},
     {"resume", "NODE", TAKES_CLIENT | 1U << OPTION_FAILBACK, 1, 1, command_resume,
      "allow a paused node to acquire roles again",
      "No role moves back because of this, except one with failback; or, with --failback, every "
@@ -151,7 +151,7 @@ static const struct subcommand table[] = {
      "Changes nothing. Exit code 0: every wanted role would be up; 3: some would be down."},
     {"rehearse", "ROLE", TAKES_CLIENT | 1U << OPTION_HOLD | 1U << OPTION_CONNECT, 1, 1,
      command_rehearse, "move a role to each of its nodes and back, and measure the outages",
-     "Refused if a node is not ready. Exit code 1: the role could not run on one of them."},
+     "Refused unless every move is possible. Exit code 1: the role could not run on one of them."},
     {"disarm", "", TAKES_CLIENT | 1U << OPTION_FOR | 1U << OPTION_NOTE | 1U << OPTION_HOLDS, 0, 0,
      command_disarm, "suspend failover in the whole cluster for a while, to work on its network",
      "Roles stay with their owners, or return to them. It ends after 30 minutes, or the time given "

@@ -11,6 +11,7 @@
 #include <uv.h>
 
 #include "daemon/cli/client.h"
+#include "daemon/cli/procedure.h"
 #include "daemon/cli/view_values.h"
 #include "proto/limits.h"
 
@@ -24,7 +25,8 @@ struct where {
 struct move {
 	const struct options *options;
 	const char *role;
-	bool is_quiet;
+	bool is_quiet, is_step;
+	struct procedure procedure;
 	uint64_t began; /* uv_hrtime, as are the next two */
 	uint64_t stopping_at, up_at;
 	bool waits; /* the target cannot take it yet */
@@ -104,6 +106,12 @@ static enum verdict_of_move compare(struct move *move)
 		move->released = true;
 		print_giver(move, "released by ");
 	}
+	if (move->now.owner[0] == '\0' && move->taken && move->is_step) {
+		(void)fprintf(stderr,
+		              "failoverd: move: %s did not start on %s: see the log there\n",
+		              move->role, move->target);
+		return MOVE_FAILED;
+	}
 	if (move->now.owner[0] == '\0')
 		return MOVE_GOES_ON;
 	/* An earlier owner may still seem to be one: only a new epoch is a failure. */
@@ -138,6 +146,7 @@ static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 	}
 	if (refused) {
 		(void)client_print("move", answer);
+		procedure_explain(&move->procedure);
 		return MOVE_FAILED;
 	}
 	if (cJSON_HasObjectItem(answer, "verdict")) {
@@ -187,6 +196,19 @@ static bool is_under_way(const struct move *move)
 	return is;
 }
 
+/* Prints the plan if it concerns other roles. A refusal is left to the owner, which has the last
+ * word. */
+static enum exit_code announce(struct procedure *procedure, const struct options *options,
+                               bool is_quiet)
+{
+	const enum exit_code result = procedure_plan(procedure, options, NULL);
+
+	if (!is_quiet && procedure_judge(procedure) != PROCEDURE_REFUSED &&
+	    procedure_print(procedure, NULL) > 1)
+		(void)procedure_print(procedure, stdout);
+	return result;
+}
+
 static enum exit_code follow(struct client *client, const struct client_question *question,
                              struct move *move)
 {
@@ -216,6 +238,7 @@ static enum exit_code follow(struct client *client, const struct client_question
 		} else if (asked || verdict != MOVE_GOES_ON) {
 			continue;
 		}
+		(void)announce(&move->procedure, move->options, move->is_quiet || move->is_step);
 		if (!asked)
 			move->began = uv_hrtime();
 		asked = true;
@@ -225,13 +248,49 @@ static enum exit_code follow(struct client *client, const struct client_question
 	return verdict == MOVE_DONE ? EXIT_DONE : EXIT_REFUSED;
 }
 
-enum exit_code move_and_wait(const struct options *options, const char *role, const char *target,
-                             struct span *outage)
+static bool follows(const cJSON *roles, const cJSON *role, const char *leader)
 {
-	const struct client_question watch = {.verb = "follow", .role = role};
+	for (unsigned depth = 0; role != NULL && depth < ROLES_MAX; depth++) {
+		if (strcmp(view_text(role, "with", ""), leader) == 0)
+			return true;
+		role = view_named(roles, view_text(role, "with", ""));
+	}
+	return false;
+}
+
+/* A follower is waited for even if the plan was uncertain, but not if it was down before. */
+static enum exit_code await_others(const struct move *move)
+{
+	const cJSON *roles = view_get(move->procedure.plan, "roles"), *role;
+	enum exit_code result = EXIT_DONE;
+
+	cJSON_ArrayForEach(role, roles)
+	{
+		const char *name = view_text(role, "name", "?"),
+			   *owner = view_text(role, "owner", NULL);
+		const char *next =
+		    follows(roles, role, move->role) ? move->target : view_text(role, "next", NULL);
+
+		if (result != EXIT_DONE || owner == NULL || next == NULL ||
+		    strcmp(owner, next) == 0 || strcmp(name, move->role) == 0)
+			continue;
+		result = procedure_await(move->options, name, owner, next);
+		if (result == EXIT_DONE)
+			print_phase(move, "up: ", name);
+	}
+	return result;
+}
+
+enum exit_code move_and_wait(const struct options *options, const struct move_order *order)
+{
+	const struct client_question watch = {.verb = "follow", .role = order->role};
 	const struct client_question question = {
-	    .verb = "move", .role = role, .node = target, .limit = options->timeout};
-	struct move move = {.options = options, .role = role, .is_quiet = outage != NULL};
+	    .verb = "move", .role = order->role, .node = order->target, .limit = options->timeout};
+	struct move move = {.options = options,
+	                    .role = order->role,
+	                    .is_quiet = order->outage != NULL,
+	                    .is_step = order->is_step,
+	                    .procedure = {.role = order->role, .target = order->target}};
 	struct client *client = NULL;
 	struct error error;
 	enum exit_code result;
@@ -242,15 +301,73 @@ enum exit_code move_and_wait(const struct options *options, const char *role, co
 	else
 		result = follow(client, &question, &move);
 	client_close(client);
-	if (outage != NULL)
-		outage->ns = move.stopping ? (int64_t)(move.up_at - move.stopping_at) : 0;
+	if (result == EXIT_DONE)
+		result = await_others(&move);
+	procedure_clear(&move.procedure);
+	if (order->outage != NULL)
+		order->outage->ns =
+		    move.stopping && move.up_at != 0 ? (int64_t)(move.up_at - move.stopping_at) : 0;
+	return result;
+}
+
+enum exit_code move_back(const struct options *options, const char *role, const char *node)
+{
+	struct procedure procedure = {.role = role, .target = node, .is_unsettled = true};
+	enum exit_code result = procedure_plan_patiently(&procedure, options, "move");
+	const bool is_there = procedure_print(&procedure, NULL) == 0;
+
+	if (result == EXIT_DONE && procedure_judge(&procedure) != PROCEDURE_HARMLESS) {
+		(void)fprintf(stderr, "failoverd: move: %s is not moved back to %s:\n", role, node);
+		(void)procedure_print(&procedure, stderr);
+		result = EXIT_REFUSED;
+	}
+	procedure_clear(&procedure);
+	if (result != EXIT_DONE || is_there)
+		return result;
+	(void)printf("%s:\n", role);
+	return move_and_wait(options, &(struct move_order){.role = role, .target = node});
+}
+
+static enum exit_code print_plan(struct procedure *procedure, const struct options *options)
+{
+	const enum exit_code result = options->wait
+	                                  ? procedure_plan_patiently(procedure, options, "move")
+	                                  : procedure_plan(procedure, options, "move");
+	const bool is_possible = procedure_judge(procedure) < PROCEDURE_UNCERTAIN;
+
+	if (result != EXIT_DONE)
+		return result;
+	if (procedure_print(procedure, stdout) == 0)
+		(void)printf("%s: stays: it is %s\n", procedure->role,
+		             is_possible ? "there already" : "stopped");
+	return is_possible ? EXIT_DONE : EXIT_REFUSED;
+}
+
+static enum exit_code begin_move(struct procedure *procedure, const struct options *options)
+{
+	enum exit_code result = announce(procedure, options, false);
+
+	if (result == EXIT_DONE)
+		result = client_command(options, "move", procedure->role, procedure->target);
+	if (result == EXIT_REFUSED)
+		procedure_explain(procedure);
 	return result;
 }
 
 static enum exit_code move_to(const struct options *options, const char *role, const char *target)
 {
-	return options->wait ? move_and_wait(options, role, target, NULL)
-	                     : client_command(options, "move", role, target);
+	struct procedure procedure = {.role = role, .target = target};
+	enum exit_code result;
+
+	if (options->dry_run)
+		result = print_plan(&procedure, options);
+	else if (options->wait)
+		result =
+		    move_and_wait(options, &(struct move_order){.role = role, .target = target});
+	else
+		result = begin_move(&procedure, options);
+	procedure_clear(&procedure);
+	return result;
 }
 
 static enum exit_code move_home(const struct options *options, const char *role)

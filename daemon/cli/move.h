@@ -6,8 +6,20 @@
 
 #include "daemon/cli/commands.h"
 
-/* Moves the role and waits until it is up; `target` NULL: on the best other node. Prints each
- * phase; or, if `outage` is not NULL, only sets it: from the begin of the stop until the role is
- * up; 0 if it was there already. Says on stderr what went wrong. */
-enum exit_code move_and_wait(const struct options *options, const char *role, const char *target,
-                             struct span *outage);
+struct move_order {
+	const char *role;
+	const char *target; /* NULL: the best other node */
+	/* Of a drain, which has printed the plan, and has to resume the old owner as soon as the
+	 * role fails on the target. */
+	bool is_step;
+	/* NULL: each phase is printed. Otherwise only this is set: from the beginning of the stop
+	 * until the role is up; 0 if it was there already, or did not get there. */
+	struct span *outage;
+};
+
+/* Moves the role, and waits until it is up, as well as its followers and the roles that it
+ * displaces to other nodes. Says on stderr what went wrong. */
+enum exit_code move_and_wait(const struct options *options, const struct move_order *order);
+/* The same for a role that returns to `node`, which may have just been resumed. Refused if another
+ * role would be left without a node. */
+enum exit_code move_back(const struct options *options, const char *role, const char *node);

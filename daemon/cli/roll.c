@@ -11,6 +11,7 @@
 
 #include "daemon/cli/client.h"
 #include "daemon/cli/gather.h"
+#include "daemon/cli/procedure.h"
 #include "daemon/cli/roll_alone.h"
 #include "daemon/cli/roll_progress.h"
 #include "daemon/cli/transport.h"
@@ -265,6 +266,30 @@ static bool are_others_there(const struct roll *roll, const struct member_turn *
 	return is_so;
 }
 
+/* Up to the command. If that is not reached, the node is left as it was found. */
+static bool prepare(struct roll *roll, const struct member_turn *turn, const struct options *one)
+{
+	const bool is_continued = strcmp(roll->progress.turn, turn->name) == 0;
+	const enum roll_step step = is_continued ? roll->progress.step : ROLL_DRAIN;
+	struct error error;
+
+	if (!are_others_there(roll, turn) || !record(roll, turn, step))
+		return false;
+	const bool is_drained = drain(turn, one);
+
+	if (is_drained && roll_is_alone(roll->options, turn->name, true) &&
+	    are_others_there(roll, turn) && record(roll, turn, ROLL_COMMAND))
+		return true;
+	if (step != ROLL_DRAIN || (turn->is_paused && !is_continued))
+		return false;
+	/* A drain that fails undoes its own pause, but not that of an interrupted roll. */
+	if (turn->is_node && (is_drained || turn->is_paused) && command_resume(one) != EXIT_DONE)
+		return false;
+	if (roll_progress_abandon(&roll->progress, &error) != CODE_OK)
+		(void)fail(&error);
+	return false;
+}
+
 static enum exit_code take_turn(struct roll *roll, const struct member_turn *turn)
 {
 	struct options one = *roll->options;
@@ -279,14 +304,12 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 		           "when it is up");
 	(void)fflush(stdout); /* before the command prints, and before this process may be lost */
 	const bool is_ready =
-	    has_run(roll, turn) ||
-	    (are_others_there(roll, turn) && record(roll, turn, ROLL_DRAIN) && drain(turn, &one) &&
-	     roll_is_alone(roll->options, turn->name, true) && are_others_there(roll, turn) &&
-	     record(roll, turn, ROLL_COMMAND) && run(roll->options, turn->name));
+	    has_run(roll, turn) || (prepare(roll, turn, &one) && run(roll->options, turn->name));
 
 	if (!is_ready || !record(roll, turn, ROLL_SETTLE) ||
 	    !wait_until_well(roll->options, turn->name) ||
 	    !wait_until_ready(roll->options, turn->name)) {
+		/* The command may have left the host half changed: no role may return to it. */
 		if (turn->is_node && strcmp(roll->progress.turn, turn->name) == 0)
 			(void)fprintf(
 			    stderr,
@@ -316,6 +339,47 @@ static void tell_progress(const struct roll_progress *progress)
 	             progress->path);
 }
 
+static bool is_due(const struct roll *roll, const struct member_turn *turn)
+{
+	return !turn->is_left_out && !roll_progress_is_done(&roll->progress, turn->name);
+}
+
+/* Plans the drains of all turns, each from where the one before leaves the roles. A role that stops
+ * for good would keep the roll waiting for a healthy cluster. */
+static enum exit_code check_turns(const struct roll *roll, bool is_after_turn)
+{
+	struct procedure procedure = {.is_unsettled = is_after_turn};
+	enum exit_code result = EXIT_DONE;
+	bool is_first = true;
+
+	for (unsigned i = 0; i < roll->turns.count && result == EXIT_DONE; i++) {
+		const struct member_turn *turn = &roll->turns.items[i];
+		const bool is_continued = strcmp(roll->progress.turn, turn->name) == 0;
+
+		if (!is_due(roll, turn))
+			continue;
+		if (is_first && !is_continued && !are_others_there(roll, turn))
+			return EXIT_REFUSED;
+		is_first = false;
+		/* What the interrupted node can take is known only after its turn. */
+		if (is_continued)
+			break;
+		if (!turn->is_node)
+			continue;
+		procedure_add_step(&procedure, turn->name);
+		result = procedure_plan_patiently(&procedure, roll->options, "roll");
+		if (result == EXIT_DONE && procedure_judge(&procedure) != PROCEDURE_HARMLESS) {
+			(void)fprintf(stderr,
+			              "failoverd: roll: refused, since %s could not be drained:\n",
+			              turn->name);
+			(void)procedure_print(&procedure, stderr);
+			result = EXIT_REFUSED;
+		}
+	}
+	procedure_clear(&procedure);
+	return result;
+}
+
 enum exit_code command_roll(const struct options *options)
 {
 	struct roll roll = {.options = options};
@@ -330,15 +394,17 @@ enum exit_code command_roll(const struct options *options)
 		result = EXIT_REFUSED;
 	if (result == EXIT_DONE)
 		tell_progress(&roll.progress);
+	if (result == EXIT_DONE)
+		result = check_turns(&roll, false);
 	for (unsigned i = 0; i < roll.turns.count && result == EXIT_DONE; i++) {
 		const struct member_turn *turn = &roll.turns.items[i];
 
-		if (turn->is_left_out || roll_progress_is_done(&roll.progress, turn->name))
+		if (!is_due(&roll, turn))
 			continue;
 		if (options->dry_run)
 			(void)printf("%s\n", turn->name);
-		else
-			result = take_turn(&roll, turn);
+		else if ((result = take_turn(&roll, turn)) == EXIT_DONE)
+			result = check_turns(&roll, true);
 	}
 	if (result == EXIT_DONE && !options->dry_run)
 		roll_progress_end(&roll.progress);

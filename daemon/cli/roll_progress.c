@@ -197,6 +197,15 @@ enum code roll_progress_finish(struct roll_progress *progress, struct error *err
 	return write_progress(progress, error);
 }
 
+enum code roll_progress_abandon(struct roll_progress *progress, struct error *error)
+{
+	progress->turn[0] = '\0';
+	if (progress->done_count > 0)
+		return write_progress(progress, error);
+	roll_progress_end(progress);
+	return CODE_OK;
+}
+
 void roll_progress_end(const struct roll_progress *progress)
 {
 	static const char *const suffixes[] = {"", ".old"};

@@ -45,5 +45,7 @@ bool roll_progress_is_done(const struct roll_progress *progress, const char *mem
 enum code roll_progress_begin(struct roll_progress *progress, const char *member,
                               enum roll_step step, struct error *error);
 enum code roll_progress_finish(struct roll_progress *progress, struct error *error);
+/* The turn that is under way has changed nothing, and is forgotten. Likewise. */
+enum code roll_progress_abandon(struct roll_progress *progress, struct error *error);
 /* All are done: removes the file. */
 void roll_progress_end(const struct roll_progress *progress);

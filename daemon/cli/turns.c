@@ -43,6 +43,7 @@ void turns_add(struct turns *turns, const cJSON *status, const char *name, bool 
 	    .is_node = is_node,
 	    .is_self = strcmp(name, view_text(status, "self", "")) == 0,
 	    .is_up = turns_is_up(view_named(view_get(status, "members"), name)),
+	    .is_paused = view_is(view_named(view_get(status, "members"), name), "paused"),
 	};
 
 	if (turns->count == MEMBERS_MAX)

@@ -12,7 +12,7 @@
 
 struct member_turn {
 	char name[NAME_BYTES];
-	bool is_node, is_self, is_up, is_left_out;
+	bool is_node, is_self, is_up, is_paused, is_left_out;
 	unsigned rank; /* the lowest comes first */
 };
 

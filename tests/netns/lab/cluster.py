@@ -130,6 +130,7 @@ class Cluster(Faults):
             self._power_on(member)
         self.unlisted = set()   # members that the next file does not have
         self.voteless = set()   # and those to which it gives no vote
+        self.capacities = {}    # of nodes, in the next file
         self.keys = {name: [self.make_key(name)] for name in self.members}
         self.write_configuration()
         lab.clusters.append(self)
@@ -147,6 +148,8 @@ class Cluster(Faults):
             text += section(member.kind, member.name, {
                 "address": ", ".join(port.ipv4 for port in ports),
                 "key": ", ".join((keys or self.keys)[member.name]),
+                **({"capacity": self.capacities[member.name]}
+                   if member.name in self.capacities else {}),
                 **({"votes": 0} if member.name in self.voteless else {})})
         text += "".join(section(*head, values) for head, values in self._sections.items())
         nodes = [name for name in self.nodes if name not in self.unlisted]

@@ -1,0 +1,228 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A plan is the answer to plan-move or plan-drain: each wanted role, its owner and its next node.
+ */
+#include "daemon/cli/procedure.h"
+
+#include <string.h>
+#include <uv.h>
+
+#include "daemon/cli/client.h"
+#include "daemon/cli/view_values.h"
+#include "daemon/platform/platform.h"
+
+enum {
+	ASK_AGAIN_MS = 200,
+	LOOK_EVERY_MS = 50,
+	/* Between the end of one role's start or stop and the beginning of the next. */
+	GAP_MS = 1000,
+};
+
+void procedure_add_step(struct procedure *procedure, const char *node)
+{
+	const size_t used = strlen(procedure->steps);
+
+	(void)snprintf(procedure->steps + used, sizeof procedure->steps - used, "%s%s",
+	               used > 0 ? "," : "", node);
+	procedure->last = procedure->steps + used + (procedure->steps[used] == ',');
+}
+
+void procedure_clear(struct procedure *procedure)
+{
+	cJSON_Delete(procedure->plan);
+	procedure->plan = NULL;
+}
+
+enum exit_code procedure_plan(struct procedure *procedure, const struct options *options,
+                              const char *verb)
+{
+	const struct client_question question = {
+	    .verb = procedure->role != NULL ? "plan-move" : "plan-drain",
+	    .role = procedure->role,
+	    .node = procedure->target,
+	    .members = procedure->last != NULL ? procedure->steps : NULL};
+
+	procedure_clear(procedure);
+	const enum exit_code result = client_fetch(options, &question, &procedure->plan);
+
+	if (result != EXIT_DONE || verb == NULL || view_is(procedure->plan, "ok"))
+		return result;
+	return client_print(verb, procedure->plan);
+}
+
+static bool is_any_starting(const cJSON *status)
+{
+	const cJSON *member;
+
+	cJSON_ArrayForEach(member, view_get(status, "members"))
+	{
+		if (view_is(member, "abstaining") || view_is(member, "relearning"))
+			return true;
+	}
+	return false;
+}
+
+enum exit_code procedure_plan_patiently(struct procedure *procedure, const struct options *options,
+                                        const char *verb)
+{
+	const struct instant end = instant_plus(platform_now(), options->timeout);
+
+	for (;; uv_sleep(ASK_AGAIN_MS)) {
+		cJSON *status = NULL;
+		enum exit_code result = client_status(options, &status);
+		const bool may_pass = procedure->is_unsettled || is_any_starting(status);
+
+		cJSON_Delete(status);
+		if (result == EXIT_DONE)
+			result = procedure_plan(procedure, options, verb);
+		if (result != EXIT_DONE || procedure_judge(procedure) < PROCEDURE_UNCERTAIN ||
+		    !may_pass || instant_reached(platform_now(), end))
+			return result;
+	}
+}
+
+bool procedure_moves(const cJSON *role)
+{
+	const char *owner = view_text(role, "owner", NULL);
+
+	return owner != NULL && !view_equals(role, "next", owner);
+}
+
+static enum procedure_verdict judge_role(const struct procedure *procedure, const cJSON *role)
+{
+	const bool is_meant = procedure->role != NULL
+	                          ? view_equals(role, "name", procedure->role)
+	                          : view_equals(role, "owner", procedure->last) &&
+	                                view_text(role, "with", NULL) == NULL;
+
+	if (view_is(role, "uncertain") && (is_meant || procedure_moves(role)))
+		return PROCEDURE_UNCERTAIN;
+	if (procedure_moves(role))
+		return view_text(role, "next", NULL) == NULL ? PROCEDURE_STOPS : PROCEDURE_HARMLESS;
+	return is_meant && !view_is(procedure->plan, "possible") ? PROCEDURE_REFUSED
+	                                                         : PROCEDURE_HARMLESS;
+}
+
+enum procedure_verdict procedure_judge(const struct procedure *procedure)
+{
+	enum procedure_verdict worst = PROCEDURE_HARMLESS;
+	const cJSON *role;
+
+	cJSON_ArrayForEach(role, view_get(procedure->plan, "roles"))
+	{
+		if (judge_role(procedure, role) > worst)
+			worst = judge_role(procedure, role);
+	}
+	return worst == PROCEDURE_UNCERTAIN || view_is(procedure->plan, "possible")
+	           ? worst
+	           : PROCEDURE_REFUSED;
+}
+
+static void print_role(const struct procedure *procedure, const cJSON *role, FILE *out)
+{
+	static const char *const words[] = {[PROCEDURE_STOPS] = "stops",
+	                                    [PROCEDURE_UNCERTAIN] = "cannot tell",
+	                                    [PROCEDURE_REFUSED] = "stays"};
+	const enum procedure_verdict verdict = judge_role(procedure, role);
+	const char *name = view_text(role, "name", "?"), *reason = view_text(role, "reason", NULL);
+	const bool has_target = verdict == PROCEDURE_REFUSED &&
+	                        (procedure->target != NULL || (procedure->role && procedure->last));
+
+	if (verdict == PROCEDURE_HARMLESS)
+		(void)fprintf(out, "%s: %s\n", name, view_text(role, "next", "?"));
+	else if (reason != NULL)
+		(void)fprintf(out, "%s: %s: %s\n", name, words[verdict], reason);
+	else
+		(void)fprintf(out, "%s: %s: %s acquire it; see `failoverd status %s`\n", name,
+		              words[verdict],
+		              has_target ? "the target cannot" : "no other node can", name);
+	(void)fflush(out);
+}
+
+unsigned procedure_print(const struct procedure *procedure, FILE *out)
+{
+	const bool is_refused = procedure_judge(procedure) == PROCEDURE_REFUSED;
+	unsigned count = 0;
+	const cJSON *role;
+
+	cJSON_ArrayForEach(role, view_get(procedure->plan, "roles"))
+	{
+		if (judge_role(procedure, role) < PROCEDURE_UNCERTAIN &&
+		    (is_refused || !procedure_moves(role)))
+			continue;
+		count++;
+		if (out != NULL)
+			print_role(procedure, role, out);
+	}
+	return count;
+}
+
+void procedure_explain(const struct procedure *procedure)
+{
+	const cJSON *role = view_named(view_get(procedure->plan, "roles"), procedure->role);
+
+	if (judge_role(procedure, role) == PROCEDURE_REFUSED &&
+	    view_text(role, "reason", NULL) != NULL)
+		print_role(procedure, role, stderr);
+}
+
+/* --- waiting */
+
+/* The role may wait for another one. A stop that has failed has no time limit, and does not count.
+ */
+static bool is_any_under_way(const cJSON *status)
+{
+	const cJSON *role, *node;
+
+	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	{
+		cJSON_ArrayForEach(node, view_get(role, "nodes"))
+		{
+			if (!view_is(node, "may_still_run") &&
+			    (view_equals(node, "phase", "starting") ||
+			     view_equals(node, "phase", "stopping")))
+				return true;
+		}
+	}
+	return false;
+}
+
+static bool has_failed_on(const cJSON *role, const char *name)
+{
+	const cJSON *node;
+
+	cJSON_ArrayForEach(node, view_get(role, "nodes"))
+	{
+		if (view_equals(node, "member", name) && view_equals(node, "reason", "failed-here"))
+			return true;
+	}
+	return false;
+}
+
+enum exit_code procedure_await(const struct options *options, const char *role, const char *from,
+                               const char *to)
+{
+	const struct instant end = instant_plus(platform_now(), options->timeout);
+	struct instant busy_until = INSTANT_PAST;
+
+	for (;; uv_sleep(LOOK_EVERY_MS)) {
+		cJSON *status = NULL;
+		const enum exit_code result = client_status(options, &status);
+		const cJSON *seen = view_named(view_get(status, "roles"), role);
+		const bool is_up =
+		    view_equals(seen, "phase", "up") && !view_equals(seen, "owner", from);
+		const bool has_failed = has_failed_on(seen, to);
+
+		if (!options->has_timeout && is_any_under_way(status))
+			busy_until = instant_plus(platform_now(), span_ms(GAP_MS));
+		cJSON_Delete(status);
+		if (result != EXIT_DONE || is_up)
+			return result;
+		if (!has_failed && !instant_reached(platform_now(), instant_later(end, busy_until)))
+			continue;
+		(void)fprintf(stderr, "failoverd: move: %s %s %s; see `failoverd status %s`\n",
+		              role, has_failed ? "has failed on" : "is not up on",
+		              to != NULL ? to : "any node", role);
+		return EXIT_REFUSED;
+	}
+}

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What the commands that move roles have in common: they ask the daemon for a plan, print it, and
+ * wait until it has come true. Only the daemon knows the rules of placement.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+#include <stdio.h>
+
+#include "daemon/cli/commands.h"
+#include "proto/limits.h"
+
+/* A role moves, or nodes are drained. Begins as zeros; procedure_clear follows. */
+struct procedure {
+	const char *role;   /* NULL: a drain */
+	const char *target; /* NULL: the best node for each role */
+	/* The nodes to drain, each resumed before the next; or the nodes that the role visits, in
+	 * place of a target. The plan is that of the last step. */
+	char steps[MEMBERS_MAX * NAME_BYTES];
+	const char *last;  /* within `steps` */
+	bool is_unsettled; /* a node was just resumed or gave a role up, and may not be ready yet */
+	cJSON *plan;       /* owned */
+};
+
+/* In the order of their weight. */
+enum procedure_verdict {
+	PROCEDURE_HARMLESS,
+	PROCEDURE_STOPS,     /* another role gives way, and no node is left for it */
+	PROCEDURE_UNCERTAIN, /* the members do not all hear each other */
+	PROCEDURE_REFUSED,   /* a role that has to move cannot */
+};
+
+void procedure_add_step(struct procedure *procedure, const char *node);
+void procedure_clear(struct procedure *procedure);
+
+/* Asks the daemon. Its refusal, as of an unknown name, is printed for the command `verb`; with
+ * `verb` NULL it is only a plan that is refused. */
+enum exit_code procedure_plan(struct procedure *procedure, const struct options *options,
+                              const char *verb);
+/* The same, but while the plan is refused or uncertain and a node has just started, or
+ * is_unsettled, waits for up to options->timeout. */
+enum exit_code procedure_plan_patiently(struct procedure *procedure, const struct options *options,
+                                        const char *verb);
+enum procedure_verdict procedure_judge(const struct procedure *procedure);
+/* Whether this role of a plan leaves its owner, for another node or for none. */
+bool procedure_moves(const cJSON *role);
+/* A line for each role that moves or stops; of a refused plan, for each that cannot move. Returns
+ * how many. `out` NULL: only counts. */
+unsigned procedure_print(const struct procedure *procedure, FILE *out);
+
+/* After the owner has refused a move: prints on stderr what the plan knows of the reason. */
+void procedure_explain(const struct procedure *procedure);
+
+/* Waits until the role is up on another node than `from` (NULL: on any). Fails with a message as
+ * soon as it has failed on `to` (NULL: never), or after options->timeout; by default that does not
+ * run out while a role starts or stops. */
+enum exit_code procedure_await(const struct options *options, const char *role, const char *from,
+                               const char *to);

@@ -1,0 +1,245 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A procedure says beforehand all that it will stop, or refuses and changes nothing."""
+
+import pytest
+
+from lab import Role
+
+from test_roll import Roll
+
+TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms", "boot_wait": "1m"}
+A, B, C = "alpha", "beta", "gamma"
+ADDRESSES = {"db": 100, "web": 101, "cache": 102, "test": 103}
+
+
+def role(name, *nodes, leader=None, start=None, **settings):
+    resources = {f"{name}-app": {"type": "script", "start": start, "stop": "/bin/true",
+                                 "restart": "none"}} if start else {}
+    return Role(name, f"10.77.0.{ADDRESSES[name]}/24", list(nodes), resources, **settings,
+                **({"with": leader} if leader else {}))
+
+
+def fails_on(node):
+    return f'/bin/sh -c "test $FAILOVERD_NODE != {node}"'
+
+
+def boot(make, *roles, **capacities):
+    """Three nodes; each role is up on the first of its own, and every node may vote."""
+    cluster = make(nodes=3, witnesses=0, timing="lan", settings=TIMING, roles=roles)
+    cluster.capacities = capacities
+    cluster.write_configuration()
+    cluster.start_all()
+    for each in roles:
+        cluster.wait_up(each.name, each.nodes[0])
+    cluster.wait_voters(A, B, C)
+    cluster.wait_for(lambda: not any(
+        member["abstaining"] or member["relearning"] for name in cluster.nodes
+        for member in cluster.status(name).json["members"]), "all know that all may vote")
+    cluster.wait_all_agree()
+    return cluster
+
+
+def owners(cluster, seen_by=A):
+    return {each.name: cluster.owner(each.name, seen_by) for each in cluster.roles}
+
+
+def paused(cluster):
+    return [name for name in cluster.nodes if cluster.status(name).member(name)["paused"]]
+
+
+def assert_untouched(cluster):
+    assert paused(cluster) == []
+    assert [len(cluster.watch.intervals(each.address)) for each in cluster.roles] \
+        == [1] * len(cluster.roles), "no address has moved"
+
+
+def assert_refused(cluster, *words, naming):
+    """By the command itself and by its dry run."""
+    for more in ([], ["--dry-run"]):
+        code, out, err = cluster.command(A, *words, *more)
+        assert code == 1 and naming in out + err, (more, code, out, err)
+        assert_untouched(cluster)
+
+
+@pytest.mark.parametrize("words", [("move", "db", "--wait"), ("drain", A)], ids=" ".join)
+def test_a_family_goes_where_all_of_it_can_run_and_is_up_at_the_exit(make, words):
+    cluster = boot(make, role("db", A, B, C), role("web", A, B, C, leader="db"),
+                   role("cache", A, C, leader="web", start="/bin/sleep 1"))
+    assert cluster.must(B, *words, "--dry-run") == "db: gamma\nweb: gamma\ncache: gamma\n"
+    assert_untouched(cluster)
+
+    cluster.must(B, *words)
+
+    assert owners(cluster, B) == {"db": C, "web": C, "cache": C}
+
+
+def test_no_procedure_leaves_a_follower_down(make, tmp_path):
+    """Beta has room for the leader and its follower, but not for the follower of that."""
+    cluster = boot(make, role("db", A, B), role("web", A, B, leader="db"),
+                   role("cache", A, B, leader="web"), beta=2)
+
+    assert_refused(cluster, "move", "db", "--wait", naming="cache, which follows it")
+    assert_refused(cluster, "move", "db", B, naming="cache, which follows it")
+    assert_refused(cluster, "drain", A, naming="db: stays")
+    assert_refused(cluster, "drain", A, B, naming="db: stays")
+    assert cluster.command(A, "rehearse", "db")[0] == 1
+    assert Roll(cluster, tmp_path).finish()[0] == 1
+    assert not (tmp_path / "seen").exists()
+    assert_untouched(cluster)
+
+
+def test_a_move_fails_if_a_follower_does_not_start(make):
+    cluster = boot(make, role("db", A, B), role("web", A, B, leader="db", start=fails_on(B)))
+
+    code, _, err = cluster.command(A, "move", "db", "--wait")
+
+    assert code == 1 and "web" in err and B in err, err
+
+
+def test_a_drain_gives_the_last_room_to_one_role(make):
+    cluster = boot(make, role("db", A, B, C), role("web", A, B, C), beta=1)
+    assert cluster.must(C, "drain", A, "--dry-run") == "db: beta\nweb: gamma\n"
+    assert_refused(cluster, "drain", A, B, naming="web: stays")
+    assert_refused(cluster, "drain", A, A, naming="another node")
+
+    cluster.must(C, "drain", A)
+
+    assert owners(cluster, C) == {"db": B, "web": C}
+
+
+def test_a_move_names_the_role_that_it_displaces(make):
+    cluster = boot(make, role("db", A, B, priority=1), role("test", B, never_with="db"))
+    plan = cluster.must(C, "move", "db", "--dry-run")
+    assert plan.startswith("db: beta\ntest: stops: ") and "db" in plan.splitlines()[1], plan
+
+    assert cluster.must(C, "move", "db", "--wait").startswith(plan)
+
+    assert owners(cluster, B) == {"db": B, "test": None}
+
+
+def test_a_drain_that_fails_is_undone(make):
+    cluster = boot(make, role("db", A, B, priority=1), role("web", A, B, start=fails_on(B)))
+
+    code, out, err = cluster.command(A, "drain", A)
+
+    assert code == 1 and paused(cluster) == [], out + err
+    assert owners(cluster) == {"db": A, "web": A}, out + err
+
+
+def test_a_drain_that_fails_leaves_an_earlier_pause(make):
+    cluster = boot(make, role("web", A, B, C, start=fails_on(B)))
+    cluster.must(A, "pause", A)
+    assert cluster.command(A, "drain", A, B)[0] == 1
+    assert paused(cluster) == [A]
+
+
+def test_a_roll_is_refused_for_a_role_that_cannot_move_in_its_last_turn(make, tmp_path):
+    cluster = boot(make, role("db", A, B), role("web", A))
+    roll = Roll(cluster, tmp_path)
+    for roll.options in (["--dry-run"], []):
+        code, text = roll.finish()
+        assert code == 1 and "web: stays" in text, text
+        assert not (tmp_path / "seen").exists() and not roll.file.exists()
+        assert_untouched(cluster)
+
+
+def test_a_roll_counts_the_room_that_its_earlier_turns_take(make, tmp_path):
+    """Each node could be drained now. But db leaves beta for gamma, the only other node of web."""
+    cluster = boot(make, role("db", B, C), role("web", A, C), gamma=1)
+    roll = Roll(cluster, tmp_path)
+    cluster.must(A, "drain", A, "--dry-run")
+    for roll.options in (["--dry-run"], []):
+        code, text = roll.finish()
+        assert code == 1 and "web: stays" in text, text
+        assert_untouched(cluster)
+
+
+def test_a_roll_whose_drain_fails_leaves_no_node_paused(make, tmp_path):
+    cluster = boot(make, role("web", A, B, start=fails_on(B)))
+    roll = Roll(cluster, tmp_path)
+    roll.options = ["--without", "beta,gamma"]
+
+    code, text = roll.finish()
+
+    assert code == 1 and paused(cluster) == [] and "stays paused" not in text, text
+    assert owners(cluster) == {"web": A} and not (tmp_path / "seen").exists()
+
+
+def test_a_rehearsal_is_refused_for_its_last_node_before_the_first(make):
+    cluster = boot(make, role("db", A, B, C), role("web", A, B, leader="db"))
+
+    code, _, err = cluster.command(A, "rehearse", "db")
+
+    assert code == 1 and C in err, err
+    assert_untouched(cluster)
+
+
+def test_a_rehearsal_stops_no_other_role(make):
+    cluster = boot(make, role("db", A, B, priority=1), role("test", B, never_with="db"))
+
+    code, _, err = cluster.command(A, "rehearse", "db")
+
+    assert code == 1 and "test: stops" in err, err
+    assert_untouched(cluster)
+
+
+def test_a_rehearsal_returns_the_role_that_it_displaces(make):
+    cluster = boot(make, role("db", A, B, priority=1), role("test", B, C, never_with="db"))
+
+    assert "test: gamma\n" in cluster.must(A, "rehearse", "db")
+
+    assert owners(cluster) == {"db": A, "test": B}
+
+
+def test_a_rehearsal_waits_until_the_old_owner_is_a_standby_again(make, tmp_path):
+    """That takes four seconds, and the role stays on the other node for two."""
+    db = role("db", A, B, start="/bin/true")
+    stopped = f"{tmp_path}/stopped-$FAILOVERD_NODE"
+    db.resources["db-app"] |= {
+        "stop": f'/bin/sh -c "touch {stopped}"', "status_interval": "1s",
+        "standby": f'/bin/sh -c "! find {stopped} -newermt -4sec | grep -q ."'}
+    cluster = boot(make, db)
+    cluster.wait_for(lambda: cluster.status(A).is_ready("db", B), "beta is a standby")
+
+    cluster.must(A, "rehearse", "db", "--hold", "2s", "--timeout", "30s")
+
+    assert owners(cluster) == {"db": A}
+
+
+def test_a_resumed_node_gets_its_families_back_whole(make):
+    cluster = boot(make, role("db", A, B), role("web", A, B, leader="db", start="/bin/sleep 1"))
+    cluster.must(A, "drain", A)
+    cluster.wait_up("web", B)
+
+    cluster.must(A, "resume", A, "--failback")
+
+    assert owners(cluster) == {"db": A, "web": A}
+
+
+@pytest.mark.parametrize("important, leaves", [("db", "web"), ("web", "db")])
+def test_a_dry_run_of_a_reload_names_the_one_role_that_has_to_leave(make, important, leaves):
+    cluster = boot(make, *(role(name, A, B, priority=int(name == important))
+                           for name in ("db", "web")))
+    cluster.roles[1].settings["never_with"] = "db"
+    cluster.write_configuration()
+
+    plan = cluster.must(A, "reload", "--dry-run")
+
+    assert f"role {leaves}: moves away: never on the same node as {important}\n" in plan
+    assert f"role {important}: kept" in plan, plan
+    for name in (C, B, A):
+        cluster.must(name, "reload")
+    cluster.wait_for(lambda: owners(cluster) == {important: A, leaves: B}, "it comes true")
+
+
+def test_a_reload_names_a_role_that_it_displaces_on_another_node(make):
+    cluster = boot(make, role("db", A, B, priority=1), role("test", B), beta=1)
+    cluster.roles[0].nodes = [B]
+    cluster.write_configuration()
+
+    plan = cluster.must(A, "reload", "--dry-run")
+
+    assert "role test on beta: stopped: no node can take it; no capacity left next to db\n" in plan
+    for name in (C, B, A):
+        cluster.must(name, "reload")
+    cluster.wait_for(lambda: owners(cluster) == {"db": B, "test": None}, "it comes true")
