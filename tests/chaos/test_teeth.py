@@ -7,6 +7,8 @@ import types
 
 import pytest
 
+import forecasts
+import lab
 from driver import SERVICE, Driver
 from plan import File, Plan, Resource, Role
 
@@ -74,3 +76,52 @@ def test_a_worker_that_ends_is_found(driver):
 
 def test_a_seed_gives_the_same_plan_each_time():
     assert Plan(7).rounds == Plan(7).rounds != Plan(8).rounds
+
+
+def cut(cluster):
+    cluster.switch.lose("beta", "in", ["gamma"], 100)
+
+
+#: What happens between the forecasts and the trial, and the words for it.
+BELIED = {
+    "outage: web is down; wrong node: web is on none, but `status` on gamma": (
+        ("fail", "alpha"), cut),
+    "wrong node: web is on gamma, but `what-if alpha` on beta": (
+        ("fail", "alpha"), lambda cluster: cluster.must("beta", "pause", "beta")),
+    "wrong node: web is on gamma, but `drain alpha --dry-run` on gamma": (
+        ("drain", "alpha"), lambda cluster: cluster.must("beta", "pause", "beta")),
+    "exit code 1, but `move web beta --dry-run` on alpha had 0": (
+        ("move", "web", "beta"), lambda cluster: cluster.must("beta", "pause", "beta")),
+}
+
+
+@pytest.mark.parametrize("words", BELIED)
+def test_a_forecast_that_does_not_come_true_is_found(make, monkeypatch, tmp_path, words):
+    monkeypatch.setattr(forecasts, "FINAL", forecasts.STEADY)
+    nodes = ["alpha", "beta", "gamma"]
+    trials = forecasts.Trials(make, types.SimpleNamespace(
+        nodes=nodes, members=nodes, capacities={}, small_disk="gamma", has_store=False,
+        roles=[lab.Role("web", "10.77.0.100/24")]), tmp_path)
+    trials.cluster.wait_up("web", "alpha")
+    trials.wait_voting()
+    trial, belie = BELIED[words]
+    before, said = trials.ask_all(trial)
+    belie(trials.cluster)
+    trials.cluster.pass_time(forecasts.STEADY)
+    assert words in "\n".join(trials.compare(trial, before, said))
+
+
+@pytest.mark.parametrize("line, is_partial, after, words", [
+    ("web: alpha -> beta or gamma", False, "beta", "vague about web"),
+    ("web: alpha -> beta or gamma", True, None, "wrong node"),
+    ("web: cannot tell", False, "beta", "vague about web"),
+    ("web: down: no quorum", True, "beta", "wrong node"),
+    ("db: beta", False, "beta", "wrong node")])
+def test_a_forecast_may_be_vague_only_in_a_partial_partition(line, is_partial, after, words):
+    before = {"web": "alpha"}
+    said = [forecasts.Forecast("it", line, forecasts.places_in([line], before))]
+    assert words in str(forecasts.judge(said, before, {"web": after}, is_partial))
+
+
+def test_a_command_that_succeeds_before_a_role_is_up_is_found():
+    assert forecasts.judge_command([], {"web": "alpha"}, 0, {"web": None})

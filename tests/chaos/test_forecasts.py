@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What `status`, `quorum`, `what-if` and the dry runs say on every member comes true."""
+
+import pytest
+
+from forecasts import Plan, Trials
+from lab import stalls
+from test_chaos import SEEDS
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_every_forecast_of_every_member_comes_true(make, tmp_path, seed):
+    trials = Trials(make, Plan(seed), tmp_path)
+    found = trials.run()
+    print("\n".join([*trials.diary, f"{trials.compared} forecasts were compared"]))
+    if found:
+        pytest.fail("\n".join([f"{stalls.NEVER_REPEATED}:", *found[:20], "again with: "
+                               f"FAILOVERD_CHAOS_FIRST={seed} FAILOVERD_CHAOS_SEEDS=1"]),
+                    pytrace=False)
