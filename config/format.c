@@ -35,6 +35,15 @@ void span_text(struct span span, char out[SPAN_TEXT_BYTES])
 		         units[unit].word);
 }
 
+void wait_text(struct span wait, char out[WAIT_TEXT_BYTES])
+{
+	const long long second = span_ms(1000).ns, seconds = (wait.ns + second - 1) / second;
+	if (seconds < 120)
+		(void)snprintf(out, WAIT_TEXT_BYTES, "%lld s", seconds);
+	else
+		(void)snprintf(out, WAIT_TEXT_BYTES, "%lld min", (seconds + 59) / 60);
+}
+
 void key_format(const struct public_key *key, char out[KEY_TEXT_BYTES])
 {
 	static_assert(KEY_TEXT_BYTES >= sodium_base64_ENCODED_LEN(SEAL_PUBLIC_BYTES,

@@ -30,7 +30,7 @@ static bool covers_role(const struct daemon *daemon, uint8_t role, uint8_t scope
 	if (scope == MAINTENANCE_ROLE)
 		return true;
 	runner_view(daemon->runner, daemon->config.roles[role].resources[scope], &view);
-	return (view.state == RESOURCE_FAILED || view.is_unfit) &&
+	return ((view.state == RESOURCE_FAILED && !view.is_left_alone) || view.is_unfit) &&
 	       config_is_critical(&daemon->config, role, scope);
 }
 

@@ -309,13 +309,10 @@ const char *phase_word(enum role_phase phase)
 const char *resource_word(enum resource_state state)
 {
 	static const char *const words[RESOURCE_STATES] = {
-	    [RESOURCE_DOWN] = "down",
-	    [RESOURCE_STARTING] = "starting",
-	    [RESOURCE_UP] = "up",
-	    [RESOURCE_STOPPING] = "stopping",
-	    [RESOURCE_FAILED] = "failed",
-	    [RESOURCE_STRAY] = "stray",
-	    [RESOURCE_WAS_STRAY] = "was-stray",
+	    [RESOURCE_DOWN] = "down",     [RESOURCE_STARTING] = "starting",
+	    [RESOURCE_UP] = "up",         [RESOURCE_STOPPING] = "stopping",
+	    [RESOURCE_FAILED] = "failed", [RESOURCE_STOPPED] = "stopped",
+	    [RESOURCE_STRAY] = "stray",   [RESOURCE_WAS_STRAY] = "was-stray",
 	    [RESOURCE_UNFIT] = "unfit",
 	};
 	return words[state];

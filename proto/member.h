@@ -139,6 +139,7 @@ struct candidate_view {
 	uint8_t failures;
 	bool failed_known;      /* since when this member has known of the last one: */
 	struct span failed_ago; /* not when it was before the daemon here started */
+	struct span retry_in;   /* what is left of its back-off; 0: nothing, or not known */
 	enum claim_state claim;
 	enum role_phase phase;
 	bool may_run; /* it is not the owner any more, and could not prove that it is down there */

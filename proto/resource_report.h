@@ -13,7 +13,8 @@ enum resource_state {
 	RESOURCE_STARTING,
 	RESOURCE_UP,
 	RESOURCE_STOPPING,
-	RESOURCE_FAILED, /* not critical, restarts used up; or the one that made its role fail */
+	RESOURCE_FAILED,  /* not critical, restarts used up; or the one that made its role fail */
+	RESOURCE_STOPPED, /* by hand, and its grace period is not over */
 	/* Of a role that the sender does not own: */
 	RESOURCE_STRAY,     /* it runs there */
 	RESOURCE_WAS_STRAY, /* it did so recently */

@@ -16,6 +16,7 @@
 #include "proto/quarantine.h"
 #include "proto/rank.h"
 #include "proto/readiness.h"
+#include "proto/retry.h"
 #include "proto/roles.h"
 #include "proto/silent_paths.h"
 #include "proto/step.h"
@@ -202,6 +203,11 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	bool self = member == m->setup->self;
 	struct instant failed_at = self ? role->failed_at : heard->failed_at;
 	const uint16_t down = owner == NO_MEMBER ? 0 : (uint16_t)(1u << owner);
+	const bool backs_off = standing.unfit == UNFIT_FAILED && failed_at.ns != INSTANT_PAST.ns;
+	const struct instant retry_at =
+	    self        ? role->retry_at
+	    : backs_off ? instant_plus(failed_at, retry_after(standing.failures))
+			: now;
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
 	if (standing.unfit == UNFIT_CONSTRAINT)
 		constraint = placement_forbids(m, r, member);
@@ -217,6 +223,7 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	    .failures = standing.failures,
 	    .failed_known = standing.failures > 0 && failed_at.ns != INSTANT_PAST.ns,
 	    .failed_ago = instant_since(now, failed_at),
+	    .retry_in = until(now, retry_at),
 	    .claim = self ? role->claim.state : heard->report.claim,
 	    .phase = self ? role->phase : heard->report.phase,
 	    .may_run = member_may_still_run(m, r, member, now),

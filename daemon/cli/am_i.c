@@ -10,24 +10,10 @@
 #include "daemon/cli/view_values.h"
 #include "proto/limits.h"
 
-/* The first critical resource that is not up, from a status or a line of `follow`; or NULL. */
-static const char *find_missing(const cJSON *role)
-{
-	const cJSON *resource;
-
-	cJSON_ArrayForEach(resource, view_get(role, "resources"))
-	{
-		if (view_is(resource, "critical") &&
-		    strcmp(view_text(resource, "state", ""), "up") != 0)
-			return view_text(resource, "name", "?");
-	}
-	return view_text(role, "missing", NULL);
-}
-
 static bool is_up(const cJSON *role, const char *self)
 {
 	return strcmp(view_text(role, "owner", ""), self) == 0 &&
-	       strcmp(view_text(role, "phase", ""), "up") == 0 && find_missing(role) == NULL;
+	       strcmp(view_text(role, "phase", ""), "up") == 0 && view_missing(role) == NULL;
 }
 
 static void print_answer(const cJSON *role, const char *self)
@@ -36,8 +22,8 @@ static void print_answer(const cJSON *role, const char *self)
 
 	if (is_up(role, self))
 		(void)printf("yes\n");
-	else if (strcmp(owner, self) == 0 && strcmp(view_text(role, "phase", ""), "up") == 0)
-		(void)printf("no: %s is not up here\n", find_missing(role));
+	else if (strcmp(owner, self) == 0 && view_missing(role) != NULL)
+		(void)printf("no: %s is not up here\n", view_missing(role));
 	else if (strcmp(owner, self) == 0)
 		(void)printf("no: it is %s here\n", view_text(role, "phase", "not up"));
 	else

@@ -175,6 +175,14 @@ static bool is_left_down(const cJSON *resource)
 	return view_is(resource, "failure_ignored") || view_equals(resource, "state", "failed");
 }
 
+static bool is_excused(const struct watched *role, const cJSON *resource)
+{
+	for (unsigned i = 0; i < role->excused_count; i++)
+		if (role->excused[i] == name_id(view_text(resource, "name", "")))
+			return true;
+	return false;
+}
+
 /* The first critical resource that has failed with the new file and is not being restarted, as in a
  * maintenance; NULL: there is none. */
 static const cJSON *find_left_down(const cJSON *status, const struct watched *role)
@@ -183,15 +191,25 @@ static const cJSON *find_left_down(const cJSON *status, const struct watched *ro
 
 	cJSON_ArrayForEach(resource, view_get(status, "resources"))
 	{
-		bool is_new = role->is_switched && is_critical_in(resource, role->name) &&
-		              is_left_down(resource);
-
-		for (unsigned i = 0; i < role->excused_count; i++)
-			is_new &= role->excused[i] != name_id(view_text(resource, "name", ""));
-		if (is_new)
+		if (role->is_switched && is_critical_in(resource, role->name) &&
+		    is_left_down(resource) && !is_excused(role, resource))
 			return resource;
 	}
 	return NULL;
+}
+
+/* Its start has ended on its owner, whatever has become of its resources since. */
+static bool has_come_up(const cJSON *role)
+{
+	const cJSON *node;
+
+	cJSON_ArrayForEach(node, view_get(role, "nodes"))
+	{
+		if (view_equals(node, "member", view_text(role, "owner", "")) &&
+		    view_equals(node, "phase", "up"))
+			return true;
+	}
+	return view_equals(role, "phase", "up");
 }
 
 /* Whether a role starts or stops anywhere; another one may be waiting for that. */
@@ -201,7 +219,9 @@ static bool is_any_in_transition(const struct verification *verification)
 
 	cJSON_ArrayForEach(role, view_get(status_here(verification), "roles"))
 	{
-		if (view_equals(role, "phase", "up") && find_missing(role) != NULL)
+		const cJSON *missing = has_come_up(role) ? find_missing(role) : NULL;
+
+		if (missing != NULL && !is_left_down(missing))
 			return true;
 		cJSON_ArrayForEach(node, view_get(role, "nodes"))
 		{
@@ -313,6 +333,20 @@ static bool is_wanted(const struct verification *verification, const struct watc
 	       !view_equals(role_in(status_here(verification), role->name), "wanted", "stopped");
 }
 
+/* What a maintenance leaves down is not waited for, unless the new file may be the cause. */
+static bool awaits_resource(const struct watched *role, const cJSON *seen)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, view_get(seen, "resources"))
+	{
+		if (view_is(resource, "critical") && !view_equals(resource, "state", "up") &&
+		    !(is_left_down(resource) && (!role->is_changed || is_excused(role, resource))))
+			return true;
+	}
+	return false;
+}
+
 static enum outcome judge(const struct verification *verification, struct watched *role,
                           struct instant now)
 {
@@ -324,7 +358,7 @@ static enum outcome judge(const struct verification *verification, struct watche
 		return OUTCOME_UP;
 	const cJSON *status = best_status(verification, role->name);
 	const cJSON *seen = role_in(status, role->name);
-	if (!view_equals(seen, "phase", "up") || find_missing(seen) != NULL) {
+	if (!has_come_up(seen) || awaits_resource(role, seen)) {
 		role->up_since = INSTANT_NEVER;
 		return OUTCOME_PENDING;
 	}
@@ -333,8 +367,8 @@ static enum outcome judge(const struct verification *verification, struct watche
 		return OUTCOME_UP;
 	const int64_t up_ms = instant_since(now, role->up_since).ns / 1000000;
 	const cJSON *unverified = find_unverified(status, role->name);
-	const bool is_excused = up_ms >= MONITOR_MS && view_equals(unverified, "detail", "");
-	return up_ms >= SETTLE_MS && (unverified == NULL || is_excused) ? OUTCOME_UP
+	const bool is_overdue = up_ms >= MONITOR_MS && view_equals(unverified, "detail", "");
+	return up_ms >= SETTLE_MS && (unverified == NULL || is_overdue) ? OUTCOME_UP
 	                                                                : OUTCOME_PENDING;
 }
 
@@ -524,10 +558,10 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 	}
 	role->restarts = count_restarts(status_of(verification, role->owner), role->name, &worst);
 	role->incarnation = view_number(status_of(verification, role->owner), "incarnation");
-	role->was_up = view_equals(seen, "wanted", "started") &&
-	               (view_equals(seen, "phase", "up")
-	                    ? role->restarts == 0 || find_missing(seen) == NULL
-	                    : view_equals(seen, "phase", "starting") && failures == 0);
+	role->was_up =
+	    view_equals(seen, "wanted", "started") &&
+	    (has_come_up(seen) ? role->restarts == 0 || find_missing(seen) == NULL
+	                       : view_equals(seen, "phase", "starting") && failures == 0);
 	role->is_changed = is_changed;
 	role->up_since = INSTANT_NEVER;
 }

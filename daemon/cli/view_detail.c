@@ -59,6 +59,7 @@ static void print_resource(const cJSON *resource, const struct paint *paint)
 	const bool failed = strcmp(view_text(resource, "state", ""), "failed") == 0;
 	char pid[VIEW_CELL_BYTES] = "-", restarts[VIEW_CELL_BYTES], detail[TEXT_BYTES];
 	char last[VIEW_CELL_BYTES], longest[VIEW_CELL_BYTES], stop[3 * VIEW_CELL_BYTES] = "";
+	char wait[VIEW_CELL_BYTES], action[2 * VIEW_CELL_BYTES] = "";
 
 	if (cJSON_IsNumber(view_get(resource, "pid")))
 		(void)snprintf(pid, sizeof pid, "%.0f", view_number(resource, "pid"));
@@ -68,7 +69,11 @@ static void print_resource(const cJSON *resource, const struct paint *paint)
 		view_ms(view_get(resource, "stop_longest_ms"), longest);
 		(void)snprintf(stop, sizeof stop, "(stop took %s, at most %s) ", last, longest);
 	}
-	(void)snprintf(detail, sizeof detail, "%s%s%s%s",
+	view_ms(view_get(resource, "action_in_ms"), wait);
+	if (cJSON_IsString(view_get(resource, "action")))
+		(void)snprintf(action, sizeof action, "(%.8s in %s) ",
+		               view_text(resource, "action", ""), wait);
+	(void)snprintf(detail, sizeof detail, "%s%s%s%s%s", action,
 	               view_is(resource, "gated") ? "(gated) " : "",
 	               cJSON_IsFalse(view_get(resource, "critical")) ? "(not critical) " : "", stop,
 	               view_text(resource, "detail", ""));

@@ -102,6 +102,19 @@ void view_store(const cJSON *member, char *out, unsigned size)
 		(void)snprintf(out, size, "%s", health);
 }
 
+const char *view_missing(const cJSON *role)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, view_get(role, "resources"))
+	{
+		if (view_is(resource, "critical") &&
+		    strcmp(view_text(resource, "state", ""), "up") != 0)
+			return view_text(resource, "name", "?");
+	}
+	return view_text(role, "missing", NULL);
+}
+
 const cJSON *view_named(const cJSON *list, const char *name)
 {
 	const cJSON *item;

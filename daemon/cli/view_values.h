@@ -27,5 +27,8 @@ void view_generation(const cJSON *status, char out[VIEW_CELL_BYTES]);
 bool view_is_passive(const cJSON *member);
 /* "answers in 3 ms", or what is wrong with it; of a passive witness. */
 void view_store(const cJSON *member, char *out, unsigned size);
+/* The name of the first critical resource that is not up on the owner, borrowed from the object of
+ * a role or from a line of `follow`; NULL: there is none. */
+const char *view_missing(const cJSON *role);
 /* The one object of an array whose `name` is this; NULL: there is none. */
 const cJSON *view_named(const cJSON *list, const char *name);

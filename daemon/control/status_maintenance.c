@@ -15,7 +15,7 @@
 
 enum { SENTENCE_BYTES = 512, SECOND_NS = 1000000000 };
 
-static void warn(cJSON *warnings, const char *name, struct span left, const char *note)
+static void warn(cJSON *risks, const char *name, struct span left, const char *note)
 {
 	char sentence[SENTENCE_BYTES], span[SPAN_TEXT_BYTES];
 
@@ -24,10 +24,10 @@ static void warn(cJSON *warnings, const char *name, struct span left, const char
 	               "%s is in maintenance for another %s: failures have no consequences%s%s",
 	               name, span, note[0] != '\0' ? ": " : "", note);
 	plain_make(sentence); /* a note from the wire may end within a character */
-	json_sentence(warnings, sentence);
+	json_sentence(risks, sentence);
 }
 
-static void warn_of_resources(cJSON *warnings, const struct status_sources *from,
+static void warn_of_resources(cJSON *risks, const struct status_sources *from,
                               const struct role_view *view, struct instant now)
 {
 	const struct config_role *role = &from->config->roles[view->setup_role];
@@ -38,7 +38,7 @@ static void warn_of_resources(cJSON *warnings, const struct status_sources *from
 
 		if (status_look_at(from, role->resources[i], view->owner, now, &seen) &&
 		    seen.report.maintenance_s != 0)
-			warn(warnings, from->config->resources[role->resources[i]].name,
+			warn(risks, from->config->resources[role->resources[i]].name,
 			     span_ms(seen.report.maintenance_s * INT64_C(1000)),
 			     is_here ? runner_maintenance(from->runner, view->setup_role, i)->note
 			             : seen.report.note);
@@ -86,9 +86,8 @@ static void report_failures(cJSON *problems, const struct status_sources *from,
 	}
 }
 
-void status_maintenance(cJSON *to, cJSON *warnings, cJSON *problems,
-                        const struct status_sources *from, const struct role_view *view,
-                        struct instant now)
+void status_maintenance(cJSON *to, cJSON *risks, cJSON *problems, const struct status_sources *from,
+                        const struct role_view *view, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
 
@@ -99,10 +98,10 @@ void status_maintenance(cJSON *to, cJSON *warnings, cJSON *problems,
 	if (view->setup_role >= setup->role_count)
 		return;
 	if (view->maintenance_left.ns > 0)
-		warn(warnings, setup->roles[view->setup_role].name, view->maintenance_left,
+		warn(risks, setup->roles[view->setup_role].name, view->maintenance_left,
 		     note_of_role(from, view, now));
 	if (view->in_maintenance)
-		warn_of_resources(warnings, from, view, now);
+		warn_of_resources(risks, from, view, now);
 	if (view->defers_failure)
 		report_failures(problems, from, view, now);
 }

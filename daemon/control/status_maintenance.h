@@ -11,7 +11,6 @@
 struct role_view;
 struct status_sources;
 
-/* Adds `maintenance_ms` to the object of a role, and a warning for each maintenance in it. */
-void status_maintenance(cJSON *to, cJSON *warnings, cJSON *problems,
-                        const struct status_sources *from, const struct role_view *view,
-                        struct instant now);
+/* Adds `maintenance_ms` to the object of a role, and a risk for each maintenance in it. */
+void status_maintenance(cJSON *to, cJSON *risks, cJSON *problems, const struct status_sources *from,
+                        const struct role_view *view, struct instant now);

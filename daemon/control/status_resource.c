@@ -10,8 +10,9 @@
 #include "config/type.h"
 #include "daemon/control/json.h"
 #include "daemon/control/status_sources.h"
+#include "daemon/control/status_verdict.h"
 
-enum { SENTENCE_BYTES = 320 };
+enum { SENTENCE_BYTES = 512, DETAIL_TEXT_BYTES = 200 };
 
 /* A role that the file does not let this node own any more is of interest until it is down here. */
 static bool is_ours(const struct status_sources *from, uint8_t role, struct instant now)
@@ -101,18 +102,6 @@ static void warn_of_repairs(cJSON *warnings, const struct config_resource *confi
 	json_sentence(warnings, sentence);
 }
 
-/* The role is up, so nothing else would tell. */
-static void warn_of_failure(cJSON *warnings, const char *name, enum resource_state state,
-                            const char *detail)
-{
-	char sentence[SENTENCE_BYTES];
-
-	if ((state != RESOURCE_STARTING && state != RESOURCE_FAILED) || detail[0] == '\0')
-		return;
-	(void)snprintf(sentence, sizeof sentence, "%s: the role runs without it: %s", name, detail);
-	json_sentence(warnings, sentence);
-}
-
 static void json_since(cJSON *to, uint32_t seconds)
 {
 	if (seconds == UINT32_MAX)
@@ -131,8 +120,6 @@ static void warn_of_resource(cJSON *warnings, const struct status_sources *from,
 	runner_view(from->runner, resource, &view);
 	warn_of_stop_time(warnings, config, &view.stop_time, from->config->setup.timing);
 	warn_of_repairs(warnings, config, &view.repairs, now);
-	if (!config_is_critical(from->config, role, place))
-		warn_of_failure(warnings, config->name, view.state, view.detail);
 }
 
 static void add_resource(cJSON *list, const struct status_sources *from, uint8_t role,
@@ -156,6 +143,11 @@ static void add_resource(cJSON *list, const struct status_sources *from, uint8_t
 	json_number(json, "restarts", view.restarts);
 	json_text(json, "last_failure", view.last_failure, true);
 	(void)cJSON_AddBoolToObject(json, "failure_ignored", view.is_failure_ignored);
+	json_text(json, "action", view.action != NULL ? view.action : "", true);
+	if (view.action != NULL)
+		json_ms(json, "action_in_ms", view.action_in);
+	else
+		(void)cJSON_AddNullToObject(json, "action_in_ms");
 	if (view.is_unverified)
 		json_ms(json, "unverified_ms", view.unverified_for);
 	else
@@ -219,20 +211,43 @@ bool status_look_at(const struct status_sources *from, uint8_t resource, uint8_t
 	*seen = (struct resource_heard){.at = now};
 	seen->report.state = view.state;
 	seen->report.seconds = resource_news_seconds(&view, now);
-	(void)snprintf(seen->report.detail, sizeof seen->report.detail, "%.*s",
-	               RESOURCE_DETAIL_BYTES - 1, view.detail);
+	resource_view_text(&view, seen->report.detail, sizeof seen->report.detail);
 	seen->report.maintenance_s = view.maintenance_s;
 	return true;
 }
 
-/* A restart that is over within a second raises no alarm. status_maintenance reports a failure
- * that is deferred. */
-static bool is_missing(const struct role_view *view, const struct resource_report *report)
+/* A restart that is over within a second raises no alarm. */
+static bool is_missing(const struct resource_report *report)
 {
-	if (report->state == RESOURCE_FAILED)
-		return !view->defers_failure;
+	if (report->state == RESOURCE_FAILED || report->state == RESOURCE_STOPPED)
+		return true;
 	return (report->state == RESOURCE_STARTING || report->state == RESOURCE_STOPPING) &&
 	       report->seconds > 0;
+}
+
+const char *status_phase(const struct status_sources *from, const struct role_view *view,
+                         struct instant now)
+{
+	const struct config *config = from->config;
+	const uint8_t role = view->setup_role;
+	const char *word = owner_phase_word(view);
+
+	if (role >= config->setup.role_count || view->owner == NO_MEMBER ||
+	    view->is_phase_unknown || view->owner_phase != PHASE_UP)
+		return word;
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		struct resource_heard seen;
+
+		if (!config_is_critical(config, role, i) ||
+		    !status_look_at(from, config->roles[role].resources[i], view->owner, now,
+		                    &seen) ||
+		    !is_missing(&seen.report))
+			continue;
+		if (seen.report.state == RESOURCE_FAILED || seen.report.state == RESOURCE_STOPPED)
+			return phase_word(PHASE_DOWN);
+		word = phase_word(PHASE_STARTING);
+	}
+	return word;
 }
 
 static void warn_of_unstopped(cJSON *problems, const struct status_sources *from, uint8_t role,
@@ -255,43 +270,89 @@ static void warn_of_unstopped(cJSON *problems, const struct status_sources *from
 	json_sentence(problems, sentence);
 }
 
-void status_missing(cJSON *problems, cJSON *warnings, const struct status_sources *from,
+/* The owner has more of it than fits into a report. */
+static void whole_detail(const struct status_sources *from, uint8_t resource, uint8_t owner,
+                         const struct resource_report *report, char out[DETAIL_TEXT_BYTES])
+{
+	struct resource_view view;
+
+	if (owner != from->config->setup.self) {
+		(void)snprintf(out, DETAIL_TEXT_BYTES, "%s", report->detail);
+		return;
+	}
+	runner_view(from->runner, resource, &view);
+	resource_view_text(&view, out, DETAIL_TEXT_BYTES);
+}
+
+/* Its first start is no fault, as long as it has nothing to say. */
+static void warn_of_optional(cJSON *risks, const struct config_resource *resource,
+                             const char *owner, enum resource_state state, const char *detail)
+{
+	char sentence[SENTENCE_BYTES + CONFIG_HOST_BYTES];
+
+	if (state != RESOURCE_FAILED && state != RESOURCE_STOPPED &&
+	    (state != RESOURCE_STARTING || detail[0] == '\0'))
+		return;
+	if (resource->type == RESOURCE_DNS)
+		(void)snprintf(sentence, sizeof sentence, "%s: %s may not lead to %s: %s",
+		               resource->name, resource->record, owner, detail);
+	else
+		(void)snprintf(sentence, sizeof sentence, "%s: the role runs without it: %s",
+		               resource->name, detail[0] != '\0' ? detail : resource_word(state));
+	json_sentence(risks, sentence);
+}
+
+static void warn_of_critical(cJSON *problems, const char *role, const char *owner, const char *name,
+                             enum resource_state state, const char *detail)
+{
+	char sentence[SENTENCE_BYTES];
+
+	if (state == RESOURCE_STOPPED)
+		(void)snprintf(sentence, sizeof sentence, "%s is not up on %s: %s was %s", role,
+		               owner, name, detail);
+	else
+		(void)snprintf(sentence, sizeof sentence, "%s is not up on %s: %s %s %s%s%s", role,
+		               owner, name, state == RESOURCE_FAILED ? "has" : "is",
+		               resource_word(state), detail[0] != '\0' ? ": " : "", detail);
+	json_sentence(problems, sentence);
+}
+
+void status_missing(const struct status_verdict *verdict, const struct status_sources *from,
                     const struct role_view *view, struct instant now)
 {
 	const struct config *config = from->config;
 	const uint8_t role = view->setup_role;
-	char sentence[SENTENCE_BYTES];
 	bool is_reported = false;
 
 	if (view->owner != NO_MEMBER)
-		warn_of_unstopped(problems, from, role, view->owner, now);
+		warn_of_unstopped(verdict->problems, from, role, view->owner, now);
 	if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
 		return;
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
-		const uint8_t resource = config->roles[role].resources[i];
-		const char *name = config->resources[resource].name;
+		const uint8_t index = config->roles[role].resources[i];
+		const char *owner = config->setup.members[view->owner].name;
+		char detail[DETAIL_TEXT_BYTES];
 		struct resource_heard seen;
 
-		if (!status_look_at(from, resource, view->owner, now, &seen))
+		if (!status_look_at(from, index, view->owner, now, &seen) ||
+		    seen.report.state == RESOURCE_UP)
 			continue;
-		const struct resource_report *report = &seen.report;
-		const bool is_failed = report->state == RESOURCE_FAILED;
+		const enum resource_state state = seen.report.state;
+		const bool is_cause = state == RESOURCE_FAILED || state == RESOURCE_STOPPED;
 
+		whole_detail(from, index, view->owner, &seen.report, detail);
 		if (!config_is_critical(config, role, i)) {
-			/* The owner has the whole text, see warn_of_resource. */
-			if (is_failed && view->owner != config->setup.self)
-				warn_of_failure(warnings, name, report->state, report->detail);
+			warn_of_optional(verdict->risks, &config->resources[index], owner, state,
+			                 detail);
 			continue;
 		}
-		/* Those that follow the first mostly just wait for it. */
-		if (!is_missing(view, report) || (is_reported && !is_failed))
+		/* Those that follow the first mostly just wait for it. status_maintenance reports a
+		 * failure that is deferred. */
+		if (!is_missing(&seen.report) || (is_reported && !is_cause) ||
+		    (state == RESOURCE_FAILED && view->defers_failure))
 			continue;
-		(void)snprintf(sentence, sizeof sentence, "%s is not up on %s: %s %s %s%s%s",
-		               config->setup.roles[role].name,
-		               config->setup.members[view->owner].name, name,
-		               is_failed ? "has" : "is", resource_word(report->state),
-		               report->detail[0] != '\0' ? ": " : "", report->detail);
-		json_sentence(problems, sentence);
+		warn_of_critical(verdict->problems, config->setup.roles[role].name, owner,
+		                 config->resources[index].name, state, detail);
 		is_reported = true;
 	}
 }

@@ -23,9 +23,13 @@ void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, ui
                   struct instant now);
 
 struct role_view;
+struct status_verdict;
+/* The word for the phase of a role on its owner: "up" only while its critical resources run. */
+const char *status_phase(const struct status_sources *from, const struct role_view *view,
+                         struct instant now);
 /* For a role of the configuration that has come up on its owner: adds a problem if a critical
- * resource is not up now, and a warning for another that has failed there. */
-void status_missing(cJSON *problems, cJSON *warnings, const struct status_sources *from,
+ * resource is not up now, and a risk for another that has failed there. */
+void status_missing(const struct status_verdict *verdict, const struct status_sources *from,
                     const struct role_view *view, struct instant now);
 
 struct resource_heard;

@@ -210,18 +210,22 @@ static void warn_of_failures(const struct status_verdict *verdict,
 		const struct candidate_view *candidate = &view->candidates[i];
 		const char *node = from->config->setup.members[candidate->member].name;
 		char sentence[SENTENCE_BYTES], ago[SPAN_TEXT_BYTES + sizeof ", last  ago"] = "";
-		char span[SPAN_TEXT_BYTES];
+		char span[SPAN_TEXT_BYTES], wait[WAIT_TEXT_BYTES], retry[WAIT_TEXT_BYTES + 24] = "";
 
 		if (candidate->failures == 0)
 			continue;
 		span_text(span_ms((candidate->failed_ago.ns / SECOND_NS + 1) * 1000), span);
 		if (candidate->failed_known)
 			(void)snprintf(ago, sizeof ago, ", last %s ago", span);
-		(void)snprintf(
-		    sentence, sizeof sentence,
-		    "%s failed on %s %u time%s%s; `failoverd clear %s %s` once the cause is fixed",
-		    name, node, candidate->failures, candidate->failures == 1 ? "" : "s", ago, name,
-		    node);
+		wait_text(candidate->retry_in, wait);
+		if (candidate->retry_in.ns > 0 && view->wanted == WANTED_STARTED)
+			(void)snprintf(retry, sizeof retry, ", %s in %s",
+			               view->owner == NO_MEMBER ? "retry" : "eligible again", wait);
+		(void)snprintf(sentence, sizeof sentence,
+		               "%s failed on %s %u time%s%s%s; `failoverd clear %s %s` once the "
+		               "cause is fixed",
+		               name, node, candidate->failures, candidate->failures == 1 ? "" : "s",
+		               ago, retry, name, node);
 		json_sentence(view->owner == NO_MEMBER || candidate->unfit == UNFIT_FAILED
 		                  ? verdict->causes
 		                  : verdict->warnings,
@@ -382,12 +386,12 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	json_member(json, "owner", &from->config->setup, view->owner);
 	(void)cJSON_AddBoolToObject(json, "owner_unknown",
 	                            view->owner == NO_MEMBER && !outlook->self.quorum);
-	json_text(json, "phase", owner_phase_word(view), view->owner != NO_MEMBER);
+	json_text(json, "phase", status_phase(from, view, now), view->owner != NO_MEMBER);
 	json_member(json, "next", setup,
 	            configured ? outlook->exposures[view->setup_role].next : NO_MEMBER);
 	json_number(json, "epoch", view->epoch);
 	json_exact(json, "epoch_text", view->epoch);
-	status_maintenance(json, verdict->warnings, verdict->problems, from, view, now);
+	status_maintenance(json, verdict->risks, verdict->problems, from, view, now);
 	if (!from->is_overview)
 		add_details(json, from, view, now);
 	status_nodes(json, from, view, now);
@@ -395,7 +399,7 @@ static void add_role(cJSON *list, const struct status_verdict *verdict,
 	if (!configured)
 		return;
 	judge_role(verdict, from, name, view, outlook);
-	status_missing(verdict->problems, verdict->warnings, from, view, now);
+	status_missing(verdict, from, view, now);
 	warn_of_shared_cause(verdict->warnings, name, view);
 	warn_of_failures(verdict, from, name, view);
 	if (view->owner != NO_MEMBER)

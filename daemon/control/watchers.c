@@ -53,6 +53,8 @@ static void mix_peer(uint64_t *digest, const struct peer_view *peer)
 static uint64_t look(const struct watchers *watchers, struct instant now)
 {
 	const struct member *member = watchers->settings.member;
+	const struct setup *setup = watchers->settings.setup;
+	const struct runner *runner = watchers->settings.sources(watchers->settings.context).runner;
 	uint64_t digest = UINT64_C(14695981039346656037);
 
 	mix(&digest, member->voters_id);
@@ -61,8 +63,10 @@ static uint64_t look(const struct watchers *watchers, struct instant now)
 
 		member_view_role(member, i, now, &role);
 		mix_role(&digest, &role);
+		if (role.owner == setup->self && role.setup_role < setup->role_count)
+			mix(&digest, runner_missing(runner, role.setup_role) != NULL);
 	}
-	for (uint8_t i = 0; i < watchers->settings.setup->member_count; i++) {
+	for (uint8_t i = 0; i < setup->member_count; i++) {
 		struct peer_view peer;
 
 		member_view_peer(member, i, now, &peer);

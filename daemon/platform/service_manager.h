@@ -9,6 +9,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "daemon/platform/service_mark.h"
 #include "proto/clock.h"
@@ -94,6 +95,9 @@ void service_follow_orders(struct service_manager *manager, void (*busy)(void *c
                            void *context);
 /* Whether this user may give orders for the service; gives none. CODE_DENIED as above. */
 enum code service_may_order(struct service_manager *manager, struct error *error);
+/* The user who is having the service stopped or restarted at this moment; "": not known. For people
+ * only. Blocks for milliseconds. */
+void service_find_requester(const char *name, char *user, size_t size);
 /* Returns when the service may have changed since the last look, or after `limit`. */
 void service_wait(struct service_manager *manager, struct span limit);
 

@@ -40,6 +40,7 @@ struct probing {
 	bool is_confirmed;              /* the listener knows that it is up */
 	bool is_standby;                /* it is down here, and could it be up? */
 	bool is_unfit;                  /* no */
+	bool is_observing;              /* a probe has failed, and nothing has stopped it yet */
 	bool kind_is_unfit;             /* its kind says so */
 	char kind_why[DETAIL_BYTES];    /* and why */
 	bool kind_failed;               /* and not only a probe */
@@ -56,7 +57,7 @@ static void begin_all(struct probing *probing, bool is_up)
 {
 	probing->is_on = true;
 	probing->is_confirmed = is_up;
-	probing->is_standby = probing->delays_stop = false;
+	probing->is_standby = probing->is_observing = probing->delays_stop = false;
 	probing->problem[0] = '\0';
 	probing->resource->silent_for = probing->resource->unchecked_for = (struct span){0};
 	probing->resource->unready_at = platform_now();
@@ -72,6 +73,7 @@ static void begin_all(struct probing *probing, bool is_up)
 static void end_all(struct probing *probing)
 {
 	probing->is_on = probing->is_confirmed = probing->is_standby = false;
+	probing->is_observing = false;
 	for (uint8_t i = 0; i < probing->count; i++)
 		probing->entries[i].is_leaving = probe_run_end(probing->entries[i].run);
 }
@@ -154,12 +156,20 @@ static void note_problem(const struct entry *entry, unsigned failures, const cha
 	(void)snprintf(probing->problem, sizeof probing->problem, ": %s", detail);
 }
 
+/* If the failure has no consequences, as in a maintenance, the probes continue for the status. */
 static void report_fall(const struct entry *entry)
 {
-	struct resource *resource = entry->probing->resource;
+	struct probing *probing = entry->probing;
+	struct resource *resource = probing->resource;
 	resource->silent_for = instant_since(platform_now(), entry->proven_at);
 	resource->unchecked_for = instant_since(entry->failed_at, entry->proven_at);
-	report_end(entry->probing, REPORT_FAILED);
+	end_all(probing);
+	probing->is_observing = true;
+	probing->listener->report(resource, REPORT_FAILED);
+	for (uint8_t i = 0; probing->is_observing && i < probing->count; i++) {
+		probing->entries[i].is_leaving = false;
+		probe_run_begin(probing->entries[i].run, true);
+	}
 }
 
 static void take_failure(struct entry *entry, const char *reason)
@@ -228,7 +238,10 @@ static void take_success(struct entry *entry)
 
 static void on_answered(void *context, const char *reason)
 {
-	if (reason == NULL)
+	struct entry *entry = context;
+	if (entry->probing->is_observing)
+		(void)probe_count_add(&entry->count, reason == NULL);
+	else if (reason == NULL)
 		take_success(context);
 	else
 		take_failure(context, reason);
@@ -326,7 +339,7 @@ static void probed_kill(struct resource *resource, struct span limit)
 	resource->probing->kind->kill(resource, limit);
 }
 
-/* Its probes have ended with the failure. They continue unless it cannot recover. */
+/* Its probes have not counted since the failure. They do again unless it cannot recover. */
 static void probed_look(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
@@ -436,6 +449,12 @@ bool probing_is_pending(const struct resource *resource)
 		if (!probing->entries[i].has_succeeded)
 			return true;
 	return false;
+}
+
+bool probing_has_fallen(const struct resource *resource)
+{
+	const struct probing *probing = resource->probing;
+	return probing != NULL && probing->is_observing && !all_are_up(probing);
 }
 
 const char *probing_give_up(struct resource *resource)

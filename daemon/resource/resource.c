@@ -10,10 +10,20 @@
 
 #include "daemon/resource/runner_hooks.h"
 
+void resource_observe(struct resource *resource, bool runs)
+{
+	if (runs)
+		resource->failed_at = (struct instant){0};
+	else if (resource->failed_at.ns == 0)
+		resource->failed_at = platform_now();
+}
+
 void resource_report(struct resource *resource, enum group_report report)
 {
 	if (report == REPORT_UP)
 		resource->detail[0] = '\0';
+	resource->manual_stop.since = (struct instant){0};
+	resource_observe(resource, report != REPORT_FAILED);
 	resource->listener->report(resource, report);
 }
 

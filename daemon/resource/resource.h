@@ -73,6 +73,13 @@ struct occasion {
 	const char *previous_owner; /* of its role: a node, "": not known; borrowed */
 };
 
+/* A service that the daemon did not stop, and that has until `until` to return. */
+struct manual_stop {
+	struct instant since; /* 0: there is none */
+	struct instant until;
+	char by[NAME_BYTES]; /* a user; "": not known */
+};
+
 struct resource {
 	const struct config_resource *config; /* borrowed */
 	const struct resource_site *site;     /* borrowed */
@@ -95,6 +102,11 @@ struct resource {
 	bool may_run;       /* a stop failed, and nothing has shown since that it is down */
 	bool is_stop_final; /* likewise, and that stop cannot be repeated without an operator */
 	struct service_mark mark; /* of a unit */
+
+	/* For the status only. */
+	struct manual_stop manual_stop;
+	struct instant failed_at; /* its kind has not seen it run since; else 0 */
+	struct instant stop_due;  /* of the next attempt after a stop that failed; else past */
 
 	/* All its probes have succeeded since then; INSTANT_NEVER: its role can do without. */
 	struct instant proven_at;
@@ -245,6 +257,8 @@ void resource_report(struct resource *resource, enum group_report report);
 /* Sets `detail` as well: a sentence part such as "exited with status 1". */
 void resource_report_problem(struct resource *resource, enum group_report report,
                              const char *format, ...) __attribute__((format(__printf__, 3, 4)));
+/* After a failure that had no consequences: whether it is seen to run now. Reports nothing. */
+void resource_observe(struct resource *resource, bool runs);
 /* Whether this host has what the resource needs. Told at open and on each change. */
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why);
 /* Its processes run, or may be others than before: puts them behind the packet gate. */

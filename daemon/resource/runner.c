@@ -11,6 +11,8 @@
 #include <string.h>
 
 #include "config/hook.h"
+#include "config/plain.h"
+#include "config/print.h"
 #include "config/type.h"
 #include "daemon/probe/probing.h"
 #include "daemon/resource/hook_debt.h"
@@ -422,6 +424,78 @@ static void view_verification(const struct resource *resource, struct resource_v
 		    instant_since(instant_later(resource->first_status_at, now), now);
 }
 
+/* The group takes it for up until its grace period or its maintenance is over. */
+static bool is_left_alone(const struct local_role *role, uint8_t slot)
+{
+	const struct resource *resource = shared_behind(&role->resources[slot]);
+	const bool has_failed = resource->failed_at.ns != 0 || probing_has_fallen(resource);
+	return role->group.slots[slot].state == SLOT_UP &&
+	       (resource->manual_stop.since.ns != 0 || (role->is_spared[slot] && has_failed));
+}
+
+static void view_left_alone(const struct resource *resource, struct resource_view *view)
+{
+	const struct manual_stop *stop = &resource->manual_stop;
+	view->is_left_alone = true;
+	view->state = stop->since.ns != 0 ? RESOURCE_STOPPED : RESOURCE_FAILED;
+	view->since = stop->since.ns != 0 ? stop->since : resource->failed_at;
+	view->since_known = view->since.ns != 0;
+	view->is_gated = view->is_unverified = false;
+	if (view->state == RESOURCE_STOPPED)
+		(void)snprintf(view->detail, sizeof view->detail, "stopped by %s",
+		               stop->by[0] != '\0' ? stop->by : "hand");
+}
+
+/* When a failure of it has consequences, at the earliest at `at`. */
+static struct instant after_maintenance(const struct local_role *role, uint8_t slot,
+                                        struct instant at)
+{
+	return instant_later(at, instant_later(role->maintenance[slot].until,
+	                                       role->maintenance[MAINTENANCE_ROLE].until));
+}
+
+static void view_action(const struct local_role *role, uint8_t slot, struct resource_view *view)
+{
+	static const char *const actions[CONSEQUENCE_FAILOVER + 1] = {
+	    [CONSEQUENCE_RESTART] = "restart", [CONSEQUENCE_FAILOVER] = "failover"};
+	const struct group_slot *in = &role->group.slots[slot];
+	const struct resource *resource = shared_behind(&role->resources[slot]);
+	const struct instant now = platform_now();
+	struct instant at = INSTANT_NEVER;
+	if (view->is_left_alone) {
+		const bool has_grace = view->state == RESOURCE_STOPPED;
+		at = after_maintenance(
+		    role, slot, has_grace ? instant_later(resource->manual_stop.until, now) : now);
+		view->action =
+		    actions[consequence_of(TROUBLE_FAILED, in, (struct circumstances){.now = at})];
+	} else if (in->state == SLOT_WAITING && in->is_failed && !in->is_omitted &&
+	           group_is_active(&role->group)) {
+		at = in->until;
+		view->action = "restart";
+	} else if (resource->may_run) {
+		at = resource->stop_due;
+		view->action = "stop";
+	}
+	if (at.ns == INSTANT_NEVER.ns || !instant_before(now, at))
+		view->action = NULL;
+	else
+		view->action_in = instant_since(at, now);
+}
+
+void resource_view_text(const struct resource_view *view, char *out, size_t size)
+{
+	char action[WAIT_TEXT_BYTES + 16] = "", wait[WAIT_TEXT_BYTES];
+	wait_text(view->action_in, wait);
+	if (view->action != NULL)
+		(void)snprintf(action, sizeof action, "%s%.8s in %s",
+		               view->detail[0] != '\0' ? ", " : "", view->action, wait);
+	assert(size > sizeof action);
+	const size_t length = strnlen(view->detail, size - 1 - strlen(action));
+	memcpy(out, view->detail, length);
+	memcpy(out + length, action, strlen(action) + 1);
+	plain_make(out); /* the detail may end within a character */
+}
+
 static void view_slot(const struct local_role *role, uint8_t slot, struct resource_view *view)
 {
 	static const enum resource_state states[SLOT_STATES] = {
@@ -463,8 +537,14 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	memcpy(view->detail, is_said ? resource->says : resource->detail, sizeof view->detail);
 	if (in->is_omitted)
 		memcpy(view->detail, resource->unfit_why, sizeof view->detail);
+	view->is_left_alone = false;
+	if (is_left_alone(role, slot))
+		view_left_alone(resource, view);
+	else if (view->state == RESOURCE_UP && role->is_spared[slot])
+		view->detail[0] = '\0'; /* it has recovered */
 	if (view->state == RESOURCE_UP && view->detail[0] == '\0')
 		repairs_text(&resource->repairs, platform_now(), view->detail);
+	view_action(role, slot, view);
 }
 
 /* Of one that several roles have: as it is for one that has it here. */
@@ -484,6 +564,7 @@ void runner_view(const struct runner *runner, uint8_t resource, struct resource_
 		return;
 	const bool is_released = runner->roles[resource_role(outgoing)].is_release_due;
 	view->state = outgoing->may_run && !is_released ? RESOURCE_FAILED : RESOURCE_STOPPING;
+	view->action = NULL;
 	view->has_pid = outgoing->pid != 0;
 	view->pid = outgoing->pid;
 	memcpy(view->detail, outgoing->detail, sizeof view->detail);
@@ -503,7 +584,8 @@ const char *runner_missing(const struct runner *runner, uint8_t index)
 {
 	const struct local_role *role = &runner->roles[index];
 	for (uint8_t i = 0; group_is_active(&role->group) && i < role->group.count; i++)
-		if (role->group.slots[i].options.critical && role->group.slots[i].state != SLOT_UP)
+		if (role->group.slots[i].options.critical &&
+		    (role->group.slots[i].state != SLOT_UP || is_left_alone(role, i)))
 			return role->resources[i].config->name;
 	return NULL;
 }

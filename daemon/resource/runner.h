@@ -46,6 +46,9 @@ struct resource_view {
 	uint32_t restarts;       /* in place, since the role came up here */
 	char last_failure[160];  /* the error behind the last of them, or "" */
 	bool is_failure_ignored; /* until its maintenance ends */
+	bool is_left_alone;      /* it has ended by itself or by hand, and no restart has begun */
+	const char *action; /* "restart", "failover" or "stop" is scheduled; NULL: nothing is */
+	struct span action_in;
 	bool has_pid;
 	bool is_unfit; /* this host lacks what it needs */
 	int64_t pid;
@@ -177,5 +180,7 @@ const char *runner_unstopped(const struct runner *runner, uint8_t role);
 const struct action_times *runner_advice(const struct runner *runner, uint8_t resource);
 
 void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view);
+/* Its detail and its next action: "stopped by root, restart in 41 s". Only the detail is cut. */
+void resource_view_text(const struct resource_view *view, char *out, size_t size);
 /* What is not down of the role, for people: "db: does not go away, app". */
 void runner_list_up(const struct runner *runner, uint8_t role, char *out, size_t size);

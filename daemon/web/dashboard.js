@@ -11,7 +11,7 @@ function roleState(role) {
 	if (role.owner_unknown)
 		return ["owner unknown", "bad"];
 	if (role.owner)
-		return [`${role.phase} on ${role.owner}`, role.phase === "up" ? "good" : "warn"];
+		return [`${role.phase} on ${role.owner}`, {up: "good", down: "bad"}[role.phase] || "warn"];
 	return role.wanted === "stopped" ? ["stopped by an operator", "soft"] : ["down", "bad"];
 }
 
@@ -55,7 +55,7 @@ function updateRole(row, role, journal) {
 	keepLines(resources, role.resources.map(resource => [resource.name,
 		`${resource.name} (${resource.type}): ${resource.state || "not reported"}` +
 		(resource.detail ? `: ${resource.detail}` : ""),
-		resource.state === "failed" ? "bad" : ""]));
+		["failed", "stopped"].includes(resource.state) ? "bad" : ""]));
 	keepLines(decisions, [["epoch", `epoch ${role.epoch_text}; the whole story: failoverd why ` +
 		role.name], ...journal.filter(line => line.role === role.name).map(line =>
 		[line.sequence, `${clock(line.unix_ms)} ${line.text}`])]);

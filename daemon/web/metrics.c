@@ -26,6 +26,7 @@ enum scope {
 	OF_ROLES,
 	OF_PHASES,
 	OF_NODES,
+	OF_OWNED,
 	OF_RESOURCES
 };
 
@@ -44,6 +45,7 @@ static const struct {
     [OF_ROLES] = {"roles", "role", "name", NULL, NULL, NULL},
     [OF_PHASES] = {"roles", "role", "name", NULL, "phase", NULL},
     [OF_NODES] = {"roles", "role", "name", "nodes", "member", "member"},
+    [OF_OWNED] = {"roles", "role", "name", "resources", "resource", "name"},
     [OF_RESOURCES] = {"resources", "role", "role", NULL, "resource", "name"},
 };
 
@@ -88,6 +90,18 @@ static bool is_in_phase(const struct sample *sample)
 static bool role_is_up(const struct sample *sample)
 {
 	return strcmp(view_text(sample->object, "phase", ""), "up") == 0;
+}
+
+static bool is_in_maintenance(const struct sample *sample)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, view_get(sample->object, "resources"))
+	{
+		if (view_number(resource, "maintenance_ms") > 0)
+			return true;
+	}
+	return view_number(sample->object, "maintenance_ms") > 0;
 }
 
 static bool cannot_store(const struct sample *sample)
@@ -158,6 +172,10 @@ static const struct metric metrics[] = {
      .member = "relearning"},
     {OF_MEMBERS, "failoverd_member_abstaining", "The member grants no new vote now.",
      .member = "abstaining"},
+    {OF_MEMBERS, "failoverd_member_disk_fails", "The member cannot write its state.",
+     .member = "disk_fails"},
+    {OF_MEMBERS, "failoverd_member_witness_refuses",
+     "The member cannot write to the passive witness.", .member = "witness_refuses"},
     {OF_MEMBERS, "failoverd_member_paused", "The member acquires no roles.", .member = "paused"},
     {OF_MEMBERS, "failoverd_member_config_differs", "The member has a different configuration.",
      .member = "config_differs"},
@@ -192,6 +210,10 @@ static const struct metric metrics[] = {
     {OF_ROLES, "failoverd_role_up", "The role has an owner and is up there.", .value = role_is_up},
     {OF_PHASES, "failoverd_role_phase", "1 for the phase that the role is in.",
      .value = is_in_phase},
+    {OF_ROLES, "failoverd_role_maintenance", "The role or one of its resources is in maintenance.",
+     .value = is_in_maintenance},
+    {OF_OWNED, "failoverd_role_resource_up", "The resource is up on the owner of its role.",
+     .member = "state", .word = "up"},
     {OF_ROLES, "failoverd_role_owner_unknown",
      "Without a quorum this member cannot know the owner.", .member = "owner_unknown"},
     {OF_ROLES, "failoverd_role_epoch", "Grows with each new owner.", .member = "epoch"},

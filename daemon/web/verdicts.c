@@ -48,6 +48,7 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 	const cJSON *role = view_named(view_get(status, "roles"), name);
 	const char *owner = view_text(role, "owner", ""), *phase = view_text(role, "phase", "down");
 	const bool is_here = strcmp(owner, view_text(status, "self", "?")) == 0;
+	const char *missing = is_here ? view_missing(role) : NULL;
 
 	if (status == NULL)
 		return verdicts_health(status, text);
@@ -55,7 +56,8 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 		buffer_add(text, "no such role\n");
 		return NOT_FOUND;
 	}
-	if (is_here && strcmp(phase, "up") == 0 && has_lease(status, role, now)) {
+	if (is_here && strcmp(phase, "up") == 0 && missing == NULL &&
+	    has_lease(status, role, now)) {
 		buffer_add(text, "up here\n");
 		return OK;
 	}
@@ -63,6 +65,8 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 		buffer_add(text, "owner unknown: no quorum here\n");
 	else if (owner[0] == '\0')
 		buffer_add(text, "no owner\n");
+	else if (missing != NULL)
+		buffer_add(text, "%s is not up on %s\n", missing, owner);
 	else if (is_here && strcmp(phase, "up") == 0)
 		buffer_add(text, "the lease of this host has expired\n");
 	else

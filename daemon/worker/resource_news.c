@@ -63,7 +63,7 @@ static bool say_one(struct resource_news *news, uint8_t resource, const struct r
 	report->resource = news->ids[resource];
 	report->state = view->state;
 	report->seconds = resource_news_seconds(view, now);
-	memcpy(report->detail, view->detail, strnlen(view->detail, sizeof report->detail - 1));
+	resource_view_text(view, report->detail, sizeof report->detail);
 	report->maintenance_s = view->maintenance_s;
 	memcpy(report->note, view->note, strnlen(view->note, sizeof report->note - 1));
 	if (!is_due(said, report, now))

@@ -174,11 +174,13 @@ if has_web
   test('web_verdicts', executable('test_daemon_web_verdicts', 'test_web_verdicts.c',
       '../../daemon/web/verdicts.c', include_directories: root, dependencies: [daemon, check]),
     env: in_one_process, suite: ['unit', 'pure'], protocol: 'exitcode', timeout: 60)
-  test('web', daemon_python,
-    args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('test_web.py')],
-    env: ['FAILOVERD=' + failoverd_exe.full_path(), 'FAILOVERD_WEB=' + web_exe.full_path(),
-      'PYTHONDONTWRITEBYTECODE=1'],
-    depends: [failoverd_exe, web_exe], suite: ['program', 'realtime'], timeout: 300, priority: 1)
+  foreach name : ['screens_agree', 'web']
+    test(name, daemon_python,
+      args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('test_' + name + '.py')],
+      env: ['FAILOVERD=' + failoverd_exe.full_path(), 'FAILOVERD_WEB=' + web_exe.full_path(),
+        'PYTHONDONTWRITEBYTECODE=1'],
+      depends: [failoverd_exe, web_exe], suite: ['program', 'realtime'], timeout: 300, priority: 1)
+  endforeach
 endif
 
 # The packet gate, where this build has one.

@@ -136,7 +136,7 @@ def test_a_server_that_is_away_holds_up_nobody_and_is_asked_until_it_answers(clu
     says = f"name server {server.address} does not answer: connection refused"
     until(lambda: resource(owner, "name")["detail"] == says, "status tells the reason")
     assert says in owner.log
-    until(lambda: any(says in text for text in owner.status()["warnings"]), "a warning")
+    until(lambda: any(says in text for text in owner.status()["risks"]), "it is a risk")
     assert resource(owner, "name")["stop_longest_ms"] is None # nothing to wait for
     server.start()
     until_it_leads_to(server, ("A", owner.address))

@@ -11,8 +11,8 @@ def role(member):
 
 
 def warned(member, name):
-    status = member.status() or {"warnings": []}
-    return [line for line in status["warnings"] if line.startswith(f"{name} is in maintenance")]
+    status = member.status() or {"risks": []}
+    return [line for line in status["risks"] if line.startswith(f"{name} is in maintenance")]
 
 
 def pid_of_app(member):

@@ -197,15 +197,15 @@ def test_a_role_in_maintenance_stays_where_it_is(cluster):
     assert (result.returncode, result.stdout) == (
         DONE, "failures of web have no consequences for 1h\n")
     assert any("web is in maintenance for another" in w and "new disks" in w
-               for w in cluster.alpha.status()["warnings"])
+               for w in cluster.alpha.status()["risks"])
     assert cluster.alpha.ask("maintenance", "web", "--note", "für Müller\x1b").returncode == DONE
-    assert any("für Müller?" in w for w in cluster.alpha.status()["warnings"])
+    assert any("für Müller?" in w for w in cluster.alpha.status()["risks"])
     assert cluster.alpha.ask("maintenance", "web", "--for", "0").returncode == DONE
     until(lambda: cluster.alpha.status()["roles"][0]["maintenance_ms"] is None, "it is over")
     assert "ask its owner, alpha" in cluster.beta.ask("maintenance", "app").stderr
     assert "no role or resource ap" in cluster.alpha.ask("maintenance", "ap").stderr
     assert cluster.alpha.ask("maintenance", "app").returncode == DONE
-    assert [w.split()[0] for w in cluster.alpha.status()["warnings"] if "in maint" in w] == ["app"]
+    assert [w.split()[0] for w in cluster.alpha.status()["risks"] if "in maint" in w] == ["app"]
 
 
 def test_what_would_happen_if_members_failed(cluster):

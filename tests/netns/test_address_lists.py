@@ -96,5 +96,5 @@ def test_a_reload_adds_an_address_and_touches_no_other(make):
 def test_the_maintenance_of_a_list_is_for_each_address(make):
     cluster, role, _ = boot(make, timing="lan")
     cluster.must("alpha", "maintenance", "web-ip")
-    spared = [line for line in cluster.status("alpha").json["warnings"] if "maintenance" in line]
+    spared = [line for line in cluster.status("alpha").json["risks"] if "maintenance" in line]
     assert len(spared) == len(role.addresses), spared

@@ -53,7 +53,7 @@ def test_a_stop_that_fails_in_a_restart_is_a_problem_on_every_member(scene):
     all_are_healthy(cluster)
 
 
-def test_an_edited_optional_resource_whose_stop_fails_is_a_warning_on_every_member(scene):
+def test_an_edited_optional_resource_whose_stop_fails_is_a_risk_on_every_member(scene):
     web = Role("web", resources={"app": scene.process("app"),
                                  "job": stubborn(scene, "job", critical="no")})
     cluster = scene.boot(web)
@@ -61,7 +61,7 @@ def test_an_edited_optional_resource_whose_stop_fails_is_a_warning_on_every_memb
     scene.hold("job", "stuck")
     web.resources["job"] = scene.script("job", 2, critical="no")
     scene.reload("beta", "w1", "alpha")
-    all_say(cluster, "warnings", "job: the role runs without it: stop exited with")
+    all_say(cluster, "risks", "job: the role runs without it: stop exited with")
     scene.let_go("job", "stuck")
     scene.wait("alpha job start 2")
 

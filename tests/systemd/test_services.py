@@ -336,6 +336,26 @@ def test_a_service_that_others_stop_is_started_after_its_grace(services):
     services.must("alpha", "clear", "plain")
 
 
+def test_a_unit_that_is_stopped_by_hand_is_not_up_on_any_member(services):
+    """Its slow stop keeps systemctl there to be seen; the maintenance, the daemon from starting
+    it."""
+    def says(name, pattern):
+        code, text, _ = services.command(name, "status")
+        return code == 3 and re.search(pattern, " ".join(text.split()))
+
+    services.must("alpha", "maintenance", "slow", "--for", "50s")
+    services.containers["alpha"].must("sh", "-c", "systemctl stop slow >/dev/null 2>&1 &")
+    pattern = r"slow-unit (was stopped by root, restart in \d+ s|has failed).* slow alpha down "
+    services.wait_for(lambda: says("alpha", r"slow-unit was stopped by root, restart in \d+ s"),
+                      "the owner says who has stopped it", GRACE)
+    assert services.command("alpha", "am-i", "slow")[:2] == (1, "no: slow-unit is not up here\n")
+    for name in services.members:
+        services.wait_for(lambda n=name: says(n, pattern), f"{name} says so")
+    services.systemctl("alpha", "start", "slow")
+    services.wait_for(lambda: services.command("alpha", "am-i", "slow")[0] == 0, "it is up again")
+    services.must("alpha", "maintenance", "slow", "--for", "0")
+
+
 def talk_from(services, unit):
     """Adds a process to that unit of alpha which sends the lines of a beacon to the witness; what
     returns the times in those that have arrived."""

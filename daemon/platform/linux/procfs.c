@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -80,6 +81,49 @@ bool procfs_login(int64_t pid, uint32_t *user)
 	char text[NAME_BYTES];
 	return pid > 0 && read_file(pid, "loginuid", text, sizeof text) > 0 &&
 	       sscanf(text, "%" SCNu32, user) == 1 && *user != UINT32_MAX;
+}
+
+bool procfs_user(int64_t pid, uint32_t *user)
+{
+	char path[PATH_BYTES];
+	struct stat about;
+	snprintf(path, sizeof path, "/proc/%" PRId64, pid);
+	if (stat(path, &about) != 0)
+		return false;
+	*user = about.st_uid;
+	return true;
+}
+
+/* 0: not known. */
+static int64_t last_pid(void)
+{
+	int64_t pid = 0;
+	FILE *file = fopen("/proc/loadavg", "re");
+	if (file == NULL)
+		return 0;
+	if (fscanf(file, "%*s %*s %*s %*s %" SCNd64, &pid) != 1)
+		pid = 0;
+	(void)fclose(file);
+	return pid;
+}
+
+int64_t procfs_find_command(const char *name,
+                            bool (*matches)(const char *words, size_t length, const void *context),
+                            const void *context)
+{
+	enum { RECENT = 1024, WORDS_BYTES = 4096 };
+	char comm[NAME_BYTES], words[WORDS_BYTES];
+	const int64_t last = last_pid();
+	for (int64_t pid = last; pid > 0 && pid > last - RECENT; pid--) {
+		if (read_file(pid, "comm", comm, sizeof comm) <= 0)
+			continue;
+		comm[strcspn(comm, "\n")] = '\0';
+		const ssize_t length =
+		    strcmp(comm, name) == 0 ? read_file(pid, "cmdline", words, sizeof words) : 0;
+		if (length > 0 && matches(words, (size_t)length, context))
+			return pid;
+	}
+	return 0;
 }
 
 bool procfs_session_lives(int64_t session)

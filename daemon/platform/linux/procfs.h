@@ -39,6 +39,13 @@ void procfs_describe(uint32_t pid, char *text, size_t size);
 /* The user who logged in and began what became this process. False: nobody did, or it is not known.
  */
 bool procfs_login(int64_t pid, uint32_t *user);
+/* Its effective user. False: it is gone. */
+bool procfs_user(int64_t pid, uint32_t *user);
+/* A process of that name whose command line `matches`; 0: none. Only among those that were started
+ * last, newest first: it may be about to end. Each word ends with a zero byte. */
+int64_t procfs_find_command(const char *name,
+                            bool (*matches)(const char *words, size_t length, const void *context),
+                            const void *context);
 /* Kills the process if it is still the one that was looked at. */
 void procfs_kill(const struct process *process);
 /* A descriptor that is readable once the process ended; -1 and errno. */

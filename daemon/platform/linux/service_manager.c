@@ -10,12 +10,14 @@
 #include "daemon/platform/service_manager.h"
 
 #include <errno.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/sd_bus.h"
 #include "daemon/platform/linux/unit_facts.h"
 #include "daemon/platform/linux/unit_links.h"
@@ -445,6 +447,36 @@ enum code service_may_order(struct service_manager *manager, struct error *error
 	const enum code code = result < 0 ? refuse(manager, &refusal, result, error) : CODE_OK;
 	manager->api.error_free(&refusal);
 	return code;
+}
+
+/* Whether these words of systemctl name the unit after a verb that stops it. */
+static bool stops_unit(const char *words, size_t length, const void *unit)
+{
+	const char *name = unit;
+	bool stops = false;
+	for (const char *word = words; word < words + length; word += strlen(word) + 1) {
+		const size_t size = strlen(word);
+		if (stops && strncmp(word, name, size) == 0 &&
+		    (name[size] == '\0' || strcmp(name + size, ".service") == 0))
+			return true;
+		stops |= strcmp(word, "stop") == 0 || strstr(word, "restart") != NULL;
+	}
+	return false;
+}
+
+/* systemd does not tell who asked for a job, but systemctl waits for its end. */
+void service_find_requester(const char *name, char *user, size_t size)
+{
+	const int64_t pid = procfs_find_command("systemctl", stops_unit, name);
+	uint32_t id;
+	user[0] = '\0';
+	if (pid == 0 || !(procfs_login(pid, &id) || procfs_user(pid, &id)))
+		return;
+	const struct passwd *account = getpwuid(id);
+	if (account != NULL)
+		(void)snprintf(user, size, "%s", account->pw_name);
+	else
+		(void)snprintf(user, size, "user %u", (unsigned)id);
 }
 
 void service_wait(struct service_manager *manager, struct span limit)

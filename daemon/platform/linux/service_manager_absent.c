@@ -63,6 +63,12 @@ enum code service_may_order(struct service_manager *manager, struct error *error
 	return absent(error);
 }
 
+void service_find_requester(const char *name, char *user, size_t size)
+{
+	(void)name, (void)size;
+	user[0] = '\0';
+}
+
 void service_wait(struct service_manager *manager, struct span limit)
 {
 	(void)manager;

@@ -175,6 +175,13 @@ static void follow_orders(struct service_manager *manager, const struct service_
 		manager->was_ordered = true;
 }
 
+/* The Service Control Manager does not tell. */
+void service_find_requester(const char *name, char *user, size_t size)
+{
+	(void)name, (void)size;
+	user[0] = '\0';
+}
+
 void service_spare(struct service_manager *manager)
 {
 	manager->is_spared = true;

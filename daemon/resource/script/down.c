@@ -146,6 +146,7 @@ static void rest_for(struct script *script, struct span pause)
 	script->phase = SCRIPT_RESTING;
 	script->clearance = NOT_CLEARED;
 	timer_set(script->next, pause);
+	resource->stop_due = instant_plus(platform_now(), pause);
 	resource->may_run = true;
 	resource->listener->stop_failed(resource);
 }

@@ -56,7 +56,7 @@ struct script {
 	bool is_start_adopted; /* from an earlier worker: its exit status is lost */
 	bool is_forced;
 	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
-	bool is_observed;    /* `status` is the observer of its dialect */
+	bool is_observed;    /* it has failed, and `status` only observes it */
 	unsigned late;       /* how often in a row it was late while it is up */
 	struct instant seen_up_at; /* by `start` or `status` */
 	bool stop_failed;

@@ -141,15 +141,17 @@ static void start_ended(struct script *script, const char *problem)
 		finish_start(script);
 }
 
-/* A failure may have no consequences for hours, as in a maintenance. */
+/* A failure may have no consequences for hours, as in a maintenance. The stop command of a unit
+ * with a mark may fail at any moment. */
 static void observe(struct script *script)
 {
-	const struct dialect *dialect = dialect_of(script);
-	struct command command;
-	if (script->phase != SCRIPT_HERE || dialect->observer == NULL ||
-	    !dialect->observer(script->resource, &command))
+	if (script->phase != SCRIPT_HERE)
 		return;
-	timer_set(script->next, script->is_observed ? OBSERVE_AGAIN : (struct span){0});
+	const bool is_urgent = !script->is_observed && script->resource->mark.up_at.ns != 0;
+	if (dialect_of(script)->observer == NULL)
+		watch_on(script);
+	else
+		timer_set(script->next, is_urgent ? (struct span){0} : OBSERVE_AGAIN);
 	script->is_observed = true;
 }
 
@@ -181,6 +183,8 @@ static void status_ended(struct script *script, const char *problem)
 	script->late = 0;
 	if (problem == NULL) {
 		script->seen_up_at = platform_now();
+		script->is_observed = false;
+		resource_observe(script->resource, true);
 		watch_on(script);
 		return;
 	}
@@ -232,8 +236,11 @@ static void count_late(struct script *script)
 		snprintf(times, sizeof times, " %u times in a row", late);
 	snprintf(resource->detail, DETAIL_BYTES, "status took longer than %s%s", limit, times);
 	if (late >= fall) {
-		date_failure(script);
-		resource_report(resource, REPORT_FAILED);
+		if (!script->is_observed) {
+			date_failure(script);
+			resource_report(resource, REPORT_FAILED);
+		}
+		observe(script);
 		return;
 	}
 	resource->listener->probe_failed(resource, fall);
@@ -249,8 +256,10 @@ static void ask_status(struct script *script)
 	struct command observer;
 	struct error error;
 	script->is_status_late = false;
-	if (script->is_observed && dialect_of(script)->observer(script->resource, &observer))
+	if (script->is_observed && dialect_of(script)->observer != NULL) {
+		dialect_of(script)->observer(script->resource, &observer);
 		status->instead = &observer;
+	}
 	const enum code code = run(script, COMMAND_STATUS, &error);
 	status->instead = NULL;
 	if (code != CODE_OK)

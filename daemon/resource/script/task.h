@@ -61,9 +61,9 @@ struct dialect {
 	void (*final_stop)(const struct config_resource *config, bool is_cleared,
 	                   struct command *command);
 	struct span final_wait;
-	/* Replaces the watch from a failure until the next stop or `look`, so that a stop by hand
-	 * is still seen to fail. False, or NULL: nothing does. */
-	bool (*observer)(const struct resource *resource, struct command *command);
+	/* Replaces the watch from a failure until the next stop or `look`, to see it return, or a
+	 * stop by hand fail. NULL: `status` does. */
+	void (*observer)(const struct resource *resource, struct command *command);
 	/* As `take` in struct task_events. May be NULL. */
 	bool (*take)(struct resource *resource, enum which which, const char *line);
 };

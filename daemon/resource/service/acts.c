@@ -352,12 +352,22 @@ struct absence {
 	struct span grace;
 };
 
+static void report_absence(const struct service_absence *absence)
+{
+	char line[SERVICE_REPORT_BYTES];
+	service_absence_write(absence, line);
+	if (getenv("FAILOVERD_RESOURCE") != NULL)
+		(void)say(SERVICE_IS_FINE, line);
+}
+
 static void note_return(struct absence *absence, const char *name, struct instant now)
 {
-	if (absence->since.ns != INSTANT_NEVER.ns)
-		(void)printf("%s was stopped or restarted by somebody else; up again after "
-		             "%" PRId64 " ms\n",
-		             name, instant_since(now, absence->since).ns / 1000000);
+	if (absence->since.ns == INSTANT_NEVER.ns)
+		return;
+	report_absence(&(struct service_absence){0});
+	(void)printf("%s was stopped or restarted by somebody else; up again after "
+	             "%" PRId64 " ms\n",
+	             name, instant_since(now, absence->since).ns / 1000000);
 	absence->since = INSTANT_NEVER;
 	(void)fflush(stdout);
 }
@@ -365,13 +375,15 @@ static void note_return(struct absence *absence, const char *name, struct instan
 /* True: it has been away for too long. */
 static bool note_absence(struct absence *absence, const char *name, struct instant now)
 {
+	struct service_absence made = {.grace = absence->grace};
 	char grace[SPAN_TEXT_BYTES];
 	if (absence->since.ns == INSTANT_NEVER.ns) {
 		absence->since = now;
+		service_find_requester(name, made.by, sizeof made.by);
+		report_absence(&made);
 		span_text(absence->grace, grace);
-		(void)printf("%s is being stopped or restarted by somebody else; it has %s to "
-		             "return\n",
-		             name, grace);
+		(void)printf("%s is being stopped or restarted by %s; it has %s to return\n", name,
+		             made.by[0] != '\0' ? made.by : "hand", grace);
 		(void)fflush(stdout);
 	}
 	return instant_since(now, absence->since).ns >= absence->grace.ns;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A word and five numbers; times are nanoseconds.
+ * A word and numbers; times are nanoseconds.
  */
 #include "daemon/resource/service/report.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+
+#include "config/plain.h"
 
 #define LINE_FORMAT "failoverd-unit %" PRId64 " %" PRId64 " %d %" PRId64 " %" PRId64
 #define LINE_SCAN   "failoverd-unit %18" SCNd64 " %18" SCNd64 " %1d %18" SCNd64 " %18" SCNd64
@@ -27,4 +29,20 @@ bool service_report_read(const char *line, struct service_report *report)
 	report->is_up = state == STATE_UP;
 	report->may_run = state == STATE_MAY_RUN;
 	return count == 5 && report->mark.up_at.ns >= 0 && report->mark.main_pid >= 0;
+}
+
+void service_absence_write(const struct service_absence *absence, char line[SERVICE_REPORT_BYTES])
+{
+	(void)snprintf(line, SERVICE_REPORT_BYTES, "failoverd-absent %" PRId64 " %s",
+	               absence->grace.ns, absence->by);
+}
+
+bool service_absence_read(const char *line, struct service_absence *absence)
+{
+	int used = 0;
+	if (sscanf(line, "failoverd-absent %18" SCNd64 " %n", &absence->grace.ns, &used) != 1)
+		return false;
+	(void)snprintf(absence->by, sizeof absence->by, "%.*s", NAME_BYTES - 1, line + used);
+	plain_make(absence->by);
+	return absence->grace.ns >= 0;
 }

@@ -8,6 +8,7 @@
 
 #include "daemon/platform/service_mark.h"
 #include "proto/clock.h"
+#include "proto/limits.h"
 
 enum { SERVICE_REPORT_BYTES = 128 };
 
@@ -26,3 +27,13 @@ struct service_report {
 void service_report_write(const struct service_report *report, char line[SERVICE_REPORT_BYTES]);
 /* False: it is another line. */
 bool service_report_read(const char *line, struct service_report *report);
+
+/* The daemon did not stop the unit, and waits for it to return. */
+struct service_absence {
+	struct span grace;   /* 0: it is back */
+	char by[NAME_BYTES]; /* the user who stopped it; "": not known */
+};
+
+/* As the two above. */
+void service_absence_write(const struct service_absence *absence, char line[SERVICE_REPORT_BYTES]);
+bool service_absence_read(const char *line, struct service_absence *absence);

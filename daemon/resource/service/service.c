@@ -68,12 +68,10 @@ static void final_stop(const struct config_resource *config, bool is_cleared,
 	act_add(command, unit_of(config));
 }
 
-/* Only a unit with a stop command has a mark. */
-static bool observer(const struct resource *resource, struct command *command)
+static void observer(const struct resource *resource, struct command *command)
 {
 	act_begin(command, "unit", "standby");
 	act_add(command, resource->config->unit);
-	return resource->mark.up_at.ns != 0;
 }
 
 static void take_times(struct script *script, enum which which, const struct service_report *report)
@@ -100,14 +98,30 @@ static void take_doubt(struct resource *resource, bool is_up, bool may_run)
 	(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
 }
 
+static void take_absence(struct resource *resource, const struct service_absence *absence)
+{
+	struct manual_stop *stop = &resource->manual_stop;
+	const struct instant now = platform_now();
+	stop->since = absence->grace.ns > 0 ? now : (struct instant){0};
+	stop->until = instant_plus(now, absence->grace);
+	memcpy(stop->by, absence->by, sizeof stop->by);
+}
+
 static bool take(struct resource *resource, enum which which, const char *line)
 {
 	struct script *script = resource->kind;
 	struct service_report report;
+	struct service_absence absence;
 	if (script != NULL && script->is_observed && which == COMMAND_STATUS &&
 	    !script->commands[COMMAND_STATUS].is_probe) {
 		const enum service_sight sight = service_sight_read(line);
 		take_doubt(resource, sight == SIGHT_UP, sight == SIGHT_DOUBTFUL);
+		if (sight != SIGHT_UNKNOWN)
+			resource_observe(resource, sight == SIGHT_UP);
+		return true;
+	}
+	if (which == COMMAND_STATUS && service_absence_read(line, &absence)) {
+		take_absence(resource, &absence);
 		return true;
 	}
 	if (!service_report_read(line, &report))
@@ -117,6 +131,8 @@ static bool take(struct resource *resource, enum which which, const char *line)
 	take_times(script, which, &report);
 	if (which == COMMAND_STATUS)
 		take_doubt(resource, report.is_up, report.may_run);
+	if (report.is_up) /* perhaps from another watch than that which saw it stop */
+		resource->manual_stop.since = (struct instant){0};
 	if (!report.is_up || report.mark.up_at.ns == resource->mark.up_at.ns)
 		return true;
 	resource->mark = report.mark;

@@ -1,0 +1,131 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`status`, its exit code, `am-i`, /role/NAME and the metrics say the same, on every member: a role
+is up only while it runs, and what needs attention is never "healthy"."""
+import os
+import re
+import signal
+
+import pytest
+
+from local import DEGRADED, DONE, REFUSED, UNHEALTHY, USER, until
+from test_dns import add_name, make_server  # pylint: disable=unused-import
+from test_web import Web
+
+
+@pytest.fixture(name="webs")
+def make_webs(cluster):
+    webs = {member.name: Web(member) for member in cluster.members}
+    yield webs
+    for web in webs.values():
+        web.process.terminate()
+        web.process.communicate()
+
+
+def begin(cluster, resources, sections=""):
+    text = cluster.config.read_text().replace("resources = app", f"resources = {resources}")
+    cluster.config.write_text(text + sections)
+    cluster.start().owned("alpha").all_ready()
+    all_exit(cluster, DONE)
+
+
+def flag(cluster, name, more=""):
+    """A script that runs while a file exists, and does not start while NAME.broken does."""
+    file = cluster.path / name
+    return (f"[resource {name}]\ntype = script\n{USER}stray = ignore\nstatus_interval = 200ms\n"
+            f"start = /bin/sh -c 'test ! -e {file}.broken && touch {file}'\n"
+            f"stop = /bin/rm -f {file}\nstatus = /usr/bin/test -e {file}\n{more}")
+
+
+def all_exit(cluster, code, pattern=""):
+    def says(member):
+        result = member.ask("status")
+        return result.returncode == code and re.search(pattern, " ".join(result.stdout.split()))
+    for member in cluster.members:
+        until(lambda m=member: says(m), f"{member.name} exits with {code} and says {pattern}")
+
+
+def all_measure(webs, series, value):
+    for name, web in webs.items():
+        until(lambda w=web: w.samples().get(series) == value, f"{series} is {value} on {name}")
+
+
+def is_down_everywhere(cluster, webs, resource):
+    all_exit(cluster, UNHEALTHY, r"web alpha down ")
+    result = cluster.alpha.ask("am-i", "web")
+    assert (result.returncode, result.stdout) == (REFUSED, f"no: {resource} is not up here\n")
+    all_measure(webs, 'failoverd_role_up{role="web"}', "0")
+    assert webs["alpha"].get("/role/web") == (503, f"{resource} is not up on alpha\n")
+
+
+def test_a_process_that_ended_in_a_maintenance_is_not_up(cluster, webs):
+    begin(cluster, "app")
+    assert cluster.alpha.ask("maintenance", "web").returncode == DONE
+    os.kill(cluster.alpha.status()["resources"][0]["pid"], signal.SIGKILL)
+    is_down_everywhere(cluster, webs, "app")
+
+
+@pytest.mark.parametrize("seen_by", ["status", "probe"])
+def test_what_is_started_by_hand_in_a_maintenance_is_up_again(cluster, webs, seen_by):
+    answers = cluster.path / "answers"
+    answers.touch()
+    begin(cluster, "data, app", flag(
+        cluster, "data", f"probe = exec /usr/bin/test -e {answers}\nprobe_interval = 200ms\n"))
+    assert cluster.alpha.ask("maintenance", "data").returncode == DONE
+    file = answers if seen_by == "probe" else cluster.path / "data"
+    file.unlink()
+    is_down_everywhere(cluster, webs, "data")
+    file.touch()
+    all_exit(cluster, DEGRADED, r"web alpha up ")
+    assert cluster.alpha.ask("am-i", "web").returncode == DONE
+    until(lambda: webs["alpha"].get("/role/web")[0] == 200, "it takes the traffic again")
+    assert cluster.alpha.ask("maintenance", "data", "--for", "0").returncode == DONE
+    all_exit(cluster, DONE)
+    assert cluster.alpha.status()["resources"][0]["restarts"] == 0
+
+
+def test_a_failed_optional_resource_degrades_every_member_and_shows_its_retry(cluster, webs):
+    begin(cluster, "app, job", flag(cluster, "job", "critical = no\nrestart = 1/10m\n"))
+    series = 'failoverd_role_resource_up{role="web",resource="job"}'
+    until(lambda: (cluster.path / "job").exists(), "the job runs")
+    (cluster.path / "job.broken").touch()
+    (cluster.path / "job").unlink()
+    all_exit(cluster, DEGRADED, r"job: the role runs without it: start .*, restart in \d+ min")
+    all_measure(webs, series, "0")
+    assert cluster.alpha.ask("am-i", "web").returncode == DONE
+    (cluster.path / "job.broken").unlink()
+    assert cluster.w1.ask("clear", "web").returncode == DONE
+    all_exit(cluster, DONE)
+    all_measure(webs, series, "1")
+
+
+def test_a_name_that_still_leads_to_the_old_owner_degrades_every_member(cluster, webs, server):
+    server.start()
+    add_name(cluster, server)
+    begin(cluster, "app")
+    until(lambda: server.leads_to() == [("A", cluster.alpha.address)], "it leads to alpha")
+    server.end()
+    assert cluster.w1.ask("move", "web", "beta", "--wait").returncode == DONE
+    all_exit(cluster, DEGRADED, r"name: \S+ may not lead to beta: name server .*, restart in \d s")
+    all_measure(webs, 'failoverd_role_resource_up{role="web",resource="name"}', "0")
+    server.start()
+    all_exit(cluster, DONE)
+
+
+@pytest.mark.parametrize("name", ["web", "app"])
+def test_a_maintenance_degrades_every_member(cluster, webs, name):
+    begin(cluster, "app")
+    series = 'failoverd_role_maintenance{role="web"}'
+    assert cluster.alpha.ask("maintenance", name).returncode == DONE
+    all_exit(cluster, DEGRADED, f"{name} is in maintenance for another")
+    all_measure(webs, series, "1")
+    assert cluster.alpha.ask("maintenance", name, "--for", "0").returncode == DONE
+    all_exit(cluster, DONE)
+    all_measure(webs, series, "0")
+
+
+def test_every_member_says_when_a_failed_role_is_retried(cluster):
+    begin(cluster, "data", flag(cluster, "data"))
+    (cluster.path / "data.broken").touch()
+    (cluster.path / "data").unlink()
+    for node in ("alpha", "beta"):
+        all_exit(cluster, UNHEALTHY, rf"web failed on {node} [^;]*, retry in \d+ s;")
