@@ -151,6 +151,14 @@ static bool is_silent(void *context, uint8_t role)
 	return gatekeeper_silences(&daemon->self_fencing.gatekeeper, role);
 }
 
+static bool is_outgoing(void *context, uint8_t resource)
+{
+	const struct daemon *daemon = context;
+
+	return daemon->runner != NULL &&
+	       runner_is_outgoing(daemon->runner, &daemon->config.resources[resource]);
+}
+
 static void strays_changed(void *context, bool is_any)
 {
 	struct event event = {.kind = EVENT_STRAY};
@@ -177,6 +185,7 @@ struct strays_hooks events_strays_hooks(struct daemon *daemon)
 	return (struct strays_hooks){
 	    .context = daemon,
 	    .is_silent = is_silent,
+	    .is_outgoing = is_outgoing,
 	    .changed = strays_changed,
 	    .record = record_stray,
 	};

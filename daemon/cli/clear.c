@@ -24,21 +24,6 @@ static bool has_given_up(const cJSON *role, const char *node)
 	return false;
 }
 
-/* Of any role: the document names strays only among its problems. */
-static bool has_stray(const cJSON *status, const char *node)
-{
-	const cJSON *problem;
-	char words[NAME_BYTES + 32];
-
-	(void)snprintf(words, sizeof words, ": runs on %s, which", node);
-	cJSON_ArrayForEach(problem, view_get(status, "problems"))
-	{
-		if (cJSON_IsString(problem) && strstr(problem->valuestring, words) != NULL)
-			return true;
-	}
-	return false;
-}
-
 /* The role of that name, or else one that has an owner and such a resource: best one in which it
  * has failed. NULL: none. */
 static const cJSON *find_role(const cJSON *status, const char *name)
@@ -80,7 +65,7 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 
 		if (!view_is(node, "may_still_run") && view_number(node, "failures") <= 0 &&
 		    view_number(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name) &&
-		    !has_stray(status, node_name))
+		    cJSON_GetArraySize(view_get(member, "strays")) == 0)
 			continue;
 		count++;
 		code = client_command(options, "clear", name, node_name);

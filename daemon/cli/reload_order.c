@@ -10,6 +10,7 @@
 
 #include "config/digest.h"
 #include "config/load.h"
+#include "config/type.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/file.h"
 #include "proto/order.h"
@@ -280,18 +281,14 @@ static bool is_vote_at_stake(const cJSON *status, const struct setup_member *mem
 	        view_number(quorum, "voters_heard") <= view_number(quorum, "votes_needed"));
 }
 
-/* The document names strays only among its problems. */
 static bool is_stray_here(const cJSON *status, const char *name)
 {
-	const cJSON *problem;
-	char words[2 * NAME_BYTES + 32];
+	const cJSON *self = view_named(view_get(status, "members"), view_text(status, "self", ""));
+	const cJSON *stray;
 
-	(void)snprintf(words, sizeof words, "%s: runs on %s, which", name,
-	               view_text(status, "self", ""));
-	cJSON_ArrayForEach(problem, view_get(status, "problems"))
+	cJSON_ArrayForEach(stray, view_get(self, "strays"))
 	{
-		if (cJSON_IsString(problem) &&
-		    strncmp(problem->valuestring, words, strlen(words)) == 0)
+		if (cJSON_IsString(stray) && strcmp(stray->valuestring, name) == 0)
 			return true;
 	}
 	return false;
@@ -319,7 +316,9 @@ static bool forgets_stray(const struct config *before, const struct config *afte
 	for (uint8_t i = 0; i < before->resource_count; i++) {
 		const struct config_resource *resource = &before->resources[i];
 
-		if (!is_stray_here(status, resource->name) || can_find(after, resource))
+		/* The daemon never removes a stray address. */
+		if (type_is_address(resource) || !is_stray_here(status, resource->name) ||
+		    can_find(after, resource))
 			continue;
 		(void)snprintf(
 		    why, RELOAD_WHY_BYTES,

@@ -158,7 +158,7 @@ static void add_member(cJSON *list, const struct status_verdict *verdict,
 	status_witness(json, verdict->causes, from, member, now);
 	if (!is_passive)
 		warn_of_member(verdict, setup->members[member].name, &view);
-	status_strays(verdict->problems, verdict->warnings, from, member, now);
+	status_strays(json, verdict, from, member, now);
 }
 
 /* A network that went dead while others carry on: once for all, or for each member on it. */

@@ -38,15 +38,23 @@ static void add_address(cJSON *problems, const struct config_resource *resource,
 	json_sentence(problems, sentence);
 }
 
-static void add_own(cJSON *problems, cJSON *warnings, const struct status_sources *from,
-                    struct instant now)
+static void add_name(cJSON *names, const struct config_resource *resource)
+{
+	(void)cJSON_AddItemToArray(names, cJSON_CreateString(resource->name));
+}
+
+static void add_own(cJSON *names, const struct status_verdict *verdict,
+                    const struct status_sources *from, struct instant now)
 {
 	const struct config *config = from->config;
+	cJSON *problems = verdict->problems, *warnings = verdict->warnings;
 
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		const struct stray *stray = strays_get(from->strays, i, now);
 		const bool runs = stray != NULL && stray->state == RESOURCE_STRAY;
 
+		if (runs)
+			add_name(names, &config->resources[i]);
 		if (strays_find(from->strays, i) != NULL)
 			add_address(problems, &config->resources[i], strays_find(from->strays, i));
 		else if (stray != NULL)
@@ -56,16 +64,29 @@ static void add_own(cJSON *problems, cJSON *warnings, const struct status_source
 	}
 }
 
-void status_strays(cJSON *problems, cJSON *warnings, const struct status_sources *from,
-                   uint8_t member, struct instant now)
+/* Nothing stops or reports it once the daemon there is gone. */
+static void warn_of_unheard(cJSON *risks, const char *node)
+{
+	char sentence[SENTENCE_BYTES];
+
+	(void)snprintf(sentence, sizeof sentence,
+	               "%s ran a resource of a role that it did not own when it was last heard: "
+	               "stop it there, or start the daemon again",
+	               node);
+	json_sentence(risks, sentence);
+}
+
+void status_strays(cJSON *to, const struct status_verdict *verdict,
+                   const struct status_sources *from, uint8_t member, struct instant now)
 {
 	const char *node = from->config->setup.members[member].name;
+	cJSON *names = cJSON_AddArrayToObject(to, "strays");
 	char sentence[SENTENCE_BYTES];
 	struct peer_view view;
 	bool is_named = false;
 
 	if (member == from->config->setup.self) {
-		add_own(problems, warnings, from, now);
+		add_own(names, verdict, from, now);
 		return;
 	}
 	member_view_peer(from->member, member, now, &view);
@@ -76,13 +97,19 @@ void status_strays(cJSON *problems, cJSON *warnings, const struct status_sources
 
 		if (heard == NULL || (runs && !view.stray))
 			continue;
-		add_stray(runs ? problems : warnings, from->config->resources[heard->resource].name,
-		          node, runs, heard->report.detail);
+		const struct config_resource *resource = &from->config->resources[heard->resource];
+
+		add_stray(runs ? verdict->problems : verdict->warnings, resource->name, node, runs,
+		          heard->report.detail);
+		if (runs)
+			add_name(names, resource);
 		is_named = is_named || runs;
 	}
+	if (!view.heard && view.stray)
+		warn_of_unheard(verdict->risks, node);
 	if (!view.heard || !view.stray || is_named)
 		return;
 	(void)snprintf(sentence, sizeof sentence,
 	               "%s runs a resource of a role that it does not own: see status there", node);
-	json_sentence(problems, sentence);
+	json_sentence(verdict->problems, sentence);
 }

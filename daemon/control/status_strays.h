@@ -7,7 +7,8 @@
 #include <cjson/cJSON.h>
 
 #include "daemon/control/status_sources.h"
+#include "daemon/control/status_verdict.h"
 
-/* Adds a sentence for each stray of `member`, which may be this one. */
-void status_strays(cJSON *problems, cJSON *warnings, const struct status_sources *from,
-                   uint8_t member, struct instant now);
+/* Adds "strays" to the object of `member`, which may be this one, and a sentence for each. */
+void status_strays(cJSON *to, const struct status_verdict *verdict,
+                   const struct status_sources *from, uint8_t member, struct instant now);

@@ -176,6 +176,8 @@ static const struct metric metrics[] = {
      .member = "disk_fails"},
     {OF_MEMBERS, "failoverd_member_witness_refuses",
      "The member cannot write to the passive witness.", .member = "witness_refuses"},
+    {OF_MEMBERS, "failoverd_member_strays", "Resources that run there without their role.",
+     .member = "strays"},
     {OF_MEMBERS, "failoverd_member_paused", "The member acquires no roles.", .member = "paused"},
     {OF_MEMBERS, "failoverd_member_config_differs", "The member has a different configuration.",
      .member = "config_differs"},

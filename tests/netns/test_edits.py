@@ -407,6 +407,23 @@ def test_a_resource_that_goes_to_another_node_never_runs_on_both(scene, case, or
     assert "beta mta TERM 1" not in scene.events() and "alpha app TERM 1" not in scene.events()
 
 
+def test_an_address_that_an_edit_is_taking_from_a_node_is_no_stray_there(scene):
+    address = {"type": "vip", "address": "10.77.0.100/24", "interface": "eth0"}
+    web = Role("web", nodes=["alpha", "beta"], resources={
+        "data": scene.process("data"), "ip": address, "app": scene.process("app")})
+    mail = Role("mail", nodes=["beta", "alpha"], resources={"mta": scene.process("mta")})
+    cluster = scene.boot(web, mail)
+    scene.hold("app")
+    del web.resources["app"]
+    mail.resources["ip"] = web.resources.pop("ip")
+    scene.reload("beta", "w1", "alpha")
+    scene.wait("alpha app TERM 1")
+    assert not any("ip: " in line for line in cluster.status("alpha").json["problems"])
+    scene.let_go("app")
+    cluster.wait_log("beta", "resource ip: up")
+    assert "which does not own" not in cluster.log("alpha")
+
+
 def test_a_resource_can_be_given_to_a_role_on_a_paused_node(scene):
     web = Role("web", nodes=["alpha", "beta"],
                resources={"app": scene.process("app"), "db": scene.process("db")})

@@ -176,6 +176,21 @@ def test_a_shutdown_gives_each_stray_one_stop_and_names_what_remains(make, tmp_p
     fail.unlink()
 
 
+def test_a_stray_that_outlives_its_daemon_is_not_forgotten(make, tmp_path):
+    app = flagged(tmp_path, "app") | {"stray": "report"}
+    cluster = make(timing="lan", nodes=3, witnesses=2, roles=[Role("web", resources={"app": app})])
+    cluster.boot()
+    (tmp_path / "app-on-beta").touch()
+    cluster.wait_for(lambda: tells(cluster, "w1", "app: runs on beta"), "it is found")
+    daemon = cluster.members["beta"].daemon
+    daemon.is_expected_to_end = daemon.program.is_expected_to_end = True
+    os.kill(daemon.guard, signal.SIGTERM)
+    assert daemon.program.wait_end(60) == 0
+    cluster.wait_for(lambda: not tells(cluster, "w1", "app: runs on beta"), "beta is not heard")
+    code, text, _ = cluster.command("w1", "status")
+    assert code == 6 and "beta ran a resource of a role that it did not own" in text, text
+
+
 def test_a_reload_that_would_forget_a_running_stray_is_refused(make, tmp_path):
     fail = tmp_path / "fail"
     web = Role("web", VIP, resources={"fs": flagged(tmp_path, "fs", f"test ! -e {fail}")})
