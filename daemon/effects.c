@@ -234,6 +234,16 @@ static bool next_page(struct daemon *daemon)
 	return is_made;
 }
 
+static void say_faults(struct daemon *daemon, uint8_t role, struct instant now)
+{
+	const char *unstopped = runner_unstopped(daemon->runner, role);
+	char unfencing[RESOURCE_DETAIL_BYTES];
+	const struct owner_faults faults = {unstopped != NULL ? unstopped : "", unfencing};
+
+	(void)unfencer_problem(daemon->unfencer, role, unfencing, sizeof unfencing);
+	resource_news_say_faults(&daemon->resource_news, role, faults, &daemon->page, now);
+}
+
 /* What is not for the rules, as far as the page has room. */
 static void say_more(struct daemon *daemon)
 {
@@ -244,9 +254,7 @@ static void say_more(struct daemon *daemon)
 	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, find_stray, daemon},
 	                  &daemon->leases, &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
-		resource_news_say_unstopped(&daemon->resource_news, r,
-		                            runner_unstopped(daemon->runner, r), &daemon->page,
-		                            now);
+		say_faults(daemon, r, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		resource_news_say_why(&daemon->resource_news, r, host_role_why(&daemon->roles[r]),
 		                      &daemon->page, now);

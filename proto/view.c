@@ -294,7 +294,8 @@ void member_view_role(const struct member *m, uint8_t r, struct instant now, str
 		view->promised = until(now, role->voter.until);
 	}
 	view->obstacle = role->claim.state == CLAIM_NONE ? role->obstacle : OBSTACLE_NONE;
-	struct instant retry_at = instant_later(role->retry_at, role->lease_retry_at);
+	struct instant retry_at = instant_later(instant_later(role->retry_at, role->lease_retry_at),
+	                                        role->fence_retry_at);
 	view->retrying = instant_before(now, retry_at);
 	view->retry_in = until(now, retry_at);
 	if (r >= m->setup->role_count)

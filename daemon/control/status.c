@@ -331,8 +331,6 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	status_matches(json, &verdict, from, now);
 	status_host(json, &verdict, from, now);
 	status_journal(json, from->journal);
-	if (unfencer_problem(*from->unfencer) != NULL)
-		json_sentence(verdict.problems, unfencer_problem(*from->unfencer));
 	status_verdict_close(&verdict, json);
 	return json;
 }

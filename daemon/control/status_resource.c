@@ -250,23 +250,32 @@ const char *status_phase(const struct status_sources *from, const struct role_vi
 	return word;
 }
 
-static void warn_of_unstopped(cJSON *problems, const struct status_sources *from, uint8_t role,
-                              uint8_t owner, struct instant now)
+static void warn_of_owner(cJSON *problems, const struct status_sources *from, uint8_t role,
+                          uint8_t owner, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
-	const char *node = setup->members[owner].name;
-	const char *name = owner == setup->self
-	                       ? runner_unstopped(from->runner, role)
-	                       : resource_news_unstopped(from->resource_news, role, owner, now);
-	char sentence[SENTENCE_BYTES];
+	const char *node = setup->members[owner].name, *name = setup->roles[role].name;
+	struct owner_faults faults = resource_news_faults(from->resource_news, role, owner, now);
+	char sentence[SENTENCE_BYTES], unfencing[DETAIL_TEXT_BYTES];
 
-	if (name == NULL)
+	if (owner == setup->self) {
+		const char *unstopped = runner_unstopped(from->runner, role);
+
+		(void)unfencer_problem(*from->unfencer, role, unfencing, sizeof unfencing);
+		faults = (struct owner_faults){unstopped != NULL ? unstopped : "", unfencing};
+	}
+	if (faults.unfencing[0] != '\0') {
+		(void)snprintf(sentence, sizeof sentence, "%s may lack its storage on %s: %s", name,
+		               node, faults.unfencing);
+		json_sentence(problems, sentence);
+	}
+	if (faults.unstopped[0] == '\0')
 		return;
 	(void)snprintf(
 	    sentence, sizeof sentence,
 	    "%s may still run on %s: its stop after an edit has failed; stop it by hand, "
 	    "then run `failoverd clear %s %s`",
-	    name, node, setup->roles[role].name, node);
+	    faults.unstopped, node, name, node);
 	json_sentence(problems, sentence);
 }
 
@@ -325,7 +334,7 @@ void status_missing(const struct status_verdict *verdict, const struct status_so
 	bool is_reported = false;
 
 	if (view->owner != NO_MEMBER)
-		warn_of_unstopped(verdict->problems, from, role, view->owner, now);
+		warn_of_owner(verdict->problems, from, role, view->owner, now);
 	if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
 		return;
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {

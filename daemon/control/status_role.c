@@ -109,9 +109,10 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	    view->obstacle == OBSTACLE_FLAPPING || view->obstacle == OBSTACLE_RETRIED ||
 	    view->obstacle == OBSTACLE_RESERVED;
 	const uint8_t stopping = stopping_on(from, view);
-	char sentence[SENTENCE_BYTES], constraint[CONSTRAINT_TEXT_BYTES];
+	char sentence[SENTENCE_BYTES], constraint[CONSTRAINT_TEXT_BYTES], wait[WAIT_TEXT_BYTES];
 
 	constraint_text(&from->config->setup, view->constraint, constraint);
+	wait_text(view->retry_in, wait);
 	if (view->owner == NO_MEMBER && stopping != NO_MEMBER)
 		(void)snprintf(sentence, sizeof sentence, "%s is not down yet: stopping on %s",
 		               name, from->config->setup.members[stopping].name);
@@ -124,6 +125,10 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	else if (!quorum)
 		(void)snprintf(sentence, sizeof sentence, "%s: owner unknown: no quorum here",
 		               name);
+	else if (view->obstacle == OBSTACLE_FENCE_FAILED && view->retrying)
+		(void)snprintf(sentence, sizeof sentence, "%s %s no owner: %s; retry in %s", name,
+		               may_run_somewhere(view) ? "has" : "is down: it has",
+		               obstacle_text(view->obstacle), wait);
 	else
 		(void)snprintf(sentence, sizeof sentence, "%s %s no owner%s%s", name,
 		               may_run_somewhere(view) ? "has" : "is down: it has",

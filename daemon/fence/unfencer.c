@@ -14,9 +14,13 @@
  */
 #include "daemon/fence/unfencer.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
+#include "config/plain.h"
+#include "config/print.h"
 #include "daemon/host_role.h"
 #include "daemon/log.h"
 #include "daemon/platform/platform.h"
@@ -354,13 +358,28 @@ bool unfencer_allows(const struct unfencer *unfencer, uint8_t role)
 	return unfencer == NULL || (unfencer->waiting & bit(role)) == 0;
 }
 
-const char *unfencer_problem(const struct unfencer *unfencer)
+bool unfencer_problem(const struct unfencer *unfencer, uint8_t role, char *out, size_t size)
 {
-	for (uint8_t r = 0; unfencer != NULL && r < unfencer->settings.leases->count; r++)
-		if (unfencer->has_failed && (unfencer->roles & bit(r)) != 0 &&
-		    unfencer->settings.leases->end[r].ns != INSTANT_PAST.ns)
-			return unfencer->why;
-	return NULL;
+	char retry[WAIT_TEXT_BYTES + 16] = "", wait[WAIT_TEXT_BYTES];
+
+	out[0] = '\0';
+	if (unfencer == NULL || !unfencer->has_failed || (unfencer->roles & bit(role)) == 0 ||
+	    role >= unfencer->settings.leases->count ||
+	    unfencer->settings.leases->end[role].ns == INSTANT_PAST.ns)
+		return false;
+	const struct instant now = platform_now();
+
+	if (unfencer->due.ns != INSTANT_NEVER.ns && instant_before(now, unfencer->due)) {
+		wait_text(instant_since(unfencer->due, now), wait);
+		(void)snprintf(retry, sizeof retry, ", retry in %s", wait);
+	}
+	assert(size > sizeof retry);
+	const size_t length = strnlen(unfencer->why, size - 1 - strlen(retry));
+
+	memcpy(out, unfencer->why, length);
+	memcpy(out + length, retry, strlen(retry) + 1);
+	plain_make(out); /* the reason may end within a character */
+	return true;
 }
 
 bool unfencer_is_needed(const struct unfencer *unfencer)

@@ -51,6 +51,6 @@ void unfencer_started(struct unfencer *unfencer, uint8_t role);
 bool unfencer_allows(const struct unfencer *unfencer, uint8_t role);
 /* Whether this node has such an agent, and so outlives being fenced. */
 bool unfencer_is_needed(const struct unfencer *unfencer);
-/* Why this node may lack the storage of a role that it owns; NULL: it has no such doubt. Valid
- * until the next turn of the loop. */
-const char *unfencer_problem(const struct unfencer *unfencer);
+/* Whether this node owns the role and may lack its storage. `out` says why and when the next
+ * attempt is, or is "". */
+bool unfencer_problem(const struct unfencer *unfencer, uint8_t role, char *out, size_t size);

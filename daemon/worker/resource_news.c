@@ -103,25 +103,27 @@ void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
 }
 
 /* Its end is said once; if that page is lost, the last report goes stale. */
-void resource_news_say_unstopped(struct resource_news *news, uint8_t role, const char *name,
-                                 struct heartbeat *page, struct instant now)
+void resource_news_say_faults(struct resource_news *news, uint8_t role, struct owner_faults faults,
+                              struct heartbeat *page, struct instant now)
 {
 	const uint8_t subject = (uint8_t)(CONFIG_RESOURCES_MAX + role);
-	if ((name == NULL && news->said[subject].state != RESOURCE_FAILED) ||
-	    page->fenced_count != 0 || page->resource_count == RESOURCES_SAID_MAX)
+	const bool is_any = faults.unstopped[0] != '\0' || faults.unfencing[0] != '\0';
+	if ((!is_any && news->said[subject].state != RESOURCE_FAILED) || page->fenced_count != 0 ||
+	    page->resource_count == RESOURCES_SAID_MAX)
 		return;
-	struct resource_view view = {.state = name != NULL ? RESOURCE_FAILED : RESOURCE_DOWN};
-	(void)snprintf(view.detail, sizeof view.detail, "%s", name != NULL ? name : "");
+	struct resource_view view = {.state = is_any ? RESOURCE_FAILED : RESOURCE_DOWN};
+	(void)snprintf(view.detail, sizeof view.detail, "%s", faults.unstopped);
+	(void)snprintf(view.note, sizeof view.note, "%s", faults.unfencing);
 	(void)say_one(news, subject, &view, page, now);
 }
 
-const char *resource_news_unstopped(const struct resource_news *news, uint8_t role, uint8_t member,
-                                    struct instant now)
+struct owner_faults resource_news_faults(const struct resource_news *news, uint8_t role,
+                                         uint8_t member, struct instant now)
 {
 	const struct resource_heard *heard =
 	    resource_news_find(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), member, now);
-	return heard != NULL && heard->report.state == RESOURCE_FAILED ? heard->report.detail
-	                                                               : NULL;
+	return heard != NULL ? (struct owner_faults){heard->report.detail, heard->report.note}
+	                     : (struct owner_faults){"", ""};
 }
 
 void resource_news_say_why(struct resource_news *news, uint8_t role, const char *why,

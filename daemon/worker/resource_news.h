@@ -38,7 +38,7 @@ struct resource_heard {
 /* Of one member; any more are not named. */
 enum { STRAYS_HEARD_MAX = CONFIG_ROLE_RESOURCES_MAX };
 
-/* After the resources, one for each role: what resource_news_say_unstopped reports. */
+/* After the resources, one for each role: what resource_news_say_faults reports. */
 enum { NEWS_SUBJECTS = CONFIG_RESOURCES_MAX + ROLES_MAX };
 
 /* Why a role cannot run on a member, as that last reported it. */
@@ -73,12 +73,19 @@ struct resource_eyes {
  * there is room. */
 void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
                        const struct leases *leases, struct heartbeat *page, struct instant now);
-/* Likewise `name`, as runner_unstopped gives it: the others' files may not have that resource. */
-void resource_news_say_unstopped(struct resource_news *news, uint8_t role, const char *name,
-                                 struct heartbeat *page, struct instant now);
-/* That name, as the member has reported it; NULL and borrowed as for resource_news_find. */
-const char *resource_news_unstopped(const struct resource_news *news, uint8_t role, uint8_t member,
-                                    struct instant now);
+/* What is wrong on the owner of a role, apart from the resources of the configuration; "" for
+ * nothing. */
+struct owner_faults {
+	const char
+	    *unstopped; /* as from runner_unstopped: other files may not have that resource */
+	const char *unfencing; /* as from unfencer_problem */
+};
+/* Likewise those. */
+void resource_news_say_faults(struct resource_news *news, uint8_t role, struct owner_faults faults,
+                              struct heartbeat *page, struct instant now);
+/* As the member has reported them lately. Borrowed until the next call. */
+struct owner_faults resource_news_faults(const struct resource_news *news, uint8_t role,
+                                         uint8_t member, struct instant now);
 /* Likewise why the role cannot run here; nothing where `why` is "". */
 void resource_news_say_why(struct resource_news *news, uint8_t role, const char *why,
                            struct heartbeat *page, struct instant now);

@@ -8,6 +8,7 @@ import re
 import pytest
 
 from lab import Role
+from test_truthful_status import all_are_healthy, all_say
 
 VIP = "10.77.0.100/24"
 AGENT = pathlib.Path(__file__).with_name("fabric_agent.sh")
@@ -262,7 +263,10 @@ def test_a_reload_of_the_owner_keeps_the_role_even_if_unfencing_fails(disk):
     cluster.wait_log("alpha", "unfencing failed")
     code, out, _ = cluster.command("alpha", "status")
     assert code == 3 and "not unfenced: " in out, out
+    all_say(cluster, "problems", "web may lack its storage on alpha: not unfenced: ")
+    all_say(cluster, "problems", ", retry in ")
     (lab.place / "alpha.fails").unlink()
+    all_are_healthy(cluster)
     cluster.wait_for(lambda: "alpha" in lab.keys(), "alpha is unfenced")
     assert (cluster.owner("web"), cluster.status("alpha").epoch("web")) == ("alpha", epoch)
 
