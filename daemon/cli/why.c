@@ -100,7 +100,7 @@ static void ask_for_owner(struct telling *telling)
 	cJSON_Delete(found);
 }
 
-static bool tell(struct telling *telling)
+static bool find_outage(struct telling *telling)
 {
 	telling->question.now_ms = moment_now();
 	if (telling->options->moment == NULL)
@@ -157,7 +157,8 @@ static enum exit_code explain(struct telling *telling)
 	struct error error;
 	enum code code = read_journals(telling, &error);
 
-	if (code == CODE_OK && telling->is_stale && !(tell(telling) && telling->why.is_whole)) {
+	if (code == CODE_OK && telling->is_stale &&
+	    !(find_outage(telling) && telling->why.is_whole)) {
 		uv_sleep(KEPT_MS);
 		code = read_journals(telling, &error);
 	}
@@ -165,9 +166,9 @@ static enum exit_code explain(struct telling *telling)
 		(void)fprintf(stderr, "failoverd: why: %s\n", error.text);
 		return EXIT_REFUSED;
 	}
-	if (tell(telling) && !telling->why.is_whole)
+	if (find_outage(telling) && !telling->why.is_whole)
 		ask_for_owner(telling);
-	if (!tell(telling)) {
+	if (!find_outage(telling)) {
 		(void)fprintf(stderr,
 		              "failoverd: why: nothing happened to a role %s, as far as the "
 		              "journals reach\n",
