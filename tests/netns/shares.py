@@ -43,7 +43,8 @@ class Directory:
         self.path.with_suffix(".away").rename(self.path)
 
     def back_up(self):
-        shutil.copytree(self.path, self.path.with_suffix(".backup"))
+        shutil.copytree(self.path, self.path.with_suffix(".backup"),
+                        ignore=shutil.ignore_patterns("new.*"))    # trial writes come and go
 
     def restore(self):
         for file in self.path.iterdir():

@@ -2,6 +2,9 @@
 """Only a node knows whether it could take over. Every member shows what it says, and the failure
 that follows proves it right."""
 
+import pathlib
+import re
+
 import pytest
 
 from lab import Role
@@ -10,7 +13,7 @@ from lab.status import named
 from shares import Directory, Share
 
 VIP = "10.77.0.100/24"
-DEGRADED = 6
+UNHEALTHY, DEGRADED = 3, 6
 
 
 def node_seen_by(cluster, name, node):
@@ -34,6 +37,34 @@ def wait_shown(cluster, code, words="", names=None):
     cluster.wait_for(
         lambda: all(got == code and words in " ".join(out.split()) for got, out in seen().values()),
         lambda: f"{code} and {words!r} in {seen()}")
+
+
+def screens(cluster, name, lost):
+    """What `what-if`, `quorum` and `status` say there of the loss of a member: the forecasts of the
+    first two, and whether each of the three expects an outage."""
+    code, out, _ = cluster.command(name, "what-if", lost)
+    quorum_code, table, _ = cluster.command(name, "quorum")
+    row = re.search(rf"^{lost} .*(web: \w+|nothing changes)", table, re.M)
+    said = re.search(r"^web: (?:\w+ -> |stays on )?(\w+)", out, re.M)
+    status = cluster.status(name).json
+    return (said and said[1], row and row[1].removeprefix("web: "),
+            code == UNHEALTHY, quorum_code == DEGRADED, status["single_point_of_failure"])
+
+
+def lose_as_forecast(cluster, lost, heir, names=None):
+    """These members, or all that have a host, expect the role to go to the heir; None: down."""
+    expected = (heir or "down",) * 2 + (heir is None,) * 3
+    def seen():
+        return {name: screens(cluster, name, lost) for name in names or cluster.running()}
+    cluster.wait_for(lambda: set(seen().values()) == {expected}, lambda: f"{expected} in {seen()}")
+    cluster.power_off(lost)
+    if heir is not None:
+        assert cluster.wait_up("web", after=lost) == heir
+        return
+    def is_down():
+        return all(cluster.owner("web", name) is None for name in cluster.running())
+    cluster.wait_for(is_down, "the role is down")
+    assert cluster.holds_for(3 * cluster.promise, is_down)
 
 
 def standby(cluster, name, *role):
@@ -65,6 +96,9 @@ def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
     assert standby(cluster, "beta") == standby(cluster, "alpha", "web") == (0, "ready")
     assert standby(cluster, "w1") == (1, "not ready: no role lists this host")
     assert cluster.command("beta", "standby", "nothing")[0] == 2
+    cut(cluster, "beta", "w1")
+    cluster.wait_for(lambda: screens(cluster, "w1", "alpha")[2:] == (True,) * 3, "w1 warns")
+    lose_as_forecast(cluster, "alpha", None, cluster.nodes)
 
 
 def test_a_full_disk_of_a_standby_is_shown_before_anything_is_written(make):
@@ -75,8 +109,34 @@ def test_a_full_disk_of_a_standby_is_shown_before_anything_is_written(make):
     cluster.fill_disk("beta")
     wait_shown(cluster, DEGRADED, "beta cannot write its state", ["alpha", "w1"])
     wait_shown(cluster, DEGRADED, "no space left", ["beta"])
+    code, out, err = cluster.command("alpha", "move", "web", "beta")
+    assert code == 1 and "disk" in out + err and cluster.owner("web") == "alpha", out + err
     cluster.empty_disk("beta")
     wait_shown(cluster, 0)
+
+
+def test_a_standby_with_a_full_disk_takes_over_while_it_has_nothing_to_write(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    cluster.give_disk("beta")
+    cluster.boot()
+    wait_shown(cluster, 0)
+    cluster.fill_disk("beta")
+    wait_shown(cluster, DEGRADED, "beta cannot write its state", ["alpha", "w1"])
+    lose_as_forecast(cluster, "alpha", "beta")
+
+
+@pytest.mark.parametrize("nodes, heir", [(2, None), (3, "gamma")])
+def test_a_standby_whose_full_disk_has_missed_a_command_does_not_take_over(make, nodes, heir):
+    cluster = make(nodes=nodes, witnesses=1 if heir is None else 2, timing="lan",
+                   roles=[Role("web", VIP)])
+    cluster.give_disk("beta")
+    cluster.boot()
+    cluster.fill_disk("beta")
+    cluster.must("alpha", "stop", "web")
+    cluster.must("alpha", "start", "web")
+    cluster.wait_up_on_best("web", "alpha")
+    wait_reason(cluster, "beta", "disk-not-writable", "cannot write its state")
+    lose_as_forecast(cluster, "alpha", heir)
 
 
 def test_a_witness_that_can_only_be_read_is_shown_on_every_node(make, tmp_path):
@@ -87,6 +147,42 @@ def test_a_witness_that_can_only_be_read_is_shown_on_every_node(make, tmp_path):
     assert share.health("alpha") == "read-only" and share.health("beta") == "good"
     set_share(share, "alpha", "rw")
     wait_shown(share.cluster, 0)
+
+
+@pytest.mark.parametrize("lost", ["alpha", "beta"])
+def test_with_a_witness_that_can_only_be_read_the_loss_of_a_node_is_an_outage(make, tmp_path, lost):
+    share = Share(make, tmp_path / "share", Directory)
+    for name in share.cluster.nodes:
+        set_share(share, name, "ro")
+    lose_as_forecast(share.cluster, lost, None)
+
+
+def test_a_standby_that_can_write_to_the_witness_takes_over(make, tmp_path):
+    share = Share(make, tmp_path / "share", Directory)
+    set_share(share, "alpha", "ro")
+    wait_shown(share.cluster, DEGRADED, "alpha cannot write to share")
+    for name in share.cluster.nodes:
+        assert "web: alpha -> beta" in share.cluster.must(name, "what-if", "alpha")
+    share.cluster.power_off("alpha")
+    share.cluster.wait_up("web", "beta")
+
+
+def test_no_takeover_is_promised_beyond_failover_limit(make):
+    cluster = make(nodes=3, witnesses=2, timing="lan",
+                   roles=[Role("web", VIP, failover_limit="1/1h")]).boot()
+    lose_as_forecast(cluster, "alpha", "beta")
+    wait_reason(cluster, "gamma", "failover-limit")
+    lose_as_forecast(cluster, "beta", None)
+
+
+def test_no_takeover_is_promised_with_a_fence_agent_that_fails(make, tmp_path):
+    (tmp_path / "mode").write_text("fail")
+    cluster = make(timing="lan", roles=[Role("web", VIP, fence="before-takeover")], sections={
+        ("fence", name): {"agent": pathlib.Path(__file__).with_name("agent.sh"), "plug": name,
+                          "place": tmp_path, "early_status": "yes"}
+        for name in ("alpha", "beta")}).boot()
+    wait_reason(cluster, "beta", "cannot-fence")
+    lose_as_forecast(cluster, "alpha", None)
 
 
 def differing(make, tmp_path, **contents):
@@ -106,16 +202,36 @@ def differing(make, tmp_path, **contents):
 def test_a_node_that_differs_in_a_match_is_the_last_resort(make, tmp_path):
     cluster = differing(make, tmp_path, alpha="new", beta="old")
     wait_reason(cluster, "beta", "last-resort", "does not agree with alpha")
-    cluster.power_off("alpha")
-    cluster.wait_up("web", "beta")
+    lose_as_forecast(cluster, "alpha", "beta")
 
 
 def test_a_node_that_differs_goes_before_one_that_lacks_the_file(make, tmp_path):
     cluster = differing(make, tmp_path, alpha="new", beta=None, gamma="old")
     wait_reason(cluster, "gamma", "last-resort")
     wait_reason(cluster, "beta", "resource-unfit", "match keys")
-    cluster.power_off("alpha")
-    cluster.wait_up("web", "gamma")
+    lose_as_forecast(cluster, "alpha", "gamma")
+
+
+def test_a_node_that_agrees_with_the_owner_goes_before_two_that_agree_otherwise(make, tmp_path):
+    cluster = differing(make, tmp_path, alpha="new", beta="old", gamma="old", delta="new")
+    wait_reason(cluster, "gamma", "last-resort")
+    lose_as_forecast(cluster, "alpha", "delta")
+
+
+def test_two_nodes_that_each_lack_another_file_do_not_wait_for_each_other(make, tmp_path):
+    place = tmp_path / "etc"
+    place.mkdir()
+    cluster = make(nodes=3, witnesses=0, timing="lan", roles=[Role("web", VIP)], sections={
+        ("match", file): {"role": "web", "file": place / file, "on_mismatch": "not_ready"}
+        for file in "ab"})
+    give_place(cluster, place)
+    for name, files in (("alpha", "ab"), ("beta", "a"), ("gamma", "b")):
+        for file in files:
+            (cluster.members[name].directory / "etc" / file).write_text("same")
+    cluster.boot()
+    for name in ("beta", "gamma"):
+        wait_reason(cluster, name, "last-resort")
+    lose_as_forecast(cluster, "alpha", "beta")
 
 
 @pytest.mark.ci
@@ -141,8 +257,6 @@ echo "error: an earlier line"; echo "the replica is 3 hours behind"; exit 1
     assert standby(cluster, "beta") == (1, "not ready for web: db: the replica is 3 hours behind")
     assert cluster.command("alpha", "move", "web", "beta")[0] == 1
     assert cluster.owner("web") == "alpha", "an owner does not run the command"
-    cluster.power_off("alpha")
-    cluster.wait_for(lambda: cluster.status("beta").owner("web") is None, "alpha is missed")
-    assert cluster.holds_for(3 * cluster.promise, lambda: cluster.owner("web") is None)
+    lose_as_forecast(cluster, "alpha", None)
     (tmp_path / "behind.beta").unlink()
     cluster.wait_up("web", "beta")
