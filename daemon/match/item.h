@@ -47,6 +47,8 @@ struct match_item {
 
 	/* As of the last judgement; sets of places in the nodes of the role. */
 	struct match_verdict verdict;
+	uint16_t agreed; /* with the last owner; valid before `agreed_until` */
+	struct instant agreed_until;
 	struct {
 		uint16_t nodes;
 		struct instant since, logged;

@@ -12,6 +12,10 @@
 /* A certificate that is about to end is in the log once a day. */
 static const struct span REMIND = {24 * 3600 * 1000000000LL};
 
+/* Long enough for a takeover. Not for ever: a node that restarts has forgotten the owner, and two
+ * nodes that compare differently could yield to each other. */
+enum { REMEMBERED_PROMISES = 4 };
+
 struct scene {
 	struct match_node nodes[MEMBERS_MAX];
 	uint8_t count, owner, self; /* `count`: none of them */
@@ -33,10 +37,28 @@ static bool is_fit(const struct candidate_view *candidate, const struct role_vie
 	           : candidate_is_ready(candidate);
 }
 
+/* The nodes that fail another binding match of the same role. No node yields to those, or two
+ * could yield to each other. */
+static uint16_t failing_others(const struct matcher *matcher, uint8_t match)
+{
+	uint16_t nodes = 0;
+
+	for (uint8_t i = 0; i < matcher->count; i++) {
+		const struct match_item *other = &matcher->items[i];
+
+		if (i != match && other->match->binds &&
+		    other->match->role == matcher->items[match].match->role)
+			nodes |=
+			    other->verdict.odd | other->verdict.missing | other->verdict.unreadable;
+	}
+	return nodes;
+}
+
 static void survey(const struct matcher *matcher, uint8_t match, struct instant now,
                    struct scene *scene)
 {
 	const struct setup *setup = &matcher->settings.config->setup;
+	const uint16_t failing = failing_others(matcher, match);
 	struct role_view view;
 
 	member_view_role(matcher->settings.member, matcher->items[match].match->role, now, &view);
@@ -51,7 +73,8 @@ static void survey(const struct matcher *matcher, uint8_t match, struct instant 
 		    .id = setup->members[member].id,
 		    .report =
 			candidate->reachable ? matcher_report(matcher, match, member, now) : NULL,
-		    .is_fit = is_fit(candidate, &view),
+		    .is_fit = is_fit(candidate, &view) &&
+		              (member == view.owner || (failing >> i & 1) == 0),
 		};
 		if (member == view.owner)
 			scene->owner = i;
@@ -273,6 +296,30 @@ static void tell_fitness(struct matcher *matcher, char why[ROLES_MAX][BINDING_WH
 	}
 }
 
+static bool has_read(const struct scene *scene, uint8_t node)
+{
+	return node < scene->count && scene->nodes[node].report != NULL &&
+	       scene->nodes[node].report->state == MATCH_READ;
+}
+
+/* The nodes are compared with the owner, and during a takeover with one that agreed with it. */
+static void compare(const struct matcher *matcher, struct match_item *item,
+                    const struct scene *scene, struct instant now)
+{
+	const struct span promise = timing_promise(matcher->settings.config->setup.timing);
+	const uint16_t agreed = instant_before(now, item->agreed_until) ? item->agreed : 0;
+	uint8_t reference = scene->owner;
+
+	for (uint8_t i = 0; i < scene->count && !has_read(scene, reference); i++)
+		if ((agreed >> i & 1) != 0)
+			reference = i;
+	item->verdict = match_judge(scene->nodes, scene->count, reference, item->match->differs);
+	if (!has_read(scene, scene->owner))
+		return;
+	item->agreed = item->verdict.good;
+	item->agreed_until = instant_plus(now, span_times(promise, REMEMBERED_PROMISES));
+}
+
 void matcher_judge(struct matcher *matcher, struct instant now)
 {
 	char why[ROLES_MAX][BINDING_WHY_BYTES] = {{0}};
@@ -284,8 +331,7 @@ void matcher_judge(struct matcher *matcher, struct instant now)
 
 		matcher_make_report(matcher, item, now);
 		survey(matcher, i, now, &scene);
-		item->verdict =
-		    match_judge(scene.nodes, scene.count, scene.owner, item->match->differs);
+		compare(matcher, item, &scene, now);
 		note_troubles(matcher, i, &scene, now);
 		find_reason(matcher, i, &scene, why[item->match->role]);
 		if (is_outranked(item, scene))
