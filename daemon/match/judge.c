@@ -29,9 +29,16 @@ static const struct setup_role *role_of(const struct matcher *matcher, uint8_t m
 }
 
 /* An owner that is heard keeps the role, whatever speaks against it as a candidate. A node that
- * yields stops doing so once the others agree with it. */
-static bool is_fit(const struct candidate_view *candidate, const struct role_view *view)
+ * yields stops doing so once the others agree with it, and one that abstains does so briefly. */
+static bool is_fit(const struct matcher *matcher, const struct candidate_view *candidate,
+                   const struct role_view *view, struct instant now)
 {
+	struct peer_view peer;
+
+	if (candidate->unfit == UNFIT_MUTE && candidate->member != view->owner) {
+		member_view_peer(matcher->settings.member, candidate->member, now, &peer);
+		return candidate->reachable && peer.abstaining;
+	}
 	return candidate->member == view->owner || candidate->unfit == UNFIT_YIELDS
 	           ? candidate->reachable
 	           : candidate_is_ready(candidate);
@@ -73,7 +80,7 @@ static void survey(const struct matcher *matcher, uint8_t match, struct instant 
 		    .id = setup->members[member].id,
 		    .report =
 			candidate->reachable ? matcher_report(matcher, match, member, now) : NULL,
-		    .is_fit = is_fit(candidate, &view) &&
+		    .is_fit = is_fit(matcher, candidate, &view, now) &&
 		              (member == view.owner || (failing >> i & 1) == 0),
 		};
 		if (member == view.owner)
