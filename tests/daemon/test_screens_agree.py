@@ -123,6 +123,17 @@ def test_a_maintenance_degrades_every_member(cluster, webs, name):
     all_measure(webs, series, "0")
 
 
+def test_a_state_that_cannot_be_written_is_in_the_metrics_of_every_member(cluster, webs):
+    begin(cluster, "app")
+    series, state = 'failoverd_member_disk_fails{member="beta"}', cluster.beta.path / "state"
+    state.rename(cluster.path / "away")
+    all_exit(cluster, DEGRADED)
+    all_measure(webs, series, "1")
+    (cluster.path / "away").rename(state)
+    all_exit(cluster, DONE)
+    all_measure(webs, series, "0")
+
+
 def test_every_member_says_when_a_failed_role_is_retried(cluster):
     begin(cluster, "data", flag(cluster, "data"))
     (cluster.path / "data.broken").touch()
