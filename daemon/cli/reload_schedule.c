@@ -81,7 +81,7 @@ static void observe_role(struct schedule *s, uint8_t r, const cJSON *status)
 	s->stickiness.claimed |= role_bit(r);
 	if (!view_equals(report_of(seen, view_text(seen, "owner", "")), "phase", "down"))
 		s->stickiness.up |= role_bit(r);
-	s->stickiness.pinned |= cJSON_IsObject(view_get(seen, "maintenance")) ? role_bit(r) : 0;
+	s->stickiness.pinned |= view_in_maintenance(seen) ? role_bit(r) : 0;
 }
 
 void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
@@ -123,8 +123,12 @@ bool reload_schedule_stops(const struct reload_schedule *made, uint8_t r)
 
 bool reload_schedule_strands(const struct reload_schedule *made, uint8_t r)
 {
+	const cJSON *seen = role_seen(made, r);
+
+	/* Also while one of its resources is stopped by hand. */
 	return made->schedule.nodes[r] == NO_MEMBER && reload_schedule_stops(made, r) &&
-	       view_equals(role_seen(made, r), "phase", "up");
+	       (view_equals(seen, "phase", "up") ||
+	        view_equals(report_of(seen, view_text(seen, "owner", "")), "phase", "up"));
 }
 
 void reload_schedule_warn(const struct reload_schedule *made, uint8_t r, struct buffer *out)

@@ -115,6 +115,18 @@ const char *view_missing(const cJSON *role)
 	return view_text(role, "missing", NULL);
 }
 
+bool view_in_maintenance(const cJSON *role)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, view_get(role, "resources"))
+	{
+		if (view_number(resource, "maintenance_ms") > 0)
+			return true;
+	}
+	return view_number(role, "maintenance_ms") > 0;
+}
+
 const cJSON *view_named(const cJSON *list, const char *name)
 {
 	const cJSON *item;

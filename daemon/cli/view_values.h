@@ -30,5 +30,7 @@ void view_store(const cJSON *member, char *out, unsigned size);
 /* The name of the first critical resource that is not up on the owner, borrowed from the object of
  * a role or from a line of `follow`; NULL: there is none. */
 const char *view_missing(const cJSON *role);
+/* Whether the role, or one of its resources, is in maintenance. */
+bool view_in_maintenance(const cJSON *role);
 /* The one object of an array whose `name` is this; NULL: there is none. */
 const cJSON *view_named(const cJSON *list, const char *name);

@@ -94,14 +94,7 @@ static bool role_is_up(const struct sample *sample)
 
 static bool is_in_maintenance(const struct sample *sample)
 {
-	const cJSON *resource;
-
-	cJSON_ArrayForEach(resource, view_get(sample->object, "resources"))
-	{
-		if (view_number(resource, "maintenance_ms") > 0)
-			return true;
-	}
-	return view_number(sample->object, "maintenance_ms") > 0;
+	return view_in_maintenance(sample->object);
 }
 
 static bool cannot_store(const struct sample *sample)

@@ -232,6 +232,20 @@ def test_a_dry_run_of_a_reload_names_the_one_role_that_has_to_leave(make, import
     cluster.wait_for(lambda: owners(cluster) == {important: A, leaves: B}, "it comes true")
 
 
+def test_a_dry_run_of_a_reload_leaves_a_role_in_maintenance_where_it_is(make):
+    cluster = boot(make, *(role(name, A, B, priority=int(name == "db")) for name in ("db", "web")))
+    cluster.must(A, "maintenance", "web")
+    cluster.roles[1].settings["never_with"] = "db"
+    cluster.write_configuration()
+
+    plan = cluster.must(A, "reload", "--dry-run")
+
+    assert "role web: kept" in plan and "role db: moves away" in plan, plan
+    for name in (C, B, A):
+        cluster.must(name, "reload")
+    cluster.wait_for(lambda: owners(cluster) == {"web": A, "db": B}, "it comes true")
+
+
 def test_a_reload_names_a_role_that_it_displaces_on_another_node(make):
     cluster = boot(make, role("db", A, B, priority=1), role("test", B), beta=1)
     cluster.roles[0].nodes = [B]
