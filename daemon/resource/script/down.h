@@ -58,7 +58,8 @@ struct script {
 	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
 	bool is_observed;    /* it has failed, and `status` only observes it */
 	unsigned late;       /* how often in a row it was late while it is up */
-	struct instant seen_up_at; /* by `start` or `status` */
+	struct instant asked_at;   /* when the last `status` began */
+	struct instant seen_up_at; /* the same of the last that succeeded, or the end of `start` */
 	bool stop_failed;
 	bool ends_in_time; /* whatever `stop` takes: what is up can be killed */
 	bool stop_was_killed;

@@ -55,7 +55,7 @@ static void come_here(struct script *script)
 		resource->first_status_at =
 		    instant_plus(platform_now(), resource_times(resource).interval);
 	script->late = 0;
-	script->seen_up_at = platform_now();
+	script->seen_up_at = script->asked_at = platform_now();
 	script->is_status_late = script->is_observed = false;
 	watch_on(script);
 }
@@ -182,7 +182,7 @@ static void status_ended(struct script *script, const char *problem)
 		return;
 	script->late = 0;
 	if (problem == NULL) {
-		script->seen_up_at = platform_now();
+		script->seen_up_at = script->asked_at;
 		script->is_observed = false;
 		resource_observe(script->resource, true);
 		watch_on(script);
@@ -260,6 +260,7 @@ static void ask_status(struct script *script)
 		dialect_of(script)->observer(script->resource, &observer);
 		status->instead = &observer;
 	}
+	script->asked_at = platform_now();
 	const enum code code = run(script, COMMAND_STATUS, &error);
 	status->instead = NULL;
 	if (code != CODE_OK)
