@@ -221,6 +221,8 @@ void journal_resource(struct journal *journal, const struct config *config,
 		journal_add_number(&entry, kinds[change->kind].span, change->took.ns / 1000000);
 	if (change->unchecked.ns > 0)
 		journal_add_number(&entry, "interval_ms", change->unchecked.ns / 1000000);
+	if (change->failure != 0)
+		journal_add_number(&entry, "failure", change->failure);
 	if (change->is_optional)
 		journal_add_number(&entry, "optional", 1);
 	if (change->reason != NULL)

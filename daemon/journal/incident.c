@@ -74,6 +74,46 @@ const struct journal_entry *incident_next(const struct incident *incident, size_
 	return NULL;
 }
 
+static bool is_same_failure(const struct journal_entry *a, const struct journal_entry *b)
+{
+	return a->incarnation == b->incarnation &&
+	       journal_number(a, "failure") == journal_number(b, "failure");
+}
+
+/* Only the roles that wait for a start of a shared resource record its failure. */
+static bool is_shared_attempt(const struct incident *incident, size_t index)
+{
+	const struct journal_entry *entry = &incident->entries[index];
+	const struct journal_entry *acquired =
+	    incident_last(incident, index, (struct wanted_entry){"acquired", NULL, NULL});
+	const struct journal_entry *released =
+	    incident_last(incident, index, (struct wanted_entry){"released", entry->member, NULL});
+	bool is_used = false;
+	if (strcmp(entry->member, acquired != NULL ? acquired->member : incident->from) != 0 ||
+	    (released != NULL && (acquired == NULL || released > acquired)))
+		return false;
+	for (size_t i = incident->first; i < incident->end; i++) {
+		const struct journal_entry *other = &incident->entries[i];
+		const bool is_own = strcmp(other->role, incident->role) == 0;
+		if (strcmp(other->resource, entry->resource) != 0)
+			continue;
+		if ((is_own || i < index) && strcmp(other->member, entry->member) == 0 &&
+		    is_same_failure(other, entry))
+			return false;
+		is_used |= is_own;
+	}
+	return is_used;
+}
+
+bool incident_is_attempt(const struct incident *incident, size_t index)
+{
+	const struct journal_entry *entry = &incident->entries[index];
+	if (index <= incident->sign || index >= incident->end || !entry_is_failure(entry))
+		return false;
+	return strcmp(entry->role, incident->role) == 0 ||
+	       (journal_number(entry, "failure") != 0 && is_shared_attempt(incident, index));
+}
+
 static const struct journal_entry *oldest_of(const struct incident *incident, const char *member)
 {
 	for (size_t i = 0; i < incident->count; i++)

@@ -74,6 +74,8 @@ const struct journal_entry *incident_last(const struct incident *incident, size_
 /* The first one from `from` on, up to the end of the journals. */
 const struct journal_entry *incident_next(const struct incident *incident, size_t from,
                                           struct wanted_entry wanted);
+/* Whether that entry is a failed start, of this role or of a resource that it shares. */
+bool incident_is_attempt(const struct incident *incident, size_t index);
 bool incident_has_journal(const struct incident *incident, const char *member);
 /* Whether older entries of the member are missing, up to and including that index. */
 bool incident_is_cut(const struct incident *incident, const char *member, size_t index);

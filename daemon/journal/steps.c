@@ -132,7 +132,7 @@ static bool is_told(const struct incident *incident, const struct steps *steps, 
 	const bool is_role = strcmp(entry->role, incident->role) == 0;
 	const struct told *row = told, *end = told + sizeof told / sizeof told[0];
 	if (!is_role && entry->role[0] != '\0')
-		return false;
+		return incident_is_attempt(incident, index);
 	while (row < end && !entry_is(entry, row->event))
 		row++;
 	if (row == end || (index >= incident->end && !is_epilogue(incident, entry)) ||

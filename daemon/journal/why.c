@@ -154,7 +154,7 @@ static void write_attempts(const struct incident *incident, char *out)
 	for (size_t i = incident->sign + 1; i < incident->end; i++) {
 		const struct journal_entry *entry = &incident->entries[i];
 		struct place *place = places;
-		if (!entry_is_failure(entry) || strcmp(entry->role, incident->role) != 0)
+		if (!incident_is_attempt(incident, i))
 			continue;
 		while (place < places + PLACES_MAX && place->entry != NULL &&
 		       (strcmp(place->entry->member, entry->member) != 0 ||

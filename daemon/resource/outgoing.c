@@ -26,6 +26,7 @@ struct entry {
 	struct group group;
 	uint8_t role;
 	bool is_open, is_busy, is_down;
+	bool is_edited;   /* the file has changed or dropped it */
 	bool is_optional; /* as recorded, and in the file if that still has it */
 	/* Owned: the `stop` command of an earlier worker. It may finish, but its exit status is
 	 * lost, so the command is run again. NULL: there is none. */
@@ -279,6 +280,7 @@ static void proceed(void *context)
 		carry_out(entry);
 	}
 	stop_next(outgoing);
+	outgoing->events.stopping(outgoing->events.context);
 	const struct instant next = outgoing->has_news ? now : next_deadline(outgoing);
 	if (instant_before(next, INSTANT_NEVER))
 		timer_set(outgoing->alarm, instant_since(next, now));
@@ -318,6 +320,25 @@ struct resource *outgoing_next(struct outgoing *outgoing, size_t *at)
 			return &entry->resource;
 	}
 	return NULL;
+}
+
+const struct resource *outgoing_next_edited(struct outgoing *outgoing, size_t *at)
+{
+	const struct resource *resource = outgoing_next(outgoing, at);
+	while (resource != NULL && !outgoing->entries[*at - 1].is_edited)
+		resource = outgoing_next(outgoing, at);
+	return resource;
+}
+
+bool outgoing_interrupts(const struct outgoing *outgoing, uint8_t role, const char *name)
+{
+	for (size_t i = 0; outgoing != NULL && i < outgoing->count; i++) {
+		const struct entry *entry = &outgoing->entries[i];
+		if (!entry->is_optional && !is_waiting(entry) &&
+		    (entry->role == role || strcmp(entry->config.name, name) == 0))
+			return true;
+	}
+	return false;
 }
 
 bool outgoing_has_role(struct outgoing *outgoing, uint8_t role)
@@ -464,6 +485,7 @@ static enum code open_entry(struct entry *entry, const struct transition_step *s
 	enum group_found found;
 	entry->record = step->record;
 	entry->role = step->role;
+	entry->is_edited = step->fate == FATE_CHANGED || step->fate == FATE_DROPPED;
 	entry->is_optional = is_optional(site->config, step);
 	enum code code = define(entry, step, error);
 	if (code != CODE_OK)

@@ -17,6 +17,7 @@ struct outgoing_events {
 	/* Its `may_run` is set. `is_fatal`: its role cannot run until an operator acts. */
 	void (*stop_failed)(void *context, const struct resource *resource, bool is_fatal);
 	void (*stuck)(void *context, uint8_t role); /* as in struct runner_hooks */
+	void (*stopping)(void *context);            /* one may have begun to stop; from the loop */
 };
 
 /* Adopts those of the transition that are not kept; *outgoing stays NULL if there are none. They
@@ -35,7 +36,11 @@ void outgoing_release(struct outgoing *outgoing, uint8_t role, struct occasion o
 /* Walks through those that are not down; *at is 0 at first. NULL: there are no more. resource_role
  * tells the role of each. */
 struct resource *outgoing_next(struct outgoing *outgoing, size_t *at);
+/* The same for those that the configuration has changed or dropped. */
+const struct resource *outgoing_next_edited(struct outgoing *outgoing, size_t *at);
 bool outgoing_has_role(struct outgoing *outgoing, uint8_t role);
+/* Whether a critical one of the role, or of that name, has begun to stop. */
+bool outgoing_interrupts(const struct outgoing *outgoing, uint8_t role, const char *name);
 /* Whether the role must not start anything yet. One that is not critical holds it only until its
  * stop has failed. */
 bool outgoing_holds_role(struct outgoing *outgoing, uint8_t role);

@@ -117,8 +117,9 @@ struct resource {
 	struct span silent_for, unchecked_for;
 	/* It was not ready before this, as far as its probes show; 0: it has none. */
 	struct instant unready_at;
-	bool is_found_dead; /* by `adopt`, and that is about to be reported */
-	bool awaits_probe;  /* it was started, and its probes have not succeeded yet */
+	uint32_t shared_failures; /* numbers those of a shared one, as several roles record each */
+	bool is_found_dead;       /* by `adopt`, and that is about to be reported */
+	bool awaits_probe;        /* it was started, and its probes have not succeeded yet */
 	/* Borrowed; of an outgoing resource (outgoing.h), whose `config` was made from it. */
 	const struct leftover *recorded;
 	struct probing *probing; /* between it and its listener; NULL: it has no probes */

@@ -30,6 +30,8 @@ static void tell_change(const struct local_role *role, const struct resource *re
 	                                 .took = took,
 	                                 .is_optional = !slot->options.critical,
 	                                 .text = text};
+	if (kind == CHANGE_FAILED)
+		change.failure = shared_behind(resource)->shared_failures;
 	if (kind == CHANGE_UP && unready_at.ns != 0)
 		change.unchecked = instant_since(platform_now(), unready_at);
 	if (change.unchecked.ns > took.ns) /* a shared one was up before */

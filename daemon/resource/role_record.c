@@ -6,6 +6,7 @@
 #include "daemon/resource/role_record.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "daemon/resource/shared.h"
 
@@ -31,7 +32,7 @@ static bool has_failed(const struct local_role *role, uint8_t slot)
 }
 
 /* One that waits for its turn to stop still serves. One that a reload adds has never served, so
- * nothing is lost unless it replaces another. */
+ * nothing is lost until one that it replaces begins to stop. */
 static bool is_lost(const struct local_role *role, uint8_t index)
 {
 	const struct group_slot *slot = &role->group.slots[index];
@@ -46,7 +47,8 @@ static bool is_lost(const struct local_role *role, uint8_t index)
 	    role->group.phase == GROUP_STOPPING)
 		return false;
 	if (is_new)
-		return outgoing_has_role(role->site->outgoing, role->index);
+		return outgoing_interrupts(role->site->outgoing, role->index,
+		                           role->resources[index].config->name);
 	return slot->state != SLOT_UP && slot->state != SLOT_PENDING;
 }
 
@@ -59,17 +61,38 @@ static const char *leader_of(const struct local_role *role)
 	return "";
 }
 
+/* The name of a resource that a reload replaces or drops, and that the role has or had, or needs
+ * because it follows another role; NULL: there is none. */
+static const char *find_edited(const struct local_role *role)
+{
+	const struct setup *setup = &role->site->config->setup;
+	const struct resource *edited;
+	for (size_t at = 0; (edited = outgoing_next_edited(role->site->outgoing, &at)) != NULL;) {
+		const uint8_t other = resource_role(edited);
+		bool is_needed =
+		    other == role->index || transition_follows(setup, role->index, other);
+		for (uint8_t i = 0; i < role->group.count; i++)
+			is_needed |=
+			    strcmp(role->resources[i].config->name, edited->config->name) == 0;
+		if (is_needed)
+			return edited->config->name;
+	}
+	return NULL;
+}
+
 /* Why a resource that has not failed is stopped: sets the reason, and returns it in words that
  * *name completes. */
 static const char *explain_stop(const struct local_role *role, uint8_t slot, const char **reason,
                                 const char **name)
 {
 	const struct group *group = &role->group;
+	const char *edited = find_edited(role);
 	const struct {
 		bool applies;
 		const char *reason, *words, *name;
 	} stops[] = {
 	    {!group_is_active(group), "release", "the release of ", name_of(role)},
+	    {edited != NULL, "reload", "a reload that changes ", edited},
 	    {group->is_suspended, "leader", "a restart of ", leader_of(role)},
 	    {group->awaited != 0, "restart", "a restart of ", name_of(role)},
 	    {group->slots[slot].cause == GROUP_NO_SLOT, "shared", "a restart in another role", ""},

@@ -20,6 +20,7 @@
 #include "daemon/resource/role_acts.h"
 #include "daemon/resource/role_command.h"
 #include "daemon/resource/role_followers.h"
+#include "daemon/resource/role_record.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/shared.h"
 #include "daemon/resource/vip/address_lifetime.h"
@@ -183,6 +184,13 @@ static void on_outgoing_gone(void *context)
 	resume_all(context);
 }
 
+static void on_outgoing_stopping(void *context)
+{
+	struct runner *runner = context;
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		role_record_service(&runner->roles[i]);
+}
+
 static void on_outgoing_failed(void *context, const struct resource *resource, bool is_fatal)
 {
 	struct runner *runner = context;
@@ -222,7 +230,7 @@ enum code runner_review(struct runner *runner, const uint64_t *adopted, struct e
 	const struct cleaning cleaning = {
 	    .asked = &asked, .config = site->config, .site = site->resources};
 	const struct outgoing_events events = {runner, on_outgoing_gone, on_outgoing_failed,
-	                                       on_outgoing_stuck};
+	                                       on_outgoing_stuck, on_outgoing_stopping};
 	struct transition transition;
 	assert(site->outgoing == NULL);
 	enum code code = transition_make(&transition, &cleaning, error);

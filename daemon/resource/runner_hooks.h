@@ -31,6 +31,7 @@ struct resource_change {
 	struct span took; /* the start, the stop, or the silence that a probe found; 0: unknown */
 	/* Where a check found the change: the time between the two checks that enclose it. */
 	struct span unchecked;
+	uint32_t failure;   /* the number of a failure of a shared resource; else 0 */
 	bool is_optional;   /* the role is up without the resource */
 	const char *reason; /* one word; may be NULL */
 	const char *text;   /* for people */

@@ -102,6 +102,7 @@ static void hear_report(struct resource *behind, enum group_report report)
 		if (shared->state != IS_STARTING && shared->state != IS_UP)
 			return;
 		shared->state = IS_BROKEN;
+		behind->shared_failures++;
 		answer(shared, WANT_START, WANT_NOTHING, report);
 		answer(shared, WANT_UP, WANT_REMAINS, report);
 		return;

@@ -216,6 +216,19 @@ static const struct story {
 	.more = "",
     },
     {
+	/* Both roles record the first two failures of what they share, and only api the third. */
+	.lines = {UP_ON_ALPHA, "5000 alpha resource-failed 1 resource=db failure=1",
+                  "5000 alpha interrupted 1 reason=failed",
+                  "5000 alpha resource-failed 1 role=api resource=db failure=1",
+                  "5200 alpha resource-failed 1 role=api resource=db failure=2",
+                  "5200 alpha resource-failed 1 resource=db failure=2",
+                  "5300 alpha resource-failed 1 role=api resource=db failure=3",
+                  "5310 alpha resource-failed 1 role=api resource=other failure=1",
+                  "5320 beta resource-failed 1 role=job resource=db failure=7",
+                  "5500 alpha restored 1"},
+	.attempts = "2 attempts to start it failed: db on alpha (2 times).",
+    },
+    {
 	/* The journal of beta begins in the middle of an attempt. */
 	.lines = {SEEN_ON_BETA, "20 beta released 1 seq=900", "5000 alpha acquired 2",
                   "5009 alpha up 2"},
@@ -235,6 +248,8 @@ static void set_field(struct journal_entry *entry, const char *key, const char *
 		journal_set(entry->asked_on, sizeof entry->asked_on, value);
 	else if (strcmp(key, "resource") == 0)
 		journal_set(entry->resource, sizeof entry->resource, value);
+	else if (strcmp(key, "role") == 0)
+		journal_set(entry->role, sizeof entry->role, value);
 	else if (strcmp(key, "seq") == 0)
 		entry->sequence = strtol(value, NULL, 10);
 	else
