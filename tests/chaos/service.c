@@ -15,6 +15,8 @@
  *
  * A line of PLACE/events is "SECONDS EVENT COPY DETAIL COPY...". Copies change and lines are
  * written under one lock, so the order of the lines is the order of the events.
+ *
+ * A file PLACE/doomed-RESOURCE makes as many starts fail as it has bytes, each with a note.
  */
 #include <dirent.h>
 #include <fcntl.h>
@@ -24,6 +26,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -135,11 +138,26 @@ static int end(struct service *service)
 	return 0;
 }
 
+static bool fails_to_start(struct service *service)
+{
+	char path[PATH_BYTES];
+	struct stat doomed;
+
+	snprintf(path, sizeof path, "../doomed-%s", variable("FAILOVERD_RESOURCE"));
+	if (stat(path, &doomed) != 0 || doomed.st_size == 0)
+		return false;
+	require(truncate(path, doomed.st_size - 1) == 0, path);
+	record(service, "note", "start-failed");
+	return true;
+}
+
 static int run(struct service *service)
 {
 	const struct timespec delay = span_of(service->start_ms);
 	sigset_t all;
 
+	if (fails_to_start(service))
+		return 1;
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);
 	lock(service);
@@ -166,6 +184,8 @@ static int start(struct service *service)
 {
 	const struct timespec delay = span_of(service->start_ms);
 
+	if (fails_to_start(service))
+		return 1;
 	lock(service);
 	close(create(service->copy));
 	record_and_unlock(service, "start", variable("FAILOVERD_ROLE"));
