@@ -82,20 +82,29 @@ static void find_broken_link(const struct forecast *f, uint16_t listed, uint16_t
 }
 
 /* Each node reads the passive witness at its own pace, so no rank decides who sees first that the
- * vote of a lost owner has run out there. And the vote for a fenced role does not run out at all: a
- * voter that misses the release by a living owner keeps it. Both take a broken link. */
-static bool needs_links_of_owner(const struct forecast *f, uint8_t r, uint16_t down)
+ * vote of a lost owner has run out there. An owner renews that vote only if a link is broken. */
+static bool may_race_for_witness(const struct forecast *f, uint8_t r)
+{
+	const struct member *m = f->member;
+	const uint8_t witness = setup_passive(m->setup);
+	const uint16_t ready = f->schedule.candidates[r].ready;
+	return witness != NO_MEMBER && (ready & (ready - 1)) != 0 &&
+	       m->peers[witness].roles[r].report.holder == m->setup->members[f->roles[r].owner].id;
+}
+
+/* An owner that lives on without a majority, which another node has, releases the role at its own
+ * time. A voter that misses that keeps its vote, in the case of a fenced role for good. */
+static void find_lost_voter(const struct forecast *f, uint8_t r, uint16_t down,
+                            struct forecast_role *out)
 {
 	const struct member *m = f->member;
 	const struct forecast_role *role = &f->roles[r];
-	const uint8_t witness = setup_passive(m->setup);
 	const uint16_t ready = f->schedule.candidates[r].ready;
-	if (role->owner == NO_MEMBER || role->next == NO_MEMBER || role->next == role->owner)
-		return false;
-	if (!has(down, role->owner))
-		return m->setup->roles[r].fences;
-	return witness != NO_MEMBER && (ready & (ready - 1)) != 0 &&
-	       m->peers[witness].roles[r].report.holder == m->setup->members[role->owner].id;
+	if (ready == 0 || readiness_to_keep(m, r, role->owner, down, f->now) == READY)
+		return;
+	const uint8_t other = (uint8_t)__builtin_ctz(ready);
+	const unsigned lost = m->peers[other].votes & ~m->peers[role->owner].votes;
+	doubt(out, role->owner, lost == 0 ? other : (uint8_t)__builtin_ctz(lost));
 }
 
 static void find_broken_link_of(const struct forecast *f, uint8_t owner, struct forecast_role *out)
@@ -124,8 +133,10 @@ static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool 
 		listed |= listed_nodes(&s->setup->roles[r]);
 		deciding |= s->candidates[r].ready | member_bit(role->next);
 		deciding |= is_takeover ? 0 : member_bit(role->owner);
-		if (needs_links_of_owner(f, r, down))
+		if (has(down, role->owner) && may_race_for_witness(f, r))
 			find_broken_link_of(f, role->owner, &verdict);
+		if (is_takeover && role->owner != NO_MEMBER && !has(down, role->owner))
+			find_lost_voter(f, r, down, &verdict);
 		if (role->owner == NO_MEMBER)
 			gone = 0; /* a hidden node may have it, and lose it */
 		if (role->owner == NO_MEMBER || role->next != role->owner)
@@ -362,7 +373,9 @@ static bool is_by_design(const struct forecast *f, uint8_t r, uint8_t failed)
 	const struct setup *setup = f->schedule.setup;
 	const uint16_t others = listed_nodes(&setup->roles[r]) & (uint16_t)~member_bit(failed);
 	const uint8_t leader = scheduler_leader(setup, r);
-	if (others == 0 || (leader != ROLES_MAX && f->roles[leader].next == NO_MEMBER))
+	if (others == 0)
+		return true;
+	if (leader != ROLES_MAX && f->roles[leader].next == NO_MEMBER && !f->roles[r].is_uncertain)
 		return true;
 	if (failed == f->roles[r].owner && awaits_other_system(f, r, others))
 		return true;

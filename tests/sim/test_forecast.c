@@ -240,6 +240,7 @@ static void damage(struct trial *t)
 		disk_fill(world, h, true);
 	} else if (kind == 6) {
 		world->store.refuses |= rng_chance(rng, 500) ? UINT16_MAX : member_bit(h);
+		t->has_cuts = true;
 	} else if (kind <= 8) {
 		host_crash(world, h, true, false);
 	} else if (kind == 9 && is_node) {
@@ -523,6 +524,9 @@ static void try_world(struct trial *t)
 	for (t->moment = 0; t->moment < MOMENTS; t->moment++) {
 		const int64_t extra = rng_between(&t->run.rng, 0, TIMING.lease.ns);
 		t->totals->moments++;
+		/* A passive witness in reserve is read once a second, at any lease. */
+		if (plan.members[plan.member_count - 1].is_passive)
+			advance(t, 1000 * MS);
 		for (unsigned i = 0; i < STEADY_TRIES / 4 && has_open_command(t->world); i++)
 			advance(t, TIMING.heartbeat.ns);
 		if (settle(t, 2 * TIMING.lease.ns + extra) && !has_open_command(t->world) &&
@@ -531,9 +535,6 @@ static void try_world(struct trial *t)
 		else
 			t->totals->restless++;
 		damage(t);
-		/* A passive witness in reserve is read once a second, at any lease. */
-		if (plan.members[plan.member_count - 1].is_passive)
-			advance(t, 1000 * MS);
 	}
 }
 
