@@ -71,10 +71,12 @@ static bool others_claim(struct step *step, uint8_t r)
 	const struct member *m = step->m;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer_role_report *peer_role = &m->peers[p].roles[r];
+		if (peer_role->report.claim == CLAIM_NONE)
+			continue;
 		if (is_awaited(m, r, p, step->now))
 			return true;
 		if (p == m->setup->self || !peer_role->known || !peer_role->report.is_candidate ||
-		    peer_role->report.claim == CLAIM_NONE || m->peers[p].leaving)
+		    m->peers[p].leaving)
 			continue;
 		/* One that was overtaken holds nobody's vote any more, and for how long it says so
 		 * nobody knows. */

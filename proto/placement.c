@@ -45,7 +45,7 @@ uint64_t placement_earlier(const struct member *m, uint8_t r)
 	return earlier;
 }
 
-static enum claim_state claim_at(const struct member *m, uint8_t r, uint8_t member)
+static inline enum claim_state claim_at(const struct member *m, uint8_t r, uint8_t member)
 {
 	const struct peer_role_report *heard = &m->peers[member].roles[r];
 	if (member == m->setup->self)
@@ -151,12 +151,14 @@ struct constraint placement_forbids(const struct member *m, uint8_t r, uint8_t m
 		return (struct constraint){CONSTRAINT_NONE, 0};
 	struct stickiness stickiness = {0};
 	uint64_t rivals = 0;
-	for (uint8_t o = 0; o < setup->role_count; o++) {
-		if (!competes(m, r, o, member))
-			continue;
-		rivals |= role_bit(o);
-		placement_add_stickiness(m, o, member, &stickiness);
-	}
+	for (uint8_t o = 0; o < setup->role_count; o++)
+		if (claim_at(m, o, member) != CLAIM_NONE && competes(m, r, o, member))
+			rivals |= role_bit(o);
+	if (scheduler_all_fit(setup, member, rivals | role_bit(r)))
+		return (struct constraint){CONSTRAINT_NONE, 0};
+	for (uint8_t o = 0; o < setup->role_count; o++)
+		if ((rivals & role_bit(o)) != 0)
+			placement_add_stickiness(m, o, member, &stickiness);
 	if ((rivals & role_bit(r)) == 0 && placement_is_broken(m, r, member))
 		return conflict_with_all(m, r, member, rivals, stickiness);
 	return scheduler_conflict(setup, m->order, &stickiness, member, rivals, r);

@@ -120,17 +120,22 @@ struct contention {
 	uint8_t node;
 };
 
-static bool all_fit(const struct contention *c, uint64_t roles)
+bool scheduler_all_fit(const struct setup *setup, uint8_t node, uint64_t roles)
 {
-	const unsigned capacity = c->setup->members[c->node].capacity;
+	const unsigned capacity = setup->members[node].capacity;
 	unsigned load = 0;
 	for (uint64_t left = roles; left != 0; left &= left - 1) {
-		const struct setup_role *role = &c->setup->roles[first(left)];
+		const struct setup_role *role = &setup->roles[first(left)];
 		if ((role->never_with & roles) != 0 || (role->with & ~roles) != 0)
 			return false;
 		load += setup_role_load(role);
 	}
 	return capacity == 0 || load <= capacity;
+}
+
+static bool all_fit(const struct contention *c, uint64_t roles)
+{
+	return scheduler_all_fit(c->setup, c->node, roles);
 }
 
 /* A follower never ranks above its leader, which it needs. */

@@ -78,6 +78,8 @@ uint64_t scheduler_scope(const struct setup *setup, uint8_t role);
  * each leader before its followers, and otherwise as in the file. */
 void scheduler_order(const struct setup *setup, uint8_t order[ROLES_MAX]);
 
+/* Whether all of `roles` can be on `node` together. */
+bool scheduler_all_fit(const struct setup *setup, uint8_t node, uint64_t roles);
 /* What keeps `role` from `node` if all of `roles` want to be there, too. */
 struct constraint scheduler_conflict(const struct setup *setup, const uint8_t *order,
                                      const struct stickiness *stickiness, uint8_t node,
