@@ -7,7 +7,8 @@
 #include "tests/sim/constraints.h"
 
 /* From so many roles on a heartbeat of older members has several pages. */
-enum { MS = 1000000, PPM_BOUND = DRIFT_PER_MILLE * 1000, MANY_ROLES = 12, PRESETS = 4 };
+enum { MS = 1000000, PPM_BOUND = DRIFT_PER_MILLE * 1000, PRESETS = 4 };
+enum { MANY_ROLES = 12, MOST_ROLES = 32 };
 enum { SLEW_MAX = 83000 }; /* the default limit of chrony */
 
 static const struct profile *draw_profile(struct rng *rng)
@@ -182,7 +183,7 @@ static void draw_roles(struct run *run, struct plan *plan)
 	static const uint8_t counts[] = {1, 1, 2, 3, 4, 6, 8};
 	plan->role_count = counts[rng_below(&run->rng, sizeof counts)];
 	if (run->profile->has_many_roles || rng_chance(&run->rng, 10))
-		plan->role_count = (uint8_t)rng_between(&run->rng, MANY_ROLES, WORLD_ROLES_MAX);
+		plan->role_count = (uint8_t)rng_between(&run->rng, MANY_ROLES, MOST_ROLES);
 	if (run->profile->has_constraints)
 		plan->role_count = (uint8_t)rng_between(&run->rng, 2, 6);
 	for (uint8_t r = 0; r < plan->role_count; r++)

@@ -54,3 +54,5 @@ test('rolling', executable('test_rolling', 'test_rolling.c', 'edit.c',
 
 test('forecast', executable('test_forecast', 'test_forecast.c', dependencies: [simulation, check]),
   suite: 'sim', timeout: 600)
+
+executable('step_cost', 'step_cost.c', dependencies: world, link_args: '-Wl,--wrap=member_step')

@@ -13,7 +13,7 @@
 
 /* So many that a heartbeat of a small cluster has three pages. More than eight are drawn rarely:
  * each makes every event dearer, and of several pages two find the same as ten. */
-enum { WORLD_ROLES_MAX = 32, WORLD_PATHS_MAX = 2, WORLD_SEVERED_MAX = 4 };
+enum { WORLD_ROLES_MAX = ROLES_MAX, WORLD_PATHS_MAX = 2, WORLD_SEVERED_MAX = 4 };
 
 struct plan_role {
 	uint8_t node_count;
