@@ -6,6 +6,8 @@
  */
 #include "proto/forecast.h"
 
+#include <string.h>
+
 #include "proto/disarm.h"
 #include "proto/pair.h"
 #include "proto/passive.h"
@@ -222,6 +224,30 @@ static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, u
 	return nodes;
 }
 
+/* Roles that need no fencing take their nodes first. The others are placed again once their owner
+ * is off, and find those there. */
+static void take_over(struct schedule *s)
+{
+	const struct stickiness stickiness = s->stickiness;
+	uint8_t nodes[ROLES_MAX];
+	uint64_t early = 0, late = 0;
+	memcpy(nodes, s->nodes, sizeof nodes);
+	scheduler_run(s);
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		if (nodes[r] == NO_MEMBER && s->setup->roles[r].fences)
+			late |= scheduler_family(s->setup, r);
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		if (nodes[r] == NO_MEMBER && s->nodes[r] != NO_MEMBER && !has(late, r))
+			early |= role_bit(r);
+	if (early == 0 || late == 0)
+		return;
+	for (uint8_t r = 0; r < s->setup->role_count; r++)
+		s->nodes[r] = has(early, r) ? s->nodes[r] : nodes[r];
+	s->stickiness = stickiness;
+	s->stickiness.up |= early;
+	scheduler_run(s);
+}
+
 /* A node that yields to others because of a [match] takes a role that would have no node. */
 static bool add_last_resorts(struct forecast *f, uint16_t down, struct forecast_role *reasons)
 {
@@ -267,7 +293,7 @@ void forecast_failure(struct forecast *f, uint16_t down)
 			reasons[r].unready = owner;
 		}
 	}
-	scheduler_run(s);
+	take_over(s);
 	if (add_last_resorts(f, down, reasons))
 		scheduler_run(s);
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
