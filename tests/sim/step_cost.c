@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Measures the processor time of member_step in the largest cluster: at a cold start, at rest, while
- * nodes fail, and at rest again, when some roles find no room. Linked with --wrap=member_step.
- * It asserts no time: compare two builds side by side.
+ * Measures the processor time of member_step in the largest cluster: at a cold start, at rest,
+ * while nodes fail, and at rest again, when some roles find no room.
+ * It is linked with --wrap=member_step, and asserts no time: compare two builds side by side.
  */
 #include <stdio.h>
 #include <time.h>
@@ -83,8 +83,8 @@ static bool measure(struct world *world, const char *kind, const char *phase)
 	}
 	for (uint8_t r = 0; r < ROLES_MAX; r++)
 		up += world_owner(world, r) != NO_MEMBER;
-	printf("%-12s %-11s %7lld steps, mean %6.1f us, longest %6.0f us, %u roles up\n", kind, phase,
-	       (long long)spent.steps, (double)spent.total_ns / (double)spent.steps / 1000,
+	printf("%-12s %-11s %7lld steps, mean %6.1f us, longest %6.0f us, %u roles up\n", kind,
+	       phase, (long long)spent.steps, (double)spent.total_ns / (double)spent.steps / 1000,
 	       (double)spent.longest_ns / 1000, up);
 	return true;
 }
