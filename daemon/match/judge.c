@@ -12,9 +12,9 @@
 /* A certificate that is about to end is in the log once a day. */
 static const struct span REMIND = {24 * 3600 * 1000000000LL};
 
-/* Long enough for a takeover. Not for ever: a node that restarts has forgotten the owner, and two
- * nodes that compare differently could yield to each other. */
-enum { REMEMBERED_PROMISES = 4 };
+/* Long enough for a takeover or a cold start. Not for ever: a node may never get its vote, and one
+ * that has forgotten the owner compares differently, so that two could yield to each other. */
+enum { PATIENCE_PROMISES = 4 };
 
 struct scene {
 	struct match_node nodes[MEMBERS_MAX];
@@ -28,18 +28,22 @@ static const struct setup_role *role_of(const struct matcher *matcher, uint8_t m
 	            .roles[matcher->settings.config->matches[match].role];
 }
 
+static struct span patience_of(const struct matcher *matcher)
+{
+	return span_times(timing_promise(matcher->settings.config->setup.timing),
+	                  PATIENCE_PROMISES);
+}
+
 /* An owner that is heard keeps the role, whatever speaks against it as a candidate. A node that
- * yields stops doing so once the others agree with it, and one that abstains does so briefly. */
+ * yields stops doing so once the others agree with it. At a cold start, all are about to vote. */
 static bool is_fit(const struct matcher *matcher, const struct candidate_view *candidate,
                    const struct role_view *view, struct instant now)
 {
-	struct peer_view peer;
+	const bool is_starting =
+	    candidate->unfit == UNFIT_MUTE &&
+	    instant_since(now, matcher->opened_at).ns < patience_of(matcher).ns;
 
-	if (candidate->unfit == UNFIT_MUTE && candidate->member != view->owner) {
-		member_view_peer(matcher->settings.member, candidate->member, now, &peer);
-		return candidate->reachable && peer.abstaining;
-	}
-	return candidate->member == view->owner || candidate->unfit == UNFIT_YIELDS
+	return candidate->member == view->owner || candidate->unfit == UNFIT_YIELDS || is_starting
 	           ? candidate->reachable
 	           : candidate_is_ready(candidate);
 }
@@ -313,7 +317,6 @@ static bool has_read(const struct scene *scene, uint8_t node)
 static void compare(const struct matcher *matcher, struct match_item *item,
                     const struct scene *scene, struct instant now)
 {
-	const struct span promise = timing_promise(matcher->settings.config->setup.timing);
 	const uint16_t agreed = instant_before(now, item->agreed_until) ? item->agreed : 0;
 	uint8_t reference = scene->owner;
 
@@ -324,7 +327,7 @@ static void compare(const struct matcher *matcher, struct match_item *item,
 	if (!has_read(scene, scene->owner))
 		return;
 	item->agreed = item->verdict.good;
-	item->agreed_until = instant_plus(now, span_times(promise, REMEMBERED_PROMISES));
+	item->agreed_until = instant_plus(now, patience_of(matcher));
 }
 
 void matcher_judge(struct matcher *matcher, struct instant now)

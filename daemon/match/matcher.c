@@ -170,6 +170,7 @@ enum code matcher_open(struct matcher **matcher, const struct matcher_settings *
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->settings = *settings;
 	made->count = count;
+	made->opened_at = platform_now();
 	made->pause = pause_of(&settings->config->setup.timing);
 	for (uint8_t i = 0; i < count; i++) {
 		open_item(made, i);

@@ -20,7 +20,8 @@ struct matcher {
 	uint8_t running; /* the item whose command runs */
 
 	struct looker *looker; /* owned; NULL: there are no files */
-	struct span pause;     /* a heartbeat, as a rule */
+	struct instant opened_at;
+	struct span pause; /* a heartbeat, as a rule */
 
 	uint8_t next;                           /* whose turn it is to be said */
 	char why[ROLES_MAX][BINDING_WHY_BYTES]; /* this host cannot own the role; "": it can */
