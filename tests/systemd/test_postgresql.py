@@ -130,6 +130,7 @@ def check_rows(cluster):
 def database(shared_database):
     """Alpha is the primary, two standbys follow it, and the client writes."""
     put_on_alpha(shared_database)
+    shared_database.wait_for(lambda: acknowledged(shared_database), "a first row", PATIENCE)
     yield shared_database
     check_rows(shared_database)
     assert not second_primaries(shared_database)
