@@ -78,6 +78,8 @@ static bool comes_before(const struct journal_entry *a, const struct journal_ent
 
 	if (strcmp(a->role, b->role) == 0 && one != 0 && other != 0 && one != other)
 		return one < other;
+	if (a->time_ms == b->time_ms) /* a command comes before what it causes */
+		return strcmp(a->event, "command") == 0 && strcmp(b->event, "command") != 0;
 	return a->time_ms < b->time_ms;
 }
 

@@ -305,7 +305,9 @@ def test_the_timeline_shows_what_an_operator_cares_about(make):
     def events(*words):
         lines = cluster.must("w1", "timeline", "--json", *words).splitlines()
         names = [json.loads(line)["event"] for line in lines]
-        return names[len(names) - names[::-1].index("command") - 1:]
+        # Within a millisecond, members are in any order.
+        return names[min(len(names) - names[::-1].index(name) - 1
+                         for name in ("command", "releasing")):]
     cluster.wait_for(lambda: "member-back" in events(), "the timeline has the return of beta")
     assert sorted(events()) == sorted([
         "command", "releasing", "command-done", "up", "resource-failed", "restored", "member-lost",
