@@ -288,7 +288,8 @@ static const struct journal_entry *find_leader(const struct incident *incident,
 			continue;
 		const bool is_interruption =
 		    entry_is(at, "interrupted") &&
-		    (strcmp(at->reason, "failed") == 0 || strcmp(at->reason, "reload") == 0);
+		    (strcmp(at->reason, "failed") == 0 || strcmp(at->reason, "stopped") == 0 ||
+		     strcmp(at->reason, "reload") == 0);
 		if (is_shared ? entry_is(at, "restarting") ||
 		                    (is_interruption && strcmp(at->resource, entry->resource) == 0)
 		              : names_role(entry->text, at->role) &&

@@ -105,13 +105,30 @@ static bool is_shared_attempt(const struct incident *incident, size_t index)
 	return is_used;
 }
 
+/* A grace period or a maintenance delays the entry of the failure that began the outage. */
+static bool is_first_failure(const struct incident *incident, size_t index)
+{
+	const struct journal_entry *entry = &incident->entries[index], *loss = incident->loss;
+	if (loss == NULL || entry->epoch != loss->epoch ||
+	    strcmp(entry->resource, loss->resource) != 0 ||
+	    (strcmp(loss->reason, "failed") != 0 && strcmp(loss->reason, "stopped") != 0))
+		return false;
+	for (size_t i = incident->first; i < index; i++)
+		if (matches(incident, i,
+		            (struct wanted_entry){entry->event, entry->member, NULL}) &&
+		    strcmp(incident->entries[i].resource, entry->resource) == 0)
+			return false;
+	return true;
+}
+
 bool incident_is_attempt(const struct incident *incident, size_t index)
 {
 	const struct journal_entry *entry = &incident->entries[index];
 	if (index <= incident->sign || index >= incident->end || !entry_is_failure(entry))
 		return false;
-	return strcmp(entry->role, incident->role) == 0 ||
-	       (journal_number(entry, "failure") != 0 && is_shared_attempt(incident, index));
+	if (strcmp(entry->role, incident->role) == 0)
+		return !is_first_failure(incident, index);
+	return journal_number(entry, "failure") != 0 && is_shared_attempt(incident, index);
 }
 
 static const struct journal_entry *oldest_of(const struct incident *incident, const char *member)

@@ -239,12 +239,14 @@ static void take_success(struct entry *entry)
 static void on_answered(void *context, const char *reason)
 {
 	struct entry *entry = context;
-	if (entry->probing->is_observing)
+	if (entry->probing->is_observing) {
 		(void)probe_count_add(&entry->count, reason == NULL);
-	else if (reason == NULL)
+		entry->probing->listener->observed(entry->probing->resource);
+	} else if (reason == NULL) {
 		take_success(context);
-	else
+	} else {
 		take_failure(context, reason);
+	}
 }
 
 static void on_gone(void *context)

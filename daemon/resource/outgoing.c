@@ -194,6 +194,7 @@ static uint8_t index_of_role(const struct resource *resource)
 
 static const struct resource_listener listener = {.report = hear_report,
                                                   .fitness = ignore,
+                                                  .observed = ignore,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
                                                   .retimed = hear_times,

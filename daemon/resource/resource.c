@@ -10,7 +10,7 @@
 
 #include "daemon/resource/runner_hooks.h"
 
-void resource_observe(struct resource *resource, bool runs)
+static void date_failure(struct resource *resource, bool runs)
 {
 	if (runs)
 		resource->failed_at = (struct instant){0};
@@ -18,12 +18,18 @@ void resource_observe(struct resource *resource, bool runs)
 		resource->failed_at = platform_now();
 }
 
+void resource_observe(struct resource *resource, bool runs)
+{
+	date_failure(resource, runs);
+	resource->listener->observed(resource);
+}
+
 void resource_report(struct resource *resource, enum group_report report)
 {
 	if (report == REPORT_UP)
 		resource->detail[0] = '\0';
 	resource->manual_stop.since = (struct instant){0};
-	resource_observe(resource, report != REPORT_FAILED);
+	date_failure(resource, report != REPORT_FAILED);
 	resource->listener->report(resource, report);
 }
 

@@ -59,6 +59,8 @@ struct resource_listener {
 	uint8_t (*role)(const struct resource *resource);
 	void (*proven)(struct resource *resource);  /* proven_at is another */
 	void (*retimed)(struct resource *resource); /* `advised` may be another */
+	/* Without a report, it was seen to stop or to run again: see role_is_left_alone. */
+	void (*observed)(struct resource *resource);
 	/* A probe failed or `status` was late, as `detail` says; it takes `fall` in a row. */
 	void (*probe_failed)(struct resource *resource, unsigned fall);
 	/* A stop has failed, perhaps not for the first time; `may_run` is set. */

@@ -16,6 +16,7 @@
 #include "daemon/probe/probing.h"
 #include "daemon/resource/role_acts.h"
 #include "daemon/resource/role_narrate.h"
+#include "daemon/resource/role_record.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/shared.h"
 
@@ -130,6 +131,11 @@ static bool may_act(const struct resource *resource)
 	return hooks->may_act(hooks->context, role->index);
 }
 
+static void hear_observation(struct resource *resource)
+{
+	role_record_service(resource->owner);
+}
+
 static void hear_proven(struct resource *resource)
 {
 	struct local_role *role = resource->owner;
@@ -161,6 +167,7 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .interrupted = hear_interruption,
                                                   .probe_failed = hear_probe,
                                                   .fitness = hear_fitness,
+                                                  .observed = hear_observation,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
                                                   .retimed = hear_times,

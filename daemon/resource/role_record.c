@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/probe/probing.h"
 #include "daemon/resource/shared.h"
 
 enum { TEXT_BYTES = DETAIL_BYTES + 4 * NAME_BYTES + 80 };
@@ -26,9 +27,19 @@ static const char *name_of(const struct local_role *role)
 	return role->site->config->setup.roles[role->index].name;
 }
 
+bool role_is_left_alone(const struct local_role *role, uint8_t slot)
+{
+	const struct resource *resource = shared_behind(&role->resources[slot]);
+	const bool has_failed = resource->failed_at.ns != 0 || probing_has_fallen(resource);
+	return role->group.slots[slot].state == SLOT_UP &&
+	       (resource->manual_stop.since.ns != 0 || (role->is_spared[slot] && has_failed));
+}
+
 static bool has_failed(const struct local_role *role, uint8_t slot)
 {
-	return role->group.slots[slot].is_failed || role->is_spared[slot];
+	const struct group_slot *in = &role->group.slots[slot];
+	return in->is_failed || role_is_left_alone(role, slot) ||
+	       (role->is_spared[slot] && in->state != SLOT_UP);
 }
 
 /* One that waits for its turn to stop still serves. One that a reload adds has never served, so
@@ -113,10 +124,15 @@ static void record_interruption(const struct local_role *role, uint8_t slot)
 		slot = cause;
 	const struct resource *resource = &role->resources[slot];
 	const char *name = resource->config->name, *why = resource->detail, *other = "";
+	const struct manual_stop *stop = &shared_behind(resource)->manual_stop;
 	char text[TEXT_BYTES];
 	struct resource_change change = {
 	    .kind = CHANGE_INTERRUPTED, .resource = name, .reason = "failed", .text = text};
-	if (has_failed(role, slot)) {
+	if (role_is_left_alone(role, slot) && stop->since.ns != 0) {
+		change.reason = "stopped";
+		why = "stopped by ";
+		other = stop->by[0] != '\0' ? stop->by : "hand";
+	} else if (has_failed(role, slot)) {
 		change.took = shared_behind(resource)->silent_for;
 		change.unchecked = shared_behind(resource)->unchecked_for;
 	} else {
@@ -131,7 +147,8 @@ static bool serves(const struct local_role *role)
 {
 	for (uint8_t i = 0; i < role->group.count; i++)
 		if (role->group.slots[i].options.critical &&
-		    (role->is_spared[i] || shared_behind(&role->resources[i])->is_found_dead))
+		    (role_is_left_alone(role, i) ||
+		     shared_behind(&role->resources[i])->is_found_dead))
 			return false;
 	return group_is_up(&role->group);
 }

@@ -7,6 +7,8 @@
 
 #include "daemon/resource/role_state.h"
 
+/* It does not run, but the group takes it for up until its grace period or maintenance is over. */
+bool role_is_left_alone(const struct local_role *role, uint8_t slot);
 /* Fills in the role and its epoch. */
 void role_record(const struct local_role *role, struct resource_change change);
 /* After any change: records where an outage begins, and where one ends without a new owner. */

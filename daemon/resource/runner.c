@@ -432,15 +432,6 @@ static void view_verification(const struct resource *resource, struct resource_v
 		    instant_since(instant_later(resource->first_status_at, now), now);
 }
 
-/* The group takes it for up until its grace period or its maintenance is over. */
-static bool is_left_alone(const struct local_role *role, uint8_t slot)
-{
-	const struct resource *resource = shared_behind(&role->resources[slot]);
-	const bool has_failed = resource->failed_at.ns != 0 || probing_has_fallen(resource);
-	return role->group.slots[slot].state == SLOT_UP &&
-	       (resource->manual_stop.since.ns != 0 || (role->is_spared[slot] && has_failed));
-}
-
 static void view_left_alone(const struct resource *resource, struct resource_view *view)
 {
 	const struct manual_stop *stop = &resource->manual_stop;
@@ -546,7 +537,7 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	if (in->is_omitted)
 		memcpy(view->detail, resource->unfit_why, sizeof view->detail);
 	view->is_left_alone = false;
-	if (is_left_alone(role, slot))
+	if (role_is_left_alone(role, slot))
 		view_left_alone(resource, view);
 	else if (view->state == RESOURCE_UP && role->is_spared[slot])
 		view->detail[0] = '\0'; /* it has recovered */
@@ -593,7 +584,7 @@ const char *runner_missing(const struct runner *runner, uint8_t index)
 	const struct local_role *role = &runner->roles[index];
 	for (uint8_t i = 0; group_is_active(&role->group) && i < role->group.count; i++)
 		if (role->group.slots[i].options.critical &&
-		    (role->group.slots[i].state != SLOT_UP || is_left_alone(role, i)))
+		    (role->group.slots[i].state != SLOT_UP || role_is_left_alone(role, i)))
 			return role->resources[i].config->name;
 	return NULL;
 }

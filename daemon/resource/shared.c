@@ -123,6 +123,13 @@ static void hear_fitness(struct resource *behind)
 		resource_set_fit(face->resource, behind->is_fit, behind->unfit_why);
 }
 
+static void hear_observation(struct resource *behind)
+{
+	const struct shared *shared = behind->owner;
+	for (const struct face *face = shared->faces; face != NULL; face = face->next)
+		face->resource->listener->observed(face->resource);
+}
+
 static void hear_proven(struct resource *behind)
 {
 	const struct shared *shared = behind->owner;
@@ -190,6 +197,7 @@ static void hear_probe(struct resource *behind, unsigned fall)
 static const struct resource_listener listener = {.report = hear_report,
                                                   .probe_failed = hear_probe,
                                                   .fitness = hear_fitness,
+                                                  .observed = hear_observation,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
                                                   .retimed = hear_times,

@@ -66,7 +66,7 @@ def test_a_process_that_ended_in_a_maintenance_is_not_up(cluster, webs):
 
 @pytest.mark.parametrize("seen_by", ["status", "probe"])
 def test_what_is_started_by_hand_in_a_maintenance_is_up_again(cluster, webs, seen_by):
-    answers = cluster.path / "answers"
+    answers, state = cluster.path / "answers", cluster.w1.path / "state"
     answers.touch()
     begin(cluster, "data, app", flag(
         cluster, "data", f"probe = exec /usr/bin/test -e {answers}\nprobe_interval = 200ms\n"))
@@ -78,6 +78,8 @@ def test_what_is_started_by_hand_in_a_maintenance_is_up_again(cluster, webs, see
     all_exit(cluster, DEGRADED, r"web alpha up ")
     assert cluster.alpha.ask("am-i", "web").returncode == DONE
     until(lambda: webs["alpha"].get("/role/web")[0] == 200, "it takes the traffic again")
+    until(lambda: re.match(r"web stayed on alpha, .*data: (?s:.*)web was down for .*\n$",
+                           cluster.w1.ask("why", "web", "--state-dir", state).stdout), "why has it")
     assert cluster.alpha.ask("maintenance", "data", "--for", "0").returncode == DONE
     all_exit(cluster, DONE)
     assert cluster.alpha.status()["resources"][0]["restarts"] == 0

@@ -229,6 +229,14 @@ static const struct story {
 	.attempts = "2 attempts to start it failed: db on alpha (2 times).",
     },
     {
+	/* The end of its grace period is no attempt to start it. */
+	.lines = {UP_ON_ALPHA, "5000 alpha interrupted 1 reason=stopped resource=app",
+                  "65000 alpha resource-failed 1" EXITED, "65500 alpha restored 1"},
+	.outage = "web was down for 60.5 s: from the first resource that stopped on alpha until it "
+		  "was up on alpha.",
+	.attempts = "",
+    },
+    {
 	/* The journal of beta begins in the middle of an attempt. */
 	.lines = {SEEN_ON_BETA, "20 beta released 1 seq=900", "5000 alpha acquired 2",
                   "5009 alpha up 2"},

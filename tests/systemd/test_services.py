@@ -353,6 +353,9 @@ def test_a_unit_that_is_stopped_by_hand_is_not_up_on_any_member(services):
         services.wait_for(lambda n=name: says(n, pattern), f"{name} says so")
     services.systemctl("alpha", "start", "slow")
     services.wait_for(lambda: services.command("alpha", "am-i", "slow")[0] == 0, "it is up again")
+    story = r"slow stayed on alpha, .*slow-unit: stopped by root\n(?s:.*)slow was down for .*\n?$"
+    services.wait_for(lambda: re.match(story, services.command("w1", "why", "slow")[1]),
+                      lambda: services.command("w1", "why", "slow")[1])
     services.must("alpha", "maintenance", "slow", "--for", "0")
 
 

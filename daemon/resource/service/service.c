@@ -122,6 +122,8 @@ static bool take(struct resource *resource, enum which which, const char *line)
 	}
 	if (which == COMMAND_STATUS && service_absence_read(line, &absence)) {
 		take_absence(resource, &absence);
+		if (script != NULL && absence.grace.ns > 0)
+			resource->listener->observed(resource);
 		return true;
 	}
 	if (!service_report_read(line, &report))
@@ -131,8 +133,11 @@ static bool take(struct resource *resource, enum which which, const char *line)
 	take_times(script, which, &report);
 	if (which == COMMAND_STATUS)
 		take_doubt(resource, report.is_up, report.may_run);
-	if (report.is_up) /* perhaps from another watch than that which saw it stop */
+	/* Perhaps from another watch than that which saw it stop. */
+	if (report.is_up && resource->manual_stop.since.ns != 0) {
 		resource->manual_stop.since = (struct instant){0};
+		resource->listener->observed(resource);
+	}
 	if (!report.is_up || report.mark.up_at.ns == resource->mark.up_at.ns)
 		return true;
 	resource->mark = report.mark;
