@@ -211,7 +211,9 @@ void election_move(struct step *step, uint8_t r, uint64_t successor, uint8_t ask
 
 static void release_to_best(struct step *step, uint8_t r, enum release_reason reason)
 {
-	bool hands_over = reason == RELEASE_LEAVE || !disarm_is_on(step->m, step->now);
+	/* While failover is suspended, only what an operator has done displaces a role. */
+	bool hands_over = reason == RELEASE_LEAVE || reason == RELEASE_CONSTRAINT ||
+	                  !disarm_is_on(step->m, step->now);
 	uint8_t best = hands_over ? rank_best_other(step->m, r, step->now) : NO_MEMBER;
 	struct constraint constraint = placement_forbids(step->m, r, step->m->setup->self);
 	if (reason == RELEASE_FAILED && retry_is_shared(step->m, r, best))

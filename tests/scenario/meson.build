@@ -112,6 +112,7 @@ foreach name : [
   'pause-carried-out-once',
   'placement-after-never-with',
   'placement-broken-priority',
+  'placement-disarmed',
   'placement-failback',
   'placement-family',
   'placement-last-node',
