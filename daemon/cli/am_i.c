@@ -68,9 +68,9 @@ enum exit_code command_am_i(const struct options *options)
 	const cJSON *role = view_named(view_get(status, "roles"), name);
 
 	if (result == EXIT_DONE && role == NULL) {
-		(void)fprintf(
-		    stderr,
-		    "failoverd: am-i: no role is called %s; `failoverd status` lists them\n", name);
+		(void)fprintf(stderr,
+		              "failoverd: am-i: unknown role %s; `failoverd status` lists them\n",
+		              name);
 		result = EXIT_USAGE;
 	}
 	(void)snprintf(self, sizeof self, "%s", view_text(status, "self", ""));

@@ -52,7 +52,7 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 
 	if (role == NULL) {
 		(void)fprintf(stderr,
-		              "failoverd: clear: no role is called %s; `failoverd status` "
+		              "failoverd: clear: unknown role %s; `failoverd status` "
 		              "lists them\n",
 		              name);
 		return EXIT_REFUSED;

@@ -26,6 +26,8 @@ static const char *standing_of(const cJSON *role, const cJSON *node, bool is_lat
 		return NULL;
 	if (view_number(node, "failures") > 0)
 		return "ready, but the role has failed there";
+	if (view_text(role, "next", NULL) == NULL)
+		return "ready, but see `failoverd what-if`: it might not get the role";
 	if (is_quarantined)
 		return "ready, but only as a last resort";
 	return is_later ? "ready, but listed later"

@@ -21,6 +21,19 @@ static const cJSON *own_node(const cJSON *role, const char *self)
 	return NULL;
 }
 
+static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON *node);
+
+/* A follower can go where its leader goes, if it fits there. */
+static const char *obstacle_of_follower(const cJSON *status, const cJSON *role, const char *self)
+{
+	const cJSON *leader = view_named(view_get(status, "roles"), view_text(role, "with", ""));
+	const char *why = obstacle(status, leader, own_node(leader, self));
+
+	if (why == NULL && view_equals(leader, "next", self) && !view_equals(role, "next", self))
+		return "it could not run here beside the role that it is with";
+	return why;
+}
+
 /* Why this host could not take the role over; NULL: it could. */
 static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON *node)
 {
@@ -32,6 +45,9 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 	if (strcmp(view_text(role, "owner", ""), view_text(node, "member", "?")) == 0 &&
 	    strcmp(view_text(role, "phase", ""), "up") == 0)
 		return NULL;
+	if (strcmp(reason, "constraint") == 0 && view_text(role, "with", NULL) != NULL &&
+	    no_takeover == NULL)
+		return obstacle_of_follower(status, role, view_text(node, "member", "?"));
 	if (!view_is(node, "ready") && strcmp(reason, "last-resort") != 0)
 		return view_text(node, "detail", reason);
 	if (no_takeover != NULL)
@@ -74,8 +90,7 @@ enum exit_code command_standby(const struct options *options)
 	if (result == EXIT_DONE && name != NULL &&
 	    view_named(view_get(status, "roles"), name) == NULL) {
 		(void)fprintf(
-		    stderr,
-		    "failoverd: standby: no role is called %s; `failoverd status` lists them\n",
+		    stderr, "failoverd: standby: unknown role %s; `failoverd status` lists them\n",
 		    name);
 		result = EXIT_USAGE;
 	}
