@@ -122,6 +122,27 @@ static void find_broken_link_of(const struct forecast *f, uint8_t owner, struct 
 	}
 }
 
+/* A passive witness does not tell whom it hears. So nodes that no member here reaches may be
+ * alive, and make a majority with it. */
+static void find_rival_side(const struct forecast *f, uint16_t listed, uint16_t down,
+                            struct forecast_role *out)
+{
+	const struct member *m = f->member;
+	const uint8_t witness = setup_passive(m->setup);
+	uint8_t votes = 1, node = NO_MEMBER;
+	if (witness == NO_MEMBER || has(down, witness) || f->is_disarmed)
+		return;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (p == witness || has(down, p) || m->peers[p].leaving ||
+		    peer_is_fresh(m, p, f->now))
+			continue;
+		votes++;
+		node = has(listed, p) ? p : node;
+	}
+	if (node != NO_MEMBER && votes >= quorum_of(m->voters.count))
+		doubt(out, m->setup->self, node);
+}
+
 /* Marks the roles of `scope` if any of them needs a node, and the outcome is open. */
 static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool is_takeover)
 {
@@ -139,6 +160,8 @@ static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool 
 			find_broken_link_of(f, role->owner, &verdict);
 		if (is_takeover && role->owner != NO_MEMBER && !has(down, role->owner))
 			find_lost_voter(f, r, down, &verdict);
+		if (is_takeover && role->next == NO_MEMBER)
+			find_rival_side(f, listed_nodes(&s->setup->roles[r]), down, &verdict);
 		if (role->owner == NO_MEMBER)
 			gone = 0; /* a hidden node may have it, and lose it */
 		if (role->owner == NO_MEMBER || role->next != role->owner)
@@ -178,6 +201,19 @@ static void open_step(struct forecast *f)
 		                                     .unready = NO_MEMBER};
 }
 
+/* A follower starts after its leader, so their waits overlap. */
+static void add_wait(const struct schedule *s, uint8_t r, struct forecast_role *out)
+{
+	const struct constraint after = scheduler_waits_for(s, r);
+	if (after.kind == CONSTRAINT_NONE)
+		return;
+	while (!has(s->setup->roles[r].after, after.role) ||
+	       s->setup->roles[r].after_timeout.ns == 0)
+		r = scheduler_leader(s->setup, r);
+	out->constraint = after;
+	out->wait = s->setup->roles[r].after_timeout;
+}
+
 static void close_step(struct forecast *f, uint16_t down, bool is_takeover)
 {
 	const struct schedule *s = &f->schedule;
@@ -187,6 +223,8 @@ static void close_step(struct forecast *f, uint16_t down, bool is_takeover)
 		role->next = role->is_wanted ? s->nodes[r] : NO_MEMBER;
 		if (role->next == NO_MEMBER)
 			role->constraint = s->constraints[r];
+		else if (role->next != role->owner)
+			add_wait(s, r, role);
 		role->is_uncertain = !has_quorum;
 	}
 	for (uint64_t left = has_quorum ? s->scope : 0; left != 0;) {
@@ -222,6 +260,17 @@ static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, u
 		why->unready = node;
 	}
 	return nodes;
+}
+
+/* A member with a broken link reaches fewer voters than another node may. */
+static uint8_t count_best_majority(const struct forecast *f, uint16_t down)
+{
+	uint8_t most = count_voters(f->member, down, f->now);
+	for (uint8_t p = 0; p < f->schedule.setup->member_count; p++)
+		if (!has(down, p) && peer_is_fresh(f->member, p, f->now) &&
+		    readiness_votes(f->member, p, down) > most)
+			most = readiness_votes(f->member, p, down);
+	return most;
 }
 
 /* Roles that need no fencing take their nodes first. The others are placed again once their owner
@@ -272,7 +321,7 @@ void forecast_failure(struct forecast *f, uint16_t down)
 	struct schedule *s = &f->schedule;
 	struct forecast_role reasons[ROLES_MAX];
 	open_step(f);
-	f->voters = count_voters(f->member, down, f->now);
+	f->voters = count_best_majority(f, down);
 	f->is_disarmed = disarm_is_on(f->member, f->now);
 	for (uint8_t r = 0; r < s->setup->role_count; r++) {
 		const uint8_t owner = f->roles[r].owner;
@@ -392,8 +441,8 @@ static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t ot
 }
 
 /* The configuration asks for this outage, and no repair would prevent it: the role has no other
- * node, or all its other nodes are ready and it yields them to a higher priority. A follower that
- * goes down with its leader is covered by what is said of the leader. */
+ * node, or all its other nodes are ready and it yields them to a higher priority. A role that goes
+ * down with its leader, or waits for a role that goes down, is covered by what is said of that. */
 static bool is_by_design(const struct forecast *f, uint8_t r, uint8_t failed)
 {
 	const struct setup *setup = f->schedule.setup;
@@ -401,6 +450,10 @@ static bool is_by_design(const struct forecast *f, uint8_t r, uint8_t failed)
 	const uint8_t leader = scheduler_leader(setup, r);
 	if (others == 0)
 		return true;
+	if (f->roles[r].wait.ns > 0 && !f->roles[r].is_uncertain) {
+		const struct forecast_role *awaited = &f->roles[f->roles[r].constraint.role];
+		return awaited->is_wanted && awaited->owner != NO_MEMBER;
+	}
 	if (leader != ROLES_MAX && f->roles[leader].next == NO_MEMBER && !f->roles[r].is_uncertain)
 		return true;
 	if (failed == f->roles[r].owner && awaits_other_system(f, r, others))
@@ -421,10 +474,13 @@ static void add_failure(const struct forecast *f, uint8_t failed, struct exposur
 		const uint8_t next = role->is_uncertain ? NO_MEMBER : role->next;
 		if (role->owner == failed && role->is_wanted)
 			exposure->next = next;
-		if (next != NO_MEMBER || !role->is_wanted || role->owner == NO_MEMBER ||
-		    is_by_design(f, r, failed))
+		const bool may_be_up =
+		    role->owner != NO_MEMBER || (role->deaf != NO_MEMBER && failed != NO_MEMBER);
+		const bool stays_up = next != NO_MEMBER && role->wait.ns == 0;
+		if (stays_up || !role->is_wanted || !may_be_up || is_by_design(f, r, failed))
 			continue;
-		if (exposure->fatal == 0 || role->owner == failed) {
+		if (exposure->fatal == 0 || role->owner == failed ||
+		    (role->owner == NO_MEMBER && role->unheard == failed)) {
 			exposure->example = failed;
 			exposure->result = *role;
 		}

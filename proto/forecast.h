@@ -23,6 +23,7 @@ struct forecast_role {
 	 * `next` is void, and `deaf` does not hear `unheard`, unless those are NO_MEMBER. */
 	bool is_uncertain;
 	uint8_t deaf, unheard;
+	struct span wait; /* before it starts on `next`, for the role that `constraint` names */
 	/* Why it has no node, or could not move. Either or both may say nothing. */
 	struct constraint constraint;
 	enum readiness readiness; /* of `unready` */
@@ -32,7 +33,7 @@ struct forecast_role {
 struct forecast {
 	const struct member *member; /* borrowed */
 	struct instant now;
-	uint8_t voters, needed; /* that this member would reach, and that a majority needs */
+	uint8_t voters, needed; /* that some member would reach, and that a majority needs */
 	bool is_disarmed;       /* the last step was a failure, and failover is suspended */
 	uint64_t touched;       /* roles whose place some step has put in question */
 	struct forecast_role roles[ROLES_MAX]; /* by index in setup.roles */

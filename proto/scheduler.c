@@ -60,7 +60,7 @@ uint64_t scheduler_scope(const struct setup *setup, uint8_t r)
 		for (uint8_t o = 0; o < setup->role_count; o++) {
 			const struct setup_role *role = &setup->roles[o];
 			const uint64_t group =
-			    role_bit(o) | role->with | role->never_with | role->avoid;
+			    role_bit(o) | role->with | role->never_with | role->avoid | role->after;
 			if ((group & scope) != 0)
 				scope |= group;
 		}
@@ -439,6 +439,17 @@ void scheduler_run(struct schedule *s)
 	place_all(&run);
 }
 
+struct constraint scheduler_waits_for(const struct schedule *s, uint8_t r)
+{
+	for (; r != ROLES_MAX; r = scheduler_leader(s->setup, r)) {
+		const struct setup_role *role = &s->setup->roles[r];
+		for (uint64_t left = role->after; left != 0; left &= left - 1)
+			if (s->nodes[first(left)] == NO_MEMBER && role->after_timeout.ns > 0)
+				return (struct constraint){CONSTRAINT_AFTER, first(left)};
+	}
+	return UNCONSTRAINED;
+}
+
 bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
 {
 	const struct stickiness stickiness = s->stickiness;
@@ -447,8 +458,14 @@ bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
 	struct run run;
 	memcpy(nodes, s->nodes, sizeof nodes);
 	targets &= (uint16_t) ~(member_bit(s->nodes[r]) | s->candidates[r].mismatch);
-	for (uint64_t left = scheduler_family(s->setup, r); left != 0; left &= left - 1)
-		moving |= s->nodes[first(left)] != NO_MEMBER ? role_bit(first(left)) : 0;
+	for (uint64_t left = scheduler_family(s->setup, r); left != 0; left &= left - 1) {
+		if (s->nodes[first(left)] == NO_MEMBER)
+			continue;
+		moving |= role_bit(first(left));
+		s->constraints[r] = scheduler_waits_for(s, first(left));
+		if (s->constraints[r].kind != CONSTRAINT_NONE)
+			return false;
+	}
 	scheduler_evict(s, r);
 	begin(&run, s);
 	run.moving = moving;

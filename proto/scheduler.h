@@ -91,9 +91,12 @@ void scheduler_evict(struct schedule *schedule, uint8_t role);
 /* Finds a node for each wanted role that has none, or cannot stay on the one that it has. */
 void scheduler_run(struct schedule *schedule);
 
+/* CONSTRAINT_AFTER if a start of `role` or of its leader would wait for a role that has no node. */
+struct constraint scheduler_waits_for(const struct schedule *schedule, uint8_t role);
+
 /*
  * A planned move of `role` with all its followers to the best of `targets`, and then scheduler_run
- * for the roles that this displaces. False: no target can take those that run now; then `nodes`
+ * for the roles that this displaces. False: no target can start those that run now; then `nodes`
  * is as before, and constraints[role] names the role that is in the way, if one is.
  */
 bool scheduler_move(struct schedule *schedule, uint8_t role, uint16_t targets);

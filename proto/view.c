@@ -119,12 +119,28 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 static void view_unheard_owner(const struct member *m, uint8_t r, struct role_view *view)
 {
 	const struct role_report *said = &m->peers[view->owner].roles[r].report;
-	view->epoch = m->peers[setup_passive(m->setup)].roles[r].report.granted;
+	view->epoch = m->peers[view->shown_by].roles[r].report.granted;
 	view->is_phase_unknown = said->claim_epoch != view->epoch || said->phase != PHASE_UP;
 	view->owner_phase = view->is_phase_unknown ? PHASE_STARTING : PHASE_UP;
 }
 
 /* Who is known to hold the role: by its own fresh word, or by the passive witness. */
+/* The node that `voter` hears and has promised its newest vote to, if this member does not reach
+ * that node; else NO_MEMBER. */
+static uint8_t unheard_holder(const struct member *m, uint8_t r, uint8_t voter, struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[voter].roles[r];
+	if (voter == m->setup->self || !heard->known || heard->report.holder == 0 ||
+	    !peer_is_fresh(m, voter, now) || !instant_before(now, heard->vote_free_at) ||
+	    heard->report.granted < m->roles[r].noted_owner_epoch)
+		return NO_MEMBER;
+	const uint8_t holder = member_index(m, heard->report.holder);
+	return holder != NO_MEMBER && !peer_is_fresh(m, holder, now) && !m->peers[holder].leaving &&
+	               m->peers[voter].hears[holder] != 0
+	           ? holder
+	           : NO_MEMBER;
+}
+
 static void view_owner(const struct member *m, uint8_t r, struct instant now,
                        struct role_view *view)
 {
@@ -159,6 +175,11 @@ static void view_owner(const struct member *m, uint8_t r, struct instant now,
 	if (view->owner != NO_MEMBER)
 		return;
 	view->owner = passive_owner(m, r, now);
+	view->shown_by = setup_passive(m->setup);
+	for (uint8_t p = 0; p < m->setup->member_count && view->owner == NO_MEMBER; p++) {
+		view->owner = unheard_holder(m, r, p, now);
+		view->shown_by = p;
+	}
 	if (view->owner != NO_MEMBER)
 		view_unheard_owner(m, r, view);
 }

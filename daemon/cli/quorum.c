@@ -56,16 +56,18 @@ static bool tell_failure(struct survey *survey, const char *members, char out[TE
 		const char *owner = view_text(role, "owner", ""),
 			   *next = view_text(role, "next", NULL);
 		const bool is_uncertain = view_is(role, "uncertain");
+		const bool waits = view_number(role, "wait_ms") > 0;
 		const char *nowhere = is_uncertain ? "cannot tell" : "down";
 
 		if (next != NULL && strcmp(owner, next) == 0)
 			continue;
-		if (next == NULL && (owner[0] != '\0' || is_uncertain))
+		if ((next == NULL || waits) && (owner[0] != '\0' || is_uncertain))
 			survives = false;
 		if (used < TEXT_BYTES)
-			used += (size_t)snprintf(out + used, TEXT_BYTES - used, "%s%s: %s",
+			used += (size_t)snprintf(out + used, TEXT_BYTES - used, "%s%s: %s%s",
 			                         used > 0 ? ", " : "", view_text(role, "name", "?"),
-			                         next != NULL ? next : nowhere);
+			                         next != NULL ? next : nowhere,
+			                         waits ? " after a wait" : "");
 	}
 	if (used == 0)
 		(void)snprintf(out, TEXT_BYTES, "nothing changes");

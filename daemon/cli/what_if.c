@@ -5,9 +5,21 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/print.h"
 #include "daemon/cli/client.h"
 #include "daemon/cli/view_values.h"
 #include "proto/limits.h"
+
+static void print_change(const cJSON *role, const char *owner, const char *next)
+{
+	char wait[SPAN_TEXT_BYTES];
+
+	span_text(span_ms((int64_t)view_number(role, "wait_ms")), wait);
+	(void)printf("%s%s%s", owner != NULL ? owner : "", owner != NULL ? " -> " : "", next);
+	if (view_number(role, "wait_ms") > 0)
+		(void)printf(", but down for %s: %s", wait, view_text(role, "reason", "?"));
+	(void)printf("\n");
+}
 
 static void print_role(const cJSON *role)
 {
@@ -21,8 +33,7 @@ static void print_role(const cJSON *role)
 	else if (owner != NULL && strcmp(owner, next) == 0)
 		(void)printf("stays on %s\n", next);
 	else
-		(void)printf("%s%s%s\n", owner != NULL ? owner : "", owner != NULL ? " -> " : "",
-		             next);
+		print_change(role, owner, next);
 }
 
 static enum exit_code print_forecast(const cJSON *forecast)
@@ -37,7 +48,7 @@ static enum exit_code print_forecast(const cJSON *forecast)
 	cJSON_ArrayForEach(role, view_get(forecast, "roles"))
 	{
 		print_role(role);
-		if (view_text(role, "next", NULL) == NULL)
+		if (view_text(role, "next", NULL) == NULL || view_number(role, "wait_ms") > 0)
 			result = EXIT_UNHEALTHY;
 	}
 	return result;

@@ -168,7 +168,7 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 	const bool lacks_votes =
 	    exposure->example != view->owner || exposure->result.readiness == READINESS_QUORUM;
 	const bool is_uncertain = exposure->result.is_uncertain;
-	char sentence[SENTENCE_BYTES], reason[FORECAST_TEXT_BYTES];
+	char sentence[SENTENCE_BYTES], reason[FORECAST_TEXT_BYTES], span[SPAN_TEXT_BYTES];
 
 	if (exposure->fatal == 0 || self->disarmed_for.ns > 0 || (lacks_votes && is_last_voter))
 		return;
@@ -177,7 +177,11 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 		return;
 	}
 	what_if_reason(setup, &exposure->result, reason);
-	if (exposure->example != view->owner)
+	span_text(exposure->result.wait, span);
+	if (exposure->result.wait.ns > 0 && !is_uncertain)
+		(void)snprintf(sentence, sizeof sentence, "losing %s would take %s down for %s: %s",
+		               setup->members[exposure->example].name, name, span, reason);
+	else if (exposure->example != view->owner)
 		(void)snprintf(sentence, sizeof sentence, "losing %s %s take %s down%s%s",
 		               setup->members[exposure->example].name,
 		               is_uncertain ? "may" : "would", name, reason[0] != '\0' ? ": " : "",
@@ -314,13 +318,13 @@ static void warn_of_hold(cJSON *problems, const char *name)
 }
 
 static void warn_of_unheard_owner(cJSON *warnings, const struct setup *setup, const char *name,
-                                  uint8_t owner)
+                                  const struct role_view *view)
 {
 	char sentence[SENTENCE_BYTES];
 
 	(void)snprintf(sentence, sizeof sentence,
 	               "%s is on %s, as %s shows; only its owner knows whether it is up", name,
-	               setup->members[owner].name, setup->members[setup_passive(setup)].name);
+	               setup->members[view->owner].name, setup->members[view->shown_by].name);
 	json_sentence(warnings, sentence);
 }
 
@@ -340,8 +344,8 @@ static void judge_role(const struct status_verdict *verdict, const struct status
 		return;
 	}
 	if (view->is_phase_unknown)
-		warn_of_unheard_owner(verdict->warnings, &from->config->setup, name, view->owner);
-	else if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
+		warn_of_unheard_owner(verdict->warnings, &from->config->setup, name, view);
+	if (!view->is_phase_unknown && (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP))
 		explain_role(verdict->consequences, from, name, view, quorum);
 	else
 		warn_of_exposure(verdict->outages, &from->config->setup, outlook, view);

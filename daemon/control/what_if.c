@@ -44,6 +44,7 @@ static void add_role(cJSON *list, const struct forecast *forecast, uint8_t r)
 	json_member(json, "owner", setup, role->owner);
 	json_member(json, "next", setup, role->is_uncertain ? NO_MEMBER : role->next);
 	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain);
+	json_ms(json, "wait_ms", role->wait);
 	json_text(json, "reason", reason, true);
 }
 

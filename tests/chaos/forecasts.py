@@ -141,14 +141,6 @@ def places_after_reload(text, before, nodes):
             for role, owner in before.items() if owner}
 
 
-def allow_survival(forecasts):
-    """Two nodes that do not hear each other have no third member to say that the other is alive.
-    So a role may survive against their word."""
-    for forecast in forecasts:
-        forecast.places = {role: UNKNOWN if nodes == DOWN else nodes
-                           for role, nodes in forecast.places.items()}
-
-
 def judge(forecasts, before, after, is_partial):
     """In words, each forecast that did not come true. `before` and `after`: the node of each
     role, or None."""
@@ -361,8 +353,6 @@ class Trials:
             if trial[0] != "fail" or trial[1] in self.cluster.running():
                 is_partial = any(word in PARTIAL for word in each.condition)
                 before, said = self.ask_all(trial)
-                if is_partial and self.plan.has_store:
-                    allow_survival(said)
                 if found := self.compare(trial, before, said, is_partial):
                     return found
             if each is not self.plan.rounds[-1]:

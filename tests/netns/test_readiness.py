@@ -260,3 +260,36 @@ echo "error: an earlier line"; echo "the replica is 3 hours behind"; exit 1
     lose_as_forecast(cluster, "alpha", None)
     (tmp_path / "behind.beta").unlink()
     cluster.wait_up("web", "beta")
+
+
+def test_a_standby_of_a_leader_is_ready_for_its_followers(make):
+    cluster = make(timing="lan", roles=[
+        Role("web", VIP), Role("api", "10.77.0.101/24", **{"with": "web"})]).boot()
+    wait_shown(cluster, 0)
+    assert standby(cluster, "beta") == standby(cluster, "beta", "api") == (0, "ready")
+    cluster.must("beta", "pause", "beta")
+    assert standby(cluster, "beta", "api")[0] == 1
+
+
+def test_a_role_is_not_called_down_where_only_its_owner_is_unheard(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    wait_shown(cluster, 0)
+    cluster.switch.lose("beta", "in", ["alpha"], 100)
+    wait_shown(cluster, DEGRADED, "alpha is unreachable", ["beta"])
+    assert cluster.status("beta").role("web")["owner"] == "alpha"
+    assert "web: cannot tell: " in cluster.command("beta", "what-if", "alpha")[1]
+
+
+def test_the_wait_for_a_stopped_role_is_forecast_and_no_move_begins_it(make):
+    cluster = make(timing="lan", roles=[
+        Role("web", VIP, after="db"), Role("db", "10.77.0.101/24")]).boot()
+    cluster.must("alpha", "stop", "db")
+    wait_shown(cluster, DEGRADED, "losing alpha would take web down for 10m")
+    assert cluster.command("beta", "what-if", "alpha")[:2] == (
+        UNHEALTHY, "quorum: 2 voters reachable, 2 needed\n"
+                   "web: alpha -> beta, but down for 10m: starts after db, which is not up\n")
+    assert cluster.command("w1", "quorum")[0] == DEGRADED
+    for command in (["move", "web"], ["drain", "alpha"]):
+        code, out, err = cluster.command("alpha", *command)
+        assert code == 1 and "starts after db" in out + err
+    assert cluster.owner("web", "alpha") == "alpha"

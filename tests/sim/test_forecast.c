@@ -17,7 +17,6 @@
 #include <unistd.h>
 
 #include "proto/forecast.h"
-#include "proto/peers.h"
 #include "tests/sim/constraints.h"
 #include "tests/suite.h"
 #include "tests/world/world.h"
@@ -32,7 +31,6 @@ struct totals {
 	unsigned roles, uncertain;     /* in all comparisons */
 	unsigned healthy, outages;  /* members that saw no risk; roles that a failure took down */
 	unsigned moments, restless; /* at a restless one the world changes by itself */
-	unsigned unknowable;        /* see is_beyond_reach */
 	unsigned wrong;
 	uint64_t last_wrong; /* one line is enough for a seed */
 };
@@ -316,20 +314,9 @@ static void happen(struct trial *t, const struct future *future)
 /* What one member says beforehand. */
 struct statement {
 	bool is_made;
-	uint16_t heard_of; /* the members that it hears, and that these hear */
 	struct forecast forecast;
 	struct exposure exposures[ROLES_MAX];
 };
-
-static uint16_t heard_by(const struct world *world, uint8_t h)
-{
-	uint16_t heard = member_bit(h);
-	for (uint8_t p = 0; has_daemon(world, h) && p < world->plan.member_count; p++)
-		if (has_daemon(world, p) &&
-		    peer_is_heard(world->hosts[h].member, p, clock_of(world, h)))
-			heard |= member_bit(p);
-	return heard;
-}
 
 static void ask(const struct world *world, uint8_t h, const struct future *future,
                 struct statement *out)
@@ -337,10 +324,6 @@ static void ask(const struct world *world, uint8_t h, const struct future *futur
 	out->is_made = has_daemon(world, h);
 	if (!out->is_made)
 		return;
-	out->heard_of = 0;
-	for (uint8_t p = 0; p < world->plan.member_count; p++)
-		if (peer_is_fresh(world->hosts[h].member, p, clock_of(world, h)))
-			out->heard_of |= heard_by(world, p);
 	forecast_exposure(world->hosts[h].member, clock_of(world, h), out->exposures);
 	forecast_begin(world->hosts[h].member, clock_of(world, h), &out->forecast);
 	if (future->kind == FUTURE_MOVE)
@@ -423,12 +406,13 @@ static void compare_status(struct trial *t, const struct future *future, uint8_t
 	}
 }
 
-/* A node that shares only a passive witness with a member may be dead or alive for all that the
- * member can know. It must not be counted on. */
-static bool is_beyond_reach(const struct world *world, const struct statement *said, uint8_t node)
+/* A node that is off cannot be told from one that shares only a passive witness with the others. */
+static bool has_reason_to_doubt(const struct trial *t, const struct forecast_role *role)
 {
-	return node != NO_MEMBER && (said->heard_of & member_bit(node)) == 0 &&
-	       world->plan.members[world->plan.member_count - 1].is_passive;
+	const struct plan *plan = &t->world->plan;
+	return t->has_cuts || role->deaf == NO_MEMBER ||
+	       (plan->members[plan->member_count - 1].is_passive &&
+	        !has_daemon(t->world, role->unheard));
 }
 
 static void compare(struct trial *t, const struct future *future, uint8_t h,
@@ -440,13 +424,9 @@ static void compare(struct trial *t, const struct future *future, uint8_t h,
 		const uint8_t node = up_on(t->world, r);
 		t->totals->roles++;
 		t->totals->uncertain += role->is_uncertain;
-		if (role->is_uncertain && role->deaf != NO_MEMBER && !t->has_cuts)
+		if (role->is_uncertain && !has_reason_to_doubt(t, role))
 			report(t, future, h, r, "every link works, but it doubts", role->deaf);
-		if (role->is_uncertain || role->next == node)
-			continue;
-		if (role->next == NO_MEMBER && is_beyond_reach(t->world, said, node))
-			t->totals->unknowable++;
-		else
+		if (!role->is_uncertain && role->next != node)
 			report(t, future, h, r, "the forecast named", role->next);
 	}
 	if (future->kind == FUTURE_FAILURE)
@@ -574,19 +554,18 @@ START_TEST(forecasts_come_true)
 		t.seed++;
 	} while (!t.is_told && totals->futures < futures);
 	world_close(t.world);
-	printf("%u futures, %u comparisons (%u healthy), %u roles (%u uncertain, %u unknowable, %u "
+	printf("%u futures, %u comparisons (%u healthy), %u roles (%u uncertain, %u "
 	       "outages), "
 	       "%u of %u moments restless, %u wrong\n",
 	       totals->futures, totals->comparisons, totals->healthy, totals->roles,
-	       totals->uncertain, totals->unknowable, totals->outages, totals->restless,
-	       totals->moments, totals->wrong);
+	       totals->uncertain, totals->outages, totals->restless, totals->moments,
+	       totals->wrong);
 	(void)fflush(stdout);
 	ck_assert_uint_eq(totals->wrong, 0);
 	if (t.is_told)
 		return;
 	/* A forecast that never commits itself would pass, too. */
 	ck_assert_uint_lt(totals->uncertain, totals->roles / 4);
-	ck_assert_uint_lt(totals->unknowable, totals->roles / 200);
 	ck_assert_uint_gt(totals->healthy, totals->comparisons / 10);
 	ck_assert_uint_lt(totals->restless, totals->moments / 4);
 }
