@@ -185,6 +185,17 @@ static void finish(struct step *step, uint8_t r)
 
 /* --- carried out by the node that is meant */
 
+static void toggle_paused(struct step *step, uint64_t requester)
+{
+	struct member *m = step->m;
+	m->paused = !m->paused;
+	m->pause_counter++;
+	m->paused_generation = step_persist(step);
+	step_changed(step);
+	step_note_of(step, (struct note){.kind = m->paused ? NOTE_PAUSED : NOTE_RESUMED,
+	                                 .peer = member_index(m, requester)});
+}
+
 static void set_paused(struct step *step, const struct asked *asked)
 {
 	struct member *m = step->m;
@@ -199,15 +210,13 @@ static void set_paused(struct step *step, const struct asked *asked)
 		give_verdict(step, asked, VERDICT_SUPERSEDED, 0, 0);
 		return;
 	}
-	m->pausing = operation_of(asked, m->paused == paused);
-	if (m->paused != paused) {
-		m->paused = paused;
-		m->pause_counter++;
-		m->paused_generation = step_persist(step);
-		step_changed(step);
-		step_note_of(step, (struct note){.kind = paused ? NOTE_PAUSED : NOTE_RESUMED,
-		                                 .peer = member_index(m, asked->requester)});
+	if (m->paused != paused && m->disk_fails) {
+		give_verdict(step, asked, VERDICT_UNFIT, UNFIT_DISK, 0);
+		return;
 	}
+	m->pausing = operation_of(asked, m->paused == paused);
+	if (m->paused != paused)
+		toggle_paused(step, asked->requester);
 }
 
 /* An operator says that the cause is mended: the node may try the role again at once. It is on disk
@@ -237,10 +246,12 @@ static void clear_failures(struct step *step, const struct asked *asked)
 	give_verdict(step, asked, already ? VERDICT_ALREADY : VERDICT_ACCEPTED, 0, m->self_id);
 }
 
+/* A change that the disk has refused is taken back: a command that fails leaves no trace. */
 static void finish_pausing(struct step *step)
 {
 	struct member *m = step->m;
-	if (!m->pausing.active || m->persisted < m->paused_generation)
+	const bool is_stored = m->persisted >= m->paused_generation;
+	if (!m->pausing.active || (!is_stored && !m->disk_fails))
 		return;
 	m->pausing.active = false;
 	struct answer answer = {
@@ -248,6 +259,12 @@ static void finish_pausing(struct step *step)
 	    .request = m->pausing.request,
 	    .verdict = m->pausing.already ? VERDICT_ALREADY : VERDICT_ACCEPTED,
 	};
+	if (!is_stored) {
+		answer.verdict = VERDICT_UNFIT;
+		answer.detail = UNFIT_DISK;
+		if (!m->pausing.already)
+			toggle_paused(step, m->self_id);
+	}
 	request_answer(step, &answer);
 }
 

@@ -142,6 +142,8 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 	if (kind == REQUEST_CLEAR && about->resource != NULL &&
 	    (verdict == VERDICT_ACCEPTED || verdict == VERDICT_ALREADY))
 		return "the failures of {role} on {target} are cleared: {name} is being retried";
+	if ((kind == REQUEST_PAUSE || kind == REQUEST_RESUME) && verdict == VERDICT_UNFIT)
+		return "{target} cannot write its state; nothing was changed";
 	if (follows && (verdict == VERDICT_UNFIT || verdict == VERDICT_NO_TARGET))
 		return "{role} follows {other}: `failoverd move {other}` moves both";
 	if (verdict == VERDICT_ALREADY && kind == REQUEST_START && about->is_unowned)

@@ -503,7 +503,8 @@ static void try_futures(struct trial *t)
 	if (owner == NO_MEMBER)
 		return;
 	(void)in_copy(t, &(struct future){FUTURE_MOVE, NO_MEMBER, r, target});
-	(void)in_copy(t, &(struct future){FUTURE_DRAIN, owner, NO_MEMBER, target});
+	if (!world->hosts[owner].member->disk_fails) /* it would refuse the pause */
+		(void)in_copy(t, &(struct future){FUTURE_DRAIN, owner, NO_MEMBER, target});
 }
 
 static void try_world(struct trial *t)
