@@ -141,6 +141,8 @@ enum exit_code command_drain(const struct options *options)
 	}
 	enum exit_code result = look_up(options, node, &was_paused);
 
+	if (result == EXIT_DONE && !procedure_can_pause(options, "drain", node))
+		result = EXIT_REFUSED;
 	procedure_add_step(&procedure, node);
 	if (result == EXIT_DONE)
 		result = procedure_plan_patiently(&procedure, options, "drain");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A plan is the answer to plan-move or plan-drain: each wanted role, its owner and its next node.
+ * A plan is the answer to one of the plan- verbs: each wanted role, its owner and its next node.
  */
 #include "daemon/cli/procedure.h"
 
@@ -16,6 +16,7 @@ enum {
 	LOOK_EVERY_MS = 50,
 	/* Between the end of one role's start or stop and the beginning of the next. */
 	GAP_MS = 1000,
+	REPORT_MS = 1000,
 };
 
 void procedure_add_step(struct procedure *procedure, const char *node)
@@ -37,7 +38,9 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
                               const char *verb)
 {
 	const struct client_question question = {
-	    .verb = procedure->role != NULL ? "plan-move" : "plan-drain",
+	    .verb = procedure->role != NULL ? "plan-move"
+	            : procedure->loses_last ? "plan-roll"
+	                                    : "plan-drain",
 	    .role = procedure->role,
 	    .node = procedure->target,
 	    .members = procedure->last != NULL ? procedure->steps : NULL};
@@ -66,6 +69,11 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
                                         const char *verb)
 {
 	const struct instant end = instant_plus(platform_now(), options->timeout);
+	const enum procedure_verdict bad =
+	    procedure->loses_last ? PROCEDURE_STOPS : PROCEDURE_UNCERTAIN;
+	/* A node reports a new voter a little later than the voter itself does. */
+	const struct span lag = span_ms(procedure->loses_last ? REPORT_MS : 0);
+	struct instant settled_at = instant_plus(platform_now(), lag);
 
 	for (;; uv_sleep(ASK_AGAIN_MS)) {
 		cJSON *status = NULL;
@@ -75,10 +83,28 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
 		cJSON_Delete(status);
 		if (result == EXIT_DONE)
 			result = procedure_plan(procedure, options, verb);
-		if (result != EXIT_DONE || procedure_judge(procedure) < PROCEDURE_UNCERTAIN ||
-		    !may_pass || instant_reached(platform_now(), end))
+		if (may_pass)
+			settled_at = instant_plus(platform_now(), lag);
+		if (result != EXIT_DONE || procedure_judge(procedure) < bad ||
+		    instant_reached(platform_now(), may_pass ? end : settled_at))
 			return result;
 	}
+}
+
+bool procedure_can_pause(const struct options *options, const char *verb, const char *node)
+{
+	cJSON *status = NULL;
+	const bool is_known = client_status(options, &status) == EXIT_DONE;
+	const cJSON *member = view_named(view_get(status, "members"), node);
+	const bool cannot = view_is(member, "disk_fails") && !view_is(member, "paused");
+
+	cJSON_Delete(status);
+	if (cannot)
+		(void)fprintf(stderr,
+		              "failoverd: %s: %s cannot write its state, so it cannot be paused; "
+		              "repair its disk, or use `failoverd move`\n",
+		              verb, node);
+	return is_known && !cannot;
 }
 
 bool procedure_moves(const cJSON *role)

@@ -21,6 +21,7 @@ struct procedure {
 	char steps[MEMBERS_MAX * NAME_BYTES];
 	const char *last;  /* within `steps` */
 	bool is_unsettled; /* a node was just resumed or gave a role up, and may not be ready yet */
+	bool loses_last;   /* the plan is that of the failure of the last member, once drained */
 	cJSON *plan;       /* owned */
 };
 
@@ -40,7 +41,7 @@ void procedure_clear(struct procedure *procedure);
 enum exit_code procedure_plan(struct procedure *procedure, const struct options *options,
                               const char *verb);
 /* The same, but while the plan is refused or uncertain and a node has just started, or
- * is_unsettled, waits for up to options->timeout. */
+ * is_unsettled, waits for up to options->timeout. With loses_last, also while a role would stop. */
 enum exit_code procedure_plan_patiently(struct procedure *procedure, const struct options *options,
                                         const char *verb);
 enum procedure_verdict procedure_judge(const struct procedure *procedure);
@@ -49,6 +50,9 @@ bool procedure_moves(const cJSON *role);
 /* A line for each role that moves or stops; of a refused plan, for each that cannot move. Returns
  * how many. `out` NULL: only counts. */
 unsigned procedure_print(const struct procedure *procedure, FILE *out);
+
+/* Whether the node is paused or could be: that has to be stored. If not, prints why for `verb`. */
+bool procedure_can_pause(const struct options *options, const char *verb, const char *node);
 
 /* After the owner has refused a move: prints on stderr what the plan knows of the reason. */
 void procedure_explain(const struct procedure *procedure);

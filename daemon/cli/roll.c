@@ -266,6 +266,32 @@ static bool are_others_there(const struct roll *roll, const struct member_turn *
 	return is_so;
 }
 
+/* Whether all roles would keep running through the last step. If not, prints why. */
+static bool is_harmless(struct procedure *procedure, const struct options *options, bool loses_last)
+{
+	procedure->loses_last = loses_last;
+	if (procedure_plan_patiently(procedure, options, "roll") != EXIT_DONE)
+		return false;
+	if (procedure_judge(procedure) == PROCEDURE_HARMLESS)
+		return true;
+	(void)fprintf(stderr, "failoverd: roll: refused, since %s %s:\n", procedure->last,
+	              loses_last ? "must not go down" : "could not be drained");
+	(void)procedure_print(procedure, stderr);
+	return false;
+}
+
+/* A member that answers may still be unable to vote for the owner of a role. */
+static bool may_go_down(const struct roll *roll, const struct member_turn *turn)
+{
+	struct procedure procedure = {0};
+
+	procedure_add_step(&procedure, turn->name);
+	const bool may = !turn->is_up || is_harmless(&procedure, roll->options, true);
+
+	procedure_clear(&procedure);
+	return may;
+}
+
 /* Up to the command. If that is not reached, the node is left as it was found. */
 static bool prepare(struct roll *roll, const struct member_turn *turn, const struct options *one)
 {
@@ -278,7 +304,8 @@ static bool prepare(struct roll *roll, const struct member_turn *turn, const str
 	const bool is_drained = drain(turn, one);
 
 	if (is_drained && roll_is_alone(roll->options, turn->name, true) &&
-	    are_others_there(roll, turn) && record(roll, turn, ROLL_COMMAND))
+	    are_others_there(roll, turn) && may_go_down(roll, turn) &&
+	    record(roll, turn, ROLL_COMMAND))
 		return true;
 	if (step != ROLL_DRAIN || (turn->is_paused && !is_continued))
 		return false;
@@ -344,8 +371,8 @@ static bool is_due(const struct roll *roll, const struct member_turn *turn)
 	return !turn->is_left_out && !roll_progress_is_done(&roll->progress, turn->name);
 }
 
-/* Plans the drains of all turns, each from where the one before leaves the roles. A role that stops
- * for good would keep the roll waiting for a healthy cluster. */
+/* Plans the drain and the loss of each member, from where the turn before leaves the roles. A role
+ * that stops for good would keep the roll waiting for a healthy cluster. */
 static enum exit_code check_turns(const struct roll *roll, bool is_after_turn)
 {
 	struct procedure procedure = {.is_unsettled = is_after_turn};
@@ -364,17 +391,12 @@ static enum exit_code check_turns(const struct roll *roll, bool is_after_turn)
 		/* What the interrupted node can take is known only after its turn. */
 		if (is_continued)
 			break;
-		if (!turn->is_node)
-			continue;
 		procedure_add_step(&procedure, turn->name);
-		result = procedure_plan_patiently(&procedure, roll->options, "roll");
-		if (result == EXIT_DONE && procedure_judge(&procedure) != PROCEDURE_HARMLESS) {
-			(void)fprintf(stderr,
-			              "failoverd: roll: refused, since %s could not be drained:\n",
-			              turn->name);
-			(void)procedure_print(&procedure, stderr);
+		if (turn->is_node && (!procedure_can_pause(roll->options, "roll", turn->name) ||
+		                      !is_harmless(&procedure, roll->options, false)))
 			result = EXIT_REFUSED;
-		}
+		else if (!is_harmless(&procedure, roll->options, true))
+			result = EXIT_REFUSED;
 	}
 	procedure_clear(&procedure);
 	return result;

@@ -340,6 +340,7 @@ static const struct verb table[] = {
     {"what-if", false, false, false, REQUEST_MOVE, verb_what_if},
     {"plan-move", false, true, false, REQUEST_MOVE, verb_what_if},
     {"plan-drain", false, false, false, REQUEST_MOVE, verb_what_if},
+    {"plan-roll", false, false, false, REQUEST_MOVE, verb_what_if},
     {"follow", false, true, false, REQUEST_MOVE, verb_follow},
     {"reload-binary", true, false, false, REQUEST_MOVE, verb_reload},
     {"move", true, true, false, REQUEST_MOVE, verb_command},

@@ -80,7 +80,7 @@ void what_if_answer(const struct member *member, struct control_client *client,
 	const struct setup *setup = member->setup;
 	const bool moves = strcmp(request->verb, "plan-move") == 0;
 	const char *list = request->members;
-	uint8_t role = ROLES_MAX, target = NO_MEMBER;
+	uint8_t role = ROLES_MAX, target = NO_MEMBER, last = NO_MEMBER;
 	uint16_t named = 0;
 	struct forecast forecast;
 	bool is_possible = true;
@@ -96,9 +96,12 @@ void what_if_answer(const struct member *member, struct control_client *client,
 	else if (named == 0)
 		is_possible = forecast_move(&forecast, role, target);
 	else
-		while (is_possible && *list != '\0')
-			is_possible =
-			    moves ? forecast_move(&forecast, role, take_member(setup, &list))
-				  : forecast_drain(&forecast, take_member(setup, &list), target);
+		while (is_possible && *list != '\0') {
+			last = take_member(setup, &list);
+			is_possible = moves ? forecast_move(&forecast, role, last)
+			                    : forecast_drain(&forecast, last, target);
+		}
+	if (is_possible && strcmp(request->verb, "plan-roll") == 0)
+		forecast_failure(&forecast, member_bit(last));
 	reply(client, &forecast, is_possible);
 }

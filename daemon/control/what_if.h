@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Forecasts on the control socket: the verbs what-if, plan-move and plan-drain.
+ * Forecasts on the control socket: the verbs what-if, plan-move, plan-drain and plan-roll.
  */
 #pragma once
 
@@ -15,6 +15,7 @@ enum { FORECAST_TEXT_BYTES = 256 };
  *   what-if     `members` fail at once
  *   plan-move   `role` moves to each of `members` in turn; without any, to its best other node
  *   plan-drain  each of `members` in turn is drained, to `node` if that is given, and then resumed
+ *   plan-roll   as plan-drain, and then the last of `members` fails
  * The answer is about the last step, or the first that would be refused: then "possible" is false.
  */
 void what_if_answer(const struct member *member, struct control_client *client,

@@ -4,7 +4,9 @@
 import pytest
 
 from lab import Role
+from shares import Directory, Share
 
+from test_readiness import DEGRADED, cut, set_share, wait_reason, wait_shown
 from test_roll import Roll
 
 TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms", "boot_wait": "1m"}
@@ -257,3 +259,78 @@ def test_a_reload_names_a_role_that_it_displaces_on_another_node(make):
     for name in (C, B, A):
         cluster.must(name, "reload")
     cluster.wait_for(lambda: owners(cluster) == {"db": B, "test": None}, "it comes true")
+
+
+def assert_roll_refused(cluster, tmp_path, naming):
+    roll = Roll(cluster, tmp_path)
+    for roll.options in (["--dry-run"], []):
+        code, text = roll.finish()
+        assert code == 1 and naming in text, text
+        assert not (tmp_path / "seen").exists() and not roll.file.exists()
+        assert_untouched(cluster)
+
+
+def test_a_roll_is_refused_while_the_witness_cannot_be_written(make, tmp_path):
+    share = Share(make, tmp_path / "share", Directory)
+    set_share(share, A, "ro")
+    wait_shown(share.cluster, DEGRADED, "alpha cannot write to share")
+    assert_roll_refused(share.cluster, tmp_path,
+                        "web: stops: alpha: it cannot write to the witness")
+
+
+def test_a_roll_is_refused_if_the_next_owner_needs_the_vote_of_the_last(make, tmp_path):
+    """Any member but alpha could be lost now, and alpha could be drained."""
+    cluster = make(timing="lan", roles=[role("web", A, B)]).boot()
+    cut(cluster, B, "w1")
+    wait_reason(cluster, B, "no-quorum", names=[A])
+    assert_roll_refused(cluster, tmp_path, "web: stops: beta: it cannot get a majority")
+
+
+def test_a_roll_runs_no_command_if_a_link_broke_during_the_drain(make, tmp_path):
+    web = role("web", A, B, start="/bin/true")
+    web.resources["web-app"]["stop"] = (f'/bin/sh -c "touch {tmp_path}/stops; '
+                                        f'while test -e {tmp_path}/slow; do sleep 0.1; done"')
+    cluster = make(timing="lan", roles=[web]).boot()
+    (tmp_path / "stops").unlink(missing_ok=True)
+    (tmp_path / "slow").touch()
+    roll = Roll(cluster, tmp_path)
+    roll.options = ["--without", "beta,w1"]
+    roll.begin()
+    cluster.wait_for((tmp_path / "stops").exists, "alpha is being drained", 40)
+    cut(cluster, B, "w1")
+    cluster.wait_for(lambda: cluster.status(B).member("w1")["state"] != "up", "beta misses w1")
+    (tmp_path / "slow").unlink()
+
+    text = roll.process.communicate()[0]
+
+    assert roll.process.returncode == 1 and "web: stops: beta" in text, text
+    assert not (tmp_path / "seen").exists() and paused(cluster) == []
+
+
+def test_two_voters_roll_only_while_their_roles_are_held(make, tmp_path):
+    cluster = make(witnesses=0, timing="lan", roles=[role("web", A, B)]).boot()
+    assert_roll_refused(cluster, tmp_path, "web: stops: alpha")
+    cluster.must(A, "disarm", "--hold", "--for", "10m")
+    roll = Roll(cluster, tmp_path)
+    roll.options = ["--dry-run"]
+    assert roll.finish() == (0, "beta\nalpha\n")
+
+
+@pytest.mark.parametrize("is_known", [True, False], ids=["known", "not yet known"])
+def test_a_node_with_a_full_disk_refuses_a_pause_and_stays_a_standby(make, tmp_path, is_known):
+    cluster = make(timing="lan", roles=[role("web", A, B)])
+    cluster.give_disk(B)
+    cluster.boot()
+    wait_shown(cluster, 0)
+    cluster.fill_disk(B)
+    if is_known:
+        wait_shown(cluster, DEGRADED, "beta cannot write its state", [A])
+        assert_refused(cluster, "drain", B, naming="beta cannot write its state")
+        assert_roll_refused(cluster, tmp_path, "beta cannot write its state")
+
+    code, out, err = cluster.command(A, "pause", B, "--timeout", "5s")
+
+    assert code == 1 and "beta cannot write its state" in out + err, out + err
+    assert paused(cluster) == []
+    cluster.power_off(A)
+    cluster.wait_up("web", B)
