@@ -88,10 +88,21 @@ static enum exit_code move_all(const struct options *options, const cJSON *roles
 	return result;
 }
 
-/* Resumes the node, and returns the roles that have left it, the last one first. */
+static void return_role(const struct options *options, const cJSON *role)
+{
+	const char *name = view_text(role, "name", "?");
+
+	if (is_leader(role) && procedure_moves(role) &&
+	    procedure_await(options, name, NULL, NULL) == EXIT_DONE)
+		(void)move_back(options, name, view_text(role, "owner", "?"));
+}
+
+/* Resumes the node, and returns the roles that have left it, the last one first; then those that
+ * had made room for them. */
 static void undo(const struct options *options, const cJSON *roles, int tried)
 {
 	const char *node = options->operands[0];
+	const cJSON *role;
 	bool is_paused;
 
 	if (look_up(options, node, &is_paused) == EXIT_DONE && !is_paused)
@@ -103,13 +114,13 @@ static void undo(const struct options *options, const cJSON *roles, int tried)
 		              node, node);
 		return;
 	}
-	while (tried-- > 0) {
-		const cJSON *role = cJSON_GetArrayItem(roles, tried);
-		const char *name = view_text(role, "name", "?");
-
-		if (view_equals(role, "owner", node) && is_leader(role) &&
-		    procedure_await(options, name, NULL, NULL) == EXIT_DONE)
-			(void)move_back(options, name, node);
+	for (int i = tried; i-- > 0;)
+		if (view_equals(cJSON_GetArrayItem(roles, i), "owner", node))
+			return_role(options, cJSON_GetArrayItem(roles, i));
+	cJSON_ArrayForEach(role, roles)
+	{
+		if (tried > 0 && !view_equals(role, "owner", node))
+			return_role(options, role);
 	}
 }
 

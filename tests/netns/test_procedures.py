@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """A procedure says beforehand all that it will stop, or refuses and changes nothing."""
 
+import signal
+
 import pytest
 
 from lab import Role
@@ -334,3 +336,27 @@ def test_a_node_with_a_full_disk_refuses_a_pause_and_stays_a_standby(make, tmp_p
     assert paused(cluster) == []
     cluster.power_off(A)
     cluster.wait_up("web", B)
+
+
+@pytest.mark.parametrize("cause", ["move", "shutdown"])
+def test_a_displaced_role_moves_while_the_cluster_is_disarmed(make, cause):
+    cluster = boot(make, role("db", A, B, priority=1), role("test", B, C, never_with="db"),
+                   role("web", B, C, leader="test"))
+    cluster.must(A, "disarm")
+
+    if cause == "move":
+        cluster.must(A, "move", "db", B, "--wait", "--timeout", "10s")
+    else:
+        cluster.end_daemon(A, signal.SIGTERM)
+
+    cluster.wait_for(lambda: owners(cluster, B) == {"db": B, "test": C, "web": C}, "all have moved")
+
+
+def test_a_drain_that_fails_returns_the_role_that_it_displaced(make):
+    cluster = boot(make, role("db", A, B, priority=1, start=fails_on(B)),
+                   role("test", B, C, never_with="db"))
+
+    code, out, err = cluster.command(A, "drain", A)
+
+    assert code == 1 and "test: gamma" in out and paused(cluster) == [], out + err
+    assert owners(cluster) == {"db": A, "test": B}, out + err
