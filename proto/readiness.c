@@ -19,6 +19,8 @@
 
 static_assert(MEMBERS_MAX <= 16, "a set of members fits 16 bits");
 
+enum { SETTLING_HEARTBEATS = 3 };
+
 static bool has(uint16_t set, uint8_t member)
 {
 	return member != NO_MEMBER && (set >> member & 1) != 0;
@@ -58,8 +60,12 @@ static bool would_vote(const struct member *m, uint8_t p, struct instant now)
 	const struct peer *peer = &m->peers[p];
 	if (p == m->setup->self)
 		return !m->abstaining && !m->relearning && !peer->readiness.cannot_vote;
+	/* After a reload it takes a moment to reach the others again, which is no alarm. */
 	if (!peer_counts(m, p, now))
-		return false;
+		return !m->abstaining &&
+		       instant_before(
+			   now, instant_plus(m->joined_at,
+		                             span_times(m->timing.heartbeat, SETTLING_HEARTBEATS)));
 	if (m->setup->members[p].is_passive)
 		return !m->witness_fails && witness_knows_roles(m);
 	return !peer->abstaining && !peer->relearning && !peer->readiness.cannot_vote &&

@@ -293,21 +293,21 @@ static void whole_detail(const struct status_sources *from, uint8_t resource, ui
 	resource_view_text(&view, out, DETAIL_TEXT_BYTES);
 }
 
-/* Its first start is no fault, as long as it has nothing to say. */
 static void warn_of_optional(cJSON *risks, const struct config_resource *resource,
-                             const char *owner, enum resource_state state, const char *detail)
+                             const char *owner, const struct resource_report *report,
+                             const char *detail)
 {
+	const char *why = detail[0] != '\0' ? detail : resource_word(report->state);
 	char sentence[SENTENCE_BYTES + CONFIG_HOST_BYTES];
 
-	if (state != RESOURCE_FAILED && state != RESOURCE_STOPPED &&
-	    (state != RESOURCE_STARTING || detail[0] == '\0'))
+	if (!is_missing(report) && (report->state != RESOURCE_STARTING || detail[0] == '\0'))
 		return;
 	if (resource->type == RESOURCE_DNS)
 		(void)snprintf(sentence, sizeof sentence, "%s: %s may not lead to %s: %s",
-		               resource->name, resource->record, owner, detail);
+		               resource->name, resource->record, owner, why);
 	else
 		(void)snprintf(sentence, sizeof sentence, "%s: the role runs without it: %s",
-		               resource->name, detail[0] != '\0' ? detail : resource_word(state));
+		               resource->name, why);
 	json_sentence(risks, sentence);
 }
 
@@ -351,8 +351,8 @@ void status_missing(const struct status_verdict *verdict, const struct status_so
 
 		whole_detail(from, index, view->owner, &seen.report, detail);
 		if (!config_is_critical(config, role, i)) {
-			warn_of_optional(verdict->risks, &config->resources[index], owner, state,
-			                 detail);
+			warn_of_optional(verdict->risks, &config->resources[index], owner,
+			                 &seen.report, detail);
 			continue;
 		}
 		/* Those that follow the first mostly just wait for it. status_maintenance reports a

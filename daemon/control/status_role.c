@@ -97,6 +97,18 @@ static bool may_run_somewhere(const struct role_view *view)
 	return false;
 }
 
+static bool is_followed_nowhere(const struct role_view *view)
+{
+	bool follows = false;
+
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		if (view->candidates[i].reachable && view->candidates[i].unfit != UNFIT_FOLLOW)
+			return false;
+		follows |= view->candidates[i].reachable;
+	}
+	return follows;
+}
+
 /* Why a wanted role is not up, as far as this member can know: it sees owners only through the
  * heartbeats of the members it hears. */
 static void explain_role(cJSON *problems, const struct status_sources *from, const char *name,
@@ -129,6 +141,9 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 		(void)snprintf(sentence, sizeof sentence, "%s %s no owner: %s; retry in %s", name,
 		               may_run_somewhere(view) ? "has" : "is down: it has",
 		               obstacle_text(view->obstacle), wait);
+	else if (is_followed_nowhere(view))
+		(void)snprintf(sentence, sizeof sentence,
+		               "%s is down: no reachable node has what it follows", name);
 	else
 		(void)snprintf(sentence, sizeof sentence, "%s %s no owner%s%s", name,
 		               may_run_somewhere(view) ? "has" : "is down: it has",

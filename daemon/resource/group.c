@@ -322,8 +322,10 @@ static void step(struct group *group, struct group_slot *slot, enum slot_event e
 			continue;
 		if (row->when != NULL && !row->when(group, slot))
 			continue;
-		if (slot->state != row->to)
+		if (slot->state != row->to) {
 			slot->since = group->now;
+			slot->is_start_adopted = event == EVENT_BEGUN;
+		}
 		slot->state = row->to;
 		if (row->then != NULL)
 			row->then(group, slot);

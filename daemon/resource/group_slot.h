@@ -45,8 +45,9 @@ struct group_slot_options {
 struct group_slot {
 	struct group_slot_options options;
 	enum slot_state state;
-	struct instant since; /* it is in this state; 0: from the beginning */
-	struct instant until; /* when the state has lasted too long, or WAITING long enough */
+	struct instant since;  /* it is in this state; 0: from the beginning */
+	bool is_start_adopted; /* it began to start before `since`, under an earlier worker */
+	struct instant until;  /* when the state has lasted too long, or WAITING long enough */
 	struct instant seen_down_at; /* by its stop, or by group_confirm */
 	bool was_up;                 /* since the role was started */
 	bool has_failed;             /* since the role was started */

@@ -64,6 +64,9 @@ static const struct field {
     {"needs",     FORM_TEXT,  offsetof(struct leftover, place.needs), NEEDS_BYTES},
     {"advised",   FORM_U64,   offsetof(struct leftover, is_timeout_advised), 8},
     {"optional",  FORM_U64,   offsetof(struct leftover, place.is_optional), 8},
+    {"stopped",   FORM_U64,   offsetof(struct leftover, stopped_at.ns), 8},
+    {"grace",     FORM_U64,   offsetof(struct leftover, grace_end.ns), 8},
+    {"by",        FORM_TEXT,  offsetof(struct leftover, stopped_by), NAME_BYTES},
     /* clang-format on */
 };
 

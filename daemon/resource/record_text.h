@@ -60,7 +60,9 @@ struct leftover {
 	uint64_t is_stopping;  /* it has got its stop signal, or `stop` was begun */
 	uint64_t awaits_probe; /* its probes have not succeeded since it was started */
 	struct leftover_place place;
-	uint64_t is_timeout_advised; /* stop_timeout is not from the file */
+	uint64_t is_timeout_advised;          /* stop_timeout is not from the file */
+	struct instant stopped_at, grace_end; /* service: as in struct manual_stop */
+	char stopped_by[NAME_BYTES];
 };
 
 /* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */

@@ -514,7 +514,7 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 		view->state = RESOURCE_FAILED;
 	if (in->state == SLOT_STARTING && role->is_spared[slot])
 		view->state = RESOURCE_FAILED;
-	view->since_known = in->since.ns != 0;
+	view->since_known = in->since.ns != 0 && !in->is_start_adopted;
 	view->since = in->since;
 	view->restarts = in->restarts;
 	if (in->restarts > 0)

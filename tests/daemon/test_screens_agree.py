@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`status`, its exit code, `am-i`, /role/NAME and the metrics say the same, on every member: a role
 is up only while it runs, and what needs attention is never "healthy"."""
+import concurrent.futures
 import os
 import re
 import signal
@@ -142,3 +143,46 @@ def test_every_member_says_when_a_failed_role_is_retried(cluster):
     (cluster.path / "data").unlink()
     for node in ("alpha", "beta"):
         all_exit(cluster, UNHEALTHY, rf"web failed on {node} [^;]*, retry in \d+ s;")
+
+
+def always(cluster, holds, act):
+    """What the witness says from before `act` until the owner's new worker has settled."""
+    before = cluster.alpha.status()["incarnation"]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        acting = pool.submit(act)
+
+        def has_settled():
+            status = cluster.w1.status()
+            assert holds(status), (status["problems"], status["risks"])
+            return (acting.done() and status["members"][0]["incarnation"] > before and
+                    cluster.alpha.status()["uptime_ms"] > 1500)
+        until(has_settled, "the new worker has settled")
+        assert acting.result().returncode == DONE
+
+
+def reload(member):
+    return member.command("reload", *member.options())
+
+
+def test_a_reload_of_the_owner_raises_no_alarm(cluster):
+    begin(cluster, "app")
+    always(cluster, lambda status: not status["risks"], lambda: reload(cluster.alpha))
+
+
+@pytest.mark.parametrize("critical, sentences", [("no", "risks"), ("yes", "problems")])
+def test_a_reload_does_not_hide_a_restart_that_hangs(cluster, critical, sentences):
+    file = cluster.path / "slow"
+    begin(cluster, "app, slow", flag(cluster, "slow", f"critical = {critical}\n").replace(
+        f"test ! -e {file}.broken &&", f"while test -e {file}.broken; do sleep 0.1; done;"))
+    file.with_suffix(".broken").touch()
+    file.unlink()
+
+    def is_told(status):
+        return any("slow" in sentence for sentence in status[sentences])
+    def has_hung_for_a_second():
+        seen = cluster.w1.status()["roles"][0]["resources"][1]
+        return seen["state"] == "starting" and seen["since_ms"] >= 1000
+    until(has_hung_for_a_second, "the witness knows")
+    always(cluster, is_told, lambda: reload(cluster.alpha))
+    file.with_suffix(".broken").unlink()
+    all_exit(cluster, DONE)

@@ -336,6 +336,19 @@ def test_a_service_that_others_stop_is_started_after_its_grace(services):
     services.must("alpha", "clear", "plain")
 
 
+def test_a_reload_does_not_end_the_grace_of_a_service(services):
+    def is_shown():
+        text = services.command("alpha", "status")[1]
+        return "plain-unit was stopped by" in " ".join(text.split())
+
+    since = boottime()
+    services.systemctl("alpha", "stop", "plain.service")
+    services.wait_for(is_shown, "the stop is seen", GRACE)
+    services.must("alpha", "reload")
+    assert services.wait_silence("plain", since) >= GRACE
+    services.must("alpha", "clear", "plain")
+
+
 def test_a_unit_that_is_stopped_by_hand_is_not_up_on_any_member(services):
     """Its slow stop keeps systemctl there to be seen; the maintenance, the daemon from starting
     it."""

@@ -7,6 +7,7 @@
 #include "daemon/resource/script/script.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "config/digest.h"
 #include "config/print.h"
@@ -394,6 +395,8 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 		put_behind_gate(script);
 		return CODE_OK;
 	}
+	resource->manual_stop = (struct manual_stop){record.stopped_at, record.grace_end, ""};
+	memcpy(resource->manual_stop.by, record.stopped_by, sizeof resource->manual_stop.by);
 	come_here(script);
 	/* The last worker may have been about to ask. */
 	script->seen_up_at = instant_minus(script->seen_up_at, resource_times(resource).interval);

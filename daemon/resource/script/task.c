@@ -207,6 +207,9 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 		memcpy(leftover.child.group, config->unit, sizeof leftover.child.group);
 	service_mark_put(resource->mark, &leftover.child);
 	leftover.is_stop_final = resource->is_stop_final;
+	leftover.stopped_at = resource->manual_stop.since;
+	leftover.grace_end = resource->manual_stop.until;
+	memcpy(leftover.stopped_by, resource->manual_stop.by, sizeof leftover.stopped_by);
 	leftover.stop = config->stop;
 	(void)snprintf(leftover.type, sizeof leftover.type, "%s", type_word(config->type));
 	leftover.status = config->status;

@@ -350,7 +350,18 @@ enum service_result service_find(const char *name)
 struct absence {
 	struct instant since; /* INSTANT_NEVER: it is there */
 	struct span grace;
+	bool is_inherited; /* from an earlier watch, which saw the order to stop */
 };
+
+static struct absence inherit_absence(struct span grace)
+{
+	const char *text = getenv(SERVICE_GRACE_VARIABLE);
+	if (text == NULL)
+		return (struct absence){.since = INSTANT_NEVER, .grace = grace};
+	const int64_t most = grace.ns / 1000000, left = strtol(text, NULL, 10);
+	const struct span used = span_ms(left < 0 ? most : left < most ? most - left : 0);
+	return (struct absence){instant_minus(platform_now(), used), grace, true};
+}
 
 static void report_absence(const struct service_absence *absence)
 {
@@ -369,6 +380,7 @@ static void note_return(struct absence *absence, const char *name, struct instan
 	             "%" PRId64 " ms\n",
 	             name, instant_since(now, absence->since).ns / 1000000);
 	absence->since = INSTANT_NEVER;
+	absence->is_inherited = false;
 	(void)fflush(stdout);
 }
 
@@ -403,7 +415,7 @@ enum service_result service_watch(const char *name, struct span grace)
 	struct service_manager *manager = NULL;
 	struct service_view view;
 	struct error error;
-	struct absence absence = {.since = INSTANT_NEVER, .grace = grace};
+	struct absence absence = inherit_absence(grace);
 	struct instant until = instant_plus(platform_now(), WATCH_FOR);
 	const enum service_result begun = begin(&manager, name, &view);
 	if (begun != SERVICE_IS_FINE)
@@ -411,6 +423,7 @@ enum service_result service_watch(const char *name, struct span grace)
 	/* Here and not at the start, which it would delay. `check` reports a failure. */
 	(void)service_outlast_daemon(manager, false, &error);
 	for (bool was_up = false, was_doubtful = false;;) {
+		view.is_ordered |= absence.is_inherited;
 		const enum service_judgement judgement = service_judge_up(&view);
 		const struct instant now = platform_now();
 		if ((view.state == SERVICE_UP && !was_up) || (view.may_still_run && !was_doubtful))

@@ -28,6 +28,9 @@ void service_report_write(const struct service_report *report, char line[SERVICE
 /* False: it is another line. */
 bool service_report_read(const char *line, struct service_report *report);
 
+/* Tells a new watch how many milliseconds of grace a unit has left that is away already. */
+#define SERVICE_GRACE_VARIABLE "FAILOVERD_GRACE_MS"
+
 /* The daemon did not stop the unit, and waits for it to return. */
 struct service_absence {
 	struct span grace;   /* 0: it is back */

@@ -5,6 +5,7 @@
  * does not end in time is killed. The stop commands of its unit are not: what they end may be
  * anywhere.
  */
+#include <inttypes.h>
 #include <string.h>
 
 #include "config/act.h"
@@ -38,10 +39,13 @@ static void expect(struct resource *resource, struct span limit)
 	script_task_prepare(&script->commands[COMMAND_START], &command, limit);
 }
 
-static_assert((int)MANAGED_WORD_BYTES <= (int)TASK_KIND_BYTES, "the variable fits");
+static_assert(MANAGED_WORD_BYTES + sizeof SERVICE_GRACE_VARIABLE "=9223372036854775807" <=
+                  TASK_KIND_BYTES,
+              "the variables fit");
 
 static void add_variables(struct task_environment *environment, const struct script_task *task)
 {
+	const struct manual_stop *stop = &task->resource->manual_stop;
 	struct managed managed;
 	char word[MANAGED_WORD_BYTES];
 	if (task->resource->site->config == NULL)
@@ -49,6 +53,9 @@ static void add_variables(struct task_environment *environment, const struct scr
 	managed_list(&managed, task->resource->site->config, task->resource->config);
 	managed_format(&managed, word);
 	task_environment_add(environment, "%s", word);
+	if (stop->since.ns != 0)
+		task_environment_add(environment, SERVICE_GRACE_VARIABLE "=%" PRId64,
+		                     instant_since(stop->until, platform_now()).ns / 1000000);
 }
 
 /* The last word of the stop command. A resource that is known only by its record has no `unit`
@@ -122,6 +129,9 @@ static bool take(struct resource *resource, enum which which, const char *line)
 	}
 	if (which == COMMAND_STATUS && service_absence_read(line, &absence)) {
 		take_absence(resource, &absence);
+		/* For a reload, and for the next worker. */
+		if (script != NULL && script->phase == SCRIPT_HERE)
+			(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
 		if (script != NULL && absence.grace.ns > 0)
 			resource->listener->observed(resource);
 		return true;
