@@ -114,14 +114,12 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		view_path(m, member, i, now, &view->paths[i]);
 }
 
-/* The record of the witness has no phase. That the owner last said "up" stands while it renews the
- * same epoch. */
+/* A vote has no phase, and what the owner said last may be long out of date. */
 static void view_unheard_owner(const struct member *m, uint8_t r, struct role_view *view)
 {
-	const struct role_report *said = &m->peers[view->owner].roles[r].report;
 	view->epoch = m->peers[view->shown_by].roles[r].report.granted;
-	view->is_phase_unknown = said->claim_epoch != view->epoch || said->phase != PHASE_UP;
-	view->owner_phase = view->is_phase_unknown ? PHASE_STARTING : PHASE_UP;
+	view->is_phase_unknown = true;
+	view->owner_phase = PHASE_STARTING;
 }
 
 /* Who is known to hold the role: by its own fresh word, or by the passive witness. */
