@@ -400,7 +400,8 @@ bool daemon_run(struct daemon *daemon)
 {
 	const struct setup *setup = &daemon->config.setup;
 	struct shared_memory *memory = daemon->self_fencing.memory;
-	const bool hands_over = memory != NULL && atomic_load(&memory->worker_hands_over);
+	const bool hands_over =
+	    memory != NULL && atomic_load(&memory->worker_task) == WORKER_HANDS_OVER;
 	struct event event = {.kind = EVENT_PERSISTED};
 	char lease[SPAN_TEXT_BYTES], heartbeat[SPAN_TEXT_BYTES];
 

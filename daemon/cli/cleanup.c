@@ -178,7 +178,7 @@ static enum code take_gates_down(struct cleanup *cleanup, struct error *error)
 }
 
 /* Without a configuration, the records tell all that was ever up. */
-static enum code end_all(struct cleanup *cleanup, struct error *error)
+static enum code end_resources(struct cleanup *cleanup, struct error *error)
 {
 	struct config *none = calloc(1, sizeof *none);
 	if (none == NULL)
@@ -191,15 +191,21 @@ static enum code end_all(struct cleanup *cleanup, struct error *error)
 	    .report = say,
 	    .context = cleanup,
 	};
+	const enum code code = runner_clean(&cleaning, error);
+	free(none);
+	return code;
+}
+
+static enum code end_all(struct cleanup *cleanup, struct error *error)
+{
 	enum code code = end_worker(cleanup, error);
 	if (code == CODE_OK)
-		code = runner_clean(&cleaning, error);
+		code = end_resources(cleanup, error);
 	if (code == CODE_OK && cleanup->memory != NULL)
 		shared_memory_release(cleanup->memory);
 	/* Last: until then it keeps silent what could not be ended. */
 	if (code == CODE_OK)
 		code = take_gates_down(cleanup, error);
-	free(none);
 	if (code == CODE_OK && cleanup->done == 0)
 		(void)printf("nothing was left here\n");
 	return code;
@@ -224,6 +230,26 @@ static bool is_directory(const char *path)
 	return is;
 }
 
+static enum exit_code finish(struct cleanup *cleanup, enum code code, const struct error *error)
+{
+	host_close(cleanup->host);
+	shared_memory_close(cleanup->memory);
+	if (code == CODE_OK)
+		return EXIT_DONE;
+	(void)fprintf(stderr, "failoverd: cleanup: %s\n", error->text);
+	return EXIT_REFUSED;
+}
+
+enum exit_code cleanup_for_guard(const struct options *options)
+{
+	struct cleanup cleanup = {.options = options};
+	struct error error;
+	enum code code = shared_memory_find(&cleanup.memory, options->run_dir, &error);
+	if (code == CODE_OK)
+		code = end_resources(&cleanup, &error);
+	return finish(&cleanup, code, &error);
+}
+
 enum exit_code command_cleanup(const struct options *options)
 {
 	struct cleanup cleanup = {.options = options};
@@ -238,10 +264,5 @@ enum exit_code command_cleanup(const struct options *options)
 	}
 	if (code == CODE_OK)
 		code = options->expired ? end_expired(&cleanup, &error) : end_all(&cleanup, &error);
-	host_close(cleanup.host);
-	shared_memory_close(cleanup.memory);
-	if (code == CODE_OK)
-		return EXIT_DONE;
-	(void)fprintf(stderr, "failoverd: cleanup: %s\n", error.text);
-	return EXIT_REFUSED;
+	return finish(&cleanup, code, &error);
 }

@@ -77,6 +77,8 @@ enum exit_code command_dns(const struct options *options);
 enum exit_code command_force_quorum(const struct options *options);
 enum exit_code command_set_voters(const struct options *options);
 enum exit_code command_cleanup(const struct options *options);
+/* The same within a daemon, which has the lock and no other worker. The packet gate stays. */
+enum exit_code cleanup_for_guard(const struct options *options);
 enum exit_code command_import_keepalived(const struct options *options);
 enum exit_code command_import_wsfc(const struct options *options);
 enum exit_code command_roll(const struct options *options);

@@ -162,6 +162,17 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	return code == CODE_OK ? (enum exit_code)status : fail(&error);
 }
 
+static bool is_to_clean_up(const struct options *options)
+{
+	struct shared_memory *memory = NULL;
+	struct error error;
+	const bool is_so = shared_memory_find(&memory, options->run_dir, &error) == CODE_OK &&
+	                   atomic_load(&memory->worker_task) == WORKER_CLEANS_UP;
+
+	shared_memory_close(memory);
+	return is_so;
+}
+
 static enum exit_code run(const struct options *options)
 {
 	struct words words;
@@ -179,6 +190,11 @@ static enum exit_code run(const struct options *options)
 	add_words(&words, "--log-level", options->log_word);
 	settings.guard = guard_channel_open(&settings.is_managed);
 	is_worker = settings.guard != NULL;
+	if (is_worker && is_to_clean_up(options)) {
+		result = cleanup_for_guard(options);
+		guard_channel_close(settings.guard);
+		return result;
+	}
 	/* The guard has said it. */
 	quiet.only_errors = is_worker;
 	result =
@@ -191,8 +207,8 @@ static enum exit_code run(const struct options *options)
 			              "`failoverd check` says why");
 		}
 		/* Also after a guard became this program, which cannot go back. */
-		if (!is_worker)
-			guard_release(options->run_dir);
+		if (!is_worker && guard_release(options->run_dir))
+			(void)cleanup_for_guard(options);
 		guard_channel_close(settings.guard);
 		host_close(host);
 		return result;

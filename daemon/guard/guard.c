@@ -43,16 +43,17 @@ struct guard {
 	bool is_told;     /* the service manager knows that one is ready */
 	bool is_ready;    /* the present one said so */
 	bool is_asked_to_end;
-	bool is_replacing;    /* the worker ends for another program to take over */
-	bool is_handing_over; /* the worker is there only to give the roles to others */
+	bool is_replacing;     /* the worker ends for another program to take over */
+	enum worker_task task; /* of the present or next worker */
 	bool is_releasing_all;
 	bool has_orphan;                       /* it was said */
 	struct instant deaths[DEATHS_MAX - 1]; /* the last before the present one */
 	unsigned death;                        /* next place in deaths */
 	struct span pause;                     /* before the next start, while it dies too often */
-	struct instant start_at;               /* INSTANT_NEVER: it runs */
-	uint64_t turns;                        /* of the worker's loop, when last seen to turn */
-	struct span silent;                    /* since then; a host that sleeps does not count */
+	struct instant pause_end;
+	struct instant start_at; /* INSTANT_NEVER: it runs */
+	uint64_t turns;          /* of the worker's loop, when last seen to turn */
+	struct span silent;      /* since then; a host that sleeps does not count */
 	struct instant check_at;
 	struct instant manager_at; /* when the manager is to hear next */
 	struct last_resort last_resort;
@@ -91,12 +92,13 @@ static void start_worker(struct guard *guard)
 		guard->start_at = instant_plus(platform_now(), span_ms(PAUSE_FIRST_S * 1000));
 		return;
 	}
-	guard->is_releasing_all = guard->is_ready = guard->is_replacing = false;
+	guard->is_releasing_all = guard->task == WORKER_CLEANS_UP;
+	guard->is_ready = guard->is_replacing = false;
 	guard->is_running = true;
 	guard->start_at = INSTANT_NEVER;
 	guard->silent = span_ms(0);
 	/* Before it begins: a guard after this one must not miss it. */
-	atomic_store(&guard->memory->worker_hands_over, guard->is_handing_over);
+	atomic_store(&guard->memory->worker_task, (uint8_t)guard->task);
 	atomic_store(&guard->memory->worker_started, worker.started);
 	atomic_store(&guard->memory->worker_pid, worker.pid);
 	guard_host_go(guard->host);
@@ -109,15 +111,27 @@ static void start_at_once(struct guard *guard)
 	start_worker(guard);
 }
 
+/* The guard runs no commands, and nothing else ends a script. True: a worker is doing that. */
+static bool start_cleanup(struct guard *guard)
+{
+	guard->task = WORKER_CLEANS_UP;
+	if (ledger_has_scripts(guard->memory))
+		start_at_once(guard);
+	if (!guard->is_running)
+		guard->task = WORKER_RUNS;
+	return guard->is_running;
+}
+
 /* What is still up is released rather than left without a worker. */
 static void begin_pause(struct guard *guard)
 {
 	guard_say(LEVEL_ERROR, "guard: %srestarting the worker in %" PRId64 " s",
 	          ledger_is_used(guard->memory) ? "releasing everything that is up here; " : "",
 	          guard->pause.ns / 1000000000);
-	guard->is_handing_over = false;
 	guard->is_releasing_all = true;
-	guard->start_at = instant_plus(platform_now(), guard->pause);
+	guard->pause_end = instant_plus(platform_now(), guard->pause);
+	if (!start_cleanup(guard))
+		guard->start_at = guard->pause_end;
 	guard->pause = span_times(guard->pause, 2);
 	if (guard->pause.ns > span_ms(PAUSE_LIMIT_S * 1000).ns)
 		guard->pause = span_ms(PAUSE_LIMIT_S * 1000);
@@ -140,10 +154,11 @@ static void worker_died(struct guard *guard, const char *how)
 		start_at_once(guard);
 		return;
 	}
-	guard->is_handing_over = ledger_is_used(guard->memory);
+	const bool hands_over = ledger_is_used(guard->memory);
+	guard->task = hands_over ? WORKER_HANDS_OVER : WORKER_RUNS;
 	guard_say(LEVEL_ERROR, "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
-	          DEATHS_WINDOW_S, guard->is_handing_over ? ": handing all roles over" : "");
-	if (guard->is_handing_over)
+	          DEATHS_WINDOW_S, hands_over ? ": handing all roles over" : "");
+	if (hands_over)
 		start_at_once(guard);
 	if (!guard->is_running)
 		begin_pause(guard);
@@ -158,6 +173,18 @@ static void go_on_with_new_program(struct guard *guard)
 	start_at_once(guard);
 }
 
+/* After a failure the next worker finds what is left, and stops it or reports it. */
+static bool cleanup_ended(struct guard *guard, const struct worker_end *end, int *status)
+{
+	if (!end->exited || end->status != 0)
+		guard_say(LEVEL_ERROR, "guard: some resources could not be released, and may run "
+		                       "here beside those of the next owner: stop them by hand");
+	guard->task = WORKER_RUNS;
+	guard->start_at = guard->pause_end;
+	*status = 1;
+	return guard->is_asked_to_end;
+}
+
 /* True: the guard's work is done, *status is the worker's. */
 static bool worker_ended(struct guard *guard, const struct worker_end *end, int *status)
 {
@@ -167,6 +194,8 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 	else
 		(void)snprintf(how, sizeof how, "was killed by %s", end->cause);
 	guard->is_running = false;
+	if (guard->task == WORKER_CLEANS_UP)
+		return cleanup_ended(guard, end, status);
 	if (guard->is_replacing && !guard->is_asked_to_end) {
 		go_on_with_new_program(guard);
 		return false;
@@ -181,7 +210,7 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		return true;
 	}
 	if (!guard->is_asked_to_end) {
-		if (guard->is_handing_over)
+		if (guard->task == WORKER_HANDS_OVER)
 			begin_pause(guard);
 		else
 			worker_died(guard, how);
@@ -190,7 +219,7 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 	guard_say(LEVEL_ERROR,
 	          "guard: the worker %s while shutting down: releasing what it left running", how);
 	*status = 1;
-	return true;
+	return !start_cleanup(guard);
 }
 
 /* One that is not ready yet releases what an earlier incarnation left, which takes as long as it
@@ -198,7 +227,8 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 static void check_worker(struct guard *guard, struct instant now)
 {
 	uint64_t turns = atomic_load(&guard->memory->worker_turns);
-	bool is_expected = guard->is_running && (guard->is_ready || guard->is_asked_to_end);
+	bool is_expected = guard->is_running && guard->task != WORKER_CLEANS_UP &&
+	                   (guard->is_ready || guard->is_asked_to_end);
 	bool turned = turns != guard->turns || !is_expected;
 	guard->turns = turns;
 	guard->check_at = instant_plus(now, span_ms(CHECK_EVERY_MS));
@@ -263,7 +293,7 @@ static void start_reload(struct guard *guard)
 static void asked_to_end(struct guard *guard)
 {
 	/* It is on its way: a second request would mean force. */
-	const bool is_leaving = guard->is_handing_over && !guard->is_asked_to_end;
+	const bool is_leaving = guard->task != WORKER_RUNS && !guard->is_asked_to_end;
 	guard->is_asked_to_end = true;
 	guard_host_tell_manager(guard->host, MANAGER_STOPPING);
 	if (!is_leaving)

@@ -24,5 +24,5 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 
 /* For a program that refuses to run: brings down what a worker that is gone left up in `run_dir`,
  * for it would outlive its lease. Nothing happens while the worker or another guard lives, or where
- * nothing is up. */
-void guard_release(const char *run_dir);
+ * nothing is up. True: the caller has the lock now, and has to stop the scripts. */
+bool guard_release(const char *run_dir);

@@ -238,6 +238,15 @@ bool ledger_is_used(const struct shared_memory *memory)
 	return false;
 }
 
+bool ledger_has_scripts(const struct shared_memory *memory)
+{
+	struct ledger_entry entry;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (ledger_read(memory, i, &entry) && entry.kind == LEDGER_SCRIPT)
+			return true;
+	return false;
+}
+
 bool ledger_was_released(const struct shared_memory *memory, uint64_t role)
 {
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)

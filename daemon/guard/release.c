@@ -47,7 +47,7 @@ static void release_what_is_up(struct shared_memory *memory, struct network *net
 	}
 }
 
-void guard_release(const char *run_dir)
+bool guard_release(const char *run_dir)
 {
 	struct shared_memory *memory = NULL;
 	struct network *network = NULL;
@@ -55,14 +55,16 @@ void guard_release(const char *run_dir)
 	char path[FILE_PATH_BYTES];
 	/* Where nothing ever ran nothing is made. */
 	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
-		return;
+		return false;
 	const struct worker_id worker = {atomic_load(&memory->worker_pid),
 	                                 atomic_load(&memory->worker_started)};
-	if (ledger_is_used(memory) && !guard_host_worker_lives(&worker) &&
-	    file_path(path, run_dir, "lock", &error) == CODE_OK &&
-	    platform_lock(path, &error) == CODE_OK &&
-	    network_open_deaf(&network, &error) == CODE_OK)
+	const bool is_alone = ledger_is_used(memory) && !guard_host_worker_lives(&worker) &&
+	                      file_path(path, run_dir, "lock", &error) == CODE_OK &&
+	                      platform_lock(path, &error) == CODE_OK;
+	const bool has_scripts = is_alone && ledger_has_scripts(memory);
+	if (is_alone && network_open_deaf(&network, &error) == CODE_OK)
 		release_what_is_up(memory, network, run_dir);
 	network_close(network);
 	shared_memory_close(memory);
+	return has_scripts;
 }

@@ -75,6 +75,13 @@ struct memory_owner {
 	uint64_t cluster, member; /* ids */
 };
 
+/* What the guard has started the worker for. */
+enum worker_task {
+	WORKER_RUNS,
+	WORKER_HANDS_OVER, /* and ends: those before it kept crashing */
+	WORKER_CLEANS_UP,  /* as `failoverd cleanup`: it needs no configuration, key or state */
+};
+
 struct shared_memory {
 	/* The first five are the same in every layout, so that a guard of another version finds the
 	 * worker that an earlier one left. */
@@ -89,7 +96,7 @@ struct shared_memory {
 	_Atomic uint32_t worker_starts; /* since the guard began to watch over this memory */
 	_Atomic int64_t guard_pid;
 	_Atomic bool escalates;         /* the host is rebooted when a release does not succeed */
-	_Atomic bool worker_hands_over; /* and ends: those before it kept crashing */
+	_Atomic uint8_t worker_task;    /* enum worker_task */
 	_Atomic int64_t guard_looks_at; /* ns of the lease clock: until then it may sleep */
 	struct memory_slot slots[2];
 	struct ledger_role roles[ROLES_MAX];
@@ -173,5 +180,7 @@ bool ledger_read_released(const struct shared_memory *memory, size_t i, struct l
 void ledger_revive(struct shared_memory *memory, size_t i);
 /* Whether anything may be up. */
 bool ledger_is_used(const struct shared_memory *memory);
+/* Whether anything may be up that only its stop command ends. */
+bool ledger_has_scripts(const struct shared_memory *memory);
 /* Whether the guard brought down something of the role since it was added. */
 bool ledger_was_released(const struct shared_memory *memory, uint64_t role);

@@ -67,6 +67,7 @@ static const struct field {
     {"stopped",   FORM_U64,   offsetof(struct leftover, stopped_at.ns), 8},
     {"grace",     FORM_U64,   offsetof(struct leftover, grace_end.ns), 8},
     {"by",        FORM_TEXT,  offsetof(struct leftover, stopped_by), NAME_BYTES},
+    {"node",      FORM_TEXT,  offsetof(struct leftover, node), NAME_BYTES},
     /* clang-format on */
 };
 

@@ -63,6 +63,7 @@ struct leftover {
 	uint64_t is_timeout_advised;          /* stop_timeout is not from the file */
 	struct instant stopped_at, grace_end; /* service: as in struct manual_stop */
 	char stopped_by[NAME_BYTES];
+	char node[NAME_BYTES]; /* script: for its commands, if no configuration can be read */
 };
 
 /* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */

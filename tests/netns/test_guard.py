@@ -196,6 +196,31 @@ def test_the_guard_releases_when_no_worker_can_hand_over(make):
     cluster.probe("web").wait_owner("beta")
 
 
+def role_with_script(tmp_path):
+    """It runs on a node while the file of that name exists."""
+    file = f"{tmp_path}/$FAILOVERD_NODE"
+    return Role("web", VIP, resources={"app": {
+        "type": "script", "user": "root", "start": f"/bin/sh -c 'touch {file}'",
+        "stop": f"/bin/sh -c 'rm -f {file}'"}})
+
+
+@pytest.mark.ci
+@pytest.mark.parametrize("lacks", ["disk", "configuration", "key"])
+def test_a_script_is_stopped_although_no_worker_can_start(make, tmp_path, lacks):
+    cluster = make(timing="lan", roles=[role_with_script(tmp_path)])
+    cluster.give_disk("alpha")
+    alpha = cluster.boot().members["alpha"]
+    assert (tmp_path / "alpha").exists()
+    if lacks == "disk":
+        cluster.fill_disk("alpha")
+    else:
+        (alpha.directory / ("node.key" if lacks == "key" else "failoverd.ini")).write_text("broken")
+    alpha.daemon.deaths_caused = math.inf
+    alpha.daemon.kill_worker()
+    cluster.wait_for((tmp_path / "beta").exists, "beta starts it")
+    assert not (tmp_path / "alpha").exists()
+
+
 @pytest.mark.parametrize("timing", ["fast", "lan"])
 def test_a_worker_that_hangs_loses_its_role_at_the_end_of_the_lease(make, tmp_path, timing):
     """Fault 3: the worker stands still for longer than the lease."""

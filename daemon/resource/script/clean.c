@@ -80,6 +80,8 @@ static void fill_stopping(struct stopping *stopping, const struct cleaning *clea
 	memset(stopping, 0, sizeof *stopping);
 	stopping->site = cleaning->site;
 	stopping->site.loop = &stopping->loop;
+	if (stopping->site.node[0] == '\0')
+		stopping->site.node = leftover->node;
 	/* Its lease is over, but the guard is not to strike a stop command. */
 	stopping->site.memory = NULL;
 	if (platform_self(&stopping->self, NULL) == CODE_OK)

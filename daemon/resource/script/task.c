@@ -210,6 +210,7 @@ enum code script_task_record(const struct resource *resource, enum script_moment
 	leftover.stopped_at = resource->manual_stop.since;
 	leftover.grace_end = resource->manual_stop.until;
 	memcpy(leftover.stopped_by, resource->manual_stop.by, sizeof leftover.stopped_by);
+	(void)snprintf(leftover.node, sizeof leftover.node, "%s", resource->site->node);
 	leftover.stop = config->stop;
 	(void)snprintf(leftover.type, sizeof leftover.type, "%s", type_word(config->type));
 	leftover.status = config->status;
