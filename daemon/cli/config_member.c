@@ -107,7 +107,7 @@ static enum exit_code foresee(const struct options *options, const char *staged,
 	if (open_staged(&host, options, staged) == EXIT_DONE &&
 	    reload_plan_make(&plan, options, &host->config, &error) == CODE_OK) {
 		buffer_add(changes, "%s", plan.changes.text != NULL ? plan.changes.text : "");
-		if (plan.cuts_off) {
+		if (plan.cuts_off || (plan.cannot_start && !plan.is_current)) {
 			(void)error_set(&error, CODE_DENIED, "%s", plan.why);
 			result = fail(&error);
 		}

@@ -97,10 +97,11 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 
 	if (reload_plan_make(&plan, options, after, &error) != CODE_OK && options->dry_run)
 		result = client_failed("reload", &error);
-	if (plan.is_too_early || plan.cuts_off)
+	if (plan.cannot_start || plan.is_too_early || plan.cuts_off)
 		(void)fprintf(stderr, "failoverd: reload: %s%s\n", plan.why,
-		              options->force ? "" : " (--force: all the same)");
-	if ((plan.is_too_early || plan.cuts_off) && !options->force)
+		              options->force || plan.cannot_start ? ""
+		                                                  : " (--force: all the same)");
+	if (plan.cannot_start || ((plan.is_too_early || plan.cuts_off) && !options->force))
 		result = EXIT_REFUSED;
 	if (result == EXIT_DONE && plan.changes.text != NULL && !plan.changes.has_failed)
 		(void)fputs(plan.changes.text, stdout);

@@ -338,6 +338,12 @@ enum code reload_plan_make(struct reload_plan *plan, const struct options *optio
 	plan->cuts_off = reload_cuts_off(options->run_dir, after, status, plan->why);
 	plan->is_too_early =
 	    !plan->cuts_off && reload_is_too_early(options->run_dir, after, status, plan->why);
+	plan->cannot_start = view_is(
+	    view_named(view_get(status, "members"), view_text(status, "self", "")), "disk_fails");
+	if (plan->cannot_start)
+		(void)snprintf(plan->why, sizeof plan->why,
+		               "this member cannot write its state, so a new daemon could not "
+		               "start; repair its disk first");
 	if (after->setup.self != NO_MEMBER)
 		fill(plan, options, after, status);
 	cJSON_Delete(status);

@@ -16,8 +16,9 @@
 struct reload_plan {
 	bool is_current; /* the daemon has this configuration already */
 	bool is_too_early;
-	bool cuts_off;              /* see reload_cuts_off */
-	char why[RELOAD_WHY_BYTES]; /* of the two before */
+	bool cannot_start; /* a new daemon could not write its state; --force does not help */
+	bool cuts_off;     /* see reload_cuts_off */
+	char why[RELOAD_WHY_BYTES]; /* of the three before */
 	struct buffer changes;      /* a line each, or "nothing changes" */
 };
 
