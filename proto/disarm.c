@@ -23,6 +23,7 @@
 #include "proto/bytes.h"
 #include "proto/candidacy.h"
 #include "proto/peers.h"
+#include "proto/scheduler.h"
 
 /* The counter of a member that has not heard of any is 0. */
 static bool is_newer(const struct disarm_report *a, const struct disarm_report *than)
@@ -46,10 +47,17 @@ static bool owned_it_last(const struct role *role)
 	return role->claim.won > 0 && role->claim.won >= role->voter.seen;
 }
 
+/* A follower comes along, however its leader got here. */
+static bool owns_its_leader(const struct member *m, uint8_t r)
+{
+	const uint8_t leader = r < m->setup->role_count ? scheduler_leader(m->setup, r) : ROLES_MAX;
+	return leader != ROLES_MAX && m->roles[leader].claim.state == CLAIM_HOLDING;
+}
+
 bool disarm_holds_back(const struct step *step, uint8_t r)
 {
 	return disarm_is_on(step->m, step->now) && !owned_it_last(&step->m->roles[r]) &&
-	       !candidacy_is_successor(step, r);
+	       !candidacy_is_successor(step, r) && !owns_its_leader(step->m, r);
 }
 
 /* A passive witness never confirms, and must not be left out. It cannot tell a node that has
