@@ -92,8 +92,10 @@ static void return_role(const struct options *options, const cJSON *role)
 {
 	const char *name = view_text(role, "name", "?");
 
-	if (is_leader(role) && procedure_moves(role) &&
-	    procedure_await(options, name, NULL, NULL) == EXIT_DONE)
+	if (!is_leader(role) || !procedure_moves(role))
+		return;
+	procedure_recover(options, name);
+	if (procedure_await(options, name, NULL, NULL) == EXIT_DONE)
 		(void)move_back(options, name, view_text(role, "owner", "?"));
 }
 

@@ -12,6 +12,7 @@
 
 #include "daemon/cli/client.h"
 #include "daemon/cli/procedure.h"
+#include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
 #include "proto/limits.h"
 
@@ -27,8 +28,8 @@ struct move {
 	const char *role;
 	bool is_quiet, is_step;
 	struct procedure procedure;
-	uint64_t began; /* uv_hrtime, as are the next two */
-	uint64_t stopping_at, up_at;
+	uint64_t began; /* uv_hrtime, as are the next three */
+	uint64_t stopping_at, up_at, ends;
 	bool waits; /* the target cannot take it yet */
 	bool accepted, stopping, released, taken;
 	char target[NAME_BYTES];
@@ -106,7 +107,8 @@ static enum verdict_of_move compare(struct move *move)
 		move->released = true;
 		print_giver(move, "released by ");
 	}
-	if (move->now.owner[0] == '\0' && move->taken && move->is_step) {
+	if (move->now.owner[0] == '\0' && move->taken &&
+	    (move->is_step || procedure_is_disarmed(move->options))) {
 		(void)fprintf(stderr,
 		              "failoverd: move: %s did not start on %s: see the log there\n",
 		              move->role, move->target);
@@ -209,6 +211,36 @@ static enum exit_code announce(struct procedure *procedure, const struct options
 	return result;
 }
 
+static bool has_lost_target(const struct move *move)
+{
+	cJSON *status = NULL;
+	const bool has = client_status(move->options, &status) == EXIT_DONE &&
+	                 !turns_is_up(view_named(view_get(status, "members"), move->target));
+
+	cJSON_Delete(status);
+	if (has)
+		(void)fprintf(stderr, "failoverd: move: %s is unreachable\n", move->target);
+	return has;
+}
+
+/* As client_next. The old owner of a drain is paused and cannot take the role back, so the loss of
+ * the target, which changes nothing in the role, has to be looked for: CODE_DENIED. */
+static enum code next_answer(struct client *client, const struct move *move, cJSON **answer,
+                             struct error *error)
+{
+	if (!move->is_step || !move->accepted)
+		return client_next(client, answer, error);
+	for (;;) {
+		client_extend(client, span_ms(ASK_AGAIN_MS));
+		const enum code code = client_next(client, answer, error);
+
+		if (code != CODE_TIMEOUT || uv_hrtime() >= move->ends)
+			return code;
+		if (has_lost_target(move))
+			return error_set(error, CODE_DENIED, "the target is lost");
+	}
+}
+
 static enum exit_code follow(struct client *client, const struct client_question *question,
                              struct move *move)
 {
@@ -218,10 +250,13 @@ static enum exit_code follow(struct client *client, const struct client_question
 
 	while (verdict == MOVE_GOES_ON) {
 		cJSON *answer = NULL;
-		enum code code = client_next(client, &answer, &error);
+		enum code code = next_answer(client, move, &answer, &error);
 
+		if (code == CODE_DENIED && move->accepted)
+			return EXIT_REFUSED;
 		if (code == CODE_TIMEOUT && !move->options->has_timeout && is_under_way(move)) {
 			client_extend(client, span_ms(LOOK_AGAIN_MS));
+			move->ends = uv_hrtime() + (uint64_t)span_ms(LOOK_AGAIN_MS).ns;
 			continue;
 		}
 		if (code == CODE_TIMEOUT && asked) {
@@ -290,6 +325,7 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	                    .role = order->role,
 	                    .is_quiet = order->outage != NULL,
 	                    .is_step = order->is_step,
+	                    .ends = uv_hrtime() + (uint64_t)options->timeout.ns,
 	                    .procedure = {.role = order->role, .target = order->target}};
 	struct client *client = NULL;
 	struct error error;
@@ -303,6 +339,8 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	client_close(client);
 	if (result == EXIT_DONE)
 		result = await_others(&move);
+	else if (move.taken && !move.is_step)
+		procedure_recover(options, move.role);
 	procedure_clear(&move.procedure);
 	if (order->outage != NULL)
 		order->outage->ns =

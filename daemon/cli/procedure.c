@@ -8,6 +8,7 @@
 #include <uv.h>
 
 #include "daemon/cli/client.h"
+#include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/platform/platform.h"
 
@@ -223,6 +224,54 @@ static bool has_failed_on(const cJSON *role, const char *name)
 			return true;
 	}
 	return false;
+}
+
+bool procedure_is_disarmed(const struct options *options)
+{
+	cJSON *status = NULL;
+	const bool is = client_status(options, &status) == EXIT_DONE &&
+	                cJSON_IsObject(view_get(status, "disarmed"));
+
+	cJSON_Delete(status);
+	return is;
+}
+
+/* A node that is not heard may keep the role: see `disarm --hold`. */
+static bool are_all_heard(const cJSON *status, const cJSON *role)
+{
+	const cJSON *node;
+
+	cJSON_ArrayForEach(node, view_get(role, "nodes"))
+	{
+		if (!turns_is_up(
+			view_named(view_get(status, "members"), view_text(node, "member", ""))))
+			return false;
+	}
+	return true;
+}
+
+void procedure_recover(const struct options *options, const char *role)
+{
+	const struct instant end = instant_plus(platform_now(), options->timeout);
+
+	for (; procedure_is_disarmed(options) && !instant_reached(platform_now(), end);
+	     uv_sleep(ASK_AGAIN_MS)) {
+		cJSON *status = NULL, *answer = NULL;
+		const bool is_known = client_status(options, &status) == EXIT_DONE;
+		const cJSON *seen = view_named(view_get(status, "roles"), role);
+		const bool is_over = !is_known || view_equals(seen, "phase", "up") ||
+		                     !view_equals(seen, "wanted", "started") ||
+		                     !are_all_heard(status, seen);
+		const struct client_question start = {
+		    .verb = "start", .role = role, .limit = options->timeout};
+
+		if (!is_over && view_text(seen, "owner", NULL) == NULL)
+			(void)client_fetch(options, &start, &answer);
+		cJSON_Delete(answer);
+		cJSON_Delete(status);
+		if (is_over)
+			return;
+	}
 }
 
 enum exit_code procedure_await(const struct options *options, const char *role, const char *from,

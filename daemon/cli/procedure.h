@@ -57,6 +57,12 @@ bool procedure_can_pause(const struct options *options, const char *verb, const 
 /* After the owner has refused a move: prints on stderr what the plan knows of the reason. */
 void procedure_explain(const struct procedure *procedure);
 
+/* Whether failover is suspended. False, too, if the daemon does not answer. */
+bool procedure_is_disarmed(const struct options *options);
+/* After a role has failed on the target of a move. In a disarmed cluster no other node would take
+ * it, so it is started as by `failoverd start`. Blocks for options->timeout at most. */
+void procedure_recover(const struct options *options, const char *role);
+
 /* Waits until the role is up on another node than `from` (NULL: on any). Fails with a message as
  * soon as it has failed on `to` (NULL: never), or after options->timeout; by default that does not
  * run out while a role starts or stops. */

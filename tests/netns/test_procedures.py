@@ -2,10 +2,11 @@
 """A procedure says beforehand all that it will stop, or refuses and changes nothing."""
 
 import signal
+import subprocess
 
 import pytest
 
-from lab import Role
+from lab import Role, paths
 from shares import Directory, Share
 
 from test_readiness import DEGRADED, cut, set_share, wait_reason, wait_shown
@@ -360,3 +361,48 @@ def test_a_drain_that_fails_returns_the_role_that_it_displaced(make):
 
     assert code == 1 and "test: gamma" in out and paused(cluster) == [], out + err
     assert owners(cluster) == {"db": A, "test": B}, out + err
+
+
+@pytest.mark.parametrize("words", [("drain", A), ("rehearse", "db"), ("move", "db", "--wait")],
+                         ids=lambda words: words[0])
+def test_a_role_that_fails_on_its_target_returns_while_the_cluster_is_disarmed(make, words):
+    cluster = boot(make, role("db", A, B, start=fails_on(B)), role("web", A, B, leader="db"))
+    cluster.must(A, "disarm")
+
+    code, out, err = cluster.command(A, *words, "--timeout", "8s")
+
+    assert code == 1 and "timed out" not in err and paused(cluster) == [], out + err
+    cluster.wait_up("db", A)
+    cluster.wait_up("web", A)
+
+
+def test_a_drain_is_undone_as_soon_as_its_target_is_lost(make, tmp_path):
+    web = role("web", A, B, start="/bin/true")
+    web.resources["web-app"]["stop"] = f'/bin/sh -c "touch {tmp_path}/stops; sleep 1"'
+    cluster = boot(make, web)
+    (tmp_path / "stops").unlink(missing_ok=True)
+    with subprocess.Popen([paths.FAILOVERD, "drain", A, "--timeout", "10m",
+                           *cluster.members[A].options("run-dir")]) as drain:
+        try:
+            cluster.wait_for((tmp_path / "stops").exists, "the role stops")
+            cluster.power_off(B)
+            assert drain.wait(15) == 1
+        finally:
+            drain.kill()
+    assert cluster.owner("web", A) == A and not cluster.status(A).member(A)["paused"]
+
+
+def test_a_reload_is_refused_while_the_state_cannot_be_written(make):
+    cluster = make(timing="lan", roles=[role("web", A, B)])
+    cluster.give_disk(A)
+    cluster.boot()
+    worker = cluster.members[A].daemon.worker
+    cluster.fill_disk(A)
+    wait_shown(cluster, DEGRADED, "no space left", [A])
+
+    for more in ("--dry-run", "--force"):
+        code, _, err = cluster.command(A, "reload", more)
+        assert code == 1 and "cannot write its state" in err, err
+
+    assert cluster.members[A].daemon.worker == worker
+    assert_untouched(cluster)
