@@ -128,12 +128,17 @@ static void begin_unrecorded(struct incident *incident)
 static void begin_without_lease(struct incident *incident)
 {
 	const struct journal_entry *loss = incident->loss;
-	const struct journal_entry *silence = find_silence(incident, loss->time_ms, loss->time_ms);
+	/* A host that resumes is heard again, and finds old votes, before it records the loss. */
+	const bool was_paused = incident_pause(incident) != NULL;
+	const struct journal_entry *silence =
+	    find_silence(incident, loss->time_ms - (was_paused ? SAME_MS : 0),
+	                 loss->time_ms - (was_paused ? SKEW_MS : 0));
 	const struct journal_entry *stood =
 	    incident_last(incident, incident_index(incident, loss),
 	                  (struct wanted_entry){"clock-stood", incident->from, NULL});
-	if (incident_restart(incident) != NULL || incident_votes_were_late(incident) ||
-	    incident_absent_voter(incident) != NULL) {
+	if (incident_restart(incident) != NULL ||
+	    (!was_paused &&
+	     (incident_votes_were_late(incident) || incident_absent_voter(incident) != NULL))) {
 		const struct journal_entry *votes =
 		    incident_next(incident, incident_index(incident, loss),
 		                  (struct wanted_entry){"last-votes", incident->from, NULL});

@@ -4,6 +4,7 @@
 import json
 import re
 import signal
+import time
 import uuid
 
 import pytest
@@ -216,10 +217,15 @@ def story(cluster, role):
         lambda: "one story, not:\n" + "\n".join(texts()))
 
 
+def length(text):
+    """In seconds."""
+    number, unit = re.search(r" was down for ([\d.]+) (ms|s)\b", text).groups()
+    return float(number) / (1000 if unit == "ms" else 1)
+
+
 def assert_length(text, prober, since):
     """Within 10 % or 100 ms of the longest outage of the client."""
-    number, unit = re.search(r" was down for ([\d.]+) (ms|s)\b", text).groups()
-    told = float(number) / (1000 if unit == "ms" else 1)
+    told = length(text)
     measured = max(outage["end"] - outage["start"] for outage in prober.outages(since))
     assert abs(told - measured) <= max(0.1, 0.1 * measured), f"{measured} s, not:\n{text}"
 
@@ -313,3 +319,25 @@ def test_the_timeline_shows_what_an_operator_cares_about(make):
         "command", "releasing", "command-done", "up", "resource-failed", "restored", "member-lost",
         "up", "daemon-started", "member-back"])
     assert {"seeking", "acquired", "owner-seen", "resource-up"} <= set(events("--all"))
+
+
+def test_an_outage_keeps_its_length_when_the_frozen_owner_thaws(make):
+    """A vote that was on its way waits in the socket, and then looks late."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    if not cluster.rely_on_gate():
+        pytest.skip(NO_GATE)
+    for name in cluster.others("alpha"):
+        cluster.freeze(name)
+    time.sleep(0.35)    # alpha asks for votes meanwhile
+    cluster.freeze("alpha")
+    for name in cluster.others("alpha"):
+        cluster.thaw(name)
+    cluster.wait_up("web", "beta", seen_by="beta")
+    show(cluster, "beta", "web", " was down for ")
+    before = length(cluster.must("beta", "why", "web"))
+    cluster.thaw("alpha")
+    cluster.wait_all_agree()
+
+    text = story(cluster, "web")
+    assert "alpha stood still" in text and re.search(r"last votes: .*\(took \d{4} ms\)", text)
+    assert abs(length(text) - before) <= 0.1, f"{before} s, not:\n{text}"
