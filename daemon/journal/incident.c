@@ -121,10 +121,25 @@ static bool is_first_failure(const struct incident *incident, size_t index)
 	return true;
 }
 
+const struct journal_entry *incident_start_of(const struct incident *incident,
+                                              const struct journal_entry *failure)
+{
+	const struct wanted_entry up = {"resource-up", failure->member, NULL};
+	const struct journal_entry *start = failure;
+	do
+		start = incident_last(incident, incident_index(incident, start), up);
+	while (start != NULL && strcmp(start->resource, failure->resource) != 0);
+	return start != NULL && incident_index(incident, start) > incident->sign ? start : NULL;
+}
+
 bool incident_is_attempt(const struct incident *incident, size_t index)
 {
 	const struct journal_entry *entry = &incident->entries[index];
 	if (index <= incident->sign || index >= incident->end || !entry_is_failure(entry))
+		return false;
+	/* It had been running since before the outage. */
+	if (strcmp(entry->reason, "running") == 0 && entry->epoch == incident->epoch &&
+	    incident_start_of(incident, entry) == NULL)
 		return false;
 	if (strcmp(entry->role, incident->role) == 0)
 		return !is_first_failure(incident, index);

@@ -74,6 +74,10 @@ const struct journal_entry *incident_last(const struct incident *incident, size_
 /* The first one from `from` on, up to the end of the journals. */
 const struct journal_entry *incident_next(const struct incident *incident, size_t from,
                                           struct wanted_entry wanted);
+/* Where the resource that `failure` names last came up on its writer, since the outage began; NULL:
+ * it has not. */
+const struct journal_entry *incident_start_of(const struct incident *incident,
+                                              const struct journal_entry *failure);
 /* Whether that entry is a failed start, of this role or of a resource that it shares. */
 bool incident_is_attempt(const struct incident *incident, size_t index);
 bool incident_has_journal(const struct incident *incident, const char *member);

@@ -255,9 +255,13 @@ static bool is_false_start(const struct pass *pass, const struct journal_entry *
 	                  (struct wanted_entry){"interrupted", up->member, NULL});
 	if (next == NULL || next->epoch != up->epoch || strcmp(next->reason, "failed") != 0)
 		return false;
+	const struct journal_entry *start = incident_start_of(incident, next);
+	if (start == NULL && entry_is(up, "restored")) /* it ran all the time */
+		return false;
+	const int64_t started_ms = (start != NULL && start < up ? start : up)->time_ms;
 	if (journal_number(next, "silent_ms") > 0)
-		return pass->has_failure && entry_last_heard_ms(next) < up->time_ms + SAME_MS;
-	return next->time_ms < up->time_ms + STARTED_MS &&
+		return pass->has_failure && entry_last_heard_ms(next) < started_ms + SAME_MS;
+	return next->time_ms < started_ms + STARTED_MS &&
 	       (pass->has_failure || strstr(next->text, "by signal 9") == NULL);
 }
 

@@ -21,7 +21,8 @@ static bool is_news(const struct group_slot *slot, struct resource *resource)
 }
 
 static void tell_change(const struct local_role *role, const struct resource *resource,
-                        enum resource_change_kind kind, struct span took, const char *text)
+                        enum resource_change_kind kind, struct span took, const char *reason,
+                        const char *text)
 {
 	const struct group_slot *slot = &role->group.slots[resource->slot];
 	const struct instant unready_at = shared_behind(resource)->unready_at;
@@ -29,6 +30,7 @@ static void tell_change(const struct local_role *role, const struct resource *re
 	                                 .resource = resource->config->name,
 	                                 .took = took,
 	                                 .is_optional = !slot->options.critical,
+	                                 .reason = reason,
 	                                 .text = text};
 	if (kind == CHANGE_FAILED)
 		change.failure = shared_behind(resource)->shared_failures;
@@ -40,7 +42,7 @@ static void tell_change(const struct local_role *role, const struct resource *re
 }
 
 static void narrate_failure(const struct local_role *role, struct resource *resource,
-                            const char *name)
+                            const char *name, bool was_up)
 {
 	const struct group_slot *slot = &role->group.slots[resource->slot];
 	const char *why = resource->detail;
@@ -62,7 +64,7 @@ static void narrate_failure(const struct local_role *role, struct resource *reso
 	log_event(role_log(role), EVENT_ID_RESOURCE_FAILED, level, "%s", text);
 	if (level != LEVEL_DEBUG)
 		tell_change(role, resource, CHANGE_FAILED, shared_behind(resource)->silent_for,
-		            text);
+		            was_up ? "running" : NULL, text);
 }
 
 void role_narrate(const struct local_role *role, struct resource *resource,
@@ -80,13 +82,13 @@ void role_narrate(const struct local_role *role, struct resource *resource,
 	if (state == SLOT_UP)
 		resource->failures = (struct refrain){0};
 	if (role->group.slots[resource->slot].is_failed && !before->is_failed)
-		narrate_failure(role, resource, name);
+		narrate_failure(role, resource, name, before->state == SLOT_UP);
 	else if (state == SLOT_DOWN)
-		tell_change(role, resource, CHANGE_DOWN, took, text);
+		tell_change(role, resource, CHANGE_DOWN, took, NULL, text);
 	if (!is_start)
 		return;
 	log_write(role_log(role), LEVEL_INFO, "%s", text);
-	tell_change(role, resource, CHANGE_UP, took, text);
+	tell_change(role, resource, CHANGE_UP, took, NULL, text);
 }
 
 void role_narrate_probe(const struct local_role *role, const struct resource *resource,
@@ -96,7 +98,7 @@ void role_narrate_probe(const struct local_role *role, const struct resource *re
 	snprintf(text, sizeof text, "resource %s: %s; %u are a failure", resource->config->name,
 	         resource->detail, fall);
 	log_write(role_log(role), LEVEL_WARNING, "%s", text);
-	tell_change(role, resource, CHANGE_PROBE_FAILED, (struct span){0}, text);
+	tell_change(role, resource, CHANGE_PROBE_FAILED, (struct span){0}, NULL, text);
 }
 
 void role_narrate_omission(const struct local_role *role, const struct resource *resource)
@@ -111,5 +113,5 @@ void role_narrate_omission(const struct local_role *role, const struct resource 
 	         resource->config->name, resource->unfit_why, role_name(role));
 	log_write(role_log(role), LEVEL_WARNING, "%s", text);
 	if (group_is_active(&role->group))
-		tell_change(role, resource, CHANGE_FAILED, (struct span){0}, text);
+		tell_change(role, resource, CHANGE_FAILED, (struct span){0}, NULL, text);
 }

@@ -341,3 +341,25 @@ def test_an_outage_keeps_its_length_when_the_frozen_owner_thaws(make):
     text = story(cluster, "web")
     assert "alpha stood still" in text and re.search(r"last votes: .*\(took \d{4} ms\)", text)
     assert abs(length(text) - before) <= 0.1, f"{before} s, not:\n{text}"
+
+
+@pytest.mark.parametrize("is_up_between", [True, False], ids=["afterwards", "meanwhile"])
+def test_the_death_of_what_ran_all_the_time_is_no_failed_start(make, is_up_between):
+    process = {"type": "process", "command": "/bin/sleep 1000"}
+    role = Role("web", resources={"db": process, "app": {**process, "command": "/bin/sleep 999"}})
+    cluster = make(timing="lan", roles=[role]).boot()
+    db = cluster.status("alpha").process("db")
+    since = boottime()
+    if not is_up_between:
+        cluster.must("alpha", "maintenance", "app", "--for", "50s")
+    kill(cluster, "alpha", "app")
+    if is_up_between:
+        cluster.wait_log("alpha", "resource app: up", since)
+    cluster.inside("alpha", ["kill", str(db)])
+    cluster.wait_log("alpha", "resource db: up", since)
+    cluster.must("alpha", "maintenance", "app", "--for", "0")
+    cluster.wait_up("web", "alpha")
+
+    text = story(cluster, "web")
+    assert f"resource {'db' if is_up_between else 'app'}: " in text.splitlines()[0]
+    assert "attempt" not in text
