@@ -53,7 +53,7 @@ static char *make_document(void *context, enum question_document document, bool 
 		json = facts_config(sources.config);
 		break;
 	case DOCUMENT_JOURNAL:
-		text = journal_tail_take(daemon->journal_tail);
+		text = journal_tail_take(daemon->journal_tail, daemon->journal);
 		*is_later = text == NULL;
 		return text;
 	case DOCUMENT_CHECKED:

@@ -65,7 +65,8 @@ int64_t entries_ahead_ms(const cJSON *member)
 	return ahead_us > doubt_us || ahead_us < -doubt_us ? (int64_t)(ahead_us / 1000) : 0;
 }
 
-static enum code take(struct entries *entries, const cJSON *member, struct error *error)
+static enum code take(struct entries *entries, const cJSON *member, int64_t after,
+                      struct error *error)
 {
 	const cJSON *line, *document = view_get(member, "document");
 	struct journal_entry entry;
@@ -76,7 +77,8 @@ static enum code take(struct entries *entries, const cJSON *member, struct error
 	{
 		const char *text = cJSON_GetStringValue(line);
 
-		if (code == CODE_OK && text != NULL && journal_decode(text, strlen(text), &entry))
+		if (code == CODE_OK && text != NULL && journal_decode(text, strlen(text), &entry) &&
+		    entry.sequence > after)
 			code = add(entries, &entry, error);
 	}
 	entries_find_dates(document, &dates);
@@ -91,10 +93,11 @@ static bool is_later(const struct journal_entry *a, const struct journal_entry *
 }
 
 /* From the back, in place; each journal keeps its order. */
-enum code entries_merge(struct entries *entries, const cJSON *member, struct error *error)
+enum code entries_merge(struct entries *entries, const cJSON *member, int64_t after,
+                        struct error *error)
 {
 	struct entries other = {0};
-	enum code code = take(&other, member, error);
+	enum code code = take(&other, member, after, error);
 	size_t old = entries->count, left = other.count;
 
 	for (size_t i = 0; code == CODE_OK && i < other.count; i++)

@@ -21,9 +21,10 @@ struct entries {
 /* Reads the journal of this host into empty `entries`. Codes of journal_reader_open, CODE_SYSTEM
  * without memory. */
 enum code entries_read(struct entries *entries, const char *state_dir, struct error *error);
-/* Merges the journal of one of the "members" of `gather` into them. The result does not depend on
+/* Merges the journal of one of the "members" of `gather` into them, from the entry behind the number `after` on. The result does not depend on
  * which journal came first. CODE_SYSTEM without memory. */
-enum code entries_merge(struct entries *entries, const cJSON *member, struct error *error);
+enum code entries_merge(struct entries *entries, const cJSON *member, int64_t after,
+                        struct error *error);
 void entries_free(struct entries *entries);
 
 /* How far the clock of such a member is ahead; 0 unless the comparison proves a difference, so that

@@ -54,7 +54,8 @@ static cJSON *ask(const struct telling *telling, const char *document, const cha
 	return NULL;
 }
 
-/* The files of this host reach further back than what members send each other. */
+/* The files of this host reach further back than what members send each other, but lack what its
+ * disk has refused. */
 static enum code read_journals(struct telling *telling, struct error *error)
 {
 	struct entries *entries = &telling->entries;
@@ -67,14 +68,16 @@ static enum code read_journals(struct telling *telling, struct error *error)
 	if (code != CODE_OK || entries->count == 0)
 		return code;
 	memcpy(telling->self, entries->items[entries->count - 1].member, sizeof telling->self);
+	const int64_t written = entries->items[entries->count - 1].sequence;
 	cJSON *found = ask(telling, "journal", NULL);
 
 	cJSON_ArrayForEach(member, view_get(found, "members"))
 	{
+		const bool is_self = strcmp(view_text(member, "name", ""), telling->self) == 0;
+
 		answers += view_is(member, "ok");
-		if (code != CODE_OK || strcmp(view_text(member, "name", ""), telling->self) == 0)
-			continue;
-		code = entries_merge(entries, member, error);
+		if (code == CODE_OK)
+			code = entries_merge(entries, member, is_self ? written : 0, error);
 		telling->is_stale |= is_older(member, asked_ms);
 	}
 	telling->question.is_running = found != NULL;

@@ -13,6 +13,9 @@
 #include "daemon/journal/read.h"
 #include "daemon/platform/access.h"
 
+/* About ten takeovers. */
+enum { KEPT_MAX = JOURNAL_WAITING_MAX / 2 };
+
 struct list {
 	unsigned count;
 	struct journal_entry entries[JOURNAL_WAITING_MAX];
@@ -25,15 +28,17 @@ struct journal {
 	int64_t boot;                                    /* of this host */
 	struct journal_entry recent[JOURNAL_RECENT_MAX]; /* by sequence */
 	struct list *waiting;                            /* owned, as is `writing` */
-	int64_t lost;                                    /* since a line said so */
+	unsigned kept;   /* the first of those that wait have failed to be written */
+	int64_t lost;    /* since a line said so */
 	bool is_failing; /* the last write failed, and the log has it */
 	bool is_deferred;
 	bool is_ended;  /* the last entry was added */
 	bool is_closed; /* freed when the thread is done */
 
 	uv_work_t work;
-	bool is_writing; /* `work` is with its thread, which alone uses the rest */
-	struct list *writing;
+	bool is_writing;      /* `work` is with its thread, which alone uses the rest */
+	struct list *writing; /* which it only reads */
+	unsigned done;        /* of these */
 	char path[FILE_PATH_BYTES];
 	bool is_torn; /* the file does not end with the end of a line */
 	struct error error;
@@ -73,16 +78,21 @@ static int write_line(int file, const char *line, size_t length)
 	return written < 0 ? written : (size_t)written == length ? 0 : UV_ENOSPC;
 }
 
+size_t journal_line(struct journal_entry entry, char line[JOURNAL_LINE_BYTES])
+{
+	if (entry.user[0] != '\0')
+		platform_user_name(entry.user, sizeof entry.user);
+	return journal_encode(&entry, line);
+}
+
 static int write_entries(struct journal *journal, int file)
 {
 	char line[JOURNAL_LINE_BYTES];
 	int failed = journal->is_torn ? write_line(file, "\n", 1) : 0;
-	for (unsigned i = 0; failed == 0 && i < journal->writing->count; i++) {
-		struct journal_entry *entry = &journal->writing->entries[i];
-		if (entry->user[0] != '\0')
-			platform_user_name(entry->user, sizeof entry->user);
-		const size_t length = journal_encode(entry, line);
+	while (failed == 0 && journal->done < journal->writing->count) {
+		const size_t length = journal_line(journal->writing->entries[journal->done], line);
 		failed = length == 0 ? UV_ENOMEM : write_line(file, line, length);
+		journal->done += failed == 0;
 	}
 	journal->is_torn = failed != 0;
 	return failed;
@@ -156,6 +166,24 @@ static void tell_lost(struct journal *journal)
 	add(journal, &entry);
 }
 
+/* The newest entries that were not written wait again, and leave room for others. */
+static void keep_unwritten(struct journal *journal)
+{
+	struct list *waiting = journal->waiting;
+	const struct list *writing = journal->writing;
+	const unsigned left = writing->count - journal->done;
+	const unsigned room =
+	    journal->is_closed || waiting->count > KEPT_MAX ? 0 : KEPT_MAX - waiting->count;
+	const unsigned kept = left < room ? left : room;
+	memmove(waiting->entries + kept, waiting->entries,
+	        waiting->count * sizeof *waiting->entries);
+	memcpy(waiting->entries, writing->entries + writing->count - kept,
+	       kept * sizeof *waiting->entries);
+	waiting->count += kept;
+	journal->kept = kept;
+	journal->lost += left - kept;
+}
+
 static void follow(struct journal *journal);
 
 static void written(uv_work_t *work, int status)
@@ -165,7 +193,7 @@ static void written(uv_work_t *work, int status)
 	(void)status; /* it is never cancelled */
 	journal->is_writing = false;
 	if (has_failed)
-		journal->lost += journal->writing->count;
+		keep_unwritten(journal);
 	if (has_failed && !journal->is_failing)
 		log_write(journal->settings.log, LEVEL_WARNING,
 		          "journal: %s; events are missing in `failoverd history` until it can be "
@@ -185,14 +213,14 @@ static void follow(struct journal *journal)
 	struct list *list = journal->writing;
 	if (journal->is_writing)
 		return;
-	if (journal->waiting->count == 0) {
+	if (journal->waiting->count == journal->kept) {
 		if (journal->is_closed)
 			free_journal(journal);
 		return;
 	}
 	journal->writing = journal->waiting;
 	journal->waiting = list;
-	list->count = 0;
+	list->count = journal->kept = journal->done = 0;
 	journal->is_writing = true;
 	const int failed =
 	    uv_queue_work(journal->settings.loop, &journal->work, write_in_thread, written);
@@ -237,6 +265,30 @@ const struct journal_entry *journal_recent(const struct journal *journal, unsign
 	return entry->sequence > 0 ? entry : NULL;
 }
 
+struct journal_entry *journal_unwritten(const struct journal *journal, size_t *count)
+{
+	*count = 0;
+	if (journal == NULL)
+		return NULL;
+	const size_t first = journal->is_writing ? journal->writing->count : 0;
+	const size_t all = first + journal->waiting->count;
+	struct journal_entry *entries = all == 0 ? NULL : malloc(all * sizeof *entries);
+	if (entries == NULL)
+		return NULL;
+	memcpy(entries, journal->writing->entries, first * sizeof *entries);
+	memcpy(entries + first, journal->waiting->entries, (all - first) * sizeof *entries);
+	*count = all;
+	return entries;
+}
+
+void journal_retry(struct journal *journal)
+{
+	if (journal == NULL || journal->is_closed)
+		return;
+	journal->kept = 0;
+	follow(journal);
+}
+
 void journal_set_incarnation(struct journal *journal, uint32_t incarnation)
 {
 	journal->settings.incarnation = incarnation;
@@ -275,5 +327,6 @@ void journal_close(struct journal *journal)
 	if (journal == NULL)
 		return;
 	journal->is_closed = true;
+	journal->kept = 0;
 	follow(journal);
 }

@@ -23,6 +23,8 @@ struct journal_tail {
 	char path[FILE_PATH_BYTES];
 	uv_work_t work;
 	bool is_reading, is_closed;
+	struct journal_entry *unwritten; /* owned, while it reads */
+	size_t unwritten_count;
 	char *text; /* owned; what was read and not taken yet, */
 	struct instant read_at;
 };
@@ -79,20 +81,56 @@ static void add_now(cJSON *json)
 	(void)cJSON_AddStringToObject(json, "now", line);
 }
 
+static int64_t last_sequence(const cJSON *lines)
+{
+	struct journal_entry entry;
+	const cJSON *line = lines != NULL ? lines->child : NULL;
+
+	while (line != NULL) {
+		line = line->prev; /* that of the first is the last */
+		if (journal_decode(line->valuestring, strlen(line->valuestring), &entry))
+			return entry.sequence;
+		if (line == lines->child)
+			break;
+	}
+	return 0;
+}
+
+/* Some may have reached the file meanwhile. The oldest lines make room for the others. */
+static void add_unwritten(cJSON *lines, const struct journal_tail *tail, size_t used)
+{
+	const int64_t written = last_sequence(lines);
+	char line[JOURNAL_LINE_BYTES];
+
+	for (size_t i = 0; i < tail->unwritten_count; i++) {
+		const struct journal_entry *entry = &tail->unwritten[i];
+		const size_t length = entry->sequence > written ? journal_line(*entry, line) : 0;
+
+		add_lines(lines, line, length);
+		used += length;
+	}
+	while (used > JOURNAL_TAIL_BYTES && lines != NULL && lines->child != NULL) {
+		used -= strlen(lines->child->valuestring) + 1;
+		cJSON_DeleteItemFromArray(lines, 0);
+	}
+}
+
 static void read_in_thread(uv_work_t *work)
 {
 	struct journal_tail *tail = work->data;
 	char *bytes = malloc(2 * (JOURNAL_TAIL_BYTES + 1)), *newer;
 	char older[FILE_PATH_BYTES + 4];
 	cJSON *json = cJSON_CreateObject(), *lines = cJSON_AddArrayToObject(json, "lines");
-	size_t length;
+	size_t length, before;
 
 	if (bytes != NULL) {
 		newer = bytes + JOURNAL_TAIL_BYTES + 1;
 		length = read_end(tail->path, newer, JOURNAL_TAIL_BYTES);
 		(void)snprintf(older, sizeof older, "%s.old", tail->path);
-		add_lines(lines, bytes, read_end(older, bytes, JOURNAL_TAIL_BYTES - length));
+		before = read_end(older, bytes, JOURNAL_TAIL_BYTES - length);
+		add_lines(lines, bytes, before);
 		add_lines(lines, newer, length);
+		add_unwritten(lines, tail, before + length);
 	}
 	add_now(json);
 	tail->text = cJSON_PrintUnformatted(json);
@@ -111,6 +149,7 @@ static void was_read(uv_work_t *work, int status)
 	struct journal_tail *tail = work->data;
 
 	(void)status;
+	free(tail->unwritten);
 	tail->is_reading = false;
 	tail->read_at = platform_now();
 	if (tail->is_closed)
@@ -130,7 +169,7 @@ struct journal_tail *journal_tail_open(uv_loop_t *loop, const char *state_dir)
 	return tail;
 }
 
-char *journal_tail_take(struct journal_tail *tail)
+char *journal_tail_take(struct journal_tail *tail, const struct journal *journal)
 {
 	char *text;
 
@@ -142,10 +181,13 @@ char *journal_tail_take(struct journal_tail *tail)
 		cJSON_free(text);
 		text = NULL;
 	}
-	if (text == NULL)
-		tail->is_reading =
-		    uv_queue_work(tail->loop, &tail->work, read_in_thread, was_read) == 0;
-	return text;
+	if (text != NULL)
+		return text;
+	tail->unwritten = journal_unwritten(journal, &tail->unwritten_count);
+	tail->is_reading = uv_queue_work(tail->loop, &tail->work, read_in_thread, was_read) == 0;
+	if (!tail->is_reading)
+		free(tail->unwritten);
+	return NULL;
 }
 
 void journal_tail_close(struct journal_tail *tail)

@@ -189,6 +189,11 @@ static void write_more(const struct incident *incident, const struct cause *caus
 	}
 	if (out[0] != '\0')
 		say(out, ", which could not be asked.");
+	if (incident->is_over && !incident->is_up && incident->from[0] != '\0' &&
+	    entry_is(incident->next, "owner-seen") &&
+	    incident_has_journal(incident, last_owner(incident)))
+		say(out, "%sThe journal of %s lacks the start of the role there.",
+		    out[0] != '\0' ? "\n" : "", last_owner(incident));
 	if (incident->onset == ONSET_UNKNOWN &&
 	    incident_is_cut(incident, incident->from, incident->first))
 		say(out,

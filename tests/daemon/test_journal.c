@@ -301,8 +301,27 @@ START_TEST(a_disk_that_fails_stops_nothing)
 	write_text(&bench, "two");
 	finish(&bench);
 	ck_assert_uint_eq(read_all(&bench, &last, &damaged), 2);
+	ck_assert_str_eq(last.text, "two");
+	close_bench(&bench);
+}
+END_TEST
+
+START_TEST(the_newest_entries_outlast_a_disk_that_fails)
+{
+	struct journal_entry last;
+	struct bench bench;
+	unsigned damaged;
+	open_bench(&bench);
+	ck_assert_int_eq(mkdir(bench.path, 0700), 0);
+	for (int i = 0; i < JOURNAL_WAITING_MAX; i++) {
+		write_text(&bench, "refused");
+		ck_assert_int_eq(uv_run(&bench.loop, UV_RUN_DEFAULT), 0);
+	}
+	ck_assert_int_eq(rmdir(bench.path), 0);
+	finish(&bench);
+	ck_assert_uint_eq(read_all(&bench, &last, &damaged), JOURNAL_WAITING_MAX / 2 + 1);
 	ck_assert_str_eq(last.event, "entries-lost");
-	ck_assert_int_eq(journal_number(&last, "entries"), 1);
+	ck_assert_int_eq(journal_number(&last, "entries"), JOURNAL_WAITING_MAX / 2);
 	close_bench(&bench);
 }
 END_TEST
@@ -367,6 +386,7 @@ int main(void)
 	    what_is_lost_is_counted,
 	    a_pipe_in_its_place_stops_nothing,
 	    a_disk_that_fails_stops_nothing,
+	    the_newest_entries_outlast_a_disk_that_fails,
 	    without_a_journal_there_is_nothing_to_read,
 	};
 	const struct suite suite = {

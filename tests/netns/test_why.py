@@ -9,7 +9,7 @@ import uuid
 
 import pytest
 
-from lab import NO_GATE, Role, boottime
+from lab import NO_GATE, Role, boottime, paths
 from lab.stories import capture
 
 VIP = "10.77.0.100/24"
@@ -363,3 +363,28 @@ def test_the_death_of_what_ran_all_the_time_is_no_failed_start(make, is_up_betwe
     text = story(cluster, "web")
     assert f"resource {'db' if is_up_between else 'app'}: " in text.splitlines()[0]
     assert "attempt" not in text
+
+
+def test_a_takeover_by_a_node_with_a_full_disk_is_told(make):
+    cluster = make(timing="lan", roles=[Role("web", VIP)])
+    cluster.give_disk("beta", 4096)
+    cluster.boot()
+    cluster.fill_disk("beta")
+    cluster.wait_log("beta", "no space left")
+    since = boottime()
+    cluster.power_off("alpha")
+    cluster.wait_up("web", "beta", seen_by="beta")
+    cluster.probe("web").wait_owner("beta")
+
+    def on_beta(verb, *places):
+        """Only there is its disk mounted."""
+        options = cluster.members["beta"].options(*places)
+        return cluster.inside("beta", [paths.FAILOVERD, verb, "web", *options])
+
+    text = cluster.must("w1", "why", "web")
+    assert " was down for " in text and text.strip() == on_beta("why", "state-dir", "run-dir")
+    assert_length(text, cluster.probe("web"), since)
+    assert "web: up at epoch 2" in cluster.must("w1", "timeline")
+    cluster.empty_disk("beta")
+    cluster.wait_for(lambda: "web: up at epoch 2" in on_beta("history", "state-dir"),
+                     "the journal has caught up")
