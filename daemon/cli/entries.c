@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <uv.h>
 
 #include "daemon/cli/view_values.h"
 #include "daemon/journal/read.h"
@@ -63,6 +64,33 @@ int64_t entries_ahead_ms(const cJSON *member)
 	const double doubt_us = view_number(member, "round_trip_us") / 2 + ROUNDING_US;
 
 	return ahead_us > doubt_us || ahead_us < -doubt_us ? (int64_t)(ahead_us / 1000) : 0;
+}
+
+bool entries_are_older(const cJSON *members, int64_t ms)
+{
+	const cJSON *member;
+	struct journal_entry now;
+
+	cJSON_ArrayForEach(member, members)
+	{
+		const char *line = view_text(view_get(member, "document"), "now", "");
+
+		if (journal_decode(line, strlen(line), &now) &&
+		    now.time_ms - entries_ahead_ms(member) < ms)
+			return true;
+	}
+	return false;
+}
+
+bool entries_wait(unsigned *waits)
+{
+	enum { KEPT_MS = 1100, WAITS_MAX = 5 };
+
+	if (*waits == WAITS_MAX)
+		return false;
+	++*waits;
+	uv_sleep(KEPT_MS);
+	return true;
 }
 
 static enum code take(struct entries *entries, const cJSON *member, int64_t after,

@@ -30,5 +30,11 @@ void entries_free(struct entries *entries);
 /* How far the clock of such a member is ahead; 0 unless the comparison proves a difference, so that
  * all members tell the same times where the clocks agree. */
 int64_t entries_ahead_ms(const cJSON *member);
+/* Whether one of the "members" has sent a copy of its journal that was made before `ms`, since 1970.
+ * A member keeps its copy for a second, and while others read it for longer: see remote/documents.c. */
+bool entries_are_older(const cJSON *members, int64_t ms);
+/* Before asking again: blocks until the copies can be new. False, at once: it has waited so often
+ * that none can be that old; `*waits` is 0 at first. */
+bool entries_wait(unsigned *waits);
 /* Only the dates of its "document". */
 void entries_find_dates(const cJSON *document, struct dates *dates);

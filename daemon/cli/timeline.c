@@ -165,9 +165,24 @@ static void print_all(struct timeline *timeline, bool is_json)
 		(void)fprintf(stderr, "failoverd: timeline: the journals have no such entries\n");
 }
 
-enum exit_code command_timeline(const struct options *options)
+static enum exit_code gather_journals(const struct options *options, cJSON **found)
 {
 	const struct gather_question question = {"timeline", "journal", NULL, span_ms(LIMIT_MS)};
+	const int64_t asked_ms = moment_now();
+	enum exit_code result = gather(options, &question, found);
+	unsigned waits = 0;
+
+	while (result == EXIT_DONE && entries_are_older(view_get(*found, "members"), asked_ms) &&
+	       entries_wait(&waits)) {
+		cJSON_Delete(*found);
+		*found = NULL;
+		result = gather(options, &question, found);
+	}
+	return result;
+}
+
+enum exit_code command_timeline(const struct options *options)
+{
 	struct timeline *timeline = calloc(1, sizeof *timeline);
 	cJSON *found = NULL;
 	struct error error;
@@ -181,7 +196,7 @@ enum exit_code command_timeline(const struct options *options)
 	    moment_parse(options->moment, moment_now(), &timeline->since, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: timeline: --since: %s\n", error.text);
 	else
-		result = gather(options, &question, &found);
+		result = gather_journals(options, &found);
 	if (result == EXIT_DONE) {
 		begin(timeline, view_get(found, "members"));
 		print_all(timeline, options->json);

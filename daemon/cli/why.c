@@ -7,38 +7,26 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <uv.h>
 
 #include "daemon/cli/entries.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/moment.h"
 #include "daemon/cli/view_values.h"
 
-enum {
-	/* For the answers of all members. One that is unreachable is not waited for. */
-	LIMIT_MS = 10000,
-	/* A member sends the same copy of its journal for so long: see remote/documents.c. */
-	KEPT_MS = 1100,
-};
+/* For the answers of all members. One that is unreachable is not waited for. */
+enum { LIMIT_MS = 10000 };
 
 struct telling {
 	const struct options *options;
 	struct why_question question;
-	bool is_stale;          /* a journal was read before it was asked for */
+	int64_t asked_ms;       /* since 1970 */
+	bool is_stale;          /* a journal was read before that, */
+	bool is_behind;         /* and before the time in question */
 	char self[NAME_BYTES];  /* a copy, as entries move when they grow */
 	char owner[NAME_BYTES]; /* likewise */
 	struct entries entries; /* owned */
 	struct why why;         /* borrows from them */
 };
-
-static bool is_older(const cJSON *member, int64_t ms)
-{
-	const char *line = view_text(view_get(member, "document"), "now", "");
-	struct journal_entry now;
-
-	return journal_decode(line, strlen(line), &now) &&
-	       now.time_ms - entries_ahead_ms(member) < ms;
-}
 
 /* NULL: no daemon answers, or it is not the one whose journal was read. */
 static cJSON *ask(const struct telling *telling, const char *document, const char *members)
@@ -59,7 +47,6 @@ static cJSON *ask(const struct telling *telling, const char *document, const cha
 static enum code read_journals(struct telling *telling, struct error *error)
 {
 	struct entries *entries = &telling->entries;
-	const int64_t asked_ms = moment_now();
 	const cJSON *member;
 	int answers = 0;
 
@@ -78,8 +65,10 @@ static enum code read_journals(struct telling *telling, struct error *error)
 		answers += view_is(member, "ok");
 		if (code == CODE_OK)
 			code = entries_merge(entries, member, is_self ? written : 0, error);
-		telling->is_stale |= is_older(member, asked_ms);
 	}
+	telling->is_stale = entries_are_older(view_get(found, "members"), telling->asked_ms);
+	telling->is_behind = telling->is_stale &&
+	                     entries_are_older(view_get(found, "members"), telling->question.at_ms);
 	telling->question.is_running = found != NULL;
 	telling->question.is_majority =
 	    2 * answers > cJSON_GetArraySize(view_get(found, "members"));
@@ -106,8 +95,6 @@ static void ask_for_owner(struct telling *telling)
 static bool find_outage(struct telling *telling)
 {
 	telling->question.now_ms = moment_now();
-	if (telling->options->moment == NULL)
-		telling->question.at_ms = INT64_MAX;
 	return why_tell(telling->entries.items, telling->entries.count, &telling->question,
 	                &telling->why);
 }
@@ -159,12 +146,12 @@ static enum exit_code explain(struct telling *telling)
 	const char *role = telling->question.role;
 	struct error error;
 	enum code code = read_journals(telling, &error);
+	unsigned waits = 0;
 
-	if (code == CODE_OK && telling->is_stale &&
-	    !(find_outage(telling) && telling->why.is_whole)) {
-		uv_sleep(KEPT_MS);
+	while (code == CODE_OK && telling->is_stale &&
+	       (telling->is_behind || !find_outage(telling) || !telling->why.is_whole) &&
+	       entries_wait(&waits))
 		code = read_journals(telling, &error);
-	}
 	if (code != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: why: %s\n", error.text);
 		return EXIT_REFUSED;
@@ -189,6 +176,8 @@ enum exit_code command_why(const struct options *options)
 	enum exit_code result;
 
 	telling.question.self = telling.self;
+	telling.question.at_ms = INT64_MAX;
+	telling.asked_ms = moment_now();
 	if (options->moment != NULL && moment_parse(options->moment, moment_now(),
 	                                            &telling.question.at_ms, &error) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: why: --at: %s\n", error.text);

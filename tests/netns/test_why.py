@@ -388,3 +388,13 @@ def test_a_takeover_by_a_node_with_a_full_disk_is_told(make):
     cluster.empty_disk("beta")
     cluster.wait_for(lambda: "web: up at epoch 2" in on_beta("history", "state-dir"),
                      "the journal has caught up")
+
+
+@pytest.mark.parametrize("words", [("why", "web"), ("timeline",)], ids=["why", "timeline"])
+def test_an_answer_has_what_happened_since_the_last_one(make, words):
+    """Members keep a copy of their journal for the next question."""
+    cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    move(cluster, "web", "beta")
+    cluster.must("w1", *words)
+    cluster.must("w1", "restart", "web")
+    assert "restart in place" in cluster.must("w1", *words)
