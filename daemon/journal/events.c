@@ -142,6 +142,13 @@ static void add_evidence(struct journal_entry *entry, const struct note *note)
 		journal_set(entry->reason, sizeof entry->reason, known->reason(note));
 }
 
+static bool reports_up(const struct member *member, uint8_t peer, uint8_t role)
+{
+	const struct peer_role_report *heard = &member->peers[peer].roles[role];
+	return heard->known && heard->report.claim == CLAIM_HOLDING &&
+	       heard->report.phase == PHASE_UP;
+}
+
 void journal_note(struct journal *journal, const struct member *member, const struct note *note,
                   const char *text)
 {
@@ -166,6 +173,9 @@ void journal_note(struct journal *journal, const struct member *member, const st
 		journal_set(entry.peer, sizeof entry.peer, member_name(setup, note->peer));
 	journal_set(entry.text, sizeof entry.text, text);
 	add_evidence(&entry, note);
+	if (note->kind == NOTE_OWNER_SEEN && role < setup->role_count &&
+	    !reports_up(member, note->peer, role))
+		journal_set(entry.reason, sizeof entry.reason, "not-up");
 	if (note->kind == NOTE_PEER_SILENT || note->kind == NOTE_FOUND_OFF ||
 	    note->kind == NOTE_LEASE_OVER)
 		journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / 1000000);
@@ -189,6 +199,33 @@ void journal_restart(struct journal *journal, const struct member *member, uint8
 	journal_add_number(&entry, "silent_ms", view.age.ns / 1000000);
 	journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / 1000000);
 	journal_write(journal, &entry);
+}
+
+uint64_t journal_roles_up(const struct member *member, uint8_t peer)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; r < member->setup->role_count; r++)
+		roles |= (uint64_t)reports_up(member, peer, r) << r;
+	return roles;
+}
+
+void journal_heard(struct journal *journal, const struct member *member, uint8_t peer,
+                   uint64_t before)
+{
+	const struct setup *setup = member->setup;
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		if ((before >> r & 1) != 0 || !reports_up(member, peer, r))
+			continue;
+		struct journal_entry entry = {
+		    .level = LEVEL_INFO,
+		    .epoch = (int64_t)member->peers[peer].roles[r].report.claim_epoch};
+		journal_set(entry.event, sizeof entry.event, "up-seen");
+		journal_set(entry.role, sizeof entry.role, setup->roles[r].name);
+		journal_set(entry.peer, sizeof entry.peer, member_name(setup, peer));
+		(void)snprintf(entry.text, sizeof entry.text, "%s: %s reports it up",
+		               setup->roles[r].name, member_name(setup, peer));
+		journal_write(journal, &entry);
+	}
 }
 
 /* --- resources */

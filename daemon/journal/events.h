@@ -20,6 +20,11 @@ void journal_note(struct journal *journal, const struct member *member, const st
                   const char *text);
 /* A heartbeat of a later incarnation of `peer` has arrived; call this before the member sees it. */
 void journal_restart(struct journal *journal, const struct member *member, uint8_t peer);
+/* The roles that `peer` last reported up, one bit each. */
+uint64_t journal_roles_up(const struct member *member, uint8_t peer);
+/* The member has seen a heartbeat of `peer`. `before`: journal_roles_up until then. */
+void journal_heard(struct journal *journal, const struct member *member, uint8_t peer,
+                   uint64_t before);
 void journal_resource(struct journal *journal, const struct config *config,
                       const struct resource_change *change);
 /* A role cannot run on this host; `why` is a part of a sentence. */

@@ -245,6 +245,20 @@ static const struct journal_entry *find_start(const struct incident *incident,
 	return NULL;
 }
 
+/* Without the journal of that owner: whether it can have brought the role up. */
+static bool may_have_served(const struct incident *incident, const struct journal_entry *news)
+{
+	if (!entry_is(news, "owner-seen") || strcmp(news->reason, "not-up") != 0)
+		return true;
+	for (size_t i = incident_index(incident, news); i < incident->count; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		if (entry->epoch == news->epoch && strcmp(entry->role, news->role) == 0 &&
+		    entry_is(entry, "up-seen"))
+			return true;
+	}
+	return false;
+}
+
 /* Whether what came up here failed before it can have served. SIGKILL comes from outside, so it
  * says nothing about the start, unless the role keeps failing. */
 static bool is_false_start(const struct pass *pass, const struct journal_entry *up)
@@ -298,7 +312,7 @@ static bool take(struct pass *pass, size_t index)
 		pass->is_interrupted = false;
 		now->next = start != NULL ? start : entry;
 		if (start == NULL)
-			return true;
+			return may_have_served(now, entry);
 	}
 	if (shows_loss(pass, entry))
 		go_down(pass, index);

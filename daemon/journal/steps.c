@@ -77,6 +77,12 @@ static bool had_role(const struct incident *incident, const char *node)
 {
 	const struct journal_entry *acquired =
 	    incident_next(incident, incident->sign, (struct wanted_entry){"acquired", node, NULL});
+	const struct journal_entry *seen = incident_next(
+	    incident, incident->sign, (struct wanted_entry){"owner-seen", NULL, node});
+	if (acquired == NULL && seen != NULL && incident->next != NULL &&
+	    seen->epoch > incident->epoch && seen->epoch <= incident->next->epoch &&
+	    incident_index(incident, seen) < incident->end && strcmp(seen->reason, "not-up") == 0)
+		return true;
 	return strcmp(node, incident->from) == 0 ||
 	       (acquired != NULL && incident_index(incident, acquired) < incident->end);
 }

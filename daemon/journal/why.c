@@ -64,7 +64,7 @@ static bool is_surely_down(const struct incident *incident, const struct why_que
 	const struct journal_entry *last = incident->next != NULL ? incident->next : incident->loss;
 	if (question->is_majority)
 		return true;
-	if (!question->is_running || last == NULL || strcmp(last->member, question->self) != 0)
+	if (!question->is_running || last == NULL || strcmp(entry_owner(last), question->self) != 0)
 		return false;
 	for (; last < incident->entries + incident->count; last++)
 		if (strcmp(last->member, question->self) == 0 &&
@@ -178,8 +178,16 @@ static void write_attempts(const struct incident *incident, char *out)
 
 static void write_more(const struct incident *incident, const struct cause *cause, char *out)
 {
-	const char *const members[] = {incident->from, last_owner(incident), cause->asked_on};
-	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
+	const char *members[3 + MEMBERS_MAX] = {incident->from, last_owner(incident),
+	                                        cause->asked_on};
+	size_t count = 3;
+	for (size_t i = incident->sign; i < incident->end && count < 3 + MEMBERS_MAX; i++) {
+		const struct journal_entry *entry = &incident->entries[i];
+		if (entry_is(entry, "owner-seen") && strcmp(entry->role, incident->role) == 0 &&
+		    strcmp(entry->peer, members[count - 1]) != 0)
+			members[count++] = entry->peer;
+	}
+	for (size_t i = 0; i < count; i++) {
 		bool is_named = members[i][0] == '\0' || incident_has_journal(incident, members[i]);
 		for (size_t j = 0; j < i; j++)
 			is_named = is_named || strcmp(members[i], members[j]) == 0;

@@ -398,3 +398,22 @@ def test_an_answer_has_what_happened_since_the_last_one(make, words):
     cluster.must("w1", *words)
     cluster.must("w1", "restart", "web")
     assert "restart in place" in cluster.must("w1", *words)
+
+
+def test_an_owner_that_is_lost_while_it_starts_does_not_end_the_outage(make):
+    db = {"type": "script", "stop": "/bin/true", "status": "/bin/true",
+          "start": "/bin/sh -c 'test $FAILOVERD_NODE != beta || exec sleep 60'"}
+    role = Role("web", VIP, resources={"db": db})
+    role.settings["resources"] = "db, web-ip"
+    cluster = make(nodes=3, witnesses=2, timing="lan", roles=[role]).boot()
+    cluster.wait_up("web", "alpha")
+    since = boottime()
+    cluster.power_off("alpha")
+    cluster.wait_log("w1", "web: beta owns it", since)
+    cluster.power_off("beta")
+    cluster.probe("web").wait_owner("gamma", timeout=60)
+
+    text = story(cluster, "web")
+    assert text.startswith("web went from alpha to gamma: alpha fell silent"), text
+    assert_length(text, cluster.probe("web"), since)
+    assert "beta is unreachable" in text and "without the journal of alpha or beta," in text
