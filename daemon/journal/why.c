@@ -58,6 +58,13 @@ static bool is_up_elsewhere(const struct incident *incident, const struct why_qu
 	        !incident_has_journal(incident, question->owner));
 }
 
+/* All that the journals show is that its owner is not heard. */
+static bool has_stayed(const struct incident *incident, const struct why_question *question)
+{
+	return is_up_elsewhere(incident, question) && incident->next == NULL &&
+	       incident->loss == NULL && strcmp(question->owner, incident->from) == 0;
+}
+
 /* A member that is cut off, or has only just resumed, would not know of another owner. */
 static bool is_surely_down(const struct incident *incident, const struct why_question *question)
 {
@@ -78,6 +85,13 @@ static void write_cause(const struct incident *incident, const struct why_questi
                         const struct cause *cause, char *out)
 {
 	const char *role = incident->role, *from = incident->from, *to = last_owner(incident);
+	if (has_stayed(incident, question)) {
+		say(out,
+		    "%s is still on %s as far as %s knows, which does not hear it: no outage is "
+		    "known",
+		    role, from, question->self);
+		return;
+	}
 	if (is_up_elsewhere(incident, question))
 		say(out, "%s is on %s now%s; before that", role, question->owner,
 		    question->is_unheard ? ", as the witness shows" : "");

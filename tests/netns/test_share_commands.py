@@ -78,3 +78,13 @@ def test_dynamic_quorum_ends_at_four_voters(make, tmp_path):
     out = cluster.command("alpha", "quorum")[1]
     assert "down to 4" in out and "The last vote" not in out, out
     assert "no majority without share, which takes no part in changes" in out, out
+
+
+def test_why_invents_no_outage_for_an_owner_that_keeps_its_role_through_the_witness(share):
+    cluster = share.cluster
+    for direction in "in", "out":
+        cluster.switch.lose("beta", direction, ["alpha"], 100)
+    cluster.wait_log("beta", "alpha is unreachable")
+    cluster.wait_for(lambda: "no outage is known" in cluster.must("beta", "why", "web"),
+                     lambda: cluster.must("beta", "why", "web"))
+    assert cluster.owner("web", "alpha") == "alpha"
