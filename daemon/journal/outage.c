@@ -259,6 +259,20 @@ static bool may_have_served(const struct incident *incident, const struct journa
 	return false;
 }
 
+/* A new daemon takes what it adopts for up until it has looked. `next`: its first interruption. */
+static bool was_still_down(const struct incident *incident, const struct journal_entry *up,
+                           const struct journal_entry *next)
+{
+	const struct journal_entry *last =
+	    incident_last(incident, incident_index(incident, up),
+	                  (struct wanted_entry){"interrupted", up->member, NULL});
+	return strcmp(up->reason, "adopted") == 0 && last != NULL &&
+	       strcmp(last->resource, next->resource) == 0 &&
+	       (strcmp(next->reason, "failed") == 0 || strcmp(next->reason, "stopped") == 0) &&
+	       incident_start_of(incident, next) == NULL &&
+	       entry_last_heard_ms(next) < up->time_ms + STARTED_MS;
+}
+
 /* Whether what came up here failed before it can have served. SIGKILL comes from outside, so it
  * says nothing about the start, unless the role keeps failing. */
 static bool is_false_start(const struct pass *pass, const struct journal_entry *up)
@@ -267,7 +281,11 @@ static bool is_false_start(const struct pass *pass, const struct journal_entry *
 	const struct journal_entry *next =
 	    incident_next(incident, incident_index(incident, up),
 	                  (struct wanted_entry){"interrupted", up->member, NULL});
-	if (next == NULL || next->epoch != up->epoch || strcmp(next->reason, "failed") != 0)
+	if (next == NULL || next->epoch != up->epoch)
+		return false;
+	if (was_still_down(incident, up, next))
+		return true;
+	if (strcmp(next->reason, "failed") != 0)
 		return false;
 	const struct journal_entry *start = incident_start_of(incident, next);
 	if (start == NULL && entry_is(up, "restored")) /* it ran all the time */

@@ -237,6 +237,15 @@ static const struct story {
 	.attempts = "",
     },
     {
+	/* A reload does not end the outage. */
+	.lines = {UP_ON_ALPHA, "5000 alpha interrupted 1 reason=stopped resource=app",
+                  "7000 alpha restored 1 reason=adopted",
+                  "7100 alpha interrupted 1 reason=stopped resource=app", "9000 alpha restored 1"},
+	.outage =
+	    "web was down for 4000 ms: from the first resource that stopped on alpha until it "
+	    "was up on alpha.",
+    },
+    {
 	/* The journal of beta begins in the middle of an attempt. */
 	.lines = {SEEN_ON_BETA, "20 beta released 1 seq=900", "5000 alpha acquired 2",
                   "5009 alpha up 2"},
