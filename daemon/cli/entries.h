@@ -21,8 +21,9 @@ struct entries {
 /* Reads the journal of this host into empty `entries`. Codes of journal_reader_open, CODE_SYSTEM
  * without memory. */
 enum code entries_read(struct entries *entries, const char *state_dir, struct error *error);
-/* Merges the journal of one of the "members" of `gather` into them, from the entry behind the number `after` on. The result does not depend on
- * which journal came first. CODE_SYSTEM without memory. */
+/* Merges the journal of one of the "members" of `gather` into them, from the entry behind the
+ * number `after` on. The result does not depend on which journal came first. CODE_SYSTEM without
+ * memory. */
 enum code entries_merge(struct entries *entries, const cJSON *member, int64_t after,
                         struct error *error);
 void entries_free(struct entries *entries);
@@ -30,8 +31,9 @@ void entries_free(struct entries *entries);
 /* How far the clock of such a member is ahead; 0 unless the comparison proves a difference, so that
  * all members tell the same times where the clocks agree. */
 int64_t entries_ahead_ms(const cJSON *member);
-/* Whether one of the "members" has sent a copy of its journal that was made before `ms`, since 1970.
- * A member keeps its copy for a second, and while others read it for longer: see remote/documents.c. */
+/* Whether one of the "members" has sent a copy of its journal that was made before `ms`, since
+ * 1970. A member keeps its copy for a second, and while others read it for longer: see
+ * remote/documents.c. */
 bool entries_are_older(const cJSON *members, int64_t ms);
 /* Before asking again: blocks until the copies can be new. False, at once: it has waited so often
  * that none can be that old; `*waits` is 0 at first. */

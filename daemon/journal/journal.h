@@ -42,8 +42,8 @@ const struct journal_entry *journal_before(const struct journal *journal);
 /* The entry `back` before the last one of this daemon; NULL: there is none, or it is too long ago.
  * Accepts NULL. */
 const struct journal_entry *journal_recent(const struct journal *journal, unsigned back);
-/* A copy of the entries that may not be in the file yet, oldest first, which the caller frees; NULL:
- * there are none, or no memory. Accepts NULL. */
+/* A copy of the entries that may not be in the file yet, oldest first, which the caller frees;
+ * NULL: there are none, or no memory. Accepts NULL. */
 struct journal_entry *journal_unwritten(const struct journal *journal, size_t *count);
 /* journal_encode with the name of the user, as in the file. May block to look that up. */
 size_t journal_line(struct journal_entry entry, char line[JOURNAL_LINE_BYTES]);
