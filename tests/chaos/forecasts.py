@@ -87,7 +87,9 @@ class Plan:
         condition = self._condition()
         leaders = [role for role in self.roles if "with" not in role.settings]
         # A reload goes by the status of one member, and does not say when it cannot tell.
-        if not set(condition) & {*PARTIAL, "read-only store"} and self._chance(0.15):
+        # A member with a full disk refuses it.
+        if (not set(condition) & {*PARTIAL, "read-only store"} and self._chance(0.15)
+                and "full" not in condition):
             return Round(condition, ("reload", *self._edit(leaders)))
         return Round(condition, self._trial(self._pick(leaders)))
 
