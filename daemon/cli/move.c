@@ -283,16 +283,6 @@ static enum exit_code follow(struct client *client, const struct client_question
 	return verdict == MOVE_DONE ? EXIT_DONE : EXIT_REFUSED;
 }
 
-static bool follows(const cJSON *roles, const cJSON *role, const char *leader)
-{
-	for (unsigned depth = 0; role != NULL && depth < ROLES_MAX; depth++) {
-		if (strcmp(view_text(role, "with", ""), leader) == 0)
-			return true;
-		role = view_named(roles, view_text(role, "with", ""));
-	}
-	return false;
-}
-
 /* A follower is waited for even if the plan was uncertain, but not if it was down before. */
 static enum exit_code await_others(const struct move *move)
 {
@@ -303,8 +293,9 @@ static enum exit_code await_others(const struct move *move)
 	{
 		const char *name = view_text(role, "name", "?"),
 			   *owner = view_text(role, "owner", NULL);
-		const char *next =
-		    follows(roles, role, move->role) ? move->target : view_text(role, "next", NULL);
+		const char *next = procedure_follows(roles, role, move->role)
+		                       ? move->target
+		                       : view_text(role, "next", NULL);
 
 		if (result != EXIT_DONE || owner == NULL || next == NULL ||
 		    strcmp(owner, next) == 0 || strcmp(name, move->role) == 0)

@@ -115,6 +115,16 @@ bool procedure_moves(const cJSON *role)
 	return owner != NULL && !view_equals(role, "next", owner);
 }
 
+bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader)
+{
+	for (unsigned depth = 0; role != NULL && depth < ROLES_MAX; depth++) {
+		if (strcmp(view_text(role, "with", ""), leader) == 0)
+			return true;
+		role = view_named(roles, view_text(role, "with", ""));
+	}
+	return false;
+}
+
 static enum procedure_verdict judge_role(const struct procedure *procedure, const cJSON *role)
 {
 	const bool is_meant = procedure->role != NULL

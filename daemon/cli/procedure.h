@@ -47,6 +47,8 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
 enum procedure_verdict procedure_judge(const struct procedure *procedure);
 /* Whether this role of a plan leaves its owner, for another node or for none. */
 bool procedure_moves(const cJSON *role);
+/* Whether `role`, one of the `roles` of a plan or a status, follows `leader`, even indirectly. */
+bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader);
 /* A line for each role that moves or stops; of a refused plan, for each that cannot move. Returns
  * how many. `out` NULL: only counts. */
 unsigned procedure_print(const struct procedure *procedure, FILE *out);

@@ -2,11 +2,42 @@
 /*
  * `failoverd stop`: asks this host's daemon and prints what became of it.
  */
+#include <stdio.h>
+
 #include "daemon/cli/client.h"
+#include "daemon/cli/procedure.h"
+#include "daemon/cli/view_values.h"
+
+enum { STATUS_MS = 1000 };
+
+static void print_followers(const struct options *options, const char *leader)
+{
+	const struct client_question question = {.verb = "status"};
+	struct client *client = NULL;
+	cJSON *status = NULL;
+	const cJSON *role;
+	struct error error;
+
+	/* A failure is left to the command itself to report. */
+	if (client_open(&client, options->run_dir, span_ms(STATUS_MS), &error) == CODE_OK &&
+	    client_ask(client, &question, &error) == CODE_OK)
+		(void)client_next(client, &status, &error);
+	client_close(client);
+	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	{
+		if (view_text(role, "owner", NULL) != NULL &&
+		    procedure_follows(view_get(status, "roles"), role, leader))
+			(void)printf("%s: stops: it follows %s\n", view_text(role, "name", "?"),
+			             view_text(role, "with", "?"));
+	}
+	(void)fflush(stdout);
+	cJSON_Delete(status);
+}
 
 enum exit_code command_stop(const struct options *options)
 {
 	if (options->operand_count == 0)
 		return service_command(options, false);
+	print_followers(options, options->operands[0]);
 	return client_command(options, "stop", options->operands[0], NULL);
 }

@@ -406,3 +406,11 @@ def test_a_reload_is_refused_while_the_state_cannot_be_written(make):
 
     assert cluster.members[A].daemon.worker == worker
     assert_untouched(cluster)
+
+
+def test_a_stop_names_the_followers_that_stop_too(make):
+    cluster = boot(make, role("db", A, B), role("web", A, B, leader="db"),
+                   role("cache", A, B, leader="web"), role("test", A, B))
+
+    assert cluster.must(B, "stop", "db").splitlines()[:-1] == [
+        "web: stops: it follows db", "cache: stops: it follows web"]
