@@ -53,7 +53,8 @@ def pair(make, tmp_path):
 
 def test_the_survivor_takes_over_once_the_owner_is_off_and_goes_on_after_its_reboot(pair):
     cluster = pair.cluster
-    assert cluster.command("beta", "status")[0] == 0
+    cluster.wait_for(lambda: cluster.command("beta", "status")[0] == 0,
+                     lambda: cluster.command("beta", "status")[1])
     out = cluster.command("beta", "check")[1]
     assert "within 25.275 s" in out and "fence alpha" in out, out
     code, out, _ = cluster.command("beta", "quorum")

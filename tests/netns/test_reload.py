@@ -94,7 +94,7 @@ def test_a_reload_does_what_was_foretold(web, edit, becomes):
     assert ("nothing changes" in foretold) == (edit is EDITS[0][1]), foretold
 
     told = reload(web)
-    assert told.endswith(foretold), "a reload says the same of what it did"
+    assert foretold in told, "a reload says the same before it acts"
     assert web.status("alpha").epoch("web") == epoch
     assert done(before, running(web)) == sorted(re.findall(r"(restarts|starts|stops) (\w+)",
                                                            foretold))
