@@ -226,7 +226,8 @@ static void warn_of_writes(const struct status_verdict *verdict, const struct st
 
 /* --- the whole */
 
-static void judge_quorum(const struct status_verdict *verdict, const struct member_view *view)
+static void judge_quorum(const struct status_verdict *verdict, const struct setup *setup,
+                         const struct member_view *view)
 {
 	const bool is_last = view->quorum && view->voters_heard == view->votes_needed;
 	char sentence[SENTENCE_BYTES];
@@ -244,7 +245,7 @@ static void judge_quorum(const struct status_verdict *verdict, const struct memb
 		               "of the configuration count",
 		               view->votes_needed);
 		json_sentence(verdict->outages, sentence);
-	} else if (is_last && view->voters_total == 2) {
+	} else if (is_last && view->voters_total == 2 && !setup->is_pair) {
 		json_sentence(verdict->outages, "losing either voter loses quorum: add a witness");
 	}
 	if (view->quorum)
@@ -296,7 +297,7 @@ static void add_self(cJSON *json, const struct status_verdict *verdict,
 	(void)cJSON_AddBoolToObject(json, "file_voters_differ", view.file_voters_differ);
 	status_timing(json, &from->config->setup.timing, view.margin);
 	add_disarmed(json, verdict, &from->config->setup, &view);
-	judge_quorum(verdict, &view);
+	judge_quorum(verdict, &from->config->setup, &view);
 	if (view.relearning)
 		json_sentence(verdict->warnings,
 		              "this member has no state, as at a first start: it votes once it has "

@@ -178,7 +178,7 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 	const struct exposure *exposure = &outlook->exposures[view->setup_role];
 	const struct member_view *self = &outlook->self;
 	const char *name = setup->roles[view->setup_role].name;
-	const bool is_last_voter = self->voters_heard <= self->votes_needed &&
+	const bool is_last_voter = self->voters_heard <= self->votes_needed && !setup->is_pair &&
 	                           (self->voters_total > 1 || self->file_voters_differ);
 	const bool lacks_votes =
 	    exposure->example != view->owner || exposure->result.readiness == READINESS_QUORUM;
