@@ -336,6 +336,7 @@ START_TEST(no_proof_counts_while_failover_is_suspended)
 	disarm(c);
 	cluster_run(c, span_ms(2000));
 	cluster_status(c, POWER_OFF);
+	ck_assert(!c->members[BETA].peers[ALPHA].fencing.was_found);
 	cluster_run(c, span_ms(5000));
 	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
 	cluster_free(c);
