@@ -80,6 +80,7 @@ void fences_complete(struct config *config)
 		struct setup_member *member = &config->setup.members[fence->member];
 		member->fence_limit = span_plus(member->fence_limit, fence->timeout);
 		member->has_status = fences_for_status(config, fence->member) != NULL;
+		member->has_test |= fence->verify;
 	}
 	config->setup.is_pair = is_pair(config);
 	config->setup.fence_delay = span_ms(config->setup.is_pair ? DELAY_MS : 0);

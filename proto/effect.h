@@ -55,6 +55,7 @@ struct effect {
 		struct {
 			uint8_t member; /* index */
 			uint32_t number;
+			bool is_test; /* any agent with a status may answer */
 		} status;
 		struct {
 			uint8_t role;      /* index in setup.roles */

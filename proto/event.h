@@ -42,8 +42,14 @@ enum event_kind {
 };
 
 /* What a fence agent says of a node. */
-enum power { POWER_UNKNOWN, POWER_ON, POWER_OFF };
-enum { POWERS = POWER_OFF + 1 };
+enum power {
+	POWER_UNKNOWN,
+	POWER_ON,
+	POWER_OFF,
+	/* Only of a test: the first agent failed, but another says "on" or cannot be asked. */
+	POWER_FALLBACK,
+};
+enum { POWERS = POWER_FALLBACK + 1 };
 
 struct event {
 	enum event_kind kind;

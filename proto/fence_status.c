@@ -24,6 +24,9 @@
  *
  * Nothing waits for an answer. Without one the promise expires, or the owner is fenced, exactly
  * when it would have been anyway.
+ *
+ * The same test shows whether this node could fence the owner at all (readiness.c). For that, every
+ * agent that has a status is tested, even one whose "off" is never believed early.
  */
 #include "proto/fence_status.h"
 
@@ -39,6 +42,8 @@ enum {
 	SILENT_HEARTBEATS = 3,
 	/* Between two tests that an agent passes: the load on its device does not count. */
 	RETEST_S = 600,
+	/* Between the tests of nodes that are not next: a controller has few sessions. */
+	STAGGER_S = 10,
 };
 
 /* --- who asks */
@@ -77,6 +82,30 @@ static uint8_t role_to_ask_for(const struct member *m, uint8_t owner, struct ins
 			askers |= UINT32_C(1) << next;
 	}
 	return ROLES_MAX;
+}
+
+/* Whether the readiness of this member needs a test now. The next owner tests at once, and so do
+ * the others if it cannot fence; otherwise they wait for their periodic turn. */
+static bool readiness_needs_test(const struct member *m, uint8_t owner, struct instant now)
+{
+	const struct setup *setup = m->setup;
+	const struct status_query *query = &m->peers[owner].status;
+	const struct instant turn =
+	    instant_plus(instant_later(m->started_at, query->tested_at),
+	                 span_ms((RETEST_S + setup->self * STAGGER_S) * 1000));
+	if (setup->is_pair)
+		return true;
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		if (!setup->roles[r].fences || !waits_for(m, r, owner, now) ||
+		    !setup_role_lists(&setup->roles[r], setup->self))
+			continue;
+		const uint8_t next = rank_next(m, r, owner, now);
+		if (next == setup->self || query->failures > 0 || instant_reached(now, turn) ||
+		    (next != NO_MEMBER &&
+		     m->peers[next].roles[r].report.readiness == READINESS_FENCE))
+			return true;
+	}
+	return false;
 }
 
 /* --- when */
@@ -148,23 +177,27 @@ static void owner_update(struct step *step, uint8_t member)
 	/* Fencing goes first: the shell has ended the question for it. */
 	if (peer->fencing.asked)
 		peer->status.is_open = false;
-	if (peer->fencing.asked || peer->status.is_open || peer->status.is_disproved ||
-	    peer->heard_at.ns == INSTANT_PAST.ns)
+	if (peer->fencing.asked || peer->status.is_open || peer->heard_at.ns == INSTANT_PAST.ns)
 		return;
 	const struct span silence = span_times(peer->timing.heartbeat, SILENT_HEARTBEATS);
 	const bool is_silent = step_reached(step, instant_plus(peer->heard_at, silence));
 	if (is_silent ? !question_is_due(step, member) : !test_is_due(step, member))
 		return;
-	const uint8_t r = role_to_ask_for(m, member, step->now);
+	const struct setup_member *setup = &m->setup->members[member];
+	const bool is_early = setup->has_status && !peer->status.is_disproved;
+	const uint8_t r = is_early ? role_to_ask_for(m, member, step->now) : ROLES_MAX;
 	if (r != ROLES_MAX && (!is_silent || majority_misses(m, r, member, step->now)))
 		ask(step, member, !is_silent);
+	else if (!is_silent && setup->has_test && readiness_needs_test(m, member, step->now))
+		ask(step, member, true);
 }
 
 void fence_status_update(struct step *step)
 {
 	const struct setup *setup = step->m->setup;
 	for (uint8_t p = 0; p < setup->member_count; p++)
-		if (setup->members[p].has_status && p != setup->self)
+		if ((setup->members[p].has_status || setup->members[p].has_test) &&
+		    p != setup->self)
 			owner_update(step, p);
 }
 
@@ -180,6 +213,7 @@ static void tested(struct step *step, uint8_t member, enum power power)
 		                              .count = power == POWER_OFF,
 		                              .span = instant_since(step->now, query->asked_at)});
 	query->tested_at = step->now;
+	query->has_fallback = power == POWER_FALLBACK;
 	query->on_in = is_on ? query->incarnation : 0;
 	if (is_on)
 		query->failures = 0;

@@ -103,20 +103,15 @@ void note_found_off(const struct words *w, char *out, size_t size)
 
 void note_status_works(const struct words *w, char *out, size_t size)
 {
-	snprintf(
-	    out, size,
-	    "the fence agent of %s reports it on after %s: it will be asked if %s falls silent",
-	    w->peer, w->span, w->peer);
+	snprintf(out, size, "the fence agent of %s reports it on after %s", w->peer, w->span);
 }
 
 void note_status_fails(const struct words *w, char *out, size_t size)
 {
-	snprintf(
-	    out, size,
-	    w->note->count != 0
-		? "the fence agent of %s reports it off, although it was heard just before: its "
-		  "status shortens no takeover; check the agent, then reload"
-		: "the fence agent of %s reports no status: its status shortens no takeover "
-		  "until it reports it on",
-	    w->peer);
+	snprintf(out, size,
+	         w->note->count != 0
+	             ? "the fence agent of %s reports it off, although it was heard just before: "
+	               "check the agent, then reload"
+	             : "the fence agent of %s reports no status: fencing with it is likely to fail",
+	         w->peer);
 }

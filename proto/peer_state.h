@@ -48,6 +48,7 @@ struct status_query {
 	bool is_open;          /* the shell is at it */
 	bool is_test;          /* the peer was heard when it was asked */
 	bool is_disproved;     /* the peer was called off, and was not */
+	bool has_fallback;     /* the last test ended with POWER_FALLBACK */
 	uint8_t failures;      /* tests in a row */
 	uint32_t number;       /* of the last question */
 	uint32_t incarnation;  /* of the peer at that time */

@@ -104,12 +104,12 @@ void readiness_hear_writes(struct step *step, const struct event *event)
 	step->m->witness_fails = event->as.writes.witness_fails;
 }
 
-/* The agent for `target` failed its last test or its last run, or there is none. */
+/* The agents for `target` failed their last test or their last run, or there is none. */
 static bool cannot_fence(const struct member *m, uint8_t target)
 {
 	const struct peer *peer = &m->peers[target];
-	return m->setup->members[target].fence_limit.ns == 0 || peer->status.failures > 0 ||
-	       peer->fencing.failures > 0;
+	return m->setup->members[target].fence_limit.ns == 0 || peer->fencing.failures > 0 ||
+	       (peer->status.failures > 0 && !peer->status.has_fallback);
 }
 
 enum readiness readiness_of_role(const struct member *m, uint8_t r, struct instant now)

@@ -58,6 +58,7 @@ static const struct field status_query_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct status_query, is_open)},
     {.kind = FIELD_BOOL, .at = offsetof(struct status_query, is_test)},
     {.kind = FIELD_BOOL, .at = offsetof(struct status_query, is_disproved)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct status_query, has_fallback)},
     {.kind = FIELD_U8, .at = offsetof(struct status_query, failures)},
     {.kind = FIELD_U32, .at = offsetof(struct status_query, number)},
     {.kind = FIELD_U32, .at = offsetof(struct status_query, incarnation)},

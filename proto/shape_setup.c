@@ -24,6 +24,7 @@ static const struct field setup_member_fields[] = {
     {.kind = FIELD_I64, .at = offsetof(struct setup_member, fence_limit)},
     {.kind = FIELD_BOOL, .at = offsetof(struct setup_member, is_passive)},
     {.kind = FIELD_BOOL, .at = offsetof(struct setup_member, has_status)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct setup_member, has_test)},
 };
 static const struct shape setup_member_shape = {sizeof(struct setup_member), setup_member_fields,
                                                 sizeof setup_member_fields /

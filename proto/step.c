@@ -125,6 +125,7 @@ void step_status(struct step *step, uint8_t member)
 	struct effect *effect = add(step, EFFECT_STATUS);
 	effect->as.status.member = member;
 	effect->as.status.number = step->m->peers[member].status.number;
+	effect->as.status.is_test = step->m->peers[member].status.is_test;
 }
 
 uint64_t step_persist(struct step *step)

@@ -45,7 +45,8 @@ static void remember(struct fencer_run *run, bool is_off, struct span took, cons
 /* The member logs what it makes of an answer. */
 static void answered(struct fencer *fencer, uint8_t member, const struct fence_result *result)
 {
-	const enum power otherwise = result->is_on ? POWER_ON : POWER_UNKNOWN;
+	const enum power failed = result->has_fallback ? POWER_FALLBACK : POWER_UNKNOWN;
+	const enum power otherwise = result->is_on ? POWER_ON : failed;
 
 	if (!result->is_off && !result->is_on)
 		log_write(fencer->settings.log, LEVEL_WARNING,
@@ -156,7 +157,8 @@ void fencer_ask(struct fencer *fencer, const struct effect *effect)
 	struct fencer_run *run = &fencer->runs[member];
 	struct error error;
 
-	run->was_not_asked = fence_ask(fencer->fence, config, member, &error) != CODE_OK;
+	run->was_not_asked =
+	    fence_ask(fencer->fence, config, member, effect->as.status.is_test, &error) != CODE_OK;
 	run->question = effect->as.status.number;
 	if (!run->was_not_asked)
 		return;

@@ -22,6 +22,8 @@ struct run {
 	struct instant began;
 	unsigned count, turn; /* of the agents; `turn` is the one that runs */
 	struct config_fence agents[CONFIG_NODE_FENCES_MAX];
+	bool needs_power;    /* of all agents; that of the first may need it in any case */
+	bool has_untested;   /* a test leaves out an agent without a status */
 	struct agent *agent; /* owned */
 	char text[FENCE_TEXT_BYTES];
 };
@@ -142,14 +144,17 @@ static void on_ended(void *context, const struct agent_result *result)
 	fence_remember(fence, &run->agents[run->turn], method);
 	agent_close(run->agent);
 	run->agent = NULL;
-	if (!is_off && ++run->turn < run->count && start_agent(run))
+	const bool asks = run->order.purpose == FENCE_TO_ASK, is_first = run->turn == 0;
+	run->order.needs_power = run->needs_power;
+	if (!is_off && !(asks && is_on) && ++run->turn < run->count && start_agent(run))
 		return;
 	struct fence_result outcome = {
 	    .node = node,
 	    .member = run->member,
 	    .purpose = run->order.purpose,
-	    .is_off = is_off,
-	    .is_on = is_on,
+	    .is_off = is_off && (is_first || !asks),
+	    .is_on = is_on && (is_first || !asks),
+	    .has_fallback = asks && !is_off && (is_on ? !is_first : run->has_untested),
 	    .method = method,
 	    .took = instant_since(platform_now(), run->began),
 	    .text = text,
@@ -173,18 +178,28 @@ static unsigned collect(const struct config *config, uint8_t index,
 	return count;
 }
 
-/* The one agent that is asked for the status. */
-static unsigned choose(const struct config *config, uint8_t index, struct config_fence *agent)
+/* The one agent whose status is believed; in a test, then all others that have a status. */
+static unsigned choose(const struct config *config, uint8_t index, bool is_test, struct run *run)
 {
 	const struct config_fence *chosen = fences_for_status(config, index);
-	if (chosen == NULL)
-		return 0;
-	*agent = *chosen;
-	return 1;
+	unsigned count = 0;
+	if (chosen != NULL)
+		run->agents[count++] = *chosen;
+	for (uint8_t turn = 1; is_test && turn <= CONFIG_NODE_FENCES_MAX; turn++)
+		for (uint8_t i = 0; i < config->fence_count; i++) {
+			const struct config_fence *agent = &config->fences[i];
+			if (agent->member != index || agent->turn != turn || agent == chosen)
+				continue;
+			if (agent->verify)
+				run->agents[count++] = *agent;
+			else
+				run->has_untested = true;
+		}
+	return count;
 }
 
 static enum code begin(struct fence *fence, const struct config *config, uint8_t index,
-                       enum fence_purpose purpose, struct error *error)
+                       enum fence_purpose purpose, bool is_test, struct error *error)
 {
 	const struct setup_member *member = &config->setup.members[index];
 	if (fence_is_running(fence, member->id))
@@ -196,7 +211,8 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 		                 "configuration",
 		                 MEMBERS_MAX);
 	struct run *run = &fence->runs[place];
-	run->count = purpose == FENCE_TO_ASK ? choose(config, index, run->agents)
+	run->has_untested = false;
+	run->count = purpose == FENCE_TO_ASK ? choose(config, index, is_test, run)
 	                                     : collect(config, index, run->agents);
 	if (run->count == 0)
 		return error_set(error, CODE_NOT_FOUND, "there is no section [fence %s]",
@@ -204,10 +220,12 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 	run->fence = fence;
 	/* Two nodes alone renew leases by their own votes, so one that is only cut off from its
 	 * storage would keep its roles. Nor does a status tell of them while the lease lasts. */
-	run->order =
-	    (struct agent_order){.purpose = purpose,
-	                         .needs_power = config->setup.is_pair || purpose == FENCE_TO_ASK,
-	                         .release = timing_promise(config->setup.timing)};
+	const bool is_believed =
+	    purpose == FENCE_TO_ASK && fences_for_status(config, index) != NULL;
+	run->needs_power = config->setup.is_pair;
+	run->order = (struct agent_order){.purpose = purpose,
+	                                  .needs_power = run->needs_power || is_believed,
+	                                  .release = timing_promise(config->setup.timing)};
 	run->turn = 0;
 	run->text[0] = '\0';
 	run->began = platform_now();
@@ -226,14 +244,14 @@ enum code fence_start(struct fence *fence, const struct config *config, uint8_t 
 	const size_t place = find_run(fence, config->setup.members[index].id);
 	if (place < MEMBERS_MAX && fence->runs[place].order.purpose == FENCE_TO_ASK)
 		end_run(&fence->runs[place]);
-	return begin(fence, config, index, FENCE_TO_SWITCH, error);
+	return begin(fence, config, index, FENCE_TO_SWITCH, false, error);
 }
 
-enum code fence_ask(struct fence *fence, const struct config *config, uint8_t index,
+enum code fence_ask(struct fence *fence, const struct config *config, uint8_t index, bool is_test,
                     struct error *error)
 {
 	assert(index < config->setup.member_count);
-	return begin(fence, config, index, FENCE_TO_ASK, error);
+	return begin(fence, config, index, FENCE_TO_ASK, is_test, error);
 }
 
 struct span fence_limit(const struct config *config, uint8_t index)

@@ -22,7 +22,8 @@ struct fence_result {
 	uint64_t member;  /* its id */
 	enum fence_purpose purpose;
 	bool is_off;              /* confirmed; false: it may be off or not */
-	bool is_on;               /* the status of the last agent says so */
+	bool is_on;               /* its status says so; of a question, that of the first agent */
+	bool has_fallback;        /* see POWER_FALLBACK */
 	enum fence_method method; /* of the last agent */
 	struct span took;
 	/* What each agent that was tried did, "; " between them: "fence_ipmilan off: exited with
@@ -56,8 +57,8 @@ void fence_close(struct fence *fence);
 enum code fence_start(struct fence *fence, const struct config *config, uint8_t index,
                       struct error *error);
 /* Begins to ask for its status, and switches nothing. CODE_EXISTS as above. CODE_NOT_FOUND: it has
- * no agent that may be asked. */
-enum code fence_ask(struct fence *fence, const struct config *config, uint8_t index,
+ * no agent that may be asked. A test continues with the other agents until one answers. */
+enum code fence_ask(struct fence *fence, const struct config *config, uint8_t index, bool is_test,
                     struct error *error);
 /* `member` is an id, which a reload does not change. */
 bool fence_is_running(const struct fence *fence, uint64_t member);

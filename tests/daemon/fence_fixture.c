@@ -150,7 +150,7 @@ void fence_fixture_start(struct fence_fixture *lab, uint8_t member)
 void fence_fixture_ask(struct fence_fixture *lab, uint8_t member)
 {
 	struct error error;
-	enum code code = fence_ask(lab->fence, &lab->config, member, &error);
+	enum code code = fence_ask(lab->fence, &lab->config, member, false, &error);
 	ck_assert_msg(code == CODE_OK, "%s", error.text);
 }
 

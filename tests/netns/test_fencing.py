@@ -30,6 +30,7 @@ class Plugs:
                             settings=settings)
         self.cluster.boot()
         self.prober = self.cluster.probe("web")
+        self.cluster.wait_log("beta", "the fence agent of alpha reports it on")
 
     def set_mode(self, mode):
         (self.place / "mode").write_text(mode)
@@ -77,7 +78,7 @@ def test_a_machine_that_stands_still_is_switched_off_before_another_answers(plug
     lab.prober.wait_owner("beta", after=off)
 
     assert off - frozen > lab.cluster.promise
-    assert lab.journal() == ["off alpha ", "status alpha "]
+    assert lab.journal() == ["status alpha ", "off alpha ", "status alpha "]
     assert lab.prober.changes() == ["alpha", "beta"]
     lab.cluster.wait_for(lambda: "alpha fell silent" in (why := lab.why("beta")) and
                          "; it was fenced\n" in why, lambda: lab.why("beta"))
@@ -97,7 +98,6 @@ def test_a_confirmed_off_ends_the_wait_for_a_silent_owner(plugs):
 @pytest.mark.parametrize("fence", ["before-takeover", "on-proof"])
 def test_an_owner_that_is_found_off_is_replaced_long_before_its_promise_ends(plugs, fence):
     lab = plugs(fence=fence, early_status="yes", settings={"heartbeat": "100ms", "lease": "4s"})
-    lab.cluster.wait_log("beta", "the fence agent of alpha reports it on")
     (lab.place / "alpha.off").touch()
     off = lab.cluster.power_off("alpha")
     lab.prober.wait_owner("beta", after=off)
@@ -112,7 +112,6 @@ def test_an_owner_that_is_found_off_is_replaced_long_before_its_promise_ends(plu
 
 def test_a_status_that_hangs_does_not_keep_the_owner_from_being_fenced(plugs):
     lab = plugs(early_status="yes", settings={"heartbeat": "150ms", "lease": "1500ms"})
-    lab.cluster.wait_log("beta", "the fence agent of alpha reports it on")
     lab.set_mode("hang")
     lab.cluster.isolate("alpha")
     lab.wait_asked("alpha")
@@ -166,7 +165,7 @@ def test_only_the_side_with_a_majority_asks(plugs):
     lab = plugs()
     lab.cluster.isolate("beta")
     assert lab.cluster.holds_for(3, lambda: lab.cluster.owner("web", "alpha") == "alpha")
-    assert lab.journal() == []
+    assert lab.journal() == ["status alpha "]
 
 
 def test_the_next_node_asks_when_the_best_one_cannot(plugs):
@@ -183,7 +182,8 @@ def test_a_move_and_a_shutdown_switch_nobody_off(plugs):
     lab.cluster.must("alpha", "move", "web", "alpha", "--wait")
     lab.cluster.end_daemon("alpha", 15)
     lab.cluster.wait_up("web", "beta")
-    assert lab.cluster.holds_for(2, lambda: lab.journal() == [])
+    tests = {"status alpha ", "status beta "}
+    assert lab.cluster.holds_for(2, lambda: set(lab.journal()) <= tests)
 
 
 def test_an_agent_that_lies_is_found_out(plugs):

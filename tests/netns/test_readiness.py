@@ -175,14 +175,48 @@ def test_no_takeover_is_promised_beyond_failover_limit(make):
     lose_as_forecast(cluster, "beta", None)
 
 
-def test_no_takeover_is_promised_with_a_fence_agent_that_fails(make, tmp_path):
-    (tmp_path / "mode").write_text("fail")
-    cluster = make(timing="lan", roles=[Role("web", VIP, fence="before-takeover")], sections={
-        ("fence", name): {"agent": pathlib.Path(__file__).with_name("agent.sh"), "plug": name,
-                          "place": tmp_path, "early_status": "yes"}
-        for name in ("alpha", "beta")}).boot()
+def agent(place, name, mode="", **keys):
+    """A [fence] section; see agent.sh for the modes."""
+    place.mkdir(exist_ok=True)
+    (place / "mode").write_text(mode)
+    return {"agent": pathlib.Path(__file__).with_name("agent.sh"), "plug": name, "place": place,
+            **keys}
+
+
+@pytest.mark.parametrize("early_status", ["yes", "auto"])
+def test_no_takeover_is_promised_with_a_fence_agent_that_fails(make, tmp_path, early_status):
+    nodes = ("alpha", "beta", "gamma")
+    cluster = make(nodes=3, witnesses=0, timing="lan",
+                   roles=[Role("web", VIP, fence="before-takeover")], sections={
+        ("fence", name): agent(tmp_path, name, "fail", early_status=early_status)
+        for name in nodes}).boot()
+    for name in nodes[1:]:
+        wait_reason(cluster, name, "cannot-fence")
+    lose_as_forecast(cluster, "alpha", None)
+
+
+def test_no_takeover_is_promised_between_two_nodes_whose_fence_agents_fail(make, tmp_path):
+    cluster = make(witnesses=0, timing="lan", roles=[Role("web", VIP)],
+                   settings={"two_node": "yes"}, sections={
+        ("fence", name): agent(tmp_path, name, "fail") for name in ("alpha", "beta")}).boot()
     wait_reason(cluster, "beta", "cannot-fence")
     lose_as_forecast(cluster, "alpha", None)
+
+
+@pytest.mark.parametrize("verify", ["yes", "no"])
+def test_a_takeover_is_promised_while_a_second_fence_agent_may_work(make, tmp_path, verify):
+    """One without `verify` is never asked for a status."""
+    sections = {}
+    for name in ("alpha", "beta"):
+        sections["fence", name] = agent(tmp_path / "bmc", name, "fail", early_status="yes")
+        sections["fence", f"{name} 2"] = agent(tmp_path / "pdu", name, verify=verify)
+    cluster = make(timing="lan", roles=[Role("web", VIP, fence="before-takeover")],
+                   sections=sections).boot()
+    cluster.wait_log("beta", "fence agent of alpha reports no status")
+    wait_reason(cluster, "beta", None)
+    assert (tmp_path / "pdu" / "journal").exists() == (verify == "yes")
+    (tmp_path / "pdu" / "alpha.off").touch()
+    lose_as_forecast(cluster, "alpha", "beta")
 
 
 def differing(make, tmp_path, **contents):
