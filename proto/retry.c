@@ -49,3 +49,18 @@ bool retry_holds_back(struct step *step, uint8_t r)
 	return will_retry && is_within(step, heard->failed_at, turn) &&
 	       is_within(step, m->roles[r].failed_at, span_ms(RETRY_LIMIT_S * 1000));
 }
+
+struct instant retry_left_until(const struct member *m, uint8_t r, uint8_t node,
+                                struct instant failed_at, struct instant now)
+{
+	const uint8_t owner = member_index(m, m->roles[r].last_owner);
+	if (r >= m->setup->role_count || owner == NO_MEMBER || owner == node ||
+	    failed_at.ns == INSTANT_PAST.ns || scheduler_leader(m->setup, r) != ROLES_MAX)
+		return INSTANT_PAST;
+	const struct standing last = rank_standing(m, r, owner, now);
+	if (!last.reachable || (last.unfit != UNFIT_FAILED && last.unfit != UNFIT_NOT) ||
+	    last.failures < RETRY_SHARED_FAILURES ||
+	    rank_standing(m, r, node, now).failures < RETRY_SHARED_FAILURES)
+		return INSTANT_PAST;
+	return instant_plus(failed_at, span_ms(RETRY_LIMIT_S * 1000));
+}

@@ -100,6 +100,10 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->relearning = peer->relearning;
 	view->abstaining = peer->abstaining;
 	view->leaving = peer->leaving;
+	/* It says so of itself only when its roles are down. */
+	for (uint8_t r = 0; r < m->role_count && view->heard; r++)
+		view->leaving |=
+		    peer->roles[r].known && peer->roles[r].report.unfit == UNFIT_LEAVING;
 	view->stray = peer->stray;
 	view->disk_fails = view->heard && peer->readiness.disk_fails;
 	view->witness_refuses = view->heard && peer->readiness.witness_refuses;
@@ -223,10 +227,12 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	struct instant failed_at = self ? role->failed_at : heard->failed_at;
 	const uint16_t down = owner == NO_MEMBER ? 0 : (uint16_t)(1u << owner);
 	const bool backs_off = standing.unfit == UNFIT_FAILED && failed_at.ns != INSTANT_PAST.ns;
-	const struct instant retry_at =
-	    self        ? role->retry_at
-	    : backs_off ? instant_plus(failed_at, retry_after(standing.failures))
-			: now;
+	struct instant retry_at = self ? role->retry_at
+	                          : backs_off
+	                              ? instant_plus(failed_at, retry_after(standing.failures))
+	                              : now;
+	if (owner == NO_MEMBER)
+		retry_at = instant_later(retry_at, retry_left_until(m, r, member, failed_at, now));
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
 	if (standing.unfit == UNFIT_CONSTRAINT)
 		constraint = placement_forbids(m, r, member);
@@ -315,6 +321,9 @@ void member_view_role(const struct member *m, uint8_t r, struct instant now, str
 	view->obstacle = role->claim.state == CLAIM_NONE ? role->obstacle : OBSTACLE_NONE;
 	struct instant retry_at = instant_later(instant_later(role->retry_at, role->lease_retry_at),
 	                                        role->fence_retry_at);
+	if (view->owner == NO_MEMBER && role->claim.state == CLAIM_NONE)
+		retry_at = instant_later(
+		    retry_at, retry_left_until(m, r, m->setup->self, role->failed_at, now));
 	view->retrying = instant_before(now, retry_at);
 	view->retry_in = until(now, retry_at);
 	if (r >= m->setup->role_count)

@@ -18,7 +18,7 @@ static bool is_up(const cJSON *role, const char *self)
 
 static void print_answer(const cJSON *role, const char *self)
 {
-	const char *owner = view_text(role, "owner", "nobody");
+	const char *owner = view_text(role, "owner", "");
 
 	if (is_up(role, self))
 		(void)printf("yes\n");
@@ -26,6 +26,10 @@ static void print_answer(const cJSON *role, const char *self)
 		(void)printf("no: %s is not up here\n", view_missing(role));
 	else if (strcmp(owner, self) == 0)
 		(void)printf("no: it is %s here\n", view_text(role, "phase", "not up"));
+	else if (view_is(role, "owner_unknown"))
+		(void)printf("no: no quorum here; the owner is unknown\n");
+	else if (owner[0] == '\0')
+		(void)printf("no: no node is known to run it\n");
 	else
 		(void)printf("no: the owner is %s\n", owner);
 	(void)fflush(stdout);

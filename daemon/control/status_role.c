@@ -89,6 +89,17 @@ static uint8_t stopping_on(const struct status_sources *from, const struct role_
 	return NO_MEMBER;
 }
 
+/* The node that keeps the lease because its stop has failed; NO_MEMBER: there is none. */
+static uint8_t stuck_on(const struct role_view *view)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+		if (node->claim == CLAIM_RELEASING && node->reachable && node->may_run)
+			return node->member;
+	}
+	return NO_MEMBER;
+}
+
 static bool may_run_somewhere(const struct role_view *view)
 {
 	for (uint8_t i = 0; i < view->candidate_count; i++)
@@ -137,6 +148,9 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	else if (!quorum)
 		(void)snprintf(sentence, sizeof sentence, "%s: owner unknown: no quorum here",
 		               name);
+	else if (stuck_on(view) != NO_MEMBER && !waits)
+		(void)snprintf(sentence, sizeof sentence, "%s waits for its stop on %s", name,
+		               from->config->setup.members[stuck_on(view)].name);
 	else if (view->obstacle == OBSTACLE_FENCE_FAILED && view->retrying)
 		(void)snprintf(sentence, sizeof sentence, "%s %s no owner: %s; retry in %s", name,
 		               may_run_somewhere(view) ? "has" : "is down: it has",

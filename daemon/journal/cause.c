@@ -449,6 +449,10 @@ void cause_find(const struct incident *incident, struct cause *cause)
 		explain_by_others(cause, incident);
 	if (fenced != NULL && fenced->time_ms >= incident->began.earliest_ms)
 		say(cause, "; it was fenced");
+	const struct journal_entry *stuck = incident_next(
+	    incident, incident->sign, (struct wanted_entry){"stop-failed", NULL, NULL});
+	if (stuck != NULL && incident_index(incident, stuck) < incident->end)
+		say(cause, "; its stop failed on %s: %s", stuck->member, stuck->text);
 	if (!incident->is_over)
 		say_obstacle(cause, incident);
 }

@@ -214,16 +214,21 @@ void journal_heard(struct journal *journal, const struct member *member, uint8_t
 {
 	const struct setup *setup = member->setup;
 	for (uint8_t r = 0; r < setup->role_count; r++) {
-		if ((before >> r & 1) != 0 || !reports_up(member, peer, r))
+		const struct role_report *report = &member->peers[peer].roles[r].report;
+		const bool was_up = (before >> r & 1) != 0;
+		/* An owner that shuts down cannot be asked later when it began to stop. */
+		const bool leaves =
+		    report->claim == CLAIM_RELEASING && report->unfit == UNFIT_LEAVING;
+		if (was_up == reports_up(member, peer, r) || (was_up && !leaves))
 			continue;
-		struct journal_entry entry = {
-		    .level = LEVEL_INFO,
-		    .epoch = (int64_t)member->peers[peer].roles[r].report.claim_epoch};
-		journal_set(entry.event, sizeof entry.event, "up-seen");
+		struct journal_entry entry = {.level = LEVEL_INFO,
+		                              .epoch = (int64_t)report->claim_epoch};
+		journal_set(entry.event, sizeof entry.event, was_up ? "owner-leaving" : "up-seen");
 		journal_set(entry.role, sizeof entry.role, setup->roles[r].name);
 		journal_set(entry.peer, sizeof entry.peer, member_name(setup, peer));
-		(void)snprintf(entry.text, sizeof entry.text, "%s: %s reports it up",
-		               setup->roles[r].name, member_name(setup, peer));
+		(void)snprintf(entry.text, sizeof entry.text, "%s: %s %s", setup->roles[r].name,
+		               member_name(setup, peer),
+		               was_up ? "is stopping it for a shutdown" : "reports it up");
 		journal_write(journal, &entry);
 	}
 }
@@ -241,6 +246,7 @@ void journal_resource(struct journal *journal, const struct config *config,
 	    [CHANGE_UP] = {"resource-up", "start_ms", LEVEL_INFO, 0},
 	    [CHANGE_DOWN] = {"resource-down", "stop_ms", LEVEL_INFO, 0},
 	    [CHANGE_FAILED] = {"resource-failed", "silent_ms", LEVEL_WARNING, WSFC_RESOURCE_FAILED},
+	    [CHANGE_STOP_FAILED] = {"stop-failed", NULL, LEVEL_ERROR, 0},
 	    [CHANGE_PROBE_FAILED] = {"probe-failed", NULL, LEVEL_WARNING, 0},
 	    [CHANGE_STRAY] = {"stray", NULL, LEVEL_ERROR, 0},
 	    [CHANGE_STRAY_GONE] = {"stray-gone", NULL, LEVEL_INFO, 0},

@@ -114,7 +114,12 @@ static void begin_unrecorded(struct incident *incident)
 	/* A live owner that is heard again has let go for another reason. */
 	if (silence != NULL && entry_is(silence, "member-restarted") && restart == NULL)
 		silence = NULL;
-	if (silence != NULL && (left == NULL || left < silence)) {
+	const struct journal_entry *stopping =
+	    incident_last(incident, incident->sign + 1,
+	                  (struct wanted_entry){"owner-leaving", NULL, incident->from});
+	if (stopping != NULL && stopping->epoch == incident->epoch) {
+		begin_at(incident, ONSET_STOP, stopping);
+	} else if (silence != NULL && (left == NULL || left < silence)) {
 		incident->silence = silence;
 		begin_at(incident, ONSET_SILENCE, silence);
 	} else {

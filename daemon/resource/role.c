@@ -156,6 +156,12 @@ static void hear_probe(struct resource *resource, unsigned fall)
 	role_narrate_probe(resource->owner, resource, fall);
 }
 
+static void hear_stop_failed(struct resource *resource)
+{
+	role_narrate_failed_stop(resource->owner, resource);
+	role_hear_stop_failed(resource);
+}
+
 static void hear_interruption(struct resource *resource)
 {
 	struct local_role *role = resource->owner;
@@ -171,7 +177,7 @@ static const struct resource_listener listener = {.report = hear_report,
                                                   .may_act = may_act,
                                                   .role = index_of_role,
                                                   .retimed = hear_times,
-                                                  .stop_failed = role_hear_stop_failed,
+                                                  .stop_failed = hear_stop_failed,
                                                   .proven = hear_proven};
 
 static void end_maintenance(struct local_role *role, uint8_t scope)

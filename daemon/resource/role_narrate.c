@@ -101,6 +101,14 @@ void role_narrate_probe(const struct local_role *role, const struct resource *re
 	tell_change(role, resource, CHANGE_PROBE_FAILED, (struct span){0}, NULL, text);
 }
 
+void role_narrate_failed_stop(const struct local_role *role, const struct resource *resource)
+{
+	char text[NARRATED_BYTES];
+	snprintf(text, sizeof text, "resource %s: %s", resource->config->name,
+	         resource->detail[0] != '\0' ? resource->detail : "may still run");
+	tell_change(role, resource, CHANGE_STOP_FAILED, (struct span){0}, NULL, text);
+}
+
 void role_narrate_omission(const struct local_role *role, const struct resource *resource)
 {
 	char text[NARRATED_BYTES];

@@ -14,3 +14,5 @@ void role_narrate_probe(const struct local_role *role, const struct resource *re
                         unsigned fall);
 /* One that is not critical has become unfit, or fit again. */
 void role_narrate_omission(const struct local_role *role, const struct resource *resource);
+/* Only to the journal: the resource has logged it. */
+void role_narrate_failed_stop(const struct local_role *role, const struct resource *resource);

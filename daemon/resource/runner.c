@@ -491,6 +491,8 @@ void resource_view_text(const struct resource_view *view, char *out, size_t size
 	assert(size > sizeof action);
 	const size_t length = strnlen(view->detail, size - 1 - strlen(action));
 	memcpy(out, view->detail, length);
+	if (view->detail[length] != '\0')
+		memset(out + length - 3, '.', 3);
 	memcpy(out + length, action, strlen(action) + 1);
 	plain_make(out); /* the detail may end within a character */
 }

@@ -16,6 +16,7 @@ enum resource_change_kind {
 	CHANGE_UP,
 	CHANGE_DOWN,
 	CHANGE_FAILED,
+	CHANGE_STOP_FAILED,
 	CHANGE_PROBE_FAILED, /* once; it has not failed yet */
 	CHANGE_STRAY,        /* it runs here without a claim to its role */
 	CHANGE_STRAY_GONE,

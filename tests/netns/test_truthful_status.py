@@ -2,6 +2,8 @@
 """No member calls the cluster healthy while a critical resource is down or a stop has failed,
 whether or not the role keeps its owner, or is still in the file."""
 
+import re
+
 import pytest
 
 from lab import Role
@@ -80,3 +82,31 @@ def test_a_failed_stop_is_a_problem_after_the_file_has_dropped_it(scene, removed
     scene.let_go("data", "stuck")
     scene.wait("alpha data end 1")
     all_are_healthy(cluster)
+
+
+def test_a_node_without_quorum_does_not_claim_to_know_the_owner(scene):
+    cluster = scene.boot(Role("web", resources={"app": scene.process("app")}))
+    cluster.isolate("beta")
+    cluster.wait_for(lambda: cluster.status("beta").role("web")["owner_unknown"], "no quorum")
+    assert cluster.command("beta", "am-i", "web")[1] == "no: no quorum here; the owner is unknown\n"
+
+
+def test_a_node_that_leaves_the_retries_to_the_last_owner_shows_its_own_time(make):
+    db = {"type": "script", "start": "/bin/false", "stop": "/bin/true", "restart": "none"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"db": db})])
+    cluster.start_all()
+    for name in cluster.members:
+        cluster.wait_for(lambda n=name: re.search(r"2 times, last \w+ ago, retry in \d+ min",
+                                                  cluster.command(n, "status")[1]),
+                         lambda n=name: cluster.command(n, "status")[1], 25)
+
+
+def test_a_reason_that_does_not_fit_into_a_heartbeat_ends_with_dots(scene):
+    job = scene.script("job", critical="no", restart="none")
+    job["start"] = f"/bin/sh -c 'echo {'very ' * 30}long; exit 1'"
+    cluster = scene.boot(Role("web", resources={"app": scene.process("app")}))
+    cluster.roles[0].resources["job"] = job
+    scene.reload("beta", "w1", "alpha")
+    cluster.wait_for(lambda: any("very" in line and "..." in line
+                                 for line in cluster.status("w1").json["risks"]),
+                     lambda: str(cluster.status("w1").json["risks"]))

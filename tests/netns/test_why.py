@@ -6,6 +6,7 @@ import re
 import signal
 import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -417,3 +418,29 @@ def test_an_owner_that_is_lost_while_it_starts_does_not_end_the_outage(make):
     assert text.startswith("web went from alpha to gamma: alpha fell silent"), text
     assert_length(text, cluster.probe("web"), since)
     assert "beta is unreachable" in text and "without the journal of alpha or beta," in text
+
+
+def test_a_slow_shutdown_is_told_whole_without_the_journal_of_the_owner(make):
+    db = {"type": "script", "start": "/bin/true", "stop": "/bin/sleep 2"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"db": db})]).boot()
+    with ThreadPoolExecutor() as pool:
+        pool.submit(cluster.end_daemon, "alpha", signal.SIGTERM)
+        cluster.wait_for(lambda: cluster.status("w1").json["problems"][:2] == [
+            "alpha is shutting down", "web is not down yet: stopping on alpha"], "the cause first")
+    cluster.wait_up("web", "beta", seen_by="beta")
+    for member in "beta", "w1":
+        show(cluster, member, "web", r"was shut down(?s:.*) was down for 2\d{3} ms: from the")
+
+
+def test_a_failed_stop_is_named_as_the_cause(make, tmp_path):
+    stuck = tmp_path / "stuck"
+    db = {"type": "script", "start": "/bin/true", "stop": f"/usr/bin/test ! -e {stuck}"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"db": db})]).boot()
+    stuck.touch()
+    cluster.command("w1", "move", "web", "beta")
+    words = "its stop failed on alpha: resource db: stop exited with status 1"
+    tell(cluster, "w1", "web", words)
+    assert "web waits for its stop on alpha" in cluster.status("w1").json["problems"]
+    stuck.unlink()
+    cluster.wait_up("web", "beta")
+    tell(cluster, "w1", "web", words)
