@@ -100,7 +100,8 @@ COMMANDS = [("check",), ("status",), ("status", "--json"), ("version",), ("help"
 #: Likewise, with one start after all: they only read, or ask a daemon.
 READERS = ["quorum", "history", "timeline", "why web", "drain beta", "clear web", "explain web",
            "maintenance web --for 1s", "what-if alpha", "disarm --for 1s", "arm", "restart app",
-           "am-i web", "polkit", "unit status failoverd", "probe tcp 127.0.0.1:9", "replay",
+           "am-i web", "standby",
+           "polkit", "unit status failoverd", "probe tcp 127.0.0.1:9", "replay",
            "audit", "dns stop a.example.org 10.0.0.1 --server 127.0.0.1", "complete -- sta",
            "force-quorum --voters alpha --reason none",
            "import-keepalived /dev/null", "import-wsfc /dev/null", "bundle /root/made/stopped.tar"]
