@@ -26,8 +26,7 @@ enum {
 	SLOW_PART = 4,
 	TIMES = 100,
 	RESEAL_MS = 10 * 1000, /* between tries: a store that takes no write is still read */
-	/* Between trial writes. Those to an object store cost money. */
-	TRY_MS = 3000,
+	/* Between trial writes to an object store, which cost money. */
 	TRY_S3_MS = 10 * 1000,
 };
 
@@ -168,7 +167,10 @@ static void set_refusal(struct passive_witness *witness, const char *refusal)
 	const bool is_s3 = witness->settings.config->members[witness->index].type == WITNESS_S3;
 	const bool refused = passive_witness_refuses(witness);
 
-	witness->try_at = instant_plus(platform_now(), span_ms(is_s3 ? TRY_S3_MS : TRY_MS));
+	/* With the wait for the next read, a refusal shows within two leases. */
+	const struct span often =
+	    span_divided(span_times(witness->settings.config->setup.timing.lease, 3), 4);
+	witness->try_at = instant_plus(platform_now(), is_s3 ? span_ms(TRY_S3_MS) : often);
 	(void)snprintf(witness->refusal, sizeof witness->refusal, "%s", refusal);
 	if (refused == passive_witness_refuses(witness))
 		return;

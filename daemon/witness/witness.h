@@ -39,7 +39,7 @@ enum code passive_witness_open(struct passive_witness **witness,
  * Accepts NULL: then nobody answers. */
 void passive_witness_ask(struct passive_witness *witness, const struct witness_request *request);
 /* Whether the store can be read, but refused the last trial write. One is made after the first read
- * and then every few seconds, except while votes are being written. Accepts NULL. */
+ * and then about once in a lease, except while votes are being written. Accepts NULL. */
 bool passive_witness_refuses(const struct passive_witness *witness);
 void passive_witness_close(struct passive_witness *witness); /* accepts NULL */
 
