@@ -176,6 +176,23 @@ static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool 
 
 /* --- a step */
 
+/* Adds what this member does not need for its own decisions, but for those of others. */
+static void complete(struct forecast *f, uint8_t r)
+{
+	struct schedule *s = &f->schedule;
+	struct role_view view;
+	s->constraints[r] = (struct constraint){CONSTRAINT_NONE, 0};
+	if (s->setup->roles[r].retired) /* it is this member that has the old definition */
+		s->candidates[r].mismatch = 0;
+	if (s->nodes[r] != NO_MEMBER)
+		return;
+	member_view_role(f->member, r, f->now, &view);
+	if (view.is_phase_unknown) {
+		s->nodes[r] = view.owner;
+		s->stickiness.up |= role_bit(r);
+	}
+}
+
 void forecast_begin(const struct member *m, struct instant now, struct forecast *f)
 {
 	const uint8_t count = m->setup->role_count;
@@ -187,7 +204,7 @@ void forecast_begin(const struct member *m, struct instant now, struct forecast 
 	f->touched = 0;
 	rank_observe(m, count == 0 ? 0 : UINT64_MAX >> (64 - count), now, &f->schedule);
 	for (uint8_t r = 0; r < count; r++)
-		f->schedule.constraints[r] = (struct constraint){CONSTRAINT_NONE, 0};
+		complete(f, r);
 }
 
 static void open_step(struct forecast *f)
@@ -407,26 +424,6 @@ bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 
 /* --- every single failure */
 
-static bool fits_beside(const struct schedule *s, uint8_t r, uint8_t node, uint64_t others)
-{
-	const struct stickiness stickiness = {.pinned = others};
-	return scheduler_conflict(s->setup, s->order, &stickiness, node, others, r).kind ==
-	       CONSTRAINT_NONE;
-}
-
-/* Whether `r` could run on `node` but for roles of a higher priority. */
-static bool yields_on(const struct schedule *s, uint8_t r, uint8_t node)
-{
-	const struct setup *setup = s->setup;
-	uint64_t leaders = 0, higher = 0;
-	for (uint8_t o = r; (o = scheduler_leader(setup, o)) != ROLES_MAX;)
-		leaders |= role_bit(o);
-	for (uint8_t o = 0; o < setup->role_count; o++)
-		if (s->nodes[o] == node && setup->roles[o].priority > setup->roles[r].priority)
-			higher |= role_bit(o);
-	return fits_beside(s, r, node, leaders) && !fits_beside(s, r, node, leaders | higher);
-}
-
 /* Another node would take the role if the system that it follows moved there. */
 static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t others)
 {
@@ -440,9 +437,8 @@ static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t ot
 	return false;
 }
 
-/* The configuration asks for this outage, and no repair would prevent it: the role has no other
- * node, or all its other nodes are ready and it yields them to a higher priority. A role that goes
- * down with its leader, or waits for a role that goes down, is covered by what is said of that. */
+/* The role has one fit node by design. A role that goes down with its leader, or waits for a role
+ * that goes down, is covered by what is said of that one. */
 static bool is_by_design(const struct forecast *f, uint8_t r, uint8_t failed)
 {
 	const struct setup *setup = f->schedule.setup;
@@ -456,14 +452,7 @@ static bool is_by_design(const struct forecast *f, uint8_t r, uint8_t failed)
 	}
 	if (leader != ROLES_MAX && f->roles[leader].next == NO_MEMBER && !f->roles[r].is_uncertain)
 		return true;
-	if (failed == f->roles[r].owner && awaits_other_system(f, r, others))
-		return true;
-	if (f->roles[r].is_uncertain || (others & ~f->schedule.candidates[r].ready) != 0)
-		return false;
-	for (uint8_t node = 0; node < setup->member_count; node++)
-		if (has(others, node) && !yields_on(&f->schedule, r, node))
-			return false;
-	return true;
+	return failed == f->roles[r].owner && awaits_other_system(f, r, others);
 }
 
 static void add_failure(const struct forecast *f, uint8_t failed, struct exposure *exposures)

@@ -248,9 +248,13 @@ class Trials:
             yield from [Forecast(source, text, places_in([], before) if code else {},
                                  is_safe=True, code=code)] * (name == self._typist(words, before))
             return
+        if "from here" in text and name != self._typist(words, before):
+            return  # it is about the command as typed on this member
         places = places_in(text.splitlines(), before)
         if code != 0 and UNKNOWN not in places.values():
             places = places_in([], before)
+        elif code != 0:  # it may be refused where it is typed, too
+            places = {role: nodes and nodes | {before[role]} for role, nodes in places.items()}
         yield Forecast(source, text, places, code=code)
 
     def ask_all(self, trial):
@@ -332,6 +336,7 @@ class Trials:
                 cluster.give_disk(name, DISK_KIB)
             cluster.start(name)
         cluster.heal()
+        self._seen = None
         self.wait_voting()
         for name in self._paused():
             cluster.must(name, "resume", name)
@@ -353,7 +358,9 @@ class Trials:
             if trial[0] == "reload":
                 self._edit(*trial[1:])
             if trial[0] != "fail" or trial[1] in self.cluster.running():
-                is_partial = any(word in PARTIAL for word in each.condition)
+                # Through a store, a node that is off looks like one that is cut off.
+                is_partial = (any(word in PARTIAL for word in each.condition) or
+                              (self.plan.has_store and "off" in each.condition))
                 before, said = self.ask_all(trial)
                 if found := self.compare(trial, before, said, is_partial):
                     return found

@@ -284,6 +284,7 @@ def test_a_roll_is_refused_while_the_witness_cannot_be_written(make, tmp_path):
 def test_a_roll_is_refused_if_the_next_owner_needs_the_vote_of_the_last(make, tmp_path):
     """Any member but alpha could be lost now, and alpha could be drained."""
     cluster = make(timing="lan", roles=[role("web", A, B)]).boot()
+    wait_shown(cluster, 0)
     cut(cluster, B, "w1")
     wait_reason(cluster, B, "no-quorum", names=[A])
     assert_roll_refused(cluster, tmp_path, "web: stops: beta: it cannot get a majority")

@@ -87,6 +87,7 @@ def set_share(share, name, mode):
 
 def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
+    wait_shown(cluster, 0)
     cut(cluster, "beta", "w1")
     wait_reason(cluster, "beta", "no-quorum", "majority", ["alpha", "beta"])
     assert standby(cluster, "beta") == (
@@ -311,7 +312,9 @@ def test_a_role_is_not_called_down_where_only_its_owner_is_unheard(make):
     cluster.switch.lose("beta", "in", ["alpha"], 100)
     wait_shown(cluster, DEGRADED, "alpha is unreachable", ["beta"])
     assert cluster.status("beta").role("web")["owner"] == "alpha"
-    assert "web: cannot tell: " in cluster.command("beta", "what-if", "alpha")[1]
+    assert "web: alpha -> beta" in cluster.must("beta", "what-if", "alpha")
+    cluster.power_off("alpha")
+    cluster.wait_up("web", "beta")
 
 
 def test_the_wait_for_a_stopped_role_is_forecast_and_no_move_begins_it(make):

@@ -349,37 +349,12 @@ static void report(struct trial *t, const struct future *future, uint8_t h, uint
 	t->totals->last_wrong = t->seed;
 }
 
-/* What the role and the roles that it follows never run with. */
-static uint64_t exclusions_of(const struct plan *plan, uint8_t r)
-{
-	const struct plan_role *role = &plan->roles[r];
-	return role->never_with |
-	       (role->with == 0 ? 0 : exclusions_of(plan, (uint8_t)__builtin_ctzll(role->with)));
-}
-
-/* Whether a role with a higher priority is up on `node`, and may leave no room for `r`. */
-static bool is_outranked(const struct world *world, uint8_t r, uint8_t node)
-{
-	const struct plan *plan = &world->plan;
-	for (uint8_t o = 0; o < plan->role_count; o++)
-		if (up_on(world, o) == node && plan->roles[o].priority > plan->roles[r].priority &&
-		    ((exclusions_of(plan, r) & role_bit(o)) != 0 ||
-		     plan->members[node].capacity != 0))
-			return true;
-	return false;
-}
-
-/* By the plan alone: each other node of the role, if it has any, has a more important role. A
- * leader that is down is judged by itself. */
+/* The role has no other node. Or its leader is down, which is judged by itself. */
 static bool is_configured_outage(const struct world *world, uint8_t r, uint8_t failed)
 {
 	const struct plan_role *role = &world->plan.roles[r];
-	if (role->with != 0 && up_on(world, (uint8_t)__builtin_ctzll(role->with)) == NO_MEMBER)
-		return true;
-	for (uint8_t i = 0; i < role->node_count; i++)
-		if (role->nodes[i] != failed && !is_outranked(world, r, role->nodes[i]))
-			return false;
-	return true;
+	return (role->node_count == 1 && role->nodes[0] == failed) ||
+	       (role->with != 0 && up_on(world, (uint8_t)__builtin_ctzll(role->with)) == NO_MEMBER);
 }
 
 static void compare_status(struct trial *t, const struct future *future, uint8_t h,
