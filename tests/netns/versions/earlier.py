@@ -9,7 +9,7 @@ from pathlib import Path
 from lab import LabError, paths
 
 #: The last version that was released; until there is one, a commit with the present formats.
-COMMIT = "b88a50b34796aa5b365919cd86c9065337425ea6"
+COMMIT = "9734b41ab4f8f09d6ad67772b2921872a8bdae81"
 #: A program that was built from it before, to save the time.
 BUILT = os.environ.get("FAILOVERD_EARLIER")
 
