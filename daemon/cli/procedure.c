@@ -184,8 +184,11 @@ unsigned procedure_print(const struct procedure *procedure, FILE *out)
 
 	cJSON_ArrayForEach(role, view_get(procedure->plan, "roles"))
 	{
+		const bool starts = view_text(role, "owner", NULL) == NULL &&
+		                    view_text(role, "next", NULL) != NULL;
+
 		if (judge_role(procedure, role) < PROCEDURE_UNCERTAIN &&
-		    (is_refused || !procedure_moves(role)))
+		    (is_refused || !(starts || procedure_moves(role))))
 			continue;
 		count++;
 		if (out != NULL)

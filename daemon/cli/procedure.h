@@ -49,8 +49,8 @@ enum procedure_verdict procedure_judge(const struct procedure *procedure);
 bool procedure_moves(const cJSON *role);
 /* Whether `role`, one of the `roles` of a plan or a status, follows `leader`, even indirectly. */
 bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader);
-/* A line for each role that moves or stops; of a refused plan, for each that cannot move. Returns
- * how many. `out` NULL: only counts. */
+/* A line for each role that moves, starts or stops; of a refused plan, for each that cannot move.
+ * Returns how many. `out` NULL: only counts. */
 unsigned procedure_print(const struct procedure *procedure, FILE *out);
 
 /* Whether the node is paused or could be: that has to be stored. If not, prints why for `verb`. */
