@@ -221,6 +221,8 @@ def test_the_manual_lists_every_event():
     for file in (ROOT / "daemon" / "journal").glob("*.c"):
         text = file.read_text()
         words += re.findall(r'entry\w*[-.>]+event, sizeof [^,]+, "([\w-]+)"', text)
+        for pair in re.findall(r'event, sizeof [^,]+, \w+ \? "([\w-]+)" : "([\w-]+)"', text):
+            words += pair
         words += re.findall(r'\[CHANGE_\w+\] = {"([\w-]+)"', text)
     words += ["command-done", "command-refused", "command-failed"]
     manual = (ROOT / "man" / "failoverd.8").read_text()
