@@ -143,6 +143,8 @@ void probe_run_begin(struct probe_run *run, bool is_up)
 {
 	const struct span delay =
 	    is_up ? (struct span){0} : run->options.resource->config->probe_delay;
+	if (run->task != NULL && !run->has_answered)
+		task_kill(run->task); /* its answer would be about the past */
 	run->is_on = run->has_answered = true;
 	run->is_due = delay.ns == 0;
 	run->pause = is_up ? interval_of(run) : FIRST_PAUSE;
