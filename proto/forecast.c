@@ -36,9 +36,9 @@ static uint16_t listed_nodes(const struct setup_role *role)
 	return nodes;
 }
 
-/* --- whether it can be told */
+/* --- uncertainty */
 
-/* By the word of `listener`, which this member must hear. */
+/* As reported by `listener`, which this member must hear. */
 static bool hears(const struct forecast *f, uint8_t listener, uint8_t speaker)
 {
 	const struct member *m = f->member;
@@ -176,7 +176,7 @@ static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool 
 
 /* --- a step */
 
-/* Adds what this member does not need for its own decisions, but for those of others. */
+/* Corrects the input where other nodes know more than this member does. */
 static void complete(struct forecast *f, uint8_t r)
 {
 	struct schedule *s = &f->schedule;

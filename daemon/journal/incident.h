@@ -50,7 +50,7 @@ struct incident {
 	struct window began, ended;
 };
 
-/* NULL stands for any. An entry without a role is about every role. */
+/* NULL matches anything. An entry without a role is about every role. */
 struct wanted_entry {
 	const char *event, *member, *peer;
 };

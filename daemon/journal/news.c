@@ -53,7 +53,7 @@ static const char *const echoed[] = {
     "found-off",      "quarantined",    "failover-limit", NULL,
 };
 
-/* Of no interest unless the trouble was told. */
+/* Shown only if the fault that they end was shown. */
 static const struct {
 	const char *event, *const *troubles;
 } reliefs[] = {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The loss of the role and its last start are told in detail, the attempts between them briefly.
+ * Selects the entries that `why` shows: all steps of the loss of the role and of its last start,
+ * and a few of each attempt between them.
  */
 #include "daemon/journal/steps.h"
 
@@ -14,17 +15,17 @@ enum {
 enum about {
 	ABOUT_ROLE,   /* that role */
 	ABOUT_DETAIL, /* the same, unless it is a step of an attempt that failed */
-	ABOUT_UNSEEN, /* the same, unless the journal of the member that it names tells it */
+	ABOUT_UNSEEN, /* the same, unless the journal of the member that it names has it */
 	ABOUT_PEER,   /* a node that had the role; once, whichever members say it */
 	ABOUT_WRITER, /* the writer, if that had the role */
 };
 
 /* Everything else is in `timeline --all`. */
-static const struct told {
+static const struct rule {
 	const char *event;
 	enum about about;
-	bool may_lead; /* it is told although the role was still up */
-} told[] = {
+	bool may_lead; /* shown even if it precedes the outage */
+} rules[] = {
     {"resource-failed", ABOUT_ROLE, true},
     {"probe-failed", ABOUT_ROLE, true},
     {"unable", ABOUT_ROLE, true},
@@ -107,7 +108,7 @@ static bool is_repeated(const struct steps *steps, const struct journal_entry *e
 	return false;
 }
 
-static bool is_detail_told(const struct incident *incident, const struct journal_entry *entry)
+static bool is_detail_shown(const struct incident *incident, const struct journal_entry *entry)
 {
 	/* `resource-failed` has the same text, except during a maintenance. */
 	if (entry_is(entry, "interrupted") && strcmp(entry->reason, "failed") == 0)
@@ -133,12 +134,12 @@ static bool is_epilogue(const struct incident *incident, const struct journal_en
 	return incident->loss != NULL && entry < incident->loss;
 }
 
-static bool is_told(const struct incident *incident, const struct steps *steps, size_t index)
+static bool is_shown(const struct incident *incident, const struct steps *steps, size_t index)
 {
 	const struct journal_entry *entry = &incident->entries[index];
 	const int64_t lead_ms = incident->began.earliest_ms - entry->time_ms;
 	const bool is_role = strcmp(entry->role, incident->role) == 0;
-	const struct told *row = told, *end = told + sizeof told / sizeof told[0];
+	const struct rule *row = rules, *end = rules + sizeof rules / sizeof rules[0];
 	if (!is_role && entry->role[0] != '\0')
 		return incident_is_attempt(incident, index);
 	while (row < end && !entry_is(entry, row->event))
@@ -151,7 +152,7 @@ static bool is_told(const struct incident *incident, const struct steps *steps, 
 		return is_role ? !(entry_is(entry, "unowned") && is_repeated(steps, entry))
 		               : entry_is(entry, "command");
 	case ABOUT_DETAIL:
-		return is_detail_told(incident, entry);
+		return is_detail_shown(incident, entry);
 	case ABOUT_UNSEEN:
 		return (!incident_has_journal(incident, entry->peer) ||
 		        incident_is_cut(incident, entry->peer, index)) &&
@@ -183,6 +184,6 @@ void steps_find(const struct incident *incident, const struct journal_entry *com
 	if (command != NULL && incident_index(incident, command) < incident->first)
 		add(steps, command);
 	for (size_t i = incident->first; i < incident->count; i++)
-		if (&incident->entries[i] == command || is_told(incident, steps, i))
+		if (&incident->entries[i] == command || is_shown(incident, steps, i))
 			add(steps, &incident->entries[i]);
 }

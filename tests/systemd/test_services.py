@@ -324,7 +324,7 @@ def test_a_service_that_others_restart_has_not_failed(services):
     services.pass_time(GRACE / 4)
     services.systemctl("alpha", "start", "plain.service")
     services.wait_for(lambda: services.log("alpha").count(
-        "plain.service was stopped or restarted by somebody else; up again after") >= 2, "the log")
+        "plain.service was stopped or restarted outside failoverd; up again after") >= 2, "the log")
     assert services.status("alpha").restarts("plain-unit") == before
 
 

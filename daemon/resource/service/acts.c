@@ -376,7 +376,7 @@ static void note_return(struct absence *absence, const char *name, struct instan
 	if (absence->since.ns == INSTANT_NEVER.ns)
 		return;
 	report_absence(&(struct service_absence){0});
-	(void)printf("%s was stopped or restarted by somebody else; up again after "
+	(void)printf("%s was stopped or restarted outside failoverd; up again after "
 	             "%" PRId64 " ms\n",
 	             name, instant_since(now, absence->since).ns / 1000000);
 	absence->since = INSTANT_NEVER;
