@@ -15,16 +15,11 @@
 #include "proto/rank.h"
 #include "proto/readiness.h"
 
-static bool has(uint64_t set, uint8_t index)
-{
-	return index != NO_MEMBER && (set >> index & 1) != 0;
-}
-
 static uint8_t count_voters(const struct member *m, uint16_t down, struct instant now)
 {
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		count = (uint8_t)(count + (!has(down, p) && peer_counts(m, p, now)));
+		count = (uint8_t)(count + (!set_has(down, p) && peer_counts(m, p, now)));
 	return count;
 }
 
@@ -75,10 +70,10 @@ static void find_broken_link(const struct forecast *f, uint16_t listed, uint16_t
 	const struct member *m = f->member;
 	const uint8_t self = m->setup->self;
 	for (uint8_t a = 0; a < m->setup->member_count; a++) {
-		if (has(listed, a) && is_hidden(f, a))
+		if (set_has(listed, a) && is_hidden(f, a))
 			doubt(out, hears(f, self, a) ? a : self, hears(f, self, a) ? self : a);
-		for (uint8_t b = 0; has(deciding, a) && b < m->setup->member_count; b++)
-			if (a != b && has(deciding, b) && !hears(f, a, b))
+		for (uint8_t b = 0; set_has(deciding, a) && b < m->setup->member_count; b++)
+			if (a != b && set_has(deciding, b) && !hears(f, a, b))
 				doubt(out, a, b);
 	}
 }
@@ -130,14 +125,14 @@ static void find_rival_side(const struct forecast *f, uint16_t listed, uint16_t 
 	const struct member *m = f->member;
 	const uint8_t witness = setup_passive(m->setup);
 	uint8_t votes = 1, node = NO_MEMBER;
-	if (witness == NO_MEMBER || has(down, witness) || f->is_disarmed)
+	if (witness == NO_MEMBER || set_has(down, witness) || f->is_disarmed)
 		return;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		if (p == witness || has(down, p) || m->peers[p].leaving ||
+		if (p == witness || set_has(down, p) || m->peers[p].leaving ||
 		    peer_is_fresh(m, p, f->now))
 			continue;
 		votes++;
-		node = has(listed, p) ? p : node;
+		node = set_has(listed, p) ? p : node;
 	}
 	if (node != NO_MEMBER && votes >= quorum_of(m->voters.count))
 		doubt(out, m->setup->self, node);
@@ -151,14 +146,14 @@ static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool 
 	uint16_t listed = 0, deciding = 0, gone = down;
 	for (uint8_t r = 0; r < s->setup->role_count; r++) {
 		const struct forecast_role *role = &f->roles[r];
-		if (!has(scope & s->wanted, r))
+		if (!set_has(scope & s->wanted, r))
 			continue;
 		listed |= listed_nodes(&s->setup->roles[r]);
 		deciding |= s->candidates[r].ready | member_bit(role->next);
 		deciding |= is_takeover ? 0 : member_bit(role->owner);
-		if (has(down, role->owner) && may_race_for_witness(f, r))
+		if (set_has(down, role->owner) && may_race_for_witness(f, r))
 			find_broken_link_of(f, role->owner, &verdict);
-		if (is_takeover && role->owner != NO_MEMBER && !has(down, role->owner))
+		if (is_takeover && role->owner != NO_MEMBER && !set_has(down, role->owner))
 			find_lost_voter(f, r, down, &verdict);
 		if (is_takeover && role->next == NO_MEMBER)
 			find_rival_side(f, listed_nodes(&s->setup->roles[r]), down, &verdict);
@@ -170,7 +165,7 @@ static void judge_scope(struct forecast *f, uint64_t scope, uint16_t down, bool 
 	if ((f->touched & scope) != 0)
 		find_broken_link(f, listed & (uint16_t)~gone, deciding & (uint16_t)~down, &verdict);
 	for (uint8_t r = 0; verdict.is_uncertain && r < s->setup->role_count; r++)
-		if (has(scope, r))
+		if (set_has(scope, r))
 			doubt(&f->roles[r], verdict.deaf, verdict.unheard);
 }
 
@@ -212,7 +207,7 @@ static void open_step(struct forecast *f)
 	const struct schedule *s = &f->schedule;
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
 		f->roles[r] = (struct forecast_role){.owner = s->nodes[r],
-		                                     .is_wanted = has(s->wanted, r),
+		                                     .is_wanted = set_has(s->wanted, r),
 		                                     .deaf = NO_MEMBER,
 		                                     .unheard = NO_MEMBER,
 		                                     .unready = NO_MEMBER};
@@ -224,7 +219,7 @@ static void add_wait(const struct schedule *s, uint8_t r, struct forecast_role *
 	const struct constraint after = scheduler_waits_for(s, r);
 	if (after.kind == CONSTRAINT_NONE)
 		return;
-	while (!has(s->setup->roles[r].after, after.role) ||
+	while (!set_has(s->setup->roles[r].after, after.role) ||
 	       s->setup->roles[r].after_timeout.ns == 0)
 		r = scheduler_leader(s->setup, r);
 	out->constraint = after;
@@ -266,7 +261,7 @@ static uint16_t electable(const struct forecast *f, uint8_t r, uint16_t nodes, u
 	const struct setup_role *role = &f->schedule.setup->roles[r];
 	for (uint8_t i = role->node_count; i-- > 0;) {
 		const uint8_t node = role->nodes[i];
-		if (!has(nodes, node))
+		if (!set_has(nodes, node))
 			continue;
 		const enum readiness readiness =
 		    readiness_to_acquire(f->member, r, node, f->roles[r].owner, down, f->now);
@@ -284,7 +279,7 @@ static uint8_t count_best_majority(const struct forecast *f, uint16_t down)
 {
 	uint8_t most = count_voters(f->member, down, f->now);
 	for (uint8_t p = 0; p < f->schedule.setup->member_count; p++)
-		if (!has(down, p) && peer_is_fresh(f->member, p, f->now) &&
+		if (!set_has(down, p) && peer_is_fresh(f->member, p, f->now) &&
 		    readiness_votes(f->member, p, down) > most)
 			most = readiness_votes(f->member, p, down);
 	return most;
@@ -303,12 +298,12 @@ static void take_over(struct schedule *s)
 		if (nodes[r] == NO_MEMBER && s->setup->roles[r].fences)
 			late |= scheduler_family(s->setup, r);
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
-		if (nodes[r] == NO_MEMBER && s->nodes[r] != NO_MEMBER && !has(late, r))
+		if (nodes[r] == NO_MEMBER && s->nodes[r] != NO_MEMBER && !set_has(late, r))
 			early |= role_bit(r);
 	if (early == 0 || late == 0)
 		return;
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
-		s->nodes[r] = has(early, r) ? s->nodes[r] : nodes[r];
+		s->nodes[r] = set_has(early, r) ? s->nodes[r] : nodes[r];
 	s->stickiness = stickiness;
 	s->stickiness.up |= early;
 	scheduler_run(s);
@@ -324,7 +319,7 @@ static bool add_last_resorts(struct forecast *f, uint16_t down, struct forecast_
 		if (s->nodes[r] != NO_MEMBER || f->is_disarmed)
 			continue;
 		for (uint8_t p = 0; p < s->setup->member_count; p++)
-			if (!has(down, p) && readiness_yields(f->member, r, p, f->now))
+			if (!set_has(down, p) && readiness_yields(f->member, r, p, f->now))
 				nodes |= member_bit(p);
 		nodes = electable(f, r, nodes, down, &reasons[r]);
 		s->candidates[r].ready |= nodes;
@@ -354,7 +349,7 @@ void forecast_failure(struct forecast *f, uint16_t down)
 		if (keeps == READY)
 			continue;
 		scheduler_evict(s, r);
-		if (!has(down, owner)) {
+		if (!set_has(down, owner)) {
 			reasons[r].readiness = keeps;
 			reasons[r].unready = owner;
 		}
@@ -401,13 +396,13 @@ bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 	uint64_t was_ready = 0;
 	bool is_empty = true;
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
-		f->touched |= has(s->wanted, r) && s->nodes[r] == NO_MEMBER ? role_bit(r) : 0;
+		f->touched |= set_has(s->wanted, r) && s->nodes[r] == NO_MEMBER ? role_bit(r) : 0;
 	scheduler_run(s);
 	settle(s);
 	open_step(f);
 	s->paused |= member_bit(node);
 	for (uint8_t r = 0; r < s->setup->role_count; r++) {
-		was_ready |= has(s->candidates[r].ready, node) ? role_bit(r) : 0;
+		was_ready |= set_has(s->candidates[r].ready, node) ? role_bit(r) : 0;
 		s->candidates[r].ready &= (uint16_t)~member_bit(node);
 	}
 	for (uint8_t i = 0; i < s->setup->role_count; i++) {
@@ -418,7 +413,7 @@ bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 	close_step(f, 0, false);
 	s->paused = was_paused;
 	for (uint8_t r = 0; r < s->setup->role_count; r++)
-		s->candidates[r].ready |= has(was_ready, r) ? member_bit(node) : 0;
+		s->candidates[r].ready |= set_has(was_ready, r) ? member_bit(node) : 0;
 	return is_empty;
 }
 
@@ -428,7 +423,7 @@ bool forecast_drain(struct forecast *f, uint8_t node, uint8_t target)
 static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t others)
 {
 	for (uint8_t p = 0; p < f->schedule.setup->member_count; p++) {
-		if (!has(others, p))
+		if (!set_has(others, p))
 			continue;
 		const struct standing standing = rank_standing(f->member, r, p, f->now);
 		if (standing.reachable && standing.unfit == UNFIT_FOLLOW)
@@ -485,7 +480,7 @@ void forecast_exposure(const struct member *m, struct instant now,
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
 		exposures[r] = (struct exposure){.next = NO_MEMBER, .example = NO_MEMBER};
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
-		if (has(present.schedule.wanted, r))
+		if (set_has(present.schedule.wanted, r))
 			continue;
 		after = present;
 		after.schedule.wanted |= role_bit(r);

@@ -21,11 +21,6 @@ static_assert(MEMBERS_MAX <= 16, "a set of members fits 16 bits");
 
 enum { SETTLING_HEARTBEATS = 3 };
 
-static bool has(uint16_t set, uint8_t member)
-{
-	return member != NO_MEMBER && (set >> member & 1) != 0;
-}
-
 static uint8_t size_of(uint16_t set)
 {
 	uint8_t size = 0;
@@ -90,7 +85,7 @@ void readiness_update(struct step *step)
 	for (uint8_t i = 0; i < m->voters.count; i++) {
 		const uint8_t p = member_index(m, m->voters.ids[i]);
 		if (p != NO_MEMBER && would_vote(m, p, step->now))
-			self->votes |= (uint16_t)(1u << p);
+			self->votes |= member_bit(p);
 		else
 			self->readiness.lacks |= (uint16_t)(1u << i);
 	}
@@ -140,7 +135,7 @@ void readiness_hear(struct step *step, uint8_t sender, const struct heartbeat *p
 	for (uint8_t i = 0; m->setup->members[sender].is_node && i < m->voters.count; i++) {
 		const uint8_t p = member_index(m, m->voters.ids[i]);
 		if (p != NO_MEMBER && (page->readiness.lacks >> i & 1) == 0)
-			peer->votes |= (uint16_t)(1u << p);
+			peer->votes |= member_bit(p);
 	}
 }
 
@@ -163,15 +158,15 @@ static enum readiness judge_votes(const struct member *m, uint8_t node, unsigned
 	if (votes >= needed)
 		return READY;
 	return m->peers[node].readiness.witness_refuses && votes + 1 == needed &&
-	               !has(down, setup_passive(m->setup))
+	               !set_has(down, setup_passive(m->setup))
 	           ? READINESS_WITNESS
 	           : READINESS_QUORUM;
 }
 
 static bool is_unheard(const struct member *m, uint8_t node, uint16_t down, struct instant now)
 {
-	return has(down, node) || (!peer_is_fresh(m, node, now) &&
-	                           (!peer_is_heard(m, node, now) || m->peers[node].leaving));
+	return set_has(down, node) || (!peer_is_fresh(m, node, now) &&
+	                               (!peer_is_heard(m, node, now) || m->peers[node].leaving));
 }
 
 enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t node, uint8_t owner,
@@ -191,7 +186,7 @@ enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t n
 		return READINESS_DISK;
 	if (votes != READY && !goes_alone)
 		return votes;
-	return has(down, owner) || (goes_alone && said == READINESS_FENCE) ? said : READY;
+	return set_has(down, owner) || (goes_alone && said == READINESS_FENCE) ? said : READY;
 }
 
 /* Voters that would elect no new owner still renew the vote that they have given. */
@@ -202,7 +197,7 @@ static uint8_t count_renewers(const struct member *m, uint8_t r, uint8_t owner, 
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer *peer = &m->peers[p];
 		const bool is_self = p == m->setup->self;
-		if (has(down | m->peers[owner].votes, p) ||
+		if (set_has(down | m->peers[owner].votes, p) ||
 		    !(peer->readiness.cannot_vote || (is_self ? m->relearning : peer->relearning)))
 			continue;
 		const uint64_t holder =

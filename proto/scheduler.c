@@ -19,11 +19,6 @@ static_assert(ROLES_MAX <= 64, "the followers of a role fit COST_SPLITS");
 
 static const struct constraint UNCONSTRAINED = {CONSTRAINT_NONE, 0};
 
-static bool has(uint64_t set, uint8_t index)
-{
-	return (set >> index & 1) != 0;
-}
-
 /* Of a set that is not empty. */
 static uint8_t first(uint64_t set)
 {
@@ -83,14 +78,14 @@ static void append_with_followers(struct ordering *o, uint8_t r)
 		o->order[at] = o->order[at - 1];
 	o->order[at] = r;
 	for (uint8_t follower = 0; follower < o->setup->role_count; follower++)
-		if (has(roles[follower].with, r))
+		if (set_has(roles[follower].with, r))
 			append_with_followers(o, follower);
 }
 
 /* The configuration allows no circle of `with`. Families may wait for each other all the same. */
 static void visit_family(struct ordering *o, uint8_t r)
 {
-	if (has(o->visited, r))
+	if (set_has(o->visited, r))
 		return;
 	while (scheduler_leader(o->setup, r) != ROLES_MAX)
 		r = scheduler_leader(o->setup, r);
@@ -142,9 +137,9 @@ static bool all_fit(const struct contention *c, uint64_t roles)
 static uint32_t precedence_of(const struct contention *c, uint8_t r)
 {
 	const struct stickiness *s = c->stickiness;
-	const uint32_t own = (uint32_t)has(s->pinned, r) << 18 |
+	const uint32_t own = (uint32_t)set_has(s->pinned, r) << 18 |
 	                     (uint32_t)c->setup->roles[r].priority << 2 |
-	                     (has(s->up, r) ? 2u : has(s->claimed, r));
+	                     (set_has(s->up, r) ? 2u : set_has(s->claimed, r));
 	const uint8_t leader = scheduler_leader(c->setup, r);
 	const uint32_t limit = leader == ROLES_MAX ? own : precedence_of(c, leader);
 	return own < limit ? own : limit;
@@ -158,7 +153,7 @@ static uint8_t sort_by_precedence(const struct contention *c, uint64_t roles,
 	uint8_t count = 0;
 	for (uint8_t i = 0; i < c->setup->role_count; i++) {
 		const uint8_t r = c->order[i];
-		if (!has(roles, r))
+		if (!set_has(roles, r))
 			continue;
 		const uint32_t key = precedence_of(c, r);
 		uint8_t at = count++;
@@ -219,7 +214,7 @@ struct constraint scheduler_conflict(const struct setup *setup, const uint8_t *o
 {
 	const struct contention c = {setup, order, stickiness, node};
 	struct constraint why[ROLES_MAX];
-	return has(winners(&c, roles | role_bit(r), why), r) ? UNCONSTRAINED : why[r];
+	return set_has(winners(&c, roles | role_bit(r), why), r) ? UNCONSTRAINED : why[r];
 }
 
 /* --- one family on one node */
@@ -250,7 +245,7 @@ static bool shuts_out(const struct contention *c, uint64_t others, uint64_t befo
 	for (; others != 0; others &= others - 1) {
 		const uint8_t o = first(others);
 		if (!all_fit(c, after | role_bit(o)) &&
-		    has(winners(c, before | role_bit(o), why), o))
+		    set_has(winners(c, before | role_bit(o), why), o))
 			return true;
 	}
 	return false;
@@ -261,11 +256,11 @@ static unsigned own_costs(const struct run *run, uint64_t family, uint8_t node)
 {
 	const struct schedule *s = run->s;
 	const uint64_t others = (run->on[node] | (run->only[node] & ~run->placed)) & ~family;
-	unsigned cost = has(s->quarantined, node) ? COST_QUARANTINE : 0;
+	unsigned cost = set_has(s->quarantined, node) ? COST_QUARANTINE : 0;
 	for (; family != 0; family &= family - 1) {
 		const uint8_t r = first(family);
-		cost |= has(s->candidates[r].mismatch, node) ? COST_MISMATCH : 0;
-		cost |= has(s->candidates[r].failed, node) ? COST_FAILED : 0;
+		cost |= set_has(s->candidates[r].mismatch, node) ? COST_MISMATCH : 0;
+		cost |= set_has(s->candidates[r].failed, node) ? COST_FAILED : 0;
 		cost |= (s->setup->roles[r].avoid & others) != 0 ? COST_AVOIDED : 0;
 	}
 	return cost;
@@ -279,8 +274,8 @@ static uint64_t applicants(const struct run *run, uint64_t family, uint8_t node)
 	for (uint8_t i = 0; family != 0; i++) {
 		const uint8_t r = run->s->order[i];
 		const struct candidates *candidates = &run->s->candidates[r];
-		if (has(family, r) && has(candidates->ready, node) &&
-		    (!has(candidates->broken, node) ||
+		if (set_has(family, r) && set_has(candidates->ready, node) &&
+		    (!set_has(candidates->broken, node) ||
 		     all_fit(&c, run->on[node] | able | role_bit(r))))
 			able |= role_bit(r);
 		family &= ~role_bit(r);
@@ -303,13 +298,13 @@ static struct offer offer_of(const struct run *run, uint8_t r, uint64_t family, 
 	const uint64_t before = run->on[node], able = applicants(run, family, node);
 	unsigned cost = own_costs(run, able | role_bit(r), node);
 	struct constraint why[ROLES_MAX];
-	cost |= has(run->s->candidates[r].fit, node) ? 0 : COST_UNFIT;
-	if (!has(run->s->candidates[r].ready, node))
+	cost |= set_has(run->s->candidates[r].fit, node) ? 0 : COST_UNFIT;
+	if (!set_has(run->s->candidates[r].ready, node))
 		return (struct offer){.cost = cost | COST_NOT_READY};
-	if (!has(able, r))
+	if (!set_has(able, r))
 		return (struct offer){cost | COST_EXCLUDED, conflict_of_broken(&c, r, before)};
 	const uint64_t after = winners(&c, before | able, why), left = family & ~after;
-	if (has(left, r))
+	if (set_has(left, r))
 		return (struct offer){cost | COST_EXCLUDED, why[r]};
 	for (uint64_t followers = left; followers != 0; followers &= followers - 1)
 		cost += COST_SPLITS_ONE;
@@ -348,7 +343,7 @@ static void assign(struct run *run, uint8_t node, uint64_t roles)
 	const struct contention c = contention_for(run, node);
 	const uint64_t kept = winners(&c, roles, s->constraints);
 	for (uint64_t left = roles; left != 0; left &= left - 1)
-		s->nodes[first(left)] = has(kept, first(left)) ? node : NO_MEMBER;
+		s->nodes[first(left)] = set_has(kept, first(left)) ? node : NO_MEMBER;
 	unstick(&s->stickiness, roles & ~kept);
 	run->on[node] = kept;
 	run->placed = (run->placed & ~roles) | kept;
@@ -363,14 +358,14 @@ static void begin(struct run *run, struct schedule *s)
 		s->constraints[r] = UNCONSTRAINED;
 		if (s->nodes[r] != NO_MEMBER)
 			run->on[s->nodes[r]] |= role_bit(r);
-		if (has(s->wanted, r) && ready != 0 && (ready & (ready - 1)) == 0)
+		if (set_has(s->wanted, r) && ready != 0 && (ready & (ready - 1)) == 0)
 			run->only[first(ready)] |= role_bit(r);
 	}
 	for (uint8_t node = 0; node < s->setup->member_count; node++)
 		if (run->on[node] != 0)
 			assign(run, node, run->on[node]);
 	for (uint8_t node = 0; node < s->setup->member_count; node++)
-		if (has(s->paused, node))
+		if (set_has(s->paused, node))
 			run->placed &= ~run->on[node];
 }
 
@@ -386,7 +381,7 @@ static bool place(struct run *run, uint8_t r, uint16_t targets, unsigned fatal)
 		const uint8_t node = role->nodes[i];
 		const struct offer offer = offer_of(run, r, family, node);
 		s->costs[r][node] = offer.cost | i;
-		if (!has(targets, node))
+		if (!set_has(targets, node))
 			continue;
 		if (offer.constraint.kind != CONSTRAINT_NONE &&
 		    (offer.constraint.kind != CONSTRAINT_WITH || blame.kind == CONSTRAINT_NONE))
@@ -422,8 +417,8 @@ static void place_all(struct run *run)
 		has_displaced = false;
 		for (uint8_t i = 0; i < s->setup->role_count; i++) {
 			const uint8_t r = s->order[i];
-			if (!has(s->scope, r) || s->nodes[r] != NO_MEMBER ||
-			    !place(run, r, has(s->wanted, r) ? UINT16_MAX : 0,
+			if (!set_has(s->scope, r) || s->nodes[r] != NO_MEMBER ||
+			    !place(run, r, set_has(s->wanted, r) ? UINT16_MAX : 0,
 			           COST_NOT_READY | COST_EXCLUDED))
 				continue;
 			has_displaced |= (s->costs[r][s->nodes[r]] & COST_DISPLACES) != 0;

@@ -114,6 +114,12 @@ static inline uint64_t role_bit(uint8_t role)
 	return UINT64_C(1) << role;
 }
 
+/* For sets of roles and of members. No set has NO_MEMBER. */
+static inline bool set_has(uint64_t set, uint8_t index)
+{
+	return index != NO_MEMBER && (set >> index & 1) != 0;
+}
+
 /* The empty set for NO_MEMBER. */
 static inline uint16_t member_bit(uint8_t member)
 {

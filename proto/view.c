@@ -225,7 +225,7 @@ static void view_candidate(const struct member *m, uint8_t r, uint8_t member, ui
 	const struct role *role = &m->roles[r];
 	bool self = member == m->setup->self;
 	struct instant failed_at = self ? role->failed_at : heard->failed_at;
-	const uint16_t down = owner == NO_MEMBER ? 0 : (uint16_t)(1u << owner);
+	const uint16_t down = member_bit(owner);
 	const bool backs_off = standing.unfit == UNFIT_FAILED && failed_at.ns != INSTANT_PAST.ns;
 	struct instant retry_at = self ? role->retry_at
 	                          : backs_off
