@@ -27,7 +27,25 @@ OWN_MACHINES = ("test_postgresql.py", "test_readme.py", "test_cookbook.py",
                 "test_release.py", "test_first_start.py", "test_sandbox.py")
 VIP = "10.77.0.100/24"
 APP = {"app": {"type": "process", "command": "/bin/sleep infinity", "user": "sam"}}
-OPEN_CLUSTERS = []
+OPEN_LABS = []
+
+
+@contextlib.contextmanager
+def open_lab():
+    """While it is open, its clusters are judged after each test. They end with it."""
+    lab = Lab()
+    OPEN_LABS.append(lab)
+    try:
+        yield lab
+    finally:
+        OPEN_LABS.remove(lab)
+        for cluster in lab.clusters:
+            cluster.close()
+        lab.close()
+
+
+def _open_clusters():
+    return [cluster for lab in OPEN_LABS for cluster in lab.clusters]
 
 
 def pytest_configure(config):
@@ -83,18 +101,11 @@ def product(tmp_path_factory):
 @pytest.fixture(scope="session")
 def shared(product):
     """One cluster for all tests: its machines take longer to boot than most tests to run."""
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = UnitCluster(lab, make_base(), product, timing="lan",
                               settings={"group": "operators"},
                               roles=[Role("web", VIP, resources=APP)])
-        OPEN_CLUSTERS.append(cluster)
         yield cluster.boot()
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-        OPEN_CLUSTERS.clear()
-        lab.close()
 
 
 @pytest.fixture(scope="session")
@@ -105,19 +116,12 @@ def equipped(tmp_path_factory):
 
     @contextlib.contextmanager
     def open_cluster(prepare=None, **wishes):
-        lab = Lab()
-        try:
+        with open_lab() as lab:
             cluster = EquippedCluster(lab, services, product, timing="lan", **wishes)
-            OPEN_CLUSTERS.append(cluster)
             if prepare:
                 prepare(cluster)
             cluster.start(*cluster.members)
             yield cluster
-        finally:
-            for cluster in lab.clusters:
-                cluster.close()
-                OPEN_CLUSTERS.remove(cluster)
-            lab.close()
     return open_cluster
 
 
@@ -142,14 +146,14 @@ def pytest_pyfunc_call(pyfuncitem):
     outcome = yield     # whatever came of it, but for the end of all
     if outcome.excinfo and outcome.excinfo[0] is pytest.exit.Exception:
         return
-    found = [violation for cluster in OPEN_CLUSTERS for violation in cluster.violations(since)]
+    found = [violation for cluster in _open_clusters() for violation in cluster.violations(since)]
     if found:
         pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(found[:20]), pytrace=False)
-    if not outcome.excinfo and (unfounded := claims.unfounded(pyfuncitem, OPEN_CLUSTERS)):
+    if not outcome.excinfo and (unfounded := claims.unfounded(pyfuncitem, _open_clusters())):
         pytest.fail("\n".join(unfounded), pytrace=False)
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
     outcome = yield
-    verdict.keep_report(item, outcome.get_result(), OPEN_CLUSTERS)
+    verdict.keep_report(item, outcome.get_result(), _open_clusters())

@@ -7,8 +7,8 @@ import signal
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, boottime, paths, stalls
+from conftest import open_lab
+from lab import boottime, paths, stalls
 from nodes import PATIENCE, EquippedCluster, Manual, make_product
 from nodes.fresh import make_installed
 
@@ -43,11 +43,9 @@ tar -c . | podman import --change 'CMD ["/serve"]' - localhost/wiki
 @pytest.fixture(scope="module")
 def shared_wiki(tmp_path_factory):
     system = make_installed("systemd-podman", PACKAGES)
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         product = make_product(tmp_path_factory.mktemp("wiki"), system)
         cluster = EquippedCluster(lab, system, product, timing="lan")
-        OPEN_CLUSTERS.append(cluster)
         for name in cluster.nodes:
             for directory in ("usr/local/bin", "etc/containers"):
                 (cluster.upper(name) / directory).mkdir(parents=True, exist_ok=True)
@@ -58,11 +56,6 @@ def shared_wiki(tmp_path_factory):
         cluster.everywhere(IMAGE + EXAMPLES.block("podman run"))
         cluster.add(EXAMPLES.block("[role wiki]"))
         yield cluster
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 def wait_well(cluster):

@@ -8,8 +8,8 @@ import shutil
 
 import pytest
 
-from conftest import OPEN_CLUSTERS, VIP
-from lab import Lab, Role
+from conftest import VIP, open_lab
+from lab import Role
 from nodes import PATIENCE, Manual, UnitCluster, make_base
 
 COOKBOOK = Manual("failoverd-cookbook.7")
@@ -86,22 +86,15 @@ class Members(UnitCluster):
 
 @pytest.fixture
 def members(product):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = Members(lab, make_base(), product, nodes=3, timing="lan",
                           roles=[Role("web", VIP, nodes=["alpha", "beta"])])
-        OPEN_CLUSTERS.append(cluster)
         text = without(cluster.configuration, "gamma")
         for member in cluster.members.values():
             (member.directory / "failoverd.ini").write_text(text)
         cluster.start(*cluster.members)
         cluster.configuration = text
         yield cluster
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 def without(text, *names):

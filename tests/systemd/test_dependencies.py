@@ -6,8 +6,8 @@ Each unit notes in /srv/events when it has started, and when its stop begins and
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, Role, stalls
+from conftest import open_lab
+from lab import Role, stalls
 from nodes import PATIENCE, UNIT, UnitCluster, make_base
 
 FILE = "/etc/failoverd/failoverd.ini"
@@ -76,19 +76,12 @@ class Machines(UnitCluster):
 
 @pytest.fixture(scope="module")
 def machines(product):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = Machines(lab, make_base(), product, timing="lan", roles=[
             Role("front", resources=services("front")),
             Role("db", resources=services("db", "cache", "app"))])
         cluster.equip()
-        OPEN_CLUSTERS.append(cluster)
         yield cluster.boot()
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 @pytest.fixture

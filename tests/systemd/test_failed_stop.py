@@ -8,8 +8,8 @@ import time
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, Role, paths, stalls
+from conftest import open_lab
+from lab import Role, paths, stalls
 from nodes import PATIENCE, UNIT, Beacons, UnitCluster, make_base
 
 WORK = """#!/bin/sh
@@ -88,19 +88,12 @@ class Guests(Beacons, UnitCluster):
 
 @pytest.fixture(scope="module")
 def shared_guests(product):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = Guests(lab, make_base(), product, timing="lan", roles=[
             Role(unit, resources={f"{unit}-unit": {"type": "service", "unit": unit,
                                                    "restart_grace": "1s"}}) for unit in UNITS])
         cluster.equip()
-        OPEN_CLUSTERS.append(cluster)
         yield cluster.boot()
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 @pytest.fixture

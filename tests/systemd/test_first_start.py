@@ -5,8 +5,7 @@ import re
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab
+from conftest import open_lab
 from nodes import UNIT, UnitCluster, make_base
 
 PATIENCE = 120
@@ -17,21 +16,14 @@ DROP_INS = "/usr/lib/systemd/system/failoverd.service.d"
 
 @pytest.fixture(scope="module")
 def machines(product):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = UnitCluster(lab, make_base(), product, timing="lan")
-        OPEN_CLUSTERS.append(cluster)
         cluster.start(*cluster.members)
         # As the package for witnesses does.
         cluster.containers["w1"].must("install", "-D", "-m", "644", "-t", DROP_INS,
                                       "/usr/local/share/failoverd/drop-ins/witness.conf")
         cluster.systemctl("w1", "daemon-reload")
         yield cluster
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 @pytest.fixture

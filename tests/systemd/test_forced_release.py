@@ -4,8 +4,8 @@ lease: they are out of the daemon's reach, and none is taken for down while syst
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, Role
+from conftest import open_lab
+from lab import Role
 from nodes import UnitCluster, make_base
 
 #: Of an ExecStop that does not fit into `release`, in seconds.
@@ -37,8 +37,7 @@ def role_of(name, unit):
 @pytest.fixture(scope="module")
 def shared_units(product):
     """A cluster of its own, whose roles are units of systemd."""
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = UnitCluster(lab, make_base(), product, timing="lan",
                               roles=[role_of(name, unit) for name, unit in ROLES.items()])
         for member in cluster.members.values():
@@ -46,13 +45,7 @@ def shared_units(product):
             place.mkdir(parents=True)
             for name, text in UNITS.items():
                 (place / name).write_text(text)
-        OPEN_CLUSTERS.append(cluster)
         yield cluster.boot()
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 def word(cluster, name, unit):

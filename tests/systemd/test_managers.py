@@ -7,8 +7,8 @@ import json
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, Role
+from conftest import open_lab
+from lab import Role
 from nodes import UnitCluster, make_base
 
 #: Far beyond what any of it takes, on a busy machine; a role's address waits up to 30 s.
@@ -142,17 +142,10 @@ def make_cluster(lab, product):
 @pytest.fixture(scope="module")
 def managed(product):
     """A cluster whose nodes have their second interface for themselves."""
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = make_cluster(lab, product)
-        OPEN_CLUSTERS.append(cluster)
         cluster.start_all()
         yield cluster
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 @pytest.fixture

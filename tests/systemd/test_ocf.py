@@ -5,8 +5,8 @@ import signal
 
 import pytest
 
-from conftest import OPEN_CLUSTERS, VIP
-from lab import Lab, Role, paths
+from conftest import VIP, open_lab
+from lab import Role, paths
 from nodes import UNIT, UnitCluster, make_base
 
 AGENT = """#!/bin/sh
@@ -33,20 +33,13 @@ def furnish(member):
 
 @pytest.fixture
 def cluster(product):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         data = {"type": "ocf", "agent": "ocf:lab:mount", "status_interval": "500ms"}
         made = UnitCluster(lab, make_base(), product, timing="lan",
                            roles=[Role("web", VIP, resources={"data": data})])
-        OPEN_CLUSTERS.append(made)
         for member in made.members.values():
             furnish(member)
         yield made.boot()
-    finally:
-        for made in lab.clusters:
-            made.close()
-            OPEN_CLUSTERS.remove(made)
-        lab.close()
 
 
 def is_mounted(cluster, name):

@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, boottime, paths
+from conftest import open_lab
+from lab import boottime, paths
 from nodes import UNIT, FreshCluster, make_fresh
 
 PATIENCE = 60
@@ -56,17 +56,10 @@ def packaged(tmp_path_factory):
 @pytest.fixture
 def fresh(packaged):
     """Machines of which none has anything yet."""
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = FreshCluster(lab, packaged, nodes=3, networks=2, timing="lan")
-        OPEN_CLUSTERS.append(cluster)
         cluster.start(*cluster.members)
         yield cluster
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 def wait_printed(cluster, name, file, pattern):

@@ -4,8 +4,8 @@ to."""
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, Role
+from conftest import open_lab
+from lab import Role
 from nodes import PATIENCE, UnitCluster, make_base
 
 WORK = """#!/bin/sh
@@ -39,11 +39,9 @@ def stops(cluster):
 
 @pytest.fixture(scope="module")
 def booted(product):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         made = UnitCluster(lab, make_base(), product, timing="lan",
                            roles=[Role("web", resources=RESOURCES)])
-        OPEN_CLUSTERS.append(made)
         files = {"usr/local/bin/work": WORK, "etc/tmpfiles.d/lab.conf": "d /run/lab 0777\n",
                  **{f"etc/systemd/system/{name}.service": UNIT for name in UNITS}}
         for name in made.nodes:
@@ -53,11 +51,6 @@ def booted(product):
                 (upper / path).write_text(text)
                 (upper / path).chmod(0o755 if "/bin/" in path else 0o644)
         yield made.boot()
-    finally:
-        for made in lab.clusters:
-            made.close()
-            OPEN_CLUSTERS.remove(made)
-        lab.close()
 
 
 @pytest.fixture

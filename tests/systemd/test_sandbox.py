@@ -7,8 +7,8 @@ import re
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, Role
+from conftest import open_lab
+from lab import Role
 from nodes import PATIENCE, Manual, UnitCluster, make_base, make_product
 from nodes.fresh import make_installed
 
@@ -105,11 +105,9 @@ def hosts(tmp_path_factory):
         (product / f"etc/systemd/system/{unit}.service").symlink_to("/dev/null")
     (product / "usr/share").mkdir(exist_ok=True)
     (product / "usr/share/failoverd").symlink_to("/usr/local/share/failoverd")
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         made = Hosts(lab, f"{below}:{make_base()}", product, timing="lan",
                      roles=[Role("web", "10.77.0.100/24")])
-        OPEN_CLUSTERS.append(made)
         made.boot()
         for name in made.members:
             made.shell(name, FILES)
@@ -122,11 +120,6 @@ def hosts(tmp_path_factory):
             "dig", "+short", f"@{server}", "app.example.org")[1].startswith("10."),
             "the signed update works", PATIENCE)
         yield made
-    finally:
-        for made in lab.clusters:
-            made.close()
-            OPEN_CLUSTERS.remove(made)
-        lab.close()
 
 
 def test_a_key_of_root_and_a_program_in_a_private_directory_are_not_missing(hosts):

@@ -13,8 +13,8 @@ import sys
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, NO_GATE, Role, boottime, paths
+from conftest import open_lab
+from lab import NO_GATE, Role, boottime, paths
 from nodes import BEACON, PATIENCE, Beacons, UnitCluster, make_base
 
 #: A unit that others stop is back within this time, or has failed.
@@ -98,17 +98,10 @@ class ServiceCluster(Beacons, UnitCluster):
 
 @contextlib.contextmanager
 def booted(product, **wishes):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         cluster = ServiceCluster(lab, make_base(), product, timing="lan", **wishes)
         cluster.equip()
-        OPEN_CLUSTERS.append(cluster)
         yield cluster.boot()
-    finally:
-        for cluster in lab.clusters:
-            cluster.close()
-            OPEN_CLUSTERS.remove(cluster)
-        lab.close()
 
 
 @pytest.fixture(scope="module")

@@ -3,8 +3,8 @@
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, Role
+from conftest import open_lab
+from lab import Role
 from nodes import PATIENCE, UNIT, UnitCluster, make_base
 from test_ocf import furnish, is_mounted
 
@@ -28,11 +28,9 @@ RULE = """polkit.addRule(function(action, subject) {
 
 @pytest.fixture(scope="module")
 def booted(product):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         made = UnitCluster(lab, make_base(), product, timing="lan",
                            roles=[Role("web", resources=RESOURCES)])
-        OPEN_CLUSTERS.append(made)
         for member in made.members.values():
             furnish(member)
             etc = member.directory / "container/upper/etc"
@@ -41,11 +39,6 @@ def booted(product):
             (etc / "polkit-1/rules.d").mkdir(parents=True)
             (etc / "polkit-1/rules.d/50-failoverd.rules").write_text(RULE)
         yield made.boot()
-    finally:
-        for made in lab.clusters:
-            made.close()
-            OPEN_CLUSTERS.remove(made)
-        lab.close()
 
 
 @pytest.fixture

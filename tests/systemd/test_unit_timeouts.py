@@ -3,8 +3,8 @@
 
 import pytest
 
-from conftest import OPEN_CLUSTERS
-from lab import Lab, Role
+from conftest import open_lab
+from lab import Role
 from nodes import UNIT, UnitCluster, make_base
 
 #: Longer than the 30 s that other resources have, and than the first extension of them.
@@ -36,8 +36,7 @@ KEYS = {"probed": {"probe": "exec /usr/bin/test -e /run/answers", "probe_interva
 
 @pytest.fixture(scope="module")
 def cluster(product):
-    lab = Lab()
-    try:
+    with open_lab() as lab:
         made = UnitCluster(lab, make_base(), product, timing="lan", roles=[
             Role(unit, resources={f"{unit}-unit": {"type": "service", "unit": unit,
                                                    **KEYS.get(unit, {})}}) for unit in UNITS])
@@ -50,13 +49,7 @@ def cluster(product):
                 (upper / path).parent.mkdir(parents=True, exist_ok=True)
                 (upper / path).write_text(text)
                 (upper / path).chmod(0o755 if "/bin/" in path else 0o644)
-        OPEN_CLUSTERS.append(made)
         yield made.boot()
-    finally:
-        for made in lab.clusters:
-            made.close()
-            OPEN_CLUSTERS.remove(made)
-        lab.close()
 
 
 def test_check_warns_where_a_unit_is_allowed_less_time_than_it_asks_for(cluster):
