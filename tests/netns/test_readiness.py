@@ -102,13 +102,18 @@ def test_a_standby_that_does_not_reach_the_witness_is_not_ready(make):
     lose_as_forecast(cluster, "alpha", None, cluster.nodes)
 
 
-def test_a_full_disk_of_a_standby_is_shown_before_anything_is_written(make):
+def with_full_standby(make):
     cluster = make(timing="lan", roles=[Role("web", VIP)])
     cluster.give_disk("beta")
     cluster.boot()
     wait_shown(cluster, 0)
     cluster.fill_disk("beta")
     wait_shown(cluster, DEGRADED, "beta cannot write its state", ["alpha", "w1"])
+    return cluster
+
+
+def test_a_full_disk_of_a_standby_is_shown_before_anything_is_written(make):
+    cluster = with_full_standby(make)
     wait_shown(cluster, DEGRADED, "no space left", ["beta"])
     code, out, err = cluster.command("alpha", "move", "web", "beta")
     assert code == 1 and "disk" in out + err and cluster.owner("web") == "alpha", out + err
@@ -117,12 +122,7 @@ def test_a_full_disk_of_a_standby_is_shown_before_anything_is_written(make):
 
 
 def test_a_standby_with_a_full_disk_takes_over_while_it_has_nothing_to_write(make):
-    cluster = make(timing="lan", roles=[Role("web", VIP)])
-    cluster.give_disk("beta")
-    cluster.boot()
-    wait_shown(cluster, 0)
-    cluster.fill_disk("beta")
-    wait_shown(cluster, DEGRADED, "beta cannot write its state", ["alpha", "w1"])
+    cluster = with_full_standby(make)
     lose_as_forecast(cluster, "alpha", "beta")
 
 
