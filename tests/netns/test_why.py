@@ -4,7 +4,6 @@
 import json
 import re
 import signal
-import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
@@ -285,7 +284,7 @@ def test_a_thawed_node_does_not_call_a_role_down_that_is_up_elsewhere(make):
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
     if not cluster.rely_on_gate():
         pytest.skip(NO_GATE)
-    since = cluster.freeze("alpha")
+    cluster.freeze("alpha")
     cluster.wait_up("web", "beta", seen_by="beta")
     cluster.isolate("alpha")
     cluster.thaw("alpha")
@@ -322,6 +321,15 @@ def test_the_timeline_shows_what_an_operator_cares_about(make):
     assert {"seeking", "acquired", "owner-seen", "resource-up"} <= set(events("--all"))
 
 
+def wait_for_datagram(cluster, names):
+    """Until one more is queued in the socket of each of these frozen members."""
+    def unread(name):
+        sockets = cluster.inside(name, ["ss", "--udp", "--all", "--numeric", "--no-header"])
+        return sum(int(line.split()[1]) for line in sockets.splitlines())
+    before = {name: unread(name) for name in names}
+    cluster.wait_for(lambda: all(unread(name) > before[name] for name in names), "a datagram")
+
+
 def test_an_outage_keeps_its_length_when_the_frozen_owner_thaws(make):
     """A vote that was on its way waits in the socket, and then looks late."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
@@ -329,7 +337,8 @@ def test_an_outage_keeps_its_length_when_the_frozen_owner_thaws(make):
         pytest.skip(NO_GATE)
     for name in cluster.others("alpha"):
         cluster.freeze(name)
-    time.sleep(0.35)    # alpha asks for votes meanwhile
+    for _ in range(2):  # the first may have been sent before the freeze
+        wait_for_datagram(cluster, cluster.others("alpha"))
     cluster.freeze("alpha")
     for name in cluster.others("alpha"):
         cluster.thaw(name)
