@@ -172,6 +172,10 @@ class Tester(Driver):
         node = step.member or self._owner(step.role)
         if step.verb == "drain":
             step = dataclasses.replace(step, words=(self._owner(step.role),))
+        if step.verb in ("move", "drain"):  # a node holds back for a while after a short lease
+            self.cluster.wait_for(
+                lambda: self.cluster.command(node, step.verb, *step.words, "--dry-run")[0] == 0,
+                "a node is ready for it", REST)
         self._planted = (boottime(), step, node)
         if step.member:
             self.say(step)
