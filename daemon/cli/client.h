@@ -30,6 +30,7 @@ struct client_question {
 	bool others_are_off;     /* of force-quorum */
 	const char *document;    /* of ask; NULL: not said */
 	const char *cluster;     /* likewise */
+	const char *command;     /* for messages; NULL: the verb */
 };
 
 /* The limit counts from now on again. */

@@ -46,7 +46,10 @@ enum exit_code client_fetch(const struct options *options, const struct client_q
 	if (code == CODE_OK)
 		code = client_next(client, answer, &error);
 	client_close(client);
-	return code == CODE_OK ? EXIT_DONE : client_failed(question->verb, &error);
+	if (code == CODE_OK)
+		return EXIT_DONE;
+	return client_failed(question->command != NULL ? question->command : question->verb,
+	                     &error);
 }
 
 enum exit_code client_status(const struct options *options, cJSON **status)

@@ -57,7 +57,7 @@ enum exit_code config_prepare(const struct options *options, const char *verb,
 		              verb, options->config);
 		return EXIT_REFUSED;
 	}
-	(void)puts("Trying whether every member can be reached");
+	(void)puts("Checking that every member can be reached");
 	trial.dry_run = true;
 	return config_push(&trial);
 }

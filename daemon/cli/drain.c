@@ -30,9 +30,9 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 
 	*is_paused = view_is(member, "paused");
 	if (result == EXIT_DONE && strcmp(view_text(member, "kind", ""), "node") != 0) {
-		(void)fprintf(
-		    stderr,
-		    "failoverd: drain: there is no node %s; `failoverd status` lists them\n", node);
+		(void)fprintf(stderr,
+		              "failoverd: drain: unknown node %s; `failoverd status` lists them\n",
+		              node);
 		result = EXIT_REFUSED;
 	} else if (result == EXIT_DONE && !turns_is_up(member)) {
 		(void)fprintf(stderr,

@@ -27,7 +27,7 @@ static const char *standing_of(const cJSON *role, const cJSON *node, bool is_lat
 	if (view_number(node, "failures") > 0)
 		return "ready, but the role has failed there";
 	if (view_text(role, "next", NULL) == NULL)
-		return "ready, but see `failoverd what-if`: it might not get the role";
+		return "ready, but it might not get the role: see `failoverd what-if`";
 	if (is_quarantined)
 		return "ready, but only as a last resort";
 	return is_later ? "ready, but listed later"
@@ -75,8 +75,7 @@ enum exit_code command_explain(const struct options *options)
 		print_role(role, view_get(status, "members"));
 	} else if (result == EXIT_DONE) {
 		(void)fprintf(
-		    stderr,
-		    "failoverd: explain: there is no role %s; `failoverd status` lists them\n",
+		    stderr, "failoverd: explain: unknown role %s; `failoverd status` lists them\n",
 		    options->operands[0]);
 		result = EXIT_REFUSED;
 	}

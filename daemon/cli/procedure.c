@@ -42,6 +42,7 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
 	    .verb = procedure->role != NULL ? "plan-move"
 	            : procedure->loses_last ? "plan-roll"
 	                                    : "plan-drain",
+	    .command = verb != NULL ? verb : "move",
 	    .role = procedure->role,
 	    .node = procedure->target,
 	    .members = procedure->last != NULL ? procedure->steps : NULL};
@@ -184,8 +185,8 @@ unsigned procedure_print(const struct procedure *procedure, FILE *out)
 
 	cJSON_ArrayForEach(role, view_get(procedure->plan, "roles"))
 	{
-		const bool starts = view_text(role, "owner", NULL) == NULL &&
-		                    view_text(role, "next", NULL) != NULL;
+		const bool starts =
+		    view_text(role, "owner", NULL) == NULL && view_text(role, "next", NULL) != NULL;
 
 		if (judge_role(procedure, role) < PROCEDURE_UNCERTAIN &&
 		    (is_refused || !(starts || procedure_moves(role))))

@@ -87,6 +87,6 @@ void maintain_request(const struct config *config, const struct member *member,
 		answer(setup, nearest, client, request);
 		return;
 	}
-	(void)snprintf(text, sizeof text, "there is no role or resource %s", request->role);
+	(void)snprintf(text, sizeof text, "unknown role or resource %s", request->role);
 	control_refuse(client, text);
 }

@@ -19,7 +19,7 @@ uint8_t names_role(const struct setup *setup, struct control_client *client, con
 		if (strcmp(setup->roles[i].name, name) == 0)
 			return i;
 	}
-	used = (size_t)snprintf(text, sizeof text, "there is no role %s; the roles are", name);
+	used = (size_t)snprintf(text, sizeof text, "unknown role %s; the roles are", name);
 	for (uint8_t i = 0; i < setup->role_count && used < sizeof text; i++)
 		used += (size_t)snprintf(text + used, sizeof text - used, "%s %s",
 		                         i == 0 ? "" : ",", setup->roles[i].name);
@@ -41,7 +41,7 @@ uint8_t names_node(const struct setup *setup, struct control_client *client, con
 		control_refuse(client, text);
 		return NO_MEMBER;
 	}
-	used = (size_t)snprintf(text, sizeof text, "there is no node %s; the nodes are", name);
+	used = (size_t)snprintf(text, sizeof text, "unknown node %s; the nodes are", name);
 	for (uint8_t i = 0, shown = 0; i < setup->member_count && used < sizeof text; i++) {
 		if (setup->members[i].is_node)
 			used += (size_t)snprintf(text + used, sizeof text - used, "%s %s",
@@ -71,8 +71,7 @@ uint16_t names_members(const struct setup *setup, struct control_client *client,
 		const uint8_t member = names_find_member(setup, list, length);
 
 		if (member == NO_MEMBER) {
-			(void)snprintf(text, sizeof text, "there is no member %.*s", (int)length,
-			               list);
+			(void)snprintf(text, sizeof text, "unknown member %.*s", (int)length, list);
 			control_refuse(client, text);
 			return 0;
 		}

@@ -218,8 +218,7 @@ static void write_more(const struct incident *incident, const struct cause *caus
 		    out[0] != '\0' ? "\n" : "", last_owner(incident));
 	if (incident->onset == ONSET_UNKNOWN &&
 	    incident_is_cut(incident, incident->from, incident->first))
-		say(out,
-		    "%sThe journal of %s, as far as it is at hand, does not reach back further.",
+		say(out, "%sOlder entries of the journal of %s are not available.",
 		    out[0] != '\0' ? "\n" : "", incident->from);
 }
 

@@ -165,12 +165,12 @@ def test_a_pause_survives_a_restart(cluster):
 
 
 @pytest.mark.parametrize("words, says", [
-    (["move", "wob"], "there is no role wob; the roles are web"),
-    (["move", "web", "gamma"], "there is no node gamma; the nodes are alpha, beta"),
+    (["move", "wob"], "unknown role wob; the roles are web"),
+    (["move", "web", "gamma"], "unknown node gamma; the nodes are alpha, beta"),
     (["move", "web", "w1"], "w1 is a witness, which only votes"),
-    (["stop", "wob"], "there is no role wob"),
+    (["stop", "wob"], "unknown role wob"),
     (["pause", "w1"], "w1 is a witness"),
-    (["resume", "nobody"], "there is no node nobody"),
+    (["resume", "nobody"], "unknown node nobody"),
 ])
 def test_unknown_names_are_refused_and_the_known_ones_told(cluster, words, says):
     cluster.w1.start().ready()
@@ -221,7 +221,7 @@ def test_what_would_happen_if_members_failed(cluster):
     assert result.stdout == ("no quorum: 1 voter reachable, 2 needed\n"
                              "web: down: beta: it cannot get a majority of the remaining voters\n")
     result = cluster.w1.ask("what-if", "alhpa")
-    assert result.returncode == REFUSED and "there is no member alhpa" in result.stderr
+    assert result.returncode == REFUSED and "unknown member alhpa" in result.stderr
     assert cluster.w1.ask("disarm").returncode == DONE
     result = cluster.w1.ask("what-if", "alpha")
     assert result.returncode == UNHEALTHY and "web: down: the cluster is disarmed" in result.stdout

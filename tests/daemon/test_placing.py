@@ -23,7 +23,7 @@ def test_a_drained_node_gives_up_its_roles_and_gets_them_back(cluster):
     result = cluster.beta.ask("drain", "alpha", "--dry-run")
     assert (result.returncode, result.stdout) == (DONE, "alpha owns no role\n")
     result = cluster.beta.ask("drain", "alpah", "--dry-run")
-    assert result.returncode == REFUSED and "there is no node alpah" in result.stderr
+    assert result.returncode == REFUSED and "unknown node alpah" in result.stderr
     assert cluster.beta.ask("drain", "beta").returncode == REFUSED
     result = cluster.alpha.ask("resume", "alpha", "--failback")
     assert result.returncode == DONE and "up on alpha" in result.stdout, result
@@ -68,7 +68,7 @@ def test_a_move_home_ends_the_placement(cluster):
     cluster.start().owned("alpha")
     assert cluster.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
     assert "not both" in cluster.alpha.ask("move", "web", "beta", "--home").stderr
-    assert "there is no role wbe" in cluster.alpha.ask("move", "wbe", "--home").stderr
+    assert "unknown role wbe" in cluster.alpha.ask("move", "wbe", "--home").stderr
     for _ in range(2): # the second one finds it at home
         result = cluster.alpha.ask("move", "web", "--home", "--wait")
         role, = cluster.alpha.status()["roles"]

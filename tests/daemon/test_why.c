@@ -251,7 +251,7 @@ static const struct story {
                   "5009 alpha up 2"},
 	.outage = "web was down for at least 4989 ms: from the first sign of it until it was up on "
 		  "alpha.",
-	.more = "The journal of beta, as far as it is at hand, does not reach back further.",
+	.more = "Older entries of the journal of beta are not available.",
     },
 };
 

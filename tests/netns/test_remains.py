@@ -138,7 +138,7 @@ def test_a_role_that_left_the_node_is_cleared_on_any_member(scene, edit):
         web.nodes = ["beta"]
     scene.reload("beta", "w1", "alpha")
     wait_problem(cluster, "may still run on alpha", "w1")
-    assert "there is no role wed" in cluster.command("w1", "clear", "wed", "alpha")[2]
+    assert "unknown role wed" in cluster.command("w1", "clear", "wed", "alpha")[2]
     assert "web on alpha" in cluster.must("w1", "clear", "web", "alpha")
     wait_no_problem(cluster)
 
