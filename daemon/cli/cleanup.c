@@ -25,6 +25,7 @@
 
 enum {
 	PAUSE_MS = 5,
+	FORCE_MS = 5000,  /* for the guard: longer than the other nodes wait with common timings */
 	LIMIT_MS = 10000, /* for one step to succeed */
 };
 
@@ -178,7 +179,7 @@ static enum code take_gates_down(struct cleanup *cleanup, struct error *error)
 }
 
 /* Without a configuration, the records tell all that was ever up. */
-static enum code end_resources(struct cleanup *cleanup, struct error *error)
+static enum code end_resources(struct cleanup *cleanup, struct span force_for, struct error *error)
 {
 	struct config *none = calloc(1, sizeof *none);
 	if (none == NULL)
@@ -188,6 +189,7 @@ static enum code end_resources(struct cleanup *cleanup, struct error *error)
 	    .config = cleanup->host != NULL ? &cleanup->host->config : none,
 	    .run_dir = cleanup->options->run_dir,
 	    .memory = cleanup->memory,
+	    .force_for = force_for,
 	    .report = say,
 	    .context = cleanup,
 	};
@@ -200,7 +202,7 @@ static enum code end_all(struct cleanup *cleanup, struct error *error)
 {
 	enum code code = end_worker(cleanup, error);
 	if (code == CODE_OK)
-		code = end_resources(cleanup, error);
+		code = end_resources(cleanup, (struct span){0}, error);
 	if (code == CODE_OK && cleanup->memory != NULL)
 		shared_memory_release(cleanup->memory);
 	/* Last: until then it keeps silent what could not be ended. */
@@ -246,7 +248,7 @@ enum exit_code cleanup_for_guard(const struct options *options)
 	struct error error;
 	enum code code = shared_memory_find(&cleanup.memory, options->run_dir, &error);
 	if (code == CODE_OK)
-		code = end_resources(&cleanup, &error);
+		code = end_resources(&cleanup, span_ms(FORCE_MS), &error);
 	return finish(&cleanup, code, &error);
 }
 

@@ -46,14 +46,16 @@ struct guard {
 	bool is_replacing;     /* the worker ends for another program to take over */
 	enum worker_task task; /* of the present or next worker */
 	bool is_releasing_all;
+	bool is_hurried; /* it was asked to end more than once */
+	bool has_repeated_cleanup;
 	bool has_orphan;                       /* it was said */
 	struct instant deaths[DEATHS_MAX - 1]; /* the last before the present one */
 	unsigned death;                        /* next place in deaths */
 	struct span pause;                     /* before the next start, while it dies too often */
-	struct instant pause_end;
-	struct instant start_at; /* INSTANT_NEVER: it runs */
-	uint64_t turns;          /* of the worker's loop, when last seen to turn */
-	struct span silent;      /* since then; a host that sleeps does not count */
+	struct instant pause_end;              /* of that pause, while a worker cleans up */
+	struct instant start_at;               /* INSTANT_NEVER: it runs */
+	uint64_t turns;                        /* of the worker's loop, when last seen to turn */
+	struct span silent;                    /* since then; a host that sleeps does not count */
 	struct instant check_at;
 	struct instant manager_at; /* when the manager is to hear next */
 	struct last_resort last_resort;
@@ -173,12 +175,20 @@ static void go_on_with_new_program(struct guard *guard)
 	start_at_once(guard);
 }
 
-/* After a failure the next worker finds what is left, and stops it or reports it. */
+/* One that fails may have been killed, and is repeated once. After that the next worker finds what
+ * is left, and stops it or reports it. */
 static bool cleanup_ended(struct guard *guard, const struct worker_end *end, int *status)
 {
-	if (!end->exited || end->status != 0)
-		guard_say(LEVEL_ERROR, "guard: some resources could not be released, and may run "
-		                       "here beside those of the next owner: stop them by hand");
+	const bool has_failed = !end->exited || end->status != 0;
+	guard->has_repeated_cleanup = has_failed && !guard->has_repeated_cleanup &&
+	                              !guard->is_hurried && start_cleanup(guard);
+	if (guard->has_repeated_cleanup)
+		return false;
+	if (has_failed)
+		guard_say(
+		    LEVEL_ERROR,
+		    "guard: some resources could not be stopped, and another node may start them: "
+		    "stop them by hand, or with `failoverd cleanup` once this daemon has ended");
 	guard->task = WORKER_RUNS;
 	guard->start_at = guard->pause_end;
 	*status = 1;
@@ -200,7 +210,9 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		go_on_with_new_program(guard);
 		return false;
 	}
-	if (end->exited && (guard->is_asked_to_end || !guard->has_worked)) {
+	/* On Windows a process that is killed has an exit status, too. */
+	const bool has_left_scripts = !guard->is_hurried && ledger_has_scripts(guard->memory);
+	if (end->exited && !has_left_scripts && (guard->is_asked_to_end || !guard->has_worked)) {
 		*status = end->status;
 		return true;
 	}
@@ -294,6 +306,7 @@ static void asked_to_end(struct guard *guard)
 {
 	/* It is on its way: a second request would mean force. */
 	const bool is_leaving = guard->task != WORKER_RUNS && !guard->is_asked_to_end;
+	guard->is_hurried = guard->is_asked_to_end;
 	guard->is_asked_to_end = true;
 	guard_host_tell_manager(guard->host, MANAGER_STOPPING);
 	if (!is_leaving)

@@ -6,6 +6,7 @@
 #include "daemon/resource/clean.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/type.h"
@@ -207,12 +208,32 @@ static enum code clean_record(void *context, const char *name, const struct left
 		return error_set(error, CODE_DAMAGED,
 		                 "resource %s may still run: stop it by hand, then delete %s/%s",
 		                 leftover->resource, cleaning->site.run_dir, name);
+	if (is_of_this_boot(cleaning, leftover) && part->end_all != NULL &&
+	    cleaning->scripts != NULL && cleaning->script_count < CONFIG_RESOURCES_MAX) {
+		cleaning->scripts[cleaning->script_count++] = *leftover;
+		cleaning->script_part = part;
+		return CODE_OK;
+	}
 	if (is_of_this_boot(cleaning, leftover))
 		code = part->end(cleaning, leftover, error);
 	if (code == CODE_OK)
 		run_tracking_forget_part(&cleaning->site, part, leftover->resource);
 	else if (cleaning->asked->adopted != NULL)
 		return give_up(cleaning, name, leftover->resource, leftover->role, error);
+	return code;
+}
+
+static enum code stop_scripts(struct cleaning *cleaning, struct error *error)
+{
+	bool are_down[CONFIG_RESOURCES_MAX] = {false};
+	const size_t count = cleaning->script_count;
+	const struct resource_part *part = cleaning->script_part;
+	const enum code code = part->end_all(cleaning, cleaning->scripts, count, are_down, error);
+	for (size_t i = 0; i < count; i++)
+		if (are_down[i])
+			run_tracking_forget_part(&cleaning->site, part,
+			                         cleaning->scripts[i].resource);
+	cleaning->script_count = 0;
 	return code;
 }
 
@@ -349,6 +370,8 @@ enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
 	static const enum leftover_kind order[] = {LEFTOVER_ADDRESS, LEFTOVER_CHILD,
 	                                           LEFTOVER_SCRIPT, LEFTOVER_UNKNOWN};
 	enum code code = clean_begin(&cleaning, asked, error);
+	if (asked->force_for.ns > 0) /* without the memory they are stopped one by one */
+		cleaning.scripts = calloc(CONFIG_RESOURCES_MAX, sizeof *cleaning.scripts);
 	run_file_discard_all(asked->run_dir);
 	/* A damaged record is reported below, when the addresses are gone. */
 	(void)run_records_read(asked->run_dir, note_address, &cleaning, &(struct error){0});
@@ -359,7 +382,10 @@ enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
 		/* The first pass has seen them all. */
 		if (i == 0 || (cleaning.kinds & 1U << order[i]) != 0)
 			code = run_records_read(asked->run_dir, clean_record, &cleaning, error);
+		if (cleaning.script_count > 0 && stop_scripts(&cleaning, error) != CODE_OK)
+			code = error->code;
 	}
+	free(cleaning.scripts);
 	clean_end(&cleaning);
 	if (code == CODE_OK && cleaning.doubt.code != CODE_OK)
 		return error_set(error, cleaning.doubt.code, "%s", cleaning.doubt.text);

@@ -18,6 +18,9 @@ struct cleaning {
 	enum leftover_kind kind;   /* of the records that are looked at now */
 	unsigned kinds;            /* of those that were seen, a bit each */
 	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
+	struct leftover *scripts;  /* with force_for: those to stop at once; owned */
+	size_t script_count;
+	const struct resource_part *script_part;
 	size_t adopted_address_count;
 	struct address adopted_addresses[CONFIG_RESOURCES_MAX];
 };

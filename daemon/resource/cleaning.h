@@ -29,6 +29,9 @@ struct runner_cleaning {
 	/* By index of config->roles: the epoch of what runner_adopt is to take over, 0: nothing.
 	 * NULL: nothing of any role. */
 	const uint64_t *adopted;
+	/* Not 0: other nodes are about to start the roles. As in a forced release, all scripts are
+	 * stopped at once, and a stop that fails is repeated for this long. Not with `adopted`. */
+	struct span force_for;
 	void (*report)(void *context, const char *line); /* gets one line for each thing ended */
 	void *context;
 };

@@ -162,6 +162,9 @@ struct resource_part {
 	/* Ends it and reports that. Blocks until nothing is left. */
 	enum code (*end)(const struct cleaning *cleaning, const struct leftover *leftover,
 	                 struct error *error);
+	/* Optional, and of one kind only: as `end`, for `count` of them at once. */
+	enum code (*end_all)(const struct cleaning *cleaning, const struct leftover *leftovers,
+	                     size_t count, bool *are_down, struct error *error);
 };
 
 /* Of probes, which resources of every kind can have. */

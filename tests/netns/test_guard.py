@@ -4,6 +4,7 @@ and is never up twice."""
 
 import contextlib
 import math
+import signal
 from pathlib import Path
 
 import pytest
@@ -217,6 +218,47 @@ def test_a_script_is_stopped_although_no_worker_can_start(make, tmp_path, lacks)
         (alpha.directory / ("node.key" if lacks == "key" else "failoverd.ini")).write_text("broken")
     alpha.daemon.deaths_caused = math.inf
     alpha.daemon.kill_worker()
+    cluster.wait_for((tmp_path / "beta").exists, "beta starts it")
+    assert not (tmp_path / "alpha").exists()
+
+
+def break_worker(cluster):
+    alpha = cluster.members["alpha"]
+    (alpha.directory / "node.key").write_text("broken")
+    alpha.daemon.deaths_caused = math.inf
+    alpha.daemon.kill_worker()
+
+
+@pytest.mark.parametrize("wait", ["until test ! -e {0}; do sleep 0.05; done", "test ! -e {0}"],
+                         ids=["hangs", "fails"])
+def test_without_a_worker_a_stop_that_needs_another_holds_nothing_up(make, tmp_path, wait):
+    """As a file system is busy until its database is down. It comes first by name."""
+    def script(name, before=":"):
+        file = f"{tmp_path}/{name}.$FAILOVERD_NODE"
+        return {"type": "script", "user": "root", "start": f"/bin/sh -c 'touch {file}'",
+                "stop": f"/bin/sh -c '{before} && sleep 0.1 && rm -f {file}'"}
+    cluster = make(timing="lan", roles=[Role("web", VIP, resources={
+        "fs": script("fs", wait.format(f"{tmp_path}/postgres.$FAILOVERD_NODE")),
+        "postgres": script("postgres")})]).boot()
+    break_worker(cluster)
+    cluster.wait_for((tmp_path / "fs.beta").exists, "beta starts it")
+    assert not list(tmp_path.glob("*.alpha"))
+
+
+@pytest.mark.parametrize("when", ["shutdown", "cleanup"])
+def test_a_stop_is_repeated_if_the_process_that_ran_it_is_killed(make, tmp_path, when):
+    role = role_with_script(tmp_path)
+    role.resources["app"]["stop"] = (f"/bin/sh -c 'mkdir {tmp_path}/asked && sleep 1000; "
+                                     f"rm -f {tmp_path}/$FAILOVERD_NODE'")
+    cluster = make(timing="lan", roles=[role]).boot()
+    daemon = cluster.members["alpha"].daemon
+    daemon.deaths_caused = math.inf
+    if when == "shutdown":
+        daemon.kill_guard(signal.SIGTERM)
+    else:
+        break_worker(cluster)
+    cluster.wait_for((tmp_path / "asked").exists, "the stop has begun")
+    daemon.kill_worker()
     cluster.wait_for((tmp_path / "beta").exists, "beta starts it")
     assert not (tmp_path / "alpha").exists()
 

@@ -6,6 +6,7 @@
 #include "daemon/resource/script/script.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "config/digest.h"
@@ -20,9 +21,13 @@
 
 enum { LINE_BYTES = 256 };
 
-/* One command after the other, in a loop of its own. */
+/* Between a stop that failed and the next attempt. */
+static const struct span STOP_AGAIN = {200 * 1000000LL};
+
+enum stage { STAGE_DUE, STAGE_RUNNING, STAGE_ENDED };
+
+/* One resource: its stop, and then its status if the stop is no proof. */
 struct stopping {
-	uv_loop_t loop;
 	struct resource_site site;
 	struct user self;
 	struct config_resource config;
@@ -31,8 +36,11 @@ struct stopping {
 	bool has_user;    /* false: those of this process */
 	struct script_task command;
 	struct span limit; /* of the command under way */
-	struct timer *late;
-	struct instant due;
+	struct timer *timer;
+	enum stage stage;
+	struct instant due;             /* of that command */
+	struct instant give_up_at;      /* no attempt begins later */
+	struct error error;             /* a command could not be run; CODE_OK: no */
 	enum verdict_of_status verdict; /* of the command that ended last, if it was `status` */
 	char problem[LINE_BYTES];       /* with the command that ended last, "" for none */
 };
@@ -52,20 +60,19 @@ static void on_ended(void *context, enum which which, const char *problem)
 static void on_gone(void *context)
 {
 	struct stopping *stopping = context;
-	timer_close(stopping->late);
-	stopping->late = NULL;
+	stopping->stage = STAGE_ENDED;
+	timer_set(stopping->timer, (struct span){0});
 }
 
 /* Another node may have started it: the processes of a service are killed as soon as its manager
  * knows that it is to stop. */
-static void on_late(void *context)
+static void watch_limit(struct stopping *stopping)
 {
-	struct stopping *stopping = context;
 	char limit[SPAN_TEXT_BYTES];
 	const struct instant now = platform_now();
 	const bool is_struck = script_task_strike(&stopping->resource);
 	if (instant_before(now, stopping->due)) {
-		timer_set(stopping->late,
+		timer_set(stopping->timer,
 		          is_struck ? STRIKE_AGAIN : instant_since(stopping->due, now));
 		return;
 	}
@@ -75,11 +82,11 @@ static void on_late(void *context)
 }
 
 static void fill_stopping(struct stopping *stopping, const struct cleaning *cleaning,
-                          const struct leftover *leftover)
+                          const struct leftover *leftover, uv_loop_t *loop)
 {
 	memset(stopping, 0, sizeof *stopping);
 	stopping->site = cleaning->site;
-	stopping->site.loop = &stopping->loop;
+	stopping->site.loop = loop;
 	if (stopping->site.node[0] == '\0')
 		stopping->site.node = leftover->node;
 	/* Its lease is over, but the guard is not to strike a stop command. */
@@ -175,9 +182,13 @@ static enum code find_user(const struct stopping *stopping, struct user *user, s
 	return platform_user(recorded->user, user, error);
 }
 
-/* Returns when nothing is left of the command. */
-static enum code run(struct stopping *stopping, enum which which, struct span limit,
-                     struct error *error)
+static void finish(struct stopping *stopping)
+{
+	timer_close(stopping->timer);
+	stopping->timer = NULL;
+}
+
+static void run(struct stopping *stopping, enum which which, struct span limit)
 {
 	stopping->problem[0] = '\0';
 	stopping->limit = limit;
@@ -190,67 +201,117 @@ static enum code run(struct stopping *stopping, enum which which, struct span li
 	    .gone = on_gone,
 	    .context = stopping,
 	};
+	stopping->stage = STAGE_RUNNING;
 	stopping->due = instant_plus(platform_now(), limit);
-	stopping->late = timer_open(&stopping->loop, on_late, stopping);
-	if (stopping->late == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
-	enum code code = script_task_run(&stopping->command, error);
-	if (code == CODE_OK)
-		timer_set(stopping->late, stopping->config.unit[0] != '\0' ? STRIKE_AGAIN : limit);
+	if (script_task_run(&stopping->command, &stopping->error) == CODE_OK)
+		timer_set(stopping->timer, stopping->config.unit[0] != '\0' ? STRIKE_AGAIN : limit);
 	else
-		timer_close(stopping->late);
-	uv_run(&stopping->loop, UV_RUN_DEFAULT);
-	return code;
+		finish(stopping);
 }
 
-/* After a `stop` whose word is no proof: `status` must agree. */
-static enum code confirm(struct stopping *stopping, struct error *error)
+static const char *problem_of(enum verdict_of_status verdict)
 {
-	enum code code = run(stopping, COMMAND_STATUS, stopping->config.status_timeout, error);
-	bool is_down = stopping->verdict == STATUS_SAYS_NOT_UP;
-	snprintf(stopping->problem, sizeof stopping->problem, "%s",
-	         is_down                               ? ""
-	         : stopping->verdict == STATUS_SAYS_UP ? "succeeded, but it still runs"
-	                                               : "succeeded, but its status is unknown");
-	return code;
+	if (verdict == STATUS_SAYS_NOT_UP)
+		return "";
+	return verdict == STATUS_SAYS_UP ? "succeeded, but it still runs"
+	                                 : "succeeded, but its status is unknown";
 }
 
-static enum code stop(struct stopping *stopping, struct error *error)
+static void judge(struct stopping *stopping)
 {
-	const struct config_resource *config = &stopping->config;
-	enum code code = find_user(stopping, &stopping->user, error);
+	if (stopping->command.which == COMMAND_STATUS) {
+		snprintf(stopping->problem, sizeof stopping->problem, "%s",
+		         problem_of(stopping->verdict));
+	} else if (stopping->problem[0] == '\0' &&
+	           stopping->resource.ops->dialect->is_stop_confirmed) {
+		run(stopping, COMMAND_STATUS, stopping->config.status_timeout);
+		return;
+	}
+	if (stopping->problem[0] == '\0' || instant_reached(platform_now(), stopping->give_up_at)) {
+		finish(stopping);
+		return;
+	}
+	stopping->stage = STAGE_DUE;
+	timer_set(stopping->timer, STOP_AGAIN);
+}
+
+static void on_timer(void *context)
+{
+	struct stopping *stopping = context;
+	if (stopping->stage == STAGE_DUE)
+		run(stopping, COMMAND_STOP, stopping->config.stop_timeout);
+	else if (stopping->stage == STAGE_RUNNING)
+		watch_limit(stopping);
+	else
+		judge(stopping);
+}
+
+static void begin(struct stopping *stopping, const struct cleaning *cleaning,
+                  const struct leftover *leftover, uv_loop_t *loop)
+{
+	struct error why;
+	fill_stopping(stopping, cleaning, leftover, loop);
+	if (read_record(&stopping->site, leftover, &stopping->config, &why) != CODE_OK)
+		cleaning->asked->report(cleaning->asked->context, why.text);
+	stopping->resource.ops = resource_kind(stopping->config.type);
+	stopping->give_up_at = instant_plus(platform_now(), cleaning->asked->force_for);
+	const enum code code = find_user(stopping, &stopping->user, &why);
 	stopping->has_user = code == CODE_OK;
-	if (code != CODE_OK && (code != CODE_NOT_FOUND || config->user[0] != '\0'))
-		return code;
-	code = run(stopping, COMMAND_STOP, config->stop_timeout, error);
-	if (code == CODE_OK && stopping->problem[0] == '\0' &&
-	    stopping->resource.ops->dialect->is_stop_confirmed)
-		code = confirm(stopping, error);
+	if (code != CODE_OK && (code != CODE_NOT_FOUND || stopping->config.user[0] != '\0'))
+		error_set(&stopping->error, code, "%s", why.text);
+	else if ((stopping->timer = timer_open(loop, on_timer, stopping)) == NULL)
+		error_set(&stopping->error, CODE_SYSTEM, "out of memory");
+	else
+		timer_set(stopping->timer, (struct span){0});
+}
+
+static enum code conclude(const struct stopping *stopping, const struct cleaning *cleaning,
+                          struct error *error)
+{
+	const char *name = stopping->config.name;
+	if (stopping->error.code != CODE_OK)
+		return error_set(error, stopping->error.code, "resource %s: %s", name,
+		                 stopping->error.text);
+	if (stopping->problem[0] != '\0')
+		return error_set(error, CODE_SYSTEM,
+		                 "resource %s: its stop command %s; stop it by hand, then delete "
+		                 "%s/left.script.%s",
+		                 name, stopping->problem, cleaning->site.run_dir, name);
+	clean_report(cleaning, name, "a script started: stopped");
+	return CODE_OK;
+}
+
+enum code script_clean_all(const struct cleaning *cleaning, const struct leftover *leftovers,
+                           size_t count, bool *are_down, struct error *error)
+{
+	struct stopping *all = calloc(count, sizeof *all);
+	uv_loop_t loop;
+	const int failed = all == NULL ? UV_ENOMEM : uv_loop_init(&loop);
+	if (failed != 0) {
+		free(all);
+		return error_set(error, CODE_SYSTEM, "cannot make a loop: %s", uv_strerror(failed));
+	}
+	for (size_t i = 0; i < count; i++)
+		begin(&all[i], cleaning, &leftovers[i], &loop);
+	uv_run(&loop, UV_RUN_DEFAULT);
+	uv_loop_close(&loop);
+	enum code code = CODE_OK;
+	for (size_t i = 0; i < count; i++) {
+		struct error why;
+		const enum code one = conclude(&all[i], cleaning, &why);
+		are_down[i] = one == CODE_OK;
+		if (one != CODE_OK && code != CODE_OK)
+			cleaning->asked->report(cleaning->asked->context, why.text);
+		else if (one != CODE_OK)
+			code = error_set(error, one, "%s", why.text);
+	}
+	free(all);
 	return code;
 }
 
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
                        struct error *error)
 {
-	struct stopping stopping;
-	struct error why;
-	fill_stopping(&stopping, cleaning, leftover);
-	if (read_record(&stopping.site, leftover, &stopping.config, &why) != CODE_OK)
-		cleaning->asked->report(cleaning->asked->context, why.text);
-	stopping.resource.ops = resource_kind(stopping.config.type);
-	int failed = uv_loop_init(&stopping.loop);
-	if (failed != 0)
-		return error_set(error, CODE_SYSTEM, "cannot make a loop: %s", uv_strerror(failed));
-	enum code code = stop(&stopping, error);
-	uv_loop_close(&stopping.loop);
-	if (code == CODE_OK && stopping.problem[0] != '\0')
-		return error_set(error, CODE_SYSTEM,
-		                 "resource %s: its stop command %s; stop it by hand, then delete "
-		                 "%s/left.script.%s",
-		                 leftover->resource, stopping.problem, cleaning->site.run_dir,
-		                 leftover->resource);
-	if (code != CODE_OK)
-		return error_wrap(error, "resource %s", leftover->resource);
-	clean_report(cleaning, leftover->resource, "a script started: stopped");
-	return CODE_OK;
+	bool is_down;
+	return script_clean_all(cleaning, leftover, 1, &is_down, error);
 }

@@ -540,7 +540,7 @@ enum code script_open(struct resource *resource, struct error *error)
  * what a script set up. Nor is the `status` behind it, its probe, which is all that proves it. */
 const struct resource_part script_parts[] = {
     {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true, .matches = matches,
-     .define = script_define, .end = script_clean},
+     .define = script_define, .end = script_clean, .end_all = script_clean_all},
     {"start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true, .is_adopted = true,
      .end = clean_child},
     {"status", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,

@@ -36,6 +36,10 @@ extern const struct resource_part script_parts[];
  * the user who can write the record has. */
 enum code script_define(const struct resource_site *site, const struct leftover *leftover,
                         struct config_resource *config, struct error *error);
+/* As script_clean, for one or more at once. are_down[i] is set once their commands have run. The
+ * error is that of the first that may still be up; those of the others are reported. */
+enum code script_clean_all(const struct cleaning *cleaning, const struct leftover *leftovers,
+                           size_t count, bool *are_down, struct error *error);
 /* Stops a script resource left by an earlier incarnation. Blocks for up to its stop_timeout, and
  * interprets the result in the dialect it was started with. On failure it may still be up. */
 enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
