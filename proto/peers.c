@@ -112,8 +112,8 @@ void peers_votes_come_free(struct step *step, uint8_t r, uint64_t holder, uint32
 {
 	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
 		struct peer_role_report *other = &step->m->peers[p].roles[r];
-		if (!step->m->setup->members[p].is_passive && other->known &&
-		    other->report.holder == holder &&
+		if (other->report.holder == holder && other->known &&
+		    !step->m->setup->members[p].is_passive &&
 		    (incarnation == ANY_INCARNATION ||
 		     other->report.by.incarnation == incarnation) &&
 		    instant_before(step->now, other->vote_free_at))

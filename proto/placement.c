@@ -156,9 +156,8 @@ struct constraint placement_forbids(const struct member *m, uint8_t r, uint8_t m
 			rivals |= role_bit(o);
 	if (scheduler_all_fit(setup, member, rivals | role_bit(r)))
 		return (struct constraint){CONSTRAINT_NONE, 0};
-	for (uint8_t o = 0; o < setup->role_count; o++)
-		if ((rivals & role_bit(o)) != 0)
-			placement_add_stickiness(m, o, member, &stickiness);
+	for (uint64_t left = rivals; left != 0; left &= left - 1)
+		placement_add_stickiness(m, (uint8_t)__builtin_ctzll(left), member, &stickiness);
 	if ((rivals & role_bit(r)) == 0 && placement_is_broken(m, r, member))
 		return conflict_with_all(m, r, member, rivals, stickiness);
 	return scheduler_conflict(setup, m->order, &stickiness, member, rivals, r);

@@ -151,10 +151,11 @@ static uint8_t sort_by_precedence(const struct contention *c, uint64_t roles,
 {
 	uint32_t keys[ROLES_MAX];
 	uint8_t count = 0;
-	for (uint8_t i = 0; i < c->setup->role_count; i++) {
+	for (uint8_t i = 0; roles != 0; i++) {
 		const uint8_t r = c->order[i];
-		if (!set_has(roles, r))
+		if ((roles & role_bit(r)) == 0)
 			continue;
+		roles &= ~role_bit(r);
 		const uint32_t key = precedence_of(c, r);
 		uint8_t at = count++;
 		for (; at > 0 && keys[at - 1] < key; at--) {
