@@ -92,7 +92,13 @@ static bool has_looked_around(struct step *step)
 
 bool retire_may_begin(struct step *step, uint8_t r)
 {
-	return votes_can_come_free(step->m, r) || has_looked_around(step);
+	const struct member *m = step->m;
+	if (has_looked_around(step))
+		return true;
+	/* A follower goes when its leader does. */
+	return votes_can_come_free(m, r) &&
+	       (placement_forbids(m, r, m->setup->self).kind == CONSTRAINT_WITH ||
+	        rank_best_other(m, r, step->now) != NO_MEMBER);
 }
 
 /* The daemon has just begun: for a lease it waits to hear of a node that can take the role, for

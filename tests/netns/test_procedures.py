@@ -9,7 +9,7 @@ import pytest
 from lab import Role, paths
 from shares import Directory, Share
 
-from test_readiness import DEGRADED, cut, set_share, wait_reason, wait_shown
+from test_readiness import DEGRADED, cut, set_share, standby, wait_reason, wait_shown
 from test_roll import Roll
 
 TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms", "boot_wait": "1m"}
@@ -352,6 +352,26 @@ def test_a_displaced_role_moves_while_the_cluster_is_disarmed(make, cause):
         cluster.end_daemon(A, signal.SIGTERM)
 
     cluster.wait_for(lambda: owners(cluster, B) == {"db": B, "test": C, "web": C}, "all have moved")
+
+
+@pytest.mark.parametrize("order", [(B, A, C), (A, B, C), (C, B, A)], ids="-".join)
+def test_a_role_that_a_reload_displaces_moves_while_the_cluster_is_disarmed(make, order):
+    cluster = boot(make, role("db", A, B, priority=1), role("web", A, B))
+    cluster.must(A, "disarm")
+    cluster.roles[1].settings["never_with"] = "db"
+    cluster.write_configuration()
+
+    for name in order:
+        cluster.must(name, "reload")
+
+    cluster.wait_for(lambda: owners(cluster) == {"db": A, "web": B}, "web has moved")
+
+
+def test_a_standby_is_not_ready_if_the_role_would_wait_for_one_that_is_lost(make):
+    cluster = boot(make, role("db", A), role("web", A, B, after="db"), role("cache", A, B))
+
+    assert standby(cluster, B, "cache") == (0, "ready")
+    assert standby(cluster, B, "web") == (1, "not ready for web: starts after db, which is not up")
 
 
 def test_a_drain_that_fails_returns_the_role_that_it_displaced(make):
