@@ -56,8 +56,24 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 	return cJSON_IsObject(view_get(status, "disarmed")) ? "failover is disarmed" : NULL;
 }
 
+/* Why the role would stay down on a node that acquires it; NULL: it would start. The text belongs
+ * to *forecast, which the caller deletes. */
+static const char *delay(const struct options *options, const cJSON *status, const cJSON *role,
+                         cJSON **forecast)
+{
+	const struct client_question question = {
+	    .verb = "what-if", .command = "standby", .members = view_text(role, "owner", NULL)};
+
+	if (question.members == NULL || view_equals(status, "self", question.members))
+		return NULL;
+	if (client_fetch(options, &question, forecast) != EXIT_DONE)
+		return "the daemon gave no forecast";
+	role = view_named(view_get(*forecast, "roles"), view_text(role, "name", ""));
+	return view_number(role, "wait_ms") > 0 ? view_text(role, "reason", "it would wait") : NULL;
+}
+
 /* Of the role `name`; NULL: of those that list this host. */
-static bool print_readiness(const cJSON *status, const char *name)
+static bool print_readiness(const struct options *options, const cJSON *status, const char *name)
 {
 	const cJSON *role;
 	bool is_listed = false, is_ready = true;
@@ -67,13 +83,17 @@ static bool print_readiness(const cJSON *status, const char *name)
 		const char *its_name = view_text(role, "name", "?");
 		const cJSON *node = own_node(role, view_text(status, "self", ""));
 		const char *why = obstacle(status, role, node);
+		cJSON *forecast = NULL;
 
 		if (name != NULL ? strcmp(name, its_name) != 0 : node == NULL)
 			continue;
+		if (why == NULL)
+			why = delay(options, status, role, &forecast);
 		is_listed = true;
 		is_ready = is_ready && why == NULL;
 		if (why != NULL)
 			(void)printf("not ready for %s: %s\n", its_name, why);
+		cJSON_Delete(forecast);
 	}
 	if (is_ready)
 		(void)puts(is_listed ? "ready" : "not ready: no role lists this host");
@@ -94,7 +114,7 @@ enum exit_code command_standby(const struct options *options)
 		    name);
 		result = EXIT_USAGE;
 	}
-	if (result == EXIT_DONE && !print_readiness(status, name))
+	if (result == EXIT_DONE && !print_readiness(options, status, name))
 		result = EXIT_REFUSED;
 	cJSON_Delete(status);
 	return result;
