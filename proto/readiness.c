@@ -99,8 +99,7 @@ void readiness_hear_writes(struct step *step, const struct event *event)
 	step->m->witness_fails = event->as.writes.witness_fails;
 }
 
-/* The agents for `target` failed their last test or their last run, or there is none. */
-static bool cannot_fence(const struct member *m, uint8_t target)
+bool readiness_cannot_fence(const struct member *m, uint8_t target)
 {
 	const struct peer *peer = &m->peers[target];
 	return m->setup->members[target].fence_limit.ns == 0 || peer->fencing.failures > 0 ||
@@ -118,7 +117,7 @@ enum readiness readiness_of_role(const struct member *m, uint8_t r, struct insta
 		return READY;
 	if (m->setup->roles[r].fences || m->setup->is_pair) {
 		const uint8_t owner = member_index(m, role->last_owner);
-		if (owner != NO_MEMBER && cannot_fence(m, owner))
+		if (owner != NO_MEMBER && readiness_cannot_fence(m, owner))
 			return READINESS_FENCE;
 	}
 	return flapping_wait(m, r, now).ns > 0 ? READINESS_LIMIT : READY;

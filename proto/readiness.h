@@ -29,6 +29,8 @@ enum unfit readiness_unfit(const struct member *m, uint8_t role, uint8_t node);
 /* Whether `node` is unfit only because of a [match], its clock or its version. It acquires the role
  * when no other node can, but accepts no planned move. */
 bool readiness_yields(const struct member *m, uint8_t role, uint8_t node, struct instant now);
+/* The agents for `target` failed their last test or their last run, or there is none. */
+bool readiness_cannot_fence(const struct member *m, uint8_t target);
 
 /* For the other steps of a member: */
 

@@ -14,6 +14,7 @@
 #include "config/print.h"
 #include "daemon/cli/host.h"
 #include "daemon/cli/probes.h"
+#include "daemon/cli/view_values.h"
 #include "daemon/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
@@ -226,12 +227,32 @@ static void check_layers(struct check *check)
 	}
 }
 
-static void tell_fence(void *context, const char *name, enum code code, const struct error *text)
+static bool fencing_fails(const struct check *check, uint8_t member)
 {
-	if (code == CODE_OK)
-		check_fine(name, text->text);
-	else
+	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
+	const cJSON *node =
+	    view_named(view_get(status, "members"), check->config->setup.members[member].name);
+	const bool fails = view_is(view_get(node, "fencing"), "failing");
+
+	cJSON_Delete(status);
+	return fails;
+}
+
+/* An agent that fails is no lack, which would stop the reload that mends it. Its row is not
+ * "fence NAME", as the status repeats those and reports this by itself. */
+static void tell_fence(void *context, const char *name, uint8_t member, enum code code,
+                       const struct error *text)
+{
+	char row[FENCE_NAME_BYTES + 16];
+
+	(void)snprintf(row, sizeof row, "fencing%s", strchr(name, ' '));
+	if (code != CODE_OK)
 		check_lack(context, name, text);
+	else if (fencing_fails(context, member))
+		check_warn(context, row,
+		           "its fence agent failed its last test or run; the log has the reason");
+	else
+		check_fine(name, text->text);
 }
 
 static void check_fences(struct check *check)

@@ -116,7 +116,7 @@ static enum code look_at_fence(const struct config_fence *fence, enum fence_purp
 }
 
 void probe_fences(const struct config *config,
-                  void (*tell)(void *context, const char *name, enum code code,
+                  void (*tell)(void *context, const char *name, uint8_t member, enum code code,
                                const struct error *text),
                   void *context)
 {
@@ -133,6 +133,6 @@ void probe_fences(const struct config *config,
 		(void)snprintf(name, sizeof name, "fence %s", fence->name);
 		enum code code = look_at_fence(fence, switches ? FENCE_TO_SWITCH : FENCE_TO_ASK,
 		                               is_asked, &text);
-		tell(context, name, code, &text);
+		tell(context, name, fence->member, code, &text);
 	}
 }

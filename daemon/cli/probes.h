@@ -18,6 +18,6 @@ enum code probe_watchdog(const struct config *config, bool daemon_runs, struct e
 /* Tells of each fence agent against a node whose roles this one may take. Reads the secrets too,
  * and forgets them. Blocks on the disk. */
 void probe_fences(const struct config *config,
-                  void (*tell)(void *context, const char *name, enum code code,
+                  void (*tell)(void *context, const char *name, uint8_t member, enum code code,
                                const struct error *text),
                   void *context);

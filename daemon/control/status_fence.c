@@ -8,6 +8,7 @@
 
 #include "daemon/control/json.h"
 #include "daemon/control/status_sources.h"
+#include "proto/readiness.h"
 
 enum { SENTENCE_BYTES = NAME_BYTES + 64 };
 
@@ -25,6 +26,7 @@ void status_fence(cJSON *member, cJSON *warnings, const struct status_sources *f
 	}
 	json = cJSON_AddObjectToObject(member, "fencing");
 	(void)cJSON_AddBoolToObject(json, "running", run->is_running);
+	(void)cJSON_AddBoolToObject(json, "failing", readiness_cannot_fence(from->member, index));
 	if (run->is_known) {
 		last = cJSON_AddObjectToObject(json, "last");
 		(void)cJSON_AddBoolToObject(last, "off", run->is_off);

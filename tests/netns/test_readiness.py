@@ -193,6 +193,9 @@ def test_no_takeover_is_promised_with_a_fence_agent_that_fails(make, tmp_path, e
         for name in nodes}).boot()
     for name in nodes[1:]:
         wait_reason(cluster, name, "cannot-fence")
+    text = cluster.command("beta", "check")[1]
+    assert re.search(r"(?m)^warning +fencing alpha: ", text), text
+    assert not re.search(r"(?m)^ok +fence alpha", text), text
     lose_as_forecast(cluster, "alpha", None)
 
 
