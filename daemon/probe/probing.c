@@ -149,11 +149,28 @@ static void note_problem(const struct entry *entry, unsigned failures, const cha
 {
 	struct probing *probing = entry->probing;
 	char *detail = probing->resource->detail, times[TIMES_BYTES] = "";
+	if (probing->resource->failed_at.ns != 0) /* its kind knows the cause */
+		return;
 	if (failures > 1)
 		(void)snprintf(times, sizeof times, " %u times in a row", failures);
 	(void)snprintf(detail, DETAIL_BYTES, "probe %s failed%s: %s", name_of(entry).text, times,
 	               reason);
 	(void)snprintf(probing->problem, sizeof probing->problem, ": %s", detail);
+}
+
+static void doubt(struct resource *resource)
+{
+	if (resource->unproven_at.ns == 0)
+		resource->unproven_at = platform_now();
+}
+
+static void set_unproven(const struct probing *probing, bool is_unproven)
+{
+	if ((probing->resource->unproven_at.ns != 0) == is_unproven)
+		return;
+	probing->resource->unproven_at = is_unproven ? platform_now() : (struct instant){0};
+	probing->listener->observed(probing->resource);
+	run_tracking_mark(probing->resource, MARK_UNCHANGED);
 }
 
 /* If the failure has no consequences, as in a maintenance, the probes continue for the status. */
@@ -165,6 +182,7 @@ static void report_fall(const struct entry *entry)
 	resource->unchecked_for = instant_since(entry->failed_at, entry->proven_at);
 	end_all(probing);
 	probing->is_observing = true;
+	doubt(resource);
 	probing->listener->report(resource, REPORT_FAILED);
 	for (uint8_t i = 0; probing->is_observing && i < probing->count; i++) {
 		probing->entries[i].is_leaving = false;
@@ -223,8 +241,10 @@ static void take_success(struct entry *entry)
 		set_unfit(probing, !all_are_up(probing));
 		return;
 	}
-	if (failures > 0)
+	if (failures > 0 && probing->resource->failed_at.ns == 0)
 		note_recovery(entry, failures);
+	if (!probing_is_pending(probing->resource))
+		set_unproven(probing, false);
 	prove(probing);
 	if (probing->is_confirmed || !all_are_up(probing))
 		return;
@@ -241,7 +261,9 @@ static void on_answered(void *context, const char *reason)
 	struct entry *entry = context;
 	if (entry->probing->is_observing) {
 		(void)probe_count_add(&entry->count, reason == NULL);
-		entry->probing->listener->observed(entry->probing->resource);
+		if (reason != NULL && !entry->count.is_up && entry->probing->kind_failed)
+			note_problem(entry, 0, reason);
+		set_unproven(entry->probing, !all_are_up(entry->probing));
 	} else if (reason == NULL) {
 		take_success(context);
 	} else {
@@ -276,6 +298,9 @@ static void hear_report(struct resource *resource, enum group_report report)
 {
 	if (report == REPORT_FAILED && resource->probing->is_confirmed)
 		withdraw_proof(resource->probing);
+	if (report == REPORT_FAILED &&
+	    (resource->probing->is_confirmed || resource->probing->is_observing))
+		doubt(resource);
 	resource->probing->kind_failed = report == REPORT_FAILED;
 	resource->probing->kind_is_starting &= report != REPORT_UP;
 	if (report != REPORT_UP)
@@ -284,6 +309,19 @@ static void hear_report(struct resource *resource, enum group_report report)
 		begin_standby(resource->probing);
 	else if (report == REPORT_UP && !resource->probing->is_on)
 		begin_all(resource->probing, false);
+}
+
+/* What runs again after a failure without consequences has to pass its probes, too. */
+static void hear_observation(struct resource *resource)
+{
+	struct probing *probing = resource->probing;
+	if (probing->kind_failed && resource->failed_at.ns == 0 && resource->unproven_at.ns != 0 &&
+	    !probing->is_on && !probing->is_observing) {
+		begin_all(probing, false);
+		probing->is_on = false;
+		probing->is_observing = true;
+	}
+	probing->listener->observed(resource);
 }
 
 static void hear_fitness(struct resource *resource)
@@ -299,7 +337,9 @@ static enum code probed_adopt(struct resource *resource, enum group_found *found
 {
 	struct probing *probing = resource->probing;
 	struct leftover record;
-	resource->awaits_probe = run_tracking_last(resource, &record) && record.awaits_probe;
+	const bool is_recorded = run_tracking_last(resource, &record);
+	resource->awaits_probe = is_recorded && record.awaits_probe;
+	resource->unproven_at = is_recorded ? record.unproven_at : (struct instant){0};
 	enum code code = probing->kind->adopt(resource, found, error);
 	if (code != CODE_OK || *found != FOUND_UP)
 		return code;
@@ -320,6 +360,7 @@ static void probed_start(struct resource *resource)
 	end_all(resource->probing);
 	set_unfit(resource->probing, false);
 	resource->silent_for = resource->unchecked_for = (struct span){0};
+	resource->unproven_at = (struct instant){0};
 	resource->awaits_probe = resource->probing->kind_is_starting = true;
 	resource->probing->kind->start(resource);
 }
@@ -329,6 +370,7 @@ static void probed_stop(struct resource *resource)
 {
 	struct probing *probing = resource->probing;
 	end_all(probing);
+	probing->kind_failed = false;
 	probing->delays_stop = is_leaving(probing);
 	if (!probing->delays_stop)
 		probing->kind->stop(resource);
@@ -337,7 +379,7 @@ static void probed_stop(struct resource *resource)
 static void probed_kill(struct resource *resource, struct span limit)
 {
 	end_all(resource->probing);
-	resource->probing->delays_stop = false;
+	resource->probing->delays_stop = resource->probing->kind_failed = false;
 	resource->probing->kind->kill(resource, limit);
 }
 
@@ -412,6 +454,7 @@ static void step_between(struct probing *probing)
 	resource->ops = &probing->ops;
 	probing->between = *resource->listener;
 	probing->between.report = hear_report;
+	probing->between.observed = hear_observation;
 	probing->between.fitness = hear_fitness;
 	resource->listener = &probing->between;
 	resource->probing = probing;
@@ -451,12 +494,6 @@ bool probing_is_pending(const struct resource *resource)
 		if (!probing->entries[i].has_succeeded)
 			return true;
 	return false;
-}
-
-bool probing_has_fallen(const struct resource *resource)
-{
-	const struct probing *probing = resource->probing;
-	return probing != NULL && probing->is_observing && !all_are_up(probing);
 }
 
 const char *probing_give_up(struct resource *resource)

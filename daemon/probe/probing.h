@@ -18,9 +18,6 @@ enum code probing_open(struct resource *resource, struct error *error);
 /* Whether one of its probes has not succeeded since it was started or adopted. */
 bool probing_is_pending(const struct resource *resource);
 
-/* Whether a probe has reported a failure without consequences, and one still fails. */
-bool probing_has_fallen(const struct resource *resource);
-
 /* Its start takes too long: does not ask any more. Returns ": " and what is in the way; "" if that
  * is not known. */
 const char *probing_give_up(struct resource *resource);

@@ -68,6 +68,9 @@ static const struct field {
     {"grace",     FORM_U64,   offsetof(struct leftover, grace_end.ns), 8},
     {"by",        FORM_TEXT,  offsetof(struct leftover, stopped_by), NAME_BYTES},
     {"node",      FORM_TEXT,  offsetof(struct leftover, node), NAME_BYTES},
+    {"failed",    FORM_U64,   offsetof(struct leftover, failed_at.ns), 8},
+    {"unproven",  FORM_U64,   offsetof(struct leftover, unproven_at.ns), 8},
+    {"failure",   FORM_TEXT,  offsetof(struct leftover, failure), FAILURE_BYTES},
     /* clang-format on */
 };
 

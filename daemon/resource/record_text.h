@@ -22,7 +22,7 @@ enum leftover_kind {
 };
 enum { LEFTOVER_KINDS = LEFTOVER_UNKNOWN + 1 };
 
-enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16 };
+enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16, FAILURE_BYTES = 160 };
 enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };
 
 /* What the configuration said about the place of a resource among the others. */
@@ -64,6 +64,9 @@ struct leftover {
 	struct instant stopped_at, grace_end; /* service: as in struct manual_stop */
 	char stopped_by[NAME_BYTES];
 	char node[NAME_BYTES]; /* script: for its commands, if no configuration can be read */
+	/* A failure that lasts, as in struct resource. */
+	struct instant failed_at, unproven_at;
+	char failure[FAILURE_BYTES];
 };
 
 /* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */

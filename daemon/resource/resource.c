@@ -24,6 +24,11 @@ void resource_observe(struct resource *resource, bool runs)
 	resource->listener->observed(resource);
 }
 
+struct instant resource_failed_at(const struct resource *resource)
+{
+	return resource->unproven_at.ns != 0 ? resource->unproven_at : resource->failed_at;
+}
+
 void resource_report(struct resource *resource, enum group_report report)
 {
 	if (report == REPORT_UP)

@@ -108,7 +108,9 @@ struct resource {
 	/* For the status only. */
 	struct manual_stop manual_stop;
 	struct instant failed_at; /* its kind has not seen it run since; else 0 */
-	struct instant stop_due;  /* of the next attempt after a stop that failed; else past */
+	struct instant
+	    unproven_at; /* it failed then, and its probes have not succeeded since; else 0 */
+	struct instant stop_due; /* of the next attempt after a stop that failed; else past */
 
 	/* All its probes have succeeded since then; INSTANT_NEVER: its role can do without. */
 	struct instant proven_at;
@@ -265,6 +267,8 @@ void resource_report_problem(struct resource *resource, enum group_report report
                              const char *format, ...) __attribute__((format(__printf__, 3, 4)));
 /* After a failure that had no consequences: whether it is seen to run now. Reports nothing. */
 void resource_observe(struct resource *resource, bool runs);
+/* When it failed, until both its kind and its probes have seen it work again; else 0. */
+struct instant resource_failed_at(const struct resource *resource);
 /* Whether this host has what the resource needs. Told at open and on each change. */
 void resource_set_fit(struct resource *resource, bool is_fit, const char *why);
 /* Its processes run, or may be others than before: puts them behind the packet gate. */

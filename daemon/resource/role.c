@@ -81,6 +81,7 @@ static bool spare(struct local_role *role, const struct resource *resource)
 	          resource->config->name, resource->detail, scope_kind(scope),
 	          scope_name(role, scope));
 	role_set_spared(role, resource->slot, true);
+	run_tracking_mark(shared_behind(resource), MARK_UNCHANGED); /* for the next worker */
 	if (is_restart)
 		group_defer(&role->group, resource->slot, platform_now());
 	return true;

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/probe/probing.h"
 #include "daemon/resource/shared.h"
 
 enum { TEXT_BYTES = DETAIL_BYTES + 4 * NAME_BYTES + 80 };
@@ -30,9 +29,8 @@ static const char *name_of(const struct local_role *role)
 bool role_is_left_alone(const struct local_role *role, uint8_t slot)
 {
 	const struct resource *resource = shared_behind(&role->resources[slot]);
-	const bool has_failed = resource->failed_at.ns != 0 || probing_has_fallen(resource);
 	return role->group.slots[slot].state == SLOT_UP &&
-	       (resource->manual_stop.since.ns != 0 || (role->is_spared[slot] && has_failed));
+	       (resource->manual_stop.since.ns != 0 || resource_failed_at(resource).ns != 0);
 }
 
 static bool has_failed(const struct local_role *role, uint8_t slot)
@@ -133,6 +131,7 @@ static void record_interruption(const struct local_role *role, uint8_t slot)
 		why = "stopped by ";
 		other = stop->by[0] != '\0' ? stop->by : "hand";
 	} else if (has_failed(role, slot)) {
+		why = why[0] != '\0' ? why : shared_behind(resource)->detail;
 		change.took = shared_behind(resource)->silent_for;
 		change.unchecked = shared_behind(resource)->unchecked_for;
 	} else {
@@ -178,6 +177,8 @@ void role_record_service(struct local_role *role)
 			lost = i;
 	if (lost == GROUP_NO_SLOT)
 		return;
+	const struct instant failed_at = resource_failed_at(shared_behind(&role->resources[lost]));
 	role->service = SERVICE_INTERRUPTED;
+	role->interrupted_at = failed_at.ns != 0 ? failed_at : platform_now();
 	record_interruption(role, lost);
 }

@@ -57,7 +57,8 @@ struct local_role {
 	struct hook *hook;   /* owned; NULL: it has none */
 	struct untold untold;
 	enum service service;
-	struct occasion occasion; /* of the last start or release */
+	struct instant interrupted_at; /* while SERVICE_INTERRUPTED */
+	struct occasion occasion;      /* of the last start or release */
 	struct maintenance maintenance[MAINTENANCE_SCOPES];
 	bool is_spared[CONFIG_ROLE_RESOURCES_MAX]; /* it failed in that time */
 	bool awaits_followers; /* its restart on request is not answered before they are up */

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "config/plain.h"
 #include "daemon/resource/place.h"
 
 static const char OUTPUT[] = "output";
@@ -36,6 +37,10 @@ static void describe(const struct resource *resource, struct leftover *leftover)
 	memcpy(leftover->stop_signal, resource->config->stop_signal, sizeof leftover->stop_signal);
 	leftover->is_timeout_advised = resource->config->stop_timeout.ns == 0;
 	leftover->awaits_probe = resource->awaits_probe;
+	leftover->failed_at = resource->failed_at;
+	leftover->unproven_at = resource->unproven_at;
+	snprintf(leftover->failure, sizeof leftover->failure, "%s",
+	         resource_failed_at(resource).ns != 0 ? resource->detail : "");
 	if (resource->recorded != NULL)
 		leftover->place = resource->recorded->place;
 	else if (resource->site->config != NULL)
@@ -172,6 +177,23 @@ enum code run_tracking_find(const struct resource *resource, const char *what,
 	           ? CODE_OK
 	           : error_set(error, CODE_NOT_FOUND, "resource %s: nothing is left of epoch %llu",
 	                       resource->config->name, (unsigned long long)resource->epoch);
+}
+
+void run_tracking_observe(struct resource *resource, bool runs)
+{
+	const bool is_news = runs != (resource->failed_at.ns == 0);
+	resource_observe(resource, runs);
+	if (is_news)
+		run_tracking_mark(resource, MARK_UNCHANGED);
+}
+
+void run_tracking_recall_failure(struct resource *resource, const struct leftover *record)
+{
+	if (record->failed_at.ns == 0 && resource->unproven_at.ns == 0)
+		return;
+	resource->failed_at = record->failed_at;
+	snprintf(resource->detail, sizeof resource->detail, "%s", record->failure);
+	plain_make(resource->detail);
 }
 
 static bool find_part(const struct resource *resource, const struct resource_part *part,

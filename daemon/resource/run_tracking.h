@@ -49,3 +49,8 @@ enum code run_tracking_output(const struct resource *resource, const char *what,
                               char path[FILE_PATH_BYTES], struct error *error);
 /* Whether the guard brought down something of its role. */
 bool run_tracking_was_struck(const struct resource *resource);
+
+/* resource_observe; a change is recorded for the next worker. */
+void run_tracking_observe(struct resource *resource, bool runs);
+/* For the `adopt` of a kind that will report that failure again, or see the resource run. */
+void run_tracking_recall_failure(struct resource *resource, const struct leftover *record);

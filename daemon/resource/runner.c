@@ -437,7 +437,7 @@ static void view_left_alone(const struct resource *resource, struct resource_vie
 	const struct manual_stop *stop = &resource->manual_stop;
 	view->is_left_alone = true;
 	view->state = stop->since.ns != 0 ? RESOURCE_STOPPED : RESOURCE_FAILED;
-	view->since = stop->since.ns != 0 ? stop->since : resource->failed_at;
+	view->since = stop->since.ns != 0 ? stop->since : resource_failed_at(resource);
 	view->since_known = view->since.ns != 0;
 	view->is_gated = view->is_unverified = false;
 	if (view->state == RESOURCE_STOPPED)
@@ -517,7 +517,9 @@ static void view_slot(const struct local_role *role, uint8_t slot, struct resour
 	if (in->state == SLOT_STARTING && role->is_spared[slot])
 		view->state = RESOURCE_FAILED;
 	view->since_known = in->since.ns != 0 && !in->is_start_adopted;
-	view->since = in->since;
+	const bool is_outage = view->state == RESOURCE_STARTING && in->options.critical &&
+	                       role->service == SERVICE_INTERRUPTED;
+	view->since = is_outage ? role->interrupted_at : in->since;
 	view->restarts = in->restarts;
 	if (in->restarts > 0)
 		memcpy(view->last_failure, role->resources[slot].last_failure,

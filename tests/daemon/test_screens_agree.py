@@ -5,6 +5,7 @@ import concurrent.futures
 import os
 import re
 import signal
+import time
 
 import pytest
 
@@ -67,10 +68,9 @@ def test_a_process_that_ended_in_a_maintenance_is_not_up(cluster, webs):
 
 @pytest.mark.parametrize("seen_by", ["status", "probe"])
 def test_what_is_started_by_hand_in_a_maintenance_is_up_again(cluster, webs, seen_by):
-    answers, state = cluster.path / "answers", cluster.w1.path / "state"
-    answers.touch()
-    begin(cluster, "data, app", flag(
-        cluster, "data", f"probe = exec /usr/bin/test -e {answers}\nprobe_interval = 200ms\n"))
+    answers, section = probed(cluster)
+    state = cluster.w1.path / "state"
+    begin(cluster, "data, app", section)
     assert cluster.alpha.ask("maintenance", "data").returncode == DONE
     file = answers if seen_by == "probe" else cluster.path / "data"
     file.unlink()
@@ -186,3 +186,85 @@ def test_a_reload_does_not_hide_a_restart_that_hangs(cluster, critical, sentence
     always(cluster, is_told, lambda: reload(cluster.alpha))
     file.with_suffix(".broken").unlink()
     all_exit(cluster, DONE)
+
+
+def probed(cluster):
+    answers = cluster.path / "answers"
+    answers.touch()
+    return answers, flag(
+        cluster, "data", f"probe = exec /usr/bin/test -e {answers}\nprobe_interval = 200ms\n")
+
+
+def test_what_is_started_by_hand_in_a_maintenance_is_not_up_while_its_probe_fails(cluster, webs):
+    answers, section = probed(cluster)
+    begin(cluster, "data", section)
+    assert cluster.alpha.ask("maintenance", "web").returncode == DONE
+    (cluster.path / "data").unlink()
+    is_down_everywhere(cluster, webs, "data")
+    answers.unlink()
+    (cluster.path / "data").touch()
+    until(lambda: "probe exec" in (cluster.alpha.status()["resources"][0]["detail"] or ""),
+          "the probe is the cause")
+    is_down_everywhere(cluster, webs, "data")
+    answers.touch()
+    all_exit(cluster, DEGRADED, r"web alpha up ")
+
+
+def has_failed_for(cluster, ms):
+    since = cluster.alpha.status()["uptime_ms"]
+    until(lambda: cluster.alpha.status()["uptime_ms"] > since + ms, "the outage has lasted")
+
+
+@pytest.mark.parametrize("reloads", [False, True], ids=["plain", "reloaded"])
+@pytest.mark.parametrize("seen_by", ["status", "probe"])
+def test_an_outage_continues_through_the_end_of_a_maintenance(cluster, seen_by, reloads):
+    answers, section = probed(cluster)
+    file, state = cluster.path / "data", cluster.w1.path / "state"
+    begin(cluster, "data", section.replace(
+        f"test ! -e {file}.broken &&",
+        f"while test -e {file}.broken; do sleep 0.1; done; touch {answers};"))
+    assert cluster.alpha.ask("maintenance", "web").returncode == DONE
+    file.with_suffix(".broken").touch()
+    (answers if seen_by == "probe" else file).unlink()
+    all_exit(cluster, UNHEALTHY, "although data has failed")
+    began = time.monotonic()
+    has_failed_for(cluster, 1500)
+    if reloads:
+        assert reload(cluster.alpha).returncode == DONE
+    assert cluster.alpha.ask("maintenance", "web", "--for", "0").returncode == DONE
+
+    def is_restarting():
+        for member in (cluster.alpha, cluster.w1):
+            status = member.status()
+            assert status["problems"], f"{member.name} has no problem: {status['roles'][0]}"
+        return status["roles"][0]["resources"][0]["state"] == "starting"
+    until(is_restarting, "it is restarted")
+    least = time.monotonic() - began
+    file.with_suffix(".broken").unlink()
+    all_exit(cluster, DONE)
+    text = cluster.w1.ask("why", "web", "--state-dir", state).stdout
+    assert f"data: {seen_by} " in text.splitlines()[0]
+    number, unit = re.search(r"web was down for \D*([\d.]+) (m?s)", text).groups()
+    assert float(number) / (1000 if unit == "ms" else 1) >= least, text
+
+
+@pytest.mark.parametrize("kind", ["process", "script"])
+def test_a_reload_in_a_maintenance_keeps_a_failure_and_its_cause(cluster, kind):
+    def shown():
+        resource = cluster.alpha.status()["resources"][0]
+        return resource["state"], resource["detail"].partition(", restart in")[0]
+
+    if kind == "process":
+        begin(cluster, "app")
+    else:
+        begin(cluster, "data", flag(cluster, "data").replace("200ms", "2s"))
+    assert cluster.alpha.ask("maintenance", "web").returncode == DONE
+    if kind == "process":
+        os.kill(cluster.alpha.status()["resources"][0]["pid"], signal.SIGKILL)
+    else:
+        (cluster.path / "data").unlink()
+    all_exit(cluster, UNHEALTHY, "has failed")
+    before = shown()
+    for _ in range(2):
+        always(cluster, lambda status: status["problems"], lambda: reload(cluster.alpha))
+        assert shown() == before

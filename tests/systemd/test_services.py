@@ -365,6 +365,23 @@ def test_a_unit_that_is_stopped_by_hand_is_not_up_on_any_member(services):
     services.must("alpha", "maintenance", "slow", "--for", "0")
 
 
+@pytest.mark.parametrize("is_repaired", [False, True], ids=["down", "repaired"])
+def test_the_end_of_a_maintenance_keeps_the_story_of_a_stop_by_hand(services, is_repaired):
+    services.must("alpha", "maintenance", "plain", "--for", "50s")
+    services.systemctl("alpha", "stop", "plain.service")
+    services.wait_for(
+        lambda: "plain-unit has failed" in " ".join(services.command("alpha", "status")[1].split()),
+        "its grace is over")
+    if is_repaired:
+        services.systemctl("alpha", "start", "plain.service")
+    services.must("alpha", "maintenance", "plain", "--for", "0")
+    services.wait_well()
+    story = r"plain .*plain-unit: stopped by .*\n(?s:.*)plain was down for "
+    services.wait_for(lambda: re.match(story, services.command("w1", "why", "plain")[1]),
+                      lambda: services.command("w1", "why", "plain")[1])
+    services.must("alpha", "clear", "plain")
+
+
 def talk_from(services, unit):
     """Adds a process to that unit of alpha which sends the lines of a beacon to the witness; what
     returns the times in those that have arrived."""

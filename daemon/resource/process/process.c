@@ -131,7 +131,11 @@ static void on_ended(void *context, const char *problem)
 	process->resource->is_found_dead = false;
 	if (process->delay != NULL)
 		timer_stop(process->delay);
-	if (!process->is_leaving)
+	if (process->is_leaving)
+		return;
+	if (process->resource->failed_at.ns != 0) /* an earlier worker saw how it ended */
+		resource_report(process->resource, REPORT_FAILED);
+	else
 		resource_report_problem(process->resource, REPORT_FAILED, "%s",
 		                        problem == NULL ? "exited with status 0" : problem);
 }
@@ -272,6 +276,8 @@ static enum code process_adopt(struct resource *resource, enum group_found *foun
 	resource->pid = task_pid(process->task);
 	put_behind_gate(process);
 	*found = resume(process, &record);
+	if (*found == FOUND_UP)
+		run_tracking_recall_failure(resource, &record);
 	resource->is_found_dead = *found != FOUND_REMAINS && task_is_gone(process->task);
 	if (*found != FOUND_REMAINS && !resource->is_found_dead)
 		log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s",

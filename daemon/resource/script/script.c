@@ -107,6 +107,7 @@ static void report_failure(struct script *script, enum which which, const char *
 static void finish_start(struct script *script)
 {
 	script->never_started = script->not_installed = false;
+	script->resource->failed_at = (struct instant){0};
 	/* Without it a later incarnation does not know how the start ended. */
 	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
 	come_here(script);
@@ -185,7 +186,7 @@ static void status_ended(struct script *script, const char *problem)
 	if (problem == NULL) {
 		script->seen_up_at = script->asked_at;
 		script->is_observed = false;
-		resource_observe(script->resource, true);
+		run_tracking_observe(script->resource, true);
 		watch_on(script);
 		return;
 	}
@@ -397,6 +398,8 @@ enum code script_adopt(struct resource *resource, enum group_found *found, struc
 	}
 	resource->manual_stop = (struct manual_stop){record.stopped_at, record.grace_end, ""};
 	memcpy(resource->manual_stop.by, record.stopped_by, sizeof resource->manual_stop.by);
+	if (resource->config->status.word_count > 0)
+		run_tracking_recall_failure(resource, &record);
 	come_here(script);
 	/* The last worker may have been about to ask. */
 	script->seen_up_at = instant_minus(script->seen_up_at, resource_times(resource).interval);

@@ -10,6 +10,7 @@
 
 #include "config/act.h"
 #include "daemon/resource/kinds.h"
+#include "daemon/resource/run_tracking.h"
 #include "daemon/resource/script/down.h"
 #include "daemon/resource/script/script.h"
 #include "daemon/resource/service/acts.h"
@@ -124,7 +125,7 @@ static bool take(struct resource *resource, enum which which, const char *line)
 		const enum service_sight sight = service_sight_read(line);
 		take_doubt(resource, sight == SIGHT_UP, sight == SIGHT_DOUBTFUL);
 		if (sight != SIGHT_UNKNOWN)
-			resource_observe(resource, sight == SIGHT_UP);
+			run_tracking_observe(resource, sight == SIGHT_UP);
 		return true;
 	}
 	if (which == COMMAND_STATUS && service_absence_read(line, &absence)) {
@@ -144,10 +145,10 @@ static bool take(struct resource *resource, enum which which, const char *line)
 	if (which == COMMAND_STATUS)
 		take_doubt(resource, report.is_up, report.may_run);
 	/* Perhaps from another watch than that which saw it stop. */
-	if (report.is_up && resource->manual_stop.since.ns != 0) {
+	if (report.is_up)
 		resource->manual_stop.since = (struct instant){0};
-		resource->listener->observed(resource);
-	}
+	if (report.is_up && which == COMMAND_STATUS)
+		run_tracking_observe(resource, true);
 	if (!report.is_up || report.mark.up_at.ns == resource->mark.up_at.ns)
 		return true;
 	resource->mark = report.mark;
