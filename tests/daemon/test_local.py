@@ -203,7 +203,7 @@ def test_a_role_in_maintenance_stays_where_it_is(cluster):
     assert cluster.alpha.ask("maintenance", "web", "--for", "0").returncode == DONE
     until(lambda: cluster.alpha.status()["roles"][0]["maintenance_ms"] is None, "it is over")
     assert "ask its owner, alpha" in cluster.beta.ask("maintenance", "app").stderr
-    assert "no role or resource ap" in cluster.alpha.ask("maintenance", "ap").stderr
+    assert "unknown role or resource ap" in cluster.alpha.ask("maintenance", "ap").stderr
     assert cluster.alpha.ask("maintenance", "app").returncode == DONE
     assert [w.split()[0] for w in cluster.alpha.status()["risks"] if "in maint" in w] == ["app"]
 
