@@ -74,6 +74,8 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 	if (refusal == REFUSAL_NONE) {
 		struct event event = {.kind = EVENT_HEARTBEAT};
 		const uint64_t roles_up = journal_roles_up(&daemon->member, sender);
+		const uint64_t interrupted =
+		    resource_news_interrupted(&daemon->resource_news, roles_up, sender);
 
 		event.as.heartbeat.page = &daemon->page;
 		event.as.heartbeat.sender = sender;
@@ -86,7 +88,7 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 		hosts_hear(&daemon->hosts, &daemon->page, sender, platform_now());
 		recorder_hear(daemon->recorder, bytes, length - WIRE_TRAILER_BYTES);
 		events_step(daemon, event);
-		journal_heard(daemon->journal, &daemon->member, sender, roles_up);
+		journal_heard(daemon->journal, &daemon->member, sender, roles_up, interrupted);
 	} else if (refusal == REFUSAL_TWIN) {
 		struct event event = {.kind = EVENT_TWIN};
 

@@ -210,7 +210,7 @@ uint64_t journal_roles_up(const struct member *member, uint8_t peer)
 }
 
 void journal_heard(struct journal *journal, const struct member *member, uint8_t peer,
-                   uint64_t before)
+                   uint64_t before, uint64_t interrupted)
 {
 	const struct setup *setup = member->setup;
 	for (uint8_t r = 0; r < setup->role_count; r++) {
@@ -224,6 +224,8 @@ void journal_heard(struct journal *journal, const struct member *member, uint8_t
 		struct journal_entry entry = {.level = LEVEL_INFO,
 		                              .epoch = (int64_t)report->claim_epoch};
 		journal_set(entry.event, sizeof entry.event, was_up ? "owner-leaving" : "up-seen");
+		if ((interrupted >> r & 1) != 0)
+			journal_set(entry.reason, sizeof entry.reason, "not-up");
 		journal_set(entry.role, sizeof entry.role, setup->roles[r].name);
 		journal_set(entry.peer, sizeof entry.peer, member_name(setup, peer));
 		(void)snprintf(entry.text, sizeof entry.text, "%s: %s %s", setup->roles[r].name,

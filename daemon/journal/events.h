@@ -22,9 +22,10 @@ void journal_note(struct journal *journal, const struct member *member, const st
 void journal_restart(struct journal *journal, const struct member *member, uint8_t peer);
 /* The roles that `peer` last reported up, one bit each. */
 uint64_t journal_roles_up(const struct member *member, uint8_t peer);
-/* The member has seen a heartbeat of `peer`. `before`: journal_roles_up until then. */
+/* The member has seen a heartbeat of `peer`. `before`: journal_roles_up until then;
+ * `interrupted`: those of them that lacked a critical resource. */
 void journal_heard(struct journal *journal, const struct member *member, uint8_t peer,
-                   uint64_t before);
+                   uint64_t before, uint64_t interrupted);
 void journal_resource(struct journal *journal, const struct config *config,
                       const struct resource_change *change);
 /* A role cannot run on this host; `why` is a part of a sentence. */

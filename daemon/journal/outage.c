@@ -118,7 +118,8 @@ static void begin_unrecorded(struct incident *incident)
 	    incident_last(incident, incident->sign + 1,
 	                  (struct wanted_entry){"owner-leaving", NULL, incident->from});
 	if (stopping != NULL && stopping->epoch == incident->epoch) {
-		begin_at(incident, ONSET_STOP, stopping);
+		const bool was_down = strcmp(stopping->reason, "not-up") == 0;
+		begin_at(incident, was_down ? ONSET_UNKNOWN : ONSET_STOP, stopping);
 	} else if (silence != NULL && (left == NULL || left < silence)) {
 		incident->silence = silence;
 		begin_at(incident, ONSET_SILENCE, silence);

@@ -211,6 +211,23 @@ void resource_news_hear(struct resource_news *news, const struct heartbeat *page
 	}
 }
 
+uint64_t resource_news_interrupted(const struct resource_news *news, uint64_t roles, uint8_t member)
+{
+	const struct config *config = news->config;
+	uint64_t interrupted = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < config->roles[r].resource_count;
+		     i++) {
+			const struct resource_heard *heard =
+			    &news->heard[config->roles[r].resources[i]];
+			const enum resource_state state = heard->report.state;
+			if ((state == RESOURCE_FAILED || state == RESOURCE_STOPPED) &&
+			    heard->member == member && config_is_critical(config, r, i))
+				interrupted |= UINT64_C(1) << r;
+		}
+	return interrupted;
+}
+
 const struct resource_heard *resource_news_find(const struct resource_news *news, uint8_t resource,
                                                 uint8_t member, struct instant now)
 {

@@ -95,6 +95,10 @@ const char *resource_news_why(const struct resource_news *news, uint8_t role, ui
 /* Of a page that was let in, from that member. */
 void resource_news_hear(struct resource_news *news, const struct heartbeat *page, uint8_t member,
                         struct instant now);
+/* Those of `roles`, one bit each, of which that member last reported a critical resource failed or
+ * stopped by hand. */
+uint64_t resource_news_interrupted(const struct resource_news *news, uint64_t roles,
+                                   uint8_t member);
 /* What that member said of the resource, an index of the configuration; NULL: nothing, or not
  * within the last moments. Borrowed until the next call. */
 const struct resource_heard *resource_news_find(const struct resource_news *news, uint8_t resource,

@@ -441,6 +441,18 @@ def test_a_slow_shutdown_is_told_whole_without_the_journal_of_the_owner(make):
         show(cluster, member, "web", r"was shut down(?s:.*) was down for 2\d{3} ms: from the")
 
 
+def test_a_shutdown_is_not_taken_for_the_beginning_of_an_earlier_outage(make):
+    app = {"type": "process", "command": "/bin/sleep 1000"}
+    cluster = make(timing="lan", roles=[Role("web", resources={"app": app})]).boot()
+    cluster.must("alpha", "maintenance", "web")
+    kill(cluster, "alpha", "app")
+    cluster.wait_for(lambda: "app has failed" in str(cluster.status("beta").json["problems"]),
+                     "beta knows of the failure")
+    cluster.end_daemon("alpha", signal.SIGTERM)
+    cluster.wait_up("web", "beta", seen_by="beta")
+    show(cluster, "beta", "web", "was shut down(?s:.*) was down for at least ")
+
+
 def test_a_failed_stop_is_named_as_the_cause(make, tmp_path):
     stuck = tmp_path / "stuck"
     db = {"type": "script", "start": "/bin/true", "stop": f"/usr/bin/test ! -e {stuck}"}
