@@ -33,6 +33,8 @@ test('event_log', python, args: [files('event_log.py'), failoverd_exe, actor],
 test('roles', python, args: [files('roles.py'), failoverd_exe, actor,
     files('../../examples/windows/ssis-service-own-settings.ini')],
   suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
+test('shutdown', python, args: [files('shutdown.py'), failoverd_exe],
+  suite: ['unit', 'realtime'], is_parallel: false, timeout: 240)
 pwsh = find_program('pwsh', required: false, native: true)
 if pwsh.found()
   test('powershell', python, suite: 'unit', timeout: 240,
