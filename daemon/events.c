@@ -123,6 +123,7 @@ void events_writes(void *context)
 
 	event.as.writes.disk_fails = store_trouble(daemon->store) != NULL;
 	event.as.writes.witness_fails = passive_witness_refuses(daemon->witness);
+	event.as.writes.lacks_guard = daemon->guard_link.is_orphan;
 	events_step(daemon, event);
 }
 

@@ -38,7 +38,7 @@ enum event_kind {
 	                      first of all after a restart of the daemon */
 	EVENT_RESTARTED,   /* answers EFFECT_RESTART */
 	EVENT_STOP_FAILED, /* a stop of the release of role at epoch failed or timed out */
-	EVENT_WRITES,      /* whether the state file and the passive witness can be written */
+	EVENT_WRITES,      /* state file or passive witness cannot be written, or the guard died */
 };
 
 /* What a fence agent says of a node. */
@@ -131,7 +131,8 @@ struct event {
 			enum verdict verdict;
 		} restarted;
 		struct {
-			bool disk_fails, witness_fails; /* both false until the first such event */
+			/* All false until the first such event. */
+			bool disk_fails, witness_fails, lacks_guard;
 		} writes;
 	} as;
 };

@@ -103,6 +103,7 @@ struct peer_view {
 	bool stray; /* it runs a resource of a role to which it has no claim */
 	bool disarmed;
 	bool disk_fails, witness_refuses; /* while it is heard; see readiness_report */
+	bool lacks_guard;                 /* likewise */
 	struct span quarantine;           /* what is left of it; 0: it is in none */
 	bool voters_differ, config_differs;
 	bool disbelieved; /* within the last minute it reported numbers that cannot be meant */

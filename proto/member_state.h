@@ -214,6 +214,7 @@ struct member {
 	bool stray;                     /* as page->stray */
 	bool has_watchdog;              /* one works here, required or not; see retract.c */
 	bool disk_fails, witness_fails; /* as in EVENT_WRITES */
+	bool lacks_guard;               /* likewise */
 	struct instant votes_lacked_at; /* it could not have got a majority; see readiness.c */
 	bool quorum_seen;
 	uint8_t dead_paths;              /* bits: nobody is heard on it; see silent_paths.c */

@@ -78,6 +78,7 @@ void readiness_update(struct step *step)
 	    .witness_refuses =
 		m->witness_fails && witness != NO_MEMBER && peer_counts(m, witness, step->now),
 	    .may_go_alone = pair_may_go_on(m),
+	    .lacks_guard = m->lacks_guard,
 	};
 	self->votes = 0;
 	if (!m->setup->members[m->setup->self].is_node)
@@ -97,6 +98,7 @@ void readiness_hear_writes(struct step *step, const struct event *event)
 {
 	step->m->disk_fails = event->as.writes.disk_fails;
 	step->m->witness_fails = event->as.writes.witness_fails;
+	step->m->lacks_guard = event->as.writes.lacks_guard;
 }
 
 bool readiness_cannot_fence(const struct member *m, uint8_t target)

@@ -255,6 +255,7 @@ static const struct field member_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct member, disk_fails)},
     {.kind = FIELD_BOOL, .at = offsetof(struct member, witness_fails)},
     {.kind = FIELD_INSTANT, .at = offsetof(struct member, votes_lacked_at)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct member, lacks_guard)},
 };
 const struct shape member_shape = {sizeof(struct member), member_fields,
                                    sizeof member_fields / sizeof member_fields[0]};

@@ -154,6 +154,7 @@ static const struct field readiness_report_fields[] = {
     {.kind = FIELD_BOOL, .at = offsetof(struct readiness_report, cannot_vote)},
     {.kind = FIELD_BOOL, .at = offsetof(struct readiness_report, witness_refuses)},
     {.kind = FIELD_BOOL, .at = offsetof(struct readiness_report, may_go_alone)},
+    {.kind = FIELD_BOOL, .at = offsetof(struct readiness_report, lacks_guard)},
 };
 static const struct shape readiness_report_shape = {
     sizeof(struct readiness_report), readiness_report_fields,

@@ -75,6 +75,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 		    .stray = m->stray,
 		    .disk_fails = peer->readiness.disk_fails,
 		    .witness_refuses = peer->readiness.witness_refuses,
+		    .lacks_guard = peer->readiness.lacks_guard,
 		    .disarmed = disarm_is_on(m, now),
 		    .quarantine = quarantine_left(m, member, now),
 		};
@@ -107,6 +108,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->stray = peer->stray;
 	view->disk_fails = view->heard && peer->readiness.disk_fails;
 	view->witness_refuses = view->heard && peer->readiness.witness_refuses;
+	view->lacks_guard = view->heard && peer->readiness.lacks_guard;
 	view->disarmed = peer->disarmed != 0;
 	view->quarantine = quarantine_left(m, member, now);
 	view->voters_differ = peer->voters_differ && !chain_is_passing(m, member, now);

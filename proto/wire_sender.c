@@ -53,6 +53,7 @@ enum {
 	BIT_CANNOT_VOTE = 1 << 1,
 	BIT_WITNESS_REFUSES = 1 << 2,
 	BIT_MAY_GO_ALONE = 1 << 3,
+	BIT_LACKS_GUARD = 1 << 4,
 };
 
 /* Left out where it is all zero. */
@@ -61,7 +62,8 @@ static void put_readiness(struct writer *writer, const struct readiness_report *
 	const unsigned bits = (report->disk_fails ? BIT_DISK_FAILS : 0u) |
 	                      (report->cannot_vote ? BIT_CANNOT_VOTE : 0u) |
 	                      (report->witness_refuses ? BIT_WITNESS_REFUSES : 0u) |
-	                      (report->may_go_alone ? BIT_MAY_GO_ALONE : 0u);
+	                      (report->may_go_alone ? BIT_MAY_GO_ALONE : 0u) |
+	                      (report->lacks_guard ? BIT_LACKS_GUARD : 0u);
 
 	if (bits == 0 && report->lacks == 0)
 		return;
@@ -79,6 +81,7 @@ static void get_readiness(struct reader *reader, struct readiness_report *report
 	report->cannot_vote = (bits & BIT_CANNOT_VOTE) != 0;
 	report->witness_refuses = (bits & BIT_WITNESS_REFUSES) != 0;
 	report->may_go_alone = (bits & BIT_MAY_GO_ALONE) != 0;
+	report->lacks_guard = (bits & BIT_LACKS_GUARD) != 0;
 }
 
 void wire_put_membership(struct writer *writer, const struct heartbeat *heartbeat)

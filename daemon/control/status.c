@@ -196,7 +196,7 @@ static void warn_of_path(cJSON *warnings, const struct status_sources *from, uin
 }
 
 /* After the roles. This member has the error of its own disk; see status_host. */
-static void warn_of_writes(const struct status_verdict *verdict, const struct status_sources *from,
+static void warn_of_faults(const struct status_verdict *verdict, const struct status_sources *from,
                            struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
@@ -214,6 +214,11 @@ static void warn_of_writes(const struct status_verdict *verdict, const struct st
 			    "%s cannot write its state to disk: see `failoverd status` there",
 			    name);
 			json_sentence(status_verdict_faults(verdict), sentence);
+		}
+		if (view.lacks_guard) {
+			(void)snprintf(sentence, sizeof sentence,
+			               "the daemon on %s has no guard: see its log", name);
+			json_sentence(verdict->risks, sentence);
 		}
 		if (view.witness_refuses && witness != NO_MEMBER) {
 			(void)snprintf(sentence, sizeof sentence,
@@ -327,7 +332,7 @@ cJSON *status_json(const struct status_sources *from, struct instant now)
 	for (uint8_t path = 0; path < PATHS_MAX; path++)
 		warn_of_path(verdict.warnings, from, path, now);
 	status_roles(json, &verdict, from, now);
-	warn_of_writes(&verdict, from, now);
+	warn_of_faults(&verdict, from, now);
 	status_resources(json, verdict.warnings, from, now);
 	status_matches(json, &verdict, from, now);
 	status_host(json, &verdict, from, now);

@@ -17,7 +17,7 @@ enum {
 	CONFLICT_WARNS_MS = 10 * 60 * 1000,
 };
 
-static void add_guard(cJSON *json, cJSON *warnings, const struct status_sources *from)
+static void add_guard(cJSON *json, const struct status_sources *from)
 {
 	const struct shared_memory *memory = from->self_fencing->memory;
 	cJSON *guard = cJSON_AddObjectToObject(json, "guard");
@@ -31,8 +31,6 @@ static void add_guard(cJSON *json, cJSON *warnings, const struct status_sources 
 		json_number(guard, "pid", (uint64_t)atomic_load(&memory->guard_pid));
 		json_number(guard, "worker_starts", atomic_load(&memory->worker_starts));
 	}
-	if (!guard_link_holds(from->guard_link))
-		json_sentence(warnings, "this daemon has no guard");
 }
 
 /* This member withholds votes that it cannot store, so a failover may lack its vote. */
@@ -174,7 +172,7 @@ void status_host(cJSON *json, const struct status_verdict *verdict,
 	json_refused(strangers, from->admission->refused_strangers);
 	add_store(json, status_verdict_faults(verdict), from);
 	json_number(json, "log_lines_lost", log_dropped(from->log));
-	add_guard(json, warnings, from);
+	add_guard(json, from);
 	add_senses(json, from, now);
 	warn_of_conflicts(warnings, from, now);
 	warn_of_use(warnings, from);

@@ -23,10 +23,6 @@ enum {
 	DEATHS_WINDOW_S = 60,
 	PAUSE_FIRST_S = 5,
 	PAUSE_LIMIT_S = 60,
-	/* The loop of a worker that works turns with every heartbeat, at the least once a second.
-	 * Longer than a host is likely to stall, for its death costs more than waiting: by then the
-	 * guard has long ended every lease that ran out. */
-	HANG_LIMIT_S = 10,
 	CHECK_EVERY_MS = 1000,
 	LACKING_BYTES = 400,
 	HOW_BYTES = 64,
@@ -247,10 +243,10 @@ static void check_worker(struct guard *guard, struct instant now)
 	/* However long ago the last look was: this process may have been held up with the worker.
 	 */
 	guard->silent = turned ? span_ms(0) : span_plus(guard->silent, span_ms(CHECK_EVERY_MS));
-	if (guard->silent.ns < span_ms(HANG_LIMIT_S * 1000).ns)
+	if (guard->silent.ns < span_ms(GUARD_HANG_LIMIT_S * 1000).ns)
 		return;
 	guard_say(LEVEL_ERROR, "guard: the worker was unresponsive for %d s: killing it",
-	          HANG_LIMIT_S);
+	          GUARD_HANG_LIMIT_S);
 	guard->silent = span_ms(0);
 	guard_host_kill_worker(guard->host);
 }

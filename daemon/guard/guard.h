@@ -11,6 +11,11 @@
 #include "daemon/platform/guard_host.h"
 #include "proto/error.h"
 
+/* The loop of a worker that works turns with every heartbeat, at the least once a second. Longer
+ * than a host is likely to stall, for its death costs more than waiting: by then the guard has long
+ * ended every lease that ran out. */
+enum { GUARD_HANG_LIMIT_S = 10 };
+
 struct guard_settings {
 	const char *run_dir;
 	const char *state_dir; /* where a reboot is explained */
@@ -22,7 +27,7 @@ struct guard_settings {
  * status. CODE_OK unless the guard itself could not begin. */
 enum code guard_run(const struct guard_settings *settings, int *status, struct error *error);
 
-/* For a program that refuses to run: brings down what a worker that is gone left up in `run_dir`,
- * for it would outlive its lease. Nothing happens while the worker or another guard lives, or where
- * nothing is up. True: the caller has the lock now, and has to stop the scripts. */
+/* For a program that refuses to run: shuts down a worker without a guard in `run_dir`, blocks
+ * until it has ended, and brings down what is left, which would outlive its lease. Nothing happens
+ * while another guard lives. True: the caller has the lock now, and has to stop the scripts. */
 bool guard_release(const char *run_dir);

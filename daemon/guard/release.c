@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a guard would do at once, for a program that refuses to become one. Starts no worker.
+ * The last duties of a guard, for a program that refuses to become one. Starts no worker.
  */
 #include <uv.h>
 
@@ -16,6 +16,7 @@ enum {
 	AGAIN_MS = 5,
 	/* The program is to end anyway. */
 	RELEASE_LIMIT_S = 10,
+	WATCH_MS = 20,
 };
 
 /* What is in doubt stays in the ledger, for a command that has the configuration. */
@@ -29,13 +30,34 @@ static bool may_release(void *context, const struct ledger_entry *entry)
 	return false;
 }
 
-static void release_what_is_up(struct shared_memory *memory, struct network *network,
-                               const char *run_dir)
+/* No other guard will come, and only the worker can hand its roles over. Until it has ended, leases
+ * are enforced as usual, and it is killed if it hangs. */
+static void shut_worker_down(struct shared_memory *memory, struct network *network,
+                             const struct enforce_filter *filter, const struct worker_id *worker)
 {
-	struct vet vet = {.run_dir = run_dir};
-	const struct enforce_filter filter = {may_release, &vet};
+	uint64_t turns = 0;
+	int silent_ms = 0;
+	atomic_store(&memory->worker_task, WORKER_SHUTS_DOWN);
+	while (guard_host_worker_lives(worker) && silent_ms < 2 * GUARD_HANG_LIMIT_S * 1000) {
+		const uint64_t seen = atomic_load(&memory->worker_turns);
+		silent_ms = seen == turns ? silent_ms + WATCH_MS : 0;
+		turns = seen;
+		if (silent_ms == GUARD_HANG_LIMIT_S * 1000) {
+			guard_say(LEVEL_ERROR,
+			          "guard: the worker was unresponsive for %d s: killing it",
+			          GUARD_HANG_LIMIT_S);
+			(void)guard_host_end_orphan(worker);
+		}
+		(void)guard_enforce_some(memory, network, platform_now(), false, filter);
+		uv_sleep(WATCH_MS);
+	}
+}
+
+static void release_what_is_up(struct shared_memory *memory, struct network *network,
+                               const struct enforce_filter *filter)
+{
 	const struct instant until = instant_plus(platform_now(), span_ms(RELEASE_LIMIT_S * 1000));
-	while (instant_before(guard_enforce_some(memory, network, platform_now(), true, &filter),
+	while (instant_before(guard_enforce_some(memory, network, platform_now(), true, filter),
 	                      INSTANT_NEVER)) {
 		if (instant_reached(platform_now(), until)) {
 			guard_say(LEVEL_ERROR,
@@ -53,17 +75,24 @@ bool guard_release(const char *run_dir)
 	struct network *network = NULL;
 	struct error error;
 	char path[FILE_PATH_BYTES];
+	struct vet vet = {.run_dir = run_dir};
+	const struct enforce_filter filter = {may_release, &vet};
 	/* Where nothing ever ran nothing is made. */
 	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
 		return false;
-	const struct worker_id worker = {atomic_load(&memory->worker_pid),
-	                                 atomic_load(&memory->worker_started)};
-	const bool is_alone = ledger_is_used(memory) && !guard_host_worker_lives(&worker) &&
+	const struct worker_id recorded = {atomic_load(&memory->worker_pid),
+	                                   atomic_load(&memory->worker_started)};
+	const bool is_alone = (ledger_is_used(memory) || guard_host_worker_lives(&recorded)) &&
 	                      file_path(path, run_dir, "lock", &error) == CODE_OK &&
 	                      platform_lock(path, &error) == CODE_OK;
+	const bool can_enforce = is_alone && network_open_deaf(&network, &error) == CODE_OK;
+	if (can_enforce) {
+		const struct worker_id worker = vet_worker(run_dir, memory);
+		shut_worker_down(memory, network, &filter, &worker);
+	}
 	const bool has_scripts = is_alone && ledger_has_scripts(memory);
-	if (is_alone && network_open_deaf(&network, &error) == CODE_OK)
-		release_what_is_up(memory, network, run_dir);
+	if (can_enforce)
+		release_what_is_up(memory, network, &filter);
 	network_close(network);
 	shared_memory_close(memory);
 	return has_scripts;

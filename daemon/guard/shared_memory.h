@@ -80,6 +80,7 @@ enum worker_task {
 	WORKER_RUNS,
 	WORKER_HANDS_OVER, /* and ends: those before it kept crashing */
 	WORKER_CLEANS_UP,  /* as `failoverd cleanup`: it needs no configuration, key or state */
+	WORKER_SHUTS_DOWN, /* set later: its guard has died, and the next has refused to start */
 };
 
 struct shared_memory {

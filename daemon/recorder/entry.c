@@ -254,6 +254,7 @@ static void pack_writes(struct packer *packer, struct entry_history *history, st
 	(void)history;
 	pack_flag(packer, &entry->event.as.writes.disk_fails);
 	pack_flag(packer, &entry->event.as.writes.witness_fails);
+	pack_flag(packer, &entry->event.as.writes.lacks_guard);
 }
 
 static void pack_nothing(struct packer *packer, struct entry_history *history, struct entry *entry)

@@ -6,6 +6,7 @@
 
 #include <inttypes.h>
 
+#include "daemon/guard/shared_memory.h"
 #include "daemon/log.h"
 #include "daemon/platform/guard_host.h"
 
@@ -20,41 +21,41 @@ enum {
 	REPLACE_HEARTBEATS = 2,
 	/* A new guard ends this process within a moment; a service manager waits a little before it
 	 * starts one. */
-	GUARD_WAIT_MS = 5000,
-	GUARD_TRIES = 6,
+	GUARD_WAIT_MS = 30000,
+	GUARD_RETRY_MS = 5000,
+	/* For one that has refused to start, which has no channel to this process. */
+	GUARD_POLL_MS = 50,
 };
 
-static void seek_guard(uv_timer_t *timer);
-
-static void wait_for_guard(struct guard_link *link)
+static void give_up(struct guard_link *link, const char *why)
 {
-	(void)uv_timer_start(&link->timer, seek_guard, GUARD_WAIT_MS, 0);
-}
-
-static void give_up(struct guard_link *link)
-{
-	log_write(link->settings.log, LEVEL_ERROR,
-	          "no new guard has started: handing over every role and exiting");
+	log_write(link->settings.log, LEVEL_ERROR, "%s: handing over every role and exiting", why);
 	link->settings.hooks.forsaken(link->settings.hooks.context);
 }
 
 static void seek_guard(uv_timer_t *timer)
 {
 	struct guard_link *link = timer->data;
+	const bool is_due = link->waited_ms % GUARD_RETRY_MS == 0;
 	struct error error;
 
 	if (link->revived != 0 && guard_channel_collect(link->revived))
 		link->revived = 0;
-	if (link->tries++ == GUARD_TRIES) {
-		give_up(link);
+	if (atomic_load(&link->settings.memory->worker_task) == WORKER_SHUTS_DOWN) {
+		give_up(link, "the new guard has refused to start");
 		return;
 	}
-	wait_for_guard(link);
-	if (link->settings.is_managed || link->revived != 0)
+	if (link->waited_ms >= GUARD_WAIT_MS) {
+		give_up(link, "no new guard has started");
+		return;
+	}
+	link->waited_ms += GUARD_POLL_MS;
+	(void)uv_timer_start(timer, seek_guard, GUARD_POLL_MS, 0);
+	if (link->settings.is_managed || link->revived != 0 || !is_due)
 		return;
 	if (guard_channel_start_installed(link->settings.argv, &link->revived, &error) != CODE_OK)
 		log_write(link->settings.log, LEVEL_ERROR, "%s; retrying in %d s", error.text,
-		          GUARD_WAIT_MS / 1000);
+		          GUARD_RETRY_MS / 1000);
 }
 
 static void guard_is_gone(void *context)
@@ -68,6 +69,8 @@ static void guard_is_gone(void *context)
 	                                    : "starting a new one");
 	if (!link->is_replacing)
 		seek_guard(&link->timer);
+	link->is_orphan = true;
+	link->settings.hooks.orphaned(link->settings.hooks.context);
 }
 
 enum code guard_link_open(struct guard_link *link, const struct guard_link_settings *settings,

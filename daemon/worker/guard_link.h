@@ -15,10 +15,13 @@
 
 struct guard_channel;
 struct log;
+struct shared_memory;
 
 /* Called from the loop. */
 struct guard_link_hooks {
 	void *context; /* borrowed until guard_link_close */
+	/* The guard has died. */
+	void (*orphaned)(void *context);
 	/* No new guard has come: hand over everything and leave. */
 	void (*forsaken)(void *context);
 	/* This process is about to end for another: its roles are to outlast that. False: they
@@ -35,7 +38,8 @@ struct guard_link_settings {
 	struct log *log;
 	/* Owned from now on; NULL: there is no guard, and nothing happens below. */
 	struct guard_channel *channel;
-	bool is_managed;   /* a service manager starts the next guard */
+	const struct shared_memory *memory; /* borrowed; there is one if there is a channel */
+	bool is_managed;                    /* a service manager starts the next guard */
 	char *const *argv; /* how to start one otherwise; borrowed, NULL at the end */
 	struct span heartbeat;
 	struct guard_link_hooks hooks;
@@ -46,9 +50,10 @@ struct guard_link {
 	bool is_open;
 	uv_timer_t timer;
 	bool is_replacing;
-	unsigned looks;  /* whether the leases are long enough */
-	unsigned tries;  /* to get a new guard */
-	int64_t revived; /* process; 0: none under way */
+	bool is_orphan;     /* its guard has died */
+	unsigned looks;     /* whether the leases are long enough */
+	unsigned waited_ms; /* for a new guard */
+	int64_t revived;    /* process; 0: none under way */
 };
 
 enum code guard_link_open(struct guard_link *link, const struct guard_link_settings *settings,

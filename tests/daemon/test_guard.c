@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "daemon/platform/self.h"
 #include "tests/daemon/process_fixture.h"
 #include "tests/daemon/shared_memory_fixture.h"
 #include "tests/suite.h"
@@ -288,18 +289,20 @@ START_TEST(a_program_that_refuses_releases_what_nobody_watches)
 }
 END_TEST
 
-START_TEST(a_program_that_refuses_leaves_alone_what_a_worker_has)
+START_TEST(a_program_that_refuses_leaves_alone_what_another_guard_has)
 {
 	struct bench bench = bench_open();
 	char lock[sizeof bench.path];
 	add_something_up(bench.memory);
 	atomic_store(&bench.memory->worker_started, process_fixture_started(getpid()));
 	atomic_store(&bench.memory->worker_pid, getpid());
+	snprintf(lock, sizeof lock, "%s/lock", bench.directory);
+	ck_assert_int_eq(platform_lock(lock, &(struct error){0}), CODE_OK);
 	guard_release(bench.directory);
+	ck_assert_uint_eq(atomic_load(&bench.memory->worker_task), WORKER_RUNS);
 	ck_assert(ledger_is_used(bench.memory));
 	ck_assert(process_fixture_lives(bench.memory->entries[0].child.pid));
 	(void)kill((pid_t)bench.memory->entries[0].child.pid, SIGKILL);
-	snprintf(lock, sizeof lock, "%s/lock", bench.directory);
 	unlink(lock);
 	bench_close(&bench);
 }
@@ -325,7 +328,7 @@ int main(int argc, char *argv[])
 	    a_channel_that_ends_before_the_worker_costs_nothing,
 	    a_worker_whose_guard_dies_before_it_may_begin_never_does,
 	    a_program_that_refuses_releases_what_nobody_watches,
-	    a_program_that_refuses_leaves_alone_what_a_worker_has,
+	    a_program_that_refuses_leaves_alone_what_another_guard_has,
 	    a_program_that_refuses_makes_nothing_where_nothing_was,
 	};
 	bool is_managed;

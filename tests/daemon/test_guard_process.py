@@ -12,7 +12,7 @@ import time
 
 import pytest
 
-from local import BINARY, CONFIG, DONE, PATIENCE, REFUSED, owner_of, runs, until
+from local import BINARY, CONFIG, DEGRADED, DONE, PATIENCE, REFUSED, owner_of, runs, until
 
 HANG_LIMIT = 10.0 # s, of the guard
 
@@ -374,6 +374,23 @@ def test_the_words_of_the_manager_are_for_the_guard_alone(cluster, manager):
         assert not any(word.startswith((b"NOTIFY_SOCKET", b"WATCHDOG_"))
                        for word in environment(pid))
     assert any(word.startswith(b"NOTIFY_SOCKET") for word in environment(owner.process.pid))
+
+
+def test_a_daemon_without_a_guard_is_degraded_on_every_member(cluster, manager):
+    def all_exit(code):
+        until(lambda: all(m.ask("status").returncode == code for m in cluster.members),
+              f"status exits with {code} everywhere")
+    cluster.start().owned("alpha")
+    all_exit(DONE)
+    cluster.alpha.process.kill()
+    cluster.alpha.process.wait(PATIENCE)
+    try:
+        all_exit(DEGRADED)
+        for member in cluster.members:
+            assert "the daemon on alpha has no guard" in member.ask("status").stdout
+    finally:
+        cluster.alpha.start()
+    all_exit(DONE)
 
 
 # --- another program

@@ -258,11 +258,11 @@ static void add_matches(struct heartbeat *page, struct random *random)
 
 static void add_readiness(struct heartbeat *page, struct random *random)
 {
-	const uint64_t bits = random_upto(random, 1) == 0 ? 0 : random_upto(random, 0xfffff);
+	const uint64_t bits = random_upto(random, 1) == 0 ? 0 : random_upto(random, 0x1fffff);
 	page->unsure_epoch = random_upto(random, 1) == 0 ? 0 : random_upto(random, 5000);
 	page->readiness =
-	    (struct readiness_report){(uint16_t)(bits >> 4), (bits & 1) != 0, (bits & 2) != 0,
-	                              (bits & 4) != 0, (bits & 8) != 0};
+	    (struct readiness_report){(uint16_t)(bits >> 5), (bits & 1) != 0, (bits & 2) != 0,
+	                              (bits & 4) != 0,       (bits & 8) != 0, (bits & 16) != 0};
 }
 
 struct heartbeat page_random(struct random *random)

@@ -17,7 +17,8 @@ static const struct span SETTLE = {INT64_C(10) * 1000000000};
 static void fail_writes(struct cluster *c, uint8_t member, bool disk, bool witness)
 {
 	c->disk_full[member] = disk;
-	cluster_step(c, member, (struct event){.kind = EVENT_WRITES, .as.writes = {disk, witness}});
+	cluster_step(c, member,
+	             (struct event){.kind = EVENT_WRITES, .as.writes = {disk, witness, false}});
 	cluster_run(c, SETTLE);
 }
 

@@ -84,3 +84,19 @@ def test_a_crash_loop_gives_the_role_away_and_goes_on_trying(web):
     assert web.probe("web").changes(since) == ["beta"]
     web.wait_for(lambda: web.status("alpha") is not None, "alpha answers again", 30)
     assert web.show("alpha", "ActiveState") == "active"
+
+
+def test_the_roles_are_handed_over_if_the_new_guard_refuses_to_start(web):
+    """The unit is not restarted after that, so no other guard will come."""
+    key, alpha = "/etc/failoverd/node.key", web.containers["alpha"]
+    alpha.must("mv", key, f"{key}.away")
+    try:
+        web.signal("alpha", signal.SIGKILL, web.guard("alpha"))
+        web.wait_for(lambda: web.show("alpha", "ActiveState") == "failed", "the unit fails", 20)
+        assert web.processes("alpha") == []
+        assert web.show("alpha", "ExecMainStatus") == "5"
+        assert "this daemon is shutting down" in web.log("alpha")
+        web.probe("web").wait_owner("beta")
+    finally:
+        alpha.must("mv", f"{key}.away", key)
+        web.systemctl("alpha", "restart", UNIT)

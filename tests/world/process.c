@@ -142,8 +142,9 @@ static void written(struct world *world, uint8_t h, uint64_t generation)
 static void try_writes(struct world *world, uint8_t h)
 {
 	const struct host *host = &world->hosts[h];
-	struct event event = {.kind = EVENT_WRITES,
-	                      .as.writes = {host->disk.full, (world->store.refuses >> h & 1) != 0}};
+	struct event event = {
+	    .kind = EVENT_WRITES,
+	    .as.writes = {host->disk.full, (world->store.refuses >> h & 1) != 0, false}};
 	if (host->state == HOST_RUNNING &&
 	    (event.as.writes.disk_fails != host->member->disk_fails ||
 	     event.as.writes.witness_fails != host->member->witness_fails))
