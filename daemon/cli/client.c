@@ -105,6 +105,20 @@ static void close_all(struct client *client)
 	(void)uv_loop_close(&client->loop);
 }
 
+/* The guard or `cleanup`; 0: neither runs. On Windows a check takes the lock for a moment, which
+ * would refuse a guard that starts, so the lock of a process that has ended is left alone. */
+static int64_t find_lock_holder(const char *run_dir)
+{
+	char path[FILE_PATH_BYTES];
+	struct error error;
+
+	if (file_path(path, run_dir, "lock", &error) != CODE_OK)
+		return 0;
+	const int64_t pid = platform_lock_holder(path);
+	const bool lives = pid > 0 && uv_kill((int)pid, 0) != UV_ESRCH;
+	return lives && platform_check_lock(path, &error) == CODE_EXISTS ? pid : 0;
+}
+
 static enum code explain(const struct client *client, struct error *error)
 {
 	/* Where it accepts no connections, too many wait already. */
@@ -182,6 +196,13 @@ static enum code open_socket(struct client **client, const char *run_dir, const 
 	if (made->connected)
 		made->failed = uv_read_start((uv_stream_t *)&made->pipe, lend, on_read);
 	code = made->connected && made->failed == 0 ? greet(made, error) : explain(made, error);
+	const int64_t holder =
+	    code == CODE_NOT_FOUND && !made->connected ? find_lock_holder(run_dir) : 0;
+	if (holder != 0)
+		(void)error_set(error, code,
+		                "no answer at %s: process %" PRId64
+		                " is starting a worker or stopping resources; see the log",
+		                made->path, holder);
 	*is_denied = made->failed == UV_EACCES || made->failed == UV_EPERM;
 	if (code == CODE_OK)
 		*client = made;

@@ -57,17 +57,21 @@ static bool bring_down(const struct ledger_entry *entry, struct network *network
 	       network_present(network, &entry->address, &is_here, NULL) == CODE_OK && !is_here;
 }
 
-static void mark_released(struct shared_memory *memory, size_t i, const struct ledger_entry *entry)
+static void mark_released(struct shared_memory *memory, size_t i, const struct ledger_entry *entry,
+                          const struct round *round)
 {
+	const char *what = entry->kind == LEDGER_ADDRESS   ? "address removed"
+	                   : entry->kind == LEDGER_COMMAND ? "command killed"
+	                   : entry->kind == LEDGER_SCRIPT  ? "service killed"
+	                                                   : "processes killed";
 	/* Else the worker has dropped it meanwhile: then it was down already. */
 	if (!ledger_release(memory, i, entry))
 		return;
 	for (size_t r = 0; r < ROLES_MAX; r++)
 		if (atomic_load(&memory->roles[r].id) == entry->role)
 			atomic_fetch_add(&memory->roles[r].enforced, 1);
-	guard_say(LEVEL_WARNING, "guard: resource %s: %s, because its lease had expired",
-	          entry->resource,
-	          entry->kind == LEDGER_ADDRESS ? "address removed" : "processes killed");
+	guard_say(LEVEL_WARNING, "guard: resource %s: %s, because %s", entry->resource, what,
+	          round->everything ? "no worker is running" : "its lease had expired");
 }
 
 /* Returns when to look again at what did not go away. */
@@ -81,7 +85,7 @@ static struct instant enforce_kind(struct shared_memory *memory, struct network 
 		    !is_due(memory, &entry, round))
 			continue;
 		if (bring_down(&entry, network))
-			mark_released(memory, i, &entry);
+			mark_released(memory, i, &entry, round);
 		else
 			next = instant_plus(platform_now(), span_ms(STRIKE_AGAIN_MS));
 	}
@@ -108,7 +112,7 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 		/* With stop commands and no main process, its work may be anywhere. */
 		const bool is_proof = mark.up_at.ns == 0 || mark.main_pid != 0;
 		if (is_down && !was_down && is_proof)
-			mark_released(memory, i, &entry);
+			mark_released(memory, i, &entry, round);
 		else if (!is_down && was_down)
 			ledger_revive(memory, i);
 		/* At the end of everything nobody comes back to look. */

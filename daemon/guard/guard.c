@@ -137,8 +137,9 @@ static void begin_pause(struct guard *guard)
 
 /* Five deaths within a minute: something is wrong that another start does not mend. But only a
  * worker can stop services in order, and tell the others that they need not wait for a promise to
- * end. So one more is tried for that. Leases are enforced meanwhile as always. */
-static void worker_died(struct guard *guard, const char *how)
+ * end. So one more is tried for that, unless the last has refused to start. Leases are enforced
+ * meanwhile as always. */
+static void worker_died(struct guard *guard, const char *how, bool has_refused)
 {
 	struct instant now = platform_now();
 	struct instant oldest = guard->deaths[guard->death];
@@ -152,7 +153,7 @@ static void worker_died(struct guard *guard, const char *how)
 		start_at_once(guard);
 		return;
 	}
-	const bool hands_over = ledger_is_used(guard->memory);
+	const bool hands_over = !has_refused && ledger_is_used(guard->memory);
 	guard->task = hands_over ? WORKER_HANDS_OVER : WORKER_RUNS;
 	guard_say(LEVEL_ERROR, "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
 	          DEATHS_WINDOW_S, hands_over ? ": handing all roles over" : "");
@@ -171,23 +172,38 @@ static void go_on_with_new_program(struct guard *guard)
 	start_at_once(guard);
 }
 
+static void name_scripts(const struct guard *guard)
+{
+	struct ledger_entry entry;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (ledger_read(guard->memory, i, &entry) && entry.kind == LEDGER_SCRIPT)
+			guard_say(LEVEL_ERROR,
+			          "guard: resource %s: could not be stopped, and another node may "
+			          "start it: stop it by hand%s",
+			          entry.resource,
+			          guard->is_asked_to_end ? ", or with `failoverd cleanup`"
+			                                 : "; the next worker tries again");
+}
+
 /* One that fails may have been killed, and is repeated once. After that the next worker finds what
  * is left, and stops it or reports it. */
-static bool cleanup_ended(struct guard *guard, const struct worker_end *end, int *status)
+static bool cleanup_ended(struct guard *guard, const struct worker_end *end, const char *how,
+                          int *status)
 {
 	const bool has_failed = !end->exited || end->status != 0;
-	guard->has_repeated_cleanup = has_failed && !guard->has_repeated_cleanup &&
-	                              !guard->is_hurried && start_cleanup(guard);
+	const bool repeats = has_failed && !guard->has_repeated_cleanup && !guard->is_hurried;
+	if (has_failed)
+		guard_say(LEVEL_ERROR, "guard: the cleanup %s%s", how,
+		          repeats ? ": repeating it" : "");
+	guard->has_repeated_cleanup = repeats && start_cleanup(guard);
 	if (guard->has_repeated_cleanup)
 		return false;
-	if (has_failed)
-		guard_say(
-		    LEVEL_ERROR,
-		    "guard: some resources could not be stopped, and another node may start them: "
-		    "stop them by hand, or with `failoverd cleanup` once this daemon has ended");
+	if (has_failed) {
+		name_scripts(guard);
+		*status = 1;
+	}
 	guard->task = WORKER_RUNS;
 	guard->start_at = guard->pause_end;
-	*status = 1;
 	return guard->is_asked_to_end;
 }
 
@@ -201,7 +217,7 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		(void)snprintf(how, sizeof how, "was killed by %s", end->cause);
 	guard->is_running = false;
 	if (guard->task == WORKER_CLEANS_UP)
-		return cleanup_ended(guard, end, status);
+		return cleanup_ended(guard, end, how, status);
 	if (guard->is_replacing && !guard->is_asked_to_end) {
 		go_on_with_new_program(guard);
 		return false;
@@ -221,7 +237,7 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		if (guard->task == WORKER_HANDS_OVER)
 			begin_pause(guard);
 		else
-			worker_died(guard, how);
+			worker_died(guard, how, end->exited && !guard->is_ready);
 		return false;
 	}
 	guard_say(LEVEL_ERROR,
@@ -305,7 +321,9 @@ static void asked_to_end(struct guard *guard)
 	guard->is_hurried = guard->is_asked_to_end;
 	guard->is_asked_to_end = true;
 	guard_host_tell_manager(guard->host, MANAGER_STOPPING);
-	if (!is_leaving)
+	if (guard->is_hurried && guard->task == WORKER_CLEANS_UP)
+		guard_host_kill_worker(guard->host);
+	else if (!is_leaving)
 		guard_host_ask_worker(guard->host);
 }
 

@@ -230,6 +230,18 @@ def test_a_stopped_worker_that_a_guard_left_is_killed_by_the_next(alpha):
     assert not runs(alpha.first)
 
 
+def test_a_guard_that_refuses_to_start_kills_an_old_worker_that_hangs(alpha):
+    os.kill(alpha.first, signal.SIGSTOP)
+    alpha.process.kill()
+    alpha.process.wait(PATIENCE)
+    (alpha.path / "key").write_text("broken")
+    result = alpha.command("run", *alpha.options())
+    alpha.process, lives = None, runs(alpha.first)
+    if lives:
+        os.kill(alpha.first, signal.SIGKILL)
+    assert result.returncode == CONFIG and not lives
+
+
 def test_a_worker_that_another_version_left_is_killed_by_the_next_guard(alpha):
     os.kill(alpha.first, signal.SIGSTOP)
     alpha.process.kill()

@@ -263,6 +263,75 @@ def test_a_stop_is_repeated_if_the_process_that_ran_it_is_killed(make, tmp_path,
     assert not (tmp_path / "alpha").exists()
 
 
+def role_with_stop_that_waits(tmp_path):
+    """Its stop creates `asked`, and proceeds once `go` exists."""
+    role = role_with_script(tmp_path)
+    role.resources["app"]["stop"] = (
+        f"/bin/sh -c 'touch {tmp_path}/asked; until test -e {tmp_path}/go; do sleep 0.05; done; "
+        f"rm -f {tmp_path}/$FAILOVERD_NODE'")
+    return role
+
+
+def test_a_guard_that_refuses_to_start_stops_what_the_old_worker_leaves(make, tmp_path):
+    cluster = make(timing="lan", roles=[role_with_stop_that_waits(tmp_path)]).boot()
+    alpha = cluster.members["alpha"]
+    (alpha.directory / "node.key").write_text("broken")
+    alpha.daemon.kill_guard()
+    cluster.wait_for((tmp_path / "asked").exists, "the handover has begun")
+    alpha.daemon.kill_worker()
+    (tmp_path / "go").touch()
+    cluster.wait_for((tmp_path / "beta").exists, "beta starts it")
+    assert not (tmp_path / "alpha").exists()
+    assert alpha.daemon.said("resource app: an earlier daemon left it running: stopped")
+
+
+def in_cleanup(make, tmp_path):
+    """A cluster in which no worker can start on alpha, and a stop hangs in the guard's cleanup."""
+    cluster = make(timing="lan", roles=[role_with_stop_that_waits(tmp_path)]).boot()
+    alpha = cluster.members["alpha"]
+    cluster.must("alpha", "disarm")
+    (alpha.directory / "node.key").unlink()
+    alpha.daemon.deaths_caused = math.inf
+    alpha.daemon.kill_worker()
+    cluster.wait_for((tmp_path / "asked").exists, "the stop has begun")
+    return cluster, alpha.daemon
+
+
+def test_the_guard_says_what_happens_when_no_worker_can_start(make, tmp_path):
+    cluster, daemon = in_cleanup(make, tmp_path)
+    cluster.wait_log("alpha", "address removed")
+    daemon.kill_guard(signal.SIGTERM)
+    (tmp_path / "go").touch()
+    cluster.wait_for(lambda: not daemon.is_running(), "the daemon ends")
+    assert daemon.said("address removed, because no worker is running")
+    assert daemon.said("there is no secret key; restore it")
+    assert not daemon.said("handing all roles over")
+    assert daemon.program.wait_end(10) == 0
+
+
+def test_status_tells_a_guard_without_a_worker_from_no_daemon(make, tmp_path):
+    cluster, _ = in_cleanup(make, tmp_path)
+    code, out, err = cluster.command("alpha", "status")
+    (tmp_path / "go").touch()
+    assert code == 4 and "is starting a worker or stopping resources" in err, out + err
+
+
+def test_a_second_signal_ends_a_cleanup_that_hangs_and_names_what_is_left(make, tmp_path):
+    cluster, daemon = in_cleanup(make, tmp_path)
+    daemon.stop_worker()
+
+    def has_ended():
+        if daemon.guard is not None:
+            with contextlib.suppress(ProcessLookupError):
+                daemon.kill_guard(signal.SIGTERM)
+        return not daemon.is_running()
+    cluster.wait_for(has_ended, "the daemon ends")
+    (tmp_path / "go").touch()
+    assert daemon.said("guard: the cleanup was killed by signal 9")
+    assert daemon.said("guard: resource app: could not be stopped")
+    assert daemon.program.wait_end(10) == 1
+
+
 @pytest.mark.parametrize("timing", ["fast", "lan"])
 def test_a_worker_that_hangs_loses_its_role_at_the_end_of_the_lease(make, tmp_path, timing):
     """Fault 3: the worker stands still for longer than the lease."""

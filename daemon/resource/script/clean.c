@@ -277,7 +277,7 @@ static enum code conclude(const struct stopping *stopping, const struct cleaning
 		                 "resource %s: its stop command %s; stop it by hand, then delete "
 		                 "%s/left.script.%s",
 		                 name, stopping->problem, cleaning->site.run_dir, name);
-	clean_report(cleaning, name, "a script started: stopped");
+	clean_report(cleaning, name, "it running: stopped");
 	return CODE_OK;
 }
 
