@@ -12,8 +12,8 @@
 #include "config/address.h"
 #include "config/limits.h"
 #include "config/store.h"
-#include "proto/auth.h"
-#include "proto/setup.h"
+#include "proto/base/setup.h"
+#include "proto/wire/auth.h"
 
 /* A command: its words stand one behind the other, each with its zero. The first is an absolute
  * path, or COMMAND_SELF: this very program. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What roles have to do with each other: how those keys are read and printed, and what cannot work.
- * For the tables of field.c and rules.c. What comes of it at run time is in proto/placement.c.
+ * For the tables of field.c and rules.c. What comes of it at run time is in
+ * proto/policy/placement.c.
  */
 #pragma once
 

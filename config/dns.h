@@ -7,7 +7,7 @@
 
 #include "config/config.h"
 #include "config/rules.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum {
 	DNS_TARGETS_MAX = 4,                        /* addresses of one name */

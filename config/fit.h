@@ -14,9 +14,9 @@
  */
 #pragma once
 
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/setup.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/base/setup.h"
 
 /* The time-out for owners with this timing; `wanted`, in whole seconds, or 0: the longest that
  * fits. CODE_INVALID: it, or any, does not fit; the sentence says what to change. */

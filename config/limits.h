@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum {
 	CONFIG_RESOURCES_MAX = 128,     /* two for each role, all together */

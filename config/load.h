@@ -8,7 +8,7 @@
 #include <stddef.h>
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { FINDINGS_MAX = 64, FINDING_BYTES = 320 };
 

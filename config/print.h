@@ -8,7 +8,7 @@
 #include <stddef.h>
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* CODE_TOO_LARGE when `size` does not hold it; *length is without the terminating zero. */
 enum code config_print(const struct config *config, char *out, size_t size, size_t *length,

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Rules about votes. Two nodes that are to replace each other need a third vote, or fence agents
- * for both (proto/pair.c).
+ * for both (proto/voters/two_node.c).
  */
 #include "config/rules_quorum.h"
 
-#include "proto/quorum.h"
+#include "proto/base/quorum.h"
 
 enum { USUAL_FLOOR = 3 };
 

@@ -7,7 +7,7 @@
 
 #include "config/config.h"
 #include "config/rules.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Without its suffix, too: "nginx" becomes "nginx.service". */
 enum code unit_parse(const char *text, char unit[CONFIG_UNIT_BYTES], struct error *error);

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* What was found, short enough to be quoted in a sentence: a long text ends in "...". */
 struct excerpt {

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "daemon/journal/utc.h"
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 enum {
 	SEQUENCE = 0x30,

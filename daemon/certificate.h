@@ -8,8 +8,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/bytes.h"
-#include "proto/error.h"
+#include "proto/base/bytes.h"
+#include "proto/base/error.h"
 
 enum { CERTIFICATE_BYTES = 64 * 1024 /* of a file; a chain of a dozen has room */ };
 

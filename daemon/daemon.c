@@ -27,8 +27,8 @@
 #include "daemon/root.h"
 #include "daemon/state/recall.h"
 #include "daemon/version.h"
-#include "proto/chain_view.h"
-#include "proto/member_check.h"
+#include "proto/explain/voters_view.h"
+#include "proto/lease/member_check.h"
 
 enum { STDERR = 2 };
 

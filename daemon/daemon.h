@@ -7,7 +7,7 @@
 #include <stdbool.h>
 
 #include "daemon/settings.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct daemon;
 

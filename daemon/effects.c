@@ -15,10 +15,10 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/root.h"
-#include "proto/auth.h"
-#include "proto/forecast.h"
-#include "proto/receipt.h"
-#include "proto/wire.h"
+#include "proto/explain/forecast.h"
+#include "proto/wire/auth.h"
+#include "proto/wire/receipt.h"
+#include "proto/wire/wire.h"
 
 /* About what a role needs to change hands. The journal waits that long, or until the role has
  * started here: then one write and one sync are enough for all of it. */

@@ -10,7 +10,7 @@
 #include "daemon/self_fencing/self_fencing.h"
 #include "daemon/state/store.h"
 #include "daemon/worker/strays.h"
-#include "proto/event.h"
+#include "proto/state/event.h"
 
 struct daemon;
 

@@ -6,8 +6,8 @@
  */
 #pragma once
 
-#include "proto/auth.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
+#include "proto/wire/auth.h"
 
 /* Makes a pair. The caller wipes the secret. */
 void key_make(struct secret_key *secret, struct public_key *public);

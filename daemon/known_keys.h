@@ -7,7 +7,7 @@
 #pragma once
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Adds the keys of `config`. Writes only if one is new, and does not wait for the disk to confirm
  * it. The oldest keys make room after about a thousand. */

@@ -5,8 +5,8 @@
  */
 #pragma once
 
-#include "proto/clock.h"
-#include "proto/limits.h"
+#include "proto/base/clock.h"
+#include "proto/base/limits.h"
 #include "proto/member.h"
 
 struct leases {

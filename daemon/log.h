@@ -12,8 +12,8 @@
 #include <stdint.h>
 
 #include "daemon/platform/host_log.h"
-#include "proto/error.h"
-#include "proto/note.h" /* enum note_level */
+#include "proto/base/error.h"
+#include "proto/explain/note.h" /* enum note_level */
 
 struct log;
 

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "config/config.h"
-#include "proto/admission.h"
+#include "proto/wire/admission.h"
 
 /* Into memory that is all zero. Keeps nothing of `config` and `secret` but what is derived. */
 void member_keys_load(struct admission *admission, const struct config *config,

@@ -16,8 +16,8 @@
 #include "daemon/endpoint.h"
 #include "daemon/platform/datagrams.h"
 #include "daemon/platform/platform.h"
-#include "proto/auth.h"
-#include "proto/wire.h"
+#include "proto/wire/auth.h"
+#include "proto/wire/wire.h"
 
 enum {
 	/* libuv reserves this much for each datagram of a batch; only what arrives is touched. */

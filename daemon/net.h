@@ -11,8 +11,8 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "proto/admission.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
+#include "proto/wire/admission.h"
 
 struct net_hooks {
 	void *context; /* borrowed until net_close's `closed` */

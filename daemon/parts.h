@@ -6,7 +6,7 @@
  */
 #pragma once
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct daemon;
 struct daemon_settings;

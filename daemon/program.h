@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "daemon/platform/child.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum {
 	/* What it prints beyond this is not even looked at. */

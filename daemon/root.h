@@ -76,9 +76,9 @@
 #include "daemon/worker/shutdown.h"
 #include "daemon/worker/standby.h"
 #include "daemon/worker/strays.h"
-#include "proto/admission.h"
-#include "proto/effect.h"
 #include "proto/member.h"
+#include "proto/state/effect.h"
+#include "proto/wire/admission.h"
 
 struct daemon {
 	struct config config;

@@ -9,16 +9,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/clock.h"
-#include "proto/constraint.h"
-#include "proto/effect.h"
-#include "proto/event.h"
-#include "proto/heartbeat.h"
-#include "proto/limits.h"
-#include "proto/member_state.h"
-#include "proto/setup.h"
-#include "proto/state.h"
-#include "proto/witness_votes.h"
+#include "proto/base/clock.h"
+#include "proto/base/constraint.h"
+#include "proto/base/limits.h"
+#include "proto/base/setup.h"
+#include "proto/record/witness_votes.h"
+#include "proto/state/effect.h"
+#include "proto/state/event.h"
+#include "proto/state/member_state.h"
+#include "proto/state/state.h"
+#include "proto/wire/heartbeat.h"
 
 /*
  * Starts a member in memory that is all zero; what this cluster has no use for stays untouched.

@@ -5,22 +5,22 @@
  */
 #include <assert.h>
 
-#include "proto/chain.h"
-#include "proto/counted.h"
-#include "proto/declared.h"
-#include "proto/disarm.h"
-#include "proto/fence_news.h"
-#include "proto/gated.h"
-#include "proto/listed.h"
-#include "proto/maintenance.h"
-#include "proto/pair.h"
-#include "proto/quarantine.h"
-#include "proto/readiness.h"
-#include "proto/retire.h"
-#include "proto/retract.h"
-#include "proto/sharing.h"
-#include "proto/step.h"
-#include "proto/wire.h"
+#include "proto/fence/fence_news.h"
+#include "proto/lease/declared.h"
+#include "proto/lease/gated.h"
+#include "proto/lease/retract.h"
+#include "proto/lease/sharing.h"
+#include "proto/policy/disarm.h"
+#include "proto/policy/maintenance.h"
+#include "proto/policy/quarantine.h"
+#include "proto/policy/readiness.h"
+#include "proto/policy/retire.h"
+#include "proto/state/listed.h"
+#include "proto/state/step.h"
+#include "proto/voters/membership.h"
+#include "proto/voters/two_node.h"
+#include "proto/wire/counted.h"
+#include "proto/wire/wire.h"
 
 /* Left on a page of brief reports for resources, matches and the host. */
 enum { NEWS_BYTES = 128 };

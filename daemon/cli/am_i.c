@@ -8,7 +8,7 @@
 
 #include "daemon/cli/client.h"
 #include "daemon/cli/view_values.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 static bool is_up(const cJSON *role, const char *self)
 {

@@ -16,7 +16,7 @@
 #include "daemon/cli/paint.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/platform/platform.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum {
 	NAME_WIDTH = 16,

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "daemon/cli/check.h"
-#include "proto/setup.h"
+#include "proto/base/setup.h"
 
 static void print_pair_time(const struct setup *setup)
 {

@@ -13,7 +13,7 @@
 #include "daemon/cli/reload_order.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/platform/platform.h"
-#include "proto/version.h"
+#include "proto/explain/version.h"
 
 /* NULL: the daemon does not answer. */
 static cJSON *ask_daemon(const struct check *check, const char *verb)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Whether leases would have lasted here, judged by the delays that the daemon measures
- * (proto/margin.h). `failoverd check --timing` judges every preset of `timing`, `failoverd check`
- * only the configured lease, if it is short. Heartbeats show only the part of a pause that delays
- * one of them, so while it waits, the command watches for pauses of this host itself.
+ * (proto/state/margin.h). `failoverd check --timing` judges every preset of `timing`, `failoverd
+ * check` only the configured lease, if it is short. Heartbeats show only the part of a pause that
+ * delays one of them, so while it waits, the command watches for pauses of this host itself.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -21,7 +21,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "daemon/worker/realtime.h"
-#include "proto/margin.h"
+#include "proto/state/margin.h"
 
 enum {
 	/* What was sent last is up to two heartbeats older when the next answer comes. */

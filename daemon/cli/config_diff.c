@@ -13,7 +13,7 @@
 #include "daemon/cli/config_acts.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/view_values.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 static const char *text_of(const cJSON *line)
 {

@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* CODE_EXISTS: this host has one. */
 enum code config_file_is_missing(const char *path, struct error *error);

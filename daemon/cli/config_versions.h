@@ -19,7 +19,7 @@
 
 #include "config/config.h"
 #include "daemon/file.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 enum { DIGEST_TEXT_BYTES = 20 };
 

@@ -10,7 +10,7 @@
 
 #include "daemon/journal/dates.h"
 #include "daemon/journal/entry.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* All zero at first. */
 struct entries {

@@ -11,8 +11,8 @@
 
 #include "daemon/cli/check_disk.h"
 #include "daemon/cli/view_values.h"
-#include "proto/limits.h"
-#include "proto/version.h"
+#include "proto/base/limits.h"
+#include "proto/explain/version.h"
 
 enum {
 	SENTENCE_BYTES = 512,

@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 
 #include "daemon/cli/commands.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct gather_question {
 	const char *verb; /* of the command line, for messages */

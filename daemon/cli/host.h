@@ -7,7 +7,7 @@
 
 #include "config/load.h"
 #include "daemon/cli/commands.h"
-#include "proto/auth.h"
+#include "proto/wire/auth.h"
 
 struct host {
 	struct config config;

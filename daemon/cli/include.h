@@ -8,7 +8,7 @@
 #include <stddef.h>
 
 #include "daemon/import/keepalived/expand.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct included {
 	unsigned file_count;

@@ -7,7 +7,7 @@
 
 #include <stdint.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { MOMENT_BYTES = 32, ZONE_BYTES = 64 };
 

@@ -14,7 +14,7 @@
 #include "daemon/cli/procedure.h"
 #include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct where {
 	char owner[NAME_BYTES];     /* "": nobody */

@@ -10,10 +10,10 @@
 #include <stdint.h>
 
 #include "daemon/file.h"
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/limits.h"
-#include "proto/note.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
+#include "proto/explain/note.h"
 
 enum option_kind {
 	OPTION_CONFIG,

@@ -5,8 +5,8 @@
  */
 #pragma once
 
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 struct port_watch;
 

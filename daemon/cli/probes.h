@@ -8,7 +8,7 @@
 #include <stdbool.h>
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* CODE_OK: as it should be, `text` says what there is. Else why it cannot be had. */
 enum code probe_gate(const struct config *config, bool daemon_runs, struct error *text);

@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 #include "daemon/cli/commands.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 /* A role moves, or nodes are drained. Begins as zeros; procedure_clear follows. */
 struct procedure {

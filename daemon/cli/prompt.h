@@ -6,8 +6,8 @@
 #pragma once
 
 #include "config/config.h"
-#include "proto/error.h"
-#include "proto/join.h"
+#include "proto/base/error.h"
+#include "proto/wire/join.h"
 
 enum { ANSWER_BYTES = 256 };
 

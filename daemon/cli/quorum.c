@@ -9,7 +9,7 @@
 #include "daemon/cli/client.h"
 #include "daemon/cli/paint.h"
 #include "daemon/cli/view_values.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum {
 	NAME_WIDTH = 16,

@@ -12,7 +12,7 @@
 #include "daemon/cli/procedure.h"
 #include "daemon/cli/role_order.h"
 #include "daemon/cli/view_values.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct rehearsal {
 	const struct options *options;

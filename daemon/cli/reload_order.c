@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The rule of proto/order.h, for a status document.
+ * The rule of proto/explain/order.h, for a status document.
  */
 #include "daemon/cli/reload_order.h"
 
@@ -13,7 +13,7 @@
 #include "config/type.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/file.h"
-#include "proto/order.h"
+#include "proto/explain/order.h"
 
 /* Of the cluster as it is, by the file in use and by the new one. */
 struct order {

@@ -18,7 +18,7 @@
 #include "daemon/resource/foresee.h"
 #include "daemon/resource/role.h"
 #include "daemon/worker/retire.h"
-#include "proto/quorum.h"
+#include "proto/base/quorum.h"
 
 enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
 

@@ -9,7 +9,7 @@
 
 #include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
-#include "proto/heartbeat.h"
+#include "proto/wire/heartbeat.h"
 
 static const cJSON *report_of(const cJSON *role, const char *node)
 {

@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 
 #include "daemon/buffer.h"
-#include "proto/scheduler.h"
+#include "proto/policy/scheduler.h"
 
 struct reload_schedule {
 	struct schedule schedule; /* points to `order`, so it cannot be copied */

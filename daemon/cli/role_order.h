@@ -6,7 +6,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum role_order { ORDER_FILE, ORDER_TROUBLE, ORDER_OWNER, ORDER_PRIORITY };
 enum { ROLE_ORDERS = ORDER_OWNER + 1 }; /* those that the screen offers */

@@ -10,8 +10,8 @@
 
 #include "daemon/cli/options.h"
 #include "daemon/file.h"
-#include "proto/error.h"
-#include "proto/limits.h"
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
 
 /* What the turn of a member has reached. Each is recorded before it begins. */
 enum roll_step {

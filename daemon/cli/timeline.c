@@ -14,7 +14,7 @@
 #include "daemon/cli/view_values.h"
 #include "daemon/journal/entry.h"
 #include "daemon/journal/news.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 /* A whole journal over a slow link. */
 enum { LIMIT_MS = 10000 };

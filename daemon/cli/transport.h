@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 #include "daemon/buffer.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct transport {
 	const char *verb;         /* of the command line, for messages */

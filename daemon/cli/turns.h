@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 #include <stdbool.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct member_turn {
 	char name[NAME_BYTES];

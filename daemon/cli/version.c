@@ -6,7 +6,7 @@
 
 #include "daemon/cli/commands.h"
 #include "daemon/version.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 enum exit_code command_version(const struct options *options)
 {

@@ -7,7 +7,7 @@
 #include <cjson/cJSON.h>
 #include <stdbool.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum {
 	/* After which a connection that failed is worth another try. */

@@ -8,7 +8,7 @@
 #include "config/print.h"
 #include "daemon/cli/client.h"
 #include "daemon/cli/view_values.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 static void print_change(const cJSON *role, const char *owner, const char *next)
 {

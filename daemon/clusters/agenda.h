@@ -9,8 +9,8 @@
 #include <stddef.h>
 #include <uv.h>
 
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 /* libuv reads 32 datagrams of a socket in a turn. */
 enum { AGENDA_RINGS_A_TURN = 4 };

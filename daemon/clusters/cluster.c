@@ -21,7 +21,7 @@
 #include "daemon/state/recall.h"
 #include "daemon/state/store.h"
 #include "daemon/version.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 enum {
 	/* After a fault of this program: as a daemon of its own would be started again. */

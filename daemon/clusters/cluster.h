@@ -11,9 +11,9 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "proto/admission.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 #include "proto/member.h"
+#include "proto/wire/admission.h"
 
 struct cluster;
 struct cluster_site;

@@ -19,7 +19,7 @@
 #include "daemon/platform/pages.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/recall.h"
-#include "proto/chain_view.h"
+#include "proto/explain/voters_view.h"
 
 static_assert(offsetof(struct setup, roles) + sizeof(struct setup_role[ROLES_MAX]) ==
                   sizeof(struct setup),

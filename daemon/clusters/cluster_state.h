@@ -10,9 +10,9 @@
 #include "config/address.h"
 #include "daemon/clusters/agenda.h"
 #include "daemon/state/store.h"
-#include "proto/admission.h"
 #include "proto/member.h"
-#include "proto/receipt.h"
+#include "proto/wire/admission.h"
+#include "proto/wire/receipt.h"
 
 struct cluster_site;
 struct port;

@@ -23,7 +23,7 @@
 #include "daemon/platform/self.h"
 #include "daemon/version.h"
 #include "daemon/worker/realtime.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 enum {
 	STDERR = 2,

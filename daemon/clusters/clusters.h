@@ -18,8 +18,8 @@
 #include <stdbool.h>
 
 #include "daemon/log.h"
-#include "proto/auth.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
+#include "proto/wire/auth.h"
 
 struct guard_channel;
 struct shared_memory;

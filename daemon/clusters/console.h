@@ -8,7 +8,7 @@
 #include <uv.h>
 
 #include "daemon/control/control.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct files;
 struct table;

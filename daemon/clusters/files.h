@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum {
 	FILES_NAME_BYTES = 64, /* of a file with its zero; what has a longer name is left out */

@@ -9,7 +9,7 @@
 
 #include "daemon/endpoint.h"
 #include "daemon/platform/datagrams.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum {
 	/* libuv reserves this much for each datagram of a batch; only what arrives is touched. */

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "config/address.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct port;
 struct ports;

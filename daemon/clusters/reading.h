@@ -5,7 +5,7 @@
 #pragma once
 
 #include "config/load.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct reading {
 	struct config config; /* of the file that was read last */

@@ -8,10 +8,10 @@
 #include <uv.h>
 
 #include "daemon/clusters/agenda.h"
-#include "proto/auth.h"
-#include "proto/effect.h"
-#include "proto/heartbeat.h"
-#include "proto/state.h"
+#include "proto/state/effect.h"
+#include "proto/state/state.h"
+#include "proto/wire/auth.h"
+#include "proto/wire/heartbeat.h"
 
 struct cluster;
 struct log;

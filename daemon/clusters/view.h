@@ -6,7 +6,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct cluster;
 

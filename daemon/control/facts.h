@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 
 #include "config/config.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct status_sources;
 

@@ -11,7 +11,7 @@
 #include "daemon/control/names.h"
 #include "daemon/journal/utc.h"
 #include "daemon/platform/platform.h"
-#include "proto/chain_view.h"
+#include "proto/explain/voters_view.h"
 
 enum { USER_BYTES = 64, USER_SHOWN = 12, UTC_MINUTE_BYTES = 16 };
 

@@ -9,9 +9,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/admission.h"
-#include "proto/clock.h"
-#include "proto/setup.h"
+#include "proto/base/clock.h"
+#include "proto/base/setup.h"
+#include "proto/wire/admission.h"
 
 void json_number(cJSON *to, const char *name, uint64_t value);
 /* As text: readers hold numbers in 53 bits (RFC 8259, section 6). */

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 uint8_t names_role(const struct setup *setup, struct control_client *client, const char *name)
 {

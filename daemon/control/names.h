@@ -9,7 +9,7 @@
 
 #include "daemon/buffer.h"
 #include "daemon/control/control.h"
-#include "proto/setup.h"
+#include "proto/base/setup.h"
 
 /* Index in setup.roles; refuses the client otherwise and returns ROLES_MAX. */
 uint8_t names_role(const struct setup *setup, struct control_client *client, const char *name);

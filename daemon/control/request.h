@@ -8,9 +8,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/limits.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
 
 enum {
 	REQUEST_VERB_BYTES = 16,

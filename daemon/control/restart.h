@@ -6,7 +6,7 @@
 
 #include "daemon/control/request.h"
 #include "daemon/control/verdict_text.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct status_sources;
 

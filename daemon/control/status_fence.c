@@ -8,7 +8,7 @@
 
 #include "daemon/control/json.h"
 #include "daemon/control/status_sources.h"
-#include "proto/readiness.h"
+#include "proto/policy/readiness.h"
 
 enum { SENTENCE_BYTES = NAME_BYTES + 64 };
 

@@ -7,7 +7,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct status_sources;
 struct status_verdict;

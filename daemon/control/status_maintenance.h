@@ -6,7 +6,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct role_view;
 struct status_sources;

@@ -16,8 +16,8 @@
 #include "daemon/control/status_sources.h"
 #include "daemon/control/what_if.h"
 #include "daemon/resource/vip/address_lifetime.h"
-#include "proto/readiness.h"
-#include "proto/view.h"
+#include "proto/explain/view.h"
+#include "proto/policy/readiness.h"
 
 enum { SENTENCE_BYTES = 512, SECOND_NS = 1000000000 };
 

@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 
 #include "daemon/control/status_verdict.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct status_sources;
 

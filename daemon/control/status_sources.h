@@ -25,8 +25,8 @@
 #include "daemon/worker/resource_news.h"
 #include "daemon/worker/self_check.h"
 #include "daemon/worker/strays.h"
-#include "proto/admission.h"
 #include "proto/member.h"
+#include "proto/wire/admission.h"
 
 struct status_sources {
 	const struct config *config;

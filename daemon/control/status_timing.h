@@ -7,7 +7,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "proto/margin.h"
-#include "proto/setup.h"
+#include "proto/base/setup.h"
+#include "proto/state/margin.h"
 
 void status_timing(cJSON *json, const struct timing *timing, const struct margin *margin);

@@ -7,7 +7,7 @@
 #include "daemon/buffer.h"
 #include "daemon/control/json.h"
 #include "daemon/control/names.h"
-#include "proto/chain_view.h"
+#include "proto/explain/voters_view.h"
 
 /* What follows the name of the member that it is about, if it is about one. */
 static const struct {

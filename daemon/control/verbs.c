@@ -21,8 +21,8 @@
 #include "daemon/platform/platform.h"
 #include "daemon/version.h"
 #include "daemon/worker/self_check.h"
-#include "proto/event.h"
-#include "proto/view.h"
+#include "proto/explain/view.h"
+#include "proto/state/event.h"
 
 struct verb {
 	const char *name;

@@ -14,8 +14,8 @@
 #include "daemon/control/maintain.h"
 #include "daemon/control/verdict_text.h"
 #include "daemon/control/watchers.h"
-#include "proto/heartbeat.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
+#include "proto/wire/heartbeat.h"
 
 struct config;
 struct event;

@@ -8,9 +8,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/constraint.h"
-#include "proto/heartbeat.h"
-#include "proto/setup.h"
+#include "proto/base/constraint.h"
+#include "proto/base/setup.h"
+#include "proto/wire/heartbeat.h"
 
 /* What was asked, to explain what was answered. */
 struct answer_about {

@@ -11,7 +11,7 @@
 #include <uv.h>
 
 #include "daemon/control/control.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct member;
 struct setup;

@@ -9,7 +9,7 @@
 
 #include "daemon/control/json.h"
 #include "daemon/control/names.h"
-#include "proto/readiness.h"
+#include "proto/policy/readiness.h"
 
 void what_if_reason(const struct setup *setup, const struct forecast_role *role,
                     char out[FORECAST_TEXT_BYTES])

@@ -6,7 +6,7 @@
 
 #include "daemon/control/control.h"
 #include "daemon/control/request.h"
-#include "proto/forecast.h"
+#include "proto/explain/forecast.h"
 
 enum { FORECAST_TEXT_BYTES = 256 };
 

@@ -22,7 +22,7 @@
 #include "config/config.h"
 #include "daemon/fence/commands.h"
 #include "daemon/fence/metadata.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 

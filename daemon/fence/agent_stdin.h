@@ -7,7 +7,7 @@
 
 #include "config/config.h"
 #include "daemon/fence/redact.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct agent_stdin; /* owned by whom made it */
 

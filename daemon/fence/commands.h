@@ -6,7 +6,7 @@
 #pragma once
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct fence_commands {
 	struct command off, status;

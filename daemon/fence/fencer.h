@@ -11,8 +11,8 @@
 
 #include "config/config.h"
 #include "daemon/fence/levels.h"
-#include "proto/effect.h"
-#include "proto/event.h"
+#include "proto/state/effect.h"
+#include "proto/state/event.h"
 
 struct log;
 

@@ -9,7 +9,7 @@
 
 #include "daemon/guard/shared_memory.h"
 #include "daemon/platform/guard_host.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* The loop of a worker that works turns with every heartbeat, at the least once a second. Longer
  * than a host is likely to stall, for its death costs more than waiting: by then the guard has long

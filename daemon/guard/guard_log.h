@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "proto/note.h"
+#include "proto/explain/note.h"
 
 void guard_say(enum note_level level, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));

@@ -2,9 +2,9 @@
 /*
  * The memory that outlives the worker: a mapped file in the run directory, shared by the worker,
  * who writes it, and the guard, who enforces what it says. It holds what the member keeps
- * (proto/state.h) and the ledger: what of which role is up on this host, and until when each role's
- * lease runs. Knows no loop; nothing here blocks after shared_memory_open, and nothing allocates
- * after it.
+ * (proto/state/state.h) and the ledger: what of which role is up on this host, and until when each
+ * role's lease runs. Knows no loop; nothing here blocks after shared_memory_open, and nothing
+ * allocates after it.
  *
  * The kept part stands twice, each with a generation and a checksum; the older of the two is
  * overwritten, so a worker that dies in the middle of a write leaves the other whole. The whole is
@@ -21,8 +21,8 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
-#include "proto/error.h"
-#include "proto/state.h"
+#include "proto/base/error.h"
+#include "proto/state/state.h"
 
 enum {
 	/* A resource has at most its address, or itself, its process and one command. */

@@ -8,8 +8,8 @@
 #include <stddef.h>
 
 #include "daemon/http/tag.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 enum {
 	HTTP_BODY_BYTES = 64 * 1024, /* of an answer with its zero; a longer one is refused */

@@ -9,7 +9,7 @@
 #include <curl/curl.h>
 #include <time.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct libcurl {
 	CURL *(*init)(void);

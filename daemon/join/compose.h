@@ -9,8 +9,8 @@
 
 #include "daemon/buffer.h"
 #include "daemon/join/inviter.h"
-#include "proto/error.h"
-#include "proto/join.h"
+#include "proto/base/error.h"
+#include "proto/wire/join.h"
 
 struct first_file {
 	const char *cluster, *timing;

@@ -10,8 +10,8 @@
 #include <uv.h>
 
 #include "config/address.h"
-#include "proto/error.h"
-#include "proto/join.h"
+#include "proto/base/error.h"
+#include "proto/wire/join.h"
 
 struct guest_hooks {
 	void *context; /* borrowed until the end */

@@ -12,9 +12,9 @@
 #include <uv.h>
 
 #include "config/address.h"
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/join.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/wire/join.h"
 
 enum {
 	/* Connections of strangers; the oldest makes room for the next one. */

@@ -11,7 +11,7 @@
 #include <uv.h>
 
 #include "config/address.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct link;
 

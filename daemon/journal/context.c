@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "daemon/platform/platform.h"
-#include "proto/quorum.h"
+#include "proto/base/quorum.h"
 
 enum { NS_PER_MS = 1000000 };
 

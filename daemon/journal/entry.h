@@ -10,8 +10,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/limits.h"
-#include "proto/note.h"
+#include "proto/base/limits.h"
+#include "proto/explain/note.h"
 
 enum {
 	/* Raised when a reader of this version would misunderstand a line. What is only added to

@@ -13,7 +13,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
 #include "daemon/version.h"
-#include "proto/note_word.h"
+#include "proto/explain/note_word.h"
 
 /* --- decisions */
 

@@ -12,7 +12,7 @@
 
 #include "daemon/journal/entry.h"
 #include "daemon/log.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum {
 	/* Of each of the two files. A takeover takes about 3 KiB: months of a quiet cluster, and a

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 
 #include "daemon/journal/entry.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* In the state directory; the older one has ".old" behind its name. */
 extern const char JOURNAL_FILE[];

@@ -8,7 +8,7 @@
 
 #include "daemon/match/matcher.h"
 #include "daemon/match/matcher_state.h"
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 static const struct span REPEAT = {1000000000LL};
 static const struct span STALE = {10 * 1000000000LL};

@@ -15,9 +15,9 @@
 #include "config/match.h"
 #include "daemon/platform/platform.h"
 #include "daemon/version.h"
-#include "proto/match.h"
-#include "proto/version.h"
-#include "proto/wire.h"
+#include "proto/explain/version.h"
+#include "proto/wire/match.h"
+#include "proto/wire/wire.h"
 
 enum {
 	STRIKES = 3,

@@ -12,9 +12,9 @@
 #include "config/config.h"
 #include "daemon/host_role.h"
 #include "daemon/log.h"
-#include "proto/heartbeat.h"
+#include "proto/explain/version.h"
 #include "proto/member.h"
-#include "proto/version.h"
+#include "proto/wire/heartbeat.h"
 
 enum { HOSTS_SENTENCE_BYTES = 192 };
 

@@ -12,10 +12,10 @@
 #include "daemon/log.h"
 #include "daemon/match/look.h"
 #include "daemon/platform/platform.h"
-#include "proto/admission.h"
-#include "proto/heartbeat.h"
-#include "proto/match.h"
 #include "proto/member.h"
+#include "proto/wire/admission.h"
+#include "proto/wire/heartbeat.h"
+#include "proto/wire/match.h"
 
 /* What can be wrong with a match, each with the nodes that it is true of. */
 enum match_trouble { TROUBLE_ODD, TROUBLE_MISSING, TROUBLE_UNREADABLE, TROUBLE_ENDS };

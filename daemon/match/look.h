@@ -9,8 +9,8 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/error.h"
-#include "proto/match_report.h"
+#include "proto/base/error.h"
+#include "proto/wire/match_report.h"
 
 enum {
 	CONTENT_BYTES = 32,

@@ -9,8 +9,8 @@
 
 #include "config/config.h"
 #include "daemon/match/look.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 struct looker;
 

@@ -3,7 +3,8 @@
  * Compares what should be the same on all nodes of a role ([match NAME] of the configuration):
  * looks at what this host has, sends digests of it in the space that is left on pages, and keeps
  * those of the others. Where nodes do not agree, the log and the status say so, and this host does
- * not own the role if the configuration asks for that. Which node is wrong, proto/match.h decides.
+ * not own the role if the configuration asks for that. Which node is wrong, proto/wire/match.h
+ * decides.
  */
 #pragma once
 
@@ -11,7 +12,7 @@
 #include <stdint.h>
 
 #include "daemon/match/item.h"
-#include "proto/heartbeat.h"
+#include "proto/wire/heartbeat.h"
 
 struct matcher;
 

@@ -11,7 +11,7 @@
 
 #include "config/config.h"
 #include "daemon/platform/host_log.h"
-#include "proto/note.h"
+#include "proto/explain/note.h"
 
 enum { NOTICE_BYTES = 1024, NOTICE_WORDS_MAX = 16 };
 

@@ -12,8 +12,8 @@
 #include "config/config.h"
 #include "daemon/log.h"
 #include "daemon/notify/notice.h"
-#include "proto/error.h"
-#include "proto/note.h"
+#include "proto/base/error.h"
+#include "proto/explain/note.h"
 
 struct notifier_backlog {
 	unsigned count; /* that wait */

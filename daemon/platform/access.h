@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <uv.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct access;
 

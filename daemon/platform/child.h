@@ -13,7 +13,7 @@
 
 #include "config/config.h"
 #include "daemon/platform/platform.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum {
 	CHILD_GROUP_BYTES = 256,

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /*
  * Binds `udp`, which is initialized and has no socket yet, to address and port. Not inherited by

@@ -15,8 +15,8 @@
 
 #include "config/config.h"
 #include "daemon/platform/network.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 enum {
 	GATE_SLOTS = 64,

@@ -12,8 +12,8 @@
 #include <uv.h>
 
 #include "daemon/platform/child.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 struct guard_host;
 

@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "proto/note.h"
+#include "proto/explain/note.h"
 
 /*
  * Administrators filter by these numbers, so none is ever used for something else: 1 to

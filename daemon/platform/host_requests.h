@@ -7,7 +7,7 @@
 
 #include <uv.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum host_request {
 	HOST_STOP = 1 << 0,      /* end in order */

@@ -8,7 +8,7 @@
 
 #include <uv.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct latency;
 

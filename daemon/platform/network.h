@@ -12,7 +12,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /*
  * Where an address belongs. What tells an interface from others is its index: names are given anew,

@@ -12,8 +12,8 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 /* The lease clock: monotonic, counts suspend, cannot fail, does not block. */
 struct instant platform_now(void);

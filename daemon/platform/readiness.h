@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum {
 	READINESS_BYTES = 4096, /* of a message; a longer one is cut */

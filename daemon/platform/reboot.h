@@ -6,8 +6,8 @@
  */
 #pragma once
 
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 /*
  * Writes `text` into the file `path` (made if missing, its old content replaced, no link followed)

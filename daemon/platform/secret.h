@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /*
  * The only line of the file, without its end, with a zero behind it; `size` has room for both.

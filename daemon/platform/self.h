@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Has standard input, output and error lead nowhere where they were closed when this process began.
  * To be called before anything else opens a file: that file could become the standard output, and

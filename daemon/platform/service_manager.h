@@ -12,8 +12,8 @@
 #include <stddef.h>
 
 #include "daemon/platform/service_mark.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 enum { SERVICE_TEXT_BYTES = 200, SERVICE_ID_BYTES = 256 };
 

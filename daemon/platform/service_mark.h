@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 #include "daemon/platform/child.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 /* All zero: it has no stop commands, or was not seen up. */
 struct service_mark {

@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { SERVICES_WAIT_S = 5, SERVICE_NAME_BYTES = 256, SERVICE_REMEDY_BYTES = 320 };
 

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /*
  * Maps the first `size` bytes of the file, which is made if it is missing, and which only this user

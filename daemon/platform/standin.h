@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "daemon/platform/platform.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /*
  * The administrator asks on behalf of the daemon: from now on this process is the daemon's user

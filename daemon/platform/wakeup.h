@@ -8,8 +8,8 @@
 
 #include <uv.h>
 
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 struct wakeup;
 

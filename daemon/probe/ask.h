@@ -7,7 +7,7 @@
 #pragma once
 
 #include "config/probe.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* CODE_OK: the answer is as it should be. Else the sentence says what it is, or why there is none.
  */

@@ -10,10 +10,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/effect.h"
-#include "proto/event.h"
-#include "proto/packer.h"
-#include "proto/wire.h"
+#include "proto/record/packer.h"
+#include "proto/state/effect.h"
+#include "proto/state/event.h"
+#include "proto/wire/wire.h"
 
 enum entry_kind {
 	ENTRY_IMAGE,   /* the member as it is then; forgets what came before */

@@ -4,7 +4,7 @@
  */
 #include "daemon/recorder/entry.h"
 
-#include "proto/note_word.h"
+#include "proto/explain/note_word.h"
 
 /* FNV-1a, one byte of it. */
 static uint64_t mix(uint64_t digest, uint64_t value)

@@ -9,7 +9,7 @@
 
 #include "config/plain.h"
 #include "daemon/recorder/chunk.h"
-#include "proto/image.h"
+#include "proto/record/image.h"
 
 /* What a time daemon slews between two images is less. */
 enum { CLOCK_SET_NS = 1000000000 };

@@ -19,7 +19,7 @@
 #include "daemon/recorder/chunk.h"
 #include "daemon/recorder/entry.h"
 #include "daemon/version.h"
-#include "proto/image.h"
+#include "proto/record/image.h"
 
 enum {
 	/* Sooner, if there is more than this. */

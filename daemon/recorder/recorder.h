@@ -13,9 +13,9 @@
 #include <uv.h>
 
 #include "daemon/log.h"
-#include "proto/effect.h"
-#include "proto/event.h"
 #include "proto/member.h"
+#include "proto/state/effect.h"
+#include "proto/state/event.h"
 
 /* Their names in the state directory: what is recorded now, and what was before it. */
 #define RECORDING     "recording"

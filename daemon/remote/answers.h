@@ -9,9 +9,9 @@
 #include <uv.h>
 
 #include "daemon/remote/documents.h"
-#include "proto/error.h"
-#include "proto/limits.h"
-#include "proto/question.h"
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
+#include "proto/wire/query.h"
 
 struct timer;
 

@@ -9,8 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/clock.h"
-#include "proto/question.h"
+#include "proto/base/clock.h"
+#include "proto/wire/query.h"
 
 struct document {
 	char *bytes;      /* owned, of cJSON; may be NULL */

@@ -10,10 +10,10 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/limits.h"
-#include "proto/question.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
+#include "proto/wire/query.h"
 
 struct timer;
 

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "daemon/platform/platform.h"
-#include "proto/credit.h"
+#include "proto/base/rate_limit.h"
 
 enum {
 	/* Of one member. More than the pieces that a member sends, see answers.c. */

@@ -14,8 +14,8 @@
 #include "config/config.h"
 #include "daemon/remote/answers.h"
 #include "daemon/remote/fetches.h"
-#include "proto/admission.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
+#include "proto/wire/admission.h"
 
 /* What has to be known of a member to ask it. */
 struct remote_peer {

@@ -7,7 +7,7 @@
 
 #include "config/config.h"
 #include "daemon/platform/platform.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Names the common account of this host where commands run and no `user` is set. Without
  * the right to run programs as other users all stays as it is: then they run as this process. So

@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "daemon/resource/group_slot.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 enum { GROUP_ACTS_MAX = GROUP_SLOTS_MAX * 4 + 4, GROUP_NO_SLOT = GROUP_SLOTS_MAX };
 

@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 enum { GROUP_SLOTS_MAX = CONFIG_ROLE_RESOURCES_MAX };
 

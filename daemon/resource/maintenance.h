@@ -10,8 +10,8 @@
 
 #include "config/limits.h"
 #include "daemon/platform/platform.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 enum { MAINTENANCE_NOTE_BYTES = 128, MAINTENANCE_MAX_MS = 24 * 3600 * 1000 };
 enum { MAINTENANCE_SUBJECT_BYTES = 2 * NAME_BYTES + 8 };

@@ -76,7 +76,6 @@ resource_program_sources = files(
   'service/standby.c',
 )
 resource_check_sources = files(
-  'foresee.c',
   'check/check.c',
   'check/dependencies.c',
   'check/mounts.c',
@@ -88,6 +87,7 @@ resource_check_sources = files(
   'check/twice.c',
   'check/words.c',
   'dns/check.c',
+  'foresee.c',
   'ocf/check.c',
   'script/check.c',
   'service/check.c',

@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 enum {
 	LINES_LENGTH_MAX = 512, /* longer lines end in "..." */

@@ -16,7 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 enum {
 	REPAIRS_MINUTE_S = 60,

@@ -22,8 +22,8 @@
 #include "daemon/resource/repairs.h"
 #include "daemon/resource/stop_time.h"
 #include "daemon/resource/vip/address_conflict.h"
-#include "proto/error.h"
-#include "proto/heartbeat.h"
+#include "proto/base/error.h"
+#include "proto/wire/heartbeat.h"
 
 enum { DETAIL_BYTES = 160 };
 

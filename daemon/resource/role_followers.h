@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A restart in place across `with`: the roles that follow another one on this node are dependents
- * of all its resources. The order of their starts and releases is the member's (proto/placement.c).
+ * of all its resources. The order of their starts and releases is the member's
+ * (proto/policy/placement.c).
  */
 #pragma once
 

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Replaces a file as a whole. Does not wait for a disk: run directories do not outlive the boot. */
 enum code run_file_replace(const char *run_dir, const char *name, const char *bytes, size_t length,

@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "daemon/resource/record_text.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { LEFTOVER_NAME_BYTES = NAME_BYTES + 24 };
 

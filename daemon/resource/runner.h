@@ -21,9 +21,9 @@
 #include "daemon/resource/stop_time.h"
 #include "daemon/resource/vip/address_conflict.h"
 #include "daemon/resource/vip/address_lifetime.h"
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/heartbeat.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/wire/heartbeat.h"
 
 struct action_times;
 struct shared_memory;

@@ -9,8 +9,8 @@
 
 #include "daemon/platform/gate.h"
 #include "daemon/platform/network.h"
-#include "proto/clock.h"
-#include "proto/heartbeat.h"
+#include "proto/base/clock.h"
+#include "proto/wire/heartbeat.h"
 
 enum resource_change_kind {
 	CHANGE_UP,

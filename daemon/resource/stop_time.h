@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 #include "config/config.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct stop_time {
 	bool is_known; /* false: it was not measured, or another command is the stop now */

@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 struct timer;
 

@@ -17,7 +17,7 @@
 
 #include <stdbool.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 /* One role. All zero: nothing of it is here. */
 struct escalation {

@@ -14,7 +14,7 @@
 #include "daemon/leases.h"
 #include "daemon/self_fencing/escalation.h"
 #include "daemon/self_fencing/reboot_reason.h"
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 struct log;
 struct member;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Which of the roles with `release = gate` have a packet gate on this host. Knows no leases; what
- * follows from it is proto/gated.c.
+ * follows from it is proto/lease/gated.c.
  */
 #pragma once
 

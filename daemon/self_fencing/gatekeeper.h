@@ -24,8 +24,8 @@
 #include "daemon/leases.h"
 #include "daemon/log.h"
 #include "daemon/platform/network.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 struct gate;
 struct gate_processes;

@@ -9,8 +9,8 @@
 #include <stdint.h>
 
 #include "daemon/file.h"
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 enum { LASTWORDS_TEXT_BYTES = 512 };
 

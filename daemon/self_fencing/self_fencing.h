@@ -15,8 +15,8 @@
 #include "daemon/self_fencing/gated_roles.h"
 #include "daemon/self_fencing/gatekeeper.h"
 #include "daemon/self_fencing/watchdog.h"
-#include "proto/error.h"
-#include "proto/state.h"
+#include "proto/base/error.h"
+#include "proto/state/state.h"
 
 struct log;
 

@@ -16,7 +16,7 @@
 #include "config/config.h"
 #include "daemon/platform/watchdog.h"
 #include "daemon/self_fencing/watchdog_rules.h"
-#include "proto/note.h" /* enum note_level */
+#include "proto/explain/note.h" /* enum note_level */
 
 /* Gets each line for people, without a newline. */
 struct watchdog_feeder_hooks {

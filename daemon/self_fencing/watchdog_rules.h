@@ -31,8 +31,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/clock.h"
-#include "proto/limits.h"
+#include "proto/base/clock.h"
+#include "proto/base/limits.h"
 
 enum watchdog_act {
 	WATCHDOG_NOTHING,

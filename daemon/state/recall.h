@@ -7,8 +7,8 @@
 #include <stdbool.h>
 
 #include "daemon/state/state_file.h"
-#include "proto/error.h"
-#include "proto/state.h"
+#include "proto/base/error.h"
+#include "proto/state/state.h"
 
 struct log;
 

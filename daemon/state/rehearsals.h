@@ -10,8 +10,8 @@
 #include <uv.h>
 
 #include "daemon/file.h"
-#include "proto/clock.h"
-#include "proto/setup.h"
+#include "proto/base/clock.h"
+#include "proto/base/setup.h"
 
 struct log;
 

@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* For as long as this process lives. CODE_EXISTS: another one has it. */
 enum code roll_lock_take(const char *state_dir, struct error *error);

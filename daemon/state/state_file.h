@@ -24,8 +24,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/error.h"
-#include "proto/state.h"
+#include "proto/base/error.h"
+#include "proto/state/state.h"
 
 enum {
 	/* A program that knows no generations reads the state of a cluster that has had none, and

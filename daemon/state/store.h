@@ -12,9 +12,9 @@
 #include <uv.h>
 
 #include "daemon/state/state_file.h"
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/state.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/state/state.h"
 
 enum store_origin {
 	STORE_FOUND,    /* *durable is what was written last */

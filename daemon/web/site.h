@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 #include <microhttpd.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct site;
 

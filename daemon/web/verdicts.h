@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 
 #include "daemon/buffer.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 /* 200: the cluster is healthy, perhaps degraded; 503. `status` NULL: the daemon does not answer,
  * here and below. */

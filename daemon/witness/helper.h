@@ -11,7 +11,7 @@
 
 #include "config/config.h"
 #include "daemon/witness/message.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct helper;
 

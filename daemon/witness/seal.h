@@ -10,9 +10,9 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/auth.h"
-#include "proto/error.h"
-#include "proto/witness_votes.h"
+#include "proto/base/error.h"
+#include "proto/record/witness_votes.h"
+#include "proto/wire/auth.h"
 
 enum { SEALED_BYTES = WITNESS_VOTES_BYTES + 256 };
 

@@ -6,9 +6,9 @@
 #pragma once
 
 #include "config/config.h"
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/witness_votes.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/record/witness_votes.h"
 
 struct store_message;
 

@@ -10,9 +10,9 @@
 
 #include "config/config.h"
 #include "daemon/log.h"
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/witness_votes.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/record/witness_votes.h"
 
 struct passive_witness;
 

@@ -16,7 +16,7 @@
 
 #include "config/config.h"
 #include "daemon/log.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 #include "proto/member.h"
 
 enum { ADDRESS_USE_TEXT_BYTES = 128 };

@@ -10,8 +10,8 @@
 #include <stdbool.h>
 #include <uv.h>
 
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 struct guard_channel;
 struct log;

@@ -12,7 +12,7 @@
 
 #include "config/config.h"
 #include "daemon/leases.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct latency;
 struct log;
@@ -24,10 +24,10 @@ struct realtime {
 	struct log *log; /* borrowed until closed */
 	struct error memory, processor, choice;
 	bool has_short_lease;
-	bool is_owner;           /* as of the last step */
-	struct latency *latency; /* owned; NULL: it owns nothing, or has no short lease */
-	struct error slow;       /* what that lacked, and was logged */
-	uv_loop_t *loop;         /* borrowed until closed */
+	bool is_owner;                  /* as of the last step */
+	struct latency *latency;        /* owned; NULL: it owns nothing, or has no short lease */
+	struct error slow;              /* what that lacked, and was logged */
+	uv_loop_t *loop;                /* borrowed until closed */
 	struct host_requests *requests; /* owned */
 	uv_timer_t again;
 };

@@ -10,9 +10,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/clock.h"
-#include "proto/effect.h"
-#include "proto/limits.h"
+#include "proto/base/clock.h"
+#include "proto/base/limits.h"
+#include "proto/state/effect.h"
 
 struct log;
 struct member;

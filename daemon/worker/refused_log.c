@@ -20,7 +20,8 @@ static const struct advice {
     [REFUSAL_JUNK] = {1, "not a datagram of this protocol"},
     [REFUSAL_VERSION] = {1, "another major version: upgrade the older member"},
     [REFUSAL_WRONG_CLUSTER] = {1, "the name in [cluster] differs"},
-    /* A member that has just started may try one or two that this one does not take: pairing.c. */
+    /* A member that has just started may try one or two that this one does not take:
+     * session_keys.c. */
     [REFUSAL_BAD_TAG] = {5, "sent with a different configuration: compare the keys in both files"},
     [REFUSAL_UNKNOWN_KEY] = {1, "the sender is not in this configuration"},
     [REFUSAL_SOURCE] = {1, "the source address is not one of the member's: compare `address`"},

@@ -8,9 +8,9 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "proto/admission.h"
-#include "proto/error.h"
-#include "proto/setup.h"
+#include "proto/base/error.h"
+#include "proto/base/setup.h"
+#include "proto/wire/admission.h"
 
 struct log;
 

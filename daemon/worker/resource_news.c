@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/setup.h"
-#include "proto/wire.h"
+#include "proto/base/setup.h"
+#include "proto/wire/wire.h"
 
 enum {
 	LOOKS = 16, /* at resources for one page: to look costs time as well */

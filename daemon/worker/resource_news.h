@@ -14,7 +14,7 @@
 #include "config/config.h"
 #include "daemon/leases.h"
 #include "daemon/resource/runner.h"
-#include "proto/heartbeat.h"
+#include "proto/wire/heartbeat.h"
 
 /* What this member last said of one. */
 struct resource_said {

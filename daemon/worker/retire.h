@@ -3,7 +3,7 @@
  * The roles that an earlier incarnation of this daemon owns and that the configuration does not let
  * this member own any more. What they are made of stands in the configuration of that incarnation,
  * which is kept in the run directory for it. Knows no votes; how such a role is given up is in
- * proto/retire.c.
+ * proto/policy/retire.c.
  */
 #pragma once
 
@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/state.h"
+#include "proto/state/state.h"
 
 struct log;
 struct member;

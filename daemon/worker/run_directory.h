@@ -12,7 +12,7 @@
 #include <uv.h>
 
 #include "daemon/file.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { RUN_DIRECTORY_FILES = 2 };
 

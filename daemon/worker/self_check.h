@@ -12,7 +12,7 @@
 
 #include "config/config.h"
 #include "daemon/log.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* In the environment of `check`: it writes nothing to the store of a witness, which may keep every
  * write for ever, or charge for it. */

@@ -11,7 +11,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/resource/runner.h"
 #include "daemon/worker/standby.h"
-#include "proto/event.h"
+#include "proto/state/event.h"
 
 enum {
 	/* `none`, or what may still run, is said this often before the socket closes, so that a

@@ -11,8 +11,8 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 struct config;
 struct event;

@@ -21,7 +21,7 @@
 #include "daemon/host_role.h"
 #include "daemon/resource/runner.h"
 #include "daemon/worker/strays.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 #include "proto/member.h"
 
 struct standby;

@@ -18,9 +18,9 @@
 #include "daemon/leases.h"
 #include "daemon/log.h"
 #include "daemon/platform/network.h"
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/resource_report.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/wire/resource_report.h"
 
 static_assert(ROLES_MAX <= 64, "a set of roles fits 64 bits");
 

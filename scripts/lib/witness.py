@@ -15,7 +15,7 @@ from shares import Directory, Share, SlowDirectory
 
 RUNS = 5
 PROCESSOR_PERCENT = 5
-#: TIMES_PER_LEASE of proto/passive.c
+#: TIMES_PER_LEASE of proto/witness/passive.c
 POLLS_PER_LEASE = 3
 ROUND_TRIPS = 3
 #: Until every process that may read the store hangs there.

@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-#include "proto/state.h"
+#include "proto/state/state.h"
 
 struct durable durable_sample(uint32_t incarnation);
 /* The same, of a member whose voters were forced and have changed since. */

@@ -12,7 +12,7 @@
 
 #include "config/config.h"
 #include "daemon/platform/gate.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 #include "tests/daemon/gateframe.h"
 
 enum { GATELAB_SLOT = 5, GATELAB_WAYS = 2 };

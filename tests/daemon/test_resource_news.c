@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/setup.h"
-#include "proto/wire.h"
+#include "proto/base/setup.h"
+#include "proto/wire/wire.h"
 #include "tests/proto/pages.h"
 #include "tests/suite.h"
 

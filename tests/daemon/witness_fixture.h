@@ -7,8 +7,8 @@
 
 #include "config/config.h"
 #include "daemon/witness/vote_store.h"
-#include "proto/auth.h"
-#include "proto/witness_votes.h"
+#include "proto/record/witness_votes.h"
+#include "proto/wire/auth.h"
 
 enum { ALPHA, BETA, SHARE, WITNESS_MEMBERS };
 

@@ -9,9 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/admission.h"
-#include "proto/bytes.h"
-#include "proto/wire.h"
+#include "proto/base/bytes.h"
+#include "proto/wire/admission.h"
+#include "proto/wire/wire.h"
 #include "tests/proto/sealed.h"
 
 int LLVMFuzzerInitialize(int *argc, char ***argv);

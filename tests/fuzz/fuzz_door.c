@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/admission.h"
-#include "proto/bytes.h"
-#include "proto/wire.h"
+#include "proto/base/bytes.h"
+#include "proto/wire/admission.h"
+#include "proto/wire/wire.h"
 #include "tests/fuzz/game.h"
 #include "tests/proto/sealed.h"
 

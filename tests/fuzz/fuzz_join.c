@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/join.h"
+#include "proto/wire/join.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/question.h"
+#include "proto/wire/query.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

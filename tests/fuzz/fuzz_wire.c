@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/bytes.h"
-#include "proto/wire.h"
+#include "proto/base/bytes.h"
+#include "proto/wire/wire.h"
 #include "tests/proto/pages.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -7,8 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto/member_check.h"
-#include "proto/wire.h"
+#include "proto/lease/member_check.h"
+#include "proto/wire/wire.h"
 #include "tests/fuzz/game.h"
 
 static uint64_t pages;

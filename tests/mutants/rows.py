@@ -14,13 +14,9 @@ class Stale(Exception):
 
 
 def source_of(root: pathlib.Path, name: str) -> pathlib.Path:
-    """The file of this layer and name, in whatever directory of the layer but those of Windows: its
-    sources are not part of the build that tells."""
-    layer, _, last = name.partition("/")
-    found = [path for path in (root / layer).rglob(last) if "windows" not in path.parts]
-    if len(found) != 1:
-        raise Stale(f"there are {len(found)} files {name}, not one")
-    return found[0]
+    if not (root / name).is_file():
+        raise Stale(f"{name} does not exist")
+    return root / name
 
 
 def mutated(root: pathlib.Path, mutant: Mutant) -> str:

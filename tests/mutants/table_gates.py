@@ -5,42 +5,42 @@ from mutant import Mutant
 
 GATES = [
     Mutant(
-        "gated-without-a-gate", "proto/gated.c",
+        "gated-without-a-gate", "proto/lease/gated.c",
         "(m->gates >> r & 1) != 0 && ", "",
         "a claim is gated only where the gate stands",
         killers=("sim/gates",)),
     Mutant(
-        "gated-votes-always-count", "proto/lease.c",
+        "gated-votes-always-count", "proto/lease/lease.c",
         " || (is_gated && !gated_is_silenced(m, r))", "",
         "a vote for a gated claim counts only behind a gate",
         killers=("proto/gated",)),
     Mutant(
-        "gated-lease-stays", "proto/gated.c",
+        "gated-lease-stays", "proto/lease/gated.c",
         "instant_minus(silent_by, claim->release_limit)", "silent_by",
         "a lease that loses its gate ends a release earlier",
         killers=("sim/gates",)),
     Mutant(
-        "gated-is-not-kept", "proto/snapshot.c",
+        "gated-is-not-kept", "proto/lease/snapshot.c",
         "gated_resume(m, r, kept->is_gated);", "gated_resume(m, r, false);",
         "the next process knows that the lease rests on the gate",
         killers=("proto/gated",)),
     Mutant(
-        "gated-with-what-was-dropped", "proto/gated.c",
+        "gated-with-what-was-dropped", "proto/lease/gated.c",
         "identities_cover(&file->identities, &claim->covers)", "1",
         "what an earlier file had is not behind the gate",
         killers=("proto/gated",)),
     Mutant(
-        "brief-is-always-gated", "proto/listed.c",
+        "brief-is-always-gated", "proto/state/listed.c",
         "report->gated == m->setup->roles[role].is_gated &&", "",
         "an owner without a gate sends no brief report, which would say that it has one",
         killers=("sim/gates",)),
     Mutant(
-        "gated-without-slew", "proto/slew.c",
+        "gated-without-slew", "proto/lease/slew.c",
         "end.ns - left / WORST", "end.ns",
         "the gate closes in time although a slew begins while the worker hangs",
         killers=("sim/gates",)),
     Mutant(
-        "gated-during-a-reload", "proto/declared.c",
+        "gated-during-a-reload", "proto/lease/declared.c",
         " || role->claim.is_gated", "",
         "a reload waits for a lease that needs no gate",
         killers=("proto/gated",)),

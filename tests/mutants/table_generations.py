@@ -9,264 +9,274 @@ FOLLOW, FORCED = ("proto/follow",), ("proto/forced",)
 GENERATIONS = [
     # --- the chain
     Mutant(
-        "votes-of-any-generation", "proto/generation.c",
+        "votes-of-any-generation", "proto/base/generation.c",
         "if (generation_is_first(succession->id))\n\t\treturn voters_digest",
         "if (succession != NULL)\n\t\treturn voters_digest",
         "a vote counts only in the generation that it names", killers=SETTLE),
     Mutant(
-        "entering-frees-votes", "proto/chain.c", "\tepochs_doubt(m);\n",
+        "entering-frees-votes", "proto/voters/membership.c", "\tepochs_doubt(m);\n",
         "\tepochs_doubt(m);\n\tfor (uint8_t r = 0; r < m->role_count; r++)\n"
         "\t\tm->roles[r].voter.holder = 0;\n",
         "a promise binds in the next generation, too", killers=SETTLE),
     Mutant(
-        "several-voters-at-once", "proto/successor.c",
+        "several-voters-at-once", "proto/voters/paxos.c",
         "\t\tchain_enter(step, id, &m->chain.stored.forcing, &voters);",
         "\t\tchain_enter(step, id, &m->chain.stored.forcing,\n"
         "\t\t            (voters = setup_voters(m->setup), &voters));",
         "a successor differs by one voter", killers=("sim:successors",)),
     Mutant(
-        "seeker-goes-on", "proto/chain.c",
+        "seeker-goes-on", "proto/voters/membership.c",
         "\tgive_way(step, is_forced && chain->stored.is_unsettled);\n", "",
         "a seeker withdraws when it enters a generation", killers=SETTLE),
     Mutant(
-        "seeker-backs-off", "proto/election.c", "claim->candidacy_after = step->now; /*", "/*",
+        "seeker-backs-off", "proto/policy/election.c", "claim->candidacy_after = step->now; /*",
+        "/*",
         "and asks again at once", killers=SETTLE),
     Mutant(
-        "seeker-stays-passed-over", "proto/contest.c", "if (is_passed_over_by(step, r, p))",
+        "seeker-stays-passed-over", "proto/policy/split_vote.c",
+        "if (is_passed_over_by(step, r, p))",
         "if (is_passed_over_by(step, r, p) && false)",
         "a voter that settles does not delay a takeover", killers=SETTLE),
     Mutant(
-        "owner-gives-up", "proto/chain.c",
+        "owner-gives-up", "proto/voters/membership.c",
         "\tgive_way(step, is_forced && chain->stored.is_unsettled);",
         "\tgive_way(step, true);", "an owner stays when the voters change", killers=SETTLE),
     Mutant(
-        "generation-not-followed", "proto/follow.c", "(members & (members - 1)) != 0 ||", "",
+        "generation-not-followed", "proto/voters/catch_up.c", "(members & (members - 1)) != 0 ||",
+        "",
         "a member that was away enters the generation of the others", killers=FOLLOW),
     # --- the choice
     Mutant(
-        "half-decides", "proto/successor.c",
+        "half-decides", "proto/voters/paxos.c",
         "leading(voices, &change) >= quorum_of(m->voters.count)",
         "leading(voices, &change) >= (m->voters.count + 1) / 2",
         "half of the voters decide nothing", killers=SUCCESSOR),
     Mutant(
-        "half-proposes", "proto/successor.c", "return count >= quorum_of(m->voters.count);",
+        "half-proposes", "proto/voters/paxos.c", "return count >= quorum_of(m->voters.count);",
         "return count >= (m->voters.count + 1) / 2;",
         "a ballot needs a majority that takes part", killers=SUCCESSOR),
     Mutant(
-        "ballots-add-up", "proto/successor.c", "voices->of[j].accepted == one->accepted &&", "",
+        "ballots-add-up", "proto/voters/paxos.c", "voices->of[j].accepted == one->accepted &&", "",
         "only accepts of one ballot decide", killers=SUCCESSOR),
     Mutant(
-        "no-first-phase", "proto/successor.c",
+        "no-first-phase", "proto/voters/paxos.c",
         "if (voice->promised != m->chain.stance.ballot)", "if (false)",
         "a proposer first has its ballot promised", killers=SUCCESSOR),
     Mutant(
-        "no-adoption", "proto/successor.c", "may_be_decided ? last->change : ", "",
+        "no-adoption", "proto/voters/paxos.c", "may_be_decided ? last->change : ", "",
         "what may be decided is proposed again", killers=SUCCESSOR),
     Mutant(
-        "earlier-adopted", "proto/successor.c", "voice->accepted > last->accepted",
+        "earlier-adopted", "proto/voters/paxos.c", "voice->accepted > last->accepted",
         "voice->accepted != 0", "it is the change of the highest ballot", killers=SUCCESSOR),
     Mutant(
-        "late-accept", "proto/successor.c", " || asks->ballot < promised", "",
+        "late-accept", "proto/voters/paxos.c", " || asks->ballot < promised", "",
         "no ballot below the promised one is accepted", killers=SUCCESSOR),
     Mutant(
-        "ballots-forgotten", "proto/chain.c", "\tif (m->voters.count == 0)\n",
+        "ballots-forgotten", "proto/voters/membership.c", "\tif (m->voters.count == 0)\n",
         "\tm->chain.stored.promised = m->chain.stored.accepted = 0;\n"
         "\tm->chain.stored.change = (struct change){0};\n\tm->chain.next = m->chain.stored;\n"
         "\tif (m->voters.count == 0)\n",
         "what was promised and accepted survives a reboot", killers=SUCCESSOR),
     Mutant(
-        "ballots-said-early", "proto/chain.c", ".succession = m->chain.stored,",
+        "ballots-said-early", "proto/voters/membership.c", ".succession = m->chain.stored,",
         ".succession = m->chain.next,", "it is on disk before it is said", killers=SUCCESSOR),
     Mutant(
-        "change-is-no-quorum", "proto/peers.c", "chain_is_reached(m, p, step->now)",
+        "change-is-no-quorum", "proto/state/peers.c", "chain_is_reached(m, p, step->now)",
         "peer_counts(m, p, step->now)", "a change raises no alarm",
         killers=("scenario/voters-change",)),
     Mutant(
-        "abstainer-added", "proto/wish.c", "chain_count(m, able, &voters)",
+        "abstainer-added", "proto/voters/proposal.c", "chain_count(m, able, &voters)",
         "chain_count(m, scene->present, &voters)", "no change costs an owner its lease",
         killers=SUCCESSOR),
     Mutant(
-        "files-may-differ", "proto/successor.c", " || wish_dissenter(m, step->now) != NO_MEMBER",
+        "files-may-differ", "proto/voters/paxos.c", " || wish_dissenter(m, step->now) != NO_MEMBER",
         "", "nothing is proposed while the files differ", killers=SUCCESSOR),
     Mutant(
-        "older-left-behind", "proto/wish.c", "if (old != NO_MEMBER)", "if (false)",
+        "older-left-behind", "proto/voters/proposal.c", "if (old != NO_MEMBER)", "if (false)",
         "nothing changes while a member is heard that cannot follow", killers=SUCCESSOR),
     # --- settling
     Mutant(
-        "settles-at-once", "proto/settle.c", "instant_plus(step->now, wait)", "step->now",
+        "settles-at-once", "proto/voters/handover.c", "instant_plus(step->now, wait)", "step->now",
         "no successor is accepted while leases of the generation before may stand",
         killers=SETTLE),
     Mutant(
-        "settles-by-own-promise", "proto/chain.c", "\tsettle_hear(m, page);\n", "",
+        "settles-by-own-promise", "proto/voters/membership.c", "\tsettle_hear(m, page);\n", "",
         "the wait is for the longest promise of any voter", killers=SETTLE),
     Mutant(
-        "reboot-settles", "proto/chain.c", "\tif (m->voters.count == 0)\n",
+        "reboot-settles", "proto/voters/membership.c", "\tif (m->voters.count == 0)\n",
         "\tm->chain.stored.is_unsettled = m->chain.next.is_unsettled = false;\n"
         "\tif (m->voters.count == 0)\n", "a restart does not end that wait", killers=SETTLE),
     Mutant(
-        "settles-alone", "proto/settle.c", "m->voters.count : quorum_of(m->voters.count));",
+        "settles-alone", "proto/voters/handover.c",
+        "m->voters.count : quorum_of(m->voters.count));",
         "m->voters.count : 1);", "a voter first stores the commands that a majority knows",
         killers=SETTLE),
     Mutant(
-        "epochs-not-handed-on", "proto/settle.c",
+        "epochs-not-handed-on", "proto/voters/handover.c",
         "voter_raise_top(&m->roles[r].voter, m->roles[r].voter.seen);", ";",
         "a settled voter grants no epoch of an earlier generation", killers=SETTLE),
     Mutant(
-        "unsettled-vouch", "proto/epochs.c", " && settle_is_vouched(m)", "",
+        "unsettled-vouch", "proto/lease/epochs.c", " && settle_is_vouched(m)", "",
         "only a settled member knows what another granted in earlier generations",
         killers=SETTLE),
     Mutant(
-        "endless-not-handed-on", "proto/settle.c", "if (its->endless &&", "if (false &&",
+        "endless-not-handed-on", "proto/voters/handover.c", "if (its->endless &&", "if (false &&",
         "an owner that has to be fenced is not forgotten by two changes", killers=SETTLE),
     Mutant(
-        "settles-by-the-departed", "proto/settle.c", "stayed & m->chain.informed_by", "stayed",
+        "settles-by-the-departed", "proto/voters/handover.c", "stayed & m->chain.informed_by",
+        "stayed",
         "the majority stays for the whole wait", killers=SETTLE),
     # --- lost disks
     Mutant(
-        "only-voter-again", "proto/settle.c", " && !m->file_voters_differ", "",
+        "only-voter-again", "proto/voters/handover.c", " && !m->file_voters_differ", "",
         "voters that were learned from others begin no cluster", killers=SETTLE),
     Mutant(
-        "forgetful-acceptor", "proto/settle.c", " && said->promised == 0", "",
+        "forgetful-acceptor", "proto/voters/handover.c", " && said->promised == 0", "",
         "who may have forgotten a ballot does not vote in that generation", killers=SETTLE),
     Mutant(
-        "promise-unsaid", "proto/chain.c", "if (peer->relearning ||", "if (",
+        "promise-unsaid", "proto/voters/membership.c", "if (peer->relearning ||", "if (",
         "such a member is told of every ballot that was promised", killers=SUCCESSOR),
     Mutant(
-        "promise-unsaid-after-restart", "proto/chain.c", "(has_begun && ", "(false && ",
+        "promise-unsaid-after-restart", "proto/voters/membership.c", "(has_begun && ", "(false && ",
         "also by a process that only echoes it", killers=SUCCESSOR),
     Mutant(
-        "learns-from-joining", "proto/settle.c", " && !said->is_joining", "",
+        "learns-from-joining", "proto/voters/handover.c", " && !said->is_joining", "",
         "nobody relearns a generation that a forced one has replaced", killers=SETTLE),
     Mutant(
-        "learns-from-unsettled", "proto/relearn.c",
+        "learns-from-unsettled", "proto/lease/relearn.c",
         "(!m->chain.stored.is_unsettled || settle_is_vouched(m))", "true",
         "a member without memory learns of earlier generations, too", killers=SETTLE),
     Mutant(
-        "second-cluster", "proto/relearn.c", " && settle_may_be_new(m, heard == others, step->now)",
+        "second-cluster", "proto/lease/relearn.c",
+        " && settle_may_be_new(m, heard == others, step->now)",
         "",
         "new members begin no cluster beside one that they hear", killers=SETTLE),
     # --- the forced quorum
     Mutant(
-        "opens-without-all", "proto/settle.c", "is_forced ? m->voters.count : quorum_of",
+        "opens-without-all", "proto/voters/handover.c", "is_forced ? m->voters.count : quorum_of",
         "false ? m->voters.count : quorum_of",
         "a forced generation opens only when all its voters are in it", killers=FORCED),
     Mutant(
-        "opens-at-once", "proto/settle.c", "!step_reached(step, chain->settles_at)",
+        "opens-at-once", "proto/voters/handover.c", "!step_reached(step, chain->settles_at)",
         "(chain->stored.id.number > 0 && !step_reached(step, chain->settles_at))",
         "it opens only a promise after that", killers=FORCED),
     Mutant(
-        "opens-without-records", "proto/settle.c", "is_forced ? peer->is_learned :",
+        "opens-without-records", "proto/voters/handover.c", "is_forced ? peer->is_learned :",
         "is_forced ? true :", "it opens with what all its voters know", killers=FORCED),
     Mutant(
-        "renews-before-open", "proto/ballot.c", "if (chain_is_closed(step->m))", "if (false)",
+        "renews-before-open", "proto/lease/ballot.c", "if (chain_is_closed(step->m))", "if (false)",
         "no vote is given or renewed until it is open", killers=FORCED),
     Mutant(
-        "own-vote-stuck", "proto/ballot.c", "role->voter.by = bid->by;", ";",
+        "own-vote-stuck", "proto/lease/ballot.c", "role->voter.by = bid->by;", ";",
         "an owner that restarts while it gives up frees its own vote", killers=FORCED),
     Mutant(
-        "owner-outlasts-force", "proto/chain.c", "\t\tgive_way(step, true);", "\t\t;",
+        "owner-outlasts-force", "proto/voters/membership.c", "\t\tgive_way(step, true);", "\t\t;",
         "an owner that hears of a forced generation gives up at once", killers=FORCED),
     Mutant(
-        "any-part-forces", "proto/forced.c", "!blocks(&named, &m->voters) || ", "",
+        "any-part-forces", "proto/voters/force.c", "!blocks(&named, &m->voters) || ", "",
         "the named voters block the generation that they leave", killers=FORCED),
     Mutant(
-        "predecessor-ignored", "proto/forced.c", "else if (m->chain.next.is_unsettled)",
+        "predecessor-ignored", "proto/voters/force.c", "else if (m->chain.next.is_unsettled)",
         "else if (false)", "the generation before that one is over", killers=FORCED),
     Mutant(
-        "accepted-ignored", "proto/forced.c",
+        "accepted-ignored", "proto/voters/force.c",
         " ||\n\t       !blocks_successor(m, &report->voters, own->change)", "",
         "a named voter refuses if they do not block what it accepted", killers=FORCED),
     Mutant(
-        "further-follows", "proto/forced.c", "generation_newer(own->id, its->forcing.basis) ||",
+        "further-follows", "proto/voters/force.c",
+        "generation_newer(own->id, its->forcing.basis) ||",
         "", "a named voter refuses if it is in a later generation", killers=FORCED),
     Mutant(
-        "forgetful-follows", "proto/forced.c", "return its->is_unsettled ||", "return",
+        "forgetful-follows", "proto/voters/force.c", "return its->is_unsettled ||", "return",
         "a named voter refuses if it cannot know either", killers=FORCED),
     Mutant(
-        "only-voters-off", "proto/forced.c", "} else if (!m->setup->members[p].is_passive) {",
+        "only-voters-off", "proto/voters/force.c", "} else if (!m->setup->members[p].is_passive) {",
         "} else if (chain_has_vote(m, p)) {", "every other member is off, voter or not",
         killers=FORCED),
     Mutant(
-        "epochs-of-the-absent", "proto/forced.c", "\t\tforced_skip_epochs(step);", "\t\t;",
+        "epochs-of-the-absent", "proto/voters/force.c", "\t\tforced_skip_epochs(step);", "\t\t;",
         "epochs grow beyond those of the members that are off", killers=FORCED),
     Mutant(
-        "joining-votes", "proto/chain.c", "return own->is_joining ||", "return",
+        "joining-votes", "proto/voters/membership.c", "return own->is_joining ||", "return",
         "the others come back without a vote", killers=FORCED),
     Mutant(
-        "joining-ends-joining", "proto/forced.c", " && !said->is_joining", "",
+        "joining-ends-joining", "proto/voters/force.c", " && !said->is_joining", "",
         "they do not take each other for the forced side", killers=FORCED),
     Mutant(
-        "hold-ignored", "proto/forced.c", " || may_be_held(m)", "",
+        "hold-ignored", "proto/voters/force.c", " || may_be_held(m)", "",
         "nobody blocks an owner that holds without a majority", killers=FORCED),
     Mutant(
-        "joining-lead", "proto/follow.c", "!(is_forced && may_be_joining)", "true",
+        "joining-lead", "proto/voters/catch_up.c", "!(is_forced && may_be_joining)", "true",
         "a replaced forced generation does not come back", killers=FOLLOW),
     # --- liars
     Mutant(
-        "doubter-is-newcomer", "proto/follow.c", " && !m->chain.has_known", "",
+        "doubter-is-newcomer", "proto/voters/catch_up.c", " && !m->chain.has_known", "",
         "a member that is made to doubt takes no voters from one word", killers=FOLLOW),
     Mutant(
-        "one-word-is-enough", "proto/follow.c", "(members & (members - 1)) != 0", "members != 0",
+        "one-word-is-enough", "proto/voters/catch_up.c", "(members & (members - 1)) != 0",
+        "members != 0",
         "one member's word makes no generation", killers=FOLLOW),
     Mutant(
-        "hearsay-is-a-word", "proto/follow.c",
+        "hearsay-is-a-word", "proto/voters/catch_up.c",
         "peer_is_fresh(m, p, now) && !m->peers[p].relearning;", "peer_is_fresh(m, p, now);",
         "a member without memory is no second word", killers=FOLLOW),
     Mutant(
-        "anybody-completes", "proto/follow.c",
+        "anybody-completes", "proto/voters/catch_up.c",
         "return chain_count(m, members, &m->voters) >= quorum_of(m->voters.count);",
         "return true;", "a voter's word is one accept, not a decision", killers=FOLLOW),
     Mutant(
-        "stranded-anywhere", "proto/follow.c", " && wish_allows(m, &report->voters)", "",
+        "stranded-anywhere", "proto/voters/catch_up.c", " && wish_allows(m, &report->voters)", "",
         "one voter leads only where the file would", killers=FOLLOW),
     Mutant(
-        "witness-forces", "proto/follow.c", "m->setup->may_force && who->is_node && who->votes",
+        "witness-forces", "proto/voters/catch_up.c",
+        "m->setup->may_force && who->is_node && who->votes",
         "m->setup->may_force", "only a voting node is believed to have forced", killers=FOLLOW),
     Mutant(
-        "stranded-at-once", "proto/follow.c",
+        "stranded-at-once", "proto/voters/catch_up.c",
         "instant_plus(chain->stranded_since, timing_promise(step->m->timing))",
         "chain->stranded_since", "a member that has just started is not stranded",
         killers=FOLLOW),
     Mutant(
-        "reboot-is-a-return", "proto/follow.c",
+        "reboot-is-a-return", "proto/voters/catch_up.c",
         "claim == CLAIM_HOLDING && peer_same_voters(m, p)", "false",
         "a member that reboots beside an owner follows no forced node", killers=FOLLOW),
     Mutant(
-        "any-change-accepted", "proto/successor.c", "others >= 2", "others >= 1",
+        "any-change-accepted", "proto/voters/paxos.c", "others >= 2", "others >= 1",
         "a change that is not wanted takes the word of two voters", killers=SUCCESSOR),
     Mutant(
-        "ballots-used-up", "proto/successor.c", "asks->ballot - promised > BALLOT_LEAP", "false",
+        "ballots-used-up", "proto/voters/paxos.c", "asks->ballot - promised > BALLOT_LEAP", "false",
         "nobody is led to the last ballot", killers=SUCCESSOR),
     # --- voters that never change
     Mutant(
-        "begins-alone", "proto/settle.c", "have_listened(m, now))", "!m->abstaining)",
+        "begins-alone", "proto/voters/handover.c", "have_listened(m, now))", "!m->abstaining)",
         "a new majority ends its wait together", killers=SETTLE),
     Mutant(
-        "first-start-forgotten", "proto/peers.c", "peer->new_with_us && step->m->relearning",
+        "first-start-forgotten", "proto/state/peers.c", "peer->new_with_us && step->m->relearning",
         "false", "a peer stays new for as long as this member waits", killers=SETTLE),
     Mutant(
-        "first-start-for-ever", "proto/peers.c", "peer->new_with_us && step->m->relearning",
+        "first-start-for-ever", "proto/state/peers.c", "peer->new_with_us && step->m->relearning",
         "peer->new_with_us", "and no longer", killers=SETTLE),
     Mutant(
-        "begins-with-the-dead", "proto/settle.c",
+        "begins-with-the-dead", "proto/voters/handover.c",
         "!instant_before(m->peers[p].heard_at, m->abstain_until)", "true",
         "a new majority is still there when its wait ends", killers=SETTLE),
     Mutant(
-        "doubt-strands", "proto/follow.c", "has_been_stranded(step) && is_alone",
+        "doubt-strands", "proto/voters/catch_up.c", "has_been_stranded(step) && is_alone",
         "has_been_stranded(step) && (is_alone || true)",
         "no voters are forced on a majority that was made to doubt", killers=FOLLOW),
     Mutant(
-        "company-of-one-generation", "proto/follow.c",
+        "company-of-one-generation", "proto/voters/catch_up.c",
         "!is_other_chain(m, said->id)", "false",
         "nor on one that was led apart", killers=FOLLOW),
     Mutant(
-        "joining-are-company", "proto/follow.c", "is_in_chain && !said->is_joining", "is_in_chain",
+        "joining-are-company", "proto/voters/catch_up.c", "is_in_chain && !said->is_joining",
+        "is_in_chain",
         "a majority that lost its disks can be forced when it joins", killers=FOLLOW),
     Mutant(
-        "doubt-is-a-boot", "proto/follow.c", "m->chain.has_known ||", "",
+        "doubt-is-a-boot", "proto/voters/catch_up.c", "m->chain.has_known ||", "",
         "a member that abstains after a doubt was not off", killers=FOLLOW),
     Mutant(
-        "forgotten-unsaid", "proto/chain_view.c", "is_stuck && have_forgotten(m, now)",
+        "forgotten-unsaid", "proto/explain/voters_view.c", "is_stuck && have_forgotten(m, now)",
         "is_stuck && !have_forgotten(m, now)", "status says when only force helps",
         killers=FORCED),
     Mutant(

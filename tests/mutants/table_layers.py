@@ -5,70 +5,70 @@ from mutant import Mutant
 
 LAYERS = [
     Mutant(
-        "older-state-is-trusted", "daemon/store.c", "\tdurable->relearning = true;\n", "",
+        "older-state-is-trusted", "daemon/state/store.c", "\tdurable->relearning = true;\n", "",
         "a member whose newest state is lost learns from the others before it votes",
         killers=("daemon/store",)),
     Mutant(
-        "epochs-of-the-lost-state", "daemon/store.c",
+        "epochs-of-the-lost-state", "daemon/state/store.c",
         "\tdurable->reserved_epoch = epoch_block_end(durable->reserved_epoch);\n", "",
         "epochs that a lost state may have reserved are not used again",
         killers=("daemon/store",)),
     Mutant(
-        "state-of-another-member", "daemon/store.c",
+        "state-of-another-member", "daemon/state/store.c",
         "if (found.cluster != owner->cluster || found.member != owner->member)",
         "if (found.cluster != owner->cluster)",
         "the state of another member is refused",
         killers=("daemon/store",)),
     Mutant(
-        "written-although-it-failed", "daemon/store.c",
+        "written-although-it-failed", "daemon/state/store.c",
         "!store->is_look && failed.code == CODE_OK;", "!store->is_look;",
         "what the disk refused is not on it",
         killers=("daemon/store",)),
     Mutant(
-        "fed-after-the-lease", "daemon/watchdog_rules.c",
+        "fed-after-the-lease", "daemon/self_fencing/watchdog_rules.c",
         "\tif (instant_reached(pet_limit(watchdog, watchdog->armed), now))\n", "\tif (true)\n",
         "the watchdog is fed only as far as a majority has confirmed",
         killers=("daemon/watchdog_rules",)),
     Mutant(
-        "latest-role-decides", "daemon/watchdog_rules.c",
+        "latest-role-decides", "daemon/self_fencing/watchdog_rules.c",
         "limit = instant_earlier(limit, watchdog->reset_by[i]);",
         "limit = limit.ns == INSTANT_NEVER.ns\n\t\t\t            ? watchdog->reset_by[i]\n"
         "\t\t\t            : instant_later(limit, watchdog->reset_by[i]);",
         "the role whose lease ends first decides when the watchdog resets the host",
         killers=("daemon/watchdog_rules",)),
     Mutant(
-        "reset-too-late", "daemon/watchdog_rules.c",
+        "reset-too-late", "daemon/self_fencing/watchdog_rules.c",
         "instant_plus(lease_end, half(release))", "instant_plus(lease_end, span_times(release, 2))",
         "the watchdog resets the host before another node may start",
         killers=("daemon/watchdog_rules",)),
     Mutant(
-        "no-time-after-a-freeze", "daemon/escalation.c",
+        "no-time-after-a-freeze", "daemon/self_fencing/escalation.c",
         "instant_plus(escalation->since, span_divided(release, 2))", "escalation->since",
         "a host that was frozen has time to release before it is rebooted",
         killers=("daemon/escalation",)),
     Mutant(
-        "guard-takes-it-for-gone", "daemon/enforce.c",
+        "guard-takes-it-for-gone", "daemon/guard/enforce.c",
         "network_present(network, &entry->address, &is_here, NULL) == CODE_OK && !is_here;",
         "is_here;",
         "the guard has released an address when no interface has it",
         killers=("daemon/enforce_again",)),
     Mutant(
-        "renewed-lease-is-over", "daemon/enforce.c",
+        "renewed-lease-is-over", "daemon/guard/enforce.c",
         "return round->everything ||", "return true ||",
         "the guard releases nothing whose lease still runs",
         killers=("daemon/enforce",)),
     Mutant(
-        "speaks-without-a-claim", "daemon/gatekeeper.c",
+        "speaks-without-a-claim", "daemon/self_fencing/gatekeeper.c",
         "\t\t\tgate_disclaim(keeper->gate, r);", "\t\t\tgate_pass(keeper->gate, r);",
         "a host without a claim says nothing of a role's address",
         killers=("daemon/gatekeeper",)),
     Mutant(
-        "starts-without-the-right", "daemon/process.c",
+        "starts-without-the-right", "daemon/resource/process/process.c",
         "if (!resource_may_act(resource))", "if (resource == NULL)",
         "the lease is looked at right before a process is started",
         killers=("daemon/run_tracking",)),
     Mutant(
-        "script-starts-without-the-right", "daemon/script.c",
+        "script-starts-without-the-right", "daemon/resource/script/script.c",
         "if (code == CODE_OK && !resource_may_act(resource)) {", "if (resource == NULL) {",
         "the lease is looked at right before a script is started",
         killers=("daemon/script",)),
@@ -77,7 +77,8 @@ LAYERS = [
         "of an agent that says that it stopped, monitor must say so, too",
         killers=("daemon/ocf",)),
     Mutant(
-        "not-installed-proves", "daemon/script.c", "script->not_installed && says", "says",
+        "not-installed-proves", "daemon/resource/script/script.c",
+        "script->not_installed && says", "says",
         "what was up is not down because its program is gone", killers=("daemon/ocf",)),
     Mutant(
         "late-probe-goes-on", "daemon/probe/run.c",

@@ -5,38 +5,38 @@ from mutant import Mutant
 
 MATCHES = [
     Mutant(
-        "match-leaves-nobody", "proto/match.c",
+        "match-leaves-nobody", "proto/wire/match.c",
         "(verdict->good >> i & 1) != 0 && nodes[i].is_fit", "(verdict->good >> i & 1) != 0",
         "a node that differs may own the role where no other could",
         killers=("proto/match",)),
     Mutant(
-        "match-outvotes-the-owner", "proto/match.c",
+        "match-outvotes-the-owner", "proto/wire/match.c",
         "owner < count && has_it(&nodes[owner])", "owner > count && has_it(&nodes[owner])",
         "the others are compared with the owner",
         killers=("proto/match",)),
     Mutant(
-        "match-digest-for-everybody", "proto/auth.c",
+        "match-digest-for-everybody", "proto/wire/auth.c",
         "key.bytes[i] = to->bytes[i] ^ from->bytes[i];",
         "key.bytes[i] = to->bytes[i] ^ to->bytes[i];",
         "only the two of a pair can make a digest",
         killers=("proto/pairing",)),
     Mutant(
-        "versions-wait-for-each-other", "proto/version.c",
+        "versions-wait-for-each-other", "proto/explain/version.c",
         "standings[view->candidates[i].member] == VERSION_NEAR &&", "",
         "two nodes with unsuitable versions do not leave the role to each other",
         killers=("proto/version", "scenario/versions-all-different")),
     Mutant(
-        "version-moves-to-failure", "proto/version.c",
+        "version-moves-to-failure", "proto/explain/version.c",
         "(view->claim == CLAIM_NONE || candidate->failures == 0)", "true",
         "a role is not handed over because of a version to a node where it has failed",
         killers=("proto/version",)),
     Mutant(
-        "match-waits-for-the-next-look", "daemon/looker.c",
+        "match-waits-for-the-next-look", "daemon/match/looker.c",
         "due = due > looker->planned ? looker->planned : due;", "due = looker->planned;",
         "a changed file is looked at when the system reports it",
         killers=("daemon/match_looker",)),
     Mutant(
-        "certificate-without-its-names", "daemon/look.c",
+        "certificate-without-its-names", "daemon/match/look.c",
         "digest_names(certificate->names, digests[COMPARES]);", "(void)digest_names;",
         "the alternative names are compared with the subject",
         killers=("daemon/match_look",)),

@@ -5,25 +5,25 @@ from mutant import Mutant
 
 NETWORKS = [
     Mutant(
-        "unheard-owner-stays", "proto/hearing.c",
+        "unheard-owner-stays", "proto/policy/client_path.c",
         "return since.ns != INSTANT_NEVER.ns && instant_reached(",
         "return now.ns < 0 && instant_reached(",
         "an owner that nobody hears on the network of its address hands over",
         killers=("proto/hearing", "scenario/network-owner-unheard")),
     Mutant(
-        "unheard-although-heard", "proto/hearing.c",
+        "unheard-although-heard", "proto/policy/client_path.c",
         "if ((m->peers[p].hears[who] >> path & 1) != 0)",
         "if (m->peers[p].hears[who] == UINT8_MAX)",
         "one member that hears it there is enough to stay",
         killers=("proto/hearing",)),
     Mutant(
-        "dead-network-moves", "proto/hearing.c",
+        "dead-network-moves", "proto/policy/client_path.c",
         "return best != NO_MEMBER && is_heard(m, best, path, now, &with);",
         "(void)path;\n\twith = 0;\n\treturn best != NO_MEMBER && with == 0;",
         "a network that is dead for all moves nothing",
         killers=("proto/hearing", "scenario/network-owner-unheard")),
     Mutant(
-        "old-echo-is-hearing", "proto/hearing.c",
+        "old-echo-is-hearing", "proto/policy/client_path.c",
         "(int64_t)echo->paths[i].age_us * 1000 < lease.ns)", "lease.ns > 0)",
         "who was heard a lease ago is not heard",
         killers=("proto/hearing",)),

@@ -7,65 +7,66 @@ RACES = ("sim:pair-races",)
 
 PAIR = [
     Mutant(
-        "pair-fences-after-boot", "proto/pair.c",
+        "pair-fences-after-boot", "proto/voters/two_node.c",
         "(pair->is_current || is_confirmed(m, step->now))",
         "(m->persisted > 0 || is_confirmed(m, step->now))",
         "a node continues alone only if it has heard its partner since it booted", killers=RACES),
     Mutant(
-        "pair-ignores-new-process", "proto/pair.c",
+        "pair-ignores-new-process", "proto/voters/two_node.c",
         "if (!stamp_continues(heard, pair->heard)) {", "if (pair->heard.incarnation == 0) {",
         "a new process of the partner voids the fencing",
         killers=("scenario/two-nodes-fence-race",)),
     Mutant(
-        "pair-goes-on-unconfirmed", "proto/pair.c",
+        "pair-goes-on-unconfirmed", "proto/voters/two_node.c",
         "if (may && (pair->is_off ||", "if (may && (pair->is_due ||",
         "a node continues alone only after the power-off is confirmed", killers=RACES),
     Mutant(
         "pair-speaks-while-storing", "proto/page.c", " || pair_is_mute(m)", "",
         "a node that is about to continue alone answers nobody", killers=RACES),
     Mutant(
-        "pair-leaver-stays-current", "proto/pair.c",
+        "pair-leaver-stays-current", "proto/voters/two_node.c",
         "return !m->leaving && !m->relearning &&", "return !m->relearning &&",
         "a node that says that it leaves does not continue alone", killers=("proto/pair",)),
     Mutant(
-        "pair-ignores-accepted-change", "proto/pair.c",
+        "pair-ignores-accepted-change", "proto/voters/two_node.c",
         "(accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW)",
         "(accepted.kind <= CHANGE_RENEW)",
         "a node that accepted other voters does not continue alone", killers=("proto/pair",)),
     Mutant(
-        "pair-accepts-under-own-lease", "proto/successor.c",
+        "pair-accepts-under-own-lease", "proto/voters/paxos.c",
         "pair_allows(step, asks->proposal)", "true",
         "no other voters are accepted while a lease rests on a node's own vote alone",
         killers=("scenario/two-nodes-fence-operator",)),
     Mutant(
-        "pair-forced-while-partner-runs", "proto/forced.c", "m->setup->is_pair || ", "",
+        "pair-forced-while-partner-runs", "proto/voters/force.c", "m->setup->is_pair || ", "",
         "an operator forces one of a pair only while the other is off",
         killers=("scenario/two-nodes-fence-partition",)),
     Mutant(
-        "pair-fences-while-disarmed", "proto/pair.c", "!disarm_is_on(m, step->now)", "true",
+        "pair-fences-while-disarmed", "proto/voters/two_node.c", "!disarm_is_on(m, step->now)",
+        "true",
         "a disarmed pair fences nobody", killers=("scenario/two-nodes-fence-partition",)),
     Mutant(
-        "pair-reuses-lost-epochs", "proto/pair.c",
+        "pair-reuses-lost-epochs", "proto/voters/two_node.c",
         "forced_skip_epochs(step);", "",
         "a node skips the epochs that its partner may have used alone and forgotten",
         killers=("scenario/two-nodes-fence-stale",)),
     Mutant(
-        "pair-trusts-full-disk", "proto/pair.c",
+        "pair-trusts-full-disk", "proto/voters/two_node.c",
         "return m->persisted >= m->pair.trial;", "return true;",
         "a node that cannot write its state neither fences nor falls silent",
         killers=("scenario/two-nodes-fence-disk-full",)),
     Mutant(
-        "pair-both-go-first", "proto/pair.c",
+        "pair-both-go-first", "proto/voters/two_node.c",
         "heard->known && heard->report.claim == CLAIM_HOLDING", "heard == NULL",
         "a node that abstains lets the owner fence first",
         killers=("scenario/two-nodes-fence-order",)),
     Mutant(
-        "pair-fences-slow-partner", "proto/pair.c",
+        "pair-fences-slow-partner", "proto/voters/two_node.c",
         "return m->longest_promise;", "return m->timing.lease;",
         "a new worker waits for a partner with a longer lease",
         killers=("scenario/two-nodes-fence-timing",)),
     Mutant(
-        "pair-takes-heard-for-off", "proto/forced.c",
+        "pair-takes-heard-for-off", "proto/voters/force.c",
         "m->pair.is_gone ||", "m->setup->is_pair ||",
         "the word of an operator does not free the roles of a partner that is heard",
         killers=("scenario/two-nodes-fence-once",)),

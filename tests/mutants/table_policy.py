@@ -5,42 +5,42 @@ from mutant import Mutant
 
 POLICY = [
     Mutant(
-        "maintenance-forgets-followers", "proto/maintenance.c",
+        "maintenance-forgets-followers", "proto/policy/maintenance.c",
         "follows(m->setup, o, r))", "follows(m->setup, r, o))",
         "a role stays while its follower is in maintenance",
         killers=("scenario/maintenance-follower",)),
     Mutant(
-        "maintenance-outlives-the-claim", "proto/election.c",
+        "maintenance-outlives-the-claim", "proto/policy/election.c",
         "claim->maintained = MAINTAINED_NOTHING;", "",
         "maintenance ends when the role leaves the node",
         killers=("scenario/maintenance-ends",)),
     Mutant(
-        "quarantine-ignored", "proto/rank.c",
+        "quarantine-ignored", "proto/policy/rank.c",
         "s->quarantined |= member_bit(p);", ";",
         "a takeover passes over a node in quarantine",
         killers=("scenario/quarantine",)),
     Mutant(
-        "quarantine-fails-back", "proto/failback.c",
+        "quarantine-fails-back", "proto/policy/failback.c",
         "quarantine_left(m, node, now).ns == 0", "true",
         "no role fails back to a node in quarantine",
         killers=("scenario/quarantine-cleared",)),
     Mutant(
-        "quarantine-without-quorum", "proto/quarantine.c",
+        "quarantine-without-quorum", "proto/policy/quarantine.c",
         "!m->quorum_seen || ", "",
         "an outage of the whole network is no dropout",
         killers=("scenario/quarantine-excused",)),
     Mutant(
-        "quarantine-after-shutdown", "proto/quarantine.c",
+        "quarantine-after-shutdown", "proto/policy/quarantine.c",
         "peer->leaving || ", "",
         "an orderly shutdown is no dropout",
         killers=("scenario/quarantine-excused",)),
     Mutant(
-        "quarantine-by-one-voter", "proto/quarantine.c",
+        "quarantine-by-one-voter", "proto/policy/quarantine.c",
         "votes >= quorum_of(m->voters.count)", "votes > 0",
         "one bad link is no dropout",
         killers=("scenario/quarantine-excused",)),
     Mutant(
-        "disarmed-watchdog-for-ever", "proto/disarm.c",
+        "disarmed-watchdog-for-ever", "proto/policy/disarm.c",
         "!disarm_keeps(m, m->now)", "!m->disarm.said.holds",
         "the watchdog resets a host whose release hangs before failover resumes",
         killers=("scenario/disarm-watchdog",)),

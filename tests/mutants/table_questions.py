@@ -5,23 +5,23 @@ from mutant import Mutant
 
 QUESTIONS = [
     Mutant(
-        "question-answered-again", "daemon/answers.c",
+        "question-answered-again", "daemon/remote/answers.c",
         "if (!stamp_newer(question->stamp, waiting->newest))", "if (false)",
         "a question that is played again costs a counter",
         killers=("daemon/remote",)),
     Mutant(
-        "question-to-an-earlier-life", "daemon/remote.c",
+        "question-to-an-earlier-life", "daemon/remote/remote.c",
         "if (question.receiver != peer_of(remote, self).incarnation ||",
         "if (self > MEMBERS_MAX ||",
         "a question to an earlier life of the daemon is not answered",
         killers=("daemon/remote",)),
     Mutant(
-        "answers-without-pause", "daemon/answers.c",
+        "answers-without-pause", "daemon/remote/answers.c",
         "instant_since(instant_later(answers->next_at, now), now)", "span_ms(0)",
         "what leaves in a second is limited, whatever is asked",
         killers=("daemon/remote",)),
     Mutant(
-        "piece-behind-the-end", "proto/question.c",
+        "piece-behind-the-end", "proto/wire/query.c",
         "(piece->size > 0 || (piece->length == 0 && piece->number == 0))", "true",
         "a piece has a number that its document has",
         killers=("proto/question",)),
@@ -31,13 +31,13 @@ QUESTIONS = [
         "no other member reads a password of a command",
         killers=("config/openly",)),
     Mutant(
-        "guest-chooses-its-key-late", "proto/join.c",
+        "guest-chooses-its-key-late", "proto/wire/join.c",
         "return sodium_memcmp(promised, hello + HASH_AT, sizeof promised) == 0 &&\n\t       make",
         "return make",
         "somebody between two hosts who join finds a key that gives both the same words",
         ("proto/join",)),
     Mutant(
-        "joining-messages-count-twice", "proto/join.c",
+        "joining-messages-count-twice", "proto/wire/join.c",
         "memcmp(message, expected, sizeof expected) != 0 ||", "",
         "a recorded message of a host that joins counts again, or out of order",
         ("proto/join",)),

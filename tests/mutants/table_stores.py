@@ -7,59 +7,62 @@ INIT = "witness/test_stores.py::test_init_gives_a_server_its_identity_once"
 
 STORES = [
     Mutant(
-        "object-without-condition", "daemon/s3.c",
+        "object-without-condition", "daemon/witness/s3.c",
         'ask(s3, "PUT", &base->next, condition, error)', 'ask(s3, "PUT", &base->next, NULL, error)',
         "an object is replaced only if it is the one that was read", killers=(INIT,)),
     Mutant(
-        "etcd-refusal-is-success", "daemon/etcd_answer.c",
+        "etcd-refusal-is-success", "daemon/witness/etcd_answer.c",
         'if (!cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "succeeded")))',
         "if (answer == NULL)", "a transaction whose condition did not hold wrote nothing",
         killers=(INIT,)),
     Mutant(
-        "directory-overwrites", "daemon/directory.c",
+        "directory-overwrites", "daemon/witness/directory.c",
         "if (code == CODE_OK && value_mark_equal(&newest->mark, follows)) {",
         "if (code == CODE_OK) {", "a value is replaced only by a writer that knows it",
         killers=("daemon/vote_store",)),
     Mutant(
-        "store-of-anybody", "daemon/directory.c", "return strcmp(found, expected) == 0",
+        "store-of-anybody", "daemon/witness/directory.c", "return strcmp(found, expected) == 0",
         "return length > 0", "a directory with another identity is neither read nor written",
         killers=("daemon/vote_store",)),
     Mutant(
-        "no-time-to-start", "daemon/witness.c", "START_MS = 2000,", "START_MS = 0,",
+        "no-time-to-start", "daemon/witness/witness.c", "START_MS = 2000,", "START_MS = 0,",
         "a process that has to connect first is not ended before it can answer",
         killers=("daemon/witness",)),
     Mutant(
-        "directory-by-number-alone", "daemon/directory.c",
+        "directory-by-number-alone", "daemon/witness/directory.c",
         "value_mark_equal(&newest->mark, follows)", "newest->mark.number == follows->number",
         "after a backup was put back, the same number may be another value",
         killers=("daemon/witness_directory",)),
     Mutant(
-        "directory-name-taken-twice", "daemon/directory.c", "platform_file_claim(fresh, name)",
+        "directory-name-taken-twice", "daemon/witness/directory.c",
+        "platform_file_claim(fresh, name)",
         "rename(fresh, name)", "of two writers only one gets the next name",
         killers=("daemon/vote_store",)),
     Mutant(
-        "votes-follow-anything", "daemon/witness.c", " && follows_newest(witness))", ")",
+        "votes-follow-anything", "daemon/witness/witness.c", " && follows_newest(witness))", ")",
         "votes replace only those that they were made from", killers=("daemon/witness",)),
     Mutant(
-        "directory-not-mounted", "daemon/directory.c", "code = check_identity(place, error);",
+        "directory-not-mounted", "daemon/witness/directory.c",
+        "code = check_identity(place, error);",
         "code = check_identity(place, NULL) == CODE_NOT_FOUND "
         "? CODE_OK : check_identity(place, error);",
         "nothing is written where the share is not mounted", killers=("daemon/vote_store",)),
     Mutant(
-        "revoked-key-believed", "daemon/verified.c",
+        "revoked-key-believed", "daemon/witness/verified.c",
         "memcmp(digest, verified->digest, sizeof digest) == 0", "true",
         "of what a revoked key has signed, only the very bytes that were verified are believed",
         killers=("daemon/witness",)),
     Mutant(
-        "refused-votes-remembered", "daemon/verified.c", "if (code == CODE_OK)", "if (true)",
+        "refused-votes-remembered", "daemon/witness/verified.c", "if (code == CODE_OK)",
+        "if (true)",
         "votes are remembered only if their signature was good", killers=("daemon/witness",)),
     Mutant(
-        "reseal-raises-version", "daemon/witness.c", "request->votes = witness->votes;",
+        "reseal-raises-version", "daemon/witness/witness.c", "request->votes = witness->votes;",
         "request->votes = witness->votes; request->votes.mark.version++;",
         "a new signature does not make a backup pass for the newest votes",
         killers=("daemon/witness",)),
     Mutant(
-        "remembered-in-any-store", "daemon/seal.c",
+        "remembered-in-any-store", "daemon/witness/seal.c",
         "&&\n\t       memcmp(head, sealed, sizeof head) == 0;", ";",
         "votes that were verified count only for their own store and cluster",
         killers=("daemon/witness_seal",)),

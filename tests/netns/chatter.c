@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "proto/limits.h"
+#include "proto/base/limits.h"
 
 enum { FIRST_ADDRESS = 4, NS_PER_S = 1000000000 };
 

@@ -23,9 +23,9 @@
 #include <unistd.h>
 
 #include "config/load.h"
-#include "proto/auth.h"
-#include "proto/heartbeat.h"
-#include "proto/wire.h"
+#include "proto/wire/auth.h"
+#include "proto/wire/heartbeat.h"
+#include "proto/wire/wire.h"
 
 enum {
 	NODES = 2,

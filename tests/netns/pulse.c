@@ -14,7 +14,7 @@
 #include <sys/socket.h>
 #include <time.h>
 
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 enum { PACKET_BYTES = 2048, PRIORITY = 20 };
 

@@ -13,8 +13,8 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "proto/member.h"
-#include "proto/question.h"
-#include "proto/wire.h"
+#include "proto/wire/query.h"
+#include "proto/wire/wire.h"
 
 enum { ROLES_SAID = 16, TICK_MS = 2, TICK_PAGES_MOST = 100 };
 

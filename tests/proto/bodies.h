@@ -7,8 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/heartbeat.h"
-#include "proto/wire.h"
+#include "proto/wire/heartbeat.h"
+#include "proto/wire/wire.h"
 
 struct body {
 	size_t length;

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 struct heartbeat page_plain(void)
 {

@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "proto/heartbeat.h"
+#include "proto/wire/heartbeat.h"
 #include "tests/proto/random.h"
 
 /* The smallest page that passes heartbeat_check: cluster 1, sender 2, stamp (1, 1). */

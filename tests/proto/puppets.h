@@ -6,7 +6,7 @@
  */
 #pragma once
 
-#include "proto/chain_view.h"
+#include "proto/explain/voters_view.h"
 
 enum { A, B, C, D, W, PUPPETS };
 enum { SET_A = 1, SET_B = 2, SET_C = 4, SET_D = 8, SET_W = 16 };

@@ -8,10 +8,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/admission.h"
-#include "proto/auth.h"
-#include "proto/heartbeat.h"
-#include "proto/wire.h"
+#include "proto/wire/admission.h"
+#include "proto/wire/auth.h"
+#include "proto/wire/heartbeat.h"
+#include "proto/wire/wire.h"
 
 enum { SEALED_MEMBERS = 3 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/admission.c: who is let in, who is not, and under which name the refusal is counted.
+ * proto/wire/admission.c: who is let in, who is not, and under which name the refusal is counted.
  */
-#include "proto/admission.h"
+#include "proto/wire/admission.h"
 
 #include <check.h>
 #include <string.h>

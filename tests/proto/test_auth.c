@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/auth.c: only the member can sign, only holders of the file can tag.
+ * proto/wire/auth.c: only the member can sign, only holders of the file can tag.
  */
-#include "proto/auth.h"
+#include "proto/wire/auth.h"
 
 #include <check.h>
 #include <string.h>

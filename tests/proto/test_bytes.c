@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/bytes.c: never a byte outside the bounds, whatever is asked for.
+ * proto/base/bytes.c: never a byte outside the bounds, whatever is asked for.
  */
-#include "proto/bytes.h"
+#include "proto/base/bytes.h"
 
 #include <check.h>
 #include <string.h>

@@ -5,7 +5,7 @@
  */
 #include <check.h>
 
-#include "proto/step.h"
+#include "proto/state/step.h"
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/clock_pause.c: a member whose clock stood still learns it from the clocks of the others.
+ * proto/lease/clock_pause.c: a member whose clock stood still learns it from the clocks of the
+ * others.
  */
 #include "proto/member.h"
 

@@ -5,8 +5,8 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "proto/epochs.h"
-#include "proto/step.h"
+#include "proto/lease/epochs.h"
+#include "proto/state/step.h"
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 

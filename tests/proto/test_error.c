@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/error.c: a code for the program, a sentence for the person.
+ * proto/base/error.c: a code for the program, a sentence for the person.
  */
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 #include <check.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/failback.c: when a role returns to its preferred node.
+ * proto/policy/failback.c: when a role returns to its preferred node.
  */
-#include "proto/failback.h"
+#include "proto/policy/failback.h"
 
 #include <check.h>
 

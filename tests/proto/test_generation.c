@@ -5,7 +5,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 #include "tests/proto/cluster.h"
 #include "tests/proto/pages.h"
 #include "tests/suite.h"

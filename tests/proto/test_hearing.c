@@ -3,7 +3,7 @@
  * When an owner is cut off from the network of its address. Two networks, and the address is on the
  * second.
  */
-#include "proto/hearing.h"
+#include "proto/policy/client_path.h"
 
 #include <check.h>
 #include <stdlib.h>

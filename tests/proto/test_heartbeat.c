@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/heartbeat.c: which pages are believed, and what is newer than what.
+ * proto/wire/heartbeat.c: which pages are believed, and what is newer than what.
  */
-#include "proto/heartbeat.h"
+#include "proto/wire/heartbeat.h"
 
 #include <check.h>
 #include <string.h>

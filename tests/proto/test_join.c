@@ -2,7 +2,7 @@
 /*
  * What a guest and the host that invites it prove to each other, and what nobody else can.
  */
-#include "proto/join.h"
+#include "proto/wire/join.h"
 
 #include <check.h>
 #include <string.h>

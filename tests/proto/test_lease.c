@@ -2,7 +2,7 @@
 /*
  * Until when a lease runs: no longer than what each vote in the majority was promised for.
  */
-#include "proto/lease.h"
+#include "proto/lease/lease.h"
 
 #include <check.h>
 

@@ -2,7 +2,7 @@
 /*
  * Which node is held to differ, from the digests that nodes make for each other.
  */
-#include "proto/match.h"
+#include "proto/wire/match.h"
 
 #include <check.h>
 

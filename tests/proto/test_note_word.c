@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/note_word.c: every decision and every reason has a word of its own.
+ * proto/explain/note_word.c: every decision and every reason has a word of its own.
  */
-#include "proto/note_word.h"
+#include "proto/explain/note_word.h"
 
 #include <check.h>
 #include <string.h>

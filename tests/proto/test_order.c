@@ -2,7 +2,7 @@
 /*
  * Who reads a file first in which a resource is in another role.
  */
-#include "proto/order.h"
+#include "proto/explain/order.h"
 
 #include <check.h>
 #include <stdio.h>

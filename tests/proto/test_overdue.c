@@ -4,7 +4,7 @@
  */
 #include <check.h>
 
-#include "proto/state.h"
+#include "proto/state/state.h"
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 

@@ -3,7 +3,7 @@
  * How often a member speaks, and when it is too far from the voters. The numbers are of a lease of
  * 2 s with heartbeats of 200 ms.
  */
-#include "proto/pace.h"
+#include "proto/policy/pace.h"
 
 #include <check.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/packer.c: what was written is read, and nothing beyond it.
+ * proto/record/packer.c: what was written is read, and nothing beyond it.
  */
-#include "proto/packer.h"
+#include "proto/record/packer.h"
 
 #include <check.h>
 #include <string.h>

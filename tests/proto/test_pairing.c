@@ -2,12 +2,12 @@
 /*
  * Two members and what somebody with their configuration can do to them.
  */
-#include "proto/pairing.h"
+#include "proto/wire/session_keys.h"
 
 #include <check.h>
 #include <string.h>
 
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 #include "tests/proto/sealed.h"
 #include "tests/suite.h"
 

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/placement.c: the order in which roles are decided, and who gives way. What comes of it in a
- * cluster is told in tests/scenario.
+ * proto/policy/placement.c: the order in which roles are decided, and who gives way. What comes of
+ * it in a cluster is told in tests/scenario.
  */
-#include "proto/placement.h"
+#include "proto/policy/placement.h"
 
 #include <check.h>
 #include <stdlib.h>
 
-#include "proto/request.h"
+#include "proto/policy/request.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, MEMBERS, ROLES = 4 };

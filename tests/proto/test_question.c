@@ -2,7 +2,7 @@
 /*
  * Questions and pieces: what two members say to each other, and what nobody else can read or make.
  */
-#include "proto/question.h"
+#include "proto/wire/query.h"
 
 #include <check.h>
 #include <string.h>

@@ -2,12 +2,12 @@
 /*
  * Counting: majorities, dated votes, sent pages, paths.
  */
-#include "proto/quorum.h"
+#include "proto/base/quorum.h"
 
 #include <check.h>
 
-#include "proto/path.h"
-#include "proto/sent.h"
+#include "proto/wire/path.h"
+#include "proto/wire/sent.h"
 #include "tests/suite.h"
 
 static struct instant at(int64_t ms)

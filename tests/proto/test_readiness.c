@@ -5,8 +5,8 @@
  */
 #include <check.h>
 
-#include "proto/rank.h"
-#include "proto/readiness.h"
+#include "proto/policy/rank.h"
+#include "proto/policy/readiness.h"
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/receipt.c: a witness that signs only what it must, and the admission of two nodes.
+ * proto/wire/receipt.c: a witness that signs only what it must, and the admission of two nodes.
  */
-#include "proto/receipt.h"
+#include "proto/wire/receipt.h"
 
 #include <check.h>
 #include <stdlib.h>
 
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 #include "tests/proto/pages.h"
 #include "tests/proto/random.h"
 #include "tests/proto/sealed.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/renewal.c, through admission: what a thief of the receiver's key can make it believe. He
- * has the tags of every pair, and no signature.
+ * proto/wire/renewal.c, through admission: what a thief of the receiver's key can make it believe.
+ * He has the tags of every pair, and no signature.
  */
-#include "proto/renewal.h"
+#include "proto/wire/renewal.h"
 
 #include <check.h>
 #include <stddef.h>

@@ -2,7 +2,7 @@
 /*
  * Which pages are news: each counts once, whatever their order, and nothing from before a restart.
  */
-#include "proto/replay_window.h"
+#include "proto/wire/replay_window.h"
 
 #include <check.h>
 

@@ -2,11 +2,11 @@
 /*
  * Voters take back the renewals that an owner has not heard of, and no others.
  */
-#include "proto/retract.h"
+#include "proto/lease/retract.h"
 
 #include <check.h>
 
-#include "proto/slew.h"
+#include "proto/lease/slew.h"
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 

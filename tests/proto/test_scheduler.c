@@ -6,7 +6,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "proto/scheduler.h"
+#include "proto/policy/scheduler.h"
 #include "tests/proto/random.h"
 #include "tests/suite.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/setup.c: identities that stay what they are, and promises that are never too short.
+ * proto/base/setup.c: identities that stay what they are, and promises that are never too short.
  */
-#include "proto/setup.h"
+#include "proto/base/setup.h"
 
 #include <check.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 /*
  * The rules of a single vote, each shown on its own.
  */
-#include "proto/voter.h"
+#include "proto/lease/voter.h"
 
 #include <check.h>
 

@@ -2,7 +2,7 @@
 /*
  * A good vote, in which each rule is broken by hand.
  */
-#include "proto/voter_check.h"
+#include "proto/lease/voter_check.h"
 
 #include <check.h>
 

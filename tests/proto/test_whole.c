@@ -4,7 +4,7 @@
  */
 #include <check.h>
 
-#include "proto/whole.h"
+#include "proto/wire/page_set.h"
 #include "tests/suite.h"
 
 enum { PAGES = 8 };

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/wire.c: what is said arrives as it was said, also by a neighbouring version.
+ * proto/wire/wire.c: what is said arrives as it was said, also by a neighbouring version.
  */
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <check.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/wire.c: bytes that do not say anything sensible are refused, in words, and do no harm.
+ * proto/wire/wire.c: bytes that do not say anything sensible are refused, in words, and do no harm.
  */
-#include "proto/wire.h"
+#include "proto/wire/wire.h"
 
 #include <check.h>
 #include <string.h>

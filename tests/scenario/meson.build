@@ -2,8 +2,9 @@
 # Text with commands and the narration they must give. `scenario --help` is the language;
 # `scenario --rewrite FILE` writes what was told.
 scenario = executable('scenario',
-  'scenario.c',
+  '../../daemon/control/verdict_text.c',
   'constraints.c',
+  'scenario.c',
   'stage.c',
   'transcript.c',
   'verbs.c',
@@ -13,7 +14,6 @@ scenario = executable('scenario',
   'verbs_time.c',
   'verbs_voters.c',
   'words.c',
-  '../../daemon/control/verdict_text.c',
   dependencies: [world, config])
 
 foreach name : [

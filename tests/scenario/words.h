@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/setup.h"
+#include "proto/base/setup.h"
 
 enum { WORDS_MAX = 32, WORDS_BYTES = 512 };
 

@@ -5,7 +5,7 @@
  */
 #include "tests/sim/changes.h"
 
-#include "proto/chain.h"
+#include "proto/voters/membership.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/takeover.h"
 #include "tests/world/show.h"

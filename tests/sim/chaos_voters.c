@@ -3,7 +3,7 @@
  * The voters are changed as the manual says: every member is stopped, gets the new file and stores
  * its voters, and is started again.
  */
-#include "proto/quorum.h"
+#include "proto/base/quorum.h"
 #include "tests/sim/chaos.h"
 
 void chaos_voters_begin(struct run *run)

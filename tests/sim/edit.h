@@ -6,7 +6,7 @@
  */
 #pragma once
 
-#include "proto/setup.h"
+#include "proto/base/setup.h"
 #include "tests/world/rng.h"
 
 enum { EDIT_TEXT_BYTES = 64 };

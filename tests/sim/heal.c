@@ -6,7 +6,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "proto/retry.h"
+#include "proto/policy/retry.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/constraints.h"
 #include "tests/sim/takeover.h"

@@ -3,7 +3,7 @@
  * Two nodes that fence each other and have no third vote: their worlds, and what is demanded of
  * them once they have healed.
  */
-#include "proto/chain_view.h"
+#include "proto/explain/voters_view.h"
 #include "tests/sim/changes.h"
 #include "tests/sim/chaos.h"
 #include "tests/sim/takeover.h"

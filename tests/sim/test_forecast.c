@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "proto/forecast.h"
+#include "proto/explain/forecast.h"
 #include "tests/sim/constraints.h"
 #include "tests/suite.h"
 #include "tests/world/world.h"

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The tables of proto/shape_*.c have a row for each field of their structs, of the right kind.
+"""The tables in proto/record/ have a row for each field of their structs, of the right kind.
 
 usage: shapes.py ROOT
 """
@@ -55,10 +55,10 @@ def mistakes(struct, body, rows):
 def main():
     proto = pathlib.Path(sys.argv[1], "proto")
     structs = {}
-    for header in sorted(proto.glob("*.h")):
+    for header in sorted(proto.rglob("*.h")):
         structs.update(STRUCT.findall(COMMENT.sub("", header.read_text(encoding="utf-8"))))
     tables = {}
-    for source in sorted(proto.glob("shape_*.c")):
+    for source in sorted(proto.rglob("shape_*.c")):
         tables.update(TABLE.findall(source.read_text(encoding="utf-8")))
     found = [line for struct, rows in tables.items()
              for line in mistakes(struct, structs[struct], ROW.findall(rows))]

@@ -81,7 +81,7 @@ CLEAN = {
                  "/* system(1) and strcpy() are only named here */\n"
                  'const char *a = "popen(\\"x\\")";\n'
                  "int a(void)\n{\n" + "\tb();\n" * 60 + "}\n",
-    "proto/auth.c": HEAD + "#include <sodium.h>\n",
+    "proto/wire/auth.c": HEAD + "#include <sodium.h>\n",
     "daemon/b.c": HEAD + "\tops->system(b), ops.popen(c), subsystem(d);\n" + "int a;\n" * 395,
     "daemon/c.c": HEAD + "#include <sys/stat.h>\n\n/* as SIGTERM */\n\tops->kill(\"SIGHUP\");\n",
     "daemon/platform/linux/c.c": HEAD + "#include <unistd.h>\n#ifdef IFA_F_NODAD\n#endif\n",
@@ -191,7 +191,7 @@ MUTANTS = {
     "a rule that is there": ({}, None),
     "a rule that moved": ({"old": "c < d"}, "m: proto/a.c has its text 0 times"),
     "a text that stands twice": ({"old": "if"}, "m: proto/a.c has its text 2 times"),
-    "a file that was renamed": ({"file": "proto/b.c"}, "m: there are 0 files proto/b.c"),
+    "a file that was renamed": ({"file": "proto/b.c"}, "m: proto/b.c does not exist"),
     "a test that was renamed": ({"killers": ("proto/a", "proto/b")}, "m: there is no test proto/b"),
     "a story that was renamed": ({"killers": ("scenario/b",)}, "m: there is no test scenario/b"),
     "a function that was renamed": ({"killers": ("daemon/test_a.py::test_b",)},

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/event.h"
+#include "proto/state/event.h"
 
 enum happening_kind {
 	HAPPEN_WAKE,       /* the timer of a process */

@@ -10,8 +10,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/effect.h"
-#include "proto/event.h"
+#include "proto/state/effect.h"
+#include "proto/state/event.h"
 #include "tests/world/agenda.h"
 
 struct world;

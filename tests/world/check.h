@@ -24,9 +24,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/effect.h"
-#include "proto/limits.h"
-#include "proto/note.h"
+#include "proto/base/limits.h"
+#include "proto/explain/note.h"
+#include "proto/state/effect.h"
 
 #include "tests/world/agenda.h"
 #include "tests/world/plan.h"

@@ -7,7 +7,7 @@
 
 #include <stdint.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 /* True time of the world, in nanoseconds since it began. */
 struct host_clock {

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/image.h"
+#include "proto/record/image.h"
 #include "tests/world/world.h"
 
 struct copy {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Replaces a member by a copy that was made of the bytes of proto/image.h. As nothing may come of
- * that, every narration and every simulation with it shows that these bytes lack nothing.
+ * Replaces a member by a copy that was made of the bytes of proto/record/image.h. As nothing may
+ * come of that, every narration and every simulation with it shows that these bytes lack nothing.
  */
 #pragma once
 

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#include "proto/setup.h"
+#include "proto/base/setup.h"
 
 struct world;
 

@@ -8,9 +8,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/heartbeat.h"
-#include "proto/limits.h"
-#include "proto/wire.h"
+#include "proto/base/limits.h"
+#include "proto/wire/heartbeat.h"
+#include "proto/wire/wire.h"
 
 #include "tests/world/plan.h"
 

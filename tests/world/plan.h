@@ -8,8 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/limits.h"
-#include "proto/setup.h"
+#include "proto/base/limits.h"
+#include "proto/base/setup.h"
 
 /* So many that a heartbeat of a small cluster has three pages. More than eight are drawn rarely:
  * each makes every event dearer, and of several pages two find the same as ten. */

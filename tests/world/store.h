@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/witness_votes.h"
+#include "proto/record/witness_votes.h"
 
 struct world;
 struct happening;

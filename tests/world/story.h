@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/note.h"
+#include "proto/explain/note.h"
 
 struct world;
 

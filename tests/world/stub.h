@@ -9,8 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/effect.h"
-#include "proto/identities.h"
+#include "proto/base/identities.h"
+#include "proto/state/effect.h"
 #include "tests/world/agenda.h"
 
 struct world;

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/chain_view.h"
+#include "proto/explain/voters_view.h"
 
 struct world;
 

@@ -9,8 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/effect.h"
 #include "proto/member.h"
+#include "proto/state/effect.h"
 
 #include "tests/world/agenda.h"
 #include "tests/world/check.h"

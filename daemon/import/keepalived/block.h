@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct block {
 	unsigned word_count; /* at least 1 */

@@ -9,7 +9,7 @@
 #include "daemon/import/keepalived/block.h"
 #include "daemon/import/names.h"
 #include "daemon/import/sheet.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { INSTANCES_MAX = 128 };
 

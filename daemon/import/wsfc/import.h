@@ -9,7 +9,7 @@
 #include "daemon/import/names.h"
 #include "daemon/import/sheet.h"
 #include "daemon/import/wsfc/wsfc.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct import_node {
 	const struct wsfc_object *source;

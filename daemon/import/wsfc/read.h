@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 #include "daemon/import/wsfc/wsfc.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* A cluster with 100 resources has about 300 KiB, and twice that in UTF-16. */
 enum {

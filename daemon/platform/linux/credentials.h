@@ -8,7 +8,7 @@
 #include <sys/types.h>
 
 #include "daemon/platform/platform.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { USER_GROUPS_MAX = 64 };
 

@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Two for each address of a configuration and of the one before it, and some to begin with. */
 enum { FILTER_STEPS_MAX = 528, FILTER_WORD_BYTES = 4 };

@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 #include "daemon/platform/linux/gate_load.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Attaches the program to the group, an open directory that stays the caller's, unless it is there,
  * and sets the slots that count for it. CODE_UNSUPPORTED, CODE_SYSTEM. */

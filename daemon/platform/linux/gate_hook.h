@@ -8,7 +8,7 @@
 
 #include <stddef.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* All borrowed from the gate. */
 struct gate_hooks {

@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Descriptors; -1: not open. */
 struct gate_load {

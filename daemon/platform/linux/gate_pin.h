@@ -7,7 +7,7 @@
 
 #include <stddef.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 enum { PIN_PATH_BYTES = 192, PIN_LIST_MAX = 512 };
 

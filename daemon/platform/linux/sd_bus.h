@@ -8,7 +8,7 @@
 
 #include <systemd/sd-bus.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct sd_bus_api {
 	int (*new)(sd_bus **bus);

@@ -11,7 +11,7 @@
 
 #include "config/config.h"
 #include "daemon/platform/windows/text.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Room for every character escaped, quotes around each word, and cmd.exe before it. */
 enum { ARGUMENTS_UNITS = 2 * CONFIG_LINE_BYTES + 3 * CONFIG_WORDS_MAX + TEXT_PATH_UNITS + 32 };

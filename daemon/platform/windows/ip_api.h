@@ -14,7 +14,7 @@
 
 #include <stdbool.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* Each but the first three returns an error of Windows. Any may be NULL. */
 struct ip_api {

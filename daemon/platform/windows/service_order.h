@@ -6,8 +6,8 @@
 
 #include <windows.h>
 
-#include "proto/clock.h"
-#include "proto/error.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 /* Of the services that an order waits for, one after the other. Begins as all zero. */
 struct service_progress {

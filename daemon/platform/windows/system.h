@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 /* As error_set, with the code that fits the error number of Windows best, and ": " and its reason
  * behind the text. */

@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct options;
 struct service;

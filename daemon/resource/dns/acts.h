@@ -9,7 +9,7 @@
 
 #include "config/config.h"
 #include "daemon/resource/dns/answer.h"
-#include "proto/error.h"
+#include "proto/base/error.h"
 
 struct dns_name {
 	const char *record, *target; /* as in struct config_resource, likewise the next */

@@ -11,8 +11,8 @@
  * A command that was killed proves nothing. Until then, or until an operator clears it, `stop` is
  * tried again without limit of time; in an orderly release the lease is kept meanwhile. In a forced
  * one, what it takes beyond `release` others do not wait for: the claim stays `releasing`, and
- * everybody is told (proto/election.c). Whatever processes the commands left behind are killed
- * after `stop`, and in a forced release within it.
+ * everybody is told (proto/policy/election.c). Whatever processes the commands left behind are
+ * killed after `stop`, and in a forced release within it.
  */
 #pragma once
 

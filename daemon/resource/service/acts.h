@@ -8,7 +8,7 @@
  */
 #pragma once
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 /* As exit codes; the same numbers as in the LSB where it has them. */
 enum service_result {

@@ -7,8 +7,8 @@
 #include <stdbool.h>
 
 #include "daemon/platform/service_mark.h"
-#include "proto/clock.h"
-#include "proto/limits.h"
+#include "proto/base/clock.h"
+#include "proto/base/limits.h"
 
 enum { SERVICE_REPORT_BYTES = 128 };
 

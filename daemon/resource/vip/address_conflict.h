@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "config/address.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 enum { STATION_TEXT_BYTES = 18 };
 

@@ -30,9 +30,9 @@
 #include <stdint.h>
 
 #include "daemon/platform/network.h"
-#include "proto/clock.h"
-#include "proto/error.h"
-#include "proto/setup.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/base/setup.h"
 
 struct address_lifetime;
 

@@ -7,7 +7,7 @@
 
 #include <stdint.h>
 
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 enum {
 	EXPIRY_LATE_MS = 400, /* the kernel, for up to two seconds */

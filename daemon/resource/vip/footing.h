@@ -22,7 +22,7 @@
 #include <stddef.h>
 
 #include "daemon/platform/network.h"
-#include "proto/clock.h"
+#include "proto/base/clock.h"
 
 enum { FOOTING_WAIT_S = 30, FOOTING_GRACE_MS = 1000 };
 

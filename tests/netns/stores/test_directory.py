@@ -4,7 +4,7 @@
 from lab import boottime
 from shares import FORGOT, READY_S, Directory, Share, SlowDirectory, expect_silence
 
-#: WITNESS_PROMISE_MS of proto/limits.h
+#: WITNESS_PROMISE_MS of proto/base/limits.h
 ANEW_S = 60
 
 

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One sentence for each kind of constraint; see constraint.h.
+ */
+#include "proto/base/constraint.h"
+
+#include <stdio.h>
+
+#include "proto/base/setup.h"
+
+void constraint_text(const struct setup *setup, struct constraint constraint,
+                     char out[CONSTRAINT_TEXT_BYTES])
+{
+	static const struct {
+		const char *before, *after;
+	} texts[CONSTRAINT_KINDS] = {
+	    [CONSTRAINT_NEVER_WITH] = {"never on the same node as ", ""},
+	    [CONSTRAINT_WITH] = {"only on the node of ", ""},
+	    [CONSTRAINT_AFTER] = {"starts after ", ", which is not up"},
+	    [CONSTRAINT_CAPACITY] = {"no capacity left next to ", ""},
+	    [CONSTRAINT_LOAD] = {"the capacity of the node is below the load of ", ""},
+	    [CONSTRAINT_FOLLOWER] = {"", ", which follows it, cannot run there"},
+	};
+	out[0] = '\0';
+	if (constraint.kind != CONSTRAINT_NONE)
+		snprintf(out, CONSTRAINT_TEXT_BYTES, "%s%s%s", texts[constraint.kind].before,
+		         setup->roles[constraint.role].name, texts[constraint.kind].after);
+}

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Order, digest and arithmetic of generations. Knows no member.
+ */
+#include "proto/base/generation.h"
+
+#include <string.h>
+
+#include "proto/base/bytes.h"
+
+bool generation_newer(struct generation_id a, struct generation_id than)
+{
+	if (a.force != than.force)
+		return a.force > than.force;
+	return a.tag != than.tag ? a.tag > than.tag : a.number > than.number;
+}
+
+bool generation_is_first(struct generation_id id)
+{
+	return id.force == 0 && id.tag == 0 && id.number == 0;
+}
+
+static void put_id(struct writer *writer, struct generation_id id)
+{
+	writer_put(writer, id.force, 4);
+	writer_put(writer, id.tag, 4);
+	writer_put(writer, id.number, 4);
+}
+
+uint64_t generation_digest(const struct succession *succession, const struct voters *voters)
+{
+	static const char word[] = "generation";
+	uint8_t bytes[sizeof word + 8 + 12 + 8 + 1 + 12];
+	struct writer writer = {bytes, sizeof bytes, sizeof word};
+	if (generation_is_first(succession->id))
+		return voters_digest(voters);
+	memcpy(bytes, word, sizeof word);
+	writer_put(&writer, voters_digest(voters), 8);
+	put_id(&writer, succession->id);
+	writer_put(&writer, succession->forcing.maker, 8);
+	writer_put(&writer, succession->forcing.others_are_off, 1);
+	put_id(&writer, succession->forcing.basis);
+	return hash_id(bytes, writer.used);
+}
+
+bool succession_is_blank(const struct succession *succession)
+{
+	return generation_is_first(succession->id) && !succession->is_unsettled &&
+	       !succession->is_joining && succession->promised == 0;
+}
+
+static bool is_set(const struct voters *voters)
+{
+	if (voters->count == 0 || voters->count > MEMBERS_MAX)
+		return false;
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (voters->ids[i] <= (i == 0 ? 0 : voters->ids[i - 1]))
+			return false;
+	return true;
+}
+
+bool succession_is_sound(const struct succession *succession, const struct voters *voters)
+{
+	const struct forcing *forcing = &succession->forcing;
+	struct voters next = *voters;
+	if (!is_set(voters) || succession->accepted > succession->promised ||
+	    memchr(forcing->note, 0, sizeof forcing->note) == NULL)
+		return false;
+	if (succession->is_unsettled && generation_is_first(succession->id))
+		return false;
+	if (succession->id.force == 0 ? succession->id.tag != 0 || forcing->maker != 0
+	                              : forcing->maker == 0)
+		return false;
+	return succession->accepted == 0 ? change_equal(succession->change, (struct change){0})
+	                                 : change_apply(succession->change, &next);
+}
+
+static bool is_none_or_change(struct change change, struct voters voters)
+{
+	return change.kind == CHANGE_NONE ? change.member == 0 : change_apply(change, &voters);
+}
+
+bool generation_report_is_sound(const struct generation_report *report, uint64_t digest)
+{
+	return succession_is_sound(&report->succession, &report->voters) &&
+	       is_none_or_change(report->stance.wish, report->voters) &&
+	       is_none_or_change(report->stance.proposal, report->voters) &&
+	       generation_digest(&report->succession, &report->voters) == digest;
+}
+
+bool change_equal(struct change a, struct change b)
+{
+	return a.kind == b.kind && a.member == b.member;
+}
+
+static void insert(struct voters *voters, uint64_t id)
+{
+	uint8_t at = voters->count++;
+	for (; at > 0 && voters->ids[at - 1] > id; at--)
+		voters->ids[at] = voters->ids[at - 1];
+	voters->ids[at] = id;
+}
+
+static void take_out(struct voters *voters, uint64_t id)
+{
+	uint8_t kept = 0;
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (voters->ids[i] != id)
+			voters->ids[kept++] = voters->ids[i];
+	voters->ids[kept] = 0;
+	voters->count = kept;
+}
+
+/* One voter more or less: a majority of the one set and a majority of the other share a voter. */
+bool change_apply(struct change change, struct voters *voters)
+{
+	const bool is_in = voters_contain(voters, change.member);
+	if (change.kind == CHANGE_ADD && change.member != 0 && !is_in &&
+	    voters->count < MEMBERS_MAX)
+		insert(voters, change.member);
+	else if (change.kind == CHANGE_REMOVE && is_in && voters->count > 1)
+		take_out(voters, change.member);
+	else
+		return change.kind == CHANGE_RENEW && change.member == 0;
+	return true;
+}
+
+struct change change_between(const struct voters *from, const struct voters *to)
+{
+	struct change change = {CHANGE_RENEW, 0};
+	uint8_t count = 0;
+	for (uint8_t i = 0; i < to->count; i++)
+		if (!voters_contain(from, to->ids[i]) && count++ == 0)
+			change = (struct change){CHANGE_ADD, to->ids[i]};
+	for (uint8_t i = 0; i < from->count; i++)
+		if (!voters_contain(to, from->ids[i]) && count++ == 0)
+			change = (struct change){CHANGE_REMOVE, from->ids[i]};
+	return count <= 1 ? change : (struct change){0};
+}

@@ -1,0 +1,201 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Decisions as data, and the only place with their English: what was decided, why, on which
+ * evidence. The log, the scenario tests and the simulator print the same line.
+ */
+#pragma once
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "proto/base/clock.h"
+#include "proto/base/constraint.h"
+#include "proto/base/setup.h"
+#include "proto/wire/heartbeat.h"
+
+enum note_kind {
+	NOTE_JOINED,     /* epoch: incarnation; span: abstains this long */
+	NOTE_STATE_LOST, /* no stored state: relearning */
+	NOTE_RELEARNED,  /* count: members it learned from */
+	NOTE_ABSTENTION_OVER,
+	NOTE_PEER_HEARD,         /* peer; epoch: its incarnation */
+	NOTE_PEER_SILENT,        /* peer; span: since last heard */
+	NOTE_PEER_LEAVING,       /* peer */
+	NOTE_PEER_ONE_WAY,       /* peer: heard, but does not hear us */
+	NOTE_VOTERS_DIFFER,      /* peer counts with another voter set */
+	NOTE_CONFIG_DIFFERS,     /* peer has another configuration */
+	NOTE_FILE_VOTERS_DIFFER, /* our file names other voters than the remembered set */
+	NOTE_QUORUM_SEEN,        /* count of voters heard, of total */
+	NOTE_QUORUM_LOST,
+	NOTE_SEEKING,     /* role, epoch, count: rank */
+	NOTE_WITHDRAWN,   /* role, epoch, count: votes it had, of total */
+	NOTE_TAKEN,       /* role, epoch, count: votes, of total; span: lease */
+	NOTE_UP,          /* role, epoch; span: since taken */
+	NOTE_GRANTED,     /* role, epoch, peer: to whom; span: promise */
+	NOTE_REFUSED,     /* role, epoch, peer: whom; detail: enum refusal_reason below */
+	NOTE_LEASE_OVER,  /* role, epoch; span: since the last majority */
+	NOTE_STALLED,     /* role, epoch; span: since the resources last proved that they work */
+	NOTE_RELEASING,   /* role, epoch; detail: enum release_reason below; peer: target;
+	                     other: where an operator typed the move */
+	NOTE_RELEASED,    /* role, epoch; span: release took; peer: successor */
+	NOTE_FAILED_HERE, /* role, epoch; count: failures; span: back-off */
+	NOTE_UNFIT,       /* role; detail: enum unfit */
+	NOTE_FIT,         /* role */
+	NOTE_WANTED,      /* role, detail: enum wanted; peer: asked by */
+	NOTE_PAUSED,      /* peer: asked by */
+	NOTE_RESUMED,
+	NOTE_CLEARED,           /* role, peer: where it was typed */
+	NOTE_REQUEST_REFUSED,   /* role, peer: asked by, detail: enum verdict */
+	NOTE_INCARNATION_TAKEN, /* epoch: new incarnation, heard of a higher one of ours;
+	                           count: how often in a row, less than a minute apart */
+	NOTE_EPOCHS_RESERVED,   /* epoch: end */
+	NOTE_SHARED,        /* role, epoch: what the file adds to it may be up in another role */
+	NOTE_OWNER_SEEN,    /* role, epoch, peer: new owner */
+	NOTE_PAUSE_NOTICED, /* span: gap between two steps longer than half a lease */
+	NOTE_UNOWNED, /* role is wanted, nobody claims it; span: so long; detail: enum obstacle;
+ total: 1 if this node would take over in an armed cluster */
+	NOTE_FENCING, /* role, peer: who is to be switched off; epoch: its incarnation; span: limit
+	               */
+	NOTE_FENCED,  /* peer, epoch: its incarnation, span: took */
+	NOTE_FENCE_FAILED,    /* peer, count: failures in a row, span: back-off */
+	NOTE_FENCE_CANCELLED, /* peer */
+	NOTE_FREED_BY_OFF,    /* role, epoch: of the grant, peer: to whom, other: who says so;
+	                         count: 1 sooner than anybody is fenced */
+	NOTE_NOT_OFF,     /* peer was confirmed to be off, and is heard in the same incarnation */
+	NOTE_CALLED_OFF,  /* peer says that this member was off, and it was not */
+	NOTE_CLOCK_STOOD, /* span: that the clocks of the others went on meanwhile */
+	NOTE_LEASE_SHORT, /* role, epoch: its lease ended soon after it was won; span: back-off */
+	NOTE_TOO_FAR,     /* span: lease; the voters answer too slowly for it */
+	NOTE_NEAR_ENOUGH, /* they do not any more */
+	NOTE_PROMISE_LAPSED, /* span: the longest promise that may still stand */
+	NOTE_CLOCK_SLEWED,   /* detail: 1 fast, 0 slow; count: ppm, beyond the drift allowed for */
+	NOTE_CLOCK_STEADY,   /* the same, within it again */
+	NOTE_MAY_RUN, /* role, epoch; not proven down span after the lease; peer: where, if not here
+	               */
+	/* count: number of the path; peer: to whom, NO_MEMBER: to all; span: for so long */
+	NOTE_PATH_SILENT,
+	NOTE_PATH_HEARD,              /* likewise; is heard again */
+	NOTE_PROVEN_DOWN,             /* role, peer: where it might have run until now */
+	NOTE_DISBELIEVED,             /* role or 0, epoch, peer: who says it */
+	NOTE_INCARNATION_DISBELIEVED, /* epoch: of this member, peer: who alone says it */
+	NOTE_LEFT_OUT,                /* peer: of whom there would be too much to say */
+	NOTE_UNLISTED,       /* role, peer: claims it, although it is not among its nodes */
+	NOTE_TOO_MANY_ROLES, /* peer: of whom no more than count are taken up */
+	NOTE_WAITS,          /* role, constraint: what for; span: so long at most */
+	NOTE_WAITED,         /* the same; it starts without */
+	NOTE_HELD,           /* role, epoch: kept without a majority, as configured */
+	NOTE_DISARMED,       /* peer: where it was typed; span: for so long; text: why */
+	NOTE_ARMED,          /* peer: where it was typed; NO_MEMBER: the time has passed */
+	/* peer: the passive witness; see passive.c */
+	NOTE_WITNESS_NEEDED, /* role, epoch: members alone are no majority for its lease */
+	NOTE_WITNESS_SPARE,  /* role, epoch: they are again */
+	NOTE_WITNESS_EMPTY,  /* it has no votes; count: 1 it had some */
+	NOTE_WITNESS_VOTES,  /* it has votes that are the newest */
+	NOTE_FLAPS,       /* role, count: failovers in a row; span: until the next one at least */
+	NOTE_QUARANTINED, /* peer, which may be this member; count: dropouts; span: so long */
+	NOTE_QUARANTINE_CLEARED, /* peer, likewise */
+	NOTE_RECORD_DISBELIEVED, /* role, peer: who has a newer record too often */
+	/* peer: whose fence agent was asked for its status; see fence_status.c */
+	NOTE_FOUND_OFF,    /* epoch: its incarnation; other: who asked; span: since last heard */
+	NOTE_STATUS_WORKS, /* it said "on" in a test; span: took */
+	NOTE_STATUS_FAILS, /* it did not; count: 1 it said "off" */
+	/* See membership.c. epoch: its number; count: voters; detail: enum change_kind, none if
+	 * several; peer: who was added or removed; total: 1 the file gives that one a vote */
+	NOTE_GENERATION,
+	NOTE_GENERATION_DOUBTED, /* peer: who alone is in a later one */
+	NOTE_FORCED, /* peer: where; count: its number; detail: 1 others are off; text: why */
+	NOTE_FORCE_OPEN,
+	NOTE_FORCE_REFUSED, /* peer: who is in it */
+	NOTE_JOINING,
+	NOTE_JOIN_OVER,
+	/* peer: the partner; see pair.c */
+	NOTE_FENCE_DELAYED, /* span: for so long */
+	NOTE_FENCE_BARRED,
+	NOTE_PARTNER_FORGOT,
+	NOTE_ALONE_NOT_STORED, /* detail: 1 this node is silent meanwhile */
+	NOTE_DEFERRED,   /* role, epoch; detail: enum release_reason that maintenance blocks */
+	NOTE_RESTARTING, /* role, epoch, peer: where it was typed; detail: 1 it is a reload */
+};
+enum { NOTES = NOTE_RESTARTING + 1 };
+
+/* Why a voter did not grant (NOTE_REFUSED). */
+enum refusal_reason {
+	REFUSED_PROMISED, /* the grant to another still stands */
+	REFUSED_ABSTAINING,
+	REFUSED_RELEARNING,
+	REFUSED_OLD_EPOCH,
+	REFUSED_OLD_RECORD,
+	REFUSED_NOT_STORED, /* epoch or longest promise is not on this disk yet */
+	REFUSED_SHARED,     /* promised to another that has some of it in another role */
+};
+enum { REFUSAL_REASONS = REFUSED_SHARED + 1 };
+
+/* Why an owner gives up (NOTE_RELEASING). */
+enum release_reason {
+	RELEASE_MOVE,
+	RELEASE_STOP,
+	RELEASE_FAILED,
+	RELEASE_UNFIT,
+	RELEASE_LEAVE,
+	RELEASE_FAILBACK,
+	RELEASE_RESTARTED,  /* the daemon came back and its lease was over */
+	RELEASE_RETIRED,    /* the configuration does not let this member own it any more */
+	RELEASE_NETWORK,    /* see client_path.c */
+	RELEASE_CONSTRAINT, /* note.constraint */
+};
+enum { RELEASE_REASONS = RELEASE_CONSTRAINT + 1 };
+
+/* What keeps this node from seeking a role; the first that applies. */
+enum obstacle {
+	OBSTACLE_NONE,
+	OBSTACLE_UNWANTED,   /* stopped by an operator, and nobody asks otherwise */
+	OBSTACLE_DISARMED,   /* failover is suspended, and this node did not own it last */
+	OBSTACLE_UNFIT,      /* enum unfit says why */
+	OBSTACLE_CONSTRAINT, /* another role does not let it */
+	OBSTACLE_DISK,       /* epoch, record or promise is not stored here yet */
+	OBSTACLE_RELEASING,  /* its resources are not down here yet */
+	OBSTACLE_ABSTAINING,
+	OBSTACLE_RELEARNING,
+	OBSTACLE_PROMISED,  /* this node's own vote is promised to another */
+	OBSTACLE_CLAIMED,   /* somebody reachable claims it */
+	OBSTACLE_SHARED,    /* something of it may be up in another role, as another file has it */
+	OBSTACLE_QUORUM,    /* too few voters are reachable */
+	OBSTACLE_VOTES,     /* enough are reachable, but their votes are promised */
+	OBSTACLE_SUCCESSOR, /* another was named to go first */
+	OBSTACLE_BOOT,      /* a preferred node may still be booting */
+	/* The last owner has to be off first: */
+	OBSTACLE_FENCING,      /* this node sees to it */
+	OBSTACLE_FENCE_TURN,   /* a better one should */
+	OBSTACLE_FENCE_FAILED, /* this node could not, and waits before it tries again */
+	OBSTACLE_NO_FENCE,     /* this node has no way to */
+	OBSTACLE_FLAPPING,     /* it was lost too often; see flapping.c */
+	OBSTACLE_RETRIED,      /* by its last owner, as it fails here too; see retry.c */
+	OBSTACLE_RESERVED,     /* other roles have to reach their nodes first */
+};
+enum { OBSTACLES = OBSTACLE_RESERVED + 1 };
+
+/* Never NULL. */
+const char *obstacle_text(enum obstacle obstacle);
+
+enum note_level { LEVEL_ERROR, LEVEL_WARNING, LEVEL_INFO, LEVEL_DEBUG };
+
+struct note {
+	enum note_kind kind;
+	uint64_t role; /* id; 0: none */
+	uint64_t epoch;
+	uint8_t peer;  /* NO_MEMBER: none */
+	uint8_t other; /* likewise, where the kind names one */
+	uint8_t detail;
+	uint32_t count;
+	uint32_t total;
+	struct span span;
+	struct constraint constraint;
+	const char *text; /* borrowed until the next step; NULL: none */
+};
+
+enum { NOTE_TEXT_BYTES = 256 };
+
+enum note_level note_level(const struct note *note);
+
+/* Writes one line without newline, at most `size` bytes with the zero. */
+void note_format(const struct setup *setup, const struct note *note, char *out, size_t size);

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Voters that change, for the shell and for people: how far a change has come, and what it would
+ * mean to force one. Sets of members are a bit for each index in setup.members.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/generation.h"
+#include "proto/member.h"
+
+/* Right after member_init: this member has no vote, also after restarts, until it hears voters of
+ * its generation that are not joining themselves. */
+void member_join(struct member *m);
+
+/* Why the voters are not those of the file, and no change is under way; the first that applies. */
+enum hindrance {
+	HINDRANCE_NONE,
+	HINDRANCE_OFF,       /* setup.voters_change is not set */
+	HINDRANCE_JOINING,   /* this member is */
+	HINDRANCE_NO_QUORUM, /* members alone are no majority of the voters */
+	HINDRANCE_UNSETTLED, /* the last change is too recent, or the forced one is not open */
+	HINDRANCE_OLD_PEER,  /* `who` cannot follow a change */
+	HINDRANCE_FILES,     /* the file of `who` names other voters */
+	HINDRANCE_ABSENT,    /* `who` is to get a vote, and is not there, or not for long enough */
+	HINDRANCE_TOO_FEW,   /* those that are there would be no majority afterwards */
+	HINDRANCE_LAST_MAN,  /* one voter is better than two, as `floor` allows */
+	HINDRANCE_OPINIONS,  /* no majority wants the same change */
+	HINDRANCE_FORGOTTEN, /* too many lost their state during a change: see handover.c */
+};
+enum { HINDRANCES = HINDRANCE_FORGOTTEN + 1 };
+
+/* Of two nodes without a third vote; see pair.c. */
+enum pair_state {
+	PAIR_NONE,         /* this cluster is no such pair */
+	PAIR_FORMING,      /* the partner is reachable, but this node could not replace it yet */
+	PAIR_READY,        /* it could */
+	PAIR_FENCING,      /* the partner is lost, and is being fenced */
+	PAIR_FENCE_FAILED, /* that will be tried again */
+	PAIR_ALONE,        /* this node is the only voter */
+	PAIR_BARRED,       /* the partner is lost, and may have continued without this node */
+};
+enum { PAIR_STATES = PAIR_BARRED + 1 };
+
+struct chain_view {
+	/* Borrowed until the next step. A voter need not be a member of this setup. */
+	const struct succession *succession;
+	const struct voters *voters;
+	uint16_t present;     /* voters that count now, this member included */
+	uint8_t spare;        /* so many more of them may be lost */
+	bool is_closed;       /* forced, and this voter of it has not opened it */
+	uint16_t awaited;     /* its voters that are not heard in it */
+	struct change change; /* wanted or under way */
+	uint8_t accepted, needed;
+	enum hindrance hindrance;
+	uint8_t who;         /* NO_MEMBER: nobody in particular */
+	uint16_t ahead;      /* members in a later generation that this one does not enter */
+	bool refuses_forced; /* for it may know of a change that the forced voters do not block */
+	enum pair_state pair;
+};
+
+void member_view_chain(const struct member *m, struct instant now, struct chain_view *view);
+/* For how long this member has not reached `member`, as `dynamic` counts it; 0: it does. */
+struct span member_silence(const struct member *m, uint8_t member, struct instant now);
+
+enum force_verdict {
+	FORCE_SAFE,         /* by itself, provided that no other side is forced too */
+	FORCE_IF_OFF,       /* only if `others` are off, and start with `run --join` */
+	FORCE_DISABLED,     /* setup.may_force is not set */
+	FORCE_NOT_NODE,     /* this member is no node with a vote in the file */
+	FORCE_WITHOUT_SELF, /* this member is not among the voters */
+	FORCE_HAS_QUORUM,   /* members alone are a majority: change the file instead */
+	FORCE_PASSIVE,      /* `who` is a passive witness */
+	FORCE_UNREACHABLE,  /* `who` */
+	FORCE_OLD_PEER,     /* `who` cannot follow */
+};
+enum { FORCE_VERDICTS = FORCE_OLD_PEER + 1 };
+
+/* Why it is not safe by itself. */
+enum force_risk {
+	RISK_NONE,
+	RISK_MAJORITY,  /* the others may be a majority of the voters, or hold without one */
+	RISK_UNSETTLED, /* or of the generation before */
+	RISK_PENDING,   /* or of the next, which `who` has accepted or is in */
+	RISK_FORGOTTEN, /* `who` lost its state, or is joining */
+};
+enum { FORCE_RISKS = RISK_FORGOTTEN + 1 };
+
+struct force_plan {
+	enum force_verdict verdict;
+	enum force_risk risk;
+	uint8_t who;     /* NO_MEMBER: nobody in particular */
+	uint16_t others; /* every member with a process that is not named, voter or not */
+	uint16_t alive;  /* those of them that are heard: they are not off */
+};
+
+/* What EVENT_FORCE with these voters would do now. It is carried out with FORCE_SAFE, and with
+ * FORCE_IF_OFF if it says `others_are_off` and none of them is alive; else it does nothing. */
+struct force_plan member_plan_force(const struct member *m, uint16_t voters, struct instant now);

@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Until when a majority supports this member's claim to a role. The mirror of voter.c: what a voter
+ * promised from its receipt of a page counts here from the earlier send of that page.
+ */
+#include "proto/lease/lease.h"
+
+#include "proto/lease/ballot.h"
+#include "proto/lease/declared.h"
+#include "proto/lease/gated.h"
+#include "proto/lease/sharing.h"
+#include "proto/lease/slew.h"
+#include "proto/policy/disarm.h"
+#include "proto/policy/request.h"
+#include "proto/state/peers.h"
+#include "proto/state/step.h"
+#include "proto/voters/membership.h"
+#include "proto/voters/two_node.h"
+
+struct support {
+	struct tally until;
+	struct tally ungated; /* the same of the votes that cover the whole release */
+	struct tally asked;
+	struct span release;
+};
+
+/* The vote of a peer counts from the moment this node sent the page which the peer says it granted
+ * `by`, for as long as that page declared. Having heard a page is not having promised for it, so
+ * the echo does not count; and the setting of today is not what was promised. */
+static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t first_seq,
+                     struct support *support)
+{
+	const struct peer_role_report *heard = &m->peers[peer].roles[r];
+	const struct role_report *report = &heard->report;
+	const struct claim *claim = &m->roles[r].claim;
+	const bool is_behind = claim->state != CLAIM_SEEKING && chain_renews(m, peer);
+	if (!heard->known || !(peer_same_voters(m, peer) || is_behind) ||
+	    !voters_contain(&m->voters, m->setup->members[peer].id))
+		return;
+	if (report->holder != m->self_id || report->granted != claim->epoch)
+		return;
+	if (report->by.incarnation != m->incarnation || report->by.seq < first_seq)
+		return;
+	const struct sent *sent = sent_find(&m->sent, report->by.seq);
+	const bool is_gated = report->by.seq <= claim->gated_seq;
+	if (sent == NULL || (is_gated && !gated_is_silenced(m, r)))
+		return;
+	if (!is_gated)
+		tally_add(&support->ungated, instant_plus(sent->at, sent->lease));
+	tally_add(&support->until, instant_plus(sent->at, sent->lease));
+	tally_add(&support->asked, sent->at);
+	if (sent->release.ns < support->release.ns)
+		support->release = sent->release;
+}
+
+/* It counts for no more than it was given for: what the claim would cover in addition may have been
+ * promised to another in the meantime, or in the very step in which the claim began to grow. */
+static void add_own_vote(const struct step *step, uint8_t r, const struct identities *what,
+                         struct support *support)
+{
+	const struct member *m = step->m;
+	const struct voter *voter = &m->roles[r].voter;
+	if (!voters_contain(&m->voters, m->self_id) || voter->holder != m->self_id ||
+	    voter->granted != m->roles[r].claim.epoch || voter_is_free(voter, step->now) ||
+	    !identities_cover(&m->roles[r].promised, what))
+		return;
+	/* Same clock, so no drift; but a promise that the disk did not yet allow to grow with a
+	 * raised setting supports no more than it covers. */
+	struct timing timing = declared_to_self(m);
+	struct instant covered = instant_minus(voter->until, timing.release);
+	struct instant until = instant_plus(step->now, timing.lease);
+	tally_add(&support->until, instant_earlier(until, covered));
+	tally_add(&support->ungated, instant_earlier(until, covered));
+	tally_add(&support->asked, step->now);
+	if (timing.release.ns < support->release.ns)
+		support->release = timing.release;
+}
+
+static struct support support_without(const struct step *step, uint8_t r, uint8_t voter)
+{
+	const struct member *m = step->m;
+	struct support support = {.release = m->timing.release};
+	add_own_vote(step, r, &m->roles[r].claim.covers, &support);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && p != voter)
+			add_vote(m, r, p, m->roles[r].claim.first_seq, &support);
+	return support;
+}
+
+static bool needs_proofs(const struct claim *claim)
+{
+	return claim->proven_epoch != 0 && claim->proven_epoch == claim->epoch;
+}
+
+/* One that is heard and could have voted for another owner. It need not hear this member. */
+static bool is_alive(const struct member *m, uint8_t p, struct instant now)
+{
+	const struct peer *peer = &m->peers[p];
+	struct instant lately = instant_minus(now, span_divided(m->timing.lease, 2));
+	return voters_contain(&m->voters, m->setup->members[p].id) &&
+	       (p == m->setup->self ||
+	        (peer_same_voters(m, p) && !peer->abstaining && !peer->relearning &&
+	         instant_before(lately, peer->heard_at)));
+}
+
+static bool hears_majority(const struct member *m, struct instant now)
+{
+	uint8_t alive = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		alive = (uint8_t)(alive + is_alive(m, p, now));
+	return alive >= quorum_of(m->voters.count);
+}
+
+static bool is_to_hold(const struct member *m, uint8_t r, struct instant now)
+{
+	return r < m->setup->role_count && (m->setup->roles[r].holds || disarm_keeps(m, now));
+}
+
+/*
+ * What `no_majority = hold` and `disarm --hold` ask for, and the one place where two nodes may own
+ * a role by intention. An owner that hears no majority cannot know whether the others are dead or
+ * have another owner. It takes them for dead, and a heartbeat before its lease ends it renews that
+ * by itself. As soon as it hears a majority, only that can renew it; and a later owner ends it at
+ * once (superseded.c). Guard, gate and watchdog follow this lease as any other, so an owner that
+ * hangs still ends.
+ */
+static void hold_alone(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	struct claim *claim = &step->m->roles[r].claim;
+	bool was_held = claim->is_held;
+	claim->is_held =
+	    is_to_hold(m, r, step->now) && claim->state == CLAIM_HOLDING && !needs_proofs(claim) &&
+	    !hears_majority(m, step->now) &&
+	    (was_held ||
+	     instant_reached(step->now, instant_minus(claim->lease_end, m->timing.heartbeat)));
+	if (!claim->is_held)
+		return;
+	claim->lease_end =
+	    instant_later(claim->lease_end, instant_plus(step->now, m->timing.lease));
+	claim->is_gated = false; /* it rests on no vote at all */
+	if (!was_held)
+		step_note(step, (struct note){.kind = NOTE_HELD,
+		                              .role = m->roles[r].id,
+		                              .epoch = claim->epoch,
+		                              .peer = NO_MEMBER});
+}
+
+static bool needs_no_gate(const struct claim *claim, const struct support *support, uint8_t voters)
+{
+	const struct instant until = tally_majority(&support->ungated, voters);
+	return instant_reached(until, claim->lease_end) &&
+	       support->release.ns >= claim->release_limit.ns;
+}
+
+/* An owner of a pair whose partner is late: nobody else gets the role without the vote of this
+ * node, or without switching it off. See pair.c. */
+static bool rests_on_own_vote(const struct step *step, uint8_t r, const struct support *support)
+{
+	const struct member *m = step->m;
+	const struct instant soon = instant_plus(step->now, span_divided(m->timing.lease, 2));
+	return pair_may_go_on(m) && m->roles[r].claim.state != CLAIM_SEEKING &&
+	       instant_before(tally_majority(&support->until, m->voters.count), soon);
+}
+
+/* Returns the number of voters of which it has to be a majority. */
+static uint8_t gather_support(struct step *step, uint8_t r, struct support *support)
+{
+	struct member *m = step->m;
+	*support = support_without(step, r, NO_MEMBER);
+	if (!rests_on_own_vote(step, r, support))
+		return m->voters.count;
+	*support = (struct support){.release = m->timing.release};
+	add_own_vote(step, r, &m->roles[r].claim.covers, support);
+	m->pair.own_until = instant_later(m->pair.own_until, m->roles[r].voter.until);
+	return 1;
+}
+
+void lease_update(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct claim *claim = &m->roles[r].claim;
+	ballot_self(step, r);
+	/* A lease that ended never comes back: a voter may have promised another since. */
+	if (claim->state != CLAIM_SEEKING && instant_reached(step->now, claim->lease_end))
+		return;
+	struct support support;
+	const uint8_t voters = gather_support(step, r, &support);
+	/* Also while an earlier, longer lease still counts. */
+	struct instant asked = tally_majority(&support.asked, voters);
+	claim->confirmed_at = instant_later(claim->confirmed_at, asked);
+	struct instant until = tally_majority(&support.until, voters);
+	if (needs_proofs(claim))
+		until = instant_earlier(until, claim->proven_until);
+	if (instant_before(claim->lease_end, until)) {
+		claim->lease_end = until;
+		claim->release_limit = support.release;
+		claim->is_gated = true;
+	}
+	claim->is_gated = claim->is_gated && !needs_no_gate(claim, &support, voters);
+	hold_alone(step, r);
+}
+
+static void add_all(const struct step *step, uint8_t r, uint64_t first_seq, struct support *support)
+{
+	const struct member *m = step->m;
+	if (m->roles[r].voter.by.incarnation == m->incarnation &&
+	    m->roles[r].voter.by.seq >= first_seq)
+		add_own_vote(step, r, sharing_said(m, r), support);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self)
+			add_vote(m, r, p, first_seq, support);
+}
+
+bool lease_rests_on(struct step *step, uint8_t r, uint64_t seq)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	struct support support = {.release = step->m->timing.release};
+	add_all(step, r, seq, &support);
+	struct instant until = tally_majority(&support.until, step->m->voters.count);
+	if (!instant_before(step->now, until))
+		return false;
+	claim->first_seq = seq;
+	claim->lease_end = instant_earlier(claim->lease_end, until);
+	return true;
+}
+
+struct instant lease_without(const struct step *step, uint8_t r, uint8_t voter)
+{
+	const struct support support = support_without(step, r, voter);
+	return tally_majority(&support.until, step->m->voters.count);
+}
+
+uint32_t lease_votes(const struct step *step, uint8_t r)
+{
+	return support_without(step, r, NO_MEMBER).until.count;
+}
+
+/* A disk or service that hangs would keep a role for as long as heartbeats flow. */
+void lease_prove(struct step *step, uint8_t r, uint64_t epoch, struct instant at)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	/* An orderly release needs the lease for as long as it takes. */
+	if ((claim->state != CLAIM_HOLDING && claim->state != CLAIM_RELEASING) ||
+	    claim->epoch != epoch)
+		return;
+	const bool is_over = at.ns == INSTANT_NEVER.ns;
+	claim->proven_epoch = is_over ? 0 : epoch;
+	claim->proven_until = instant_plus(instant_earlier(at, step->now), step->m->timing.lease);
+}
+
+void lease_note_over(struct step *step, uint8_t r)
+{
+	const struct role *role = &step->m->roles[r];
+	const struct claim *claim = &role->claim;
+	const bool is_stalled =
+	    needs_proofs(claim) && instant_reached(step->now, claim->proven_until);
+	const struct instant since = is_stalled
+	                                 ? instant_minus(claim->proven_until, step->m->timing.lease)
+	                                 : claim->confirmed_at;
+	step_note(step, (struct note){.kind = is_stalled ? NOTE_STALLED : NOTE_LEASE_OVER,
+	                              .role = role->id,
+	                              .epoch = claim->epoch,
+	                              .peer = NO_MEMBER,
+	                              .span = instant_since(step->now, since)});
+}
+
+struct instant member_lease_end(const struct member *m, uint8_t role)
+{
+	const struct claim *claim = &m->roles[role].claim;
+	bool has = claim->state == CLAIM_HOLDING || claim->state == CLAIM_RELEASING;
+	return has ? slew_expected(m, claim) : INSTANT_PAST;
+}
+
+struct span member_release_limit(const struct member *m, uint8_t role)
+{
+	return m->roles[role].claim.release_limit;
+}

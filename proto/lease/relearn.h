@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The beginning and the end of a loss of memory: what relearn.c offers to other steps of a member.
+ * Private to proto/.
+ */
+#pragma once
+
+#include "proto/state/step.h"
+
+/* `sender` echoes this stamp of this member. */
+void relearn_incarnation(struct step *step, uint8_t sender, struct stamp heard);
+void relearn_update(struct step *step);
+/* Somebody knows of a promise that long: a member without memory may have given it, too. */
+void relearn_promise(struct step *step, struct span longest);

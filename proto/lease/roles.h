@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The table: what roles.c offers to other steps of a member.
+ * Private to proto/.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/state/step.h"
+
+/* Index of the role that `sender` reports; makes a place for one that is only heard of, if the
+ * report says anything that has to be remembered. ROLES_MAX: there is none for it. */
+uint8_t roles_place(struct step *step, uint8_t sender, const struct role_report *report);
+/* ROLES_MAX: it is not in the table. */
+uint8_t roles_find(const struct member *m, uint64_t id);

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a time daemon takes from the lease clock, or adds to it.
+ *
+ * The lease clock counts suspend, and is slewed: a daemon that corrects the time of day lets it run
+ * up to a tenth slow or fast, far beyond the drift that promises allow for. The oscillator of the
+ * host is not slewed. By how much the lease clock is behind it comes with every event, so what was
+ * lost or gained is known afterwards, exactly, and is put right before anything is decided:
+ *
+ * - Lost: what the clock measured lasted longer than it says. So what this member sent counts as
+ *   sent that much earlier, and its leases and the freshness of others end that much earlier. Its
+ *   promises lasted longer, too, which harms nobody.
+ * - Gained: what the clock measured was shorter than it says. So what this member promised ends
+ * that much later. Its leases ended early, which harms nobody.
+ *
+ * With both, leases and promises are measured by oscillators, as their drift is what promises allow
+ * for. What is left is what the clock loses between two events, at most a heartbeat. What acts at
+ * a lease end without this member (the guard, the packet gate) reads a lease end that is earlier
+ * by the rate of the moment: see slew_expected.
+ *
+ * A slew that begins while no step is made is not known in time. The release mostly absorbs that;
+ * a gated claim (gated.c) has none, so all that has to hold for it without a further step allows
+ * for the worst slew: the lease end that others read, and what is kept for the next process.
+ */
+#include "proto/lease/slew.h"
+
+#include "proto/lease/retract.h"
+#include "proto/state/peers.h"
+#include "proto/state/step.h"
+#include "proto/witness/passive.h"
+
+enum {
+	/* Less than a lease divided by this is not put right: the reading is not that exact. */
+	HEEDED = 1000,
+	/* The rate is measured over a heartbeat, and over no less than this. */
+	WINDOW_MS = 250,
+	/* So many windows in a row are not a disturbance of the measuring. */
+	WINDOWS_TOLD = 4,
+	MILLION = 1000000,
+	BOUND_PPM = DRIFT_PER_MILLE * 1000,
+	/* Beyond what any kernel does: a reading like this is none. */
+	RATE_MAX_PPM = 200000,
+	/* No kernel lets a clock lose or gain more than a time divided by this. */
+	WORST = 10,
+};
+
+static void count_lost(struct member *m, struct span lost)
+{
+	retract_note_correction(m, m->now, lost);
+	sent_count_as_earlier(&m->sent, lost);
+	for (uint8_t r = 0; r < m->role_count; r++)
+		m->roles[r].claim.lease_end = instant_shift(m->roles[r].claim.lease_end, -lost.ns);
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		struct peer *peer = &m->peers[p];
+
+		peer->fresh_until = instant_shift(peer->fresh_until, -lost.ns);
+		for (uint8_t r = 0; r < m->role_count; r++)
+			peer->roles[r].fresh_until =
+			    instant_shift(peer->roles[r].fresh_until, -lost.ns);
+		/* Else it would be taken for a clock_pause. */
+		peer->lag.least.ns -= lost.ns;
+		peer->lag.least_now.ns -= lost.ns;
+	}
+}
+
+static void count_gained(struct member *m, struct span gained)
+{
+	for (uint8_t r = 0; r < m->role_count; r++)
+		m->roles[r].voter.until = instant_shift(m->roles[r].voter.until, gained.ns);
+	retract_note_correction(m, m->now, gained);
+	passive_count_gained(m, gained);
+	if (m->chain.is_informed)
+		m->chain.settles_at = instant_shift(m->chain.settles_at, gained.ns);
+	/* What was over at the step before does not come back to life. */
+	if (m->abstaining)
+		m->abstain_until = instant_shift(m->abstain_until, gained.ns);
+}
+
+static void tell(struct step *step, struct slew *slew)
+{
+	const int64_t off = slew->ppm < 0 ? -slew->ppm : slew->ppm;
+	const bool is_beyond = off > (slew->told ? BOUND_PPM / 2 : BOUND_PPM);
+
+	slew->windows = is_beyond == slew->told ? 0 : slew->windows + 1;
+	if (slew->windows < WINDOWS_TOLD)
+		return;
+	slew->windows = 0;
+	slew->told = is_beyond;
+	step_note(step, (struct note){.kind = is_beyond ? NOTE_CLOCK_SLEWED : NOTE_CLOCK_STEADY,
+	                              .peer = NO_MEMBER,
+	                              .detail = slew->ppm < 0,
+	                              .count = (uint32_t)off});
+}
+
+static void measure(struct step *step, struct slew *slew, struct span behind)
+{
+	const struct span heartbeat = step->m->timing.heartbeat;
+	const struct span elapsed = instant_since(step->now, slew->marked_at);
+	const int64_t lost = behind.ns - slew->marked.ns;
+
+	if (elapsed.ns < heartbeat.ns || elapsed.ns < span_ms(WINDOW_MS).ns)
+		return;
+	slew->ppm = lost / (elapsed.ns / MILLION);
+	if (slew->ppm > RATE_MAX_PPM || slew->ppm < -RATE_MAX_PPM)
+		slew->ppm = 0;
+	slew->marked = behind;
+	slew->marked_at = step->now;
+	tell(step, slew);
+}
+
+/* A promise is as short as the lease of its holder, whose file may have a faster timing. */
+static bool is_gain_heeded(const struct member *m, struct span gained)
+{
+	struct span lease = m->timing.lease;
+
+	if (gained.ns == 0)
+		return false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->peers[p].timing.lease.ns > 0 && m->peers[p].timing.lease.ns < lease.ns)
+			lease = m->peers[p].timing.lease;
+	return gained.ns >= lease.ns / HEEDED;
+}
+
+void slew_update(struct step *step, struct span behind)
+{
+	struct slew *slew = &step->m->slew;
+	const struct span heeded = span_divided(step->m->timing.lease, HEEDED);
+
+	if (!slew->known) {
+		*slew = (struct slew){.known = true,
+		                      .least = behind,
+		                      .most = behind,
+		                      .marked = behind,
+		                      .marked_at = step->now};
+		return;
+	}
+	measure(step, slew, behind);
+	if (behind.ns < slew->least.ns)
+		slew->least = behind;
+	if (behind.ns > slew->most.ns)
+		slew->most = behind;
+	if (behind.ns - slew->least.ns >= heeded.ns) {
+		count_lost(step->m, (struct span){behind.ns - slew->least.ns});
+		slew->least = behind;
+	}
+	if (is_gain_heeded(step->m, (struct span){slew->most.ns - behind.ns})) {
+		count_gained(step->m, (struct span){slew->most.ns - behind.ns});
+		slew->most = behind;
+	}
+}
+
+struct instant slew_expected(const struct member *m, const struct claim *claim)
+{
+	const struct instant end = claim->lease_end;
+	const int64_t left = end.ns - m->now.ns;
+
+	if (left <= 0 || end.ns == INSTANT_NEVER.ns)
+		return end;
+	if (claim->is_gated)
+		return (struct instant){end.ns - left / WORST};
+	if (m->slew.ppm <= 0)
+		return end;
+	const int64_t lasts = left + claim->release_limit.ns;
+	return (struct instant){end.ns - lasts / MILLION * m->slew.ppm};
+}
+
+struct instant slew_kept_lease(const struct member *m, const struct claim *claim)
+{
+	return claim->is_gated ? slew_expected(m, claim) : claim->lease_end;
+}
+
+struct instant slew_kept_promise(const struct member *m, uint8_t r)
+{
+	const struct voter *voter = &m->roles[r].voter;
+
+	if (voter->holder == 0 || instant_reached(m->now, voter->until))
+		return voter->until;
+	const uint8_t holder = member_index(m, voter->holder);
+	if (holder == NO_MEMBER || !m->peers[holder].roles[r].report.gated)
+		return voter->until;
+	return instant_plus(voter->until,
+	                    span_divided(instant_since(voter->until, voter->renewed_at), WORST));
+}
+
+void slew_end_leases(struct step *step)
+{
+	for (uint8_t r = 0; r < step->m->role_count; r++) {
+		struct claim *claim = &step->m->roles[r].claim;
+		const struct instant told = slew_expected(step->m, claim);
+		if (claim->state == CLAIM_HOLDING && instant_reached(step->now, told))
+			claim->lease_end = told;
+	}
+}
+
+void slew_wake(struct step *step)
+{
+	for (uint8_t r = 0; r < step->m->role_count; r++) {
+		const struct claim *claim = &step->m->roles[r].claim;
+		if (claim->state == CLAIM_HOLDING)
+			step_reached(step, slew_expected(step->m, claim));
+	}
+}

@@ -1,0 +1,360 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * When a node without a claim tries to get a role: when somebody wants it run, it may, a majority
+ * can be had, nobody else claims it, and its turn has come. All of this is for peace and speed;
+ * safety rests on the voters alone.
+ */
+#include "proto/policy/candidacy.h"
+
+#include "proto/fence/fence.h"
+#include "proto/lease/sharing.h"
+#include "proto/policy/added.h"
+#include "proto/policy/disarm.h"
+#include "proto/policy/flapping.h"
+#include "proto/policy/placement.h"
+#include "proto/policy/rank.h"
+#include "proto/policy/rejoin.h"
+#include "proto/policy/request.h"
+#include "proto/policy/retire.h"
+#include "proto/policy/retry.h"
+#include "proto/state/peers.h"
+#include "proto/state/step.h"
+#include "proto/witness/passive.h"
+
+/* Someone wants an owner: to run the role, or to write down what an operator decided. */
+static bool has_reason(const struct step *step, uint8_t r, bool *to_run)
+{
+	const struct member *m = step->m;
+	*to_run = m->roles[r].record.wanted == WANTED_STARTED &&
+	          election_unfit(m, r, step->now) == UNFIT_NOT && !disarm_holds_back(step, r);
+	if (*to_run)
+		return true;
+	return !m->leaving && !m->setup->roles[r].retired &&
+	       (request_is_pending(m, r, REQUEST_START, step->now) ||
+	        request_is_pending(m, r, REQUEST_STOP, step->now));
+}
+
+static enum obstacle why_not(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct role *role = &m->roles[r];
+	if (role->record.wanted != WANTED_STARTED)
+		return OBSTACLE_UNWANTED;
+	if (disarm_holds_back(step, r))
+		return OBSTACLE_DISARMED;
+	if (instant_before(step->now, role->fence_retry_at))
+		return OBSTACLE_FENCE_FAILED;
+	return election_unfit(m, r, step->now) == UNFIT_CONSTRAINT ? OBSTACLE_CONSTRAINT
+	                                                           : OBSTACLE_UNFIT;
+}
+
+/* Only to run it is a node switched off, not to write down what an operator decided. */
+static bool runs_it_if_it_can(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	return election_unfit(m, r, step->now) == UNFIT_NOT &&
+	       (m->roles[r].record.wanted == WANTED_STARTED ||
+	        request_is_pending(m, r, REQUEST_START, step->now));
+}
+
+/* However late it is, and whatever the voters remember: a fenced role starts only when its last
+ * owner has let go or is off. If that falls silent, it is fenced (fence.c). */
+static bool is_awaited(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[p].roles[r];
+	return fence_is_last_owner(m, r, p) && peer_is_fresh(m, p, now) &&
+	       instant_before(now, instant_plus(heard->at, heard->promise));
+}
+
+static bool others_claim(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer_role_report *peer_role = &m->peers[p].roles[r];
+		if (peer_role->report.claim == CLAIM_NONE)
+			continue;
+		if (is_awaited(m, r, p, step->now))
+			return true;
+		if (p == m->setup->self || !peer_role->known || !peer_role->report.is_candidate ||
+		    m->peers[p].leaving)
+			continue;
+		/* One that was overtaken holds nobody's vote any more, and for how long it says so
+		 * nobody knows. */
+		if (peer_role->report.may_run &&
+		    peer_role->report.claim_epoch < m->roles[r].voter.seen)
+			continue;
+		if (!step_reached(step, peer_role->fresh_until))
+			return true;
+	}
+	return false;
+}
+
+/* A vote is asked for half a heartbeat before it comes free: a voter that hears a candidate by then
+ * grants at that instant, and no way to it and back is lost. */
+static bool is_free_soon(struct step *step, struct instant free_at)
+{
+	return step_reached(step,
+	                    instant_minus(free_at, span_divided(step->m->timing.heartbeat, 2)));
+}
+
+/* A member with a longer lease counts as reachable for that long. If this node has gone deaf
+ * meanwhile, it would be given votes of which it never hears, again and again, and nobody else
+ * could have them. So after a claim it asks only those that it has heard since, or lately. */
+static bool may_be_unheard(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct instant heard_at = m->peers[p].heard_at;
+	return !m->setup->members[p].is_passive &&
+	       instant_before(heard_at, m->roles[r].claim.since) &&
+	       instant_before(heard_at, instant_minus(now, m->timing.lease));
+}
+
+/* To ask a majority that is promised would only disturb. */
+static enum obstacle votes_of_others(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	uint8_t votes = voters_contain(&m->voters, m->self_id);
+	uint8_t reachable = votes;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer *peer = &m->peers[p];
+		if (p == m->setup->self || !peer_counts(m, p, step->now))
+			continue;
+		reachable++;
+		if (peer->abstaining || peer->relearning ||
+		    latecomer_is_put_off(m, r, p, step->now) || may_be_unheard(m, r, p, step->now))
+			continue;
+		if (!peer->roles[r].known || is_free_soon(step, peer->roles[r].vote_free_at))
+			votes++;
+	}
+	uint8_t needed = quorum_of(m->voters.count);
+	if (votes >= needed)
+		return OBSTACLE_NONE;
+	return reachable >= needed ? OBSTACLE_VOTES : OBSTACLE_QUORUM;
+}
+
+static enum obstacle own_vote(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct voter *voter = &m->roles[r].voter;
+	if (m->abstaining)
+		return OBSTACLE_ABSTAINING;
+	if (m->relearning)
+		return OBSTACLE_RELEARNING;
+	bool free = voter->holder == 0 || (!voter->endless && is_free_soon(step, voter->until));
+	return free ? OBSTACLE_NONE : OBSTACLE_PROMISED;
+}
+
+/* After a release that named a successor the others hold back for a moment. */
+static bool successor_goes_first(struct step *step, uint8_t r)
+{
+	const struct role *role = &step->m->roles[r];
+	return role->successor != 0 && role->successor != step->m->self_id &&
+	       !step_reached(step, role->successor_until);
+}
+
+bool candidacy_is_successor(const struct step *step, uint8_t r)
+{
+	const struct role *role = &step->m->roles[r];
+	return role->successor == step->m->self_id &&
+	       instant_before(step->now, role->successor_until);
+}
+
+bool candidacy_disk_is_ready(const struct member *m, uint8_t r)
+{
+	const struct role *role = &m->roles[r];
+	uint64_t used = role->voter.seen > role->claim.epoch ? role->voter.seen : role->claim.epoch;
+	if (m->epoch_jump > used)
+		used = m->epoch_jump;
+	return m->persisted >= m->incarnation_generation && used < m->reserved_on_disk &&
+	       !record_newer(&role->record, &role->stored) &&
+	       timing_promise(m->timing).ns <= m->longest_on_disk.ns;
+}
+
+static bool is_fencing(const struct member *m)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->peers[p].fencing.asked)
+			return true;
+	return false;
+}
+
+static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
+{
+	const struct member *m = step->m;
+	if (!has_reason(step, r, to_run))
+		return why_not(step, r);
+	/* An agent at work is not disturbed by a write that does not take long. */
+	bool disk_is_late = !candidacy_disk_is_ready(m, r);
+	if (disk_is_late && !is_fencing(m))
+		return OBSTACLE_DISK;
+	if (m->roles[r].phase != PHASE_DOWN)
+		return OBSTACLE_RELEASING;
+	if (others_claim(step, r))
+		return OBSTACLE_CLAIMED;
+	if (sharing_hinders(step, r))
+		return OBSTACLE_SHARED;
+	enum obstacle obstacle = own_vote(step, r);
+	if (obstacle == OBSTACLE_NONE)
+		obstacle = votes_of_others(step, r);
+	if (runs_it_if_it_can(step, r))
+		obstacle = fence_obstacle(step, r, obstacle);
+	if (obstacle == OBSTACLE_NONE && disk_is_late)
+		obstacle = OBSTACLE_DISK;
+	if (obstacle == OBSTACLE_NONE && flapping_holds_back(step, r))
+		obstacle = OBSTACLE_FLAPPING;
+	if (obstacle == OBSTACLE_NONE && !candidacy_is_successor(step, r) &&
+	    !request_is_pending(m, r, REQUEST_START, step->now) && retry_holds_back(step, r))
+		obstacle = OBSTACLE_RETRIED;
+	if (obstacle == OBSTACLE_NONE && successor_goes_first(step, r))
+		obstacle = OBSTACLE_SUCCESSOR;
+	return obstacle;
+}
+
+/* Nothing but the suspension of failover keeps the role from this node. */
+static bool would_take_over(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	return m->roles[r].obstacle == OBSTACLE_DISARMED && m->quorum_seen &&
+	       election_unfit(m, r, step->now) == UNFIT_NOT && rank_own(step, r) == 0;
+}
+
+/* A role that should run and does not is a thing to explain: once for each reason, and not faster
+ * than reasons can flicker. */
+static void explain(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	bool unowned = role->record.wanted == WANTED_STARTED && role->obstacle != OBSTACLE_NONE &&
+	               !m->setup->roles[r].forgotten && !others_claim(step, r) &&
+	               passive_owner(m, r, step->now) == NO_MEMBER;
+	if (!unowned) {
+		role->unowned_since = INSTANT_NEVER;
+		role->explained = OBSTACLE_NONE;
+		return;
+	}
+	struct span patience = span_times(timing_promise(m->timing), 2);
+	if (role->unowned_since.ns == INSTANT_NEVER.ns) {
+		role->unowned_since = step->now;
+		role->explain_at = instant_plus(step->now, patience);
+	}
+	if (role->explained == role->obstacle || !step_reached(step, role->explain_at))
+		return;
+	role->explained = role->obstacle;
+	role->explain_at = instant_plus(step->now, patience);
+	struct constraint constraint = {CONSTRAINT_NONE, 0};
+	if (role->obstacle == OBSTACLE_CONSTRAINT)
+		constraint = placement_forbids(m, r, m->setup->self);
+	step_note(step, (struct note){.kind = NOTE_UNOWNED,
+	                              .role = role->id,
+	                              .peer = NO_MEMBER,
+	                              .detail = (uint8_t)role->obstacle,
+	                              .count = (uint32_t)election_unfit(m, r, step->now),
+	                              .total = would_take_over(step, r),
+	                              .span = instant_since(step->now, role->unowned_since),
+	                              .constraint = constraint});
+}
+
+/* The best node at once, each further one half a heartbeat later, so that usually one node seeks;
+ * a command for a role that nobody runs waits for the owner's answer to arrive first. */
+static struct span turn(struct step *step, uint8_t r, bool to_run)
+{
+	const struct member *m = step->m;
+	struct span slot = span_divided(m->timing.heartbeat, 2);
+	uint8_t rank = candidacy_is_successor(step, r) ? 0 : rank_own(step, r);
+	struct span delay = span_times(slot, rank);
+	if (rank > 0)
+		delay = span_plus(delay, step_jitter(step, span_divided(slot, 2)));
+	return to_run ? delay : span_plus(delay, m->timing.heartbeat);
+}
+
+/* For how long after its start this member lets `p` go first. */
+static struct span patience_with(const struct step *step, uint8_t r, uint8_t p)
+{
+	const struct member *m = step->m;
+	struct standing standing = rank_standing(m, r, p, step->now);
+	struct span abstention = span_times(timing_promise(m->timing), 2);
+	if (!rank_is_listed_before(m, r, p, m->setup->self))
+		return (struct span){0};
+	if (!standing.reachable || !standing.known)
+		return m->setup->boot_wait; /* it may still be booting */
+	if (standing.failures > 0 || standing.unfit != UNFIT_MUTE)
+		return (struct span){0};
+	return abstention.ns > m->setup->boot_wait.ns ? abstention : m->setup->boot_wait;
+}
+
+/* At a cold start of the cluster everybody may vote again at about the same moment; the role should
+ * not go to the node that was a millisecond early. Only where nobody is known to have owned it
+ * since this member started, and not for long: no takeover waits for a node that has just come
+ * back. An operator who starts the role ends the wait. */
+static bool better_is_still_starting(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	struct span wait = {0};
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		struct span patience = p == m->setup->self ? wait : patience_with(step, r, p);
+		wait = patience.ns > wait.ns ? patience : wait;
+	}
+	return m->roles[r].noted_owner_epoch == 0 &&
+	       !request_is_pending(m, r, REQUEST_START, step->now) &&
+	       !step_reached(step, instant_plus(m->started_at, wait));
+}
+
+/* The scheduler may keep this node for a role that needs longer to get here. If that role does not
+ * come, the nodes disagree on something, and this one does not wait for ever. */
+static bool waits_for_other_roles(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	struct claim *claim = &step->m->roles[r].claim;
+	struct span fencing = {0};
+	if (!rank_must_wait(step, r))
+		return false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->setup->members[p].fence_limit.ns > fencing.ns)
+			fencing = m->setup->members[p].fence_limit;
+	claim->reserved_since = instant_earlier(claim->reserved_since, step->now);
+	const struct span patience = span_plus(span_times(timing_promise(m->timing), 2), fencing);
+	return !step_reached(step, instant_plus(claim->reserved_since, patience));
+}
+
+/* Skips the back-off once the last owner has released its votes. */
+void candidacy_hear(struct step *step, uint8_t r, const struct peer_role_report *before,
+                    const struct role_report *report)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (before->report.claim == CLAIM_RELEASING && report->claim == CLAIM_NONE)
+		claim->candidacy_after = instant_earlier(claim->candidacy_after, step->now);
+}
+
+bool candidacy_is_due(struct step *step, uint8_t r)
+{
+	struct role *role = &step->m->roles[r];
+	struct claim *claim = &role->claim;
+	bool to_run = false;
+	if (role->record.wanted == WANTED_STARTED)
+		(void)(step_reached(step,
+		                    role->retry_at) && /* be woken when the back-off is over */
+		       step_reached(step, role->fence_retry_at) &&
+		       step_reached(step, role->lease_retry_at));
+	role->obstacle = obstacle_of(step, r, &to_run);
+	bool is_successor = candidacy_is_successor(step, r);
+	bool is_added = added_holds_back(step, r);
+	if (role->obstacle == OBSTACLE_NONE && !is_successor &&
+	    (is_added || better_is_still_starting(step, r)))
+		role->obstacle = OBSTACLE_BOOT;
+	if (role->obstacle != OBSTACLE_NONE)
+		claim->reserved_since = INSTANT_NEVER;
+	else if (to_run && !is_successor && claim->open_since.ns == INSTANT_NEVER.ns &&
+	         waits_for_other_roles(step, r))
+		role->obstacle = OBSTACLE_RESERVED;
+	explain(step, r);
+	if (role->obstacle != OBSTACLE_NONE) {
+		claim->open_since = INSTANT_NEVER;
+		return false;
+	}
+	if (claim->open_since.ns == INSTANT_NEVER.ns) {
+		claim->open_since = step->now;
+		claim->turn_delay = turn(step, r, to_run);
+	}
+	if (!is_successor && !step_reached(step, claim->candidacy_after))
+		return false;
+	return step_reached(step, instant_plus(claim->open_since, claim->turn_delay));
+}

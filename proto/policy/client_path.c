@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * An owner that everybody hears on one network, but nobody on the network of its address, keeps its
+ * votes while no client reaches it: a cable with carrier at a dead port of a switch, a wrong VLAN.
+ * The others know, and say in each echo on which paths they hear it. It hands over what has its
+ * address there, as when its interface has no carrier, if all of this holds for four heartbeats:
+ *
+ *   - some member that has an address in that network is heard, and none of them hears this one
+ *     there: by its own word, for a lease;
+ *   - another node could take the role now, and a third member hears it there.
+ *
+ * So two members alone never decide which of them is deaf, a network that is dead for all moves
+ * nothing, and who takes the role is one for whom the same does not hold. If that node goes away,
+ * this one is fit again. Safety does not depend on any of this.
+ */
+#include "proto/policy/client_path.h"
+
+#include "proto/explain/silent_paths.h"
+#include "proto/policy/rank.h"
+#include "proto/state/peers.h"
+
+enum { DOUBT_HEARTBEATS = 4 };
+
+static uint8_t paths_of(const struct echo *echo, struct span lease)
+{
+	uint8_t paths = 0;
+	for (uint8_t i = 0; i < echo->path_count && i < PATHS_MAX; i++)
+		if (echo->paths[i].age_us != UINT32_MAX &&
+		    (int64_t)echo->paths[i].age_us * 1000 < lease.ns)
+			paths |= (uint8_t)(1u << i);
+	return paths;
+}
+
+void hearing_take(struct step *step, uint8_t sender, const struct heartbeat *page)
+{
+	struct member *m = step->m;
+	struct peer *peer = &m->peers[sender];
+	struct span lease =
+	    m->timing.lease.ns > page->timing.lease.ns ? m->timing.lease : page->timing.lease;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		peer->hears[p] = 0;
+	for (uint8_t i = 0; i < page->echo_count; i++) {
+		uint8_t p = member_index(m, page->echoes[i].member);
+		if (p != NO_MEMBER)
+			peer->hears[p] = paths_of(&page->echoes[i], lease);
+	}
+}
+
+/* Whether a member other than the two hears `who` on the path. *with: how many could. */
+static bool is_heard(const struct member *m, uint8_t who, uint8_t path, struct instant now,
+                     uint8_t *with)
+{
+	*with = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (p == m->setup->self || p == who || !peer_is_fresh(m, p, now) ||
+		    m->setup->members[p].path_count <= path)
+			continue;
+		(*with)++;
+		if ((m->peers[p].hears[who] >> path & 1) != 0)
+			return true;
+	}
+	return false;
+}
+
+static bool has_better(const struct member *m, uint8_t r, uint8_t path, struct instant now)
+{
+	uint8_t with, best = rank_best_other(m, r, now);
+	return best != NO_MEMBER && is_heard(m, best, path, now, &with);
+}
+
+static bool is_off(const struct member *m, uint8_t r, struct instant now)
+{
+	uint8_t with, count = m->setup->members[m->setup->self].path_count;
+	for (uint8_t path = 0; count > 1 && path < count; path++)
+		if ((m->setup->roles[r].paths >> path & 1) != 0 &&
+		    !is_heard(m, m->setup->self, path, now, &with) && with > 0 &&
+		    has_better(m, r, path, now))
+			return true;
+	return false;
+}
+
+void hearing_update(struct step *step, uint8_t r)
+{
+	struct role *role = &step->m->roles[r];
+	if (r >= step->m->setup->role_count || step->m->setup->roles[r].paths == 0)
+		return;
+	if (!is_off(step->m, r, step->now)) {
+		role->unheard_since = INSTANT_NEVER;
+		return;
+	}
+	if (role->unheard_since.ns == INSTANT_NEVER.ns)
+		role->unheard_since = step->now;
+	struct span doubt = span_times(step->m->timing.heartbeat, DOUBT_HEARTBEATS);
+	(void)step_reached(step, instant_plus(role->unheard_since, doubt));
+}
+
+bool hearing_is_cut_off(const struct member *m, uint8_t r, struct instant now)
+{
+	struct instant since = m->roles[r].unheard_since;
+	struct span doubt = span_times(m->timing.heartbeat, DOUBT_HEARTBEATS);
+	return since.ns != INSTANT_NEVER.ns && instant_reached(now, instant_plus(since, doubt));
+}

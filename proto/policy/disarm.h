@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Failover suspended in the whole cluster: what disarm.c offers to other steps of a member.
+ * Private to proto/.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/state/step.h"
+
+bool disarm_is_on(const struct member *m, struct instant now);
+/* Whether it keeps this member from requesting votes for `role`. */
+bool disarm_holds_back(const struct step *step, uint8_t role);
+/* Whether an owner may keep a role of this member without a majority. */
+bool disarm_keeps(const struct member *m, struct instant now);
+/* An operator typed disarm or arm on this member. */
+void disarm_typed(struct step *step, const struct event *event);
+/* Adopts what a fresh page reports if it is newer. */
+void disarm_hear(struct step *step, const struct heartbeat *page);
+void disarm_say(const struct member *m, struct instant now, struct heartbeat *page);
+void disarm_update(struct step *step);

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The return to a preferred node: what failback.c offers to other steps of a member.
+ * Private to proto/.
+ */
+#pragma once
+
+#include <stdint.h>
+
+#include "proto/state/step.h"
+
+/* The node that the role is released to now: a better one could own it for as long as `failback`
+ * says. NO_MEMBER: none does. */
+uint8_t failback_target(struct step *step, uint8_t role);
+/* This member became the owner. */
+void failback_taken(struct step *step, uint8_t role);

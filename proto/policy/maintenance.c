@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * While an operator works on a role, its owner does not give it up on its own initiative. The same
+ * holds for the roles that it follows, as their release would take it along. Maintenance of single
+ * resources blocks only the moves that are a matter of placement: a failure of another resource
+ * still counts.
+ *
+ * Maintenance is part of the claim and ends with it. It does not block an operator's command, a
+ * shutdown or the end of the lease. The shell keeps its time, and reports each change.
+ */
+#include "proto/policy/maintenance.h"
+
+#include "proto/policy/placement.h"
+
+enum { SECOND_NS = 1000000000 };
+
+/* The least maintenance that blocks each kind of release; MAINTAINED_NOTHING: none does. */
+static const enum maintained blocked_by[RELEASE_REASONS] = {
+    [RELEASE_FAILED] = MAINTAINED_ROLE,          [RELEASE_UNFIT] = MAINTAINED_ROLE,
+    [RELEASE_NETWORK] = MAINTAINED_ROLE,         [RELEASE_FAILBACK] = MAINTAINED_RESOURCES,
+    [RELEASE_CONSTRAINT] = MAINTAINED_RESOURCES,
+};
+
+void maintenance_hear(struct step *step, const struct event *event)
+{
+	struct claim *claim = &step->m->roles[event->as.maintenance.role].claim;
+	if (claim->state != CLAIM_HOLDING || claim->epoch != event->as.maintenance.epoch)
+		return;
+	claim->maintained = event->as.maintenance.what;
+	claim->maintained_until = event->as.maintenance.until;
+	step_changed(step);
+}
+
+void maintenance_say(const struct claim *claim, struct instant now, struct role_report *report)
+{
+	report->in_maintenance = claim->maintained != MAINTAINED_NOTHING;
+	if (claim->maintained != MAINTAINED_ROLE)
+		return;
+	const struct span left = instant_since(instant_later(claim->maintained_until, now), now);
+	report->maintenance_s = (uint32_t)(left.ns / SECOND_NS + 1);
+}
+
+static enum maintained maintained_at(const struct member *m, uint8_t r, uint8_t member)
+{
+	const struct peer_role_report *heard = &m->peers[member].roles[r];
+	if (member == m->setup->self)
+		return m->roles[r].claim.maintained;
+	if (!heard->known || !heard->report.in_maintenance)
+		return MAINTAINED_NOTHING;
+	return heard->report.maintenance_s != 0 ? MAINTAINED_ROLE : MAINTAINED_RESOURCES;
+}
+
+/* Directly or through others. */
+static bool follows(const struct setup *setup, uint8_t r, uint8_t leader)
+{
+	for (uint8_t i = 0; r != ROLES_MAX && r != leader && i < setup->role_count; i++)
+		r = scheduler_leader(setup, r);
+	return r == leader;
+}
+
+bool maintenance_blocks(const struct member *m, uint8_t r, uint8_t member,
+                        enum release_reason reason)
+{
+	const enum maintained least = blocked_by[reason];
+	if (least == MAINTAINED_NOTHING)
+		return false;
+	if (maintained_at(m, r, member) >= least)
+		return true;
+	for (uint8_t o = 0; (m->leaders >> r & 1) != 0 && o < m->setup->role_count; o++)
+		if (maintained_at(m, o, member) >= least && follows(m->setup, o, r))
+			return true;
+	return false;
+}
+
+bool maintenance_defers(struct step *step, uint8_t r, enum release_reason reason)
+{
+	struct member *m = step->m;
+	struct claim *claim = &m->roles[r].claim;
+	/* A role cannot stay without the one that it follows. */
+	const bool defers = maintenance_blocks(m, r, m->setup->self, reason) &&
+	                    placement_forbids(m, r, m->setup->self).kind != CONSTRAINT_WITH;
+	if (defers && !claim->deferral_noted)
+		step_note(step, (struct note){.kind = NOTE_DEFERRED,
+		                              .role = m->roles[r].id,
+		                              .epoch = claim->epoch,
+		                              .peer = NO_MEMBER,
+		                              .detail = (uint8_t)reason});
+	claim->deferral_noted |= defers;
+	return defers;
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Maintenance as the member knows it: part of its claim, and a reason not to move a role.
+ * Private to proto/.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/state/step.h"
+
+/* EVENT_MAINTENANCE; ignored unless this member holds the role at that epoch. */
+void maintenance_hear(struct step *step, const struct event *event);
+void maintenance_say(const struct claim *claim, struct instant now, struct role_report *report);
+
+/* Whether maintenance keeps `member` from releasing the role for that reason, as far as is known
+ * here. Every automatic move asks this. */
+bool maintenance_blocks(const struct member *m, uint8_t role, uint8_t member,
+                        enum release_reason reason);
+/* The same for a release that is due on this member; the first one that is deferred is noted. */
+bool maintenance_defers(struct step *step, uint8_t role, enum release_reason reason);

@@ -1,0 +1,391 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What the scheduler makes of the heartbeats: its input as this member knows it, and the rank of
+ * each node for a role. Every node computes this from the same heartbeats; when two disagree, both
+ * seek and one of them gets the majority. A latecomer (rejoin.c) ranks as if it were not ready.
+ */
+#include "proto/policy/rank.h"
+
+#include <stddef.h>
+#include <string.h>
+
+#include "proto/policy/flapping.h"
+#include "proto/policy/placement.h"
+#include "proto/policy/quarantine.h"
+#include "proto/policy/readiness.h"
+#include "proto/policy/rejoin.h"
+#include "proto/policy/request.h"
+#include "proto/policy/retire.h"
+#include "proto/state/peers.h"
+#include "proto/state/step.h"
+#include "proto/witness/passive.h"
+
+static const struct setup_role *setup_role_at(const struct member *m, uint8_t r)
+{
+	return r < m->setup->role_count ? &m->setup->roles[r] : NULL;
+}
+
+/* Place in `nodes`; node_count when it is not there. */
+static uint8_t place_of(const struct setup_role *role, uint8_t member)
+{
+	for (uint8_t i = 0; i < role->node_count; i++)
+		if (role->nodes[i] == member)
+			return i;
+	return role->node_count;
+}
+
+bool rank_lists(const struct member *m, uint8_t r, uint8_t member)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	return place_of(role, member) < role->node_count;
+}
+
+bool rank_is_listed_before(const struct member *m, uint8_t r, uint8_t a, uint8_t b)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	return place_of(role, a) < place_of(role, b);
+}
+
+struct instant peer_role_failed_at(const struct peer_role_report *before,
+                                   const struct role_report *report, struct instant now)
+{
+	if (!before->known)
+		return INSTANT_PAST;
+	return report->failures > before->report.failures ? now : before->failed_at;
+}
+
+static struct standing reported_standing(const struct member *m, uint8_t r, uint8_t member,
+                                         struct instant now)
+{
+	if (member == m->setup->self)
+		return (struct standing){.reachable = true,
+		                         .known = true,
+		                         .unfit = election_unfit(m, r, now),
+		                         .failures = m->roles[r].failures};
+	const struct peer_role_report *heard = &m->peers[member].roles[r];
+	struct standing standing = {.reachable = peer_is_fresh(m, member, now),
+	                            .known = heard->known && heard->report.is_candidate,
+	                            .unfit = UNFIT_UNLISTED};
+	if (!standing.known)
+		return standing;
+	const struct setup_role *role = setup_role_at(m, r);
+	/* Nobody owns without a vote of its own: what is handed to it would be owned by nobody. */
+	const struct peer *peer = &m->peers[member];
+	bool is_mute = peer->abstaining || peer->relearning;
+	standing.unfit =
+	    heard->report.unfit == UNFIT_NOT && is_mute ? UNFIT_MUTE : heard->report.unfit;
+	/* One that counts with other voters gets no vote from those of this member: what is handed
+	 * to it would be owned by nobody, and come back. */
+	standing.has_other_voters = !peer_same_voters(m, member);
+	standing.mismatch = (role != NULL && heard->report.definition != role->definition) ||
+	                    standing.has_other_voters;
+	standing.failures = heard->report.failures;
+	return standing;
+}
+
+struct standing rank_standing(const struct member *m, uint8_t r, uint8_t member, struct instant now)
+{
+	struct standing standing = reported_standing(m, r, member, now);
+	if (standing.unfit != UNFIT_NOT && standing.unfit != UNFIT_CONSTRAINT &&
+	    standing.unfit != UNFIT_YIELDS)
+		return standing;
+	const enum unfit unfit = readiness_unfit(m, r, member);
+	if (unfit != UNFIT_NOT)
+		standing.unfit = unfit;
+	return standing;
+}
+
+bool rank_is_ready(struct standing standing)
+{
+	return standing.reachable && standing.known && standing.unfit == UNFIT_NOT;
+}
+
+bool rank_can_take_over(struct standing standing)
+{
+	return rank_is_ready(standing) && !standing.has_other_voters;
+}
+
+/* --- the input of the scheduler */
+
+/* What `member` claims, if it has said so lately. */
+static enum claim_state fresh_claim(const struct member *m, uint8_t r, uint8_t member,
+                                    struct instant now)
+{
+	const struct peer_role_report *heard = &m->peers[member].roles[r];
+	if (member == m->setup->self)
+		return m->roles[r].claim.state;
+	return heard->report.claim != CLAIM_NONE && heard->report.is_candidate && heard->known &&
+	               instant_before(now, heard->fresh_until)
+	           ? heard->report.claim
+	           : CLAIM_NONE;
+}
+
+/* Where a role that no node claims is all the same, or is about to be. */
+static uint8_t expected_on(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	if (role->claim.state == CLAIM_RELEASING && role->claim.successor != 0)
+		return member_index(m, role->claim.successor);
+	if (role->successor != 0 && instant_before(now, role->successor_until) &&
+	    role->handed_epoch >= role->noted_owner_epoch)
+		return member_index(m, role->successor);
+	return NO_MEMBER;
+}
+
+/* Adds the nodes that are releasing the role to *releasing. */
+static void locate(const struct member *m, uint8_t r, struct instant now, struct schedule *s,
+                   uint16_t *releasing)
+{
+	uint8_t node = NO_MEMBER;
+	uint16_t leaving = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const enum claim_state claim = fresh_claim(m, r, p, now);
+		if (claim == CLAIM_NONE)
+			continue;
+		if (claim == CLAIM_RELEASING ||
+		    (p == m->setup->self ? m->leaving : m->peers[p].leaving))
+			leaving |= member_bit(p);
+		else if (claim == CLAIM_HOLDING || node == NO_MEMBER)
+			node = p;
+	}
+	*releasing |= leaving;
+	if (node == NO_MEMBER && leaving == 0)
+		node = passive_owner(m, r, now);
+	s->nodes[r] = node != NO_MEMBER ? node : expected_on(m, r, now);
+	if (node != NO_MEMBER)
+		placement_add_stickiness(m, r, node, &s->stickiness);
+}
+
+/* The last owner, if it has fallen silent without handing the role over; else NO_MEMBER. */
+static uint8_t lost_owner(const struct member *m, uint8_t r, struct instant now)
+{
+	const uint8_t owner = member_index(m, m->roles[r].last_owner);
+	return owner != NO_MEMBER && !peer_is_fresh(m, owner, now) &&
+	               m->peers[owner].roles[r].report.claim != CLAIM_NONE
+	           ? owner
+	           : NO_MEMBER;
+}
+
+/* Whether `node` could get the votes now that `lost` is gone. All nodes count the same takeovers,
+ * so once failover_limit no longer holds this one back, a report that it does is out of date. */
+static bool is_electable(const struct member *m, uint8_t r, uint8_t node, uint8_t lost,
+                         struct instant now)
+{
+	const enum readiness readiness =
+	    lost == NO_MEMBER ? READY
+			      : readiness_to_acquire(m, r, node, lost, member_bit(lost), now);
+	return readiness == READY ||
+	       (readiness == READINESS_LIMIT && flapping_wait(m, r, now).ns == 0);
+}
+
+/* A node that reports a constraint is left to the scheduler, unless the scheduler cannot see the
+ * reason: a role that is still stopping there, or another configuration. */
+static struct candidates candidates_of(const struct member *m, uint8_t r, uint16_t opaque,
+                                       struct instant now)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	const uint8_t lost = lost_owner(m, r, now);
+	struct candidates candidates = {0};
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint8_t node = role->nodes[i];
+		const uint16_t bit = member_bit(node);
+		struct standing standing = rank_standing(m, r, node, now);
+		if (standing.unfit == UNFIT_CONSTRAINT && (role->with != 0 || (opaque & bit) == 0))
+			standing.unfit = UNFIT_NOT;
+		if (rank_can_take_over(standing) && !latecomer_is_put_off(m, r, node, now))
+			candidates.fit |= bit;
+		if ((candidates.fit & bit) != 0 && is_electable(m, r, node, lost, now))
+			candidates.ready |= bit;
+		if (standing.mismatch)
+			candidates.mismatch |= bit;
+		if (standing.failures > 0)
+			candidates.failed |= bit;
+		if (standing.failures > 0 && placement_is_broken(m, r, node))
+			candidates.broken |= bit;
+	}
+	return candidates;
+}
+
+static bool is_wanted(const struct member *m, uint8_t r, struct instant now)
+{
+	return !m->setup->roles[r].forgotten && (m->roles[r].record.wanted == WANTED_STARTED ||
+	                                         request_is_pending(m, r, REQUEST_START, now));
+}
+
+void rank_observe(const struct member *m, uint64_t scope, struct instant now, struct schedule *s)
+{
+	const struct setup *setup = m->setup;
+	uint16_t opaque = 0;
+	s->setup = setup;
+	s->order = m->order;
+	s->scope = scope;
+	s->wanted = s->forbidden = s->quarantined = s->paused = 0;
+	s->stickiness = (struct stickiness){0};
+	memset(s->nodes, NO_MEMBER, sizeof s->nodes);
+	for (uint8_t p = 0; p < setup->member_count; p++) {
+		if (quarantine_left(m, p, now).ns > 0)
+			s->quarantined |= member_bit(p);
+		if (p == setup->self ? m->paused : m->peers[p].paused)
+			s->paused |= member_bit(p);
+		if (m->peers[p].config_differs)
+			opaque |= member_bit(p);
+	}
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if ((scope & role_bit(r)) != 0)
+			locate(m, r, now, s, &opaque);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		if ((scope & role_bit(r)) == 0)
+			continue;
+		s->candidates[r] = candidates_of(m, r, opaque, now);
+		s->wanted |= is_wanted(m, r, now) ? role_bit(r) : 0;
+	}
+}
+
+/* --- its results */
+
+/* As if `r` had no node. */
+static void schedule_again(const struct member *m, uint8_t r, uint16_t without, struct instant now,
+                           struct schedule *s)
+{
+	rank_observe(m, scheduler_scope(m->setup, r), now, s);
+	scheduler_evict(s, r);
+	s->candidates[r].ready &= (uint16_t)~without;
+	scheduler_run(s);
+}
+
+static unsigned cost_of(const struct member *m, const struct schedule *s, uint8_t r, uint8_t member)
+{
+	return rank_lists(m, r, member) ? s->costs[r][member] : UINT32_MAX;
+}
+
+static uint8_t count_better(const struct member *m, const struct schedule *s, uint8_t r,
+                            uint8_t member, struct instant now)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	const unsigned own = cost_of(m, s, r, member);
+	uint8_t better = 0;
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint8_t other = role->nodes[i];
+		if (s->costs[r][other] < own &&
+		    (other == m->setup->self || peer_is_fresh(m, other, now)))
+			better++;
+	}
+	return better;
+}
+
+bool rank_is_better(const struct member *m, uint8_t r, uint8_t a, uint8_t b, struct instant now)
+{
+	struct schedule s;
+	if (setup_role_at(m, r) == NULL)
+		return a < b; /* only heard of: any fixed order will do */
+	schedule_again(m, r, 0, now, &s);
+	return cost_of(m, &s, r, a) < cost_of(m, &s, r, b);
+}
+
+/* The scheduler has given this node to another role, or has given the role to a node that another
+ * one has to leave first. */
+static bool must_wait(const struct member *m, const struct schedule *s, uint8_t r)
+{
+	const uint8_t node = s->nodes[r], self = m->setup->self;
+	if (node == self || m->setup->roles[r].with != 0)
+		return false;
+	return (cost_of(m, s, r, self) & (COST_NOT_READY | COST_EXCLUDED)) == COST_EXCLUDED ||
+	       (node != NO_MEMBER && m->peers[node].roles[r].report.unfit == UNFIT_CONSTRAINT);
+}
+
+/* One run of the scheduler serves all roles that need a node in this step. */
+static void rank_all(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	struct schedule s;
+	uint64_t unplaced = 0;
+	if ((step->ranked & role_bit(r)) != 0)
+		return;
+	rank_observe(m, scheduler_scope(m->setup, r), step->now, &s);
+	scheduler_evict(&s, r);
+	for (uint8_t o = 0; o < m->setup->role_count; o++)
+		if ((s.scope & role_bit(o)) != 0 && s.nodes[o] == NO_MEMBER &&
+		    m->setup->roles[o].with == 0)
+			unplaced |= role_bit(o);
+	unplaced |= role_bit(r);
+	scheduler_run(&s);
+	for (uint8_t o = 0; o < m->setup->role_count; o++) {
+		if ((unplaced & ~step->ranked & role_bit(o)) == 0)
+			continue;
+		step->ranks[o] = count_better(m, &s, o, m->setup->self, step->now);
+		step->waiting |= must_wait(m, &s, o) ? role_bit(o) : 0;
+	}
+	step->ranked |= unplaced;
+}
+
+uint8_t rank_own(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const uint8_t leader = scheduler_leader(m->setup, r);
+	if (leader != ROLES_MAX && m->roles[leader].claim.state == CLAIM_HOLDING)
+		return 0;
+	rank_all(step, r);
+	return step->ranks[r];
+}
+
+bool rank_must_wait(struct step *step, uint8_t r)
+{
+	if (step->m->setup->roles[r].with != 0)
+		return false;
+	rank_all(step, r);
+	return (step->waiting & role_bit(r)) != 0;
+}
+
+bool rank_is_home(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	const uint8_t self = m->setup->self;
+	if (role->nodes[0] != self || election_unfit(m, r, now) != UNFIT_NOT ||
+	    m->roles[r].failures > 0)
+		return false;
+	for (uint8_t o = 0; role->avoid != 0 && o < m->setup->role_count; o++)
+		if ((role->avoid & role_bit(o)) != 0 && m->roles[o].claim.state != CLAIM_NONE)
+			return false;
+	return true;
+}
+
+uint8_t rank_next(const struct member *m, uint8_t r, uint8_t owner, struct instant now)
+{
+	struct schedule s;
+	while (scheduler_leader(m->setup, r) != ROLES_MAX)
+		r = scheduler_leader(m->setup, r);
+	schedule_again(m, r, member_bit(owner), now, &s);
+	return s.nodes[r];
+}
+
+uint16_t rank_targets(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct setup_role *role = &m->setup->roles[r];
+	uint16_t targets = 0;
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const struct standing standing = rank_standing(m, r, role->nodes[i], now);
+		if (role->nodes[i] != m->setup->self && rank_is_ready(standing) &&
+		    !standing.mismatch && !m->peers[role->nodes[i]].readiness.disk_fails)
+			targets |= member_bit(role->nodes[i]);
+	}
+	return targets;
+}
+
+uint8_t rank_best_other(const struct member *m, uint8_t r, struct instant now)
+{
+	struct schedule s;
+	if (setup_role_at(m, r) == NULL)
+		return NO_MEMBER;
+	schedule_again(m, r, member_bit(m->setup->self), now, &s);
+	return (rank_targets(m, r, now) & member_bit(s.nodes[r])) != 0 ? s.nodes[r] : NO_MEMBER;
+}
+
+uint8_t rank_move(const struct member *m, uint8_t r, uint16_t targets, struct instant now,
+                  struct constraint *constraint)
+{
+	struct schedule s;
+	rank_observe(m, scheduler_scope(m->setup, r), now, &s);
+	const bool moves = scheduler_move(&s, r, targets);
+	*constraint = moves ? (struct constraint){CONSTRAINT_NONE, 0} : s.constraints[r];
+	return moves ? s.nodes[r] : NO_MEMBER;
+}

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Who should own it: what rank.c offers to other steps of a member.
+ * Private to proto/.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/policy/scheduler.h"
+#include "proto/state/step.h"
+
+struct standing {
+	bool reachable;
+	bool known;
+	enum unfit unfit;
+	bool mismatch;
+	bool has_other_voters; /* then there is a mismatch, too */
+	uint8_t failures;
+};
+/* When a peer's count of failures was last seen to grow; INSTANT_PAST: not in this incarnation. */
+struct instant peer_role_failed_at(const struct peer_role_report *before,
+                                   const struct role_report *report, struct instant now);
+struct standing rank_standing(const struct member *m, uint8_t role, uint8_t member,
+                              struct instant now);
+/* Whether `nodes` names a before b. */
+bool rank_is_listed_before(const struct member *m, uint8_t r, uint8_t a, uint8_t b);
+bool rank_is_ready(struct standing standing);
+/* Whether it can acquire the role if the owner fails. Unlike a planned move, this does not need the
+ * same definition of the role. */
+bool rank_can_take_over(struct standing standing);
+/* Among the nodes of a role of setup. */
+bool rank_lists(const struct member *m, uint8_t role, uint8_t member);
+
+/* Fills in the input of the scheduler for the roles of `scope`. It borrows from `m`. */
+void rank_observe(const struct member *m, uint64_t scope, struct instant now,
+                  struct schedule *schedule);
+
+/* How many nodes should rather take a role of the setup than this one. */
+uint8_t rank_own(struct step *step, uint8_t role);
+/* Whether this node should leave the role alone until other roles have reached their nodes. */
+bool rank_must_wait(struct step *step, uint8_t role);
+/* Of two reachable nodes: whether `a` should rather take the role than `b`. */
+bool rank_is_better(const struct member *m, uint8_t role, uint8_t a, uint8_t b, struct instant now);
+/* Whether `nodes` lists this member first, and nothing lowers its rank. */
+bool rank_is_home(const struct member *m, uint8_t role, struct instant now);
+/* The node that would get the role if `owner` lost it now; NO_MEMBER: none. */
+uint8_t rank_next(const struct member *m, uint8_t role, uint8_t owner, struct instant now);
+/* The other nodes to which a role of the setup can be handed over at this moment. */
+uint16_t rank_targets(const struct member *m, uint8_t role, struct instant now);
+/* The successor for a role that this member has to give up; NO_MEMBER: none can be named. */
+uint8_t rank_best_other(const struct member *m, uint8_t role, struct instant now);
+/* The best of `targets` that can take the role with all its followers. NO_MEMBER: none; then
+ * *constraint names the role that is in the way, if one is. */
+uint8_t rank_move(const struct member *m, uint8_t role, uint16_t targets, struct instant now,
+                  struct constraint *constraint);

@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Only a node itself knows which voters it reaches, and whether its disk, its fence agent and its
+ * access to the passive witness work. So each node reports that in its regular heartbeats, and all
+ * members judge it by that report, as it does itself. Safety does not depend on any of this.
+ */
+#include "proto/policy/readiness.h"
+
+#include "proto/lease/epochs.h"
+#include "proto/policy/candidacy.h"
+#include "proto/policy/disarm.h"
+#include "proto/policy/flapping.h"
+#include "proto/policy/pace.h"
+#include "proto/policy/rank.h"
+#include "proto/policy/retire.h"
+#include "proto/state/peers.h"
+#include "proto/voters/two_node.h"
+#include "proto/witness/passive.h"
+
+static_assert(MEMBERS_MAX <= 16, "a set of members fits 16 bits");
+
+enum { SETTLING_HEARTBEATS = 3 };
+
+static uint8_t size_of(uint16_t set)
+{
+	uint8_t size = 0;
+	for (; set != 0; set &= (uint16_t)(set - 1))
+		size++;
+	return size;
+}
+
+/* --- the report of this member */
+
+/* See voter_terms. */
+static bool must_write_to_vote(const struct member *m)
+{
+	bool must = m->longest_on_disk.ns < m->longest_promise.ns ||
+	            epochs_to_reserve(m) >= m->reserved_on_disk;
+	for (uint8_t r = 0; r < m->role_count; r++)
+		must |= m->roles[r].voter.seen >= m->reserved_on_disk;
+	return must;
+}
+
+static bool witness_knows_roles(const struct member *m)
+{
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (passive_is_missing(m, r) && election_is_candidate(m, r) &&
+		    m->roles[r].record.wanted == WANTED_STARTED)
+			return false;
+	return timing_promise(m->timing).ns <= span_ms(WITNESS_PROMISE_MS).ns;
+}
+
+static bool would_vote(const struct member *m, uint8_t p, struct instant now)
+{
+	const struct peer *peer = &m->peers[p];
+	if (p == m->setup->self)
+		return !m->abstaining && !m->relearning && !peer->readiness.cannot_vote;
+	/* After a reload it takes a moment to reach the others again, which is no alarm. */
+	if (!peer_counts(m, p, now))
+		return !m->abstaining &&
+		       instant_before(
+			   now, instant_plus(m->joined_at,
+		                             span_times(m->timing.heartbeat, SETTLING_HEARTBEATS)));
+	if (m->setup->members[p].is_passive)
+		return !m->witness_fails && witness_knows_roles(m);
+	return !peer->abstaining && !peer->relearning && !peer->readiness.cannot_vote &&
+	       pace_is_near(m, p);
+}
+
+void readiness_update(struct step *step)
+{
+	struct member *m = step->m;
+	struct peer *self = &m->peers[m->setup->self];
+	const uint8_t witness = setup_passive(m->setup);
+	self->readiness = (struct readiness_report){
+	    .disk_fails = m->disk_fails,
+	    .cannot_vote = m->disk_fails && must_write_to_vote(m),
+	    .witness_refuses =
+		m->witness_fails && witness != NO_MEMBER && peer_counts(m, witness, step->now),
+	    .may_go_alone = pair_may_go_on(m),
+	    .lacks_guard = m->lacks_guard,
+	};
+	self->votes = 0;
+	if (!m->setup->members[m->setup->self].is_node)
+		return;
+	for (uint8_t i = 0; i < m->voters.count; i++) {
+		const uint8_t p = member_index(m, m->voters.ids[i]);
+		if (p != NO_MEMBER && would_vote(m, p, step->now))
+			self->votes |= member_bit(p);
+		else
+			self->readiness.lacks |= (uint16_t)(1u << i);
+	}
+	if (size_of(self->votes) < quorum_of(m->voters.count))
+		m->votes_lacked_at = step->now;
+}
+
+void readiness_hear_writes(struct step *step, const struct event *event)
+{
+	step->m->disk_fails = event->as.writes.disk_fails;
+	step->m->witness_fails = event->as.writes.witness_fails;
+	step->m->lacks_guard = event->as.writes.lacks_guard;
+}
+
+bool readiness_cannot_fence(const struct member *m, uint8_t target)
+{
+	const struct peer *peer = &m->peers[target];
+	return m->setup->members[target].fence_limit.ns == 0 || peer->fencing.failures > 0 ||
+	       (peer->status.failures > 0 && !peer->status.has_fallback);
+}
+
+enum readiness readiness_of_role(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	if (role->claim.state != CLAIM_NONE)
+		return READY;
+	if (m->disk_fails && !candidacy_disk_is_ready(m, r))
+		return READINESS_DISK;
+	if (role->last_owner == 0 || role->last_owner == m->self_id)
+		return READY;
+	if (m->setup->roles[r].fences || m->setup->is_pair) {
+		const uint8_t owner = member_index(m, role->last_owner);
+		if (owner != NO_MEMBER && readiness_cannot_fence(m, owner))
+			return READINESS_FENCE;
+	}
+	return flapping_wait(m, r, now).ns > 0 ? READINESS_LIMIT : READY;
+}
+
+/* --- the reports of all */
+
+void readiness_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
+{
+	const struct member *m = step->m;
+	struct peer *peer = &step->m->peers[sender];
+	peer->readiness = page->readiness;
+	peer->votes = 0;
+	for (uint8_t i = 0; m->setup->members[sender].is_node && i < m->voters.count; i++) {
+		const uint8_t p = member_index(m, m->voters.ids[i]);
+		if (p != NO_MEMBER && (page->readiness.lacks >> i & 1) == 0)
+			peer->votes |= member_bit(p);
+	}
+}
+
+static enum readiness said_of_role(const struct member *m, uint8_t r, uint8_t node,
+                                   struct instant now)
+{
+	return node == m->setup->self ? readiness_of_role(m, r, now)
+	                              : m->peers[node].roles[r].report.readiness;
+}
+
+uint8_t readiness_votes(const struct member *m, uint8_t node, uint16_t down)
+{
+	return peer_same_voters(m, node) ? size_of(m->peers[node].votes & (uint16_t)~down) : 0;
+}
+
+static enum readiness judge_votes(const struct member *m, uint8_t node, unsigned votes,
+                                  uint16_t down)
+{
+	const uint8_t needed = quorum_of(m->voters.count);
+	if (votes >= needed)
+		return READY;
+	return m->peers[node].readiness.witness_refuses && votes + 1 == needed &&
+	               !set_has(down, setup_passive(m->setup))
+	           ? READINESS_WITNESS
+	           : READINESS_QUORUM;
+}
+
+static bool is_unheard(const struct member *m, uint8_t node, uint16_t down, struct instant now)
+{
+	return set_has(down, node) || (!peer_is_fresh(m, node, now) &&
+	                               (!peer_is_heard(m, node, now) || m->peers[node].leaving));
+}
+
+enum readiness readiness_to_acquire(const struct member *m, uint8_t r, uint8_t node, uint8_t owner,
+                                    uint16_t down, struct instant now)
+{
+	const struct peer *peer = &m->peers[node];
+	if (is_unheard(m, node, down, now))
+		return READINESS_UNHEARD;
+	if (node == m->setup->self ? m->abstaining || m->relearning
+	                           : peer->abstaining || peer->relearning)
+		return READINESS_MUTE;
+	const enum readiness said = said_of_role(m, r, node, now);
+	const enum readiness votes = judge_votes(m, node, readiness_votes(m, node, down), down);
+	const bool goes_alone = votes != READY && down != 0 && peer->readiness.may_go_alone;
+	const bool is_move = down == 0 && owner != NO_MEMBER && owner != node;
+	if (said == READINESS_DISK || (peer->readiness.disk_fails && (is_move || goes_alone)))
+		return READINESS_DISK;
+	if (votes != READY && !goes_alone)
+		return votes;
+	return set_has(down, owner) || (goes_alone && said == READINESS_FENCE) ? said : READY;
+}
+
+/* Voters that would elect no new owner still renew the vote that they have given. */
+static uint8_t count_renewers(const struct member *m, uint8_t r, uint8_t owner, uint16_t down,
+                              struct instant now)
+{
+	uint8_t count = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer *peer = &m->peers[p];
+		const bool is_self = p == m->setup->self;
+		if (set_has(down | m->peers[owner].votes, p) ||
+		    !(peer->readiness.cannot_vote || (is_self ? m->relearning : peer->relearning)))
+			continue;
+		const uint64_t holder =
+		    is_self ? m->roles[r].voter.holder : peer->roles[r].report.holder;
+		if (holder == m->setup->members[owner].id && peer_counts(m, p, now))
+			count++;
+	}
+	return count;
+}
+
+enum readiness readiness_to_keep(const struct member *m, uint8_t r, uint8_t owner, uint16_t down,
+                                 struct instant now)
+{
+	if (is_unheard(m, owner, down, now))
+		return READINESS_UNHEARD;
+	const uint8_t votes = readiness_votes(m, owner, down);
+	if (votes >= quorum_of(m->voters.count) || m->peers[owner].readiness.may_go_alone ||
+	    m->setup->roles[r].holds || disarm_keeps(m, now))
+		return READY;
+	return judge_votes(m, owner, (unsigned)votes + count_renewers(m, r, owner, down, now),
+	                   down);
+}
+
+/* A report lags behind the links that it describes. While those come up, as at a cold start, a node
+ * must not lose its rank because this member has heard of them first. */
+static bool lacks_quorum(const struct member *m, uint8_t node)
+{
+	const struct peer *peer = &m->peers[node];
+	if (node == m->setup->self || peer->readiness.lacks == 0 || peer->readiness.may_go_alone ||
+	    !peer_same_voters(m, node) || size_of(peer->votes) >= quorum_of(m->voters.count))
+		return false;
+	const struct instant since = instant_later(m->votes_lacked_at, peer->link_since);
+	return instant_reached(peer->heard_at, instant_plus(since, peer->timing.lease));
+}
+
+enum unfit readiness_unfit(const struct member *m, uint8_t r, uint8_t node)
+{
+	if (m->peers[node].readiness.disk_fails &&
+	    said_of_role(m, r, node, m->now) == READINESS_DISK)
+		return UNFIT_DISK;
+	return lacks_quorum(m, node) ? UNFIT_QUORUM : UNFIT_NOT;
+}
+
+bool readiness_yields(const struct member *m, uint8_t r, uint8_t node, struct instant now)
+{
+	const struct standing standing = rank_standing(m, r, node, now);
+	return standing.reachable && standing.unfit == UNFIT_YIELDS && !standing.has_other_voters;
+}
+
+/* --- for people */
+
+static const struct {
+	const char *word, *text;
+} reasons[READINESS_REASONS] = {
+    [READY] = {"", ""},
+    [READINESS_DISK] = {"disk-not-writable", "it cannot write its state to disk"},
+    [READINESS_FENCE] = {"cannot-fence", "it has no working fence agent for the owner"},
+    [READINESS_LIMIT] = {"failover-limit", "failover_limit is reached"},
+    [READINESS_QUORUM] = {"no-quorum", "it cannot get a majority of the remaining voters"},
+    [READINESS_WITNESS] = {"witness-not-writable", "it cannot write to the witness"},
+    [READINESS_MUTE] = {"may-not-vote-yet", "it has just started and may not vote yet"},
+    [READINESS_UNHEARD] = {"unreachable", "it is unreachable"},
+};
+
+const char *readiness_word(enum readiness readiness)
+{
+	return reasons[readiness].word;
+}
+
+const char *readiness_text(enum readiness readiness)
+{
+	return reasons[readiness].text;
+}

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * No vote is given beyond the epochs and the promise that the voter's disk knows of, and both are
+ * stored ahead. But a member that returns may need more: it has leapt over all the epochs that it
+ * had reserved before its host restarted (epochs.c), or it has a longer lease than those that were
+ * there. If it returns after an owner was lost, the takeover would wait for the disks of a
+ * majority.
+ *
+ * So the owner goes first. Until its pages have that epoch and that promise, too, the others only
+ * store them: they go on with their own epochs, rank the latecomer last, and ignore its
+ * request for votes. That holds while they are a majority without it and without the last owner,
+ * and have a node that is ready. It ends two promises after that owner was last heard, in case the
+ * node does not ask after all.
+ *
+ * Why that is safe: a voter may refuse any request. Epochs of owners grow because each voter grants
+ * only above its own `top`, not because it knows what others have seen. A member that is unsure of
+ * its own `top` puts nobody off, and no owner is ever put off. And a page still says all that its
+ * sender has granted or asked for, which is what others rely on in epochs.c.
+ */
+#include "proto/policy/rejoin.h"
+
+#include "proto/policy/rank.h"
+#include "proto/policy/retire.h"
+#include "proto/state/peers.h"
+
+enum { PATIENCE_PROMISES = 2 };
+
+/* Every member has reserved at least half a block beyond what it has seen. Only a node that may own
+ * the role asks for a promise. A request counts by its own epoch: the sender may have heard of a
+ * higher one since, and votes that it has already would be lost to the others. */
+static bool needs_disks(const struct role *role, const struct peer_role_report *heard)
+{
+	const struct role_report *report = &heard->report;
+	const uint64_t epoch = report->claim == CLAIM_SEEKING ? report->claim_epoch : report->top;
+	return epoch >= role->voter.seen + EPOCH_BLOCK / 2 ||
+	       (report->is_candidate && heard->promise.ns > role->owner_stored.ns);
+}
+
+/* Nothing has to be written before it votes, or asks for votes, at the next epoch. */
+static bool is_in_step(const struct member *m, uint8_t r, uint8_t p, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	const struct peer *peer = &m->peers[p];
+	if (m->setup->members[p].id == role->last_owner || m->setup->members[p].is_passive)
+		return false;
+	if (p == m->setup->self)
+		return !m->abstaining && !m->relearning && m->epoch_jump == 0 &&
+		       (!election_is_candidate(m, r) ||
+		        timing_promise(m->timing).ns <= role->owner_stored.ns);
+	return peer_is_fresh(m, p, now) && !peer->abstaining && !peer->relearning &&
+	       peer->unsure_epoch == 0 && !needs_disks(role, &peer->roles[r]);
+}
+
+static bool can_do_without_latecomers(const struct member *m, uint8_t r, struct instant now)
+{
+	uint8_t votes = 0;
+	bool has_node = false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (!is_in_step(m, r, p, now))
+			continue;
+		votes = (uint8_t)(votes + peer_counts(m, p, now));
+		has_node |= rank_can_take_over(rank_standing(m, r, p, now));
+	}
+	return has_node && votes >= quorum_of(m->voters.count) &&
+	       is_in_step(m, r, m->setup->self, now);
+}
+
+/* The role has an owner that may be lost, or is. One that was stopped or handed over has not. */
+static bool may_be_taken_over(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	const struct span patience = span_times(role->owner_stored, PATIENCE_PROMISES);
+	return role->record.wanted == WANTED_STARTED &&
+	       role->handed_epoch < role->noted_owner_epoch &&
+	       instant_before(now, instant_plus(role->owner_heard_at, patience));
+}
+
+bool latecomer_is_put_off(const struct member *m, uint8_t r, uint8_t peer, struct instant now)
+{
+	return m->peers[peer].roles[r].is_put_off && may_be_taken_over(m, r, now);
+}
+
+bool latecomer_hear(struct step *step, uint8_t r, uint8_t peer, const struct heartbeat *page)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	struct peer_role_report *heard = &m->peers[peer].roles[r];
+	const enum claim_state claim = heard->report.claim;
+	if (claim == CLAIM_HOLDING && instant_before(step->now, heard->fresh_until)) {
+		role->owner_heard_at = step->now;
+		role->owner_stored = promise_capped(page->longest_promise);
+	}
+	heard->is_put_off = (claim == CLAIM_NONE || claim == CLAIM_SEEKING) &&
+	                    needs_disks(role, heard) && may_be_taken_over(m, r, step->now) &&
+	                    can_do_without_latecomers(m, r, step->now);
+	if (!heard->is_put_off)
+		return false;
+	/* Nobody waits for a claim that is not fresh, or grants it. */
+	heard->fresh_until = instant_earlier(heard->fresh_until, step->now);
+	if (heard->report.top > m->peers[peer].needed_epoch)
+		m->peers[peer].needed_epoch = heard->report.top;
+	return true;
+}

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A node waits after a failure, twice as long each time. A role that fails wherever it goes gains
+ * nothing from moving its disks and addresses for each attempt, so it stays with its last owner.
+ * The causes may differ after all: each other node still tries once after the longest wait. Safety
+ * does not depend on any of this.
+ */
+#include "proto/policy/retry.h"
+
+#include "proto/policy/rank.h"
+#include "proto/state/peers.h"
+
+enum { RETRY_FIRST_S = 5 };
+
+struct span retry_after(uint8_t failures)
+{
+	int64_t seconds = RETRY_FIRST_S;
+	for (uint8_t i = 1; i < failures && seconds < RETRY_LIMIT_S; i++)
+		seconds *= 2;
+	return span_ms((seconds < RETRY_LIMIT_S ? seconds : RETRY_LIMIT_S) * 1000);
+}
+
+bool retry_is_shared(const struct member *m, uint8_t r, uint8_t peer)
+{
+	/* A role that is with another does not choose its node. */
+	return peer != NO_MEMBER && peer != m->setup->self &&
+	       m->roles[r].failures >= RETRY_SHARED_FAILURES &&
+	       m->peers[peer].roles[r].report.failures >= RETRY_SHARED_FAILURES &&
+	       scheduler_leader(m->setup, r) == ROLES_MAX;
+}
+
+static bool is_within(struct step *step, struct instant since, struct span span)
+{
+	return since.ns != INSTANT_PAST.ns && !step_reached(step, instant_plus(since, span));
+}
+
+bool retry_holds_back(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	const uint8_t owner = member_index(m, m->roles[r].last_owner);
+	if (!retry_is_shared(m, r, owner))
+		return false;
+	const struct standing standing = rank_standing(m, r, owner, step->now);
+	const struct peer_role_report *heard = &m->peers[owner].roles[r];
+	const bool will_retry = standing.reachable && !heard->report.may_run &&
+	                        (standing.unfit == UNFIT_FAILED || standing.unfit == UNFIT_NOT);
+	/* An owner that misses its turn by a lease loses it. */
+	const struct span turn = span_plus(retry_after(standing.failures), m->timing.lease);
+	return will_retry && is_within(step, heard->failed_at, turn) &&
+	       is_within(step, m->roles[r].failed_at, span_ms(RETRY_LIMIT_S * 1000));
+}
+
+struct instant retry_left_until(const struct member *m, uint8_t r, uint8_t node,
+                                struct instant failed_at, struct instant now)
+{
+	const uint8_t owner = member_index(m, m->roles[r].last_owner);
+	if (r >= m->setup->role_count || owner == NO_MEMBER || owner == node ||
+	    failed_at.ns == INSTANT_PAST.ns || scheduler_leader(m->setup, r) != ROLES_MAX)
+		return INSTANT_PAST;
+	const struct standing last = rank_standing(m, r, owner, now);
+	if (!last.reachable || (last.unfit != UNFIT_FAILED && last.unfit != UNFIT_NOT) ||
+	    last.failures < RETRY_SHARED_FAILURES ||
+	    rank_standing(m, r, node, now).failures < RETRY_SHARED_FAILURES)
+		return INSTANT_PAST;
+	return instant_plus(failed_at, span_ms(RETRY_LIMIT_S * 1000));
+}

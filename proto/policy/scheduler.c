@@ -1,0 +1,476 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Places one family of roles after the other, in a fixed order, each on its cheapest node and
+ * counting what earlier families have taken. A family is a role with its followers (`with`). A role
+ * that is displaced comes later in the order than the one that displaces it, and gets its turn.
+ *
+ * The result depends on the input alone, so nodes that have the same heartbeats agree on it without
+ * a leader. It is greedy, as Pacemaker's scheduler is: it looks ahead only far enough to spare the
+ * last node of another role. Safety does not depend on it; see placement.c.
+ */
+#include "proto/policy/scheduler.h"
+
+#include <string.h>
+
+static_assert(MEMBERS_MAX <= (int)COST_AVOIDED,
+              "a place in `nodes` weighs less than any other cost");
+
+static_assert(ROLES_MAX <= 64, "the followers of a role fit COST_SPLITS");
+
+static const struct constraint UNCONSTRAINED = {CONSTRAINT_NONE, 0};
+
+/* Of a set that is not empty. */
+static uint8_t first(uint64_t set)
+{
+	return (uint8_t)__builtin_ctzll(set);
+}
+
+/* --- what the configuration says */
+
+uint8_t scheduler_leader(const struct setup *setup, uint8_t r)
+{
+	return setup->roles[r].with == 0 ? ROLES_MAX : first(setup->roles[r].with);
+}
+
+uint64_t scheduler_family(const struct setup *setup, uint8_t r)
+{
+	uint64_t family = role_bit(r);
+	for (uint64_t before = 0; family != before;) {
+		before = family;
+		for (uint8_t o = 0; o < setup->role_count; o++)
+			if ((setup->roles[o].with & family) != 0)
+				family |= role_bit(o);
+	}
+	return family;
+}
+
+uint64_t scheduler_scope(const struct setup *setup, uint8_t r)
+{
+	for (uint8_t node = 0; node < setup->member_count; node++)
+		if (setup->members[node].capacity != 0)
+			return UINT64_MAX >> (64 - setup->role_count);
+	uint64_t scope = role_bit(r);
+	for (uint64_t before = 0; scope != before;) {
+		before = scope;
+		for (uint8_t o = 0; o < setup->role_count; o++) {
+			const struct setup_role *role = &setup->roles[o];
+			const uint64_t group =
+			    role_bit(o) | role->with | role->never_with | role->avoid | role->after;
+			if ((group & scope) != 0)
+				scope |= group;
+		}
+	}
+	return scope;
+}
+
+struct ordering {
+	const struct setup *setup;
+	uint8_t *order;
+	uint8_t count;
+	uint64_t visited;
+};
+
+static void append_with_followers(struct ordering *o, uint8_t r)
+{
+	const struct setup_role *roles = o->setup->roles;
+	uint8_t at = o->count++;
+	for (; at > 0 && roles[o->order[at - 1]].priority < roles[r].priority; at--)
+		o->order[at] = o->order[at - 1];
+	o->order[at] = r;
+	for (uint8_t follower = 0; follower < o->setup->role_count; follower++)
+		if (set_has(roles[follower].with, r))
+			append_with_followers(o, follower);
+}
+
+/* The configuration allows no circle of `with`. Families may wait for each other all the same. */
+static void visit_family(struct ordering *o, uint8_t r)
+{
+	if (set_has(o->visited, r))
+		return;
+	while (scheduler_leader(o->setup, r) != ROLES_MAX)
+		r = scheduler_leader(o->setup, r);
+	const uint64_t family = scheduler_family(o->setup, r);
+	o->visited |= family;
+	for (uint64_t left = family; left != 0; left &= left - 1)
+		for (uint64_t after = o->setup->roles[first(left)].after; after != 0;
+		     after &= after - 1)
+			visit_family(o, first(after));
+	append_with_followers(o, r);
+}
+
+void scheduler_order(const struct setup *setup, uint8_t order[ROLES_MAX])
+{
+	struct ordering ordering = {.setup = setup, .order = order};
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		visit_family(&ordering, r);
+}
+
+/* --- which roles can share a node */
+
+/* One node, and the rules by which roles compete for it. */
+struct contention {
+	const struct setup *setup;
+	const uint8_t *order;
+	const struct stickiness *stickiness;
+	uint8_t node;
+};
+
+bool scheduler_all_fit(const struct setup *setup, uint8_t node, uint64_t roles)
+{
+	const unsigned capacity = setup->members[node].capacity;
+	unsigned load = 0;
+	for (uint64_t left = roles; left != 0; left &= left - 1) {
+		const struct setup_role *role = &setup->roles[first(left)];
+		if ((role->never_with & roles) != 0 || (role->with & ~roles) != 0)
+			return false;
+		load += setup_role_load(role);
+	}
+	return capacity == 0 || load <= capacity;
+}
+
+static bool all_fit(const struct contention *c, uint64_t roles)
+{
+	return scheduler_all_fit(c->setup, c->node, roles);
+}
+
+/* A follower never ranks above its leader, which it needs. */
+static uint32_t precedence_of(const struct contention *c, uint8_t r)
+{
+	const struct stickiness *s = c->stickiness;
+	const uint32_t own = (uint32_t)set_has(s->pinned, r) << 18 |
+	                     (uint32_t)c->setup->roles[r].priority << 2 |
+	                     (set_has(s->up, r) ? 2u : set_has(s->claimed, r));
+	const uint8_t leader = scheduler_leader(c->setup, r);
+	const uint32_t limit = leader == ROLES_MAX ? own : precedence_of(c, leader);
+	return own < limit ? own : limit;
+}
+
+/* Returns how many there are. */
+static uint8_t sort_by_precedence(const struct contention *c, uint64_t roles,
+                                  uint8_t sorted[ROLES_MAX])
+{
+	uint32_t keys[ROLES_MAX];
+	uint8_t count = 0;
+	for (uint8_t i = 0; roles != 0; i++) {
+		const uint8_t r = c->order[i];
+		if ((roles & role_bit(r)) == 0)
+			continue;
+		roles &= ~role_bit(r);
+		const uint32_t key = precedence_of(c, r);
+		uint8_t at = count++;
+		for (; at > 0 && keys[at - 1] < key; at--) {
+			keys[at] = keys[at - 1];
+			sorted[at] = sorted[at - 1];
+		}
+		keys[at] = key;
+		sorted[at] = r;
+	}
+	return count;
+}
+
+/* What keeps `r` from joining `kept`, which have the given load. For lack of capacity a newcomer is
+ * blamed, if there is one. */
+static struct constraint conflict_with(const struct contention *c, uint8_t r, uint64_t kept,
+                                       unsigned load)
+{
+	const struct setup_role *role = &c->setup->roles[r];
+	const unsigned capacity = c->setup->members[c->node].capacity;
+	if ((role->with & ~kept) != 0)
+		return (struct constraint){CONSTRAINT_WITH, first(role->with)};
+	if ((role->never_with & kept) != 0)
+		return (struct constraint){CONSTRAINT_NEVER_WITH, first(role->never_with & kept)};
+	if (capacity == 0 || load + setup_role_load(role) <= capacity)
+		return UNCONSTRAINED;
+	if (setup_role_load(role) > capacity)
+		return (struct constraint){CONSTRAINT_LOAD, r};
+	const uint64_t newcomers = kept & ~c->stickiness->up;
+	return (struct constraint){CONSTRAINT_CAPACITY, first(newcomers != 0 ? newcomers : kept)};
+}
+
+/* Those of `roles` that can stay. why[r] is set for each of the others. */
+static uint64_t winners(const struct contention *c, uint64_t roles, struct constraint *why)
+{
+	if (all_fit(c, roles))
+		return roles;
+	uint8_t sorted[ROLES_MAX];
+	const uint8_t count = sort_by_precedence(c, roles, sorted);
+	uint64_t kept = 0;
+	unsigned load = 0;
+	for (uint8_t i = 0; i < count; i++) {
+		const uint8_t r = sorted[i];
+		const struct constraint conflict = conflict_with(c, r, kept, load);
+		if (conflict.kind != CONSTRAINT_NONE) {
+			why[r] = conflict;
+			continue;
+		}
+		kept |= role_bit(r);
+		load += setup_role_load(&c->setup->roles[r]);
+	}
+	return kept;
+}
+
+struct constraint scheduler_conflict(const struct setup *setup, const uint8_t *order,
+                                     const struct stickiness *stickiness, uint8_t node,
+                                     uint64_t roles, uint8_t r)
+{
+	const struct contention c = {setup, order, stickiness, node};
+	struct constraint why[ROLES_MAX];
+	return set_has(winners(&c, roles | role_bit(r), why), r) ? UNCONSTRAINED : why[r];
+}
+
+/* --- one family on one node */
+
+/* What one call works with. */
+struct run {
+	struct schedule *s;
+	uint64_t on[MEMBERS_MAX];
+	uint64_t only[MEMBERS_MAX]; /* roles that need a node, and for which no other is ready */
+	uint64_t moving;            /* in a planned move: these must all arrive */
+	uint64_t placed;            /* roles that have a node */
+};
+
+struct offer {
+	uint32_t cost;
+	struct constraint constraint; /* with COST_EXCLUDED or COST_SPLITS */
+};
+
+static struct contention contention_for(const struct run *run, uint8_t node)
+{
+	return (struct contention){run->s->setup, run->s->order, &run->s->stickiness, node};
+}
+
+/* Whether one of `others` could join `before` on the node, and could not join `after`. */
+static bool shuts_out(const struct contention *c, uint64_t others, uint64_t before, uint64_t after)
+{
+	struct constraint why[ROLES_MAX];
+	for (; others != 0; others &= others - 1) {
+		const uint8_t o = first(others);
+		if (!all_fit(c, after | role_bit(o)) &&
+		    set_has(winners(c, before | role_bit(o), why), o))
+			return true;
+	}
+	return false;
+}
+
+/* The costs that the members of a family have on a node, each by itself. */
+static unsigned own_costs(const struct run *run, uint64_t family, uint8_t node)
+{
+	const struct schedule *s = run->s;
+	const uint64_t others = (run->on[node] | (run->only[node] & ~run->placed)) & ~family;
+	unsigned cost = set_has(s->quarantined, node) ? COST_QUARANTINE : 0;
+	for (; family != 0; family &= family - 1) {
+		const uint8_t r = first(family);
+		cost |= set_has(s->candidates[r].mismatch, node) ? COST_MISMATCH : 0;
+		cost |= set_has(s->candidates[r].failed, node) ? COST_FAILED : 0;
+		cost |= (s->setup->roles[r].avoid & others) != 0 ? COST_AVOIDED : 0;
+	}
+	return cost;
+}
+
+/* The members of a family that can try for a node. */
+static uint64_t applicants(const struct run *run, uint64_t family, uint8_t node)
+{
+	const struct contention c = contention_for(run, node);
+	uint64_t able = 0;
+	for (uint8_t i = 0; family != 0; i++) {
+		const uint8_t r = run->s->order[i];
+		const struct candidates *candidates = &run->s->candidates[r];
+		if (set_has(family, r) && set_has(candidates->ready, node) &&
+		    (!set_has(candidates->broken, node) ||
+		     all_fit(&c, run->on[node] | able | role_bit(r))))
+			able |= role_bit(r);
+		family &= ~role_bit(r);
+	}
+	return able;
+}
+
+/* A broken role ranks below everything that is there. */
+static struct constraint conflict_of_broken(const struct contention *c, uint8_t r, uint64_t roles)
+{
+	unsigned load = 0;
+	for (uint64_t left = roles; left != 0; left &= left - 1)
+		load += setup_role_load(&c->setup->roles[first(left)]);
+	return conflict_with(c, r, roles, load);
+}
+
+static struct offer offer_of(const struct run *run, uint8_t r, uint64_t family, uint8_t node)
+{
+	const struct contention c = contention_for(run, node);
+	const uint64_t before = run->on[node], able = applicants(run, family, node);
+	unsigned cost = own_costs(run, able | role_bit(r), node);
+	struct constraint why[ROLES_MAX];
+	cost |= set_has(run->s->candidates[r].fit, node) ? 0 : COST_UNFIT;
+	if (!set_has(run->s->candidates[r].ready, node))
+		return (struct offer){.cost = cost | COST_NOT_READY};
+	if (!set_has(able, r))
+		return (struct offer){cost | COST_EXCLUDED, conflict_of_broken(&c, r, before)};
+	const uint64_t after = winners(&c, before | able, why), left = family & ~after;
+	if (set_has(left, r))
+		return (struct offer){cost | COST_EXCLUDED, why[r]};
+	for (uint64_t followers = left; followers != 0; followers &= followers - 1)
+		cost += COST_SPLITS_ONE;
+	if ((left & run->moving) != 0)
+		return (struct offer){cost | COST_EXCLUDED,
+		                      {CONSTRAINT_FOLLOWER, first(left & run->moving)}};
+	cost |= (before & ~after) != 0 ? COST_DISPLACES : 0;
+	if (shuts_out(&c, run->only[node] & ~run->placed & ~family, before, after))
+		cost |= COST_LAST_NODE;
+	return (struct offer){cost, left == 0
+	                                ? UNCONSTRAINED
+	                                : (struct constraint){CONSTRAINT_FOLLOWER, first(left)}};
+}
+
+/* --- the whole */
+
+static void unstick(struct stickiness *stickiness, uint64_t roles)
+{
+	stickiness->pinned &= ~roles;
+	stickiness->up &= ~roles;
+	stickiness->claimed &= ~roles;
+}
+
+void scheduler_evict(struct schedule *s, uint8_t r)
+{
+	const uint64_t family = scheduler_family(s->setup, r);
+	unstick(&s->stickiness, family);
+	for (uint64_t left = family; left != 0; left &= left - 1)
+		s->nodes[first(left)] = NO_MEMBER;
+}
+
+/* Gives the node those of `roles` that can stay, and evicts the rest. */
+static void assign(struct run *run, uint8_t node, uint64_t roles)
+{
+	struct schedule *s = run->s;
+	const struct contention c = contention_for(run, node);
+	const uint64_t kept = winners(&c, roles, s->constraints);
+	for (uint64_t left = roles; left != 0; left &= left - 1)
+		s->nodes[first(left)] = set_has(kept, first(left)) ? node : NO_MEMBER;
+	unstick(&s->stickiness, roles & ~kept);
+	run->on[node] = kept;
+	run->placed = (run->placed & ~roles) | kept;
+}
+
+static void begin(struct run *run, struct schedule *s)
+{
+	*run = (struct run){.s = s};
+	for (uint64_t left = s->scope; left != 0; left &= left - 1) {
+		const uint8_t r = first(left);
+		const uint16_t ready = s->candidates[r].ready;
+		s->constraints[r] = UNCONSTRAINED;
+		if (s->nodes[r] != NO_MEMBER)
+			run->on[s->nodes[r]] |= role_bit(r);
+		if (set_has(s->wanted, r) && ready != 0 && (ready & (ready - 1)) == 0)
+			run->only[first(ready)] |= role_bit(r);
+	}
+	for (uint8_t node = 0; node < s->setup->member_count; node++)
+		if (run->on[node] != 0)
+			assign(run, node, run->on[node]);
+	for (uint8_t node = 0; node < s->setup->member_count; node++)
+		if (set_has(s->paused, node))
+			run->placed &= ~run->on[node];
+}
+
+/* Puts `r` and its followers on the cheapest of `targets` that has none of the `fatal` costs. */
+static bool place(struct run *run, uint8_t r, uint16_t targets, unsigned fatal)
+{
+	struct schedule *s = run->s;
+	const struct setup_role *role = &s->setup->roles[r];
+	const uint64_t family = (scheduler_family(s->setup, r) & s->wanted) | role_bit(r);
+	uint8_t best = NO_MEMBER;
+	struct constraint blame = UNCONSTRAINED;
+	for (uint8_t i = role->node_count; i-- > 0;) {
+		const uint8_t node = role->nodes[i];
+		const struct offer offer = offer_of(run, r, family, node);
+		s->costs[r][node] = offer.cost | i;
+		if (!set_has(targets, node))
+			continue;
+		if (offer.constraint.kind != CONSTRAINT_NONE &&
+		    (offer.constraint.kind != CONSTRAINT_WITH || blame.kind == CONSTRAINT_NONE))
+			blame = offer.constraint;
+		if ((offer.cost & fatal) == 0 &&
+		    (best == NO_MEMBER || s->costs[r][node] < s->costs[r][best]))
+			best = node;
+	}
+	if (best != NO_MEMBER)
+		assign(run, best, run->on[best] | applicants(run, family, best));
+	else if (blame.kind != CONSTRAINT_NONE)
+		s->constraints[r] = blame;
+	return best != NO_MEMBER;
+}
+
+/* A follower gets its node with its leader, and needs no turn of its own but for the costs. */
+static void rate_followers(struct run *run, uint8_t r)
+{
+	struct schedule *s = run->s;
+	for (uint64_t left = scheduler_family(s->setup, r) & ~role_bit(r); left != 0;
+	     left &= left - 1)
+		for (uint8_t node = 0; node < s->setup->member_count; node++)
+			s->costs[first(left)][node] = node == s->nodes[r] ? 0 : COST_EXCLUDED;
+}
+
+/* A displaced role may leave room for one that has had its turn, so the round is repeated. Each
+ * repetition needs a role that lost its node to one of higher precedence, so this ends. */
+static void place_all(struct run *run)
+{
+	struct schedule *s = run->s;
+	bool has_displaced = true;
+	for (uint8_t round = 0; has_displaced && round < ROLES_MAX; round++) {
+		has_displaced = false;
+		for (uint8_t i = 0; i < s->setup->role_count; i++) {
+			const uint8_t r = s->order[i];
+			if (!set_has(s->scope, r) || s->nodes[r] != NO_MEMBER ||
+			    !place(run, r, set_has(s->wanted, r) ? UINT16_MAX : 0,
+			           COST_NOT_READY | COST_EXCLUDED))
+				continue;
+			has_displaced |= (s->costs[r][s->nodes[r]] & COST_DISPLACES) != 0;
+			rate_followers(run, r);
+		}
+	}
+}
+
+void scheduler_run(struct schedule *s)
+{
+	struct run run;
+	begin(&run, s);
+	place_all(&run);
+}
+
+struct constraint scheduler_waits_for(const struct schedule *s, uint8_t r)
+{
+	for (; r != ROLES_MAX; r = scheduler_leader(s->setup, r)) {
+		const struct setup_role *role = &s->setup->roles[r];
+		for (uint64_t left = role->after; left != 0; left &= left - 1)
+			if (s->nodes[first(left)] == NO_MEMBER && role->after_timeout.ns > 0)
+				return (struct constraint){CONSTRAINT_AFTER, first(left)};
+	}
+	return UNCONSTRAINED;
+}
+
+bool scheduler_move(struct schedule *s, uint8_t r, uint16_t targets)
+{
+	const struct stickiness stickiness = s->stickiness;
+	uint8_t nodes[ROLES_MAX];
+	uint64_t moving = 0;
+	struct run run;
+	memcpy(nodes, s->nodes, sizeof nodes);
+	targets &= (uint16_t) ~(member_bit(s->nodes[r]) | s->candidates[r].mismatch);
+	for (uint64_t left = scheduler_family(s->setup, r); left != 0; left &= left - 1) {
+		if (s->nodes[first(left)] == NO_MEMBER)
+			continue;
+		moving |= role_bit(first(left));
+		s->constraints[r] = scheduler_waits_for(s, first(left));
+		if (s->constraints[r].kind != CONSTRAINT_NONE)
+			return false;
+	}
+	scheduler_evict(s, r);
+	begin(&run, s);
+	run.moving = moving;
+	if (place(&run, r, targets, COST_NOT_READY | COST_EXCLUDED | s->forbidden)) {
+		run.moving = 0;
+		place_all(&run);
+		return true;
+	}
+	memcpy(s->nodes, nodes, sizeof nodes);
+	s->stickiness = stickiness;
+	return false;
+}

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Two nodes that request votes at the same time may split them, and a voter grants an epoch only
+ * once. So one gives way as soon as it hears of the other, and the other then asks again at the
+ * next epoch: that costs two round trips. If both give way, or neither, because they do not know
+ * the same of each other, they try again after a random delay. Safety rests on the voters alone.
+ *
+ * Two that do not hear each other learn of the split from the voters. They know nothing of each
+ * other's rank, so their ids decide. One gives way only if it cannot win this epoch any more: a
+ * voter that lies about its vote gains no more than by refusing it.
+ */
+#include "proto/policy/split_vote.h"
+
+#include <stddef.h>
+
+#include "proto/base/quorum.h"
+#include "proto/policy/rank.h"
+#include "proto/state/peers.h"
+
+/* What another node of the role says of it now; NULL: nothing. */
+static const struct role_report *report_of(const struct step *step, uint8_t r, uint8_t p)
+{
+	const struct peer_role_report *heard = &step->m->peers[p].roles[r];
+	if (p == step->m->setup->self || !heard->known || !heard->report.is_candidate ||
+	    !instant_before(step->now, heard->fresh_until))
+		return NULL;
+	return &heard->report;
+}
+
+/* Where their definitions of the role differ, each of two nodes ranks itself first. Then the
+ * digests decide, which both know. */
+static bool goes_first(const struct step *step, uint8_t r, uint8_t p)
+{
+	const struct member *m = step->m;
+	const struct standing its = rank_standing(m, r, p, step->now);
+	const struct standing own = rank_standing(m, r, m->setup->self, step->now);
+	if (its.has_other_voters)
+		return false;
+	if (its.mismatch && rank_is_ready(its) == rank_is_ready(own))
+		return m->peers[p].roles[r].report.definition < m->setup->roles[r].definition;
+	return rank_is_better(m, r, p, m->setup->self, step->now);
+}
+
+/* The node to which a voter has given this epoch or a later one, if that is another one and is not
+ * heard here; else 0. */
+static uint64_t unheard_rival(const struct step *step, uint8_t r, uint8_t voter)
+{
+	const struct member *m = step->m;
+	const struct peer_role_report *heard = &m->peers[voter].roles[r];
+	const uint8_t holder = member_index(m, heard->report.holder);
+	if (voter == m->setup->self || m->setup->members[voter].is_passive || !heard->known ||
+	    holder == NO_MEMBER || holder == m->setup->self ||
+	    heard->report.granted < m->roles[r].claim.epoch || report_of(step, r, holder) != NULL)
+		return 0;
+	return heard->report.holder;
+}
+
+/* The lowest id of the unheard rivals whose votes leave this member no majority; 0: none. */
+static uint64_t split_by(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	uint64_t lowest = 0;
+	unsigned left = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (!peer_counts(m, p, step->now))
+			continue;
+		const uint64_t rival = unheard_rival(step, r, p);
+		left += rival == 0 && !m->peers[p].abstaining && !m->peers[p].relearning;
+		if (rival != 0 && (lowest == 0 || rival < lowest))
+			lowest = rival;
+	}
+	return left < quorum_of(m->voters.count) ? lowest : 0;
+}
+
+void contest_update(struct step *step, uint8_t r)
+{
+	step->m->roles[r].claim.was_split |= split_by(step, r) != 0;
+}
+
+bool contest_is_lost(const struct step *step, uint8_t r)
+{
+	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
+		const struct role_report *report = report_of(step, r, p);
+		if (report != NULL && (report->claim == CLAIM_HOLDING ||
+		                       (report->claim == CLAIM_SEEKING && goes_first(step, r, p))))
+			return true;
+	}
+	const uint64_t rival = split_by(step, r);
+	return rival != 0 && rival < step->m->self_id;
+}
+
+/*
+ * A voter that settles in a generation (handover.c) counts every epoch that it has seen as used,
+ * also that of a request which waits for its vote. Pages do not say so, but then the vote is free
+ * and not given. While it is still promised, the next epoch could be spent in the same way.
+ */
+static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
+{
+	const struct member *m = step->m;
+	const struct role *role = &m->roles[r];
+	const struct role_report *report = &m->peers[p].roles[r].report;
+	if (!peer_counts(m, p, step->now))
+		return false;
+	if (p == m->setup->self)
+		return m->chain.stored.is_unsettled && voter_is_free(&role->voter, step->now) &&
+		       role->voter.top >= role->claim.epoch;
+	return m->chain.peers[p].is_unsettled && !m->peers[p].abstaining &&
+	       !m->peers[p].relearning && report->holder == 0 && report->top >= role->claim.epoch;
+}
+
+/* Once in an attempt, or a liar could keep this member from ever waiting for its votes. */
+bool contest_has_spent_epoch(const struct step *step, uint8_t r)
+{
+	if (step->m->roles[r].claim.is_repeated)
+		return false;
+	if (step->m->roles[r].claim.was_split && split_by(step, r) == 0)
+		return true;
+	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
+		const struct role_report *report = report_of(step, r, p);
+		if (report != NULL && report->claim == CLAIM_NONE &&
+		    report->claim_epoch >= step->m->roles[r].claim.epoch)
+			return true;
+		if (is_passed_over_by(step, r, p))
+			return true;
+	}
+	return false;
+}

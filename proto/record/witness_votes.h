@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The votes of a passive witness: a voter that is no process, but a small record in a store which
+ * replaces it only for the writer that knows the newest one. A claimant writes the vote that it
+ * wants; passive.c has the rules that it keeps for that. Plain data.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/clock.h"
+#include "proto/base/identities.h"
+#include "proto/base/limits.h"
+#include "proto/record/packer.h"
+#include "proto/wire/heartbeat.h"
+
+/* Tells each write from every other. A member that only signs the same votes again changes nothing
+ * but `writer`. */
+struct witness_mark {
+	uint64_t version; /* grows with each write; 0: nothing was ever written */
+	uint64_t writer;  /* member id */
+	struct stamp by;  /* the writer's own, used for this write alone */
+};
+
+/* As a voter of its own would report it. */
+struct witness_vote {
+	uint64_t role;
+	uint64_t holder; /* member id; 0: it is free */
+	uint64_t granted;
+	struct stamp by; /* the holder's write that gave or last renewed it */
+	/* The longest that the holder declared since it was given. */
+	struct span lease, release;
+	bool endless;
+	uint64_t top;
+	struct record record;
+	struct identities identities;
+};
+
+struct witness_votes {
+	struct witness_mark mark;
+	uint64_t voters; /* digest of the set among which it votes; 0: none has used it yet */
+	uint8_t count;
+	struct witness_vote votes[ROLES_MAX];
+};
+
+/* What a member asks the passive witness for. */
+struct witness_request {
+	uint64_t id; /* repeated by EVENT_WITNESS */
+	bool writes; /* false: the newest votes are to be read */
+	/* Writes: these votes replace the ones with exactly this mark. Version 0: there are none
+	 * yet. */
+	struct witness_mark follows;
+	struct witness_votes votes;
+};
+
+enum witness_answer {
+	/* The newest votes. After a write: those written, or those of a faster writer. */
+	WITNESS_VOTES,
+	/* Nothing was ever written, or nothing of it is there any more; or a machine has signed it
+	 * whose key is not that of the member any more. */
+	WITNESS_NONE,
+	/* No answer, or another store answered. A write may have succeeded. */
+	WITNESS_SILENT,
+	/* There is something, but it is damaged, of another version, or signed by a member that the
+	 * file here does not name. Only its mark is told: another one for all that is written. */
+	WITNESS_UNREADABLE,
+};
+enum { WITNESS_ANSWERS = WITNESS_UNREADABLE + 1 };
+
+/* Writes the mark, or reads it into memory that is all zero. */
+void witness_mark_pack(struct packer *packer, struct witness_mark *mark);
+bool witness_mark_equal(const struct witness_mark *a, const struct witness_mark *b);
+
+enum { WITNESS_VOTES_BYTES = 20480 }; /* all roles, each with the most identities, fit */
+
+/* Writes the votes, or reads them into memory that is all zero. After reading,
+ * packer->has_failed says that these bytes are no votes, or cannot be meant. */
+void witness_votes_pack(struct packer *packer, struct witness_votes *votes);

@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The memory of a member. Public so that its owner can place it; only proto/ looks inside. Fixed in
+ * size by limits.h, without pointers except to the setup it borrows.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/clock.h"
+#include "proto/base/limits.h"
+#include "proto/base/setup.h"
+#include "proto/explain/note.h"
+#include "proto/lease/voter.h"
+#include "proto/state/chain_state.h"
+#include "proto/state/margin.h"
+#include "proto/state/pair_state.h"
+#include "proto/state/passive_state.h"
+#include "proto/state/peer_state.h"
+#include "proto/state/slew_state.h"
+#include "proto/state/state.h"
+#include "proto/wire/heartbeat.h"
+#include "proto/wire/path.h"
+#include "proto/wire/replay_window.h"
+#include "proto/wire/sent.h"
+
+/* Why an owner starts the resources. */
+enum start_cause {
+	CAUSE_START,    /* no other node was to have them up */
+	CAUSE_MOVE,     /* another node released them and named a successor */
+	CAUSE_TAKEOVER, /* another node was to have them up, and was lost */
+};
+
+/* This member's claim to one role. */
+struct claim {
+	enum claim_state state;
+	uint64_t epoch;     /* of this or the last attempt */
+	uint64_t won;       /* of the last attempt that succeeded; 0: not on this boot */
+	uint64_t first_seq; /* first page that carried it in this incarnation */
+	struct instant lease_end;
+	uint64_t proven_epoch; /* under this epoch the lease needs proofs that the resources */
+	struct instant proven_until; /* work, and goes no further than that */
+	struct instant confirmed_at; /* a majority answered something sent then or later */
+	struct span release_limit;   /* shortest `release` declared by the pages that count */
+	struct instant since;        /* when this state began */
+	struct instant candidacy_deadline;
+	struct instant candidacy_after; /* back-off */
+	struct instant open_since; /* all conditions for seeking hold since; INSTANT_NEVER: no */
+	struct span turn_delay;
+	struct instant reserved_since; /* nothing but OBSTACLE_RESERVED holds; INSTANT_NEVER: no */
+	bool release_due; /* it is still to be asked for: an earlier incarnation began it, or a role
+	                     that is only here with this one has to be down first */
+	uint8_t waits_noted; /* that its start waits for another role, and that it waited in vain */
+	bool forced;         /* the lease ended before the resources were down */
+	bool is_held;        /* no majority supports the lease, the configuration does */
+	bool may_run;        /* and `release` after ... nothing had proved that they are down */
+	struct instant forced_at; /* ... that was noticed */
+	enum release_reason reason;
+	uint64_t successor;
+	bool placed;            /* an operator moved the role: here, or to the successor */
+	enum start_cause cause; /* see cause.h */
+	uint64_t previous;      /* who owned the role before; 0: not known */
+	/* What may be up under it, and what its file has in addition; see sharing.c. */
+	struct identities covers, grown;
+	bool grows;             /* not covered yet */
+	bool crowded;           /* both together are too many: the claim is given up */
+	bool grow_noted;        /* that it has to wait was said */
+	uint8_t grow_refused;   /* attempts, one after the other */
+	uint64_t grow_seq;      /* first page that said `grown`; 0: the pages say `covers` */
+	struct instant grow_at; /* the present attempt ends, or the next begins */
+	bool is_repeated;       /* this attempt has gone on to a second epoch: see split_vote.c */
+	bool was_split;         /* a node that is not heard here had the votes that it needs */
+	/* See gated.c. */
+	bool is_gated;      /* its lease needs votes that were given for pages that said `gated` */
+	uint64_t gated_seq; /* the last such page of this incarnation; 0: none */
+	/* Only while it is holding; see maintenance.c. */
+	enum maintained maintained;
+	struct instant maintained_until; /* of MAINTAINED_ROLE; for people */
+	bool failure_due; /* the resources have failed, and the release is deferred */
+	bool deferral_noted;
+};
+
+/* A command being carried out by this member as owner. */
+struct operation {
+	bool active;
+	uint64_t requester, request; /* member id, request id */
+	enum request_kind kind;
+	bool already; /* nothing had to change */
+};
+
+struct role {
+	uint64_t id;
+	struct voter voter;
+	/* The newest page of this member when it gave that vote; 0: of an earlier incarnation of
+	 * it. */
+	uint64_t granted_at_seq;
+	/* See retract.c. */
+	struct instant firm_until; /* the promise is not shortened to less */
+	struct span last_promise;
+	bool is_retracted; /* it was shortened, and its end is still to be announced */
+	uint64_t refused_claimant, refused_epoch; /* last refusal that was noted */
+
+	/* Only for roles of setup that list this member among their nodes: */
+	struct claim claim;
+	enum role_phase phase;
+	bool resources_fit;
+	bool follows, yields; /* as in EVENT_FITNESS */
+	uint8_t failures;
+	struct instant failed_at; /* the last time in this incarnation; INSTANT_PAST: not yet */
+	struct instant retry_at;
+	uint8_t short_reigns;          /* leases in a row that ended soon after they were won */
+	struct instant lease_retry_at; /* not before, after such a one */
+	struct instant up_since;
+	struct instant better_since; /* a better node is fit since; for failback */
+	struct instant returned_at;  /* given back by failback; INSTANT_PAST: not yet */
+	uint8_t returns;             /* in a row that did not last */
+	struct operation operation;
+	uint64_t handed_epoch;          /* last epoch whose `none` named a successor */
+	uint64_t successor;             /* that successor */
+	struct instant successor_until; /* others hold back so long */
+	bool successor_placed;          /* an operator chose it */
+	uint64_t noted_owner_epoch;
+	uint64_t last_owner;              /* at that epoch; 0: not known */
+	struct instant owner_heard_at;    /* another member last said that it holds the role, */
+	struct span owner_stored;         /* and its longest promise then; see rejoin.c */
+	uint64_t lost_epoch;              /* the last at which an owner was lost; see flapping.c */
+	struct instant failovers_full_at; /* see rate_limit.h */
+	enum obstacle obstacle;           /* to seeking it, as of the last step without a claim */
+	enum obstacle explained;          /* last one that was noted */
+	struct instant unowned_since;
+	struct instant explain_at; /* not before */
+	uint8_t fence_target; /* who is to be off first, as of the last step; NO_MEMBER: nobody */
+	bool fence_due;       /* and it is this member's turn to see to it */
+	struct instant fence_since; /* a target is there, and this its rank; INSTANT_NEVER: none */
+	uint8_t fence_rank;
+	uint8_t fence_failed_on; /* NO_MEMBER: it did not fail */
+	struct instant fence_retry_at;
+
+	struct record stored;       /* on disk: what the pages say */
+	struct record record;       /* newest known */
+	uint64_t record_generation; /* snapshot that first contains it */
+
+	struct instant unheard_since; /* see client_path.c; INSTANT_NEVER: it is heard */
+	struct instant added_until;   /* left to a preferred node so long; see added.c */
+
+	struct identities promised; /* what the vote is for, while it stands */
+
+	struct operation restart;     /* the last restart or reload; see restart.c */
+	enum verdict restart_verdict; /* once that is over */
+};
+
+/* A command typed on this member, not answered yet. */
+struct own_request {
+	struct request request;
+	/* What it follows is not known yet: the others are not told of it. */
+	bool is_held_back;
+	uint64_t handle;
+	struct instant expires;
+};
+
+struct owed_answer {
+	struct answer answer;
+	struct instant expires;
+};
+
+struct member {
+	const struct setup *setup; /* borrowed */
+	struct timing timing;
+	struct timing granted; /* the last that its leases rested on; see declared.c */
+	bool is_prolonged;     /* see member_prolong */
+	uint64_t gates;        /* as in EVENT_GATES */
+	struct voters voters;
+	uint64_t voters_id; /* digest of voters, in their generation */
+	bool file_voters_differ;
+	uint64_t roles_id; /* roles_digest of setup */
+	uint64_t self_id;
+	uint64_t random;
+
+	uint32_t incarnation;
+	uint64_t seq;
+
+	struct instant now; /* of the last step */
+	uint16_t minute;    /* likewise */
+	struct instant wake;
+	struct instant started_at;
+	struct instant
+	    joined_at; /* its state is on disk: from then on it sends; before: not reached */
+	struct instant outbid_at; /* when it last took another incarnation, */
+	uint32_t outbid_count;    /* and how often in a row */
+	struct slew slew;
+	struct span stood;              /* for so long the own clock stood still, not told yet */
+	struct instant stood_at;        /* it was found out */
+	struct instant reconfirm_since; /* a long gap ended then; INSTANT_PAST: none */
+	struct instant heartbeat_at;    /* the last one began */
+	struct instant next_heartbeat;
+	uint8_t page_count;             /* of the last heartbeat */
+	bool changed;                   /* something the others should know at once */
+	struct instant hurries_full_at; /* heartbeats before their time; see pace.c */
+	bool pages_due;
+	uint8_t next_page_role;
+	uint8_t next_dropouts;        /* the member whose dropouts are reported next */
+	bool fenced_page, first_page; /* still to be made */
+
+	bool state_lost; /* no stored state at start: abstention follows what others declare */
+	bool abstaining;
+	struct instant abstain_until;
+	bool relearning;
+	struct instant relearned_at;   /* INSTANT_NEVER: not in this incarnation */
+	uint64_t relearned_generation; /* snapshot that says it is over; 0: not yet */
+	bool paused;
+	uint32_t pause_counter;
+	bool leaving, left;
+	bool stray;                     /* as page->stray */
+	bool has_watchdog;              /* one works here, required or not; see retract.c */
+	bool disk_fails, witness_fails; /* as in EVENT_WRITES */
+	bool lacks_guard;               /* likewise */
+	struct instant votes_lacked_at; /* it could not have got a majority; see readiness.c */
+	bool quorum_seen;
+	uint8_t dead_paths;              /* bits: nobody is heard on it; see silent_paths.c */
+	struct instant paths_changed_at; /* and is not said yet; INSTANT_NEVER: all is */
+	struct disarm disarm;
+	struct pair pair;
+	bool is_too_far; /* the voters answer too slowly for the lease */
+
+	/* Disk: what the newest snapshot holds, and what is known to be written. */
+	uint64_t generation, persisted;
+	uint64_t reserved_epoch, reserved_on_disk, reserved_generation;
+	struct span longest_promise, longest_on_disk;
+	struct span longest_needed;     /* of the promises asked for ... */
+	struct instant needed_since;    /* ... from then on */
+	struct span corrected;          /* sum of recent clock corrections; see retract.c */
+	struct instant corrected_until; /* after this they affect no promise */
+	uint64_t incarnation_generation, longest_generation, paused_generation;
+	struct operation pausing; /* a pause or resume waiting for the disk */
+
+	uint64_t epoch_followed;   /* highest that another was followed to; see peer_limits.c */
+	uint64_t epoch_approached; /* last step towards a distant epoch; see peer_limits.c */
+	uint64_t epoch_floor;      /* top of roles that were forgotten */
+	uint64_t epoch_jump;       /* up to here any may have been used; 0: known; see epochs.c */
+	uint8_t role_count;
+	uint8_t order[ROLES_MAX]; /* in which roles decide; see placement_begin */
+	uint64_t leaders;         /* those that others are with, as a set */
+	struct replay_window heard[MEMBERS_MAX];
+
+	struct margin margin;
+
+	uint32_t request_counter;
+	uint8_t request_count;
+	struct own_request requests[REQUESTS_MAX];
+	uint8_t owed_count;
+	struct owed_answer owed[ANSWERS_MAX];
+
+	/* The large tables come last: of a small cluster, all above shares a page of memory. */
+	struct chain chain;
+	struct role roles[ROLES_MAX]; /* those of setup first */
+	struct peer peers[MEMBERS_MAX];
+	struct passive passive;
+	struct sent_log sent;
+};

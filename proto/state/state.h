@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a member hands out to be kept and takes back at start. `durable` survives a reboot and is
+ * written by the shell whenever an effect says so; `kept` survives the process but not the host and
+ * is read out after every step. Both are plain values; how and where they are stored is the
+ * shell's.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/clock.h"
+#include "proto/base/generation.h"
+#include "proto/base/limits.h"
+#include "proto/base/setup.h"
+#include "proto/explain/note.h"
+#include "proto/wire/heartbeat.h"
+
+struct durable_role {
+	uint64_t role;
+	struct record record;
+	uint8_t failures;
+};
+
+struct durable {
+	uint32_t incarnation;
+	uint64_t reserved_epoch;     /* every epoch up to here may have been used */
+	struct span longest_promise; /* that this member may ever have given */
+	bool paused;
+	uint32_t pause_counter;
+	bool relearning; /* state was lost earlier and a majority was not heard since */
+	struct voters voters;
+	struct succession succession;
+	/* The highest version of its votes that was read of a passive witness, but for mere
+	 * renewals; 0: there is none. */
+	uint64_t witness_version;
+	uint8_t role_count;
+	struct durable_role roles[ROLES_MAX];
+};
+
+/* The voters of `setup` become those of a stopped member. Safe only while all members are. */
+void durable_set_voters(struct durable *durable, const struct setup *setup);
+
+struct kept_role {
+	uint64_t role;
+	/* as voter */
+	uint64_t holder; /* member id, 0: free */
+	uint64_t granted;
+	struct stamp by;
+	struct instant until, renewed_at;
+	bool endless;
+	struct identities promised; /* what the vote is for */
+	uint64_t top;
+	/* as claimant */
+	enum claim_state claim;
+	uint64_t claim_epoch, won;
+	struct identities covers; /* what may be up under it */
+	struct instant lease_end;
+	struct span release_limit;  /* promised together with lease_end */
+	bool releasing;             /* a release was under way */
+	bool may_run;               /* which nothing proved in time */
+	bool placed;                /* an operator put it here */
+	bool is_gated;              /* its lease rests on the packet gate */
+	enum release_reason reason; /* of that release; RELEASE_RESTARTED if it was forced */
+	enum role_phase phase;      /* of the resources, as this member saw them */
+};
+
+struct kept_peer {
+	uint64_t member;
+	struct stamp heard;
+};
+
+/* What this member knows of a suspension of failover. */
+struct disarm {
+	struct disarm_report said;
+	struct instant until;
+	struct instant holds_until; /* this member may keep a role without a majority */
+	bool is_on;                 /* its end was not noticed yet */
+};
+
+struct kept {
+	uint32_t incarnation;
+	bool relearning; /* the disk may not say so yet */
+	bool is_current; /* see pair.c; in older programs this is padding, and 0 */
+	struct instant abstain_until;
+	uint64_t epoch_jump;   /* any epoch up to here may have been used; 0: `top` knows */
+	struct timing granted; /* what the leases rest on */
+	struct disarm disarm;
+	uint8_t peer_count;
+	struct kept_peer peers[MEMBERS_MAX];
+	uint8_t role_count;
+	struct kept_role roles[ROLES_MAX];
+};

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What one step of a member passes down: the member, the instant, and where the effects go. Private
+ * to proto/. Every comparison with a moment to come goes through step_reached, which thereby also
+ * schedules the wake-up for it: no deadline can be forgotten.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/quorum.h"
+#include "proto/member.h"
+
+struct step {
+	struct member *m;
+	struct instant now;
+	struct effects *out;
+	bool has_paid_for_records; /* those of one page are one write; see peer_limits.c */
+	bool knows_claimed;
+	uint64_t claimed; /* a bit for each role that a peer claims: see sharing.c */
+	/* See rank.c. */
+	uint64_t ranked;  /* the roles for which the next two are known */
+	uint64_t waiting; /* as rank_must_wait */
+	uint8_t ranks[ROLES_MAX];
+};
+
+/* `member` was off at some moment after `off_after`, in this incarnation or a later one. */
+struct fence_news {
+	uint8_t member, teller;
+	uint32_t incarnation;
+	struct instant off_after;
+};
+
+/* True from `t` on; before that the member is woken at `t`. */
+bool step_reached(struct step *step, struct instant t);
+
+void step_note(struct step *step, struct note note);
+/* The same of what note.peer provokes, which may be somebody who has its key: no more than a few
+ * hundred lines at once and then one a second. */
+void step_note_of(struct step *step, struct note note);
+void step_start(struct step *step, uint8_t role);
+void step_release(struct step *step, uint8_t role);
+void step_restart(struct step *step, uint8_t role, const struct request *request);
+void step_clear(struct step *step, uint8_t role);
+void step_answer(struct step *step, uint64_t handle, struct answer answer);
+void step_left(struct step *step);
+/* EFFECT_FENCE or EFFECT_FENCE_CANCEL. */
+void step_fence(struct step *step, enum effect_kind kind, uint8_t member, uint8_t role);
+void step_status(struct step *step, uint8_t member);
+
+/* Something the others should hear at once. */
+void step_changed(struct step *step);
+/* The durable snapshot changed; returns the generation that holds the change. */
+uint64_t step_persist(struct step *step);
+
+/* Pseudo-random span in [0, limit). */
+struct span step_jitter(struct step *step, struct span limit);

@@ -1,0 +1,316 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Without a majority nothing can be decided, but an operator can declare new voters. They begin a
+ * chain above all earlier ones, and vote only when each has heard all the others there and has
+ * waited for their promises to end (handover.c).
+ *
+ * That is safe by itself where the named voters block the generation that they leave: it has no
+ * majority without one of them, so its leases end with their promises, and they know its epochs and
+ * commands. The same must hold of its neighbours. The one before is over, as the maker has settled.
+ * The one after exists only if a named voter accepted it; such a voter refuses to come unless that
+ * one is blocked, too. Only one side may be forced: two halves block each other.
+ *
+ * Anywhere else it is safe only while all other members are off, voters or not, for one may have
+ * got a vote in a generation that the named never heard of. They return as joining: without a vote
+ * until they hear members that are not. What only they knew of commands is lost. Their epochs are
+ * not known either, so the maker leaps over as many as they can have used.
+ */
+#include "proto/voters/force.h"
+
+#include "proto/base/bytes.h"
+#include "proto/explain/voters_view.h"
+#include "proto/lease/epochs.h"
+#include "proto/state/peers.h"
+#include "proto/voters/membership.h"
+#include "proto/voters/two_node.h"
+#include "proto/witness/passive.h"
+
+enum {
+	/* A hundred thousand restarts of a host; less than others believe at once
+	 * (peer_limits.c). */
+	EPOCHS_SKIPPED = 100000 * EPOCH_BLOCK,
+	/* Less than others follow on one member's word (follow.c). */
+	FORCE_LEAP = 512,
+};
+
+static bool blocks(const struct voters *named, const struct voters *voters)
+{
+	uint8_t others = 0;
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (!voters_contain(named, voters->ids[i]))
+			others++;
+	return others < quorum_of(voters->count);
+}
+
+static bool blocks_successor(const struct member *m, const struct voters *named,
+                             struct change accepted)
+{
+	struct voters next = m->voters;
+	return !change_apply(accepted, &next) || blocks(named, &next);
+}
+
+static struct voters voters_of(const struct member *m, uint16_t members)
+{
+	struct voters voters = {0};
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if ((members & member_bit(p)) != 0)
+			(void)change_apply((struct change){CHANGE_ADD, m->setup->members[p].id},
+			                   &voters);
+	return voters;
+}
+
+/* --- what it would mean */
+
+static enum force_risk risk_of(const struct member *m, const struct voters *named, uint8_t p)
+{
+	const struct succession *own = &m->chain.next;
+	const struct chain_peer *said = &m->chain.peers[p];
+	const bool is_self = p == m->setup->self;
+	if (is_self ? m->relearning || own->is_joining : m->peers[p].relearning || said->is_joining)
+		return RISK_FORGOTTEN;
+	if (!peer_same_voters(m, p) ||
+	    !blocks_successor(m, named, is_self ? own->change : said->change))
+		return RISK_PENDING;
+	return RISK_NONE;
+}
+
+/* An owner that keeps its role without a majority is blocked by nobody. Nor is a node of a
+ * pair, which may force itself. */
+static bool may_be_held(const struct member *m)
+{
+	bool holds = m->setup->is_pair || (m->disarm.is_on && m->disarm.said.holds);
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		holds |= m->setup->roles[r].holds;
+	return holds;
+}
+
+/* It is not heard, but it renews a vote of the passive witness. */
+static bool is_writing(const struct member *m, uint8_t p, struct instant now)
+{
+	for (uint8_t r = 0; r < m->role_count; r++)
+		if (passive_owner(m, r, now) == p)
+			return true;
+	return false;
+}
+
+static void weigh(const struct member *m, uint16_t members, struct force_plan *plan)
+{
+	const struct voters named = voters_of(m, members);
+	if (!blocks(&named, &m->voters) || may_be_held(m))
+		plan->risk = RISK_MAJORITY;
+	else if (m->chain.next.is_unsettled)
+		plan->risk = RISK_UNSETTLED;
+	for (uint8_t p = 0; p < m->setup->member_count && plan->risk == RISK_NONE; p++) {
+		if ((members & member_bit(p)) != 0)
+			plan->risk = risk_of(m, &named, p);
+		if (plan->risk != RISK_NONE)
+			plan->who = p;
+	}
+}
+
+/* Nobody is left that could own a role; a voter that the file does not name might. */
+static bool names_all(const struct member *m, const struct force_plan *plan)
+{
+	return plan->others == 0 && chain_count(m, UINT16_MAX, &m->voters) == m->voters.count;
+}
+
+static enum force_verdict judge_member(const struct member *m, uint8_t p, struct instant now)
+{
+	if (m->setup->members[p].is_passive)
+		return FORCE_PASSIVE;
+	if (!peer_is_fresh(m, p, now))
+		return FORCE_UNREACHABLE;
+	return p == m->setup->self || chain_is_shared(m, p) ? FORCE_SAFE : FORCE_OLD_PEER;
+}
+
+static enum force_verdict judge_maker(const struct member *m, uint16_t members, struct instant now)
+{
+	const struct setup_member *self = &m->setup->members[m->setup->self];
+	if (!m->setup->voters_change || !m->setup->may_force ||
+	    m->chain.next.id.force >= UINT32_MAX - FORCE_LEAP)
+		return FORCE_DISABLED;
+	if (!self->is_node || !self->votes)
+		return FORCE_NOT_NODE;
+	if ((members & member_bit(m->setup->self)) == 0)
+		return FORCE_WITHOUT_SELF;
+	return chain_has_quorum(m, now) ? FORCE_HAS_QUORUM : FORCE_SAFE;
+}
+
+struct force_plan member_plan_force(const struct member *m, uint16_t voters, struct instant now)
+{
+	struct force_plan plan = {.verdict = judge_maker(m, voters, now), .who = NO_MEMBER};
+	for (uint8_t p = 0; p < m->setup->member_count && plan.verdict == FORCE_SAFE; p++) {
+		if ((voters & member_bit(p)) != 0) {
+			plan.verdict = judge_member(m, p, now);
+			plan.who = plan.verdict == FORCE_SAFE ? NO_MEMBER : p;
+		} else if (!m->setup->members[p].is_passive) {
+			plan.others |= member_bit(p);
+			if ((peer_is_heard(m, p, now) && !m->peers[p].leaving) ||
+			    is_writing(m, p, now))
+				plan.alive |= member_bit(p);
+		}
+	}
+	if (plan.verdict != FORCE_SAFE)
+		return plan;
+	weigh(m, voters, &plan);
+	if (plan.risk != RISK_NONE && !names_all(m, &plan))
+		plan.verdict = FORCE_IF_OFF;
+	return plan;
+}
+
+bool forced_is_refused(const struct member *m, uint8_t sender,
+                       const struct generation_report *report)
+{
+	const struct succession *its = &report->succession, *own = &m->chain.stored;
+	if (its->id.force == 0 || its->id.number > 0 || its->forcing.others_are_off ||
+	    !voters_contain(&report->voters, m->self_id))
+		return false;
+	/* Where a voter has opened it, this member was there before it lost its memory. */
+	if (m->relearning)
+		return its->is_unsettled ||
+		       !voters_contain(&report->voters, m->setup->members[sender].id);
+	return generation_newer(own->id, its->forcing.basis) ||
+	       !blocks_successor(m, &report->voters, own->change);
+}
+
+/* --- doing it */
+
+static uint32_t next_force(const struct member *m)
+{
+	const uint32_t own = m->chain.next.id.force;
+	uint32_t highest = own;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const uint32_t its = m->chain.peers[p].id.force;
+		if (its > highest && its - own < FORCE_LEAP)
+			highest = its;
+	}
+	return highest + 1;
+}
+
+void forced_skip_epochs(struct step *step)
+{
+	struct member *m = step->m;
+	if (m->reserved_epoch >= EPOCH_MAX - 2 * (uint64_t)EPOCHS_SKIPPED)
+		return;
+	/* Those that the file does not name here are not taken up before they have an owner. */
+	m->epoch_floor = m->reserved_epoch + EPOCHS_SKIPPED;
+	for (uint8_t r = 0; r < m->role_count; r++)
+		voter_raise_top(&m->roles[r].voter, m->epoch_floor);
+}
+
+static struct generation_id next_id(struct step *step)
+{
+	return (struct generation_id){
+	    .force = next_force(step->m),
+	    .tag = (uint32_t)step_jitter(step, (struct span){UINT32_MAX}).ns};
+}
+
+static void set_note(struct forcing *forcing, const char *note)
+{
+	for (size_t i = 0; note != NULL && note[i] != '\0' && i < sizeof forcing->note - 1; i++)
+		forcing->note[i] = byte_of_text((uint8_t)note[i]);
+}
+
+void forced_go_on_alone(struct step *step, const char *why)
+{
+	struct member *m = step->m;
+	if (m->chain.next.id.force >= UINT32_MAX - FORCE_LEAP)
+		return;
+	m->chain.next = (struct succession){
+	    .id = next_id(step), .forcing = {.maker = m->self_id, .others_are_off = true}};
+	set_note(&m->chain.next.forcing, why);
+	m->chain.next_voters = voters_of(m, member_bit(m->setup->self));
+	chain_store(step);
+}
+
+void forced_typed(struct step *step, const struct event *event)
+{
+	struct member *m = step->m;
+	const struct force_plan plan = member_plan_force(m, event->as.force.voters, step->now);
+	const bool are_off = event->as.force.others_are_off && plan.alive == 0;
+	if (plan.verdict != FORCE_SAFE && (plan.verdict != FORCE_IF_OFF || !are_off))
+		return;
+	/* The operator's word stands in for the agent, and the roles here stay up. */
+	if (are_off && plan.others != 0 && pair_may_go_on(m) && !chain_is_storing(m)) {
+		forced_go_on_alone(step, event->as.force.note);
+		return;
+	}
+	struct forcing forcing = {.maker = m->self_id,
+	                          .others_are_off = are_off || names_all(m, &plan)};
+	if (!forcing.others_are_off)
+		forcing.basis = m->chain.stored.id;
+	set_note(&forcing, event->as.force.note);
+	if (plan.risk != RISK_NONE)
+		forced_skip_epochs(step);
+	const struct voters voters = voters_of(m, event->as.force.voters);
+	const struct generation_id id = next_id(step);
+	m->chain.next.is_joining = false;
+	chain_enter(step, id, &forcing, &voters);
+	/* It has forgotten nothing of a generation that it makes itself. */
+	if (m->relearning)
+		m->relearned_generation = m->chain.next_generation;
+}
+
+/* On the word of the operator, or on what a node of a pair knows itself. */
+static void take_for_off(struct member *m, uint8_t p)
+{
+	for (uint8_t r = 0; r < m->role_count; r++) {
+		struct role_report *report = &m->peers[p].roles[r].report;
+		if (m->roles[r].voter.holder == m->setup->members[p].id)
+			m->roles[r].voter.endless = false;
+		report->claim = CLAIM_NONE;
+		report->phase = PHASE_DOWN;
+	}
+}
+
+void forced_entered(struct step *step)
+{
+	struct member *m = step->m;
+	const struct succession *own = &m->chain.stored;
+	const bool is_named = own->id.number == 0 && chain_has_vote(m, m->setup->self);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (is_named && own->forcing.others_are_off && !chain_has_vote(m, p) &&
+		    (m->pair.is_gone || !peer_is_heard(m, p, step->now)))
+			take_for_off(m, p);
+	step_note(step, (struct note){.kind = NOTE_FORCED,
+	                              .peer = member_index(m, own->forcing.maker),
+	                              .detail = own->forcing.others_are_off,
+	                              .count = own->id.force,
+	                              .text = own->forcing.note});
+}
+
+/* --- joining */
+
+static bool has_joined(const struct member *m, uint8_t p, struct instant now)
+{
+	const struct chain_peer *said = &m->chain.peers[p];
+	return p != m->setup->self && peer_is_fresh(m, p, now) && peer_same_voters(m, p) &&
+	       !m->peers[p].relearning && !said->is_joining &&
+	       (said->word != CHAIN_SAID || said->stamp.incarnation != 0);
+}
+
+/* All that were off are joining, and all that were named have left for the forced generation. So
+ * where others are that are not joining, this member is not behind it. */
+void forced_update(struct step *step)
+{
+	struct member *m = step->m;
+	const struct succession *own = &m->chain.stored;
+	if (!own->is_joining || chain_is_storing(m))
+		return;
+	uint16_t joined = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (has_joined(m, p, step->now))
+			joined |= member_bit(p);
+	const uint8_t count = chain_count(m, joined, &m->voters);
+	const uint8_t maker = member_index(m, own->forcing.maker);
+	const uint8_t others = chain_count(m, (uint16_t)~member_bit(m->setup->self), &m->voters);
+	const bool has_maker =
+	    own->id.number == 0 && maker != NO_MEMBER && (joined & member_bit(maker)) != 0;
+	/* With this member they are a majority. */
+	const uint8_t own_vote = chain_has_vote(m, m->setup->self);
+	if (!has_maker &&
+	    (count == 0 || (count < others && count + own_vote < quorum_of(m->voters.count))))
+		return;
+	m->chain.next.is_joining = false;
+	chain_store(step);
+}

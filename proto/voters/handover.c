@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A member settles in a generation when it has learned from a majority of the voters, each of which
+ * was in that generation already, and has then waited for the longest promise that any of them may
+ * have given. That majority shares a voter with every majority of the generation before, so then
+ *
+ *   - no lease of that generation is left, and none can begin;
+ *   - this member knows every epoch that was owned there, and grants none of them again;
+ *   - it has stored every command that was acknowledged there;
+ *   - an owner that has to be fenced first has this member's promise, too.
+ *
+ * Only a settled voter accepts a successor. So a majority of each generation takes all of this into
+ * the next, where it meets every majority again; and by induction nothing of a generation is lost,
+ * or still in force, two generations later. A passive witness never counts here: a majority of
+ * members alone meets every other majority in a member.
+ *
+ * A forced generation has no majority in common with anything. There a voter has to learn from all
+ * voters, and has no vote until it has settled: it opens the generation. See force.c.
+ */
+#include "proto/voters/handover.h"
+
+#include "proto/state/peers.h"
+#include "proto/voters/membership.h"
+
+void settle_hear(struct member *m, const struct heartbeat *page)
+{
+	const struct span longest = promise_capped(page->longest_promise);
+	if (m->chain.stored.is_unsettled && longest.ns > m->chain.longest.ns)
+		m->chain.longest = longest;
+}
+
+/* A closed voter cannot share a promise. It need not where the holder is off by the operator's
+ * word, or has won the role in the forced generation. */
+static bool is_no_threat(const struct member *m, uint8_t r, uint64_t id)
+{
+	const struct succession *own = &m->chain.stored;
+	const uint8_t holder = member_index(m, id);
+	if (own->id.number > 0)
+		return false;
+	return (own->forcing.others_are_off && !voters_contain(&m->voters, id)) ||
+	       (holder != NO_MEMBER && peer_same_voters(m, holder) &&
+	        m->peers[holder].roles[r].report.claim == CLAIM_HOLDING &&
+	        !stamp_newer(m->chain.peers[holder].since, m->peers[holder].roles[r].stamp));
+}
+
+/* No wait ends such a promise. It is handed on by the renewals of its holder. */
+static bool shares_endless_promises(const struct member *m, uint8_t p)
+{
+	for (uint8_t r = 0; r < m->role_count; r++) {
+		const struct role_report *its = &m->peers[p].roles[r].report;
+		const struct voter *voter = &m->roles[r].voter;
+		if (its->endless && (!voter->endless || voter->holder != its->holder) &&
+		    !is_no_threat(m, r, its->holder))
+			return false;
+	}
+	return true;
+}
+
+/* The operator who names a member without memory answers for what it forgot. */
+static bool has_learned_from(const struct member *m, uint8_t p)
+{
+	const bool is_forced = m->chain.stored.id.number == 0;
+	const struct peer *peer = &m->peers[p];
+	if (p == m->setup->self)
+		return !m->relearning || (is_forced && m->voters.count > 1);
+	return !m->setup->members[p].is_passive && peer_same_voters(m, p) &&
+	       (is_forced ? peer->is_learned : peer->vouches) && shares_endless_promises(m, p);
+}
+
+uint16_t settle_awaited(const struct member *m, struct instant now)
+{
+	uint16_t awaited = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (chain_has_vote(m, p) && (!has_learned_from(m, p) || !peer_is_fresh(m, p, now)))
+			awaited |= member_bit(p);
+	return awaited;
+}
+
+static bool is_enough(const struct member *m, uint16_t members)
+{
+	const bool is_forced = m->chain.stored.id.number == 0;
+	return chain_count(m, members, &m->voters) >=
+	       (is_forced ? m->voters.count : quorum_of(m->voters.count));
+}
+
+/* A voter that loses its disk may return to an earlier generation, and renew an owner there after
+ * its abstention. If it was here for the whole wait, that owner's lease has ended for good. */
+static bool have_stayed(const struct member *m, struct instant now)
+{
+	uint16_t stayed = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_is_fresh(m, p, now))
+			stayed |= member_bit(p);
+	return is_enough(m, stayed & m->chain.informed_by);
+}
+
+static void inform(struct step *step)
+{
+	struct member *m = step->m;
+	struct chain *chain = &m->chain;
+	for (uint8_t r = 0; r < m->role_count; r++)
+		voter_raise_top(&m->roles[r].voter, m->roles[r].voter.seen);
+	const struct span wait =
+	    chain->longest.ns > m->longest_promise.ns ? chain->longest : m->longest_promise;
+	chain->is_informed = true;
+	chain->informed_by = (uint16_t)~settle_awaited(m, step->now);
+	chain->settles_at = instant_plus(step->now, wait);
+}
+
+/* The snapshot that says so also holds the records and the epochs. Until then a restart begins
+ * anew. */
+void settle_update(struct step *step)
+{
+	struct member *m = step->m;
+	struct chain *chain = &m->chain;
+	if (!chain->stored.is_unsettled || chain_is_storing(m))
+		return;
+	if (chain->is_informed && !have_stayed(m, step->now))
+		chain->is_informed = false;
+	if (!chain->is_informed && m->epoch_jump == 0 &&
+	    is_enough(m, (uint16_t)~settle_awaited(m, step->now)))
+		inform(step);
+	if (!chain->is_informed || !step_reached(step, chain->settles_at))
+		return;
+	chain->next.is_unsettled = false;
+	chain_store(step);
+}
+
+/* --- members that forgot something */
+
+/* Whether what is known of the peer's section is as new as its last first page. */
+static bool is_current(const struct member *m, uint8_t p)
+{
+	const struct chain_peer *said = &m->chain.peers[p];
+	const struct stamp first = m->peers[p].requests_from;
+	/* A page of those that were fenced may be between the two. */
+	return said->word != CHAIN_SAID ||
+	       (said->stamp.incarnation == first.incarnation && said->stamp.seq + 2 >= first.seq);
+}
+
+/* Voters of this generation vouch for what was granted in it (epochs.c), but need not know what
+ * this member granted before. */
+bool settle_is_vouched(const struct member *m)
+{
+	if (generation_is_first(m->chain.stored.id))
+		return true;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && chain_is_shared(m, p) && peer_same_voters(m, p) &&
+		    m->peers[p].vouches && is_current(m, p) && !m->chain.peers[p].is_unsettled)
+			return true;
+	return false;
+}
+
+/*
+ * A member without memory does not know which ballots it promised or accepted, nor whether it was
+ * in a later generation. But neither an accept nor a successor exists before a majority has
+ * promised, and those that it learns from (relearn.c) include one of every majority. So it counts
+ * only peers that have promised nothing. A mere promise that it forgot is no longer fresh for any
+ * proposer when its abstention is over. Where ballots were promised, the others renew the
+ * generation (proposal.c), and it learns in the new one. Peers that are joining may have been left
+ * behind by a forced generation.
+ */
+bool settle_is_untouched(const struct member *m, uint8_t peer)
+{
+	const struct chain_peer *said = &m->chain.peers[peer];
+	return is_current(m, peer) && said->promised == 0 && !said->is_joining;
+}
+
+/* Who went ahead alone would have a state that the other, after a restart, cannot tell from an old
+ * one; and would be too few to learn from. So a majority ends its wait together. */
+static bool have_listened(const struct member *m, struct instant now)
+{
+	uint16_t done = member_bit(m->setup->self);
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (peer_counts(m, p, now) && !m->peers[p].abstaining &&
+		    !instant_before(m->peers[p].heard_at, m->abstain_until))
+			done |= member_bit(p);
+	return !m->abstaining && chain_count(m, done, &m->voters) >= quorum_of(m->voters.count);
+}
+
+/*
+ * New members that are a majority of their file must not begin a cluster beside one that runs. So
+ * they listen for the rest while they abstain anyway. Voters that were learned from others are not
+ * those of a new cluster. An only voter that was merely made to doubt has nobody to learn from.
+ */
+bool settle_may_be_new(const struct member *m, bool has_heard_all, struct instant now)
+{
+	const struct succession *own = &m->chain.stored;
+	if (!m->setup->voters_change)
+		return true;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && !m->setup->members[p].is_passive &&
+		    m->setup->members[p].votes && peer_is_heard(m, p, now) &&
+		    !m->peers[p].relearning && !peer_same_voters(m, p))
+			return false;
+	if (own->is_joining || own->is_unsettled)
+		return false;
+	if (m->chain.has_known && m->voters.count == 1)
+		return true;
+	return generation_is_first(own->id) && !m->file_voters_differ &&
+	       (has_heard_all || have_listened(m, now));
+}

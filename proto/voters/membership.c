@@ -1,0 +1,373 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Voters that change while the cluster runs form a chain of generations. The voters of one choose
+ * the next (paxos.c), which has one voter more or less; an operator can begin a new chain
+ * (force.c); and each member moves along at its own pace (follow.c).
+ *
+ * Every page names its generation by a digest, and votes count only between members that name the
+ * same. But promises and epochs belong to the voter, and entering a generation changes none of
+ * them. Majorities of two neighbouring generations share a voter, so that voter keeps two owners
+ * apart as in voter.c. Generations that are further apart may share nobody: handover.c sees to it
+ * that nothing of the earlier one matters any more when the later one begins.
+ *
+ * A member acts in a generation, and says what it promised or accepted there, only when that is on
+ * its disk. So no restart takes it back.
+ */
+#include "proto/voters/membership.h"
+
+#include "proto/explain/voters_view.h"
+#include "proto/lease/epochs.h"
+#include "proto/policy/election.h"
+#include "proto/state/peers.h"
+#include "proto/voters/catch_up.h"
+#include "proto/voters/force.h"
+#include "proto/voters/handover.h"
+#include "proto/voters/paxos.h"
+
+static void name_voters(struct member *m)
+{
+	const struct voters file = setup_voters(m->setup);
+	m->voters_id = generation_digest(&m->chain.stored, &m->voters);
+	m->chain.stance.file = voters_digest(&file);
+	m->file_voters_differ = m->chain.stance.file != voters_digest(&m->voters);
+}
+
+void chain_begin(struct member *m, const struct durable *durable)
+{
+	if (durable != NULL)
+		m->chain.stored = m->chain.next = durable->succession;
+	if (m->voters.count == 0)
+		m->voters = setup_voters(m->setup);
+	m->chain.next_voters = m->voters;
+	m->chain.ballot_until = m->chain.promised_at = m->chain.company_until = INSTANT_PAST;
+	name_voters(m);
+}
+
+void member_join(struct member *m)
+{
+	m->chain.stored.is_joining = m->chain.next.is_joining = m->setup->voters_change;
+}
+
+/* --- who is there */
+
+bool chain_is_closed(const struct member *m)
+{
+	const struct succession *own = &m->chain.stored;
+	return own->is_joining ||
+	       (own->is_unsettled && own->id.number == 0 && chain_has_vote(m, m->setup->self));
+}
+
+/*
+ * An owner does not wait for the disks of its voters. Its votes are a majority of its own set, so
+ * they meet those of both neighbours; the generation before those is over, as this one was decided;
+ * and a voter that has gone further than this one does not count, as handover.c needs it.
+ */
+bool chain_renews(const struct member *m, uint8_t peer)
+{
+	return m->chain.previous != 0 && m->peers[peer].voters == m->chain.previous;
+}
+
+bool chain_is_passing(const struct member *m, uint8_t peer, struct instant now)
+{
+	const struct chain_peer *said = &m->chain.peers[peer];
+	return said->has_parted &&
+	       instant_before(now, instant_plus(said->parted_at, m->timing.lease));
+}
+
+bool chain_is_reached(const struct member *m, uint8_t member, struct instant now)
+{
+	return peer_counts(m, member, now) ||
+	       (chain_is_passing(m, member, now) && peer_is_fresh(m, member, now) &&
+	        chain_has_vote(m, member));
+}
+
+bool chain_is_shared(const struct member *m, uint8_t peer)
+{
+	return m->setup->voters_change && m->chain.peers[peer].word != CHAIN_UNKNOWN;
+}
+
+bool chain_has_vote(const struct member *m, uint8_t member)
+{
+	return voters_contain(&m->voters, m->setup->members[member].id);
+}
+
+uint8_t chain_count(const struct member *m, uint16_t members, const struct voters *voters)
+{
+	uint8_t count = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if ((members & member_bit(p)) != 0 &&
+		    voters_contain(voters, m->setup->members[p].id))
+			count++;
+	return count;
+}
+
+static bool is_present(const struct member *m, uint8_t p, struct instant now)
+{
+	const struct chain_peer *said = &m->chain.peers[p];
+	if (p == m->setup->self)
+		return !m->relearning && !chain_is_closed(m);
+	if (said->word == CHAIN_SAID && said->stamp.incarnation == 0 && m->peers[p].abstaining)
+		return false; /* it may be closed */
+	return peer_is_fresh(m, p, now) && peer_same_voters(m, p) && !m->peers[p].relearning &&
+	       !said->is_joining &&
+	       !(said->is_unsettled && said->id.number == 0 && chain_has_vote(m, p));
+}
+
+uint16_t chain_present(const struct member *m, struct instant now)
+{
+	uint16_t present = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (is_present(m, p, now))
+			present |= member_bit(p);
+	return present;
+}
+
+bool chain_has_quorum(const struct member *m, struct instant now)
+{
+	return !chain_is_closed(m) &&
+	       chain_count(m, chain_present(m, now), &m->voters) >= quorum_of(m->voters.count);
+}
+
+/* --- hearing and saying */
+
+/* What was learned from the peer is of its time before. */
+static void learn_anew(struct member *m, uint8_t sender, struct stamp since)
+{
+	epochs_doubt_peer(&m->peers[sender]);
+	m->chain.peers[sender].since = since;
+}
+
+/* The peer or this member is about to be in another generation. */
+static void part(struct step *step, uint8_t peer)
+{
+	struct chain_peer *said = &step->m->chain.peers[peer];
+	if (!peer_same_voters(step->m, peer))
+		return;
+	said->has_parted = true;
+	said->parted_at = step->now;
+}
+
+void chain_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
+{
+	struct member *m = step->m;
+	struct chain_peer *said = &m->chain.peers[sender];
+	if (!m->setup->voters_change)
+		return;
+	const bool has_moved = page->voters != m->peers[sender].voters;
+	const bool may_have_settled = said->word == CHAIN_SAID && page->chain != CHAIN_SAID &&
+	                              (said->is_unsettled || said->stamp.incarnation == 0);
+	if (has_moved || page->chain != said->word)
+		*said = (struct chain_peer){.word = page->chain,
+		                            .since = said->since,
+		                            .has_parted = said->has_parted,
+		                            .parted_at = said->parted_at};
+	if (has_moved)
+		part(step, sender);
+	if (has_moved || (page->relearning && !m->peers[sender].relearning))
+		m->chain.informed_by &= (uint16_t)~member_bit(sender);
+	if (has_moved || (may_have_settled && !generation_is_first(m->chain.stored.id)))
+		learn_anew(m, sender, page->stamp);
+	m->chain.stirs &= (uint16_t)~member_bit(sender);
+	if (page->chain == CHAIN_SAID || page->voters != m->voters_id)
+		m->chain.stirs |= member_bit(sender);
+	settle_hear(m, page);
+}
+
+void chain_hear_section(struct step *step, uint8_t sender, const struct heartbeat *page,
+                        struct instant fresh_until)
+{
+	struct member *m = step->m;
+	struct chain_peer *said = &m->chain.peers[sender];
+	const struct succession *its = &page->generation.succession;
+	if (page->generation.voters.count == 0 || said->word != CHAIN_SAID ||
+	    page->voters != m->peers[sender].voters || !stamp_newer(page->stamp, said->stamp) ||
+	    !instant_before(step->now, fresh_until))
+		return;
+	if (!its->is_unsettled && !generation_is_first(its->id) &&
+	    (said->is_unsettled || said->stamp.incarnation == 0))
+		learn_anew(m, sender, page->stamp);
+	said->stamp = page->stamp;
+	said->fresh_until = fresh_until;
+	said->id = its->id;
+	said->is_unsettled = its->is_unsettled;
+	said->is_joining = its->is_joining;
+	said->promised = its->promised;
+	said->accepted = its->accepted;
+	said->change = its->change;
+	said->stance = page->generation.stance;
+	follow_hear(step, sender, &page->generation);
+}
+
+enum chain_word chain_word_of(const struct member *m)
+{
+	if (!m->setup->voters_change)
+		return CHAIN_UNKNOWN;
+	return m->chain.speaks ? CHAIN_SAID : CHAIN_QUIET;
+}
+
+void chain_say(const struct member *m, struct generation_report *report)
+{
+	*report = (struct generation_report){
+	    .voters = m->voters, .succession = m->chain.stored, .stance = m->chain.stance};
+}
+
+/* --- the disk */
+
+void chain_store(struct step *step)
+{
+	step->m->chain.next_generation = step_persist(step);
+}
+
+bool chain_is_storing(const struct member *m)
+{
+	return m->chain.next_generation != 0;
+}
+
+static bool is_other_chain(struct generation_id a, struct generation_id b)
+{
+	return a.force != b.force || a.tag != b.tag;
+}
+
+/*
+ * An attempt to own a role ends with the generation that it began in: its epoch may be below what
+ * the voters of the new one have learned since they granted it. An owner stays and asks the new
+ * majority, unless that was forced: then nobody knows whether it meets the old one.
+ */
+static void give_way(struct step *step, bool is_forced)
+{
+	for (uint8_t r = 0; r < step->m->setup->role_count; r++)
+		election_give_way(step, r, is_forced);
+}
+
+void chain_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
+                 const struct voters *voters)
+{
+	struct chain *chain = &step->m->chain;
+	chain->next = (struct succession){.id = id,
+	                                  .forcing = *forcing,
+	                                  .is_unsettled = !generation_is_first(id),
+	                                  .is_joining = chain->next.is_joining};
+	chain->next_voters = *voters;
+	chain_store(step);
+	if (is_other_chain(id, chain->stored.id))
+		give_way(step, true);
+}
+
+static void note_entered(struct step *step, struct change change)
+{
+	const struct member *m = step->m;
+	const uint8_t who = member_index(m, change.member);
+	step_note(step, (struct note){.kind = NOTE_GENERATION,
+	                              .epoch = m->chain.stored.id.number,
+	                              .detail = (uint8_t)change.kind,
+	                              .peer = who,
+	                              .count = m->voters.count,
+	                              .total = who != NO_MEMBER && m->setup->members[who].votes});
+}
+
+static void entered(struct step *step, struct generation_id before)
+{
+	struct member *m = step->m;
+	struct chain *chain = &m->chain;
+	const bool is_forced = is_other_chain(chain->stored.id, before);
+	const struct change change = change_between(&m->voters, &chain->next_voters);
+	for (uint8_t p = 0; p < m->setup->member_count && !is_forced; p++)
+		part(step, p);
+	const bool is_next = !is_forced && chain->stored.id.number == before.number + 1;
+	chain->previous = is_next ? m->voters_id : 0;
+	m->voters = chain->next_voters;
+	chain->stance = (struct stance){0};
+	chain->ballot_until = INSTANT_PAST;
+	chain->is_informed = chain->is_stranded = false;
+	chain->longest = (struct span){0};
+	name_voters(m);
+	epochs_doubt(m);
+	/* Only a node of a pair enters one that is open at once; see pair.c. */
+	give_way(step, is_forced && chain->stored.is_unsettled);
+	if (is_forced)
+		forced_entered(step);
+	if (!is_forced || chain->stored.id.number > 0)
+		note_entered(step, change);
+}
+
+void chain_persisted(struct step *step, bool is_first)
+{
+	struct member *m = step->m;
+	struct chain *chain = &m->chain;
+	if (is_first && chain->stored.is_joining)
+		step_note(step, (struct note){.kind = NOTE_JOINING, .peer = NO_MEMBER});
+	if (!chain_is_storing(m) || m->persisted < chain->next_generation)
+		return;
+	const struct succession before = chain->stored;
+	chain->stored = chain->next;
+	chain->next_generation = 0;
+	step_changed(step);
+	if (generation_digest(&chain->stored, &chain->next_voters) != m->voters_id)
+		entered(step, before.id);
+	else if (before.is_unsettled && !chain->stored.is_unsettled && before.id.number == 0 &&
+	         chain_has_vote(m, m->setup->self))
+		step_note(step, (struct note){.kind = NOTE_FORCE_OPEN, .peer = NO_MEMBER});
+	if (before.is_joining && !chain->stored.is_joining)
+		step_note(step, (struct note){.kind = NOTE_JOIN_OVER, .peer = NO_MEMBER});
+}
+
+/* --- each step */
+
+/*
+ * A ballot that was only promised matters to nobody but a member without memory (handover.c). A
+ * page is fresh for that one only if it echoes a page that said so; but an echo may also have been
+ * kept by the process before this one, and is good for the longest lease.
+ */
+static bool may_be_learned_from(const struct member *m, struct instant now)
+{
+	const bool has_begun =
+	    instant_before(now, instant_plus(m->started_at, span_ms(TIMING_MAX_MS)));
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer *peer = &m->peers[p];
+		if (peer->relearning || (has_begun && peer->heard.incarnation != 0 &&
+		                         peer->heard_at.ns == INSTANT_PAST.ns))
+			return true;
+	}
+	return false;
+}
+
+static bool has_own_news(const struct member *m, struct instant now)
+{
+	const struct succession *own = &m->chain.stored;
+	return own->is_unsettled || own->is_joining || own->accepted != 0 ||
+	       (own->promised != 0 && may_be_learned_from(m, now));
+}
+
+/* Somebody has to learn of this generation, or which voters this member's file names. */
+static bool is_asked(const struct member *m, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if ((m->chain.stirs & member_bit(p)) != 0 && chain_is_shared(m, p) &&
+		    peer_is_heard(m, p, now) &&
+		    (!peer_same_voters(m, p) || m->chain.peers[p].stance.wish.kind != CHANGE_NONE))
+			return true;
+	return false;
+}
+
+static bool is_calm(const struct member *m, struct instant now)
+{
+	return !m->chain.speaks && m->chain.stirs == 0 && !has_own_news(m, now) &&
+	       !m->file_voters_differ && m->setup->dynamic.ns == 0;
+}
+
+void chain_update(struct step *step)
+{
+	struct member *m = step->m;
+	struct chain *chain = &m->chain;
+	if (!m->setup->voters_change || is_calm(m, step->now))
+		return;
+	follow_update(step);
+	forced_update(step);
+	settle_update(step);
+	successor_update(step);
+	const bool speaks = has_own_news(m, step->now) || chain->stance.wish.kind != CHANGE_NONE ||
+	                    is_asked(m, step->now);
+	if (speaks && !chain->speaks)
+		step_changed(step);
+	chain->speaks = speaks;
+}

@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The voters of a generation choose its successor by single-decree Paxos (Lamport: Paxos made
+ * simple, 2001), whose state travels in the heartbeats. A proposer has a ballot promised by a
+ * majority, proposes what they may have chosen before or else its own wish, and a change that a
+ * majority accepts in one ballot is decided. So a generation has one successor.
+ *
+ * A voter may always refuse, and does: it takes part only while it wishes for a change itself
+ * (proposal.c), and on the word of a single member it accepts only what its file allows.
+ */
+#include "proto/voters/paxos.h"
+
+#include <stddef.h>
+
+#include "proto/state/peers.h"
+#include "proto/voters/membership.h"
+#include "proto/voters/proposal.h"
+#include "proto/voters/two_node.h"
+
+enum {
+	/* A ballot is a round times this, plus the place of its proposer among the voters. */
+	ROUND = MEMBERS_MAX,
+	/* A voter goes no further at a time, and only once a heartbeat: nobody uses them up. */
+	BALLOT_LEAP = ROUND << 16,
+	/* Time for two writes on the slowest disk, and the way there and back. */
+	BALLOT_PROMISES = 8,
+};
+
+/* What one voter says, this member or another. */
+struct voice {
+	bool is_fresh; /* and it takes part */
+	uint64_t promised, accepted;
+	struct change change;
+	const struct stance *stance;
+};
+
+struct voices {
+	uint8_t count;
+	uint8_t own; /* MEMBERS_MAX: this member has no vote */
+	struct voice of[MEMBERS_MAX];
+};
+
+/* In the order of the voters, which is the same for all. */
+static void gather(const struct member *m, struct instant now, struct voices *voices)
+{
+	const struct succession *own = &m->chain.stored;
+	voices->count = 0;
+	voices->own = MEMBERS_MAX;
+	for (uint8_t i = 0; i < m->voters.count; i++) {
+		const uint8_t p = member_index(m, m->voters.ids[i]);
+		if (p == NO_MEMBER || !peer_same_voters(m, p))
+			continue;
+		const struct chain_peer *said = &m->chain.peers[p];
+		struct voice voice = {peer_is_fresh(m, p, now) && !m->peers[p].relearning &&
+		                          instant_before(now, said->fresh_until),
+		                      said->promised, said->accepted, said->change, &said->stance};
+		if (p == m->setup->self) {
+			voices->own = voices->count;
+			voice = (struct voice){true, own->promised, own->accepted, own->change,
+			                       &m->chain.stance};
+		}
+		voice.is_fresh = voice.is_fresh && voice.stance->wish.kind != CHANGE_NONE;
+		voices->of[voices->count++] = voice;
+	}
+}
+
+/* --- the decision */
+
+static uint8_t leading(const struct voices *voices, struct change *change)
+{
+	uint8_t most = 0;
+	for (uint8_t i = 0; i < voices->count; i++) {
+		const struct voice *one = &voices->of[i];
+		uint8_t count = 0;
+		for (uint8_t j = 0; j < voices->count && one->accepted != 0; j++)
+			if (voices->of[j].accepted == one->accepted &&
+			    change_equal(voices->of[j].change, one->change))
+				count++;
+		if (count > most) {
+			most = count;
+			*change = one->change;
+		}
+	}
+	return most;
+}
+
+uint8_t successor_leading(const struct member *m, struct change *change)
+{
+	struct voices voices;
+	gather(m, m->now, &voices);
+	return leading(&voices, change);
+}
+
+static void enter_if_decided(struct step *step, const struct voices *voices)
+{
+	const struct member *m = step->m;
+	struct generation_id id = m->chain.stored.id;
+	struct voters voters = m->voters;
+	struct change change = {0};
+	const bool is_decided = leading(voices, &change) >= quorum_of(m->voters.count);
+	if (is_decided && ++id.number != 0 && change_apply(change, &voters))
+		chain_enter(step, id, &m->chain.stored.forcing, &voters);
+}
+
+/* --- the acceptor */
+
+static bool is_acceptable(const struct member *m, const struct voices *voices, struct change change)
+{
+	struct voters voters = m->voters;
+	uint8_t others = 0;
+	for (uint8_t i = 0; i < voices->count; i++)
+		if (change_equal(voices->of[i].change, change))
+			others++;
+	if (!change_apply(change, &voters))
+		return false;
+	/* The second voter that accepted it may be away, or have lost its memory. */
+	return change_equal(change, m->chain.stance.wish) || change.kind == CHANGE_RENEW ||
+	       change_equal(change, m->chain.stored.change) || others >= 2 ||
+	       (others == 1 && wish_allows(m, &voters));
+}
+
+static const struct stance *highest_ballot(const struct voices *voices)
+{
+	const struct stance *highest = NULL;
+	for (uint8_t i = 0; i < voices->count; i++)
+		if (voices->of[i].is_fresh &&
+		    voices->of[i].stance->ballot > (highest == NULL ? 0 : highest->ballot))
+			highest = voices->of[i].stance;
+	return highest;
+}
+
+static void answer(struct step *step, const struct voices *voices)
+{
+	struct member *m = step->m;
+	struct chain *chain = &m->chain;
+	const struct stance *asks = highest_ballot(voices);
+	const uint64_t promised = chain->stored.promised;
+	if (asks == NULL || asks->ballot < promised)
+		return;
+	if (asks->ballot > promised) {
+		if (!step_reached(step, instant_plus(chain->promised_at, m->timing.heartbeat)))
+			return;
+		chain->promised_at = step->now;
+		chain->next.promised =
+		    asks->ballot - promised > BALLOT_LEAP ? promised + BALLOT_LEAP : asks->ballot;
+		chain_store(step);
+	} else if (chain->stored.accepted != asks->ballot &&
+	           is_acceptable(m, voices, asks->proposal) && pair_allows(step, asks->proposal)) {
+		chain->next.accepted = asks->ballot;
+		chain->next.change = asks->proposal;
+		chain_store(step);
+	}
+}
+
+/* --- the proposer */
+
+/* The first of a majority with the same wish; so there is one proposer, as a rule. */
+static bool is_proposer(const struct member *m, const struct voices *voices)
+{
+	uint8_t count = 0;
+	for (uint8_t i = 0; i < voices->count; i++) {
+		if (!voices->of[i].is_fresh ||
+		    !change_equal(voices->of[i].stance->wish, m->chain.stance.wish))
+			continue;
+		if (i < voices->own)
+			return false;
+		count++;
+	}
+	return count >= quorum_of(m->voters.count);
+}
+
+static uint64_t highest_promised(const struct voices *voices)
+{
+	uint64_t highest = 0;
+	for (uint8_t i = 0; i < voices->count; i++)
+		if (voices->of[i].is_fresh && voices->of[i].promised > highest)
+			highest = voices->of[i].promised;
+	return highest;
+}
+
+/* Above its own promise, which is on disk before anything is proposed: none is used twice. */
+static void begin_ballot(struct step *step, const struct voices *voices)
+{
+	struct member *m = step->m;
+	const uint64_t reach = m->chain.stored.promised + BALLOT_LEAP / 2;
+	const uint64_t highest = highest_promised(voices);
+	uint8_t place = 0;
+	while (m->voters.ids[place] != m->self_id)
+		place++;
+	m->chain.stance.ballot = ((highest < reach ? highest : reach) / ROUND + 1) * ROUND + place;
+	m->chain.ballot_until =
+	    instant_plus(step->now, span_times(timing_promise(m->timing), BALLOT_PROMISES));
+	step_changed(step);
+}
+
+static void end_ballot(struct step *step)
+{
+	struct member *m = step->m;
+	if (m->chain.stance.ballot == 0)
+		return;
+	m->chain.stance.ballot = 0;
+	m->chain.stance.proposal = (struct change){0};
+	const struct span pause = span_times(m->timing.heartbeat, 2);
+	m->chain.ballot_until = instant_plus(step->now, span_plus(pause, step_jitter(step, pause)));
+}
+
+/*
+ * If a lower ballot decides a change, all later ones propose it. Then it is the change of the
+ * highest ballot that the promises tell of, and each of its majority either tells of it or has not
+ * promised. Where those are too few, nothing is decided and the wish is free. A passive witness
+ * accepts nothing.
+ *
+ * It waits for all that take part, not only for a majority. So fewer changes have to be taken over
+ * that nobody wants any more, and no voter whose disk is full is left behind.
+ */
+static void propose(struct step *step, const struct voices *voices)
+{
+	struct member *m = step->m;
+	const uint8_t quorum = quorum_of(m->voters.count);
+	const struct voice *last = &voices->of[voices->own];
+	const uint8_t passive = setup_passive(m->setup);
+	uint8_t promises = 0, against = passive != NO_MEMBER && chain_has_vote(m, passive);
+	for (uint8_t i = 0; i < voices->count; i++) {
+		const struct voice *voice = &voices->of[i];
+		if (!voice->is_fresh)
+			continue;
+		if (voice->promised != m->chain.stance.ballot)
+			return;
+		promises++;
+		if (voice->accepted > last->accepted)
+			last = voice;
+	}
+	for (uint8_t i = 0; i < voices->count; i++)
+		if (voices->of[i].is_fresh && !change_equal(voices->of[i].change, last->change))
+			against++;
+	if (promises < quorum)
+		return;
+	const bool may_be_decided = last->accepted != 0 && m->voters.count - against >= quorum;
+	m->chain.stance.proposal = may_be_decided ? last->change : m->chain.stance.wish;
+	step_changed(step);
+}
+
+static void lead(struct step *step, const struct voices *voices)
+{
+	const struct member *m = step->m;
+	const struct stance *own = &m->chain.stance;
+	const bool is_due = step_reached(step, m->chain.ballot_until);
+	if (!is_proposer(m, voices) || wish_dissenter(m, step->now) != NO_MEMBER)
+		end_ballot(step);
+	else if (own->ballot == 0 && is_due)
+		begin_ballot(step, voices);
+	else if (is_due || highest_promised(voices) > own->ballot)
+		end_ballot(step);
+	else if (own->proposal.kind == CHANGE_NONE)
+		propose(step, voices);
+}
+
+void successor_update(struct step *step)
+{
+	struct member *m = step->m;
+	struct voices voices;
+	const struct change wish = wish_of(m, step->now).change;
+	if (!change_equal(wish, m->chain.stance.wish)) {
+		m->chain.stance.wish = wish;
+		end_ballot(step);
+		step_changed(step);
+	}
+	if (chain_is_storing(m) || (m->chain.stirs == 0 && wish.kind == CHANGE_NONE))
+		return;
+	gather(m, step->now, &voices);
+	enter_if_decided(step, &voices);
+	if (chain_is_storing(m) || wish.kind == CHANGE_NONE)
+		return;
+	lead(step, &voices);
+	answer(step, &voices);
+}

@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One step from the voters towards those of the file: first who is to be added, then who is to be
+ * removed. With `dynamic`, a voter that has long been silent is removed, too, and added again when
+ * it is back. Members that see the same have the same wish. No safety rests on any of this.
+ */
+#include "proto/voters/proposal.h"
+
+#include "proto/state/peers.h"
+#include "proto/voters/membership.h"
+
+/* A vote is given back after so long, unless `dynamic` is shorter. */
+enum { BACK_MS = 60000 };
+
+struct scene {
+	const struct member *m;
+	struct instant now;
+	uint16_t present;
+	struct wish wish;
+};
+
+struct span member_silence(const struct member *m, uint8_t member, struct instant now)
+{
+	const struct peer *peer = &m->peers[member];
+	const struct instant since =
+	    instant_later(peer->leaving ? peer->heard_at : peer->fresh_until, m->started_at);
+	if (peer_is_fresh(m, member, now) || m->setup->members[member].is_passive)
+		return (struct span){0};
+	return instant_since(now, instant_earlier(since, now));
+}
+
+static void hinder(struct scene *scene, enum hindrance hindrance, uint8_t who)
+{
+	if (scene->wish.hindrance == HINDRANCE_NONE)
+		scene->wish = (struct wish){scene->wish.change, hindrance, who};
+}
+
+static bool has_wish(const struct scene *scene)
+{
+	return scene->wish.change.kind != CHANGE_NONE;
+}
+
+/* Only if those that are there can renew every lease afterwards. */
+static void consider(struct scene *scene, enum change_kind kind, uint64_t id)
+{
+	const struct change change = {kind, id};
+	const struct member *m = scene->m;
+	struct voters voters = m->voters;
+	uint16_t able = scene->present;
+	if (has_wish(scene))
+		return;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p == m->setup->self ? m->abstaining : m->peers[p].abstaining)
+			able &= (uint16_t)~member_bit(p);
+	if (change_apply(change, &voters) &&
+	    chain_count(m, able, &voters) >= quorum_of(voters.count))
+		scene->wish.change = change;
+	else
+		hinder(scene, HINDRANCE_TOO_FEW, member_index(m, id));
+}
+
+/* --- last man standing: of two voters either is one too many to lose, of one only that one */
+
+static bool is_last_man(const struct member *m)
+{
+	return m->setup->dynamic.ns > 0 && m->setup->floor <= 1;
+}
+
+static bool is_there(const struct scene *scene, uint8_t p)
+{
+	return (scene->present & member_bit(p)) != 0 || scene->m->setup->members[p].is_passive;
+}
+
+static uint8_t count_candidates(const struct scene *scene)
+{
+	const struct member *m = scene->m;
+	uint8_t count = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (m->setup->members[p].votes && !chain_has_vote(m, p) && is_there(scene, p))
+			count++;
+	return count;
+}
+
+/* Who is to stay: the owner of the first role that has one. */
+static uint8_t first_owner(const struct scene *scene)
+{
+	const struct member *m = scene->m;
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		for (uint8_t p = 0; p < m->setup->member_count; p++) {
+			const enum claim_state claim = p == m->setup->self
+			                                   ? m->roles[r].claim.state
+			                                   : m->peers[p].roles[r].report.claim;
+			if (claim == CLAIM_HOLDING && m->setup->members[p].votes &&
+			    is_there(scene, p))
+				return p;
+		}
+	return NO_MEMBER;
+}
+
+static void leave_one(struct scene *scene)
+{
+	const struct member *m = scene->m;
+	if (!is_last_man(m) || m->voters.count != 2 || count_candidates(scene) > 0)
+		return;
+	const uint8_t owner = first_owner(scene), first = member_index(m, m->voters.ids[0]);
+	const bool first_stays = owner != NO_MEMBER
+	                             ? owner == first
+	                             : first != NO_MEMBER && m->setup->members[first].is_node;
+	consider(scene, CHANGE_REMOVE, m->voters.ids[first_stays ? 1 : 0]);
+}
+
+/* A witness does not: it need not know the roles, or who owns them. */
+static bool stays_alone(const struct scene *scene, uint8_t candidate)
+{
+	const struct member *m = scene->m;
+	const uint8_t only = member_index(m, m->voters.ids[0]);
+	return is_last_man(m) && m->voters.count == 1 && only != NO_MEMBER &&
+	       m->setup->members[only].votes && m->setup->members[only].is_node &&
+	       count_candidates(scene) == 1 && first_owner(scene) != candidate;
+}
+
+/* --- the file, and silence */
+
+static bool is_back(const struct scene *scene, uint8_t p)
+{
+	const struct member *m = scene->m;
+	const struct span most = span_ms(BACK_MS), dynamic = m->setup->dynamic;
+	const struct span steady = dynamic.ns < most.ns ? dynamic : most;
+	if (p == m->setup->self || m->setup->members[p].is_passive)
+		return true;
+	return is_there(scene, p) && m->peers[p].link == PEER_UP &&
+	       instant_reached(scene->now, instant_plus(m->peers[p].link_since, steady));
+}
+
+static void add_missing(struct scene *scene, const struct voters *file)
+{
+	for (uint8_t i = 0; i < file->count; i++) {
+		const uint8_t p = member_index(scene->m, file->ids[i]);
+		if (chain_has_vote(scene->m, p))
+			continue;
+		if (!is_back(scene, p))
+			hinder(scene, HINDRANCE_ABSENT, p);
+		else if (stays_alone(scene, p))
+			hinder(scene, HINDRANCE_LAST_MAN, p);
+		else
+			consider(scene, CHANGE_ADD, file->ids[i]);
+	}
+}
+
+static void follow_file(struct scene *scene)
+{
+	const struct voters *voters = &scene->m->voters;
+	const struct voters file = setup_voters(scene->m->setup);
+	add_missing(scene, &file);
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (!voters_contain(&file, voters->ids[i]))
+			consider(scene, CHANGE_REMOVE, voters->ids[i]);
+}
+
+static void drop_silent(struct scene *scene)
+{
+	const struct member *m = scene->m;
+	if (m->setup->dynamic.ns == 0 || m->voters.count <= m->setup->floor)
+		return;
+	for (uint8_t i = 0; i < m->voters.count; i++) {
+		const uint8_t p = member_index(m, m->voters.ids[i]);
+		if (p != NO_MEMBER && member_silence(m, p, scene->now).ns >= m->setup->dynamic.ns)
+			consider(scene, CHANGE_REMOVE, m->voters.ids[i]);
+	}
+}
+
+bool wish_allows(const struct member *m, const struct voters *voters)
+{
+	const struct voters file = setup_voters(m->setup);
+	const bool may_shrink = m->setup->dynamic.ns > 0 && voters->count >= m->setup->floor;
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (!voters_contain(&file, voters->ids[i]) &&
+		    !voters_contain(&m->voters, voters->ids[i]))
+			return false;
+	for (uint8_t i = 0; i < file.count && !may_shrink; i++)
+		if (voters_contain(&m->voters, file.ids[i]) && !voters_contain(voters, file.ids[i]))
+			return false;
+	return true;
+}
+
+/* A choice that was begun keeps members without memory from learning (handover.c), and one that has
+ * come to an accept keeps the section in the heartbeats. A single peer's word does not make it
+ * worth a generation. */
+static bool is_to_renew(const struct member *m, struct instant now)
+{
+	uint8_t promises = m->chain.stored.promised != 0, learners = 0;
+	bool is_accepted = false;
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		if (p == m->setup->self || !peer_is_fresh(m, p, now) || !peer_same_voters(m, p))
+			continue;
+		const struct chain_peer *said = &m->chain.peers[p];
+		if (m->peers[p].relearning) {
+			learners++;
+		} else if (said->promised != 0 && chain_has_vote(m, p)) {
+			promises++;
+			is_accepted |= said->accepted != 0;
+		}
+	}
+	return m->chain.stored.accepted != 0 || (promises > 0 && learners > 0) ||
+	       (promises > 1 && is_accepted);
+}
+
+static uint8_t old_peer(const struct member *m, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && !m->setup->members[p].is_passive &&
+		    peer_is_heard(m, p, now) && !chain_is_shared(m, p))
+			return p;
+	return NO_MEMBER;
+}
+
+uint8_t wish_dissenter(const struct member *m, struct instant now)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (p != m->setup->self && peer_is_fresh(m, p, now) &&
+		    m->chain.stance.wish.kind != CHANGE_RENEW &&
+		    m->chain.peers[p].stance.file != m->chain.stance.file)
+			return p;
+	return NO_MEMBER;
+}
+
+static void look_around(struct scene *scene)
+{
+	const struct member *m = scene->m;
+	const struct succession *own = &m->chain.stored;
+	const uint8_t old = old_peer(m, scene->now);
+	if (!m->setup->voters_change)
+		hinder(scene, HINDRANCE_OFF, NO_MEMBER);
+	if (own->is_joining)
+		hinder(scene, HINDRANCE_JOINING, NO_MEMBER);
+	if (!chain_is_closed(m) &&
+	    chain_count(m, scene->present, &m->voters) < quorum_of(m->voters.count))
+		hinder(scene, HINDRANCE_NO_QUORUM, NO_MEMBER);
+	if (own->is_unsettled || m->relearning)
+		hinder(scene, HINDRANCE_UNSETTLED, NO_MEMBER);
+	if (old != NO_MEMBER)
+		hinder(scene, HINDRANCE_OLD_PEER, old);
+}
+
+struct wish wish_of(const struct member *m, struct instant now)
+{
+	struct scene scene = {m, now, chain_present(m, now), {.who = NO_MEMBER}};
+	look_around(&scene);
+	if (scene.wish.hindrance != HINDRANCE_NONE)
+		return scene.wish;
+	if (m->file_voters_differ)
+		follow_file(&scene);
+	drop_silent(&scene);
+	leave_one(&scene);
+	if (!has_wish(&scene) && is_to_renew(m, now))
+		scene.wish.change.kind = CHANGE_RENEW;
+	if (has_wish(&scene))
+		scene.wish = (struct wish){scene.wish.change, HINDRANCE_NONE, NO_MEMBER};
+	if (!chain_has_vote(m, m->setup->self))
+		scene.wish.change = (struct change){0};
+	return scene.wish;
+}

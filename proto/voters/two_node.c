@@ -1,0 +1,286 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Two nodes with fence agents and no third vote. A node that misses its partner has it switched
+ * off, and then stores a forced generation in which it is the only voter. The partner follows it
+ * there when it returns, and gets its vote back (proposal.c).
+ *
+ * The two must never both store such a generation. Three rules see to that:
+ *
+ *   1. A node continues alone only if it is current: since its host booted it has been the only
+ *      voter, or has had an answer from its partner in its own generation.
+ *   2. It does so only after its agents confirm "off", and only if it has heard no new process of
+ *      the partner since it asked them.
+ *   3. It sends nothing from that decision until the generation is on its disk.
+ *
+ * Let A continue alone. By 2 and 3, nothing that starts on B after the power-off gets an answer
+ * from A in the old generation, so by 1 it is not current. If B continued alone too, it did so
+ * before its power-off, and so before A. The same holds with A and B exchanged, and both cannot be
+ * first.
+ *
+ * A node that shuts down stops being current before it says so. Once it has released its roles,
+ * that is as good as a power-off.
+ *
+ * Each majority of two voters has the vote of this node, so its own promises, epochs and records
+ * are all that the new generation has to know: it is open at once, and leases continue. For the
+ * same reason an owner may renew its lease by its own vote while the partner is silent (lease.c).
+ * Neither holds after this node has accepted voters that could be a majority without it.
+ *
+ * What a node does alone is on its disk only. See cover_for_partner for when that disk is lost.
+ */
+#include "proto/voters/two_node.h"
+
+#include "proto/policy/disarm.h"
+#include "proto/policy/retire.h"
+#include "proto/state/peers.h"
+#include "proto/voters/force.h"
+#include "proto/voters/membership.h"
+
+static uint8_t partner_of(const struct member *m)
+{
+	return m->setup->self == 0 ? 1 : 0;
+}
+
+/* The process before this one may have renewed leases by its own vote. */
+void pair_begin(struct member *m, bool was_current)
+{
+	m->pair.is_current = was_current && m->setup->is_pair;
+	m->pair.own_until = was_current ? instant_plus(m->now, m->longest_promise) : INSTANT_PAST;
+	m->pair.spared_since = m->now;
+	m->pair.stuck_at = INSTANT_NEVER;
+}
+
+/* --- who may go on */
+
+static bool can_be_current(const struct member *m)
+{
+	return !m->leaving && !m->relearning && !chain_is_closed(m) &&
+	       chain_has_vote(m, m->setup->self) &&
+	       chain_count(m, UINT16_MAX, &m->voters) == m->voters.count;
+}
+
+static bool is_confirmed(const struct member *m, struct instant now)
+{
+	const uint8_t p = partner_of(m);
+	return !m->chain.stored.is_unsettled && chain_has_quorum(m, now) &&
+	       (m->voters.count == 1 || (m->peers[p].vouches && chain_is_shared(m, p)));
+}
+
+bool pair_may_go_on(const struct member *m)
+{
+	const struct change accepted = m->chain.next.change;
+	return m->pair.is_current && can_be_current(m) && m->voters.count == 2 &&
+	       (accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW) &&
+	       (m->chain.next_voters.count == 2 || pair_is_mute(m));
+}
+
+bool pair_is_mute(const struct member *m)
+{
+	return m->setup->is_pair && m->chain.next.id.force != m->chain.stored.id.force &&
+	       m->chain.next.forcing.maker == m->self_id;
+}
+
+/* Other voters know nothing of a lease that rests on this node's vote alone. */
+bool pair_allows(struct step *step, struct change change)
+{
+	return change.kind == CHANGE_RENEW || step->m->voters.count != 2 ||
+	       step_reached(step, step->m->pair.own_until);
+}
+
+/* A node that is not current cannot know whether its partner continued alone, and a partner without
+ * its state cannot tell. This runs before the page that the partner relearns from is made. Once is
+ * enough: the partner cannot continue alone again while this process runs. A node that has just
+ * relearned, as at the first start, has missed nothing. */
+static void cover_for_partner(struct step *step)
+{
+	struct member *m = step->m;
+	const uint8_t p = partner_of(m);
+	if (m->pair.is_current || m->pair.has_skipped || !m->peers[p].relearning || m->relearning ||
+	    m->relearned_at.ns != INSTANT_NEVER.ns)
+		return;
+	m->pair.has_skipped = true;
+	forced_skip_epochs(step);
+	step_note(step, (struct note){.kind = NOTE_PARTNER_FORGOT, .peer = p});
+}
+
+/* --- the disk */
+
+/* Rule 3 silences a node for as long as its disk takes no write, and its partner cannot start
+ * without an answer. So an ordinary write has to succeed before it fences, and again before it goes
+ * on alone. Safety does not depend on this. */
+static bool disk_works(struct step *step)
+{
+	struct member *m = step->m;
+	if (m->pair.trial == 0)
+		m->pair.trial = step_persist(step);
+	return m->persisted >= m->pair.trial;
+}
+
+static void tell_if_stuck(struct step *step)
+{
+	struct member *m = step->m;
+	struct pair *pair = &m->pair;
+	if (!pair_is_mute(m) && m->persisted >= pair->trial)
+		pair->stuck_at = INSTANT_NEVER;
+	else if (pair->stuck_at.ns == INSTANT_NEVER.ns)
+		pair->stuck_at = instant_plus(step->now, m->timing.lease);
+	const bool is_stuck = step_reached(step, pair->stuck_at);
+	if (is_stuck && !pair->is_stuck)
+		step_note(step, (struct note){.kind = NOTE_ALONE_NOT_STORED,
+		                              .peer = partner_of(m),
+		                              .detail = pair_is_mute(m)});
+	pair->is_stuck = is_stuck;
+}
+
+/* --- fencing */
+
+/* A node that could run nothing does not switch off one that may. */
+static bool has_use(const struct member *m, struct instant now)
+{
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (m->roles[r].claim.state == CLAIM_HOLDING ||
+		    election_unfit(m, r, now) == UNFIT_NOT)
+			return true;
+	return false;
+}
+
+/* The owner of the first role that has one; else the first node of the file. A node that abstains
+ * has given no vote, and knows the owner only from its reports. */
+static bool goes_first(const struct member *m)
+{
+	for (uint8_t r = 0; r < m->setup->role_count; r++) {
+		const struct peer_role_report *heard = &m->peers[partner_of(m)].roles[r];
+		if (m->roles[r].voter.holder != 0)
+			return m->roles[r].voter.holder == m->self_id;
+		if (heard->known && heard->report.claim == CLAIM_HOLDING)
+			return false;
+	}
+	return m->setup->self == 0;
+}
+
+/* The longer lease of the two. Until the partner is heard, only the stored promise bounds its. */
+static struct span patience_of(const struct member *m)
+{
+	const struct peer *peer = &m->peers[partner_of(m)];
+	if (peer->heard_at.ns == INSTANT_PAST.ns)
+		return m->longest_promise;
+	return peer->timing.lease.ns > m->timing.lease.ns ? peer->timing.lease : m->timing.lease;
+}
+
+/* After a start or a pause, here or there, the two have time to find each other. */
+static bool is_lost(struct step *step)
+{
+	const struct member *m = step->m;
+	const struct instant since = instant_later(m->pair.spared_since, m->reconfirm_since);
+	return step_reached(step, m->peers[partner_of(m)].fresh_until) &&
+	       step_reached(step, instant_plus(since, patience_of(m)));
+}
+
+static void miss(struct step *step)
+{
+	struct member *m = step->m;
+	struct pair *pair = &m->pair;
+	const uint8_t p = partner_of(m);
+	const struct fencing *fencing = &m->peers[p].fencing;
+	if (!pair->is_missing) {
+		const struct span delay = goes_first(m) ? (struct span){0} : m->setup->fence_delay;
+		pair->due_at = instant_plus(step->now, span_plus(m->timing.heartbeat, delay));
+		if (delay.ns > 0)
+			step_note(step, (struct note){
+					    .kind = NOTE_FENCE_DELAYED, .peer = p, .span = delay});
+	}
+	pair->is_missing = true;
+	/* The trial write runs during the delay. Each request has its own. */
+	pair->is_due = !fencing->asked && step_reached(step, fencing->not_before) &&
+	               disk_works(step) && step_reached(step, pair->due_at);
+	if (pair->is_due)
+		pair->trial = 0;
+}
+
+/* --- going on */
+
+/* A page says `leaving` only when its sender has no claim left. */
+static bool has_left(const struct member *m)
+{
+	const uint8_t p = partner_of(m);
+	const struct peer *peer = &m->peers[p];
+	return peer->leaving && instant_before(peer->heard_at, peer->fresh_until) &&
+	       (peer_same_voters(m, p) || chain_renews(m, p));
+}
+
+bool pair_is_taking_over(const struct member *m)
+{
+	return pair_may_go_on(m) && has_left(m) && !m->pair.is_stuck;
+}
+
+/* The partner runs nothing now, and by rules 1 and 3 no later process of it can acquire a role
+ * before the generation is stored. So its last reports do not count then (force.c). */
+static void go_on(struct step *step)
+{
+	struct pair *pair = &step->m->pair;
+	if (!disk_works(step) || chain_is_storing(step->m))
+		return;
+	pair->is_gone = true;
+	forced_go_on_alone(step, pair->is_off ? "failoverd: the other node was fenced"
+	                                      : "failoverd: the other node has shut down");
+}
+
+static void hear_process(struct step *step)
+{
+	struct pair *pair = &step->m->pair;
+	const struct stamp heard = step->m->peers[partner_of(step->m)].heard;
+	if (!stamp_continues(heard, pair->heard)) {
+		pair->spared_since = step->now;
+		pair->is_off = false;
+	}
+	pair->heard = heard;
+}
+
+static void tell_if_barred(struct step *step)
+{
+	struct member *m = step->m;
+	const bool is_barred = pair_state_of(m, step->now) == PAIR_BARRED && is_lost(step);
+	if (is_barred && !m->pair.is_told)
+		step_note(step, (struct note){.kind = NOTE_FENCE_BARRED, .peer = partner_of(m)});
+	m->pair.is_told = is_barred;
+}
+
+void pair_update(struct step *step)
+{
+	struct member *m = step->m;
+	struct pair *pair = &m->pair;
+	if (!m->setup->is_pair)
+		return;
+	pair->is_current = can_be_current(m) && (pair->is_current || is_confirmed(m, step->now));
+	pair->is_gone = pair->is_gone && pair_is_mute(m);
+	hear_process(step);
+	cover_for_partner(step);
+	tell_if_barred(step);
+	tell_if_stuck(step);
+	const bool may = pair_may_go_on(m) && !pair_is_mute(m) && pair->heard.incarnation != 0;
+	if (may && (pair->is_off || has_left(m))) {
+		go_on(step);
+	} else if (may && is_lost(step) && !disarm_is_on(m, step->now) &&
+	           (m->peers[partner_of(m)].fencing.asked || has_use(m, step->now))) {
+		miss(step);
+		return;
+	} else {
+		pair->trial = 0;
+	}
+	pair->is_missing = pair->is_due = false;
+	pair->is_off = pair->is_off && may;
+}
+
+enum pair_state pair_state_of(const struct member *m, struct instant now)
+{
+	if (!m->setup->is_pair)
+		return PAIR_NONE;
+	const struct peer *peer = &m->peers[partner_of(m)];
+	if (m->pair.is_missing)
+		return peer->fencing.failures > 0 && !peer->fencing.asked ? PAIR_FENCE_FAILED
+		                                                          : PAIR_FENCING;
+	if (pair_may_go_on(m))
+		return PAIR_READY;
+	if (m->voters.count == 1 && chain_has_vote(m, m->setup->self))
+		return PAIR_ALONE;
+	return m->leaving || peer_is_fresh(m, partner_of(m), now) ? PAIR_FORMING : PAIR_BARRED;
+}

@@ -1,0 +1,271 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One page of a heartbeat, decoded: everything a member says to every other. A page is a complete
+ * statement about the sender and about the roles it names; it says nothing about the others.
+ * Knows neither its byte layout (wire.h) nor who signs it (seal.h).
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/base/generation.h"
+#include "proto/base/limits.h"
+#include "proto/base/setup.h"
+#include "proto/base/stamp.h"
+#include "proto/wire/disarm_report.h"
+#include "proto/wire/match_report.h"
+#include "proto/wire/node_report.h"
+#include "proto/wire/readiness_report.h"
+#include "proto/wire/receipt_report.h"
+#include "proto/wire/resource_report.h"
+
+enum claim_state { CLAIM_NONE, CLAIM_SEEKING, CLAIM_HOLDING, CLAIM_RELEASING };
+enum { CLAIM_STATES = CLAIM_RELEASING + 1 };
+
+/* Why a node cannot own a role now; the first that applies. */
+enum unfit {
+	UNFIT_NOT,      /* it is fit */
+	UNFIT_UNLISTED, /* not in the role's nodes, or the role is unknown here */
+	UNFIT_LEAVING,  /* shutting down */
+	UNFIT_PAUSED,   /* an operator paused the node */
+	UNFIT_RESOURCE, /* a resource cannot run here, such as an interface without carrier */
+	UNFIT_FAILED,   /* the role failed here; it may try again after a back-off */
+	/* Another role does not let it; see constraint.h. An older version takes it for a node that
+	 * may not vote yet, which no page says. */
+	UNFIT_CONSTRAINT,
+	UNFIT_FOLLOW,  /* fit, but the system that it follows is active elsewhere */
+	UNFIT_YIELDS,  /* it takes over only if no other node can; see readiness_yields */
+	UNFIT_LEASE,   /* its lease is too short for these voters, or ended as soon as it was won;
+	                   the pages say UNFIT_FAILED, which every version reads */
+	UNFIT_NETWORK, /* nobody hears it on the network of an address of the role; the pages say
+	                  UNFIT_RESOURCE */
+	UNFIT_MUTE,    /* it may not vote yet, so it cannot own; only said of others, on no page */
+	/* On no page either; see readiness_unfit. */
+	UNFIT_DISK,
+	UNFIT_QUORUM,
+};
+enum { UNFIT_REASONS = UNFIT_QUORUM + 1 };
+
+/* How far the resources of a role are on the node that says it. */
+enum role_phase { PHASE_DOWN, PHASE_STARTING, PHASE_UP, PHASE_STOPPING };
+enum { ROLE_PHASES = PHASE_STOPPING + 1 };
+
+/* How much of a role is in maintenance on its owner; see maintenance.c. */
+enum maintained { MAINTAINED_NOTHING, MAINTAINED_RESOURCES, MAINTAINED_ROLE };
+
+enum wanted { WANTED_STARTED, WANTED_STOPPED };
+
+/* What operators decided for a role. Only a lease holder writes it; the greater (epoch, counter)
+ * replaces the smaller whole, nothing is merged. (0, 0) is the record of a new role. */
+struct record {
+	uint64_t epoch;   /* of the owner that wrote or confirmed it */
+	uint32_t counter; /* decisions so far; a new owner confirms the last without counting */
+	enum wanted wanted;
+};
+
+bool record_newer(const struct record *a, const struct record *than);
+
+enum request_kind {
+	REQUEST_MOVE,
+	REQUEST_STOP,
+	REQUEST_START,
+	REQUEST_PAUSE,
+	REQUEST_RESUME,
+	REQUEST_CLEAR, /* since minor version 1: an older member refuses a page that carries it */
+	REQUEST_RESTART,
+	REQUEST_RELOAD, /* of one resource: it rereads its own files */
+};
+enum { REQUEST_KINDS = REQUEST_RELOAD + 1 };
+
+/* Whether the owner's resources carry it out, and the answer waits for them; see restart.c. */
+static inline bool request_is_restart(enum request_kind kind)
+{
+	return kind == REQUEST_RESTART || kind == REQUEST_RELOAD;
+}
+
+/* A command typed at the sender, repeated in its heartbeats until it is answered. */
+struct request {
+	uint64_t id; /* unique for its sender: never reused, also not after a restart; 0: none */
+	enum request_kind kind;
+	uint64_t role; /* 0 for pause and resume */
+	/* Member id; 0 for move: the best other node. For restart and reload the name_id of a
+	 * resource; 0: the whole role. */
+	uint64_t target;
+	/* What it follows, so that it cannot be carried out again, or by mistake, after something
+	 * else was: for move the epoch of the owner, for stop and start the role's record.counter,
+	 * for pause and resume the node's pause_counter, as known where it was typed; for clear 0,
+	 * as it does no harm twice; for restart and reload see restart_follows. */
+	uint64_t follows;
+};
+
+enum verdict {
+	VERDICT_ACCEPTED,    /* move: the owner has begun; else: done and stored by a majority */
+	VERDICT_ALREADY,     /* it is as asked for already */
+	VERDICT_UNLISTED,    /* the target is not among the role's nodes */
+	VERDICT_PAUSED,      /* the target is paused */
+	VERDICT_UNREACHABLE, /* the target is not heard by the owner */
+	VERDICT_UNFIT,       /* the target says it cannot own the role; `detail`: its enum unfit */
+	VERDICT_MISMATCH,    /* the target has another definition of the role */
+	VERDICT_NO_TARGET,   /* no other node could take the role now */
+	VERDICT_BUSY,        /* another request for the role is under way */
+	VERDICT_SUPERSEDED,  /* what it follows is no more: another owner, or another command */
+	VERDICT_STOPPED,     /* the role is stopped by an operator; start it first */
+	VERDICT_NO_OWNER,    /* move: nobody owns the role */
+	VERDICT_TIMEOUT,     /* nobody answered in time; made by the asking member itself */
+	VERDICT_TABLE_FULL,  /* too many requests under way at once; asking member or answerer */
+	VERDICT_OLD_PEER,    /* a member that is heard does not know the command; asking member */
+	VERDICT_HELD, /* the role is held without a majority, which would have to store it; the
+	                 pages say VERDICT_BUSY, which every version reads, with this as `detail` */
+	/* Of restart and reload: */
+	VERDICT_FAILED,      /* it was carried out, without success */
+	VERDICT_NOT_UP,      /* the role or the resource is not up on the owner */
+	VERDICT_UNSUPPORTED, /* this resource cannot do that */
+};
+enum { VERDICTS = VERDICT_UNSUPPORTED + 1 };
+
+struct answer {
+	uint64_t requester; /* member id */
+	uint64_t request;   /* its request.id */
+	enum verdict verdict;
+	uint8_t detail;
+	uint64_t target; /* move: the node chosen or refused; restart, reload: the owner; else 0 */
+};
+
+/* What was heard on one path from the peer of the enclosing echo. */
+struct path_echo {
+	uint32_t seq_behind; /* echo.stamp.seq minus the newest seq heard on this path; over the
+	                        wire UINT32_MAX from 255 on */
+	uint32_t age_us;     /* since that arrived; UINT32_MAX: nothing heard yet, and over the
+	                        wire also from 16.7 s on */
+	uint8_t loss_percent;
+};
+
+/* The newest stamp heard from a peer and how long before this page was made. It measures the round
+ * trip and proves freshness. It is not a vote: see role_report.by. */
+struct echo {
+	uint64_t member;
+	struct stamp stamp;
+	uint32_t age_us; /* clamped to UINT32_MAX */
+	uint8_t path_count;
+	struct path_echo paths[PATHS_MAX];
+};
+
+struct role_report {
+	uint64_t role;
+	/* Of a brief report: place of the role, from 1, in the list that heartbeat.roles_id names;
+	 * on a page that arrived, role, definition, identities and `gated` are only there.
+	 * 0: it is none. */
+	uint8_t number;
+
+	/* The sender as claimant. */
+	bool is_candidate; /* the sender lists itself for the role; the rest of the group counts */
+	enum claim_state claim;
+	uint64_t claim_epoch; /* the last used; kept after `none` for people to read */
+	enum unfit unfit;
+	enum role_phase phase;
+	uint8_t failures;    /* recent failures of the role here, clamped */
+	uint32_t definition; /* as setup_role.definition */
+	uint64_t successor;  /* with CLAIM_NONE after a move: who should seek now; else 0 */
+	bool fences;         /* its claim binds a vote until it frees it, or was switched off */
+	bool may_run;        /* releasing, and nothing proved in time that its resources are down */
+	bool expired;        /* releasing, and it counts no further vote: see retract.c */
+	bool gated;          /* its claim needs no time for a release: see gated.c */
+	bool placed;         /* where it is, or goes, an operator decided: no failback undoes it */
+	bool in_maintenance; /* holding, and the role or one of its resources is */
+	uint32_t maintenance_s; /* left of that of the whole role, rounded up; 0: there is none */
+	/* Why it could not take over if the owner failed; READINESS_LIMIT at most. */
+	enum readiness readiness;
+
+	/* The sender as voter. */
+	uint64_t holder;  /* to whom its standing grant goes; 0: it is free */
+	uint64_t granted; /* epoch of that grant */
+	struct stamp by;  /* the holder's page that last granted or renewed it */
+	bool endless;     /* it does not end by time */
+	uint64_t top;     /* highest epoch ever granted or seen claimed */
+
+	struct record record; /* as stored on the sender's disk */
+
+	/* What its claim covers; empty: it says nothing of that. */
+	struct identities identities;
+};
+
+struct heartbeat {
+	uint8_t minor; /* version of the datagrams that the sender speaks */
+	uint64_t cluster;
+	uint64_t sender;
+	struct stamp stamp;
+	struct timing timing; /* declared: what the sender's claims count on */
+	/* What the sender may ever have promised for: a member that lost its own memory of that
+	 * abstains for the longest that it hears of. */
+	struct span longest_promise;
+	uint64_t voters; /* generation_digest of the set the sender counts with */
+	uint64_t config; /* setup.config_digest */
+	bool paused;
+	uint32_t pause_counter; /* how often the sender was paused or resumed */
+	bool relearning;        /* lost its stored state and has not yet learned from a majority */
+	uint32_t
+	    relearned_ms; /* since that ended, rounded up; UINT32_MAX: not in this incarnation */
+	bool abstaining;  /* grants nothing new until the longest promise it may have made ends */
+	bool leaving;     /* shutting down: do not expect more */
+	bool stray;       /* its host runs a resource of a role to which it has no claim */
+	/* Which epochs up to here it used before its host restarted, it does not know yet; 0: it
+	 * knows. */
+	uint64_t unsure_epoch;
+	struct readiness_report readiness;
+
+	uint8_t echo_count;
+	struct echo echoes[MEMBERS_MAX];
+
+	/* Requests and answers travel on the first page only; without has_requests this page says
+	 * nothing about them. */
+	bool has_requests;
+	uint8_t request_count;
+	struct request requests[REQUESTS_MAX];
+	uint8_t answer_count;
+	struct answer answers[ANSWERS_MAX];
+
+	uint64_t roles_id; /* roles_digest of the sender's roles; 0: this page has no room for it */
+	uint8_t role_count;
+	struct role_report roles[PAGE_ROLES_MAX];
+
+	struct disarm_report disarm;
+	struct dropout_report dropouts;
+	struct receipt receipt;
+
+	/* The sender's lease clock when this page was made, in whole microseconds; it counts from
+	 * any moment that is the same for one incarnation. */
+	bool has_clock;
+	struct instant clock;
+
+	uint8_t fenced_count;
+	struct fenced fenced[MEMBERS_MAX];
+
+	/* Some of those of its roles: a page says nothing about the others. */
+	uint8_t resource_count;
+	struct resource_report resources[RESOURCES_SAID_MAX];
+
+	/* For people, and for what a node says of its own fitness: no rule reads them. */
+	struct host_report host;
+	uint8_t match_count;
+	struct match_report matches[MATCHES_SAID_MAX];
+
+	enum chain_word chain;
+	struct generation_report generation;
+};
+
+/* Checks what the byte layout cannot: values in their ranges, no sender, role or echo twice, no
+ * zero ids, a plausible timing (positive, lease of at most ten minutes). Called on every decoded
+ * page before anything believes it. CODE_INVALID with the field. */
+enum code heartbeat_check(const struct heartbeat *heartbeat, struct error *error);
+
+/* Words for people, logs and JSON; never NULL. */
+const char *claim_word(enum claim_state state);
+const char *unfit_word(enum unfit unfit);
+const char *phase_word(enum role_phase phase);
+const char *resource_word(enum resource_state state);
+const char *wanted_word(enum wanted wanted);
+const char *request_word(enum request_kind kind);
+const char *verdict_word(enum verdict verdict);

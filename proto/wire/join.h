@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * How a host that is no member yet and the host that invites it prove to each other that they have
+ * the same one-time token, and what they tell each other. Layouts and keys; knows no socket, no
+ * clock, no random numbers and no configuration. failoverd-protocol(7) has the same tables.
+ *
+ *   hello     8 magic "FOVJOIN1"   32 hash of the guest's public key   32 proof
+ *   reply     8 magic "FOVJOIN1"   32 the host's public key            32 proof
+ *   request   32 the guest's public key, then a sealed message
+ *   later     sealed messages, in both directions
+ *   sealed    24 number of the message in its direction, then encrypted with XChaCha20-Poly1305:
+ *             1 kind, and what belongs to it; 16 bytes that authenticate all
+ *
+ * Both keys are made for one connection (X25519). The token is the key of each proof (BLAKE2b) and
+ * part of every other key. So without the token nobody learns or changes anything, and a token that
+ * becomes known later opens no recording.
+ *
+ * The words show what the token cannot: that nobody who has it, too, stands between the two. He
+ * would need a key on each side that gives the same words. But the guest has to choose its key
+ * before it sees that of the host, and the host before it sees more than a hash of the guest's: he
+ * has one guess in 2^32 for each token.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "proto/base/limits.h"
+#include "proto/wire/auth.h"
+
+enum {
+	/* Long enough to walk to the other machines, too short for a token to be found later. */
+	JOIN_MINUTES = 15,
+	JOIN_TOKEN_BYTES = 16,
+	JOIN_TOKEN_TEXT_BYTES = 2 * JOIN_TOKEN_BYTES + 1,
+	JOIN_KEY_BYTES = 32,
+	JOIN_HELLO_BYTES = 8 + 2 * JOIN_KEY_BYTES, /* of a reply, too */
+	JOIN_WORDS_BYTES = 12,
+	/* Before and behind what a sealed message says. */
+	JOIN_HEAD_BYTES = AUTH_NONCE_BYTES + 1,
+	JOIN_SEALED_BYTES = JOIN_HEAD_BYTES + AUTH_PROOF_BYTES,
+	JOIN_ADDRESS_BYTES = 17, /* 1 family, 16 as in struct address */
+	JOIN_GUEST_BYTES = NAME_BYTES + 2 + PATHS_MAX * JOIN_ADDRESS_BYTES + SEAL_PUBLIC_BYTES,
+};
+
+struct join_token {
+	uint8_t bytes[JOIN_TOKEN_BYTES];
+};
+
+/* Digits of base 16. False: it is no token. */
+bool join_token_read(const char *text, struct join_token *token);
+void join_token_format(const struct join_token *token, char text[JOIN_TOKEN_TEXT_BYTES]);
+
+struct join_pair {
+	uint8_t secret[JOIN_KEY_BYTES], public[JOIN_KEY_BYTES];
+};
+
+/* The key pair of one side for one connection, from random bytes. */
+struct join_pair join_pair_of(const uint8_t random[JOIN_KEY_BYTES]);
+
+void join_hello_write(const struct join_token *token, const struct join_pair *guest,
+                      uint8_t hello[JOIN_HELLO_BYTES]);
+/* Whether it was made with this token. */
+bool join_hello_matches(const struct join_token *token, const uint8_t hello[JOIN_HELLO_BYTES]);
+void join_reply_write(const struct join_token *token, const struct join_pair *host,
+                      const uint8_t hello[JOIN_HELLO_BYTES], uint8_t reply[JOIN_HELLO_BYTES]);
+bool join_reply_matches(const struct join_token *token, const uint8_t hello[JOIN_HELLO_BYTES],
+                        const uint8_t reply[JOIN_HELLO_BYTES]);
+
+struct join_session {
+	struct tag_key to, from;
+	uint64_t sent, received; /* messages */
+	char words[JOIN_WORDS_BYTES];
+};
+
+/* What both know after the reply. False: the other side sent a key that is none. */
+bool join_session_of_guest(const struct join_token *token, const struct join_pair *guest,
+                           const uint8_t reply[JOIN_HELLO_BYTES], struct join_session *session);
+/* False also if the guest's key is not the one of its hello. */
+bool join_session_of_host(const struct join_token *token, const struct join_pair *host,
+                          const uint8_t hello[JOIN_HELLO_BYTES],
+                          const uint8_t guest[JOIN_KEY_BYTES], struct join_session *session);
+
+enum join_kind {
+	JOIN_REQUEST = 1,  /* a struct join_guest */
+	JOIN_ACCEPTED = 2, /* it will be a member: the file follows when it is complete */
+	JOIN_REFUSED = 3,  /* a sentence that says why */
+	JOIN_FILE = 4,     /* the configuration */
+	JOIN_STORED = 5,   /* the guest has written it */
+};
+
+/* Encrypts `length` bytes, which stand at `message` + JOIN_HEAD_BYTES, in place; returns the length
+ * of the whole message, JOIN_SEALED_BYTES more. */
+size_t join_seal(struct join_session *session, enum join_kind kind, uint8_t *message,
+                 size_t length);
+/* Decrypts in place; what it says is at `message` + JOIN_HEAD_BYTES. False: it is not the next
+ * message of the other side, unchanged. */
+bool join_unseal(struct join_session *session, uint8_t *message, size_t length, uint8_t *kind,
+                 size_t *said);
+
+struct join_address {
+	uint8_t family;
+	uint8_t bytes[JOIN_ADDRESS_BYTES - 1];
+};
+
+/* What a host says of itself. It proves nothing but that it has the token. */
+struct join_guest {
+	char name[NAME_BYTES];
+	bool is_witness;
+	uint8_t address_count;
+	struct join_address addresses[PATHS_MAX];
+	struct public_key key;
+};
+
+void join_guest_write(const struct join_guest *guest, uint8_t bytes[JOIN_GUEST_BYTES]);
+/* False: the layout is wrong. Whether name, addresses and key can be used is config/'s question. */
+bool join_guest_read(const uint8_t *bytes, size_t length, struct join_guest *guest);

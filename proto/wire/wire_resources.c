@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The sections with text for people. How the resources of the sender's roles are is never read by a
+ * rule: nothing in it makes a page invalid but an entry that ends beyond the section.
+ */
+#include "proto/wire/wire_sections.h"
+
+#include <string.h>
+
+enum {
+	FIXED_BYTES = 6,       /* state, seconds, length of the text */
+	MAINTENANCE_BYTES = 5, /* seconds, length of the note */
+};
+
+void wire_put_text(struct writer *writer, const char *text, size_t size)
+{
+	size_t length = strnlen(text, size - 1);
+	writer_put(writer, length, 1);
+	for (size_t i = 0; i < length; i++)
+		writer_put(writer, (uint8_t)text[i], 1);
+}
+
+void wire_get_text(struct reader *reader, char *text, size_t size)
+{
+	size_t length = (size_t)reader_take(reader, 1);
+	struct reader part = reader_part(reader, length);
+	size_t used = 0;
+	while (part.left > 0 && used < size - 1)
+		text[used++] = byte_of_text(reader_take(&part, 1));
+	text[used] = '\0';
+}
+
+void wire_put_resources(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	for (uint8_t i = 0; i < heartbeat->resource_count; i++) {
+		const struct resource_report *report = &heartbeat->resources[i];
+		size_t length = strnlen(report->detail, sizeof report->detail - 1);
+		const bool has_maintenance = report->maintenance_s != 0 || report->note[0] != '\0';
+		if (has_maintenance)
+			length +=
+			    MAINTENANCE_BYTES + strnlen(report->note, sizeof report->note - 1);
+		writer_put(writer, report->role, 8);
+		writer_put(writer, report->resource, 8);
+		writer_put(writer, FIXED_BYTES + length, 1);
+		writer_put(writer, report->state, 1);
+		writer_put(writer, report->seconds, 4);
+		wire_put_text(writer, report->detail, sizeof report->detail);
+		if (!has_maintenance)
+			continue;
+		writer_put(writer, report->maintenance_s, 4);
+		wire_put_text(writer, report->note, sizeof report->note);
+	}
+}
+
+void wire_put_disarm(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	const struct disarm_report *disarm = &heartbeat->disarm;
+	writer_put(writer, disarm->counter, 8);
+	writer_put(writer, disarm->by, 8);
+	writer_put(writer, disarm->left_ms, 4);
+	writer_put(writer, disarm->holds, 1);
+	wire_put_text(writer, disarm->note, sizeof disarm->note);
+}
+
+enum code wire_get_disarm(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	struct disarm_report disarm = {.counter = reader_take(reader, 8)};
+	(void)error;
+	disarm.by = reader_take(reader, 8);
+	disarm.left_ms = (uint32_t)reader_take(reader, 4);
+	disarm.holds = reader_take(reader, 1) != 0;
+	wire_get_text(reader, disarm.note, sizeof disarm.note);
+	if (disarm.counter != 0) /* else nothing was ever typed */
+		heartbeat->disarm = disarm;
+	return CODE_OK;
+}
+
+void wire_put_host(struct writer *writer, const struct heartbeat *heartbeat)
+{
+	writer_put(writer, heartbeat->host.wall_ms, 8);
+	wire_put_text(writer, heartbeat->host.version, sizeof heartbeat->host.version);
+}
+
+enum code wire_get_host(struct reader *reader, struct heartbeat *heartbeat, struct error *error)
+{
+	struct host_report host = {.wall_ms = reader_take(reader, 8)};
+	(void)error;
+	wire_get_text(reader, host.version, sizeof host.version);
+	/* Differences of two clocks fit a signed number. */
+	if (host.wall_ms > 0 && host.wall_ms <= WALL_MAX_MS)
+		heartbeat->host = host;
+	return CODE_OK;
+}
+
+enum code wire_get_resources(struct reader *reader, struct heartbeat *heartbeat,
+                             struct error *error)
+{
+	while (reader->left > 0 && !reader->truncated) {
+		struct resource_report report = {.role = reader_take(reader, 8)};
+		report.resource = reader_take(reader, 8);
+		size_t length = (size_t)reader_take(reader, 1);
+		struct reader part = reader_part(reader, length);
+		uint8_t state = (uint8_t)reader_take(&part, 1);
+		report.seconds = (uint32_t)reader_take(&part, 4);
+		wire_get_text(&part, report.detail, sizeof report.detail);
+		if (part.left >= MAINTENANCE_BYTES) {
+			report.maintenance_s = (uint32_t)reader_take(&part, 4);
+			wire_get_text(&part, report.note, sizeof report.note);
+		}
+		if (part.truncated)
+			return error_set(error, CODE_INVALID, "resource %u: cut short",
+			                 heartbeat->resource_count);
+		/* A later version may know more states, and say more. */
+		if (state >= RESOURCE_STATES || heartbeat->resource_count == RESOURCES_SAID_MAX)
+			continue;
+		report.state = (enum resource_state)state;
+		heartbeat->resources[heartbeat->resource_count++] = report;
+	}
+	return CODE_OK;
+}

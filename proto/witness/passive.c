@@ -1,0 +1,399 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The vote of a passive witness. It has no process and no clock: its votes are a record in a store
+ * that can be replaced only by a writer that knows the newest one. So the rules of a voter are kept
+ * by each claimant that writes there, and the record is read as the witness's newest page: lease.c
+ * counts its votes as those of any peer.
+ *
+ * Why two owners cannot be, although each writes its own vote:
+ *   - A vote is given `by` the last page that its claimant had sent before it asked for the write,
+ *     so its lease ends no later than that page's would: before the write began, plus the lease.
+ *   - Another may replace the vote of a holder when the same vote was there for as long as a voter
+ *     promises, on the own clock, since the read that first showed it had come back. Who gave it
+ *     had begun before that. What counts is the lease and release in the vote itself, which do not
+ *     shrink while the holder stays: an earlier write of it may have declared more.
+ *   - That nobody has written since is what the store proves, by replacing only the record with the
+ *     mark that the writer read. So reads may be old, answers may be lost, and a request may land
+ *     after its sender died: a late one fails, and the next answer shows whether a write was done.
+ *   - What was read before a restart of the process is forgotten, and the wait begins anew.
+ *
+ * A store may also lose what it had, when a backup is put back or a new disk takes its place. Each
+ * member knows the highest version that it read. If the record is older, missing or unreadable, the
+ * witness has no vote. But a majority of the members knows what the witness forgot. So an owner
+ * whose lease rests on members alone starts it anew, once nothing there has changed for as long as
+ * any promise of the witness can last. For a role without an owner, a member that hears a majority
+ * of members does so. A new role gets its first vote in the same way, but from its owner at once.
+ * There is no proof for a store that forgets the last writes, which only their writer knows.
+ *
+ * It is asked last: its vote is written only while members alone do not support a claim for long
+ * enough. So a slow or dead store costs nothing while members hear each other, and a vote that
+ * nobody renewed can be taken at once when an owner dies. Knows no store; the shell asks it.
+ */
+#include "proto/witness/passive.h"
+
+#include "proto/lease/lease.h"
+#include "proto/lease/sharing.h"
+#include "proto/policy/retire.h"
+#include "proto/state/peers.h"
+#include "proto/state/step.h"
+
+enum {
+	/* How often it is read while it is not needed. */
+	READ_MS = 1000,
+	/* Reads and renewals in a lease while it is. */
+	TIMES_PER_LEASE = 3,
+	/* A request that takes longer is given up. */
+	PATIENCE_LEASES = 2,
+};
+
+bool passive_is_missing(const struct member *m, uint8_t r)
+{
+	return (m->passive.missing >> r & 1) != 0;
+}
+
+void passive_begin(struct member *m, uint64_t version)
+{
+	m->passive.highest = version;
+	m->passive.older_since = INSTANT_NEVER;
+	m->passive.asked_at = INSTANT_PAST;
+	/* Unlike those of an earlier incarnation, if the incarnation was lost with the disk. */
+	m->passive.requests = m->random >> 1;
+}
+
+bool passive_answers(const struct member *m, uint8_t peer, struct instant now)
+{
+	const struct passive *passive = &m->passive;
+	struct span patience = span_times(m->timing.lease, PATIENCE_LEASES);
+	struct span lately = span_plus(span_ms(READ_MS), patience);
+	return m->setup->members[peer].is_passive && passive->is_known && !passive->is_silent &&
+	       instant_before(now, instant_plus(m->peers[peer].heard_at, lately));
+}
+
+void passive_count_gained(struct member *m, struct span gained)
+{
+	const uint8_t w = setup_passive(m->setup);
+	if (w == NO_MEMBER)
+		return;
+	m->passive.older_since = instant_shift(m->passive.older_since, gained.ns);
+	for (uint8_t r = 0; r < m->role_count; r++) {
+		struct peer_role_report *heard = &m->peers[w].roles[r];
+		m->passive.missing_since[r] = instant_shift(m->passive.missing_since[r], gained.ns);
+		heard->same_since = instant_shift(heard->same_since, gained.ns);
+		heard->vote_free_at = instant_shift(heard->vote_free_at, gained.ns);
+	}
+}
+
+uint8_t passive_owner(const struct member *m, uint8_t r, struct instant now)
+{
+	const uint8_t w = setup_passive(m->setup);
+	if (w == NO_MEMBER || !passive_answers(m, w, now))
+		return NO_MEMBER;
+	const struct peer_role_report *heard = &m->peers[w].roles[r];
+	bool is_renewed = instant_before(now, instant_plus(heard->same_since, heard->promise));
+	if (heard->report.holder == 0 || heard->report.holder == m->self_id || !is_renewed)
+		return NO_MEMBER;
+	return member_index(m, heard->report.holder);
+}
+
+/* --- which votes to write */
+
+/* As sharing_promised has it for the own vote. */
+static bool is_shared(struct step *step, uint8_t w, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct identities *what = sharing_said(m, r);
+	for (uint8_t o = 0; o < m->role_count; o++) {
+		const struct peer_role_report *heard = &m->peers[w].roles[o];
+		if (o != r && heard->report.holder != 0 && heard->report.holder != m->self_id &&
+		    identities_meet(&heard->report.identities, what) &&
+		    !step_reached(step, heard->vote_free_at))
+			return true;
+	}
+	return false;
+}
+
+/* Whether this very process gave the vote, and not another machine with the same key. */
+static bool is_of_this_incarnation(const struct member *m, struct stamp by)
+{
+	return stamp_continues((struct stamp){m->incarnation, m->seq}, by);
+}
+
+/* Whether the vote is for the claim that this member has now. A lease outlives the process, an
+ * attempt to get one does not. */
+static bool is_for_claim(const struct member *m, uint8_t r, const struct role_report *report)
+{
+	const struct claim *claim = &m->roles[r].claim;
+	return report->holder == m->self_id && report->granted == claim->epoch &&
+	       (claim->state != CLAIM_SEEKING || is_of_this_incarnation(m, report->by));
+}
+
+/* The rules of voter.c, for a vote that this member gives to itself. */
+static bool may_take(struct step *step, uint8_t w, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct role *role = &m->roles[r];
+	const struct peer_role_report *heard = &m->peers[w].roles[r];
+	const struct role_report *report = &heard->report;
+	bool is_own = report->holder == m->self_id && is_of_this_incarnation(m, report->by);
+	/* The promise to an earlier owner ends by time once there is a later one: see voter.c. */
+	bool is_succeeded = role->claim.state == CLAIM_HOLDING &&
+	                    role->claim.epoch > report->granted &&
+	                    step_reached(step, instant_plus(heard->same_since, heard->promise));
+	if (is_shared(step, w, r))
+		return false;
+	if (is_for_claim(m, r, report))
+		return true;
+	if (role->claim.state == CLAIM_RELEASING ||
+	    (!is_own && !is_succeeded && !step_reached(step, heard->vote_free_at)))
+		return false;
+	return role->claim.state == CLAIM_HOLDING ||
+	       (role->claim.epoch > report->top && !record_newer(&report->record, &role->stored));
+}
+
+/* Whether too few members are there to decide without the witness. */
+static bool is_short_of_members(const struct member *m, uint8_t w, struct instant now)
+{
+	uint8_t count = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		count = (uint8_t)(count + (p != w && peer_counts(m, p, now)));
+	return count < quorum_of(m->voters.count);
+}
+
+/* The last owner is back from a reboot: it is there, but grants nothing yet. */
+static bool has_rebooted(const struct member *m, uint8_t r)
+{
+	const uint8_t owner = member_index(m, m->roles[r].last_owner);
+	return owner != NO_MEMBER && m->peers[owner].abstaining;
+}
+
+static bool is_needed(struct step *step, uint8_t w, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct claim *claim = &m->roles[r].claim;
+	if (claim->state == CLAIM_NONE)
+		return false;
+	if (claim->state == CLAIM_SEEKING)
+		return is_short_of_members(m, w, step->now) || has_rebooted(m, r) ||
+		       step_reached(step, instant_plus(claim->since, m->timing.heartbeat));
+	struct instant until = lease_without(step, r, w);
+	return step_reached(step, instant_minus(until, span_divided(m->timing.lease, 2)));
+}
+
+static bool is_renewed(struct step *step, uint8_t w, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct role *role = &m->roles[r];
+	const struct role_report *report = &m->peers[w].roles[r].report;
+	const struct sent *sent = sent_find(&m->sent, report->by.seq);
+	return report->holder == m->self_id && report->granted == role->claim.epoch &&
+	       report->by.incarnation == m->incarnation && sent != NULL &&
+	       report->by.seq >= role->claim.first_seq &&
+	       !record_newer(&role->stored, &report->record) &&
+	       identities_cover(&report->identities, sharing_said(m, r)) &&
+	       !step_reached(step,
+	                     instant_plus(sent->at, span_divided(sent->lease, TIMES_PER_LEASE)));
+}
+
+/* This member has no claim, so its resources are down; but it finds its own name. A vote of another
+ * incarnation may be that of another machine, and ends by time only: see voter.c. */
+static bool is_left_over(struct step *step, uint8_t w, uint8_t r)
+{
+	const struct member *m = step->m;
+	const struct peer_role_report *heard = &m->peers[w].roles[r];
+	return m->roles[r].claim.state == CLAIM_NONE && heard->report.holder == m->self_id &&
+	       (is_of_this_incarnation(m, heard->report.by) ||
+	        step_reached(step, instant_plus(heard->same_since, heard->promise)));
+}
+
+/* Somebody may have the role up until he was switched off. Who voted for him knows that, and the
+ * witness may have voted for him, too. */
+static bool is_endless(const struct member *m, uint8_t w, uint8_t r, struct instant now)
+{
+	const struct voter *own = &m->roles[r].voter;
+	bool is_found = own->endless && !voter_is_free(own, now);
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer_role_report *heard = &m->peers[p].roles[r];
+		is_found |= p != w && heard->known && heard->report.endless &&
+		            instant_before(now, heard->vote_free_at);
+	}
+	return is_found;
+}
+
+/* Every majority that granted an epoch, or stored a command, has a member among those that are
+ * heard here, and each has said what it knows of the role. Of two voters none decides alone. */
+static bool knows_of_members(const struct member *m, uint8_t w, uint8_t r, struct instant now)
+{
+	uint8_t count = 0, needed = m->voters.count == 2 ? 1 : quorum_of(m->voters.count);
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer *peer = &m->peers[p];
+		bool is_self = p == m->setup->self;
+		if (p != w && peer_counts(m, p, now) &&
+		    (is_self ? !m->relearning && m->epoch_jump == 0
+		             : !peer->relearning && peer->unsure_epoch == 0 && peer->vouches))
+			count++;
+	}
+	return count >= needed && !is_endless(m, w, r, now) &&
+	       !record_newer(&m->roles[r].record, &m->roles[r].stored);
+}
+
+/* Whether this member can tell what the witness forgot. */
+static bool may_start_anew(struct step *step, uint8_t w, uint8_t r, struct instant since)
+{
+	const struct claim *claim = &step->m->roles[r].claim;
+	if (!step_reached(step, instant_plus(since, span_ms(WITNESS_PROMISE_MS))))
+		return false;
+	if (claim->state == CLAIM_NONE)
+		return knows_of_members(step->m, w, r, step->now);
+	return claim->state == CLAIM_HOLDING && !claim->is_held &&
+	       instant_before(step->now, lease_without(step, r, w));
+}
+
+/*
+ * It votes among one set of voters, as any voter does; nobody can start it again with another one.
+ * So it follows the members: who holds a role by a majority of them takes it over for his voters. A
+ * node that was left out when the voters were changed has no such majority any more, and without
+ * this it could own a role by its own vote and that of the witness.
+ */
+static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
+{
+	const struct member *m = step->m;
+	return may_start_anew(step, w, r, INSTANT_PAST) &&
+	       (m->roles[r].claim.state == CLAIM_HOLDING ||
+	        step_reached(step, m->peers[w].roles[r].vote_free_at));
+}
+
+/* Whatever the witness may have promised for a role that it does not name was over before it was
+ * started anew, or the role is new. So an owner need not wait. Others do, to hear of what that
+ * owner and the operators decide. */
+static struct instant missing_since(const struct member *m, uint8_t w, uint8_t r)
+{
+	bool is_owned = m->roles[r].claim.state == CLAIM_HOLDING;
+	bool is_bound = m->peers[w].roles[r].promise.ns != 0;
+	return is_owned && !is_bound ? INSTANT_PAST : m->passive.missing_since[r];
+}
+
+/* The request names the last page before it, which has to say the claim. */
+static bool has_page(const struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	return step->out->send ||
+	       (sent_find(&m->sent, m->seq) != NULL && m->seq >= m->roles[r].claim.first_seq);
+}
+
+static bool is_due(struct step *step, uint8_t w, uint8_t r)
+{
+	const struct passive *passive = &step->m->passive;
+	if (!passive->is_known)
+		return may_start_anew(step, w, r, passive->older_since);
+	if (!peer_same_voters(step->m, w))
+		return may_change_voters(step, w, r);
+	if (passive_is_missing(step->m, r))
+		return may_start_anew(step, w, r, missing_since(step->m, w, r));
+	if (is_left_over(step, w, r))
+		return true;
+	return is_needed(step, w, r) && may_take(step, w, r) && !is_renewed(step, w, r);
+}
+
+/* --- asking */
+
+/* A store may take longer than members do; but nobody seeks for ever. */
+static void let_seek_longer(struct step *step, uint8_t r)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	struct span patience = span_times(step->m->timing.lease, PATIENCE_LEASES);
+	if (claim->state == CLAIM_SEEKING)
+		claim->candidacy_deadline =
+		    instant_later(claim->candidacy_deadline, instant_plus(claim->since, patience));
+}
+
+static void ask(struct step *step, uint64_t writes)
+{
+	struct member *m = step->m;
+	struct passive *passive = &m->passive;
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if ((writes >> r & 1) != 0)
+			let_seek_longer(step, r);
+	passive->writes = writes;
+	passive->requests++;
+	passive->is_asked = true;
+	passive->asked_at = step->now;
+	step->out->ask_witness = true;
+}
+
+/* Without an answer nobody knows whether a write was done; the next answer tells. */
+static bool is_waiting(struct step *step)
+{
+	struct passive *passive = &step->m->passive;
+	struct span patience = span_times(step->m->timing.lease, PATIENCE_LEASES);
+	if (!passive->is_asked)
+		return false;
+	if (!step_reached(step, instant_plus(passive->asked_at, patience)))
+		return true;
+	passive->is_asked = false;
+	passive->is_silent = true;
+	return false;
+}
+
+static struct instant next_read(const struct step *step, uint8_t w)
+{
+	const struct member *m = step->m;
+	struct span often = span_divided(m->timing.lease, TIMES_PER_LEASE);
+	struct span seldom = span_ms(READ_MS);
+	bool is_urgent = is_short_of_members(m, w, step->now) && often.ns < seldom.ns;
+	return instant_plus(m->passive.asked_at, is_urgent ? often : seldom);
+}
+
+static void note_needed(struct step *step, uint8_t w, uint8_t r)
+{
+	struct member *m = step->m;
+	const struct claim *claim = &m->roles[r].claim;
+	bool was_needed = (m->passive.needed >> r & 1) != 0;
+	bool needed = claim->state == CLAIM_HOLDING && !claim->is_held &&
+	              !instant_before(step->now, lease_without(step, r, w));
+	if (needed == was_needed)
+		return;
+	m->passive.needed ^= UINT64_C(1) << r;
+	if (claim->state == CLAIM_HOLDING)
+		step_note(step,
+		          (struct note){.kind = needed ? NOTE_WITNESS_NEEDED : NOTE_WITNESS_SPARE,
+		                        .role = m->roles[r].id,
+		                        .epoch = claim->epoch,
+		                        .peer = w});
+}
+
+/* A single read that came late is not worth a line. */
+static void note_votes(struct step *step, uint8_t w)
+{
+	struct passive *passive = &step->m->passive;
+	struct span moment = span_times(span_ms(READ_MS), 2);
+	if (passive->is_known == passive->is_told)
+		return;
+	if (!passive->is_known && !step_reached(step, instant_plus(passive->older_since, moment)))
+		return;
+	passive->is_told = passive->is_known;
+	step_note(step,
+	          (struct note){.kind = passive->is_known ? NOTE_WITNESS_VOTES : NOTE_WITNESS_EMPTY,
+	                        .count = passive->highest != 0,
+	                        .peer = w});
+}
+
+void passive_update(struct step *step)
+{
+	struct member *m = step->m;
+	const uint8_t w = setup_passive(m->setup);
+	uint64_t writes = 0;
+	if (w == NO_MEMBER || !voters_contain(&m->voters, m->setup->members[w].id))
+		return;
+	note_votes(step, w);
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		note_needed(step, w, r);
+	if (m->persisted < m->incarnation_generation || is_waiting(step))
+		return;
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (election_is_candidate(m, r) && is_due(step, w, r) && has_page(step, r))
+			writes |= UINT64_C(1) << r;
+	if (timing_promise(m->timing).ns > span_ms(WITNESS_PROMISE_MS).ns)
+		writes = 0;
+	if (writes != 0 || step_reached(step, next_read(step, w)))
+		ask(step, writes);
+}

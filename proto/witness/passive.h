@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The vote of a passive witness: what passive.c offers to other steps of a member.
+ * Private to proto/.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/state/step.h"
+
+/* `version`: the highest that an earlier incarnation of this member read, as its disk has it. */
+void passive_begin(struct member *m, uint64_t version);
+/* Whether `peer` is the passive witness, and its vote could be had now. */
+bool passive_answers(const struct member *m, uint8_t peer, struct instant now);
+/* The clock gained so much since the last step: promises of the witness end later. See slew.c. */
+void passive_count_gained(struct member *m, struct span gained);
+/* Who renews the vote of the witness for the role, although it is not heard itself; NO_MEMBER:
+ * nobody else does. As a rule that is the owner. */
+uint8_t passive_owner(const struct member *m, uint8_t role, struct instant now);
+/* Whether the newest votes say nothing of the role that can be meant. */
+bool passive_is_missing(const struct member *m, uint8_t role);
+/* EVENT_WITNESS. */
+void passive_hear(struct step *step, const struct event *event);
+/* The sender of `page` has no claim to the role, so that nothing of it is up there. */
+void passive_hear_none(struct step *step, uint8_t role, const struct heartbeat *page);
+void passive_hear_off(struct step *step, uint8_t role, const struct fence_news *news);
+/* Asks the witness when that is due; after heartbeat_update, whose pages a request refers to. */
+void passive_update(struct step *step);
