@@ -2,7 +2,7 @@
 /*
  * The guard: the parent of the worker. It starts the worker again when it dies or hangs, and brings
  * down what a role has up here when the role's lease is over, whatever the worker does. It knows
- * lease ends and what is up (memory.h), and no votes, sockets, configuration or loop. After
+ * lease ends and what is up (shared_memory.h), and no votes, sockets, configuration or loop. After
  * guard_run has begun it allocates nothing.
  */
 #pragma once

@@ -150,7 +150,7 @@ bool shared_memory_set_lease(struct shared_memory *memory, uint64_t role, struct
 /*
  * When the guard brings down what is of this kind; INSTANT_PAST: there is no lease. Addresses go at
  * the lease end. A worker that lives uses up to three quarters of `release` for the stop commands
- * of scripts (resource/script.c): what `start` left running is killed in the last quarter.
+ * of scripts (script/script.c): what `start` left running is killed in the last quarter.
  */
 struct instant shared_memory_end(const struct shared_memory *memory, uint64_t role,
                                  enum ledger_kind kind);

@@ -4,7 +4,7 @@
  * what becomes of one service there. Knows neither roles nor leases. Nothing here logs.
  *
  * All but service_strike and service_is_empty ask the manager, and wait as long as it lets them:
- * they are for processes of their own (resource/service_acts.h), never for the daemon.
+ * they are for processes of their own (service/acts.h), never for the daemon.
  */
 #pragma once
 

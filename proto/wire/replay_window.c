@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A window of bits that moves with the newest page; see heard.h.
+ * A window of bits that moves with the newest page; see replay_window.h.
  */
 #include "proto/wire/replay_window.h"
 

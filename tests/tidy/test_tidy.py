@@ -57,6 +57,8 @@ PLANTED = {
                           "daemon/a.c:1: includes"),
     "includes out of order": ("daemon/c.c", HEAD + '#include "daemon/b.h"\n'
                               '#include "daemon/a.h"\n', "daemon/c.c:6: order"),
+    "a comment about a file that is gone": ("daemon/a.c", HEAD + "/* Not a.c, see b.c. */\n",
+                                            "daemon/a.c:5: stale_names: b.c"),
     "a condition": ("daemon/a.c", HEAD + "#ifdef __linux__\n#endif\n", "daemon/a.c:5: preproc"),
     "a macro with arguments": ("daemon/a.c", HEAD + "#define A(b) b\n", "daemon/a.c:5: preproc"),
     "a header twice": ("daemon/a.h", HEAD + "int a(void);\n", "daemon/a.h:1: preproc"),

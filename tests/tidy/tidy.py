@@ -234,9 +234,29 @@ def sources(root):
                 yield inside
 
 
+def stale_names(source, names):
+    """The source files that comments of the product refer to exist. Those of other projects are
+    written with a directory that is not in this tree."""
+    if not source.is_c or source.in_tests:
+        return
+    for number, (line, code) in enumerate(zip(source.lines, source.code), 1):
+        if code.lstrip().startswith("#"):
+            continue
+        for found in re.finditer(r"(?<![\w/<*.>-])(?:(\w+)/)?[\w/]*?\w\.[ch]\b", line):
+            is_foreign = found[1] is not None and found[1] not in names
+            if not code[found.start():found.end()].strip() and not is_foreign \
+                    and found[0] not in names:
+                yield number, f"{found[0]} does not exist"
+
+
 def violations(root):
-    for path in sources(root):
+    paths = list(sources(root))
+    names = {name for path in paths for parts in [path.split("/")] for at in range(len(parts))
+             for name in (parts[at], "/".join(parts[at:]))}
+    for path in paths:
         source = Source(root, path)
+        for line, text in stale_names(source, names):
+            yield f"{path}:{line}: stale_names: {text}"
         for rule in RULES:
             for line, text in rule(source):
                 yield f"{path}:{line}: {rule.__name__}: {text}"

@@ -10,10 +10,10 @@
  *
  * libuv asks Windows not to queue a completion for a read that ends at once, and works around a bug
  * of that mode: if the datagram is longer than the buffer, the result of the call does not tell
- * whether one is queued (uv__wsarecv_workaround in its winsock.c). A request that completed twice
- * would corrupt the loop. libuv's read of no bytes truncates every datagram; this one truncates
- * none, so plain WSARecvFrom is safe. libuv has a workaround for WSARecvFrom, too, but does not use
- * it itself, so nothing shows that it still works.
+ * whether one is queued (uv__wsarecv_workaround in its src/win/winsock.c). A request that completed
+ * twice would corrupt the loop. libuv's read of no bytes truncates every datagram; this one
+ * truncates none, so plain WSARecvFrom is safe. libuv has a workaround for WSARecvFrom, too, but
+ * does not use it itself, so nothing shows that it still works.
  */
 #include "daemon/platform/datagrams.h"
 

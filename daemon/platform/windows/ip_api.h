@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The functions of Windows for addresses and interfaces (netioapi.h), in a table: some systems that
- * run this program lack some, and tests put their own there.
+ * The functions of Windows for addresses and interfaces (<netioapi.h>), in a table: some systems
+ * that run this program lack some, and tests put their own there.
  */
 #pragma once
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Kind `dns`: a name in the DNS that leads to the owner. A script whose commands are acts of this
- * program (dns_acts.h).
+ * program (dns/acts.h).
  *
  * When the role stops, the name stays as it is: the next owner replaces it, and a removal that
  * arrives late would take it from that one. The commands under way are killed, so that of the old

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Each fault of a unit, and what to do about it. Whether somebody else starts it, and who may, is
- * asked for every type: check_twice.c.
+ * asked for every type: check/twice.c.
  */
 #include "daemon/resource/service/check.h"
 

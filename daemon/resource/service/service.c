@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Kind `service`: a unit of the host's own manager of services. A script whose commands are acts of
- * this program (service_acts.h); and since its processes can be found without asking anybody, what
+ * this program (service/acts.h); and since its processes can be found without asking anybody, what
  * does not end in time is killed. The stop commands of its unit are not: what they end may be
  * anywhere.
  */
