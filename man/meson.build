@@ -1,4 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 # Manual pages; `mandoc -Tlint` of each is a test of the tidy suite.
-install_man('failoverd.8', 'failoverd.ini.5', 'failoverd-cookbook.7', 'failoverd-examples.7',
-  'failoverd-protocol.7', 'failoverd-web.8')
+install_man(
+  'failoverd-cookbook.7',
+  'failoverd-examples.7',
+  'failoverd-notify.7',
+  'failoverd-protocol.7',
+  'failoverd-safety.7',
+  'failoverd-security.7',
+  'failoverd-status.5',
+  'failoverd-web.8',
+  'failoverd-windows.7',
+  'failoverd-witness.7',
+  'failoverd.8',
+  'failoverd.ini.5',
+)

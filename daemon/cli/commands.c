@@ -88,7 +88,7 @@ static const struct subcommand table[] = {
     {"history", "[ROLE]", 1U << OPTION_STATE_DIR | 1U << OPTION_SINCE | 1U << OPTION_JSON, 0, 1,
      command_history, "show what happened on this member, and who asked for it",
      "Reads the journal of this member, also while no daemon runs. With --json, prints its lines "
-     "as\nfailoverd(8) describes them under JOURNAL."},
+     "as\nfailoverd-status(5) describes them."},
     {"timeline", "[ROLE]",
      1U << OPTION_RUN_DIR | 1U << OPTION_SINCE | 1U << OPTION_JSON | 1U << OPTION_ALL, 0, 1,
      command_timeline, "print what happened on all members, as one journal",

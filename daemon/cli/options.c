@@ -100,7 +100,7 @@ static const struct option table[OPTIONS] = {
                           "error, warning, info or debug (info)", 0},
     [OPTION_OUT] = {"--out", "FILE", NULL, "where the new secret key goes",
                     offsetof(struct options, out)},
-    [OPTION_JSON] = {"--json", NULL, NULL, "print JSON, as failoverd(8) describes",
+    [OPTION_JSON] = {"--json", NULL, NULL, "print JSON, as failoverd-status(5) describes",
                      offsetof(struct options, json)},
     [OPTION_ALL] = {"--all", NULL, NULL, "check: every member; timeline: every line",
                     offsetof(struct options, all)},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One cluster as its witness sees it: in one sentence, and as JSON, which failoverd(8) documents.
+ * One cluster as its witness sees it: in one sentence, and as JSON, which failoverd-witness(7)
+ * documents.
  */
 #pragma once
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What `failoverd check --all` compares between members: what only this member knows of itself. The
- * names of its fields are in failoverd(8).
+ * names of its fields are in failoverd-status(5).
  */
 #pragma once
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Everything a member knows, as JSON of schema 1, which failoverd(8) documents. Reads, never
+ * Everything a member knows, as JSON of schema 1, which failoverd-status(5) documents. Reads, never
  * changes.
  */
 #pragma once

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * One line of the journal: a JSON object with a checksum at its end, so that a line that was torn
- * or altered is noticed. Pure; knows no file and no event. failoverd(8) describes the format under
- * JOURNAL.
+ * or altered is noticed. Pure; knows no file and no event. failoverd-status(5) describes the format
+ * under JOURNAL.
  */
 #pragma once
 

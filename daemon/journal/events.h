@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What happens to this member as entries of the journal: one function for each source. Decides
- * nothing, and writes no file itself. failoverd(8) lists the events under JOURNAL.
+ * nothing, and writes no file itself. failoverd-status(5) lists the events under JOURNAL.
  */
 #pragma once
 

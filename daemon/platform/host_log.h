@@ -11,7 +11,7 @@
 
 /*
  * Administrators filter by these numbers, so none is ever used for something else: 1 to
- * EVENT_ID_MAX. failoverd(8) lists them under WINDOWS.
+ * EVENT_ID_MAX. failoverd-windows(7) lists them.
  */
 enum event_id {
 	EVENT_ID_OTHER = 1, /* whatever has no number of its own */

@@ -109,7 +109,8 @@ fi
 %{_datadir}/bash-completion/completions/failoverd \
 %{_datadir}/fish/vendor_completions.d/failoverd.fish \
 %{_datadir}/zsh/site-functions/_failoverd \
-%{_mandir}/man5/failoverd.ini.5* \
+%{_mandir}/man5/failoverd*.5* \
+%{_mandir}/man7/failoverd-*.7* \
 %{_mandir}/man8/failoverd.8* \
 %dir %{_datadir}/failoverd
 
@@ -119,7 +120,6 @@ fi
 %{_unitdir}/failoverd-order@.target
 %{_tmpfilesdir}/failoverd.conf
 %{_datadir}/failoverd/*
-%{_mandir}/man7/failoverd-*.7*
 
 %files witness
 %license LICENSE

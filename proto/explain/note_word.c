@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One table for each kind of word. failoverd(8) lists them under JOURNAL.
+ * One table for each kind of word. failoverd-status(5) lists them under JOURNAL.
  */
 #include "proto/explain/note_word.h"
 

@@ -225,7 +225,7 @@ def test_the_manual_lists_every_event():
             words += pair
         words += re.findall(r'\[CHANGE_\w+\] = {"([\w-]+)"', text)
     words += ["command-done", "command-refused", "command-failed"]
-    manual = (ROOT / "man" / "failoverd.8").read_text()
+    manual = (ROOT / "man" / "failoverd-status.5").read_text()
     section = manual.split(".Sh JOURNAL\n")[1].split(".Sh ")[0]
     # A debugging aid, which is not recorded.
     assert sorted(re.findall(r"^\.It ([\w-]+) Ta ", section, re.M)) == sorted(

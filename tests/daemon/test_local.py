@@ -56,7 +56,7 @@ def test_a_standby_and_a_witness_show_the_resources_of_the_owner(cluster):
 
 def test_status_has_exactly_the_documented_members(cluster):
     cluster.start().owned()
-    manual = pathlib.Path(__file__).parents[2] / "man" / "failoverd.8"
+    manual = pathlib.Path(__file__).parents[2] / "man" / "failoverd-status.5"
     section = re.search(r"^\.Sh STATUS DOCUMENT\n(.*?)^\.Sh ", manual.read_text(), re.M | re.S)
     documented = set(re.findall(r"^\.It Va (\w+)", section[1], re.M))
     found = set()

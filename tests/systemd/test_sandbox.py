@@ -15,7 +15,7 @@ from nodes.fresh import make_installed
 PACKAGES = ("iputils-ping", "libcap2-bin", "postfix", "curl", "bind9", "bind9-dnsutils")
 CONFIGURATION = "/etc/failoverd/failoverd.ini"
 APP = "/srv/sam/app"
-NOTIFY = Manual("failoverd.8").block("notify-mail")
+NOTIFY = Manual("failoverd-notify.7").block("notify-mail")
 FILES = f"""
 install -d -m 700 -o sam /srv/sam
 printf '#!/bin/sh\\nexec sleep infinity\\n' >{APP}

@@ -9,7 +9,7 @@ import re
 import sys
 from pathlib import Path
 
-MANUAL = ("man/failoverd.8", r"^\.Sh WINDOWS\n(.*?)^\.Sh ")
+MANUAL = ("man/failoverd-windows.7", r"^\.Sh DESCRIPTION\n(.*?)^\.Sh ")
 LISTS = [
     ("daemon/platform/host_log.h", r"EVENT_ID_(?!MAX)\w+ = (\d+)", r"^\.It (\d+) Ta "),
     ("daemon/platform/windows/meson.build", r"'(\d+)': (\d+)", r"^\.It (\d+) Ta .* Ta (\d+)$"),

@@ -17,7 +17,7 @@ struct known {
 
 static const char MAIL[] =
     "set 'notify' in [cluster] to a command that is run for each event and can send mail, such as "
-    "/usr/share/failoverd/notify-webhook for a chat: see NOTIFICATIONS in failoverd(8)";
+    "/usr/share/failoverd/notify-webhook for a chat: see failoverd-notify(7)";
 static const char LVS[] =
     "failoverd does not distribute connections (LVS). Keep keepalived for that, with these blocks "
     "and without vrrp_instance, as a resource of type service with unit = keepalived.service; or "

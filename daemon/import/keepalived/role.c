@@ -116,7 +116,7 @@ static void write_part(struct keepalived *import, const struct keepalived_role *
 	if (part->kind == PART_ROUTE)
 		sheet_comment(&import->sheet,
 		              "It needs the package resource-agents, and the drop-in ocf.conf: see "
-		              "SYSTEMD UNIT in failoverd(8).");
+		              "failoverd-security(7).");
 	if (part->kind == PART_SCRIPT)
 		sheet_comment(
 		    &import->sheet,

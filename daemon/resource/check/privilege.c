@@ -50,7 +50,7 @@ static bool check_mail(struct subject *on, const char *path)
 		return true;
 	(void)error_set(&error, CODE_DENIED,
 	                "%s cannot submit mail in the sandbox of the unit, where the set-ID bit of "
-	                "%s has no effect; use notify-mail, see NOTIFICATIONS in failoverd(8)",
+	                "%s has no effect; use notify-mail, see failoverd-notify(7)",
 	                path, helper);
 	check_warn(on->check, on->resource, error.text);
 	return true;

@@ -259,7 +259,7 @@ void ocf_check(struct check *check, const struct config_resource *resource)
 		check_warn(
 		    check, talk.row,
 		    "most agents need all rights of root, which the unit denies: install its "
-		    "drop-in ocf.conf, see failoverd(8)");
+		    "drop-in ocf.conf, see failoverd-security(7)");
 	script_check_time(check, resource);
 	check_boot(&talk);
 	check_service(&talk);
