@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/journal/utc.h"
+#include "daemon/base/utc.h"
 #include "proto/base/bytes.h"
 
 enum {

@@ -13,9 +13,10 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "daemon/base/version.h"
 #include "daemon/effects.h"
 #include "daemon/events.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/journal/events.h"
 #include "daemon/journal/tail.h"
 #include "daemon/member_keys.h"
@@ -26,7 +27,6 @@
 #include "daemon/platform/self.h"
 #include "daemon/root.h"
 #include "daemon/state/recall.h"
-#include "daemon/version.h"
 #include "proto/explain/voters_view.h"
 #include "proto/lease/member_check.h"
 

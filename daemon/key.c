@@ -8,7 +8,7 @@
 #include <sodium.h>
 #include <string.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/secret.h"
 
 enum {

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "config/print.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 enum {
 	LIST_BYTES = 1024 * KEY_TEXT_BYTES,

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/endpoint.h"
+#include "daemon/base/endpoint.h"
 #include "daemon/platform/datagrams.h"
 #include "daemon/platform/platform.h"
 #include "proto/wire/auth.h"

@@ -6,7 +6,7 @@
 
 #include "daemon/control/status_sources.h"
 #include "daemon/events.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/known_keys.h"
 #include "daemon/platform/access.h"
 #include "daemon/root.h"

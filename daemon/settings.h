@@ -8,7 +8,7 @@
 
 #include "config/config.h"
 #include "daemon/guard/shared_memory.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 
 struct guard_channel;
 

@@ -9,7 +9,7 @@
 #include <uv.h>
 
 #include "daemon/cli/host.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/self.h"
 #include "daemon/state/store.h"
 

@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "daemon/base/version.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/recordings.h"
 #include "daemon/recorder/audit.h"
-#include "daemon/version.h"
 
 /* Returns whether all of it is sound. */
 static bool look_through(struct merge *merge, struct audit *audit, struct error *error)

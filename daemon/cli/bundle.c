@@ -13,6 +13,7 @@
 
 #include "config/load.h"
 #include "config/openly.h"
+#include "daemon/base/version.h"
 #include "daemon/cli/client.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/gather.h"
@@ -25,7 +26,6 @@
 #include "daemon/platform/files.h"
 #include "daemon/recorder/chunk.h"
 #include "daemon/recorder/recorder.h"
-#include "daemon/version.h"
 
 enum { NAME_BYTES_MAX = 100, CONFIG_BYTES_MAX = 256 * 1024, GATHER_MS = 10000 };
 

@@ -15,7 +15,7 @@
 #include "daemon/cli/host.h"
 #include "daemon/cli/probes.h"
 #include "daemon/cli/view_values.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/programs.h"

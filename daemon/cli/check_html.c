@@ -9,9 +9,9 @@
 #include <string.h>
 #include <uv.h>
 
+#include "daemon/base/utc.h"
 #include "daemon/cli/check_columns.h"
 #include "daemon/cli/check_disk.h"
-#include "daemon/journal/utc.h"
 
 enum { NAMES_BYTES = 1024 };
 

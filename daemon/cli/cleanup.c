@@ -13,9 +13,9 @@
 #include <uv.h>
 
 #include "daemon/cli/host.h"
-#include "daemon/file.h"
 #include "daemon/guard/enforce.h"
 #include "daemon/guard/shared_memory.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/platform.h"

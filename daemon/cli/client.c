@@ -12,7 +12,7 @@
 #include <uv.h>
 
 #include "config/plain.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/access.h"
 #include "daemon/platform/self.h"
 

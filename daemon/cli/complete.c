@@ -10,7 +10,7 @@
 
 #include "config/lines.h"
 #include "daemon/cli/commands.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 enum { CONFIG_BYTES_MAX = 256 * 1024 };
 

@@ -11,7 +11,7 @@
 
 #include "config/load.h"
 #include "daemon/cli/config_versions.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 enum { MODE = 0644 };
 

@@ -18,7 +18,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "proto/base/clock.h"
 
 enum { DIGEST_TEXT_BYTES = 20 };

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "daemon/cli/commands.h"
-#include "daemon/file.h"
 #include "daemon/import/wsfc/import.h"
 #include "daemon/import/wsfc/read.h"
+#include "daemon/io/file.h"
 
 struct work {
 	struct wsfc wsfc;

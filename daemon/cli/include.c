@@ -12,7 +12,7 @@
 #include <uv.h>
 
 #include "config/value.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 
 enum { DEPTH_MAX = 8, FILES_MAX = 256 };

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "config/address.h"
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "daemon/cli/commands.h"
 #include "daemon/join/inviter.h"
 

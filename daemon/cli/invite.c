@@ -13,7 +13,7 @@
 #include "daemon/cli/config_keys.h"
 #include "daemon/cli/host.h"
 #include "daemon/cli/invitation.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/join/compose.h"
 #include "daemon/platform/installation.h"
 

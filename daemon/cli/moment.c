@@ -11,7 +11,7 @@
 #include <uv.h>
 
 #include "config/value.h"
-#include "daemon/journal/utc.h"
+#include "daemon/base/utc.h"
 
 enum { NS_PER_MS = 1000000 };
 

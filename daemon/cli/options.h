@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 #include "proto/base/limits.h"

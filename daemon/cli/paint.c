@@ -10,7 +10,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 
 enum {
 	INDENT = 2, /* mark and blank before a sentence */

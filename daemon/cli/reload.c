@@ -12,7 +12,7 @@
 #include "daemon/cli/host.h"
 #include "daemon/cli/reload_plan.h"
 #include "daemon/cli/view_values.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
 
 enum { LOOK_EVERY_MS = 20 };

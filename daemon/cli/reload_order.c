@@ -12,7 +12,7 @@
 #include "config/load.h"
 #include "config/type.h"
 #include "daemon/cli/view_values.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "proto/explain/order.h"
 
 /* Of the cluster as it is, by the file in use and by the new one. */

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 #include "config/config.h"
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/reload_order.h"
 

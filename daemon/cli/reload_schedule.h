@@ -7,7 +7,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "proto/policy/scheduler.h"
 
 struct reload_schedule {

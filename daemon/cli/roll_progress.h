@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 #include "daemon/cli/options.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "proto/base/error.h"
 #include "proto/base/limits.h"
 

@@ -27,7 +27,7 @@
 #include "daemon/cli/invitation.h"
 #include "daemon/cli/turns.h"
 #include "daemon/cli/view_values.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/key.h"
 
 enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES, STEPS = 3 };

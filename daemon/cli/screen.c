@@ -11,7 +11,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "daemon/cli/role_order.h"
 #include "daemon/cli/view.h"
 #include "daemon/cli/view_values.h"

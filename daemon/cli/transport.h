@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "proto/base/clock.h"
 
 struct transport {

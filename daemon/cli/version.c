@@ -4,8 +4,8 @@
  */
 #include <stdio.h>
 
+#include "daemon/base/version.h"
 #include "daemon/cli/commands.h"
-#include "daemon/version.h"
 #include "proto/wire/wire.h"
 
 enum exit_code command_version(const struct options *options)

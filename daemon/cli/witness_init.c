@@ -13,7 +13,7 @@
 #include "config/witness.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/host.h"
-#include "daemon/resource/account.h"
+#include "daemon/run/account.h"
 #include "daemon/state/store.h"
 #include "daemon/witness/trial.h"
 

@@ -10,17 +10,17 @@
 
 #include <string.h>
 
+#include "daemon/base/endpoint.h"
+#include "daemon/base/version.h"
 #include "daemon/clusters/cluster_state.h"
 #include "daemon/clusters/ports.h"
 #include "daemon/clusters/site.h"
-#include "daemon/endpoint.h"
-#include "daemon/file.h"
-#include "daemon/log.h"
+#include "daemon/io/file.h"
+#include "daemon/io/log.h"
 #include "daemon/match/hosts.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/recall.h"
 #include "daemon/state/store.h"
-#include "daemon/version.h"
 #include "proto/wire/wire.h"
 
 enum {

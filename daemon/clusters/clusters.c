@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/version.h"
 #include "daemon/clusters/cluster.h"
 #include "daemon/clusters/console.h"
 #include "daemon/clusters/files.h"
@@ -16,12 +17,11 @@
 #include "daemon/clusters/reading.h"
 #include "daemon/clusters/site.h"
 #include "daemon/clusters/table.h"
-#include "daemon/file.h"
 #include "daemon/guard/shared_memory.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_requests.h"
 #include "daemon/platform/self.h"
-#include "daemon/version.h"
 #include "daemon/worker/realtime.h"
 #include "proto/wire/wire.h"
 

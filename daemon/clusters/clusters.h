@@ -17,7 +17,7 @@
 
 #include <stdbool.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "proto/base/error.h"
 #include "proto/wire/auth.h"
 

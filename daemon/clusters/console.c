@@ -7,16 +7,16 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/version.h"
 #include "daemon/clusters/cluster.h"
 #include "daemon/clusters/files.h"
 #include "daemon/clusters/table.h"
 #include "daemon/clusters/view.h"
 #include "daemon/control/json.h"
 #include "daemon/control/request.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"
-#include "daemon/version.h"
 
 enum {
 	/* Of names and reasons: a client that does not read at once is dropped beyond

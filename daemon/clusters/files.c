@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 enum {
 	/* Who copies a file writes it in several pieces. */

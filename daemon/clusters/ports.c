@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/endpoint.h"
+#include "daemon/base/endpoint.h"
 #include "daemon/platform/datagrams.h"
 #include "proto/base/limits.h"
 

@@ -4,7 +4,7 @@
  */
 #include "daemon/clusters/reading.h"
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 static enum code first_mistake(const struct findings *findings, struct error *error)
 {

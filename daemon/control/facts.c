@@ -8,14 +8,14 @@
 #include <stdio.h>
 
 #include "config/openly.h"
+#include "daemon/base/version.h"
 #include "daemon/control/json.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/control/status_witness.h"
 #include "daemon/fence/levels.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/vip/address_lifetime.h"
 #include "daemon/state/roll_lock.h"
-#include "daemon/version.h"
 
 static void add_digest(cJSON *json, const char *name, uint64_t digest)
 {

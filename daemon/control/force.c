@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/utc.h"
 #include "daemon/control/json.h"
 #include "daemon/control/names.h"
-#include "daemon/journal/utc.h"
 #include "daemon/platform/platform.h"
 #include "proto/explain/voters_view.h"
 

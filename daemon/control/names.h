@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "daemon/control/control.h"
 #include "proto/base/setup.h"
 

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "config/print.h"
+#include "daemon/base/version.h"
 #include "daemon/control/json.h"
 #include "daemon/control/status_fence.h"
 #include "daemon/control/status_host.h"
@@ -20,7 +21,6 @@
 #include "daemon/control/status_timing.h"
 #include "daemon/control/status_voters.h"
 #include "daemon/control/status_witness.h"
-#include "daemon/version.h"
 
 enum { SENTENCE_BYTES = 512, SECOND_NS = 1000000000 };
 

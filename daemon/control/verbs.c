@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "daemon/base/version.h"
 #include "daemon/control/ask.h"
 #include "daemon/control/force.h"
 #include "daemon/control/names.h"
@@ -19,7 +20,6 @@
 #include "daemon/control/status_sources.h"
 #include "daemon/control/what_if.h"
 #include "daemon/platform/platform.h"
-#include "daemon/version.h"
 #include "daemon/worker/self_check.h"
 #include "proto/explain/view.h"
 #include "proto/state/event.h"

@@ -12,16 +12,16 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
+#include "daemon/base/timer.h"
 #include "daemon/fence/agent_stdin.h"
 #include "daemon/fence/commands.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
-#include "daemon/program.h"
-#include "daemon/resource/account.h"
-#include "daemon/resource/output_lines.h"
 #include "daemon/resource/run_file.h"
-#include "daemon/resource/timers.h"
+#include "daemon/run/account.h"
+#include "daemon/run/output_lines.h"
+#include "daemon/run/program.h"
 
 enum { LAST_LINE_BYTES = 120, ORPHAN_MS = 20 };
 

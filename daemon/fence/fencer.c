@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 
 static void tell_member(struct fencer *fencer, uint8_t member, bool is_off)

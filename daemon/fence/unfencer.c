@@ -21,10 +21,10 @@
 
 #include "config/plain.h"
 #include "config/print.h"
+#include "daemon/base/timer.h"
 #include "daemon/host_role.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/timers.h"
 
 enum { RETRY_FIRST_MS = 2000, RECHECK_MS = 60 * 1000 };
 

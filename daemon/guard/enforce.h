@@ -5,8 +5,8 @@
  */
 #pragma once
 
-#include "daemon/file.h"
 #include "daemon/guard/shared_memory.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/network.h"
 #include "daemon/self_fencing/escalation.h"
 

@@ -8,9 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/file.h"
 #include "daemon/guard/enforce.h"
 #include "daemon/guard/guard_log.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "daemon/self_fencing/reboot_reason.h"

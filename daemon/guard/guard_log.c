@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 #include "config/plain.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 

@@ -4,10 +4,10 @@
  */
 #include <uv.h>
 
-#include "daemon/file.h"
 #include "daemon/guard/enforce.h"
 #include "daemon/guard/guard.h"
 #include "daemon/guard/guard_log.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "daemon/resource/vet.h"

@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/shared.h"
 
 static const char MAGIC[8] = "FOVDMEM";

@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "daemon/join/inviter.h"
 #include "proto/base/error.h"
 #include "proto/wire/join.h"

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "config/plain.h"
-#include "daemon/journal/utc.h"
+#include "daemon/base/utc.h"
 
 /* The end of each line. */
 static const char SUM[] = ",\"sum\":\"0123456789abcdef\"}";

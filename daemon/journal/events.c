@@ -8,11 +8,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/version.h"
 #include "daemon/journal/context.h"
 #include "daemon/journal/dates.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
-#include "daemon/version.h"
 #include "proto/explain/note_word.h"
 
 /* --- decisions */

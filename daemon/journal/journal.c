@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/journal/dates.h"
 #include "daemon/journal/read.h"
 #include "daemon/platform/access.h"

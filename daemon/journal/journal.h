@@ -10,8 +10,8 @@
 #include <stdbool.h>
 #include <uv.h>
 
+#include "daemon/io/log.h"
 #include "daemon/journal/entry.h"
-#include "daemon/log.h"
 #include "proto/base/error.h"
 
 enum {

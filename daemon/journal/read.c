@@ -9,7 +9,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 enum {
 	BUFFER_BYTES = 32 * 1024,

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/journal/dates.h"
 #include "daemon/journal/read.h"
 #include "daemon/platform/platform.h"

@@ -13,8 +13,8 @@
 #include <uv.h>
 
 #include "config/match.h"
+#include "daemon/base/version.h"
 #include "daemon/platform/platform.h"
-#include "daemon/version.h"
 #include "proto/explain/version.h"
 #include "proto/wire/match.h"
 #include "proto/wire/wire.h"

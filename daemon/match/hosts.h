@@ -11,7 +11,7 @@
 
 #include "config/config.h"
 #include "daemon/host_role.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "proto/explain/version.h"
 #include "proto/member.h"
 #include "proto/wire/heartbeat.h"

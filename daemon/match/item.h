@@ -9,7 +9,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/match/look.h"
 #include "daemon/platform/platform.h"
 #include "proto/member.h"

@@ -16,7 +16,7 @@
 
 #include "config/match.h"
 #include "daemon/certificate.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/registry.h"
 
 enum {

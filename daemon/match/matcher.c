@@ -12,7 +12,7 @@
 #include "config/match.h"
 #include "daemon/match/matcher_state.h"
 #include "daemon/platform/registry.h"
-#include "daemon/resource/account.h"
+#include "daemon/run/account.h"
 
 /* Looks cost something, however short the heartbeat. */
 static const struct span LEAST_PAUSE = {100 * 1000000LL};

@@ -5,10 +5,10 @@
  */
 #pragma once
 
+#include "daemon/base/timer.h"
 #include "daemon/match/item.h"
 #include "daemon/match/looker.h"
 #include "daemon/match/run.h"
-#include "daemon/resource/timers.h"
 
 enum { BINDING_WHY_BYTES = 160 };
 

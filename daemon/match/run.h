@@ -8,10 +8,10 @@
 #include <stdbool.h>
 #include <uv.h>
 
+#include "daemon/base/timer.h"
 #include "daemon/match/look.h"
 #include "daemon/platform/platform.h"
-#include "daemon/program.h"
-#include "daemon/resource/timers.h"
+#include "daemon/run/program.h"
 
 struct match_run {
 	uv_loop_t *loop; /* borrowed, as is `context` */

@@ -9,12 +9,12 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "daemon/base/timer.h"
 #include "daemon/notify/spool.h"
 #include "daemon/platform/platform.h"
-#include "daemon/program.h"
-#include "daemon/resource/account.h"
-#include "daemon/resource/output_lines.h"
-#include "daemon/resource/timers.h"
+#include "daemon/run/account.h"
+#include "daemon/run/output_lines.h"
+#include "daemon/run/program.h"
 
 enum {
 	WHY_BYTES = 200,

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/notify/notice.h"
 #include "proto/base/error.h"
 #include "proto/explain/note.h"

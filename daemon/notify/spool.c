@@ -7,7 +7,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 /* A file up to this size may use what is kept free for the state file. */
 enum { SMALL_BYTES = FILE_RESERVE_BYTES / 16 };

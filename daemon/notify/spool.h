@@ -7,7 +7,7 @@
 
 #include <uv.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/notify/queue.h"
 
 struct spool;

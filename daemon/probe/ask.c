@@ -11,7 +11,7 @@
 
 #include "config/print.h"
 #include "daemon/certificate.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/self.h"
 
 /* --- tcp */

@@ -10,9 +10,9 @@
 
 #include "config/print.h"
 #include "config/probe.h"
-#include "daemon/resource/account.h"
+#include "daemon/base/timer.h"
 #include "daemon/resource/task.h"
-#include "daemon/resource/timers.h"
+#include "daemon/run/account.h"
 
 static const struct span FIRST_PAUSE = {100 * 1000000LL};
 

@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/recorder/chunk.h"
 
 static enum code read_through(struct player *player, struct clocks *clocks, struct error *error)

@@ -14,11 +14,11 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/base/version.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/recorder/chunk.h"
 #include "daemon/recorder/entry.h"
-#include "daemon/version.h"
 #include "proto/record/image.h"
 
 enum {

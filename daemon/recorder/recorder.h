@@ -12,7 +12,7 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "proto/member.h"
 #include "proto/state/effect.h"
 #include "proto/state/event.h"

@@ -5,8 +5,8 @@
  */
 #include "daemon/remote/answers.h"
 
+#include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/timers.h"
 
 enum {
 	TURN_MS = 4,

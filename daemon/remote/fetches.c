@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/timers.h"
 
 enum {
 	TICK_MS = 20,

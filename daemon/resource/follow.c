@@ -11,11 +11,11 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/program.h"
+#include "daemon/base/timer.h"
 #include "daemon/resource/check/check.h"
-#include "daemon/resource/output_lines.h"
 #include "daemon/resource/task.h"
-#include "daemon/resource/timers.h"
+#include "daemon/run/output_lines.h"
+#include "daemon/run/program.h"
 
 struct follow {
 	struct resource *resource;

@@ -13,11 +13,11 @@
 
 #include "config/hook.h"
 #include "config/print.h"
-#include "daemon/resource/account.h"
+#include "daemon/base/timer.h"
 #include "daemon/resource/hook_debt.h"
 #include "daemon/resource/runner_hooks.h"
 #include "daemon/resource/task.h"
-#include "daemon/resource/timers.h"
+#include "daemon/run/account.h"
 
 /* Without the right to act: it comes back within a round trip, or a release comes instead. */
 static const struct span REFUSED_DELAY = {20 * 1000000LL};

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "config/hook.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/run_file.h"
 
 enum { LINE_BYTES = 64, FILE_NAME_BYTES = NAME_BYTES + 8 };

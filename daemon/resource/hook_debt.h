@@ -6,8 +6,8 @@
  */
 #pragma once
 
+#include "daemon/base/timer.h"
 #include "daemon/resource/resource.h"
-#include "daemon/resource/timers.h"
 
 struct hook_debt {
 	uint64_t epoch;   /* for which `before-start` was begun; 0: nothing is owed */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "config/plain.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/run_file.h"
 
 enum {

@@ -2,7 +2,6 @@
 # What runs on this node: what all types share and addresses, the types that run programs, and what
 # `check` asks of them.
 resource_sources = files(
-  'account.c',
   'clean.c',
   'consequence.c',
   'follow.c',
@@ -13,10 +12,8 @@ resource_sources = files(
   'kinds.c',
   'maintenance.c',
   'outgoing.c',
-  'output_lines.c',
   'place.c',
   'record_text.c',
-  'refrain.c',
   'repairs.c',
   'resource.c',
   'role.c',
@@ -32,8 +29,6 @@ resource_sources = files(
   'shared.c',
   'stop_time.c',
   'task.c',
-  'task_environment.c',
-  'timers.c',
   'transition.c',
   'unknown.c',
   'verdict.c',

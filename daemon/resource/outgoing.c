@@ -11,11 +11,11 @@
 
 #include "config/digest.h"
 #include "config/print.h"
+#include "daemon/base/timer.h"
 #include "daemon/resource/place.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/runner_hooks.h"
 #include "daemon/resource/task.h"
-#include "daemon/resource/timers.h"
 #include "daemon/resource/unknown.h"
 
 struct entry {

@@ -8,13 +8,13 @@
 #include <stdint.h>
 
 #include "config/config.h"
+#include "daemon/base/timer.h"
 #include "daemon/resource/group.h"
 #include "daemon/resource/hook.h"
 #include "daemon/resource/maintenance.h"
 #include "daemon/resource/outgoing.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/runner_hooks.h"
-#include "daemon/resource/timers.h"
 
 enum { WHY_BYTES = DETAIL_BYTES + NAME_BYTES + 16 };
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/record_text.h"
 #include "daemon/resource/run_file.h"
 

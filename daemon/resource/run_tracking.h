@@ -7,7 +7,7 @@
  */
 #pragma once
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/run_records.h"
 

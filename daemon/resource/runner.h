@@ -12,7 +12,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/cleaning.h"
 #include "daemon/resource/maintenance.h"
@@ -72,7 +72,7 @@ enum code runner_open(struct runner **runner, uv_loop_t *loop,
 void runner_close(struct runner *runner, void (*closed)(void *context), void *context);
 
 /* Why the role is started or released next, and who owned it before, "" if that is not known; for
- * the environment of its commands (task_environment.h). Both are borrowed until runner_close. */
+ * the environment of its commands (task.h). Both are borrowed until runner_close. */
 void runner_explain(struct runner *runner, uint8_t role, const char *reason,
                     const char *previous_owner);
 /* Each costs a process, and no lease is renewed while one is made: tens of milliseconds on Windows,

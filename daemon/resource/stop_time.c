@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "config/digest.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/run_file.h"
 
 enum { LINE_BYTES = 128, FILE_NAME_BYTES = NAME_BYTES + 16 };

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "config/value.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/resource/run_records.h"
 

@@ -8,7 +8,7 @@
 
 #include "daemon/guard/guard_log.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/task_environment.h"
+#include "daemon/resource/task.h"
 
 bool vet_is_needed(const char *run_dir)
 {

@@ -10,7 +10,7 @@
 #include <time.h>
 
 #include "config/print.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 #include "proto/member.h"
 

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/leases.h"
 #include "daemon/self_fencing/escalation.h"
 #include "daemon/self_fencing/reboot_reason.h"

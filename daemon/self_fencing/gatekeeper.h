@@ -21,8 +21,8 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/io/log.h"
 #include "daemon/leases.h"
-#include "daemon/log.h"
 #include "daemon/platform/network.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 
 static void wake_up(uv_timer_t *timer);

@@ -7,8 +7,8 @@
 #include <inttypes.h>
 #include <uv.h>
 
-#include "daemon/file.h"
-#include "daemon/log.h"
+#include "daemon/io/file.h"
+#include "daemon/io/log.h"
 #include "daemon/state/store.h"
 
 enum code recall_state(const struct recall *recall, struct durable *durable, bool *remembered,

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 
 enum { NS_PER_MS = 1000000 };
 

@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "proto/base/clock.h"
 #include "proto/base/setup.h"
 

@@ -4,7 +4,7 @@
  */
 #include "daemon/state/roll_lock.h"
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/self.h"
 
 static const char NAME[] = "roll.lock";

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 /* A full or failing disk is not asked more often than this. */
 enum { RETRY_MS = 1000 };

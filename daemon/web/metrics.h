@@ -8,7 +8,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 
 /* `status` NULL: the daemon does not answer, and nothing but that is known. */
 void metrics_write(struct buffer *buffer, const cJSON *status);

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 
 /* Whether the header Accept names it, and ranks plain text no higher. NULL: there is no header. */
 bool openmetrics_is_preferred(const char *accept);

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/control/watchers.h"
 #include "daemon/platform/platform.h"

@@ -7,7 +7,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 #include "proto/base/clock.h"
 
 /* 200: the cluster is healthy, perhaps degraded; 503. `status` NULL: the daemon does not answer,

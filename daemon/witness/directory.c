@@ -16,7 +16,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/witness/identity.h"

@@ -13,7 +13,7 @@
 #include "config/witness.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/account.h"
+#include "daemon/run/account.h"
 
 enum { PROCESSES_MAX = 4, WHY_BYTES = 160 };
 

@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/timers.h"
 #include "daemon/witness/helper.h"
 
 enum { RIVALS = 2, TIMES_MAX = 64, LIMIT_MS = 5000, VALUE_BYTES = 64 };

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 enum {
 	DIGEST_BYTES = 32,

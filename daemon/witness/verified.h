@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <uv.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/witness/message.h"
 
 /* Advice for votes that have neither a valid signature nor the stored digest. */

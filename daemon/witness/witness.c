@@ -11,8 +11,8 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/timers.h"
 #include "daemon/witness/helper.h"
 #include "daemon/witness/verified.h"
 

@@ -9,7 +9,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 #include "proto/record/witness_votes.h"

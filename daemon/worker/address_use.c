@@ -10,9 +10,9 @@
 
 #include "config/print.h"
 #include "config/type.h"
+#include "daemon/base/timer.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/timers.h"
 #include "daemon/resource/vip/address_conflict.h"
 
 enum {

@@ -15,7 +15,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "proto/base/error.h"
 #include "proto/member.h"
 

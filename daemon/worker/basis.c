@@ -10,12 +10,12 @@
 
 #include "config/act.h"
 #include "daemon/host_role.h"
-#include "daemon/program.h"
-#include "daemon/resource/account.h"
-#include "daemon/resource/output_lines.h"
 #include "daemon/resource/service/acts.h"
 #include "daemon/resource/service/managed.h"
 #include "daemon/resource/task.h"
+#include "daemon/run/account.h"
+#include "daemon/run/output_lines.h"
+#include "daemon/run/program.h"
 
 enum {
 	PRESENT_EVERY_MS = 10 * 1000,

@@ -7,7 +7,7 @@
 #include <inttypes.h>
 
 #include "daemon/guard/shared_memory.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/guard_host.h"
 
 enum {

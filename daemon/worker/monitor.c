@@ -7,10 +7,10 @@
 #include <stdlib.h>
 
 #include "config/act.h"
-#include "daemon/program.h"
-#include "daemon/resource/output_lines.h"
 #include "daemon/resource/script/task.h"
 #include "daemon/resource/service/standby.h"
+#include "daemon/run/output_lines.h"
+#include "daemon/run/program.h"
 
 enum {
 	/* A short status_interval is meant for the owner. */

@@ -4,7 +4,7 @@
  */
 #include "daemon/worker/realtime.h"
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/host_requests.h"
 #include "daemon/platform/latency.h"
 #include "daemon/platform/self.h"

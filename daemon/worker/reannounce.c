@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/runner.h"
 #include "proto/member.h"

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 
 enum { EVERY_MS = 10000 };
 

@@ -15,12 +15,12 @@
 #include "config/load.h"
 #include "config/print.h"
 #include "config/retire.h"
-#include "daemon/file.h"
-#include "daemon/log.h"
+#include "daemon/io/file.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/account.h"
 #include "daemon/resource/runner.h"
 #include "daemon/resource/vet.h"
+#include "daemon/run/account.h"
 #include "proto/member.h"
 
 static const char NAME[] = "running.ini";

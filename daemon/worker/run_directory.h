@@ -11,7 +11,7 @@
 #include <stdint.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "proto/base/error.h"
 
 enum { RUN_DIRECTORY_FILES = 2 };

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "config/act.h"
+#include "daemon/base/timer.h"
 #include "daemon/platform/platform.h"
-#include "daemon/program.h"
-#include "daemon/resource/timers.h"
+#include "daemon/run/program.h"
 
 enum {
 	FIRST_AFTER_MS = 10 * 1000,

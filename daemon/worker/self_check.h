@@ -11,7 +11,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "proto/base/error.h"
 
 /* In the environment of `check`: it writes nothing to the store of a witness, which may keep every

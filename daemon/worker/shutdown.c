@@ -6,7 +6,7 @@
 
 #include "config/config.h"
 #include "daemon/host_role.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/host_requests.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/runner.h"

@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "config/type.h"
-#include "daemon/resource/account.h"
 #include "daemon/resource/run_records.h"
+#include "daemon/run/account.h"
 #include "daemon/worker/basis.h"
 #include "daemon/worker/monitor.h"
 #include "daemon/worker/stray_stop.h"
@@ -75,7 +75,7 @@ struct standby {
 	uint64_t changes;    /* as of the last standby_follow */
 	bool is_drained;
 	struct instant paused_until;
-	struct instant seek_at;                   /* no search for a unit or agent begins before */
+	struct instant seek_at; /* no search for a unit or agent begins before */
 	char barring[ROLES_MAX][HOST_ROLE_WHY_BYTES]; /* why the node is not ready; "": it is */
 	unsigned next; /* who is offered a process first, so that none starves */
 	unsigned count;

@@ -10,7 +10,7 @@
 
 #include "config/digest.h"
 #include "config/print.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/run_file.h"
 #include "daemon/resource/run_records.h"
 #include "daemon/resource/script/down.h"

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 static char place[FILE_PATH_BYTES];
 

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/resource/runner.h"
 
 enum { STAGE_ROLES = 3, STAGE_WORDS_BYTES = 512, STAGE_REPORT_BYTES = 2048 };

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/resource/account.c as root and as a user who cannot become another.
+ * daemon/run/account.c as root and as a user who cannot become another.
  */
-#include "daemon/resource/account.h"
+#include "daemon/run/account.h"
 
 #include <check.h>
 #include <fcntl.h>

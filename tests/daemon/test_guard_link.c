@@ -8,7 +8,7 @@
 #include <check.h>
 #include <unistd.h>
 
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 #include "daemon/platform/guard_host.h"
 #include "tests/suite.h"
 

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/base/version.h"
 #include "daemon/platform/platform.h"
-#include "daemon/version.h"
 #include "tests/proto/pages.h"
 #include "tests/suite.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/log.c: what a reader of the log sees, and that the writer never waits for him.
+ * daemon/io/log.c: what a reader of the log sees, and that the writer never waits for him.
  */
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 
 #include <check.h>
 #include <fcntl.h>

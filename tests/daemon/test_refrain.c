@@ -2,7 +2,7 @@
 /*
  * How often a repeated sentence is logged.
  */
-#include "daemon/resource/refrain.h"
+#include "daemon/base/log_throttle.h"
 
 #include <check.h>
 #include <string.h>

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/journal/utc.h"
+#include "daemon/base/utc.h"
 #include "tests/suite.h"
 
 enum { LINES_MAX = 24, NOW_MS = 100000 };

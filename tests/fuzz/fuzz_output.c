@@ -8,7 +8,7 @@
 
 #include "config/plain.h"
 #include "daemon/fence/redact.h"
-#include "daemon/resource/output_lines.h"
+#include "daemon/run/output_lines.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

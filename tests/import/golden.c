@@ -12,7 +12,7 @@
 #include "config/load.h"
 #include "config/print.h"
 #include "config/probe.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 static const char *directory; /* from golden_main() to the tests, like the next */
 static const struct golden *golden;

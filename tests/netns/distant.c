@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The daemon itself as a version that is far from every other one: this file takes the place of
- * daemon/version.c.
+ * daemon/base/version.c.
  */
-#include "daemon/version.h"
+#include "daemon/base/version.h"
 
 const char failoverd_version[] = "0.900.0";

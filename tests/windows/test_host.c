@@ -10,7 +10,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/access.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/secret.h"

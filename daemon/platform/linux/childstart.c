@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/linux/childgroup.h"
 #include "daemon/platform/linux/childlimit.h"
 #include "daemon/platform/linux/childobject.h"

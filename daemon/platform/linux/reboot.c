@@ -17,7 +17,7 @@
 #include <unistd.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 enum { REPLY_FD = 3, DESCRIPTORS = 1024, NS_PER_MS = 1000000 };
 

@@ -15,7 +15,7 @@
 #include <unistd.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 enum code platform_open_standard(struct error *error)
 {

@@ -12,7 +12,7 @@
 #include <unistd.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 
 enum code platform_shared_open(const char *path, size_t size, void **memory, bool *is_cut,

@@ -18,7 +18,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/windows/rights.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/text.h"

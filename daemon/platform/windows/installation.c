@@ -14,7 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/arguments.h"

@@ -8,7 +8,7 @@
 #include <uv.h>
 
 #include "config/option.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/check/subject.h"
 
 static bool ends_with(const char *text, const char *end)

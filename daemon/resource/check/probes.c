@@ -9,8 +9,8 @@
 #include "config/probe.h"
 #include "config/text.h"
 #include "daemon/probe/ask.h"
-#include "daemon/resource/account.h"
 #include "daemon/resource/check/subject.h"
+#include "daemon/run/account.h"
 
 enum { ROW_BYTES = NAME_BYTES + 16 };
 

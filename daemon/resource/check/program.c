@@ -9,9 +9,9 @@
 #include <uv.h>
 
 #include "config/times.h"
-#include "daemon/file.h"
-#include "daemon/resource/account.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/check/subject.h"
+#include "daemon/run/account.h"
 
 enum { HEADER_BYTES = 128, TEXT_BYTES = 16 * 1024 };
 

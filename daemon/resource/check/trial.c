@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/program.h"
 #include "daemon/resource/check/subject.h"
-#include "daemon/resource/task_environment.h"
+#include "daemon/resource/task.h"
+#include "daemon/run/program.h"
 
 enum {
 	ROW_BYTES = NAME_BYTES + 24,

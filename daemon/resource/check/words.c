@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "config/interpreter.h"
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 #include "daemon/resource/check/subject.h"
 
 static const char READ_ONLY[] = "read-only file system; if it is the sandbox of the unit, allow it "

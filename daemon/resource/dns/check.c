@@ -7,9 +7,9 @@
 
 #include <stdio.h>
 
-#include "daemon/resource/account.h"
 #include "daemon/resource/check/subject.h"
 #include "daemon/resource/dns/acts.h"
+#include "daemon/run/account.h"
 
 enum { ROW_BYTES = NAME_BYTES + 16 };
 

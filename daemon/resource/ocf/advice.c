@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
+#include "daemon/base/timer.h"
 #include "daemon/resource/ocf/ask.h"
-#include "daemon/resource/timers.h"
 
 /* From one resource to the next: many processes made in one turn would delay heartbeats. */
 static const struct span STAGGER = {20 * 1000000LL};

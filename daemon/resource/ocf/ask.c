@@ -9,7 +9,7 @@
 
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/script/script.h"
-#include "daemon/resource/task_environment.h"
+#include "daemon/resource/task.h"
 
 /* `options` points into the rest. */
 struct call {

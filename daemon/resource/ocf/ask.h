@@ -6,7 +6,7 @@
 #pragma once
 
 #include "config/ocf_metadata.h"
-#include "daemon/program.h"
+#include "daemon/run/program.h"
 
 struct ocf_answer {
 	struct child_end end;

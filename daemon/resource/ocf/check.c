@@ -13,8 +13,8 @@
 #include "daemon/platform/standin.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/ocf/ask.h"
-#include "daemon/resource/output_lines.h"
 #include "daemon/resource/script/script.h"
+#include "daemon/run/output_lines.h"
 
 enum { ROW_BYTES = NAME_BYTES + 16, TEXT_BYTES = 512, LINE_BYTES = 160 };
 

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "config/digest.h"
+#include "daemon/base/timer.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/readiness.h"
 #include "daemon/resource/check/check.h"
@@ -19,7 +20,6 @@
 #include "daemon/resource/process/says.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/task.h"
-#include "daemon/resource/timers.h"
 
 struct process {
 	struct resource *resource;

@@ -18,10 +18,10 @@
 
 #include <stdbool.h>
 
+#include "daemon/base/timer.h"
 #include "daemon/resource/resource.h"
 #include "daemon/resource/script/reload.h"
 #include "daemon/resource/script/task.h"
-#include "daemon/resource/timers.h"
 #include "daemon/resource/verdict.h"
 
 enum script_phase {

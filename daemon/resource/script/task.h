@@ -5,8 +5,8 @@
  */
 #pragma once
 
+#include "daemon/base/timer.h"
 #include "daemon/resource/task.h"
-#include "daemon/resource/timers.h"
 #include "daemon/resource/verdict.h"
 
 enum which { COMMAND_START, COMMAND_STATUS, COMMAND_STOP };

@@ -5,8 +5,8 @@
 #pragma once
 
 #include "config/print.h"
+#include "daemon/base/timer.h"
 #include "daemon/resource/resource.h"
-#include "daemon/resource/timers.h"
 #include "daemon/resource/vip/footing.h"
 
 enum vip_state {

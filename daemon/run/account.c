@@ -2,7 +2,7 @@
 /*
  * The account of commands without a user.
  */
-#include "daemon/resource/account.h"
+#include "daemon/run/account.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 /*
  * Whole small files by libuv's synchronous calls. An error names the file and the system's reason.
  */
-#include "daemon/file.h"
+#include "daemon/io/file.h"
 
 #include <fcntl.h>
 #include <stdio.h>

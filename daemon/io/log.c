@@ -3,7 +3,7 @@
  * The queue between the loop and the reader of the log, and the thread that empties it. The loop
  * only copies a line into the queue; every write that may block happens in the thread.
  */
-#include "daemon/log.h"
+#include "daemon/io/log.h"
 
 #include <inttypes.h>
 #include <stdarg.h>

@@ -2,7 +2,7 @@
 /*
  * Powers of two: a day of attempts every five seconds is told 15 times.
  */
-#include "daemon/resource/refrain.h"
+#include "daemon/base/log_throttle.h"
 
 #include <stdio.h>
 #include <string.h>

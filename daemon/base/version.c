@@ -2,6 +2,6 @@
 /*
  * The version as meson.build has it. Nothing else is in this file, so that a test can replace it.
  */
-#include "daemon/version.h"
+#include "daemon/base/version.h"
 
 const char failoverd_version[] = FAILOVERD_VERSION;

@@ -2,7 +2,7 @@
 /*
  * One case for each family.
  */
-#include "daemon/endpoint.h"
+#include "daemon/base/endpoint.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 /*
  * Doubles its memory whenever a piece does not fit.
  */
-#include "daemon/buffer.h"
+#include "daemon/base/buffer.h"
 
 #include <stdio.h>
 #include <stdlib.h>

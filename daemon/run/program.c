@@ -3,14 +3,14 @@
  * When the child ends, or is to end, everything it started is killed and looked for until nothing
  * is left.
  */
-#include "daemon/program.h"
+#include "daemon/run/program.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/resource/timers.h"
+#include "daemon/base/timer.h"
 
 /* Of killing until nothing is left: then it hangs in the kernel, and waiting is vain. */
 enum { LOOKS_MAX = 500 };

@@ -2,7 +2,7 @@
 /*
  * Days and years of the Gregorian calendar, counted from 1970.
  */
-#include "daemon/journal/utc.h"
+#include "daemon/base/utc.h"
 
 #include <stdio.h>
 #include <string.h>

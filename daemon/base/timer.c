@@ -3,7 +3,7 @@
  * Timers that free themselves. Waking is all they do: no time they show is
  * ever taken for the lease clock's.
  */
-#include "daemon/resource/timers.h"
+#include "daemon/base/timer.h"
 
 #include <assert.h>
 #include <stdlib.h>

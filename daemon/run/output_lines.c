@@ -2,7 +2,7 @@
 /*
  * What a child writes, cut into lines fit for the log.
  */
-#include "daemon/resource/output_lines.h"
+#include "daemon/run/output_lines.h"
 
 #include <string.h>
 
