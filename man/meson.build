@@ -8,6 +8,7 @@ install_man(
   'failoverd-safety.7',
   'failoverd-security.7',
   'failoverd-status.5',
+  'failoverd-tutorial.7',
   'failoverd-web.8',
   'failoverd-windows.7',
   'failoverd-witness.7',

@@ -255,12 +255,12 @@ def test_check_names_the_line_of_a_probe_that_cannot_be_meant(host):
     assert f":{line}: error: probe: '127.0.0.1' has no port" in result.text, result.text
 
 
-README = pathlib.Path(__file__).parents[2] / "README.md"
+TUTORIAL = pathlib.Path(__file__).parents[2] / "man" / "failoverd-tutorial.7"
 
 
-def test_the_example_of_the_readme_is_up_when_it_answers_and_restarted_when_it_hangs(cluster):
+def test_the_example_of_the_tutorial_is_up_when_it_answers_and_restarted_when_it_hangs(cluster):
     """As it stands there, but for the port and the pace."""
-    example = re.search(r"```ini\n(\[resource docs\]\n.*?)```", README.read_text(), re.S).group(1)
+    example = re.search(r"(\[resource docs\]\n.*?)\.Ed\n", TUTORIAL.read_text(), re.S).group(1)
     text = cluster.config.read_text().replace("resources = app", "resources = docs")
     text = text[:text.index("[resource app]")] + example.replace("8080", str(free_port()))
     cluster.config.write_text(f"{text}{USER}probe_interval = 500ms\n")

@@ -187,15 +187,15 @@ def disk(tmp_path):
     subprocess.run(["losetup", "--detach", made.stdout.strip()], check=True)
 
 
-def readme_resource(name):
-    """As the README has it."""
-    text = (paths.ROOT / "README.md").read_text()
-    found = re.search(rf"```ini\n\[resource {name}\]\n(.*?)```", text, re.S).group(1)
+def tutorial_resource(name):
+    """As failoverd-tutorial(7) has it."""
+    text = (paths.ROOT / "man" / "failoverd-tutorial.7").read_text()
+    found = re.search(rf"\[resource {name}\]\n(.*?)\.Ed\n", text, re.S).group(1)
     return dict(re.split(r"\s*=\s*", line, maxsplit=1) for line in found.splitlines())
 
 
-def test_the_disk_of_the_readme_moves_with_its_data(make, disk):
-    cluster = make(roles=[Role("web", resources={"data": readme_resource("data")})])
+def test_the_disk_of_the_tutorial_moves_with_its_data(make, disk):
+    cluster = make(roles=[Role("web", resources={"data": tutorial_resource("data")})])
 
     def run(name, command):
         code, text = cluster.members[name].host.run(["sh", "-c", command])

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of the README, as they stand there, typed on fresh machines: packages are installed,
-a cluster begins, grows, is upgraded, and a member is removed and restored."""
+"""The commands of the README, the tutorial and the cookbook, as printed, on fresh machines: packages
+are installed, a cluster is created, grown and upgraded, and a member is removed and restored."""
 
 import re
 
@@ -8,7 +8,7 @@ import pytest
 
 from conftest import open_lab
 from lab import boottime, paths
-from nodes import UNIT, FreshCluster, make_fresh
+from nodes import UNIT, FreshCluster, Manual, make_fresh
 
 PATIENCE = 60
 THREE_MINUTES = 180
@@ -16,6 +16,9 @@ COMMANDS_MAX = 8
 FIRST = ("alpha", "beta", "w1")
 CONFIGURATION = "/etc/failoverd/failoverd.ini"
 README = (paths.ROOT / "README.md").read_text()
+TUTORIAL, COOKBOOK = Manual("failoverd-tutorial.7"), Manual("failoverd-cookbook.7")
+RELOAD = COOKBOOK.block("failoverd check && systemctl reload")
+UPGRADE = COOKBOOK.block("apt install --reinstall").splitlines()[0]
 
 
 def blocks():
@@ -119,7 +122,7 @@ def test_the_readme_makes_a_cluster_that_is_kept_grown_upgraded_and_removed(fres
     upgrade(fresh)
     upgrade_library(fresh)
     stop(fresh)
-    fresh.shell("beta", block("-cf failoverd.tar"))
+    fresh.shell("beta", COOKBOOK.block("-cf failoverd.tar"))
     remove(fresh)
     restore(fresh)
 
@@ -165,7 +168,7 @@ def extend(fresh, text):
     text = own[:own.index("[role web]")] + text[text.index("[role web]"):]
     for name in FIRST:
         fresh.containers[name].must("tee", CONFIGURATION, text=text)
-        fresh.shell(name, block("systemctl reload failoverd"))
+        fresh.shell(name, RELOAD)
     fresh.wait_for(lambda: fresh.containers["alpha"].run("pgrep", "-u", "nobody", "sleep")[0] == 0,
                    "alpha runs the program", PATIENCE)
     agree(fresh, *FIRST)
@@ -173,7 +176,12 @@ def extend(fresh, text):
 
 
 def day_to_day(fresh):
-    for line in block("failoverd move web beta --wait", "failoverd drain").splitlines():
+    type_each(fresh, block("failoverd move web beta --wait"))
+    type_each(fresh, TUTORIAL.block("failoverd move web beta --wait", "failoverd drain"))
+
+
+def type_each(fresh, commands):
+    for line in commands.splitlines():
         # What follows the changes is interrupted after a while.
         typed = f"timeout 2 {line}" if "--watch" in line else line
         code, out, err = fresh.containers["alpha"].run("sh", "-c", typed)
@@ -186,14 +194,15 @@ def day_to_day(fresh):
 def serve(fresh, text):
     """A service with a unit of its own, which its package has enabled."""
     unit = "[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n"
-    disable = re.search(r"`(systemctl disable --now nginx)`", README).group(1)
+    disable = TUTORIAL.block("systemctl disable --now nginx")
     with_it = text.replace("resources = ip, app", "resources = ip, nginx, app")
+    with_it += TUTORIAL.block("[resource nginx]")
     for name in fresh.members:
         fresh.containers[name].must("tee", "/etc/systemd/system/nginx.service", text=unit)
         fresh.shell(name, f"systemctl daemon-reload; systemctl enable --now nginx; {disable}")
     for name in FIRST:
-        fresh.containers[name].must("tee", CONFIGURATION, text=with_it + block("[resource nginx]"))
-        out = fresh.shell(name, block("systemctl reload failoverd"))
+        fresh.containers[name].must("tee", CONFIGURATION, text=with_it)
+        out = fresh.shell(name, RELOAD)
         assert "0 missing, 0 warnings" in out, out
     def runs(name):
         return fresh.containers[name].run("systemctl", "is-active", "nginx")[1].strip() == "active"
@@ -206,8 +215,7 @@ def serve(fresh, text):
 
 def look(fresh):
     """At the dashboard of any member, also of a witness."""
-    fresh.shell("w1", re.search(r"`(apt install ./failoverd-web_.*?)`", README)[1])
-    fresh.shell("w1", "systemctl start failoverd-web")
+    fresh.shell("w1", TUTORIAL.block("apt install ./failoverd-web_"))
     get = r"exec 3<>/dev/tcp/127.0.0.1/7361; printf 'GET / HTTP/1.0\r\n\r\n' >&3; head -n 1 <&3"
     fresh.wait_for(lambda: " 200 " in fresh.containers["w1"].run("bash", "-c", get)[1],
                    "w1 serves the page", PATIENCE)
@@ -217,7 +225,7 @@ def grow(fresh):
     """With a node that has no vote."""
     fresh.members["gamma"].host.ip("addr add 10.0.0.14/24 dev eth0")
     fresh.shell("gamma", block("apt install ./failoverd_*.deb\n"))
-    join(fresh, "alpha", re.search("`(failoverd invite .*?)`", README)[1], "gamma")
+    join(fresh, "alpha", COOKBOOK.block("failoverd invite"), "gamma")
     assert len({file_of(fresh, name) for name in fresh.members}) == 1
     fresh.shell("alpha", f"sed -i 's/= alpha, beta/= alpha, beta, gamma/' {CONFIGURATION}")
     fresh.shell("alpha", block("failoverd config push"))
@@ -230,7 +238,7 @@ def grow(fresh):
 def rotate(fresh):
     """The key of the owner."""
     before, kept = file_of(fresh, "alpha"), held(fresh)
-    fresh.shell("alpha", re.search("`(failoverd key rotate .*?)`", README)[1])
+    fresh.shell("alpha", COOKBOOK.block("failoverd key rotate"))
     after, = {file_of(fresh, name) for name in fresh.members}
     assert after != before and held(fresh) == kept
     code, _, err = fresh.command("alpha", "config", "rollback", "--", "ssh", "root@%m")
@@ -252,7 +260,7 @@ def upgrade(fresh):
     """To the same version: nothing is stopped, nothing forgotten."""
     shell = fresh.containers["alpha"]
     before, kept = fresh.status("alpha"), held(fresh)
-    out = fresh.shell("alpha", block("apt install --reinstall"))
+    out = fresh.shell("alpha", UPGRADE)
     assert "continues with the old program" not in out
     fresh.wait_for(lambda: is_another_worker(fresh, before), "a new worker", PATIENCE)
     agree(fresh, *fresh.members)
@@ -260,7 +268,7 @@ def upgrade(fresh):
     # Where the daemon is stopped, an upgrade leaves it so, and what it remembers.
     fresh.shell("gamma", "systemctl stop failoverd")
     kept = fresh.shell("gamma", "sha256sum /var/lib/failoverd/*")
-    fresh.shell("gamma", block("apt install --reinstall"))
+    fresh.shell("gamma", UPGRADE)
     assert fresh.containers["gamma"].run("systemctl", "is-active", UNIT)[1].strip() == "inactive"
     assert fresh.shell("gamma", "sha256sum /var/lib/failoverd/*") == kept
     assert shell.run("test", "-s", CONFIGURATION)[0] == 0
@@ -289,7 +297,7 @@ def stop(fresh):
 
 def remove(fresh):
     """Its role is handed over first; a purge leaves nothing but the user."""
-    first, then = block("apt remove").splitlines()
+    first, then = COOKBOOK.block("apt remove").splitlines()
     since = boottime()
     fresh.shell("beta", first)
     assert agree(fresh, "alpha", "w1") == "alpha"
@@ -312,7 +320,7 @@ def restore(fresh):
     assert fresh.shell("beta", "stat -c %a failoverd.tar").strip() == "600", "it has the key"
     fresh.shell("beta", "groupmod --gid 4711 failoverd")
     fresh.shell("beta", block("apt install ./failoverd_*.deb\n"))
-    fresh.shell("beta", block("-xf failoverd.tar"))
+    fresh.shell("beta", COOKBOOK.block("-xf failoverd.tar"))
     assert agree(fresh, *FIRST) == "alpha"
     assert fresh.status("beta").epoch("web") == epoch
     fresh.shell("alpha", "systemctl stop failoverd")

@@ -9,7 +9,7 @@ import re
 import sys
 from pathlib import Path
 
-MANUAL = ("man/failoverd-windows.7", r"^\.Sh DESCRIPTION\n(.*?)^\.Sh ")
+MANUAL = "man/failoverd-windows.7"
 LISTS = [
     ("daemon/platform/host_log.h", r"EVENT_ID_(?!MAX)\w+ = (\d+)", r"^\.It (\d+) Ta "),
     ("daemon/platform/windows/meson.build", r"'(\d+)': (\d+)", r"^\.It (\d+) Ta .* Ta (\d+)$"),
@@ -18,14 +18,13 @@ LISTS = [
 
 
 def main(root):
-    name, section = MANUAL
-    manual = re.search(section, (root / name).read_text(), re.M | re.S)[1]
+    manual = (root / MANUAL).read_text()
     status = 0
     for file, item, line in LISTS:
         known = re.findall(item, (root / file).read_text(), re.M)
         told = re.findall(line, manual, re.M)
         if not known or known != told:
-            print(f"{file} has {known},\n{name} has {told}")
+            print(f"{file} has {known},\n{MANUAL} has {told}")
             status = 1
     return status
 
