@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of the README, the tutorial and the cookbook, as printed, on fresh machines: packages
-are installed, a cluster is created, grown and upgraded, and a member is removed and restored."""
+"""The commands of the README, the tutorial and the cookbook, as printed, on fresh machines:
+packages are installed, a cluster is created, grown and upgraded, a member removed and restored."""
 
 import re
 

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Keeps the list of faults in tests/README.md true: `faults.py ROOT [--rewrite]`.
+"""Keeps the list of faults in tests/FAULTS.md true: `faults.py ROOT [--rewrite]`.
 
 A test says which faults it shows in its title: a scenario in its first line, a test in Python in
-its docstring, one in C in the comment above it ("Fault 12: ...", "Faults 8 and 9: ..."). The last
-column of the list names these tests. Every test that is named there has to exist and to say that
-number, and every fault needs a test, or words on why there is none; --rewrite fills the column.
+its docstring, one in C in the comment above it ("Fault 12: ...", "Faults 8 and 9: ..."). Each entry
+of the list ends with these tests. Every test that is named there has to exist and to say that
+number, and every fault needs a test, or a note on why there is none; --rewrite lists the tests.
 """
 
 import re
@@ -13,8 +13,9 @@ import sys
 from pathlib import Path
 
 FAULTS = 72
-LIST = "tests/README.md"
-ROW = re.compile(r"^\| (\d+) \|(.*)\|(.*)\|(.*)\|(.*)\|$")
+LIST = "tests/FAULTS.md"
+ENTRY = re.compile(r"^### (\d+)\. .*?(?=^#|\Z)", re.M | re.DOTALL)
+NAMED = re.compile(r"^- `([^`]+)`\n", re.M)
 TITLE = r"Faults? (\d[\d, and]*):"
 PYTHON = re.compile(r"^def (test_\w+)\([^\n]*\):\n\s+\"\"\"" + TITLE, re.MULTILINE)
 C = re.compile(r"^/\* " + TITLE + r"(?:(?!\*/).)*\*/\nSTART_TEST\((\w+)\)", re.M | re.DOTALL)
@@ -34,7 +35,7 @@ def titles(tests):
         for name, said in PYTHON.findall(file.read_text()):
             for number in numbers(said):
                 yield number, f"{file.relative_to(tests)}::{name}"
-    for file in sorted(tests.glob("*/test_*.c")):
+    for file in sorted(tests.rglob("test_*.c")):
         for said, name in C.findall(file.read_text()):
             for number in numbers(said):
                 yield number, f"{file.relative_to(tests)}::{name}"
@@ -52,17 +53,14 @@ def violations(root):
     """What is wrong with the list of the tree `root`."""
     shown = collect(root)
     listed = []
-    for line in (root / LIST).read_text().split("\n"):
-        row = ROW.match(line)
-        if not row:
-            continue
-        listed.append(int(row[1]))
-        named = re.findall(r"`([^`]+)`", row[5])
+    for entry in ENTRY.finditer((root / LIST).read_text()):
+        listed.append(int(entry[1]))
+        named = NAMED.findall(entry[0])
         for name in named:
             if name not in shown.get(listed[-1], []):
-                yield f"fault {row[1]}: {name} is named, and does not exist or is not about it"
-        if not named and not row[4].strip():
-            yield f"fault {row[1]}: no test says that it shows this, and nothing says why"
+                yield f"fault {entry[1]}: {name} is named, and does not exist or is not about it"
+        if not named and "\nNote: " not in entry[0]:
+            yield f"fault {entry[1]}: no test says that it shows this, and nothing says why"
     if listed != list(range(1, FAULTS + 1)):
         yield f"the list has to have the faults 1 to {FAULTS}, each once and in order"
     for number in sorted(set(shown) - set(listed)):
@@ -71,14 +69,12 @@ def violations(root):
 
 def rewrite(root):
     shown = collect(root)
-    lines = (root / LIST).read_text().split("\n")
-    for i, line in enumerate(lines):
-        row = ROW.match(line)
-        if row:
-            names = "<br>".join(f"`{name}`" for name in shown.get(int(row[1]), []))
-            cells = [row[1], *(row[c].strip() for c in (2, 3, 4)), names]
-            lines[i] = "|" + "|".join(f" {cell} " if cell else " " for cell in cells) + "|"
-    (root / LIST).write_text("\n".join(lines))
+
+    def with_tests(entry):
+        names = "".join(f"- `{name}`\n" for name in shown.get(int(entry[1]), []))
+        return f"{NAMED.sub('', entry[0]).rstrip()}\n\n{names}".rstrip() + "\n\n"
+    text = ENTRY.sub(with_tests, (root / LIST).read_text())
+    (root / LIST).write_text(text.rstrip() + "\n")
 
 
 def main():

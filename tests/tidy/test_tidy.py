@@ -155,17 +155,16 @@ class Circles(unittest.TestCase):
 
 
 # name: a file of a tree whose list is in order otherwise, what is reported (None: nothing)
-ROWS = "".join(f"| {n} | a | b | why | |\n" for n in range(1, faults.FAULTS + 1))
+ENTRIES = "".join(f"### {n}. a\nNote: why\n" for n in range(1, faults.FAULTS + 1))
+THIRD = "### 3. a\nNote: why\n"
 TITLED = {
     "a story": ("tests/scenario/a.txt", "# Fault 3: x\n", None),
-    "a story that is named": (faults.LIST, ROWS.replace("| 3 | a | b | why | |",
-                                                        "| 3 | a | b | | `scenario/ok` |"), None),
-    "a story that is not there": (faults.LIST, ROWS.replace("| 3 | a | b | why | |",
-                                                            "| 3 | a | b | | `scenario/b` |"),
+    "a story that is named": (faults.LIST, ENTRIES.replace(THIRD, "### 3. a\n- `scenario/ok`\n"),
+                              None),
+    "a story that is not there": (faults.LIST, ENTRIES.replace(THIRD, "### 3. a\n- `scenario/b`\n"),
                                   "fault 3: scenario/b is named"),
-    "a fault nobody shows": (faults.LIST, ROWS.replace("| 3 | a | b | why | |",
-                                                       "| 3 | a | b | | |"), "fault 3: no test"),
-    "a fault that is missing": (faults.LIST, ROWS.replace("| 4 | a", "4 a"), "the list has to"),
+    "a fault nobody shows": (faults.LIST, ENTRIES.replace(THIRD, "### 3. a\n"), "fault 3: no test"),
+    "a fault that is missing": (faults.LIST, ENTRIES.replace("### 4. a", "4 a"), "the list has to"),
     "a number beyond the list": ("tests/scenario/a.txt", "# Faults 3 and 99: x\n",
                                  "scenario/a: there is no fault 99"),
     "one in Python": ("tests/netns/test_a.py", 'def test_b(c, d):\n    """Fault 99: x."""\n',
@@ -178,7 +177,7 @@ TITLED = {
 class Faults(unittest.TestCase):
     def test_a_list_that_is_not_true_is_reported(self):
         for name, (path, text, expected) in TITLED.items():
-            tree = {faults.LIST: ROWS, "tests/scenario/ok.txt": "# Fault 3: y\n", path: text}
+            tree = {faults.LIST: ENTRIES, "tests/scenario/ok.txt": "# Fault 3: y\n", path: text}
             with self.subTest(name), plant(tree) as root:
                 found = list(faults.violations(pathlib.Path(root)))
                 if expected is None:
