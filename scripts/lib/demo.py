@@ -8,7 +8,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.dont_write_bytecode = True
-sys.path.insert(0, str(ROOT / "tests" / "netns"))
+sys.path.insert(0, str(ROOT / "tests"))
 
 from lab import (SHORTEST_MS, Cluster, Lab, LabError, Role, boottime,  # noqa: E402
                  enter_user_namespace, paths, why_impossible)

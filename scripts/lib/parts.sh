@@ -143,7 +143,7 @@ part_mutants() {
 # information (-g1) is enough. If it fails, the part has been reported.
 build_sanitized() {
 	local -a targets=()
-	[ "$set" != ci ] || targets=(meson-test-prereq tests/netns/flood) # not the fuzzers
+	[ "$set" != ci ] || targets=(meson-test-prereq tests/lab/tools/flood) # not the fuzzers
 	if ! command -v clang >/dev/null; then
 		skip "clang is not installed"
 		return 1

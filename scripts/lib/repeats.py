@@ -4,7 +4,7 @@
 A test is repeated only if it is marked as depending on real time and the machine stalled while it
 ran. A crash, a sanitizer's report and a broken promise are never repeated. The mark is the suite
 `realtime` in meson and the marker `realtime` in pytest; pytest that runs under meson needs both.
-STALLS is the output of tests/netns/stalls.c.
+STALLS is the output of tests/lab/tools/stalls.c.
 
 Prints a line for each test to repeat: its name for its runner, a tab, and the reason.
 """
@@ -22,11 +22,11 @@ import count
 STALL_MS = 50
 #: More failures than this in one part are not the fault of the machine.
 FAILURES_MAX = 20
-#: The first alternative is NEVER_REPEATED of tests/netns/lab/stalls.py. The last is an error of
+#: The first alternative is NEVER_REPEATED of tests/lab/stalls.py. The last is an error of
 #: Check: the test ended by a signal, exited or hung.
 FINAL = re.compile(r"what must never happen|Sanitizer|runtime error: |Assertion `.*' failed"
                    r"|Assertion failed|Unhandled (?:exception|page fault)|:\d+:E:")
-#: Written by tests/netns/lab/stalls.py into each failure of a marked test.
+#: Written by tests/lab/stalls.py into each failure of a marked test.
 PERIOD = re.compile(r"^ran in real time from ([\d.]+) to ([\d.]+)$", re.MULTILINE)
 
 

@@ -11,7 +11,7 @@ from measure import (Row, median_and_worst, new_cluster, power_off_once, process
                      verdict_of)
 
 from lab import Cluster, Lab, LabError, boottime
-from shares import Directory, Share, SlowDirectory
+from lab.shares import Directory, Share, SlowDirectory
 
 RUNS = 5
 PROCESSOR_PERCENT = 5

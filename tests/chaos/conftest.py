@@ -2,11 +2,9 @@
 """The machines and the verdict of the tests in namespaces, for the tests of this directory."""
 
 import importlib.util
-import sys
 from pathlib import Path
 
 NETNS = Path(__file__).resolve().parents[1] / "netns"
-sys.path.insert(0, str(NETNS))
 
 _spec = importlib.util.spec_from_file_location("netns_conftest", NETNS / "conftest.py")
 _netns = importlib.util.module_from_spec(_spec)

@@ -10,7 +10,7 @@ import dataclasses
 import random
 import re
 
-import shares
+from lab import shares
 from lab import Role, boottime
 
 TIMING = {"heartbeat": "100ms", "lease": "1s", "release": "500ms", "boot_wait": "10s"}

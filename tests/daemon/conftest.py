@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "netns"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 
 from lab import hide_installation, stalls, verdict  # noqa: E402
-from local import PATIENCE, Cluster, until  # noqa: E402
+from lab.loopback import PATIENCE, Cluster, until  # noqa: E402
 
 
 def pytest_configure(config):

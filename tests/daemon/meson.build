@@ -50,7 +50,7 @@ endif
 daemon_fixtures = static_library('daemon_fixtures',
   files('address_fixture.c', 'enforce_fixture.c', 'loop_fixture.c', 'shared_memory_fixture.c',
     'net_fixture.c', 'process_fixture.c', 'rival_fixture.c', 'stage.c', 'stepper.c',
-    'witness_fixture.c', '../netns/question.c'),
+    'witness_fixture.c', '../lab/tools/question.c'),
   include_directories: root, dependencies: [daemon, check])
 daemon_tests = [
   'account',
@@ -166,7 +166,7 @@ foreach name : ['in_maintenance', 'restart',
   test(name, daemon_python,
     args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', at_once, files('test_' + name + '.py')],
     env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',
-      'FLOOD=' + meson.project_build_root() / 'tests/netns/flood'],
+      'FLOOD=' + meson.project_build_root() / 'tests/lab/tools/flood'],
     depends: failoverd_exe, suite: ['program', 'realtime'], timeout: 300, priority: 1)
 endforeach
 

@@ -12,7 +12,7 @@
 #include "daemon/platform/network.h"
 #include "tests/daemon/address_fixture.h"
 #include "tests/daemon/net_fixture.h"
-#include "tests/netns/question.h"
+#include "tests/lab/tools/question.h"
 #include "tests/suite.h"
 
 enum { ANSWER_BYTES = 512 };

@@ -10,7 +10,7 @@ import tarfile
 
 import pytest
 
-from local import BINARY, DONE, REFUSED, USAGE
+from lab.loopback import BINARY, DONE, REFUSED, USAGE
 
 
 @pytest.fixture(name="bundle")

@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from local import USER
+from lab.loopback import USER
 from typed import CONFIG, DONE, REFUSED, Host, failoverd
 
 

@@ -3,7 +3,7 @@
 import os
 import signal
 
-from local import DONE, REFUSED, runs, until
+from lab.loopback import DONE, REFUSED, runs, until
 
 
 def service(member):

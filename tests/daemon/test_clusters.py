@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from local import DEGRADED, DONE, REFUSED, UNHEALTHY, USER, Member, free_port, until
+from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, USER, Member, free_port, until
 
 FAST = "heartbeat = 50ms\nlease = 1500ms\nrelease = 200ms\n"
 

@@ -8,7 +8,7 @@ import subprocess
 
 import pytest
 
-from local import BINARY as FAILOVERD
+from lab.loopback import BINARY as FAILOVERD
 
 SCRIPTS = pathlib.Path(__file__).parents[2] / "scripts" / "completion"
 CONFIG = "[role web]\nnodes = alpha\n[role mail]\n[node alpha]\n[witness w1]\n"

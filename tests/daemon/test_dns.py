@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from local import BINARY, DONE, PATIENCE, REFUSED, USAGE, free_port, owner_of, until
+from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, USAGE, free_port, owner_of, until
 from typed import Host
 
 NAME = "db.example.org"

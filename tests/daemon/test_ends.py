@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from local import BINARY, DONE, REFUSED, runs, until
+from lab.loopback import BINARY, DONE, REFUSED, runs, until
 
 
 def test_a_second_daemon_on_the_same_run_directory_is_refused(cluster):

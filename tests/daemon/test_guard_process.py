@@ -12,7 +12,7 @@ import time
 
 import pytest
 
-from local import BINARY, CONFIG, DEGRADED, DONE, PATIENCE, REFUSED, owner_of, runs, until
+from lab.loopback import BINARY, CONFIG, DEGRADED, DONE, PATIENCE, REFUSED, owner_of, runs, until
 
 HANG_LIMIT = 10.0 # s, of the guard
 

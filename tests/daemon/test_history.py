@@ -4,7 +4,7 @@
 stories/faults has, for each fault, what the nodes of a namespace test wrote about it. The journals
 in stories itself are long ones of an earlier version, which must stay readable.
 
-After a change of `why`, run `FAILOVERD=... test_history.py --update` and read the difference. After
+After a change of `why`, run `PYTHONPATH=tests test_history.py --update` and read the diff. After
 a change of what the daemon writes, first capture the faults again:
 
     FAILOVERD_CAPTURE=1 /usr/bin/python3 -m pytest tests/netns/test_{why,fencing}.py
@@ -18,7 +18,7 @@ import sys
 
 import pytest
 
-from local import DONE, REFUSED, USAGE, until
+from lab.loopback import DONE, REFUSED, USAGE, until
 from typed import failoverd
 
 ROOT = pathlib.Path(__file__).parents[2]

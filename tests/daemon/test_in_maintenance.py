@@ -3,7 +3,7 @@
 import os
 import signal
 
-from local import DONE, runs, until
+from lab.loopback import DONE, runs, until
 
 
 def role(member):

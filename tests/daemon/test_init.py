@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from local import until
+from lab.loopback import until
 from terminal import Terminal
 from typed import BINARY, DONE, REFUSED, USAGE, failoverd
 

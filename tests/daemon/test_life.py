@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from local import BINARY, runs, until
+from lab.loopback import BINARY, runs, until
 
 # A test here sends SIGSEGV, which the address sanitizer would report as a fault of the daemon.
 os.environ["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":handle_segv=0"

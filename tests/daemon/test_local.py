@@ -11,7 +11,7 @@ import subprocess
 
 import pytest
 
-from local import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, runs, until
+from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, UNHEALTHY, runs, until
 
 
 # --- status

@@ -12,7 +12,7 @@ import subprocess
 
 import pytest
 
-from local import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, until
+from lab.loopback import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, until
 
 IMPORTS = pathlib.Path(__file__).parents[1] / "import"
 #: Readers of the journal grow their arrays at 256 entries.

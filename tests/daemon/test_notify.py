@@ -9,7 +9,7 @@ import threading
 
 import pytest
 
-from local import DONE, PATIENCE, USER, runs, until
+from lab.loopback import DONE, PATIENCE, USER, runs, until
 
 
 @pytest.fixture(name="told")

@@ -14,7 +14,7 @@ import tempfile
 
 import pytest
 
-from local import BINARY, DONE, USER, Cluster, runs, until
+from lab.loopback import BINARY, DONE, USER, Cluster, runs, until
 
 NOBODY = pwd.getpwnam("nobody")
 DROP = ["setpriv", f"--reuid={NOBODY.pw_uid}", f"--regid={NOBODY.pw_gid}", "--clear-groups", "--"]

@@ -5,7 +5,7 @@ import pwd
 import re
 import signal
 
-from local import DONE, REFUSED, USER, until
+from lab.loopback import DONE, REFUSED, USER, until
 
 
 def test_a_drained_node_gives_up_its_roles_and_gets_them_back(cluster):

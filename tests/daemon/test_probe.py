@@ -14,7 +14,7 @@ import time
 
 import pytest
 
-from local import USER, until
+from lab.loopback import USER, until
 from typed import DONE, REFUSED, USAGE, Host, failoverd
 
 

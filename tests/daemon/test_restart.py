@@ -5,7 +5,7 @@ import os
 import signal
 import subprocess
 
-from local import BINARY, DONE, PATIENCE, REFUSED, USAGE, USER, runs, until
+from lab.loopback import BINARY, DONE, PATIENCE, REFUSED, USAGE, USER, runs, until
 
 #: Every action is written down. It fails while NAME.fails exists, and waits while NAME.waits does.
 SERVICE = """#!/bin/sh

@@ -7,7 +7,7 @@ import shutil
 
 import pytest
 
-from local import BINARY, DONE, until
+from lab.loopback import BINARY, DONE, until
 from terminal import Terminal
 
 SCREENS = pathlib.Path(__file__).parent / "screens"

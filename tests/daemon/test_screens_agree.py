@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from local import DEGRADED, DONE, REFUSED, UNHEALTHY, USER, until
+from lab.loopback import DEGRADED, DONE, REFUSED, UNHEALTHY, USER, until
 from test_dns import add_name, make_server  # pylint: disable=unused-import
 from test_web import Web
 

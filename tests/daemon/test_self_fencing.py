@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from local import until
+from lab.loopback import until
 
 FREEZER = pathlib.Path("/sys/fs/cgroup/freezer")
 

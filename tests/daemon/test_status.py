@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from local import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, USER, until
+from lab.loopback import BINARY, DEGRADED, DONE, PATIENCE, REFUSED, UNHEALTHY, USER, until
 from terminal import ROWS, Terminal
 
 

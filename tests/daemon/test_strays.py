@@ -4,7 +4,7 @@ import signal
 
 import pytest
 
-from local import DONE, UNHEALTHY, USER, until
+from lab.loopback import DONE, UNHEALTHY, USER, until
 
 #: A resource is up on a node while the file NODE.RESOURCE exists. Other files make an action on it
 #: hang or fail.

@@ -5,7 +5,7 @@ import json
 import select
 import socket
 
-from local import until
+from lab.loopback import until
 
 WATCH = b"{\"verb\":\"watch\"}\n"
 #: Half of the lease of the cluster.

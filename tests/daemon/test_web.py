@@ -15,7 +15,7 @@ import time
 import pytest
 
 from chromium import PROGRAM, browse
-from local import DONE, USER, free_port, until
+from lab.loopback import DONE, USER, free_port, until
 
 WEB = os.environ["FAILOVERD_WEB"]
 ROOT = pathlib.Path(__file__).parents[2]

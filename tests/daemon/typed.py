@@ -3,7 +3,7 @@
 import os
 import subprocess
 
-from local import USER
+from lab.loopback import USER
 
 BINARY = os.environ["FAILOVERD"]
 DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG = range(6)

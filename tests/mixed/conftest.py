@@ -14,7 +14,7 @@ OPEN_CLUSTERS = []
 #: How much longer than Linux a takeover by Windows may take.
 ALLOWANCE_MS = 100
 TESTS = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "netns"), str(TESTS / "systemd")]
+sys.path[:0] = [str(TESTS), str(TESTS / "systemd")]
 
 from lab import Lab, stalls, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402

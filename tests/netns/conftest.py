@@ -11,8 +11,10 @@ from pathlib import Path
 
 import pytest
 
-from lab import (Cluster, Lab, boottime, claims, enter_user_namespace, hide_installation, stalls,
-                 verdict, why_impossible)
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from lab import (Cluster, Lab, boottime, claims, enter_user_namespace,  # noqa: E402
+                 hide_installation, stalls, verdict, why_impossible)
 
 #: A silence that the load of the test machine itself may cause, although the address stood.
 CALM_MS = 500

@@ -4,7 +4,7 @@
 import pytest
 
 from lab import Role
-from shares import expect_silence
+from lab.shares import expect_silence
 
 VIP = "10.77.0.100/24"
 

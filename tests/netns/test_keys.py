@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-import shares
+from lab import shares
 from lab import Role, boottime, claims
 from lab.own_files import give_place, make_certificate
 from lab.status import named
-from shares import servers
+from lab.shares import servers
 
 AGENT = Path(__file__).with_name("agent.sh")
 NOBODY = 65534

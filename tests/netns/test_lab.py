@@ -71,11 +71,11 @@ def test_lost_queries_are_counted_and_late_ones_are_not(make):
 @pytest.mark.ci
 def test_the_demo_installs_every_module_that_it_imports():
     """The tests install more, so nothing else would notice."""
-    files = [*paths.ROOT.glob("tests/netns/lab/*.py"), *paths.ROOT.glob("scripts/lib/*.py")]
+    files = [*paths.ROOT.glob("tests/lab/*.py"), *paths.ROOT.glob("scripts/lib/*.py")]
     imported = {name for file in files for name in
                 re.findall(r"^(?:import|from(?= \S+ import)) (\w+)", file.read_text(), re.M)}
     own = {"lab", "nodes", "windows",
-           *(file.stem for file in [*files, *paths.ROOT.glob("tests/netns/*.py")])}
+           *(file.stem for file in [*files, *paths.ROOT.glob("tests/witness/*.py")])}
     of_tests_only = {"pytest", "_pytest"}
     installed = re.search(r"packages_lab=\((.*?)\)",
                           (paths.ROOT / "scripts/lib/prepare.sh").read_text(), re.S)[1].split()

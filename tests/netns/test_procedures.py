@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from lab import Role, paths
-from shares import Directory, Share
+from lab.shares import Directory, Share
 
 from test_readiness import DEGRADED, cut, set_share, standby, wait_reason, wait_shown
 from test_roll import Roll

@@ -10,7 +10,7 @@ import pytest
 from lab import Role
 from lab.own_files import give_place
 from lab.status import named
-from shares import Directory, Share
+from lab.shares import Directory, Share
 
 VIP = "10.77.0.100/24"
 UNHEALTHY, DEGRADED = 3, 6

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from lab import boottime
-from shares import Directory, Etcd, ObjectStore, Share, servers
+from lab.shares import Directory, Etcd, ObjectStore, Share, servers
 
 
 @pytest.fixture(params=[

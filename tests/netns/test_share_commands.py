@@ -7,7 +7,7 @@ import signal
 import pytest
 
 from lab import Role, paths
-from shares import VIP, Directory, Share, add_witness
+from lab.shares import VIP, Directory, Share, add_witness
 
 
 @pytest.fixture

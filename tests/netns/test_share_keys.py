@@ -8,7 +8,7 @@ import signal
 import pytest
 
 from lab import boottime
-from shares import NEEDED, Directory, Share
+from lab.shares import NEEDED, Directory, Share
 
 REMEDY = "REPLACE A DEAD MEMBER"
 

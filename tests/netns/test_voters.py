@@ -14,7 +14,7 @@ import pytest
 
 from lab import Role, boottime
 from lab.remote import Remote
-from shares import Directory, add_witness
+from lab.shares import Directory, add_witness
 
 VIP = "10.77.0.100/24"
 #: Queries that a move may lose on a busy machine, as in test_moves.py; on an idle one, a few.

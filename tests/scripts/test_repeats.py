@@ -27,7 +27,7 @@ PROGRAMS = {
 }
 CONFTEST = f"""
 import sys
-sys.path.insert(0, "{ROOT}/tests/netns")
+sys.path.insert(0, "{ROOT}/tests")
 import pytest
 from lab import stalls, verdict
 

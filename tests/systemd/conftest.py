@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "netns"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from lab import Lab, LabError, Role, boottime, claims, stalls, verdict  # noqa: E402
 from lab import why_impossible as why_no_machine  # noqa: E402

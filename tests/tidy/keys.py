@@ -6,7 +6,7 @@ usage: keys.py KEYS ROOT
 
 KEYS is the program that prints the schema. A test of tests/netns or tests/systemd claims keys with
 `@pytest.mark.keys(SECTION="KEY KEY", ...)`, and fails unless a daemon ran with them: see
-tests/netns/lab/claims.py. Exits 1 if a key has no claim, or a claim has no key.
+tests/lab/claims.py. Exits 1 if a key has no claim, or a claim has no key.
 """
 import ast
 import pathlib

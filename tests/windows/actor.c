@@ -101,9 +101,9 @@ static DWORD WINAPI on_control(DWORD control, DWORD type, void *data, void *cont
 	return NO_ERROR;
 }
 
-/* Appends "SECONDS PROCESS [EPOCH]", as tests/netns/beacon.c does on Linux, by the lease clock of
- * the test machine. A program for Windows cannot read that clock, so it subtracts `ahead` from the
- * wall clock. */
+/* Appends "SECONDS PROCESS [EPOCH]", as tests/lab/tools/beacon.c does on Linux, by the lease clock
+ * of the test machine. A program for Windows cannot read that clock, so it subtracts `ahead` from
+ * the wall clock. */
 static bool beat(void)
 {
 	char line[BEAT_BYTES];

@@ -2,7 +2,7 @@
 """Two nodes and a directory that is slow, hangs for ever, or is restored from a backup."""
 
 from lab import boottime
-from shares import FORGOT, READY_S, Directory, Share, SlowDirectory, expect_silence
+from lab.shares import FORGOT, READY_S, Directory, Share, SlowDirectory, expect_silence
 
 #: WITNESS_PROMISE_MS of proto/base/limits.h
 ANEW_S = 60

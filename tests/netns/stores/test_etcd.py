@@ -8,7 +8,7 @@ import signal
 
 import pytest
 
-from shares import PEER_PORT, PORT, READY_S, SERVER_INDEX, Share, expect_silence, servers
+from lab.shares import PEER_PORT, PORT, READY_S, SERVER_INDEX, Share, expect_silence, servers
 
 SLOW_PACKETS_PER_S = 1
 

@@ -12,7 +12,7 @@ import pytest
 
 import guests
 from lab import Role, boottime
-from shares import FORGOT, SERVER_INDEX, VIP, Directory, add_witness, expect_silence
+from lab.shares import FORGOT, SERVER_INDEX, VIP, Directory, add_witness, expect_silence
 
 #: For an emulated machine to boot, or for its client to try the server again.
 WAIT_S = 180

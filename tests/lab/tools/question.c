@@ -2,7 +2,7 @@
 /*
  * The frames of question.h, made of the headers the system defines.
  */
-#include "tests/netns/question.h"
+#include "tests/lab/tools/question.h"
 
 #include <arpa/inet.h>
 #include <netinet/icmp6.h>

@@ -10,7 +10,9 @@ import shutil
 import sys
 from pathlib import Path
 
-from lab import Role, boottime, paths
+from . import paths
+from .cluster import Role
+from .host import boottime
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "witness"))
 import servers  # noqa: E402

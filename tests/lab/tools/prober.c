@@ -23,8 +23,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "tests/netns/question.h"
-#include "tests/netns/tally.h"
+#include "tests/lab/tools/question.h"
+#include "tests/lab/tools/tally.h"
 
 enum {
 	PERIOD_US = 1000,

@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Where the programs under test and the tools of the lab stand."""
+"""The paths of the programs under test and of the tools of the lab."""
 
 import os
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[3]
+ROOT = Path(__file__).resolve().parents[2]
 BUILD = Path(os.environ.get("FAILOVERD_BUILD", ROOT / "build")).resolve()
 FAILOVERD = Path(os.environ.get("FAILOVERD", BUILD / "daemon" / "failoverd"))
 
 
 def tool(name):
-    """A program of this directory, as meson built it."""
-    return str(BUILD / "tests" / "netns" / name)
+    """A program of tools/, as meson built it."""
+    return str(BUILD / "tests" / "lab" / "tools" / name)

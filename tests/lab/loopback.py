@@ -11,7 +11,9 @@ import time
 
 import pytest
 
-BINARY = os.environ["FAILOVERD"]
+from . import paths
+
+BINARY = str(paths.FAILOVERD)
 #: Of resources, where the daemon could run them as another.
 USER = "user = root\n" if os.geteuid() == 0 else ""
 DONE, REFUSED, USAGE, UNHEALTHY, NOT_RUNNING, CONFIG, DEGRADED = range(7)

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Machines on one host: network namespaces with real daemons in them, and what watches them.
+"""The lab for all tests of real daemons, the demonstration and the benchmark.
 
-Used by the tests beside it, by the demonstration and by the benchmark.
+A Cluster runs on machines that are network namespaces, watched by the programs of tools/.
+loopback.py has a smaller one that needs no privileges.
 """
 
 from .cluster import Cluster, NO_GATE, Role, WAIT

@@ -2,7 +2,7 @@
 /*
  * The findings of tally.h and their lines.
  */
-#include "tests/netns/tally.h"
+#include "tests/lab/tools/tally.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,0 +1,33 @@
+# SPDX-License-Identifier: Apache-2.0
+# The machines of the test network and what watches them. The lab itself is Python.
+if host_machine.system() == 'linux'
+  lab_tools = []
+  foreach tool, sources : {
+    'host': ['host.c'],
+    'responder': ['responder.c'],
+    'watcher': ['watcher.c'],
+    'prober': ['prober.c', 'tally.c', 'question.c'],
+    'flood': ['flood.c'],
+    'tape': ['tape.c'],
+    'recall': ['recall.c'],
+    'beacon': ['beacon.c'],
+    'chatter': ['chatter.c'],
+    'stopwatch': ['stopwatch.c'],
+  }
+    lab_tools += executable(tool, sources, include_directories: root)
+  endforeach
+  lab_tools += executable('knocker', 'knocker.c', '../../daemon/gateframe.c',
+    include_directories: root)
+  lab_tools += executable('crowd', 'crowd.c', include_directories: root, dependencies: config)
+  lab_tools += executable('pulse', 'pulse.c', include_directories: root, dependencies: config)
+  # The daemon itself, but for what it says.
+  lab_tools += executable('thief', 'thief.c', '../../../daemon/main.c', dependencies: daemon,
+    include_directories: root, link_args: ['-Wl,--wrap=member_step',
+      '-Wl,--wrap=member_next_page',
+      '-Wl,--wrap=wire_encode', '-Wl,--wrap=auth_sign', '-Wl,--wrap=net_open',
+      '-Wl,--wrap=net_send', '-Wl,--wrap=net_close'])
+  lab_tools += executable('distant', 'distant.c', '../../../daemon/main.c', dependencies: daemon,
+    include_directories: root)
+  lab_tools += executable('stalls', 'stalls.c', dependencies: dependency('threads'))
+  lab_tools += shared_library('wallclock', 'wallclock.c', include_directories: root)
+endif
