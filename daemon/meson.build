@@ -3,9 +3,9 @@
 subdir('platform' / host_machine.system())
 subdir('fence')
 subdir('http')
-subdir('import')
 subdir('probe')
 subdir('resource')
+subdir('tools')
 
 # What reads lines from the control socket, for its fuzzer.
 control_sources = files('control/request.c')
@@ -20,6 +20,7 @@ running_sources = files(
   'base/timer.c',
   'base/utc.c',
   'base/version.c',
+  'check/facts.c',
   'cli/commands.c',
   'cli/host.c',
   'cli/options.c',
@@ -27,7 +28,6 @@ running_sources = files(
   'control/ask.c',
   'control/control.c',
   'control/control_json.c',
-  'control/facts.c',
   'control/followers.c',
   'control/force.c',
   'control/json.c',
@@ -165,24 +165,21 @@ optional_sources = files(
 )
 # What only commands run.
 command_sources = files(
+  'check/cluster.c',
+  'check/cluster_report.c',
+  'check/fencing.c',
+  'check/host.c',
+  'check/network.c',
+  'check/program.c',
+  'check/report.c',
+  'check/resource.c',
+  'check/running.c',
+  'check/service.c',
+  'check/timing.c',
+  'check/trial.c',
   'cli/adopt.c',
   'cli/am_i.c',
-  'cli/audit.c',
-  'cli/bundle.c',
   'cli/check.c',
-  'cli/check_all.c',
-  'cli/check_bound.c',
-  'cli/check_columns.c',
-  'cli/check_disk.c',
-  'cli/check_html.c',
-  'cli/check_matches.c',
-  'cli/check_paths.c',
-  'cli/check_rights.c',
-  'cli/check_stray.c',
-  'cli/check_timing.c',
-  'cli/check_unfencing.c',
-  'cli/check_unit.c',
-  'cli/check_witness.c',
   'cli/cleanup.c',
   'cli/clear.c',
   'cli/client.c',
@@ -204,15 +201,11 @@ command_sources = files(
   'cli/drain.c',
   'cli/entries.c',
   'cli/explain.c',
-  'cli/findings_all.c',
   'cli/first_quorum.c',
   'cli/first_start.c',
   'cli/force.c',
   'cli/gather.c',
   'cli/history.c',
-  'cli/import_keepalived.c',
-  'cli/import_wsfc.c',
-  'cli/include.c',
   'cli/init.c',
   'cli/install.c',
   'cli/invitation.c',
@@ -227,17 +220,14 @@ command_sources = files(
   'cli/polkit.c',
   'cli/port_watch.c',
   'cli/probe.c',
-  'cli/probes.c',
   'cli/procedure.c',
   'cli/prompt.c',
   'cli/quorum.c',
-  'cli/recordings.c',
   'cli/rehearse.c',
   'cli/reload.c',
   'cli/reload_order.c',
   'cli/reload_plan.c',
   'cli/reload_schedule.c',
-  'cli/replay.c',
   'cli/restart.c',
   'cli/role_order.c',
   'cli/roll.c',
@@ -250,7 +240,6 @@ command_sources = files(
   'cli/status.c',
   'cli/status_clusters.c',
   'cli/stop.c',
-  'cli/tar.c',
   'cli/timeline.c',
   'cli/transport.c',
   'cli/turns.c',
@@ -275,13 +264,15 @@ command_sources = files(
   'journal/outage.c',
   'journal/steps.c',
   'journal/why.c',
-  'recorder/acknowledged.c',
-  'recorder/audit.c',
-  'recorder/clocks.c',
-  'recorder/merge.c',
-  'recorder/player.c',
   'recorder/scenario.c',
   'recorder/scenario_print.c',
+  'tools/bundle.c',
+  'tools/import.c',
+  'tools/replay.c',
+  'tools/replay/audit.c',
+  'tools/replay/merge.c',
+  'tools/replay/player.c',
+  'tools/tar.c',
   'witness/trial.c',
 )
 
@@ -302,4 +293,4 @@ failoverd_exe = executable('failoverd', 'main.c', program_resources,
   link_args: meson.get_external_property('failoverd_link_args', []),
   install: true, install_dir: get_option('sbindir'))
 
-subdir('web')
+subdir('tools/web')

@@ -4,8 +4,8 @@
  * with, how datagrams leave, and who gets the answers.
  */
 #include "config/config.h"
+#include "daemon/check/facts.h"
 #include "daemon/control/ask.h"
-#include "daemon/control/facts.h"
 #include "daemon/control/status.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/events.h"

@@ -3,7 +3,7 @@
  * `failoverd check`: the configuration, this host, and the time a failover takes at worst. A table
  * of questions; each prints what it finds. Changes nothing.
  */
-#include "daemon/cli/check.h"
+#include "daemon/check/checks.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,8 +12,8 @@
 #include <uv.h>
 
 #include "config/print.h"
+#include "daemon/check/service.h"
 #include "daemon/cli/host.h"
-#include "daemon/cli/probes.h"
 #include "daemon/cli/view_values.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
@@ -23,7 +23,6 @@
 #include "daemon/platform/self.h"
 #include "daemon/platform/standin.h"
 #include "daemon/resource/resource.h"
-#include "daemon/resource/service/check_times.h"
 #include "daemon/state/store.h"
 #include "daemon/worker/self_check.h"
 

@@ -9,12 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/check/facts.h"
 #include "daemon/cli/client.h"
 #include "daemon/cli/config_diff.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/reload_schedule.h"
 #include "daemon/cli/view_values.h"
-#include "daemon/control/facts.h"
 #include "daemon/resource/foresee.h"
 #include "daemon/resource/role.h"
 #include "daemon/worker/retire.h"

@@ -12,7 +12,7 @@
 
 #include "config/print.h"
 #include "daemon/base/timer.h"
-#include "daemon/resource/check/check.h"
+#include "daemon/check/report.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/output_lines.h"
 #include "daemon/run/program.h"

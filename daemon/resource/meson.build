@@ -35,7 +35,6 @@ resource_sources = files(
   'vet.c',
   'vip/address_conflict.c',
   'vip/address_lifetime.c',
-  'vip/check.c',
   'vip/clearing.c',
   'vip/expiry.c',
   'vip/footing.c',
@@ -71,20 +70,5 @@ resource_program_sources = files(
   'service/standby.c',
 )
 resource_check_sources = files(
-  'check/check.c',
-  'check/dependencies.c',
-  'check/mounts.c',
-  'check/privilege.c',
-  'check/probes.c',
-  'check/program.c',
-  'check/subject.c',
-  'check/trial.c',
-  'check/twice.c',
-  'check/words.c',
-  'dns/check.c',
   'foresee.c',
-  'ocf/check.c',
-  'script/check.c',
-  'service/check.c',
-  'service/check_times.c',
 )

@@ -172,7 +172,7 @@ endforeach
 
 if has_web
   test('web_verdicts', executable('test_daemon_web_verdicts', 'test_web_verdicts.c',
-      '../../daemon/web/verdicts.c', include_directories: root, dependencies: [daemon, check]),
+      include_directories: root, dependencies: [web, check]),
     env: in_one_process, suite: ['unit', 'pure'], protocol: 'exitcode', timeout: 60)
   foreach name : ['screens_agree', 'web']
     test(name, daemon_python,

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/recorder/audit.h"
+#include "daemon/tools/replay/audit.h"
 #include "tests/suite.h"
 
 enum { ALPHA, BETA, MEMBERS, WEB = 77, FOLLOWS = 4, LEASE_MS = 200 };

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/web/verdicts.c: until when a host says that it has a role.
+ * daemon/tools/web/site.c: until when a host says that it has a role.
  */
-#include "daemon/web/verdicts.h"
+#include "daemon/tools/web/site.h"
 
 #include <check.h>
 #include <stdio.h>

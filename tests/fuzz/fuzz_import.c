@@ -5,8 +5,8 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "daemon/import/wsfc/import.h"
-#include "daemon/import/wsfc/read.h"
+#include "daemon/tools/import/wsfc/cluster.h"
+#include "daemon/tools/import/wsfc/import.h"
 #include "tests/fuzz/imported.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/import/keepalived/expand.h"
-#include "daemon/import/keepalived/import.h"
+#include "daemon/tools/import/keepalived/import.h"
+#include "daemon/tools/import/keepalived/parser.h"
 #include "tests/fuzz/imported.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "daemon/recorder/chunk.h"
-#include "daemon/recorder/player.h"
+#include "daemon/tools/replay/player.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "daemon/import/sheet.h"
+#include "daemon/tools/import/sheet.h"
 
 /* Ends the process when it is otherwise. */
 void imported_check(const struct sheet *sheet);

@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/cli/include.h"
-#include "daemon/import/keepalived/expand.h"
-#include "daemon/import/keepalived/import.h"
+#include "daemon/tools/import.h"
+#include "daemon/tools/import/keepalived/import.h"
+#include "daemon/tools/import/keepalived/parser.h"
 #include "tests/import/golden.h"
 #include "tests/suite.h"
 

@@ -6,10 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/import/wsfc/command_line.h"
-#include "daemon/import/wsfc/encoding.h"
-#include "daemon/import/wsfc/import.h"
-#include "daemon/import/wsfc/read.h"
+#include "daemon/tools/import/wsfc/cluster.h"
+#include "daemon/tools/import/wsfc/import.h"
 #include "tests/import/golden.h"
 #include "tests/suite.h"
 

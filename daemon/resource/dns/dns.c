@@ -8,7 +8,7 @@
  * owner at most one datagram is left that is on its way already. If the server takes it after the
  * update of the new owner, the name leads to the old one until the `watch` of the new one notices.
  */
-#include "daemon/resource/dns/check.h"
+#include "daemon/check/resource.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/script/script.h"
 

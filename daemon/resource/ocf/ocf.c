@@ -9,9 +9,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "daemon/check/resource.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/ocf/advice.h"
-#include "daemon/resource/ocf/check.h"
 #include "daemon/resource/script/down.h"
 #include "daemon/resource/script/script.h"
 

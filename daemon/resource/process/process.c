@@ -13,9 +13,9 @@
 
 #include "config/digest.h"
 #include "daemon/base/timer.h"
+#include "daemon/check/report.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/readiness.h"
-#include "daemon/resource/check/check.h"
 #include "daemon/resource/clean.h"
 #include "daemon/resource/process/says.h"
 #include "daemon/resource/run_tracking.h"

@@ -9,12 +9,12 @@
 #include <string.h>
 
 #include "config/act.h"
+#include "daemon/check/service.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/script/down.h"
 #include "daemon/resource/script/script.h"
 #include "daemon/resource/service/acts.h"
-#include "daemon/resource/service/check.h"
 #include "daemon/resource/service/managed.h"
 #include "daemon/resource/service/report.h"
 #include "daemon/resource/service/standby.h"

@@ -106,7 +106,7 @@ def _fill_base():
 
 def _libraries():
     """What the programs need, as this host has it; the machines have the same C library."""
-    web = paths.BUILD / "daemon/web/failoverd-web"
+    web = paths.BUILD / "daemon/tools/web/failoverd-web"
     done = subprocess.run(["ldd", paths.FAILOVERD, *([web] if web.exists() else [])],
                           capture_output=True, text=True, check=True)
     for line in done.stdout.splitlines():

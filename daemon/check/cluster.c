@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One function for each thing that is compared. The member that was asked is what the others are
+ * compared with.
+ */
+#include "daemon/check/cluster.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/cli/view_values.h"
+#include "proto/base/limits.h"
+#include "proto/explain/version.h"
+
+/*
+ * Only the last write is judged, so that a warning ends with its cause.
+ */
+
+enum {
+	/* A healthy disk stays far below this, even under load. */
+	SYNC_WARNS_MS = 1000,
+	/* Room for the two files of the journal, twice. */
+	FREE_WARNS_MIB = 16,
+};
+
+void check_disk_text(const cJSON *member, char out[CHECK_DISK_BYTES])
+{
+	const cJSON *disk = view_get(view_get(member, "document"), "disk");
+	const int used =
+	    snprintf(out, CHECK_DISK_BYTES, "sync %.1f ms, slowest %.1f ms",
+	             view_number(disk, "sync_ms"), view_number(disk, "slowest_sync_ms"));
+
+	if (disk == NULL || used >= CHECK_DISK_BYTES)
+		(void)snprintf(out, CHECK_DISK_BYTES, "unknown");
+	else if (cJSON_IsNumber(view_get(disk, "free_mib")))
+		(void)snprintf(out + used, CHECK_DISK_BYTES - (size_t)used, ", %.0f MiB free",
+		               view_number(disk, "free_mib"));
+}
+
+const char *check_disk_warning(const cJSON *member)
+{
+	const cJSON *disk = view_get(view_get(member, "document"), "disk");
+	const cJSON *room = view_get(disk, "free_mib");
+
+	if (cJSON_IsNumber(room) && room->valuedouble < FREE_WARNS_MIB)
+		return "the state disk is almost full: a member that cannot write withholds votes";
+	if (view_number(disk, "sync_ms") > SYNC_WARNS_MS)
+		return "the state disk is slow: commands and some votes wait for it";
+	return NULL;
+}
+
+enum {
+	SENTENCE_BYTES = 512,
+	/* Times in the logs of two members can be compared up to here. */
+	CLOCK_WARNS_US = 1000000,
+	/* Half of what leases allow for. */
+	RATE_WARNS_PPM = 5000,
+	/* An older check of a host was not made for this command. */
+	CHECK_WARNS_MS = 10000,
+};
+
+struct judge {
+	const cJSON *members;
+	const cJSON *self; /* document of the member that was asked */
+	const char *self_name;
+	cJSON *problems, *warnings;
+};
+
+/* What is wrong in several places is said once. */
+static void add(cJSON *list, const char *member, const char *text)
+{
+	cJSON *item;
+
+	cJSON_ArrayForEach(item, list)
+	{
+		if (strcmp(view_text(item, "text", ""), text) == 0)
+			break;
+	}
+	if (item == NULL) {
+		item = cJSON_CreateObject();
+		(void)cJSON_AddStringToObject(item, "text", text);
+		(void)cJSON_AddArrayToObject(item, "members");
+		(void)cJSON_AddItemToArray(list, item);
+	}
+	(void)cJSON_AddItemToArray(cJSON_GetObjectItemCaseSensitive(item, "members"),
+	                           cJSON_CreateString(member));
+}
+
+static bool differs(const cJSON *document, const struct judge *judge, const char *name)
+{
+	return strcmp(view_text(document, name, ""), view_text(judge->self, name, "")) != 0;
+}
+
+static void judge_versions(const cJSON *members, enum version_standing standings[MEMBERS_MAX])
+{
+	const char *versions[MEMBERS_MAX] = {NULL};
+	const cJSON *member;
+	unsigned count = 0;
+
+	cJSON_ArrayForEach(member, members)
+	{
+		if (count < MEMBERS_MAX)
+			versions[count++] = view_text(view_get(member, "document"), "version", "");
+	}
+	version_judge(versions, standings);
+}
+
+static void judge_sameness(const struct judge *judge, const char *name, const cJSON *document,
+                           enum version_standing standing)
+{
+	char text[SENTENCE_BYTES];
+
+	if (differs(document, judge, "voters")) {
+		(void)snprintf(text, sizeof text,
+		               "the voter set differs from that of %s: their votes do not count "
+		               "for each other",
+		               judge->self_name);
+		add(judge->problems, name, text);
+	}
+	if (differs(document, judge, "config")) {
+		(void)snprintf(text, sizeof text, "the configuration differs from that of %s",
+		               judge->self_name);
+		add(judge->warnings, name, text);
+	}
+	if (standing != VERSION_NEAR) {
+		(void)snprintf(text, sizeof text,
+		               "version %s there is too %s for most members: it owns a role only "
+		               "where no other node can",
+		               view_text(document, "version", "?"),
+		               standing == VERSION_TOO_OLD ? "old" : "new");
+		add(judge->warnings, name, text);
+	} else if (differs(document, judge, "version")) {
+		(void)snprintf(text, sizeof text, "version %s runs there, and %s on %s",
+		               view_text(document, "version", "?"),
+		               view_text(judge->self, "version", "?"), judge->self_name);
+		add(judge->warnings, name, text);
+	}
+}
+
+static void judge_clock(const struct judge *judge, const char *name, const cJSON *member,
+                        const cJSON *document)
+{
+	const double ahead = view_number(member, "clock_ahead_us");
+	const double slow = view_number(document, "clock_slow_ppm");
+	char text[SENTENCE_BYTES];
+
+	if (ahead > CLOCK_WARNS_US || ahead < -CLOCK_WARNS_US) {
+		(void)snprintf(text, sizeof text,
+		               "the time of day is %.1f s %s that of %s: times in their logs do "
+		               "not match (leases do not depend on it)",
+		               (ahead < 0 ? -ahead : ahead) / 1e6,
+		               ahead < 0 ? "behind" : "ahead of", judge->self_name);
+		add(judge->warnings, name, text);
+	}
+	if (slow > RATE_WARNS_PPM || slow < -RATE_WARNS_PPM) {
+		(void)snprintf(text, sizeof text,
+		               "a time daemon makes the clock run %.1f %% too %s; leases allow for "
+		               "1 %%: lower its slew rate",
+		               (slow < 0 ? -slow : slow) / 1e4, slow < 0 ? "fast" : "slow");
+		add(judge->warnings, name, text);
+	}
+}
+
+/* How many of the members that answered could be heard there on this network, and how many are. */
+static int count_heard(const struct judge *judge, const cJSON *document, int network, int *heard)
+{
+	const cJSON *other;
+	int all = 0;
+
+	*heard = 0;
+	cJSON_ArrayForEach(other, view_get(document, "hears"))
+	{
+		const cJSON *path = cJSON_GetArrayItem(view_get(other, "paths"), network);
+
+		if (path == NULL ||
+		    !view_is(view_named(judge->members, view_text(other, "member", "?")), "ok"))
+			continue;
+		all++;
+		*heard += cJSON_IsTrue(path);
+	}
+	return all;
+}
+
+/* A member that is off a network hears none of several others there: said once, of that member. */
+static bool is_off(const struct judge *judge, const cJSON *document, int network)
+{
+	int heard;
+	const int all = count_heard(judge, document, network, &heard);
+
+	return all > 1 && heard == 0;
+}
+
+static void judge_network(const struct judge *judge, const char *name, const cJSON *document,
+                          int network)
+{
+	const cJSON *other;
+	char text[SENTENCE_BYTES];
+
+	if (is_off(judge, document, network)) {
+		(void)snprintf(text, sizeof text, "no other member is heard there on network %d",
+		               network + 1);
+		add(judge->warnings, name, text);
+		return;
+	}
+	cJSON_ArrayForEach(other, view_get(document, "hears"))
+	{
+		const char *whom = view_text(other, "member", "?");
+		const cJSON *member = view_named(judge->members, whom);
+		const cJSON *path = cJSON_GetArrayItem(view_get(other, "paths"), network);
+
+		if (path == NULL || cJSON_IsTrue(path) || !view_is(member, "ok") ||
+		    is_off(judge, view_get(member, "document"), network))
+			continue;
+		(void)snprintf(text, sizeof text, "%s is not heard there on network %d", whom,
+		               network + 1);
+		add(judge->warnings, name, text);
+	}
+}
+
+/* Whether this member hears the others that answered. */
+static void judge_hearing(const struct judge *judge, const char *name, const cJSON *document)
+{
+	const cJSON *other, *path;
+
+	cJSON_ArrayForEach(other, view_get(document, "hears"))
+	{
+		const char *whom = view_text(other, "member", "?");
+		char text[SENTENCE_BYTES];
+		int heard = 0;
+
+		cJSON_ArrayForEach(path, view_get(other, "paths")) heard += cJSON_IsTrue(path);
+		if (heard > 0 || !view_is(view_named(judge->members, whom), "ok"))
+			continue;
+		(void)snprintf(text, sizeof text, "%s is not heard there", whom);
+		add(judge->problems, name, text);
+	}
+	for (int network = 0; network < PATHS_MAX; network++)
+		judge_network(judge, name, document, network);
+}
+
+static void judge_check(const struct judge *judge, const char *name, const cJSON *document)
+{
+	const cJSON *check = view_get(document, "check"), *item;
+
+	if (cJSON_IsNull(view_get(check, "ago_ms")))
+		add(judge->warnings, name,
+		    "the host has not been checked yet: type `failoverd check` there");
+	else if (view_number(check, "ago_ms") > CHECK_WARNS_MS)
+		add(judge->warnings, name,
+		    "the host was not checked just now, but earlier: type `failoverd check` there");
+	cJSON_ArrayForEach(item, view_get(check, "missing"))
+	{
+		if (cJSON_IsString(item))
+			add(judge->problems, name, cJSON_GetStringValue(item));
+	}
+	cJSON_ArrayForEach(item, view_get(check, "warnings"))
+	{
+		if (cJSON_IsString(item))
+			add(judge->warnings, name, cJSON_GetStringValue(item));
+	}
+}
+
+static void judge_disk(const struct judge *judge, const char *name, const cJSON *member)
+{
+	const char *warning = check_disk_warning(member);
+
+	if (warning != NULL)
+		add(judge->warnings, name, warning);
+}
+
+/* As bad as a member that does not answer. */
+static void judge_witness(const struct judge *judge, const char *name, const cJSON *document)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, view_get(document, "witness_problems"))
+	{
+		if (cJSON_IsString(item))
+			add(judge->problems, name, cJSON_GetStringValue(item));
+	}
+}
+
+void findings_all(cJSON *found)
+{
+	struct judge judge = {.members = view_get(found, "members"),
+	                      .self_name = view_text(found, "self", "?"),
+	                      .problems = cJSON_AddArrayToObject(found, "problems"),
+	                      .warnings = cJSON_AddArrayToObject(found, "warnings")};
+	enum version_standing standings[MEMBERS_MAX];
+	const cJSON *member;
+	unsigned count = 0;
+
+	judge_versions(judge.members, standings);
+	judge.self = view_get(view_named(judge.members, judge.self_name), "document");
+	cJSON_ArrayForEach(member, judge.members)
+	{
+		const char *name = view_text(member, "name", "?");
+		const cJSON *document = view_get(member, "document");
+		const enum version_standing standing =
+		    count < MEMBERS_MAX ? standings[count++] : VERSION_NEAR;
+
+		if (!view_is(member, "ok")) {
+			add(judge.problems, name, view_text(member, "error", "no answer"));
+			continue;
+		}
+		judge_sameness(&judge, name, document, standing);
+		judge_clock(&judge, name, member, document);
+		judge_hearing(&judge, name, document);
+		judge_witness(&judge, name, document);
+		judge_disk(&judge, name, member);
+		judge_check(&judge, name, document);
+	}
+}

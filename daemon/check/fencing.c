@@ -1,0 +1,372 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What `check` asks of fence agents that cut a node off from its storage: that nothing takes their
+ * "off" for a power-off, that this node has access, and that the disks are reserved. Runs only
+ * actions that change nothing.
+ */
+#include "daemon/check/checks.h"
+
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/fences.h"
+#include "config/fit.h"
+#include "config/option.h"
+#include "config/print.h"
+#include "daemon/cli/gather.h"
+#include "daemon/cli/view_values.h"
+#include "daemon/fence/agent.h"
+#include "daemon/fence/agent_stdin.h"
+#include "daemon/fence/commands.h"
+#include "daemon/platform/gate.h"
+#include "daemon/platform/watchdog.h"
+#include "daemon/resource/vip/address_lifetime.h"
+#include "daemon/self_fencing/gatekeeper.h"
+
+/*
+ * The questions to the platform behind each layer.
+ */
+
+enum code probe_gate(const struct config *config, bool daemon_runs, struct error *text)
+{
+	enum code code;
+
+	(void)daemon_runs;
+	if (!gatekeeper_is_needed(config)) {
+		(void)error_set(text, CODE_OK, "not needed: no role of this host has an address");
+		return CODE_OK;
+	}
+	if (config->gate == USE_OFF) {
+		(void)error_set(
+		    text, CODE_OK, "off: an address becomes silent when the daemon removes it%s",
+		    address_lifetime_is_possible(config->setup.timing) ? ", or expires" : "");
+		return CODE_OK;
+	}
+	code = gate_probe(text);
+	if (code == CODE_OK)
+		(void)error_set(text, CODE_OK,
+		                "supported: the kernel silences addresses and processes when their "
+		                "lease expires");
+	return code;
+}
+
+enum code probe_lifetime(const struct config *config, bool daemon_runs, struct error *text)
+{
+	const struct timing *timing = &config->setup.timing;
+	char both[SPAN_TEXT_BYTES];
+
+	(void)daemon_runs;
+	span_text(span_plus(timing->lease, timing->release), both);
+	if (address_lifetime_is_possible(*timing))
+		(void)error_set(text, CODE_OK,
+		                "addresses expire in the kernel unless their lease is renewed");
+	else if (!network_expires())
+		(void)error_set(text, CODE_OK,
+		                "none: this system keeps an address until it is removed");
+	else
+		(void)error_set(text, CODE_OK,
+		                "none: the kernel counts whole seconds, and lease + release is %s, "
+		                "less than 2s",
+		                both);
+	return CODE_OK;
+}
+
+enum code probe_watchdog(const struct config *config, bool daemon_runs, struct error *text)
+{
+	struct watchdog_facts facts;
+	struct span timeout;
+	char limit[SPAN_TEXT_BYTES];
+	enum code code;
+
+	if (config->watchdog == USE_OFF) {
+		(void)error_set(text, CODE_OK, "off: an owner whose kernel hangs is not reset");
+		return CODE_OK;
+	}
+	code = fit_watchdog(config->setup.timing, config->watchdog_timeout, &timeout, text);
+	if (code == CODE_OK)
+		code = platform_watchdog_look(config->watchdog_device, &facts, text);
+	if (code != CODE_OK)
+		return code;
+	span_text(timeout, limit);
+	(void)error_set(
+	    text, CODE_OK, "%s (%s) with %s%s", config->watchdog_device, facts.identity, limit,
+	    facts.is_running && !daemon_runs
+		? "; it is armed although the daemon is not running: another program may use it"
+		: "");
+	return CODE_OK;
+}
+
+/* This node may have to switch off that one, or to ask about it. */
+static bool may_need(const struct setup *setup, uint8_t member, enum fence_purpose purpose)
+{
+	for (uint8_t r = 0; r < setup->role_count && member != setup->self; r++) {
+		const struct setup_role *role = &setup->roles[r];
+		if ((purpose == FENCE_TO_ASK ? setup_role_uses_agents(role) : role->fences) &&
+		    setup_role_lists(role, setup->self) && setup_role_lists(role, member))
+			return true;
+	}
+	return setup->is_pair && member != setup->self && purpose == FENCE_TO_SWITCH;
+}
+
+static enum code look_at_fence(const struct config_fence *fence, enum fence_purpose purpose,
+                               bool is_asked, struct error *text)
+{
+	struct fence_commands commands;
+	struct agent_stdin *input = NULL;
+	enum code code = fence_commands_find(fence, purpose, &commands, text);
+
+	if (code == CODE_OK)
+		code = agent_stdin_open(&input, fence, text);
+	if (code != CODE_OK)
+		return code;
+	agent_stdin_close(input);
+	(void)error_set(text, CODE_OK, "%s%s",
+	                purpose == FENCE_TO_ASK ? commands.status.words : commands.off.words,
+	                is_asked ? "; asked as soon as the node is silent" : "");
+	return CODE_OK;
+}
+
+void probe_fences(const struct config *config,
+                  void (*tell)(void *context, const char *name, uint8_t member, enum code code,
+                               const struct error *text),
+                  void *context)
+{
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+		char name[FENCE_NAME_BYTES + 8];
+		struct error text;
+
+		const bool switches = may_need(&config->setup, fence->member, FENCE_TO_SWITCH);
+		const bool is_asked = may_need(&config->setup, fence->member, FENCE_TO_ASK) &&
+		                      fences_for_status(config, fence->member) == fence;
+		if (!switches && !is_asked)
+			continue;
+		(void)snprintf(name, sizeof name, "fence %s", fence->name);
+		enum code code = look_at_fence(fence, switches ? FENCE_TO_SWITCH : FENCE_TO_ASK,
+		                               is_asked, &text);
+		tell(context, name, fence->member, code, &text);
+	}
+}
+
+enum { ROW_BYTES = FENCE_NAME_BYTES + 8, LINE_BYTES = 120, DIGEST_BYTES = 24, ANSWER_MS = 5000 };
+
+/* The agents whose status does not tell whether a reservation exists, and what does. */
+static const struct reader {
+	const char *agent, *option, *program, *arguments;
+} readers[] = {
+    {"fence_scsi", "sg_persist_path", "/usr/bin/sg_persist", "--no-inquiry --in -r -d"},
+    {"fence_mpath", "mpathpersist_path", "/sbin/mpathpersist", "--in -r -d"},
+};
+
+struct reply {
+	struct agent *agent; /* while it runs */
+	struct agent_result result;
+	bool is_reserved;
+	char last_line[LINE_BYTES];
+};
+
+/* The types "registrants only" and "all registrants" keep out exactly those without a key. */
+static void on_said(void *context, const char *line, uint64_t left_out)
+{
+	struct reply *answer = context;
+
+	(void)left_out;
+	answer->is_reserved |= strstr(line, "registrants") != NULL;
+	if (line[strspn(line, " ")] != '\0')
+		(void)snprintf(answer->last_line, sizeof answer->last_line, "%s",
+		               line + strspn(line, " "));
+}
+
+static void on_ended(void *context, const struct agent_result *result)
+{
+	struct reply *answer = context;
+
+	answer->result = *result;
+	agent_close(answer->agent);
+}
+
+/* Blocks for the time-out of the section at most. */
+static void ask(const struct config_fence *fence, struct agent_order order, struct reply *answer)
+{
+	const struct agent_events events = {answer, on_said, on_ended};
+	uv_loop_t loop;
+
+	*answer = (struct reply){.result.text = "out of memory"};
+	if (uv_loop_init(&loop) != 0)
+		return;
+	answer->agent = agent_start(&loop, fence, &order, &events);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&loop);
+}
+
+static const char *option_of(const struct config_fence *fence, const char *wanted,
+                             const char *otherwise)
+{
+	const char *name = NULL, *value = NULL;
+
+	while (option_next(&fence->options, &name, &value))
+		if (strcmp(name, wanted) == 0)
+			return value;
+	return otherwise;
+}
+
+/* Runs the reader like the `is_off` of a section, with the user and the time-out of this one. */
+static bool is_reserved(const struct config_fence *fence, const struct reader *reader,
+                        const char *device, int length, struct error *why)
+{
+	struct config_fence as = {.agent = "command", .timeout = fence->timeout};
+	char command[CONFIG_COMMAND_BYTES];
+	struct reply answer;
+
+	memcpy(as.user, fence->user, sizeof as.user);
+	(void)snprintf(command, sizeof command, "'%s' %s '%.*s'",
+	               option_of(fence, reader->option, reader->program), reader->arguments, length,
+	               device);
+	if (option_add(&as.options, "is_off", command, why) != CODE_OK)
+		return false;
+	ask(&as, (struct agent_order){.purpose = FENCE_TO_ASK}, &answer);
+	if (!answer.is_reserved)
+		(void)error_set(why, CODE_NOT_FOUND,
+		                "%.*s is not reserved for registered nodes, so a fenced node can "
+		                "write to it: %s",
+		                length, device,
+		                answer.last_line[0] != '\0' ? answer.last_line
+		                                            : answer.result.text);
+	return answer.is_reserved;
+}
+
+/* `text`: what was found, either way. */
+static bool are_disks_reserved(const struct config_fence *fence, struct error *text)
+{
+	const char *const all = option_of(fence, "devices", "");
+
+	(void)error_set(text, CODE_OK, "%s: this node is unfenced", metadata_agent_name(fence));
+	for (size_t i = 0; i < sizeof readers / sizeof *readers; i++) {
+		if (strcmp(readers[i].agent, metadata_agent_name(fence)) != 0 || all[0] == '\0')
+			continue;
+		for (const char *at = all; *(at += strspn(at, ", ")) != '\0';
+		     at += strcspn(at, ", "))
+			if (!is_reserved(fence, &readers[i], at, (int)strcspn(at, ", "), text))
+				return false;
+		(void)error_set(
+		    text, CODE_OK,
+		    "the key of this node is registered, and a reservation is held on %s", all);
+	}
+	return true;
+}
+
+bool check_is_file_in_use(const struct check *check)
+{
+	const struct setup *setup = &check->config->setup;
+	const char *self = setup->members[setup->self].name;
+	const struct gather_question question = {"check", "facts", self, span_ms(ANSWER_MS)};
+	char digest[DIGEST_BYTES];
+	cJSON *found = NULL;
+	struct error error;
+
+	if (check->guard == 0)
+		return false;
+	(void)snprintf(digest, sizeof digest, "%016" PRIx64, setup->config_digest);
+	(void)gather_quietly(check->run_dir, &question, &found, &error);
+	const cJSON *facts = view_get(view_named(view_get(found, "members"), self), "document");
+	const bool is_same = strcmp(view_text(facts, "config", digest), digest) == 0;
+	cJSON_Delete(found);
+	return is_same;
+}
+
+/* `check` comes before a start or a reload, which must not depend on what only they bring about. */
+static void check_access(struct check *check, const char *row, const struct config_fence *fence)
+{
+	struct reply answer;
+	struct error text;
+
+	if (!fence->verify) {
+		check_warn(check, row,
+		           "with verify = no, nothing proves that this node is unfenced");
+		return;
+	}
+	ask(fence, (struct agent_order){.purpose = FENCE_TO_ASK, .method = FENCE_FABRIC}, &answer);
+	if (answer.result.is_on && are_disks_reserved(fence, &text)) {
+		check_fine(row, text.text);
+	} else if (!answer.result.is_on && !answer.result.is_off) {
+		(void)error_set(&text, CODE_SYSTEM, "this node cannot be unfenced: %s %s",
+		                metadata_agent_name(fence), answer.result.text);
+		check_lack(check, row, &text);
+	} else if (!check_is_file_in_use(check)) {
+		check_warn(check, row,
+		           "this node is not unfenced yet: the daemon does that when it has a "
+		           "quorum; run `failoverd check` again then");
+	} else {
+		if (answer.result.is_off)
+			(void)error_set(
+			    &text, CODE_NOT_FOUND,
+			    "this node is not unfenced: %s reports it off, so it has no "
+			    "access to its storage; see `failoverd status`",
+			    metadata_agent_name(fence));
+		check_lack(check, row, &text);
+	}
+}
+
+static bool has_fenced_role(const struct setup *setup, uint8_t member)
+{
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], member))
+			return true;
+	return false;
+}
+
+static void check_fabric(struct check *check, const struct config_fence *fence)
+{
+	const struct config *config = check->config;
+	const char *problem = NULL;
+	char row[ROW_BYTES];
+	struct error error;
+
+	(void)snprintf(row, sizeof row, "fence %s", fence->name);
+	if (config->setup.is_pair)
+		problem = "two nodes without a third vote need an agent that does; add a witness";
+	else if (fences_for_status(config, fence->member) == fence)
+		problem = "its status proves nothing; remove early_status";
+	else if (!has_fenced_role(&config->setup, fence->member))
+		problem =
+		    "it protects only roles with fence = before-takeover, and that node has none";
+	if (problem != NULL) {
+		(void)error_set(&error, CODE_INVALID,
+		                "%s needs unfencing and does not power the node off: %s",
+		                metadata_agent_name(fence), problem);
+		check_lack(check, row, &error);
+	} else if (fence->member == config->setup.self) {
+		check_access(check, row, fence);
+	}
+}
+
+void check_unfencing(struct check *check)
+{
+	const struct config *config = check->config;
+	enum fence_method methods[CONFIG_FENCES_MAX] = {FENCE_UNKNOWN};
+
+	if (!config->setup.members[config->setup.self].is_node || sodium_init() < 0)
+		return;
+	for (uint8_t i = 0; i < config->fence_count; i++) {
+		const struct config_fence *fence = &config->fences[i];
+		struct agent_order order = {.purpose = FENCE_TO_IDENTIFY};
+		struct reply answer;
+		char row[ROW_BYTES];
+		struct error error;
+
+		for (uint8_t j = 0; j < i; j++)
+			if (strcmp(config->fences[j].agent, fence->agent) == 0 &&
+			    config->fences[j].verify == fence->verify)
+				order.method = methods[j];
+		ask(fence, order, &answer);
+		methods[i] = answer.result.method;
+		(void)snprintf(row, sizeof row, "fence %s", fence->name);
+		(void)error_set(&error, CODE_SYSTEM, "%s", answer.result.text);
+		if (methods[i] == FENCE_FABRIC)
+			check_fabric(check, fence);
+		else if (methods[i] == FENCE_UNKNOWN && !answer.result.is_missing)
+			check_lack(check, row, &error);
+	}
+}

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What only the daemon that runs knows: what of its roles is down here, whether an address of a
+ * role stands on this host without a claim to the role or on another station, whether the file may
+ * be taken over now, and which versions the members run.
+ */
+#include <stdio.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/print.h"
+#include "daemon/check/checks.h"
+#include "daemon/cli/client.h"
+#include "daemon/cli/reload_order.h"
+#include "daemon/cli/view_values.h"
+#include "daemon/platform/platform.h"
+#include "daemon/witness/trial.h"
+#include "daemon/witness/verified.h"
+#include "proto/explain/version.h"
+
+/* NULL: the daemon does not answer. */
+static cJSON *ask_daemon(const struct check *check, const char *verb)
+{
+	const struct client_question question = {.verb = verb};
+	struct client *client = NULL;
+	cJSON *status = NULL;
+	struct error error;
+	enum code code =
+	    client_open(&client, check->options->run_dir, check->options->timeout, &error);
+
+	if (code == CODE_OK)
+		code = client_ask(client, &question, &error);
+	if (code == CODE_OK)
+		(void)client_next(client, &status, &error);
+	client_close(client);
+	return status;
+}
+
+cJSON *check_ask_status(const struct check *check)
+{
+	return ask_daemon(check, "status");
+}
+
+static bool has_state(const struct check *check, const struct config_resource *resource,
+                      const char *state)
+{
+	cJSON *status = check_ask_status(check);
+	const cJSON *item;
+	bool has = false;
+
+	cJSON_ArrayForEach(item, view_get(status, "resources"))
+	{
+		if (strcmp(view_text(item, "name", ""), resource->name) == 0)
+			has = strcmp(view_text(item, "state", ""), state) == 0;
+	}
+	cJSON_Delete(status);
+	return has;
+}
+
+bool check_is_down(const struct check *check, const struct config_resource *resource)
+{
+	return check->guard == 0 || has_state(check, resource, "down");
+}
+
+bool check_is_up(const struct check *check, const struct config_resource *resource)
+{
+	return check->guard != 0 && has_state(check, resource, "up");
+}
+
+static bool daemon_says(const struct check *check, const char *verb, const char *flag)
+{
+	cJSON *answer = ask_daemon(check, verb);
+	const bool is = view_is(answer, flag);
+
+	cJSON_Delete(answer);
+	return is;
+}
+
+/* The daemon looks for itself: this check may have been of another file, or by a newer program. */
+void check_update_daemon(const struct check *check)
+{
+	enum { POLL_MS = 50, PATIENCE_MS = 20000 };
+	const struct instant end = instant_plus(platform_now(), span_ms(PATIENCE_MS));
+
+	if (check->guard == 0 || check->is_periodic ||
+	    (check->lacks == 0 && !daemon_says(check, "checking", "doubtful")))
+		return;
+	(void)fflush(stdout);
+	for (bool runs = daemon_says(check, "recheck", "running");
+	     runs && !instant_reached(platform_now(), end);
+	     runs = daemon_says(check, "checking", "running"))
+		uv_sleep(POLL_MS);
+}
+
+/* Whether `reload` would refuse. */
+static void check_order(struct check *check, const cJSON *status)
+{
+	const char *run_dir = check->options->run_dir;
+	char why[RELOAD_WHY_BYTES];
+
+	if (status != NULL && (reload_cuts_off(run_dir, check->config, status, why) ||
+	                       reload_is_too_early(run_dir, check->config, status, why)))
+		check_warn(check, "reload", why);
+}
+
+/* Whether this host leaves its roles to others because of its version. */
+static void check_version(struct check *check, const cJSON *status)
+{
+	const char *versions[MEMBERS_MAX] = {NULL};
+	enum version_standing standings[MEMBERS_MAX];
+	const cJSON *member;
+	unsigned count = 0, self = 0;
+	struct error text;
+
+	cJSON_ArrayForEach(member, view_get(status, "members"))
+	{
+		if (count == MEMBERS_MAX)
+			break;
+		if (strcmp(view_text(member, "name", ""), view_text(status, "self", "?")) == 0)
+			self = count;
+		versions[count++] = view_text(member, "version", NULL);
+	}
+	version_judge(versions, standings);
+	if (standings[self] == VERSION_NEAR)
+		return;
+	const bool is_old = standings[self] == VERSION_TOO_OLD;
+	(void)error_set(&text, CODE_INVALID,
+	                "%s is too %s for most members: this host owns a role only where no other "
+	                "node can; upgrade %s",
+	                versions[self], is_old ? "old" : "new", is_old ? "it" : "the others");
+	check_warn(check, "version", text.text);
+}
+
+/* The owner asks its neighbours every minute, so an older answer says nothing about now. */
+static void check_conflicts(struct check *check, const cJSON *status)
+{
+	enum { RECENT_MS = 90 * 1000 };
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, view_get(status, "resources"))
+	{
+		const cJSON *conflicts = view_get(resource, "conflicts");
+		const char *station = view_text(conflicts, "station", NULL);
+		struct error text;
+
+		if (station == NULL || view_number(conflicts, "ago_ms") > RECENT_MS)
+			continue;
+		(void)error_set(&text, CODE_EXISTS,
+		                "%s is not free: station %s claims it; remove the address there",
+		                view_text(resource, "name", "?"), station);
+		check_warn(check, "address", text.text);
+	}
+}
+
+void check_strays(struct check *check)
+{
+	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
+	const cJSON *resource;
+
+	/* Without an answer nothing is known; another row reports that no daemon runs. */
+	cJSON_ArrayForEach(resource, cJSON_GetObjectItemCaseSensitive(status, "resources"))
+	{
+		const cJSON *name = cJSON_GetObjectItemCaseSensitive(resource, "name");
+		const cJSON *stray = cJSON_GetObjectItemCaseSensitive(resource, "stray");
+		const cJSON *network = cJSON_GetObjectItemCaseSensitive(resource, "stray_network");
+		struct error text;
+
+		if (!cJSON_IsString(name) || !cJSON_IsString(stray))
+			continue;
+		(void)error_set(
+		    &text, CODE_EXISTS,
+		    "its address is on interface %s of this host, which does not own its role%s%s: "
+		    "configured by another program or by hand; remove it there",
+		    stray->valuestring,
+		    cJSON_IsString(network) ? " and so reaches no other host in " : "",
+		    cJSON_IsString(network) ? network->valuestring : "");
+		check_warn(check, name->valuestring, text.text);
+	}
+	check_conflicts(check, status);
+	check_order(check, status);
+	check_version(check, status);
+	cJSON_Delete(status);
+}
+
+/*
+ * Reads the votes of a passive witness some times, as the daemon does, and lets two processes race
+ * for a value beside them. Tells if they give no vote. Never writes the votes.
+ */
+
+enum { READS = 10, RACES = 3, SLOW_PART = 4, WHAT_BYTES = NAME_BYTES + sizeof "witness " };
+
+/* After a race: what was shown, and what cannot be. */
+static const char promises[] = "; of two who write at the same time one succeeds; it must never "
+			       "forget a write that it has confirmed";
+
+static enum code try_store(const struct config *config, uint8_t witness, bool races,
+                           struct span *longest, struct store_message *newest, struct error *error)
+{
+	struct trial_times read, written = {0};
+
+	if (trial_read(config, witness, READS, &read, newest, error) != CODE_OK ||
+	    (races && trial_race(config, witness, RACES, &written, error) != CODE_OK))
+		return error->code;
+	*longest = read.longest.ns > written.longest.ns ? read.longest : written.longest;
+	return CODE_OK;
+}
+
+/* Whether a daemon with this configuration would refuse the votes. */
+static bool is_refused(const struct check *check, uint8_t witness,
+                       const struct store_message *newest, struct error *text)
+{
+	struct verified *verified = verified_open(check->options->state_dir, NULL, NULL);
+	struct witness_votes votes;
+	struct error why;
+	bool needs_seal;
+	const bool refuses = verified != NULL && newest->mark.number != 0 &&
+	                     verified_unseal(verified, check->config, witness, newest, &votes,
+	                                     &needs_seal, &why) != CODE_OK;
+
+	verified_close(verified);
+	if (refuses)
+		(void)error_set(text, CODE_OK, "no vote: %s; " VERIFIED_REMEDY, why.text);
+	return refuses;
+}
+
+/* Only the daemon knows whether the votes are the newest that there were. */
+static bool has_lost_votes(const struct check *check, uint8_t witness, struct error *text)
+{
+	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
+	const char *name = check->config->setup.members[witness].name;
+	const bool has_lost = view_is(view_named(view_get(status, "members"), name), "abstaining");
+
+	cJSON_Delete(status);
+	if (has_lost)
+		(void)error_set(
+		    text, CODE_OK,
+		    "no vote: it has no votes yet, or has lost them; `failoverd status` "
+		    "tells what brings them back");
+	return has_lost;
+}
+
+static void check_store(struct check *check, uint8_t witness)
+{
+	const struct config *config = check->config;
+	const struct span most = span_divided(config->setup.timing.lease, SLOW_PART);
+	const bool races = !check->is_periodic;
+	char what[WHAT_BYTES], longest[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+	struct span took = {0};
+	struct store_message newest;
+	struct error text;
+
+	(void)snprintf(what, sizeof what, "witness %s", config->setup.members[witness].name);
+	if (try_store(config, witness, races, &took, &newest, &text) != CODE_OK) {
+		check_lack(check, what, &text);
+		return;
+	}
+	/* No lack: that would stop the reload which mends it. The daemon that runs this check
+	 * reports the same by itself. */
+	if (races &&
+	    (is_refused(check, witness, &newest, &text) || has_lost_votes(check, witness, &text))) {
+		check_warn(check, what, text.text);
+		return;
+	}
+	span_text(span_ms(took.ns / 1000000 + 1), longest);
+	span_text(most, limit);
+	(void)error_set(&text, CODE_OK, "answers within %s%s", longest, races ? promises : "");
+	if (took.ns <= most.ns) {
+		check_fine(what, text.text);
+		return;
+	}
+	(void)error_set(&text, CODE_OK,
+	                "answers take up to %s, more than a quarter of the lease, %s: its vote may "
+	                "come too late%s",
+	                longest, limit, races ? promises : "");
+	check_warn(check, what, text.text);
+}
+
+void check_witness(struct check *check)
+{
+	const uint8_t witness = setup_passive(&check->config->setup);
+
+	if (witness != NO_MEMBER)
+		check_store(check, witness);
+}

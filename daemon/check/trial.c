@@ -1,0 +1,362 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One real run of a probe or of a status command, with the user, directory and environment that the
+ * daemon gives it. Where the resource is down such a command fails by design, so only its words can
+ * tell that it would fail with the resource up, too.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "config/act.h"
+#include "config/match.h"
+#include "config/print.h"
+#include "config/probe.h"
+#include "config/text.h"
+#include "daemon/check/checks.h"
+#include "daemon/check/program.h"
+#include "daemon/match/look.h"
+#include "daemon/match/run.h"
+#include "daemon/platform/registry.h"
+#include "daemon/probe/ask.h"
+#include "daemon/resource/task.h"
+#include "daemon/run/account.h"
+#include "daemon/run/program.h"
+
+enum {
+	ROW_BYTES = NAME_BYTES + 24,
+	OUTPUT_BYTES = 4096,
+	QUOTED_BYTES = 100,
+	/* What the sandbox refuses fails at once. */
+	ONE_MS = 2000,
+	/* Well within the minute that a whole check may take. */
+	ALL_MS = 20000,
+};
+
+enum weight {
+	WEIGHT_CERTAIN,    /* no running resource would change that */
+	WEIGHT_PRIVILEGED, /* likewise, of a program that needs a privilege; else doubtful */
+	WEIGHT_DOUBTFUL,
+};
+
+static const struct sign {
+	const char *words;
+	enum weight weight;
+} signs[] = {
+    {"socket: Operation not permitted", WEIGHT_CERTAIN},
+    {"error while loading shared libraries", WEIGHT_CERTAIN},
+    {"\"no new privileges\" flag", WEIGHT_CERTAIN},
+    {"effective uid is not 0", WEIGHT_CERTAIN},
+    {"Operation not permitted", WEIGHT_PRIVILEGED},
+    {"Permission denied", WEIGHT_DOUBTFUL},
+    {"Read-only file system", WEIGHT_DOUBTFUL},
+    {"Address family not supported", WEIGHT_DOUBTFUL},
+};
+
+/* NULL: none. *line: where its line begins, else the first line. */
+static const struct sign *find_sign(const char *output, const char **line)
+{
+	*line = output;
+	for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
+		const char *at = strstr(output, signs[i].words);
+
+		if (at == NULL)
+			continue;
+		while (at > output && at[-1] != '\n')
+			at--;
+		*line = at;
+		return &signs[i];
+	}
+	return NULL;
+}
+
+static void describe(const struct check_subject *on, const char *program,
+                     const struct program_result *result, const char *line, struct error *text)
+{
+	const struct child_end *end = &result->end.child;
+	const size_t length = strcspn(line, "\r\n");
+	char how[CHILD_CAUSE_BYTES + 32];
+
+	if (end->exited)
+		(void)snprintf(how, sizeof how, "exited with status %d", end->status);
+	else
+		(void)snprintf(how, sizeof how, "was killed by %s", end->cause);
+	(void)error_set(text, CODE_DENIED, "%s%s%s%s %s%s%.*s", program,
+	                on->user != NULL ? " as user " : "", on->user != NULL ? on->user->name : "",
+	                on->check->is_in_unit ? " in the sandbox of the unit" : "", how,
+	                length > 0 ? ": " : "", length < QUOTED_BYTES ? (int)length : QUOTED_BYTES,
+	                line);
+}
+
+/* `is_up`: the resource runs here, so the command should have succeeded. */
+static void judge(const struct check_subject *on, const char *row, const char *program,
+                  const struct program_result *result, bool is_up)
+{
+	const struct child_end *end = &result->end.child;
+	const char *line = NULL;
+	const struct sign *sign = find_sign(result->text, &line);
+	struct error text;
+
+	if (result->end.problem[0] != '\0') {
+		(void)error_set(&text, CODE_DENIED, "%s", result->end.problem);
+		check_lack(on->check, row, &text);
+		return;
+	}
+	if (end->exited && end->status == 0) {
+		check_fine(row, "it succeeds");
+		return;
+	}
+	describe(on, program, result, line, &text);
+	if (sign != NULL && (sign->weight == WEIGHT_CERTAIN ||
+	                     (sign->weight == WEIGHT_PRIVILEGED && on->has_privileged)))
+		check_lack(on->check, row, &text);
+	else if (sign != NULL || !end->exited || is_up || on->has_privileged)
+		check_warn(on->check, row, text.text);
+	else
+		check_fine(row, "it runs, and fails as it should while the resource is down");
+}
+
+static const char *role_of(const struct config *config, const struct config_resource *resource)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			if (&config->resources[config->roles[r].resources[i]] == resource)
+				return config->setup.roles[r].name;
+	return "";
+}
+
+static enum code run(const struct check_subject *on, const struct config_resource *config,
+                     const char *event, struct child_options options, struct span limit,
+                     struct program_result *result, struct error *error)
+{
+	const struct setup *setup = &on->check->config->setup;
+	const struct resource_site site = {.node = setup->members[setup->self].name};
+	const struct resource resource = {
+	    .config = config, .site = &site, .role = role_of(on->check->config, config)};
+	struct task_environment environment;
+	struct user self;
+
+	if (on->check->trials.ns >= span_ms(ALL_MS).ns)
+		return error_set(error, CODE_TIMEOUT, "not run: other commands took too long");
+	if (!subject_can_act(on))
+		return error_set(error, CODE_DENIED, "not run: this check cannot become its user");
+	const bool is_self = on->user == NULL && platform_self(&self, NULL) == CODE_OK;
+	task_environment_fill(&environment, &resource, event, is_self ? &self : on->user);
+	options.environment = environment.words;
+	const struct instant began = platform_now();
+	const enum code code = program_run(
+	    &options, limit.ns < span_ms(ONE_MS).ns ? limit : span_ms(ONE_MS), result, error);
+	on->check->trials = span_plus(on->check->trials, instant_since(platform_now(), began));
+	return code;
+}
+
+void subject_try(struct check_subject *on, const struct config_resource *resource,
+                 const char *event, const struct command *command, struct span limit)
+{
+	const struct child_options options = {.command = command,
+	                                      .directory = resource->directory,
+	                                      .user = on->user,
+	                                      .name = "trial"};
+	char row[ROW_BYTES], output[OUTPUT_BYTES] = "";
+	struct program_result result = {.text = output, .size = sizeof output - 1};
+	struct check *check = on->check;
+	struct error error;
+
+	if (on->is_wanting)
+		return;
+	(void)snprintf(row, sizeof row, "%s %s trial", resource->name, event);
+	const bool is_up = check->is_up(check, resource);
+	/* A second run might disturb that of the daemon, and a status must not overlap a start or
+	 * a stop. A probe that keeps its resource from coming up is still tried. */
+	const bool is_busy =
+	    strcmp(event, "status") == 0 ? !check->is_down(check, resource) : is_up;
+	if (is_busy && (check->is_periodic || check->is_file_in_use(check)))
+		check_fine(row, "the daemon runs it here");
+	else if (run(on, resource, event, options, limit, &result, &error) != CODE_OK)
+		check_unknown(row, error.text);
+	else
+		judge(on, row, command->words, &result, is_up);
+}
+
+/*
+ * What the probes of a resource need of this host. Those that run a command are tried once.
+ */
+
+static void check_library(struct check *check, const struct config_resource *resource)
+{
+	char row[ROW_BYTES];
+	struct error error;
+
+	(void)snprintf(row, sizeof row, "%s probe", resource->name);
+	if (probe_ask_is_possible(&error) != CODE_OK)
+		check_lack(check, row, &error);
+}
+
+/* One run has just succeeded, and those after it time out back to back. */
+static void tell_limit(const struct config_resource *resource)
+{
+	const struct span limit = span_plus(
+	    resource->probe_interval, span_times(probe_time_limit(resource), resource->probe_fall));
+	char row[ROW_BYTES], time[SPAN_TEXT_BYTES], text[SPAN_TEXT_BYTES + 64];
+
+	(void)snprintf(row, sizeof row, "%s probes", resource->name);
+	span_text(limit, time);
+	(void)snprintf(text, sizeof text, "a resource that does not answer has failed within %s",
+	               time);
+	check_fine(row, text);
+}
+
+static void check_user(struct check_subject *on, const struct config_resource *resource,
+                       struct user *user)
+{
+	const char *name = account_of_probe(resource);
+
+	if (name[0] == '\0' && platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK)
+		name = platform_common_account();
+	if (name[0] == '\0')
+		return;
+	/* The user of the resource has a row already. */
+	if (strcmp(name, resource->user) != 0)
+		(void)subject_user(on, name, user);
+	else if (account_find(name, user, NULL) == CODE_OK)
+		on->user = user;
+	else
+		on->is_wanting = true;
+}
+
+/* Commands run there. For the user of the resource it has a row already. */
+static void check_directory(struct check_subject *on, const struct config_resource *resource)
+{
+	const char *path = resource->directory;
+	struct error error;
+
+	if (on->is_wanting || path[0] == '\0' ||
+	    platform_may_use(on->user, path, USE_EXECUTE, &error) == CODE_OK)
+		return;
+	if (error.code == CODE_DENIED && on->user != NULL &&
+	    strcmp(on->user->name, resource->user) != 0)
+		subject_refuse(on, "probe directory", path, USE_EXECUTE, &error);
+	on->is_wanting = true;
+}
+
+void check_probes(struct check *check, const struct config_resource *resource)
+{
+	const uint8_t index = (uint8_t)(resource - check->config->resources);
+	const struct config_probe *probe = NULL;
+	struct check_subject on = {.check = check, .resource = resource->name};
+	struct user user;
+	bool needs_library = false;
+
+	if (probe_next(check->config, index, NULL) == NULL)
+		return;
+	check_user(&on, resource, &user);
+	while ((probe = probe_next(check->config, index, probe)) != NULL) {
+		needs_library |= probe->kind == PROBE_HTTP || probe->kind == PROBE_TLS;
+		if (probe->kind != PROBE_EXEC)
+			continue;
+		check_directory(&on, resource);
+		check_command(&on, "probe", &probe->words);
+		subject_try(&on, resource, "probe", &probe->words, probe_time_limit(resource));
+	}
+	if (needs_library)
+		check_library(check, resource);
+	tell_limit(resource);
+}
+
+/*
+ * Whether the daemon can compare what [match NAME] names: files that it may read, and commands that
+ * succeed. Whether the others have the same, `status` says.
+ */
+
+enum { WHAT_BYTES = NAME_BYTES + sizeof "match " };
+
+static void on_ended(void *context, const struct match_content *content)
+{
+	*(struct match_content *)context = *content;
+}
+
+/* Runs the command of the match as the daemon does. False: that cannot be done from here. */
+static bool run_once(const struct config_match *match, struct match_content *content)
+{
+	struct match_run run = {0};
+	struct user user;
+	struct error error;
+	uv_loop_t loop;
+	const bool is_other = platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK &&
+	                      platform_user(match->user, &user, NULL) == CODE_OK;
+
+	if (uv_loop_init(&loop) != 0)
+		return false;
+	const bool has_begun =
+	    match_run_open(&run, &loop, content, on_ended, &error) == CODE_OK &&
+	    match_run_start(&run, match, is_other ? &user : NULL, &error) == CODE_OK;
+	while (run.program != NULL)
+		(void)uv_run(&loop, UV_RUN_ONCE);
+	match_run_close(&run);
+	(void)uv_run(&loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&loop);
+	return has_begun;
+}
+
+static void report(struct check *check, const char *what, const struct match_content *content)
+{
+	if (content->state == MATCH_READ)
+		check_fine(what, "can be compared");
+	else
+		check_warn(check, what, content->problem);
+}
+
+static void try_command(struct check *check, const char *what, const struct config_match *match)
+{
+	struct match_content content = {0};
+
+	if (run_once(match, &content))
+		report(check, what, &content);
+	else
+		check_unknown(what, "no process could be made to try it");
+}
+
+static void check_files(struct check *check, const char *what, const struct config_match *match)
+{
+	struct match_look look = {.match = match};
+
+	match_look_at(&look);
+	if (look.content.state == MATCH_READ && match->private_key[0] != '\0')
+		try_command(check, what, match);
+	else
+		report(check, what, &look.content);
+}
+
+/* As a resource has its commands asked about. */
+static void check_output(struct check *check, const char *what, const struct config_match *match)
+{
+	struct config_resource as = {.type = RESOURCE_PROCESS, .start = match->command};
+	const unsigned lacks = check->lacks;
+
+	(void)snprintf(as.name, sizeof as.name, "%.*s", NAME_BYTES - 1, what);
+	(void)snprintf(as.user, sizeof as.user, "%s", match->user);
+	if (match->version[0] != '\0')
+		act_add(&as.start, match->version);
+	check_program(check, &as, match->version[0] != '\0' ? "version" : "command");
+	if (check->lacks == lacks)
+		try_command(check, what, match);
+}
+
+void check_matches(struct check *check)
+{
+	const struct config *config = check->config;
+
+	for (uint8_t i = 0; i < config->match_count; i++) {
+		const struct config_match *match = &config->matches[i];
+		const struct setup_role *role = &config->setup.roles[match->role];
+		char what[WHAT_BYTES];
+
+		if (!setup_role_lists(role, config->setup.self) ||
+		    (match_is_of_windows(match) && !platform_has_registry()))
+			continue;
+		(void)snprintf(what, sizeof what, "match %s", match->name);
+		if (match->command.word_count > 0 || match->version[0] != '\0')
+			check_output(check, what, match);
+		else
+			check_files(check, what, match);
+	}
+}

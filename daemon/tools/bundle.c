@@ -1,0 +1,353 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd bundle`: one archive with what helps to understand an incident, for those who were not
+ * there. No secrets: keys are not in it, and configurations have those of fence agents taken out.
+ *
+ * Recordings are too large for the heartbeat port, which is needed in an incident. Those of other
+ * members come through the operator's command, which runs `failoverd bundle -` there.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/load.h"
+#include "config/openly.h"
+#include "daemon/base/version.h"
+#include "daemon/cli/client.h"
+#include "daemon/cli/commands.h"
+#include "daemon/cli/gather.h"
+#include "daemon/cli/host.h"
+#include "daemon/cli/transport.h"
+#include "daemon/cli/view_values.h"
+#include "daemon/journal/journal.h"
+#include "daemon/journal/read.h"
+#include "daemon/platform/files.h"
+#include "daemon/recorder/chunk.h"
+#include "daemon/recorder/recorder.h"
+#include "daemon/tools/tar.h"
+
+enum { NAME_BYTES_MAX = 100, CONFIG_BYTES_MAX = 256 * 1024, GATHER_MS = 10000 };
+
+/* What the members are asked for, and what it is called in the archive. */
+static const char *const documents[] = {"status", "facts", "config", "journal"};
+/* What is taken from the state directory, here and on other members; each with its predecessor. */
+static const char *const state_files[] = {JOURNAL_FILE, RECORDING};
+/* In place of the name of the archive, and the directory that it then has. */
+static const char TO_OUTPUT[] = "-", UNNAMED[] = "bundle";
+
+struct bundle {
+	const struct options *options;
+	struct tar tar;
+	char directory[NAME_BYTES_MAX / 2];
+	enum code code;
+	struct error error;
+};
+
+static void add(struct bundle *bundle, const char *part, const char *name, const void *bytes,
+                size_t length)
+{
+	char path[NAME_BYTES_MAX];
+
+	(void)snprintf(path, sizeof path, "%s/%s/%s", bundle->directory, part, name);
+	if (bundle->code == CODE_OK)
+		bundle->code = tar_add(&bundle->tar, path, bytes, length, &bundle->error);
+}
+
+/* --- what the members answer */
+
+static void add_member(struct bundle *bundle, const char *document, const cJSON *member)
+{
+	char *text = cJSON_Print(view_get(member, "document"));
+	char name[32];
+
+	(void)snprintf(name, sizeof name, "%s.%s", document, text == NULL ? "error" : "json");
+	if (text != NULL)
+		add(bundle, view_text(member, "name", "?"), name, text, strlen(text));
+	else
+		add(bundle, view_text(member, "name", "?"), name, view_text(member, "error", "?"),
+		    strlen(view_text(member, "error", "?")));
+	cJSON_free(text);
+}
+
+/* False: no daemon answers here. */
+static bool add_members(struct bundle *bundle)
+{
+	for (size_t i = 0; i < sizeof documents / sizeof documents[0]; i++) {
+		const struct gather_question question = {"bundle", documents[i], NULL,
+		                                         span_ms(GATHER_MS)};
+		const cJSON *member;
+		cJSON *found;
+
+		if (gather(bundle->options, &question, &found) != EXIT_DONE)
+			return false;
+		cJSON_ArrayForEach(member, view_get(found, "members"))
+		    add_member(bundle, documents[i], member);
+		cJSON_Delete(found);
+	}
+	return true;
+}
+
+/* --- what stands here */
+
+/* Otherwise a reader of the archive would assume that there was no such file. */
+static void leave_out(const struct error *error)
+{
+	(void)fprintf(stderr, "failoverd: bundle: left out: %s\n", error->text);
+}
+
+/* A missing file is no error: not every host has all of them. */
+static void add_file(struct bundle *bundle, const char *name)
+{
+	uint8_t *bytes = malloc(RECORDING_FILE_BYTES);
+	char path[FILE_PATH_BYTES];
+	struct error error;
+	size_t length;
+	enum code code = bytes == NULL ? error_set(&error, CODE_SYSTEM, "%s: out of memory", name)
+	                               : file_path(path, bundle->options->state_dir, name, &error);
+
+	if (code == CODE_OK)
+		code = file_read_own(path, bytes, RECORDING_FILE_BYTES, &length, &error);
+	if (code == CODE_OK)
+		add(bundle, "here", name, bytes, length);
+	else if (code != CODE_NOT_FOUND)
+		leave_out(&error);
+	free(bytes);
+}
+
+struct lines {
+	char text[CONFIG_BYTES_MAX];
+	size_t length;
+};
+
+static void take_line(void *context, const char *line)
+{
+	struct lines *lines = context;
+	const int length =
+	    snprintf(lines->text + lines->length, sizeof lines->text - lines->length, "%s\n", line);
+
+	if (length > 0 && (size_t)length < sizeof lines->text - lines->length)
+		lines->length += (size_t)length;
+}
+
+/* Leaves out a configuration with mistakes: a secret in it may not be recognized. */
+static enum code load_config(const char *path, struct lines *lines, struct config *config,
+                             struct findings *findings, struct error *error)
+{
+	size_t length;
+	enum code code =
+	    file_read(path, (uint8_t *)lines->text, sizeof lines->text, &length, error);
+
+	if (code == CODE_OK && config_load(lines->text, length, NULL, config, findings) != CODE_OK)
+		code = error_set(error, CODE_INVALID,
+		                 "%s: it has mistakes, so secrets in it cannot be recognised; "
+		                 "`failoverd check` lists them",
+		                 path);
+	return code;
+}
+
+static void add_config(struct bundle *bundle)
+{
+	struct config *config = calloc(1, sizeof *config);
+	struct findings *findings = calloc(1, sizeof *findings);
+	struct lines *lines = calloc(1, sizeof *lines);
+	struct error error;
+	enum code code =
+	    config == NULL || findings == NULL || lines == NULL
+		? error_set(&error, CODE_SYSTEM, "%s: out of memory", bundle->options->config)
+		: load_config(bundle->options->config, lines, config, findings, &error);
+
+	if (code == CODE_OK) {
+		config_list_openly(config, take_line, lines);
+		add(bundle, "here", "failoverd.ini", lines->text, lines->length);
+	} else {
+		leave_out(&error);
+	}
+	free(lines);
+	free(findings);
+	free(config);
+}
+
+static void add_host(struct bundle *bundle)
+{
+	uv_utsname_t system = {0};
+	char text[2048];
+	double load[3];
+
+	(void)uv_os_uname(&system);
+	uv_loadavg(load);
+	(void)snprintf(text, sizeof text,
+	               "failoverd %s\n%s %s %s, %s\nprocessors %u\nmemory %.0f MiB, %.0f free\n"
+	               "load %.2f %.2f %.2f\n",
+	               failoverd_version, system.sysname, system.release, system.machine,
+	               system.version, uv_available_parallelism(),
+	               (double)uv_get_total_memory() / 1048576,
+	               (double)uv_get_free_memory() / 1048576, load[0], load[1], load[2]);
+	add(bundle, "here", "host.txt", text, strlen(text));
+}
+
+static void add_here(struct bundle *bundle)
+{
+	add_host(bundle);
+	add_config(bundle);
+	for (size_t i = 0; i < sizeof state_files / sizeof state_files[0]; i++) {
+		char old[32];
+
+		(void)snprintf(old, sizeof old, "%s.old", state_files[i]);
+		add_file(bundle, old);
+		add_file(bundle, state_files[i]);
+	}
+}
+
+/* --- what stands on other members */
+
+/* The names are those that are asked for, never those that the member sent: it does not choose
+ * where a file lands when the archive is unpacked. */
+static bool add_sent(struct bundle *bundle, const char *member, const struct buffer *sent,
+                     const char *name)
+{
+	char path[NAME_BYTES_MAX];
+	size_t length = 0;
+
+	(void)snprintf(path, sizeof path, "%s/here/%s", UNNAMED, name);
+	const char *bytes = tar_find(sent->text, sent->length, path, &length);
+	if (bytes != NULL)
+		add(bundle, member, name, bytes, length);
+	return bytes != NULL;
+}
+
+/* False: its latest recording did not come. */
+static bool fetch(struct bundle *bundle, const struct transport *transport, const char *member)
+{
+	const char *const words[] = {"failoverd", "bundle", TO_OUTPUT, NULL};
+	struct buffer sent = {0}, problems = {0};
+	const struct transport_pipes pipes = {.output = &sent,
+	                                      .problems = &problems,
+	                                      .more_bytes =
+	                                          2 * (RECORDING_FILE_BYTES + JOURNAL_FILE_BYTES)};
+	bool has_recording = false;
+
+	/* Also after a failure: the files that came whole are of use. */
+	(void)transport_run(transport, member, words, &pipes, bundle->options->timeout);
+	transport_print(stderr, member, problems.text, '\0');
+	(void)add_sent(bundle, member, &sent, "host.txt");
+	for (size_t i = 0; i < sizeof state_files / sizeof state_files[0]; i++) {
+		char old[32];
+
+		(void)snprintf(old, sizeof old, "%s.old", state_files[i]);
+		(void)add_sent(bundle, member, &sent, old);
+		if (add_sent(bundle, member, &sent, state_files[i]))
+			has_recording |= strcmp(state_files[i], RECORDING) == 0;
+	}
+	if (!has_recording)
+		(void)fprintf(stderr, "failoverd: bundle: left out: the recordings of %s\n",
+		              member);
+	buffer_clear(&sent);
+	buffer_clear(&problems);
+	return has_recording;
+}
+
+/* Of the members in the file, for no daemon may run here. False: some are missing. */
+static bool fetch_all(struct bundle *bundle, const struct transport *transport)
+{
+	struct host *host = NULL;
+	const bool is_open = host_open(&host, bundle->options) == EXIT_DONE;
+	bool has_all = is_open;
+
+	for (uint8_t i = 0; is_open && i < host->config.setup.member_count; i++) {
+		const struct setup *setup = &host->config.setup;
+
+		if (i != setup->self && !setup->members[i].is_passive)
+			has_all &= fetch(bundle, transport, setup->members[i].name);
+	}
+	host_close(host);
+	return has_all;
+}
+
+/* --- the whole */
+
+/* The archive unpacks into a directory that has its name. */
+static void name_directory(struct bundle *bundle, const char *path)
+{
+	const char *name = path;
+
+	for (const char *at = path; *at != '\0'; at++)
+		if (strchr(PLATFORM_SEPARATORS, *at) != NULL)
+			name = at + 1;
+	/* Without one, the names in the archive would begin at the root. */
+	name += strspn(name, ".");
+	if (name[0] == '\0')
+		name = UNNAMED;
+	(void)snprintf(bundle->directory, sizeof bundle->directory, "%.*s", (int)strcspn(name, "."),
+	               name);
+}
+
+/* False after a message. */
+static bool finish(struct bundle *bundle)
+{
+	struct error error;
+	const enum code closed = tar_close(&bundle->tar, &error);
+
+	if (bundle->code == CODE_OK && closed == CODE_OK)
+		return true;
+	(void)fprintf(stderr, "failoverd: bundle: %s\n",
+	              bundle->code != CODE_OK ? bundle->error.text : error.text);
+	return false;
+}
+
+static enum exit_code refuse_usage(const char *why)
+{
+	(void)fprintf(stderr, "failoverd: bundle: %s\n", why);
+	return EXIT_USAGE;
+}
+
+static enum exit_code send_here(const struct options *options)
+{
+	struct bundle bundle = {.options = options};
+
+	if (options->operand_count > 1)
+		return refuse_usage("a command needs a file to collect in, not -");
+	if (uv_guess_handle(1) == UV_TTY)
+		return refuse_usage("an archive is not written to a terminal");
+	tar_open_output(&bundle.tar);
+	name_directory(&bundle, UNNAMED);
+	add_here(&bundle);
+	return finish(&bundle) ? EXIT_DONE : EXIT_REFUSED;
+}
+
+enum exit_code command_bundle(const struct options *options)
+{
+	const struct transport transport = {"bundle", options->operands + 1,
+	                                    options->operand_count - 1};
+	const char *path = options->operands[0];
+	struct bundle bundle = {.options = options};
+
+	if (strcmp(path, TO_OUTPUT) == 0)
+		return send_here(options);
+	if (transport.count > 0 && !transport_names_member(&transport))
+		return refuse_usage(
+		    "the command needs %m where the name of each member goes, as in "
+		    "-- ssh root@%m");
+	bundle.code = tar_open(&bundle.tar, path, &bundle.error);
+	if (bundle.code != CODE_OK) {
+		(void)fprintf(stderr, "failoverd: bundle: %s\n", bundle.error.text);
+		return EXIT_REFUSED;
+	}
+	name_directory(&bundle, path);
+	const bool is_answered = add_members(&bundle);
+	add_here(&bundle);
+	const bool has_all = transport.count > 0 && fetch_all(&bundle, &transport);
+	if (!finish(&bundle))
+		return EXIT_REFUSED;
+	(void)printf("%s: %s the recordings of %s\n", path,
+	             is_answered ? "what the members answered, and"
+	                         : "no daemon answers here; only journals and",
+	             has_all               ? "all members"
+	             : transport.count > 0 ? "some members"
+	                                   : "this host");
+	if (!has_all)
+		(void)printf(
+		    "`failoverd audit` needs those of all members, which keep them for hours or "
+		    "days:\n    failoverd bundle FILE -- ssh root@%%m\n");
+	return EXIT_DONE;
+}

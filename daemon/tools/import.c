@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A file may be included anywhere, also in the middle of a block, so this works on lines. Names are
+ * relative to the directory of the file that includes them; only their last part may have
+ * wildcards.
+ */
+#include "daemon/tools/import.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/value.h"
+#include "daemon/cli/commands.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/files.h"
+#include "daemon/tools/import/keepalived/import.h"
+#include "daemon/tools/import/wsfc/cluster.h"
+#include "daemon/tools/import/wsfc/import.h"
+
+enum { DEPTH_MAX = 8, FILES_MAX = 256 };
+
+static const char BLANKS[] = " \t\r";
+static const char HERE[] = "${_PWD}/"; /* the directory of this file */
+
+/* '*' stands for any text, '?' for any character. */
+static bool fits(const char *pattern, const char *name)
+{
+	const char *star = NULL, *from = name;
+	while (*name != '\0') {
+		if (*pattern == '*') {
+			star = pattern++;
+			from = name;
+		} else if (*pattern == '?' || *pattern == *name) {
+			pattern++;
+			name++;
+		} else if (star != NULL) {
+			pattern = star + 1;
+			name = ++from;
+		} else {
+			return false;
+		}
+	}
+	return pattern[strspn(pattern, "*")] == '\0';
+}
+
+static enum code add_file(struct included *out, const char *path, unsigned depth,
+                          struct error *error);
+
+/* The directory in which a path lies, without the last separator. */
+static void directory_of(const char *path, char out[FILE_PATH_BYTES])
+{
+	size_t length = strlen(path);
+	while (length > 0 && strchr(PLATFORM_SEPARATORS, path[length - 1]) == NULL)
+		length--;
+	(void)snprintf(out, FILE_PATH_BYTES, "%.*s", (int)(length > 1 ? length - 1 : length), path);
+	if (length == 0)
+		memcpy(out, ".", sizeof ".");
+}
+
+static void add_name(struct included *out, const char *path)
+{
+	const size_t used = strlen(out->files);
+	(void)snprintf(out->files + used, sizeof out->files - used, "%s%s", used > 0 ? ", " : "",
+	               path);
+}
+
+/* All files of the directory that fit, in the order of their names. */
+static enum code add_fitting(struct included *out, const char *directory, const char *pattern,
+                             unsigned depth, unsigned *count, struct error *error)
+{
+	char path[FILE_PATH_BYTES];
+	uv_fs_t request;
+	uv_dirent_t entry;
+	enum code code = CODE_OK;
+	(void)uv_fs_scandir(NULL, &request, directory, 0, NULL);
+	while (code == CODE_OK && uv_fs_scandir_next(&request, &entry) == 0) {
+		if (entry.name[0] == '.' || entry.type == UV_DIRENT_DIR ||
+		    !fits(pattern, entry.name))
+			continue;
+		code = file_path(path, directory, entry.name, error);
+		if (code == CODE_OK)
+			add_name(out, path);
+		if (code == CODE_OK)
+			code = add_file(out, path, depth + 1, error);
+		(*count)++;
+	}
+	uv_fs_req_cleanup(&request);
+	return code;
+}
+
+/* `line` begins with the keyword. *count is how many files were found. */
+static enum code add_included(struct included *out, const char *from, const char *line,
+                              unsigned depth, unsigned *count, struct error *error)
+{
+	char name[FILE_PATH_BYTES], path[FILE_PATH_BYTES], directory[FILE_PATH_BYTES];
+	const char *at = line + strcspn(line, BLANKS);
+	at += strspn(at, " \t\r\"'");
+	at += strncmp(at, HERE, sizeof HERE - 1) == 0 ? sizeof HERE - 1 : 0;
+	(void)snprintf(name, sizeof name, "%.*s", (int)strcspn(at, " \t\r\n\"'#!"), at);
+	directory_of(from, directory);
+	if (value_is_absolute(name))
+		(void)snprintf(path, sizeof path, "%s", name);
+	else if (file_path(path, directory, name, error) != CODE_OK)
+		return error->code;
+	directory_of(path, directory);
+	const char *last = path + strlen(path);
+	while (last > path && strchr(PLATFORM_SEPARATORS, last[-1]) == NULL)
+		last--;
+	return add_fitting(out, directory, last, depth, count, error);
+}
+
+static enum code add_line(struct included *out, const char *line, size_t length,
+                          struct error *error)
+{
+	if (length + 1 >= sizeof out->text - out->length)
+		return error_set(error, CODE_TOO_LARGE, "more than %d bytes with what it includes",
+		                 KEEPALIVED_BYTES);
+	memcpy(out->text + out->length, line, length);
+	out->length += length;
+	out->text[out->length++] = '\n';
+	out->text[out->length] = '\0';
+	return CODE_OK;
+}
+
+static enum code add_text(struct included *out, const char *path, const char *text, unsigned depth,
+                          struct error *error)
+{
+	static const char keyword[] = "include";
+	enum code code = CODE_OK;
+	while (code == CODE_OK && *text != '\0') {
+		const size_t length = strcspn(text, "\n");
+		const char *word = text + strspn(text, BLANKS);
+		unsigned count = 0;
+		if (depth < DEPTH_MAX && strncmp(word, keyword, sizeof keyword - 1) == 0 &&
+		    strcspn(word, " \t\n") <= sizeof keyword)
+			code = add_included(out, path, word, depth, &count, error);
+		if (code == CODE_OK && count == 0)
+			code = add_line(out, text, length, error);
+		text += length + (text[length] == '\n');
+	}
+	return code;
+}
+
+static enum code add_file(struct included *out, const char *path, unsigned depth,
+                          struct error *error)
+{
+	if (out->file_count++ == FILES_MAX)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "%s: more than %d files; perhaps one includes itself", path,
+		                 FILES_MAX);
+	char *text = malloc(KEEPALIVED_BYTES);
+	size_t length = 0;
+	if (text == NULL)
+		return error_set(error, CODE_SYSTEM, "%s: no memory", path);
+	enum code code =
+	    strcmp(path, "-") == 0
+		? file_read_input((uint8_t *)text, KEEPALIVED_BYTES - 1, &length, error)
+		: file_read(path, (uint8_t *)text, KEEPALIVED_BYTES - 1, &length, error);
+	if (code == CODE_OK && memchr(text, '\0', length) != NULL)
+		code = error_set(error, CODE_INVALID, "%s: not a text file", path);
+	if (code == CODE_OK) {
+		text[length] = '\0';
+		code = add_text(out, path, text, depth, error);
+	}
+	free(text);
+	return code;
+}
+
+enum code include_read(const char *path, struct included *out, struct error *error)
+{
+	*out = (struct included){0};
+	return add_file(out, path, 0, error);
+}
+
+/*
+ * `failoverd import-keepalived`: from files of keepalived to a configuration on standard output.
+ */
+
+struct work {
+	struct keepalived import;
+	struct included texts[MEMBERS_MAX];
+	struct keepalived_source sources[MEMBERS_MAX];
+};
+
+static void print(void *context, const char *text, size_t length)
+{
+	(void)context;
+	(void)fwrite(text, 1, length, stdout);
+}
+
+static enum code import_files(struct work *work, const struct options *options, struct error *error)
+{
+	enum code code = CODE_OK;
+	for (int i = 0; i < options->operand_count && code == CODE_OK; i++) {
+		work->sources[i] = (struct keepalived_source){
+		    options->operands[i], work->texts[i].files, work->texts[i].text};
+		code = include_read(options->operands[i], &work->texts[i], error);
+	}
+	return code == CODE_OK ? keepalived_import(&work->import, work->sources,
+	                                           (unsigned)options->operand_count, error)
+	                       : code;
+}
+
+enum exit_code command_import_keepalived(const struct options *options)
+{
+	struct work *work = calloc(1, sizeof *work);
+	struct error error;
+	if (work == NULL) {
+		(void)fputs("failoverd: import-keepalived: no memory\n", stderr);
+		return EXIT_REFUSED;
+	}
+	const enum code code = import_files(work, options, &error);
+	if (code == CODE_OK)
+		sheet_write(&work->import.sheet, &(struct sink){.write = print});
+	else
+		(void)fprintf(stderr, "failoverd: import-keepalived: %s\n", error.text);
+	keepalived_free(&work->import);
+	free(work);
+	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
+}
+
+/*
+ * `failoverd import-wsfc`: from a file of Windows PowerShell to a configuration on standard output.
+ */
+
+struct wsfc_work {
+	struct wsfc wsfc;
+	struct import import;
+	uint8_t bytes[WSFC_FILE_BYTES];
+};
+
+static enum code import_file(struct wsfc_work *work, const char *path, struct error *error)
+{
+	size_t length;
+	enum code code = strcmp(path, "-") == 0
+	                     ? file_read_input(work->bytes, sizeof work->bytes, &length, error)
+	                     : file_read(path, work->bytes, sizeof work->bytes, &length, error);
+	if (code != CODE_OK)
+		return code;
+	code = wsfc_read(work->bytes, length, &work->wsfc, error);
+	if (code == CODE_OK)
+		code = import_wsfc(&work->import, &work->wsfc, error);
+	return code == CODE_OK ? code : error_wrap(error, "%s", path);
+}
+
+enum exit_code command_import_wsfc(const struct options *options)
+{
+	struct wsfc_work *work = calloc(1, sizeof *work);
+	struct error error;
+	if (work == NULL) {
+		(void)fputs("failoverd: import-wsfc: no memory\n", stderr);
+		return EXIT_REFUSED;
+	}
+	const enum code code = import_file(work, options->operands[0], &error);
+	if (code == CODE_OK)
+		sheet_write(&work->import.sheet, &(struct sink){.write = print});
+	else
+		(void)fprintf(stderr, "failoverd: import-wsfc: %s\n", error.text);
+	wsfc_free(&work->wsfc);
+	free(work);
+	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
+}

@@ -1,0 +1,715 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The sections of the cluster, its nodes and its witness.
+ */
+#include "daemon/tools/import/wsfc/import.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "config/text.h"
+#include "config/value.h"
+#include "daemon/tools/import/wsfc/settings.h"
+
+enum { NETWORKS_MAX = 16, NOT_USED = 0 /* role of a network: the cluster does not use it */ };
+
+/* Of Get-ClusterNetwork, by their numbers. */
+static const char *const network_roles[] = {"None", "Cluster", "Client", "ClusterAndClient", NULL};
+
+/* --- networks */
+
+/* The address of a node in a network, as text; false: it has none that a member can have. */
+static bool address_in(const struct import *import, const struct import_node *node,
+                       const char *network, char text[ADDRESS_TEXT_BYTES])
+{
+	static const char *const keys[] = {"Address", "Ipv4Addresses", "Ipv6Addresses"};
+	const struct wsfc_object *found = import_interface(import, node, network);
+	struct address address;
+	for (size_t i = 0; found != NULL && i < sizeof keys / sizeof *keys; i++) {
+		const char *list = wsfc_text(found->settings, keys[i]);
+		(void)snprintf(text, ADDRESS_TEXT_BYTES, "%.*s", (int)strcspn(list, "\n "), list);
+		if (value_address(text, &address, NULL) == CODE_OK)
+			return true;
+	}
+	return false;
+}
+
+static bool is_shared(const struct import *import, const char *network)
+{
+	char text[ADDRESS_TEXT_BYTES];
+	for (unsigned i = 0; i < import->node_count; i++)
+		if (!address_in(import, &import->nodes[i], network, text))
+			return false;
+	return true;
+}
+
+struct networks {
+	bool is_one_subnet;
+	unsigned count;
+	const char *names[NETWORKS_MAX];
+};
+
+static void add_networks(const struct import *import, int role, struct networks *networks)
+{
+	unsigned seen = 0;
+	for (const struct wsfc_object *at = import->wsfc->networks;
+	     at != NULL && seen++ < NETWORKS_MAX && networks->count < NETWORKS_MAX; at = at->next) {
+		const double found = wsfc_number(at->settings, "Role", network_roles, 3);
+		if (found == role && networks->is_one_subnet == is_shared(import, at->name))
+			networks->names[networks->count++] = at->name;
+	}
+}
+
+/* Paths are made of the first addresses of all members, the second ones, and so on. So these are
+ * the networks that all nodes have, those of clients first; without any, each has its own. */
+static void find_networks(const struct import *import, struct networks *networks)
+{
+	*networks = (struct networks){.is_one_subnet = true};
+	for (int role = 3; role > NOT_USED; role--)
+		add_networks(import, role, networks);
+	if (networks->count > 0 || import->wsfc->interfaces == NULL)
+		return;
+	networks->is_one_subnet = false;
+	for (int role = 3; role > NOT_USED; role--)
+		add_networks(import, role, networks);
+}
+
+/* --- sections */
+
+/* How long a node could be silent, in seconds. */
+static double patience_s(const struct import *import, bool is_one_subnet)
+{
+	const struct wsfc_setting *of = import->wsfc->cluster.settings;
+	const char *delay = is_one_subnet ? "SameSubnetDelay" : "CrossSubnetDelay";
+	const char *threshold = is_one_subnet ? "SameSubnetThreshold" : "CrossSubnetThreshold";
+	return wsfc_number(of, delay, NULL, 0) * wsfc_number(of, threshold, NULL, 0) / 1000;
+}
+
+/* The most that any version has as its default. */
+static const double PATIENCE_DEFAULT_S = 20;
+
+static void write_cluster(struct import *import, const struct networks *networks)
+{
+	struct sheet *sheet = &import->sheet;
+	struct names names = {0};
+	const double patience = patience_s(import, networks->is_one_subnet);
+	const bool is_wan = !networks->is_one_subnet || patience > PATIENCE_DEFAULT_S;
+	sheet_gap(sheet);
+	if (patience > 0)
+		sheet_comment(sheet,
+		              "A node could be silent for %g s before others took over its roles. "
+		              "For the time here, see TIMING in failoverd.ini(5).",
+		              patience);
+	if (!networks->is_one_subnet && import->node_count > 1)
+		sheet_comment(sheet, "The nodes have no network in common, hence wan.");
+	else if (is_wan && import->node_count > 1)
+		sheet_comment(sheet, "That is more than the default of Windows, hence wan.");
+	sheet_section(sheet, "cluster", "");
+	sheet_key(sheet, "name", "%s", names_add(&names, import->wsfc->cluster.name));
+	sheet_key(sheet, "timing", "%s", is_wan && import->node_count > 1 ? "wan" : "lan");
+}
+
+static void write_key(struct sheet *sheet, const char *name)
+{
+	sheet_key(sheet, "key", "<what `failoverd keygen` prints on %s>", name);
+}
+
+static void write_addresses(struct import *import, const struct import_node *node,
+                            const struct networks *networks)
+{
+	struct text list = {0};
+	char address[ADDRESS_TEXT_BYTES];
+	unsigned count = 0;
+	for (unsigned i = 0; i < networks->count && count < PATHS_MAX; i++) {
+		if (!address_in(import, node, networks->names[i], address))
+			continue;
+		text_add_item(&list, 0, address);
+		count++;
+	}
+	if (count == 0)
+		sheet_key(&import->sheet, "address", "<address of %s>", node->name);
+	else
+		sheet_key(&import->sheet, "address", "%s", list.bytes);
+}
+
+static bool has_vote(const struct import_node *node)
+{
+	return wsfc_number(node->source->settings, "NodeWeight", NULL, 1) != 0;
+}
+
+static void write_nodes(struct import *import, const struct networks *networks)
+{
+	struct sheet *sheet = &import->sheet;
+	sheet_gap(sheet);
+	sheet_comment(sheet,
+	              "Run `failoverd keygen` on each member: it stores the secret key there "
+	              "and prints the public key for this file.");
+	for (unsigned i = 0; i < import->node_count; i++) {
+		const struct import_node *node = &import->nodes[i];
+		if (i > 0)
+			sheet_gap(sheet);
+		sheet_section(sheet, "node", node->name);
+		write_addresses(import, node, networks);
+		write_key(sheet, node->name);
+		if (!has_vote(node))
+			sheet_key(sheet, "votes", "0 ; NodeWeight");
+	}
+}
+
+/* --- the witness */
+
+/* The host in "\\host\share". */
+static const char *host_of(const char *share, char host[NAME_BYTES])
+{
+	const char *begin = share + strspn(share, "\\/");
+	(void)snprintf(host, NAME_BYTES, "%.*s", (int)strcspn(begin, "\\/."), begin);
+	return host;
+}
+
+static unsigned count_votes(const struct import *import)
+{
+	unsigned count = 0;
+	for (unsigned i = 0; i < import->node_count; i++)
+		count += has_vote(&import->nodes[i]);
+	return count;
+}
+
+/* One more than an odd number of voters is one more that can fail, and no more safety. */
+static void write_witness(struct import *import)
+{
+	struct sheet *sheet = &import->sheet;
+	const char *name = wsfc_text(import->wsfc->quorum, "QuorumResource");
+	const struct wsfc_object *found =
+	    *name == '\0' ? NULL : wsfc_find(import->wsfc->resources, name);
+	const char *share = found != NULL ? wsfc_text(found->parameters, "SharePath") : "";
+	char host[NAME_BYTES] = "w1";
+	if (*name != '\0' && count_votes(import) % 2 != 0)
+		sheet_remark(
+		    sheet, "Witness \"%.100s\": not needed, as the number of voters is odd.", name);
+	if (import->node_count == MEMBERS_MAX || count_votes(import) % 2 != 0)
+		return;
+	sheet_gap(sheet);
+	if (*share != '\0') {
+		sheet_comment(
+		    sheet,
+		    "The witness was the file share %.200s. Here it is a machine that runs "
+		    "failoverd and only votes, such as the file server itself.",
+		    share);
+		(void)host_of(share, host);
+	} else if (*name != '\0') {
+		sheet_comment(
+		    sheet,
+		    "The witness was \"%.100s\"%s%.100s%s. Here it is a machine that runs "
+		    "failoverd and only votes; it can be small.",
+		    name, found != NULL ? " (" : "",
+		    found != NULL ? wsfc_text(found->settings, "ResourceType") : "",
+		    found != NULL ? ")" : "");
+	} else {
+		sheet_comment(sheet,
+		              "There was no witness. Half of the nodes is no majority, so add one: "
+		              "any small machine will do.");
+	}
+	const char *made = names_add(&import->members, host);
+	sheet_section(sheet, "witness", made);
+	sheet_key(sheet, "address", "<address of %s>", made);
+	write_key(sheet, made);
+}
+
+/* Its parts: sections for the cluster and its members, and for one group and its resources. */
+static void import_members(struct import *import)
+{
+	struct networks networks;
+	for (const struct wsfc_object *at = import->wsfc->nodes; at != NULL; at = at->next) {
+		if (import->node_count == MEMBERS_MAX) {
+			sheet_remark(
+			    &import->sheet,
+			    "Node \"%.100s\": left out, as a cluster has at most %d members.",
+			    at->name, MEMBERS_MAX);
+			continue;
+		}
+		import->nodes[import->node_count++] =
+		    (struct import_node){at, names_add(&import->members, at->name)};
+	}
+	find_networks(import, &networks);
+	write_cluster(import, &networks);
+	write_nodes(import, &networks);
+	write_witness(import);
+}
+
+/*
+ * The order of the file, and what is said at its start and end.
+ */
+
+static void write_head(struct import *import)
+{
+	struct sheet *sheet = &import->sheet;
+	sheet_comment(sheet, "Made by `failoverd import-wsfc` from the Windows cluster \"%.100s\".",
+	              import->wsfc->cluster.name);
+	sheet_comment(sheet, "Replace each <...>, read the remarks at the end, copy the file to "
+	                     "every member, and run `failoverd check` there.");
+	sheet_comment(sheet,
+	              "Before failoverd starts, remove these roles from the Windows cluster, "
+	              "or both start them: see Remove-ClusterGroup.");
+}
+
+static void write_lost(struct import *import)
+{
+	if (import->wsfc->lost > 0)
+		sheet_remark(&import->sheet,
+		             "Values that the source lacks: %u. It has only their type, such as "
+		             "System.Object[]: export it again with a larger -Depth.",
+		             import->wsfc->lost);
+}
+
+enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct error *error)
+{
+	import->wsfc = wsfc;
+	write_head(import);
+	import_members(import);
+	known_remark(&import->sheet, "Cluster", "cluster", wsfc->cluster.settings);
+	for (const struct wsfc_object *group = wsfc->groups; group != NULL; group = group->next)
+		import_group(import, group);
+	if (import->service_count > 0)
+		sheet_remark(&import->sheet, "Services: Windows asked only whether they run. Add a "
+		                             "probe to those that can hang: see PROBES in "
+		                             "failoverd.ini(5).");
+	write_lost(import);
+	if (!sheet_is_whole(&import->sheet))
+		return error_set(error, CODE_TOO_LARGE,
+		                 "its roles need more than the %d bytes that a configuration may "
+		                 "have",
+		                 CONFIG_FILE_BYTES);
+	return CODE_OK;
+}
+
+/*
+ * A group becomes a role if it has a service or a program. Its other resources become part of the
+ * role, or are listed in the remarks.
+ */
+
+/*
+ * A group depends on nothing outside: Windows does not allow it. So each is put in order alone.
+ */
+
+/* --- resources */
+
+static void add_part(struct wsfc_role *role, struct part *all, unsigned count, struct part *part);
+
+/* Those in brackets, such as "([IP Address]) and ([Cluster Disk 1])". */
+static void add_needs(struct wsfc_role *role, struct part *all, unsigned count, const char *needs)
+{
+	size_t length;
+	for (const char *at = strchr(needs, '['); at != NULL; at = strchr(at + 1 + length, '[')) {
+		length = strcspn(at + 1, "]");
+		for (unsigned i = 0; i < count; i++)
+			if (strncasecmp(all[i].source->name, at + 1, length) == 0 &&
+			    all[i].source->name[length] == '\0')
+				add_part(role, all, count, &all[i]);
+	}
+}
+
+/* Marked before what it needs is looked at, so that a circle ends. */
+static void add_part(struct wsfc_role *role, struct part *all, unsigned count, struct part *part)
+{
+	if (part->is_seen)
+		return;
+	part->is_seen = true;
+	if (part->source->needs != NULL)
+		add_needs(role, all, count, part->source->needs);
+	role->parts[role->part_count++] = *part;
+}
+
+/* The resources of a group, those first that others need. */
+static void role_collect(const struct wsfc *wsfc, const struct wsfc_object *group,
+                         struct wsfc_role *role)
+{
+	struct part all[ROLE_PARTS_MAX] = {0};
+	unsigned count = 0;
+	*role = (struct wsfc_role){.group = group};
+	for (const struct wsfc_object *at = wsfc->resources; at != NULL; at = at->next) {
+		if (strcasecmp(at->group, group->name) != 0)
+			continue;
+		if (count == ROLE_PARTS_MAX) {
+			role->left_out++;
+			continue;
+		}
+		all[count++] = (struct part){.source = at, .kind = kind_of(at)};
+	}
+	for (unsigned i = 0; i < count; i++)
+		add_part(role, all, count, &all[i]);
+}
+
+/* --- nodes */
+
+static bool is_possible(const struct wsfc_role *role, const char *node)
+{
+	for (unsigned i = 0; i < role->part_count; i++) {
+		const char *owners = role->parts[i].source->owners;
+		if (owners != NULL && *owners != '\0' && !wsfc_lists(owners, node))
+			return false;
+	}
+	return true;
+}
+
+static void add_node(const struct import *import, struct wsfc_role *role, unsigned node,
+                     bool is_left[MEMBERS_MAX])
+{
+	if (is_left[node])
+		role->nodes[role->node_count++] = &import->nodes[node];
+	is_left[node] = false;
+}
+
+static void add_preferred(const struct import *import, struct wsfc_role *role, const char *owners,
+                          bool is_left[MEMBERS_MAX])
+{
+	static const char between[] = "\n ,";
+	for (const char *at = owners + strspn(owners, between); *at != '\0';
+	     at += strspn(at, between)) {
+		const size_t length = strcspn(at, between);
+		for (unsigned i = 0; i < import->node_count; i++) {
+			const char *name = import->nodes[i].source->name;
+			if (strncasecmp(name, at, length) == 0 && name[length] == '\0')
+				add_node(import, role, i, is_left);
+		}
+		at += length;
+	}
+}
+
+/* Preferred owners first, without those that are no possible owners of a resource. */
+static void role_find_nodes(const struct import *import, struct wsfc_role *role)
+{
+	bool is_left[MEMBERS_MAX];
+	for (unsigned i = 0; i < import->node_count; i++)
+		is_left[i] = is_possible(role, import->nodes[i].source->name);
+	if (role->group->owners != NULL)
+		add_preferred(import, role, role->group->owners, is_left);
+	for (unsigned i = 0; i < import->node_count; i++)
+		add_node(import, role, i, is_left);
+}
+
+enum {
+	CLASSES_MAX = 16,
+	PRIORITY_MAX = 10000,
+	HOURS = 24,
+	LIST_BYTES = 1500,
+	APART_BYTES = CONFIG_LINE_BYTES - 100, /* of names, before the last */
+};
+
+/* Windows has some groups of its own; those of administrators have types from 100 on. */
+enum type { ORDINARY, CORE, STORAGE, TYPES = 6 };
+
+static enum type type_of(const struct wsfc_object *group)
+{
+	static const char *const words[] = {
+	    "", "Cluster", "AvailableStorage", "Temporary", "SharedVolume", "StoragePool", NULL};
+	const double type = wsfc_number(group->settings, "GroupType", words, ORDINARY);
+	return type == CORE ? CORE : type >= STORAGE && type < TYPES ? STORAGE : ORDINARY;
+}
+
+/* --- which parts are resources */
+
+static bool has_fate(const struct wsfc_role *role, enum fate fate)
+{
+	for (unsigned i = 0; i < role->part_count; i++)
+		if (role->parts[i].kind->fate == fate)
+			return true;
+	return false;
+}
+
+static bool has_program(const struct wsfc_role *role)
+{
+	return has_fate(role, FATE_SERVICE) || has_fate(role, FATE_PROCESS);
+}
+
+/* A host runs a service only once: roles that need the same one share it. */
+static const char *name_service(struct import *import, struct part *part)
+{
+	const char *service = wsfc_text(part->source->parameters, "ServiceName");
+	for (unsigned i = 0; i < import->service_count; i++)
+		if (strcasecmp(import->services[i].service, service) == 0) {
+			part->is_written = true;
+			return import->services[i].resource;
+		}
+	const char *name =
+	    names_add(&import->resources, *service != '\0' ? service : part->source->name);
+	if (name != NULL && *service != '\0')
+		import->services[import->service_count++] = (struct import_service){service, name};
+	return name;
+}
+
+/* The first address that each of the nodes can have; NULL: there is none. */
+static const struct part *find_address(const struct import *import, const struct wsfc_role *role)
+{
+	for (unsigned i = 0; i < role->part_count; i++)
+		if (role->parts[i].kind->fate == FATE_ADDRESS &&
+		    role_reaches(import, role, &role->parts[i]))
+			return &role->parts[i];
+	return NULL;
+}
+
+/* Without an address that can follow the role, its name leads to the owner. */
+static bool is_resource(const struct import *import, const struct wsfc_role *role,
+                        const struct part *part, const struct part *address)
+{
+	const enum fate fate = part->kind->fate;
+	if (fate == FATE_ADDRESS)
+		return role->is_beside ? part == address : role_reaches(import, role, part);
+	if (fate == FATE_NAME)
+		return !role->is_beside && address == NULL && has_fate(role, FATE_ADDRESS);
+	return fate == FATE_SERVICE || fate == FATE_PROCESS;
+}
+
+static bool has_name(const struct wsfc_role *role, const char *name)
+{
+	for (unsigned i = 0; i < role->part_count; i++)
+		if (role->parts[i].name == name)
+			return true;
+	return false;
+}
+
+/* Names those that come into the configuration, as many as a role may have. */
+static void name_parts(struct import *import, struct wsfc_role *role)
+{
+	const struct part *address = find_address(import, role);
+	unsigned count = 0;
+	if (role->is_beside && address == NULL) {
+		role->follow = names_add_small(&import->resources, "beside-sql");
+		count++;
+	}
+	for (unsigned i = 0; i < role->part_count && count < CONFIG_ROLE_RESOURCES_MAX; i++) {
+		struct part *part = &role->parts[i];
+		if (!is_resource(import, role, part, address))
+			continue;
+		const char *name = part->kind->fate == FATE_SERVICE
+		                       ? name_service(import, part)
+		                       : names_add_small(&import->resources, part->source->name);
+		if (name == NULL || has_name(role, name))
+			continue;
+		part->name = name;
+		count++;
+	}
+}
+
+/* --- the section of the role */
+
+static void write_role_nodes(struct import *import, const struct wsfc_role *role)
+{
+	struct text list = {0};
+	const char *preferred = role->group->owners;
+	for (unsigned i = 0; i < role->node_count; i++)
+		text_add_item(&list, 0, role->nodes[i]->name);
+	if (role->node_count == 0)
+		sheet_key(&import->sheet, "nodes", "<nodes: none could own all of its resources>");
+	else
+		sheet_key(&import->sheet, "nodes", "%s%s", list.bytes,
+		          preferred != NULL && *preferred != '\0' ? " ; preferred owners first"
+		                                                  : "");
+}
+
+static void write_resources(struct import *import, const struct wsfc_role *role)
+{
+	struct text list = {0};
+	if (role->follow != NULL)
+		text_add(&list, role->follow);
+	for (unsigned i = 0; i < role->part_count; i++)
+		if (role->parts[i].name != NULL)
+			text_add_item(&list, 0, role->parts[i].name);
+	sheet_key(&import->sheet, "resources", "%s", list.bytes);
+}
+
+static void write_failback(struct import *import, const struct wsfc_role *role)
+{
+	const struct wsfc_setting *of = role->group->settings;
+	const double start = wsfc_number(of, "FailbackWindowStart", NULL, -1);
+	const double end = wsfc_number(of, "FailbackWindowEnd", NULL, -1);
+	/* Windows moves a role back only to a preferred owner. */
+	if (wsfc_number(of, "AutoFailbackType", NULL, 0) == 0 ||
+	    (role->group->owners != NULL && *role->group->owners == '\0'))
+		return;
+	sheet_key(&import->sheet, "failback", "0 ; AutoFailbackType = 1");
+	if (start >= 0 && start < HOURS && end >= 0 && end < HOURS && start != end)
+		sheet_key(&import->sheet, "failback_between", "%02d:00-%02d:00 ; FailbackWindow",
+		          (int)start, (int)end);
+}
+
+static double priority_of(const struct wsfc_object *group)
+{
+	const double priority = wsfc_number(group->settings, "Priority", NULL, 0);
+	return priority > PRIORITY_MAX ? PRIORITY_MAX : priority >= 0 ? priority : 0;
+}
+
+/* It matters only where it differs. */
+static void write_priority(struct import *import, const struct wsfc_role *role)
+{
+	const double priority = priority_of(role->group);
+	for (const struct wsfc_object *at = import->wsfc->groups; at != NULL; at = at->next)
+		if (type_of(at) == ORDINARY && priority_of(at) != priority) {
+			sheet_key(&import->sheet, "priority", "%.0f ; Priority", priority);
+			return;
+		}
+}
+
+/* Whether two groups have one of their first classes in common. */
+static bool are_apart(const struct wsfc_object *one, const struct wsfc_object *other)
+{
+	const char *at = wsfc_text(one->settings, "AntiAffinityClassNames");
+	for (unsigned i = 0; i < CLASSES_MAX && *at != '\0'; i++) {
+		const size_t length = strcspn(at, "\n");
+		const char *with = wsfc_text(other->settings, "AntiAffinityClassNames");
+		for (unsigned j = 0; j < CLASSES_MAX && *with != '\0'; j++) {
+			const size_t size = strcspn(with, "\n");
+			if (size == length && strncasecmp(at, with, length) == 0)
+				return true;
+			with += size + (with[size] == '\n');
+		}
+		at += length + (at[length] == '\n');
+	}
+	return false;
+}
+
+static void write_apart(struct import *import, const struct wsfc_role *role)
+{
+	struct text list = {0};
+	const bool is_enforced = wsfc_number(import->wsfc->cluster.settings,
+	                                     "ClusterEnforcedAntiAffinity", NULL, 0) != 0;
+	for (unsigned i = 0; i < import->role_count; i++) {
+		if (!are_apart(role->group, import->roles[i].group))
+			continue;
+		if (list.length > APART_BYTES) {
+			sheet_remark(
+			    &import->sheet,
+			    "Role \"%.100s\": AntiAffinityClassNames: it has to keep away from "
+			    "more roles than a line has room for.",
+			    role->group->name);
+			break;
+		}
+		text_add_item(&list, 0, import->roles[i].name);
+	}
+	if (list.length > 0)
+		sheet_key(&import->sheet, is_enforced ? "never_with" : "avoid",
+		          "%s ; AntiAffinityClassNames", list.bytes);
+}
+
+static void write_role(struct import *import, struct wsfc_role *role)
+{
+	struct sheet *sheet = &import->sheet;
+	const char *description = wsfc_text(role->group->settings, "Description");
+	sheet_gap(sheet);
+	sheet_comment(sheet, "Role \"%.100s\"%s%.400s", role->group->name,
+	              *description != '\0' ? ": " : "", description);
+	if (role->is_beside)
+		sheet_comment(sheet,
+		              "SQL Server stays in the Windows cluster, and this role is always "
+		              "on the node that has its address. Remove only what stands here "
+		              "from the Windows cluster, with Remove-ClusterResource.");
+	role->name = names_add_small(&import->role_names, role->group->name);
+	sheet_section(sheet, "role", role->name);
+	write_role_nodes(import, role);
+	write_resources(import, role);
+	if (!role->is_beside) { /* else the Windows cluster decides where it is */
+		write_failback(import, role);
+		write_priority(import, role);
+		write_apart(import, role);
+	}
+	import->roles[import->role_count++] = (struct import_role){role->group, role->name};
+}
+
+/* --- groups */
+
+/* What stays in the Windows cluster, in one remark. */
+static void remark_staying(struct import *import, const struct wsfc_role *role)
+{
+	char list[LIST_BYTES] = "";
+	size_t used = 0;
+	for (unsigned i = 0; i < role->part_count && used < sizeof list; i++)
+		if (role->parts[i].name == NULL)
+			used += (size_t)snprintf(list + used, sizeof list - used, "%s\"%.100s\"",
+			                         used > 0 ? ", " : "", role->parts[i].source->name);
+	sheet_remark(&import->sheet, "Role \"%.100s\": stays in the Windows cluster, with %s.",
+	             role->group->name, list);
+}
+
+static void remark_all(struct import *import, const struct wsfc_role *role)
+{
+	if (role->is_beside) {
+		remark_staying(import, role);
+		return;
+	}
+	for (unsigned i = 0; i < role->part_count; i++)
+		if (role->parts[i].name == NULL)
+			part_remark(import, role, &role->parts[i]);
+	if (role->part_count == 0 && type_of(role->group) == ORDINARY)
+		sheet_remark(&import->sheet, "Role \"%.100s\": it has no resources.",
+		             role->group->name);
+}
+
+static void write_follow(struct import *import, const struct wsfc_role *role)
+{
+	struct sheet *sheet = &import->sheet;
+	sheet_gap(sheet);
+	sheet_section(sheet, "resource", role->follow);
+	sheet_key(sheet, "type", "follow");
+	sheet_key(sheet, "command", "<program that exits with 0 where SQL Server runs>");
+}
+
+/* The sections of its resources. What another role has written already has only its settings. */
+static void write_parts(struct import *import, const struct wsfc_role *role)
+{
+	if (role->follow != NULL)
+		write_follow(import, role);
+	for (unsigned i = 0; i < role->part_count; i++) {
+		const struct part *part = &role->parts[i];
+		if (part->name == NULL)
+			continue;
+		if (part->is_written)
+			sheet_remark(
+			    &import->sheet,
+			    "\"%.100s\" of \"%.100s\": the resource %s of an earlier role; "
+			    "other settings of its own are not used.",
+			    part->source->name, role->group->name, part->name);
+		else
+			part_write(import, role, part);
+	}
+}
+
+static void import_role(struct import *import, struct wsfc_role *role)
+{
+	char subject[128];
+	role_find_nodes(import, role);
+	name_parts(import, role);
+	write_role(import, role);
+	write_parts(import, role);
+	remark_all(import, role);
+	if (role->is_beside)
+		return;
+	(void)snprintf(subject, sizeof subject, "Role \"%.100s\"", role->group->name);
+	if (wsfc_number(role->group->settings, "Priority", NULL, 1) == 0)
+		sheet_remark(&import->sheet,
+		             "%s: Priority = 0: it starts automatically here; `failoverd stop %s` "
+		             "keeps it down until `failoverd start`.",
+		             subject, role->name);
+	known_remark(&import->sheet, subject, "group", role->group->settings);
+}
+
+void import_group(struct import *import, const struct wsfc_object *group)
+{
+	struct wsfc_role role;
+	role_collect(import->wsfc, group, &role);
+	role.is_beside = has_fate(&role, FATE_STAYS);
+	if (type_of(group) == CORE && !has_program(&role))
+		sheet_remark(&import->sheet,
+		             "Role \"%.100s\", the name and address of the cluster itself: not "
+		             "needed; the commands of failoverd work on every member.",
+		             group->name);
+	else if (!has_program(&role))
+		remark_all(import, &role);
+	else if (import->role_count == ROLES_MAX)
+		sheet_remark(&import->sheet, "Role \"%.100s\": left out, as there are at most %d.",
+		             group->name, ROLES_MAX);
+	else
+		import_role(import, &role);
+	if (role.left_out > 0)
+		sheet_remark(&import->sheet, "Role \"%.100s\": %u of its resources are left out.",
+		             group->name, role.left_out);
+}

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A configuration for failoverd that does what a Windows cluster did: a comment for each decision,
+ * "<...>" for what the source cannot tell, and a remark for everything that has no equivalent.
+ * Knows neither files nor JSON.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "config/config.h"
+#include "daemon/tools/import/sheet.h"
+#include "daemon/tools/import/wsfc/cluster.h"
+#include "proto/base/error.h"
+
+struct import_node {
+	const struct wsfc_object *source;
+	const char *name; /* in the configuration */
+};
+
+/* A service of which a host runs only one copy: several roles may need it. */
+struct import_service {
+	const char *service, *resource;
+};
+
+struct import_role {
+	const struct wsfc_object *group;
+	const char *name;
+};
+
+struct import {
+	const struct wsfc *wsfc;
+	struct sheet sheet;
+	unsigned node_count;
+	struct import_node nodes[MEMBERS_MAX];
+	unsigned service_count;
+	struct import_service services[NAMES_MAX];
+	unsigned role_count;
+	struct import_role roles[ROLES_MAX];
+	struct names members, role_names, resources;
+};
+
+/* Fills *import, which has to be all zero. CODE_TOO_LARGE: it would be larger than a configuration
+ * may be. */
+enum code import_wsfc(struct import *import, const struct wsfc *wsfc, struct error *error);
+
+void import_group(struct import *import, const struct wsfc_object *group);
+
+/* The interface of a node in a network, or NULL. */
+const struct wsfc_object *import_interface(const struct import *import,
+                                           const struct import_node *node, const char *network);
+/* Whether a node has an interface in a network; true if the source does not tell. */
+bool import_reaches(const struct import *import, const struct import_node *node,
+                    const char *network);
+
+/* --- resource:
+ * What becomes of each type of resource.
+ */
+
+enum fate {
+	FATE_ADDRESS, /* becomes type vip */
+	FATE_NAME,    /* a record in the DNS */
+	FATE_SERVICE, /* becomes type service */
+	FATE_PROCESS, /* becomes type process */
+	FATE_STAYS,   /* runs only in a Windows cluster: its role is followed */
+	FATE_WITNESS, /* has its section already */
+	FATE_REMARK,  /* has no equivalent */
+};
+
+struct kind {
+	const char *type; /* as Get-ClusterResource calls it */
+	enum fate fate;
+	const char *instead; /* what to do */
+};
+
+/* Never NULL: a type that is not known is of other vendors. */
+const struct kind *kind_of(const struct wsfc_object *resource);
+
+/* --- command_line:
+ * The command lines of Windows, which are one text, as words.
+ */
+
+/* Splits as the C runtime of Windows does for a program. False: it is empty or too long. */
+bool command_line_read(const char *text, struct command *command);
+
+/* --- group:
+ * One group on its way to a role: its resources in the order in which they start, each with its
+ * name in the configuration.
+ */
+
+enum { ROLE_PARTS_MAX = 64 /* of a group; a role has fewer */ };
+
+struct part {
+	const struct wsfc_object *source;
+	const struct kind *kind;
+	const char *name; /* in the configuration; NULL: it is not there */
+	bool is_written;  /* by another role */
+	bool is_seen;     /* while they are put in order */
+};
+
+struct wsfc_role {
+	const struct wsfc_object *group;
+	const char *name;
+	bool is_beside;     /* a part of it stays in the Windows cluster, and the role follows it */
+	const char *follow; /* the resource by which it does, where no address tells */
+	unsigned node_count;
+	const struct import_node *nodes[MEMBERS_MAX]; /* best first */
+	unsigned part_count, left_out;
+	struct part parts[ROLE_PARTS_MAX];
+};
+
+/* Whether each of its nodes can have the address. */
+bool role_reaches(const struct import *import, const struct wsfc_role *role,
+                  const struct part *part);
+
+/* The section of one resource, with remarks on what is lost. */
+void part_write(struct import *import, const struct wsfc_role *role, const struct part *part);
+/* Only a remark: what to do instead. */
+void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part);

@@ -1,0 +1,421 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One resource: its section, or what to do instead.
+ */
+#include "daemon/tools/import/wsfc/import.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "config/dns.h"
+#include "config/print.h"
+#include "config/text.h"
+#include "config/unit.h"
+#include "config/value.h"
+#include "daemon/tools/import/wsfc/settings.h"
+
+/*
+ * The types of Get-ClusterResourceType in Windows Server 2012 to 2025, and those of SQL Server.
+ */
+
+static const char STAYS[] = "it runs only in the Windows cluster and stays there";
+static const char SHARE[] =
+    "failoverd does not move disks and shares; leave it in the Windows cluster";
+static const char MACHINE[] =
+    "failoverd does not move virtual machines; leave it in the Windows cluster";
+
+static const struct kind kinds[] = {
+    {"IP Address", FATE_ADDRESS, "an address without a service needs no role"},
+    {"IPv6 Address", FATE_ADDRESS, "an address without a service needs no role"},
+    {"Network Name", FATE_NAME, "a name without a service needs no role"},
+    {"Generic Service", FATE_SERVICE, "add it as a resource of type service"},
+    {"Generic Application", FATE_PROCESS, "add it as a resource of type process"},
+    {"SQL Server", FATE_STAYS, STAYS},
+    {"SQL Server Agent", FATE_STAYS, STAYS},
+    {"SQL Server Availability Group", FATE_STAYS, STAYS},
+    {"SQL Server FILESTREAM share", FATE_STAYS, STAYS},
+    {"Analysis Services", FATE_STAYS, STAYS},
+    {"File Share Witness", FATE_WITNESS, "see the section of the witness"},
+    {"Cloud Witness", FATE_WITNESS, "see the section of the witness"},
+    {"Physical Disk", FATE_REMARK,
+     "failoverd does not move disks; keep its data on each node, replicated by the application, or "
+     "on a file server"},
+    {"Storage Pool", FATE_REMARK, SHARE},
+    {"File Server", FATE_REMARK, SHARE},
+    {"File Share", FATE_REMARK, SHARE},
+    {"NFS Share", FATE_REMARK, SHARE},
+    {"DFS Replicated Folder", FATE_REMARK, SHARE},
+    {"Distributed File System", FATE_REMARK, SHARE},
+    {"Scale Out File Server", FATE_REMARK, SHARE},
+    {"Generic Script", FATE_REMARK,
+     "write programs that start, stop and ask for the service, and add a resource of type script"},
+    {"DHCP Service", FATE_REMARK, "DHCP servers have a failover of their own, without a cluster"},
+    {"WINS Service", FATE_REMARK, "WINS servers replicate without a cluster"},
+    {"Print Spooler", FATE_REMARK,
+     "install the printers on each node and add a resource of type service: Spooler"},
+    {"Distributed Transaction Coordinator", FATE_REMARK,
+     "use the local MSDTC of each node; open transactions do not move"},
+    {"MSMQ", FATE_REMARK, "messages in a local queue do not move; leave it in the Windows cluster"},
+    {"MSMQTriggers", FATE_REMARK, "leave it in the Windows cluster, with its queue"},
+    {"Distributed Network Name", FATE_REMARK,
+     "give the role an address, or a name by a resource of type dns"},
+    {"ClusterAwareUpdatingResource", FATE_REMARK,
+     "run `failoverd drain` before a node is updated, and `failoverd resume` after it"},
+    {"Virtual Machine", FATE_REMARK, MACHINE},
+    {"Virtual Machine Configuration", FATE_REMARK, MACHINE},
+    {"Virtual Machine Replication Broker", FATE_REMARK, MACHINE},
+};
+static const struct kind unknown = {
+    "", FATE_REMARK,
+    "not known to failoverd; if it only controls a service, add that as a resource of type "
+    "service, else leave it in the Windows cluster"};
+
+const struct kind *kind_of(const struct wsfc_object *resource)
+{
+	const char *type = wsfc_text(resource->settings, "ResourceType");
+	for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+		if (strcasecmp(kinds[i].type, type) == 0)
+			return &kinds[i];
+	return &unknown;
+}
+
+/*
+ * Blanks part words but in quotation marks. 2n backslashes before such a mark are n, and one more
+ * makes the mark literal; all others are literal. See
+ * https://learn.microsoft.com/cpp/c-language/parsing-c-command-line-arguments
+ */
+
+static bool add(struct command *command, char c)
+{
+	if (command->length == CONFIG_COMMAND_BYTES)
+		return false;
+	command->words[command->length++] = c;
+	return true;
+}
+
+/* One word; *at moves behind it. */
+static bool read_word(const char **at, struct command *command)
+{
+	bool is_quoted = false, fits = true;
+	for (; **at != '\0' && (is_quoted || strchr(" \t", **at) == NULL); (*at)++) {
+		const size_t slashes = strspn(*at, "\\");
+		const bool is_before_mark = (*at)[slashes] == '"';
+		for (size_t i = 0; fits && i < (is_before_mark ? slashes / 2 : slashes); i++)
+			fits = add(command, '\\');
+		*at += slashes;
+		if (**at == '"' && slashes % 2 == 0)
+			is_quoted = !is_quoted;
+		else if (**at == '\0' || (!is_quoted && strchr(" \t", **at) != NULL))
+			break;
+		else
+			fits = fits && add(command, **at);
+	}
+	return fits && add(command, '\0');
+}
+
+bool command_line_read(const char *text, struct command *command)
+{
+	static const char blanks[] = " \t";
+	memset(command, 0, sizeof *command);
+	for (const char *at = text + strspn(text, blanks); *at != '\0'; at += strspn(at, blanks)) {
+		if (command->word_count == CONFIG_WORDS_MAX || !read_word(&at, command))
+			return false;
+		command->word_count++;
+	}
+	return command->word_count > 0;
+}
+
+enum {
+	SUBJECT_BYTES = 400,
+	NETWORK_BYTES = ADDRESS_TEXT_BYTES + 4,
+	BITS_V4 = 32,
+	MS_MAX = 24 * 3600 * 1000,
+	RESTARTS_DEFAULT = 3,
+	RESTART_PERIOD_DEFAULT_MS = 15 * 60 * 1000,
+	DONT_RESTART = 0, /* RestartAction */
+	MAY_FAIL_OVER = 2,
+};
+
+static void name_subject(const struct wsfc_role *role, const struct part *part,
+                         char out[SUBJECT_BYTES])
+{
+	(void)snprintf(out, SUBJECT_BYTES, "\"%.100s\" (%.60s) of \"%.100s\"", part->source->name,
+	               wsfc_text(part->source->settings, "ResourceType"), role->group->name);
+}
+
+/* --- addresses */
+
+/* The length of a prefix as a mask such as 255.255.255.0 has it; 0: it is none. */
+static unsigned bits_of(const char *mask)
+{
+	struct address address;
+	unsigned bits = 0;
+	if (!address_read(mask, &address) || address.family != ADDRESS_IPV4)
+		return 0;
+	while (bits < BITS_V4 && (address.bytes[bits / 8] >> (7 - bits % 8) & 1) != 0)
+		bits++;
+	return bits;
+}
+
+/* In Azure the address has a mask of its own, and the network the right one. */
+static unsigned prefix_of(const struct import *import, const struct part *part)
+{
+	const struct wsfc_setting *parameters = part->source->parameters;
+	const struct wsfc_object *network =
+	    wsfc_find(import->wsfc->networks, wsfc_text(parameters, "Network"));
+	const unsigned bits = bits_of(wsfc_text(parameters, "SubnetMask"));
+	if (bits > 0 && bits < BITS_V4)
+		return bits;
+	return network != NULL ? bits_of(wsfc_text(network->settings, "AddressMask")) : 0;
+}
+
+static void format_network(struct address address, unsigned bits, char out[NETWORK_BYTES])
+{
+	for (unsigned i = bits; i < BITS_V4; i++)
+		address.bytes[i / 8] &= (uint8_t) ~(0x80U >> i % 8);
+	address_format(&address, out);
+	(void)snprintf(out + strlen(out), 4, "/%u", bits % 100);
+}
+
+/* An interface may be called by an IPv4 network in which it has an address. */
+static void write_address(struct import *import, const struct wsfc_role *role,
+                          const struct part *part)
+{
+	struct sheet *sheet = &import->sheet;
+	const struct wsfc_setting *parameters = part->source->parameters;
+	const char *text = wsfc_text(parameters, "Address");
+	const bool is_fixed = wsfc_number(parameters, "EnableDhcp", NULL, 0) == 0;
+	const unsigned bits = prefix_of(import, part);
+	char network[NETWORK_BYTES];
+	struct address address;
+	const bool is_known = is_fixed && value_address(text, &address, NULL) == CODE_OK;
+	const bool is_ipv4 = is_known && address.family == ADDRESS_IPV4 && bits > 0;
+	sheet_key(sheet, "type", "%s", role->is_beside ? "follow" : "vip");
+	if (is_ipv4)
+		sheet_key(sheet, "address", "%s/%u", text, bits);
+	else if (is_known && address.family == ADDRESS_IPV6)
+		sheet_key(sheet, "address", "%s/%.0f", text,
+		          wsfc_number(parameters, "PrefixLength", NULL, 64));
+	else
+		sheet_key(sheet, "address", "<fixed address, with the length of its prefix>");
+	if (role->is_beside)
+		return;
+	if (is_ipv4) {
+		format_network(address, bits, network);
+		sheet_key(sheet, "interface", "%s", network);
+	} else {
+		sheet_key(sheet, "interface", "<name of the interface, such as Ethernet>");
+	}
+}
+
+/* --- names */
+
+static void full_name(const struct import *import, const struct part *part, char out[256])
+{
+	const struct wsfc_setting *parameters = part->source->parameters;
+	const char *name = wsfc_text(parameters, "DnsName");
+	const char *domain = wsfc_text(import->wsfc->cluster.settings, "Domain");
+	if (*name == '\0')
+		name = wsfc_text(parameters, "Name");
+	(void)snprintf(out, 256, "%.100s.%.150s", *name != '\0' ? name : "<name>",
+	               *domain != '\0' ? domain : "<domain>");
+}
+
+static void write_name(struct import *import, const struct part *part)
+{
+	struct sheet *sheet = &import->sheet;
+	char name[256], record[CONFIG_HOST_BYTES];
+	full_name(import, part, name);
+	sheet_key(sheet, "type", "dns");
+	sheet_key(sheet, "record", "%s",
+	          dns_host(name, record, NULL) == CODE_OK ? record
+	                                                  : "<full name, with its domain>");
+	sheet_key(sheet, "server", "<address of a domain controller that serves the zone>");
+}
+
+/* The first address of the role, for people. */
+static const char *address_of(const struct wsfc_role *role)
+{
+	for (unsigned i = 0; i < role->part_count; i++) {
+		const struct part *part = &role->parts[i];
+		const char *address = wsfc_text(part->source->parameters, "Address");
+		if (part->kind->fate == FATE_ADDRESS && part->name != NULL && *address != '\0')
+			return address;
+	}
+	return "of the role";
+}
+
+/* --- programs */
+
+static void write_service(struct import *import, const struct part *part)
+{
+	struct sheet *sheet = &import->sheet;
+	const char *service = wsfc_text(part->source->parameters, "ServiceName");
+	char unit[CONFIG_UNIT_BYTES], again[CONFIG_UNIT_BYTES];
+	const bool has_name = unit_of_service(service, unit);
+	sheet_key(sheet, "type", "service");
+	if (has_name)
+		unit[strlen(unit) - strlen(".service")] = '\0';
+	if (has_name && unit_parse(unit, again, NULL) == CODE_OK)
+		sheet_key(sheet, "unit", "%s", unit);
+	else
+		sheet_key(sheet, "unit", "<name of the service>");
+}
+
+static void write_process(struct import *import, const struct part *part)
+{
+	struct sheet *sheet = &import->sheet;
+	const struct wsfc_setting *parameters = part->source->parameters;
+	const char *directory = wsfc_text(parameters, "CurrentDirectory");
+	struct command command, again;
+	struct text text = {0};
+	char path[CONFIG_PATH_BYTES];
+	sheet_key(sheet, "type", "process");
+	if (command_line_read(wsfc_text(parameters, "CommandLine"), &command) &&
+	    command_format(&command, &text) && sheet_can_hold(text.bytes) &&
+	    value_command(text.bytes, &again, NULL) == CODE_OK)
+		sheet_key(sheet, "command", "%s", text.bytes);
+	else
+		sheet_key(sheet, "command", "<absolute path of the program, and its arguments>");
+	if (value_path(directory, path, NULL) == CODE_OK && sheet_can_hold(path))
+		sheet_key(sheet, "directory", "%s", path);
+	else if (*directory != '\0')
+		sheet_key(sheet, "directory", "<absolute path of the directory it runs in>");
+}
+
+/* --- what all have in common */
+
+static void write_timeouts(struct sheet *sheet, const struct wsfc_setting *settings)
+{
+	const double ms = wsfc_number(settings, "PendingTimeout", NULL, 0);
+	char text[SPAN_TEXT_BYTES];
+	if (ms < 100 || ms > MS_MAX)
+		return;
+	span_text(span_ms((int64_t)ms), text);
+	sheet_key(sheet, "start_timeout", "%s ; PendingTimeout", text);
+	sheet_key(sheet, "stop_timeout", "%s ; PendingTimeout", text);
+}
+
+static void write_restarts(struct sheet *sheet, const struct wsfc_setting *settings)
+{
+	const double action = wsfc_number(settings, "RestartAction", NULL, MAY_FAIL_OVER);
+	double times = wsfc_number(settings, "RestartThreshold", NULL, RESTARTS_DEFAULT);
+	double ms = wsfc_number(settings, "RestartPeriod", NULL, RESTART_PERIOD_DEFAULT_MS);
+	char text[SPAN_TEXT_BYTES];
+	times = times > CONFIG_TIMES_MAX ? CONFIG_TIMES_MAX : times;
+	ms = ms > MS_MAX ? MS_MAX : ms < 1000 ? 1000 : ms;
+	if (action != MAY_FAIL_OVER)
+		sheet_key(sheet, "critical", "no ; RestartAction = %.0f", action);
+	if (action == DONT_RESTART || times < 1) {
+		sheet_key(sheet, "restart", "none ; RestartAction, RestartThreshold");
+	} else if (times != RESTARTS_DEFAULT || ms != RESTART_PERIOD_DEFAULT_MS) {
+		span_text(span_ms((int64_t)ms), text);
+		sheet_key(sheet, "restart", "%.0f/%s ; RestartThreshold, RestartPeriod", times,
+		          text);
+	}
+}
+
+static void remark_checkpoints(struct import *import, const char *subject,
+                               const struct wsfc_setting *checkpoints)
+{
+	for (; checkpoints != NULL; checkpoints = checkpoints->next)
+		sheet_remark(&import->sheet,
+		             "%s: Windows copied %.300s from node to node: set it on each node.",
+		             subject, checkpoints->name);
+}
+
+void part_write(struct import *import, const struct wsfc_role *role, const struct part *part)
+{
+	struct sheet *sheet = &import->sheet;
+	const struct wsfc_object *source = part->source;
+	const char *type = wsfc_text(source->settings, "ResourceType");
+	const char *description = wsfc_text(source->settings, "Description");
+	const enum fate fate = part->kind->fate;
+	char subject[SUBJECT_BYTES];
+	sheet_gap(sheet);
+	sheet_comment(sheet, "\"%.100s\" (%.60s)%s%.400s", source->name, type,
+	              *description != '\0' ? ": " : "", description);
+	if (fate == FATE_NAME)
+		sheet_comment(sheet, "The nodes are in different networks, where no address can "
+		                     "follow the role. So this name leads to the address of the "
+		                     "owner. Each node needs the programs dig and nsupdate.");
+	sheet_section(sheet, "resource", part->name);
+	if (fate == FATE_ADDRESS)
+		write_address(import, role, part);
+	else if (fate == FATE_NAME)
+		write_name(import, part);
+	else if (fate == FATE_SERVICE)
+		write_service(import, part);
+	else
+		write_process(import, part);
+	if (fate == FATE_SERVICE || fate == FATE_PROCESS)
+		write_timeouts(sheet, source->settings);
+	if (fate != FATE_NAME && !(fate == FATE_ADDRESS && role->is_beside))
+		write_restarts(sheet, source->settings);
+	name_subject(role, part, subject);
+	if (fate == FATE_ADDRESS && role->is_beside)
+		return;
+	known_remark(sheet, subject, "resource", source->settings);
+	known_remark(sheet, subject, part->kind->type, source->parameters);
+	remark_checkpoints(import, subject, source->checkpoints);
+}
+
+/* --- what has no section */
+
+const struct wsfc_object *import_interface(const struct import *import,
+                                           const struct import_node *node, const char *network)
+{
+	const struct wsfc_object *at = import->wsfc->interfaces;
+	while (at != NULL &&
+	       (strcasecmp(wsfc_text(at->settings, "Node"), node->source->name) != 0 ||
+	        strcasecmp(wsfc_text(at->settings, "Network"), network) != 0))
+		at = at->next;
+	return at;
+}
+
+bool import_reaches(const struct import *import, const struct import_node *node,
+                    const char *network)
+{
+	return import->wsfc->interfaces == NULL || *network == '\0' ||
+	       import_interface(import, node, network) != NULL;
+}
+
+bool role_reaches(const struct import *import, const struct wsfc_role *role,
+                  const struct part *part)
+{
+	const char *network = wsfc_text(part->source->parameters, "Network");
+	for (unsigned i = 0; i < role->node_count; i++)
+		if (!import_reaches(import, role->nodes[i], network))
+			return false;
+	return true;
+}
+
+static const char *instead_of(const struct import *import, const struct wsfc_role *role,
+                              const struct part *part)
+{
+	if (role->name == NULL || part->kind->fate != FATE_ADDRESS)
+		return part->kind->instead;
+	return role_reaches(import, role, part)
+	           ? "left out, as the role has too many resources"
+	           : "not every node has its network; clients have to use a name that leads to the "
+	             "owner";
+}
+
+void part_remark(struct import *import, const struct wsfc_role *role, const struct part *part)
+{
+	struct sheet *sheet = &import->sheet;
+	const struct wsfc_object *source = part->source;
+	char subject[SUBJECT_BYTES], settings[SETTINGS_BYTES], name[256];
+	name_subject(role, part, subject);
+	known_list(part->kind->type, source->parameters, settings);
+	full_name(import, part, name);
+	if (role->name != NULL && part->kind->fate == FATE_NAME)
+		sheet_remark(sheet,
+		             "%s: add %s to the DNS, with the address %.60s, which is the same on "
+		             "each node.%s",
+		             subject, name, address_of(role), settings);
+	else
+		sheet_remark(sheet, "%s: %s.%s", subject, instead_of(import, role, part), settings);
+	remark_checkpoints(import, subject, source->checkpoints);
+}

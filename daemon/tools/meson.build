@@ -1,0 +1,13 @@
+# SPDX-License-Identifier: Apache-2.0
+# The importers read no files, so that the fuzzers can link them.
+import_sources = files(
+  'import/keepalived/import.c',
+  'import/keepalived/parser.c',
+  'import/keepalived/role.c',
+  'import/keepalived/scripts.c',
+  'import/sheet.c',
+  'import/wsfc/cluster.c',
+  'import/wsfc/import.c',
+  'import/wsfc/resource.c',
+  'import/wsfc/settings.c',
+)

@@ -1,0 +1,482 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A role may be up on a member from the start of its resources until they are released, or until
+ * its lease and `release` are over: by then another layer has ended it. No other may start before.
+ * A gated role uses the short release that it declared. If the gate fails before the role is down,
+ * the full release applies.
+ */
+#include "daemon/tools/replay/audit.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+/*
+ * A request names what it follows: the number of earlier decisions, or for a move the epoch. So an
+ * accepted one has a place in that order, whenever others were typed, and a member that is back at
+ * or before that place has lost it. `clear` acts at once and leaves nothing that could be lost.
+ */
+
+struct command_look {
+	struct acknowledged *all;
+	const struct player *player;
+	unsigned self; /* its place in all->members */
+	int64_t now_ns;
+	struct error *error;
+};
+
+/* Takes a free place for a new id. `count`: there is none. */
+static unsigned place_of(uint64_t *ids, unsigned count, uint64_t id)
+{
+	unsigned i = 0;
+
+	while (i < count && ids[i] != id && ids[i] != 0)
+		i++;
+	if (i < count)
+		ids[i] = id;
+	return i;
+}
+
+/* NULL: this request is not followed. */
+static struct acknowledgement *subject_of(struct acknowledged *all, const struct request *request)
+{
+	if (request->kind == REQUEST_PAUSE || request->kind == REQUEST_RESUME) {
+		const unsigned node = place_of(all->member_ids, MEMBERS_MAX, request->target);
+		return node == MEMBERS_MAX ? NULL : &all->members[node].pause;
+	}
+	const unsigned role = place_of(all->role_ids, ROLES_MAX, request->role);
+	if (role == ROLES_MAX || request->kind == REQUEST_CLEAR ||
+	    request_is_restart(request->kind))
+		return NULL;
+	return request->kind == REQUEST_MOVE ? &all->roles[role].move : &all->roles[role].wanted;
+}
+
+static void acknowledge(struct command_look *look, const struct request *request)
+{
+	struct acknowledgement *last = subject_of(look->all, request);
+
+	look->all->count++;
+	if (last != NULL && request->follows >= last->request.follows)
+		*last = (struct acknowledgement){*request, look->now_ns};
+}
+
+static void look_at_answer(struct command_look *look, const struct effect *effect)
+{
+	const struct acknowledged_member *self = &look->all->members[look->self];
+	const struct player *player = look->player;
+	const struct event *event = &player->entry.event;
+	const uint64_t id = effect->as.answer.answer.request;
+
+	for (uint8_t i = 0; i < self->open_count; i++)
+		if (self->open[i].request.id == id && !self->open[i].is_held_back)
+			acknowledge(look, &self->open[i].request);
+	/* Typed on the owner, a move is answered in the same step. */
+	if (event->kind == EVENT_REQUEST && event->as.request.kind == REQUEST_MOVE &&
+	    event->as.request.handle == effect->as.answer.handle) {
+		const struct role *role = &player->member.roles[event->as.request.role];
+		acknowledge(look, &(struct request){.id = id,
+		                                    .kind = REQUEST_MOVE,
+		                                    .role = role->id,
+		                                    .follows = role->claim.epoch});
+	}
+}
+
+static void look_at_answers(struct command_look *look)
+{
+	struct acknowledged_member *self = &look->all->members[look->self];
+	const struct player *player = look->player;
+
+	for (uint16_t i = 0; player->entry.kind == ENTRY_STEP && i < player->effects.count; i++) {
+		const struct effect *effect = &player->effects.items[i];
+
+		if (effect->kind == EFFECT_ANSWER &&
+		    effect->as.answer.answer.verdict == VERDICT_ACCEPTED)
+			look_at_answer(look, effect);
+	}
+	self->open_count = player->member.request_count;
+	memcpy(self->open, player->member.requests, self->open_count * sizeof self->open[0]);
+}
+
+/* A lease later, no difference between the clocks of two hosts can explain what a member does. */
+static bool binds(const struct command_look *look, const struct acknowledgement *last)
+{
+	return last->request.id != 0 &&
+	       look->now_ns - last->at_ns > look->player->setup.timing.lease.ns;
+}
+
+static const char *own_name(const struct command_look *look)
+{
+	return look->player->setup.members[look->player->setup.self].name;
+}
+
+/* A member without a recording may know it. */
+static bool may_be_known(const struct command_look *look, const struct acknowledged_role *role)
+{
+	const struct setup *setup = &look->player->setup;
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const unsigned at =
+		    place_of(look->all->member_ids, MEMBERS_MAX, setup->members[i].id);
+
+		if (at == MEMBERS_MAX || (look->all->recorded >> at & 1) == 0 ||
+		    role->counters[at] > role->wanted.request.follows)
+			return true;
+	}
+	return false;
+}
+
+static enum code look_at_role(struct command_look *look, uint8_t r, struct acknowledged_role *known)
+{
+	const struct member *m = &look->player->member;
+	const struct role *role = &m->roles[r];
+	const char *name = look->player->setup.roles[r].name;
+	const char *verb = request_word(known->wanted.request.kind);
+	const bool owns = role->claim.state == CLAIM_HOLDING && !role->claim.is_held &&
+	                  instant_before(m->now, role->claim.lease_end);
+
+	known->counters[look->self] = role->record.counter;
+	if (owns && binds(look, &known->move) && role->claim.epoch == known->move.request.follows)
+		return error_set(look->error, CODE_INVALID,
+		                 "%s still owns %s at epoch %" PRIu64 " after \"move %s\"",
+		                 own_name(look), name, role->claim.epoch, name);
+	if (!binds(look, &known->wanted) || role->record.counter > known->wanted.request.follows)
+		return CODE_OK;
+	if (owns)
+		return error_set(look->error, CODE_INVALID,
+		                 "%s owns %s and does not know of \"%s %s\"", own_name(look), name,
+		                 verb, name);
+	if (!may_be_known(look, known))
+		return error_set(look->error, CODE_INVALID, "no member knows of \"%s %s\" any more",
+		                 verb, name);
+	return CODE_OK;
+}
+
+/* Commands about a role end when it is removed from the configuration. */
+static void forget_removed(struct acknowledged *all, const struct setup *setup)
+{
+	for (unsigned i = 0; i < ROLES_MAX; i++)
+		if (setup_role_of(setup, all->role_ids[i]) >= setup->role_count)
+			all->roles[i] = (struct acknowledged_role){0};
+}
+
+/* After each turn of `player`; `now_ns` is its time on a clock that all players share.
+ * CODE_INVALID: a command was lost, and `error` says which. */
+static enum code acknowledged_look(struct acknowledged *all, const struct player *player,
+                                   int64_t now_ns, struct error *error)
+{
+	const struct member *m = &player->member;
+	struct command_look look = {all, player, place_of(all->member_ids, MEMBERS_MAX, m->self_id),
+	                            now_ns, error};
+
+	if (look.self == MEMBERS_MAX)
+		return CODE_OK;
+	all->recorded |= UINT32_C(1) << look.self;
+	if (player->entry.kind == ENTRY_IMAGE)
+		forget_removed(all, &player->setup);
+	look_at_answers(&look);
+	for (uint8_t r = 0; r < player->setup.role_count; r++) {
+		const unsigned at = place_of(all->role_ids, ROLES_MAX, player->setup.roles[r].id);
+
+		if (at < ROLES_MAX && look_at_role(&look, r, &all->roles[at]) != CODE_OK)
+			return CODE_INVALID;
+	}
+	const struct acknowledgement *pause = &all->members[look.self].pause;
+	if (binds(&look, pause) && m->pause_counter <= pause->request.follows)
+		return error_set(error, CODE_INVALID,
+		                 "%s does not know of \"%s %s\"; was its state file replaced?",
+		                 own_name(&look), request_word(pause->request.kind),
+		                 own_name(&look));
+	return CODE_OK;
+}
+
+/* Error of a comparison between the clocks of two hosts. */
+static const int64_t CLOCK_ERROR_NS = 1000000;
+/* Of two commands that were typed within this time, either may take effect last. */
+static const int64_t CONTESTED_NS = 60 * INT64_C(1000000000);
+
+struct look {
+	struct audit *audit;
+	const struct player *player;
+	unsigned member; /* index in audit->members */
+	int64_t now_ns;
+};
+
+__attribute__((format(__printf__, 2, 3))) static void violated(struct look *look,
+                                                               const char *format, ...)
+{
+	va_list arguments;
+
+	if (look->audit->violation[0] != '\0')
+		return;
+	va_start(arguments, format);
+	(void)vsnprintf(look->audit->violation, sizeof look->audit->violation, format, arguments);
+	va_end(arguments);
+}
+
+static unsigned member_at(struct audit *audit, const struct player *player)
+{
+	const uint64_t id = player->member.self_id;
+	unsigned i = 0;
+
+	while (i < audit->member_count && audit->members[i] != id)
+		i++;
+	if (i < audit->member_count || i == MEMBERS_MAX)
+		return i;
+	audit->members[i] = id;
+	memcpy(audit->names[i], player->setup.members[player->setup.self].name, NAME_BYTES);
+	audit->member_count++;
+	return i;
+}
+
+/* NULL: there are too many. */
+static struct audit_role *role_at(struct audit *audit, const struct setup_role *role)
+{
+	for (unsigned i = 0; i < ROLES_MAX; i++) {
+		struct audit_role *known = &audit->roles[i];
+
+		if (known->id == role->id)
+			return known;
+		if (known->id != 0)
+			continue;
+		known->id = role->id;
+		memcpy(known->name, role->name, NAME_BYTES);
+		return known;
+	}
+	return NULL;
+}
+
+/* --- owners */
+
+static void note_rival(struct audit_reign *reign, unsigned rival, uint64_t epoch, int64_t now_ns)
+{
+	reign->has_rival = true;
+	reign->rival = rival;
+	reign->rival_epoch = epoch;
+	reign->rival_ns = now_ns;
+}
+
+/* The member counts its lease as over a release earlier, which may be in the past. Its release
+ * begins no sooner for that, and another member may have the role already. */
+static void lose_gate(struct look *look, struct audit_role *role, struct span release)
+{
+	struct audit_reign *reign = &role->reigns[look->member];
+	const int64_t begins_ns = reign->until_ns < look->now_ns ? reign->until_ns : look->now_ns;
+
+	reign->ungated_until_ns = begins_ns + release.ns;
+	if (reign->ungated_until_ns <= look->now_ns + CLOCK_ERROR_NS)
+		return;
+	for (unsigned i = 0; i < look->audit->member_count; i++) {
+		const struct audit_reign *other = &role->reigns[i];
+
+		if (other->may_be_up && other->epoch > reign->epoch && !reign->is_held &&
+		    !reign->has_rival && other->until_ns > look->now_ns + CLOCK_ERROR_NS)
+			note_rival(reign, i, other->epoch, look->now_ns);
+	}
+}
+
+static void follow_lease(struct look *look, struct audit_role *role, uint8_t r)
+{
+	const struct member *m = &look->player->member;
+	struct audit_reign *reign = &role->reigns[look->member];
+	const struct instant end = member_lease_end(m, r);
+
+	if (!reign->may_be_up)
+		return;
+	reign->is_held = m->roles[r].claim.is_held;
+	if (end.ns == INSTANT_PAST.ns)
+		return;
+	if (reign->is_gated && !m->roles[r].claim.is_gated)
+		lose_gate(look, role, member_release_limit(m, r));
+	reign->is_gated = m->roles[r].claim.is_gated;
+	reign->until_ns =
+	    look->now_ns + instant_since(end, m->now).ns + member_silent_after(m, r).ns;
+	if (!reign->is_gated && reign->until_ns < reign->ungated_until_ns)
+		reign->until_ns = reign->ungated_until_ns;
+}
+
+static void started(struct look *look, struct audit_role *role, uint64_t epoch)
+{
+	struct audit_reign *reign = &role->reigns[look->member];
+
+	look->audit->reigns++;
+	for (unsigned i = 0; i < look->audit->member_count; i++) {
+		struct audit_reign *other = &role->reigns[i];
+
+		if (i == look->member || !other->may_be_up || other->is_held ||
+		    other->until_ns <= look->now_ns + CLOCK_ERROR_NS)
+			continue;
+		note_rival(other, look->member, epoch, look->now_ns);
+	}
+	if (role->is_stopped)
+		violated(look, "a command was lost: %s starts on %s after it was stopped",
+		         role->name, look->audit->names[look->member]);
+	*reign = (struct audit_reign){
+	    .may_be_up = true, .epoch = epoch, .since_ns = look->now_ns, .until_ns = look->now_ns};
+}
+
+/* The member is still running and has not released the role. */
+static void meet_rival(struct look *look, const struct audit_role *role)
+{
+	const struct audit_reign *reign = &role->reigns[look->member];
+
+	if (reign->may_be_up && reign->has_rival && look->now_ns > reign->rival_ns + CLOCK_ERROR_NS)
+		violated(look,
+		         "two owners: %s started on %s at epoch %" PRIu64
+		         ", while %s owned it at epoch %" PRIu64,
+		         role->name, look->audit->names[reign->rival], reign->rival_epoch,
+		         look->audit->names[look->member], reign->epoch);
+}
+
+static void taken(struct look *look, struct audit_role *role, uint64_t epoch)
+{
+	const uint64_t self = look->player->member.self_id;
+
+	if (epoch < role->epoch || (epoch == role->epoch && role->owner != self))
+		violated(look,
+		         "epochs do not grow: %s acquires %s at epoch %" PRIu64
+		         ", which was at %" PRIu64,
+		         look->audit->names[look->member], role->name, epoch, role->epoch);
+	role->epoch = epoch;
+	role->owner = self;
+}
+
+/* A daemon releases everything that it does not continue before it starts. */
+static void begun(struct look *look)
+{
+	const struct member *m = &look->player->member;
+
+	for (uint8_t r = 0; r < look->player->setup.role_count; r++) {
+		struct audit_role *role = role_at(look->audit, &look->player->setup.roles[r]);
+		const bool goes_on =
+		    m->roles[r].claim.state >= CLAIM_HOLDING && m->roles[r].phase != PHASE_DOWN;
+
+		if (role == NULL)
+			continue;
+		role->reigns[look->member].may_be_up = goes_on;
+		role->reigns[look->member].epoch = m->roles[r].claim.epoch;
+		follow_lease(look, role, r);
+	}
+}
+
+/* --- what a stop must do; that commands are kept is checked in audit.c */
+
+static void typed(struct look *look, const struct event *event)
+{
+	struct audit *audit = look->audit;
+	const struct setup_role *named;
+	struct audit_role *role;
+
+	if (event->as.request.kind != REQUEST_START && event->as.request.kind != REQUEST_STOP)
+		return;
+	if (event->as.request.role >= look->player->setup.role_count)
+		return;
+	named = &look->player->setup.roles[event->as.request.role];
+	role = role_at(audit, named);
+	audit->requests[audit->next_request] =
+	    (struct audit_request){look->player->member.self_id, event->as.request.handle,
+	                           event->as.request.kind, named->id};
+	audit->next_request = (audit->next_request + 1) % AUDIT_REQUESTS_MAX;
+	if (role != NULL && event->as.request.kind == REQUEST_START) {
+		role->is_stopped = false;
+		role->start_typed_ns = look->now_ns;
+	}
+}
+
+static void answered(struct look *look, uint64_t handle, enum verdict verdict)
+{
+	const uint64_t self = look->player->member.self_id;
+
+	for (unsigned i = 0; i < AUDIT_REQUESTS_MAX; i++) {
+		const struct audit_request *request = &look->audit->requests[i];
+		struct audit_role *role = look->audit->roles;
+
+		if (request->member != self || request->handle != handle ||
+		    request->kind != REQUEST_STOP ||
+		    (verdict != VERDICT_ACCEPTED && verdict != VERDICT_ALREADY))
+			continue;
+		while (role->id != request->role)
+			role++;
+		role->is_stopped =
+		    role->start_typed_ns == 0 || look->now_ns - role->start_typed_ns > CONTESTED_NS;
+	}
+}
+
+/* --- steps */
+
+static void look_at_note(struct look *look, const struct note *note)
+{
+	const struct setup *setup = &look->player->setup;
+	const uint8_t r = setup_role_of(setup, note->role);
+	struct audit_role *role =
+	    r < setup->role_count ? role_at(look->audit, &setup->roles[r]) : NULL;
+
+	if (role != NULL && note->kind == NOTE_TAKEN)
+		taken(look, role, note->epoch);
+	/* The recording of the member where it was typed may be missing. */
+	if (role != NULL && note->kind == NOTE_WANTED && note->detail == WANTED_STARTED)
+		role->is_stopped = false;
+}
+
+static void look_at_effect(struct look *look, const struct effect *effect)
+{
+	const struct setup *setup = &look->player->setup;
+	struct audit_role *role;
+
+	if (effect->kind == EFFECT_ANSWER) {
+		answered(look, effect->as.answer.handle, effect->as.answer.answer.verdict);
+	} else if (effect->kind == EFFECT_START) {
+		role = role_at(look->audit, &setup->roles[effect->as.resources.role]);
+		if (role != NULL)
+			started(look, role, effect->as.resources.epoch);
+	} else if (effect->kind == EFFECT_NOTE) {
+		look_at_note(look, &effect->as.note);
+	}
+}
+
+static void look_at_step(struct look *look)
+{
+	const struct player *player = look->player;
+	const struct event *event = &player->entry.event;
+
+	if (player->effects.broken != NULL)
+		violated(look, "internal error of %s: not \"%s\"", look->audit->names[look->member],
+		         player->effects.broken);
+	for (unsigned i = 0; i < ROLES_MAX; i++)
+		meet_rival(look, &look->audit->roles[i]);
+	if (event->kind == EVENT_REQUEST)
+		typed(look, event);
+	if (event->kind == EVENT_RELEASED && event->as.resources.role < player->setup.role_count) {
+		struct audit_role *role =
+		    role_at(look->audit, &player->setup.roles[event->as.resources.role]);
+
+		if (role != NULL)
+			role->reigns[look->member].may_be_up = false;
+	}
+	for (uint16_t i = 0; i < player->effects.count; i++)
+		look_at_effect(look, &player->effects.items[i]);
+	for (uint8_t r = 0; r < player->setup.role_count; r++) {
+		struct audit_role *role = role_at(look->audit, &player->setup.roles[r]);
+
+		if (role != NULL)
+			follow_lease(look, role, r);
+	}
+}
+
+bool audit_look(struct audit *audit, const struct player *player, int64_t now_ns)
+{
+	struct look look = {audit, player, member_at(audit, player), now_ns};
+	struct error error;
+
+	audit->from_ns = audit->from_ns == 0 ? now_ns : audit->from_ns;
+	audit->to_ns = now_ns;
+	if (look.member == MEMBERS_MAX)
+		return true;
+	if (player->entry.kind == ENTRY_IMAGE)
+		begun(&look);
+	else if (player->entry.kind == ENTRY_STEP)
+		look_at_step(&look);
+	if (acknowledged_look(&audit->acknowledged, player, now_ns, &error) != CODE_OK)
+		violated(&look, "a command was lost: %s", error.text);
+	return audit->violation[0] == '\0';
+}

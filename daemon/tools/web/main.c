@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * libmicrohttpd with limits. Its own time limit is for silence; the one here also ends who sends or
+ * reads a few bytes now and then.
+ */
+#include <errno.h>
+#include <microhttpd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/value.h"
+#include "daemon/cli/commands.h"
+#include "daemon/cli/options.h"
+#include "daemon/cli/watch.h"
+#include "daemon/control/watchers.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/self.h"
+#include "daemon/tools/web/site.h"
+
+enum {
+	CONNECTIONS_MAX = 256,
+	CONNECTIONS_OF_ADDRESS = 64, /* so that one host cannot keep all others out */
+	SILENCE_S = 10,
+	REQUEST_MS = 10000,
+	CONNECTION_BYTES = 16 * 1024, /* for headers, and for what is on its way out */
+	ADDRESS_BYTES_MAX = 64,
+	BOTH_WAYS = 2, /* of shutdown() on every system */
+};
+
+struct visitor {
+	bool is_here;
+	MHD_socket socket;
+	struct instant since; /* the connection, or the end of its last request */
+};
+
+struct server {
+	struct site *site; /* borrowed */
+	struct MHD_Daemon *http;
+	uv_mutex_t lock; /* of the visitors */
+	struct visitor visitors[CONNECTIONS_MAX];
+};
+
+static void came_or_went(void *context, struct MHD_Connection *connection, void **visitor,
+                         enum MHD_ConnectionNotificationCode code)
+{
+	const union MHD_ConnectionInfo *info =
+	    MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+	struct server *server = context;
+
+	uv_mutex_lock(&server->lock);
+	if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
+		if (*visitor != NULL)
+			((struct visitor *)*visitor)->is_here = false;
+	} else {
+		for (unsigned i = 0; i < CONNECTIONS_MAX && *visitor == NULL; i++) {
+			if (!server->visitors[i].is_here)
+				*visitor = &server->visitors[i];
+		}
+		if (*visitor != NULL)
+			*(struct visitor *)*visitor =
+			    (struct visitor){true, info->connect_fd, platform_now()};
+	}
+	uv_mutex_unlock(&server->lock);
+}
+
+static void set_since(struct server *server, struct MHD_Connection *connection,
+                      struct instant since)
+{
+	const union MHD_ConnectionInfo *info =
+	    MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
+	struct visitor *visitor = info->socket_context;
+
+	if (visitor == NULL)
+		return;
+	uv_mutex_lock(&server->lock);
+	visitor->since = since;
+	uv_mutex_unlock(&server->lock);
+}
+
+static void was_answered(void *context, struct MHD_Connection *connection, void **request,
+                         enum MHD_RequestTerminationCode code)
+{
+	(void)request, (void)code;
+	set_since(context, connection, platform_now());
+}
+
+static enum MHD_Result take_request(void *context, struct MHD_Connection *connection,
+                                    const char *path, const char *method, const char *version,
+                                    const char *upload, size_t *upload_length, void **request)
+{
+	struct server *server = context;
+
+	(void)version, (void)upload, (void)upload_length;
+	/* The first call is for the headers. An answer to it would also end the connection, which
+	 * is right only where a body may follow. */
+	if (*request == NULL && strcmp(method, "GET") == 0) {
+		*request = server;
+		return MHD_YES;
+	}
+	/* Events never end; who does not read them is silent. */
+	if (strcmp(path, "/events") == 0)
+		set_since(server, connection, INSTANT_NEVER);
+	return site_answer(server->site, connection, method, path);
+}
+
+/* Ends connections that have not sent a whole request, or not read the answer, for too long. To be
+ * called about once a second. */
+static void server_tick(struct server *server)
+{
+	const struct instant now = platform_now();
+
+	uv_mutex_lock(&server->lock);
+	for (unsigned i = 0; i < CONNECTIONS_MAX; i++) {
+		struct visitor *visitor = &server->visitors[i];
+
+		if (visitor->is_here &&
+		    instant_since(now, visitor->since).ns > span_ms(REQUEST_MS).ns)
+			(void)shutdown(visitor->socket, BOTH_WAYS);
+	}
+	uv_mutex_unlock(&server->lock);
+}
+
+/* "127.0.0.1:7361" or "[::1]:7361". */
+static bool read_address(const char *listen, struct sockaddr_storage *address)
+{
+	const char *colon = strrchr(listen, ':');
+	const bool is_long = listen[0] == '[' && colon != NULL && colon[-1] == ']';
+	const size_t length = colon == NULL ? 0 : (size_t)(colon - listen) - (is_long ? 2 : 0);
+	char host[ADDRESS_BYTES_MAX];
+	uint32_t port = 0;
+
+	memset(address, 0, sizeof *address);
+	if (colon == NULL || length == 0 || length >= sizeof host ||
+	    value_number(colon + 1, 1, UINT16_MAX, &port, NULL) != CODE_OK)
+		return false;
+	memcpy(host, listen + (is_long ? 1 : 0), length);
+	host[length] = '\0';
+	return (is_long ? uv_ip6_addr(host, (int)port, (struct sockaddr_in6 *)address)
+	                : uv_ip4_addr(host, (int)port, (struct sockaddr_in *)address)) == 0;
+}
+
+/* Answers at `listen`, "ADDRESS:PORT" or "[ADDRESS]:PORT", in threads of its own, as long as the
+ * process lives. `site` is borrowed. CODE_INVALID, CODE_EXISTS: the port is in use, CODE_SYSTEM. */
+static enum code server_open(struct server **server, const char *listen, struct site *site,
+                             struct error *error)
+{
+	unsigned flags = MHD_USE_AUTO | MHD_USE_INTERNAL_POLLING_THREAD | MHD_ALLOW_SUSPEND_RESUME;
+	struct server *made = calloc(1, sizeof *made);
+	struct sockaddr_storage address;
+
+	if (!read_address(listen, &address))
+		return error_set(error, CODE_INVALID,
+		                 "--listen %s: expected ADDRESS:PORT, such as 127.0.0.1:7361 or "
+		                 "[::1]:7361",
+		                 listen);
+	if (made == NULL || uv_mutex_init(&made->lock) != 0)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->site = site;
+	if (address.ss_family == AF_INET6)
+		flags |= MHD_USE_IPv6;
+	errno = 0;
+	made->http = MHD_start_daemon(
+	    flags, 0, NULL, NULL, take_request, made, MHD_OPTION_SOCK_ADDR, &address,
+	    MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS_MAX,
+	    MHD_OPTION_PER_IP_CONNECTION_LIMIT, (unsigned)CONNECTIONS_OF_ADDRESS,
+	    MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)SILENCE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+	    (size_t)CONNECTION_BYTES, MHD_OPTION_NOTIFY_CONNECTION, came_or_went, made,
+	    MHD_OPTION_NOTIFY_COMPLETED, was_answered, made, MHD_OPTION_END);
+	if (made->http == NULL)
+		return error_set(error, errno == EADDRINUSE ? CODE_EXISTS : CODE_SYSTEM,
+		                 "--listen %s: %s", listen, strerror(errno));
+	*server = made;
+	return CODE_OK;
+}
+
+/*
+ * failoverd-web: watches the status of this host's daemon and serves it as web pages. A program of
+ * its own, so that nothing of HTTP is in the daemon: it needs no rights but to read the status.
+ */
+
+/* A daemon that is replaced is back sooner. */
+enum { RETURN_MS = WATCHERS_REPEAT_MS };
+
+struct web {
+	struct server *server;
+	struct site *site;
+	struct instant heard;
+	bool is_lost; /* and the log says so */
+};
+
+static bool take_status(void *context, cJSON *status)
+{
+	struct web *web = context;
+
+	web->heard = platform_now();
+	web->is_lost = false;
+	site_publish(web->site, status);
+	server_tick(web->server);
+	return true;
+}
+
+static int complain(const struct error *error)
+{
+	(void)fprintf(stderr, "failoverd-web: %s\n", error->text);
+	return EXIT_REFUSED;
+}
+
+static void lose(struct web *web, const struct error *error)
+{
+	site_lose(web->site, error->text);
+	if (!web->is_lost)
+		(void)complain(error);
+	web->is_lost = true;
+}
+
+int main(int argc, char **argv)
+{
+	const unsigned accepts = 1U << OPTION_LISTEN | 1U << OPTION_RUN_DIR;
+	struct options options;
+	struct web web = {.heard = INSTANT_PAST};
+	struct error error;
+
+	argv = platform_words(&argc, argv);
+	if (platform_open_standard(&error) != CODE_OK ||
+	    options_parse(argc - 1, argv + 1, accepts, &options, &error) != CODE_OK)
+		return complain(&error);
+	if (options.help) {
+		(void)printf("usage: failoverd-web [OPTIONS]\n\n");
+		options_print(accepts);
+		return EXIT_DONE;
+	}
+	if (options.operand_count > 0) {
+		(void)error_set(&error, CODE_INVALID, "unexpected argument: %s",
+		                options.operands[0]);
+		return complain(&error);
+	}
+	if (site_open(&web.site, &error) != CODE_OK ||
+	    server_open(&web.server, options.listen, web.site, &error) != CODE_OK)
+		return complain(&error);
+	(void)fprintf(stderr, "failoverd-web: listening at http://%s/\n", options.listen);
+	for (;;) {
+		(void)watch_status(options.run_dir, take_status, &web, &error);
+		if (instant_since(platform_now(), web.heard).ns > span_ms(RETURN_MS).ns)
+			lose(&web, &error);
+		server_tick(web.server);
+		uv_sleep(WATCH_RETRY_MS);
+	}
+}

@@ -1,0 +1,16 @@
+# SPDX-License-Identifier: Apache-2.0
+# The dashboard and the metrics: a program of its own, so that the daemon needs no HTTP library.
+microhttpd = dependency('libmicrohttpd', version: '>=0.9.71', required: false,
+  allow_fallback: host_machine.system() == 'windows')
+has_web = microhttpd.found() and not get_option('static')
+summary('failoverd web', has_web, bool_yn: true)
+if has_web
+  dashboard = custom_target('dashboard',
+    input: ['dashboard.html', 'dashboard.css', 'elements.js', 'dashboard.js'],
+    output: 'dashboard.c', capture: true, command: [find_program('page.py'), '@INPUT@'])
+  web = declare_dependency(dependencies: [daemon, microhttpd, dependency('threads')],
+    link_with: static_library('web', 'history.c', 'metrics.c', 'site.c', dashboard,
+      dependencies: [daemon, microhttpd]))
+  web_exe = executable('failoverd-web', 'main.c', dependencies: web,
+    install: true, install_dir: get_option('sbindir'))
+endif

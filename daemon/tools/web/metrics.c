@@ -1,0 +1,495 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One table: for each metric which objects of the document have it, and in which member. What the
+ * document does not know (null) has no sample.
+ */
+#include "daemon/tools/web/metrics.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/cli/view_values.h"
+
+/* What the document counts in, and what that is in the base units of Prometheus. */
+enum unit { ONE, MS, US, PERCENT };
+static const double scales[] = {[ONE] = 1, [MS] = 1e-3, [US] = 1e-6, [PERCENT] = 1e-2};
+
+/* Of the histogram: from 1 ms to 33 s, which is beyond the lease of every preset. */
+enum { BUCKETS = 16 };
+
+enum scope {
+	OF_THIS,
+	OF_MEMBERS,
+	OF_PATHS,
+	OF_REFUSALS,
+	OF_ROLES,
+	OF_PHASES,
+	OF_NODES,
+	OF_OWNED,
+	OF_RESOURCES
+};
+
+/* Which objects of the document have a sample, and its labels: those of a list, or of a list in
+ * each of them. */
+static const struct {
+	const char *list, *label, *key; /* NULL: the document itself, without labels */
+	const char *inner;              /* NULL: a second label is of the same object */
+	const char *inner_label;        /* NULL: one label */
+	const char *inner_key;          /* NULL: its name, or its place in the list from 1 on */
+} scopes[] = {
+    [OF_THIS] = {NULL, NULL, NULL, NULL, NULL, NULL},
+    [OF_MEMBERS] = {"members", "member", "name", NULL, NULL, NULL},
+    [OF_PATHS] = {"members", "member", "name", "paths", "path", NULL},
+    [OF_REFUSALS] = {"members", "member", "name", "refused", "reason", NULL},
+    [OF_ROLES] = {"roles", "role", "name", NULL, NULL, NULL},
+    [OF_PHASES] = {"roles", "role", "name", NULL, "phase", NULL},
+    [OF_NODES] = {"roles", "role", "name", "nodes", "member", "member"},
+    [OF_OWNED] = {"roles", "role", "name", "resources", "resource", "name"},
+    [OF_RESOURCES] = {"resources", "role", "role", NULL, "resource", "name"},
+};
+
+struct sample {
+	const cJSON *object, *above; /* and what contains it */
+	const char *labels[2];       /* NULL: there are no more */
+	const char *values[2];
+};
+
+struct metric {
+	enum scope scope;
+	const char *name;
+	const char *help;
+	/* Member of the object: a number, a truth value, a list that is counted, or a text that is
+	 * `word` or not. With a point: of an inner object. NULL: `value` tells. */
+	const char *member;
+	enum unit unit;
+	const char *word;
+	bool (*value)(const struct sample *sample);
+};
+
+static bool peer_is_up(const struct sample *sample)
+{
+	const char *state = view_text(sample->object, "state", "");
+
+	return strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
+}
+
+static bool is_owner(const struct sample *sample)
+{
+	return strcmp(view_text(sample->above, "owner", ""), sample->values[1]) == 0;
+}
+
+static bool is_in_phase(const struct sample *sample)
+{
+	const bool is_unknown = view_is(sample->object, "owner_unknown");
+
+	return !is_unknown &&
+	       strcmp(view_text(sample->object, "phase", "down"), sample->values[1]) == 0;
+}
+
+static bool role_is_up(const struct sample *sample)
+{
+	return strcmp(view_text(sample->object, "phase", ""), "up") == 0;
+}
+
+static bool is_in_maintenance(const struct sample *sample)
+{
+	return view_in_maintenance(sample->object);
+}
+
+static bool cannot_store(const struct sample *sample)
+{
+	return cJSON_IsString(view_get(sample->object, "state_error"));
+}
+
+static bool is_disarmed(const struct sample *sample)
+{
+	return cJSON_IsObject(view_get(sample->object, "disarmed"));
+}
+
+/* A name that ends in _total is a counter, every other one a gauge. */
+static const struct metric metrics[] = {
+    {OF_THIS, "failoverd_healthy", "Quorum, and every wanted role is up.", .member = "healthy"},
+    {OF_THIS, "failoverd_degraded", "Healthy, but something needs attention.",
+     .member = "degraded"},
+    {OF_THIS, "failoverd_single_point_of_failure", "One more failure would be an outage.",
+     .member = "single_point_of_failure"},
+    {OF_THIS, "failoverd_quorum", "This member reaches a majority of the voters.",
+     .member = "quorum.seen"},
+    {OF_THIS, "failoverd_voters", "Voters of the cluster.", .member = "quorum.voters_total"},
+    {OF_THIS, "failoverd_voters_reachable", "Voters that this member reaches, with itself.",
+     .member = "quorum.voters_heard"},
+    {OF_THIS, "failoverd_votes_needed", "Votes that are a majority.",
+     .member = "quorum.votes_needed"},
+    {OF_THIS, "failoverd_voters_spare", "So many more voters may be lost.",
+     .member = "generation.spare"},
+    {OF_THIS, "failoverd_voters_generation", "Changes of the voters since they were last forced.",
+     .member = "generation.number"},
+    {OF_THIS, "failoverd_voters_forced", "How often the voters were forced.",
+     .member = "generation.forced"},
+    {OF_THIS, "failoverd_voters_open", "0 while forced voters do not count yet.",
+     .member = "generation.open"},
+    {OF_THIS, "failoverd_voters_differ", "The voters are not those of the configuration.",
+     .member = "file_voters_differ"},
+    {OF_THIS, "failoverd_voters_change_accepted", "Voters that accepted the change under way.",
+     .member = "generation.change.accepted"},
+    {OF_THIS, "failoverd_voters_force_refused", "This member refuses a forced quorum.",
+     .member = "generation.refuses_forced"},
+    {OF_THIS, "failoverd_joining", "This member has no vote until it hears the voters.",
+     .member = "generation.joining"},
+    {OF_THIS, "failoverd_disarmed", "Failover is suspended in the cluster.", .value = is_disarmed},
+    {OF_THIS, "failoverd_promise_seconds",
+     "No other node takes a role over earlier than this after the loss of its owner.",
+     .member = "timing.promise_ms", .unit = MS},
+    {OF_THIS, "failoverd_uptime_seconds", "Since the daemon was started.", .member = "uptime_ms",
+     .unit = MS},
+    {OF_THIS, "failoverd_worker_starts_total", "Starts of the worker by its guard.",
+     .member = "guard.worker_starts"},
+    {OF_THIS, "failoverd_pauses_total", "Times at which the daemon could not run.",
+     .member = "pauses.count"},
+    {OF_THIS, "failoverd_pause_longest_seconds", "The longest of them.",
+     .member = "pauses.longest_ms", .unit = MS},
+    {OF_THIS, "failoverd_state_error",
+     "The state cannot be stored, so this member grants no votes.", .value = cannot_store},
+    {OF_THIS, "failoverd_log_lines_lost_total", "Log lines that nobody read in time.",
+     .member = "log_lines_lost"},
+    {OF_THIS, "failoverd_watchdog_armed", "A device resets this host if the daemon hangs.",
+     .member = "watchdog.armed"},
+
+    {OF_MEMBERS, "failoverd_member_up", "The member is heard, and hears this one.",
+     .value = peer_is_up},
+    {OF_MEMBERS, "failoverd_member_heartbeat_age_seconds",
+     "Since the last heartbeat of the member.", .member = "age_ms", .unit = MS},
+    {OF_MEMBERS, "failoverd_member_votes", "The member has a vote now.", .member = "votes"},
+    {OF_MEMBERS, "failoverd_member_relearning", "The member lost its state and does not vote yet.",
+     .member = "relearning"},
+    {OF_MEMBERS, "failoverd_member_abstaining", "The member grants no new vote now.",
+     .member = "abstaining"},
+    {OF_MEMBERS, "failoverd_member_disk_fails", "The member cannot write its state.",
+     .member = "disk_fails"},
+    {OF_MEMBERS, "failoverd_member_witness_refuses",
+     "The member cannot write to the passive witness.", .member = "witness_refuses"},
+    {OF_MEMBERS, "failoverd_member_strays", "Resources that run there without their role.",
+     .member = "strays"},
+    {OF_MEMBERS, "failoverd_member_paused", "The member acquires no roles.", .member = "paused"},
+    {OF_MEMBERS, "failoverd_member_config_differs", "The member has a different configuration.",
+     .member = "config_differs"},
+
+    {OF_MEMBERS, "failoverd_witness_healthy",
+     "The store of the passive witness is the right one and answers in time.",
+     .member = "witness.health", .word = "good"},
+    {OF_MEMBERS, "failoverd_witness_answer_seconds",
+     "How long the last answer of the passive witness took.", .member = "witness.took_ms",
+     .unit = MS},
+    {OF_MEMBERS, "failoverd_witness_answer_age_seconds", "Since that answer.",
+     .member = "witness.answered_ms", .unit = MS},
+    {OF_MEMBERS, "failoverd_witness_needed",
+     "Roles that this node owns by the vote of the witness.", .member = "witness.needed_by"},
+
+    {OF_PATHS, "failoverd_path_up", "The member is heard on this path.", .member = "heard"},
+    {OF_PATHS, "failoverd_path_heartbeat_age_seconds", "Since the last heartbeat on this path.",
+     .member = "age_ms", .unit = MS},
+    {OF_PATHS, "failoverd_path_round_trip_seconds", "Round trip of a heartbeat and its answer.",
+     .member = "rtt_us", .unit = US},
+    {OF_PATHS, "failoverd_path_loss_in_ratio", "Datagrams lost on the way to this member.",
+     .member = "loss_in_percent", .unit = PERCENT},
+    {OF_PATHS, "failoverd_path_loss_out_ratio", "Datagrams lost on the way to the other member.",
+     .member = "loss_out_percent", .unit = PERCENT},
+    {OF_PATHS, "failoverd_path_send_errors_total", "Datagrams that this host could not send.",
+     .member = "send_errors"},
+    {OF_REFUSALS, "failoverd_refused_datagrams_total",
+     "Datagrams refused, by sender; without a member: from strangers.", .member = NULL},
+
+    {OF_ROLES, "failoverd_role_wanted", "The role is to run: no operator has stopped it.",
+     .member = "wanted", .word = "started"},
+    {OF_ROLES, "failoverd_role_up", "The role has an owner and is up there.", .value = role_is_up},
+    {OF_PHASES, "failoverd_role_phase", "1 for the phase that the role is in.",
+     .value = is_in_phase},
+    {OF_ROLES, "failoverd_role_maintenance", "The role or one of its resources is in maintenance.",
+     .value = is_in_maintenance},
+    {OF_OWNED, "failoverd_role_resource_up", "The resource is up on the owner of its role.",
+     .member = "state", .word = "up"},
+    {OF_ROLES, "failoverd_role_owner_unknown",
+     "Without a quorum this member cannot know the owner.", .member = "owner_unknown"},
+    {OF_ROLES, "failoverd_role_epoch", "Grows with each new owner.", .member = "epoch"},
+    {OF_ROLES, "failoverd_role_lease_left_seconds",
+     "Until the lease of this member expires; 0 when it has none.", .member = "lease_left_ms",
+     .unit = MS},
+    {OF_NODES, "failoverd_role_owner", "1 for the owner of the role.", .value = is_owner},
+    {OF_NODES, "failoverd_role_ready", "The node could own the role now.", .member = "ready"},
+    {OF_NODES, "failoverd_role_failures", "Recent failures of the role on the node.",
+     .member = "failures"},
+    {OF_NODES, "failoverd_role_may_still_run",
+     "The lease of the node has expired, and nothing proves that the role is down there.",
+     .member = "may_still_run"},
+
+    {OF_RESOURCES, "failoverd_resource_up", "The resource is up on this host.", .member = "state",
+     .word = "up"},
+    {OF_RESOURCES, "failoverd_resource_restarts_total",
+     "Restarts in place since the role came up here.", .member = "restarts"},
+};
+
+/* Label values: the format knows three escapes, and names may contain none of them. */
+static void add_label(struct buffer *buffer, const char *name, const char *value)
+{
+	buffer_add(buffer, "%s=\"", name);
+	for (const char *c = value; *c != '\0'; c++) {
+		if (*c == '\n')
+			buffer_add(buffer, "\\n");
+		else
+			buffer_add(buffer, "%s%c", *c == '"' || *c == '\\' ? "\\" : "", *c);
+	}
+	buffer_add(buffer, "\"");
+}
+
+/* The member "outer.inner" of the object, or "name". */
+static const cJSON *find_member(const cJSON *object, const char *path)
+{
+	const char *point = strchr(path, '.');
+	char outer[32];
+
+	if (point == NULL)
+		return view_get(object, path);
+	(void)snprintf(outer, sizeof outer, "%.*s", (int)(point - path), path);
+	return find_member(view_get(object, outer), point + 1);
+}
+
+/* False: the document does not know. */
+static bool find_value(const struct metric *metric, const struct sample *sample, double *value)
+{
+	const cJSON *item =
+	    metric->member == NULL ? sample->object : find_member(sample->object, metric->member);
+
+	if (metric->value != NULL)
+		*value = metric->value(sample);
+	else if (metric->word != NULL && cJSON_IsString(item))
+		*value = strcmp(item->valuestring, metric->word) == 0;
+	else if (cJSON_IsBool(item))
+		*value = cJSON_IsTrue(item);
+	else if (cJSON_IsNumber(item))
+		*value = item->valuedouble * scales[metric->unit];
+	else if (cJSON_IsArray(item))
+		*value = cJSON_GetArraySize(item);
+	else
+		return false;
+	return true;
+}
+
+static void add_sample(struct buffer *buffer, const struct metric *metric,
+                       const struct sample *sample)
+{
+	double value;
+	char mark = '{';
+
+	if (!find_value(metric, sample, &value))
+		return;
+	buffer_add(buffer, "%s", metric->name);
+	for (unsigned i = 0; i < 2; i++) {
+		if (sample->labels[i] == NULL)
+			continue;
+		buffer_add(buffer, "%c", mark);
+		add_label(buffer, sample->labels[i], sample->values[i]);
+		mark = ',';
+	}
+	buffer_add(buffer, "%s %.15g\n", mark == ',' ? "}" : "", value);
+}
+
+static void add_phases(struct buffer *buffer, const struct metric *metric, struct sample *sample)
+{
+	static const char *const phases[] = {"down", "starting", "up", "stopping"};
+
+	for (size_t i = 0; i < sizeof phases / sizeof phases[0]; i++) {
+		sample->values[1] = phases[i];
+		add_sample(buffer, metric, sample);
+	}
+}
+
+/* The samples of the objects in `list`, which is inside an object that has the first label. */
+static void add_inner(struct buffer *buffer, const struct metric *metric, struct sample *sample,
+                      const cJSON *list)
+{
+	const char *key = scopes[metric->scope].inner_key;
+	unsigned place = 0;
+
+	sample->above = sample->object;
+	cJSON_ArrayForEach(sample->object, list)
+	{
+		char number[16];
+
+		(void)snprintf(number, sizeof number, "%u", ++place);
+		sample->values[1] = key != NULL ? view_text(sample->object, key, "")
+		                    : sample->object->string != NULL ? sample->object->string
+		                                                     : number;
+		add_sample(buffer, metric, sample);
+	}
+}
+
+static void add_object(struct buffer *buffer, const struct metric *metric, const cJSON *object)
+{
+	struct sample sample = {
+	    .object = object,
+	    .labels = {scopes[metric->scope].label, scopes[metric->scope].inner_label}};
+
+	if (sample.labels[0] != NULL)
+		sample.values[0] = view_text(object, scopes[metric->scope].key, "");
+	if (scopes[metric->scope].inner != NULL) {
+		add_inner(buffer, metric, &sample, view_get(object, scopes[metric->scope].inner));
+	} else if (metric->scope == OF_PHASES) {
+		add_phases(buffer, metric, &sample);
+	} else {
+		if (sample.labels[1] != NULL)
+			sample.values[1] = view_text(object, scopes[metric->scope].inner_key, "");
+		add_sample(buffer, metric, &sample);
+	}
+}
+
+static void add_head(struct buffer *buffer, const char *name, const char *help)
+{
+	const size_t length = strlen(name), end = strlen("_total");
+	const bool is_counter = length > end && strcmp(name + length - end, "_total") == 0;
+
+	buffer_add(buffer, "# HELP %s %s\n# TYPE %s %s\n", name, help, name,
+	           is_counter ? "counter" : "gauge");
+}
+
+static void add_metric(struct buffer *buffer, const struct metric *metric, const cJSON *status)
+{
+	const char *list = scopes[metric->scope].list;
+	const cJSON *objects = list != NULL ? view_get(status, list) : NULL, *object;
+
+	add_head(buffer, metric->name, metric->help);
+	if (list == NULL)
+		add_object(buffer, metric, status);
+	cJSON_ArrayForEach(object, objects)
+	{
+		/* A role that only others have is called by a number here, and soon forgotten. */
+		if (!cJSON_IsFalse(view_get(object, "configured")))
+			add_object(buffer, metric, object);
+	}
+	if (metric->scope == OF_REFUSALS)
+		add_object(buffer, metric, view_get(status, "strangers"));
+}
+
+/* The document lists only the classes in use, but queries need the same buckets in every scrape.
+ * Each power of two is the limit of a class, so the counts are exact; the sum is an upper bound. */
+static void add_renewals(struct buffer *buffer, const cJSON *renewals)
+{
+	static const char name[] = "failoverd_lease_renewal_seconds";
+	double counts[BUCKETS] = {0}, all = 0, sum_ms = 0;
+	const cJSON *class;
+
+	cJSON_ArrayForEach(class, view_get(renewals, "classes"))
+	{
+		const double ms = cJSON_GetNumberValue(cJSON_GetArrayItem(class, 0));
+		const double count = cJSON_GetNumberValue(cJSON_GetArrayItem(class, 1));
+
+		for (unsigned i = 0; i < BUCKETS; i++)
+			counts[i] += ms <= 1U << i ? count : 0;
+		all += count;
+		sum_ms += ms * count;
+	}
+	buffer_add(buffer, "# HELP %s Age of a lease at its renewal.\n# TYPE %s histogram\n", name,
+	           name);
+	for (unsigned i = 0; i < BUCKETS; i++)
+		buffer_add(buffer, "%s_bucket{le=\"%g\"} %.15g\n", name, (1U << i) * scales[MS],
+		           counts[i]);
+	buffer_add(buffer, "%s_bucket{le=\"+Inf\"} %.15g\n%s_sum %.15g\n%s_count %.15g\n", name,
+	           all, name, sum_ms * scales[MS], name, all);
+}
+
+void metrics_write(struct buffer *buffer, const cJSON *status)
+{
+	static const char *const names[] = {"cluster", "self", "version"};
+	static const char *const labels[] = {"cluster", "member", "version"};
+
+	add_head(buffer, "failoverd_up", "The daemon of this host answers.");
+	buffer_add(buffer, "failoverd_up %d\n", status != NULL);
+	if (status == NULL)
+		return;
+	add_head(buffer, "failoverd_info", "Always 1; the labels tell who answers.");
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		buffer_add(buffer, "%s", i == 0 ? "failoverd_info{" : ",");
+		add_label(buffer, labels[i], view_text(status, names[i], ""));
+	}
+	buffer_add(buffer, "} 1\n");
+	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++)
+		add_metric(buffer, &metrics[i], status);
+	add_renewals(buffer, find_member(status, "timing.renewals"));
+}
+
+/*
+ * Samples are the same in both formats. OpenMetrics describes a counter by its name without
+ * "_total", and marks the end of the text.
+ */
+
+static const char *skip_blanks(const char *text)
+{
+	return text + strspn(text, " \t");
+}
+
+/* What follows `word`, which is in lower case; NULL: the text does not begin with it. */
+static const char *behind(const char *text, const char *word)
+{
+	for (text = skip_blanks(text); *word != '\0'; text++, word++)
+		if (tolower((unsigned char)*text) != *word)
+			return NULL;
+	return skip_blanks(text);
+}
+
+/* Of the first entry in `list`, as RFC 9110, 12.5.1 has it; 0: it is for another type. */
+static double weight_of_entry(const char *list, const char *type)
+{
+	const char *at = behind(list, type);
+
+	if (at == NULL || strcspn(at, ";,") > 0)
+		return 0;
+	for (; *at == ';'; at += 1 + strcspn(at + 1, ";,")) {
+		const char *number = behind(at + 1, "q=");
+
+		if (number != NULL)
+			return strtod(number, NULL);
+	}
+	return 1;
+}
+
+static double weight_of(const char *list, const char *type)
+{
+	double best = 0;
+
+	while (list != NULL) {
+		const double weight = weight_of_entry(list, type);
+		const char *comma = strchr(list, ',');
+
+		best = weight > best ? weight : best;
+		list = comma != NULL ? comma + 1 : NULL;
+	}
+	return best;
+}
+
+bool openmetrics_is_preferred(const char *accept)
+{
+	const double weight = weight_of(accept, "application/openmetrics-text");
+
+	return weight > 0 && weight >= weight_of(accept, "text/plain");
+}
+
+void openmetrics_write(struct buffer *buffer, const char *text)
+{
+	static const char total[] = "_total";
+	const size_t before_name = strlen("# TYPE "), ending = strlen(total);
+
+	while (*text != '\0') {
+		const char *end = strchr(text, '\n') + 1;
+		const char *name_end = *text == '#' ? strchr(text + before_name, ' ') : NULL;
+
+		if (name_end != NULL && strncmp(name_end - ending, total, ending) == 0) {
+			buffer_add_bytes(buffer, text, (size_t)(name_end - ending - text));
+			text = name_end;
+		}
+		buffer_add_bytes(buffer, text, (size_t)(end - text));
+		text = end;
+	}
+	buffer_add(buffer, "# EOF\n");
+}

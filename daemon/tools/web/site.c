@@ -1,0 +1,494 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Long pages are written once for each document, short answers for each request.
+ */
+#include "daemon/tools/web/site.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "daemon/base/buffer.h"
+#include "daemon/cli/view_values.h"
+#include "daemon/control/watchers.h"
+#include "daemon/platform/platform.h"
+#include "daemon/tools/web/history.h"
+#include "daemon/tools/web/metrics.h"
+
+/*
+ * A stream that has told everything is suspended until there are news. The lock is held when a
+ * stream is suspended or resumed, so that none sleeps through them.
+ */
+
+enum { BLOCK_BYTES = 16 * 1024 };
+
+/* One event as it is sent. */
+struct news {
+	unsigned users; /* under the lock of events; the last one frees it */
+	size_t length;
+	char text[];
+};
+
+struct stream {
+	struct events *events;             /* borrowed, as is the next */
+	struct MHD_Connection *connection; /* NULL: this place is free */
+	struct news *sending;              /* NULL: everything until `told` is sent */
+	size_t sent;
+	uint64_t told;
+	bool is_suspended;
+};
+
+struct events {
+	uv_mutex_t lock;
+	struct news *latest;
+	uint64_t count;
+	struct stream streams[EVENTS_STREAMS_MAX];
+};
+
+static void let_go(struct news *news)
+{
+	if (news != NULL && --news->users == 0)
+		free(news);
+}
+
+struct events *events_open(void)
+{
+	struct events *events = calloc(1, sizeof *events);
+
+	if (events != NULL && uv_mutex_init(&events->lock) == 0)
+		return events;
+	free(events);
+	return NULL;
+}
+
+/* Everybody gets `text`, which has no line ends, now or when the one before is read. From any
+ * thread. */
+static void events_publish(struct events *events, const char *text, size_t length)
+{
+	static const char before[] = "data: ", behind[] = "\n\n";
+	struct news *news = malloc(sizeof *news + length + sizeof before + sizeof behind);
+
+	if (news == NULL)
+		return;
+	news->users = 1;
+	memcpy(news->text, before, strlen(before));
+	memcpy(news->text + strlen(before), text, length);
+	memcpy(news->text + strlen(before) + length, behind, strlen(behind));
+	news->length = strlen(before) + length + strlen(behind);
+	uv_mutex_lock(&events->lock);
+	let_go(events->latest);
+	events->latest = news;
+	events->count++;
+	for (unsigned i = 0; i < EVENTS_STREAMS_MAX; i++) {
+		struct stream *stream = &events->streams[i];
+
+		if (!stream->is_suspended)
+			continue;
+		stream->is_suspended = false;
+		MHD_resume_connection(stream->connection);
+	}
+	uv_mutex_unlock(&events->lock);
+}
+
+static ssize_t read_stream(void *context, uint64_t position, char *out, size_t size)
+{
+	struct stream *stream = context;
+	struct events *events = stream->events;
+	size_t length = 0;
+
+	(void)position;
+	uv_mutex_lock(&events->lock);
+	if (stream->sending == NULL && stream->told != events->count) {
+		stream->sending = events->latest;
+		stream->sending->users++;
+		stream->sent = 0;
+		stream->told = events->count;
+	}
+	if (stream->sending == NULL) {
+		stream->is_suspended = true;
+		MHD_suspend_connection(stream->connection);
+	} else {
+		length = stream->sending->length - stream->sent;
+		length = length < size ? length : size;
+		memcpy(out, stream->sending->text + stream->sent, length);
+		stream->sent += length;
+		if (stream->sent == stream->sending->length) {
+			let_go(stream->sending);
+			stream->sending = NULL;
+		}
+	}
+	uv_mutex_unlock(&events->lock);
+	return (ssize_t)length;
+}
+
+static void end_stream(void *context)
+{
+	struct stream *stream = context;
+	struct events *events = stream->events;
+
+	uv_mutex_lock(&events->lock);
+	let_go(stream->sending);
+	*stream = (struct stream){0};
+	uv_mutex_unlock(&events->lock);
+}
+
+/* The endless answer for a connection; NULL: there are too many. */
+static struct MHD_Response *events_stream(struct events *events, struct MHD_Connection *connection)
+{
+	struct MHD_Response *response = NULL;
+	struct stream *stream = NULL;
+
+	uv_mutex_lock(&events->lock);
+	for (unsigned i = 0; i < EVENTS_STREAMS_MAX && stream == NULL; i++) {
+		if (events->streams[i].connection == NULL)
+			stream = &events->streams[i];
+	}
+	if (stream != NULL)
+		*stream = (struct stream){.events = events, .connection = connection};
+	uv_mutex_unlock(&events->lock);
+	if (stream == NULL)
+		return NULL;
+	response = MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_BYTES, read_stream,
+	                                             stream, end_stream);
+	if (response == NULL)
+		end_stream(stream);
+	return response;
+}
+
+/*
+ * A lease that the document tells of counts until it expires, whatever became of the daemon since:
+ * so an owner that is lost says no before another node says yes.
+ */
+
+enum { OK = 200, NOT_FOUND = 404, UNAVAILABLE = 503 };
+
+static void add_sentences(struct buffer *text, const cJSON *list)
+{
+	const cJSON *sentence;
+
+	cJSON_ArrayForEach(sentence, list) buffer_add(text, "%s\n", cJSON_GetStringValue(sentence));
+}
+
+/* 200: the cluster is healthy, perhaps degraded; 503. `status` NULL: the daemon does not answer,
+ * here and below. */
+static unsigned verdicts_health(const cJSON *status, struct buffer *text)
+{
+	if (status == NULL) {
+		buffer_add(text, "the daemon of this host does not answer\n");
+		return UNAVAILABLE;
+	}
+	if (!view_is(status, "healthy")) {
+		buffer_add(text, "not healthy\n");
+		add_sentences(text, view_get(status, "problems"));
+		return UNAVAILABLE;
+	}
+	buffer_add(text, view_is(status, "degraded") ? "degraded\n" : "healthy\n");
+	add_sentences(text, view_get(status, "risks"));
+	return OK;
+}
+
+static bool has_lease(const cJSON *status, const cJSON *role, struct instant now)
+{
+	const double until = view_number(status, "clock_ms") + view_number(role, "lease_left_ms");
+
+	return strcmp(view_text(role, "claim", ""), "holding") == 0 &&
+	       (double)(now.ns / span_ms(1).ns) < until;
+}
+
+unsigned verdicts_role(const cJSON *status, const char *name, struct instant now,
+                       struct buffer *text)
+{
+	const cJSON *role = view_named(view_get(status, "roles"), name);
+	const char *owner = view_text(role, "owner", ""), *phase = view_text(role, "phase", "down");
+	const bool is_here = strcmp(owner, view_text(status, "self", "?")) == 0;
+	const char *missing = is_here ? view_missing(role) : NULL;
+
+	if (status == NULL)
+		return verdicts_health(status, text);
+	if (role == NULL) {
+		buffer_add(text, "no such role\n");
+		return NOT_FOUND;
+	}
+	if (is_here && strcmp(phase, "up") == 0 && missing == NULL &&
+	    has_lease(status, role, now)) {
+		buffer_add(text, "up here\n");
+		return OK;
+	}
+	if (view_is(role, "owner_unknown"))
+		buffer_add(text, "owner unknown: no quorum here\n");
+	else if (owner[0] == '\0')
+		buffer_add(text, "no owner\n");
+	else if (missing != NULL)
+		buffer_add(text, "%s is not up on %s\n", missing, owner);
+	else if (is_here && strcmp(phase, "up") == 0)
+		buffer_add(text, "the lease of this host has expired\n");
+	else
+		buffer_add(text, "%s on %s\n", phase, owner);
+	return UNAVAILABLE;
+}
+
+enum { WHY_BYTES = 256 };
+
+/* The same series in each format. Both are owned; NULL: there was no memory. */
+struct metrics_pages {
+	struct MHD_Response *plain, *open;
+};
+
+struct site {
+	uv_mutex_t lock; /* of what follows, up to the blank line; only one thread publishes */
+	cJSON *status;   /* owned; NULL: the daemon does not answer */
+	struct instant valid_until;
+	struct metrics_pages metrics; /* of `status` */
+
+	struct MHD_Response *dashboard;
+	struct metrics_pages no_metrics;
+	struct events *events;
+	cJSON *last; /* owned, or `status`: to compare the next one with */
+	char why[WHY_BYTES];
+	struct history history;
+};
+
+/* --- responses */
+
+static void set_header(struct MHD_Response *response, const char *name, const char *value)
+{
+	(void)MHD_add_response_header(response, name, value);
+}
+
+/* Takes the text out of the buffer. NULL without memory. */
+static struct MHD_Response *make_response(struct buffer *buffer, const char *type)
+{
+	struct MHD_Response *response = NULL;
+
+	if (!buffer->has_failed)
+		response = MHD_create_response_from_buffer(buffer->length, buffer->text,
+		                                           MHD_RESPMEM_MUST_COPY);
+	buffer_clear(buffer);
+	if (response == NULL)
+		return NULL;
+	set_header(response, "Content-Type", type);
+	set_header(response, "Cache-Control", "no-store");
+	set_header(response, "X-Content-Type-Options", "nosniff");
+	return response;
+}
+
+static struct MHD_Response *make_format(struct buffer *buffer, const char *type)
+{
+	struct MHD_Response *response = make_response(buffer, type);
+
+	if (response != NULL)
+		set_header(response, "Vary", "Accept");
+	return response;
+}
+
+static struct metrics_pages make_metrics(const cJSON *status)
+{
+	struct buffer plain = {0}, open = {0};
+
+	metrics_write(&plain, status);
+	open.has_failed = plain.has_failed;
+	if (!plain.has_failed)
+		openmetrics_write(&open, plain.text);
+	return (struct metrics_pages){
+	    make_format(&plain, "text/plain; version=0.0.4; charset=utf-8"),
+	    make_format(&open, "application/openmetrics-text; version=1.0.0; charset=utf-8")};
+}
+
+static bool is_made(struct metrics_pages pages)
+{
+	return pages.plain != NULL && pages.open != NULL;
+}
+
+static struct MHD_Response *make_dashboard(void)
+{
+	struct buffer buffer = {0};
+	struct MHD_Response *response;
+
+	buffer_add(&buffer, "%s", dashboard_page());
+	response = make_response(&buffer, "text/html; charset=utf-8");
+	if (response == NULL)
+		return NULL;
+	set_header(response, "Content-Security-Policy", dashboard_policy());
+	set_header(response, "Referrer-Policy", "no-referrer");
+	return response;
+}
+
+/* --- what the daemon says */
+
+enum code site_open(struct site **site, struct error *error)
+{
+	struct site *made = calloc(1, sizeof *made);
+
+	if (made == NULL || uv_mutex_init(&made->lock) != 0 ||
+	    (made->events = events_open()) == NULL ||
+	    (made->dashboard = make_dashboard()) == NULL ||
+	    !is_made(made->no_metrics = make_metrics(NULL)))
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	*site = made;
+	return CODE_OK;
+}
+
+static void set_time(struct history *history)
+{
+	uv_timeval64_t now = {0};
+
+	(void)uv_gettimeofday(&now);
+	history->unix_ms = now.tv_sec * 1000 + now.tv_usec / 1000;
+}
+
+/* `status` and what goes with it replace what was there. */
+static void replace(struct site *site, cJSON *status)
+{
+	const struct metrics_pages metrics =
+	    status != NULL ? make_metrics(status) : (struct metrics_pages){0};
+	struct metrics_pages old;
+
+	uv_mutex_lock(&site->lock);
+	old = site->metrics;
+	site->metrics = metrics;
+	site->status = status;
+	/* Both on the clock of this host. */
+	site->valid_until =
+	    instant_plus((struct instant){0}, span_ms((int64_t)view_number(status, "clock_ms") +
+	                                              3 * WATCHERS_REPEAT_MS));
+	uv_mutex_unlock(&site->lock);
+	if (old.plain != NULL)
+		MHD_destroy_response(old.plain);
+	if (old.open != NULL)
+		MHD_destroy_response(old.open);
+}
+
+static void tell_browsers(struct site *site)
+{
+	cJSON *json = cJSON_CreateObject();
+	char *text;
+
+	(void)cJSON_AddItemToObject(json, "history", history_json(&site->history));
+	if (site->status != NULL)
+		(void)cJSON_AddItemReferenceToObject(json, "status", site->status);
+	else
+		(void)cJSON_AddStringToObject(json, "lost", site->why);
+	text = cJSON_PrintUnformatted(json);
+	cJSON_Delete(json);
+	if (text != NULL)
+		events_publish(site->events, text, strlen(text));
+	cJSON_free(text);
+}
+
+void site_publish(struct site *site, cJSON *status)
+{
+	cJSON *last = site->last;
+
+	set_time(&site->history);
+	if (site->status == NULL && last != NULL)
+		history_note(&site->history, false, "the daemon of this host answers again");
+	if (last != NULL)
+		history_compare(&site->history, last, status);
+	replace(site, status);
+	site->last = status;
+	cJSON_Delete(last);
+	tell_browsers(site);
+}
+
+void site_lose(struct site *site, const char *why)
+{
+	set_time(&site->history);
+	if (site->status != NULL)
+		history_note(&site->history, true, "the daemon of this host does not answer");
+	(void)snprintf(site->why, sizeof site->why, "%s", why);
+	replace(site, NULL);
+	tell_browsers(site);
+}
+
+/* --- requests */
+
+/* Sends it, and lets go of it. */
+static enum MHD_Result send_response(struct MHD_Connection *connection, unsigned status,
+                                     struct MHD_Response *response)
+{
+	enum MHD_Result result;
+
+	if (response == NULL)
+		return MHD_NO; /* closes the connection */
+	result = MHD_queue_response(connection, status, response);
+	MHD_destroy_response(response);
+	return result;
+}
+
+static enum MHD_Result send_text(struct MHD_Connection *connection, unsigned status,
+                                 struct buffer *text)
+{
+	return send_response(connection, status, make_response(text, "text/plain; charset=utf-8"));
+}
+
+static enum MHD_Result answer_events(struct site *site, struct MHD_Connection *connection)
+{
+	struct MHD_Response *response = events_stream(site->events, connection);
+	struct buffer text = {0};
+
+	if (response == NULL) {
+		buffer_add(&text, "too many browsers at once\n");
+		return send_text(connection, MHD_HTTP_SERVICE_UNAVAILABLE, &text);
+	}
+	set_header(response, "Content-Type", "text/event-stream");
+	set_header(response, "Cache-Control", "no-store");
+	return send_response(connection, MHD_HTTP_OK, response);
+}
+
+/* What depends on the document, under the lock. False: there is no such page. */
+static bool answer_status(struct site *site, struct MHD_Connection *connection, const char *path,
+                          enum MHD_Result *result)
+{
+	static const char role[] = "/role/";
+	const struct instant now = platform_now();
+	const cJSON *status = instant_before(now, site->valid_until) ? site->status : NULL;
+	struct buffer text = {0};
+
+	if (strcmp(path, "/metrics") == 0) {
+		const struct metrics_pages pages =
+		    status != NULL && is_made(site->metrics) ? site->metrics : site->no_metrics;
+		const bool is_open = openmetrics_is_preferred(
+		    MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept"));
+
+		*result =
+		    MHD_queue_response(connection, MHD_HTTP_OK, is_open ? pages.open : pages.plain);
+	} else if (strcmp(path, "/healthz") == 0) {
+		const unsigned code = verdicts_health(status, &text);
+
+		*result = send_text(connection, code, &text);
+	} else if (strncmp(path, role, strlen(role)) == 0) {
+		const unsigned code = verdicts_role(status, path + strlen(role), now, &text);
+
+		*result = send_text(connection, code, &text);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+enum MHD_Result site_answer(struct site *site, struct MHD_Connection *connection,
+                            const char *method, const char *path)
+{
+	struct buffer text = {0};
+	enum MHD_Result result = MHD_NO;
+	bool is_found;
+
+	if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
+		buffer_add(&text, "nothing can be changed here\n");
+		return send_text(connection, MHD_HTTP_METHOD_NOT_ALLOWED, &text);
+	}
+	if (strcmp(path, "/") == 0)
+		return MHD_queue_response(connection, MHD_HTTP_OK, site->dashboard);
+	if (strcmp(path, "/events") == 0)
+		return answer_events(site, connection);
+	uv_mutex_lock(&site->lock);
+	is_found = answer_status(site, connection, path, &result);
+	uv_mutex_unlock(&site->lock);
+	if (is_found)
+		return result;
+	buffer_add(&text, "no such page; there are /, /metrics, /healthz and /role/NAME\n");
+	return send_text(connection, MHD_HTTP_NOT_FOUND, &text);
+}
