@@ -74,12 +74,6 @@ proto_sources = files(
   'policy/split_vote.c',
   'record/image.c',
   'record/packer.c',
-  'record/shape.c',
-  'record/shape_chain.c',
-  'record/shape_member.c',
-  'record/shape_peer.c',
-  'record/shape_role.c',
-  'record/shape_setup.c',
   'record/witness_votes.c',
   'state/listed.c',
   'state/margin.c',
@@ -120,6 +114,10 @@ proto_sources = files(
   'witness/passive_hear.c',
   'witness/passive_write.c',
 )
+proto_sources += custom_target('schema', input: 'record/schema.py', output: 'schema_tables.c',
+  depfile: 'schema_tables.d',
+  command: [find_program('python3'), '@INPUT@', meson.project_source_root(), '@OUTPUT@',
+    '@DEPFILE@'])
 proto_lib = static_library('proto', proto_sources, override_options: small,
   include_directories: root, dependencies: sodium)
 proto = declare_dependency(link_with: proto_lib, include_directories: root, dependencies: sodium)

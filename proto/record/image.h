@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A member with its setup as bytes, such that a copy made of them decides as the original does. For
- * recordings: they outlive the program that made them. What a member stores for itself is in
- * state.h.
+ * A member and its setup as bytes, for recordings: a copy made from them decides as the original
+ * does. The state that a member persists for itself is in state.h.
  */
 #pragma once
 

@@ -1,58 +1,57 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The votes of a passive witness as bytes, by the tables of shape.h; and the checks that such a
- * table cannot do.
+ * Encodes and validates the votes of a passive witness. Members of different versions share these
+ * bytes, so the order is spelled out here and does not follow the structs. A change needs a new
+ * version in the signed header.
  */
 #include "proto/record/witness_votes.h"
 
-#include "proto/record/shape.h"
-
-/* Far beyond what writes and new starts can reach, and far from where it would begin anew. */
+/* Beyond what writes and restarts can reach, and far from wrapping around. */
 static const uint64_t VERSION_MAX = UINT64_C(1) << 62;
 
-/* As heartbeat_check has it. */
+/* The same limit as in heartbeat_check. */
 static const int64_t LEASE_MAX_NS = INT64_C(600) * 1000000000;
 
-static const struct field mark_fields[] = {
-    {.kind = FIELD_U64, .at = offsetof(struct witness_mark, version)},
-    {.kind = FIELD_U64, .at = offsetof(struct witness_mark, writer)},
-    {.kind = FIELD_PART, .at = offsetof(struct witness_mark, by), .shape = &stamp_shape},
-};
-const struct shape witness_mark_shape = {sizeof(struct witness_mark), mark_fields,
-                                         sizeof mark_fields / sizeof mark_fields[0]};
+/* Writes `value`, or reads a number of at most `max`; returns it. */
+static uint64_t pack_bounded(struct packer *packer, uint64_t value, uint64_t max)
+{
+	pack_number(packer, &value);
+	packer->has_failed |= value > max;
+	return value > max ? 0 : value;
+}
 
-static const struct field vote_fields[] = {
-    {.kind = FIELD_U64, .at = offsetof(struct witness_vote, role)},
-    {.kind = FIELD_U64, .at = offsetof(struct witness_vote, holder)},
-    {.kind = FIELD_U64, .at = offsetof(struct witness_vote, granted)},
-    {.kind = FIELD_PART, .at = offsetof(struct witness_vote, by), .shape = &stamp_shape},
-    {.kind = FIELD_I64, .at = offsetof(struct witness_vote, lease)},
-    {.kind = FIELD_I64, .at = offsetof(struct witness_vote, release)},
-    {.kind = FIELD_BOOL, .at = offsetof(struct witness_vote, endless)},
-    {.kind = FIELD_U64, .at = offsetof(struct witness_vote, top)},
-    {.kind = FIELD_PART, .at = offsetof(struct witness_vote, record), .shape = &record_shape},
-    {.kind = FIELD_PART,
-     .at = offsetof(struct witness_vote, identities),
-     .shape = &identities_shape},
-};
-static const struct shape vote_shape = {sizeof(struct witness_vote), vote_fields,
-                                        sizeof vote_fields / sizeof vote_fields[0]};
+static void pack_stamp(struct packer *packer, struct stamp *stamp)
+{
+	stamp->incarnation = (uint32_t)pack_bounded(packer, stamp->incarnation, UINT32_MAX);
+	pack_number(packer, &stamp->seq);
+}
 
-static const struct field votes_fields[] = {
-    {.kind = FIELD_PART, .at = offsetof(struct witness_votes, mark), .shape = &witness_mark_shape},
-    {.kind = FIELD_U8, .at = offsetof(struct witness_votes, count), .below = ROLES_MAX + 1},
-    {.kind = FIELD_PART,
-     .at = offsetof(struct witness_votes, votes),
-     .shape = &vote_shape,
-     .count = ROLES_MAX},
-    {.kind = FIELD_U64, .at = offsetof(struct witness_votes, voters)},
-};
-const struct shape witness_votes_shape = {sizeof(struct witness_votes), votes_fields,
-                                          sizeof votes_fields / sizeof votes_fields[0]};
+static void pack_vote(struct packer *packer, struct witness_vote *vote)
+{
+	struct identities *set = &vote->identities;
+
+	pack_number(packer, &vote->role);
+	pack_number(packer, &vote->holder);
+	pack_number(packer, &vote->granted);
+	pack_stamp(packer, &vote->by);
+	pack_signed(packer, &vote->lease.ns);
+	pack_signed(packer, &vote->release.ns);
+	vote->endless = pack_bounded(packer, vote->endless, 1) != 0;
+	pack_number(packer, &vote->top);
+	pack_number(packer, &vote->record.epoch);
+	vote->record.counter = (uint32_t)pack_bounded(packer, vote->record.counter, UINT32_MAX);
+	vote->record.wanted =
+	    (enum wanted)pack_bounded(packer, vote->record.wanted, WANTED_STOPPED);
+	set->count = (uint8_t)pack_bounded(packer, set->count, IDENTITIES_MAX);
+	for (uint8_t i = 0; i < set->count; i++)
+		set->ids[i] = (uint32_t)pack_bounded(packer, set->ids[i], UINT32_MAX);
+}
 
 void witness_mark_pack(struct packer *packer, struct witness_mark *mark)
 {
-	shape_pack(packer, &witness_mark_shape, mark);
+	pack_number(packer, &mark->version);
+	pack_number(packer, &mark->writer);
+	pack_stamp(packer, &mark->by);
 }
 
 bool witness_mark_equal(const struct witness_mark *a, const struct witness_mark *b)
@@ -80,7 +79,11 @@ static bool is_sound(const struct witness_votes *votes, uint8_t i)
 
 void witness_votes_pack(struct packer *packer, struct witness_votes *votes)
 {
-	shape_pack(packer, &witness_votes_shape, votes);
+	witness_mark_pack(packer, &votes->mark);
+	pack_number(packer, &votes->voters);
+	votes->count = (uint8_t)pack_bounded(packer, votes->count, ROLES_MAX);
+	for (uint8_t i = 0; i < votes->count; i++)
+		pack_vote(packer, &votes->votes[i]);
 	if (!packer->is_reading || packer->has_failed)
 		return;
 	packer->has_failed = votes->mark.version == 0 || votes->mark.version > VERSION_MAX;

@@ -21,6 +21,7 @@ proto_tests = [
   'replay_window',
   'hearing',
   'heartbeat',
+  'image',
   'join',
   'latecomer',
   'lease',

@@ -6,7 +6,6 @@ test('circles', python, args: [files('circles.py'), meson.project_source_root()]
 test('windows', python, args: [files('windows.py'), meson.project_source_root()], suite: 'tidy')
 test('faults', python, args: [files('faults.py'), meson.project_source_root()], suite: 'tidy')
 test('keys', python, args: [files('keys.py'), keys, meson.project_source_root()], suite: 'tidy')
-test('shapes', python, args: [files('shapes.py'), meson.project_source_root()], suite: 'tidy')
 test('mutants', python, args: [files('../mutants/mutants.py'), '--check'], suite: 'tidy')
 if get_option('b_sanitize') == 'none' # which leaves some tests out
   test('parts', python,
