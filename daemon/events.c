@@ -82,7 +82,8 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 		event.as.heartbeat.path = arrival.path;
 		if (daemon->page.stamp.incarnation >
 		    member_heard(&daemon->member)[sender].newest.incarnation)
-			journal_restart(daemon->journal, &daemon->member, sender);
+			journal_restart(daemon->journal, &daemon->member, sender,
+			                daemon->page.abstaining);
 		resource_news_hear(&daemon->resource_news, &daemon->page, sender, platform_now());
 		matcher_hear(daemon->matcher, &daemon->page, sender, platform_now());
 		hosts_hear(&daemon->hosts, &daemon->page, sender, platform_now());

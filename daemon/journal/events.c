@@ -183,13 +183,14 @@ void journal_note(struct journal *journal, const struct member *member, const st
 	journal_context(journal, member, note, role);
 }
 
-void journal_restart(struct journal *journal, const struct member *member, uint8_t peer)
+void journal_restart(struct journal *journal, const struct member *member, uint8_t peer,
+                     bool has_lost_memory)
 {
 	struct journal_entry entry = {.level = LEVEL_INFO};
 	struct peer_view view;
 	member_view_peer(member, peer, platform_now(), &view);
-	/* A longer silence was reported as a lost member, and a shorter one is none. */
-	if (!view.heard || view.age.ns < member->timing.heartbeat.ns)
+	/* A longer silence was reported as a lost member, and a shorter one is a reload. */
+	if (!view.heard || (view.age.ns < member->timing.heartbeat.ns && !has_lost_memory))
 		return;
 	journal_set(entry.event, sizeof entry.event, "member-restarted");
 	journal_set(entry.peer, sizeof entry.peer, member_name(member->setup, peer));

@@ -19,7 +19,8 @@ void journal_end(struct journal *journal, const char *reason, const char *text);
 void journal_note(struct journal *journal, const struct member *member, const struct note *note,
                   const char *text);
 /* A heartbeat of a later incarnation of `peer` has arrived; call this before the member sees it. */
-void journal_restart(struct journal *journal, const struct member *member, uint8_t peer);
+void journal_restart(struct journal *journal, const struct member *member, uint8_t peer,
+                     bool has_lost_memory);
 /* The roles that `peer` last reported up, one bit each. */
 uint64_t journal_roles_up(const struct member *member, uint8_t peer);
 /* The member has seen a heartbeat of `peer`. `before`: journal_roles_up until then;
