@@ -21,6 +21,7 @@
 
 #include <assert.h>
 
+#include "proto/base/backoff.h"
 #include "proto/fence/fence_news.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/request.h"
@@ -230,10 +231,8 @@ enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle obstacl
 
 struct span fence_again_after(uint8_t failures)
 {
-	int64_t seconds = AGAIN_FIRST_S;
-	for (uint8_t i = 1; i < failures && seconds < AGAIN_LIMIT_S; i++)
-		seconds *= 2;
-	return span_ms((seconds < AGAIN_LIMIT_S ? seconds : AGAIN_LIMIT_S) * 1000);
+	return backoff(span_ms(AGAIN_FIRST_S * 1000), span_ms(AGAIN_LIMIT_S * 1000),
+	               failures > 0 ? failures - 1u : 0);
 }
 
 /* The newest incarnation of the member that anybody reachable speaks of. */

@@ -30,6 +30,7 @@
 
 #include <assert.h>
 
+#include "proto/base/backoff.h"
 #include "proto/lease/lease.h"
 #include "proto/policy/retire.h"
 #include "proto/state/step.h"
@@ -203,11 +204,8 @@ static void begin_to_grow(struct step *step, uint8_t r)
  * dropped; a refusal that lasts is for a promise that has to end. */
 static struct span pause_after(const struct member *m, uint8_t refused)
 {
-	struct span pause = span_times(m->timing.heartbeat, PAUSE_HEARTBEATS);
-	struct span promise = timing_promise(m->timing);
-	for (; refused > SHORT_PAUSES && pause.ns < promise.ns; refused--)
-		pause = span_times(pause, 2);
-	return pause.ns < promise.ns ? pause : promise;
+	return backoff(span_times(m->timing.heartbeat, PAUSE_HEARTBEATS), timing_promise(m->timing),
+	               refused > SHORT_PAUSES ? refused - (unsigned)SHORT_PAUSES : 0);
 }
 
 void sharing_update(struct step *step, uint8_t r)

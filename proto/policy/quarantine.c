@@ -11,6 +11,7 @@
  */
 #include "proto/policy/quarantine.h"
 
+#include "proto/base/backoff.h"
 #include "proto/base/rate_limit.h"
 #include "proto/policy/disarm.h"
 #include "proto/state/peers.h"
@@ -30,14 +31,6 @@ enum {
 	SINCE_MINOR = 5,
 };
 
-static struct span length_of(uint8_t count)
-{
-	int64_t ms = FIRST_MS;
-	for (uint8_t i = THRESHOLD; i < count && ms < LONGEST_MS; i++)
-		ms *= 2;
-	return span_ms(ms < LONGEST_MS ? ms : LONGEST_MS);
-}
-
 /* A node with an older version would rank differently. */
 static bool is_known_to_all(const struct member *m, struct instant now)
 {
@@ -53,7 +46,9 @@ struct span quarantine_left(const struct member *m, uint8_t node, struct instant
 	const struct dropouts *dropouts = &m->peers[node].dropouts;
 	if (dropouts->count < THRESHOLD || !is_known_to_all(m, now))
 		return (struct span){0};
-	const struct instant end = instant_plus(dropouts->at, length_of(dropouts->count));
+	const struct span length =
+	    backoff(span_ms(FIRST_MS), span_ms(LONGEST_MS), dropouts->count - (unsigned)THRESHOLD);
+	const struct instant end = instant_plus(dropouts->at, length);
 	return instant_since(instant_later(end, now), now);
 }
 

@@ -7,6 +7,7 @@
  */
 #include "proto/policy/retry.h"
 
+#include "proto/base/backoff.h"
 #include "proto/policy/rank.h"
 #include "proto/state/peers.h"
 
@@ -14,10 +15,8 @@ enum { RETRY_FIRST_S = 5 };
 
 struct span retry_after(uint8_t failures)
 {
-	int64_t seconds = RETRY_FIRST_S;
-	for (uint8_t i = 1; i < failures && seconds < RETRY_LIMIT_S; i++)
-		seconds *= 2;
-	return span_ms((seconds < RETRY_LIMIT_S ? seconds : RETRY_LIMIT_S) * 1000);
+	return backoff(span_ms(RETRY_FIRST_S * 1000), span_ms(RETRY_LIMIT_S * 1000),
+	               failures > 0 ? failures - 1u : 0);
 }
 
 bool retry_is_shared(const struct member *m, uint8_t r, uint8_t peer)
