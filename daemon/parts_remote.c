@@ -5,7 +5,7 @@
  */
 #include "config/config.h"
 #include "daemon/check/facts.h"
-#include "daemon/control/ask.h"
+#include "daemon/control/remote_query.h"
 #include "daemon/control/status.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/events.h"

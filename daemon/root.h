@@ -45,7 +45,7 @@
 
 #include "config/config.h"
 #include "daemon/control/control.h"
-#include "daemon/control/verbs.h"
+#include "daemon/control/dispatch.h"
 #include "daemon/fence/fencer.h"
 #include "daemon/fence/unfencer.h"
 #include "daemon/host_role.h"

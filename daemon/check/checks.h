@@ -10,8 +10,8 @@
 
 #include "config/config.h"
 #include "daemon/check/report.h"
+#include "daemon/cli/base/options.h"
 #include "daemon/cli/commands.h"
-#include "daemon/cli/options.h"
 #include "proto/base/error.h"
 
 /* Calls `look` for each resource that may run on this host. */

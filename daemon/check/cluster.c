@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/document.h"
 #include "proto/base/limits.h"
 #include "proto/explain/version.h"
 
@@ -26,26 +26,26 @@ enum {
 
 void check_disk_text(const cJSON *member, char out[CHECK_DISK_BYTES])
 {
-	const cJSON *disk = view_get(view_get(member, "document"), "disk");
+	const cJSON *disk = json_get(json_get(member, "document"), "disk");
 	const int used =
 	    snprintf(out, CHECK_DISK_BYTES, "sync %.1f ms, slowest %.1f ms",
-	             view_number(disk, "sync_ms"), view_number(disk, "slowest_sync_ms"));
+	             json_double(disk, "sync_ms"), json_double(disk, "slowest_sync_ms"));
 
 	if (disk == NULL || used >= CHECK_DISK_BYTES)
 		(void)snprintf(out, CHECK_DISK_BYTES, "unknown");
-	else if (cJSON_IsNumber(view_get(disk, "free_mib")))
+	else if (cJSON_IsNumber(json_get(disk, "free_mib")))
 		(void)snprintf(out + used, CHECK_DISK_BYTES - (size_t)used, ", %.0f MiB free",
-		               view_number(disk, "free_mib"));
+		               json_double(disk, "free_mib"));
 }
 
 const char *check_disk_warning(const cJSON *member)
 {
-	const cJSON *disk = view_get(view_get(member, "document"), "disk");
-	const cJSON *room = view_get(disk, "free_mib");
+	const cJSON *disk = json_get(json_get(member, "document"), "disk");
+	const cJSON *room = json_get(disk, "free_mib");
 
 	if (cJSON_IsNumber(room) && room->valuedouble < FREE_WARNS_MIB)
 		return "the state disk is almost full: a member that cannot write withholds votes";
-	if (view_number(disk, "sync_ms") > SYNC_WARNS_MS)
+	if (json_double(disk, "sync_ms") > SYNC_WARNS_MS)
 		return "the state disk is slow: commands and some votes wait for it";
 	return NULL;
 }
@@ -74,7 +74,7 @@ static void add(cJSON *list, const char *member, const char *text)
 
 	cJSON_ArrayForEach(item, list)
 	{
-		if (strcmp(view_text(item, "text", ""), text) == 0)
+		if (strcmp(json_string(item, "text", ""), text) == 0)
 			break;
 	}
 	if (item == NULL) {
@@ -89,7 +89,7 @@ static void add(cJSON *list, const char *member, const char *text)
 
 static bool differs(const cJSON *document, const struct judge *judge, const char *name)
 {
-	return strcmp(view_text(document, name, ""), view_text(judge->self, name, "")) != 0;
+	return strcmp(json_string(document, name, ""), json_string(judge->self, name, "")) != 0;
 }
 
 static void judge_versions(const cJSON *members, enum version_standing standings[MEMBERS_MAX])
@@ -101,7 +101,8 @@ static void judge_versions(const cJSON *members, enum version_standing standings
 	cJSON_ArrayForEach(member, members)
 	{
 		if (count < MEMBERS_MAX)
-			versions[count++] = view_text(view_get(member, "document"), "version", "");
+			versions[count++] =
+			    json_string(json_get(member, "document"), "version", "");
 	}
 	version_judge(versions, standings);
 }
@@ -127,13 +128,13 @@ static void judge_sameness(const struct judge *judge, const char *name, const cJ
 		(void)snprintf(text, sizeof text,
 		               "version %s there is too %s for most members: it owns a role only "
 		               "where no other node can",
-		               view_text(document, "version", "?"),
+		               json_string(document, "version", "?"),
 		               standing == VERSION_TOO_OLD ? "old" : "new");
 		add(judge->warnings, name, text);
 	} else if (differs(document, judge, "version")) {
 		(void)snprintf(text, sizeof text, "version %s runs there, and %s on %s",
-		               view_text(document, "version", "?"),
-		               view_text(judge->self, "version", "?"), judge->self_name);
+		               json_string(document, "version", "?"),
+		               json_string(judge->self, "version", "?"), judge->self_name);
 		add(judge->warnings, name, text);
 	}
 }
@@ -141,8 +142,8 @@ static void judge_sameness(const struct judge *judge, const char *name, const cJ
 static void judge_clock(const struct judge *judge, const char *name, const cJSON *member,
                         const cJSON *document)
 {
-	const double ahead = view_number(member, "clock_ahead_us");
-	const double slow = view_number(document, "clock_slow_ppm");
+	const double ahead = json_double(member, "clock_ahead_us");
+	const double slow = json_double(document, "clock_slow_ppm");
 	char text[SENTENCE_BYTES];
 
 	if (ahead > CLOCK_WARNS_US || ahead < -CLOCK_WARNS_US) {
@@ -169,12 +170,12 @@ static int count_heard(const struct judge *judge, const cJSON *document, int net
 	int all = 0;
 
 	*heard = 0;
-	cJSON_ArrayForEach(other, view_get(document, "hears"))
+	cJSON_ArrayForEach(other, json_get(document, "hears"))
 	{
-		const cJSON *path = cJSON_GetArrayItem(view_get(other, "paths"), network);
+		const cJSON *path = cJSON_GetArrayItem(json_get(other, "paths"), network);
 
 		if (path == NULL ||
-		    !view_is(view_named(judge->members, view_text(other, "member", "?")), "ok"))
+		    !json_is(json_named(judge->members, json_string(other, "member", "?")), "ok"))
 			continue;
 		all++;
 		*heard += cJSON_IsTrue(path);
@@ -203,14 +204,14 @@ static void judge_network(const struct judge *judge, const char *name, const cJS
 		add(judge->warnings, name, text);
 		return;
 	}
-	cJSON_ArrayForEach(other, view_get(document, "hears"))
+	cJSON_ArrayForEach(other, json_get(document, "hears"))
 	{
-		const char *whom = view_text(other, "member", "?");
-		const cJSON *member = view_named(judge->members, whom);
-		const cJSON *path = cJSON_GetArrayItem(view_get(other, "paths"), network);
+		const char *whom = json_string(other, "member", "?");
+		const cJSON *member = json_named(judge->members, whom);
+		const cJSON *path = cJSON_GetArrayItem(json_get(other, "paths"), network);
 
-		if (path == NULL || cJSON_IsTrue(path) || !view_is(member, "ok") ||
-		    is_off(judge, view_get(member, "document"), network))
+		if (path == NULL || cJSON_IsTrue(path) || !json_is(member, "ok") ||
+		    is_off(judge, json_get(member, "document"), network))
 			continue;
 		(void)snprintf(text, sizeof text, "%s is not heard there on network %d", whom,
 		               network + 1);
@@ -223,14 +224,14 @@ static void judge_hearing(const struct judge *judge, const char *name, const cJS
 {
 	const cJSON *other, *path;
 
-	cJSON_ArrayForEach(other, view_get(document, "hears"))
+	cJSON_ArrayForEach(other, json_get(document, "hears"))
 	{
-		const char *whom = view_text(other, "member", "?");
+		const char *whom = json_string(other, "member", "?");
 		char text[SENTENCE_BYTES];
 		int heard = 0;
 
-		cJSON_ArrayForEach(path, view_get(other, "paths")) heard += cJSON_IsTrue(path);
-		if (heard > 0 || !view_is(view_named(judge->members, whom), "ok"))
+		cJSON_ArrayForEach(path, json_get(other, "paths")) heard += cJSON_IsTrue(path);
+		if (heard > 0 || !json_is(json_named(judge->members, whom), "ok"))
 			continue;
 		(void)snprintf(text, sizeof text, "%s is not heard there", whom);
 		add(judge->problems, name, text);
@@ -241,20 +242,20 @@ static void judge_hearing(const struct judge *judge, const char *name, const cJS
 
 static void judge_check(const struct judge *judge, const char *name, const cJSON *document)
 {
-	const cJSON *check = view_get(document, "check"), *item;
+	const cJSON *check = json_get(document, "check"), *item;
 
-	if (cJSON_IsNull(view_get(check, "ago_ms")))
+	if (cJSON_IsNull(json_get(check, "ago_ms")))
 		add(judge->warnings, name,
 		    "the host has not been checked yet: type `failoverd check` there");
-	else if (view_number(check, "ago_ms") > CHECK_WARNS_MS)
+	else if (json_double(check, "ago_ms") > CHECK_WARNS_MS)
 		add(judge->warnings, name,
 		    "the host was not checked just now, but earlier: type `failoverd check` there");
-	cJSON_ArrayForEach(item, view_get(check, "missing"))
+	cJSON_ArrayForEach(item, json_get(check, "missing"))
 	{
 		if (cJSON_IsString(item))
 			add(judge->problems, name, cJSON_GetStringValue(item));
 	}
-	cJSON_ArrayForEach(item, view_get(check, "warnings"))
+	cJSON_ArrayForEach(item, json_get(check, "warnings"))
 	{
 		if (cJSON_IsString(item))
 			add(judge->warnings, name, cJSON_GetStringValue(item));
@@ -274,7 +275,7 @@ static void judge_witness(const struct judge *judge, const char *name, const cJS
 {
 	const cJSON *item;
 
-	cJSON_ArrayForEach(item, view_get(document, "witness_problems"))
+	cJSON_ArrayForEach(item, json_get(document, "witness_problems"))
 	{
 		if (cJSON_IsString(item))
 			add(judge->problems, name, cJSON_GetStringValue(item));
@@ -283,8 +284,8 @@ static void judge_witness(const struct judge *judge, const char *name, const cJS
 
 void findings_all(cJSON *found)
 {
-	struct judge judge = {.members = view_get(found, "members"),
-	                      .self_name = view_text(found, "self", "?"),
+	struct judge judge = {.members = json_get(found, "members"),
+	                      .self_name = json_string(found, "self", "?"),
 	                      .problems = cJSON_AddArrayToObject(found, "problems"),
 	                      .warnings = cJSON_AddArrayToObject(found, "warnings")};
 	enum version_standing standings[MEMBERS_MAX];
@@ -292,16 +293,16 @@ void findings_all(cJSON *found)
 	unsigned count = 0;
 
 	judge_versions(judge.members, standings);
-	judge.self = view_get(view_named(judge.members, judge.self_name), "document");
+	judge.self = json_get(json_named(judge.members, judge.self_name), "document");
 	cJSON_ArrayForEach(member, judge.members)
 	{
-		const char *name = view_text(member, "name", "?");
-		const cJSON *document = view_get(member, "document");
+		const char *name = json_string(member, "name", "?");
+		const cJSON *document = json_get(member, "document");
 		const enum version_standing standing =
 		    count < MEMBERS_MAX ? standings[count++] : VERSION_NEAR;
 
-		if (!view_is(member, "ok")) {
-			add(judge.problems, name, view_text(member, "error", "no answer"));
+		if (!json_is(member, "ok")) {
+			add(judge.problems, name, json_string(member, "error", "no answer"));
 			continue;
 		}
 		judge_sameness(&judge, name, document, standing);

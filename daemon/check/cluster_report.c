@@ -11,11 +11,11 @@
 
 #include "daemon/base/utc.h"
 #include "daemon/check/cluster.h"
-#include "daemon/cli/client.h"
-#include "daemon/cli/config_diff.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/paint.h"
 #include "daemon/cli/gather.h"
-#include "daemon/cli/paint.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/rollout/diff.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/limits.h"
 
@@ -28,7 +28,7 @@ enum { MILLION = 1000000 };
 /* What this host answered itself; NULL: nothing. */
 static const cJSON *check_own_document(const cJSON *found)
 {
-	return view_get(view_named(view_get(found, "members"), view_text(found, "self", "?")),
+	return json_get(json_named(json_get(found, "members"), json_string(found, "self", "?")),
 	                "document");
 }
 
@@ -39,14 +39,14 @@ static double check_takeover_ms(const cJSON *found, const cJSON *role)
 	const cJSON *member;
 	double longest = 0;
 
-	cJSON_ArrayForEach(member, view_get(found, "members"))
+	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
-		const cJSON *theirs = view_named(view_get(view_get(member, "document"), "roles"),
-		                                 view_text(role, "name", "?"));
-		const cJSON *gated = view_get(theirs, "gated_takeover_ms");
+		const cJSON *theirs = json_named(json_get(json_get(member, "document"), "roles"),
+		                                 json_string(role, "name", "?"));
+		const cJSON *gated = json_get(theirs, "gated_takeover_ms");
 
 		if (!cJSON_IsNumber(gated))
-			return view_number(role, "takeover_ms");
+			return json_double(role, "takeover_ms");
 		if (cJSON_GetNumberValue(gated) > longest)
 			longest = cJSON_GetNumberValue(gated);
 	}
@@ -56,17 +56,17 @@ static double check_takeover_ms(const cJSON *found, const cJSON *role)
 /* Whether a member has answered whose configuration differs from that of this host. */
 static bool check_config_differs(const cJSON *found, const cJSON *member)
 {
-	const char *ours = view_text(check_own_document(found), "config", "");
+	const char *ours = json_string(check_own_document(found), "config", "");
 
-	return view_is(member, "ok") &&
-	       strcmp(view_text(view_get(member, "document"), "config", ""), ours) != 0;
+	return json_is(member, "ok") &&
+	       strcmp(json_string(json_get(member, "document"), "config", ""), ours) != 0;
 }
 
 /* The members of a finding, "alpha, beta", or "every member". */
 static void check_members_text(const cJSON *found, const cJSON *finding, char *out, size_t size)
 {
-	const int all = cJSON_GetArraySize(view_get(found, "members"));
-	const cJSON *names = view_get(finding, "members"), *name;
+	const int all = cJSON_GetArraySize(json_get(found, "members"));
+	const cJSON *names = json_get(finding, "members"), *name;
 	size_t used = 0;
 
 	out[0] = '\0';
@@ -86,12 +86,12 @@ static void version_text(const cJSON *found, const cJSON *member, char out[VIEW_
 {
 	(void)found;
 	(void)snprintf(out, VIEW_CELL_BYTES, "%s",
-	               view_text(view_get(member, "document"), "version", "?"));
+	               json_string(json_get(member, "document"), "version", "?"));
 }
 
 static void clock_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
 {
-	const double ahead = view_number(member, "clock_ahead_us");
+	const double ahead = json_double(member, "clock_ahead_us");
 
 	(void)found;
 	if (ahead >= MILLION || ahead <= -MILLION)
@@ -107,10 +107,10 @@ static void hears_text(const cJSON *found, const cJSON *member, char out[VIEW_CE
 	int heard = 0, all = 0;
 
 	(void)found;
-	cJSON_ArrayForEach(other, view_get(view_get(member, "document"), "hears"))
+	cJSON_ArrayForEach(other, json_get(json_get(member, "document"), "hears"))
 	{
-		all += cJSON_GetArraySize(view_get(other, "paths"));
-		cJSON_ArrayForEach(path, view_get(other, "paths")) heard += cJSON_IsTrue(path);
+		all += cJSON_GetArraySize(json_get(other, "paths"));
+		cJSON_ArrayForEach(path, json_get(other, "paths")) heard += cJSON_IsTrue(path);
 	}
 	(void)snprintf(out, VIEW_CELL_BYTES, "%d/%d", heard, all);
 }
@@ -123,9 +123,9 @@ static void config_text(const cJSON *found, const cJSON *member, char out[VIEW_C
 
 static void check_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
 {
-	const cJSON *check = view_get(view_get(member, "document"), "check");
-	const int missing = cJSON_GetArraySize(view_get(check, "missing"));
-	const int warnings = cJSON_GetArraySize(view_get(check, "warnings"));
+	const cJSON *check = json_get(json_get(member, "document"), "check");
+	const int missing = cJSON_GetArraySize(json_get(check, "missing"));
+	const int warnings = cJSON_GetArraySize(json_get(check, "warnings"));
 
 	(void)found;
 	if (missing > 0)
@@ -134,7 +134,7 @@ static void check_text(const cJSON *found, const cJSON *member, char out[VIEW_CE
 		(void)snprintf(out, VIEW_CELL_BYTES, "%d warn", warnings);
 	else
 		(void)snprintf(out, VIEW_CELL_BYTES, "%s",
-		               cJSON_IsNumber(view_get(check, "ago_ms")) ? "ok" : "not yet");
+		               cJSON_IsNumber(json_get(check, "ago_ms")) ? "ok" : "not yet");
 }
 
 static void layers_text(const cJSON *found, const cJSON *member, char out[VIEW_CELL_BYTES])
@@ -144,7 +144,7 @@ static void layers_text(const cJSON *found, const cJSON *member, char out[VIEW_C
 
 	(void)found;
 	out[0] = '\0';
-	cJSON_ArrayForEach(layer, view_get(view_get(member, "document"), "layers"))
+	cJSON_ArrayForEach(layer, json_get(json_get(member, "document"), "layers"))
 	{
 		if (cJSON_IsString(layer) && used < VIEW_CELL_BYTES)
 			used += (size_t)snprintf(out + used, VIEW_CELL_BYTES - used, "%s%s",
@@ -221,24 +221,24 @@ static void print_title(const cJSON *found)
 	char when[UTC_BYTES], text[NAMES_BYTES];
 	uv_timeval64_t now = {0};
 	int answers = 0;
-	const cJSON *members = view_get(found, "members"), *member;
+	const cJSON *members = json_get(found, "members"), *member;
 
-	cJSON_ArrayForEach(member, members) answers += view_is(member, "ok");
+	cJSON_ArrayForEach(member, members) answers += json_is(member, "ok");
 	(void)uv_gettimeofday(&now);
 	utc_format(now.tv_sec * 1000, when);
-	(void)snprintf(text, sizeof text, "Cluster %s", view_text(found, "cluster", "?"));
+	(void)snprintf(text, sizeof text, "Cluster %s", json_string(found, "cluster", "?"));
 	print_text(text);
 	(void)printf("</title>\n</head>\n<body>\n");
 	print_element("h1", text);
 	(void)snprintf(text, sizeof text, "%d of %d members answered %s at %s.", answers,
-	               cJSON_GetArraySize(members), view_text(found, "self", "?"), when);
+	               cJSON_GetArraySize(members), json_string(found, "self", "?"), when);
 	print_element("p", text);
 }
 
 static void html_findings(const cJSON *found, const char *list, const char *title,
                           const char *start)
 {
-	const cJSON *items = view_get(found, list), *item;
+	const cJSON *items = json_get(found, list), *item;
 	char names[NAMES_BYTES];
 
 	if (cJSON_GetArraySize(items) == 0)
@@ -251,7 +251,7 @@ static void html_findings(const cJSON *found, const char *list, const char *titl
 		(void)printf("<li>%s", start);
 		print_text(names);
 		(void)printf("</b>: ");
-		print_text(view_text(item, "text", "?"));
+		print_text(json_string(item, "text", "?"));
 		(void)printf("</li>\n");
 	}
 	(void)printf("</ul>\n");
@@ -268,15 +268,15 @@ static void print_members(const cJSON *found)
 		print_element("th", check_columns[i].title);
 	print_element("th", "DISK");
 	(void)printf("</tr>\n");
-	cJSON_ArrayForEach(member, view_get(found, "members"))
+	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
 		(void)printf("<tr>");
-		print_element("th", view_text(member, "name", "?"));
-		for (unsigned i = 0; i < CHECK_COLUMNS && view_is(member, "ok"); i++) {
+		print_element("th", json_string(member, "name", "?"));
+		for (unsigned i = 0; i < CHECK_COLUMNS && json_is(member, "ok"); i++) {
 			check_columns[i].text(found, member, cell);
 			print_element("td", cell);
 		}
-		if (!view_is(member, "ok"))
+		if (!json_is(member, "ok"))
 			(void)printf("<td colspan=\"%d\" class=\"bad\">no answer</td>",
 			             CHECK_COLUMNS);
 		check_disk_text(member, disk);
@@ -288,7 +288,7 @@ static void print_members(const cJSON *found)
 
 static void html_roles(const cJSON *found)
 {
-	const cJSON *roles = view_get(check_own_document(found), "roles"), *role;
+	const cJSON *roles = json_get(check_own_document(found), "roles"), *role;
 
 	if (cJSON_GetArraySize(roles) == 0)
 		return;
@@ -297,11 +297,11 @@ static void html_roles(const cJSON *found)
 	cJSON_ArrayForEach(role, roles)
 	{
 		(void)printf("<tr>");
-		print_element("th", view_text(role, "name", "?"));
+		print_element("th", json_string(role, "name", "?"));
 		(void)printf("<td>%.3f s</td><td>at most %.0f s%s</td></tr>\n",
 		             check_takeover_ms(found, role) / 1000,
-		             view_number(role, "start_ms") / 1000,
-		             view_is(role, "may_start_longer") ? ", or what its units allow" : "");
+		             json_double(role, "start_ms") / 1000,
+		             json_is(role, "may_start_longer") ? ", or what its units allow" : "");
 	}
 	(void)printf("</table>\n");
 }
@@ -311,14 +311,14 @@ static void html_differences(const cJSON *found)
 	const cJSON *member, *line;
 	char title[NAMES_BYTES];
 
-	cJSON_ArrayForEach(member, view_get(found, "members"))
+	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
-		const cJSON *lines = view_get(member, "differences");
+		const cJSON *lines = json_get(member, "differences");
 
 		if (lines == NULL)
 			continue;
 		(void)snprintf(title, sizeof title, "Configuration: - is on %s, + is on %s",
-		               view_text(found, "self", "?"), view_text(member, "name", "?"));
+		               json_string(found, "self", "?"), json_string(member, "name", "?"));
 		print_element("h2", title);
 		(void)printf("<pre>");
 		cJSON_ArrayForEach(line, lines)
@@ -335,7 +335,7 @@ static void check_html(const cJSON *found)
 {
 	(void)fputs(HEAD, stdout);
 	print_title(found);
-	if (cJSON_GetArraySize(view_get(found, "problems")) == 0)
+	if (cJSON_GetArraySize(json_get(found, "problems")) == 0)
 		print_element("p", "No problems were found.");
 	html_findings(found, "problems", "Problems", "<b class=\"bad\">");
 	html_findings(found, "warnings", "Warnings", "<b class=\"warn\">");
@@ -370,19 +370,19 @@ static void add_differences(const struct options *options, cJSON *found, struct 
 	cJSON *configs = NULL, *member;
 	size_t used = 0;
 
-	cJSON_ArrayForEach(member, view_get(found, "members"))
+	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
 		if (check_config_differs(found, member) && used < sizeof names)
 			used +=
 			    (size_t)snprintf(names + used, sizeof names - used, "%s%s",
-			                     used > 0 ? "," : "", view_text(member, "name", "?"));
+			                     used > 0 ? "," : "", json_string(member, "name", "?"));
 	}
 	if (used == 0 || gather(options, &question, &configs) != EXIT_DONE)
 		return;
-	cJSON_ArrayForEach(member, view_get(found, "members"))
+	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
-		const cJSON *theirs = view_get(
-		    view_named(view_get(configs, "members"), view_text(member, "name", "?")),
+		const cJSON *theirs = json_get(
+		    json_named(json_get(configs, "members"), json_string(member, "name", "?")),
 		    "document");
 
 		if (check_config_differs(found, member) && theirs != NULL)
@@ -400,12 +400,12 @@ static void print_findings(const cJSON *found, const char *list, char mark,
 {
 	const cJSON *item;
 
-	cJSON_ArrayForEach(item, view_get(found, list))
+	cJSON_ArrayForEach(item, json_get(found, list))
 	{
 		char names[TEXT_BYTES / 2], text[TEXT_BYTES];
 
 		check_members_text(found, item, names, sizeof names);
-		(void)snprintf(text, sizeof text, "%s: %s", names, view_text(item, "text", "?"));
+		(void)snprintf(text, sizeof text, "%s: %s", names, json_string(item, "text", "?"));
 		paint_sentence(paint, colour, mark, text);
 	}
 }
@@ -414,14 +414,14 @@ static void print_differences(const cJSON *found, const struct paint *paint)
 {
 	const cJSON *member;
 
-	cJSON_ArrayForEach(member, view_get(found, "members"))
+	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
-		const cJSON *lines = view_get(member, "differences");
+		const cJSON *lines = json_get(member, "differences");
 
 		if (lines == NULL)
 			continue;
 		(void)printf("\nConfiguration: - is on %s, + is on %s\n",
-		             view_text(found, "self", "?"), view_text(member, "name", "?"));
+		             json_string(found, "self", "?"), json_string(member, "name", "?"));
 		config_diff_print(lines, paint);
 	}
 }
@@ -431,8 +431,8 @@ static void print_member(const cJSON *found, const cJSON *member, const struct p
 	int used = NAME_WIDTH + 1;
 	char cell[VIEW_CELL_BYTES];
 
-	paint_cell(paint, PAINT_PLAIN, view_text(member, "name", "?"), NAME_WIDTH);
-	if (!view_is(member, "ok")) {
+	paint_cell(paint, PAINT_PLAIN, json_string(member, "name", "?"), NAME_WIDTH);
+	if (!json_is(member, "ok")) {
 		paint_rest(paint, PAINT_BAD, "no answer", used);
 		return;
 	}
@@ -461,7 +461,7 @@ static void print_table(const cJSON *found, const struct paint *paint)
 		used += check_columns[i].width + 1;
 	}
 	paint_rest(paint, PAINT_HEAD, check_columns[CHECK_COLUMNS - 1].title, used);
-	cJSON_ArrayForEach(member, view_get(found, "members")) print_member(found, member, paint);
+	cJSON_ArrayForEach(member, json_get(found, "members")) print_member(found, member, paint);
 }
 
 /* The table has no room for them in 80 columns. */
@@ -474,13 +474,13 @@ static void print_disks(const cJSON *members)
 	cJSON_ArrayForEach(member, members)
 	{
 		check_disk_text(member, text);
-		(void)printf("  %-*s %s\n", NAME_WIDTH - 2, view_text(member, "name", "?"), text);
+		(void)printf("  %-*s %s\n", NAME_WIDTH - 2, json_string(member, "name", "?"), text);
 	}
 }
 
 static void print_roles(const cJSON *found)
 {
-	const cJSON *roles = view_get(check_own_document(found), "roles"), *role;
+	const cJSON *roles = json_get(check_own_document(found), "roles"), *role;
 
 	if (cJSON_GetArraySize(roles) > 0)
 		(void)printf("\nAt worst, a role whose owner fails starts elsewhere after:\n");
@@ -488,21 +488,21 @@ static void print_roles(const cJSON *found)
 	{
 		(void)printf(
 		    "  %-*s %.3f s, and its resources take at most %.0f s to start%s\n",
-		    NAME_WIDTH - 2, view_text(role, "name", "?"),
-		    check_takeover_ms(found, role) / 1000, view_number(role, "start_ms") / 1000,
-		    view_is(role, "may_start_longer") ? ", or what their units allow" : "");
+		    NAME_WIDTH - 2, json_string(role, "name", "?"),
+		    check_takeover_ms(found, role) / 1000, json_double(role, "start_ms") / 1000,
+		    json_is(role, "may_start_longer") ? ", or what their units allow" : "");
 	}
 }
 
 static void print(const cJSON *found)
 {
 	const struct paint paint = paint_stdout();
-	const cJSON *members = view_get(found, "members"), *member;
+	const cJSON *members = json_get(found, "members"), *member;
 	int answers = 0;
 
-	cJSON_ArrayForEach(member, members) answers += view_is(member, "ok");
+	cJSON_ArrayForEach(member, members) answers += json_is(member, "ok");
 	(void)printf("cluster %s, asked by %s: %d of %d members answered\n",
-	             view_text(found, "cluster", "?"), view_text(found, "self", "?"), answers,
+	             json_string(found, "cluster", "?"), json_string(found, "self", "?"), answers,
 	             cJSON_GetArraySize(members));
 	print_findings(found, "problems", '!', PAINT_BAD, &paint);
 	print_findings(found, "warnings", '-', PAINT_PLAIN, &paint);
@@ -537,7 +537,7 @@ enum exit_code command_check_all(const struct options *options)
 	} else {
 		print(found);
 	}
-	if (cJSON_GetArraySize(view_get(found, "problems")) > 0)
+	if (cJSON_GetArraySize(json_get(found, "problems")) > 0)
 		result = EXIT_REFUSED;
 	cJSON_Delete(found);
 	return result;

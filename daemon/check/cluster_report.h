@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 #include <stdbool.h>
 
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/document.h"
 
 enum { CHECK_COLUMNS = 6 };
 

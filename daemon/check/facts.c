@@ -8,8 +8,8 @@
 #include <stdio.h>
 
 #include "config/openly.h"
+#include "daemon/base/json.h"
 #include "daemon/base/version.h"
-#include "daemon/control/json.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/control/status_witness.h"
 #include "daemon/fence/levels.h"

@@ -15,8 +15,8 @@
 #include "config/fit.h"
 #include "config/option.h"
 #include "config/print.h"
+#include "daemon/cli/base/document.h"
 #include "daemon/cli/gather.h"
-#include "daemon/cli/view_values.h"
 #include "daemon/fence/agent.h"
 #include "daemon/fence/agent_stdin.h"
 #include "daemon/fence/commands.h"
@@ -270,8 +270,8 @@ bool check_is_file_in_use(const struct check *check)
 		return false;
 	(void)snprintf(digest, sizeof digest, "%016" PRIx64, setup->config_digest);
 	(void)gather_quietly(check->run_dir, &question, &found, &error);
-	const cJSON *facts = view_get(view_named(view_get(found, "members"), self), "document");
-	const bool is_same = strcmp(view_text(facts, "config", digest), digest) == 0;
+	const cJSON *facts = json_get(json_named(json_get(found, "members"), self), "document");
+	const bool is_same = strcmp(json_string(facts, "config", digest), digest) == 0;
 	cJSON_Delete(found);
 	return is_same;
 }

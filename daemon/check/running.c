@@ -10,9 +10,9 @@
 
 #include "config/print.h"
 #include "daemon/check/checks.h"
-#include "daemon/cli/client.h"
-#include "daemon/cli/reload_order.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/rollout/order.h"
 #include "daemon/platform/platform.h"
 #include "daemon/witness/trial.h"
 #include "daemon/witness/verified.h"
@@ -48,10 +48,10 @@ static bool has_state(const struct check *check, const struct config_resource *r
 	const cJSON *item;
 	bool has = false;
 
-	cJSON_ArrayForEach(item, view_get(status, "resources"))
+	cJSON_ArrayForEach(item, json_get(status, "resources"))
 	{
-		if (strcmp(view_text(item, "name", ""), resource->name) == 0)
-			has = strcmp(view_text(item, "state", ""), state) == 0;
+		if (strcmp(json_string(item, "name", ""), resource->name) == 0)
+			has = strcmp(json_string(item, "state", ""), state) == 0;
 	}
 	cJSON_Delete(status);
 	return has;
@@ -70,7 +70,7 @@ bool check_is_up(const struct check *check, const struct config_resource *resour
 static bool daemon_says(const struct check *check, const char *verb, const char *flag)
 {
 	cJSON *answer = ask_daemon(check, verb);
-	const bool is = view_is(answer, flag);
+	const bool is = json_is(answer, flag);
 
 	cJSON_Delete(answer);
 	return is;
@@ -112,13 +112,13 @@ static void check_version(struct check *check, const cJSON *status)
 	unsigned count = 0, self = 0;
 	struct error text;
 
-	cJSON_ArrayForEach(member, view_get(status, "members"))
+	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
 		if (count == MEMBERS_MAX)
 			break;
-		if (strcmp(view_text(member, "name", ""), view_text(status, "self", "?")) == 0)
+		if (strcmp(json_string(member, "name", ""), json_string(status, "self", "?")) == 0)
 			self = count;
-		versions[count++] = view_text(member, "version", NULL);
+		versions[count++] = json_string(member, "version", NULL);
 	}
 	version_judge(versions, standings);
 	if (standings[self] == VERSION_NEAR)
@@ -137,17 +137,17 @@ static void check_conflicts(struct check *check, const cJSON *status)
 	enum { RECENT_MS = 90 * 1000 };
 	const cJSON *resource;
 
-	cJSON_ArrayForEach(resource, view_get(status, "resources"))
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
 	{
-		const cJSON *conflicts = view_get(resource, "conflicts");
-		const char *station = view_text(conflicts, "station", NULL);
+		const cJSON *conflicts = json_get(resource, "conflicts");
+		const char *station = json_string(conflicts, "station", NULL);
 		struct error text;
 
-		if (station == NULL || view_number(conflicts, "ago_ms") > RECENT_MS)
+		if (station == NULL || json_double(conflicts, "ago_ms") > RECENT_MS)
 			continue;
 		(void)error_set(&text, CODE_EXISTS,
 		                "%s is not free: station %s claims it; remove the address there",
-		                view_text(resource, "name", "?"), station);
+		                json_string(resource, "name", "?"), station);
 		check_warn(check, "address", text.text);
 	}
 }
@@ -228,7 +228,7 @@ static bool has_lost_votes(const struct check *check, uint8_t witness, struct er
 {
 	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
 	const char *name = check->config->setup.members[witness].name;
-	const bool has_lost = view_is(view_named(view_get(status, "members"), name), "abstaining");
+	const bool has_lost = json_is(json_named(json_get(status, "members"), name), "abstaining");
 
 	cJSON_Delete(status);
 	if (has_lost)

@@ -14,9 +14,9 @@
 #include "config/value.h"
 #include "daemon/check/checks.h"
 #include "daemon/check/cluster.h"
-#include "daemon/cli/client.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
 #include "daemon/cli/gather.h"
-#include "daemon/cli/view_values.h"
 #include "daemon/platform/latency.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
@@ -64,15 +64,15 @@ static unsigned class_of(double ms)
 
 static struct sample sample_of(const cJSON *status)
 {
-	const cJSON *class, *timing = view_get(status, "timing");
-	const cJSON *renewals = view_get(timing, "renewals");
+	const cJSON *class, *timing = json_get(status, "timing");
+	const cJSON *renewals = json_get(timing, "renewals");
 	struct sample sample = {
-	    .incarnation = view_number(status, "incarnation"),
-	    .heartbeat = {(int64_t)(view_number(timing, "heartbeat_ms") * 1e6)},
-	    .count = (uint64_t)view_number(renewals, "count"),
+	    .incarnation = json_double(status, "incarnation"),
+	    .heartbeat = {(int64_t)(json_double(timing, "heartbeat_ms") * 1e6)},
+	    .count = (uint64_t)json_double(renewals, "count"),
 	};
 
-	cJSON_ArrayForEach(class, view_get(renewals, "classes"))
+	cJSON_ArrayForEach(class, json_get(renewals, "classes"))
 	{
 		const double limit = cJSON_GetArrayItem(class, 0)->valuedouble;
 
@@ -258,12 +258,12 @@ static void print_disks(const struct options *options)
 	if (gather_quietly(options->run_dir, &question, &found, &error) != CODE_OK)
 		return;
 	(void)printf("\nState disks, since each daemon started:\n");
-	cJSON_ArrayForEach(member, view_get(found, "members"))
+	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
 		const char *warning = check_disk_warning(member);
 
 		check_disk_text(member, text);
-		(void)printf("  %s: %s\n", view_text(member, "name", "?"), text);
+		(void)printf("  %s: %s\n", json_string(member, "name", "?"), text);
 		if (warning != NULL)
 			(void)printf("    warning: %s\n", warning);
 	}

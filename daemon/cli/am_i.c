@@ -6,27 +6,27 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/client.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
 #include "proto/base/limits.h"
 
 static bool is_up(const cJSON *role, const char *self)
 {
-	return strcmp(view_text(role, "owner", ""), self) == 0 &&
-	       strcmp(view_text(role, "phase", ""), "up") == 0 && view_missing(role) == NULL;
+	return strcmp(json_string(role, "owner", ""), self) == 0 &&
+	       strcmp(json_string(role, "phase", ""), "up") == 0 && view_missing(role) == NULL;
 }
 
 static void print_answer(const cJSON *role, const char *self)
 {
-	const char *owner = view_text(role, "owner", "");
+	const char *owner = json_string(role, "owner", "");
 
 	if (is_up(role, self))
 		(void)printf("yes\n");
 	else if (strcmp(owner, self) == 0 && view_missing(role) != NULL)
 		(void)printf("no: %s is not up here\n", view_missing(role));
 	else if (strcmp(owner, self) == 0)
-		(void)printf("no: it is %s here\n", view_text(role, "phase", "not up"));
-	else if (view_is(role, "owner_unknown"))
+		(void)printf("no: it is %s here\n", json_string(role, "phase", "not up"));
+	else if (json_is(role, "owner_unknown"))
 		(void)printf("no: no quorum here; the owner is unknown\n");
 	else if (owner[0] == '\0')
 		(void)printf("no: no node is known to run it\n");
@@ -69,7 +69,7 @@ enum exit_code command_am_i(const struct options *options)
 	cJSON *status = NULL;
 	const struct client_question question = {.verb = "status"};
 	enum exit_code result = client_fetch(options, &question, &status);
-	const cJSON *role = view_named(view_get(status, "roles"), name);
+	const cJSON *role = json_named(json_get(status, "roles"), name);
 
 	if (result == EXIT_DONE && role == NULL) {
 		(void)fprintf(stderr,
@@ -77,7 +77,7 @@ enum exit_code command_am_i(const struct options *options)
 		              name);
 		result = EXIT_USAGE;
 	}
-	(void)snprintf(self, sizeof self, "%s", view_text(status, "self", ""));
+	(void)snprintf(self, sizeof self, "%s", json_string(status, "self", ""));
 	if (result == EXIT_DONE && !options->watch) {
 		print_answer(role, self);
 		result = is_up(role, self) ? EXIT_DONE : EXIT_REFUSED;

@@ -13,8 +13,8 @@
 
 #include "config/print.h"
 #include "daemon/check/service.h"
-#include "daemon/cli/host.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/host.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
@@ -230,8 +230,8 @@ static bool fencing_fails(const struct check *check, uint8_t member)
 {
 	cJSON *status = check->guard != 0 ? check_ask_status(check) : NULL;
 	const cJSON *node =
-	    view_named(view_get(status, "members"), check->config->setup.members[member].name);
-	const bool fails = view_is(view_get(node, "fencing"), "failing");
+	    json_named(json_get(status, "members"), check->config->setup.members[member].name);
+	const bool fails = json_is(json_get(node, "fencing"), "failing");
 
 	cJSON_Delete(status);
 	return fails;

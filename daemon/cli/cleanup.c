@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <uv.h>
 
-#include "daemon/cli/host.h"
+#include "daemon/cli/base/host.h"
 #include "daemon/guard/enforce.h"
 #include "daemon/guard/shared_memory.h"
 #include "daemon/io/file.h"

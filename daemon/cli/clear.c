@@ -7,18 +7,18 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/client.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
 
 static bool has_given_up(const cJSON *role, const char *node)
 {
 	const cJSON *resource;
 
-	if (strcmp(view_text(role, "owner", ""), node) != 0)
+	if (strcmp(json_string(role, "owner", ""), node) != 0)
 		return false;
-	cJSON_ArrayForEach(resource, view_get(role, "resources"))
+	cJSON_ArrayForEach(resource, json_get(role, "resources"))
 	{
-		if (strcmp(view_text(resource, "state", ""), "failed") == 0)
+		if (strcmp(json_string(resource, "state", ""), "failed") == 0)
 			return true;
 	}
 	return false;
@@ -28,16 +28,16 @@ static bool has_given_up(const cJSON *role, const char *node)
  * has failed. NULL: none. */
 static const cJSON *find_role(const cJSON *status, const char *name)
 {
-	const cJSON *found = view_named(view_get(status, "roles"), name), *role;
+	const cJSON *found = json_named(json_get(status, "roles"), name), *role;
 
 	if (found != NULL)
 		return found;
-	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
-		const cJSON *resource = view_named(view_get(role, "resources"), name);
+		const cJSON *resource = json_named(json_get(role, "resources"), name);
 
 		if (resource != NULL &&
-		    (found == NULL || strcmp(view_text(resource, "state", ""), "failed") == 0))
+		    (found == NULL || strcmp(json_string(resource, "state", ""), "failed") == 0))
 			found = role;
 	}
 	return found;
@@ -46,7 +46,7 @@ static const cJSON *find_role(const cJSON *status, const char *name)
 static enum exit_code clear_everywhere(const struct options *options, const cJSON *status)
 {
 	const cJSON *role = find_role(status, options->operands[0]), *node;
-	const char *name = view_text(role, "name", options->operands[0]);
+	const char *name = json_string(role, "name", options->operands[0]);
 	enum exit_code result = EXIT_DONE;
 	int count = 0;
 
@@ -57,15 +57,15 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 		              name);
 		return EXIT_REFUSED;
 	}
-	cJSON_ArrayForEach(node, view_get(role, "nodes"))
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
-		const char *node_name = view_text(node, "member", "");
-		const cJSON *member = view_named(view_get(status, "members"), node_name);
+		const char *node_name = json_string(node, "member", "");
+		const cJSON *member = json_named(json_get(status, "members"), node_name);
 		enum exit_code code;
 
-		if (!view_is(node, "may_still_run") && view_number(node, "failures") <= 0 &&
-		    view_number(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name) &&
-		    cJSON_GetArraySize(view_get(member, "strays")) == 0)
+		if (!json_is(node, "may_still_run") && json_double(node, "failures") <= 0 &&
+		    json_double(member, "quarantine_ms") <= 0 && !has_given_up(role, node_name) &&
+		    cJSON_GetArraySize(json_get(member, "strays")) == 0)
 			continue;
 		count++;
 		code = client_command(options, "clear", name, node_name);

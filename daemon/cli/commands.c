@@ -8,6 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/version.h"
+#include "proto/wire/wire.h"
+
 enum {
 	TAKES_FILES = 1U << OPTION_CONFIG | 1U << OPTION_KEY,
 	TAKES_CLIENT = 1U << OPTION_RUN_DIR | 1U << OPTION_TIMEOUT,
@@ -368,4 +371,15 @@ int commands_main(int argc, char **argv)
 	(void)fprintf(stderr, "failoverd: %s: %s; see `failoverd help %s`\n", command->name,
 	              error.text, command->name);
 	return EXIT_USAGE;
+}
+
+/*
+ * `failoverd version`: the version of this binary and of the datagrams it speaks.
+ */
+
+enum exit_code command_version(const struct options *options)
+{
+	(void)options;
+	(void)printf("failoverd %s (protocol %d.%d)\n", failoverd_version, WIRE_MAJOR, WIRE_MINOR);
+	return EXIT_DONE;
 }

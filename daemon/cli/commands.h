@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "daemon/cli/options.h"
+#include "daemon/cli/base/options.h"
 
 /* Documented in failoverd(8), for all subcommands alike. */
 enum exit_code {

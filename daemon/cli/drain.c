@@ -7,16 +7,24 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/client.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/turns.h"
 #include "daemon/cli/move.h"
 #include "daemon/cli/procedure.h"
-#include "daemon/cli/role_order.h"
-#include "daemon/cli/turns.h"
-#include "daemon/cli/view_values.h"
+
+/*
+ * `failoverd pause`: asks this host's daemon and prints what became of it.
+ */
+
+enum exit_code command_pause(const struct options *options)
+{
+	return client_command(options, "pause", NULL, options->operands[0]);
+}
 
 static bool is_leader(const cJSON *role)
 {
-	return view_text(role, "with", NULL) == NULL;
+	return json_string(role, "with", NULL) == NULL;
 }
 
 /* --- drain */
@@ -26,10 +34,10 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 {
 	cJSON *status = NULL;
 	enum exit_code result = client_status(options, &status);
-	const cJSON *member = view_named(view_get(status, "members"), node);
+	const cJSON *member = json_named(json_get(status, "members"), node);
 
-	*is_paused = view_is(member, "paused");
-	if (result == EXIT_DONE && strcmp(view_text(member, "kind", ""), "node") != 0) {
+	*is_paused = json_is(member, "paused");
+	if (result == EXIT_DONE && strcmp(json_string(member, "kind", ""), "node") != 0) {
 		(void)fprintf(stderr,
 		              "failoverd: drain: unknown node %s; `failoverd status` lists them\n",
 		              node);
@@ -37,7 +45,7 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 	} else if (result == EXIT_DONE && !turns_is_up(member)) {
 		(void)fprintf(stderr,
 		              "failoverd: drain: %s is %s, and cannot be paused from here\n", node,
-		              view_text(member, "state", "?"));
+		              json_string(member, "state", "?"));
 		result = EXIT_REFUSED;
 	}
 	cJSON_Delete(status);
@@ -76,11 +84,11 @@ static enum exit_code move_all(const struct options *options, const cJSON *roles
 
 	while (result == EXIT_DONE && *tried < cJSON_GetArraySize(roles)) {
 		const cJSON *role = cJSON_GetArrayItem(roles, (*tried)++);
-		const struct move_order order = {.role = view_text(role, "name", "?"),
-		                                 .target = view_text(role, "next", NULL),
+		const struct move_order order = {.role = json_string(role, "name", "?"),
+		                                 .target = json_string(role, "next", NULL),
 		                                 .is_step = true};
 
-		if (!view_equals(role, "owner", options->operands[0]) || !is_leader(role))
+		if (!json_equals(role, "owner", options->operands[0]) || !is_leader(role))
 			continue;
 		(void)printf("%s:\n", order.role);
 		result = move_and_wait(options, &order);
@@ -90,13 +98,13 @@ static enum exit_code move_all(const struct options *options, const cJSON *roles
 
 static void return_role(const struct options *options, const cJSON *role)
 {
-	const char *name = view_text(role, "name", "?");
+	const char *name = json_string(role, "name", "?");
 
 	if (!is_leader(role) || !procedure_moves(role))
 		return;
 	procedure_recover(options, name);
 	if (procedure_await(options, name, NULL, NULL) == EXIT_DONE)
-		(void)move_back(options, name, view_text(role, "owner", "?"));
+		(void)move_back(options, name, json_string(role, "owner", "?"));
 }
 
 /* Resumes the node, and returns the roles that have left it, the last one first; then those that
@@ -117,11 +125,11 @@ static void undo(const struct options *options, const cJSON *roles, int tried)
 		return;
 	}
 	for (int i = tried; i-- > 0;)
-		if (view_equals(cJSON_GetArrayItem(roles, i), "owner", node))
+		if (json_equals(cJSON_GetArrayItem(roles, i), "owner", node))
 			return_role(options, cJSON_GetArrayItem(roles, i));
 	cJSON_ArrayForEach(role, roles)
 	{
-		if (tried > 0 && !view_equals(role, "owner", node))
+		if (tried > 0 && !json_equals(role, "owner", node))
 			return_role(options, role);
 	}
 }
@@ -135,9 +143,9 @@ static enum exit_code carry_out(struct procedure *procedure, const struct option
 	if (result == EXIT_DONE)
 		result = plan_again(procedure, options);
 	if (result == EXIT_DONE)
-		result = move_all(options, view_get(procedure->plan, "roles"), &tried);
+		result = move_all(options, json_get(procedure->plan, "roles"), &tried);
 	if (result != EXIT_DONE && !was_paused)
-		undo(options, view_get(procedure->plan, "roles"), tried);
+		undo(options, json_get(procedure->plan, "roles"), tried);
 	return result;
 }
 
@@ -173,10 +181,10 @@ enum exit_code command_drain(const struct options *options)
 
 static bool is_away_from_home(const cJSON *role, const char *node)
 {
-	const cJSON *first = cJSON_GetArrayItem(view_get(role, "nodes"), 0);
+	const cJSON *first = cJSON_GetArrayItem(json_get(role, "nodes"), 0);
 
-	return view_text(role, "owner", NULL) != NULL && !view_equals(role, "owner", node) &&
-	       is_leader(role) && strcmp(view_text(first, "member", ""), node) == 0;
+	return json_string(role, "owner", NULL) != NULL && !json_equals(role, "owner", node) &&
+	       is_leader(role) && strcmp(json_string(first, "member", ""), node) == 0;
 }
 
 static enum exit_code fail_back(const struct options *options, const char *node)
@@ -186,10 +194,10 @@ static enum exit_code fail_back(const struct options *options, const char *node)
 	enum exit_code result = client_status(options, &status);
 
 	role_order_apply(status, ORDER_PRIORITY);
-	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
 		if (is_away_from_home(role, node) &&
-		    move_back(options, view_text(role, "name", "?"), node) != EXIT_DONE)
+		    move_back(options, json_string(role, "name", "?"), node) != EXIT_DONE)
 			result = EXIT_REFUSED;
 	}
 	cJSON_Delete(status);

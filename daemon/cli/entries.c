@@ -9,7 +9,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/document.h"
 #include "daemon/journal/read.h"
 
 /* Times are rounded to milliseconds. */
@@ -60,8 +60,8 @@ enum code entries_read(struct entries *entries, const char *state_dir, struct er
 
 int64_t entries_ahead_ms(const cJSON *member)
 {
-	const double ahead_us = view_number(member, "clock_ahead_us");
-	const double doubt_us = view_number(member, "round_trip_us") / 2 + ROUNDING_US;
+	const double ahead_us = json_double(member, "clock_ahead_us");
+	const double doubt_us = json_double(member, "round_trip_us") / 2 + ROUNDING_US;
 
 	return ahead_us > doubt_us || ahead_us < -doubt_us ? (int64_t)(ahead_us / 1000) : 0;
 }
@@ -73,7 +73,7 @@ bool entries_are_older(const cJSON *members, int64_t ms)
 
 	cJSON_ArrayForEach(member, members)
 	{
-		const char *line = view_text(view_get(member, "document"), "now", "");
+		const char *line = json_string(json_get(member, "document"), "now", "");
 
 		if (journal_decode(line, strlen(line), &now) &&
 		    now.time_ms - entries_ahead_ms(member) < ms)
@@ -96,12 +96,12 @@ bool entries_wait(unsigned *waits)
 static enum code take(struct entries *entries, const cJSON *member, int64_t after,
                       struct error *error)
 {
-	const cJSON *line, *document = view_get(member, "document");
+	const cJSON *line, *document = json_get(member, "document");
 	struct journal_entry entry;
 	struct dates dates = {0};
 	enum code code = CODE_OK;
 
-	cJSON_ArrayForEach(line, view_get(document, "lines"))
+	cJSON_ArrayForEach(line, json_get(document, "lines"))
 	{
 		const char *text = cJSON_GetStringValue(line);
 
@@ -153,11 +153,11 @@ void entries_free(struct entries *entries)
 /* Members of earlier versions do not send `now`. */
 void entries_find_dates(const cJSON *document, struct dates *dates)
 {
-	const char *now = view_text(document, "now", "");
+	const char *now = json_string(document, "now", "");
 	struct journal_entry entry;
 	const cJSON *line;
 
-	cJSON_ArrayForEach(line, view_get(document, "lines"))
+	cJSON_ArrayForEach(line, json_get(document, "lines"))
 	{
 		const char *text = cJSON_GetStringValue(line);
 

@@ -4,8 +4,8 @@
  */
 #include "daemon/cli/gather.h"
 
-#include "daemon/cli/client.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
 
 /* A place for each member that is asked, until its answer comes. */
 static cJSON *make_places(const cJSON *names)
@@ -26,23 +26,23 @@ static cJSON *make_places(const cJSON *names)
 static void take(cJSON *places, const cJSON *answer)
 {
 	static const char *const numbers[] = {"round_trip_us", "clock_ahead_us"};
-	cJSON *place = (cJSON *)(uintptr_t)view_named(places, view_text(answer, "member", ""));
+	cJSON *place = (cJSON *)(uintptr_t)json_named(places, json_string(answer, "member", ""));
 	cJSON *document =
-	    view_is(answer, "ok") ? client_parse(view_text(answer, "text", "")) : NULL;
+	    json_is(answer, "ok") ? client_parse(json_string(answer, "text", "")) : NULL;
 
-	if (place == NULL || view_get(place, "ok") != NULL) {
+	if (place == NULL || json_get(place, "ok") != NULL) {
 		cJSON_Delete(document);
 		return;
 	}
 	(void)cJSON_AddBoolToObject(place, "ok", cJSON_IsObject(document));
 	if (!cJSON_IsObject(document)) {
 		(void)cJSON_AddStringToObject(
-		    place, "error", view_text(answer, "error", "its answer cannot be read"));
+		    place, "error", json_string(answer, "error", "its answer cannot be read"));
 		cJSON_Delete(document);
 		return;
 	}
 	for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++)
-		(void)cJSON_AddNumberToObject(place, numbers[i], view_number(answer, numbers[i]));
+		(void)cJSON_AddNumberToObject(place, numbers[i], json_double(answer, numbers[i]));
 	(void)cJSON_AddItemToObject(place, "document", document);
 }
 
@@ -53,15 +53,16 @@ static enum code take_all(struct client *client, cJSON *found, struct error *err
 
 	if (code != CODE_OK)
 		return code;
-	if (!view_is(answer, "ok")) {
-		code = error_set(error, CODE_INVALID, "%s",
-		                 view_text(answer, "error", "unexpected response from the daemon"));
+	if (!json_is(answer, "ok")) {
+		code =
+		    error_set(error, CODE_INVALID, "%s",
+		              json_string(answer, "error", "unexpected response from the daemon"));
 		cJSON_Delete(answer);
 		return code;
 	}
-	places = make_places(view_get(answer, "members"));
-	(void)cJSON_AddStringToObject(found, "cluster", view_text(answer, "cluster", "?"));
-	(void)cJSON_AddStringToObject(found, "self", view_text(answer, "self", "?"));
+	places = make_places(json_get(answer, "members"));
+	(void)cJSON_AddStringToObject(found, "cluster", json_string(answer, "cluster", "?"));
+	(void)cJSON_AddStringToObject(found, "self", json_string(answer, "self", "?"));
 	(void)cJSON_AddItemToObject(found, "members", places);
 	cJSON_Delete(answer);
 	for (int left = cJSON_GetArraySize(places); left > 0 && code == CODE_OK; left--) {

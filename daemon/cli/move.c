@@ -10,10 +10,10 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/cli/client.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/turns.h"
 #include "daemon/cli/procedure.h"
-#include "daemon/cli/turns.h"
-#include "daemon/cli/view_values.h"
 #include "proto/base/limits.h"
 
 struct where {
@@ -185,13 +185,13 @@ static bool is_under_way(const struct move *move)
 	          client_status(move->options, &status) == EXIT_DONE;
 
 	cJSON_ArrayForEach(node,
-	                   view_get(view_named(view_get(status, "roles"), move->role), "nodes"))
+	                   json_get(json_named(json_get(status, "roles"), move->role), "nodes"))
 	{
-		if (!view_is(node, "may_still_run"))
+		if (!json_is(node, "may_still_run"))
 			continue;
 		(void)fprintf(stderr,
 		              "failoverd: move: %s may still run on %s: see `failoverd status`\n",
-		              move->role, view_text(node, "member", "?"));
+		              move->role, json_string(node, "member", "?"));
 		is = false;
 	}
 	cJSON_Delete(status);
@@ -215,7 +215,7 @@ static bool has_lost_target(const struct move *move)
 {
 	cJSON *status = NULL;
 	const bool has = client_status(move->options, &status) == EXIT_DONE &&
-	                 !turns_is_up(view_named(view_get(status, "members"), move->target));
+	                 !turns_is_up(json_named(json_get(status, "members"), move->target));
 
 	cJSON_Delete(status);
 	if (has)
@@ -286,16 +286,16 @@ static enum exit_code follow(struct client *client, const struct client_question
 /* A follower is waited for even if the plan was uncertain, but not if it was down before. */
 static enum exit_code await_others(const struct move *move)
 {
-	const cJSON *roles = view_get(move->procedure.plan, "roles"), *role;
+	const cJSON *roles = json_get(move->procedure.plan, "roles"), *role;
 	enum exit_code result = EXIT_DONE;
 
 	cJSON_ArrayForEach(role, roles)
 	{
-		const char *name = view_text(role, "name", "?"),
-			   *owner = view_text(role, "owner", NULL);
+		const char *name = json_string(role, "name", "?"),
+			   *owner = json_string(role, "owner", NULL);
 		const char *next = procedure_follows(roles, role, move->role)
 		                       ? move->target
-		                       : view_text(role, "next", NULL);
+		                       : json_string(role, "next", NULL);
 
 		if (result != EXIT_DONE || owner == NULL || next == NULL ||
 		    strcmp(owner, next) == 0 || strcmp(name, move->role) == 0)
@@ -403,12 +403,12 @@ static enum exit_code move_home(const struct options *options, const char *role)
 {
 	cJSON *status = NULL;
 	enum exit_code result = client_status(options, &status);
-	const cJSON *nodes = view_get(view_named(view_get(status, "roles"), role), "nodes");
+	const cJSON *nodes = json_get(json_named(json_get(status, "roles"), role), "nodes");
 
 	/* An unknown role has no nodes; the daemon refuses it. */
 	if (result == EXIT_DONE)
-		result =
-		    move_to(options, role, view_text(cJSON_GetArrayItem(nodes, 0), "member", NULL));
+		result = move_to(options, role,
+		                 json_string(cJSON_GetArrayItem(nodes, 0), "member", NULL));
 	cJSON_Delete(status);
 	return result;
 }

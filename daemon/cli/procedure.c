@@ -7,9 +7,9 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/cli/client.h"
-#include "daemon/cli/turns.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/turns.h"
 #include "daemon/platform/platform.h"
 
 enum {
@@ -50,7 +50,7 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
 	procedure_clear(procedure);
 	const enum exit_code result = client_fetch(options, &question, &procedure->plan);
 
-	if (result != EXIT_DONE || verb == NULL || view_is(procedure->plan, "ok"))
+	if (result != EXIT_DONE || verb == NULL || json_is(procedure->plan, "ok"))
 		return result;
 	return client_print(verb, procedure->plan);
 }
@@ -59,9 +59,9 @@ static bool is_any_starting(const cJSON *status)
 {
 	const cJSON *member;
 
-	cJSON_ArrayForEach(member, view_get(status, "members"))
+	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
-		if (view_is(member, "abstaining") || view_is(member, "relearning"))
+		if (json_is(member, "abstaining") || json_is(member, "relearning"))
 			return true;
 	}
 	return false;
@@ -97,8 +97,8 @@ bool procedure_can_pause(const struct options *options, const char *verb, const 
 {
 	cJSON *status = NULL;
 	const bool is_known = client_status(options, &status) == EXIT_DONE;
-	const cJSON *member = view_named(view_get(status, "members"), node);
-	const bool cannot = view_is(member, "disk_fails") && !view_is(member, "paused");
+	const cJSON *member = json_named(json_get(status, "members"), node);
+	const bool cannot = json_is(member, "disk_fails") && !json_is(member, "paused");
 
 	cJSON_Delete(status);
 	if (cannot)
@@ -111,17 +111,17 @@ bool procedure_can_pause(const struct options *options, const char *verb, const 
 
 bool procedure_moves(const cJSON *role)
 {
-	const char *owner = view_text(role, "owner", NULL);
+	const char *owner = json_string(role, "owner", NULL);
 
-	return owner != NULL && !view_equals(role, "next", owner);
+	return owner != NULL && !json_equals(role, "next", owner);
 }
 
 bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader)
 {
 	for (unsigned depth = 0; role != NULL && depth < ROLES_MAX; depth++) {
-		if (strcmp(view_text(role, "with", ""), leader) == 0)
+		if (strcmp(json_string(role, "with", ""), leader) == 0)
 			return true;
-		role = view_named(roles, view_text(role, "with", ""));
+		role = json_named(roles, json_string(role, "with", ""));
 	}
 	return false;
 }
@@ -129,15 +129,16 @@ bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader
 static enum procedure_verdict judge_role(const struct procedure *procedure, const cJSON *role)
 {
 	const bool is_meant = procedure->role != NULL
-	                          ? view_equals(role, "name", procedure->role)
-	                          : view_equals(role, "owner", procedure->last) &&
-	                                view_text(role, "with", NULL) == NULL;
+	                          ? json_equals(role, "name", procedure->role)
+	                          : json_equals(role, "owner", procedure->last) &&
+	                                json_string(role, "with", NULL) == NULL;
 
-	if (view_is(role, "uncertain") && (is_meant || procedure_moves(role)))
+	if (json_is(role, "uncertain") && (is_meant || procedure_moves(role)))
 		return PROCEDURE_UNCERTAIN;
 	if (procedure_moves(role))
-		return view_text(role, "next", NULL) == NULL ? PROCEDURE_STOPS : PROCEDURE_HARMLESS;
-	return is_meant && !view_is(procedure->plan, "possible") ? PROCEDURE_REFUSED
+		return json_string(role, "next", NULL) == NULL ? PROCEDURE_STOPS
+		                                               : PROCEDURE_HARMLESS;
+	return is_meant && !json_is(procedure->plan, "possible") ? PROCEDURE_REFUSED
 	                                                         : PROCEDURE_HARMLESS;
 }
 
@@ -146,12 +147,12 @@ enum procedure_verdict procedure_judge(const struct procedure *procedure)
 	enum procedure_verdict worst = PROCEDURE_HARMLESS;
 	const cJSON *role;
 
-	cJSON_ArrayForEach(role, view_get(procedure->plan, "roles"))
+	cJSON_ArrayForEach(role, json_get(procedure->plan, "roles"))
 	{
 		if (judge_role(procedure, role) > worst)
 			worst = judge_role(procedure, role);
 	}
-	return worst == PROCEDURE_UNCERTAIN || view_is(procedure->plan, "possible")
+	return worst == PROCEDURE_UNCERTAIN || json_is(procedure->plan, "possible")
 	           ? worst
 	           : PROCEDURE_REFUSED;
 }
@@ -162,12 +163,13 @@ static void print_role(const struct procedure *procedure, const cJSON *role, FIL
 	                                    [PROCEDURE_UNCERTAIN] = "cannot tell",
 	                                    [PROCEDURE_REFUSED] = "stays"};
 	const enum procedure_verdict verdict = judge_role(procedure, role);
-	const char *name = view_text(role, "name", "?"), *reason = view_text(role, "reason", NULL);
+	const char *name = json_string(role, "name", "?"),
+		   *reason = json_string(role, "reason", NULL);
 	const bool has_target = verdict == PROCEDURE_REFUSED &&
 	                        (procedure->target != NULL || (procedure->role && procedure->last));
 
 	if (verdict == PROCEDURE_HARMLESS)
-		(void)fprintf(out, "%s: %s\n", name, view_text(role, "next", "?"));
+		(void)fprintf(out, "%s: %s\n", name, json_string(role, "next", "?"));
 	else if (reason != NULL)
 		(void)fprintf(out, "%s: %s: %s\n", name, words[verdict], reason);
 	else
@@ -183,10 +185,10 @@ unsigned procedure_print(const struct procedure *procedure, FILE *out)
 	unsigned count = 0;
 	const cJSON *role;
 
-	cJSON_ArrayForEach(role, view_get(procedure->plan, "roles"))
+	cJSON_ArrayForEach(role, json_get(procedure->plan, "roles"))
 	{
-		const bool starts =
-		    view_text(role, "owner", NULL) == NULL && view_text(role, "next", NULL) != NULL;
+		const bool starts = json_string(role, "owner", NULL) == NULL &&
+		                    json_string(role, "next", NULL) != NULL;
 
 		if (judge_role(procedure, role) < PROCEDURE_UNCERTAIN &&
 		    (is_refused || !(starts || procedure_moves(role))))
@@ -200,10 +202,10 @@ unsigned procedure_print(const struct procedure *procedure, FILE *out)
 
 void procedure_explain(const struct procedure *procedure)
 {
-	const cJSON *role = view_named(view_get(procedure->plan, "roles"), procedure->role);
+	const cJSON *role = json_named(json_get(procedure->plan, "roles"), procedure->role);
 
 	if (judge_role(procedure, role) == PROCEDURE_REFUSED &&
-	    view_text(role, "reason", NULL) != NULL)
+	    json_string(role, "reason", NULL) != NULL)
 		print_role(procedure, role, stderr);
 }
 
@@ -215,13 +217,13 @@ static bool is_any_under_way(const cJSON *status)
 {
 	const cJSON *role, *node;
 
-	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
-		cJSON_ArrayForEach(node, view_get(role, "nodes"))
+		cJSON_ArrayForEach(node, json_get(role, "nodes"))
 		{
-			if (!view_is(node, "may_still_run") &&
-			    (view_equals(node, "phase", "starting") ||
-			     view_equals(node, "phase", "stopping")))
+			if (!json_is(node, "may_still_run") &&
+			    (json_equals(node, "phase", "starting") ||
+			     json_equals(node, "phase", "stopping")))
 				return true;
 		}
 	}
@@ -232,9 +234,9 @@ static bool has_failed_on(const cJSON *role, const char *name)
 {
 	const cJSON *node;
 
-	cJSON_ArrayForEach(node, view_get(role, "nodes"))
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
-		if (view_equals(node, "member", name) && view_equals(node, "reason", "failed-here"))
+		if (json_equals(node, "member", name) && json_equals(node, "reason", "failed-here"))
 			return true;
 	}
 	return false;
@@ -244,7 +246,7 @@ bool procedure_is_disarmed(const struct options *options)
 {
 	cJSON *status = NULL;
 	const bool is = client_status(options, &status) == EXIT_DONE &&
-	                cJSON_IsObject(view_get(status, "disarmed"));
+	                cJSON_IsObject(json_get(status, "disarmed"));
 
 	cJSON_Delete(status);
 	return is;
@@ -255,10 +257,10 @@ static bool are_all_heard(const cJSON *status, const cJSON *role)
 {
 	const cJSON *node;
 
-	cJSON_ArrayForEach(node, view_get(role, "nodes"))
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
 		if (!turns_is_up(
-			view_named(view_get(status, "members"), view_text(node, "member", ""))))
+			json_named(json_get(status, "members"), json_string(node, "member", ""))))
 			return false;
 	}
 	return true;
@@ -272,14 +274,14 @@ void procedure_recover(const struct options *options, const char *role)
 	     uv_sleep(ASK_AGAIN_MS)) {
 		cJSON *status = NULL, *answer = NULL;
 		const bool is_known = client_status(options, &status) == EXIT_DONE;
-		const cJSON *seen = view_named(view_get(status, "roles"), role);
-		const bool is_over = !is_known || view_equals(seen, "phase", "up") ||
-		                     !view_equals(seen, "wanted", "started") ||
+		const cJSON *seen = json_named(json_get(status, "roles"), role);
+		const bool is_over = !is_known || json_equals(seen, "phase", "up") ||
+		                     !json_equals(seen, "wanted", "started") ||
 		                     !are_all_heard(status, seen);
 		const struct client_question start = {
 		    .verb = "start", .role = role, .limit = options->timeout};
 
-		if (!is_over && view_text(seen, "owner", NULL) == NULL)
+		if (!is_over && json_string(seen, "owner", NULL) == NULL)
 			(void)client_fetch(options, &start, &answer);
 		cJSON_Delete(answer);
 		cJSON_Delete(status);
@@ -297,9 +299,9 @@ enum exit_code procedure_await(const struct options *options, const char *role, 
 	for (;; uv_sleep(LOOK_EVERY_MS)) {
 		cJSON *status = NULL;
 		const enum exit_code result = client_status(options, &status);
-		const cJSON *seen = view_named(view_get(status, "roles"), role);
+		const cJSON *seen = json_named(json_get(status, "roles"), role);
 		const bool is_up =
-		    view_equals(seen, "phase", "up") && !view_equals(seen, "owner", from);
+		    json_equals(seen, "phase", "up") && !json_equals(seen, "owner", from);
 		const bool has_failed = has_failed_on(seen, to);
 
 		if (!options->has_timeout && is_any_under_way(status))

@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/client.h"
-#include "daemon/cli/paint.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/paint.h"
 #include "proto/base/limits.h"
 
 enum {
@@ -47,16 +47,16 @@ static bool tell_failure(struct survey *survey, const char *members, char out[TE
 	const struct client_question question = {.verb = "what-if", .members = members};
 	cJSON *forecast = ask(survey, &question);
 	bool survives =
-	    view_number(forecast, "voters_heard") >= view_number(forecast, "votes_needed");
+	    json_double(forecast, "voters_heard") >= json_double(forecast, "votes_needed");
 	size_t used = (size_t)snprintf(out, TEXT_BYTES, "%s", survives ? "" : "no quorum");
 	const cJSON *role;
 
-	cJSON_ArrayForEach(role, view_get(forecast, "roles"))
+	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
 	{
-		const char *owner = view_text(role, "owner", ""),
-			   *next = view_text(role, "next", NULL);
-		const bool is_uncertain = view_is(role, "uncertain");
-		const bool waits = view_number(role, "wait_ms") > 0;
+		const char *owner = json_string(role, "owner", ""),
+			   *next = json_string(role, "next", NULL);
+		const bool is_uncertain = json_is(role, "uncertain");
+		const bool waits = json_double(role, "wait_ms") > 0;
 		const char *nowhere = is_uncertain ? "cannot tell" : "down";
 
 		if (next != NULL && strcmp(owner, next) == 0)
@@ -64,10 +64,10 @@ static bool tell_failure(struct survey *survey, const char *members, char out[TE
 		if ((next == NULL || waits) && (owner[0] != '\0' || is_uncertain))
 			survives = false;
 		if (used < TEXT_BYTES)
-			used += (size_t)snprintf(out + used, TEXT_BYTES - used, "%s%s: %s%s",
-			                         used > 0 ? ", " : "", view_text(role, "name", "?"),
-			                         next != NULL ? next : nowhere,
-			                         waits ? " after a wait" : "");
+			used += (size_t)snprintf(
+			    out + used, TEXT_BYTES - used, "%s%s: %s%s", used > 0 ? ", " : "",
+			    json_string(role, "name", "?"), next != NULL ? next : nowhere,
+			    waits ? " after a wait" : "");
 	}
 	if (used == 0)
 		(void)snprintf(out, TEXT_BYTES, "nothing changes");
@@ -77,7 +77,7 @@ static bool tell_failure(struct survey *survey, const char *members, char out[TE
 
 static bool is_up(const cJSON *member)
 {
-	const char *state = view_text(member, "state", "?");
+	const char *state = json_string(member, "state", "?");
 
 	return strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
 }
@@ -86,14 +86,14 @@ static bool is_up(const cJSON *member)
 static bool print_member(struct survey *survey, const cJSON *member)
 {
 	const struct paint *paint = &survey->paint;
-	const char *name = view_text(member, "name", "?");
+	const char *name = json_string(member, "name", "?");
 	char text[TEXT_BYTES] = "it is not heard now";
 	const bool survives = !is_up(member) || tell_failure(survey, name, text);
 
 	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
-	paint_cell(paint, PAINT_PLAIN, view_text(member, "kind", "?"), KIND_WIDTH);
-	paint_cell(paint, PAINT_PLAIN, view_is(member, "votes") ? "yes" : "no", VOTE_WIDTH);
-	paint_cell(paint, is_up(member) ? PAINT_GOOD : PAINT_BAD, view_text(member, "state", "?"),
+	paint_cell(paint, PAINT_PLAIN, json_string(member, "kind", "?"), KIND_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, json_is(member, "votes") ? "yes" : "no", VOTE_WIDTH);
+	paint_cell(paint, is_up(member) ? PAINT_GOOD : PAINT_BAD, json_string(member, "state", "?"),
 	           STATE_WIDTH);
 	paint_rest(paint, survives ? PAINT_PLAIN : PAINT_WARN, text,
 	           NAME_WIDTH + KIND_WIDTH + VOTE_WIDTH + STATE_WIDTH + 4);
@@ -111,8 +111,8 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 	cJSON_ArrayForEach(one, members)
 	{
 		for (two = one->next; two != NULL && is_up(one); two = two->next) {
-			const char *first = view_text(one, "name", "?");
-			const char *second = view_text(two, "name", "?");
+			const char *first = json_string(one, "name", "?");
+			const char *second = json_string(two, "name", "?");
 
 			if (!is_up(two))
 				continue;
@@ -142,14 +142,14 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 
 static void print_generation(const cJSON *status)
 {
-	const cJSON *generation = view_get(status, "generation"), *voter;
+	const cJSON *generation = json_get(status, "generation"), *voter;
 	const char *before = ": ";
 	char name[VIEW_CELL_BYTES];
 
 	view_generation(status, name);
 	if (name[0] != '\0') {
 		(void)printf("%s", name);
-		cJSON_ArrayForEach(voter, view_get(generation, "voters"))
+		cJSON_ArrayForEach(voter, json_get(generation, "voters"))
 		{
 			(void)printf("%s%s", before,
 			             cJSON_IsString(voter) ? voter->valuestring : "?");
@@ -157,38 +157,38 @@ static void print_generation(const cJSON *status)
 		}
 		(void)printf("\n");
 	}
-	if (view_text(generation, "forced_on", NULL) != NULL)
-		(void)printf("last forced on %s by %s\n", view_text(generation, "forced_on", ""),
-		             view_text(generation, "forced_note", "?"));
-	if (view_text(generation, "text", NULL) != NULL)
-		(void)printf("%s\n", view_text(generation, "text", ""));
+	if (json_string(generation, "forced_on", NULL) != NULL)
+		(void)printf("last forced on %s by %s\n", json_string(generation, "forced_on", ""),
+		             json_string(generation, "forced_note", "?"));
+	if (json_string(generation, "text", NULL) != NULL)
+		(void)printf("%s\n", json_string(generation, "text", ""));
 }
 
 static void print_dynamic(const cJSON *generation)
 {
 	char after[VIEW_CELL_BYTES];
 
-	if (view_number(generation, "dynamic_ms") == 0)
+	if (json_double(generation, "dynamic_ms") == 0)
 		return;
-	view_ms(view_get(generation, "dynamic_ms"), after);
+	view_ms(json_get(generation, "dynamic_ms"), after);
 	(void)printf("dynamic: a voter that is silent for %s loses its vote, down to %.0f\n", after,
-	             view_number(generation, "floor"));
-	if (view_number(generation, "floor") == 1)
+	             json_double(generation, "floor"));
+	if (json_double(generation, "floor") == 1)
 		(void)printf("The last vote is that of one member: if that one fails, no other can "
 		             "take over.\n");
 }
 
 static void print_votes(const cJSON *status)
 {
-	const cJSON *quorum = view_get(status, "quorum");
-	const double heard = view_number(quorum, "voters_heard");
-	const double needed = view_number(quorum, "votes_needed");
+	const cJSON *quorum = json_get(status, "quorum");
+	const double heard = json_double(quorum, "voters_heard");
+	const double needed = json_double(quorum, "votes_needed");
 
 	(void)printf("%.0f of %.0f voters reachable, %.0f needed: ", heard,
-	             view_number(quorum, "voters_total"), needed);
+	             json_double(quorum, "voters_total"), needed);
 	if (heard < needed)
 		(void)printf("no quorum\n");
-	else if (strcmp(view_text(view_get(status, "generation"), "pair", ""), "ready") == 0)
+	else if (strcmp(json_string(json_get(status, "generation"), "pair", ""), "ready") == 0)
 		(void)printf(
 		    "if one node is unreachable, the other fences it and continues alone\n");
 	else if (heard == needed)
@@ -196,13 +196,13 @@ static void print_votes(const cJSON *status)
 	else
 		(void)printf("quorum survives the loss of any %.0f\n", heard - needed);
 	print_generation(status);
-	print_dynamic(view_get(status, "generation"));
+	print_dynamic(json_get(status, "generation"));
 	(void)printf("\n");
 }
 
 static void print_head(const struct paint *paint, const cJSON *status)
 {
-	if (cJSON_IsObject(view_get(status, "disarmed")))
+	if (cJSON_IsObject(json_get(status, "disarmed")))
 		(void)printf("The cluster is disarmed: no failover until `failoverd arm`.\n\n");
 	paint_cell(paint, PAINT_HEAD, "MEMBER", NAME_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "KIND", KIND_WIDTH);
@@ -226,13 +226,13 @@ enum exit_code command_quorum(const struct options *options)
 		print_votes(status);
 	if (status != NULL)
 		print_head(&survey.paint, status);
-	cJSON_ArrayForEach(member, view_get(status, "members"))
+	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
 		if (!print_member(&survey, member))
 			result = EXIT_DEGRADED;
 	}
-	print_pairs(&survey, view_get(status, "members"));
-	if (!view_is(view_get(status, "quorum"), "seen"))
+	print_pairs(&survey, json_get(status, "members"));
+	if (!json_is(json_get(status, "quorum"), "seen"))
 		result = EXIT_UNHEALTHY;
 	cJSON_Delete(status);
 	client_close(survey.client);

@@ -2,7 +2,7 @@
 /*
  * `failoverd restart`: asks this host's daemon, which answers when the owner has a result.
  */
-#include "daemon/cli/client.h"
+#include "daemon/cli/base/client.h"
 
 /* The time-outs of the resources end a restart, and so does the loss of the owner. */
 enum { RESTART_WAIT_MS = 3600 * 1000 };

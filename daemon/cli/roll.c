@@ -5,19 +5,383 @@
  * host and has to reach the others by itself. After an interruption the same command line continues
  * with the member whose turn it was.
  */
+#include <stdbool.h>
+#include <cjson/cJSON.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/cli/client.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/options.h"
+#include "daemon/cli/base/transport.h"
+#include "daemon/cli/base/turns.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/procedure.h"
-#include "daemon/cli/roll_alone.h"
-#include "daemon/cli/roll_progress.h"
-#include "daemon/cli/transport.h"
-#include "daemon/cli/turns.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/self.h"
 #include "daemon/state/roll_lock.h"
+#include "proto/base/error.h"
+#include "proto/base/limits.h"
+
+/*
+ * How far a `failoverd roll` has come, in a file of the state directory: the same command line
+ * continues there after the host was rebooted or the process was killed. The file has names and a
+ * digest of the command, not the command. Knows nothing of how a member takes its turn.
+ */
+
+/* What the turn of a member has reached. Each is recorded before it begins. */
+enum roll_step {
+	ROLL_DRAIN,   /* its roles are moved away */
+	ROLL_COMMAND, /* the command runs for it */
+	ROLL_SETTLE, /* the command has succeeded; all members are to be well, then it is resumed */
+};
+enum { ROLL_STEPS = ROLL_SETTLE + 1, ROLL_DIGEST_BYTES = 65 };
+
+struct roll_progress {
+	char path[FILE_PATH_BYTES];
+	char plan[ROLL_DIGEST_BYTES]; /* of the command and the members, as text */
+	char boot[ROLL_DIGEST_BYTES]; /* of this host when it was recorded, likewise; "": unknown */
+	char done[MEMBERS_MAX][NAME_BYTES];
+	unsigned done_count;
+	char turn[NAME_BYTES]; /* whose turn was interrupted, or is under way; "": nobody's */
+	enum roll_step step;   /* of that turn */
+	bool has_rebooted;     /* this host, since that step began */
+};
+
+/* All are done: removes the file. */
+void roll_progress_end(const struct roll_progress *progress);
+
+/*
+ * One `failoverd roll` at a time in the cluster, without a member that decides. Each first takes
+ * the lock of its host, which the daemon there tells every member that asks, and then asks all: of
+ * two that begin at the same time, at least one finds the other. The lock ends with its process,
+ * and with its host. Knows nothing of what a roll does.
+ */
+
+enum { ROLL_PATIENCE_MS = 20000 };
+
+/*
+ * One JSON object. The directory belongs to the user of the daemon, who could change the file: so
+ * nothing in it is run, and the worst it can do is to have members left out.
+ */
+
+enum {
+	FORMAT = 1,
+	/* More than sixteen names take. */
+	FILE_BYTES = 4096,
+	/* Who types the same command days later wants it on all members again. */
+	FRESH_S = 24 * 3600,
+};
+
+static const char *const steps[ROLL_STEPS] = {
+    [ROLL_DRAIN] = "drain", [ROLL_COMMAND] = "command", [ROLL_SETTLE] = "settle"};
+
+static int64_t seconds_now(void)
+{
+	uv_timeval64_t now = {0};
+
+	(void)uv_gettimeofday(&now);
+	return now.tv_sec;
+}
+
+static void digest_plan(const struct options *options, char members[MEMBERS_MAX][NAME_BYTES],
+                        unsigned count, char out[ROLL_DIGEST_BYTES])
+{
+	uint8_t digest[(ROLL_DIGEST_BYTES - 1) / 2];
+	crypto_generichash_state state;
+
+	(void)crypto_generichash_init(&state, NULL, 0, sizeof digest);
+	for (int i = 0; i < options->operand_count; i++)
+		(void)crypto_generichash_update(&state, (const uint8_t *)options->operands[i],
+		                                strlen(options->operands[i]) + 1);
+	/* No word of a command is empty and then a name. */
+	(void)crypto_generichash_update(&state, (const uint8_t *)"", 1);
+	for (unsigned i = 0; i < count; i++)
+		(void)crypto_generichash_update(&state, (const uint8_t *)members[i],
+		                                strlen(members[i]) + 1);
+	(void)crypto_generichash_final(&state, digest, sizeof digest);
+	(void)sodium_bin2hex(out, ROLL_DIGEST_BYTES, digest, sizeof digest);
+}
+
+static void name_boot(char out[ROLL_DIGEST_BYTES])
+{
+	struct boot boot;
+
+	out[0] = '\0';
+	if (platform_boot(&boot, NULL) == CODE_OK)
+		(void)sodium_bin2hex(out, ROLL_DIGEST_BYTES, boot.bytes, sizeof boot.bytes);
+}
+
+/* False: it is damaged, or of another version. */
+static bool take(struct roll_progress *progress, const cJSON *json)
+{
+	const char *word = json_string(json, "step", "");
+	unsigned step = 0;
+	const cJSON *name;
+
+	if (json_double(json, "format") != FORMAT)
+		return false;
+	while (step < ROLL_STEPS && strcmp(steps[step], word) != 0)
+		step++;
+	if (step == ROLL_STEPS)
+		return false;
+	progress->step = (enum roll_step)step;
+	(void)snprintf(progress->turn, sizeof progress->turn, "%s", json_string(json, "turn", ""));
+	cJSON_ArrayForEach(name, json_get(json, "done"))
+	{
+		if (!cJSON_IsString(name) || progress->done_count == MEMBERS_MAX)
+			return false;
+		(void)snprintf(progress->done[progress->done_count++], NAME_BYTES, "%s",
+		               name->valuestring);
+	}
+	return true;
+}
+
+/* NULL: it can be continued. */
+static const char *why_not(const struct roll_progress *progress, const cJSON *json, bool is_whole)
+{
+	const double age_s = (double)seconds_now() - json_double(json, "at");
+
+	if (!is_whole)
+		return "it is damaged, or of another version";
+	if (strcmp(json_string(json, "plan", ""), progress->plan) != 0)
+		return "it had another command or other members";
+	/* A host without a clock of its own begins in the past. */
+	return age_s < FRESH_S ? NULL : "it is more than 24 hours old";
+}
+
+static void forget(struct roll_progress *progress, const char *why)
+{
+	(void)fprintf(stderr,
+	              "failoverd: roll: starting over instead of continuing the roll in %s: %s\n",
+	              progress->path, why);
+	if (progress->turn[0] != '\0')
+		(void)fprintf(stderr, "failoverd: roll: %s may still be paused since then\n",
+		              progress->turn);
+	progress->done_count = 0;
+	progress->turn[0] = '\0';
+	progress->step = ROLL_DRAIN;
+}
+
+/* Reads what an earlier roll of this command and these members left, if it is of the last day. If
+ * there is something else, prints that this roll starts over, and why. `members` are their names,
+ * in any order that stays the same. Fails if the file cannot be read. */
+static enum code roll_progress_read(struct roll_progress *progress, const struct options *options,
+                                    char members[MEMBERS_MAX][NAME_BYTES], unsigned count,
+                                    struct error *error)
+{
+	char text[FILE_BYTES + 1];
+	size_t length = 0;
+	enum code code;
+
+	*progress = (struct roll_progress){0};
+	if (sodium_init() < 0)
+		return error_set(error, CODE_SYSTEM, "libsodium does not start on this host");
+	digest_plan(options, members, count, progress->plan);
+	name_boot(progress->boot);
+	code = file_path(progress->path, options->state_dir, "roll", error);
+	if (code == CODE_OK)
+		code = file_read_own(progress->path, (uint8_t *)text, FILE_BYTES, &length, error);
+	if (code == CODE_NOT_FOUND)
+		return CODE_OK;
+	if (code != CODE_OK && code != CODE_TOO_LARGE)
+		return code;
+	text[length] = '\0';
+	cJSON *json = client_parse(text);
+	const char *why = why_not(progress, json, take(progress, json));
+
+	progress->has_rebooted =
+	    progress->boot[0] != '\0' && strcmp(json_string(json, "boot", ""), progress->boot) != 0;
+	cJSON_Delete(json);
+	if (why != NULL)
+		forget(progress, why);
+	return CODE_OK;
+}
+
+static bool roll_progress_is_done(const struct roll_progress *progress, const char *member)
+{
+	for (unsigned i = 0; i < progress->done_count; i++)
+		if (strcmp(progress->done[i], member) == 0)
+			return true;
+	return false;
+}
+
+static enum code write_progress(const struct roll_progress *progress, struct error *error)
+{
+	cJSON *json = cJSON_CreateObject();
+	cJSON *done = cJSON_AddArrayToObject(json, "done");
+
+	(void)cJSON_AddNumberToObject(json, "format", FORMAT);
+	(void)cJSON_AddStringToObject(json, "plan", progress->plan);
+	(void)cJSON_AddStringToObject(json, "boot", progress->boot);
+	(void)cJSON_AddNumberToObject(json, "at", (double)seconds_now());
+	(void)cJSON_AddStringToObject(json, "turn", progress->turn);
+	(void)cJSON_AddStringToObject(json, "step", steps[progress->step]);
+	for (unsigned i = 0; i < progress->done_count; i++)
+		(void)cJSON_AddItemToArray(done, cJSON_CreateString(progress->done[i]));
+	char *text = cJSON_PrintUnformatted(json);
+
+	cJSON_Delete(json);
+	if (text == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	const enum code code =
+	    file_replace(progress->path, (const uint8_t *)text, strlen(text), error);
+
+	cJSON_free(text);
+	return code;
+}
+
+/* Both return when it is on disk. */
+static enum code roll_progress_begin(struct roll_progress *progress, const char *member,
+                                     enum roll_step step, struct error *error)
+{
+	(void)snprintf(progress->turn, sizeof progress->turn, "%s", member);
+	progress->step = step;
+	return write_progress(progress, error);
+}
+
+static enum code roll_progress_finish(struct roll_progress *progress, struct error *error)
+{
+	if (progress->done_count < MEMBERS_MAX)
+		(void)snprintf(progress->done[progress->done_count++], NAME_BYTES, "%s",
+		               progress->turn);
+	progress->turn[0] = '\0';
+	progress->step = ROLL_DRAIN;
+	return write_progress(progress, error);
+}
+
+/* The turn that is under way has changed nothing, and is forgotten. Likewise. */
+static enum code roll_progress_abandon(struct roll_progress *progress, struct error *error)
+{
+	progress->turn[0] = '\0';
+	if (progress->done_count > 0)
+		return write_progress(progress, error);
+	roll_progress_end(progress);
+	return CODE_OK;
+}
+
+void roll_progress_end(const struct roll_progress *progress)
+{
+	static const char *const suffixes[] = {"", ".old"};
+
+	for (unsigned i = 0; i < sizeof suffixes / sizeof suffixes[0]; i++) {
+		char path[FILE_PATH_BYTES + 4];
+
+		(void)snprintf(path, sizeof path, "%s%s", progress->path, suffixes[i]);
+		file_remove(path);
+	}
+}
+
+/*
+ * A daemon makes the document that tells of its lock once a second at most, so the first one may be
+ * older than the lock of this roll: only the next one counts. Two that begin together find each
+ * other; the one on the member that the configuration lists first waits, and the other one ends.
+ */
+
+enum {
+	ANSWER_MS = 1400,
+	/* A document that is asked for all the time is made anew only every five seconds. */
+	RIVAL_POLL_MS = 1100,
+	/* A roll that begins gives up before a roll that already works on members. */
+	BEGINNER_PATIENCE_MS = ROLL_PATIENCE_MS / 2,
+	NS_PER_MS = 1000000,
+};
+
+enum finding { ALONE, UNKNOWN, RIVAL, RIVAL_BEFORE_US };
+
+struct search {
+	const char *absent, *without;
+	/* When the first document of each member was made, as it says; 0: there was none. */
+	double first_ms[MEMBERS_MAX];
+	char name[NAME_BYTES]; /* whom the finding is about */
+};
+
+/* A witness of many clusters never answers: the operator has to leave it out. */
+static bool may_be_silent(const struct search *search, const char *name)
+{
+	return strcmp(name, search->absent) == 0 || turns_is_listed(search->without, name);
+}
+
+static enum finding judge(struct search *search, const cJSON *member, unsigned place)
+{
+	const cJSON *document = json_get(member, "document");
+	const double made_ms = json_double(document, "uptime_ms") + 1;
+
+	if (document == NULL)
+		return may_be_silent(search, json_string(member, "name", "?")) ? ALONE : UNKNOWN;
+	if (search->first_ms[place] == 0)
+		search->first_ms[place] = made_ms;
+	if (search->first_ms[place] == made_ms)
+		return UNKNOWN;
+	return json_is(document, "rolls") ? RIVAL : ALONE;
+}
+
+static enum finding look(struct search *search, const cJSON *found)
+{
+	const char *self = json_string(found, "self", "");
+	enum finding worst = found == NULL ? UNKNOWN : ALONE;
+	bool is_before_us = true;
+	unsigned place = 0;
+	const cJSON *member;
+
+	(void)snprintf(search->name, sizeof search->name, "%s", "the daemon here");
+	cJSON_ArrayForEach(member, json_get(found, "members"))
+	{
+		const char *name = json_string(member, "name", "?");
+		enum finding finding = ALONE;
+
+		if (strcmp(name, self) == 0)
+			is_before_us = false;
+		else if (place < MEMBERS_MAX)
+			finding = judge(search, member, place);
+		if (finding == RIVAL && is_before_us)
+			finding = RIVAL_BEFORE_US;
+		if (finding > worst) {
+			worst = finding;
+			(void)snprintf(search->name, sizeof search->name, "%s", name);
+		}
+		place++;
+	}
+	return worst;
+}
+
+/* Returns true if no roll runs on another host; otherwise prints a message on stderr. The caller
+ * holds the lock. `absent` names a member that need not answer, or is ""; nor need those of
+ * --without. Set `has_begun` if this roll has already worked on a member: it then does not give way
+ * to a new roll.
+ * Blocks for a second or two, and for up to ROLL_PATIENCE_MS if another roll runs. */
+static bool roll_is_alone(const struct options *options, const char *absent, bool has_begun)
+{
+	const struct gather_question question = {"roll", "facts", NULL, span_ms(ANSWER_MS)};
+	const int patience_ms = has_begun ? ROLL_PATIENCE_MS : BEGINNER_PATIENCE_MS;
+	const uint64_t end = uv_hrtime() + (uint64_t)patience_ms * NS_PER_MS;
+	struct search search = {.absent = absent, .without = options->without};
+	enum finding finding;
+
+	for (;;) {
+		cJSON *found = NULL;
+		struct error error;
+
+		(void)gather_quietly(options->run_dir, &question, &found, &error);
+		finding = look(&search, found);
+		cJSON_Delete(found);
+		if (finding == ALONE)
+			return true;
+		if (uv_hrtime() >= end || (finding == RIVAL_BEFORE_US && !has_begun))
+			break;
+		uv_sleep(RIVAL_POLL_MS);
+	}
+	(void)fprintf(stderr,
+	              finding == UNKNOWN
+	                  ? "failoverd: roll: %s does not answer, and another roll may run there\n"
+	                  : "failoverd: roll: another roll runs on %s; type this again when that "
+	                    "has ended\n",
+	              search.name);
+	return false;
+}
 
 enum {
 	ASK_AGAIN_MS = 500,
@@ -39,25 +403,25 @@ struct roll {
  * repaired. If not, and `says_why` is set, prints the first reason. */
 static bool is_well(const cJSON *status, const char *except, bool says_why)
 {
-	const cJSON *problem = cJSON_GetArrayItem(view_get(status, "problems"), 0);
+	const cJSON *problem = cJSON_GetArrayItem(json_get(status, "problems"), 0);
 	const cJSON *member;
 
-	if (except[0] == '\0' && !view_is(status, "healthy")) {
+	if (except[0] == '\0' && !json_is(status, "healthy")) {
 		if (says_why)
 			(void)fprintf(stderr, "failoverd: roll: %s\n",
 			              problem == NULL ? "not healthy"
 			                              : cJSON_GetStringValue(problem));
 		return false;
 	}
-	cJSON_ArrayForEach(member, view_get(status, "members"))
+	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
-		const char *name = view_text(member, "name", "?");
+		const char *name = json_string(member, "name", "?");
 
 		if (turns_is_up(member) || strcmp(name, except) == 0)
 			continue;
 		if (says_why)
 			(void)fprintf(stderr, "failoverd: roll: %s is %s\n", name,
-			              view_text(member, "state", "?"));
+			              json_string(member, "state", "?"));
 		return false;
 	}
 	return true;
@@ -80,11 +444,11 @@ static enum exit_code read_progress(struct roll *roll, const cJSON *status)
 	const cJSON *member;
 	struct error error;
 
-	cJSON_ArrayForEach(member, view_get(status, "members"))
+	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
 		if (count < MEMBERS_MAX)
 			(void)snprintf(names[count++], NAME_BYTES, "%s",
-			               view_text(member, "name", "?"));
+			               json_string(member, "name", "?"));
 	}
 	/* Not every user can read it, but all may see the order. */
 	if (roll_progress_read(&roll->progress, roll->options, names, count, &error) == CODE_OK ||
@@ -103,13 +467,13 @@ static enum exit_code plan(struct roll *roll)
 		result = read_progress(roll, status);
 	if (result == EXIT_DONE && !is_well(status, roll->progress.turn, true))
 		result = EXIT_REFUSED;
-	cJSON_ArrayForEach(member, view_get(status, "members"))
+	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
-		const char *name = view_text(member, "name", "?");
+		const char *name = json_string(member, "name", "?");
 
 		if (!view_is_passive(member))
 			turns_add(&roll->turns, status, name,
-			          strcmp(view_text(member, "kind", ""), "node") == 0);
+			          strcmp(json_string(member, "kind", ""), "node") == 0);
 	}
 	if (result == EXIT_DONE &&
 	    !turns_leave_out(&roll->turns, status, "roll", roll->options->without))
@@ -181,14 +545,14 @@ static void find_lack(const struct options *options, const char *member, char ou
 		(void)snprintf(out, LACK_BYTES, "%.*s", LACK_BYTES - 1, error.text);
 		return;
 	}
-	const cJSON *answer = view_named(view_get(found, "members"), member);
-	const cJSON *facts = view_get(answer, "document");
-	const cJSON *lack = cJSON_GetArrayItem(view_get(view_get(facts, "check"), "missing"), 0);
+	const cJSON *answer = json_named(json_get(found, "members"), member);
+	const cJSON *facts = json_get(answer, "document");
+	const cJSON *lack = cJSON_GetArrayItem(json_get(json_get(facts, "check"), "missing"), 0);
 
 	if (lack == NULL)
-		lack = cJSON_GetArrayItem(view_get(facts, "unfit"), 0);
+		lack = cJSON_GetArrayItem(json_get(facts, "unfit"), 0);
 	(void)snprintf(out, LACK_BYTES, "%s",
-	               cJSON_IsString(lack) ? lack->valuestring : view_text(answer, "error", ""));
+	               cJSON_IsString(lack) ? lack->valuestring : json_string(answer, "error", ""));
 	cJSON_Delete(found);
 }
 
@@ -250,11 +614,11 @@ static bool are_others_there(const struct roll *roll, const struct member_turn *
 	bool is_so =
 	    client_status(roll->options, &status) == EXIT_DONE && is_well(status, turn->name, true);
 
-	cJSON_ArrayForEach(member, view_get(status, "members"))
+	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
-		const char *name = view_text(member, "name", "?");
+		const char *name = json_string(member, "name", "?");
 
-		if (!is_so || !view_is(member, "paused") || strcmp(name, turn->name) == 0)
+		if (!is_so || !json_is(member, "paused") || strcmp(name, turn->name) == 0)
 			continue;
 		(void)fprintf(stderr,
 		              "failoverd: roll: %s is paused: does somebody work on it? If not, "

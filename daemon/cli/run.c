@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <uv.h>
 
-#include "daemon/cli/host.h"
+#include "daemon/cli/base/host.h"
 #include "daemon/clusters/clusters.h"
 #include "daemon/daemon.h"
 #include "daemon/guard/guard.h"

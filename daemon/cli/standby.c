@@ -5,17 +5,17 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/client.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
 
 /* NULL: the role does not list this host. */
 static const cJSON *own_node(const cJSON *role, const char *self)
 {
 	const cJSON *node;
 
-	cJSON_ArrayForEach(node, view_get(role, "nodes"))
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
-		if (strcmp(view_text(node, "member", ""), self) == 0)
+		if (strcmp(json_string(node, "member", ""), self) == 0)
 			return node;
 	}
 	return NULL;
@@ -26,10 +26,10 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 /* A follower can go where its leader goes, if it fits there. */
 static const char *obstacle_of_follower(const cJSON *status, const cJSON *role, const char *self)
 {
-	const cJSON *leader = view_named(view_get(status, "roles"), view_text(role, "with", ""));
+	const cJSON *leader = json_named(json_get(status, "roles"), json_string(role, "with", ""));
 	const char *why = obstacle(status, leader, own_node(leader, self));
 
-	if (why == NULL && view_equals(leader, "next", self) && !view_equals(role, "next", self))
+	if (why == NULL && json_equals(leader, "next", self) && !json_equals(role, "next", self))
 		return "it could not run here beside the role that it is with";
 	return why;
 }
@@ -37,23 +37,23 @@ static const char *obstacle_of_follower(const cJSON *status, const cJSON *role, 
 /* Why this host could not take the role over; NULL: it could. */
 static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON *node)
 {
-	const char *reason = view_text(node, "reason", "not ready");
-	const char *no_takeover = view_text(node, "no_takeover", NULL);
+	const char *reason = json_string(node, "reason", "not ready");
+	const char *no_takeover = json_string(node, "no_takeover", NULL);
 
 	if (node == NULL)
 		return "the role does not list this host";
-	if (strcmp(view_text(role, "owner", ""), view_text(node, "member", "?")) == 0 &&
-	    strcmp(view_text(role, "phase", ""), "up") == 0)
+	if (strcmp(json_string(role, "owner", ""), json_string(node, "member", "?")) == 0 &&
+	    strcmp(json_string(role, "phase", ""), "up") == 0)
 		return NULL;
-	if (strcmp(reason, "constraint") == 0 && view_text(role, "with", NULL) != NULL &&
+	if (strcmp(reason, "constraint") == 0 && json_string(role, "with", NULL) != NULL &&
 	    no_takeover == NULL)
-		return obstacle_of_follower(status, role, view_text(node, "member", "?"));
-	if (!view_is(node, "ready") && strcmp(reason, "last-resort") != 0)
-		return view_text(node, "detail", reason);
+		return obstacle_of_follower(status, role, json_string(node, "member", "?"));
+	if (!json_is(node, "ready") && strcmp(reason, "last-resort") != 0)
+		return json_string(node, "detail", reason);
 	if (no_takeover != NULL)
-		return view_is(node, "ready") ? view_text(node, "detail", no_takeover)
+		return json_is(node, "ready") ? json_string(node, "detail", no_takeover)
 		                              : no_takeover;
-	return cJSON_IsObject(view_get(status, "disarmed")) ? "failover is disarmed" : NULL;
+	return cJSON_IsObject(json_get(status, "disarmed")) ? "failover is disarmed" : NULL;
 }
 
 /* Why the role would stay down on a node that acquires it; NULL: it would start. The text belongs
@@ -62,14 +62,15 @@ static const char *delay(const struct options *options, const cJSON *status, con
                          cJSON **forecast)
 {
 	const struct client_question question = {
-	    .verb = "what-if", .command = "standby", .members = view_text(role, "owner", NULL)};
+	    .verb = "what-if", .command = "standby", .members = json_string(role, "owner", NULL)};
 
-	if (question.members == NULL || view_equals(status, "self", question.members))
+	if (question.members == NULL || json_equals(status, "self", question.members))
 		return NULL;
 	if (client_fetch(options, &question, forecast) != EXIT_DONE)
 		return "the daemon gave no forecast";
-	role = view_named(view_get(*forecast, "roles"), view_text(role, "name", ""));
-	return view_number(role, "wait_ms") > 0 ? view_text(role, "reason", "it would wait") : NULL;
+	role = json_named(json_get(*forecast, "roles"), json_string(role, "name", ""));
+	return json_double(role, "wait_ms") > 0 ? json_string(role, "reason", "it would wait")
+	                                        : NULL;
 }
 
 /* Of the role `name`; NULL: of those that list this host. */
@@ -78,10 +79,10 @@ static bool print_readiness(const struct options *options, const cJSON *status, 
 	const cJSON *role;
 	bool is_listed = false, is_ready = true;
 
-	cJSON_ArrayForEach(role, view_get(status, "roles"))
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
-		const char *its_name = view_text(role, "name", "?");
-		const cJSON *node = own_node(role, view_text(status, "self", ""));
+		const char *its_name = json_string(role, "name", "?");
+		const cJSON *node = own_node(role, json_string(status, "self", ""));
 		const char *why = obstacle(status, role, node);
 		cJSON *forecast = NULL;
 
@@ -108,7 +109,7 @@ enum exit_code command_standby(const struct options *options)
 	enum exit_code result = client_fetch(options, &question, &status);
 
 	if (result == EXIT_DONE && name != NULL &&
-	    view_named(view_get(status, "roles"), name) == NULL) {
+	    json_named(json_get(status, "roles"), name) == NULL) {
 		(void)fprintf(
 		    stderr, "failoverd: standby: unknown role %s; `failoverd status` lists them\n",
 		    name);

@@ -8,10 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/cli/base/document.h"
 #include "daemon/cli/entries.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/moment.h"
-#include "daemon/cli/view_values.h"
 #include "daemon/journal/entry.h"
 #include "daemon/journal/news.h"
 #include "proto/base/limits.h"
@@ -105,20 +105,20 @@ static void begin(struct timeline *timeline, const cJSON *members)
 
 	cJSON_ArrayForEach(member, members)
 	{
-		const char *name = view_text(member, "name", "?");
+		const char *name = json_string(member, "name", "?");
 		struct strand *strand = &timeline->strands[timeline->count];
 
-		if (!view_is(member, "ok")) {
+		if (!json_is(member, "ok")) {
 			(void)fprintf(stderr, "failoverd: timeline: without %s: %s\n", name,
-			              view_text(member, "error", "no answer"));
+			              json_string(member, "error", "no answer"));
 			continue;
 		}
 		if (timeline->count == MEMBERS_MAX)
 			return;
 		strand->name = name;
-		entries_find_dates(view_get(member, "document"), &strand->dates);
+		entries_find_dates(json_get(member, "document"), &strand->dates);
 		strand->line =
-		    cJSON_GetArrayItem(view_get(view_get(member, "document"), "lines"), 0);
+		    cJSON_GetArrayItem(json_get(json_get(member, "document"), "lines"), 0);
 		strand->ahead_ms = entries_ahead_ms(member);
 		advance(timeline, strand);
 		timeline->count++;
@@ -172,7 +172,7 @@ static enum exit_code gather_journals(const struct options *options, cJSON **fou
 	enum exit_code result = gather(options, &question, found);
 	unsigned waits = 0;
 
-	while (result == EXIT_DONE && entries_are_older(view_get(*found, "members"), asked_ms) &&
+	while (result == EXIT_DONE && entries_are_older(json_get(*found, "members"), asked_ms) &&
 	       entries_wait(&waits)) {
 		cJSON_Delete(*found);
 		*found = NULL;
@@ -198,7 +198,7 @@ enum exit_code command_timeline(const struct options *options)
 	else
 		result = gather_journals(options, &found);
 	if (result == EXIT_DONE) {
-		begin(timeline, view_get(found, "members"));
+		begin(timeline, json_get(found, "members"));
 		print_all(timeline, options->json);
 	}
 	cJSON_Delete(found);

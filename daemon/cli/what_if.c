@@ -6,29 +6,30 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/cli/client.h"
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
 #include "proto/base/limits.h"
 
 static void print_change(const cJSON *role, const char *owner, const char *next)
 {
 	char wait[SPAN_TEXT_BYTES];
 
-	span_text(span_ms((int64_t)view_number(role, "wait_ms")), wait);
+	span_text(span_ms((int64_t)json_double(role, "wait_ms")), wait);
 	(void)printf("%s%s%s", owner != NULL ? owner : "", owner != NULL ? " -> " : "", next);
-	if (view_number(role, "wait_ms") > 0)
-		(void)printf(", but down for %s: %s", wait, view_text(role, "reason", "?"));
+	if (json_double(role, "wait_ms") > 0)
+		(void)printf(", but down for %s: %s", wait, json_string(role, "reason", "?"));
 	(void)printf("\n");
 }
 
 static void print_role(const cJSON *role)
 {
-	const char *owner = view_text(role, "owner", NULL), *next = view_text(role, "next", NULL);
-	const char *reason = view_text(role, "reason", NULL);
+	const char *owner = json_string(role, "owner", NULL),
+		   *next = json_string(role, "next", NULL);
+	const char *reason = json_string(role, "reason", NULL);
 
-	(void)printf("%s: ", view_text(role, "name", "?"));
+	(void)printf("%s: ", json_string(role, "name", "?"));
 	if (next == NULL)
-		(void)printf("%s%s%s\n", view_is(role, "uncertain") ? "cannot tell" : "down",
+		(void)printf("%s%s%s\n", json_is(role, "uncertain") ? "cannot tell" : "down",
 		             reason != NULL ? ": " : "", reason != NULL ? reason : "");
 	else if (owner != NULL && strcmp(owner, next) == 0)
 		(void)printf("stays on %s\n", next);
@@ -38,17 +39,17 @@ static void print_role(const cJSON *role)
 
 static enum exit_code print_forecast(const cJSON *forecast)
 {
-	const double heard = view_number(forecast, "voters_heard");
-	const double needed = view_number(forecast, "votes_needed");
+	const double heard = json_double(forecast, "voters_heard");
+	const double needed = json_double(forecast, "votes_needed");
 	enum exit_code result = EXIT_DONE;
 	const cJSON *role;
 
 	(void)printf("%squorum: %.0f voter%s reachable, %.0f needed\n", heard < needed ? "no " : "",
 	             heard, heard == 1 ? "" : "s", needed);
-	cJSON_ArrayForEach(role, view_get(forecast, "roles"))
+	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
 	{
 		print_role(role);
-		if (view_text(role, "next", NULL) == NULL || view_number(role, "wait_ms") > 0)
+		if (json_string(role, "next", NULL) == NULL || json_double(role, "wait_ms") > 0)
 			result = EXIT_UNHEALTHY;
 	}
 	return result;
@@ -67,7 +68,7 @@ enum exit_code command_what_if(const struct options *options)
 		                         i > 0 ? "," : "", options->operands[i]);
 	result = client_fetch(options, &question, &answer);
 	if (result == EXIT_DONE)
-		result = view_is(answer, "ok") ? print_forecast(answer)
+		result = json_is(answer, "ok") ? print_forecast(answer)
 		                               : client_print("what-if", answer);
 	cJSON_Delete(answer);
 	return result;

@@ -8,10 +8,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/cli/base/document.h"
 #include "daemon/cli/entries.h"
 #include "daemon/cli/gather.h"
 #include "daemon/cli/moment.h"
-#include "daemon/cli/view_values.h"
 
 /* For the answers of all members. One that is unreachable is not waited for. */
 enum { LIMIT_MS = 10000 };
@@ -36,7 +36,7 @@ static cJSON *ask(const struct telling *telling, const char *document, const cha
 	struct error error;
 
 	if (gather_quietly(telling->options->run_dir, &question, &found, &error) == CODE_OK &&
-	    strcmp(view_text(found, "self", ""), telling->self) == 0)
+	    strcmp(json_string(found, "self", ""), telling->self) == 0)
 		return found;
 	cJSON_Delete(found);
 	return NULL;
@@ -58,20 +58,20 @@ static enum code read_journals(struct telling *telling, struct error *error)
 	const int64_t written = entries->items[entries->count - 1].sequence;
 	cJSON *found = ask(telling, "journal", NULL);
 
-	cJSON_ArrayForEach(member, view_get(found, "members"))
+	cJSON_ArrayForEach(member, json_get(found, "members"))
 	{
-		const bool is_self = strcmp(view_text(member, "name", ""), telling->self) == 0;
+		const bool is_self = strcmp(json_string(member, "name", ""), telling->self) == 0;
 
-		answers += view_is(member, "ok");
+		answers += json_is(member, "ok");
 		if (code == CODE_OK)
 			code = entries_merge(entries, member, is_self ? written : 0, error);
 	}
-	telling->is_stale = entries_are_older(view_get(found, "members"), telling->asked_ms);
+	telling->is_stale = entries_are_older(json_get(found, "members"), telling->asked_ms);
 	telling->is_behind = telling->is_stale &&
-	                     entries_are_older(view_get(found, "members"), telling->question.at_ms);
+	                     entries_are_older(json_get(found, "members"), telling->question.at_ms);
 	telling->question.is_running = found != NULL;
 	telling->question.is_majority =
-	    2 * answers > cJSON_GetArraySize(view_get(found, "members"));
+	    2 * answers > cJSON_GetArraySize(json_get(found, "members"));
 	cJSON_Delete(found);
 	return code;
 }
@@ -81,11 +81,11 @@ static void ask_for_owner(struct telling *telling)
 {
 	cJSON *found = ask(telling, "status", telling->self);
 	const cJSON *status =
-	    view_get(view_named(view_get(found, "members"), telling->self), "document");
-	const cJSON *role = view_named(view_get(status, "roles"), telling->question.role);
-	const char *phase = view_text(role, "phase", "");
+	    json_get(json_named(json_get(found, "members"), telling->self), "document");
+	const cJSON *role = json_named(json_get(status, "roles"), telling->question.role);
+	const char *phase = json_string(role, "phase", "");
 
-	(void)snprintf(telling->owner, sizeof telling->owner, "%s", view_text(role, "owner", ""));
+	(void)snprintf(telling->owner, sizeof telling->owner, "%s", json_string(role, "owner", ""));
 	telling->question.is_unheard = strcmp(phase, "unknown") == 0;
 	if (telling->question.is_unheard || strcmp(phase, "up") == 0)
 		telling->question.owner = telling->owner;

@@ -7,13 +7,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/control_request.h"
+#include "daemon/base/json.h"
 #include "daemon/base/version.h"
 #include "daemon/clusters/cluster.h"
 #include "daemon/clusters/files.h"
 #include "daemon/clusters/table.h"
 #include "daemon/clusters/view.h"
-#include "daemon/control/json.h"
-#include "daemon/control/request.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"

@@ -6,8 +6,8 @@
 
 #include <stdio.h>
 
+#include "daemon/base/json.h"
 #include "daemon/clusters/cluster.h"
-#include "daemon/control/json.h"
 
 const char *standing_word(enum standing standing)
 {

@@ -8,8 +8,8 @@
 #include <stdio.h>
 
 #include "config/print.h"
+#include "daemon/base/json.h"
 #include "daemon/base/version.h"
-#include "daemon/control/json.h"
 #include "daemon/control/status_fence.h"
 #include "daemon/control/status_host.h"
 #include "daemon/control/status_journal.h"

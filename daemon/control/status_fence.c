@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/control/status_sources.h"
 #include "proto/policy/readiness.h"
 

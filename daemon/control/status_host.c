@@ -8,7 +8,7 @@
 
 #include "config/print.h"
 #include "config/schema.h"
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/control/status_role.h"
 #include "daemon/control/status_sources.h"
 

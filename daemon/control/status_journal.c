@@ -4,7 +4,7 @@
  */
 #include "daemon/control/status_journal.h"
 
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/journal/dates.h"
 #include "daemon/journal/journal.h"
 

@@ -9,7 +9,7 @@
 
 #include "config/plain.h"
 #include "config/print.h"
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_sources.h"
 

@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "config/print.h"
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/control/status_resource.h"
 #include "daemon/control/status_sources.h"
 

@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "config/print.h"
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/control/status_maintenance.h"
 #include "daemon/control/status_nodes.h"
 #include "daemon/control/status_resource.h"

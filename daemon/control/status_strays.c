@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 #include "config/print.h"
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 
 enum { SENTENCE_BYTES = STRAY_TEXT_BYTES + NAME_BYTES + 8 };
 

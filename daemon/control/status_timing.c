@@ -4,7 +4,7 @@
  */
 #include "daemon/control/status_timing.h"
 
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 
 static void add_classes(cJSON *to, const struct margin *margin)
 {

@@ -5,7 +5,7 @@
 #include "daemon/control/status_voters.h"
 
 #include "daemon/base/buffer.h"
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/control/names.h"
 #include "proto/explain/voters_view.h"
 

@@ -8,7 +8,7 @@
 
 #include "config/schema.h"
 #include "config/witness.h"
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/control/names.h"
 #include "daemon/control/status_sources.h"
 #include "daemon/witness/verified.h"

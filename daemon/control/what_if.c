@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "daemon/control/names.h"
 #include "proto/policy/readiness.h"
 

@@ -4,8 +4,8 @@
  */
 #pragma once
 
+#include "daemon/base/control_request.h"
 #include "daemon/control/control.h"
-#include "daemon/control/request.h"
 #include "proto/explain/forecast.h"
 
 enum { FORECAST_TEXT_BYTES = 256 };

@@ -8,8 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/control/request.h"
-#include "daemon/control/verbs.h"
+#include "daemon/base/control_request.h"
+#include "daemon/control/dispatch.h"
 
 /* "move web beta", as a person would type it. */
 static void describe(const struct control_request *request, char *text, size_t size)

@@ -14,12 +14,12 @@
 #include "config/load.h"
 #include "config/openly.h"
 #include "daemon/base/version.h"
-#include "daemon/cli/client.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/host.h"
+#include "daemon/cli/base/transport.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/gather.h"
-#include "daemon/cli/host.h"
-#include "daemon/cli/transport.h"
-#include "daemon/cli/view_values.h"
 #include "daemon/journal/journal.h"
 #include "daemon/journal/read.h"
 #include "daemon/platform/files.h"
@@ -58,15 +58,15 @@ static void add(struct bundle *bundle, const char *part, const char *name, const
 
 static void add_member(struct bundle *bundle, const char *document, const cJSON *member)
 {
-	char *text = cJSON_Print(view_get(member, "document"));
+	char *text = cJSON_Print(json_get(member, "document"));
 	char name[32];
 
 	(void)snprintf(name, sizeof name, "%s.%s", document, text == NULL ? "error" : "json");
 	if (text != NULL)
-		add(bundle, view_text(member, "name", "?"), name, text, strlen(text));
+		add(bundle, json_string(member, "name", "?"), name, text, strlen(text));
 	else
-		add(bundle, view_text(member, "name", "?"), name, view_text(member, "error", "?"),
-		    strlen(view_text(member, "error", "?")));
+		add(bundle, json_string(member, "name", "?"), name,
+		    json_string(member, "error", "?"), strlen(json_string(member, "error", "?")));
 	cJSON_free(text);
 }
 
@@ -81,7 +81,7 @@ static bool add_members(struct bundle *bundle)
 
 		if (gather(bundle->options, &question, &found) != EXIT_DONE)
 			return false;
-		cJSON_ArrayForEach(member, view_get(found, "members"))
+		cJSON_ArrayForEach(member, json_get(found, "members"))
 		    add_member(bundle, documents[i], member);
 		cJSON_Delete(found);
 	}

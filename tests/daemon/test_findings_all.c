@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/config_diff.h"
+#include "daemon/cli/rollout/diff.h"
 #include "tests/suite.h"
 
 /* Three members, of which each hears the two others on both networks, but for what `beta` and

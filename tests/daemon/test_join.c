@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "config/value.h"
-#include "daemon/join/compose.h"
+#include "daemon/cli/setup/invitation.h"
 #include "daemon/join/guest.h"
 #include "daemon/join/inviter.h"
 #include "daemon/join/link.h"

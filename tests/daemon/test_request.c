@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/control/request.c and daemon/control/verdict_text.c: lines of the control socket, and
+ * daemon/base/control_request.c and daemon/control/verdict_text.c: lines of the control socket, and
  * verdicts as sentences.
  */
-#include "daemon/control/request.h"
+#include "daemon/base/control_request.h"
 
 #include <check.h>
 #include <stdio.h>

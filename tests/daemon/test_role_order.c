@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/cli/role_order.c: sorting the roles of a status document.
+ * daemon/cli/base/document.c: sorting the roles of a status document.
  */
-#include "daemon/cli/role_order.h"
+#include "daemon/cli/base/document.h"
 
 #include <check.h>
 

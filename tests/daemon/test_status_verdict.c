@@ -6,7 +6,7 @@
 
 #include <check.h>
 
-#include "daemon/control/json.h"
+#include "daemon/base/json.h"
 #include "tests/suite.h"
 
 START_TEST(every_cause_is_kept_and_comes_before_what_the_list_has_already)

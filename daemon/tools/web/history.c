@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/document.h"
 
 void history_note(struct history *history, bool is_bad, const char *format, ...)
 {
@@ -24,19 +24,19 @@ void history_note(struct history *history, bool is_bad, const char *format, ...)
 
 static bool is_same(const cJSON *a, const cJSON *b, const char *member)
 {
-	return strcmp(view_text(a, member, ""), view_text(b, member, "")) == 0;
+	return strcmp(json_string(a, member, ""), json_string(b, member, "")) == 0;
 }
 
 static void compare_role(struct history *history, const cJSON *before, const cJSON *after)
 {
-	const char *name = view_text(after, "name", "?"),
-		   *phase = view_text(after, "phase", "down");
-	const char *owner = view_text(after, "owner", NULL),
-		   *left = view_text(before, "owner", NULL);
-	const bool is_wanted = strcmp(view_text(after, "wanted", ""), "started") == 0;
+	const char *name = json_string(after, "name", "?"),
+		   *phase = json_string(after, "phase", "down");
+	const char *owner = json_string(after, "owner", NULL),
+		   *left = json_string(before, "owner", NULL);
+	const bool is_wanted = strcmp(json_string(after, "wanted", ""), "started") == 0;
 
-	if (view_is(after, "owner_unknown")) {
-		if (!view_is(before, "owner_unknown"))
+	if (json_is(after, "owner_unknown")) {
+		if (!json_is(before, "owner_unknown"))
 			history_note(history, true, "%s: owner unknown: no quorum here", name);
 	} else if (owner == NULL) {
 		if (left != NULL)
@@ -56,16 +56,17 @@ static void compare_role(struct history *history, const cJSON *before, const cJS
 
 static void compare_member(struct history *history, const cJSON *before, const cJSON *after)
 {
-	const char *name = view_text(after, "name", "?"), *state = view_text(after, "state", "?");
+	const char *name = json_string(after, "name", "?"),
+		   *state = json_string(after, "state", "?");
 	const bool is_bad = strcmp(state, "up") != 0 && strcmp(state, "self") != 0;
 
 	if (!is_same(before, after, "state"))
 		history_note(history, is_bad, "%s is %s", name,
 		             strcmp(state, "one-way") == 0 ? "heard, but does not hear this member"
 		                                           : state);
-	if (view_is(before, "paused") != view_is(after, "paused"))
+	if (json_is(before, "paused") != json_is(after, "paused"))
 		history_note(history, false, "%s is %s", name,
-		             view_is(after, "paused") ? "paused: it acquires no roles" : "resumed");
+		             json_is(after, "paused") ? "paused: it acquires no roles" : "resumed");
 }
 
 /* Objects of the two lists that have one name. */
@@ -77,7 +78,7 @@ static void compare_lists(struct history *history, const cJSON *before, const cJ
 
 	cJSON_ArrayForEach(item, after)
 	{
-		const cJSON *same = view_named(before, view_text(item, "name", ""));
+		const cJSON *same = json_named(before, json_string(item, "name", ""));
 
 		if (same != NULL)
 			compare(history, same, item);
@@ -86,10 +87,10 @@ static void compare_lists(struct history *history, const cJSON *before, const cJ
 
 static void compare_cluster(struct history *history, const cJSON *before, const cJSON *after)
 {
-	const bool had = view_is(view_get(before, "quorum"), "seen");
-	const bool has = view_is(view_get(after, "quorum"), "seen");
-	const bool was_disarmed = cJSON_IsObject(view_get(before, "disarmed"));
-	const bool is_disarmed = cJSON_IsObject(view_get(after, "disarmed"));
+	const bool had = json_is(json_get(before, "quorum"), "seen");
+	const bool has = json_is(json_get(after, "quorum"), "seen");
+	const bool was_disarmed = cJSON_IsObject(json_get(before, "disarmed"));
+	const bool is_disarmed = cJSON_IsObject(json_get(after, "disarmed"));
 
 	if (had != has)
 		history_note(history, !has, has ? "quorum is reached" : "quorum is lost");
@@ -101,9 +102,9 @@ static void compare_cluster(struct history *history, const cJSON *before, const 
 void history_compare(struct history *history, const cJSON *before, const cJSON *after)
 {
 	compare_cluster(history, before, after);
-	compare_lists(history, view_get(before, "members"), view_get(after, "members"),
+	compare_lists(history, json_get(before, "members"), json_get(after, "members"),
 	              compare_member);
-	compare_lists(history, view_get(before, "roles"), view_get(after, "roles"), compare_role);
+	compare_lists(history, json_get(before, "roles"), json_get(after, "roles"), compare_role);
 }
 
 cJSON *history_json(const struct history *history)

@@ -11,10 +11,10 @@
 #include <uv.h>
 
 #include "config/value.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/options.h"
 #include "daemon/cli/commands.h"
-#include "daemon/cli/options.h"
-#include "daemon/cli/watch.h"
-#include "daemon/control/watchers.h"
+#include "daemon/control/watch.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "daemon/tools/web/site.h"

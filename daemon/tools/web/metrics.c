@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/cli/view_values.h"
+#include "daemon/cli/base/document.h"
 
 /* What the document counts in, and what that is in the base units of Prometheus. */
 enum unit { ONE, MS, US, PERCENT };
@@ -71,27 +71,27 @@ struct metric {
 
 static bool peer_is_up(const struct sample *sample)
 {
-	const char *state = view_text(sample->object, "state", "");
+	const char *state = json_string(sample->object, "state", "");
 
 	return strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
 }
 
 static bool is_owner(const struct sample *sample)
 {
-	return strcmp(view_text(sample->above, "owner", ""), sample->values[1]) == 0;
+	return strcmp(json_string(sample->above, "owner", ""), sample->values[1]) == 0;
 }
 
 static bool is_in_phase(const struct sample *sample)
 {
-	const bool is_unknown = view_is(sample->object, "owner_unknown");
+	const bool is_unknown = json_is(sample->object, "owner_unknown");
 
 	return !is_unknown &&
-	       strcmp(view_text(sample->object, "phase", "down"), sample->values[1]) == 0;
+	       strcmp(json_string(sample->object, "phase", "down"), sample->values[1]) == 0;
 }
 
 static bool role_is_up(const struct sample *sample)
 {
-	return strcmp(view_text(sample->object, "phase", ""), "up") == 0;
+	return strcmp(json_string(sample->object, "phase", ""), "up") == 0;
 }
 
 static bool is_in_maintenance(const struct sample *sample)
@@ -101,12 +101,12 @@ static bool is_in_maintenance(const struct sample *sample)
 
 static bool cannot_store(const struct sample *sample)
 {
-	return cJSON_IsString(view_get(sample->object, "state_error"));
+	return cJSON_IsString(json_get(sample->object, "state_error"));
 }
 
 static bool is_disarmed(const struct sample *sample)
 {
-	return cJSON_IsObject(view_get(sample->object, "disarmed"));
+	return cJSON_IsObject(json_get(sample->object, "disarmed"));
 }
 
 /* A name that ends in _total is a counter, every other one a gauge. */
@@ -251,9 +251,9 @@ static const cJSON *find_member(const cJSON *object, const char *path)
 	char outer[32];
 
 	if (point == NULL)
-		return view_get(object, path);
+		return json_get(object, path);
 	(void)snprintf(outer, sizeof outer, "%.*s", (int)(point - path), path);
-	return find_member(view_get(object, outer), point + 1);
+	return find_member(json_get(object, outer), point + 1);
 }
 
 /* False: the document does not know. */
@@ -319,7 +319,7 @@ static void add_inner(struct buffer *buffer, const struct metric *metric, struct
 		char number[16];
 
 		(void)snprintf(number, sizeof number, "%u", ++place);
-		sample->values[1] = key != NULL ? view_text(sample->object, key, "")
+		sample->values[1] = key != NULL ? json_string(sample->object, key, "")
 		                    : sample->object->string != NULL ? sample->object->string
 		                                                     : number;
 		add_sample(buffer, metric, sample);
@@ -333,14 +333,14 @@ static void add_object(struct buffer *buffer, const struct metric *metric, const
 	    .labels = {scopes[metric->scope].label, scopes[metric->scope].inner_label}};
 
 	if (sample.labels[0] != NULL)
-		sample.values[0] = view_text(object, scopes[metric->scope].key, "");
+		sample.values[0] = json_string(object, scopes[metric->scope].key, "");
 	if (scopes[metric->scope].inner != NULL) {
-		add_inner(buffer, metric, &sample, view_get(object, scopes[metric->scope].inner));
+		add_inner(buffer, metric, &sample, json_get(object, scopes[metric->scope].inner));
 	} else if (metric->scope == OF_PHASES) {
 		add_phases(buffer, metric, &sample);
 	} else {
 		if (sample.labels[1] != NULL)
-			sample.values[1] = view_text(object, scopes[metric->scope].inner_key, "");
+			sample.values[1] = json_string(object, scopes[metric->scope].inner_key, "");
 		add_sample(buffer, metric, &sample);
 	}
 }
@@ -357,7 +357,7 @@ static void add_head(struct buffer *buffer, const char *name, const char *help)
 static void add_metric(struct buffer *buffer, const struct metric *metric, const cJSON *status)
 {
 	const char *list = scopes[metric->scope].list;
-	const cJSON *objects = list != NULL ? view_get(status, list) : NULL, *object;
+	const cJSON *objects = list != NULL ? json_get(status, list) : NULL, *object;
 
 	add_head(buffer, metric->name, metric->help);
 	if (list == NULL)
@@ -365,11 +365,11 @@ static void add_metric(struct buffer *buffer, const struct metric *metric, const
 	cJSON_ArrayForEach(object, objects)
 	{
 		/* A role that only others have is called by a number here, and soon forgotten. */
-		if (!cJSON_IsFalse(view_get(object, "configured")))
+		if (!cJSON_IsFalse(json_get(object, "configured")))
 			add_object(buffer, metric, object);
 	}
 	if (metric->scope == OF_REFUSALS)
-		add_object(buffer, metric, view_get(status, "strangers"));
+		add_object(buffer, metric, json_get(status, "strangers"));
 }
 
 /* The document lists only the classes in use, but queries need the same buckets in every scrape.
@@ -380,7 +380,7 @@ static void add_renewals(struct buffer *buffer, const cJSON *renewals)
 	double counts[BUCKETS] = {0}, all = 0, sum_ms = 0;
 	const cJSON *class;
 
-	cJSON_ArrayForEach(class, view_get(renewals, "classes"))
+	cJSON_ArrayForEach(class, json_get(renewals, "classes"))
 	{
 		const double ms = cJSON_GetNumberValue(cJSON_GetArrayItem(class, 0));
 		const double count = cJSON_GetNumberValue(cJSON_GetArrayItem(class, 1));
@@ -411,7 +411,7 @@ void metrics_write(struct buffer *buffer, const cJSON *status)
 	add_head(buffer, "failoverd_info", "Always 1; the labels tell who answers.");
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		buffer_add(buffer, "%s", i == 0 ? "failoverd_info{" : ",");
-		add_label(buffer, labels[i], view_text(status, names[i], ""));
+		add_label(buffer, labels[i], json_string(status, names[i], ""));
 	}
 	buffer_add(buffer, "} 1\n");
 	for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++)

@@ -12,8 +12,8 @@
 #include <uv.h>
 
 #include "daemon/base/buffer.h"
-#include "daemon/cli/view_values.h"
-#include "daemon/control/watchers.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/control/watch.h"
 #include "daemon/platform/platform.h"
 #include "daemon/tools/web/history.h"
 #include "daemon/tools/web/metrics.h"
@@ -180,30 +180,31 @@ static unsigned verdicts_health(const cJSON *status, struct buffer *text)
 		buffer_add(text, "the daemon of this host does not answer\n");
 		return UNAVAILABLE;
 	}
-	if (!view_is(status, "healthy")) {
+	if (!json_is(status, "healthy")) {
 		buffer_add(text, "not healthy\n");
-		add_sentences(text, view_get(status, "problems"));
+		add_sentences(text, json_get(status, "problems"));
 		return UNAVAILABLE;
 	}
-	buffer_add(text, view_is(status, "degraded") ? "degraded\n" : "healthy\n");
-	add_sentences(text, view_get(status, "risks"));
+	buffer_add(text, json_is(status, "degraded") ? "degraded\n" : "healthy\n");
+	add_sentences(text, json_get(status, "risks"));
 	return OK;
 }
 
 static bool has_lease(const cJSON *status, const cJSON *role, struct instant now)
 {
-	const double until = view_number(status, "clock_ms") + view_number(role, "lease_left_ms");
+	const double until = json_double(status, "clock_ms") + json_double(role, "lease_left_ms");
 
-	return strcmp(view_text(role, "claim", ""), "holding") == 0 &&
+	return strcmp(json_string(role, "claim", ""), "holding") == 0 &&
 	       (double)(now.ns / span_ms(1).ns) < until;
 }
 
 unsigned verdicts_role(const cJSON *status, const char *name, struct instant now,
                        struct buffer *text)
 {
-	const cJSON *role = view_named(view_get(status, "roles"), name);
-	const char *owner = view_text(role, "owner", ""), *phase = view_text(role, "phase", "down");
-	const bool is_here = strcmp(owner, view_text(status, "self", "?")) == 0;
+	const cJSON *role = json_named(json_get(status, "roles"), name);
+	const char *owner = json_string(role, "owner", ""),
+		   *phase = json_string(role, "phase", "down");
+	const bool is_here = strcmp(owner, json_string(status, "self", "?")) == 0;
 	const char *missing = is_here ? view_missing(role) : NULL;
 
 	if (status == NULL)
@@ -217,7 +218,7 @@ unsigned verdicts_role(const cJSON *status, const char *name, struct instant now
 		buffer_add(text, "up here\n");
 		return OK;
 	}
-	if (view_is(role, "owner_unknown"))
+	if (json_is(role, "owner_unknown"))
 		buffer_add(text, "owner unknown: no quorum here\n");
 	else if (owner[0] == '\0')
 		buffer_add(text, "no owner\n");
@@ -352,7 +353,7 @@ static void replace(struct site *site, cJSON *status)
 	site->status = status;
 	/* Both on the clock of this host. */
 	site->valid_until =
-	    instant_plus((struct instant){0}, span_ms((int64_t)view_number(status, "clock_ms") +
+	    instant_plus((struct instant){0}, span_ms((int64_t)json_double(status, "clock_ms") +
 	                                              3 * WATCHERS_REPEAT_MS));
 	uv_mutex_unlock(&site->lock);
 	if (old.plain != NULL)

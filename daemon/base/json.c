@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Reading and writing the values of JSON documents.
+ */
+#include "daemon/base/json.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/plain.h"
+
+enum { SENTENCE_BYTES = 512 };
+
+void json_number(cJSON *to, const char *name, uint64_t value)
+{
+	(void)cJSON_AddNumberToObject(to, name, (double)value);
+}
+
+void json_exact(cJSON *to, const char *name, uint64_t value)
+{
+	char text[24];
+
+	(void)snprintf(text, sizeof text, "%" PRIu64, value);
+	(void)cJSON_AddStringToObject(to, name, text);
+}
+
+void json_ms(cJSON *to, const char *name, struct span span)
+{
+	(void)cJSON_AddNumberToObject(to, name, (double)(span.ns / 1000000));
+}
+
+/* Text of scripts, operators and the system goes to terminals and JSON parsers. */
+static void make_printable(const char *text, char out[SENTENCE_BYTES])
+{
+	(void)snprintf(out, SENTENCE_BYTES, "%s", text);
+	plain_make(out);
+}
+
+/* The text, or null when it is empty or `says` is false. */
+void json_text(cJSON *to, const char *name, const char *text, bool says)
+{
+	char printable[SENTENCE_BYTES];
+
+	make_printable(text, printable);
+	if (says && text[0] != '\0')
+		(void)cJSON_AddStringToObject(to, name, printable);
+	else
+		(void)cJSON_AddNullToObject(to, name);
+}
+
+void json_member(cJSON *to, const char *name, const struct setup *setup, uint8_t member)
+{
+	const bool known = member != NO_MEMBER;
+
+	json_text(to, name, known ? setup->members[member].name : "", known);
+}
+
+void json_sentence(cJSON *list, const char *sentence)
+{
+	char printable[SENTENCE_BYTES];
+
+	make_printable(sentence, printable);
+	(void)cJSON_AddItemToArray(list, cJSON_CreateString(printable));
+}
+
+/* {"bad-tag": 3}: only what was refused at all. */
+void json_refused(cJSON *to, const uint64_t counts[REFUSALS])
+{
+	cJSON *refused = cJSON_AddObjectToObject(to, "refused");
+
+	for (unsigned i = REFUSAL_JUNK; i < REFUSALS; i++) {
+		if (counts[i] > 0)
+			json_number(refused, refusal_word((enum refusal)i), counts[i]);
+	}
+}
+
+/* --- reading */
+
+const cJSON *json_get(const cJSON *from, const char *name)
+{
+	return cJSON_GetObjectItemCaseSensitive(from, name);
+}
+
+const char *json_string(const cJSON *from, const char *name, const char *otherwise)
+{
+	const char *text = cJSON_GetStringValue(json_get(from, name));
+
+	return text == NULL ? otherwise : text;
+}
+
+double json_double(const cJSON *from, const char *name)
+{
+	const cJSON *item = json_get(from, name);
+
+	return cJSON_IsNumber(item) ? item->valuedouble : 0;
+}
+
+bool json_equals(const cJSON *from, const char *name, const char *text)
+{
+	return text != NULL && strcmp(json_string(from, name, ""), text) == 0;
+}
+
+bool json_is(const cJSON *from, const char *name)
+{
+	return cJSON_IsTrue(json_get(from, name));
+}
+
+const cJSON *json_named(const cJSON *list, const char *name)
+{
+	const cJSON *item;
+
+	cJSON_ArrayForEach(item, list)
+	{
+		if (strcmp(json_string(item, "name", ""), name) == 0)
+			return item;
+	}
+	return NULL;
+}

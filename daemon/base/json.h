@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Values of JSON documents such as the status. The writers make text safe for terminals. The
+ * readers accept NULL and missing keys, so lookups can be chained.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "proto/base/clock.h"
+#include "proto/base/setup.h"
+#include "proto/wire/admission.h"
+
+void json_number(cJSON *to, const char *name, uint64_t value);
+/* As text: readers hold numbers in 53 bits (RFC 8259, section 6). */
+void json_exact(cJSON *to, const char *name, uint64_t value);
+void json_ms(cJSON *to, const char *name, struct span span);
+/* The text, or null when it is empty or `says` is false; what does not print becomes "?". */
+void json_text(cJSON *to, const char *name, const char *text, bool says);
+/* The name of the member with this index; null for NO_MEMBER. */
+void json_member(cJSON *to, const char *name, const struct setup *setup, uint8_t member);
+void json_sentence(cJSON *list, const char *sentence);
+/* "refused": only what was refused at all. */
+void json_refused(cJSON *to, const uint64_t counts[REFUSALS]);
+
+/* --- reading */
+
+const cJSON *json_get(const cJSON *from, const char *name);
+/* The string of that name, else `otherwise`; borrowed from the document. */
+const char *json_string(const cJSON *from, const char *name, const char *otherwise);
+double json_double(const cJSON *from, const char *name); /* 0: there is none */
+bool json_is(const cJSON *from, const char *name);       /* true is there */
+/* Whether the string of that name is `text`; a missing one is "". False if `text` is NULL. */
+bool json_equals(const cJSON *from, const char *name, const char *text);
+/* The one object of an array whose `name` is this; NULL: there is none. */
+const cJSON *json_named(const cJSON *list, const char *name);

@@ -1,0 +1,479 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A small loop of its own around one connection; each call runs it until there is something to
+ * return.
+ */
+#include "daemon/cli/base/client.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/plain.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/control/watch.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/access.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/self.h"
+
+enum {
+	/* A status of the largest cluster, with room. */
+	LINE_BYTES_MAX = 4 * 1024 * 1024,
+	LINE_BYTES_FIRST = 16 * 1024,
+	/* The daemon gives up waiting by itself; its answer to that is waited for a little longer.
+	 */
+	MARGIN_MS = 2000,
+	/* For the greeting, which a daemon that works answers within milliseconds. */
+	GREETING_MS = 2000,
+};
+
+struct client {
+	char path[FILE_PATH_BYTES];
+	uv_loop_t loop;
+	uv_pipe_t pipe;
+	uv_timer_t limit;
+	uv_write_t write;
+	char *question; /* owned; what is being written */
+	bool connected, expired, written;
+	uint64_t limit_ms; /* of the timer */
+	int failed;        /* of libuv; 0: none */
+	char *bytes;       /* owned */
+	size_t size, have;
+};
+
+static void on_limit(uv_timer_t *timer)
+{
+	struct client *client = timer->data;
+
+	client->expired = true;
+	uv_stop(&client->loop);
+}
+
+static void on_connected(uv_connect_t *connect, int status)
+{
+	struct client *client = connect->handle->data;
+
+	client->connected = status == 0;
+	client->failed = status;
+	uv_stop(&client->loop);
+}
+
+static void on_written(uv_write_t *write, int status)
+{
+	struct client *client = write->handle->data;
+
+	client->written = status == 0;
+	if (status != 0)
+		client->failed = status;
+}
+
+static void lend(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
+{
+	struct client *client = handle->data;
+
+	(void)suggested;
+	if (client->have == client->size && client->size < LINE_BYTES_MAX) {
+		size_t size = client->size == 0 ? LINE_BYTES_FIRST : client->size * 2;
+		char *bytes = realloc(client->bytes, size);
+
+		if (bytes != NULL) {
+			client->bytes = bytes;
+			client->size = size;
+		}
+	}
+	*buffer =
+	    uv_buf_init(client->bytes + client->have, (unsigned)(client->size - client->have));
+}
+
+static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
+{
+	struct client *client = stream->data;
+
+	(void)buffer;
+	if (length < 0)
+		client->failed = (int)length;
+	else
+		client->have += (size_t)length;
+	uv_stop(&client->loop);
+}
+
+static void close_all(struct client *client)
+{
+	uv_close((uv_handle_t *)&client->pipe, NULL);
+	uv_close((uv_handle_t *)&client->limit, NULL);
+	(void)uv_run(&client->loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&client->loop);
+}
+
+/* The guard or `cleanup`; 0: neither runs. On Windows a check takes the lock for a moment, which
+ * would refuse a guard that starts, so the lock of a process that has ended is left alone. */
+static int64_t find_lock_holder(const char *run_dir)
+{
+	char path[FILE_PATH_BYTES];
+	struct error error;
+
+	if (file_path(path, run_dir, "lock", &error) != CODE_OK)
+		return 0;
+	const int64_t pid = platform_lock_holder(path);
+	const bool lives = pid > 0 && uv_kill((int)pid, 0) != UV_ESRCH;
+	return lives && platform_check_lock(path, &error) == CODE_EXISTS ? pid : 0;
+}
+
+static enum code explain(const struct client *client, struct error *error)
+{
+	/* Where it accepts no connections, too many wait already. */
+	if (client->expired || client->failed == UV_EAGAIN)
+		return error_set(error, CODE_TIMEOUT,
+		                 "%s: the daemon has answered nothing for %" PRIu64
+		                 " s: it hangs, or this host is overloaded",
+		                 client->path, client->limit_ms / 1000);
+	if (client->failed == UV_EACCES || client->failed == UV_EPERM)
+		return error_set(error, CODE_DENIED,
+		                 "%s: only root and the group of the configuration have access",
+		                 client->path);
+	if (client->failed == UV_ENOENT || client->failed == UV_ECONNREFUSED)
+		return error_set(error, CODE_NOT_FOUND,
+		                 "the daemon is not running: no answer at %s", client->path);
+	if (client->failed == UV_EOF || client->failed == UV_ECONNRESET ||
+	    client->failed == UV_EPIPE)
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "the daemon closed the connection: it is shutting down or too busy");
+	if (client->failed == UV_ENOBUFS)
+		return error_set(error, CODE_TOO_LARGE, "the response is too long");
+	return error_set(error, CODE_SYSTEM, "%s: %s", client->path, uv_strerror(client->failed));
+}
+
+static void start_limit(struct client *client, uint64_t ms)
+{
+	client->limit_ms = ms;
+	uv_update_time(&client->loop);
+	(void)uv_timer_start(&client->limit, on_limit, ms, 0);
+}
+
+/* A daemon that hangs would carry out a command much later, when it runs again. So it has to answer
+ * a harmless question first. */
+static enum code greet(struct client *client, struct error *error)
+{
+	const struct client_question greeting = {.verb = "version"};
+	cJSON *answer = NULL;
+	enum code code = client_ask(client, &greeting, error);
+
+	if (code == CODE_OK)
+		code = client_next(client, &answer, error);
+	if (code == CODE_OK && !cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "ok"))) {
+		const char *why =
+		    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, "error"));
+
+		code = error_set(error, CODE_DENIED, "%s",
+		                 why != NULL ? why : "unexpected response from the daemon");
+	}
+	cJSON_Delete(answer);
+	return code;
+}
+
+static enum code open_socket(struct client **client, const char *run_dir, const char *name,
+                             bool *is_denied, struct error *error)
+{
+	struct client *made = calloc(1, sizeof *made);
+	uv_connect_t connect;
+	enum code code;
+
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	code = file_path(made->path, run_dir, name, error);
+	if (code != CODE_OK || uv_loop_init(&made->loop) != 0) {
+		free(made);
+		return code != CODE_OK ? code : error_set(error, CODE_SYSTEM, "no event loop");
+	}
+	(void)uv_pipe_init(&made->loop, &made->pipe, 0);
+	(void)uv_timer_init(&made->loop, &made->limit);
+	made->pipe.data = made;
+	made->limit.data = made;
+	start_limit(made, GREETING_MS);
+	platform_access_connect(&connect, &made->pipe, made->path, on_connected);
+	(void)uv_run(&made->loop, UV_RUN_DEFAULT);
+	if (made->connected)
+		made->failed = uv_read_start((uv_stream_t *)&made->pipe, lend, on_read);
+	code = made->connected && made->failed == 0 ? greet(made, error) : explain(made, error);
+	const int64_t holder =
+	    code == CODE_NOT_FOUND && !made->connected ? find_lock_holder(run_dir) : 0;
+	if (holder != 0)
+		(void)error_set(error, code,
+		                "no answer at %s: process %" PRId64
+		                " is starting a worker or stopping resources; see the log",
+		                made->path, holder);
+	*is_denied = made->failed == UV_EACCES || made->failed == UV_EPERM;
+	if (code == CODE_OK)
+		*client = made;
+	else
+		client_close(made);
+	return code;
+}
+
+/* Who may not give commands may still be allowed to ask. */
+enum code client_open(struct client **client, const char *run_dir, struct span limit,
+                      struct error *error)
+{
+	bool is_denied = false;
+	struct error other;
+	enum code code = open_socket(client, run_dir, "control.sock", &is_denied, error);
+
+	if (is_denied && open_socket(client, run_dir, "status.sock", &is_denied, &other) == CODE_OK)
+		code = CODE_OK;
+	if (code == CODE_OK)
+		client_extend(*client, limit);
+	return code;
+}
+
+void client_extend(struct client *client, struct span limit)
+{
+	client->expired = false;
+	start_limit(client, (uint64_t)(limit.ns / 1000000) + MARGIN_MS);
+}
+
+void client_close(struct client *client)
+{
+	if (client == NULL)
+		return;
+	close_all(client);
+	cJSON_free(client->question);
+	free(client->bytes);
+	free(client);
+}
+
+static void add_text(cJSON *json, const char *name, const char *text)
+{
+	if (text != NULL)
+		(void)cJSON_AddStringToObject(json, name, text);
+}
+
+enum code client_ask(struct client *client, const struct client_question *question,
+                     struct error *error)
+{
+	cJSON *json = cJSON_CreateObject();
+	uv_buf_t parts[2];
+	bool outlives;
+
+	(void)cJSON_AddStringToObject(json, "verb", question->verb);
+	add_text(json, "role", question->role);
+	add_text(json, "node", question->node);
+	add_text(json, "note", question->note);
+	add_text(json, "members", question->members);
+	add_text(json, "document", question->document);
+	add_text(json, "cluster", question->cluster);
+	if (question->reloads)
+		(void)cJSON_AddTrueToObject(json, "reload");
+	if (question->holds)
+		(void)cJSON_AddTrueToObject(json, "hold");
+	if (question->others_are_off)
+		(void)cJSON_AddTrueToObject(json, "others_are_off");
+	if (question->limit.ns > 0)
+		(void)cJSON_AddNumberToObject(json, "timeout_ms",
+		                              (double)(question->limit.ns / 1000000));
+	cJSON_free(client->question);
+	client->question = cJSON_PrintUnformatted(json);
+	cJSON_Delete(json);
+	if (client->question == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	parts[0] = uv_buf_init(client->question, (unsigned)strlen(client->question));
+	parts[1] = uv_buf_init((char *)(uintptr_t) "\n", 1);
+	/* A daemon that has just closed the connection is a failure like others, and no reason to
+	 * be killed; a reader of our output who left is. */
+	outlives = platform_outlive_readers(true);
+	client->written = false;
+	client->failed =
+	    uv_write(&client->write, (uv_stream_t *)&client->pipe, parts, 2, on_written);
+	while (client->failed == 0 && !client->written && !client->expired)
+		(void)uv_run(&client->loop, UV_RUN_ONCE);
+	(void)platform_outlive_readers(outlives);
+	/* One who refuses answers without having read it. */
+	return client->written || client->have > 0 ? CODE_OK : explain(client, error);
+}
+
+/* Another program than the daemon may answer, and what it says comes to a terminal. */
+static void make_plain(cJSON *json)
+{
+	for (; json != NULL; json = json->next) {
+		if (json->valuestring != NULL)
+			plain_make(json->valuestring);
+		make_plain(json->child);
+	}
+}
+
+cJSON *client_parse(const char *text)
+{
+	cJSON *json = cJSON_Parse(text);
+
+	make_plain(json);
+	return json;
+}
+
+/* Takes the first whole line out of what has arrived; false: there is none. */
+static bool take_line(struct client *client, cJSON **answer)
+{
+	char *end = client->have == 0 ? NULL : memchr(client->bytes, '\n', client->have);
+	size_t length;
+
+	if (end == NULL)
+		return false;
+	length = (size_t)(end - client->bytes);
+	*answer = cJSON_ParseWithLength(client->bytes, length);
+	make_plain(*answer);
+	client->have -= length + 1;
+	memmove(client->bytes, end + 1, client->have);
+	return true;
+}
+
+/* What this program asks, a daemon of the same version knows. These are words of all versions. */
+static void explain_refusal(cJSON *answer)
+{
+	const char *said = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, "error"));
+
+	if (said != NULL && (strstr(said, " is unknown; expected verb, ") != NULL ||
+	                     strncmp(said, "unknown verb ", strlen("unknown verb ")) == 0))
+		(void)cJSON_ReplaceItemInObjectCaseSensitive(
+		    answer, "error",
+		    cJSON_CreateString(
+			"the daemon here runs an older version without this command; "
+			"`failoverd reload` replaces it"));
+}
+
+enum code client_next(struct client *client, cJSON **answer, struct error *error)
+{
+	cJSON *found = NULL;
+
+	while (!take_line(client, &found)) {
+		if (client->failed != 0 || client->expired)
+			return explain(client, error);
+		(void)uv_run(&client->loop, UV_RUN_DEFAULT);
+	}
+	if (found == NULL)
+		return error_set(error, CODE_INVALID, "the response at %s is not JSON",
+		                 client->path);
+	explain_refusal(found);
+	*answer = found;
+	return CODE_OK;
+}
+
+/*
+ * One question and its answer, with the messages and exit codes of a command. Knows nothing of the
+ * connection.
+ */
+
+enum { ASK_AGAIN_MS = 20 };
+
+enum exit_code client_failed(const char *verb, const struct error *error)
+{
+	(void)fprintf(stderr, "failoverd: %s: %s\n", verb, error->text);
+	return error->code == CODE_NOT_FOUND || error->code == CODE_TIMEOUT ? EXIT_NOT_RUNNING
+	                                                                    : EXIT_REFUSED;
+}
+
+enum exit_code client_print(const char *verb, const cJSON *answer)
+{
+	const bool done = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "ok"));
+	const char *text =
+	    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, done ? "text" : "error"));
+
+	if (text == NULL)
+		text = "unexpected response from the daemon";
+	if (done)
+		(void)printf("%s\n", text);
+	else
+		(void)fprintf(stderr, "failoverd: %s: %s\n", verb, text);
+	return done ? EXIT_DONE : EXIT_REFUSED;
+}
+
+enum exit_code client_fetch(const struct options *options, const struct client_question *question,
+                            cJSON **answer)
+{
+	struct client *client = NULL;
+	struct error error;
+	enum code code = client_open(&client, options->run_dir, options->timeout, &error);
+
+	*answer = NULL;
+	if (code == CODE_OK)
+		code = client_ask(client, question, &error);
+	if (code == CODE_OK)
+		code = client_next(client, answer, &error);
+	client_close(client);
+	if (code == CODE_OK)
+		return EXIT_DONE;
+	return client_failed(question->command != NULL ? question->command : question->verb,
+	                     &error);
+}
+
+enum exit_code client_status(const struct options *options, cJSON **status)
+{
+	const struct client_question question = {.verb = "status"};
+	const struct instant until = instant_plus(platform_now(), options->timeout);
+	enum exit_code result;
+
+	while ((result = client_fetch(options, &question, status)) == EXIT_DONE &&
+	       cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(*status, "starting")) &&
+	       instant_before(platform_now(), until)) {
+		cJSON_Delete(*status);
+		uv_sleep(ASK_AGAIN_MS);
+	}
+	return result;
+}
+
+enum exit_code client_command(const struct options *options, const char *verb, const char *role,
+                              const char *node)
+{
+	const struct client_question question = {
+	    .verb = verb, .role = role, .node = node, .limit = options->timeout};
+	cJSON *answer = NULL;
+	enum exit_code result = client_fetch(options, &question, &answer);
+
+	if (result == EXIT_DONE)
+		result = client_print(verb, answer);
+	cJSON_Delete(answer);
+	return result;
+}
+
+/*
+ * One connection with the verb `watch`. A daemon that is silent for three seconds hangs.
+ */
+
+/* False: it is a refusal. */
+static bool is_status(const cJSON *answer, struct error *error)
+{
+	if (json_get(answer, "schema") != NULL)
+		return true;
+	(void)error_set(error, CODE_DENIED, "%s",
+	                json_string(answer, "error", "unexpected response from the daemon"));
+	return false;
+}
+
+enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *status),
+                       void *context, struct error *error)
+{
+	const struct client_question question = {.verb = "watch"};
+	/* The client adds two seconds. */
+	const struct span limit = span_ms(WATCHERS_REPEAT_MS);
+	struct client *client = NULL;
+	enum code code = client_open(&client, run_dir, limit, error);
+
+	if (code == CODE_OK)
+		code = client_ask(client, &question, error);
+	while (code == CODE_OK) {
+		cJSON *status = NULL;
+
+		client_extend(client, limit);
+		code = client_next(client, &status, error);
+		if (code == CODE_OK && is_status(status, error)) {
+			if (!take(context, status))
+				break;
+		} else if (code == CODE_OK) {
+			cJSON_Delete(status);
+			code = error->code;
+		}
+	}
+	client_close(client);
+	return code;
+}

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The other end of the control socket: connect, ask, wait for lines. Blocks until an answer or its
+ * limit; knows no verbs.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+
+#include "daemon/cli/commands.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+
+struct client;
+
+/* `limit` is for everything until client_close, but for the greeting: a daemon that hangs is found
+ * within two seconds (CODE_TIMEOUT), and gets no command. CODE_NOT_FOUND: no daemon runs.
+ * CODE_DENIED: the socket is not for this user, or it refuses. */
+enum code client_open(struct client **client, const char *run_dir, struct span limit,
+                      struct error *error);
+
+struct client_question {
+	const char *verb;
+	const char *role, *node; /* NULL: not said */
+	struct span limit;       /* 0: not said */
+	const char *note;        /* NULL: not said */
+	const char *members;     /* separated by commas; NULL: not said */
+	bool reloads;            /* of restart */
+	bool holds;              /* of disarm */
+	bool others_are_off;     /* of force-quorum */
+	const char *document;    /* of ask; NULL: not said */
+	const char *cluster;     /* likewise */
+	const char *command;     /* for messages; NULL: the verb */
+};
+
+/* The limit counts from now on again. */
+void client_extend(struct client *client, struct span limit);
+
+enum code client_ask(struct client *client, const struct client_question *question,
+                     struct error *error);
+
+/* The next answer, which the caller frees. CODE_TIMEOUT, CODE_NOT_FOUND (the daemon has gone). */
+enum code client_next(struct client *client, cJSON **answer, struct error *error);
+
+/* The JSON text within an answer, made fit for a terminal like the answer; the caller frees it.
+ * NULL: it is none. */
+cJSON *client_parse(const char *text);
+
+void client_close(struct client *client); /* accepts NULL */
+
+/* Asks one question and takes one answer, which the caller frees; EXIT_DONE, or another code after
+ * a message on stderr. */
+enum exit_code client_fetch(const struct options *options, const struct client_question *question,
+                            cJSON **answer);
+/* The same for the status document. Waits for a daemon that has just started to hear the others. */
+enum exit_code client_status(const struct options *options, cJSON **status);
+/* One command that is answered once: asks, prints what came of it, returns the exit code. */
+enum exit_code client_command(const struct options *options, const char *verb, const char *role,
+                              const char *node);
+
+/* The exit code and the message for a failure of the above. */
+enum exit_code client_failed(const char *verb, const struct error *error);
+/* Prints the sentence of an answer; EXIT_DONE when it says "ok". */
+enum exit_code client_print(const char *verb, const cJSON *answer);
+
+/*
+ * The status of this host's daemon as it changes. Blocks; knows nothing of what is done with it.
+ */
+
+enum {
+	/* After which a connection that failed is worth another try. */
+	WATCH_RETRY_MS = 200,
+};
+
+/* Calls `take`, which owns `status` from then on, for each document: one comes at least every
+ * second. CODE_OK: `take` returned false, and wants no more. Else there are no more, and why. */
+enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *status),
+                       void *context, struct error *error);

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd force-quorum`: says what is guaranteed afterwards and what is not, asks, declares the
+ * voters, and waits until they count.
+ */
+#include <stdio.h>
+#include <uv.h>
+
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/prompt.h"
+
+enum { ASK_AGAIN_MS = 50 };
+
+static const char VERB[] = "force-quorum";
+
+/* The word that the others are off is believed even where it is not needed: it stands in for fence
+ * agents. */
+static void print_plan(const cJSON *plan, bool are_off)
+{
+	const char *risk = json_string(plan, "risk", NULL),
+		   *others = json_string(plan, "others", NULL);
+
+	(void)printf("The voters will be: %s\n", json_string(plan, "voters", "?"));
+	if (risk != NULL)
+		(void)printf("This is not safe by itself: %s.\n", risk);
+	if (others == NULL)
+		(void)printf("Guaranteed: no role has two owners, as there is no other member.\n");
+	else if (risk != NULL || are_off)
+		(void)printf(
+		    "These must be off now, and start again with `failoverd run --join`: %s\n"
+		    "Guaranteed: no role has two owners, if that is so.\n"
+		    "Not guaranteed: anything, while one of them runs that was not started "
+		    "that way.\n",
+		    others);
+	else
+		(void)printf(
+		    "The others are no majority without them.\n"
+		    "Guaranteed: no role has two owners, and no command is lost.\n"
+		    "Not guaranteed: either, if quorum is forced on another side as well.\n");
+	if (risk != NULL)
+		(void)printf(
+		    "In any case, commands that the new voters do not know of are lost.\n");
+}
+
+/* The daemon reports no event for that. */
+static enum exit_code wait_until_open(const struct options *options, double forced_before)
+{
+	const uint64_t end = uv_hrtime() + (uint64_t)options->timeout.ns;
+
+	for (;; uv_sleep(ASK_AGAIN_MS)) {
+		cJSON *status = NULL;
+		const enum exit_code result = client_status(options, &status);
+		const cJSON *generation = json_get(status, "generation");
+		const bool is_open = json_double(generation, "forced") > forced_before &&
+		                     json_is(generation, "open");
+		const bool is_late = result == EXIT_DONE && !is_open && uv_hrtime() >= end;
+
+		if (is_open)
+			(void)printf("The new voters count. The others get their votes back when "
+			             "they return.\n");
+		if (is_late)
+			(void)fprintf(
+			    stderr, "failoverd: %s: %s\n", VERB,
+			    json_string(generation, "text", "not stored yet: see the log"));
+		cJSON_Delete(status);
+		if (result != EXIT_DONE || is_open || is_late)
+			return is_late ? EXIT_REFUSED : result;
+	}
+}
+
+static enum exit_code force(const struct options *options, const cJSON *plan)
+{
+	const struct client_question question = {.verb = VERB,
+	                                         .members = options->members,
+	                                         .note = options->note,
+	                                         .others_are_off = options->others_are_off};
+	cJSON *answer = NULL;
+	enum exit_code result;
+
+	print_plan(plan, options->others_are_off);
+	(void)fflush(stdout);
+	if (options->dry_run)
+		return EXIT_DONE;
+	if (!json_is(plan, "safe") && !options->others_are_off) {
+		(void)fprintf(
+		    stderr, "failoverd: %s: refused: switch them off, then say --others-are-off\n",
+		    VERB);
+		return EXIT_REFUSED;
+	}
+	if (!prompt_confirm("Force quorum?"))
+		return EXIT_REFUSED;
+	result = client_fetch(options, &question, &answer);
+	if (result == EXIT_DONE)
+		result = client_print(VERB, answer);
+	(void)fflush(stdout);
+	if (result == EXIT_DONE)
+		result = wait_until_open(options, json_double(answer, "forced_before"));
+	cJSON_Delete(answer);
+	return result;
+}
+
+enum exit_code command_force_quorum(const struct options *options)
+{
+	const struct client_question question = {.verb = "plan-force",
+	                                         .members = options->members,
+	                                         .note = options->note,
+	                                         .others_are_off = options->others_are_off};
+	cJSON *plan = NULL;
+	enum exit_code result;
+
+	if (options->members == NULL || options->note == NULL || options->note[0] == '\0') {
+		(void)fprintf(stderr,
+		              "failoverd: %s: expected --voters and --reason; see `failoverd help "
+		              "%s`\n",
+		              VERB, VERB);
+		return EXIT_USAGE;
+	}
+	result = client_fetch(options, &question, &plan);
+	if (result == EXIT_DONE)
+		result = json_is(plan, "ok") ? force(options, plan) : client_print(VERB, plan);
+	cJSON_Delete(plan);
+	return result;
+}

@@ -1,0 +1,469 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What `config push` and `config rollback` have each member do for itself: check a configuration
+ * and stage it, then switch to it. Each act can be repeated, also after it was killed.
+ */
+#include "daemon/cli/rollout/member.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/load.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/host.h"
+#include "daemon/cli/base/transport.h"
+#include "daemon/cli/rollout/plan.h"
+#include "daemon/cli/rollout/versions.h"
+#include "daemon/known_keys.h"
+#include "daemon/platform/self.h"
+
+/*
+ * The operator edits the file in its place, so only the daemon's copy says what is in use.
+ */
+
+/* The caller frees it. NULL: it cannot be used. */
+static struct config *load(const char *text, size_t length)
+{
+	struct config *config = malloc(sizeof *config);
+	struct findings *findings = calloc(1, sizeof *findings);
+
+	if (config == NULL || findings == NULL ||
+	    config_load(text, length, NULL, config, findings) != CODE_OK) {
+		free(config);
+		config = NULL;
+	}
+	free(findings);
+	return config;
+}
+
+static struct config *load_file(const char *path, bool is_of_daemon)
+{
+	uint8_t *text = malloc(CONFIG_FILE_BYTES);
+	struct config *config = NULL;
+	size_t length = 0;
+
+	if (text != NULL && (is_of_daemon ? file_read_own : file_read)(
+				path, text, CONFIG_FILE_BYTES, &length, NULL) == CODE_OK)
+		config = load((const char *)text, length);
+	free(text);
+	return config;
+}
+
+/* The configuration of the daemon, or that of the file if none runs; the caller frees it. NULL:
+ * neither can be read. */
+static struct config *config_keys_in_use(const struct options *options)
+{
+	char path[FILE_PATH_BYTES];
+	struct client *client = NULL;
+	struct config *config = NULL;
+	struct error error;
+	const enum code code = client_open(&client, options->run_dir, options->timeout, &error);
+
+	client_close(client);
+	if (code != CODE_NOT_FOUND &&
+	    file_path(path, options->run_dir, "running.ini", NULL) == CODE_OK)
+		config = load_file(path, true);
+	return config != NULL ? config : load_file(options->config, false);
+}
+
+enum code config_keys_check(const struct options *options, const char *text, size_t length,
+                            struct error *error)
+{
+	struct config *in_use = config_keys_in_use(options), *after = load(text, length);
+	const enum code code = in_use != NULL && after != NULL
+	                           ? known_keys_check(options->state_dir, in_use, after, error)
+	                           : CODE_OK;
+
+	free(after);
+	free(in_use);
+	return code;
+}
+
+/* After a return from `undone`, which may be NULL, to the file that is in place now. Prints a
+ * warning if it fails. */
+static void config_keys_undo(const struct options *options, const struct config *undone)
+{
+	struct config *restored = undone != NULL ? load_file(options->config, false) : NULL;
+	struct error error;
+
+	if (restored != NULL &&
+	    known_keys_forget(options->state_dir, undone, restored, &error) != CODE_OK)
+		(void)fprintf(stderr, "failoverd: config: warning: %s\n", error.text);
+	free(restored);
+}
+
+static enum exit_code fail(const struct error *error)
+{
+	(void)fprintf(stderr, "failoverd: config: %s\n", error->text);
+	return EXIT_REFUSED;
+}
+
+/* Locks the files. Who reads the answer may be gone before the end, which must not stop this. */
+static enum code begin(const struct options *options, struct versions *versions,
+                       struct version **version, struct error *error)
+{
+	(void)platform_outlive_readers(true);
+	*version = calloc(1, sizeof **version);
+	if (*version == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+	return versions_open(versions, options->config, options->timeout, error);
+}
+
+/* --- receive */
+
+static enum code read_input(const char *digest, struct version *version, struct error *error)
+{
+	const enum code code = file_read_input((uint8_t *)version->text, sizeof version->text,
+	                                       &version->length, error);
+
+	if (code != CODE_OK)
+		return code;
+	version_seal(version);
+	return strcmp(version->digest, digest) == 0
+	           ? CODE_OK
+	           : error_set(error, CODE_DAMAGED,
+	                       "the file did not arrive as it was sent: %zu bytes with the digest "
+	                       "%s, expected %s",
+	                       version->length, version->digest, digest);
+}
+
+/* The lines that say why. */
+static void print_reasons(const struct buffer *output, const struct buffer *problems)
+{
+	static const char missing[] = "MISSING";
+	const char *line = output->text;
+
+	(void)fputs(problems->text != NULL ? problems->text : "", stderr);
+	while (line != NULL && *line != '\0') {
+		const size_t length = strcspn(line, "\n");
+
+		if (strncmp(line, missing, strlen(missing)) == 0)
+			(void)fprintf(stderr, "%.*s\n", (int)length, line);
+		line += length + (line[length] == '\n');
+	}
+}
+
+/* As the administrator of this host would, by `failoverd check`: that becomes the daemon's user and
+ * cannot go on here. */
+static enum exit_code check(const struct options *options, const char *staged)
+{
+	const char *const words[] = {"check", NULL};
+	struct buffer output = {0}, problems = {0};
+	const struct transport_pipes pipes = {.output = &output, .problems = &problems};
+	const int code = config_run_here(options, staged, words, &pipes, options->timeout);
+
+	if (code != EXIT_DONE)
+		print_reasons(&output, &problems);
+	buffer_clear(&output);
+	buffer_clear(&problems);
+	return code == EXIT_DONE ? EXIT_DONE : EXIT_REFUSED;
+}
+
+/* With every finding of `check` told already. */
+static enum exit_code open_staged(struct host **host, const struct options *options,
+                                  const char *staged)
+{
+	struct options lenient = *options;
+
+	lenient.config = staged;
+	lenient.may_lack_key = lenient.only_errors = true;
+	return host_open(host, &lenient);
+}
+
+/* What it changes, for people; without a daemon that is nothing. The members switch one after the
+ * other, and have to hear each other all the time. */
+static enum exit_code foresee(const struct options *options, const char *staged,
+                              struct buffer *changes)
+{
+	struct host *host = NULL;
+	struct reload_plan plan = {0};
+	struct error error;
+	enum exit_code result = EXIT_DONE;
+
+	if (open_staged(&host, options, staged) == EXIT_DONE &&
+	    reload_plan_make(&plan, options, &host->config, &error) == CODE_OK) {
+		buffer_add(changes, "%s", plan.changes.text != NULL ? plan.changes.text : "");
+		if (plan.cuts_off || (plan.cannot_start && !plan.is_current)) {
+			(void)error_set(&error, CODE_DENIED, "%s", plan.why);
+			result = fail(&error);
+		}
+	}
+	reload_plan_clear(&plan);
+	host_close(host);
+	return result;
+}
+
+static enum exit_code check_keys(const struct options *options, const struct version *version)
+{
+	struct error error;
+
+	if (options->force ||
+	    config_keys_check(options, version->text, version->length, &error) == CODE_OK)
+		return EXIT_DONE;
+	(void)fprintf(stderr,
+	              "failoverd: config: %s: push a file that does not list it, or add --force "
+	              "if its secret key is still to be trusted\n",
+	              error.text);
+	return EXIT_REFUSED;
+}
+
+static enum exit_code stage(const struct options *options, const struct versions *versions,
+                            const struct version *version, struct buffer *changes)
+{
+	struct error error;
+
+	if (check_keys(options, version) != EXIT_DONE)
+		return EXIT_REFUSED;
+	if (version_write(versions, versions->staged, version, &error) != CODE_OK)
+		return fail(&error);
+	enum exit_code result = versions_try_switch(versions, &error) == CODE_OK
+	                            ? check(options, versions->staged)
+	                            : fail(&error);
+	if (result == EXIT_DONE)
+		result = foresee(options, versions->staged, changes);
+	if (result != EXIT_DONE)
+		file_remove(versions->staged);
+	return result;
+}
+
+static void print_changes(struct buffer *changes)
+{
+	(void)fputs(changes->text != NULL ? changes->text : "", stdout);
+	buffer_clear(changes);
+}
+
+enum exit_code config_receive(const struct options *options)
+{
+	struct versions versions;
+	struct version *version = NULL;
+	struct error error;
+	struct buffer changes = {0};
+	enum exit_code result = EXIT_REFUSED;
+	enum code code = begin(options, &versions, &version, &error);
+
+	if (code == CODE_OK)
+		code = read_input(options->operands[1], version, &error);
+	result = code == CODE_OK ? stage(options, &versions, version, &changes) : fail(&error);
+	if (result == EXIT_DONE) {
+		(void)printf(ANSWER_STAGED "%s\n", version->digest);
+		print_changes(&changes);
+	}
+	buffer_clear(&changes);
+	free(version);
+	return result;
+}
+
+enum exit_code config_discard(const struct options *options)
+{
+	struct versions versions;
+	struct error error;
+
+	if (versions_open(&versions, options->config, options->timeout, &error) != CODE_OK)
+		return fail(&error);
+	file_remove(versions.staged);
+	return EXIT_DONE;
+}
+
+/* Past the C library, which changes the ends of lines on Windows, and so the digest. */
+static enum code write_output(struct version *version, struct error *error)
+{
+	enum { STANDARD_OUTPUT = 1 };
+
+	(void)fflush(stdout);
+	for (size_t done = 0; done < version->length;) {
+		uv_buf_t rest =
+		    uv_buf_init(version->text + done, (unsigned)(version->length - done));
+		uv_fs_t request;
+		const int written =
+		    uv_fs_write(NULL, &request, STANDARD_OUTPUT, &rest, 1, -1, NULL);
+
+		uv_fs_req_cleanup(&request);
+		if (written < 0)
+			return file_failure(error, "standard output", "write", written);
+		done += (size_t)written;
+	}
+	return CODE_OK;
+}
+
+enum exit_code config_send(const struct options *options)
+{
+	struct versions versions;
+	struct version *version = calloc(1, sizeof *version);
+	struct error error;
+	enum code code = version == NULL ? error_set(&error, CODE_SYSTEM, "no memory")
+	                                 : versions_name(&versions, options->config, &error);
+
+	if (code == CODE_OK)
+		code = version_read(versions.file, version, &error);
+	if (code == CODE_OK) {
+		(void)printf(ANSWER_TEXT "%s\n", version->digest);
+		code = write_output(version, &error);
+	}
+	free(version);
+	return code == CODE_OK ? EXIT_DONE : fail(&error);
+}
+
+/* --- switch */
+
+/* Finds the staged file, or that it is in use already: a command was killed after it had switched,
+ * or the operator edited the file in its place. */
+static enum code find_staged(const struct versions *versions, const char *digest,
+                             struct version *version, bool *is_in_use, struct error *error)
+{
+	enum code code = version_read(versions->file, version, error);
+
+	*is_in_use = code == CODE_OK && strcmp(version->digest, digest) == 0;
+	if (*is_in_use || (code != CODE_OK && code != CODE_NOT_FOUND))
+		return code;
+	code = version_read(versions->staged, version, error);
+	if (code == CODE_OK && strcmp(version->digest, digest) == 0)
+		return CODE_OK;
+	return error_set(error, CODE_NOT_FOUND,
+	                 "%s is not the file that was sent: another `failoverd config` has "
+	                 "replaced or discarded it; begin again",
+	                 versions->staged);
+}
+
+static enum exit_code reload(const struct options *options)
+{
+	struct options really = *options;
+
+	really.dry_run = false;
+	return command_reload(&really);
+}
+
+/* The files change when the daemon may follow, and change back if it refuses all the same. */
+static enum exit_code take_over(const struct options *options, const struct versions *versions,
+                                bool is_in_use, const char **answer)
+{
+	struct host *host = NULL;
+	struct reload_plan plan = {0};
+	struct error error;
+	enum exit_code result =
+	    open_staged(&host, options, is_in_use ? versions->file : versions->staged);
+	enum code code = CODE_OK;
+
+	if (result == EXIT_DONE)
+		code = reload_plan_make(&plan, options, &host->config, &error);
+	host_close(host);
+	*answer = code == CODE_OK ? ANSWER_SWITCHED : ANSWER_INSTALLED;
+	if (result == EXIT_DONE && code != CODE_OK && code != CODE_NOT_FOUND)
+		result = fail(&error);
+	if (result == EXIT_DONE && plan.is_too_early) {
+		(void)printf(ANSWER_WAITS "%s\n", plan.why);
+		result = EXIT_REFUSED;
+	}
+	if (result == EXIT_DONE && !is_in_use && versions_switch(versions, &error) != CODE_OK)
+		result = fail(&error);
+	else if (result == EXIT_DONE) {
+		if (code == CODE_OK && !plan.is_current)
+			result = reload(options);
+		/* EXIT_NOT_RUNNING: the daemon has accepted it, and does not answer yet. */
+		const bool is_kept = result == EXIT_DONE || result == EXIT_NOT_RUNNING;
+		if (versions_settle(versions, is_kept, &error) != CODE_OK)
+			result = fail(&error);
+	}
+	reload_plan_clear(&plan);
+	return result;
+}
+
+static enum exit_code switch_to(const struct options *options, const struct versions *versions,
+                                const char *digest, struct version *version, bool is_back,
+                                const char **answer)
+{
+	struct error error;
+	bool is_in_use = false;
+
+	if (find_staged(versions, digest, version, &is_in_use, &error) != CODE_OK)
+		return fail(&error);
+	struct config *undone = is_back ? config_keys_in_use(options) : NULL;
+	const enum exit_code result = take_over(options, versions, is_in_use, answer);
+	if (result == EXIT_DONE) {
+		file_remove(versions->staged);
+		config_keys_undo(options, undone);
+	}
+	free(undone);
+	return result;
+}
+
+enum exit_code config_switch(const struct options *options)
+{
+	const char *digest = options->operands[1], *answer = "";
+	const bool is_back =
+	    options->operand_count > 2 && strcmp(options->operands[2], SWITCH_BACK) == 0;
+	struct versions versions;
+	struct version *version = NULL;
+	struct error error;
+	const enum code code = begin(options, &versions, &version, &error);
+	const enum exit_code result =
+	    code != CODE_OK ? fail(&error)
+			    : switch_to(options, &versions, digest, version, is_back, &answer);
+
+	if (result == EXIT_DONE)
+		(void)printf("%s%s\n", answer, digest);
+	free(version);
+	return result;
+}
+
+/* True, too, if no daemon can tell. */
+static bool is_in_use(const struct options *options, const char *path)
+{
+	struct host *host = NULL;
+	struct reload_plan plan;
+	struct error error;
+	bool is_current = false;
+
+	if (open_staged(&host, options, path) == EXIT_DONE) {
+		is_current = reload_plan_make(&plan, options, &host->config, &error) != CODE_OK ||
+		             plan.is_current;
+		reload_plan_clear(&plan);
+	}
+	host_close(host);
+	return is_current;
+}
+
+/* The previous version would be two before the one in use, which only other members have. */
+static enum code refuse_edited(const struct options *options, const struct versions *versions,
+                               struct error *error)
+{
+	if (is_in_use(options, versions->file) || is_in_use(options, versions->previous))
+		return CODE_OK;
+	return error_set(error, CODE_DENIED,
+	                 "%s was edited and is not in use; to return to what is in use, type "
+	                 "`failoverd config rollback -- ssh root@%%m`",
+	                 versions->file);
+}
+
+enum exit_code config_rollback_here(const struct options *options)
+{
+	struct versions versions;
+	struct version *version = NULL;
+	struct error error;
+	struct buffer changes = {0};
+	enum exit_code result;
+	enum code code = begin(options, &versions, &version, &error);
+
+	if (code == CODE_OK)
+		code = version_read(versions.previous, version, &error);
+	if (code == CODE_NOT_FOUND)
+		(void)error_set(&error, code, "%s is missing: no other version was in use here",
+		                versions.previous);
+	if (code == CODE_OK)
+		code = refuse_edited(options, &versions, &error);
+	result = code == CODE_OK ? stage(options, &versions, version, &changes) : fail(&error);
+	if (result == EXIT_DONE && options->dry_run) {
+		print_changes(&changes);
+		file_remove(versions.staged);
+	} else if (result == EXIT_DONE) {
+		char digest[DIGEST_TEXT_BYTES];
+		const char *answer = "";
+
+		memcpy(digest, version->digest, sizeof digest);
+		result = switch_to(options, &versions, digest, version, true, &answer);
+	}
+	buffer_clear(&changes);
+	free(version);
+	return result;
+}

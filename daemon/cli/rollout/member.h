@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Keeps retired keys (daemon/known_keys.h) out of a configuration that is about to replace the one
+ * in use on this host. Blocks on the disk.
+ */
+#pragma once
+
+#include "config/config.h"
+#include "daemon/cli/commands.h"
+
+/* CODE_DENIED: the text lists a retired key. One that is no valid configuration passes. */
+enum code config_keys_check(const struct options *options, const char *text, size_t length,
+                            struct error *error);
+
+/* The same as a rollback, on this host alone. */
+enum exit_code config_rollback_here(const struct options *options);
+
+/* What these run on each member, this host among them. */
+enum exit_code config_receive(const struct options *options); /* receive DIGEST [--force] */
+enum exit_code config_switch(const struct options *options);  /* switch DIGEST [back] */
+enum exit_code config_discard(const struct options *options); /* discard */
+enum exit_code config_send(const struct options *options);    /* send */
+
+#define SWITCH_BACK "back" /* the switch undoes the last one, and so retires no key */
+
+/* The first words of a line by which they answer; a digest follows. Other lines may stand before,
+ * from the login of the other host. */
+#define ANSWER_STAGED    "staged "        /* of receive */
+#define ANSWER_SWITCHED  "switched "      /* of switch: the daemon uses it */
+#define ANSWER_INSTALLED "installed "     /* of switch: no daemon runs */
+#define ANSWER_WAITS     "waits: "        /* of switch: why another member has to be first */
+#define ANSWER_TEXT      "configuration " /* of send: the text follows in the next line */

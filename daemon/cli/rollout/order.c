@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The rule of proto/explain/order.h, for a status document.
+ */
+#include "daemon/cli/rollout/order.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/load.h"
+#include "config/type.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/io/file.h"
+#include "proto/explain/order.h"
+
+/* Of the cluster as it is, by the file in use and by the new one. */
+struct order {
+	const struct config *before, *after;
+	struct order_role had[ROLES_MAX], have[ROLES_MAX];
+	uint32_t have_read_another; /* as in struct order_view */
+};
+
+/* Why a member has to wait: something that is up there. */
+struct delay {
+	const char *resource, *role; /* that has it up */
+	struct order_wait wait;
+};
+
+/* It has another definition of the role than this host's daemon, so it was there first. */
+static bool has_read_another(const cJSON *role, const char *member)
+{
+	const cJSON *node;
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
+	{
+		if (strcmp(json_string(node, "member", ""), member) == 0)
+			return json_is(node, "config_differs");
+	}
+	return false;
+}
+
+static void look(const struct setup *file, const struct setup *after, const cJSON *status,
+                 struct order_role *roles)
+{
+	for (uint8_t r = 0; r < file->role_count; r++) {
+		const cJSON *role = json_named(json_get(status, "roles"), file->roles[r].name);
+		const char *owner = json_string(role, "owner", NULL);
+		roles[r] = (struct order_role){.owner = NO_MEMBER};
+		if (owner == NULL)
+			continue;
+		/* One that the new file does not name has not read it. */
+		roles[r].owner = setup_member_of(after, name_id(owner));
+		roles[r].has_read_another = has_read_another(role, owner);
+	}
+}
+
+static void look_around(struct order *order, const cJSON *status)
+{
+	const struct setup *after = &order->after->setup;
+
+	look(&order->before->setup, after, status, order->had);
+	look(after, after, status, order->have);
+	for (uint8_t i = 0; i < after->member_count; i++) {
+		const cJSON *member =
+		    json_named(json_get(status, "members"), after->members[i].name);
+
+		/* A member that only the new file names can have no other. */
+		if (member == NULL || json_is(member, "config_differs"))
+			order->have_read_another |= UINT32_C(1) << i;
+	}
+}
+
+/* A command or a name that two roles have is no identity of either (digest.h). If one of them gives
+ * it up, it has not moved to the other. */
+static bool waits_for(struct order_view then, struct order_view now, uint8_t role,
+                      uint32_t identity, struct delay *delay)
+{
+	const struct setup_role *from = &then.setup->roles[role];
+
+	return identities_have(&from->identities, identity) &&
+	       order_waits_for(then, now, from->id, identity, &delay->wait);
+}
+
+/* Whether after->setup.self has to wait. */
+static bool has_to_wait(const struct order *order, struct delay *delay)
+{
+	const struct config *before = order->before;
+	const struct order_view then = {&before->setup, order->had, 0};
+	const struct order_view now = {&order->after->setup, order->have, order->have_read_another};
+
+	for (uint8_t r = 0; r < before->setup.role_count; r++) {
+		delay->role = before->setup.roles[r].name;
+		if (order->had[r].owner != order->after->setup.self)
+			continue;
+		for (uint8_t i = 0; i < before->roles[r].resource_count; i++) {
+			const struct config_resource *resource =
+			    &before->resources[before->roles[r].resources[i]];
+			delay->resource = resource->name;
+			if (waits_for(then, now, r, digest_identity(resource), delay) ||
+			    waits_for(then, now, r, digest_name(resource), delay))
+				return true;
+		}
+	}
+	return false;
+}
+
+static void tell_no_successor(const struct config *after, const struct delay *delay,
+                              char why[RELOAD_WHY_BYTES])
+{
+	(void)snprintf(why, RELOAD_WHY_BYTES,
+	               "resource %s, which is up here in role %s, would stay down until another "
+	               "member has the new file: change the file and reload %s first, to avoid an "
+	               "outage",
+	               delay->resource, delay->role, after->setup.members[delay->wait.owner].name);
+}
+
+static void tell_delay(const struct config *after, const struct delay *delay,
+                       char why[RELOAD_WHY_BYTES])
+{
+	const char *gets = delay->wait.gets->name, *moves = delay->wait.moves->name;
+	const char *owner = after->setup.members[delay->wait.owner].name;
+	const bool is_same = strcmp(gets, moves) == 0;
+	(void)snprintf(why, RELOAD_WHY_BYTES,
+	               "resource %s, which is up here in role %s, is in role %s of the new file, "
+	               "which %s has%s%s: change the file and reload %s first, or `failoverd move "
+	               "%s` here, to avoid an outage",
+	               delay->resource, delay->role, gets, owner, is_same ? "" : " as ",
+	               is_same ? "" : moves, owner, moves);
+}
+
+/* What the daemon runs by, as it left it; too large for a stack. */
+struct running {
+	struct config config;
+	struct findings findings;
+	char text[CONFIG_FILE_BYTES];
+};
+
+static bool read_running(const char *run_dir, struct running *running)
+{
+	char path[FILE_PATH_BYTES];
+	size_t length = 0;
+
+	return file_path(path, run_dir, "running.ini", NULL) == CODE_OK &&
+	       file_read_own(path, (uint8_t *)running->text, sizeof running->text, &length, NULL) ==
+	           CODE_OK &&
+	       config_load(running->text, length, NULL, &running->config, &running->findings) ==
+	           CODE_OK;
+}
+
+bool reload_is_too_early(const char *run_dir, const struct config *after, const cJSON *status,
+                         char why[RELOAD_WHY_BYTES])
+{
+	struct running *running = malloc(sizeof *running);
+	struct order order = {.after = after};
+	struct delay delay;
+	bool early = false;
+
+	if (after->setup.self != NO_MEMBER && running != NULL && read_running(run_dir, running)) {
+		order.before = &running->config;
+		look_around(&order, status);
+		early = has_to_wait(&order, &delay);
+	}
+	if (early && delay.wait.moves == NULL)
+		tell_no_successor(after, &delay, why);
+	else if (early)
+		tell_delay(after, &delay, why);
+	free(running);
+	return early;
+}
+
+static void note_switch(struct order *order, uint8_t member)
+{
+	order->have_read_another |= UINT32_C(1) << member;
+	for (uint8_t r = 0; r < order->before->setup.role_count; r++)
+		order->had[r].has_read_another |= order->had[r].owner == member;
+	for (uint8_t r = 0; r < order->after->setup.role_count; r++)
+		order->have[r].has_read_another |= order->have[r].owner == member;
+}
+
+/* Lets each member switch as soon as it may. Returns a member that never may; NO_MEMBER: there is
+ * none. */
+static uint8_t find_stuck(struct order *order, struct setup *setup, struct delay *delay)
+{
+	bool has_switched[MEMBERS_MAX] = {false}, is_any = true;
+	uint8_t stuck = NO_MEMBER;
+
+	while (is_any) {
+		is_any = false;
+		stuck = NO_MEMBER;
+		for (uint8_t i = 0; i < setup->member_count; i++) {
+			struct delay found;
+
+			setup->self = i;
+			if (has_switched[i])
+				continue;
+			if (has_to_wait(order, &found)) {
+				*delay = found;
+				stuck = i;
+				continue;
+			}
+			has_switched[i] = is_any = true;
+			note_switch(order, i);
+		}
+	}
+	return stuck;
+}
+
+bool reload_is_circle(const char *run_dir, struct config *after, const cJSON *status,
+                      char why[RELOAD_WHY_BYTES])
+{
+	struct running *running = malloc(sizeof *running);
+	const struct setup_member *members = after->setup.members;
+	const uint8_t self = after->setup.self;
+	struct order order = {.after = after};
+	uint8_t stuck = NO_MEMBER;
+	struct delay delay;
+
+	if (running != NULL && read_running(run_dir, running)) {
+		order.before = &running->config;
+		look_around(&order, status);
+		stuck = find_stuck(&order, &after->setup, &delay);
+		after->setup.self = self;
+	}
+	if (stuck != NO_MEMBER && delay.wait.moves == NULL)
+		(void)snprintf(
+		    why, RELOAD_WHY_BYTES,
+		    "role %s goes from %s to %s, and each node would have to switch first: "
+		    "list the old and the new nodes in one change, and remove the old ones "
+		    "in the next",
+		    delay.role, members[stuck].name, members[delay.wait.owner].name);
+	else if (stuck != NO_MEMBER)
+		(void)snprintf(
+		    why, RELOAD_WHY_BYTES,
+		    "roles %s on %s and %s on %s exchange resources, and each node would "
+		    "have to switch first: `failoverd move %s %s`, so that one node has "
+		    "both, and begin again",
+		    delay.role, members[stuck].name, delay.wait.moves->name,
+		    members[delay.wait.owner].name, delay.wait.moves->name, members[stuck].name);
+	free(running);
+	return stuck != NO_MEMBER;
+}
+
+/* By the daemon here; itself, if it hears any other. */
+static bool is_heard(const cJSON *status, const char *name)
+{
+	const bool is_self = strcmp(json_string(status, "self", ""), name) == 0;
+	const cJSON *member;
+
+	cJSON_ArrayForEach(member, json_get(status, "members"))
+	{
+		if ((is_self || strcmp(json_string(member, "name", ""), name) == 0) &&
+		    strcmp(json_string(member, "state", ""), "up") == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool owns_role(const cJSON *status, const char *name)
+{
+	const cJSON *role;
+
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		if (strcmp(json_string(role, "owner", ""), name) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* A passive witness cannot be given votes = 0 first: it goes when the others can do without it. */
+static bool is_vote_at_stake(const cJSON *status, const struct setup_member *member)
+{
+	const cJSON *quorum = json_get(status, "quorum");
+
+	/* An earlier daemon tells only what its file says. */
+	if (json_get(status, "generation") == NULL)
+		return member->votes || json_is(status, "file_voters_differ");
+	return json_is(json_named(json_get(status, "members"), member->name), "votes") &&
+	       (!member->is_passive ||
+	        json_double(quorum, "voters_heard") <= json_double(quorum, "votes_needed"));
+}
+
+static bool is_stray_here(const cJSON *status, const char *name)
+{
+	const cJSON *self =
+	    json_named(json_get(status, "members"), json_string(status, "self", ""));
+	const cJSON *stray;
+
+	cJSON_ArrayForEach(stray, json_get(self, "strays"))
+	{
+		if (cJSON_IsString(stray) && strcmp(stray->valuestring, name) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Whether a role of `after` has the same unit or status command, under any name. */
+static bool can_find(const struct config *after, const struct config_resource *stray)
+{
+	for (uint8_t r = 0; r < after->setup.role_count; r++)
+		for (uint8_t i = 0; i < after->roles[r].resource_count; i++) {
+			const struct config_resource *resource =
+			    &after->resources[after->roles[r].resources[i]];
+
+			if (stray->unit[0] != '\0'
+			        ? digest_unit(resource) == digest_unit(stray)
+			        : digest_status(resource) == digest_status(stray))
+				return true;
+		}
+	return false;
+}
+
+static bool forgets_stray(const struct config *before, const struct config *after,
+                          const cJSON *status, char why[RELOAD_WHY_BYTES])
+{
+	for (uint8_t i = 0; i < before->resource_count; i++) {
+		const struct config_resource *resource = &before->resources[i];
+
+		/* The daemon never removes a stray address. */
+		if (type_is_address(resource) || !is_stray_here(status, resource->name) ||
+		    can_find(after, resource))
+			continue;
+		(void)snprintf(
+		    why, RELOAD_WHY_BYTES,
+		    "resource %s runs here as a stray, and the new file changes or removes "
+		    "it, so nothing would stop or report it: stop it by hand first, or, if "
+		    "its status is wrong, first set only stray = ignore",
+		    resource->name);
+		return true;
+	}
+	return false;
+}
+
+static bool cuts_off(const struct config *before, const struct config *after, const cJSON *status,
+                     char why[RELOAD_WHY_BYTES])
+{
+	if (cut_off_loses_state(before, after, json_string(status, "self", ""), why))
+		return true;
+	for (uint8_t i = 0; i < before->setup.member_count; i++) {
+		const struct setup_member *member = &before->setup.members[i];
+		const struct cut_off_stake stake = {.may_vote = is_vote_at_stake(status, member),
+		                                    .owns = owns_role(status, member->name)};
+
+		if (is_heard(status, member->name) &&
+		    cut_off_is_dropped(before, after, i, stake, why))
+			return true;
+	}
+	for (uint8_t i = 0; i < after->setup.member_count; i++)
+		if (is_heard(status, after->setup.members[i].name) &&
+		    cut_off_is(before, after, i, why))
+			return true;
+	return forgets_stray(before, after, status, why);
+}
+
+bool reload_cuts_off(const char *run_dir, const struct config *after, const cJSON *status,
+                     char why[RELOAD_WHY_BYTES])
+{
+	struct running *running = malloc(sizeof *running);
+	/* An answer without a name is no status of a member. */
+	const bool is_cut = json_string(status, "self", NULL) != NULL && running != NULL &&
+	                    read_running(run_dir, running) &&
+	                    cuts_off(&running->config, after, status, why);
+
+	free(running);
+	return is_cut;
+}

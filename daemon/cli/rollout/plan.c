@@ -1,0 +1,511 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Roles first, then what differs between the two configurations as members print them.
+ */
+#include "daemon/cli/rollout/plan.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/check/facts.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/turns.h"
+#include "daemon/cli/gather.h"
+#include "daemon/cli/rollout/diff.h"
+#include "daemon/resource/foresee.h"
+#include "daemon/resource/role.h"
+#include "daemon/worker/retire.h"
+#include "proto/base/quorum.h"
+#include "proto/wire/heartbeat.h"
+
+/*
+ * The nodes report on the file that they use now. What the new file may change does not rule a node
+ * out: a constraint is left to the scheduler, and a node whose resources are in doubt comes last.
+ */
+
+static const cJSON *report_of(const cJSON *role, const char *node)
+{
+	const cJSON *report;
+
+	cJSON_ArrayForEach(report, json_get(role, "nodes"))
+	{
+		if (json_equals(report, "member", node))
+			return report;
+	}
+	return NULL;
+}
+
+static bool reports(const cJSON *report, enum unfit unfit)
+{
+	return json_equals(report, "reason", unfit_word(unfit));
+}
+
+/* What keeps a role from the node whatever the file says; NULL: nothing. */
+static const char *obstacle_of(const cJSON *member, const cJSON *report)
+{
+	if (!turns_is_up(member))
+		return json_string(member, "state", "?");
+	if (json_is(member, "paused"))
+		return unfit_word(UNFIT_PAUSED);
+	return reports(report, UNFIT_DISK) ? unfit_word(UNFIT_DISK) : NULL;
+}
+
+/* What a node has against a role now, unless the new file decides that; NULL: nothing. */
+static const char *doubt_of(const cJSON *report)
+{
+	if (reports(report, UNFIT_CONSTRAINT) || reports(report, UNFIT_UNLISTED) ||
+	    json_equals(report, "reason", "not-heard-of") ||
+	    json_equals(report, "reason", "config-mismatch"))
+		return NULL;
+	return json_string(report, "reason", NULL);
+}
+
+/* `member` NULL: only the new file has it. `report` NULL: only that lists it for the role. */
+static void observe_node(struct candidates *candidates, uint8_t node, const cJSON *member,
+                         const cJSON *report)
+{
+	if (member != NULL && obstacle_of(member, report) != NULL)
+		return;
+	candidates->ready |= member_bit(node);
+	if (member == NULL || doubt_of(report) != NULL || json_double(report, "failures") > 0)
+		candidates->failed |= member_bit(node);
+}
+
+static void observe_role(struct schedule *s, uint8_t r, const cJSON *status)
+{
+	const struct setup_role *role = &s->setup->roles[r];
+	const cJSON *seen = json_named(json_get(status, "roles"), role->name);
+
+	s->scope |= role_bit(r);
+	s->wanted |= json_equals(seen, "wanted", "stopped") ? 0 : role_bit(r);
+	s->nodes[r] = NO_MEMBER;
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint8_t node = role->nodes[i];
+		const char *name = s->setup->members[node].name;
+
+		observe_node(&s->candidates[r], node, json_named(json_get(status, "members"), name),
+		             report_of(seen, name));
+		if (json_equals(seen, "owner", name))
+			s->nodes[r] = node;
+	}
+	if (s->nodes[r] == NO_MEMBER)
+		return;
+	s->stickiness.claimed |= role_bit(r);
+	if (!json_equals(report_of(seen, json_string(seen, "owner", "")), "phase", "down"))
+		s->stickiness.up |= role_bit(r);
+	s->stickiness.pinned |= view_in_maintenance(seen) ? role_bit(r) : 0;
+}
+
+void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
+                          const cJSON *status)
+{
+	struct schedule *s = &out->schedule;
+
+	scheduler_order(after, out->order);
+	*s = (struct schedule){.setup = after, .order = out->order};
+	out->status = status;
+	for (uint8_t p = 0; p < after->member_count; p++) {
+		const cJSON *member =
+		    json_named(json_get(status, "members"), after->members[p].name);
+
+		s->quarantined |= json_double(member, "quarantine_ms") > 0 ? member_bit(p) : 0;
+		s->paused |= json_is(member, "paused") ? member_bit(p) : 0;
+	}
+	for (uint8_t r = 0; r < after->role_count; r++)
+		observe_role(s, r, status);
+	scheduler_run(s);
+}
+
+static const cJSON *role_seen(const struct reload_schedule *made, uint8_t r)
+{
+	return json_named(json_get(made->status, "roles"), made->schedule.setup->roles[r].name);
+}
+
+/* `role` is an index in after->roles. Whether it has an owner, and will be stopped there. */
+static bool reload_schedule_stops(const struct reload_schedule *made, uint8_t r)
+{
+	const struct schedule *s = &made->schedule;
+	const char *owner = json_string(role_seen(made, r), "owner", NULL);
+
+	if (owner == NULL || (s->wanted & role_bit(r)) == 0)
+		return false;
+	/* A follower stops while its leader is away, even if that then comes to the same node. */
+	return s->nodes[r] == NO_MEMBER || s->constraints[r].kind != CONSTRAINT_NONE ||
+	       strcmp(s->setup->members[s->nodes[r]].name, owner) != 0;
+}
+
+bool reload_schedule_strands(const struct reload_schedule *made, uint8_t r)
+{
+	const cJSON *seen = role_seen(made, r);
+
+	/* Also while one of its resources is stopped by hand. */
+	return made->schedule.nodes[r] == NO_MEMBER && reload_schedule_stops(made, r) &&
+	       (json_equals(seen, "phase", "up") ||
+	        json_equals(report_of(seen, json_string(seen, "owner", "")), "phase", "up"));
+}
+
+/* Of a role that gets a node, appends a clause if that is not ready with the present file. */
+static void reload_schedule_warn(const struct reload_schedule *made, uint8_t r, struct buffer *out)
+{
+	const char *next = made->schedule.setup->members[made->schedule.nodes[r]].name;
+	const char *doubt = doubt_of(report_of(role_seen(made, r), next));
+
+	if (doubt != NULL)
+		buffer_add(out, "; it may stay down, since %s is not ready now: %s", next, doubt);
+}
+
+void reload_schedule_explain(const struct reload_schedule *made, uint8_t r, struct buffer *out)
+{
+	const struct setup *setup = made->schedule.setup;
+	char constraint[CONSTRAINT_TEXT_BYTES];
+
+	constraint_text(setup, made->schedule.constraints[r], constraint);
+	buffer_add(out, "no node can take it%s%s", constraint[0] != '\0' ? "; " : "", constraint);
+	for (uint8_t i = 0; i < setup->roles[r].node_count; i++) {
+		const uint8_t node = setup->roles[r].nodes[i];
+		const char *name = setup->members[node].name;
+		const cJSON *member = json_named(json_get(made->status, "members"), name);
+
+		if ((made->schedule.candidates[r].ready & member_bit(node)) == 0)
+			buffer_add(out, "; %s: %s", name,
+			           obstacle_of(member, report_of(role_seen(made, r), name)));
+	}
+}
+
+enum { NUMBER_BASE = 10, WORD_BYTES = 24 };
+
+struct plan {
+	const struct config *after;
+	const cJSON *status;
+	const char *self;
+	struct reload_schedule placed;
+	struct buffer *lines;
+	struct buffer acts[ROLES_MAX]; /* of each role of `after` that stays here: "restarts db" */
+	bool is_any;                   /* change */
+};
+
+static uint8_t role_of(const struct plan *plan, const char *name)
+{
+	return setup_role_of(&plan->after->setup, name_id(name));
+}
+
+static void note_act(void *context, uint8_t role, const char *resource, enum foreseen what)
+{
+	static const char *const verbs[] = {
+	    [FORESEEN_RESTARTED] = "restarts",
+	    [FORESEEN_STARTED] = "starts",
+	    [FORESEEN_STOPPED] = "stops",
+	};
+	struct plan *plan = context;
+	struct buffer *acts = &plan->acts[role];
+
+	if (what != FORESEEN_KEPT)
+		buffer_add(acts, "%s%s %s", acts->length > 0 ? ", " : "", verbs[what], resource);
+}
+
+static bool is_here(const struct plan *plan, const cJSON *role)
+{
+	return strcmp(json_string(role, "owner", ""), plan->self) == 0;
+}
+
+/* The resources of the roles that stay. */
+static void foresee(struct plan *plan, const char *run_dir)
+{
+	uint64_t epochs[ROLES_MAX] = {0};
+	struct config *config = calloc(1, sizeof *config);
+	const struct runner_cleaning asked = {
+	    .config = config, .run_dir = run_dir, .adopted = epochs};
+	struct error error;
+	const cJSON *role;
+
+	if (config == NULL) {
+		buffer_add(plan->lines, "resources: not known: out of memory\n");
+		return;
+	}
+	config_copy(config, plan->after);
+	cJSON_ArrayForEach(role, json_get(plan->status, "roles"))
+	{
+		const uint64_t id = name_id(json_string(role, "name", ""));
+
+		if (!is_here(plan, role))
+			continue;
+		/* A role that leaves may share resources with one that stays. */
+		retire_foresee(config, run_dir, id);
+		const uint8_t index = setup_role_of(&config->setup, id);
+
+		if (index < config->setup.role_count)
+			epochs[index] =
+			    strtoull(json_string(role, "epoch_text", "0"), NULL, NUMBER_BASE);
+	}
+	if (runner_foresee(&asked, note_act, plan, &error) != CODE_OK)
+		buffer_add(plan->lines, "resources: not known: %s\n", error.text);
+	free(config);
+}
+
+static void add_change(struct plan *plan, const char *what, const char *name, const char *becomes)
+{
+	buffer_add(plan->lines, "%s %s: %s\n", what, name, becomes);
+	plan->is_any = true;
+}
+
+/* Of a role that its owner will stop. That may be another node, since a role that leaves this one
+ * can displace a role there. The next node is not named: it depends on which members have the new
+ * file by then. */
+static void add_departure(struct plan *plan, const cJSON *role, uint8_t index)
+{
+	const struct setup *setup = &plan->after->setup;
+	const struct constraint constraint = plan->placed.schedule.constraints[index];
+	char why[CONSTRAINT_TEXT_BYTES];
+
+	constraint_text(setup, constraint, why);
+	buffer_add(plan->lines, "role %s", setup->roles[index].name);
+	if (!is_here(plan, role))
+		buffer_add(plan->lines, " on %s", json_string(role, "owner", "?"));
+	if (plan->placed.schedule.nodes[index] == NO_MEMBER) {
+		buffer_add(plan->lines, ": stopped: ");
+		reload_schedule_explain(&plan->placed, index, plan->lines);
+	} else if (constraint.kind == CONSTRAINT_WITH) {
+		buffer_add(plan->lines,
+		           ": stopped: it follows role %s, and starts again where that is up",
+		           setup->roles[constraint.role].name);
+	} else {
+		buffer_add(plan->lines, ": moves away: %s",
+		           why[0] != '\0' ? why : "the new file does not list this node for it");
+		reload_schedule_warn(&plan->placed, index, plan->lines);
+	}
+	buffer_add(plan->lines, "\n");
+	plan->is_any = true;
+}
+
+static void add_role(struct plan *plan, const cJSON *role)
+{
+	const char *name = json_string(role, "name", "?");
+	const uint8_t index = role_of(plan, name);
+
+	if (!json_is(role, "configured"))
+		return;
+	if (index == plan->after->setup.role_count)
+		add_change(plan, "role", name,
+		           is_here(plan, role) ? "stopped: the new file does not have it"
+		                               : "removed");
+	else if (reload_schedule_stops(&plan->placed, index))
+		add_departure(plan, role, index);
+	else if (is_here(plan, role) && plan->acts[index].length > 0)
+		add_change(plan, "role", name, plan->acts[index].text);
+	else if (is_here(plan, role))
+		buffer_add(plan->lines, "role %s: kept, nothing restarts\n", name);
+}
+
+static void add_roles(struct plan *plan)
+{
+	const struct setup *setup = &plan->after->setup;
+	const cJSON *roles = json_get(plan->status, "roles"), *role;
+
+	cJSON_ArrayForEach(role, roles)
+	{
+		add_role(plan, role);
+	}
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (!json_is(json_named(roles, setup->roles[r].name), "configured"))
+			add_change(plan, "role", setup->roles[r].name, "added");
+}
+
+/* --- settings */
+
+/* "- key = value": the length of the key. */
+static size_t key_length(const char *line)
+{
+	const char *end = strstr(line + 2, " = ");
+
+	return end == NULL ? strlen(line + 2) : (size_t)(end - line - 2);
+}
+
+/* The line with the same key and the other sign in the section that begins behind `head`. */
+static const char *counterpart(const cJSON *head, const char *line)
+{
+	const size_t length = key_length(line);
+
+	for (const cJSON *at = head->next; at != NULL; at = at->next) {
+		const char *text = cJSON_GetStringValue(at);
+
+		if (text[0] == '[')
+			break;
+		if (text[0] != line[0] && key_length(text) == length &&
+		    strncmp(text + 2, line + 2, length) == 0)
+			return text;
+	}
+	return NULL;
+}
+
+static const char *value_of(const char *line)
+{
+	const char *value = line + 2 + key_length(line);
+
+	return *value == '\0' ? "set" : value + strlen(" = ");
+}
+
+static void add_setting(struct plan *plan, const cJSON *head, const char *line)
+{
+	const char *section = cJSON_GetStringValue(head), *other = counterpart(head, line);
+	const int length = (int)key_length(line);
+	const bool is_new = line[0] == '+';
+
+	if (is_new && other != NULL)
+		return; /* told with the value before */
+	buffer_add(plan->lines, "%s %.*s: %s -> %s\n", section, length, line + 2,
+	           is_new ? "not set" : value_of(line),
+	           is_new          ? value_of(line)
+	           : other == NULL ? "not set"
+	                           : value_of(other));
+	plan->is_any = true;
+}
+
+static bool has_section(const cJSON *document, const char *head)
+{
+	const cJSON *line;
+
+	cJSON_ArrayForEach(line, json_get(document, "lines"))
+	{
+		if (strcmp(cJSON_GetStringValue(line), head) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void add_settings(struct plan *plan, const cJSON *before)
+{
+	cJSON *after = facts_config(plan->after), *lines = config_diff(before, after);
+	const cJSON *line, *head = NULL;
+	bool is_whole = false;
+
+	cJSON_ArrayForEach(line, lines)
+	{
+		const char *text = cJSON_GetStringValue(line);
+
+		if (text[0] != '[') {
+			if (!is_whole)
+				add_setting(plan, head, text);
+			continue;
+		}
+		const bool is_new = !has_section(before, text), is_gone = !has_section(after, text);
+		head = line;
+		is_whole = is_new || is_gone;
+		/* Roles were told of before. */
+		if (is_whole && strncmp(text, "[role ", strlen("[role ")) != 0) {
+			buffer_add(plan->lines, "%s %s\n", text, is_new ? "added" : "removed");
+			plan->is_any = true;
+		}
+	}
+	cJSON_Delete(lines);
+	cJSON_Delete(after);
+}
+
+static bool is_digest(const cJSON *facts, const char *name, uint64_t digest)
+{
+	char text[WORD_BYTES];
+
+	(void)snprintf(text, sizeof text, "%016" PRIx64, digest);
+	return strcmp(json_string(facts, name, text), text) == 0;
+}
+
+static void add_rest(struct plan *plan, const cJSON *facts)
+{
+	const struct voters file = setup_voters(&plan->after->setup);
+
+	const bool is_same = is_digest(facts, "config", plan->after->setup.config_digest);
+
+	if (!plan->is_any)
+		buffer_add(plan->lines, is_same ? "nothing changes\n"
+		                                : "nothing changes but the order of sections, or a "
+		                                  "value that is secret\n");
+	if (!is_digest(facts, "voters", voters_digest(&file)))
+		buffer_add(
+		    plan->lines,
+		    "voters: the file has other voters than the cluster: they change one at a "
+		    "time once every member has it, see `failoverd quorum`\n");
+}
+
+/* The document of the daemon here, which the caller frees with *found. */
+static enum exit_code ask_self(const struct options *options, const char *document,
+                               const char *self, cJSON **found, const cJSON **answer)
+{
+	const struct gather_question question = {"reload", document, self, options->timeout};
+	struct error error;
+	const enum code code = gather_quietly(options->run_dir, &question, found, &error);
+
+	*answer = json_get(json_named(json_get(*found, "members"), self), "document");
+	/* In an upgrade the daemon may be too old to know the question, and is replaced without. */
+	if (code != CODE_OK && options->dry_run)
+		return client_failed("reload", &error);
+	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
+}
+
+/* systemd shows the key to the daemon alone; that one knows who it is. */
+static void find_self(struct setup *setup, const char *self)
+{
+	if (setup->self == NO_MEMBER)
+		setup->self = setup_member_of(setup, name_id(self));
+}
+
+static void fill(struct reload_plan *made, const struct options *options,
+                 const struct config *after, const cJSON *status)
+{
+	struct plan plan = {.after = after, .status = status, .lines = &made->changes};
+	cJSON *configs = NULL, *facts = NULL;
+	const cJSON *config = NULL, *fact = NULL;
+
+	plan.self = json_string(status, "self", "?");
+	if (ask_self(options, "config", plan.self, &configs, &config) == EXIT_DONE &&
+	    ask_self(options, "facts", plan.self, &facts, &fact) == EXIT_DONE) {
+		made->is_current = is_digest(fact, "config", after->setup.config_digest);
+		reload_schedule_make(&plan.placed, &after->setup, status);
+		foresee(&plan, options->run_dir);
+		add_roles(&plan);
+		add_settings(&plan, config);
+		add_rest(&plan, fact);
+	}
+	for (unsigned r = 0; r < ROLES_MAX; r++)
+		buffer_clear(&plan.acts[r]);
+	cJSON_Delete(configs);
+	cJSON_Delete(facts);
+}
+
+enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
+                           struct config *after, struct error *error)
+{
+	const struct client_question question = {.verb = "status"};
+	struct client *client = NULL;
+	cJSON *status = NULL;
+	enum code code = client_open(&client, options->run_dir, options->timeout, error);
+
+	*plan = (struct reload_plan){0};
+	if (code == CODE_OK)
+		code = client_ask(client, &question, error);
+	if (code == CODE_OK)
+		code = client_next(client, &status, error);
+	client_close(client);
+	if (code != CODE_OK)
+		return code;
+	find_self(&after->setup, json_string(status, "self", ""));
+	plan->cuts_off = reload_cuts_off(options->run_dir, after, status, plan->why);
+	plan->is_too_early =
+	    !plan->cuts_off && reload_is_too_early(options->run_dir, after, status, plan->why);
+	plan->cannot_start = json_is(
+	    json_named(json_get(status, "members"), json_string(status, "self", "")), "disk_fails");
+	if (plan->cannot_start)
+		(void)snprintf(plan->why, sizeof plan->why,
+		               "this member cannot write its state, so a new daemon could not "
+		               "start; repair its disk first");
+	if (after->setup.self != NO_MEMBER)
+		fill(plan, options, after, status);
+	cJSON_Delete(status);
+	return CODE_OK;
+}
+
+void reload_plan_clear(struct reload_plan *plan)
+{
+	buffer_clear(&plan->changes);
+}

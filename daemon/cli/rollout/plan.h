@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Where the roles will be once all members have a new file: fills the input of the scheduler from
+ * that file and a status document, and runs it.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+
+#include "config/config.h"
+#include "daemon/base/buffer.h"
+#include "daemon/cli/commands.h"
+#include "daemon/cli/rollout/order.h"
+#include "proto/policy/scheduler.h"
+
+struct reload_schedule {
+	struct schedule schedule; /* points to `order`, so it cannot be copied */
+	uint8_t order[ROLES_MAX];
+	const cJSON *status; /* borrowed */
+};
+
+/* `after` and `status` are borrowed by the result. Does not block, and cannot fail. */
+void reload_schedule_make(struct reload_schedule *out, const struct setup *after,
+                          const cJSON *status);
+
+/* Whether it is up, and would be left without a node. */
+bool reload_schedule_strands(const struct reload_schedule *made, uint8_t role);
+/* Of a role that gets no node, appends why: "no node can take it; beta: paused". */
+void reload_schedule_explain(const struct reload_schedule *made, uint8_t role, struct buffer *out);
+
+/*
+ * What a reload of this node changes: its roles and their resources, members, voters, and the
+ * settings of each section; and whether another member has to be first. Decides nothing: it asks
+ * the daemon what there is, and the rules of the next daemon (foresee.h) what becomes of it.
+ */
+
+struct reload_plan {
+	bool is_current; /* the daemon has this configuration already */
+	bool is_too_early;
+	bool cannot_start; /* a new daemon could not write its state; --force does not help */
+	bool cuts_off;     /* see reload_cuts_off */
+	char why[RELOAD_WHY_BYTES]; /* of the three before */
+	struct buffer changes;      /* a line each, or "nothing changes" */
+};
+
+/* From the daemon that runs here to `after`, whose setup.self is set if the key did not tell it.
+ * CODE_NOT_FOUND: no daemon runs. CODE_TIMEOUT, CODE_DENIED. Blocks for options->timeout at most.
+ * reload_plan_clear follows in either case. */
+enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
+                           struct config *after, struct error *error);
+void reload_plan_clear(struct reload_plan *plan);

@@ -1,0 +1,533 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd config push` and `config rollback`: one configuration for all members, or for none.
+ * The network of the cluster carries no configuration, so that a member with a stolen key cannot
+ * change one: the operator's own access to each host does.
+ *
+ *   1. Every member checks the file and stages it. If one refuses, nothing has changed anywhere.
+ *   2. The members switch to it, one at a time. After a failure the command stops, and prints which
+ *      member uses which file.
+ *   3. The roles that were up have to be up again. If not, all members go back in the same way.
+ *
+ * The command keeps no state. Run again after an interruption, it skips members that have switched.
+ */
+#include "daemon/cli/rollout/push.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/host.h"
+#include "daemon/cli/base/turns.h"
+#include "daemon/cli/rollout/diff.h"
+#include "daemon/cli/rollout/member.h"
+#include "daemon/cli/rollout/plan.h"
+#include "daemon/cli/rollout/target.h"
+#include "daemon/cli/rollout/verify.h"
+#include "daemon/cli/rollout/versions.h"
+
+enum { ASK_AGAIN_MS = 500 };
+
+struct push {
+	struct target_site site;
+	const char *act; /* "push" or "rollback" */
+	struct target targets[MEMBERS_MAX];
+	unsigned count;
+};
+
+/* --- who gets it */
+
+static void add_target(struct push *push, const struct member_turn *turn, const cJSON *status)
+{
+	struct target *target = &push->targets[push->count++];
+
+	*target =
+	    (struct target){.is_self = turn->is_self,
+	                    .is_known = json_named(json_get(status, "members"), turn->name) != NULL,
+	                    .state = turn->is_left_out ? TARGET_LEFT_OUT : TARGET_UNCHANGED};
+	memcpy(target->name, turn->name, sizeof target->name);
+	if (turns_is_listed(push->site.options->invited, turn->name))
+		target->state = TARGET_INSTALLED;
+}
+
+static bool has_member(const struct setup *setup, const char *name)
+{
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (strcmp(setup->members[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+/* Members that the file does not have any more keep what they have. */
+static void print_dropped(const struct setup *setup, const cJSON *status)
+{
+	const cJSON *member;
+
+	cJSON_ArrayForEach(member, json_get(status, "members"))
+	{
+		const char *name = json_string(member, "name", "");
+
+		if (!has_member(setup, name) && !view_is_passive(member))
+			(void)printf("%s: not in the file, and gets none: stop its daemon when "
+			             "the others have switched\n",
+			             name);
+	}
+}
+
+static enum exit_code find_targets(struct push *push, const struct setup *setup)
+{
+	struct turns turns = {0};
+	cJSON *status = NULL;
+	enum exit_code result = client_status(push->site.options, &status);
+
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (!setup->members[i].is_passive)
+			turns_add(&turns, status, setup->members[i].name,
+			          setup->members[i].is_node);
+	if (result == EXIT_DONE &&
+	    !turns_leave_out(&turns, status, "config", push->site.options->without))
+		result = EXIT_USAGE;
+	for (unsigned i = 0; i < turns.count; i++)
+		add_target(push, &turns.items[i], status);
+	if (result == EXIT_DONE)
+		print_dropped(setup, status);
+	cJSON_Delete(status);
+	return result;
+}
+
+/* --- what is said at the end */
+
+/* As a shell takes it for one word. */
+static void print_word(const char *word, FILE *out)
+{
+	const bool is_plain = strpbrk(word, " \t\"'$\\&|;<>()*?`#~!") == NULL;
+
+	(void)fputs(is_plain ? " " : " '", out);
+	for (; *word != '\0'; word++)
+		if (*word == '\'')
+			(void)fputs("'\\''", out);
+		else
+			(void)fputc(*word, out);
+	if (!is_plain)
+		(void)fputc('\'', out);
+}
+
+/* The command as it was typed, with another act; `without`: members to leave out, or NULL. */
+static void print_command(const struct push *push, const char *act, const char *without, FILE *out)
+{
+	(void)fprintf(out, "    failoverd config %s%s%s%s --", act,
+	              push->site.options->force ? " --force" : "",
+	              without != NULL ? " --without " : "", without != NULL ? without : "");
+	for (int i = 0; i < push->site.transport.count; i++)
+		print_word(push->site.transport.words[i], out);
+	(void)fputc('\n', out);
+}
+
+static bool has_switched_here(const struct push *push)
+{
+	for (unsigned i = 0; i < push->count; i++)
+		if (push->targets[i].is_self)
+			return push->targets[i].state == TARGET_SWITCHED;
+	return false;
+}
+
+static void print_states(const struct push *push)
+{
+	static const char *const states[] = {
+	    [TARGET_UNCHANGED] = "uses the configuration of before",
+	    [TARGET_STAGED] = "uses the configuration of before",
+	    [TARGET_SWITCHED] = "uses the new configuration",
+	    [TARGET_INSTALLED] = "has the new configuration; no daemon runs there",
+	    [TARGET_UNKNOWN] = "not known: `failoverd check --all` shows what its daemon uses",
+	    [TARGET_LEFT_OUT] = "left out: uses the configuration of before",
+	};
+
+	const char *without = push->site.options->without;
+	/* A rollback exchanges the two files of this host when its turn comes, the last one. */
+	const char *on = push->act, *back = "rollback";
+
+	if (strcmp(push->act, "rollback") == 0 && !has_switched_here(push))
+		back = "push";
+	else if (strcmp(push->act, "rollback") == 0)
+		on = "push";
+	(void)fputs("\nStopped before all members had switched:\n\n", stderr);
+	for (unsigned i = 0; i < push->count; i++)
+		(void)fprintf(stderr, "    %s: %s\n", push->targets[i].name,
+		              states[push->targets[i].state]);
+	(void)fputs("\nTo go on, when the cause is removed:\n\n", stderr);
+	print_command(push, on, without, stderr);
+	(void)fputs("\nTo go back:\n\n", stderr);
+	print_command(push, back, without, stderr);
+}
+
+static void print_left_out(const struct push *push)
+{
+	if (push->site.options->without == NULL)
+		return;
+	(void)printf("\nLeft out: %s. To bring them the file when they are back:\n\n",
+	             push->site.options->without);
+	print_command(push, "push", NULL, stdout);
+}
+
+/* --- the two phases */
+
+static void discard_all(struct push *push)
+{
+	for (unsigned i = 0; i < push->count; i++)
+		target_discard(&push->site, &push->targets[i]);
+}
+
+/* All are asked, so that one run tells every reason. */
+static enum exit_code stage_all(struct push *push)
+{
+	bool is_accepted = true;
+
+	for (unsigned i = 0; i < push->count; i++)
+		if (push->targets[i].state == TARGET_UNCHANGED)
+			is_accepted &= target_stage(&push->site, &push->targets[i]);
+	if (is_accepted && !push->site.options->dry_run)
+		return EXIT_DONE;
+	discard_all(push);
+	if (is_accepted)
+		(void)printf("every member accepts it; nothing was changed\n");
+	else
+		(void)fputs("failoverd: config: nothing was changed on any member; leave out one "
+		            "that is down with --without\n",
+		            stderr);
+	return is_accepted ? EXIT_DONE : EXIT_REFUSED;
+}
+
+/* One round over those that have not switched yet. Sets *waits to the first that has to wait. */
+static enum exit_code switch_some(struct push *push, const struct target **waits, bool *is_any)
+{
+	*waits = NULL;
+	*is_any = false;
+	for (unsigned i = 0; i < push->count; i++) {
+		struct target *target = &push->targets[i];
+
+		if (target->state != TARGET_STAGED)
+			continue;
+		switch (target_switch(&push->site, target)) {
+		case TARGET_DONE:
+			*is_any = true;
+			break;
+		case TARGET_WAITS:
+			*waits = *waits == NULL ? target : *waits;
+			break;
+		case TARGET_FAILED:
+			return EXIT_REFUSED;
+		}
+	}
+	return EXIT_DONE;
+}
+
+/* Who has to wait knows from its daemon that the other has switched, a heartbeat later. */
+static enum exit_code switch_all(struct push *push)
+{
+	const uint64_t patience = (uint64_t)push->site.options->timeout.ns;
+	uint64_t end = uv_hrtime() + patience;
+	const struct target *waits = NULL;
+	bool is_any = false;
+
+	while (switch_some(push, &waits, &is_any) == EXIT_DONE) {
+		if (waits == NULL)
+			return EXIT_DONE;
+		if (is_any)
+			end = uv_hrtime() + patience;
+		if (uv_hrtime() >= end) {
+			(void)fprintf(stderr, "%s: %s\n", waits->name, waits->why);
+			break;
+		}
+		uv_sleep(ASK_AGAIN_MS);
+	}
+	return EXIT_REFUSED;
+}
+
+/* --- the roles */
+
+/* Members that only the new version has cannot use the one of before, and keep theirs. */
+static bool stage_again(struct push *push)
+{
+	bool is_accepted = true;
+
+	for (unsigned i = 0; i < push->count; i++) {
+		struct target *target = &push->targets[i];
+
+		if (target->state == TARGET_LEFT_OUT)
+			continue;
+		target->state = target->is_known ? TARGET_UNCHANGED : TARGET_LEFT_OUT;
+		if (target->is_known)
+			is_accepted &= target_stage(&push->site, target);
+		else
+			(void)printf("%s: not in the configuration of before: stop its daemon\n",
+			             target->name);
+	}
+	return is_accepted;
+}
+
+/* `before` NULL: no member has it. */
+static void go_back(struct push *push, const struct version *before,
+                    struct verification *verification)
+{
+	if (before == NULL) {
+		(void)fputs("failoverd: config: cannot go back: no member has the configuration of "
+		            "before; correct the file and push it\n",
+		            stderr);
+		return;
+	}
+	(void)fputs("failoverd: config: going back to the configuration of before\n", stderr);
+	push->site.is_back = push->site.is_forced = true; /* a push that fails retires no key */
+	push->site.version = before;
+	push->site.config_digest = version_meaning(before);
+	if (!stage_again(push) || switch_all(push) != EXIT_DONE) {
+		discard_all(push);
+		(void)fputs("failoverd: config: not all members have gone back: `failoverd check "
+		            "--all` shows which differ. When the cause is removed:\n\n",
+		            stderr);
+		print_command(push, has_switched_here(push) ? "push" : "rollback",
+		              push->site.options->without, stderr);
+		return;
+	}
+	const bool is_up = verification_wait_restored(verification);
+	(void)fflush(stdout);
+	(void)fprintf(
+	    stderr,
+	    "failoverd: config: the members use the configuration of before, %s; the file "
+	    "that failed is %s.previous\n",
+	    is_up ? "and the roles are up again" : "but not all roles are up",
+	    push->site.options->config);
+}
+
+static enum exit_code switch_and_verify(struct push *push, const struct version *before,
+                                        struct verification *verification)
+{
+	const bool is_switched = switch_all(push) == EXIT_DONE;
+
+	if (is_switched && verification_wait(verification)) {
+		print_left_out(push);
+		return EXIT_DONE;
+	}
+	if (is_switched || verification_has_failed(verification))
+		go_back(push, before, verification);
+	else
+		print_states(push);
+	return EXIT_REFUSED;
+}
+
+/* All members have staged the file. */
+static enum exit_code commit(struct push *push, const struct source *source)
+{
+	struct version *before = calloc(1, sizeof *before);
+	const bool is_known = before != NULL && source_replaced(source, before);
+	const struct version *after = push->site.version;
+	struct verification *verification = verification_open(
+	    push->site.options, is_known ? before : NULL, after, !source_is_in_use(source, after));
+	const enum exit_code result =
+	    verification == NULL ? EXIT_REFUSED
+				 : switch_and_verify(push, is_known ? before : NULL, verification);
+
+	push->site.version = after;
+	verification_close(verification);
+	free(before);
+	return result;
+}
+
+/* The verification would wait for such a role in vain, and go back after an outage. */
+static bool strands_roles(const struct setup *setup, const cJSON *status)
+{
+	struct reload_schedule placed;
+	bool is_any = false;
+
+	reload_schedule_make(&placed, setup, status);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		struct buffer why = {0};
+
+		if (!reload_schedule_strands(&placed, r))
+			continue;
+		reload_schedule_explain(&placed, r, &why);
+		(void)fprintf(stderr, "failoverd: config: role %s would be stopped: %s\n",
+		              setup->roles[r].name, why.text != NULL ? why.text : "");
+		buffer_clear(&why);
+		is_any = true;
+	}
+	if (is_any)
+		(void)fputs("failoverd: config: nothing was changed on any member; if that is "
+		            "intended, `failoverd stop` such a role first\n",
+		            stderr);
+	return is_any;
+}
+
+/* Roles that exchange resources would make the members wait for each other. */
+static enum exit_code check_roles(const struct push *push, struct config *config)
+{
+	char why[RELOAD_WHY_BYTES];
+	cJSON *status = NULL;
+	enum exit_code result = EXIT_DONE;
+
+	/* Else it is the configuration in use that returns. */
+	if (push->site.config_digest == config->setup.config_digest)
+		result = client_status(push->site.options, &status);
+	if (status != NULL && reload_is_circle(push->site.options->run_dir, config, status, why)) {
+		(void)fprintf(stderr, "failoverd: config: %s; nothing was changed on any member\n",
+		              why);
+		result = EXIT_REFUSED;
+	}
+	if (status != NULL && strands_roles(&config->setup, status))
+		result = EXIT_REFUSED;
+	cJSON_Delete(status);
+	return result;
+}
+
+/* `config` and `version`: of the site; a rollback may replace the version. */
+static enum exit_code run(struct push *push, struct config *config, struct version *version)
+{
+	enum exit_code result = find_targets(push, &config->setup);
+	const struct source source = {&push->site, push->targets, push->count};
+
+	if (result == EXIT_DONE && strcmp(push->act, "rollback") == 0) {
+		result = source_choose(&source, version);
+		push->site.config_digest = version_meaning(version);
+	}
+	if (result == EXIT_DONE)
+		result = check_roles(push, config);
+	if (result == EXIT_DONE)
+		result = stage_all(push);
+	if (result != EXIT_DONE || push->site.options->dry_run)
+		return result;
+	if (strcmp(push->act, "push") == 0)
+		result = source_save(&source);
+	if (result == EXIT_DONE)
+		result = commit(push, &source);
+	discard_all(push);
+	return result;
+}
+
+/* `path`: the version that all are to have. `members`: a file that says who they are. */
+static enum exit_code bring(const struct options *options, const char *act, const char *path,
+                            const char *members)
+{
+	struct push *push = calloc(1, sizeof *push);
+	struct version *version = calloc(1, sizeof *version);
+	struct options source = *options;
+	struct host *host = NULL;
+	struct error error;
+	enum exit_code result = EXIT_REFUSED;
+	const struct transport transport = {"config", options->operands + 1,
+	                                    options->operand_count - 1};
+
+	source.config = members;
+	source.may_lack_key = true;
+	if (push == NULL || version == NULL)
+		(void)fputs("failoverd: config: no memory\n", stderr);
+	else if (!transport_names_member(&transport)) {
+		(void)fputs(
+		    "failoverd: config: no word of the command has %m, which stands for the "
+		    "name of each member; expected for instance: -- ssh root@%m\n",
+		    stderr);
+		result = EXIT_USAGE;
+	} else if (version_read(path, version, &error) != CODE_OK)
+		(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
+	else if ((result = host_open(&host, &source)) == EXIT_DONE) {
+		push->act = act;
+		push->site =
+		    (struct target_site){.options = options,
+		                         .transport = transport,
+		                         .version = version,
+		                         .is_back = strcmp(act, "rollback") == 0,
+		                         .is_forced = options->force,
+		                         .config_digest = host->config.setup.config_digest};
+		result = run(push, &host->config, version);
+	}
+	host_close(host);
+	free(version);
+	free(push);
+	return result;
+}
+
+enum exit_code config_push(const struct options *options)
+{
+	return bring(options, "push", options->config, options->config);
+}
+
+/* rollback [-- COMMAND WORD...] */
+static enum exit_code config_rollback(const struct options *options)
+{
+	struct versions versions;
+	struct error error;
+	char running[FILE_PATH_BYTES];
+
+	if (options->operand_count == 1)
+		return config_rollback_here(options);
+	enum code code = versions_name(&versions, options->config, &error);
+	if (code == CODE_OK)
+		code = file_path(running, options->run_dir, "running.ini", &error);
+	if (code == CODE_OK) {
+		const char *path = config_file_is_missing(versions.previous, NULL) == CODE_OK
+		                       ? versions.file
+		                       : versions.previous;
+		/* An edit that cannot even be read can be undone, too. */
+		return bring(options, "rollback", path, source_is_usable(path) ? path : running);
+	}
+	(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
+	return EXIT_REFUSED;
+}
+
+/*
+ * `failoverd config`: the table of its acts, and how other commands prepare a push.
+ */
+
+static const struct act {
+	const char *name;
+	int least, most; /* operands behind the name */
+	enum exit_code (*run)(const struct options *options);
+} acts[] = {
+    {"diff", 1, 1, config_diff_member},
+    {"push", 1, OPERANDS_MAX, config_push},
+    {"rollback", 0, OPERANDS_MAX, config_rollback},
+    {"receive", 1, 1, config_receive},
+    {"switch", 1, 2, config_switch},
+    {"discard", 0, 0, config_discard},
+    {"send", 0, 0, config_send},
+};
+
+enum exit_code command_config(const struct options *options)
+{
+	const int operands = options->operand_count - 1;
+
+	for (size_t i = 0; i < sizeof acts / sizeof acts[0]; i++)
+		if (strcmp(options->operands[0], acts[i].name) == 0 && operands >= acts[i].least &&
+		    operands <= acts[i].most)
+			return acts[i].run(options);
+	(void)fputs(
+	    "failoverd: config: expected diff MEMBER, push -- COMMAND WORD..., or rollback; "
+	    "see `failoverd help config`\n",
+	    stderr);
+	return EXIT_USAGE;
+}
+
+enum exit_code config_prepare(const struct options *options, const char *verb,
+                              struct config *config)
+{
+	struct options trial = *options;
+	struct reload_plan plan;
+	struct error error;
+	const enum code code = reload_plan_make(&plan, options, config, &error);
+	const bool is_current = plan.is_current;
+
+	reload_plan_clear(&plan);
+	if (code != CODE_OK)
+		return client_failed(verb, &error);
+	if (!is_current) {
+		(void)fprintf(stderr,
+		              "failoverd: %s: %s has changes that are not in use, and they would "
+		              "reach all members: `failoverd config push` or `rollback` first\n",
+		              verb, options->config);
+		return EXIT_REFUSED;
+	}
+	(void)puts("Checking that every member can be reached");
+	trial.dry_run = true;
+	return config_push(&trial);
+}

@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd reload`: checks the configuration as the new program reads it, prints what will
+ * change, asks the daemon to let that program take over, and waits until it answers. With
+ * --dry-run, it ends after printing.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <uv.h>
+
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/host.h"
+#include "daemon/cli/rollout/plan.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/platform.h"
+
+enum { LOOK_EVERY_MS = 20 };
+
+static enum code ask(const struct options *options, const char *verb, cJSON **answer,
+                     struct error *error)
+{
+	const struct client_question question = {.verb = verb};
+	struct client *client = NULL;
+	enum code code = client_open(&client, options->run_dir, options->timeout, error);
+
+	if (code == CODE_OK)
+		code = client_ask(client, &question, error);
+	if (code == CODE_OK)
+		code = client_next(client, answer, error);
+	client_close(client);
+	return code;
+}
+
+struct worker {
+	double pid;       /* 0: none answers */
+	bool is_starting; /* it has not heard the other members yet */
+};
+
+static struct worker ask_worker(const struct options *options, struct error *error)
+{
+	cJSON *answer = NULL;
+	struct worker worker = {0};
+
+	if (ask(options, "version", &answer, error) == CODE_OK) {
+		const cJSON *number = json_get(answer, "pid");
+
+		worker.pid = cJSON_IsNumber(number) ? cJSON_GetNumberValue(number) : -1;
+		worker.is_starting = json_is(answer, "starting");
+	}
+	cJSON_Delete(answer);
+	return worker;
+}
+
+/* The next command, or the reload of the next member, must find this one back in the cluster. */
+static enum exit_code wait_for_another(const struct options *options, double before)
+{
+	const struct instant until = instant_plus(platform_now(), options->timeout);
+	struct error error;
+
+	for (bool is_late = false; !is_late; uv_sleep(LOOK_EVERY_MS)) {
+		const struct worker now = ask_worker(options, &error);
+
+		is_late = instant_reached(platform_now(), until);
+		if (now.pid > 0 && now.pid != before && (!now.is_starting || is_late)) {
+			(void)printf("process %.0f replaced process %.0f\n", now.pid, before);
+			return EXIT_DONE;
+		}
+	}
+	(void)fputs("failoverd: reload: the daemon has ended, and its replacement does not respond "
+	            "yet; see its log\n",
+	            stderr);
+	return EXIT_NOT_RUNNING;
+}
+
+static enum exit_code replace(const struct options *options)
+{
+	struct error error;
+	cJSON *answer = NULL;
+	enum exit_code result;
+	double before = ask_worker(options, &error).pid;
+	enum code code = before == 0 ? error.code : ask(options, "reload-binary", &answer, &error);
+
+	if (code != CODE_OK)
+		return client_failed("reload", &error);
+	result = client_print("reload", answer);
+	cJSON_Delete(answer);
+	return result == EXIT_DONE ? wait_for_another(options, before) : result;
+}
+
+/* What is not known hinders nothing: in any order the daemons let nothing run twice. */
+static enum exit_code plan_and_replace(const struct options *options, struct config *after)
+{
+	struct reload_plan plan;
+	struct error error;
+	enum exit_code result = EXIT_DONE;
+
+	if (reload_plan_make(&plan, options, after, &error) != CODE_OK && options->dry_run)
+		result = client_failed("reload", &error);
+	if (plan.cannot_start || plan.is_too_early || plan.cuts_off)
+		(void)fprintf(stderr, "failoverd: reload: %s%s\n", plan.why,
+		              options->force || plan.cannot_start ? ""
+		                                                  : " (--force: all the same)");
+	if (plan.cannot_start || ((plan.is_too_early || plan.cuts_off) && !options->force))
+		result = EXIT_REFUSED;
+	if (result == EXIT_DONE && plan.changes.text != NULL && !plan.changes.has_failed)
+		(void)fputs(plan.changes.text, stdout);
+	(void)fflush(stdout);
+	if (result == EXIT_DONE && !options->dry_run)
+		result = replace(options);
+	reload_plan_clear(&plan);
+	return result;
+}
+
+enum exit_code command_reload(const struct options *options)
+{
+	struct host *host = NULL;
+	enum exit_code result;
+
+	/* This is the program that will run: what it cannot read, the daemon must not meet. */
+	struct options lenient = *options;
+	lenient.may_lack_key = true; /* systemd shows a credential to the daemon alone */
+	result = host_open(&host, &lenient);
+	if (result == EXIT_DONE)
+		result = plan_and_replace(options, &host->config);
+	host_close(host);
+	if (result != EXIT_DONE && result != EXIT_NOT_RUNNING)
+		(void)fputs("failoverd: reload: refused; the daemon continues unchanged\n", stderr);
+	return result;
+}

@@ -1,0 +1,340 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The member is reached by the operator's command, this host without one.
+ */
+#include "daemon/cli/rollout/target.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/plain.h"
+#include "config/print.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/transport.h"
+#include "daemon/cli/gather.h"
+#include "daemon/cli/rollout/member.h"
+
+enum { ASK_AGAIN_MS = 200 };
+
+struct talk {
+	struct buffer output, problems;
+	int code;
+};
+
+static void talk_end(struct talk *talk)
+{
+	buffer_clear(&talk->output);
+	buffer_clear(&talk->problems);
+}
+
+/* `digest` NULL: the act has no operands. `limits`: how many times --timeout it may take. */
+static void ask(const struct target_site *site, const struct target *target, const char *act,
+                const char *digest, int limits, struct talk *talk)
+{
+	char timeout[SPAN_TEXT_BYTES];
+	const bool has_input = strcmp(act, "receive") == 0;
+	const char *more =
+	    has_input ? (site->is_forced ? "--force" : NULL) : (site->is_back ? SWITCH_BACK : NULL);
+	const char *const words[] = {"failoverd", "config", act,  "--timeout",
+	                             timeout,     digest,   more, NULL};
+	const struct transport_pipes pipes = {.input = has_input ? site->version->text : NULL,
+	                                      .length = has_input ? site->version->length : 0,
+	                                      .output = &talk->output,
+	                                      .problems = &talk->problems};
+	const struct span limit = span_times(site->options->timeout, limits);
+
+	span_text(site->options->timeout, timeout);
+	*talk = (struct talk){0};
+	talk->code =
+	    target->is_self
+		? config_run_here(site->options, site->options->config, words + 1, &pipes, limit)
+		: transport_run(&site->transport, target->name, words, &pipes, limit);
+}
+
+/* What stands behind the word in the line that begins with it; NULL: there is no such line. */
+static const char *find_answer(const struct talk *talk, const char *word)
+{
+	const char *line = talk->output.text;
+
+	while (line != NULL && strncmp(line, word, strlen(word)) != 0) {
+		line = strchr(line, '\n');
+		line = line == NULL ? NULL : line + 1;
+	}
+	return line == NULL ? NULL : line + strlen(word);
+}
+
+static bool has_answered(const struct target_site *site, const struct talk *talk, const char *word)
+{
+	const char *digest = find_answer(talk, word), *expected = site->version->digest;
+
+	return digest != NULL && strncmp(digest, expected, strlen(expected)) == 0;
+}
+
+static void print_failure(const struct target *target, const char *what, const struct talk *talk)
+{
+	transport_print(stderr, target->name, talk->problems.text, '\0');
+	(void)fprintf(stderr, "%s: %s", target->name, what);
+	if (talk->code > 0)
+		(void)fprintf(stderr, ": exit code %d", talk->code);
+	else if (talk->code == 0)
+		(void)fputs(": the command succeeded, but failoverd did not answer there; it has "
+		            "to run the words behind it on that member, as ssh does",
+		            stderr);
+	(void)fputc('\n', stderr);
+}
+
+bool target_stage(const struct target_site *site, struct target *target)
+{
+	struct talk talk;
+
+	ask(site, target, "receive", site->version->digest, 1, &talk);
+	if (talk.code == 0 && has_answered(site, &talk, ANSWER_STAGED)) {
+		const char *rest = strchr(find_answer(&talk, ANSWER_STAGED), '\n');
+
+		target->state = TARGET_STAGED;
+		(void)printf("%s: accepts it\n", target->name);
+		/* Settings are the same for all: one tells them. */
+		transport_print(stdout, target->name, rest == NULL ? "" : rest + 1,
+		                target->is_self ? '\0' : '[');
+	} else {
+		print_failure(target, "not accepted", &talk);
+	}
+	(void)fflush(stdout);
+	talk_end(&talk);
+	return target->state == TARGET_STAGED;
+}
+
+void target_discard(const struct target_site *site, struct target *target)
+{
+	struct talk talk;
+
+	if (target->state != TARGET_STAGED)
+		return;
+	/* What cannot be removed now is replaced by the next file that is sent there. */
+	ask(site, target, "discard", NULL, 1, &talk);
+	target->state = TARGET_UNCHANGED;
+	talk_end(&talk);
+}
+
+/* --- switch */
+
+/* Whether the daemon of the member uses the configuration with this digest (config/digest.h), by
+ * what it answers to the daemon here. */
+static bool target_uses(const struct target_site *site, const struct target *target,
+                        uint64_t digest)
+{
+	const struct gather_question question = {"config", "facts", target->name,
+	                                         site->options->timeout};
+	char text[DIGEST_TEXT_BYTES];
+	cJSON *found = NULL;
+
+	(void)snprintf(text, sizeof text, "%016" PRIx64, digest);
+	if (gather(site->options, &question, &found) != EXIT_DONE)
+		return false;
+	const cJSON *member = json_named(json_get(found, "members"), target->name);
+	const bool is_used =
+	    strcmp(json_string(json_get(member, "document"), "config", ""), text) == 0;
+	cJSON_Delete(found);
+	return is_used;
+}
+
+/* Over the network of the cluster: the others hear it, and it them. */
+static bool wait_until_used(const struct target_site *site, const struct target *target)
+{
+	const uint64_t end = uv_hrtime() + (uint64_t)site->options->timeout.ns;
+	bool is_used = false;
+
+	while (!(is_used = target_uses(site, target, site->config_digest)) && uv_hrtime() < end)
+		uv_sleep(ASK_AGAIN_MS);
+	if (!is_used)
+		(void)fprintf(stderr,
+		              "%s: switched, but the daemon here does not hear that from it; see "
+		              "`failoverd status %s`\n",
+		              target->name, target->name);
+	return is_used;
+}
+
+static enum target_answer read_answer(const struct target_site *site, struct target *target,
+                                      const struct talk *talk)
+{
+	const char *why = find_answer(talk, ANSWER_WAITS);
+
+	if (talk->code == 0 && has_answered(site, talk, ANSWER_SWITCHED))
+		target->state = TARGET_SWITCHED;
+	else if (talk->code == 0 && has_answered(site, talk, ANSWER_INSTALLED))
+		target->state = TARGET_INSTALLED;
+	else if (why != NULL) {
+		(void)snprintf(target->why, sizeof target->why, "%.*s", (int)strcspn(why, "\n"),
+		               why);
+		plain_make(target->why);
+		return TARGET_WAITS;
+	} else {
+		/* It says so if it has refused; else the connection ended, and it may go on. */
+		target->state = talk->code == EXIT_REFUSED || talk->code == EXIT_CONFIG
+		                    ? TARGET_STAGED
+		                    : TARGET_UNKNOWN;
+		print_failure(target, "not switched", talk);
+		return TARGET_FAILED;
+	}
+	return TARGET_DONE;
+}
+
+enum target_answer target_switch(const struct target_site *site, struct target *target)
+{
+	struct talk talk;
+
+	/* The member asks its daemon and waits for the next one, up to --timeout for each. To
+	 * interrupt it would leave its state unknown. */
+	ask(site, target, "switch", site->version->digest, 3, &talk);
+	enum target_answer answer = read_answer(site, target, &talk);
+	if (answer == TARGET_DONE && target->state == TARGET_SWITCHED && target->is_known &&
+	    !wait_until_used(site, target))
+		answer = TARGET_FAILED;
+	if (answer == TARGET_DONE)
+		(void)printf("%s: %s\n", target->name,
+		             target->state == TARGET_SWITCHED
+		                 ? "uses the new configuration"
+		                 : "has the new configuration; no daemon runs there");
+	(void)fflush(stdout);
+	talk_end(&talk);
+	return answer;
+}
+
+/* Reads the configuration that the member has now. */
+static bool target_fetch(const struct target_site *site, const struct target *target,
+                         struct version *version)
+{
+	struct talk talk;
+
+	ask(site, target, "send", NULL, 1, &talk);
+	const char *digest = talk.code == 0 ? find_answer(&talk, ANSWER_TEXT) : NULL;
+	const char *text = digest == NULL ? NULL : strchr(digest, '\n');
+	bool is_whole = false;
+	if (text != NULL && strlen(text + 1) <= sizeof version->text) {
+		version->length = strlen(text + 1);
+		memcpy(version->text, text + 1, version->length);
+		version_seal(version);
+		is_whole = strncmp(digest, version->digest, strlen(version->digest)) == 0;
+	}
+	talk_end(&talk);
+	return is_whole;
+}
+
+/*
+ * The daemons tell which configuration they use by its digest, and the members send their text.
+ */
+
+static enum exit_code fail(const struct error *error)
+{
+	(void)fprintf(stderr, "failoverd: config: %s\n", error->text);
+	return EXIT_REFUSED;
+}
+
+bool source_is_in_use(const struct source *source, const struct version *version)
+{
+	for (unsigned i = 0; i < source->count; i++)
+		if (source->targets[i].is_self)
+			return target_uses(source->site, &source->targets[i],
+			                   version_meaning(version));
+	return false;
+}
+
+/* Finds the text of what is in use here on the other members. If the daemon here was reloaded
+ * since, what the first other one has. */
+static bool find(const struct source *source, struct version *found)
+{
+	struct version *next = calloc(1, sizeof *next);
+	bool is_found = false, is_best = false;
+
+	for (unsigned i = 0; next != NULL && i < source->count && !is_best; i++) {
+		const struct target *target = &source->targets[i];
+
+		if (target->state == TARGET_LEFT_OUT || target->is_self || !target->is_known ||
+		    !target_fetch(source->site, target, next) ||
+		    strcmp(next->digest, source->site->version->digest) == 0)
+			continue;
+		is_best = source_is_in_use(source, next);
+		if (is_best || !is_found)
+			*found = *next;
+		is_found = true;
+	}
+	free(next);
+	return is_found;
+}
+
+enum exit_code source_save(const struct source *source)
+{
+	struct version *before = calloc(1, sizeof *before);
+	struct versions versions;
+	struct error error;
+	enum code code = versions_name(&versions, source->site->options->config, &error);
+
+	if (before == NULL)
+		code = error_set(&error, CODE_SYSTEM, "no memory for the configuration");
+	if (code == CODE_OK && find(source, before))
+		code = version_write(&versions, versions.previous, before, &error);
+	free(before);
+	return code == CODE_OK ? EXIT_DONE : fail(&error);
+}
+
+static bool is_replaced(const struct source *source, const char *path, struct version *version)
+{
+	return version_read(path, version, NULL) == CODE_OK &&
+	       strcmp(version->digest, source->site->version->digest) != 0 &&
+	       source_is_in_use(source, version);
+}
+
+bool source_replaced(const struct source *source, struct version *version)
+{
+	struct versions versions;
+	struct error error;
+
+	if (versions_name(&versions, source->site->options->config, &error) != CODE_OK)
+		return false;
+	return is_replaced(source, versions.file, version) ||
+	       is_replaced(source, versions.previous, version) || find(source, version);
+}
+
+enum exit_code source_choose(const struct source *source, struct version *version)
+{
+	struct version *other = calloc(1, sizeof *other);
+	struct versions versions;
+	struct error error;
+	enum code code = versions_name(&versions, source->site->options->config, &error);
+
+	if (other == NULL)
+		code = error_set(&error, CODE_SYSTEM, "no memory for the configuration");
+	/* One that cannot be read is not in use either. */
+	const bool is_edited =
+	    code == CODE_OK && (version_read(versions.file, other, NULL) != CODE_OK ||
+	                        !source_is_in_use(source, other));
+	if (is_edited && !source_is_in_use(source, version) && find(source, other) &&
+	    source_is_in_use(source, other))
+		*version = *other;
+	else if (code == CODE_OK && !is_edited &&
+	         version_read(versions.previous, other, NULL) == CODE_NOT_FOUND)
+		code =
+		    error_set(&error, CODE_NOT_FOUND,
+		              "%s is missing: no other version was in use here", versions.previous);
+	else if (code == CODE_OK && version_meaning(version) == 0)
+		code =
+		    error_set(&error, CODE_INVALID,
+		              "%s cannot be used, and no other member has the configuration that "
+		              "is in use here",
+		              versions.previous);
+	free(other);
+	return code == CODE_OK ? EXIT_DONE : fail(&error);
+}
+
+bool source_is_usable(const char *path)
+{
+	struct version *version = calloc(1, sizeof *version);
+	const bool is_usable = version != NULL && version_read(path, version, NULL) == CODE_OK &&
+	                       version_meaning(version) != 0;
+
+	free(version);
+	return is_usable;
+}

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One member that gets a configuration, as the host of the operator sees it: questions and
+ * answers. Knows no other member.
+ */
+#pragma once
+
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "daemon/cli/base/options.h"
+#include "daemon/cli/base/transport.h"
+#include "daemon/cli/commands.h"
+#include "daemon/cli/rollout/order.h"
+#include "daemon/cli/rollout/versions.h"
+
+enum target_state {
+	TARGET_UNCHANGED,
+	TARGET_STAGED,
+	TARGET_SWITCHED,
+	TARGET_INSTALLED, /* no daemon runs there */
+	TARGET_UNKNOWN,   /* the switch was begun, and there was no answer */
+	TARGET_LEFT_OUT,
+};
+
+struct target {
+	char name[NAME_BYTES];
+	bool is_self;
+	bool is_known; /* to the daemon of this host, which can ask it */
+	enum target_state state;
+	char why[RELOAD_WHY_BYTES]; /* another member has to be first */
+};
+
+/* What all of them have in common. Borrowed. */
+struct target_site {
+	const struct options *options;
+	struct transport transport;
+	const struct version *version;
+	uint64_t config_digest; /* of what it means, as daemons compare it */
+	bool is_back;           /* the members return to it */
+	bool is_forced;         /* it may list retired keys */
+};
+
+/* Has the member check the file and stage it; prints what it would change there, or why the member
+ * refused. */
+bool target_stage(const struct target_site *site, struct target *target);
+/* Removes what it has staged. */
+void target_discard(const struct target_site *site, struct target *target);
+
+enum target_answer { TARGET_DONE, TARGET_WAITS, TARGET_FAILED };
+/* Has the member switch to the staged file, and waits until its daemon says that it uses it.
+ * TARGET_WAITS: nothing has changed, and another member has to be first. */
+enum target_answer target_switch(const struct target_site *site, struct target *target);
+
+/*
+ * Which version was in use on this host before: push keeps it, and rollback returns to it. The
+ * operator edits the file in its place, so what it replaces is only on other members.
+ */
+
+/* All borrowed. */
+struct source {
+	const struct target_site *site;
+	const struct target *targets;
+	unsigned count;
+};
+
+/* Stores it as failoverd.ini.previous of this host. */
+enum exit_code source_save(const struct source *source);
+
+/* Reads the version that site->version is about to replace. False: no member has it. */
+bool source_replaced(const struct source *source, struct version *version);
+
+/* Whether the daemon of this host uses this version, or one that means the same. */
+bool source_is_in_use(const struct source *source, const struct version *version);
+
+/* What a rollback returns to. `version` comes as the previous one, or as the file itself where no
+ * other was in use. If the file was edited and is not in use, *version becomes what is: else a
+ * rollback of the edit would take all members two versions back. */
+enum exit_code source_choose(const struct source *source, struct version *version);
+
+/* Whether a daemon could run by this file. */
+bool source_is_usable(const char *path);

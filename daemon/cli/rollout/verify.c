@@ -1,0 +1,665 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Polls the status documents of all members. Only a node itself knows why a role failed on it, and
+ * only the owner knows of restarts in place. The daemons enforce the time-outs of the resources, so
+ * most waits end with a failure that they report, long before the limits here.
+ */
+#include "daemon/cli/rollout/verify.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/digest.h"
+#include "config/load.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/gather.h"
+#include "daemon/platform/platform.h"
+
+enum {
+	/* A daemon that is asked more often keeps an old document, see documents.c. */
+	POLL_MS = 600,
+	ANSWER_MS = 5000,
+	/* A process is up as soon as it runs; one with a wrong argument exits a moment later. */
+	SETTLE_MS = 5000,
+	/* A first status or probe that is due later than this is not waited for. */
+	MONITOR_MS = 65000,
+	/* Of each node in a rollback: a start that the reload interrupts may fail once more. */
+	CLEARS_MAX = 2,
+};
+
+struct node {
+	char name[NAME_BYTES];
+	double failures; /* more than these are new */
+	unsigned clears;
+};
+
+struct watched {
+	char name[NAME_BYTES];
+	bool was_up, is_changed, is_removed;
+	struct span takeover, limit; /* without an owner; from the stop to the end of the start */
+	unsigned node_count;
+	struct node nodes[MEMBERS_MAX];
+	char owner[NAME_BYTES];
+	double restarts;         /* on that owner; more than these are new */
+	struct instant up_since; /* INSTANT_NEVER: it is not up */
+	double incarnation;      /* of that owner, as last seen */
+	bool is_switched;        /* the owner or its daemon has been replaced */
+	/* Unchanged resources that a maintenance had left down before, by name_id. */
+	uint64_t excused[CONFIG_ROLE_RESOURCES_MAX];
+	unsigned excused_count;
+};
+
+struct verification {
+	const struct options *options;
+	bool is_restoring;
+	unsigned count;
+	struct watched roles[ROLES_MAX];
+	cJSON *found; /* owned: the last answers; NULL: the daemon here gave none */
+};
+
+/* In the order of their weight. */
+enum outcome { OUTCOME_UP, OUTCOME_PENDING, OUTCOME_FAILED };
+
+/* --- the documents */
+
+static cJSON *ask_all(const struct verification *verification, const char *document)
+{
+	const struct gather_question question = {"config", document, NULL, span_ms(ANSWER_MS)};
+	cJSON *found = NULL;
+	struct error error;
+
+	(void)gather_quietly(verification->options->run_dir, &question, &found, &error);
+	return found;
+}
+
+static void refresh(struct verification *verification)
+{
+	cJSON_Delete(verification->found);
+	verification->found = ask_all(verification, "status");
+}
+
+static const cJSON *status_of(const struct verification *verification, const char *member)
+{
+	return json_get(json_named(json_get(verification->found, "members"), member), "document");
+}
+
+static const cJSON *status_here(const struct verification *verification)
+{
+	return status_of(verification, json_string(verification->found, "self", ""));
+}
+
+static const cJSON *role_in(const cJSON *status, const char *name)
+{
+	return json_named(json_get(status, "roles"), name);
+}
+
+/* What a member reports of itself as a node of the role; NULL: it is none, or did not answer. */
+static const cJSON *own_report(const cJSON *status, const char *role)
+{
+	const cJSON *node;
+
+	cJSON_ArrayForEach(node, json_get(role_in(status, role), "nodes"))
+	{
+		if (json_equals(node, "member", json_string(status, "self", "?")))
+			return node;
+	}
+	return NULL;
+}
+
+/* The document of the owner, else that of this member. */
+static const cJSON *best_status(const struct verification *verification, const char *role)
+{
+	const cJSON *here = status_here(verification);
+	const cJSON *there = status_of(verification, json_string(role_in(here, role), "owner", ""));
+
+	return there != NULL ? there : here;
+}
+
+static bool is_critical_in(const cJSON *resource, const char *role)
+{
+	return json_equals(resource, "role", role) && json_is(resource, "critical");
+}
+
+/* The first critical resource that is not up; NULL: there is none. */
+static const cJSON *find_missing(const cJSON *role)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(role, "resources"))
+	{
+		if (json_is(resource, "critical") && !json_equals(resource, "state", "up"))
+			return resource;
+	}
+	return NULL;
+}
+
+/* The first critical resource whose status or probes have yet to succeed; NULL: there is none. */
+static const cJSON *find_unverified(const cJSON *status, const char *role)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		const cJSON *due = json_get(resource, "unverified_ms");
+
+		if (is_critical_in(resource, role) && cJSON_IsNumber(due) &&
+		    cJSON_GetNumberValue(due) < MONITOR_MS)
+			return resource;
+	}
+	return NULL;
+}
+
+/* *worst: the critical resource with the most of them. */
+static double count_restarts(const cJSON *status, const char *role, const cJSON **worst)
+{
+	const cJSON *resource;
+	double count = 0;
+
+	*worst = NULL;
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		if (!is_critical_in(resource, role))
+			continue;
+		count += json_double(resource, "restarts");
+		if (json_double(resource, "restarts") > json_double(*worst, "restarts"))
+			*worst = resource;
+	}
+	return count;
+}
+
+static bool is_left_down(const cJSON *resource)
+{
+	return json_is(resource, "failure_ignored") || json_equals(resource, "state", "failed");
+}
+
+static bool is_excused(const struct watched *role, const cJSON *resource)
+{
+	for (unsigned i = 0; i < role->excused_count; i++)
+		if (role->excused[i] == name_id(json_string(resource, "name", "")))
+			return true;
+	return false;
+}
+
+/* The first critical resource that has failed with the new file and is not being restarted, as in a
+ * maintenance; NULL: there is none. */
+static const cJSON *find_left_down(const cJSON *status, const struct watched *role)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		if (role->is_switched && is_critical_in(resource, role->name) &&
+		    is_left_down(resource) && !is_excused(role, resource))
+			return resource;
+	}
+	return NULL;
+}
+
+/* Its start has ended on its owner, whatever has become of its resources since. */
+static bool has_come_up(const cJSON *role)
+{
+	const cJSON *node;
+
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
+	{
+		if (json_equals(node, "member", json_string(role, "owner", "")) &&
+		    json_equals(node, "phase", "up"))
+			return true;
+	}
+	return json_equals(role, "phase", "up");
+}
+
+/* Whether a role starts or stops anywhere; another one may be waiting for that. */
+static bool is_any_in_transition(const struct verification *verification)
+{
+	const cJSON *role, *node;
+
+	cJSON_ArrayForEach(role, json_get(status_here(verification), "roles"))
+	{
+		const cJSON *missing = has_come_up(role) ? find_missing(role) : NULL;
+
+		if (missing != NULL && !is_left_down(missing))
+			return true;
+		cJSON_ArrayForEach(node, json_get(role, "nodes"))
+		{
+			if (json_equals(node, "phase", "starting") ||
+			    json_equals(node, "phase", "stopping"))
+				return true;
+		}
+	}
+	return false;
+}
+
+/* --- failures */
+
+static struct node *find_node(struct watched *role, const char *name)
+{
+	for (unsigned i = 0; i < role->node_count; i++)
+		if (strcmp(role->nodes[i].name, name) == 0)
+			return &role->nodes[i];
+	if (role->node_count == MEMBERS_MAX)
+		return NULL;
+	struct node *node = &role->nodes[role->node_count++];
+	(void)snprintf(node->name, sizeof node->name, "%s", name);
+	return node;
+}
+
+/* Ends the back-off of the node. If that is refused, the role comes up later. */
+static void clear(const struct verification *verification, const struct watched *role,
+                  struct node *node, double failures)
+{
+	(void)client_command(verification->options, "clear", role->name, node->name);
+	node->clears++;
+	node->failures = failures; /* until a newer document has none */
+}
+
+/* The failures that the role had with another definition are cleared, and so do not count. */
+static bool has_failed_on(const struct verification *verification, struct watched *role,
+                          const cJSON *report)
+{
+	struct node *node = find_node(role, json_string(report, "member", ""));
+	const double failures = json_double(report, "failures");
+
+	if (node == NULL)
+		return false;
+	const bool is_new = failures > node->failures;
+	if (!is_new)
+		node->failures = failures;
+	if (failures > 0 && node->clears == 0 && role->is_changed &&
+	    (verification->is_restoring || !role->was_up))
+		clear(verification, role, node, failures);
+	else if (is_new && verification->is_restoring && node->clears < CLEARS_MAX)
+		clear(verification, role, node, failures);
+	else if (is_new && role->was_up) {
+		(void)fprintf(stderr, "failoverd: config: role %s failed on %s: %s\n", role->name,
+		              node->name, json_string(report, "detail", "see the log there"));
+		return true;
+	}
+	return false;
+}
+
+static bool has_restarted(const struct verification *verification, struct watched *role)
+{
+	const cJSON *status = best_status(verification, role->name), *worst;
+	const char *owner = json_string(role_in(status, role->name), "owner", "");
+	const double restarts = count_restarts(status, role->name, &worst);
+
+	if (!json_equals(status, "self", owner) || status == NULL)
+		return false;
+	/* Each daemon counts from 0. */
+	if (strcmp(owner, role->owner) != 0 ||
+	    json_double(status, "incarnation") != role->incarnation) {
+		role->incarnation = json_double(status, "incarnation");
+		role->is_switched = true;
+		(void)snprintf(role->owner, sizeof role->owner, "%s", owner);
+		role->restarts = 0;
+		role->up_since = INSTANT_NEVER;
+	}
+	const bool is_new = restarts > role->restarts;
+	role->restarts = restarts;
+	if (is_new)
+		role->up_since = INSTANT_NEVER;
+	const cJSON *failed = is_new ? worst : find_left_down(status, role);
+	if (failed == NULL || !role->is_changed || verification->is_restoring)
+		return false;
+	(void)fprintf(stderr, "failoverd: config: role %s failed on %s: resource %s: %s\n",
+	              role->name, owner, json_string(failed, "name", "?"),
+	              json_string(failed, is_new ? "last_failure" : "detail", "see the log there"));
+	return true;
+}
+
+static bool has_failed(const struct verification *verification, struct watched *role)
+{
+	const cJSON *member;
+
+	cJSON_ArrayForEach(member, json_get(verification->found, "members"))
+	{
+		const cJSON *report = own_report(json_get(member, "document"), role->name);
+
+		if (report != NULL && has_failed_on(verification, role, report))
+			return true;
+	}
+	return role->was_up && has_restarted(verification, role);
+}
+
+/* --- waiting */
+
+static bool is_wanted(const struct verification *verification, const struct watched *role)
+{
+	return (!role->is_removed || verification->is_restoring) &&
+	       !json_equals(role_in(status_here(verification), role->name), "wanted", "stopped");
+}
+
+/* What a maintenance leaves down is not waited for, unless the new file may be the cause. */
+static bool awaits_resource(const struct watched *role, const cJSON *seen)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(seen, "resources"))
+	{
+		if (json_is(resource, "critical") && !json_equals(resource, "state", "up") &&
+		    !(is_left_down(resource) && (!role->is_changed || is_excused(role, resource))))
+			return true;
+	}
+	return false;
+}
+
+static enum outcome judge(const struct verification *verification, struct watched *role,
+                          struct instant now)
+{
+	if (!is_wanted(verification, role))
+		return OUTCOME_UP;
+	if (has_failed(verification, role))
+		return OUTCOME_FAILED;
+	if (!role->was_up)
+		return OUTCOME_UP;
+	const cJSON *status = best_status(verification, role->name);
+	const cJSON *seen = role_in(status, role->name);
+	if (!has_come_up(seen) || awaits_resource(role, seen)) {
+		role->up_since = INSTANT_NEVER;
+		return OUTCOME_PENDING;
+	}
+	role->up_since = instant_earlier(role->up_since, now);
+	if (!role->is_changed || verification->is_restoring)
+		return OUTCOME_UP;
+	const int64_t up_ms = instant_since(now, role->up_since).ns / 1000000;
+	const cJSON *unverified = find_unverified(status, role->name);
+	const bool is_overdue = up_ms >= MONITOR_MS && json_equals(unverified, "detail", "");
+	return up_ms >= SETTLE_MS && (unverified == NULL || is_overdue) ? OUTCOME_UP
+	                                                                : OUTCOME_PENDING;
+}
+
+static void print_not_up(const struct verification *verification, const char *name)
+{
+	const cJSON *status = best_status(verification, name), *member;
+	const cJSON *role = role_in(status, name), *resource = find_missing(role);
+
+	if (resource == NULL)
+		resource = find_unverified(status, name);
+	(void)fprintf(stderr, "failoverd: config: role %s is not up: ", name);
+	if (resource != NULL)
+		(void)fprintf(stderr, "resource %s on %s: %s", json_string(resource, "name", "?"),
+		              json_string(role, "owner", "?"),
+		              json_string(resource, "detail", json_string(resource, "state", "?")));
+	else
+		(void)fputs(role == NULL ? "the daemon here does not report it" : "no node runs it",
+		            stderr);
+	cJSON_ArrayForEach(member, json_get(verification->found, "members"))
+	{
+		const cJSON *report = own_report(json_get(member, "document"), name);
+		const char *why = json_string(report, "detail", json_string(report, "reason", ""));
+
+		if (resource == NULL && why[0] != '\0')
+			(void)fprintf(stderr, "; %s: %s", json_string(member, "name", "?"), why);
+	}
+	(void)fputc('\n', stderr);
+}
+
+static void raise_to(struct span *span, double ms)
+{
+	if (span_ms((int64_t)ms).ns > span->ns)
+		*span = span_ms((int64_t)ms);
+}
+
+/* The longest on any member, with either version: agents and units bring their own time-outs. */
+static void read_limits(struct verification *verification)
+{
+	cJSON *found = ask_all(verification, "facts");
+	const cJSON *member;
+
+	cJSON_ArrayForEach(member, json_get(found, "members"))
+	{
+		for (unsigned i = 0; i < verification->count; i++) {
+			struct watched *role = &verification->roles[i];
+			const cJSON *facts = role_in(json_get(member, "document"), role->name);
+
+			raise_to(&role->takeover, json_double(facts, "takeover_ms"));
+			raise_to(&role->limit, json_double(facts, "takeover_ms") +
+			                           json_double(facts, "stop_ms") +
+			                           json_double(facts, "start_ms"));
+		}
+	}
+	cJSON_Delete(found);
+}
+
+/* Roles may start one after the other. */
+static struct span total_limit(const struct verification *verification)
+{
+	struct span limit = span_plus(verification->options->timeout, span_ms(MONITOR_MS));
+
+	for (unsigned i = 0; i < verification->count; i++)
+		if (verification->roles[i].was_up)
+			limit = span_plus(limit, verification->roles[i].limit);
+	return limit;
+}
+
+/* `busy_at`: when a role last started or stopped. */
+static enum outcome judge_all(struct verification *verification, struct instant busy_at,
+                              bool is_late)
+{
+	const struct instant now = platform_now();
+	enum outcome worst = OUTCOME_UP;
+
+	for (unsigned i = 0; i < verification->count; i++) {
+		struct watched *role = &verification->roles[i];
+		const struct span idle = span_plus(role->takeover, verification->options->timeout);
+		enum outcome outcome = judge(verification, role, now);
+		const bool is_stuck = role->up_since.ns == INSTANT_NEVER.ns &&
+		                      instant_reached(now, instant_plus(busy_at, idle));
+
+		if (outcome == OUTCOME_PENDING && (is_late || is_stuck)) {
+			print_not_up(verification, role->name);
+			outcome = OUTCOME_FAILED;
+		}
+		worst = outcome > worst ? outcome : worst;
+	}
+	return worst;
+}
+
+/* What the exit code does not depend on. */
+static void print_rest(const struct verification *verification)
+{
+	const cJSON *role, *resource;
+
+	cJSON_ArrayForEach(role, json_get(status_here(verification), "roles"))
+	{
+		const char *name = json_string(role, "name", "?");
+		const cJSON *seen = role_in(best_status(verification, name), name);
+
+		if (!json_is(seen, "configured") || json_equals(seen, "wanted", "stopped"))
+			continue;
+		if (!json_equals(seen, "phase", "up") || find_missing(seen) != NULL) {
+			(void)printf("role %s was not up before, and is not yet; see `failoverd "
+			             "status %s`\n",
+			             name, name);
+			continue;
+		}
+		cJSON_ArrayForEach(resource, json_get(seen, "resources"))
+		{
+			if (!json_equals(resource, "state", "up") &&
+			    !json_equals(resource, "detail", ""))
+				(void)printf("role %s runs without %s: %s\n", name,
+				             json_string(resource, "name", "?"),
+				             json_string(resource, "detail", ""));
+		}
+	}
+}
+
+/* A unit's time-outs are known only once it starts, and it may extend them. */
+static bool is_overdue(struct verification *verification, struct instant began)
+{
+	if (!instant_reached(platform_now(), instant_plus(began, total_limit(verification))))
+		return false;
+	read_limits(verification);
+	return instant_reached(platform_now(), instant_plus(began, total_limit(verification)));
+}
+
+bool verification_wait(struct verification *verification)
+{
+	struct instant busy_at = platform_now();
+	enum outcome outcome;
+
+	read_limits(verification);
+	const struct instant began = busy_at;
+	for (;; uv_sleep(POLL_MS)) {
+		refresh(verification);
+		if (is_any_in_transition(verification))
+			busy_at = platform_now();
+		outcome = judge_all(verification, busy_at, is_overdue(verification, began));
+		if (outcome != OUTCOME_PENDING)
+			break;
+	}
+	if (outcome == OUTCOME_UP)
+		print_rest(verification);
+	return outcome == OUTCOME_UP;
+}
+
+bool verification_wait_restored(struct verification *verification)
+{
+	verification->is_restoring = true;
+	return verification_wait(verification);
+}
+
+bool verification_has_failed(struct verification *verification)
+{
+	bool is_any = false;
+
+	refresh(verification);
+	for (unsigned i = 0; i < verification->count; i++) {
+		struct watched *role = &verification->roles[i];
+
+		is_any |=
+		    role->was_up && is_wanted(verification, role) && has_failed(verification, role);
+	}
+	return is_any;
+}
+
+/* --- before the change */
+
+/* A role that is on its first way up, as in a move, counts as up. */
+static void add_role(struct verification *verification, const cJSON *seen, bool is_changed)
+{
+	struct watched *role = &verification->roles[verification->count++];
+	const cJSON *report, *worst;
+	double failures = 0;
+
+	(void)snprintf(role->name, sizeof role->name, "%s", json_string(seen, "name", "?"));
+	(void)snprintf(role->owner, sizeof role->owner, "%s", json_string(seen, "owner", ""));
+	cJSON_ArrayForEach(report, json_get(seen, "nodes"))
+	{
+		struct node *node = find_node(role, json_string(report, "member", ""));
+
+		if (node != NULL)
+			node->failures = json_double(report, "failures");
+		failures += json_double(report, "failures");
+	}
+	role->restarts = count_restarts(status_of(verification, role->owner), role->name, &worst);
+	role->incarnation = json_double(status_of(verification, role->owner), "incarnation");
+	role->was_up =
+	    json_equals(seen, "wanted", "started") &&
+	    (has_come_up(seen) ? role->restarts == 0 || find_missing(seen) == NULL
+	                       : json_equals(seen, "phase", "starting") && failures == 0);
+	role->is_changed = is_changed;
+	role->up_since = INSTANT_NEVER;
+}
+
+/* Too large for a stack. */
+struct loaded {
+	struct config before, after;
+	struct findings findings;
+};
+
+static bool find_role(const struct config *config, const char *name, uint8_t *index)
+{
+	*index = setup_role_of(&config->setup, name_id(name));
+	return *index < config->setup.role_count && !config->setup.roles[*index].forgotten;
+}
+
+/* 0: the configuration has no such resource. */
+static uint64_t program_of(const struct config *config, const char *name)
+{
+	for (unsigned i = 0; i < config->resource_count; i++)
+		if (strcmp(config->resources[i].name, name) == 0)
+			return digest_program(&config->resources[i]);
+	return 0;
+}
+
+/* `loaded` NULL: what changes is not known. */
+static void excuse(struct watched *role, const cJSON *status, const struct loaded *loaded)
+{
+	const cJSON *resource;
+
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		const char *name = json_string(resource, "name", "");
+
+		if (is_critical_in(resource, role->name) && is_left_down(resource) &&
+		    role->excused_count < CONFIG_ROLE_RESOURCES_MAX &&
+		    (loaded == NULL ||
+		     program_of(&loaded->before, name) == program_of(&loaded->after, name)))
+			role->excused[role->excused_count++] = name_id(name);
+	}
+}
+
+static void compare(struct verification *verification, struct loaded *loaded,
+                    const struct version *before, const struct version *after)
+{
+	const bool is_known =
+	    before != NULL && config_load(before->text, before->length, NULL, &loaded->before,
+	                                  &loaded->findings) == CODE_OK;
+
+	if (config_load(after->text, after->length, NULL, &loaded->after, &loaded->findings) !=
+	    CODE_OK)
+		return;
+	for (unsigned i = 0; i < verification->count; i++) {
+		struct watched *role = &verification->roles[i];
+		uint8_t was, is;
+
+		role->is_removed = !find_role(&loaded->after, role->name, &is);
+		excuse(role, status_of(verification, role->owner), is_known ? loaded : NULL);
+		if (is_known)
+			role->is_changed =
+			    role->is_removed || !find_role(&loaded->before, role->name, &was) ||
+			    digest_role(&loaded->before, was) != digest_role(&loaded->after, is);
+	}
+}
+
+struct verification *verification_open(const struct options *options, const struct version *before,
+                                       const struct version *after, bool is_changed)
+{
+	struct verification *verification = calloc(1, sizeof *verification);
+	struct loaded *loaded = calloc(1, sizeof *loaded);
+	cJSON *status = NULL;
+	const cJSON *role;
+
+	if (verification == NULL || loaded == NULL)
+		(void)fputs("failoverd: config: no memory\n", stderr);
+	if (verification == NULL || loaded == NULL ||
+	    client_status(options, &status) != EXIT_DONE) {
+		free(verification);
+		free(loaded);
+		return NULL;
+	}
+	verification->options = options;
+	refresh(verification);
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		if (json_is(role, "configured") && verification->count < ROLES_MAX)
+			add_role(verification, role, is_changed);
+	}
+	compare(verification, loaded, before, after);
+	read_limits(verification);
+	cJSON_Delete(status);
+	free(loaded);
+	return verification;
+}
+
+void verification_close(struct verification *verification)
+{
+	if (verification != NULL)
+		cJSON_Delete(verification->found);
+	free(verification);
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Whether the roles that were up before a change of the configuration are up after it. Knows
+ * nothing of how the members get the file.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "daemon/cli/base/options.h"
+#include "daemon/cli/rollout/versions.h"
+
+struct verification;
+
+/* Records which roles are up; call it before the first member switches. `before` NULL: the version
+ * in use is not known, and `is_changed` applies to every role. `options` is borrowed until
+ * verification_close. Blocks for options->timeout at most. NULL: there was a message. */
+struct verification *verification_open(const struct options *options, const struct version *before,
+                                       const struct version *after, bool is_changed);
+void verification_close(struct verification *verification); /* accepts NULL */
+
+/* Whether one of these roles has failed since. Does not wait; prints role, resource and error. */
+bool verification_has_failed(struct verification *verification);
+
+/* Waits until these roles are up, but for those that the new version removes or an operator has
+ * stopped. A role whose definition has changed must also stay up for some seconds, and pass its
+ * probes and its first status. Blocks for the time-outs of the roles at most. False, after a
+ * message: one has failed, or is not up in time. */
+bool verification_wait(struct verification *verification);
+
+/* The same after the members have returned to the version of before, with the roles that the new
+ * one had removed. Clears the failures that keep a role down. */
+bool verification_wait_restored(struct verification *verification);

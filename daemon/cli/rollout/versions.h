@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The configuration of this host and the versions beside it:
+ *
+ *   failoverd.ini             in use
+ *   failoverd.ini.staged      checked, and not in use yet
+ *   failoverd.ini.previous    in use before; a switch back exchanges the two
+ *   failoverd.ini.leaving     only during a switch: a second name of what was in use
+ *   failoverd.ini.lock        held by the command that changes any of these
+ *
+ * At every moment each name stands for a whole file or for none. A command that was killed leaves a
+ * state that versions_open completes. Knows neither what is in the files nor the daemon. Blocks on
+ * the disk.
+ */
+#pragma once
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "config/config.h"
+#include "daemon/io/file.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+
+enum { DIGEST_TEXT_BYTES = 20 };
+
+/* The bytes of one version. */
+struct version {
+	size_t length;
+	char text[CONFIG_FILE_BYTES];
+	char digest[DIGEST_TEXT_BYTES]; /* of these bytes: comments count, too */
+};
+
+struct versions {
+	char file[FILE_PATH_BYTES]; /* where a symbolic link leads */
+	char staged[FILE_PATH_BYTES], previous[FILE_PATH_BYTES], leaving[FILE_PATH_BYTES];
+};
+
+/* Sets `digest` by the text. */
+void version_seal(struct version *version);
+/* What it means, as daemons compare configurations; 0: it cannot be used. */
+uint64_t version_meaning(const struct version *version);
+/* CODE_NOT_FOUND: there is no such file. */
+enum code version_read(const char *path, struct version *version, struct error *error);
+/* Replaces the file as a whole; it gets the rights of the file in use. */
+enum code version_write(const struct versions *versions, const char *path,
+                        const struct version *version, struct error *error);
+
+/* The names. Changes nothing. */
+enum code versions_name(struct versions *versions, const char *file, struct error *error);
+/* For a command that changes files: locks them until this process ends, and completes what a killed
+ * command left. CODE_EXISTS: another command has had them for longer than `patience`. */
+enum code versions_open(struct versions *versions, const char *file, struct span patience,
+                        struct error *error);
+
+/* Whether versions_switch would succeed now, to be known before any member switches. */
+enum code versions_try_switch(const struct versions *versions, struct error *error);
+/* Puts the staged version in use; what it replaces is `leaving` then. versions_settle must follow:
+ * `is_kept` if the switch counts, else what was in use comes back. */
+enum code versions_switch(const struct versions *versions, struct error *error);
+enum code versions_settle(const struct versions *versions, bool is_kept, struct error *error);
+
+/*
+ * The configuration as commands write it: tried before, readable for the daemon, never half there.
+ * Knows nothing of what is in it.
+ */
+
+/* CODE_EXISTS: this host has one. */
+enum code config_file_is_missing(const char *path, struct error *error);
+
+/* Whether the daemon could use it; `self` as for config_load. The error is the first finding. */
+enum code config_file_try(const char *text, size_t length, const struct public_key *self,
+                          struct error *error);
+
+/* CODE_EXISTS: nothing is written. */
+enum code config_file_create(const char *path, const uint8_t *bytes, size_t length,
+                             struct error *error);
+/* Keeps the one before with the ending .old, and gives the new one its owner and mode. */
+enum code config_file_replace(const char *path, const uint8_t *bytes, size_t length,
+                              struct error *error);

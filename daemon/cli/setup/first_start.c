@@ -1,0 +1,295 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A member that has not started yet is as silent as one behind a firewall. Only if a third member
+ * hears it is the port certain to be closed.
+ */
+#include "daemon/cli/setup/first_start.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <uv.h>
+
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/host.h"
+#include "daemon/cli/base/transport.h"
+#include "daemon/cli/gather.h"
+#include "daemon/cli/rollout/versions.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/installation.h"
+#include "daemon/platform/platform.h"
+
+enum {
+	POLL_MS = 250,
+	LIMIT_MS = 60000,
+	STARTUP_MS = 15000, /* for the other hosts to check themselves and start */
+	ANSWER_MS = 2000,
+};
+
+struct wait {
+	const struct options *options;
+	const char *verb;
+	const struct config *config;
+	cJSON *status; /* owned */
+};
+
+static bool is_in_state(const cJSON *member, const char *state)
+{
+	return strcmp(json_string(member, "state", ""), state) == 0;
+}
+
+static bool is_peer(const cJSON *member)
+{
+	return !is_in_state(member, "self") && !view_is_passive(member);
+}
+
+/* A member without state gives no vote before it has heard enough of the others. */
+static bool has_quorum(const cJSON *status)
+{
+	return json_is(json_get(status, "quorum"), "seen") && !json_is(status, "relearning");
+}
+
+static bool is_open(const cJSON *member, const cJSON *path)
+{
+	return is_in_state(member, "up") && json_is(path, "heard");
+}
+
+static bool hears_all(const cJSON *status)
+{
+	const cJSON *member, *path;
+
+	cJSON_ArrayForEach(member, json_get(status, "members"))
+	{
+		cJSON_ArrayForEach(path, json_get(member, "paths"))
+		{
+			if (is_peer(member) && !is_open(member, path))
+				return false;
+		}
+	}
+	return true;
+}
+
+/* Whether a member that answers, this one included, hears it and is heard by it. */
+static bool is_up_anywhere(const cJSON *answers, const char *name)
+{
+	const cJSON *answer;
+
+	cJSON_ArrayForEach(answer, json_get(answers, "members"))
+	{
+		const cJSON *members = json_get(json_get(answer, "document"), "members");
+
+		if (is_in_state(json_named(members, name), "up"))
+			return true;
+	}
+	return false;
+}
+
+struct end {
+	const char *name, *address;
+};
+
+static void print_closed(const struct wait *wait, struct end from, struct end to, bool is_running)
+{
+	const struct setup *setup = &wait->config->setup;
+	const uint8_t index = setup_member_of(setup, name_id(to.name));
+
+	(void)fprintf(stderr, "failoverd: %s: %s does not hear %s: ", wait->verb, to.name,
+	              from.name);
+	if (!is_running)
+		(void)fprintf(stderr,
+		              "the daemon of %s does not run with this configuration yet, or ",
+		              from.name);
+	(void)fprintf(stderr,
+	              "UDP port %u is closed from %s (%s) to %s (%s); open it both ways, in the "
+	              "firewalls of both hosts and between them\n",
+	              index == NO_MEMBER ? 0u : wait->config->members[index].port, from.name,
+	              from.address, to.name, to.address);
+}
+
+static void print_member(const struct wait *wait, const cJSON *member, const cJSON *answers)
+{
+	const char *name = json_string(member, "name", "?");
+	const cJSON *path;
+
+	if (is_in_state(member, "never-heard") &&
+	    cJSON_GetArraySize(json_get(member, "refused")) > 0) {
+		(void)fprintf(stderr,
+		              "failoverd: %s: datagrams of %s arrive, but are refused: see "
+		              "`failoverd status %s`\n",
+		              wait->verb, name, name);
+		return;
+	}
+	cJSON_ArrayForEach(path, json_get(member, "paths"))
+	{
+		const struct end here = {json_string(wait->status, "self", "?"),
+		                         json_string(path, "here", "?")};
+		const struct end there = {name, json_string(path, "there", "?")};
+
+		if (!json_is(path, "heard"))
+			print_closed(wait, there, here,
+			             is_in_state(member, "one-way") ||
+			                 is_up_anywhere(answers, name));
+		else if (!is_open(member, path))
+			print_closed(wait, here, there, true);
+	}
+}
+
+static void print_unheard(const struct wait *wait)
+{
+	const struct gather_question question = {wait->verb, "status", NULL, span_ms(ANSWER_MS)};
+	cJSON *answers = NULL;
+	const cJSON *member;
+	struct error error;
+
+	(void)gather_quietly(wait->options->run_dir, &question, &answers, &error);
+	cJSON_ArrayForEach(member, json_get(wait->status, "members"))
+	{
+		if (is_peer(member))
+			print_member(wait, member, answers);
+	}
+	cJSON_Delete(answers);
+}
+
+/* Leaves the last status in `wait`. */
+static enum exit_code poll_status(struct wait *wait)
+{
+	const struct options *options = wait->options;
+	const struct instant began = platform_now();
+	struct instant advise_at = instant_plus(began, span_ms(STARTUP_MS));
+	struct instant until =
+	    instant_plus(began, options->has_timeout ? options->timeout : span_ms(LIMIT_MS));
+
+	for (;; uv_sleep(POLL_MS)) {
+		cJSON_Delete(wait->status);
+		const enum exit_code result = client_status(options, &wait->status);
+		const struct instant now = platform_now();
+
+		if (result != EXIT_DONE || instant_reached(now, until) ||
+		    (has_quorum(wait->status) && hears_all(wait->status)))
+			return result;
+		if (has_quorum(wait->status)) {
+			until = instant_earlier(until, instant_plus(now, span_ms(STARTUP_MS)));
+		} else if (instant_reached(now, advise_at)) {
+			print_unheard(wait);
+			(void)fputs("Still waiting; Ctrl-C leaves the daemon running\n", stderr);
+			advise_at = INSTANT_NEVER;
+		}
+	}
+}
+
+static enum exit_code print_result(const struct wait *wait)
+{
+	const cJSON *quorum = json_get(wait->status, "quorum");
+	const double heard = json_double(quorum, "voters_heard");
+	const double total = json_double(quorum, "voters_total");
+
+	if (!hears_all(wait->status))
+		print_unheard(wait);
+	if (has_quorum(wait->status)) {
+		(void)printf("There is a quorum: %.0f of %.0f voters; `failoverd status` shows the "
+		             "cluster\n",
+		             heard, total);
+		return EXIT_DONE;
+	}
+	(void)fprintf(stderr,
+	              "failoverd: %s: no quorum yet: %.0f of %.0f voters are reached. This host is "
+	              "a member and its daemon keeps trying: see `failoverd status`\n",
+	              wait->verb, heard, total);
+	return EXIT_UNHEALTHY;
+}
+
+/* Blocks until this member has a quorum and hears all others on every path; with a quorum only
+ * briefly, and never longer than --timeout or a minute. Names each port that seems closed.
+ * EXIT_DONE: there is a quorum; EXIT_UNHEALTHY: there is none. `verb` is for messages. */
+static enum exit_code first_quorum(const struct options *options, const char *verb)
+{
+	struct options quiet = *options;
+	struct wait wait = {.options = options, .verb = verb};
+	struct host *host = NULL;
+
+	quiet.only_errors = true;
+	enum exit_code result = host_open(&host, &quiet);
+	if (result == EXIT_DONE) {
+		(void)puts("The daemon runs; waiting for a quorum");
+		(void)fflush(stdout);
+		wait.config = &host->config;
+		result = poll_status(&wait);
+	}
+	if (result == EXIT_DONE)
+		result = print_result(&wait);
+	cJSON_Delete(wait.status);
+	host_close(host);
+	return result;
+}
+
+/*
+ * The same two commands that an administrator would type, with their output.
+ */
+
+enum code first_start_is_possible(const struct options *options, struct error *error)
+{
+	const struct platform_places *places = platform_places();
+
+	if (options->start && (strcmp(options->config, places->config) != 0 ||
+	                       strcmp(options->key, places->key) != 0))
+		return error_set(error, CODE_INVALID,
+		                 "--start: the service reads %s and %s; omit --config and --key",
+		                 places->config, places->key);
+	return config_file_is_missing(options->config, error);
+}
+
+bool first_start_is_witness_only(const struct options *options)
+{
+	return strcmp(options->config, platform_places()->config) == 0 &&
+	       platform_is_witness_only();
+}
+
+static bool run_start_command(const char *verb)
+{
+	char line[FILE_PATH_BYTES];
+	const char *words[OPERANDS_MAX];
+	struct transport transport = {verb, words, 0};
+
+	(void)snprintf(line, sizeof line, "%s", PLATFORM_START);
+	for (char *word = line; word != NULL && transport.count < OPERANDS_MAX;) {
+		words[transport.count++] = word;
+		word = strchr(word, ' ');
+		if (word != NULL)
+			*word++ = '\0';
+	}
+	return transport_run(&transport, "this host", NULL, NULL, (struct span){0}) == 0;
+}
+
+static bool start(const struct options *options, const char *verb)
+{
+	struct error error;
+	const enum code code = platform_start_service(options->timeout, &error);
+
+	if (code == CODE_UNSUPPORTED)
+		return run_start_command(verb);
+	if (code != CODE_OK)
+		(void)fprintf(stderr, "failoverd: %s: %s\n", verb, error.text);
+	return code == CODE_OK;
+}
+
+enum exit_code first_start(const struct options *options, const char *verb, const char *when)
+{
+	const char *const check[] = {"check", NULL};
+
+	if (!options->start) {
+		(void)printf("%s: failoverd check%s%s\n", when, PLATFORM_THEN, PLATFORM_START);
+		return EXIT_DONE;
+	}
+	if (config_run_here(options, options->config, check, NULL, (struct span){0}) == EXIT_DONE &&
+	    start(options, verb)) {
+		if (!options->no_wait)
+			return first_quorum(options, verb);
+		(void)puts("The daemon runs; `failoverd status` shows the cluster");
+		return EXIT_DONE;
+	}
+	(void)fprintf(stderr,
+	              "failoverd: %s: this host is a member, but its daemon was not started; fix "
+	              "what is reported above, then: failoverd check%s%s\n",
+	              verb, PLATFORM_THEN, PLATFORM_START);
+	return EXIT_REFUSED;
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * How `init` and `join` end: with the first start of the daemon, or with what to type for it. Knows
+ * nothing of how the configuration came.
+ */
+#pragma once
+
+#include "daemon/cli/commands.h"
+
+/*
+ * The wait of `init` and `join` for a quorum, after the daemon of this host has started.
+ */
+
+/* Before anything is written. CODE_EXISTS: this host has a configuration. CODE_INVALID: --start
+ * with files that the service would not read. */
+enum code first_start_is_possible(const struct options *options, struct error *error);
+
+/* Whether the configuration is for a service that can only be a witness. */
+bool first_start_is_witness_only(const struct options *options);
+
+/* With --start, runs `check`, starts the service if nothing is missing, and waits as first_quorum
+ * does. Without it, prints both commands behind the words `when`. `verb` is for messages. */
+enum exit_code first_start(const struct options *options, const char *verb, const char *when);

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd init`: the first host of a new cluster. Asks for what cannot be known, proposes the
+ * rest, and waits for the other hosts.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "config/value.h"
+#include "daemon/cli/base/prompt.h"
+#include "daemon/cli/rollout/versions.h"
+#include "daemon/cli/setup/first_start.h"
+#include "daemon/cli/setup/invitation.h"
+
+struct answers_of_init {
+	char cluster[ANSWER_BYTES], name[ANSWER_BYTES], addresses[ANSWER_BYTES];
+	char members[ANSWER_BYTES], timing[ANSWER_BYTES];
+	char virtual_address[ANSWER_BYTES], interface[ANSWER_BYTES], role[ANSWER_BYTES];
+};
+
+static enum code get(const char *option, const char *text, const char *proposal,
+                     enum code (*check)(const char *, struct error *), char answer[ANSWER_BYTES],
+                     struct error *error)
+{
+	const struct prompt prompt = {option, text, proposal, check};
+	return prompt_answer(&prompt, answer, error);
+}
+
+static enum code ask_for_role(const struct options *options, struct answers_of_init *answers,
+                              struct error *error)
+{
+	char interface[ANSWER_BYTES];
+	enum code code = get(options->virtual_address,
+	                     "Address that moves between the nodes, such as 10.0.0.100/24, or none",
+	                     "", answer_is_network, answers->virtual_address, error);
+	if (code != CODE_OK || answers->virtual_address[0] == '\0')
+		return code;
+	propose_interface(answers->virtual_address, interface);
+	code = get(options->interface, "Its network interface", interface, answer_is_interface,
+	           answers->interface, error);
+	if (code == CODE_OK)
+		code = get(options->role, "Name of the role that has it", "web", answer_is_name,
+		           answers->role, error);
+	return code;
+}
+
+static enum code ask(const struct options *options, struct answers_of_init *answers,
+                     struct error *error)
+{
+	char name[ANSWER_BYTES], address[ANSWER_BYTES];
+	propose_name(name);
+	propose_address(address);
+	enum code code = get(options->cluster, "Name of the cluster", "cluster", answer_is_name,
+	                     answers->cluster, error);
+	if (code == CODE_OK)
+		code = get(options->name, "Name of this host", name, answer_is_name, answers->name,
+		           error);
+	if (code == CODE_OK)
+		code = get(options->address, "Address at which the others reach it", address,
+		           answer_is_addresses, answers->addresses, error);
+	if (code == CODE_OK)
+		code = get(options->members, "Number of hosts, witnesses included", "3",
+		           answer_is_members, answers->members, error);
+	if (code == CODE_OK)
+		code = get(options->preset, "Timing: lan, fast, ultra or wan", "lan",
+		           answer_is_timing, answers->timing, error);
+	return code == CODE_OK ? ask_for_role(options, answers, error) : code;
+}
+
+static enum code compose(void *context, const struct inviter_guests *guests, struct buffer *text,
+                         struct error *error)
+{
+	(void)error;
+	compose_first(text, context, guests);
+	return CODE_OK;
+}
+
+static enum code prepare(const struct options *options, struct answers_of_init *answers,
+                         struct first_file *file, struct error *error)
+{
+	enum code code = first_start_is_possible(options, error);
+	if (code == CODE_OK && first_start_is_witness_only(options))
+		code = error_set(error, CODE_DENIED,
+		                 "this host is installed as a witness, and the first member is a "
+		                 "node: type this on a node, and `failoverd join` here");
+	if (code == CODE_OK)
+		code = ask(options, answers, error);
+	if (code == CODE_OK)
+		code = answer_addresses(answers->addresses, &file->self, error);
+	if (code == CODE_OK)
+		code = own_key(options->key, &file->self.key, error);
+	if (code != CODE_OK)
+		return code;
+	(void)value_name(answers->name, file->self.name, NULL);
+	file->cluster = answers->cluster;
+	file->timing = answers->timing;
+	file->role = answers->role;
+	file->interface = answers->interface;
+	if (answers->virtual_address[0] != '\0')
+		file->virtual_address = answers->virtual_address;
+	return CODE_OK;
+}
+
+enum exit_code command_init(const struct options *options)
+{
+	struct answers_of_init answers = {0};
+	struct first_file file = {0};
+	struct error error;
+	uint32_t members = 1;
+	if (prepare(options, &answers, &file, &error) != CODE_OK) {
+		(void)fprintf(stderr, "failoverd: init: %s\n", error.text);
+		return error.code == CODE_INVALID ? EXIT_USAGE : EXIT_REFUSED;
+	}
+	(void)value_number(answers.members, 1, MEMBERS_MAX, &members, NULL);
+	struct invitation invitation = {
+	    .command = "init",
+	    .config = options->config,
+	    .address = {.family = file.self.addresses[0].family},
+	    .port = FIRST_PORT,
+	    .count = (uint8_t)(members - 1),
+	    .starts = options->start,
+	    .context = &file,
+	    .compose = compose,
+	    .write = config_file_create,
+	};
+	memcpy(invitation.address.bytes, file.self.addresses[0].bytes, ADDRESS_BYTES);
+	const enum exit_code result = invitation_run(&invitation);
+	return result == EXIT_DONE ? first_start(options, "init", "Now, on each host") : result;
+}

@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A file is checked with each guest that comes, as `check` would, so that the guest hears at once
+ * what is wrong with its name or address.
+ */
+#include "daemon/cli/setup/invitation.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/address.h"
+#include "config/print.h"
+#include "config/value.h"
+#include "daemon/cli/base/prompt.h"
+#include "daemon/cli/rollout/versions.h"
+#include "daemon/key.h"
+#include "daemon/platform/secret.h"
+#include "daemon/platform/self.h"
+
+/*
+ * Every value that comes from another host is written from its parsed form, so that none can begin
+ * a line of its own.
+ */
+
+enum code compose_check(const struct join_guest *guest, struct error *error)
+{
+	char name[NAME_BYTES];
+	for (size_t i = 0; i < guest->address_count; i++)
+		if (guest->addresses[i].family != ADDRESS_IPV4 &&
+		    guest->addresses[i].family != ADDRESS_IPV6)
+			return error_set(error, CODE_INVALID, "an address of no known kind");
+	return value_name(guest->name, name, error);
+}
+
+static void add_address(struct buffer *out, const struct join_address *address)
+{
+	char text[ADDRESS_TEXT_BYTES];
+	struct address read = {.family = address->family};
+	memcpy(read.bytes, address->bytes, sizeof read.bytes);
+	address_format(&read, text);
+	buffer_add(out, "%s", text);
+}
+
+void compose_member(struct buffer *out, const struct join_guest *member, bool has_vote)
+{
+	char key[KEY_TEXT_BYTES];
+	key_format(&member->key, key);
+	buffer_add(out, "\n[%s %s]\naddress = ", member->is_witness ? "witness" : "node",
+	           member->name);
+	for (size_t i = 0; i < member->address_count; i++) {
+		buffer_add(out, "%s", i > 0 ? ", " : "");
+		add_address(out, &member->addresses[i]);
+	}
+	buffer_add(out, "\nkey     = %s\n%s", key, has_vote ? "" : "votes   = 0\n");
+}
+
+static void add_role(struct buffer *out, const struct first_file *file,
+                     const struct inviter_guests *guests)
+{
+	buffer_add(out, "\n[role %s]\nnodes     = %s", file->role, file->self.name);
+	for (size_t i = 0; i < guests->count; i++)
+		if (!guests->items[i].is_witness)
+			buffer_add(out, ", %s", guests->items[i].name);
+	buffer_add(out, "\nresources = ip\n\n[resource ip]\ntype      = vip\naddress   = %s\n",
+	           file->virtual_address);
+	buffer_add(out, "interface = %s\n", file->interface);
+}
+
+void compose_first(struct buffer *out, const struct first_file *file,
+                   const struct inviter_guests *guests)
+{
+	buffer_add(out, "; The same file is on every member. failoverd.ini(5) has all keys.\n"
+	                "[cluster]\n");
+	buffer_add(out, "name   = %s\ntiming = %s\n", file->cluster, file->timing);
+	compose_member(out, &file->self, true);
+	for (size_t i = 0; i < guests->count; i++)
+		compose_member(out, &guests->items[i], true);
+	if (file->virtual_address != NULL)
+		add_role(out, file, guests);
+}
+
+struct waiting {
+	const struct invitation *invitation;
+	uv_loop_t loop;
+	struct inviter *inviter;
+	struct buffer text; /* the file, when it is complete */
+	enum inviter_end end;
+};
+
+static enum code compose(const struct invitation *invitation, const struct inviter_guests *guests,
+                         struct buffer *text, struct error *error)
+{
+	const enum code code = invitation->compose(invitation->context, guests, text, error);
+	if (code == CODE_OK && text->has_failed)
+		return error_set(error, CODE_SYSTEM, "no memory for the configuration");
+	return code == CODE_OK ? config_file_try(text->text, text->length, NULL, error) : code;
+}
+
+static enum code fits(void *context, const struct inviter_guests *guests, struct error *error)
+{
+	struct waiting *waiting = context;
+	struct buffer text = {0};
+	enum code code = CODE_OK;
+	for (size_t i = 0; i < guests->count && code == CODE_OK; i++)
+		code = compose_check(&guests->items[i], error);
+	if (code == CODE_OK)
+		code = compose(waiting->invitation, guests, &text, error);
+	buffer_clear(&text);
+	return code;
+}
+
+static void joined(void *context, const struct join_guest *guest, const char *words)
+{
+	(void)context;
+	(void)printf("%s has joined: it must show the words %s\n", guest->name, words);
+	(void)fflush(stdout);
+}
+
+static void left(void *context, const struct join_guest *guest)
+{
+	(void)context;
+	(void)printf("%s has left; its command can be repeated\n", guest->name);
+	(void)fflush(stdout);
+}
+
+static enum code write_file(const struct invitation *invitation,
+                            const struct inviter_guests *guests, struct buffer *text)
+{
+	struct error error;
+	enum code code = compose(invitation, guests, text, &error);
+	if (code == CODE_OK)
+		code = invitation->write(invitation->config, (const uint8_t *)text->text,
+		                         text->length, &error);
+	if (code == CODE_OK)
+		(void)printf("%s is written\n", invitation->config);
+	else
+		(void)fprintf(stderr, "failoverd: %s: %s\n", invitation->command, error.text);
+	return code;
+}
+
+/* The prompt blocks the loop, so the guests cannot change while the operator confirms them. */
+static const char *complete(void *context, const struct inviter_guests *guests, size_t *length)
+{
+	struct waiting *waiting = context;
+	if (!prompt_confirm("Does each of these hosts show its words?")) {
+		(void)fprintf(stderr,
+		              "failoverd: %s: not confirmed; nothing was written: begin again, and "
+		              "let nobody else see the new tokens\n",
+		              waiting->invitation->command);
+		return NULL;
+	}
+	if (write_file(waiting->invitation, guests, &waiting->text) != CODE_OK)
+		return NULL;
+	(void)puts("Waiting until the other hosts have stored it");
+	(void)fflush(stdout);
+	*length = waiting->text.length;
+	return waiting->text.text;
+}
+
+static void missed(void *context, const struct join_guest *guest)
+{
+	const struct waiting *waiting = context;
+	(void)fprintf(stderr,
+	              "failoverd: %s: %s did not say that it stored the configuration: compare "
+	              "%s there, and copy it if it differs\n",
+	              waiting->invitation->command, guest->name, waiting->invitation->config);
+}
+
+static void ended(void *context, enum inviter_end end)
+{
+	struct waiting *waiting = context;
+	waiting->end = end;
+	inviter_close(waiting->inviter);
+}
+
+static void print_commands(const struct invitation *invitation, const struct inviter *inviter)
+{
+	char address[ADDRESS_TEXT_BYTES], token[JOIN_TOKEN_TEXT_BYTES];
+	address_format(&invitation->address, address);
+	(void)printf("Within %d minutes, type one of these on each other host, as root\n"
+	             "(add --witness where it only votes, unless it has the witness package):\n\n",
+	             JOIN_MINUTES);
+	for (uint8_t i = 0; i < invitation->count; i++) {
+		join_token_format(inviter_token(inviter, i), token);
+		(void)printf("    failoverd join %s %s%s\n", address, token,
+		             invitation->starts ? " --start" : "");
+	}
+	(void)printf("\nWaiting for them on TCP port %u. Nothing is written before all are here.\n",
+	             invitation->port);
+	(void)fflush(stdout);
+}
+
+static enum exit_code wait_for_guests(struct waiting *waiting)
+{
+	const struct invitation *invitation = waiting->invitation;
+	struct error error;
+	const struct inviter_settings settings = {
+	    .loop = &waiting->loop,
+	    .address = invitation->address,
+	    .port = invitation->port,
+	    .limit = span_ms(JOIN_MINUTES * 60 * 1000),
+	    .count = invitation->count,
+	    .hooks = {waiting, fits, joined, left, complete, missed, ended},
+	};
+	if (inviter_open(&waiting->inviter, &settings, &error) != CODE_OK) {
+		(void)fprintf(stderr, "failoverd: %s: %s\n", invitation->command, error.text);
+		(void)uv_run(&waiting->loop, UV_RUN_DEFAULT);
+		return EXIT_REFUSED;
+	}
+	(void)platform_outlive_readers(true); /* guests may hang up */
+	print_commands(invitation, waiting->inviter);
+	(void)uv_run(&waiting->loop, UV_RUN_DEFAULT);
+	if (waiting->end == INVITER_EXPIRED)
+		(void)fprintf(stderr,
+		              "failoverd: %s: not all hosts came within %d minutes; nothing was "
+		              "written: make sure that they reach TCP port %u of this host, and "
+		              "begin again\n",
+		              invitation->command, JOIN_MINUTES, invitation->port);
+	return waiting->end == INVITER_DONE ? EXIT_DONE : EXIT_REFUSED;
+}
+
+enum exit_code invitation_run(const struct invitation *invitation)
+{
+	struct waiting waiting = {.invitation = invitation};
+	struct error error;
+	const struct inviter_guests nobody = {0};
+	enum exit_code result = EXIT_REFUSED;
+	/* Report mistakes on this host before the user turns to the others. */
+	if (fits(&waiting, &nobody, &error) != CODE_OK)
+		(void)fprintf(stderr, "failoverd: %s: %s\n", invitation->command, error.text);
+	else if (invitation->count == 0)
+		result = write_file(invitation, &nobody, &waiting.text) == CODE_OK ? EXIT_DONE
+		                                                                   : EXIT_REFUSED;
+	else if (uv_loop_init(&waiting.loop) == 0) {
+		result = wait_for_guests(&waiting);
+		(void)uv_loop_close(&waiting.loop);
+	}
+	buffer_clear(&waiting.text);
+	return result;
+}
+
+enum code own_key(const char *path, struct public_key *public, struct error *error)
+{
+	struct secret_key secret;
+	if (sodium_init() < 0)
+		return error_set(error, CODE_SYSTEM, "libsodium cannot be initialized");
+	platform_no_core_dumps();
+	(void)sodium_mlock(&secret, sizeof secret); /* where allowed */
+	enum code code = key_read(path, &secret, public, error);
+	if (code == CODE_NOT_FOUND) {
+		key_make(&secret, public);
+		code = key_write(path, &secret, error);
+		if (code == CODE_OK)
+			code = platform_secret_share(path, error);
+	}
+	(void)sodium_munlock(&secret, sizeof secret); /* wipes it, too */
+	sodium_memzero(&secret, sizeof secret);
+	return code;
+}

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What `init` and `invite` have in common: print the commands for the other hosts, wait for them in
+ * the foreground, write the configuration and send it to them.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "config/address.h"
+#include "daemon/base/buffer.h"
+#include "daemon/cli/commands.h"
+#include "daemon/join/inviter.h"
+#include "proto/base/error.h"
+#include "proto/wire/join.h"
+
+/*
+ * The text of a first configuration, and the sections of members that join. As a person would write
+ * it: what is not said has its default. Whether the text is valid is config/'s question.
+ */
+
+struct first_file {
+	const char *cluster, *timing;
+	struct join_guest self;
+	const char *role, *virtual_address, *interface; /* no virtual address: there is no role */
+};
+
+/* Whether what a stranger says of itself can stand in a file: a name could end its line and begin
+ * another section, with commands. To be asked before any text is composed. */
+enum code compose_check(const struct join_guest *guest, struct error *error);
+
+void compose_first(struct buffer *out, const struct first_file *file,
+                   const struct inviter_guests *guests);
+
+/* One member. Without `has_vote` it can join a cluster that runs. */
+void compose_member(struct buffer *out, const struct join_guest *member, bool has_vote);
+
+/* The default of [cluster] port: a host that joins knows no other. */
+enum { FIRST_PORT = 7360 };
+
+struct invitation {
+	const char *command; /* for messages */
+	const char *config;  /* the file */
+	struct address address;
+	uint16_t port;
+	uint8_t count; /* of guests; 0: the file is written at once */
+	bool starts;   /* the guests are to start their daemons */
+	void *context; /* borrowed */
+	/* The whole text with these guests. */
+	enum code (*compose)(void *context, const struct inviter_guests *guests,
+	                     struct buffer *text, struct error *error);
+	enum code (*write)(const char *path, const uint8_t *bytes, size_t length,
+	                   struct error *error);
+};
+
+/* EXIT_DONE: the file is here and on every guest. */
+enum exit_code invitation_run(const struct invitation *invitation);
+
+/* The key pair of this host, which is made if there is none. */
+enum code own_key(const char *path, struct public_key *public, struct error *error);

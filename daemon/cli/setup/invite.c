@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd invite`: adds a member to the configuration of a cluster that may run. A node has no
+ * vote, which would make an even number of an odd one; a witness is there for nothing else. The
+ * guest gets the file by the invitation, the other members by `config push`.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/cli/base/host.h"
+#include "daemon/cli/rollout/member.h"
+#include "daemon/cli/rollout/push.h"
+#include "daemon/cli/rollout/versions.h"
+#include "daemon/cli/setup/invitation.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/installation.h"
+
+struct work {
+	const struct options *options;
+	uint8_t bytes[CONFIG_FILE_BYTES];
+	size_t length;
+	struct join_guest guest; /* the last that was written down */
+};
+
+static enum code compose(void *context, const struct inviter_guests *guests, struct buffer *text,
+                         struct error *error)
+{
+	struct work *work = context;
+	buffer_add(text, "%.*s", (int)work->length, (const char *)work->bytes);
+	for (size_t i = 0; i < guests->count; i++) {
+		compose_member(text, &guests->items[i], guests->items[i].is_witness);
+		work->guest = guests->items[i];
+	}
+	if (!text->has_failed &&
+	    config_keys_check(work->options, text->text, text->length, error) != CODE_OK)
+		return error_wrap(error, "a host needs a new node.key to join again");
+	return CODE_OK;
+}
+
+static void print_what_remains(const struct join_guest *guest, bool is_pushed)
+{
+	if (guest->is_witness)
+		(void)printf("\n%s gets its vote when it runs and every member has that file.\n",
+		             guest->name);
+	else
+		(void)printf("\nIn the file, add %s to the `nodes` of the roles that it may own; "
+		             "remove `votes = 0` if it is to vote.\n",
+		             guest->name);
+	if (!is_pushed || !guest->is_witness)
+		(void)puts("Bring the file to all members:\n\n    " CONFIG_PUSH_EXAMPLE);
+	if (!is_pushed)
+		(void)printf("\nThen on %s:\n\n    %s\n", guest->name, PLATFORM_START);
+}
+
+/* The options of `config push` with the operator's command. */
+static struct options push_options(const struct options *options)
+{
+	struct options push = *options;
+	push.operands[0] = "push";
+	memcpy(push.operands + 1, options->operands,
+	       (size_t)options->operand_count * sizeof *options->operands);
+	push.operand_count++;
+	return push;
+}
+
+static enum exit_code finish(const struct options *options, const struct join_guest *guest)
+{
+	struct options push = push_options(options);
+	const bool pushes = options->operand_count > 0;
+	push.invited = guest->name;
+	if (pushes && config_push(&push) != EXIT_DONE) {
+		(void)fprintf(stderr,
+		              "failoverd: invite: %s has joined, but members without the new file "
+		              "do not hear it: remove the cause, then `failoverd config push`\n",
+		              guest->name);
+		return EXIT_REFUSED;
+	}
+	print_what_remains(guest, pushes);
+	return EXIT_DONE;
+}
+
+static enum exit_code invite(const struct options *options, struct host *host)
+{
+	static const char command[] = "invite";
+	const struct config *config = &host->config;
+	struct work *work = calloc(1, sizeof *work);
+	struct error error;
+	enum exit_code result = EXIT_REFUSED;
+	const struct invitation invitation = {
+	    .command = command,
+	    .config = options->config,
+	    .address = config->members[config->setup.self].addresses[0],
+	    .port = FIRST_PORT,
+	    .count = 1,
+	    .starts = options->operand_count > 0,
+	    .context = work,
+	    .compose = compose,
+	    .write = config_file_replace,
+	};
+	if (work == NULL)
+		(void)fprintf(stderr, "failoverd: %s: no memory\n", command);
+	else if (file_read(options->config, work->bytes, sizeof work->bytes, &work->length,
+	                   &error) != CODE_OK)
+		(void)fprintf(stderr, "failoverd: %s: %s\n", command, error.text);
+	else {
+		work->options = options;
+		result = invitation_run(&invitation);
+	}
+	if (result == EXIT_DONE)
+		result = finish(options, &work->guest);
+	free(work);
+	return result;
+}
+
+enum exit_code command_invite(const struct options *options)
+{
+	struct host *host = NULL;
+	const struct options push = push_options(options);
+	enum exit_code result = host_open(&host, options);
+	if (result == EXIT_DONE && options->operand_count > 0)
+		result = config_prepare(&push, "invite", &host->config);
+	if (result == EXIT_DONE)
+		result = invite(options, host);
+	host_close(host);
+	return result;
+}

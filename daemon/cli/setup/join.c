@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd join`: makes this host a member of the cluster whose first host printed the token.
+ */
+#include <stdio.h>
+
+#include "config/value.h"
+#include "daemon/cli/base/prompt.h"
+#include "daemon/cli/rollout/versions.h"
+#include "daemon/cli/setup/first_start.h"
+#include "daemon/cli/setup/invitation.h"
+#include "daemon/join/guest.h"
+#include "daemon/platform/self.h"
+
+struct joining {
+	const struct options *options;
+	struct public_key key;
+	struct guest *guest;
+	enum exit_code result;
+};
+
+/* The configuration names programs that will run here. While the question blocks the loop, none
+ * is read. */
+static void accepted(void *context, const char *words)
+{
+	struct joining *joining = context;
+	(void)printf("Accepted. The other host must show the words %s\n", words);
+	if (!prompt_confirm("Does it show them?")) {
+		(void)fputs("failoverd: join: not confirmed; somebody else may have the token: end "
+		            "the command that printed it, and begin again\n",
+		            stderr);
+		guest_close(joining->guest);
+		return;
+	}
+	(void)puts("Waiting for the other host");
+	(void)fflush(stdout);
+}
+
+/* What this program cannot use is not stored. */
+static enum code store(void *context, const char *text, size_t length, struct error *error)
+{
+	const struct joining *joining = context;
+	if (config_file_try(text, length, &joining->key, error) != CODE_OK)
+		return error_wrap(error, "the configuration that came cannot be used here");
+	return config_file_create(joining->options->config, (const uint8_t *)text, length, error);
+}
+
+static void ended(void *context, const struct error *error)
+{
+	struct joining *joining = context;
+	if (error->code == CODE_OK) {
+		(void)printf("%s is written\n", joining->options->config);
+		joining->result = EXIT_DONE;
+	} else {
+		(void)fprintf(stderr, "failoverd: join: %s\n", error->text);
+	}
+	guest_close(joining->guest);
+}
+
+static enum code prepare(const struct options *options, struct guest_settings *settings,
+                         struct error *error)
+{
+	char name[ANSWER_BYTES];
+	propose_name(name);
+	enum code code = first_start_is_possible(options, error);
+	if (code == CODE_OK)
+		code = value_address(options->operands[0], &settings->address, error);
+	if (code == CODE_OK && !join_token_read(options->operands[1], &settings->token))
+		code = error_set(error, CODE_INVALID,
+		                 "this is no token; expected %d digits and letters from a to f, as "
+		                 "`failoverd init` prints them",
+		                 JOIN_TOKEN_TEXT_BYTES - 1);
+	if (code == CODE_OK)
+		code = value_name(options->name != NULL ? options->name : name, settings->self.name,
+		                  error);
+	if (code == CODE_OK && options->address != NULL)
+		code = answer_addresses(options->address, &settings->self, error);
+	if (code == CODE_OK)
+		code = own_key(options->key, &settings->self.key, error);
+	return code;
+}
+
+enum exit_code command_join(const struct options *options)
+{
+	struct joining joining = {.options = options, .result = EXIT_REFUSED};
+	uv_loop_t loop;
+	struct guest_settings settings = {
+	    .loop = &loop,
+	    .port = FIRST_PORT,
+	    .self.is_witness = options->witness || first_start_is_witness_only(options),
+	    .hooks = {&joining, accepted, store, ended},
+	};
+	struct error error;
+	enum code code = prepare(options, &settings, &error);
+	joining.key = settings.self.key;
+	if (code == CODE_OK && uv_loop_init(&loop) != 0)
+		code = error_set(&error, CODE_SYSTEM, "no event loop");
+	if (code == CODE_OK) {
+		if (settings.self.is_witness && !options->witness)
+			(void)puts("This host is installed as a witness, and joins as one");
+		(void)platform_outlive_readers(true);
+		code = guest_open(&joining.guest, &settings, &error);
+		(void)uv_run(&loop, UV_RUN_DEFAULT);
+		(void)uv_loop_close(&loop);
+	}
+	if (code == CODE_OK)
+		return joining.result == EXIT_DONE ? first_start(options, "join", "Now")
+		                                   : joining.result;
+	(void)fprintf(stderr, "failoverd: join: %s\n", error.text);
+	return code == CODE_INVALID ? EXIT_USAGE : EXIT_REFUSED;
+}

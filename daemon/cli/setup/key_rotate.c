@@ -1,0 +1,344 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd key rotate`: replaces the key of this host while the cluster runs. The files say which
+ * step is next, so an interrupted rotation continues where it was:
+ *
+ *   node.key.new is missing      make it, and list both keys in the configuration
+ *   node.key.new is there        once every member knows both keys, sign with the new one, and list
+ *                                only that
+ *   node.key.old is there        once no member lists the old key any more, remove it
+ *
+ * Members accept both keys between the first step and the last, so none is ever unheard. With the
+ * operator's command all steps follow each other, with a `config push` between two; without it,
+ * one is taken. Only the configuration is sent, never a secret key.
+ */
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/print.h"
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/base/host.h"
+#include "daemon/cli/base/turns.h"
+#include "daemon/cli/gather.h"
+#include "daemon/cli/rollout/push.h"
+#include "daemon/cli/rollout/versions.h"
+#include "daemon/cli/setup/invitation.h"
+#include "daemon/io/file.h"
+#include "daemon/key.h"
+
+enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES, STEPS = 3 };
+
+struct rotation {
+	const struct options *options;
+	struct host *host;
+	char fresh[FILE_PATH_BYTES], old[FILE_PATH_BYTES]; /* paths of secret keys */
+	struct public_key own;                             /* of the secret key in use */
+	char own_key[KEY_TEXT_BYTES];                      /* the same in text */
+};
+
+static enum exit_code fail(const struct error *error)
+{
+	(void)fprintf(stderr, "failoverd: key: %s\n", error->text);
+	return EXIT_REFUSED;
+}
+
+static bool pushes(const struct options *options)
+{
+	return options->operand_count > 1;
+}
+
+static bool is_there(const char *path)
+{
+	uv_fs_t request;
+	const int failed = uv_fs_stat(NULL, &request, path, NULL);
+	uv_fs_req_cleanup(&request);
+	return failed == 0;
+}
+
+static bool lists(const cJSON *document, const char *key)
+{
+	const cJSON *line;
+	cJSON_ArrayForEach(line, json_get(document, "lines"))
+	{
+		const char *text = cJSON_GetStringValue(line);
+		if (text != NULL && strstr(text, key) != NULL)
+			return true;
+	}
+	return false;
+}
+
+/* This member, and those whose heartbeats do not confirm that they have its configuration. A
+ * witness of many clusters confirms that, but answers no question. */
+static enum exit_code list_unknown(const struct options *options, char out[NAMES_BYTES])
+{
+	cJSON *status = NULL;
+	const cJSON *member;
+	const enum exit_code result = client_status(options, &status);
+	size_t used = (size_t)snprintf(out, NAMES_BYTES, "%s", json_string(status, "self", ""));
+	cJSON_ArrayForEach(member, json_get(status, "members"))
+	{
+		const bool is_same = turns_is_up(member) && !json_is(member, "config_differs");
+		if (!is_same && !view_is_passive(member) && used < NAMES_BYTES)
+			used += (size_t)snprintf(out + used, NAMES_BYTES - used, ",%s",
+			                         json_string(member, "name", "?"));
+	}
+	cJSON_Delete(status);
+	return result;
+}
+
+/* Whether the daemon of every member has read a configuration with this key, or without it. Names
+ * those that have not. */
+static enum exit_code ask_all(const struct options *options, const char *key, bool is_wanted)
+{
+	char names[NAMES_BYTES];
+	const struct gather_question question = {"key", "config", names, options->timeout};
+	cJSON *found = NULL;
+	const cJSON *member;
+	enum exit_code result = list_unknown(options, names);
+	if (result == EXIT_DONE)
+		result = gather(options, &question, &found);
+	if (result != EXIT_DONE)
+		return result;
+	cJSON_ArrayForEach(member, json_get(found, "members"))
+	{
+		const char *name = json_string(member, "name", "?");
+		if (!json_is(member, "ok"))
+			(void)fprintf(stderr, "failoverd: key: %s: %s\n", name,
+			              json_string(member, "error", "no answer"));
+		else if (lists(json_get(member, "document"), key) != is_wanted)
+			(void)fprintf(stderr,
+			              "failoverd: key: %s %s: bring it the configuration, and "
+			              "repeat this command\n",
+			              name,
+			              is_wanted ? "does not know the new key"
+			                        : "still lists the old key");
+		else
+			continue;
+		result = EXIT_REFUSED;
+	}
+	cJSON_Delete(found);
+	return result;
+}
+
+/* Replaces `from`, which the file has once, and writes the file if it can be used then. */
+static enum code edit(const struct rotation *rotation, const char *from, const char *to,
+                      struct error *error)
+{
+	const char *path = rotation->options->config;
+	struct buffer text = {0};
+	size_t length = 0;
+	char *before = calloc(1, CONFIG_FILE_BYTES + 1);
+	if (before == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory");
+	enum code code = file_read(path, (uint8_t *)before, CONFIG_FILE_BYTES, &length, error);
+	const char *at = code == CODE_OK ? strstr(before, from) : NULL;
+	if (code == CODE_OK && (at == NULL || strstr(at + 1, from) != NULL))
+		code = error_set(error, CODE_INVALID,
+		                 "%s: expected '%s' once; write '%s' in its place by hand", path,
+		                 from, to);
+	if (code == CODE_OK) {
+		buffer_add(&text, "%.*s%s%s", (int)(at - before), before, to, at + strlen(from));
+		code = text.has_failed
+		           ? error_set(error, CODE_SYSTEM, "no memory")
+		           : config_file_try(text.text, text.length, &rotation->own, error);
+	}
+	if (code == CODE_OK)
+		code = config_file_replace(path, (const uint8_t *)text.text, text.length, error);
+	buffer_clear(&text);
+	free(before);
+	return code;
+}
+
+static void print_next(const struct rotation *rotation, const char *what)
+{
+	(void)puts(what);
+	if (!pushes(rotation->options))
+		(void)puts("\nBring it to all members, then take the next step:\n\n"
+		           "    " CONFIG_PUSH_EXAMPLE "\n    failoverd key rotate");
+}
+
+/* A push may leave members out, so the daemons are asked in any case. */
+static enum exit_code ensure_known(const struct rotation *rotation, const char *key, bool is_wanted)
+{
+	const struct options *options = rotation->options;
+	const enum exit_code result = pushes(options) ? config_push(options) : EXIT_DONE;
+	return result == EXIT_DONE ? ask_all(options, key, is_wanted) : result;
+}
+
+static enum exit_code begin(const struct rotation *rotation)
+{
+	struct public_key fresh;
+	struct error error;
+	char text[KEY_TEXT_BYTES], both[2 * KEY_TEXT_BYTES + 2];
+	const enum exit_code result =
+	    pushes(rotation->options)
+		? config_prepare(rotation->options, "key", &rotation->host->config)
+		: EXIT_DONE;
+	if (result != EXIT_DONE)
+		return result;
+	if (own_key(rotation->fresh, &fresh, &error) != CODE_OK)
+		return fail(&error);
+	key_format(&fresh, text);
+	(void)snprintf(both, sizeof both, "%s, %s", rotation->own_key, text);
+	if (edit(rotation, rotation->own_key, both, &error) != CODE_OK) {
+		(void)remove(rotation->fresh);
+		return fail(&error);
+	}
+	print_next(rotation, "Step 1 of 3: the configuration has the new key beside the old one.");
+	return EXIT_DONE;
+}
+
+/* At every moment there is a secret key at its place. */
+static enum code put(const char *from, const char *to, const char *kept, struct error *error)
+{
+	const enum code code = file_link(to, kept, error);
+	return code == CODE_OK ? file_rename(from, to, error) : code;
+}
+
+/* The daemon here has to sign with the new key before anybody forgets the old one: so it reloads
+ * first, whatever it did before. */
+static enum exit_code settle(const struct rotation *rotation, const char *old)
+{
+	struct error error;
+	char both[2 * KEY_TEXT_BYTES + 2];
+	const enum exit_code result = command_reload(rotation->options);
+	if (result != EXIT_DONE)
+		return result;
+	(void)snprintf(both, sizeof both, "%s, %s", old, rotation->own_key);
+	if (edit(rotation, both, rotation->own_key, &error) != CODE_OK)
+		return fail(&error);
+	print_next(rotation, "Step 2 of 3: this host signs with the new key, and the configuration "
+	                     "lists only that.");
+	return EXIT_DONE;
+}
+
+/* The public key of a secret one. */
+static enum code read_public(const char *path, struct public_key *public, char text[KEY_TEXT_BYTES],
+                             struct error *error)
+{
+	struct secret_key secret;
+	const enum code code = key_read(path, &secret, public, error);
+	sodium_memzero(&secret, sizeof secret);
+	if (code == CODE_OK)
+		key_format(public, text);
+	return code;
+}
+
+static bool is_listed(const struct config *config, const char *key)
+{
+	const struct config_member *self = &config->members[config->setup.self];
+	char text[KEY_TEXT_BYTES];
+	for (uint8_t i = 0; i < self->key_count; i++) {
+		key_format(&self->keys[i], text);
+		if (strcmp(text, key) == 0)
+			return true;
+	}
+	return false;
+}
+
+static enum exit_code change(struct rotation *rotation)
+{
+	struct error error;
+	struct public_key public;
+	char fresh[KEY_TEXT_BYTES], old[KEY_TEXT_BYTES];
+	if (read_public(rotation->fresh, &public, fresh, &error) != CODE_OK)
+		return fail(&error);
+	if (!is_listed(&rotation->host->config, fresh))
+		return begin(rotation); /* it was interrupted, or the file was put back */
+	const enum exit_code result = ensure_known(rotation, fresh, true);
+	if (result != EXIT_DONE)
+		return result;
+	if (put(rotation->fresh, rotation->options->key, rotation->old, &error) != CODE_OK)
+		return fail(&error);
+	memcpy(old, rotation->own_key, sizeof old);
+	memcpy(rotation->own_key, fresh, sizeof fresh);
+	rotation->own = public;
+	return settle(rotation, old);
+}
+
+static enum exit_code end(const struct rotation *rotation)
+{
+	struct error error;
+	struct public_key public;
+	char old[KEY_TEXT_BYTES];
+	if (read_public(rotation->old, &public, old, &error) != CODE_OK)
+		return fail(&error);
+	if (is_listed(&rotation->host->config, old))
+		return settle(rotation, old); /* it was interrupted */
+	const enum exit_code result = ensure_known(rotation, old, false);
+	if (result != EXIT_DONE)
+		return result;
+	if (remove(rotation->old) != 0) {
+		(void)error_set(&error, CODE_SYSTEM, "%s cannot be removed", rotation->old);
+		return fail(&error);
+	}
+	(void)printf("Step 3 of 3: every member knows only the new key; the old one is removed.\n");
+	return EXIT_DONE;
+}
+
+/* Whether put() was interrupted after it gave the key in use its second name. */
+static bool is_half_put(const struct rotation *rotation)
+{
+	struct public_key public;
+	char old[KEY_TEXT_BYTES];
+	struct error error;
+	return is_there(rotation->fresh) &&
+	       read_public(rotation->old, &public, old, &error) == CODE_OK &&
+	       strcmp(old, rotation->own_key) == 0;
+}
+
+/* *is_under_way: a rotation has begun, and has not ended with this step. */
+static enum exit_code take_step(const struct options *options, bool *is_under_way)
+{
+	struct rotation rotation = {.options = options};
+	enum exit_code result = host_open(&rotation.host, options);
+	(void)snprintf(rotation.fresh, sizeof rotation.fresh, "%s.new", options->key);
+	(void)snprintf(rotation.old, sizeof rotation.old, "%s.old", options->key);
+	if (result == EXIT_DONE) {
+		rotation.own = rotation.host->public;
+		key_format(&rotation.own, rotation.own_key);
+		if (is_half_put(&rotation))
+			file_remove(rotation.old);
+		result = is_there(rotation.old)     ? end(&rotation)
+		         : is_there(rotation.fresh) ? change(&rotation)
+		                                    : begin(&rotation);
+	}
+	host_close(rotation.host);
+	*is_under_way = is_there(rotation.old) || is_there(rotation.fresh);
+	return result;
+}
+
+static enum exit_code take_all_steps(const struct options *options)
+{
+	enum exit_code result = EXIT_DONE;
+	bool is_under_way = true;
+	for (int step = 0; step < STEPS && result == EXIT_DONE && is_under_way; step++)
+		result = take_step(options, &is_under_way);
+	if (!is_under_way)
+		return result;
+	(void)fflush(stdout);
+	(void)fputs("failoverd: key: the rotation is not finished; the members still accept this "
+	            "host. Repeat this command to continue\n",
+	            stderr);
+	return result == EXIT_DONE ? EXIT_REFUSED : result;
+}
+
+enum exit_code command_key(const struct options *options)
+{
+	if (strcmp(options->operands[0], "rotate") != 0) {
+		(void)fprintf(stderr, "failoverd: key: expected rotate, not %s\n",
+		              options->operands[0]);
+		return EXIT_USAGE;
+	}
+	if (options->key == options->handed_key) {
+		(void)fputs("failoverd: key: the service manager passes the key to the daemon: "
+		            "replace it there, as failoverd.ini(5) says under key\n",
+		            stderr);
+		return EXIT_REFUSED;
+	}
+	return pushes(options) ? take_all_steps(options) : take_step(options, &(bool){false});
+}

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd polkit`: the rule by which polkit(8) lets resources of type `service` be started and
+ * stopped by a user other than root: these users, these units, nothing else. systemd tells polkit
+ * the real name of a unit, whatever it was called.
+ */
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/cli/base/host.h"
+#include "daemon/platform/service_manager.h"
+
+static const char BEGIN[] = "polkit.addRule(function(action, subject) {\n\tvar allowed = [";
+static const char END[] =
+    "\n\t];\n"
+    "\tvar verbs = [\"start\", \"stop\", \"reload\", \"reset-failed\", \"ref\"];\n"
+    "\tif (action.id == \"org.freedesktop.systemd1.manage-units\" &&\n"
+    "\t    verbs.indexOf(action.lookup(\"verb\")) >= 0 &&\n"
+    "\t    allowed.indexOf(subject.user + \" \" + action.lookup(\"unit\")) >= 0)\n"
+    "\t\treturn polkit.Result.YES;\n"
+    "});\n";
+
+static bool needs_rule(const struct config_resource *resource)
+{
+	return resource->unit[0] != '\0' && strcmp(resource->user, "root") != 0;
+}
+
+/* A string of JavaScript. Of what names of units and users are made of, only this is special. */
+static void print_escaped(const char *text)
+{
+	for (; *text != '\0'; text++)
+		(void)printf(*text == '\\' ? "\\\\" : "%c", *text);
+}
+
+static unsigned print_units(const struct config *config)
+{
+	unsigned count = 0;
+
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		const struct config_resource *resource = &config->resources[i];
+		char order[CONFIG_UNIT_BYTES + sizeof SERVICE_ORDER_FORMAT];
+
+		if (!needs_rule(resource))
+			continue;
+		(void)printf("%s\n\t\t\"%s ", count++ == 0 ? BEGIN : ",", resource->user);
+		print_escaped(resource->unit);
+		(void)snprintf(order, sizeof order, SERVICE_ORDER_FORMAT, resource->unit);
+		(void)printf("\",\n\t\t\"%s ", resource->user);
+		print_escaped(order);
+		(void)printf("\"");
+	}
+	return count;
+}
+
+enum exit_code command_polkit(const struct options *options)
+{
+	struct options own = *options;
+	struct host *host;
+
+	own.may_lack_key = true;
+	enum exit_code code = host_open(&host, &own);
+	if (code == EXIT_DONE && print_units(&host->config) > 0) {
+		(void)printf("%s", END);
+	} else if (code == EXIT_DONE) {
+		(void)fprintf(stderr, "failoverd: no rule is needed: every service is started as "
+		                      "root\n");
+		code = EXIT_REFUSED;
+	}
+	host_close(host);
+	return code;
+}

@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd witness-init`: makes a directory on a share, or what the configuration names, the
+ * store of a passive witness, and finds out whether it can be one.
+ */
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "config/value.h"
+#include "config/witness.h"
+#include "daemon/cli/base/host.h"
+#include "daemon/cli/commands.h"
+#include "daemon/run/account.h"
+#include "daemon/state/store.h"
+#include "daemon/witness/trial.h"
+
+enum { RACES = 20, LEASE_ANSWERS = 4 };
+
+static enum exit_code fail(const char *text)
+{
+	(void)fprintf(stderr, "failoverd: witness-init: %s\n", text);
+	return EXIT_REFUSED;
+}
+
+static uint8_t find_named(const struct setup *setup, const char *name)
+{
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (setup->members[i].is_passive && strcmp(setup->members[i].name, name) == 0)
+			return i;
+	return NO_MEMBER;
+}
+
+/* The store, and what the configuration of this host says. */
+struct plan {
+	struct config config; /* with the one member that is tried */
+	struct host *host;    /* owned; NULL: not needed */
+	const char *name;     /* of the witness there; NULL: it is not there yet */
+};
+
+static enum exit_code find_place(const struct options *options, struct plan *plan)
+{
+	struct config *config = &plan->config;
+	const char *named = options->operands[0];
+	const bool is_path = value_is_absolute(named);
+	struct config_member *member = &config->members[0];
+	struct options source = *options;
+	enum exit_code result = EXIT_DONE;
+	uint8_t found = NO_MEMBER;
+
+	source.may_lack_key = source.may_lack_id = source.only_errors = true;
+	if (!is_path || options->cluster == NULL)
+		result = host_open(&plan->host, &source);
+	if (result == EXIT_DONE && plan->host != NULL) {
+		memcpy(config->cluster, plan->host->config.cluster, sizeof config->cluster);
+		found = find_named(&plan->host->config.setup, named);
+	}
+	if (found != NO_MEMBER) {
+		*member = plan->host->config.members[found];
+		plan->name = named;
+	}
+	if (result != EXIT_DONE)
+		return result;
+	if (!is_path && found == NO_MEMBER)
+		return fail(
+		    "the configuration has no such witness without a host; expected its name, "
+		    "or the absolute path of a directory");
+	if (options->cluster != NULL)
+		(void)snprintf(config->cluster, sizeof config->cluster, "%s", options->cluster);
+	if (is_path) {
+		member->type = WITNESS_DIRECTORY;
+		(void)snprintf(member->store.path, sizeof member->store.path, "%s", named);
+	}
+	if (options->user != NULL)
+		(void)snprintf(member->user, sizeof member->user, "%s", options->user);
+	config->setup.cluster_id = name_id(config->cluster);
+	config->setup.member_count = 1;
+	account_fill(config);
+	return EXIT_DONE;
+}
+
+static void print_section(const struct options *options, const struct plan *plan)
+{
+	const struct config_member *member = &plan->config.members[0];
+
+	if (plan->name != NULL) {
+		(void)printf(
+		    "\nIts id for [witness %s] in failoverd.ini, the same on every node:\n\n"
+		    "id = %s\n",
+		    plan->name, member->store.id);
+	} else {
+		(void)printf("\nThe section for failoverd.ini, the same on every node:\n\n"
+		             "[witness share]\ntype = directory\npath = %s\nid   = %s\n",
+		             member->store.path, member->store.id);
+		if (options->user != NULL)
+			(void)printf("user = %s\n", options->user);
+	}
+	(void)printf("\nRun this command on each other node, too: it keeps the identity, and tries "
+	             "the store from there.\n");
+}
+
+static enum exit_code explain(const struct config_member *member, const struct error *error)
+{
+	(void)fail(error->text);
+	if (error->code == CODE_DENIED && member->type == WITNESS_DIRECTORY)
+		(void)fprintf(stderr,
+		              "user %s has to be able to write there; see A FILE SHARE AS WITNESS "
+		              "in failoverd-cookbook(7)\n",
+		              member->user[0] != '\0' ? member->user : "failoverd");
+	return EXIT_REFUSED;
+}
+
+static enum exit_code try_store(const struct config *config)
+{
+	char usual[SPAN_TEXT_BYTES], longest[SPAN_TEXT_BYTES], lease[SPAN_TEXT_BYTES];
+	struct trial_times took;
+	struct error error;
+
+	if (trial_race(config, 0, RACES, &took, &error) != CODE_OK)
+		return explain(&config->members[0], &error);
+	span_text(span_ms(took.usual.ns / 1000000 + 1), usual);
+	span_text(span_ms(took.longest.ns / 1000000 + 1), longest);
+	span_text(span_ms((took.longest.ns / 1000000 + 1) * LEASE_ANSWERS), lease);
+	(void)printf("Of two who write at the same time one succeeds, in %d of %d trials.\n"
+	             "A write takes %s, at most %s: enough for leases of %s and longer.\n",
+	             RACES, RACES, usual, longest, lease);
+	return EXIT_DONE;
+}
+
+/* Whether this host was a member of the cluster before. */
+static bool has_state(const struct options *options, const struct setup *setup)
+{
+	const struct state_owner owner = {setup->cluster_id, setup->members[setup->self].id};
+	enum store_origin origin = STORE_NONE;
+	struct durable durable;
+	struct error why, error;
+
+	return store_load(options->state_dir, &owner, &durable, &origin, &why, &error) != CODE_OK ||
+	       origin != STORE_NONE;
+}
+
+/* Where votes are missing, they may have been lost, and the members wait until every promise that
+ * they may have been is over. Only of a new cluster it is known that there is none, nor an epoch or
+ * a command that a voter has to know. */
+static enum exit_code give_first_votes(const struct options *options, const struct plan *plan)
+{
+	const struct setup *setup = plan->host == NULL ? NULL : &plan->host->config.setup;
+	struct witness_votes votes = {.mark = {.version = 1}};
+	struct error error;
+
+	if (setup == NULL || setup->self == NO_MEMBER) {
+		(void)puts("Without the configuration and the key of this host, the witness votes "
+		           "when most of the members have run together for a minute.");
+		return EXIT_DONE;
+	}
+	if (has_state(options, setup)) {
+		(void)puts("This cluster has run before: the witness votes when most of the "
+		           "members have run together for a minute.");
+		return EXIT_DONE;
+	}
+	votes.mark.writer = setup->members[setup->self].id;
+	for (; votes.count < setup->role_count; votes.count++)
+		votes.votes[votes.count].role = setup->roles[votes.count].id;
+	return trial_begin(&plan->config, 0, &votes, plan->host->secret, &error) == CODE_OK
+	           ? EXIT_DONE
+	           : fail(error.text);
+}
+
+static enum exit_code prepare(const struct options *options, struct plan *plan)
+{
+	struct config *config = &plan->config;
+	struct config_member *member = &config->members[0];
+	char configured[CONFIG_WITNESS_ID_BYTES];
+	bool is_new = false;
+	struct error error;
+	enum exit_code result = find_place(options, plan);
+
+	if (result != EXIT_DONE)
+		return result;
+	memcpy(configured, member->store.id, sizeof configured);
+	if (trial_identify(config, 0, &is_new, &error) != CODE_OK)
+		return explain(member, &error);
+	if (configured[0] != '\0' && strcmp(member->store.id, configured) != 0)
+		result = fail("the store has another identity than the configuration: another "
+		              "directory is mounted there, or it was emptied");
+	if (result == EXIT_DONE) {
+		(void)printf("%s has the vote of a witness in cluster %s.\n",
+		             witness_place(&member->store), config->cluster);
+		(void)fflush(stdout);
+		result = try_store(config);
+	}
+	if (result == EXIT_DONE && is_new)
+		result = give_first_votes(options, plan);
+	/* Else the next try would find it used, and give no first votes. */
+	if (result != EXIT_DONE && is_new)
+		trial_disown(config, 0);
+	if (result == EXIT_DONE)
+		print_section(options, plan);
+	return result;
+}
+
+enum exit_code command_witness_init(const struct options *options)
+{
+	struct plan *plan = calloc(1, sizeof *plan);
+	enum exit_code result;
+
+	if (plan == NULL || sodium_init() < 0)
+		result = fail("no memory, or no random numbers");
+	else
+		result = prepare(options, plan);
+	if (plan != NULL)
+		host_close(plan->host);
+	free(plan);
+	return result;
+}

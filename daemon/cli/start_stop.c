@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * `failoverd stop`: asks this host's daemon and prints what became of it.
+ */
+#include <stdio.h>
+
+#include "daemon/cli/base/client.h"
+#include "daemon/cli/base/document.h"
+#include "daemon/cli/procedure.h"
+
+/*
+ * `failoverd start`: asks this host's daemon and prints what became of it.
+ */
+
+enum exit_code command_start(const struct options *options)
+{
+	if (options->operand_count == 0)
+		return service_command(options, true);
+	return client_command(options, "start", options->operands[0], NULL);
+}
+
+enum { STATUS_MS = 1000 };
+
+static void print_followers(const struct options *options, const char *leader)
+{
+	const struct client_question question = {.verb = "status"};
+	struct client *client = NULL;
+	cJSON *status = NULL;
+	const cJSON *role;
+	struct error error;
+
+	/* A failure is left to the command itself to report. */
+	if (client_open(&client, options->run_dir, span_ms(STATUS_MS), &error) == CODE_OK &&
+	    client_ask(client, &question, &error) == CODE_OK)
+		(void)client_next(client, &status, &error);
+	client_close(client);
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		if (json_string(role, "owner", NULL) != NULL &&
+		    procedure_follows(json_get(status, "roles"), role, leader))
+			(void)printf("%s: stops: it follows %s\n", json_string(role, "name", "?"),
+			             json_string(role, "with", "?"));
+	}
+	(void)fflush(stdout);
+	cJSON_Delete(status);
+}
+
+enum exit_code command_stop(const struct options *options)
+{
+	if (options->operand_count == 0)
+		return service_command(options, false);
+	print_followers(options, options->operands[0]);
+	return client_command(options, "stop", options->operands[0], NULL);
+}

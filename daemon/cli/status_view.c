@@ -1,0 +1,638 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One role or one member, with everything the document says of it.
+ */
+#include "daemon/cli/status_view.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/cli/base/document.h"
+
+/*
+ * The overview. A row is what one looks for at 3 a.m.: who owns the role, is it up, who could take
+ * it over. What makes it longer than the terminal is left to `status NAME`, except what is wrong.
+ */
+
+enum {
+	MEMBER_WIDTH = 16,
+	KIND_WIDTH = 7,
+	STATE_WIDTH = 11,
+	SEEN_WIDTH = 8,
+	PATHS_WIDTH = 5,
+	OWNER_WIDTH = 16,
+	EPOCH_WIDTH = 7,
+	REST_BYTES = 256,
+	/* Up to so many members have a line each; of more, only those that are not up. */
+	MEMBERS_SHOWN = 6,
+	/* Two title lines, a blank one and a heading for members and for roles, and the prompt. */
+	FIXED_ROWS = 7,
+	SENTENCE_ROWS_LEAST = 3,
+};
+
+static const char *verdict_text(const cJSON *status)
+{
+	if (!json_is(status, "healthy"))
+		return "NOT HEALTHY";
+	if (json_is(status, "single_point_of_failure"))
+		return "degraded: one more failure would be an outage";
+	return json_is(status, "degraded") ? "degraded" : "healthy";
+}
+
+static void print_title(const cJSON *status, const struct paint *paint)
+{
+	const cJSON *quorum = json_get(status, "quorum");
+	const bool healthy = json_is(status, "healthy"), degraded = json_is(status, "degraded");
+	const enum paint_colour colour = !healthy ? PAINT_BAD : degraded ? PAINT_WARN : PAINT_GOOD;
+	char title[REST_BYTES], generation[VIEW_CELL_BYTES];
+
+	(void)snprintf(title, sizeof title, "cluster %s, seen by %s: %s",
+	               json_string(status, "cluster", "?"), json_string(status, "self", "?"),
+	               verdict_text(status));
+	paint_rest(paint, colour, title, 0);
+	view_generation(status, generation);
+	paint_text(paint, "%.0f of %.0f voters reachable, %.0f needed%s%s\n",
+	           json_double(quorum, "voters_heard"), json_double(quorum, "voters_total"),
+	           json_double(quorum, "votes_needed"), generation[0] != '\0' ? "; " : "",
+	           generation);
+}
+
+static bool is_plainly_up(const cJSON *member)
+{
+	const char *state = json_string(member, "state", "?");
+	char flags[REST_BYTES];
+
+	view_flags(member, flags, sizeof flags);
+	return (strcmp(state, "up") == 0 || strcmp(state, "self") == 0) && flags[0] == '\0';
+}
+
+static int member_rows(const cJSON *members)
+{
+	const int count = cJSON_GetArraySize(members);
+	const cJSON *member;
+	int rows = 1; /* that tells of the others */
+
+	if (count <= MEMBERS_SHOWN)
+		return count;
+	cJSON_ArrayForEach(member, members) rows += !is_plainly_up(member);
+	return rows;
+}
+
+/* How many lines of sentences leave every row of the tables on the screen. */
+static int sentence_room(const cJSON *status, const struct paint *paint)
+{
+	const int room = paint->rows - FIXED_ROWS - member_rows(json_get(status, "members")) -
+	                 cJSON_GetArraySize(json_get(status, "roles"));
+
+	if (paint->rows == 0)
+		return INT_MAX;
+	return room > SENTENCE_ROWS_LEAST ? room : SENTENCE_ROWS_LEAST;
+}
+
+/* The worst first. */
+static const struct {
+	const char *name;
+	enum paint_colour colour;
+	char mark;
+} lists[] = {
+    {"problems", PAINT_BAD, '!'}, {"risks", PAINT_WARN, '!'}, {"warnings", PAINT_PLAIN, '-'}};
+enum { LISTS = sizeof lists / sizeof lists[0] };
+
+/* What is wrong with the role or member of this name, or soon could be. */
+static void view_sentences_about(const cJSON *status, const char *name, const struct paint *paint)
+{
+	const size_t length = strlen(name);
+	const cJSON *item;
+
+	for (size_t i = 0; i < LISTS; i++) {
+		cJSON_ArrayForEach(item, json_get(status, lists[i].name))
+		{
+			const char *text = cJSON_GetStringValue(item);
+
+			if (strncmp(text, name, length) == 0 && strchr(" :", text[length]) != NULL)
+				paint_sentence(paint, lists[i].colour, lists[i].mark, text);
+		}
+	}
+}
+
+/* As many as there is room for, and how many are left out. */
+static void print_sentences(const cJSON *status, const struct paint *paint)
+{
+	int room = sentence_room(status, paint), left = 0;
+	const cJSON *item;
+
+	for (size_t i = 0; i < LISTS; i++)
+		left += cJSON_GetArraySize(json_get(status, lists[i].name));
+	for (size_t i = 0; i < LISTS; i++) {
+		cJSON_ArrayForEach(item, json_get(status, lists[i].name))
+		{
+			const char *text = cJSON_GetStringValue(item);
+
+			room -= paint_lines(paint, text);
+			/* The line that counts the others needs room, too. */
+			if (room < (left > 1 ? 1 : 0)) {
+				paint_text(paint, "- and %d more: failoverd status --json\n", left);
+				return;
+			}
+			paint_sentence(paint, lists[i].colour, lists[i].mark, text);
+			left--;
+		}
+	}
+}
+
+static void print_member(const cJSON *member, const struct paint *paint)
+{
+	const cJSON *paths = json_get(member, "paths"), *path;
+	const char *state = json_string(member, "state", "?");
+	const bool is_up = strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
+	char seen[VIEW_CELL_BYTES], heard[VIEW_CELL_BYTES] = "-", flags[REST_BYTES / 2],
+				    notes[REST_BYTES];
+	int count = 0;
+
+	view_ms(json_get(member, "age_ms"), seen);
+	cJSON_ArrayForEach(path, paths) count += json_is(path, "heard");
+	if (cJSON_GetArraySize(paths) > 0)
+		(void)snprintf(heard, sizeof heard, "%d/%d", count, cJSON_GetArraySize(paths));
+	view_flags(member, flags, sizeof flags);
+	(void)snprintf(notes, sizeof notes, "%s%s%s", json_is(member, "votes") ? "" : "no-vote",
+	               json_is(member, "votes") || flags[0] == '\0' ? "" : " ", flags);
+	if (view_is_passive(member))
+		view_store(member, notes, sizeof notes);
+	paint_cell(paint, PAINT_PLAIN, json_string(member, "name", "?"), MEMBER_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, json_string(member, "kind", "?"), KIND_WIDTH);
+	paint_cell(paint, is_up ? PAINT_GOOD : PAINT_BAD, state, STATE_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, seen, SEEN_WIDTH);
+	paint_cell(paint, count < cJSON_GetArraySize(paths) ? PAINT_WARN : PAINT_PLAIN, heard,
+	           PATHS_WIDTH);
+	paint_rest(paint, view_is_passive(member) && is_up ? PAINT_PLAIN : PAINT_WARN, notes,
+	           MEMBER_WIDTH + KIND_WIDTH + STATE_WIDTH + SEEN_WIDTH + PATHS_WIDTH + 5);
+}
+
+static void print_members(const cJSON *status, const struct paint *paint)
+{
+	const cJSON *members = json_get(status, "members"), *member;
+	const bool all = cJSON_GetArraySize(members) <= MEMBERS_SHOWN;
+	int hidden = 0;
+
+	paint_text(paint, "\n");
+	paint_cell(paint, PAINT_HEAD, "MEMBER", MEMBER_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "KIND", KIND_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "STATE", STATE_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "SEEN", SEEN_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "PATHS", PATHS_WIDTH);
+	paint_rest(paint, PAINT_HEAD, "NOTES", 0);
+	cJSON_ArrayForEach(member, members)
+	{
+		if (all || !is_plainly_up(member))
+			print_member(member, paint);
+		else
+			hidden++;
+	}
+	if (hidden > 0)
+		paint_text(paint, "%d %s up\n", hidden, hidden == 1 ? "member is" : "members are");
+}
+
+/* "up", "starting", "stopped" (on purpose), "down", "unknown". */
+static const char *role_state(const cJSON *role)
+{
+	if (json_is(role, "owner_unknown"))
+		return "unknown";
+	if (cJSON_IsString(json_get(role, "owner")))
+		return json_string(role, "phase", "?");
+	return strcmp(json_string(role, "wanted", ""), "stopped") == 0 ? "stopped" : "down";
+}
+
+static enum paint_colour state_colour(const cJSON *role, const char *state)
+{
+	if (strcmp(state, "up") == 0)
+		return PAINT_GOOD;
+	return strcmp(state, "down") == 0 || json_is(role, "owner_unknown") ? PAINT_BAD
+	                                                                    : PAINT_WARN;
+}
+
+/* "beta, gamma", "none: beta paused, gamma unreachable", or "unknown": without quorum nobody here
+ * can take over, and another one may be the owner. */
+static void list_standbys(const cJSON *role, char out[REST_BYTES])
+{
+	const char *owner = json_string(role, "owner", ""), *next = json_string(role, "next", "");
+	char reasons[REST_BYTES] = "";
+	const cJSON *node;
+	size_t used = 0, told = 0;
+
+	out[0] = '\0';
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
+	{
+		const char *no_takeover = json_string(node, "no_takeover", NULL);
+		const bool is_ready =
+		    cJSON_IsString(node) || (json_is(node, "ready") && no_takeover == NULL);
+		const char *name =
+		    cJSON_IsString(node) ? node->valuestring : json_string(node, "member", "?");
+
+		if (strcmp(name, owner) == 0)
+			continue;
+		/* The next one need not be ready for a planned move. */
+		if ((is_ready || strcmp(name, next) == 0) && used < REST_BYTES)
+			used += (size_t)snprintf(out + used, REST_BYTES - used, "%s%s",
+			                         used > 0 ? ", " : "", name);
+		else if (told < sizeof reasons)
+			told += (size_t)snprintf(
+			    reasons + told, sizeof reasons - told, "%s%s %s", told > 0 ? ", " : "",
+			    name,
+			    json_string(node, "reason", no_takeover != NULL ? no_takeover : "?"));
+	}
+	if (json_is(role, "owner_unknown"))
+		(void)snprintf(out, REST_BYTES, "unknown");
+	else if (used == 0)
+		(void)snprintf(out, REST_BYTES, "none%s%.200s", told > 0 ? ": " : "", reasons);
+}
+
+static void print_roles(const cJSON *status, const struct paint *paint)
+{
+	const int used = MEMBER_WIDTH + OWNER_WIDTH + STATE_WIDTH + EPOCH_WIDTH + 4;
+	const cJSON *role;
+
+	if (cJSON_GetArraySize(json_get(status, "roles")) == 0)
+		return;
+	paint_text(paint, "\n");
+	paint_cell(paint, PAINT_HEAD, "ROLE", MEMBER_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "OWNER", OWNER_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "STATE", STATE_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "EPOCH", EPOCH_WIDTH);
+	paint_rest(paint, PAINT_HEAD, "STANDBY", 0);
+	cJSON_ArrayForEach(role, json_get(status, "roles"))
+	{
+		const char *state = role_state(role);
+		char standbys[REST_BYTES], epoch[VIEW_CELL_BYTES];
+
+		list_standbys(role, standbys);
+		(void)snprintf(epoch, sizeof epoch, "%.0f", json_double(role, "epoch"));
+		paint_name(paint, json_string(role, "name", "?"), MEMBER_WIDTH);
+		paint_cell(
+		    paint, PAINT_PLAIN,
+		    json_string(role, "owner", json_is(role, "owner_unknown") ? "unknown" : "-"),
+		    OWNER_WIDTH);
+		paint_cell(paint, state_colour(role, state), state, STATE_WIDTH);
+		paint_cell(paint, PAINT_PLAIN, json_string(role, "epoch_text", epoch), EPOCH_WIDTH);
+		paint_rest(paint, strncmp(standbys, "none", 4) == 0 ? PAINT_WARN : PAINT_PLAIN,
+		           standbys, used);
+	}
+}
+
+void view_overview(const cJSON *status, const struct paint *paint)
+{
+	print_title(status, paint);
+	print_sentences(status, paint);
+	print_members(status, paint);
+	print_roles(status, paint);
+}
+
+enum {
+	NAME_WIDTH = 16,
+	TYPE_WIDTH = 8,
+	DETAIL_STATE_WIDTH = 10,
+	NUMBER_WIDTH = 8,
+	TEXT_BYTES = 512
+};
+
+/* --- a role */
+
+static void print_node(const cJSON *role, const cJSON *node, const struct paint *paint)
+{
+	const bool owns =
+	    strcmp(json_string(role, "owner", ""), json_string(node, "member", "?")) == 0;
+	const bool ready = json_is(node, "ready");
+	const bool takes_over = ready && json_string(node, "no_takeover", NULL) == NULL;
+	const char *detail = json_string(node, "detail", "");
+	char text[TEXT_BYTES], failed[VIEW_CELL_BYTES] = "";
+
+	if (json_double(node, "failures") > 0)
+		(void)snprintf(failed, sizeof failed, ", failed %.0f time%s",
+		               json_double(node, "failures"),
+		               json_double(node, "failures") == 1 ? "" : "s");
+	(void)snprintf(text, sizeof text, "%s%s%s%s%s%s",
+	               owns         ? "owner"
+	               : takes_over ? "ready"
+	               : ready      ? "ready for a move only"
+	                            : "not ready: ",
+	               owns || ready ? "" : json_string(node, "reason", "?"),
+	               detail[0] != '\0' ? " (" : "", detail, detail[0] != '\0' ? ")" : "", failed);
+	paint_text(paint, "  ");
+	paint_cell(paint, PAINT_PLAIN, json_string(node, "member", "?"), NAME_WIDTH);
+	paint_rest(paint, owns || takes_over ? PAINT_GOOD : PAINT_WARN, text, NAME_WIDTH + 3);
+}
+
+static void print_kernel(const cJSON *kernel, const struct paint *paint)
+{
+	const char *error = json_string(kernel, "gate_error", NULL);
+	const char *release = json_string(kernel, "release", NULL);
+
+	if (!cJSON_IsObject(kernel))
+		return;
+	paint_text(paint, "packet gate %s", json_string(kernel, "gate", "?"));
+	if (error != NULL)
+		paint_text(paint, " (%s)", error);
+	else
+		paint_text(paint, ", %.0f packets dropped", json_double(kernel, "dropped"));
+	if (release != NULL)
+		paint_text(paint, "; release = %s here", release);
+	paint_text(paint, "; addresses %s\n",
+	           json_is(kernel, "lifetime") ? "expire" : "do not expire");
+}
+
+static void print_resource(const cJSON *resource, const struct paint *paint)
+{
+	const bool failed = strcmp(json_string(resource, "state", ""), "failed") == 0;
+	char pid[VIEW_CELL_BYTES] = "-", restarts[VIEW_CELL_BYTES], detail[TEXT_BYTES];
+	char last[VIEW_CELL_BYTES], longest[VIEW_CELL_BYTES], stop[3 * VIEW_CELL_BYTES] = "";
+	char wait[VIEW_CELL_BYTES], action[2 * VIEW_CELL_BYTES] = "";
+
+	if (cJSON_IsNumber(json_get(resource, "pid")))
+		(void)snprintf(pid, sizeof pid, "%.0f", json_double(resource, "pid"));
+	(void)snprintf(restarts, sizeof restarts, "%.0f", json_double(resource, "restarts"));
+	if (cJSON_IsNumber(json_get(resource, "stop_longest_ms"))) {
+		view_ms(json_get(resource, "stop_last_ms"), last);
+		view_ms(json_get(resource, "stop_longest_ms"), longest);
+		(void)snprintf(stop, sizeof stop, "(stop took %s, at most %s) ", last, longest);
+	}
+	view_ms(json_get(resource, "action_in_ms"), wait);
+	if (cJSON_IsString(json_get(resource, "action")))
+		(void)snprintf(action, sizeof action, "(%.8s in %s) ",
+		               json_string(resource, "action", ""), wait);
+	(void)snprintf(detail, sizeof detail, "%s%s%s%s%s", action,
+	               json_is(resource, "gated") ? "(gated) " : "",
+	               cJSON_IsFalse(json_get(resource, "critical")) ? "(not critical) " : "", stop,
+	               json_string(resource, "detail", ""));
+	paint_text(paint, "  ");
+	paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), NAME_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, json_string(resource, "type", "?"), TYPE_WIDTH);
+	paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, json_string(resource, "state", "?"),
+	           DETAIL_STATE_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, pid, NUMBER_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, restarts, NUMBER_WIDTH);
+	paint_rest(paint, PAINT_PLAIN, detail,
+	           NAME_WIDTH + TYPE_WIDTH + DETAIL_STATE_WIDTH + 2 * NUMBER_WIDTH + 7);
+}
+
+static void print_resources(const cJSON *status, const char *role, const struct paint *paint)
+{
+	const cJSON *resource;
+	bool any = false;
+
+	cJSON_ArrayForEach(resource, json_get(status, "resources"))
+	{
+		if (strcmp(json_string(resource, "role", ""), role) != 0)
+			continue;
+		if (!any) {
+			paint_text(paint, "\nresources on %s\n  ",
+			           json_string(status, "self", "?"));
+			paint_cell(paint, PAINT_HEAD, "RESOURCE", NAME_WIDTH);
+			paint_cell(paint, PAINT_HEAD, "TYPE", TYPE_WIDTH);
+			paint_cell(paint, PAINT_HEAD, "STATE", DETAIL_STATE_WIDTH);
+			paint_cell(paint, PAINT_HEAD, "PID", NUMBER_WIDTH);
+			paint_cell(paint, PAINT_HEAD, "RESTARTS", NUMBER_WIDTH);
+			paint_rest(paint, PAINT_HEAD, "DETAIL", 0);
+			any = true;
+		}
+		print_resource(resource, paint);
+	}
+}
+
+/* What the owner, another member, said of them. */
+static void print_owned(const cJSON *role, const struct paint *paint)
+{
+	const cJSON *resource;
+
+	paint_text(paint, "\nresources on %s, as it reports\n  ", json_string(role, "owner", "?"));
+	paint_cell(paint, PAINT_HEAD, "RESOURCE", NAME_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "TYPE", TYPE_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "STATE", DETAIL_STATE_WIDTH);
+	paint_cell(paint, PAINT_HEAD, "SINCE", NUMBER_WIDTH);
+	paint_rest(paint, PAINT_HEAD, "DETAIL", 0);
+	cJSON_ArrayForEach(resource, json_get(role, "resources"))
+	{
+		const char *state = json_string(resource, "state", "unknown");
+		const bool failed = strcmp(state, "failed") == 0;
+		char since[VIEW_CELL_BYTES];
+
+		view_ms(json_get(resource, "since_ms"), since);
+		paint_text(paint, "  ");
+		paint_cell(paint, PAINT_PLAIN, json_string(resource, "name", "?"), NAME_WIDTH);
+		paint_cell(paint, PAINT_PLAIN, json_string(resource, "type", "?"), TYPE_WIDTH);
+		paint_cell(paint, failed ? PAINT_BAD : PAINT_PLAIN, state, DETAIL_STATE_WIDTH);
+		paint_cell(paint, PAINT_PLAIN, since, NUMBER_WIDTH);
+		paint_rest(paint, PAINT_PLAIN, json_string(resource, "detail", ""),
+		           NAME_WIDTH + TYPE_WIDTH + DETAIL_STATE_WIDTH + NUMBER_WIDTH + 6);
+	}
+}
+
+static void print_owner(const cJSON *role, const struct paint *paint)
+{
+	const char *owner = json_string(role, "owner", NULL);
+
+	if (owner != NULL)
+		paint_text(paint, "%s on %s%s", json_string(role, "phase", "?"), owner,
+		           json_is(role, "placed") ? ", moved there by an operator" : "");
+	else
+		paint_text(paint, "%s",
+		           json_is(role, "owner_unknown") ? "owner unknown: no quorum here"
+		                                          : "no owner");
+}
+
+/* Another member has nothing of the role, and no address to silence. */
+static bool may_own(const cJSON *status, const cJSON *role)
+{
+	const char *self = json_string(status, "self", "");
+	const cJSON *node;
+
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
+	{
+		if (strcmp(json_string(node, "member", "?"), self) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void print_rehearsed(const cJSON *rehearsed, const struct paint *paint)
+{
+	enum { HOUR = 3600, DAY = 24 * HOUR };
+	const double seconds = json_double(rehearsed, "seconds_ago");
+
+	if (!cJSON_IsObject(rehearsed))
+		return;
+	paint_text(paint, "rehearsed ");
+	if (seconds < DAY)
+		paint_text(paint, "within the last %.0f h", seconds / HOUR + 1);
+	else
+		paint_text(paint, "%.0f days ago", seconds / DAY);
+	paint_text(paint, ", longest outage %.0f ms\n", json_double(rehearsed, "longest_ms"));
+}
+
+static void print_role(const cJSON *status, const cJSON *role, const struct paint *paint)
+{
+	const cJSON *vote = json_get(role, "vote"), *node;
+	const bool stopped = strcmp(json_string(role, "wanted", ""), "stopped") == 0;
+	char span[VIEW_CELL_BYTES];
+
+	paint_text(paint, "role %s: ", json_string(role, "name", "?"));
+	print_owner(role, paint);
+	paint_text(paint, "%s; epoch %s\n", stopped ? "; stopped by an operator" : "",
+	           json_string(role, "epoch_text", "unknown"));
+	view_sentences_about(status, json_string(role, "name", "?"), paint);
+	if (strcmp(json_string(role, "claim", "none"), "none") != 0) {
+		view_ms(json_get(role, "lease_left_ms"), span);
+		paint_text(paint, "claim of this node: %s, lease %s left\n",
+		           json_string(role, "claim", "?"), span);
+	}
+	view_ms(json_get(vote, "promised_ms"), span);
+	if (cJSON_IsString(json_get(vote, "holder")))
+		paint_text(paint, "vote of this member: %s, for %s\n",
+		           json_string(vote, "holder", "?"), span);
+	else
+		paint_text(paint, "vote of this member: free\n");
+	if (cJSON_IsNumber(json_get(role, "retry_in_ms"))) {
+		view_ms(json_get(role, "retry_in_ms"), span);
+		paint_text(paint, "next attempt on this node in %s\n", span);
+	}
+	if (may_own(status, role))
+		print_kernel(json_get(role, "kernel"), paint);
+	if (cJSON_IsString(json_get(role, "owner")))
+		paint_text(paint, "if %s fails: %s\n", json_string(role, "owner", "?"),
+		           json_string(role, "next", "no other node can acquire it"));
+	print_rehearsed(json_get(role, "rehearsed"), paint);
+	paint_text(paint, "\nnodes, best first\n");
+	cJSON_ArrayForEach(node, json_get(role, "nodes")) print_node(role, node, paint);
+	print_resources(status, json_string(role, "name", "?"), paint);
+	if (cJSON_GetArraySize(json_get(role, "resources")) > 0 &&
+	    strcmp(json_string(role, "owner", ""), json_string(status, "self", "")) != 0)
+		print_owned(role, paint);
+}
+
+/* --- a member */
+
+static void print_refused(const cJSON *of, const struct paint *paint)
+{
+	const cJSON *refused = json_get(of, "refused"), *item;
+
+	if (refused == NULL || refused->child == NULL)
+		return;
+	paint_text(paint, "refused datagrams:");
+	cJSON_ArrayForEach(item, refused)(void) printf(" %s %.0f", item->string, item->valuedouble);
+	paint_text(paint, "\n");
+}
+
+static void print_path(const cJSON *path, const struct paint *paint)
+{
+	const bool heard = json_is(path, "heard");
+	char seen[VIEW_CELL_BYTES], rtt[VIEW_CELL_BYTES] = "-", errors[TEXT_BYTES / 2] = "",
+				    text[TEXT_BYTES];
+
+	view_ms(json_get(path, "age_ms"), seen);
+	if (cJSON_IsNumber(json_get(path, "rtt_us")))
+		(void)snprintf(rtt, sizeof rtt, "%.2f ms", json_double(path, "rtt_us") / 1000);
+	if (json_double(path, "send_errors") > 0)
+		(void)snprintf(errors, sizeof errors, "  send errors %.0f (%s)",
+		               json_double(path, "send_errors"),
+		               json_string(path, "send_error", "?"));
+	(void)snprintf(
+	    text, sizeof text, "path %s -> %s  seen %s  rtt %s  lost in %.0f %% out %.0f %%%s",
+	    json_string(path, "here", "?"), json_string(path, "there", "?"), seen, rtt,
+	    json_double(path, "loss_in_percent"), json_double(path, "loss_out_percent"), errors);
+	paint_sentence(paint, heard ? PAINT_PLAIN : PAINT_BAD, ' ', text);
+}
+
+static void print_watchdog(const cJSON *watchdog, const struct paint *paint)
+{
+	const bool armed = json_is(watchdog, "armed");
+	char timeout[VIEW_CELL_BYTES], fed[VIEW_CELL_BYTES];
+
+	view_ms(json_get(watchdog, "timeout_ms"), timeout);
+	view_ms(json_get(watchdog, "fed_ms"), fed);
+	paint_text(paint, "watchdog        %s", json_string(watchdog, "use", "?"));
+	if (cJSON_IsString(json_get(watchdog, "error")))
+		paint_text(paint, ", cannot be used: %s", json_string(watchdog, "error", ""));
+	else if (cJSON_IsString(json_get(watchdog, "device")))
+		paint_text(paint, ", %s (%s) with %s, %s", json_string(watchdog, "device", "?"),
+		           json_string(watchdog, "identity", "?"), timeout,
+		           armed ? "armed, fed " : "not armed: nothing is owned here");
+	paint_text(paint, "%s%s\n", armed ? fed : "", armed ? " ago" : "");
+}
+
+/* What only this member knows: of itself. */
+static void print_self(const cJSON *status, const struct paint *paint)
+{
+	const cJSON *escalation = json_get(status, "escalation"),
+		    *pauses = json_get(status, "pauses");
+	char last[VIEW_CELL_BYTES], longest[VIEW_CELL_BYTES];
+
+	view_ms(json_get(pauses, "last_ms"), last);
+	view_ms(json_get(pauses, "longest_ms"), longest);
+	print_watchdog(json_get(status, "watchdog"), paint);
+	paint_text(paint, "escalation      %s", json_string(escalation, "means", "?"));
+	if (cJSON_IsString(json_get(escalation, "last_at")))
+		paint_text(paint, ", last at %s: %s", json_string(escalation, "last_at", ""),
+		           json_string(escalation, "last_why", ""));
+	paint_text(paint, "\npauses          %.0f", json_double(pauses, "count"));
+	if (json_double(pauses, "count") > 0)
+		paint_text(paint, ", the last %s, the longest %s", last, longest);
+	paint_text(paint, "\n");
+}
+
+static void print_store(const cJSON *store, const struct paint *paint)
+{
+	const cJSON *role;
+	char took[VIEW_CELL_BYTES], took_99[VIEW_CELL_BYTES];
+
+	if (!cJSON_IsObject(store))
+		return;
+	view_ms(json_get(store, "took_ms"), took);
+	view_ms(json_get(store, "took_99_ms"), took_99);
+	paint_text(paint, "%s %s: %s; the last answer took %s, 99 of 100 at most %s\n",
+	           json_string(store, "type", "?"), json_string(store, "path", "?"),
+	           json_string(store, "health", "?"), took, took_99);
+	cJSON_ArrayForEach(role, json_get(store, "holders"))
+	    paint_text(paint, "%s: its vote is given to %s\n", role->string,
+	               cJSON_IsString(role) ? role->valuestring : "?");
+	cJSON_ArrayForEach(role, json_get(store, "needed_by"))
+	    paint_text(paint, "%s is owned here with its vote: too few members answer\n",
+	               cJSON_GetStringValue(role));
+}
+
+static void print_member_detail(const cJSON *status, const cJSON *member, const struct paint *paint)
+{
+	const cJSON *path;
+	char seen[VIEW_CELL_BYTES], flags[TEXT_BYTES];
+
+	view_ms(json_get(member, "age_ms"), seen);
+	view_flags(member, flags, sizeof flags);
+	paint_text(paint, "%s %s: %s%s%s%s%s; incarnation %.0f\n", json_string(member, "kind", "?"),
+	           json_string(member, "name", "?"), json_string(member, "state", "?"),
+	           cJSON_IsNumber(json_get(member, "age_ms")) ? ", heard " : "",
+	           cJSON_IsNumber(json_get(member, "age_ms")) ? seen : "",
+	           cJSON_IsNumber(json_get(member, "age_ms")) ? " ago" : "",
+	           json_is(member, "votes") ? "" : ", no vote", json_double(member, "incarnation"));
+	if (flags[0] != '\0')
+		paint_text(paint, "%s\n", flags);
+	if (cJSON_IsNumber(json_get(member, "clock_off_ms")))
+		paint_text(paint, "failoverd %s, wall clock %+.1f s\n",
+		           json_string(member, "version", "?"),
+		           json_double(member, "clock_off_ms") / 1000);
+	view_sentences_about(status, json_string(member, "name", "?"), paint);
+	cJSON_ArrayForEach(path, json_get(member, "paths")) print_path(path, paint);
+	print_store(json_get(member, "witness"), paint);
+	print_refused(member, paint);
+	if (strcmp(json_string(member, "state", ""), "self") == 0)
+		print_self(status, paint);
+}
+
+bool view_detail(const cJSON *status, const char *name, const struct paint *paint)
+{
+	const cJSON *role = json_named(json_get(status, "roles"), name);
+	const cJSON *member = json_named(json_get(status, "members"), name);
+
+	if (role != NULL)
+		print_role(status, role, paint);
+	if (member != NULL)
+		print_member_detail(status, member, paint);
+	return role != NULL || member != NULL;
+}

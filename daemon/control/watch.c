@@ -1,0 +1,313 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One timer that runs while somebody watches. A look costs a few microseconds; the document is made
+ * only when it is sent, once for all watchers. A watcher that has not read the last one gets no
+ * other: it misses what was in between, never the present.
+ */
+#include "daemon/control/watch.h"
+
+#include <cjson/cJSON.h>
+
+#include "daemon/base/json.h"
+#include "daemon/control/status.h"
+#include "daemon/control/status_sources.h"
+#include "daemon/platform/platform.h"
+#include "daemon/resource/runner.h"
+#include "proto/member.h"
+
+/*
+ * Taken from the same view as the status.
+ */
+
+struct where where_look(const struct member *member, uint8_t role)
+{
+	struct role_view view;
+	struct where where;
+
+	member_view_role(member, role, platform_now(), &view);
+	where = (struct where){.owner = view.owner,
+	                       .releasing = NO_MEMBER,
+	                       .phase = view.owner_phase,
+	                       .epoch = view.epoch};
+	for (uint8_t i = 0; i < view.candidate_count; i++) {
+		if (view.candidates[i].claim == CLAIM_RELEASING && view.candidates[i].reachable)
+			where.releasing = view.candidates[i].member;
+	}
+	return where;
+}
+
+static bool where_is_same(const struct where *a, const struct where *b)
+{
+	return a->owner == b->owner && a->releasing == b->releasing && a->phase == b->phase &&
+	       a->epoch == b->epoch;
+}
+
+void where_add(cJSON *to, const struct setup *setup, const struct where *where)
+{
+	json_member(to, "owner", setup, where->owner);
+	json_member(to, "releasing", setup, where->releasing);
+	(void)cJSON_AddStringToObject(to, "phase", phase_word(where->phase));
+	(void)cJSON_AddNumberToObject(to, "epoch", (double)where->epoch);
+	json_exact(to, "epoch_text", where->epoch);
+}
+
+/*
+ * A look at each followed role after each step, and a line if it is not where it was.
+ */
+
+static void tell_follower(const struct followers *followers, const struct follower *follower)
+{
+	cJSON *json = cJSON_CreateObject();
+
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	(void)cJSON_AddStringToObject(json, "role", followers->setup->roles[follower->role].name);
+	where_add(json, followers->setup, &follower->told);
+	if (follower->missing != NULL)
+		json_text(json, "missing", follower->missing, true);
+	control_reply_json(follower->client, json);
+}
+
+/* Brings what the follower knows up to date; true when that changed something. */
+static bool look_again(const struct followers *followers, const struct runner *runner,
+                       struct follower *follower)
+{
+	const struct where told = follower->told;
+	const bool was_whole = follower->missing == NULL;
+
+	follower->told = where_look(followers->member, follower->role);
+	follower->missing = runner != NULL && follower->told.phase == PHASE_UP
+	                        ? runner_missing(runner, follower->role)
+	                        : NULL;
+	return !where_is_same(&told, &follower->told) || was_whole != (follower->missing == NULL);
+}
+
+static struct follower *find_follower(struct followers *followers,
+                                      const struct control_client *client)
+{
+	for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
+		if (followers->followers[i].client == client)
+			return &followers->followers[i];
+	}
+	return NULL;
+}
+
+void followers_add(struct followers *followers, const struct runner *runner,
+                   struct control_client *client, uint8_t role)
+{
+	struct follower *follower = find_follower(followers, NULL);
+
+	if (find_follower(followers, client) != NULL) {
+		control_refuse(client, "this connection watches a role already");
+	} else if (follower == NULL) {
+		control_refuse(client, "too many clients watch roles");
+	} else {
+		*follower = (struct follower){.client = client, .role = role};
+		control_keep(client, true);
+		(void)look_again(followers, runner, follower);
+		tell_follower(followers, follower);
+	}
+}
+
+void followers_after_step(struct followers *followers, const struct runner *runner)
+{
+	for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
+		struct follower *follower = &followers->followers[i];
+
+		if (follower->client != NULL && look_again(followers, runner, follower))
+			tell_follower(followers, follower);
+	}
+}
+
+void followers_forget(struct followers *followers, const struct control_client *client)
+{
+	struct follower *follower = find_follower(followers, client);
+
+	if (follower != NULL)
+		follower->client = NULL;
+}
+
+/* One step of FNV-1a, on a whole number. */
+static void mix(uint64_t *digest, uint64_t value)
+{
+	*digest = (*digest ^ value) * UINT64_C(1099511628211);
+}
+
+static void mix_role(uint64_t *digest, const struct role_view *role)
+{
+	mix(digest, role->id);
+	mix(digest, role->epoch);
+	mix(digest, (uint64_t)role->wanted << 32 | (uint64_t)role->claim << 24 |
+	                (uint64_t)role->owner_phase << 16 | (uint64_t)role->owner << 8);
+	for (uint8_t i = 0; i < role->candidate_count; i++) {
+		const struct candidate_view *node = &role->candidates[i];
+
+		mix(digest, (uint64_t)node->unfit << 32 | (uint64_t)node->claim << 24 |
+		                (uint64_t)node->phase << 16 | (uint64_t)node->failures << 8 |
+		                (uint64_t)node->reachable << 1 | node->may_run);
+	}
+}
+
+static void mix_peer(uint64_t *digest, const struct peer_view *peer)
+{
+	const bool flags[] = {peer->heard,          peer->fresh,       peer->paused,
+	                      peer->relearning,     peer->abstaining,  peer->leaving,
+	                      peer->stray,          peer->disarmed,    peer->voters_differ,
+	                      peer->config_differs, peer->disbelieved, peer->crowds};
+
+	mix(digest, peer->incarnation);
+	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
+		mix(digest, flags[i]);
+	for (uint8_t i = 0; i < peer->path_count; i++)
+		mix(digest, peer->paths[i].heard);
+}
+
+/* Of everything that changes at once when the cluster does. The rest, such as warnings of this
+ * host, has time until the next repetition. */
+static uint64_t look(const struct watchers *watchers, struct instant now)
+{
+	const struct member *member = watchers->settings.member;
+	const struct setup *setup = watchers->settings.setup;
+	const struct runner *runner = watchers->settings.sources(watchers->settings.context).runner;
+	uint64_t digest = UINT64_C(14695981039346656037);
+
+	mix(&digest, member->voters_id);
+	for (uint8_t i = 0; i < member_role_count(member); i++) {
+		struct role_view role;
+
+		member_view_role(member, i, now, &role);
+		mix_role(&digest, &role);
+		if (role.owner == setup->self && role.setup_role < setup->role_count)
+			mix(&digest, runner_missing(runner, role.setup_role) != NULL);
+	}
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		struct peer_view peer;
+
+		member_view_peer(member, i, now, &peer);
+		mix_peer(&digest, &peer);
+	}
+	return digest;
+}
+
+/* At most half a lease: else an owner would look as if it had not renewed it. */
+static struct span shorten(const struct watchers *watchers, int64_t ms)
+{
+	const struct span half = span_divided(watchers->settings.setup->timing.lease, 2);
+
+	return half.ns < span_ms(ms).ns ? half : span_ms(ms);
+}
+
+/* Whether it is time for a document without a change, or nearer to that than the next look. */
+static bool is_due(const struct watchers *watchers, struct instant now)
+{
+	const struct span look = shorten(watchers, WATCHERS_LOOK_MS);
+
+	return span_plus(instant_since(now, watchers->sent), span_divided(look, 2)).ns >=
+	       shorten(watchers, WATCHERS_REPEAT_MS).ns;
+}
+
+static char *make_document(const struct watchers *watchers, struct instant now)
+{
+	const struct status_sources sources =
+	    watchers->settings.sources(watchers->settings.context);
+	cJSON *json = status_json(&sources, now);
+	char *text = cJSON_PrintUnformatted(json);
+
+	cJSON_Delete(json);
+	return text;
+}
+
+static void send_document(struct watcher *watcher, const char *text, struct instant now)
+{
+	if (!control_is_behind(watcher->client)) {
+		watcher->sent = now;
+		control_reply(watcher->client, text);
+	} else if (instant_since(now, watcher->sent).ns > span_ms(WATCHERS_PATIENCE_MS).ns) {
+		control_drop(watcher->client);
+	}
+}
+
+static void on_look(uv_timer_t *timer)
+{
+	struct watchers *watchers = timer->data;
+	const struct instant now = platform_now();
+	const uint64_t digest = look(watchers, now);
+	char *text;
+
+	if (digest == watchers->seen && !is_due(watchers, now))
+		return;
+	text = make_document(watchers, now);
+	if (text == NULL) /* the next look tries again */
+		return;
+	watchers->seen = digest;
+	watchers->sent = now;
+	for (unsigned i = 0; i < WATCHERS_MAX; i++) {
+		if (watchers->watchers[i].client != NULL)
+			send_document(&watchers->watchers[i], text, now);
+	}
+	cJSON_free(text);
+}
+
+void watchers_open(struct watchers *watchers, const struct watchers_settings *settings)
+{
+	*watchers = (struct watchers){.settings = *settings};
+	(void)uv_timer_init(settings->loop, &watchers->look);
+	watchers->look.data = watchers;
+}
+
+static struct watcher *find_watcher(struct watchers *watchers, const struct control_client *client)
+{
+	for (unsigned i = 0; i < WATCHERS_MAX; i++) {
+		if (watchers->watchers[i].client == client)
+			return &watchers->watchers[i];
+	}
+	return NULL;
+}
+
+/* False: there is no place. */
+static bool take_place(struct watchers *watchers, struct control_client *client)
+{
+	const uint64_t look_ms = (uint64_t)(shorten(watchers, WATCHERS_LOOK_MS).ns / span_ms(1).ns);
+	struct watcher *watcher = find_watcher(watchers, NULL);
+
+	if (watcher == NULL)
+		return false;
+	*watcher = (struct watcher){.client = client, .sent = platform_now()};
+	control_keep(client, true);
+	if (watchers->count++ == 0)
+		(void)uv_timer_start(&watchers->look, on_look, look_ms, look_ms);
+	return true;
+}
+
+void watchers_add(struct watchers *watchers, struct control_client *client)
+{
+	const struct instant now = platform_now();
+	char *text;
+
+	if (find_watcher(watchers, client) == NULL && !take_place(watchers, client)) {
+		control_refuse(client, "too many clients watch the status");
+		return;
+	}
+	text = make_document(watchers, now);
+	if (text == NULL)
+		control_refuse(client, "out of memory");
+	else
+		send_document(find_watcher(watchers, client), text, now);
+	cJSON_free(text);
+}
+
+void watchers_forget(struct watchers *watchers, const struct control_client *client)
+{
+	struct watcher *watcher = find_watcher(watchers, client);
+
+	if (watcher == NULL)
+		return;
+	watcher->client = NULL;
+	if (--watchers->count == 0)
+		(void)uv_timer_stop(&watchers->look);
+}
+
+void watchers_close(struct watchers *watchers)
+{
+	if (watchers->settings.loop != NULL)
+		uv_close((uv_handle_t *)&watchers->look, NULL);
+}
