@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "config/plain.h"
-#include "daemon/journal/events.h"
-#include "daemon/notify/notice.h"
+#include "daemon/observe/journal/events.h"
+#include "daemon/observe/notify/notice.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/root.h"

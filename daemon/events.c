@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "daemon/effects.h"
-#include "daemon/journal/events.h"
+#include "daemon/observe/journal/events.h"
 #include "daemon/platform/platform.h"
 #include "daemon/root.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "daemon/events.h"
-#include "daemon/journal/events.h"
+#include "daemon/observe/journal/events.h"
 #include "daemon/platform/platform.h"
 #include "daemon/root.h"
 #include "daemon/self_fencing/slots.h"

@@ -4,10 +4,10 @@
  */
 #include "daemon/parts.h"
 
-#include "daemon/control/status_sources.h"
 #include "daemon/events.h"
 #include "daemon/io/file.h"
 #include "daemon/known_keys.h"
+#include "daemon/observe/status/status.h"
 #include "daemon/platform/access.h"
 #include "daemon/root.h"
 #include "daemon/settings.h"

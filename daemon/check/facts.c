@@ -10,10 +10,10 @@
 #include "config/openly.h"
 #include "daemon/base/json.h"
 #include "daemon/base/version.h"
-#include "daemon/control/status_sources.h"
-#include "daemon/control/status_witness.h"
 #include "daemon/fence/levels.h"
 #include "daemon/io/file.h"
+#include "daemon/observe/status/sections.h"
+#include "daemon/observe/status/status.h"
 #include "daemon/resource/vip/address_lifetime.h"
 #include "daemon/state/roll_lock.h"
 

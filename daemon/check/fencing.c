@@ -16,7 +16,7 @@
 #include "config/option.h"
 #include "config/print.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/gather.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/fence/agent.h"
 #include "daemon/fence/agent_stdin.h"
 #include "daemon/fence/commands.h"

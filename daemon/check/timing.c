@@ -16,7 +16,7 @@
 #include "daemon/check/cluster.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/gather.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/platform/latency.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"

@@ -5,10 +5,10 @@
  */
 #include <stdio.h>
 
+#include "daemon/cli/base/moment.h"
 #include "daemon/cli/commands.h"
-#include "daemon/cli/moment.h"
-#include "daemon/journal/dates.h"
-#include "daemon/journal/read.h"
+#include "daemon/observe/journal/dates.h"
+#include "daemon/observe/journal/reader.h"
 
 static void print_entry(const struct journal_entry *entry)
 {

@@ -14,10 +14,10 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/options.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/base/turns.h"
-#include "daemon/cli/gather.h"
 #include "daemon/cli/procedure.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"

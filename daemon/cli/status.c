@@ -14,7 +14,7 @@
 #include "daemon/cli/base/paint.h"
 #include "daemon/cli/status_screen.h"
 #include "daemon/cli/status_view.h"
-#include "daemon/control/status.h"
+#include "daemon/observe/status/status.h"
 
 /*
  * One line for each cluster, in the order of the answer, which has the worst first; or one cluster

@@ -9,11 +9,10 @@
 #include <string.h>
 
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/entries.h"
-#include "daemon/cli/gather.h"
-#include "daemon/cli/moment.h"
-#include "daemon/journal/entry.h"
-#include "daemon/journal/news.h"
+#include "daemon/cli/base/gather.h"
+#include "daemon/cli/base/moment.h"
+#include "daemon/observe/journal/entry.h"
+#include "daemon/observe/journal/merge.h"
 #include "proto/base/limits.h"
 
 /* A whole journal over a slow link. */

@@ -2,16 +2,16 @@
 /*
  * `failoverd why`: the last outage of a role, from the journals of all members that answer.
  */
-#include "daemon/journal/why.h"
+#include "daemon/observe/journal/why.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/entries.h"
-#include "daemon/cli/gather.h"
-#include "daemon/cli/moment.h"
+#include "daemon/cli/base/gather.h"
+#include "daemon/cli/base/moment.h"
+#include "daemon/observe/journal/merge.h"
 
 /* For the answers of all members. One that is unreachable is not waited for. */
 enum { LIMIT_MS = 10000 };

@@ -17,7 +17,7 @@
 #include "daemon/clusters/site.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
-#include "daemon/match/hosts.h"
+#include "daemon/observe/hosts.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/recall.h"
 #include "daemon/state/store.h"

@@ -7,7 +7,7 @@
 
 #include "daemon/base/control_request.h"
 #include "daemon/control/control.h"
-#include "daemon/remote/remote.h"
+#include "daemon/observe/remote.h"
 
 struct config;
 

@@ -9,8 +9,7 @@
 #include <cjson/cJSON.h>
 
 #include "daemon/base/json.h"
-#include "daemon/control/status.h"
-#include "daemon/control/status_sources.h"
+#include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/runner.h"
 #include "proto/member.h"

@@ -2,9 +2,9 @@
 # Switching off other nodes.
 fence_sources = files(
   'agent.c',
+  'agent_stdin.c',
   'commands.c',
   'levels.c',
   'metadata.c',
-  'agent_stdin.c',
   'redact.c',
 )

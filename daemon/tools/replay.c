@@ -12,9 +12,9 @@
 #include <uv.h>
 
 #include "config/plain.h"
+#include "daemon/cli/base/moment.h"
 #include "daemon/cli/commands.h"
-#include "daemon/cli/moment.h"
-#include "daemon/recorder/recorder.h"
+#include "daemon/observe/recorder/recorder.h"
 #include "daemon/recorder/scenario.h"
 #include "daemon/tools/replay/audit.h"
 #include "daemon/tools/replay/merge.h"

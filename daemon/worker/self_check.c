@@ -22,7 +22,7 @@ enum {
 	/* Those runs take at most a tenth of the time. */
 	REST_TIMES = 10,
 	TIME_LIMIT_MS = 60 * 1000,
-	/* Longer than a member waits between two questions, see fetches.c. */
+	/* Longer than a member waits between two questions, see remote.c. */
 	RECENT_MS = 2000,
 	/* The exit status of `check` if it cannot use the configuration or the key. */
 	STATUS_UNUSABLE = 5,

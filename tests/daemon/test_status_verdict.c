@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/control/status_verdict.c: the order of the sentences in the status document.
+ * daemon/observe/status/health.c: the order of the sentences in the status document.
  */
-#include "daemon/control/status_verdict.h"
+#include "daemon/observe/status/sections.h"
 
 #include <check.h>
 

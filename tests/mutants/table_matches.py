@@ -31,12 +31,12 @@ MATCHES = [
         "a role is not handed over because of a version to a node where it has failed",
         killers=("proto/version",)),
     Mutant(
-        "match-waits-for-the-next-look", "daemon/match/looker.c",
+        "match-waits-for-the-next-look", "daemon/observe/match/scanner.c",
         "due = due > looker->planned ? looker->planned : due;", "due = looker->planned;",
         "a changed file is looked at when the system reports it",
         killers=("daemon/match_looker",)),
     Mutant(
-        "certificate-without-its-names", "daemon/match/look.c",
+        "certificate-without-its-names", "daemon/observe/match/digest.c",
         "digest_names(certificate->names, digests[COMPARES]);", "(void)digest_names;",
         "the alternative names are compared with the subject",
         killers=("daemon/match_look",)),

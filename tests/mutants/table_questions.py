@@ -5,18 +5,18 @@ from mutant import Mutant
 
 QUESTIONS = [
     Mutant(
-        "question-answered-again", "daemon/remote/answers.c",
+        "question-answered-again", "daemon/observe/remote.c",
         "if (!stamp_newer(question->stamp, waiting->newest))", "if (false)",
         "a question that is played again costs a counter",
         killers=("daemon/remote",)),
     Mutant(
-        "question-to-an-earlier-life", "daemon/remote/remote.c",
+        "question-to-an-earlier-life", "daemon/observe/remote.c",
         "if (question.receiver != peer_of(remote, self).incarnation ||",
         "if (self > MEMBERS_MAX ||",
         "a question to an earlier life of the daemon is not answered",
         killers=("daemon/remote",)),
     Mutant(
-        "answers-without-pause", "daemon/remote/answers.c",
+        "answers-without-pause", "daemon/observe/remote.c",
         "instant_since(instant_later(answers->next_at, now), now)", "span_ms(0)",
         "what leaves in a second is limited, whatever is asked",
         killers=("daemon/remote",)),

@@ -11,7 +11,7 @@
 
 #include "config/config.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/gather.h"
+#include "daemon/cli/base/gather.h"
 #include "proto/base/limits.h"
 
 static const char *text_of(const cJSON *line)

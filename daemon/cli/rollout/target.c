@@ -13,8 +13,8 @@
 #include "config/plain.h"
 #include "config/print.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/transport.h"
-#include "daemon/cli/gather.h"
 #include "daemon/cli/rollout/member.h"
 
 enum { ASK_AGAIN_MS = 200 };

@@ -15,11 +15,11 @@
 #include "config/load.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
-#include "daemon/cli/gather.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/platform/platform.h"
 
 enum {
-	/* A daemon that is asked more often keeps an old document, see documents.c. */
+	/* A daemon that is asked more often keeps an old document, see remote.c. */
 	POLL_MS = 600,
 	ANSWER_MS = 5000,
 	/* A process is up as soon as it runs; one with a wrong argument exits a moment later. */

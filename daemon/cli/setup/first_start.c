@@ -11,9 +11,9 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/base/transport.h"
-#include "daemon/cli/gather.h"
 #include "daemon/cli/rollout/versions.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/installation.h"

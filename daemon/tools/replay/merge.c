@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "daemon/io/file.h"
-#include "daemon/recorder/chunk.h"
+#include "daemon/observe/recorder/format.h"
 
 /*
  * The transit time is part of both directions and cancels out.

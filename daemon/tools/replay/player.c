@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "config/plain.h"
-#include "daemon/recorder/chunk.h"
+#include "daemon/observe/recorder/format.h"
 #include "proto/record/image.h"
 
 /* What a time daemon slews between two images is less. */

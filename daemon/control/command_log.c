@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A command is written down before it is carried out, so that what it leads to stands behind it.
+ */
+#include "daemon/control/command_log.h"
+
+#include <cjson/cJSON.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/base/control_request.h"
+#include "daemon/control/dispatch.h"
+
+/* "move web beta", as a person would type it. */
+static void describe(const struct control_request *request, char *text, size_t size)
+{
+	const char *const words[] = {request->role, request->node, request->members,
+	                             request->reloads ? "--reload" : "",
+	                             request->others_are_off ? "--others-are-off" : ""};
+	size_t used = (size_t)snprintf(text, size, "%s", request->verb);
+	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
+		if (words[i][0] != '\0' && used < size)
+			used += (size_t)snprintf(text + used, size - used, " %s", words[i]);
+	if (request->note[0] != '\0' && used < size)
+		(void)snprintf(text + used, size - used, ": %s", request->note);
+}
+
+/* Of this client, who waits for one answer at a time; NULL: a free one. */
+static struct typed_command *find_place(struct typed_commands *commands,
+                                        const struct control_client *client)
+{
+	for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
+		if (commands->typed[i].client == client)
+			return &commands->typed[i];
+	return NULL;
+}
+
+static void write_command(struct typed_commands *commands, struct control_client *client,
+                          const struct control_request *request)
+{
+	struct journal_entry entry = {.level = LEVEL_INFO};
+	char what[JOURNAL_TEXT_BYTES - 16], text[JOURNAL_TEXT_BYTES];
+	describe(request, what, sizeof what);
+	(void)snprintf(text, sizeof text, "command: %s", what);
+	journal_set(entry.event, sizeof entry.event, "command");
+	journal_set(entry.role, sizeof entry.role, request->role);
+	journal_set(entry.peer, sizeof entry.peer, request->node);
+	journal_set(entry.reason, sizeof entry.reason, request->verb);
+	journal_set(entry.text, sizeof entry.text, text);
+	control_user(client, entry.user, sizeof entry.user);
+	journal_write(commands->journal, &entry);
+	struct typed_command *place = find_place(commands, client);
+	if (place == NULL)
+		place = find_place(commands, NULL);
+	if (place != NULL)
+		*place = (struct typed_command){client, entry};
+}
+
+static void take_line(void *context, struct control_client *client, const char *line, size_t length)
+{
+	struct typed_commands *commands = context;
+	struct control_request request;
+	if (request_parse(line, length, &request, NULL) == CODE_OK &&
+	    verbs_is_command(request.verb))
+		write_command(commands, client, &request);
+	commands->next.line(commands->next.context, client, line, length);
+}
+
+static void write_answer(struct journal *journal, struct journal_entry *entry, const char *reply)
+{
+	cJSON *json = cJSON_Parse(reply);
+	const bool is_done = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(json, "ok"));
+	const char *says = cJSON_GetStringValue(
+	    cJSON_GetObjectItemCaseSensitive(json, is_done ? "text" : "error"));
+	const char *verdict =
+	    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(json, "verdict"));
+	const bool has_failed =
+	    verdict != NULL && strcmp(verdict, verdict_word(VERDICT_FAILED)) == 0;
+	const char *outcome = is_done ? "done" : has_failed ? "failed" : "refused";
+	char text[JOURNAL_TEXT_BYTES];
+	(void)snprintf(text, sizeof text, "%s: %s: %s", entry->reason, outcome,
+	               says == NULL ? "" : says);
+	(void)snprintf(entry->event, sizeof entry->event, "command-%s", outcome);
+	journal_set(entry->text, sizeof entry->text, text);
+	journal_write(journal, entry);
+	cJSON_Delete(json);
+}
+
+static void take_reply(void *context, struct control_client *client, const char *text)
+{
+	struct typed_commands *commands = context;
+	struct typed_command *typed = find_place(commands, client);
+	if (typed == NULL)
+		return;
+	typed->client = NULL;
+	write_answer(commands->journal, &typed->entry, text);
+}
+
+static void forget_client(void *context, struct control_client *client)
+{
+	struct typed_commands *commands = context;
+	struct typed_command *typed = find_place(commands, client);
+	if (typed != NULL)
+		typed->client = NULL;
+	commands->next.gone(commands->next.context, client);
+}
+
+struct control_hooks typed_commands_open(struct typed_commands *commands, struct journal *journal,
+                                         const struct control_hooks *next)
+{
+	commands->journal = journal;
+	commands->next = *next;
+	return (struct control_hooks){
+	    .context = commands, .line = take_line, .replied = take_reply, .gone = forget_client};
+}

@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A page that waited, because this process stood still, makes the clock of its sender look slow; a
+ * daemon that has just started does not hear all members yet. So clocks and versions are compared
+ * once a heartbeat, and one comparison alone counts only where neither can explain it.
+ */
+#include "daemon/observe/hosts.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/match.h"
+#include "daemon/base/version.h"
+#include "daemon/platform/platform.h"
+#include "proto/explain/version.h"
+#include "proto/wire/match.h"
+#include "proto/wire/wire.h"
+
+enum {
+	STRIKES = 3,
+	/* Of two clocks nobody knows which is wrong. */
+	MAJORITY_CLOCKS = 3,
+};
+static const struct span STALE = {10 * 1000000000LL};
+
+static int64_t wall_ms(void)
+{
+	uv_timeval64_t now = {0};
+
+	(void)uv_gettimeofday(&now);
+	return now.tv_sec * 1000 + now.tv_usec / 1000;
+}
+
+static struct span warn_from(const struct config *config)
+{
+	return config->clock_warn.ns > 0 ? config->clock_warn : span_ms(CLOCK_WARN_MS);
+}
+
+static bool is_beyond(int64_t off_ms, struct span limit)
+{
+	return llabs(off_ms) > limit.ns / 1000000;
+}
+
+/* Against the lease clock, which nobody sets: if the wall clock here jumps, only its own
+ * changes. */
+static int64_t origin_of(int64_t time_ms, struct instant now)
+{
+	return time_ms - now.ns / 1000000;
+}
+
+/* Then no clock is missing, and no page has waited for longer than a lease. */
+static bool are_all_reachable(const struct hosts *hosts, struct instant now)
+{
+	const struct setup *setup = &hosts->settings.config->setup;
+	struct peer_view view = {.fresh = true};
+
+	for (uint8_t i = 0; i < setup->member_count && view.fresh; i++)
+		if (!setup->members[i].is_passive)
+			member_view_peer(hosts->settings.member, i, now, &view);
+	return view.fresh;
+}
+
+static void compare_clocks(struct hosts *hosts, struct instant now)
+{
+	const struct setup *setup = &hosts->settings.config->setup;
+	int64_t offsets[MEMBERS_MAX];
+	uint8_t members[MEMBERS_MAX], count = 0;
+	const struct span allowed = warn_from(hosts->settings.config);
+
+	hosts->heard[setup->self].origin_ms = origin_of(wall_ms(), now);
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		if (hosts_find(hosts, i, now) == NULL) {
+			hosts->heard[i].strikes = 0;
+			continue;
+		}
+		members[count] = i;
+		offsets[count++] = hosts->heard[i].origin_ms;
+	}
+	match_clocks(offsets, count);
+	hosts->clocks = count;
+	for (uint8_t i = 0; i < count; i++) {
+		struct host_heard *heard = &hosts->heard[members[i]];
+
+		heard->off_ms = offsets[i];
+		if (!is_beyond(offsets[i], allowed))
+			heard->strikes = 0;
+		else if (is_beyond(offsets[i], span_plus(allowed, setup->timing.lease)) &&
+		         are_all_reachable(hosts, platform_now()))
+			heard->strikes = STRIKES;
+		else if (heard->strikes < STRIKES)
+			heard->strikes++;
+	}
+}
+
+static void compare_versions(struct hosts *hosts)
+{
+	const char *versions[MEMBERS_MAX] = {NULL};
+	enum version_standing standings[MEMBERS_MAX];
+
+	/* Also those of members that were lost: while they are down, others own their roles, and
+	 * when they return, no role should move because of that. */
+	for (uint8_t i = 0; i < hosts->settings.config->setup.member_count; i++)
+		versions[i] = hosts->heard[i].report.version;
+	version_judge(versions, standings);
+	for (uint8_t i = 0; i < MEMBERS_MAX; i++) {
+		struct host_heard *heard = &hosts->heard[i];
+
+		if (standings[i] == VERSION_NEAR)
+			heard->apart = 0;
+		else if (heard->apart < STRIKES)
+			heard->apart++;
+		heard->standing = heard->apart < STRIKES ? VERSION_NEAR : standings[i];
+	}
+}
+
+static void log_clocks(struct hosts *hosts)
+{
+	const struct setup *setup = &hosts->settings.config->setup;
+	char sentence[HOSTS_SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		struct host_heard *heard = &hosts->heard[i];
+		const bool is_off = hosts_clock_sentence(hosts, i, sentence);
+		/* Of a member that has gone, the last comparison stays. */
+		const bool is_right = !is_beyond(heard->off_ms, warn_from(hosts->settings.config));
+
+		if (is_off && !heard->is_told)
+			log_write(hosts->settings.log, LEVEL_WARNING, "%s", sentence);
+		else if (is_right && heard->is_told)
+			log_write(hosts->settings.log, LEVEL_INFO, "the clock of %s is right again",
+			          setup->members[i].name);
+		heard->is_told = is_off || (heard->is_told && !is_right);
+	}
+}
+
+static void log_versions(struct hosts *hosts)
+{
+	const struct setup *setup = &hosts->settings.config->setup;
+	char sentence[HOSTS_SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		struct host_heard *heard = &hosts->heard[i];
+		const bool is_apart = hosts_apart_sentence(hosts, i, sentence);
+
+		if (is_apart && !heard->is_apart_told)
+			log_write(hosts->settings.log, LEVEL_WARNING, "%s", sentence);
+		heard->is_apart_told = is_apart;
+	}
+}
+
+/* Whether another node could own the role, or does. */
+static bool has_other(const struct role_view *view, uint8_t self)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].member != self && candidate_is_ready(&view->candidates[i]))
+			return true;
+	return false;
+}
+
+static void refuse_for_clock(struct hosts *hosts, struct instant now)
+{
+	const struct config *config = hosts->settings.config;
+	const struct host_heard *own = &hosts->heard[config->setup.self];
+	const bool is_wrong = config->clock_refuse.ns > 0 && own->strikes == STRIKES &&
+	                      hosts->clocks >= MAJORITY_CLOCKS &&
+	                      is_beyond(own->off_ms, config->clock_refuse);
+
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		struct role_view view = {0};
+		bool is_refused = is_wrong;
+
+		if (is_wrong) {
+			member_view_role(hosts->settings.member, r, now, &view);
+			is_refused =
+			    view.claim == CLAIM_NONE && has_other(&view, config->setup.self);
+		}
+		if (is_refused == hosts->is_refused[r])
+			continue;
+		hosts->is_refused[r] = is_refused;
+		hosts->settings.fitness(
+		    hosts->settings.context, r, FIT_CLOCK,
+		    is_refused ? "the clock of this host is further off than clock_refuse allows"
+			       : NULL);
+	}
+}
+
+/* An owner hands its role over, too: another node can take it. */
+static void yield_for_version(struct hosts *hosts, struct instant now)
+{
+	const struct setup *setup = &hosts->settings.config->setup;
+	const struct host_heard *own = &hosts->heard[setup->self];
+	enum version_standing standings[MEMBERS_MAX];
+	char why[HOST_ROLE_WHY_BYTES];
+
+	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
+		standings[i] = hosts->heard[i].standing;
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		struct role_view view = {0};
+
+		if (own->standing != VERSION_NEAR)
+			member_view_role(hosts->settings.member, r, now, &view);
+		const bool yields = version_yields(standings, &view, setup->self);
+
+		if (yields == hosts->is_yielded[r])
+			continue;
+		hosts->is_yielded[r] = yields;
+		(void)snprintf(
+		    why, sizeof why, "failoverd %s here is too %s for most members: upgrade %s",
+		    own->report.version, own->standing == VERSION_TOO_OLD ? "old" : "new",
+		    own->standing == VERSION_TOO_OLD ? "it" : "them");
+		hosts->settings.fitness(hosts->settings.context, r, FIT_VERSION,
+		                        yields ? why : NULL);
+	}
+}
+
+/* A little less than a heartbeat, or a turn that comes a moment early would be left out. */
+static struct instant next_after(const struct hosts *hosts, struct instant now)
+{
+	const struct span heartbeat = hosts->settings.config->setup.timing.heartbeat;
+
+	return instant_plus(now, span_divided(span_times(heartbeat, 7), 8));
+}
+
+void hosts_turn(struct hosts *hosts, struct instant now)
+{
+	if (instant_before(now, hosts->compare_at))
+		return;
+	hosts->compare_at = next_after(hosts, now);
+	compare_clocks(hosts, now);
+	compare_versions(hosts);
+	log_clocks(hosts);
+	log_versions(hosts);
+	refuse_for_clock(hosts, now);
+	yield_for_version(hosts, now);
+}
+
+void hosts_open(struct hosts *hosts, const struct hosts_settings *settings)
+{
+	struct host_heard *own = &hosts->heard[settings->config->setup.self];
+
+	hosts->settings = *settings;
+	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
+		hosts->heard[i].at = INSTANT_PAST;
+	own->at = INSTANT_NEVER;
+	(void)snprintf(own->report.version, sizeof own->report.version, "%s", failoverd_version);
+	hosts->compare_at = next_after(hosts, platform_now());
+}
+
+void hosts_say(const struct hosts *hosts, struct heartbeat *page)
+{
+	host_say(&hosts->heard[hosts->settings.config->setup.self].report, page);
+}
+
+void host_say(const struct host_report *own, struct heartbeat *page)
+{
+	const int64_t now = wall_ms();
+
+	if (now <= 0 || page->fenced_count > 0)
+		return;
+	page->host = *own;
+	page->host.wall_ms = (uint64_t)now;
+	if (wire_bytes(page) > WIRE_BODY_BYTES)
+		page->host = (struct host_report){0};
+}
+
+void hosts_hear(struct hosts *hosts, const struct heartbeat *page, uint8_t member,
+                struct instant now)
+{
+	struct host_heard *heard = &hosts->heard[member];
+
+	if (page->host.wall_ms == 0)
+		return;
+	heard->at = now;
+	heard->report = page->host;
+	heard->origin_ms = origin_of((int64_t)page->host.wall_ms, now);
+}
+
+const struct host_heard *hosts_find(const struct hosts *hosts, uint8_t member, struct instant now)
+{
+	const struct host_heard *heard = &hosts->heard[member];
+
+	return instant_before(now, instant_plus(heard->at, STALE)) ? heard : NULL;
+}
+
+bool hosts_clock_sentence(const struct hosts *hosts, uint8_t member, char out[HOSTS_SENTENCE_BYTES])
+{
+	const struct host_heard *heard = &hosts->heard[member];
+
+	if (heard->strikes < STRIKES)
+		return false;
+	(void)snprintf(out, HOSTS_SENTENCE_BYTES,
+	               "the clock of %s is %" PRId64 "s %s the others: check its time daemon",
+	               hosts->settings.config->setup.members[member].name,
+	               (int64_t)llabs(heard->off_ms) / 1000,
+	               heard->off_ms > 0 ? "ahead of" : "behind");
+	return true;
+}
+
+bool hosts_apart_sentence(const struct hosts *hosts, uint8_t member, char out[HOSTS_SENTENCE_BYTES])
+{
+	const struct host_heard *heard = &hosts->heard[member];
+	const char *name = hosts->settings.config->setup.members[member].name;
+	const bool is_old = heard->standing == VERSION_TOO_OLD;
+
+	if (heard->standing == VERSION_NEAR)
+		return false;
+	(void)snprintf(
+	    out, HOSTS_SENTENCE_BYTES,
+	    "%s runs failoverd %s, too %s for most members: it owns a role only where no "
+	    "other node can; upgrade %s",
+	    name, heard->report.version, is_old ? "old" : "new", is_old ? name : "the others");
+	return true;
+}
+
+bool hosts_version_sentence(const struct hosts *hosts, uint8_t member, struct instant now,
+                            char out[HOSTS_SENTENCE_BYTES])
+{
+	const struct setup *setup = &hosts->settings.config->setup;
+	const struct host_heard *heard = hosts_find(hosts, member, now);
+	const char *name = setup->members[member].name, *latest = NULL, *on = "";
+
+	for (uint8_t i = 0; heard != NULL && i < setup->member_count; i++) {
+		const struct host_heard *other = hosts_find(hosts, i, now);
+
+		if (other == NULL ||
+		    !version_is_older(latest != NULL ? latest : heard->report.version,
+		                      other->report.version))
+			continue;
+		latest = other->report.version;
+		on = setup->members[i].name;
+	}
+	if (latest == NULL)
+		return false;
+	(void)snprintf(out, HOSTS_SENTENCE_BYTES,
+	               "%s still runs failoverd %s, and %s %s: upgrade %s", name,
+	               heard->report.version, on, latest, name);
+	return true;
+}

@@ -1,0 +1,461 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One table says what the numbers of each decision are called, and which of its reasons is meant.
+ */
+#include "daemon/observe/journal/events.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/base/version.h"
+#include "daemon/observe/journal/dates.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/watchdog.h"
+#include "proto/base/quorum.h"
+#include "proto/explain/note_word.h"
+
+/*
+ * One function for each list: the nodes of a role, the paths to a member, the votes for a lease.
+ */
+
+enum { NS_PER_MS = 1000000 };
+
+/* Adds an item to the list that follows the colon in the text, as far as it fits. */
+__attribute__((format(__printf__, 2, 3))) static void add_item(struct journal_entry *entry,
+                                                               const char *format, ...)
+{
+	size_t used = strlen(entry->text);
+	va_list arguments;
+	if (entry->text[used - 1] != ':' && used + 1 < sizeof entry->text)
+		entry->text[used++] = ',';
+	va_start(arguments, format);
+	(void)vsnprintf(entry->text + used, sizeof entry->text - used, format, arguments);
+	va_end(arguments);
+}
+
+/* Who could have the role, and what is to be said against the others. */
+static void list_candidates(struct journal_entry *entry, const struct member *member, uint8_t role)
+{
+	const struct setup *setup = member->setup;
+	struct role_view view;
+	member_view_role(member, role, platform_now(), &view);
+	journal_set(entry->event, sizeof entry->event, "candidates");
+	(void)snprintf(entry->text, sizeof entry->text, "%s: nodes:", setup->roles[role].name);
+	for (uint8_t i = 0; i < view.candidate_count; i++) {
+		const struct candidate_view *node = &view.candidates[i];
+		const char *word = candidate_word(node);
+		add_item(entry, " %s %s", setup->members[node->member].name,
+		         word[0] == '\0' ? "ready" : word);
+	}
+}
+
+/* With a single path, the decision itself says when the last heartbeat came. */
+static void list_paths(struct journal_entry *entry, const struct member *member, uint8_t peer)
+{
+	const char *name = member->setup->members[peer].name;
+	struct peer_view view;
+	member_view_peer(member, peer, member->now, &view);
+	if (view.path_count < 2)
+		return;
+	journal_set(entry->event, sizeof entry->event, "last-heartbeats");
+	journal_set(entry->peer, sizeof entry->peer, name);
+	(void)snprintf(entry->text, sizeof entry->text, "last heartbeat of %s:", name);
+	for (uint8_t i = 0; i < view.path_count; i++) {
+		const struct path_view *path = &view.paths[i];
+		if (path->heard || path->age.ns > 0)
+			add_item(entry, " %" PRId64 " ms ago on network %d",
+			         path->age.ns / NS_PER_MS, i + 1);
+		else
+			add_item(entry, " none on network %d", i + 1);
+	}
+}
+
+/* A cut stops the votes about a lease before the lease expires. If a majority still voted in its
+ * second half, the votes did not stop: they took too long. */
+static void list_votes(struct journal_entry *entry, const struct member *member, uint8_t role)
+{
+	const struct setup *setup = member->setup;
+	const struct span lease = member->timing.lease;
+	unsigned voting = voters_contain(&member->voters, member->self_id), late = 0;
+	journal_set(entry->event, sizeof entry->event, "last-votes");
+	(void)snprintf(entry->text, sizeof entry->text, "%s: last votes:", setup->roles[role].name);
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const char *name = setup->members[i].name;
+		struct vote_view vote;
+		if (i == setup->self || !voters_contain(&member->voters, setup->members[i].id))
+			continue;
+		if (!member_view_vote(member, role, (uint64_t)entry->epoch, i, &vote)) {
+			add_item(entry, " %s none", name);
+			continue;
+		}
+		add_item(entry, " %s %" PRId64 " ms ago (took %" PRId64 " ms)", name,
+		         vote.age.ns / NS_PER_MS, vote.took.ns / NS_PER_MS);
+		voting += vote.age.ns < lease.ns / 2;
+		late += vote.took.ns > lease.ns / 2;
+	}
+	journal_add_number(entry, "lease_ms", lease.ns / NS_PER_MS);
+	if (late > 0 && voting >= quorum_of(member->voters.count))
+		journal_set(entry->reason, sizeof entry->reason, "late");
+}
+
+void journal_context(struct journal *journal, const struct member *member, const struct note *note,
+                     uint8_t role)
+{
+	struct journal_entry entry = {.level = LEVEL_INFO};
+	if (note->kind == NOTE_PEER_SILENT) {
+		list_paths(&entry, member, note->peer);
+	} else if (role < member->setup->role_count) {
+		entry.epoch = (int64_t)note->epoch;
+		journal_set(entry.role, sizeof entry.role, member->setup->roles[role].name);
+		if (note->kind == NOTE_SEEKING || note->kind == NOTE_RELEASING)
+			list_candidates(&entry, member, role);
+		else if (note->kind == NOTE_LEASE_OVER)
+			list_votes(&entry, member, role);
+	}
+	if (entry.event[0] != '\0')
+		journal_write(journal, &entry);
+}
+
+/* --- decisions */
+
+static const char *word_of_release(const struct note *note)
+{
+	return release_word((enum release_reason)note->detail);
+}
+
+static const char *word_of_refusal(const struct note *note)
+{
+	return refused_vote_word((enum refusal_reason)note->detail);
+}
+
+static const char *word_of_unfit(const struct note *note)
+{
+	return unfit_word((enum unfit)note->detail);
+}
+
+static const char *word_of_obstacle(const struct note *note)
+{
+	return note->detail == OBSTACLE_UNFIT ? unfit_word((enum unfit)note->count)
+	                                      : obstacle_word((enum obstacle)note->detail);
+}
+
+static const char *word_of_wanted(const struct note *note)
+{
+	return wanted_word((enum wanted)note->detail);
+}
+
+static const char *word_of_verdict(const struct note *note)
+{
+	return verdict_word((enum verdict)note->detail);
+}
+
+/* What a Windows failover cluster calls the same. */
+enum wsfc {
+	WSFC_RESOURCE_FAILED = 1069,
+	WSFC_INTERFACE_FAILED = 1127,
+	WSFC_MEMBER_LOST = 1135,
+	WSFC_QUORUM_LOST = 1177,
+	WSFC_ROLE_FAILED = 1205,
+	WSFC_ROLE_UP = 1201,
+	WSFC_ROLE_DOWN = 1204,
+};
+
+/* NULL: the decision has no such number, or no reason. */
+static const struct evidence {
+	const char *count, *total, *span;
+	const char *(*reason)(const struct note *note);
+	enum wsfc wsfc;
+	bool is_asked;       /* its peer is where an operator typed the command */
+	bool is_incarnation; /* its epoch is one */
+} evidence[NOTES] = {
+    [NOTE_JOINED] = {.span = "abstains_ms", .is_incarnation = true},
+    [NOTE_RELEARNED] = {.count = "members"},
+    [NOTE_PEER_HEARD] = {.is_incarnation = true},
+    [NOTE_PEER_SILENT] = {.span = "silent_ms", .wsfc = WSFC_MEMBER_LOST, .is_incarnation = true},
+    [NOTE_PEER_ONE_WAY] = {.is_incarnation = true},
+    [NOTE_QUORUM_SEEN] = {.count = "heard", .total = "voters"},
+    [NOTE_QUORUM_LOST] = {.count = "heard", .total = "voters", .wsfc = WSFC_QUORUM_LOST},
+    [NOTE_SEEKING] = {.count = "better_nodes"},
+    [NOTE_WITHDRAWN] = {.count = "votes", .total = "voters"},
+    [NOTE_TAKEN] = {.count = "votes", .total = "voters", .span = "lease_ms"},
+    [NOTE_UP] = {.span = "start_ms", .wsfc = WSFC_ROLE_UP},
+    [NOTE_GRANTED] = {.span = "promise_ms"},
+    [NOTE_REFUSED] = {.reason = word_of_refusal},
+    [NOTE_LEASE_OVER] = {.span = "silent_ms"},
+    [NOTE_STALLED] = {.span = "silent_ms"},
+    [NOTE_LEASE_SHORT] = {.span = "retry_ms"},
+    [NOTE_FLAPS] = {.count = "failovers", .span = "wait_ms"},
+    [NOTE_QUARANTINED] = {.count = "dropouts", .span = "wait_ms"},
+    [NOTE_TOO_FAR] = {.span = "lease_ms"},
+    [NOTE_PROMISE_LAPSED] = {.span = "promise_ms"},
+    [NOTE_RELEASING] = {.reason = word_of_release},
+    [NOTE_DEFERRED] = {.reason = word_of_release},
+    [NOTE_RELEASED] = {.span = "stop_ms", .wsfc = WSFC_ROLE_DOWN},
+    [NOTE_FAILED_HERE] = {.count = "failures", .span = "retry_ms", .wsfc = WSFC_ROLE_FAILED},
+    [NOTE_UNFIT] = {.reason = word_of_unfit},
+    [NOTE_WANTED] = {.reason = word_of_wanted, .is_asked = true},
+    [NOTE_PAUSED] = {.is_asked = true},
+    [NOTE_RESUMED] = {.is_asked = true},
+    [NOTE_RESTARTING] = {.is_asked = true},
+    [NOTE_CLEARED] = {.is_asked = true},
+    [NOTE_REQUEST_REFUSED] = {.reason = word_of_verdict, .is_asked = true},
+    [NOTE_INCARNATION_TAKEN] = {.is_incarnation = true},
+    [NOTE_INCARNATION_DISBELIEVED] = {.is_incarnation = true},
+    [NOTE_PAUSE_NOTICED] = {.span = "pause_ms"},
+    [NOTE_UNOWNED] = {.span = "down_ms", .reason = word_of_obstacle},
+    [NOTE_FENCING] = {.span = "limit_ms", .is_incarnation = true},
+    [NOTE_FENCED] = {.span = "fence_ms", .is_incarnation = true},
+    [NOTE_FENCE_FAILED] = {.count = "failures", .span = "retry_ms"},
+    [NOTE_CLOCK_STOOD] = {.span = "pause_ms"},
+    [NOTE_FOUND_OFF] = {.span = "silent_ms", .is_incarnation = true},
+    [NOTE_STATUS_WORKS] = {.span = "fence_ms"},
+    [NOTE_CLOCK_SLEWED] = {.count = "ppm"},
+    [NOTE_PATH_SILENT] = {.count = "path", .span = "silent_ms", .wsfc = WSFC_INTERFACE_FAILED},
+    [NOTE_PATH_HEARD] = {.count = "path"},
+    [NOTE_MAY_RUN] = {.span = "overdue_ms"},
+    [NOTE_TOO_MANY_ROLES] = {.count = "roles"},
+    [NOTE_WAITS] = {.span = "limit_ms"},
+    [NOTE_WAITED] = {.span = "limit_ms"},
+    [NOTE_DISARMED] = {.span = "limit_ms", .is_asked = true},
+    [NOTE_ARMED] = {.is_asked = true},
+};
+
+static const char *member_name(const struct setup *setup, uint8_t member)
+{
+	return member < setup->member_count ? setup->members[member].name : "";
+}
+
+static void add_evidence(struct journal_entry *entry, const struct note *note)
+{
+	const struct evidence *known = &evidence[note->kind];
+	if (known->count != NULL)
+		journal_add_number(entry, known->count, note->count);
+	if (known->total != NULL)
+		journal_add_number(entry, known->total, note->total);
+	if (known->span != NULL)
+		journal_add_number(entry, known->span,
+		                   note->span.ns > 0 ? note->span.ns / 1000000 : 0);
+	if (known->is_incarnation)
+		journal_add_number(entry, "incarnation", (int64_t)note->epoch);
+	else
+		entry->epoch = (int64_t)note->epoch;
+	if (known->reason != NULL)
+		journal_set(entry->reason, sizeof entry->reason, known->reason(note));
+}
+
+static bool reports_up(const struct member *member, uint8_t peer, uint8_t role)
+{
+	const struct peer_role_report *heard = &member->peers[peer].roles[role];
+	return heard->known && heard->report.claim == CLAIM_HOLDING &&
+	       heard->report.phase == PHASE_UP;
+}
+
+void journal_note(struct journal *journal, const struct member *member, const struct note *note,
+                  const char *text)
+{
+	const struct setup *setup = member->setup;
+	const uint8_t role = note->role == 0 ? setup->role_count : setup_role_of(setup, note->role);
+	const struct evidence *known = &evidence[note->kind];
+	struct journal_entry entry = {.level = note_level(note), .wsfc = known->wsfc};
+	if (entry.level == LEVEL_DEBUG)
+		return;
+	if (note->kind == NOTE_JOINED || note->kind == NOTE_INCARNATION_TAKEN)
+		journal_set_incarnation(journal, (uint32_t)note->epoch);
+	if (note->kind == NOTE_RELEASING)
+		journal_set(entry.asked_on, sizeof entry.asked_on, member_name(setup, note->other));
+	journal_set(entry.event, sizeof entry.event, note_word(note->kind));
+	if (role < setup->role_count)
+		journal_set(entry.role, sizeof entry.role, setup->roles[role].name);
+	else if (note->role != 0) /* as the log has it */
+		(void)snprintf(entry.role, sizeof entry.role, "role-%016" PRIx64, note->role);
+	if (known->is_asked)
+		journal_set(entry.asked_on, sizeof entry.asked_on, member_name(setup, note->peer));
+	else
+		journal_set(entry.peer, sizeof entry.peer, member_name(setup, note->peer));
+	journal_set(entry.text, sizeof entry.text, text);
+	add_evidence(&entry, note);
+	if (note->kind == NOTE_OWNER_SEEN && role < setup->role_count &&
+	    !reports_up(member, note->peer, role))
+		journal_set(entry.reason, sizeof entry.reason, "not-up");
+	if (note->kind == NOTE_PEER_SILENT || note->kind == NOTE_FOUND_OFF ||
+	    note->kind == NOTE_LEASE_OVER)
+		journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / 1000000);
+	journal_write(journal, &entry);
+	journal_context(journal, member, note, role);
+}
+
+void journal_restart(struct journal *journal, const struct member *member, uint8_t peer,
+                     bool has_lost_memory)
+{
+	struct journal_entry entry = {.level = LEVEL_INFO};
+	struct peer_view view;
+	member_view_peer(member, peer, platform_now(), &view);
+	/* A longer silence was reported as a lost member, and a shorter one is a reload. */
+	if (!view.heard || (view.age.ns < member->timing.heartbeat.ns && !has_lost_memory))
+		return;
+	journal_set(entry.event, sizeof entry.event, "member-restarted");
+	journal_set(entry.peer, sizeof entry.peer, member_name(member->setup, peer));
+	(void)snprintf(entry.text, sizeof entry.text,
+	               "the daemon on %s has restarted: no heartbeat for %" PRId64 " ms",
+	               member_name(member->setup, peer), view.age.ns / 1000000);
+	journal_add_number(&entry, "silent_ms", view.age.ns / 1000000);
+	journal_add_number(&entry, "interval_ms", member->timing.heartbeat.ns / 1000000);
+	journal_write(journal, &entry);
+}
+
+uint64_t journal_roles_up(const struct member *member, uint8_t peer)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; r < member->setup->role_count; r++)
+		roles |= (uint64_t)reports_up(member, peer, r) << r;
+	return roles;
+}
+
+void journal_heard(struct journal *journal, const struct member *member, uint8_t peer,
+                   uint64_t before, uint64_t interrupted)
+{
+	const struct setup *setup = member->setup;
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		const struct role_report *report = &member->peers[peer].roles[r].report;
+		const bool was_up = (before >> r & 1) != 0;
+		/* An owner that shuts down cannot be asked later when it began to stop. */
+		const bool leaves =
+		    report->claim == CLAIM_RELEASING && report->unfit == UNFIT_LEAVING;
+		if (was_up == reports_up(member, peer, r) || (was_up && !leaves))
+			continue;
+		struct journal_entry entry = {.level = LEVEL_INFO,
+		                              .epoch = (int64_t)report->claim_epoch};
+		journal_set(entry.event, sizeof entry.event, was_up ? "owner-leaving" : "up-seen");
+		if ((interrupted >> r & 1) != 0)
+			journal_set(entry.reason, sizeof entry.reason, "not-up");
+		journal_set(entry.role, sizeof entry.role, setup->roles[r].name);
+		journal_set(entry.peer, sizeof entry.peer, member_name(setup, peer));
+		(void)snprintf(entry.text, sizeof entry.text, "%s: %s %s", setup->roles[r].name,
+		               member_name(setup, peer),
+		               was_up ? "is stopping it for a shutdown" : "reports it up");
+		journal_write(journal, &entry);
+	}
+}
+
+/* --- resources */
+
+void journal_resource(struct journal *journal, const struct config *config,
+                      const struct resource_change *change)
+{
+	static const struct {
+		const char *word, *span;
+		enum note_level level;
+		enum wsfc wsfc;
+	} kinds[] = {
+	    [CHANGE_UP] = {"resource-up", "start_ms", LEVEL_INFO, 0},
+	    [CHANGE_DOWN] = {"resource-down", "stop_ms", LEVEL_INFO, 0},
+	    [CHANGE_FAILED] = {"resource-failed", "silent_ms", LEVEL_WARNING, WSFC_RESOURCE_FAILED},
+	    [CHANGE_STOP_FAILED] = {"stop-failed", NULL, LEVEL_ERROR, 0},
+	    [CHANGE_PROBE_FAILED] = {"probe-failed", NULL, LEVEL_WARNING, 0},
+	    [CHANGE_STRAY] = {"stray", NULL, LEVEL_ERROR, 0},
+	    [CHANGE_STRAY_GONE] = {"stray-gone", NULL, LEVEL_INFO, 0},
+	    [CHANGE_INTERRUPTED] = {"interrupted", "silent_ms", LEVEL_INFO, 0},
+	    [CHANGE_RESTORED] = {"restored", NULL, LEVEL_INFO, 0},
+	};
+	struct journal_entry entry = {.level = kinds[change->kind].level,
+	                              .epoch = (int64_t)change->epoch,
+	                              .wsfc = kinds[change->kind].wsfc};
+	journal_set(entry.event, sizeof entry.event, kinds[change->kind].word);
+	journal_set(entry.role, sizeof entry.role, config->setup.roles[change->role].name);
+	journal_set(entry.resource, sizeof entry.resource, change->resource);
+	journal_set(entry.text, sizeof entry.text, change->text);
+	if (kinds[change->kind].span != NULL)
+		journal_add_number(&entry, kinds[change->kind].span, change->took.ns / 1000000);
+	if (change->unchecked.ns > 0)
+		journal_add_number(&entry, "interval_ms", change->unchecked.ns / 1000000);
+	if (change->failure != 0)
+		journal_add_number(&entry, "failure", change->failure);
+	if (change->is_optional)
+		journal_add_number(&entry, "optional", 1);
+	if (change->reason != NULL)
+		journal_set(entry.reason, sizeof entry.reason, change->reason);
+	journal_write(journal, &entry);
+}
+
+void journal_unable(struct journal *journal, const struct config *config, uint8_t role,
+                    const char *why)
+{
+	struct journal_entry entry = {.level = LEVEL_WARNING};
+	const char *name = config->setup.roles[role].name;
+	char text[JOURNAL_TEXT_BYTES];
+	(void)snprintf(text, sizeof text, "%s: not possible here: %s", name, why);
+	journal_set(entry.event, sizeof entry.event, "unable");
+	journal_set(entry.role, sizeof entry.role, name);
+	journal_set(entry.text, sizeof entry.text, text);
+	journal_write(journal, &entry);
+}
+
+/* --- the daemon */
+
+enum ending {
+	ENDED_NEVER,
+	ENDED_START,
+	ENDED_BOOT,
+	ENDED_KILLED,
+	ENDED_OFTEN,
+	ENDED_POWER,
+	ENDED_WATCHDOG
+};
+
+/* How the one before it ended, as far as its last line and the watchdog device tell. */
+static enum ending how_it_ended(const struct journal_entry *before, const char *device)
+{
+	struct journal_entry now = {0};
+	struct watchdog_facts watchdog;
+	if (before == NULL)
+		return ENDED_NEVER;
+	const bool was_orderly = strcmp(before->event, "daemon-ended") == 0;
+	dates_stamp(&now, dates_boot());
+	/* The clock counts from the boot; lines of earlier versions do not name that. */
+	if (before->clock_ms <= now.clock_ms && (before->boot == 0 || before->boot == now.boot))
+		return was_orderly ? ENDED_START : ENDED_KILLED;
+	if (was_orderly && strcmp(before->reason, "replaced") != 0)
+		return ENDED_BOOT;
+	return platform_watchdog_look(device, &watchdog, NULL) == CODE_OK && watchdog.caused_boot
+	           ? ENDED_WATCHDOG
+	           : ENDED_POWER;
+}
+
+void journal_begin(struct journal *journal, const struct config *config, bool is_crash_loop)
+{
+	static const struct {
+		const char *reason, *fault;
+	} endings[] = {
+	    [ENDED_NEVER] = {"first-start", ""},
+	    [ENDED_START] = {"start", ""},
+	    [ENDED_BOOT] = {"boot", ""},
+	    [ENDED_KILLED] = {"killed", "; the daemon before it was killed or crashed"},
+	    [ENDED_POWER] = {"power-lost",
+	                     "; the host before it lost its power, crashed or was reset"},
+	    [ENDED_WATCHDOG] = {"watchdog", "; the watchdog had reset the host"},
+	    [ENDED_OFTEN] = {"crash-loop",
+	                     "; the daemons before it kept crashing: it hands its roles over"},
+	};
+	const enum ending ending =
+	    is_crash_loop ? ENDED_OFTEN
+			  : how_it_ended(journal_before(journal), config->watchdog_device);
+	const char *fault = endings[ending].fault;
+	struct journal_entry entry = {.level = fault[0] != '\0' ? LEVEL_WARNING : LEVEL_INFO};
+	(void)snprintf(entry.text, sizeof entry.text,
+	               "failoverd %s started with configuration %016" PRIx64 "%s",
+	               failoverd_version, config->setup.config_digest, fault);
+	journal_set(entry.event, sizeof entry.event, "daemon-started");
+	journal_set(entry.reason, sizeof entry.reason, endings[ending].reason);
+	journal_write(journal, &entry);
+}
+
+void journal_end(struct journal *journal, const char *reason, const char *text)
+{
+	struct journal_entry entry = {.level = LEVEL_INFO};
+	journal_set(entry.event, sizeof entry.event, "daemon-ended");
+	journal_set(entry.reason, sizeof entry.reason, reason);
+	journal_set(entry.text, sizeof entry.text, text);
+	journal_write_last(journal, &entry);
+}

@@ -1,0 +1,524 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Two lists of entries: one fills while a thread writes the other.
+ */
+#include "daemon/observe/journal/journal.h"
+
+#include <assert.h>
+#include <cjson/cJSON.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/io/file.h"
+#include "daemon/observe/journal/dates.h"
+#include "daemon/observe/journal/reader.h"
+#include "daemon/platform/access.h"
+#include "daemon/platform/platform.h"
+
+/* About ten takeovers. */
+enum { KEPT_MAX = JOURNAL_WAITING_MAX / 2 };
+
+struct list {
+	unsigned count;
+	struct journal_entry entries[JOURNAL_WAITING_MAX];
+};
+
+struct journal {
+	struct journal_settings settings;
+	struct journal_entry before;
+	int64_t sequence;
+	int64_t boot;                                    /* of this host */
+	struct journal_entry recent[JOURNAL_RECENT_MAX]; /* by sequence */
+	struct list *waiting;                            /* owned, as is `writing` */
+	unsigned kept;   /* the first of those that wait have failed to be written */
+	int64_t lost;    /* since a line said so */
+	bool is_failing; /* the last write failed, and the log has it */
+	bool is_deferred;
+	bool is_ended;  /* the last entry was added */
+	bool is_closed; /* freed when the thread is done */
+
+	uv_work_t work;
+	bool is_writing;      /* `work` is with its thread, which alone uses the rest */
+	struct list *writing; /* which it only reads */
+	unsigned done;        /* of these */
+	char path[FILE_PATH_BYTES];
+	bool is_torn; /* the file does not end with the end of a line */
+	struct error error;
+};
+
+/* --- in the thread */
+
+static enum code fail(struct journal *journal, const char *what, int failed)
+{
+	return error_set(&journal->error, CODE_SYSTEM, "%s: %s: %s", journal->path, what,
+	                 uv_strerror(failed));
+}
+
+static void close_file(int file)
+{
+	uv_fs_t request;
+	(void)uv_fs_close(NULL, &request, file, NULL);
+	uv_fs_req_cleanup(&request);
+}
+
+static bool is_full(int file)
+{
+	uv_fs_t request;
+	const int failed = uv_fs_fstat(NULL, &request, file, NULL);
+	const uint64_t size = request.statbuf.st_size;
+	uv_fs_req_cleanup(&request);
+	return failed == 0 && size >= JOURNAL_FILE_BYTES;
+}
+
+static int write_line(int file, const char *line, size_t length)
+{
+	uv_buf_t buffer = uv_buf_init((char *)(uintptr_t)line, (unsigned)length);
+	uv_fs_t request;
+	const int written = uv_fs_write(NULL, &request, file, &buffer, 1, -1, NULL);
+	uv_fs_req_cleanup(&request);
+	/* A disk that is nearly full takes a part. */
+	return written < 0 ? written : (size_t)written == length ? 0 : UV_ENOSPC;
+}
+
+size_t journal_line(struct journal_entry entry, char line[JOURNAL_LINE_BYTES])
+{
+	if (entry.user[0] != '\0')
+		platform_user_name(entry.user, sizeof entry.user);
+	return journal_encode(&entry, line);
+}
+
+static int write_entries(struct journal *journal, int file)
+{
+	char line[JOURNAL_LINE_BYTES];
+	int failed = journal->is_torn ? write_line(file, "\n", 1) : 0;
+	while (failed == 0 && journal->done < journal->writing->count) {
+		const size_t length = journal_line(journal->writing->entries[journal->done], line);
+		failed = length == 0 ? UV_ENOMEM : write_line(file, line, length);
+		journal->done += failed == 0;
+	}
+	journal->is_torn = failed != 0;
+	return failed;
+}
+
+static int sync_file(int file)
+{
+	uv_fs_t request;
+	const int failed = uv_fs_fdatasync(NULL, &request, file, NULL);
+	uv_fs_req_cleanup(&request);
+	return failed;
+}
+
+static void write_in_thread(uv_work_t *work)
+{
+	struct journal *journal = work->data;
+	journal->error.code = CODE_OK;
+	if (!file_has_room(journal->settings.state_dir)) {
+		(void)error_set(&journal->error, CODE_SYSTEM,
+		                "%s: the disk is nearly full: what is left is for the state file",
+		                journal->path);
+		return;
+	}
+	int file = file_open_to_append(journal->path, 0600);
+	if (file >= 0 && is_full(file)) {
+		close_file(file);
+		if (file_set_aside(journal->path, ".old", &journal->error) != CODE_OK)
+			return;
+		file = file_open_to_append(journal->path, 0600);
+	}
+	if (file < 0) {
+		(void)fail(journal, "open", file);
+		return;
+	}
+	int failed = write_entries(journal, file);
+	if (failed == 0)
+		failed = sync_file(file);
+	close_file(file);
+	if (failed != 0)
+		(void)fail(journal, "write", failed);
+}
+
+/* --- in the loop */
+
+static void free_journal(struct journal *journal)
+{
+	free(journal->waiting);
+	free(journal->writing);
+	free(journal);
+}
+
+static void add(struct journal *journal, const struct journal_entry *entry)
+{
+	struct journal_entry *added = &journal->waiting->entries[journal->waiting->count++];
+	*added = *entry;
+	added->sequence = ++journal->sequence;
+	dates_stamp(added, journal->boot);
+	added->incarnation = journal->settings.incarnation;
+	journal_set(added->member, sizeof added->member, journal->settings.member);
+	journal->recent[added->sequence % JOURNAL_RECENT_MAX] = *added;
+}
+
+static void tell_lost(struct journal *journal)
+{
+	struct journal_entry entry = {.level = LEVEL_WARNING};
+	journal_set(entry.event, sizeof entry.event, "entries-lost");
+	journal_set(entry.text, sizeof entry.text,
+	            "journal: entries are missing here: the disk was too slow or full");
+	journal_add_number(&entry, "entries", journal->lost);
+	journal->lost = 0;
+	add(journal, &entry);
+}
+
+/* The newest entries that were not written wait again, and leave room for others. */
+static void keep_unwritten(struct journal *journal)
+{
+	struct list *waiting = journal->waiting;
+	const struct list *writing = journal->writing;
+	const unsigned left = writing->count - journal->done;
+	const unsigned room =
+	    journal->is_closed || waiting->count > KEPT_MAX ? 0 : KEPT_MAX - waiting->count;
+	const unsigned kept = left < room ? left : room;
+	memmove(waiting->entries + kept, waiting->entries,
+	        waiting->count * sizeof *waiting->entries);
+	memcpy(waiting->entries, writing->entries + writing->count - kept,
+	       kept * sizeof *waiting->entries);
+	waiting->count += kept;
+	journal->kept = kept;
+	journal->lost += left - kept;
+}
+
+static void follow(struct journal *journal);
+
+static void written(uv_work_t *work, int status)
+{
+	struct journal *journal = work->data;
+	const bool has_failed = journal->error.code != CODE_OK;
+	(void)status; /* it is never cancelled */
+	journal->is_writing = false;
+	if (has_failed)
+		keep_unwritten(journal);
+	if (has_failed && !journal->is_failing)
+		log_write(journal->settings.log, LEVEL_WARNING,
+		          "journal: %s; events are missing in `failoverd history` until it can be "
+		          "written",
+		          journal->error.text);
+	if (!has_failed && journal->is_failing)
+		log_write(journal->settings.log, LEVEL_INFO, "journal: writable again");
+	journal->is_failing = has_failed;
+	if (!has_failed && journal->lost > 0 && journal->waiting->count < JOURNAL_WAITING_MAX)
+		tell_lost(journal);
+	follow(journal);
+}
+
+/* Has written what waits; one write at a time. */
+static void follow(struct journal *journal)
+{
+	struct list *list = journal->writing;
+	if (journal->is_writing)
+		return;
+	if (journal->waiting->count == journal->kept) {
+		if (journal->is_closed)
+			free_journal(journal);
+		return;
+	}
+	journal->writing = journal->waiting;
+	journal->waiting = list;
+	list->count = journal->kept = journal->done = 0;
+	journal->is_writing = true;
+	const int failed =
+	    uv_queue_work(journal->settings.loop, &journal->work, write_in_thread, written);
+	assert(failed == 0);
+}
+
+enum code journal_open(struct journal **journal, const struct journal_settings *settings,
+                       struct error *error)
+{
+	struct journal *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->settings = *settings;
+	made->boot = dates_boot();
+	made->work.data = made;
+	made->waiting = calloc(1, sizeof *made->waiting);
+	made->writing = calloc(1, sizeof *made->writing);
+	const enum code code = made->waiting != NULL && made->writing != NULL
+	                           ? file_path(made->path, settings->state_dir, JOURNAL_FILE, error)
+	                           : error_set(error, CODE_SYSTEM, "out of memory");
+	if (code != CODE_OK) {
+		free_journal(made);
+		return code;
+	}
+	(void)journal_read_last(settings->state_dir, &made->before, &made->is_torn);
+	made->sequence = made->before.sequence;
+	*journal = made;
+	return CODE_OK;
+}
+
+const struct journal_entry *journal_before(const struct journal *journal)
+{
+	return journal->before.sequence > 0 ? &journal->before : NULL;
+}
+
+const struct journal_entry *journal_recent(const struct journal *journal, unsigned back)
+{
+	if (journal == NULL || back >= JOURNAL_RECENT_MAX || back >= journal->sequence)
+		return NULL;
+	const struct journal_entry *entry =
+	    &journal->recent[(journal->sequence - back) % JOURNAL_RECENT_MAX];
+	return entry->sequence > 0 ? entry : NULL;
+}
+
+struct journal_entry *journal_unwritten(const struct journal *journal, size_t *count)
+{
+	*count = 0;
+	if (journal == NULL)
+		return NULL;
+	const size_t first = journal->is_writing ? journal->writing->count : 0;
+	const size_t all = first + journal->waiting->count;
+	struct journal_entry *entries = all == 0 ? NULL : malloc(all * sizeof *entries);
+	if (entries == NULL)
+		return NULL;
+	memcpy(entries, journal->writing->entries, first * sizeof *entries);
+	memcpy(entries + first, journal->waiting->entries, (all - first) * sizeof *entries);
+	*count = all;
+	return entries;
+}
+
+void journal_retry(struct journal *journal)
+{
+	if (journal == NULL || journal->is_closed)
+		return;
+	journal->kept = 0;
+	follow(journal);
+}
+
+void journal_set_incarnation(struct journal *journal, uint32_t incarnation)
+{
+	journal->settings.incarnation = incarnation;
+}
+
+void journal_write(struct journal *journal, const struct journal_entry *entry)
+{
+	if (journal == NULL || journal->is_ended || journal->is_closed)
+		return;
+	if (journal->waiting->count == JOURNAL_WAITING_MAX)
+		journal->lost++;
+	else
+		add(journal, entry);
+	if (!journal->is_deferred || journal->waiting->count >= JOURNAL_WAITING_MAX / 2)
+		follow(journal);
+}
+
+void journal_defer(struct journal *journal, bool is_deferred)
+{
+	if (journal == NULL || journal->is_closed)
+		return;
+	journal->is_deferred = is_deferred;
+	if (!is_deferred)
+		follow(journal);
+}
+
+void journal_write_last(struct journal *journal, const struct journal_entry *entry)
+{
+	journal_write(journal, entry);
+	if (journal != NULL)
+		journal->is_ended = true;
+}
+
+void journal_close(struct journal *journal)
+{
+	if (journal == NULL)
+		return;
+	journal->is_closed = true;
+	journal->kept = 0;
+	follow(journal);
+}
+
+/*
+ * The end of the newer file, and where that is short the end of the older one before it.
+ */
+
+/* The one who asked may have gone before it was read. */
+enum { FRESH_MS = 2000 };
+
+struct journal_tail {
+	uv_loop_t *loop; /* borrowed */
+	char path[FILE_PATH_BYTES];
+	uv_work_t work;
+	bool is_reading, is_closed;
+	struct journal_entry *unwritten; /* owned, while it reads */
+	size_t unwritten_count;
+	char *text; /* owned; what was read and not taken yet, */
+	struct instant read_at;
+};
+
+/* The last `size` bytes of a file, or all; returns how many. */
+static size_t read_end(const char *path, char *bytes, size_t size)
+{
+	uv_buf_t buffer = uv_buf_init(bytes, (unsigned)size);
+	uv_fs_t request;
+	const int file = file_open_to_read(path);
+	int64_t length;
+	int got;
+
+	if (file < 0)
+		return 0;
+	(void)uv_fs_fstat(NULL, &request, file, NULL);
+	length = (int64_t)request.statbuf.st_size;
+	uv_fs_req_cleanup(&request);
+	got = uv_fs_read(NULL, &request, file, &buffer, 1,
+	                 length > (int64_t)size ? length - (int64_t)size : 0, NULL);
+	uv_fs_req_cleanup(&request);
+	(void)uv_fs_close(NULL, &request, file, NULL);
+	uv_fs_req_cleanup(&request);
+	return got > 0 ? (size_t)got : 0;
+}
+
+/* Whole lines; `bytes` has room for a zero behind them. The first may have lost its beginning: its
+ * checksum tells the reader. */
+static void add_lines(cJSON *lines, char *bytes, size_t length)
+{
+	char *line = bytes, *end;
+
+	bytes[length] = '\0';
+	while ((end = strchr(line, '\n')) != NULL) {
+		*end = '\0';
+		if (*line != '\0')
+			(void)cJSON_AddItemToArray(lines, cJSON_CreateString(line));
+		line = end + 1;
+	}
+}
+
+/* Tells those who ask elsewhere how long ago each line was written. */
+static void add_now(cJSON *json)
+{
+	struct journal_entry now = {.sequence = INT32_MAX};
+	char line[JOURNAL_LINE_BYTES];
+	size_t length;
+
+	dates_stamp(&now, dates_boot());
+	length = journal_encode(&now, line);
+	if (length == 0)
+		return;
+	line[length - 1] = '\0'; /* its end */
+	(void)cJSON_AddStringToObject(json, "now", line);
+}
+
+static int64_t last_sequence(const cJSON *lines)
+{
+	struct journal_entry entry;
+	const cJSON *line = lines != NULL ? lines->child : NULL;
+
+	while (line != NULL) {
+		line = line->prev; /* that of the first is the last */
+		if (journal_decode(line->valuestring, strlen(line->valuestring), &entry))
+			return entry.sequence;
+		if (line == lines->child)
+			break;
+	}
+	return 0;
+}
+
+/* Some may have reached the file meanwhile. The oldest lines make room for the others. */
+static void add_unwritten(cJSON *lines, const struct journal_tail *tail, size_t used)
+{
+	const int64_t written = last_sequence(lines);
+	char line[JOURNAL_LINE_BYTES];
+
+	for (size_t i = 0; i < tail->unwritten_count; i++) {
+		const struct journal_entry *entry = &tail->unwritten[i];
+		const size_t length = entry->sequence > written ? journal_line(*entry, line) : 0;
+
+		add_lines(lines, line, length);
+		used += length;
+	}
+	while (used > JOURNAL_TAIL_BYTES && lines != NULL && lines->child != NULL) {
+		used -= strlen(lines->child->valuestring) + 1;
+		cJSON_DeleteItemFromArray(lines, 0);
+	}
+}
+
+static void read_in_thread(uv_work_t *work)
+{
+	struct journal_tail *tail = work->data;
+	char *bytes = malloc(2 * (JOURNAL_TAIL_BYTES + 1)), *newer;
+	char older[FILE_PATH_BYTES + 4];
+	cJSON *json = cJSON_CreateObject(), *lines = cJSON_AddArrayToObject(json, "lines");
+	size_t length, before;
+
+	if (bytes != NULL) {
+		newer = bytes + JOURNAL_TAIL_BYTES + 1;
+		length = read_end(tail->path, newer, JOURNAL_TAIL_BYTES);
+		(void)snprintf(older, sizeof older, "%s.old", tail->path);
+		before = read_end(older, bytes, JOURNAL_TAIL_BYTES - length);
+		add_lines(lines, bytes, before);
+		add_lines(lines, newer, length);
+		add_unwritten(lines, tail, before + length);
+	}
+	add_now(json);
+	tail->text = cJSON_PrintUnformatted(json);
+	cJSON_Delete(json);
+	free(bytes);
+}
+
+static void free_tail(struct journal_tail *tail)
+{
+	cJSON_free(tail->text);
+	free(tail);
+}
+
+static void was_read(uv_work_t *work, int status)
+{
+	struct journal_tail *tail = work->data;
+
+	(void)status;
+	free(tail->unwritten);
+	tail->is_reading = false;
+	tail->read_at = platform_now();
+	if (tail->is_closed)
+		free_tail(tail);
+}
+
+struct journal_tail *journal_tail_open(uv_loop_t *loop, const char *state_dir)
+{
+	struct journal_tail *tail = calloc(1, sizeof *tail);
+
+	if (tail == NULL || file_path(tail->path, state_dir, JOURNAL_FILE, NULL) != CODE_OK) {
+		free(tail);
+		return NULL;
+	}
+	tail->loop = loop;
+	tail->work.data = tail;
+	return tail;
+}
+
+char *journal_tail_take(struct journal_tail *tail, const struct journal *journal)
+{
+	char *text;
+
+	if (tail->is_reading)
+		return NULL;
+	text = tail->text;
+	tail->text = NULL;
+	if (instant_since(platform_now(), tail->read_at).ns > span_ms(FRESH_MS).ns) {
+		cJSON_free(text);
+		text = NULL;
+	}
+	if (text != NULL)
+		return text;
+	tail->unwritten = journal_unwritten(journal, &tail->unwritten_count);
+	tail->is_reading = uv_queue_work(tail->loop, &tail->work, read_in_thread, was_read) == 0;
+	if (!tail->is_reading)
+		free(tail->unwritten);
+	return NULL;
+}
+
+void journal_tail_close(struct journal_tail *tail)
+{
+	if (tail == NULL)
+		return;
+	tail->is_closed = true;
+	if (!tail->is_reading)
+		free_tail(tail);
+}

@@ -1,0 +1,450 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The digests of the files of a glob are added up bit by bit, so their order does not matter. A
+ * file that changed a moment ago is read again: a later change may leave its times as they are.
+ */
+#include "daemon/observe/match/digest.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <uv.h>
+
+#include "config/act.h"
+#include "config/match.h"
+#include "config/probe.h"
+#include "daemon/certificate.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/registry.h"
+
+enum {
+	PIECE_BYTES = 64 * 1024,
+	SETTLED_S = 2, /* no file system counts times in larger steps */
+};
+
+static_assert(CONTENT_BYTES == crypto_generichash_BYTES, "a digest has room");
+
+/* One look at all files of a match. */
+struct round {
+	struct match_look *look;
+	uint8_t mark[CONTENT_BYTES];
+	int64_t newest_s; /* when one of them last changed */
+	unsigned files;
+	uint64_t bytes;
+	uint8_t digest[CONTENT_BYTES];
+};
+
+const char *match_path(const struct config_match *match)
+{
+	return match->glob[0] != '\0'          ? match->glob
+	       : match->file[0] != '\0'        ? match->file
+	       : match->certificate[0] != '\0' ? match->certificate
+	                                       : NULL;
+}
+
+void match_digest_of(const void *bytes, size_t length, uint8_t digest[CONTENT_BYTES])
+{
+	const int failed = crypto_generichash(digest, CONTENT_BYTES, bytes, length, NULL, 0);
+	assert(failed == 0);
+	(void)failed;
+}
+
+static void add_up(uint8_t sum[CONTENT_BYTES], const uint8_t one[CONTENT_BYTES])
+{
+	for (size_t i = 0; i < CONTENT_BYTES; i++)
+		sum[i] ^= one[i];
+}
+
+static enum code explain(int failed, const char *path, struct error *error)
+{
+	const enum code code = failed == UV_ENOENT || failed == UV_ENOTDIR ? CODE_NOT_FOUND
+	                       : failed == UV_EACCES || failed == UV_EPERM ? CODE_DENIED
+	                                                                   : CODE_SYSTEM;
+	return error_set(error, code, "%s: %s", path, uv_strerror(failed));
+}
+
+/* Its size and times. */
+static enum code mark_file(struct round *round, const char *path, struct error *error)
+{
+	uv_fs_t request;
+	const int failed = uv_fs_stat(NULL, &request, path, NULL);
+	const uv_stat_t stat = request.statbuf;
+	char text[FILE_PATH_BYTES + 128];
+	uint8_t mark[CONTENT_BYTES];
+	uv_fs_req_cleanup(&request);
+	if (failed < 0)
+		return explain(failed, path, error);
+	if ((stat.st_mode & S_IFMT) != S_IFREG)
+		return error_set(error, CODE_INVALID, "%s: it is no regular file", path);
+	round->files++;
+	round->bytes += stat.st_size;
+	if (stat.st_ctim.tv_sec > round->newest_s)
+		round->newest_s = stat.st_ctim.tv_sec;
+	(void)snprintf(text, sizeof text, "%s %" PRIu64 " %" PRIu64 " %" PRIu64 " %ld.%ld %ld.%ld",
+	               path, stat.st_dev, stat.st_ino, stat.st_size, (long)stat.st_mtim.tv_sec,
+	               stat.st_mtim.tv_nsec, (long)stat.st_ctim.tv_sec, stat.st_ctim.tv_nsec);
+	match_digest_of(text, strlen(text), mark);
+	add_up(round->mark, mark);
+	return CODE_OK;
+}
+
+static enum code read_pieces(uv_file file, const char *path, crypto_generichash_state *state,
+                             struct error *error)
+{
+	uint64_t total = 0;
+	char *piece = malloc(PIECE_BYTES);
+	ssize_t length = piece == NULL ? UV_ENOMEM : 1;
+	while (length > 0 && total <= LOOK_BYTES_MAX) {
+		const uv_buf_t buffer = uv_buf_init(piece, PIECE_BYTES);
+		uv_fs_t request;
+		length = uv_fs_read(NULL, &request, file, &buffer, 1, -1, NULL);
+		uv_fs_req_cleanup(&request);
+		if (length <= 0)
+			continue;
+		total += (uint64_t)length;
+		(void)crypto_generichash_update(state, (const uint8_t *)piece, (size_t)length);
+	}
+	if (piece != NULL)
+		sodium_memzero(piece, PIECE_BYTES); /* it may be a secret */
+	free(piece);
+	if (length < 0)
+		return explain((int)length, path, error);
+	return length == 0 ? CODE_OK : error_set(error, CODE_TOO_LARGE, "%s: it grows", path);
+}
+
+/* With the name that the others know it by, which is its own without the directory. */
+static enum code digest_file(struct round *round, const char *path, struct error *error)
+{
+	const char *name = strrchr(path, '/');
+	uint8_t digest[CONTENT_BYTES];
+	crypto_generichash_state state;
+	uv_fs_t request;
+	const uv_file file = file_open_named(path);
+	if (file < 0)
+		return explain(file, path, error);
+	name = name == NULL ? path : name + 1;
+	(void)crypto_generichash_init(&state, NULL, 0, sizeof digest);
+	(void)crypto_generichash_update(&state, (const uint8_t *)name, strlen(name) + 1);
+	const enum code code = read_pieces(file, path, &state, error);
+	(void)crypto_generichash_final(&state, digest, sizeof digest);
+	(void)uv_fs_close(NULL, &request, file, NULL);
+	uv_fs_req_cleanup(&request);
+	if (code == CODE_OK)
+		add_up(round->digest, digest);
+	return code;
+}
+
+/* The order of the alternative names does not matter: authorities change it. */
+static void digest_names(struct reader names, uint8_t sum[CONTENT_BYTES])
+{
+	uint8_t digest[CONTENT_BYTES];
+	while (names.left > 0) {
+		const struct reader name = certificate_next(&names);
+		match_digest_of(name.bytes, name.left, digest);
+		add_up(sum, digest);
+	}
+}
+
+static void digest_parts(const struct certificate *certificate, uint8_t compare,
+                         uint8_t out[CONTENT_BYTES])
+{
+	const struct reader *parts[COMPARES] = {
+	    [COMPARE_SUBJECT] = &certificate->subject,
+	    [COMPARE_ISSUER] = &certificate->issuer,
+	    [COMPARE_PUBLIC_KEY] = &certificate->public_key,
+	};
+	/* What is not compared stays zero, so no two sets of parts have the same digests. */
+	uint8_t digests[COMPARES + 1][CONTENT_BYTES] = {{0}};
+	if (compare == 0 || (compare >> COMPARE_FINGERPRINT & 1) != 0) {
+		match_digest_of(certificate->whole.bytes, certificate->whole.left, out);
+		return;
+	}
+	for (unsigned i = 0; i < COMPARES; i++)
+		if ((compare >> i & 1) != 0)
+			match_digest_of(parts[i]->bytes, parts[i]->left, digests[i]);
+	if ((compare >> COMPARE_SUBJECT & 1) != 0)
+		digest_names(certificate->names, digests[COMPARES]);
+	match_digest_of(digests, sizeof digests, out);
+}
+
+static enum code digest_certificate(struct round *round, const char *path, struct error *error)
+{
+	uint8_t *bytes = malloc(CERTIFICATE_BYTES);
+	struct certificate certificate;
+	size_t length = 0;
+	if (bytes == NULL)
+		return error_set(error, CODE_SYSTEM, "%s: out of memory", path);
+	enum code code = file_read(path, bytes, CERTIFICATE_BYTES, &length, error);
+	if (code == CODE_OK) {
+		code = certificate_read(bytes, length, &certificate, error);
+		if (code != CODE_OK)
+			error_wrap(error, "%s", path);
+	}
+	if (code == CODE_OK) {
+		round->look->content.ends_ms = certificate.ends_ms;
+		digest_parts(&certificate, round->look->match->compare, round->digest);
+	}
+	sodium_memzero(bytes, CERTIFICATE_BYTES); /* its key may stand beside it */
+	free(bytes);
+	return code;
+}
+
+bool match_name_fits(const char *pattern, const char *name)
+{
+	const char *star = NULL, *behind = NULL;
+	while (*name != '\0') {
+		if (*pattern == '*') {
+			star = ++pattern;
+			behind = name;
+		} else if (*pattern == '?' || *pattern == *name) {
+			pattern++;
+			name++;
+		} else if (star != NULL) {
+			pattern = star;
+			name = ++behind;
+		} else {
+			return false;
+		}
+	}
+	return pattern[strspn(pattern, "*")] == '\0';
+}
+
+/* Hidden files are for a pattern that begins with a dot, as in shells. */
+static enum code each_of_glob(struct round *round, const char *glob,
+                              enum code (*act)(struct round *round, const char *path,
+                                               struct error *error),
+                              struct error *error)
+{
+	const char *pattern = strrchr(glob, '/');
+	char directory[CONFIG_PATH_BYTES], path[FILE_PATH_BYTES];
+	uv_dirent_t entry;
+	uv_fs_t request;
+	unsigned count = 0;
+	enum code code = CODE_OK;
+	if (pattern == NULL)
+		return error_set(error, CODE_INVALID, "%s: write it with / between its parts",
+		                 glob);
+	(void)snprintf(directory, sizeof directory, "%.*s", (int)(pattern - glob) + 1, glob);
+	const int failed = uv_fs_scandir(NULL, &request, directory, 0, NULL);
+	while (failed >= 0 && code == CODE_OK && uv_fs_scandir_next(&request, &entry) == 0) {
+		if (!match_name_fits(pattern + 1, entry.name) ||
+		    (entry.name[0] == '.' && pattern[1] != '.') || entry.type == UV_DIRENT_DIR)
+			continue;
+		code = ++count > GLOB_FILES_MAX
+		           ? error_set(error, CODE_TOO_LARGE, "%s: more than %d files", glob,
+		                       GLOB_FILES_MAX)
+		           : file_path(path, directory, entry.name, error);
+		if (code == CODE_OK)
+			code = act(round, path, error);
+	}
+	uv_fs_req_cleanup(&request);
+	return failed < 0 ? explain(failed, directory, error) : code;
+}
+
+static enum code each_file(struct round *round,
+                           enum code (*act)(struct round *round, const char *path,
+                                            struct error *error),
+                           struct error *error)
+{
+	const struct config_match *match = round->look->match;
+	if (match->glob[0] != '\0')
+		return each_of_glob(round, match->glob, act, error);
+	return act(round, match_path(match), error);
+}
+
+static void conclude(struct match_content *content, enum code code, const struct error *error)
+{
+	content->state = code == CODE_OK          ? MATCH_READ
+	                 : code == CODE_NOT_FOUND ? MATCH_MISSING
+	                                          : MATCH_UNREADABLE;
+	(void)snprintf(content->problem, sizeof content->problem, "%s",
+	               code == CODE_OK ? "" : error->text);
+}
+
+/* Cheap enough to be read each time; nothing says when it changed. */
+static void look_at_windows(struct match_look *look)
+{
+	const struct config_match *match = look->match;
+	struct match_content *content = &look->content;
+	uint8_t *bytes = malloc(PIECE_BYTES);
+	size_t length = 0;
+	struct error error = {0};
+	enum code code = bytes == NULL ? error_set(&error, CODE_SYSTEM, "out of memory") : CODE_OK;
+	if (code == CODE_OK)
+		code = match->registry[0] != '\0'
+		           ? platform_registry_read(match->registry, bytes, PIECE_BYTES, &length,
+		                                    &error)
+		           : platform_service_account(match->service_account, bytes, PIECE_BYTES,
+		                                      &length, &error);
+	content->ends_ms = INT64_MAX;
+	conclude(content, code, &error);
+	match_digest_of(bytes, length, content->digest);
+	if (bytes != NULL)
+		sodium_memzero(bytes, PIECE_BYTES); /* it may be a secret */
+	free(bytes);
+}
+
+static enum code read_all(struct round *round, struct error *error)
+{
+	const bool is_certificate = round->look->match->certificate[0] != '\0';
+	if (round->files == 0)
+		return error_set(error, CODE_NOT_FOUND, "%s: there is no such file",
+		                 round->look->match->glob);
+	if (round->bytes > LOOK_BYTES_MAX)
+		return error_set(error, CODE_TOO_LARGE, "more than %d MiB to compare",
+		                 LOOK_BYTES_MAX / 1024 / 1024);
+	return each_file(round, is_certificate ? digest_certificate : digest_file, error);
+}
+
+void match_look_at(struct match_look *look)
+{
+	struct round round = {.look = look};
+	struct match_content *content = &look->content;
+	struct error error = {0};
+	uv_timeval64_t now = {0};
+	if (match_is_of_windows(look->match)) {
+		look_at_windows(look);
+		return;
+	}
+	enum code code = each_file(&round, mark_file, &error);
+	if (code == CODE_OK && look->is_settled &&
+	    memcmp(look->mark, round.mark, CONTENT_BYTES) == 0)
+		return;
+	(void)uv_gettimeofday(&now);
+	memcpy(look->mark, round.mark, CONTENT_BYTES);
+	content->ends_ms = INT64_MAX;
+	if (code == CODE_OK)
+		code = read_all(&round, &error);
+	look->is_settled = code == CODE_OK && now.tv_sec - round.newest_s > SETTLED_S;
+	memcpy(content->digest, round.digest, CONTENT_BYTES);
+	conclude(content, code, &error);
+}
+
+/*
+ * What a command prints is digested as it comes, and kept nowhere.
+ */
+
+enum { PATH_VARIABLE_BYTES = 96 };
+
+/* Longer than any command needs that only reads. */
+static const struct span TIME_LIMIT = {20 * 1000000000LL};
+
+static void on_output(void *context, const char *bytes, size_t length)
+{
+	struct match_run *run = context;
+	const size_t used = strlen(run->said);
+	(void)crypto_generichash_update(&run->hash, (const uint8_t *)bytes, length);
+	if (run->is_own)
+		(void)snprintf(run->said + used, sizeof run->said - used, "%.*s", (int)length,
+		               bytes);
+}
+
+static void on_cut(void *context)
+{
+	struct match_run *run = context;
+	run->is_cut = true;
+}
+
+static void describe(const struct match_run *run, const struct program_end *end,
+                     struct match_content *content)
+{
+	char *out = content->problem;
+	const size_t size = sizeof content->problem;
+	if (end->problem[0] != '\0')
+		(void)snprintf(out, size, "%s", end->problem);
+	else if (run->is_late)
+		(void)snprintf(out, size, "the command was killed after 20s");
+	else if (!end->child.exited)
+		(void)snprintf(out, size, "the command was killed by %s", end->child.cause);
+	else if (end->child.status != 0 && run->said[0] != '\0')
+		(void)snprintf(out, size, "%.*s", (int)strcspn(run->said, "\n"), run->said);
+	else if (end->child.status != 0)
+		(void)snprintf(out, size, "the command exited with status %d", end->child.status);
+	else if (run->is_cut)
+		(void)snprintf(out, size, "the command prints more than %d KiB",
+		               PROGRAM_OUTPUT_BYTES / 1024);
+	content->state = out[0] == '\0' ? MATCH_READ : MATCH_UNREADABLE;
+}
+
+static void on_ended(void *context, const struct program_end *end)
+{
+	struct match_run *run = context;
+	struct match_content content = {.ends_ms = INT64_MAX};
+	timer_stop(run->limit);
+	program_close(run->program);
+	run->program = NULL;
+	(void)crypto_generichash_final(&run->hash, content.digest, sizeof content.digest);
+	describe(run, end, &content);
+	run->ended(run->context, &content);
+}
+
+static void on_limit(void *context)
+{
+	struct match_run *run = context;
+	run->is_late = program_kill(run->program);
+}
+
+enum code match_run_open(struct match_run *run, uv_loop_t *loop, void *context,
+                         void (*ended)(void *context, const struct match_content *content),
+                         struct error *error)
+{
+	*run = (struct match_run){.loop = loop, .context = context, .ended = ended};
+	run->limit = timer_open(loop, on_limit, run);
+	return run->limit == NULL ? error_set(error, CODE_SYSTEM, "out of memory") : CODE_OK;
+}
+
+static void set_command(const struct config_match *match, struct command *command)
+{
+	struct config_probe probe = {.kind = PROBE_KEY};
+	if (match->version[0] != '\0') {
+		act_add(command, match->version);
+		act_add(command, "--version");
+	} else if (match->private_key[0] != '\0') {
+		act_add(&probe.words, match->private_key);
+		act_add(&probe.words, "certificate");
+		act_add(&probe.words, match->certificate);
+		probe_command(&probe, command);
+	} else {
+		*command = match->command;
+	}
+}
+
+enum code match_run_start(struct match_run *run, const struct config_match *match,
+                          const struct user *user, struct error *error)
+{
+	struct command command = {0};
+	char path[PATH_VARIABLE_BYTES];
+	(void)snprintf(path, sizeof path, "PATH=%s", CHILD_PATH);
+	set_command(match, &command);
+	const struct child_options options = {
+	    .command = &command,
+	    .environment = (const char *const[]){path, "LC_ALL=C", NULL},
+	    .directory = "",
+	    .user = user,
+	    .name = "match",
+	};
+	const struct program_events events = {
+	    .context = run, .output = on_output, .cut = on_cut, .ended = on_ended};
+	run->is_late = run->is_cut = false;
+	run->is_own = match->private_key[0] != '\0';
+	run->said[0] = '\0';
+	(void)crypto_generichash_init(&run->hash, NULL, 0, CONTENT_BYTES);
+	const enum code code = program_start(&run->program, run->loop, &options, &events, error);
+	if (code == CODE_OK)
+		timer_set(run->limit, TIME_LIMIT);
+	else
+		run->program = NULL;
+	return code;
+}
+
+void match_run_close(struct match_run *run)
+{
+	timer_close(run->limit);
+	program_close(run->program);
+	run->limit = NULL;
+	run->program = NULL;
+}

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What stands at the place that a match compares, as a digest. Blocks as long as the disk does, so
+ * scanner.h has a thread for it. Knows no other members.
+ */
+#pragma once
+
+#include <sodium.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <uv.h>
+
+#include "config/config.h"
+#include "daemon/base/timer.h"
+#include "daemon/platform/platform.h"
+#include "daemon/run/program.h"
+#include "proto/base/error.h"
+#include "proto/wire/match_report.h"
+
+enum {
+	CONTENT_BYTES = 32,
+	GLOB_FILES_MAX = 1000, /* more is a directory that grows, and no configuration */
+	/* Of all files of a match: a second of reading, or two. */
+	LOOK_BYTES_MAX = 512 * 1024 * 1024,
+};
+
+/* What a node has there. */
+struct match_content {
+	enum match_state state;
+	uint8_t digest[CONTENT_BYTES];  /* never leaves this host */
+	int64_t ends_ms;                /* of a certificate, since 1970; INT64_MAX: it does not */
+	char problem[ERROR_TEXT_BYTES]; /* why there is nothing to compare; "": there is */
+};
+
+struct match_look {
+	const struct config_match *match; /* borrowed; none with a command */
+	/* Of names, sizes and times: files that look the same are not read again. */
+	uint8_t mark[CONTENT_BYTES];
+	bool is_settled; /* they had not changed for a while when they were read */
+	struct match_content content;
+};
+
+/* Digests of output and of nothing, as those of files are made. */
+void match_digest_of(const void *bytes, size_t length, uint8_t digest[CONTENT_BYTES]);
+
+/* The path with which file, glob or certificate is set; NULL: it is something else. */
+const char *match_path(const struct config_match *match);
+/* `*` stands for any characters, `?` for one. */
+bool match_name_fits(const char *pattern, const char *name);
+
+/* Looks again. */
+void match_look_at(struct match_look *look);
+
+/* --- run:
+ * Runs the commands of matches, one at a time, and digests what they print. Knows no other members.
+ */
+
+struct match_run {
+	uv_loop_t *loop; /* borrowed, as is `context` */
+	void *context;
+	/* Called from the loop; may start the next. */
+	void (*ended)(void *context, const struct match_content *content);
+
+	struct timer *limit;     /* owned, as is the next */
+	struct program *program; /* NULL: none runs */
+	bool is_late, is_cut;
+	crypto_generichash_state hash;
+	bool is_own; /* this program runs, and says in a line what is wrong */
+	char said[ERROR_TEXT_BYTES];
+};
+
+enum code match_run_open(struct match_run *run, uv_loop_t *loop, void *context,
+                         void (*ended)(void *context, const struct match_content *content),
+                         struct error *error);
+/* Runs the command of a match, its program with --version, or a check of its private key. `user`
+ * NULL: as this process. */
+enum code match_run_start(struct match_run *run, const struct config_match *match,
+                          const struct user *user, struct error *error);
+/* Kills what runs. Accepts one that is not open. */
+void match_run_close(struct match_run *run);

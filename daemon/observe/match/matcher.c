@@ -1,0 +1,712 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What comes of the comparisons: sentences, and whether this host may own a role. Nodes are counted
+ * by their place in the list of the role here.
+ */
+#include "daemon/observe/match/matcher.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/match.h"
+#include "daemon/platform/registry.h"
+#include "daemon/run/account.h"
+#include "proto/wire/wire.h"
+
+/*
+ * Reports of matches on their way to the others and from them. Each goes out at once when it has
+ * changed, and once a second, so that a lost page does no harm; what is not repeated is forgotten.
+ */
+
+static const struct span REPEAT = {1000000000LL};
+static const struct span STALE = {10 * 1000000000LL};
+static const int64_t DAY_MS = 24LL * 60 * 60 * 1000;
+
+static uint16_t days_until(int64_t ends_ms)
+{
+	uv_timeval64_t now = {0};
+
+	if (ends_ms == INT64_MAX)
+		return MATCH_DAYS_NONE;
+	(void)uv_gettimeofday(&now);
+	const int64_t left = ends_ms - now.tv_sec * 1000;
+	const int64_t days = left <= 0 ? 0 : (left + DAY_MS - 1) / DAY_MS;
+	return days < MATCH_DAYS_NONE ? (uint16_t)days : MATCH_DAYS_NONE - 1;
+}
+
+/* For each other node of the role that is heard; a set of members. */
+static uint16_t add_digests(const struct matcher *matcher, const struct match_item *item,
+                            struct match_report *report, struct instant now)
+{
+	const struct setup *setup = &matcher->settings.config->setup;
+	const struct setup_role *role = &setup->roles[item->match->role];
+	uint8_t bytes[sizeof item->id + CONTENT_BYTES];
+	uint16_t told = 0;
+
+	memcpy(bytes + sizeof item->id, item->content.digest, CONTENT_BYTES);
+	for (size_t i = 0; i < sizeof item->id; i++)
+		bytes[i] = (uint8_t)(item->id >> 8 * i);
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const uint8_t member = role->nodes[i];
+		struct match_digest *digest = &report->digests[report->digest_count];
+
+		if (member == setup->self ||
+		    !pairing_digest(&matcher->settings.admission->pairs[member], bytes,
+		                    sizeof bytes, now, &digest->digest))
+			continue;
+		digest->member = setup->members[member].id;
+		report->digest_count++;
+		told |= (uint16_t)(1u << member);
+	}
+	return told;
+}
+
+static uint16_t heard_nodes(const struct matcher *matcher, const struct match_item *item,
+                            struct instant now)
+{
+	const struct setup *setup = &matcher->settings.config->setup;
+	const struct setup_role *role = &setup->roles[item->match->role];
+	uint16_t set = 0;
+
+	for (uint8_t i = 0; i < role->node_count; i++)
+		if (role->nodes[i] != setup->self &&
+		    instant_before(now,
+		                   matcher->settings.admission->pairs[role->nodes[i]].heard_until))
+			set |= (uint16_t)(1u << role->nodes[i]);
+	return set;
+}
+
+void matcher_make_report(struct matcher *matcher, struct match_item *item, struct instant now)
+{
+	const uint16_t days = days_until(item->content.ends_ms);
+	const bool is_read = item->content.state == MATCH_READ;
+
+	/* Again with each repetition: the other may have changed its key. */
+	if (!item->is_ours || !item->is_known ||
+	    (!item->is_changed && item->report.days == days &&
+	     instant_since(now, item->said_at).ns < REPEAT.ns &&
+	     (!is_read || item->told == heard_nodes(matcher, item, now))))
+		return;
+	item->report =
+	    (struct match_report){.match = item->id, .state = item->content.state, .days = days};
+	item->told = is_read ? add_digests(matcher, item, &item->report, now) : 0;
+	item->is_changed = false;
+	item->said_at = INSTANT_PAST;
+}
+
+/* False: it is due and does not fit. */
+static bool say_one(struct match_item *item, struct heartbeat *page, struct instant now)
+{
+	if (!item->is_ours || !item->is_known || instant_since(now, item->said_at).ns < REPEAT.ns)
+		return true;
+	if (page->match_count == MATCHES_SAID_MAX)
+		return false;
+	page->matches[page->match_count++] = item->report;
+	if (wire_bytes(page) > WIRE_BODY_BYTES) {
+		page->match_count--;
+		return false;
+	}
+	item->said_at = now;
+	return true;
+}
+
+void matcher_say(struct matcher *matcher, struct heartbeat *page, struct instant now)
+{
+	/* Who was switched off has a page of its own, and no word beside it. */
+	if (matcher == NULL || page->fenced_count > 0)
+		return;
+	matcher_take_files(matcher);
+	for (uint8_t i = 0; i < matcher->count; i++) {
+		const uint8_t turn = matcher->next;
+
+		matcher_make_report(matcher, &matcher->items[turn], now);
+		if (!say_one(&matcher->items[turn], page, now))
+			return;
+		matcher->next = (uint8_t)((turn + 1) % matcher->count);
+	}
+}
+
+static bool is_news(const struct match_heard *heard, const struct match_report *report)
+{
+	const struct match_report *known = &heard->report;
+
+	return heard->at.ns == INSTANT_PAST.ns || known->state != report->state ||
+	       known->days != report->days || known->digest_count != report->digest_count ||
+	       memcmp(known->digests, report->digests,
+	              report->digest_count * sizeof report->digests[0]) != 0;
+}
+
+void matcher_hear(struct matcher *matcher, const struct heartbeat *page, uint8_t member,
+                  struct instant now)
+{
+	for (uint8_t i = 0; matcher != NULL && i < page->match_count; i++) {
+		const struct match_report *report = &page->matches[i];
+
+		for (uint8_t j = 0; j < matcher->count; j++) {
+			struct match_heard *heard = &matcher->items[j].heard[member];
+
+			if (matcher->items[j].id != report->match)
+				continue;
+			if (is_news(heard, report))
+				timer_set(matcher->judges, (struct span){0});
+			*heard = (struct match_heard){.at = now, .report = *report};
+		}
+	}
+}
+
+const struct match_report *matcher_report(const struct matcher *matcher, uint8_t match,
+                                          uint8_t member, struct instant now)
+{
+	const struct match_item *item = &matcher->items[match];
+	const struct match_heard *heard = &item->heard[member];
+
+	assert(match < matcher->count);
+	if (member == matcher->settings.config->setup.self)
+		return item->is_known && item->report.match != 0 ? &item->report : NULL;
+	return heard->at.ns != INSTANT_PAST.ns && instant_since(now, heard->at).ns < STALE.ns
+	           ? &heard->report
+	           : NULL;
+}
+
+/* A certificate that is about to end is in the log once a day. */
+static const struct span REMIND = {24 * 3600 * 1000000000LL};
+
+/* Long enough for a takeover or a cold start. Not for ever: a node may never get its vote, and one
+ * that has forgotten the owner compares differently, so that two could yield to each other. */
+enum { PATIENCE_PROMISES = 4 };
+
+struct scene {
+	struct match_node nodes[MEMBERS_MAX];
+	uint8_t count, owner, self; /* `count`: none of them */
+	bool claims;                /* this host owns the role, or is about to */
+};
+
+static const struct setup_role *role_of(const struct matcher *matcher, uint8_t match)
+{
+	return &matcher->settings.config->setup
+	            .roles[matcher->settings.config->matches[match].role];
+}
+
+static struct span patience_of(const struct matcher *matcher)
+{
+	return span_times(timing_promise(matcher->settings.config->setup.timing),
+	                  PATIENCE_PROMISES);
+}
+
+/* An owner that is heard keeps the role, whatever speaks against it as a candidate. A node that
+ * yields stops doing so once the others agree with it. At a cold start, all are about to vote. */
+static bool is_fit(const struct matcher *matcher, const struct candidate_view *candidate,
+                   const struct role_view *view, struct instant now)
+{
+	const bool is_starting =
+	    candidate->unfit == UNFIT_MUTE &&
+	    instant_since(now, matcher->opened_at).ns < patience_of(matcher).ns;
+
+	return candidate->member == view->owner || candidate->unfit == UNFIT_YIELDS || is_starting
+	           ? candidate->reachable
+	           : candidate_is_ready(candidate);
+}
+
+/* The nodes that fail another binding match of the same role. No node yields to those, or two
+ * could yield to each other. */
+static uint16_t failing_others(const struct matcher *matcher, uint8_t match)
+{
+	uint16_t nodes = 0;
+
+	for (uint8_t i = 0; i < matcher->count; i++) {
+		const struct match_item *other = &matcher->items[i];
+
+		if (i != match && other->match->binds &&
+		    other->match->role == matcher->items[match].match->role)
+			nodes |=
+			    other->verdict.odd | other->verdict.missing | other->verdict.unreadable;
+	}
+	return nodes;
+}
+
+static void survey(const struct matcher *matcher, uint8_t match, struct instant now,
+                   struct scene *scene)
+{
+	const struct setup *setup = &matcher->settings.config->setup;
+	const uint16_t failing = failing_others(matcher, match);
+	struct role_view view;
+
+	member_view_role(matcher->settings.member, matcher->items[match].match->role, now, &view);
+	scene->count = scene->owner = scene->self = view.candidate_count;
+	scene->claims = view.claim != CLAIM_NONE;
+	for (uint8_t i = 0; i < view.candidate_count; i++) {
+		const struct candidate_view *candidate = &view.candidates[i];
+		const uint8_t member = candidate->member;
+
+		/* What a lost node had there is of no interest until it is back. */
+		scene->nodes[i] = (struct match_node){
+		    .id = setup->members[member].id,
+		    .report =
+			candidate->reachable ? matcher_report(matcher, match, member, now) : NULL,
+		    .is_fit = is_fit(matcher, candidate, &view, now) &&
+		              (member == view.owner || (failing >> i & 1) == 0),
+		};
+		if (member == view.owner)
+			scene->owner = i;
+		if (member == setup->self)
+			scene->self = i;
+	}
+}
+
+/* Names with commas between them; "" for none. */
+static const char *list(const struct matcher *matcher, uint8_t match, uint16_t nodes, char *out,
+                        size_t size)
+{
+	const struct setup_role *role = role_of(matcher, match);
+	size_t used = 0;
+
+	out[0] = '\0';
+	for (uint8_t i = 0; i < role->node_count && used < size; i++)
+		if ((nodes >> i & 1) != 0)
+			used += (size_t)snprintf(
+			    out + used, size - used, "%s%s", used == 0 ? "" : ", ",
+			    matcher->settings.config->setup.members[role->nodes[i]].name);
+	return out;
+}
+
+static const char *subject_of(const struct config_match *match)
+{
+	return match->file[0] != '\0'              ? match->file
+	       : match->glob[0] != '\0'            ? match->glob
+	       : match->version[0] != '\0'         ? match->version
+	       : match->certificate[0] != '\0'     ? match->certificate
+	       : match->registry[0] != '\0'        ? match->registry
+	       : match->service_account[0] != '\0' ? match->service_account
+	                                           : match->command.words;
+}
+
+static void say_end(const struct match_item *item, const struct match_report *report,
+                    const char *names, char *out)
+{
+	const unsigned days = report->days;
+
+	if (days == 0)
+		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: %s has ended on %s",
+		               item->match->name, item->match->certificate, names);
+	else
+		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: %s ends within %u day%s on %s",
+		               item->match->name, item->match->certificate, days,
+		               days == 1 ? "" : "s", names);
+}
+
+/* The report of the node whose certificate ends first. */
+static const struct match_report *first_to_end(const struct matcher *matcher, uint8_t match,
+                                               uint16_t nodes)
+{
+	const struct setup_role *role = role_of(matcher, match);
+	const struct match_report *first = NULL;
+
+	for (uint8_t i = 0; i < role->node_count; i++) {
+		const struct match_report *report =
+		    (nodes >> i & 1) == 0
+			? NULL
+			: matcher_report(matcher, match, role->nodes[i], platform_now());
+
+		if (report != NULL && (first == NULL || report->days < first->days))
+			first = report;
+	}
+	return first;
+}
+
+bool matcher_sentence(const struct matcher *matcher, uint8_t match, enum match_trouble trouble,
+                      char out[MATCH_SENTENCE_BYTES])
+{
+	enum { NAMES_BYTES = 160 };
+	const struct match_item *item = &matcher->items[match];
+	const char *name = item->match->name, *subject = subject_of(item->match);
+	const uint16_t nodes = item->troubles[trouble].nodes;
+	const struct match_report *ends;
+	char odd[NAMES_BYTES], good[NAMES_BYTES];
+
+	if (nodes == 0)
+		return false;
+	list(matcher, match, nodes, odd, sizeof odd);
+	list(matcher, match, item->verdict.good, good, sizeof good);
+	switch (trouble) {
+	case TROUBLE_ODD:
+		(void)snprintf(
+		    out, MATCH_SENTENCE_BYTES,
+		    item->match->differs
+			? "match %s: %s%.200s is the same on %s and on %s, and should differ"
+			: "match %s: %s%.200s on %s differs from that on %s",
+		    name, item->match->service_account[0] != '\0' ? "the account of " : "", subject,
+		    odd, good);
+		break;
+	case TROUBLE_MISSING:
+		(void)snprintf(out, MATCH_SENTENCE_BYTES, "match %s: there is no %.200s on %s",
+		               name, subject, odd);
+		break;
+	case TROUBLE_UNREADABLE:
+		(void)snprintf(out, MATCH_SENTENCE_BYTES,
+		               item->match->private_key[0] != '\0'
+		                   ? "match %s: %.200s or its private key cannot be used on %s: "
+		                     "see the log there"
+		                   : "match %s: %.200s cannot be compared on %s: see the log there",
+		               name, subject, odd);
+		break;
+	case TROUBLE_ENDS:
+		ends = first_to_end(matcher, match, nodes);
+		if (ends == NULL)
+			return false;
+		say_end(item, ends, odd, out);
+		break;
+	}
+	return true;
+}
+
+static uint16_t ending(const struct scene *scene, uint16_t warn_days)
+{
+	uint16_t set = 0;
+
+	for (uint8_t i = 0; i < scene->count; i++)
+		if (scene->nodes[i].report != NULL && scene->nodes[i].report->state == MATCH_READ &&
+		    scene->nodes[i].report->days <= warn_days)
+			set |= (uint16_t)(1u << i);
+	return set;
+}
+
+static void log_trouble(struct matcher *matcher, uint8_t match, enum match_trouble trouble)
+{
+	const struct match_item *item = &matcher->items[match];
+	char sentence[MATCH_SENTENCE_BYTES];
+
+	if (matcher_sentence(matcher, match, trouble, sentence))
+		log_write(matcher->settings.log, LEVEL_WARNING, "%s", sentence);
+	/* Why, only the node itself knows. */
+	if (trouble == TROUBLE_UNREADABLE && item->is_ours && item->content.problem[0] != '\0')
+		log_write(matcher->settings.log, LEVEL_WARNING, "match %s: %s", item->match->name,
+		          item->content.problem);
+}
+
+static bool is_in_order(const struct match_item *item)
+{
+	for (unsigned t = 0; t < MATCH_TROUBLES; t++)
+		if (item->troubles[t].nodes != 0)
+			return false;
+	return true;
+}
+
+static void note_troubles(struct matcher *matcher, uint8_t match, const struct scene *scene,
+                          struct instant now)
+{
+	struct match_item *item = &matcher->items[match];
+	const bool was_in_order = is_in_order(item);
+	const uint16_t found[MATCH_TROUBLES] = {
+	    [TROUBLE_ODD] = item->verdict.odd,
+	    [TROUBLE_MISSING] = item->verdict.missing,
+	    [TROUBLE_UNREADABLE] = item->verdict.unreadable,
+	    [TROUBLE_ENDS] = ending(scene, item->match->warn_days),
+	};
+
+	for (unsigned t = 0; t < MATCH_TROUBLES; t++) {
+		const bool is_new = found[t] != item->troubles[t].nodes;
+		const bool is_daily = t == TROUBLE_ENDS &&
+		                      instant_since(now, item->troubles[t].logged).ns >= REMIND.ns;
+
+		item->troubles[t].nodes = found[t];
+		if (is_new)
+			item->troubles[t].since = now;
+		if (found[t] == 0 || (!is_new && !is_daily))
+			continue;
+		item->troubles[t].logged = now;
+		log_trouble(matcher, match, (enum match_trouble)t);
+	}
+	if (!was_in_order && is_in_order(item))
+		log_write(matcher->settings.log, LEVEL_INFO,
+		          "match %s: the nodes that are heard agree again", item->match->name);
+}
+
+/* The first reason of the role counts. */
+static void find_reason(const struct matcher *matcher, uint8_t match, const struct scene *scene,
+                        char why[BINDING_WHY_BYTES])
+{
+	const struct match_item *item = &matcher->items[match];
+	char good[64];
+
+	if (!item->match->binds || why[0] != '\0' || scene->claims || scene->self == scene->count ||
+	    !match_yields(&item->verdict, scene->nodes, scene->count, scene->self))
+		return;
+	(void)snprintf(why, BINDING_WHY_BYTES, "match %s: what is here does not agree with %s",
+	               item->match->name,
+	               list(matcher, match, item->verdict.good, good, sizeof good));
+}
+
+/* Whether this host would still yield if the nodes that agree with the owner were lost. */
+static bool is_outranked(const struct match_item *item, struct scene scene)
+{
+	if (!item->match->binds || scene.self == scene.count)
+		return false;
+	for (uint8_t i = 0; i < scene.count; i++)
+		if ((item->verdict.good >> i & 1) != 0)
+			scene.nodes[i].report = NULL;
+	const struct match_verdict then =
+	    match_judge(scene.nodes, scene.count, scene.count, item->match->differs);
+
+	return match_yields(&then, scene.nodes, scene.count, scene.self);
+}
+
+static void tell_fitness(struct matcher *matcher, char why[ROLES_MAX][BINDING_WHY_BYTES],
+                         uint64_t outranked)
+{
+	const uint64_t changed = outranked ^ matcher->outranked;
+
+	matcher->outranked = outranked;
+	for (uint8_t r = 0; r < matcher->settings.config->setup.role_count; r++) {
+		if (strcmp(why[r], matcher->why[r]) == 0 && (changed >> r & 1) == 0)
+			continue;
+		memcpy(matcher->why[r], why[r], sizeof matcher->why[r]);
+		matcher->settings.fitness(matcher->settings.context, r,
+		                          why[r][0] == '\0' ? NULL : why[r],
+		                          (outranked >> r & 1) == 0);
+	}
+}
+
+static bool has_read(const struct scene *scene, uint8_t node)
+{
+	return node < scene->count && scene->nodes[node].report != NULL &&
+	       scene->nodes[node].report->state == MATCH_READ;
+}
+
+/* The nodes are compared with the owner, and during a takeover with one that agreed with it. */
+static void compare(const struct matcher *matcher, struct match_item *item,
+                    const struct scene *scene, struct instant now)
+{
+	const uint16_t agreed = instant_before(now, item->agreed_until) ? item->agreed : 0;
+	uint8_t reference = scene->owner;
+
+	for (uint8_t i = 0; i < scene->count && !has_read(scene, reference); i++)
+		if ((agreed >> i & 1) != 0)
+			reference = i;
+	item->verdict = match_judge(scene->nodes, scene->count, reference, item->match->differs);
+	if (!has_read(scene, scene->owner))
+		return;
+	item->agreed = item->verdict.good;
+	item->agreed_until = instant_plus(now, patience_of(matcher));
+}
+
+void matcher_judge(struct matcher *matcher, struct instant now)
+{
+	char why[ROLES_MAX][BINDING_WHY_BYTES] = {{0}};
+	uint64_t outranked = 0;
+
+	for (uint8_t i = 0; i < matcher->count; i++) {
+		struct match_item *item = &matcher->items[i];
+		struct scene scene;
+
+		matcher_make_report(matcher, item, now);
+		survey(matcher, i, now, &scene);
+		compare(matcher, item, &scene, now);
+		note_troubles(matcher, i, &scene, now);
+		find_reason(matcher, i, &scene, why[item->match->role]);
+		if (is_outranked(item, scene))
+			outranked |= (uint64_t)1 << item->match->role;
+	}
+	tell_fitness(matcher, why, outranked);
+}
+
+/*
+ * What a thread has found in files is taken with each heartbeat. Commands run one after the other.
+ */
+
+/* Looks cost something, however short the heartbeat. */
+static const struct span LEAST_PAUSE = {100 * 1000000LL};
+
+static struct span pause_of(const struct timing *timing)
+{
+	return timing->heartbeat.ns > LEAST_PAUSE.ns ? timing->heartbeat : LEAST_PAUSE;
+}
+
+static bool is_command(const struct match_item *item)
+{
+	return item->match->command.word_count > 0 || item->match->version[0] != '\0';
+}
+
+/* A private key is checked beside the look at its certificate, as a user who may read it. */
+static bool has_key(const struct match_item *item)
+{
+	return item->match->private_key[0] != '\0';
+}
+
+static void take(struct matcher *matcher, struct match_item *item,
+                 const struct match_content *content)
+{
+	const struct match_content *known = &item->content;
+
+	if (item->is_known && known->state == content->state &&
+	    known->ends_ms == content->ends_ms && strcmp(known->problem, content->problem) == 0 &&
+	    memcmp(known->digest, content->digest, CONTENT_BYTES) == 0)
+		return;
+	item->content = *content;
+	item->is_known = true;
+	item->told = 0; /* the digests are others now */
+	item->is_changed = true;
+	timer_set(matcher->judges, (struct span){0});
+}
+
+/* Files. */
+
+/* A certificate whose private key cannot be used is of no use. */
+static void take_file(struct matcher *matcher, struct match_item *item,
+                      const struct match_content *found)
+{
+	struct match_content content = *found;
+
+	if (content.state == MATCH_READ && item->key_problem[0] != '\0') {
+		content.state = MATCH_UNREADABLE;
+		memcpy(content.problem, item->key_problem, sizeof content.problem);
+	}
+	take(matcher, item, &content);
+}
+
+static void take_found(void *context, uint8_t match, const struct match_content *found)
+{
+	struct matcher *matcher = context;
+
+	take_file(matcher, &matcher->items[match], found);
+}
+
+void matcher_take_files(struct matcher *matcher)
+{
+	looker_take(matcher->looker, matcher, take_found);
+}
+
+/* Commands. */
+
+static void take_output(struct matcher *matcher, struct match_item *item,
+                        const struct match_content *content)
+{
+	if (has_key(item))
+		memcpy(item->key_problem, content->problem, sizeof item->key_problem);
+	else
+		take(matcher, item, content);
+}
+
+static void command_ended(void *context, const struct match_content *content)
+{
+	struct matcher *matcher = context;
+
+	take_output(matcher, &matcher->items[matcher->running], content);
+}
+
+static void run_one(struct matcher *matcher, struct match_item *item, struct instant now)
+{
+	const bool has_user = item->match->user[0] != '\0';
+	struct error error = item->no_user;
+
+	item->due = instant_plus(now, item->match->interval);
+	matcher->running = (uint8_t)(item - matcher->items);
+	if (error.code == CODE_OK &&
+	    match_run_start(&matcher->run, item->match, has_user ? &item->user : NULL, &error) ==
+	        CODE_OK)
+		return;
+	struct match_content content = {.state = MATCH_UNREADABLE, .ends_ms = INT64_MAX};
+	(void)snprintf(content.problem, sizeof content.problem, "%s", error.text);
+	take_output(matcher, item, &content);
+}
+
+static void run_next(struct matcher *matcher, struct instant now)
+{
+	for (uint8_t i = 0; i < matcher->count && matcher->run.program == NULL; i++) {
+		struct match_item *item = &matcher->items[i];
+
+		if (item->is_ours && (is_command(item) || has_key(item)) &&
+		    instant_reached(now, item->due))
+			run_one(matcher, item, now);
+	}
+}
+
+/* The whole. */
+
+static void on_round(void *context)
+{
+	struct matcher *matcher = context;
+	const struct instant now = platform_now();
+
+	timer_set(matcher->rounds, matcher->pause);
+	matcher_take_files(matcher);
+	run_next(matcher, now);
+	matcher_judge(matcher, now);
+}
+
+static void on_judges(void *context)
+{
+	matcher_judge(context, platform_now());
+}
+
+static void open_item(struct matcher *matcher, uint8_t index)
+{
+	const struct config *config = matcher->settings.config;
+	struct match_item *item = &matcher->items[index];
+	const struct setup_role *role = &config->setup.roles[config->matches[index].role];
+
+	item->match = &config->matches[index];
+	item->id = name_id(item->match->name);
+	item->is_ours = setup_role_lists(role, config->setup.self) &&
+	                (!match_is_of_windows(item->match) || platform_has_registry());
+	item->due = item->said_at = INSTANT_PAST;
+	for (uint8_t i = 0; i < MEMBERS_MAX; i++)
+		item->heard[i].at = INSTANT_PAST;
+	if (item->is_ours && (is_command(item) || has_key(item)) && item->match->user[0] != '\0')
+		(void)account_find(item->match->user, &item->user, &item->no_user);
+}
+
+enum code matcher_open(struct matcher **matcher, const struct matcher_settings *settings,
+                       struct error *error)
+{
+	const uint8_t count = settings->config->match_count;
+	uint32_t files = 0;
+	struct matcher *made;
+
+	if (count == 0)
+		return CODE_OK;
+	made = calloc(1, sizeof *made + count * sizeof made->items[0]);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->settings = *settings;
+	made->count = count;
+	made->opened_at = platform_now();
+	made->pause = pause_of(&settings->config->setup.timing);
+	for (uint8_t i = 0; i < count; i++) {
+		open_item(made, i);
+		if (made->items[i].is_ours && !is_command(&made->items[i]))
+			files |= 1u << i;
+	}
+	made->rounds = timer_open(settings->loop, on_round, made);
+	made->judges = timer_open(settings->loop, on_judges, made);
+	enum code code =
+	    made->rounds == NULL || made->judges == NULL
+		? error_set(error, CODE_SYSTEM, "out of memory")
+		: match_run_open(&made->run, settings->loop, made, command_ended, error);
+	if (code == CODE_OK && files != 0)
+		code = looker_open(&made->looker, settings->config, files, made->pause, error);
+	if (code != CODE_OK) {
+		matcher_close(made);
+		return code;
+	}
+	timer_set(made->rounds, (struct span){0});
+	*matcher = made;
+	return CODE_OK;
+}
+
+void matcher_close(struct matcher *matcher)
+{
+	if (matcher == NULL)
+		return;
+	timer_close(matcher->rounds);
+	timer_close(matcher->judges);
+	match_run_close(&matcher->run);
+	looker_close(matcher->looker);
+	free(matcher);
+}
+
+const struct match_item *matcher_item(const struct matcher *matcher, uint8_t match)
+{
+	return &matcher->items[match];
+}

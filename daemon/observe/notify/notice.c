@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The table of events, and the lines of a notice. A line that does not fit is omitted.
+ */
+#include "daemon/observe/notify/notice.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "proto/explain/note_word.h"
+
+static const char ROLE[] = "FAILOVERD_ROLE=";
+
+/* What is lost and comes back. */
+enum thing { THING_NONE, THING_QUORUM, THING_MEMBER };
+
+static const struct event {
+	enum event_id id; /* 0: no notice */
+	enum thing thing;
+	bool is_back;
+} events[NOTES] = {
+    [NOTE_UP] = {.id = EVENT_ID_UP},
+    [NOTE_RELEASED] = {.id = EVENT_ID_RELEASED},
+    [NOTE_FAILED_HERE] = {.id = EVENT_ID_FAILED},
+    [NOTE_LEASE_OVER] = {.id = EVENT_ID_LEASE_OVER},
+    [NOTE_MAY_RUN] = {.id = EVENT_ID_MAY_RUN},
+    [NOTE_UNOWNED] = {.id = EVENT_ID_UNOWNED},
+    [NOTE_FENCED] = {.id = EVENT_ID_FENCED},
+    [NOTE_FENCE_FAILED] = {.id = EVENT_ID_FENCE_FAILED},
+    [NOTE_QUORUM_LOST] = {.id = EVENT_ID_QUORUM_LOST, .thing = THING_QUORUM},
+    [NOTE_QUORUM_SEEN] = {.id = EVENT_ID_QUORUM_BACK, .thing = THING_QUORUM, .is_back = true},
+    [NOTE_PEER_SILENT] = {.id = EVENT_ID_MEMBER_LOST, .thing = THING_MEMBER},
+    [NOTE_PEER_LEAVING] = {.id = EVENT_ID_MEMBER_LEAVING, .thing = THING_MEMBER},
+    [NOTE_PEER_HEARD] = {.id = EVENT_ID_MEMBER_BACK, .thing = THING_MEMBER, .is_back = true},
+    [NOTE_PATH_SILENT] = {.id = EVENT_ID_NETWORK_LOST},
+    [NOTE_PATH_HEARD] = {.id = EVENT_ID_NETWORK_BACK},
+    [NOTE_GENERATION] = {.id = EVENT_ID_VOTERS_CHANGED},
+    [NOTE_FORCED] = {.id = EVENT_ID_QUORUM_FORCED},
+    [NOTE_DISARMED] = {.id = EVENT_ID_DISARMED},
+    [NOTE_ARMED] = {.id = EVENT_ID_ARMED},
+};
+
+enum event_id notice_id(enum note_kind kind)
+{
+	return events[kind].id != 0 ? events[kind].id : EVENT_ID_OTHER;
+}
+
+/* A member that starts hears every other one for the first time: that is no recovery. */
+static bool is_news(struct notice_past *past, const struct note *note)
+{
+	const struct event *event = &events[note->kind];
+	if (event->thing == THING_NONE)
+		return event->id != 0;
+	if (event->thing == THING_MEMBER && note->peer >= MEMBERS_MAX)
+		return false;
+	bool *lost = event->thing == THING_QUORUM ? &past->quorum : &past->members[note->peer];
+	const bool was_lost = *lost;
+	*lost = !event->is_back;
+	return was_lost || !event->is_back;
+}
+
+static void add(struct notice *notice, const char *name, const char *value)
+{
+	const size_t used = strlen(notice->lines), room = sizeof notice->lines - used;
+	const int length =
+	    snprintf(notice->lines + used, room, "%s%s\n", name, value != NULL ? value : "");
+	if (length < 0 || (size_t)length >= room)
+		notice->lines[used] = '\0';
+}
+
+static void begin(struct notice *notice, const struct config *config, const char *event)
+{
+	memset(notice, 0, sizeof *notice);
+	add(notice, "FAILOVERD_EVENT=", event);
+	add(notice, "FAILOVERD_CLUSTER=", config->cluster);
+	add(notice, "FAILOVERD_NODE=", config->setup.members[config->setup.self].name);
+}
+
+static void finish(struct notice *notice, int64_t time, const char *text)
+{
+	char number[24];
+	(void)snprintf(number, sizeof number, "%" PRId64, time);
+	add(notice, "FAILOVERD_TIME=", number);
+	add(notice, "FAILOVERD_TEXT=", text);
+}
+
+/* A failure and the end of a lease are noted before the release that they cause. */
+static const char *reason_of(const struct notice_past *past, const struct note *note, uint8_t role)
+{
+	if (note->kind == NOTE_FAILED_HERE || note->kind == NOTE_LEASE_OVER)
+		return note_word(note->kind);
+	return past->reasons[role];
+}
+
+bool notice_make(const struct config *config, struct notice_past *past, const struct note *note,
+                 const char *text, int64_t time, struct notice *notice)
+{
+	const struct setup *setup = &config->setup;
+	const uint8_t role = note->role != 0 ? setup_role_of(setup, note->role) : ROLES_MAX;
+	char number[24];
+	if (!is_news(past, note))
+		return false;
+	begin(notice, config, note_word(note->kind));
+	if (role < setup->role_count) {
+		add(notice, ROLE, setup->roles[role].name);
+		(void)snprintf(number, sizeof number, "%" PRIu64, note->epoch);
+		add(notice, "FAILOVERD_EPOCH=", number);
+	}
+	if (role < setup->role_count && note->kind != NOTE_UNOWNED) {
+		add(notice, "FAILOVERD_REASON=", reason_of(past, note, role));
+		add(notice, "FAILOVERD_PREVIOUS_OWNER=", past->previous_owners[role]);
+	}
+	if (note->peer < setup->member_count)
+		add(notice, "FAILOVERD_MEMBER=", setup->members[note->peer].name);
+	finish(notice, time, text);
+	return true;
+}
+
+void notice_make_stray(const struct config *config, const struct stray_notice *stray, int64_t time,
+                       struct notice *notice)
+{
+	begin(notice, config, stray->runs ? "stray" : "stray-gone");
+	add(notice, ROLE, config->setup.roles[stray->role].name);
+	add(notice, "FAILOVERD_RESOURCE=", stray->resource);
+	finish(notice, time, stray->text);
+}
+
+static const struct command *set_or_null(const struct command *command)
+{
+	return command->word_count > 0 ? command : NULL;
+}
+
+const struct command *notice_command(const struct config *config, const struct notice *notice)
+{
+	const char *line = strstr(notice->lines, ROLE);
+	for (uint8_t r = 0; line != NULL && r < config->setup.role_count; r++) {
+		const char *name = config->setup.roles[r].name, *value = line + strlen(ROLE);
+		const size_t length = strlen(name);
+		if (strncmp(value, name, length) == 0 && value[length] == '\n' &&
+		    config->roles[r].notify.word_count > 0)
+			return &config->roles[r].notify;
+	}
+	return set_or_null(&config->notify);
+}
+
+void notice_words(const struct notice *notice, struct notice *scratch,
+                  const char *words[NOTICE_WORDS_MAX + 1])
+{
+	unsigned count = 0;
+	*scratch = *notice;
+	for (char *line = scratch->lines; *line != '\0' && count < NOTICE_WORDS_MAX;) {
+		char *end = line + strcspn(line, "\n");
+		words[count++] = line;
+		line = *end == '\0' ? end : end + 1;
+		*end = '\0';
+	}
+	words[count] = NULL;
+}
+
+/* Not by strstr, which may measure all of the text each time: that can be megabytes. */
+static const char *empty_line(const char *text)
+{
+	for (; *text != '\0'; text++)
+		if (text[0] == '\n' && text[1] == '\n')
+			return text;
+	return NULL;
+}
+
+const char *notice_read(const char *text, struct notice *notice)
+{
+	for (const char *end; (end = empty_line(text)) != NULL; text = end + 2) {
+		const size_t length = (size_t)(end + 1 - text);
+		if (length >= sizeof notice->lines || strncmp(text, "FAILOVERD_EVENT=", 16) != 0)
+			continue;
+		memset(notice, 0, sizeof *notice);
+		memcpy(notice->lines, text, length);
+		return end + 2;
+	}
+	return NULL;
+}

@@ -1,0 +1,331 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The oldest notice leaves the queue when its command has succeeded, or the queue is full.
+ */
+#include "daemon/observe/notify/notifier.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "daemon/base/timer.h"
+#include "daemon/observe/notify/spool.h"
+#include "daemon/platform/platform.h"
+#include "daemon/run/account.h"
+#include "daemon/run/output_lines.h"
+#include "daemon/run/program.h"
+
+enum {
+	WHY_BYTES = 200,
+	REASON_LENGTH = 130,
+	PATH_VARIABLE_BYTES = 96,
+	/* To make a process takes a millisecond, which the role that the notice is about would
+	 * wait for. */
+	RUN_AFTER_MS = 50,
+};
+
+static const struct span RETRY_FIRST = {1000000000LL}, RETRY_MAX = {300 * 1000000000LL};
+
+struct notifier {
+	struct notifier_settings settings;
+	struct notice_past past;
+	struct spool *spool;        /* owned */
+	struct notice_queue *queue; /* borrowed from it */
+	bool is_first_told;         /* its command runs or has run */
+	unsigned lost;              /* since the queue was last empty */
+
+	struct user user; /* as whom commands run */
+	bool has_user;    /* false: as this process */
+	struct error no_user;
+	struct program *program; /* owned; NULL: none runs */
+	struct timer *retry;     /* owned, as is the next */
+	struct timer *limit;
+	bool is_late;
+	struct span delay; /* before the next try */
+	struct output_lines lines;
+	char last_line[WHY_BYTES];
+	char why[WHY_BYTES]; /* of the last failure; "": the last try succeeded */
+};
+
+static struct log *log_of(const struct notifier *notifier)
+{
+	return notifier->settings.log;
+}
+
+/* The queue. */
+
+static void drop_first(struct notifier *notifier)
+{
+	notice_queue_drop(notifier->queue);
+	notifier->is_first_told = false;
+}
+
+static void count_loss(struct notifier *notifier)
+{
+	if (notifier->lost++ == 0)
+		log_write(log_of(notifier), LEVEL_ERROR,
+		          "notifications: the queue is full with %u events: dropping the oldest; "
+		          "repair the command of notify",
+		          notifier->queue->count);
+}
+
+static void add(struct notifier *notifier, const struct notice *notice)
+{
+	while (!notice_queue_fits(notifier->queue, notice)) {
+		count_loss(notifier);
+		drop_first(notifier);
+	}
+	if (!notice_queue_add(notifier->queue, notice))
+		count_loss(notifier);
+	spool_save(notifier->spool);
+}
+
+static void finish_first(struct notifier *notifier)
+{
+	drop_first(notifier);
+	spool_save(notifier->spool);
+	if (notifier->queue->count > 0 || notifier->lost == 0)
+		return;
+	log_write(log_of(notifier), LEVEL_ERROR,
+	          "notifications: the queue is empty again; %u events were dropped",
+	          notifier->lost);
+	notifier->lost = 0;
+}
+
+/* The command. */
+
+static void show_line(void *context, const char *line, uint64_t left_out)
+{
+	struct notifier *notifier = context;
+	(void)left_out;
+	if (line[strspn(line, " \t")] != '\0')
+		snprintf(notifier->last_line, sizeof notifier->last_line, "%s", line);
+	log_write(log_of(notifier), LEVEL_DEBUG, "notifications: %s", line);
+}
+
+static void on_output(void *context, const char *bytes, size_t length)
+{
+	struct notifier *notifier = context;
+	output_lines_feed(&notifier->lines, bytes, length, platform_now());
+}
+
+static void run_next(struct notifier *notifier);
+
+static void try_later(struct notifier *notifier)
+{
+	if (notifier->delay.ns == 0) {
+		notifier->delay = RETRY_FIRST;
+		log_write(log_of(notifier), LEVEL_WARNING,
+		          "notifications: the command %s; trying again until it succeeds",
+		          notifier->why);
+	}
+	timer_set(notifier->retry, notifier->delay);
+	notifier->delay = span_times(notifier->delay, 2);
+	if (notifier->delay.ns > RETRY_MAX.ns)
+		notifier->delay = RETRY_MAX;
+}
+
+static void succeed(struct notifier *notifier)
+{
+	if (notifier->why[0] != '\0')
+		log_write(log_of(notifier), LEVEL_INFO, "notifications: the command works again");
+	notifier->why[0] = '\0';
+	notifier->delay = (struct span){0};
+	if (notifier->is_first_told)
+		finish_first(notifier);
+	run_next(notifier);
+}
+
+static void describe(struct notifier *notifier, const struct program_end *end)
+{
+	char how[64], limit[SPAN_TEXT_BYTES], *why = notifier->why;
+	span_text(notifier->settings.config->notify_timeout, limit);
+	if (end->problem[0] != '\0')
+		snprintf(how, sizeof how, "could not be run");
+	else if (notifier->is_late)
+		snprintf(how, sizeof how, "was killed after %s", limit);
+	else if (end->child.exited)
+		snprintf(how, sizeof how, "exited with status %d", end->child.status);
+	else
+		snprintf(how, sizeof how, "was killed by %s", end->child.cause);
+	const char *more = end->problem[0] != '\0' ? end->problem : notifier->last_line;
+	snprintf(why, sizeof notifier->why, "%s%s%.*s", how, more[0] != '\0' ? ": " : "",
+	         REASON_LENGTH, more);
+}
+
+static void on_ended(void *context, const struct program_end *end)
+{
+	struct notifier *notifier = context;
+	output_lines_end(&notifier->lines, platform_now());
+	timer_stop(notifier->limit);
+	program_close(notifier->program);
+	notifier->program = NULL;
+	if (end->problem[0] == '\0' && end->child.exited && end->child.status == 0) {
+		succeed(notifier);
+		return;
+	}
+	describe(notifier, end);
+	try_later(notifier);
+}
+
+static void on_limit(void *context)
+{
+	struct notifier *notifier = context;
+	notifier->is_late = program_kill(notifier->program);
+}
+
+static enum code start(struct notifier *notifier, const struct command *command,
+                       const struct notice *notice, struct error *error)
+{
+	struct notice scratch;
+	const char *words[NOTICE_WORDS_MAX + 2];
+	char path[PATH_VARIABLE_BYTES];
+	if (notifier->no_user.code != CODE_OK) {
+		*error = notifier->no_user;
+		return error->code;
+	}
+	notice_words(notice, &scratch, words + 1);
+	(void)snprintf(path, sizeof path, "PATH=%s", CHILD_PATH);
+	words[0] = path;
+	const struct child_options options = {.command = command,
+	                                      .environment = words,
+	                                      .directory = "",
+	                                      .user = notifier->has_user ? &notifier->user : NULL,
+	                                      .name = "notify"};
+	const struct program_events events = {
+	    .context = notifier, .output = on_output, .ended = on_ended};
+	notifier->is_late = false;
+	notifier->last_line[0] = '\0';
+	output_lines_init(&notifier->lines, show_line, notifier);
+	return program_start(&notifier->program, notifier->settings.loop, &options, &events, error);
+}
+
+static void run_next(struct notifier *notifier)
+{
+	struct error error;
+	struct notice notice;
+	while (notifier->queue->count > 0 && notifier->program == NULL) {
+		notice_queue_first(notifier->queue, &notice);
+		const struct command *command = notice_command(notifier->settings.config, &notice);
+		if (command == NULL) {
+			/* The command was removed from the configuration. */
+			finish_first(notifier);
+			continue;
+		}
+		notifier->is_first_told = true;
+		if (start(notifier, command, &notice, &error) != CODE_OK) {
+			snprintf(notifier->why, sizeof notifier->why, "could not be run: %.*s",
+			         REASON_LENGTH, error.text);
+			try_later(notifier);
+			return;
+		}
+		timer_set(notifier->limit, notifier->settings.config->notify_timeout);
+	}
+}
+
+static void on_retry(void *context)
+{
+	run_next(context);
+}
+
+static bool is_wanted(const struct config *config)
+{
+	bool wanted = config->notify.word_count > 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		wanted = wanted || config->roles[r].notify.word_count > 0;
+	return wanted;
+}
+
+enum code notifier_open(struct notifier **notifier, const struct notifier_settings *settings,
+                        struct error *error)
+{
+	if (!is_wanted(settings->config))
+		return CODE_OK;
+	struct notifier *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->settings = *settings;
+	made->retry = timer_open(settings->loop, on_retry, made);
+	made->limit = timer_open(settings->loop, on_limit, made);
+	enum code code = made->retry != NULL && made->limit != NULL
+	                     ? spool_open(&made->spool, settings->loop, settings->log,
+	                                  settings->state_dir, error)
+	                     : error_set(error, CODE_SYSTEM, "out of memory");
+	if (code != CODE_OK) {
+		notifier_close(made);
+		return code;
+	}
+	made->has_user = settings->config->notify_user[0] != '\0';
+	if (made->has_user)
+		(void)account_find(settings->config->notify_user, &made->user, &made->no_user);
+	made->queue = spool_queue(made->spool);
+	if (made->queue->count > 0)
+		timer_set(made->retry, (struct span){0});
+	*notifier = made;
+	return CODE_OK;
+}
+
+void notifier_explain(struct notifier *notifier, uint8_t role, const char *reason,
+                      const char *previous_owner)
+{
+	if (notifier == NULL)
+		return;
+	notifier->past.reasons[role] = reason;
+	notifier->past.previous_owners[role] = previous_owner;
+}
+
+static void submit(struct notifier *notifier, const struct notice *notice)
+{
+	if (notice_command(notifier->settings.config, notice) == NULL)
+		return;
+	const bool is_first = notifier->queue->count == 0;
+	add(notifier, notice);
+	if (is_first)
+		timer_set(notifier->retry, span_ms(RUN_AFTER_MS));
+}
+
+void notifier_tell(struct notifier *notifier, const struct note *note, const char *text)
+{
+	struct notice notice;
+	uv_timeval64_t now = {0};
+	if (notifier == NULL)
+		return;
+	(void)uv_gettimeofday(&now);
+	if (notice_make(notifier->settings.config, &notifier->past, note, text, now.tv_sec,
+	                &notice))
+		submit(notifier, &notice);
+}
+
+void notifier_tell_stray(struct notifier *notifier, const struct stray_notice *stray)
+{
+	struct notice notice;
+	uv_timeval64_t now = {0};
+	if (notifier == NULL)
+		return;
+	(void)uv_gettimeofday(&now);
+	notice_make_stray(notifier->settings.config, stray, now.tv_sec, &notice);
+	submit(notifier, &notice);
+}
+
+struct notifier_backlog notifier_backlog(const struct notifier *notifier)
+{
+	if (notifier == NULL)
+		return (struct notifier_backlog){.why = ""};
+	return (struct notifier_backlog){.count = notifier->queue->count,
+	                                 .lost = notifier->lost,
+	                                 .is_half_full =
+	                                     notifier->queue->bytes > NOTICE_QUEUE_BYTES / 2,
+	                                 .why = notifier->why};
+}
+
+void notifier_close(struct notifier *notifier)
+{
+	if (notifier == NULL)
+		return;
+	timer_close(notifier->retry);
+	timer_close(notifier->limit);
+	program_close(notifier->program);
+	spool_close(notifier->spool);
+	free(notifier);
+}

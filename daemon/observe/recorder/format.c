@@ -1,0 +1,551 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One function for each kind of event describes its bytes for both directions.
+ */
+#include "daemon/observe/recorder/format.h"
+
+#include <sodium.h>
+#include <string.h>
+
+#include "proto/base/bytes.h"
+#include "proto/explain/note_word.h"
+
+/*
+ * Heads: 8 magic, 4 length, 4 whether it begins with an image, 8 checksum of these two and of the
+ * bytes that follow.
+ */
+
+enum { MAGIC_BYTES = 8, CHECKED_FROM = MAGIC_BYTES, SUM_AT = 16 };
+
+static const uint8_t MAGIC[MAGIC_BYTES] = {'F', 'O', 'V', 'D', 'R', 'E', 'C', 1};
+
+/* Detects damage, not forgery: there is no secret key. */
+static void sum_up(const uint8_t *chunk, size_t length, uint8_t sum[crypto_generichash_BYTES_MIN])
+{
+	crypto_generichash_state state;
+
+	(void)crypto_generichash_init(&state, NULL, 0, crypto_generichash_BYTES_MIN);
+	(void)crypto_generichash_update(&state, chunk + CHECKED_FROM, SUM_AT - CHECKED_FROM);
+	(void)crypto_generichash_update(&state, chunk + CHUNK_HEAD_BYTES, length);
+	(void)crypto_generichash_final(&state, sum, crypto_generichash_BYTES_MIN);
+}
+
+void chunk_seal(uint8_t *chunk, size_t length, bool has_image)
+{
+	struct writer writer = {chunk + MAGIC_BYTES, SUM_AT - MAGIC_BYTES, 0};
+	uint8_t sum[crypto_generichash_BYTES_MIN];
+
+	memcpy(chunk, MAGIC, sizeof MAGIC);
+	writer_put(&writer, length, 4);
+	writer_put(&writer, has_image, 4);
+	sum_up(chunk, length, sum);
+	memcpy(chunk + SUM_AT, sum, CHUNK_HEAD_BYTES - SUM_AT);
+}
+
+static bool is_whole(const uint8_t *at, size_t left, struct chunk *chunk)
+{
+	struct reader reader = {at + MAGIC_BYTES, left < SUM_AT ? 0 : SUM_AT - MAGIC_BYTES, false};
+	uint8_t sum[crypto_generichash_BYTES_MIN];
+
+	if (left < CHUNK_HEAD_BYTES || memcmp(at, MAGIC, sizeof MAGIC) != 0)
+		return false;
+	chunk->length = (size_t)reader_take(&reader, 4);
+	chunk->has_image = reader_take(&reader, 4) != 0;
+	chunk->bytes = at + CHUNK_HEAD_BYTES;
+	if (chunk->length > left - CHUNK_HEAD_BYTES)
+		return false;
+	sum_up(at, chunk->length, sum);
+	return memcmp(at + SUM_AT, sum, CHUNK_HEAD_BYTES - SUM_AT) == 0;
+}
+
+bool chunk_next(const uint8_t *bytes, size_t length, size_t *at, struct chunk *chunk)
+{
+	chunk->is_orphan = false;
+	for (; *at < length; (*at)++) {
+		if (is_whole(bytes + *at, length - *at, chunk)) {
+			*at += CHUNK_HEAD_BYTES + chunk->length;
+			return true;
+		}
+		chunk->is_orphan = true;
+	}
+	return false;
+}
+
+/* Added to the first byte of a step that ends with a digest of its effects. */
+enum { WITH_EFFECTS = 0x80 };
+
+static void pack_byte(struct packer *packer, uint8_t *value)
+{
+	pack_bytes(packer, value, 1);
+}
+
+static void pack_flag(struct packer *packer, bool *value)
+{
+	uint8_t byte = *value;
+
+	pack_byte(packer, &byte);
+	*value = byte != 0;
+}
+
+/* Reading refuses an index that its table does not have. */
+static void pack_index(struct packer *packer, uint8_t *index, unsigned count)
+{
+	pack_byte(packer, index);
+	if (*index >= count) {
+		packer->has_failed = true;
+		*index = 0;
+	}
+}
+
+static void pack_role(struct packer *packer, uint8_t *role)
+{
+	pack_index(packer, role, ROLES_MAX);
+}
+
+static void pack_difference(struct packer *packer, int64_t *value, int64_t *before)
+{
+	int64_t difference = (int64_t)((uint64_t)*value - (uint64_t)*before);
+
+	pack_signed(packer, &difference);
+	*value = *before = (int64_t)((uint64_t)*before + (uint64_t)difference);
+}
+
+static void pack_heartbeat(struct packer *packer, struct entry_history *history,
+                           struct entry *entry)
+{
+	struct entry_body *before;
+
+	pack_index(packer, &entry->event.as.heartbeat.sender, MEMBERS_MAX);
+	pack_index(packer, &entry->event.as.heartbeat.path, PATHS_MAX);
+	pack_number(packer, &entry->body_length);
+	if (packer->has_failed || entry->body_length > WIRE_BODY_BYTES) {
+		packer->has_failed = true;
+		return;
+	}
+	before = &history->bodies[entry->event.as.heartbeat.sender];
+	if (packer->is_reading)
+		entry->body = before->bytes;
+	pack_changes(packer, (uint8_t *)(uintptr_t)entry->body, before->bytes,
+	             (size_t)entry->body_length);
+	before->length = entry->body_length;
+	if (!packer->is_reading)
+		memcpy(before->bytes, entry->body, (size_t)entry->body_length);
+}
+
+static void pack_twin(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	struct stamp *stamp = &entry->event.as.twin.stamp, *before;
+	int64_t incarnation = stamp->incarnation, seq = (int64_t)stamp->seq;
+	int64_t old_incarnation, old_seq;
+
+	pack_index(packer, &entry->event.as.twin.sender, MEMBERS_MAX);
+	pack_index(packer, &entry->event.as.twin.path, PATHS_MAX);
+	before = &history->twins[entry->event.as.twin.sender];
+	old_incarnation = before->incarnation;
+	old_seq = (int64_t)before->seq;
+	pack_difference(packer, &incarnation, &old_incarnation);
+	pack_difference(packer, &seq, &old_seq);
+	*stamp = *before = (struct stamp){(uint32_t)incarnation, (uint64_t)seq};
+}
+
+static void pack_resources(struct packer *packer, struct entry_history *history,
+                           struct entry *entry)
+{
+	(void)history;
+	pack_role(packer, &entry->event.as.resources.role);
+	pack_number(packer, &entry->event.as.resources.epoch);
+	pack_instant(packer, &entry->event.as.resources.at);
+}
+
+static void pack_fitness(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	enum { UNFIT, FIT, FOLLOWS, YIELDS };
+	struct event *event = &entry->event;
+	uint64_t word = event->as.fitness.fit       ? FIT
+	                : event->as.fitness.follows ? FOLLOWS
+	                : event->as.fitness.yields  ? YIELDS
+	                                            : UNFIT;
+
+	(void)history;
+	pack_role(packer, &event->as.fitness.role);
+	pack_number(packer, &word);
+	event->as.fitness.fit = word == FIT;
+	event->as.fitness.follows = word == FOLLOWS;
+	event->as.fitness.yields = word == YIELDS;
+}
+
+static void pack_stray(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_flag(packer, &entry->event.as.is_stray);
+}
+
+static void pack_watchdog(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_flag(packer, &entry->event.as.has_watchdog);
+}
+
+static void pack_persisted(struct packer *packer, struct entry_history *history,
+                           struct entry *entry)
+{
+	(void)history;
+	pack_number(packer, &entry->event.as.generation);
+}
+
+static void pack_request(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	uint8_t kind = (uint8_t)entry->event.as.request.kind;
+
+	(void)history;
+	pack_index(packer, &kind, REQUEST_KINDS);
+	entry->event.as.request.kind = kind;
+	pack_role(packer, &entry->event.as.request.role);
+	pack_byte(packer, &entry->event.as.request.target);
+	if (entry->event.as.request.target >= MEMBERS_MAX &&
+	    entry->event.as.request.target != NO_MEMBER)
+		packer->has_failed = true;
+	pack_number(packer, &entry->event.as.request.handle);
+	pack_signed(packer, &entry->event.as.request.limit.ns);
+	if (request_is_restart(entry->event.as.request.kind))
+		pack_number(packer, &entry->event.as.request.resource);
+}
+
+static void pack_fenced(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	uint64_t incarnation = entry->event.as.fenced.incarnation;
+
+	(void)history;
+	pack_index(packer, &entry->event.as.fenced.member, MEMBERS_MAX);
+	pack_number(packer, &incarnation);
+	entry->event.as.fenced.incarnation = (uint32_t)incarnation;
+	pack_flag(packer, &entry->event.as.fenced.is_off);
+}
+
+static void pack_status(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	uint64_t number = entry->event.as.status.number;
+	uint8_t power = (uint8_t)entry->event.as.status.power;
+
+	(void)history;
+	pack_index(packer, &entry->event.as.status.member, MEMBERS_MAX);
+	pack_number(packer, &number);
+	entry->event.as.status.number = (uint32_t)number;
+	pack_index(packer, &power, POWERS);
+	entry->event.as.status.power = power;
+}
+
+static void pack_note(struct packer *packer, struct entry_history *history, const char **note)
+{
+	if (!packer->is_reading) {
+		memset(history->note, 0, sizeof history->note);
+		memcpy(history->note, *note, strnlen(*note, sizeof history->note - 1));
+	}
+	pack_bytes(packer, history->note, sizeof history->note);
+	history->note[sizeof history->note - 1] = '\0';
+	if (packer->is_reading)
+		*note = history->note;
+}
+
+static void pack_force(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	uint64_t voters = entry->event.as.force.voters;
+
+	pack_number(packer, &voters);
+	entry->event.as.force.voters = (uint16_t)voters;
+	pack_flag(packer, &entry->event.as.force.others_are_off);
+	pack_note(packer, history, &entry->event.as.force.note);
+}
+
+static void pack_disarm(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	pack_note(packer, history, &entry->event.as.disarm.note);
+	pack_signed(packer, &entry->event.as.disarm.limit.ns);
+	pack_flag(packer, &entry->event.as.disarm.holds);
+}
+
+static void pack_witness(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	uint8_t answer = (uint8_t)entry->event.as.witness.answer;
+
+	pack_number(packer, &entry->event.as.witness.id);
+	pack_index(packer, &answer, WITNESS_ANSWERS);
+	entry->event.as.witness.answer = answer;
+	if (answer != WITNESS_VOTES && answer != WITNESS_UNREADABLE)
+		return;
+	if (packer->is_reading)
+		memset(&history->votes, 0, sizeof history->votes);
+	else
+		history->votes = *entry->event.as.witness.votes;
+	if (answer == WITNESS_VOTES)
+		witness_votes_pack(packer, &history->votes);
+	else
+		witness_mark_pack(packer, &history->votes.mark);
+	entry->event.as.witness.votes = &history->votes;
+}
+
+static void pack_gates(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_number(packer, &entry->event.as.gates);
+}
+
+static void pack_maintenance(struct packer *packer, struct entry_history *history,
+                             struct entry *entry)
+{
+	uint8_t what = (uint8_t)entry->event.as.maintenance.what;
+
+	(void)history;
+	pack_role(packer, &entry->event.as.maintenance.role);
+	pack_number(packer, &entry->event.as.maintenance.epoch);
+	pack_index(packer, &what, MAINTAINED_ROLE + 1);
+	entry->event.as.maintenance.what = what;
+	pack_instant(packer, &entry->event.as.maintenance.until);
+}
+
+static void pack_restarted(struct packer *packer, struct entry_history *history,
+                           struct entry *entry)
+{
+	uint8_t verdict = (uint8_t)entry->event.as.restarted.verdict;
+
+	(void)history;
+	pack_role(packer, &entry->event.as.restarted.role);
+	pack_index(packer, &verdict, VERDICTS);
+	entry->event.as.restarted.verdict = verdict;
+}
+
+static void pack_writes(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	(void)history;
+	pack_flag(packer, &entry->event.as.writes.disk_fails);
+	pack_flag(packer, &entry->event.as.writes.witness_fails);
+	pack_flag(packer, &entry->event.as.writes.lacks_guard);
+}
+
+static void pack_nothing(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	(void)packer;
+	(void)history;
+	(void)entry;
+}
+
+typedef void pack_event(struct packer *packer, struct entry_history *history, struct entry *entry);
+
+static pack_event *const events[] = {
+    [EVENT_DEADLINE] = pack_nothing,    [EVENT_HEARTBEAT] = pack_heartbeat,
+    [EVENT_TWIN] = pack_twin,           [EVENT_STARTED] = pack_resources,
+    [EVENT_DROPPED] = pack_resources,   [EVENT_RELEASED] = pack_resources,
+    [EVENT_FAILED] = pack_resources,    [EVENT_WORKS] = pack_resources,
+    [EVENT_FITNESS] = pack_fitness,     [EVENT_STRAY] = pack_stray,
+    [EVENT_PERSISTED] = pack_persisted, [EVENT_REQUEST] = pack_request,
+    [EVENT_LEAVE] = pack_nothing,       [EVENT_GIVE_UP] = pack_nothing,
+    [EVENT_FENCED] = pack_fenced,       [EVENT_DISARM] = pack_disarm,
+    [EVENT_WITNESS] = pack_witness,     [EVENT_STATUS] = pack_status,
+    [EVENT_WATCHDOG] = pack_watchdog,   [EVENT_GATES] = pack_gates,
+    [EVENT_FORCE] = pack_force,         [EVENT_MAINTENANCE] = pack_maintenance,
+    [EVENT_RESTARTED] = pack_restarted, [EVENT_STOP_FAILED] = pack_resources,
+    [EVENT_WRITES] = pack_writes,
+};
+enum { EVENT_KINDS = sizeof events / sizeof events[0] };
+
+static void pack_moment(struct packer *packer, struct entry_history *history, struct instant *now)
+{
+	pack_difference(packer, &now->ns, &history->now.ns);
+	packer->base = history->now;
+}
+
+static void pack_step(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	struct event *event = &entry->event;
+	int64_t minute = event->minute, minute_before = history->minute;
+
+	pack_moment(packer, history, &event->now);
+	pack_difference(packer, &event->behind.ns, &history->behind.ns);
+	pack_difference(packer, &minute, &minute_before);
+	event->minute = history->minute = (uint16_t)minute;
+	events[event->kind](packer, history, entry);
+	pack_byte(packer, &entry->outcome);
+	if (entry->has_effects)
+		pack_number(packer, &entry->effects);
+}
+
+static void pack_image(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	memset(history, 0, sizeof *history);
+	packer->base = (struct instant){0};
+	pack_moment(packer, history, &entry->now);
+	pack_number(packer, &entry->utc_ns);
+	pack_bytes(packer, entry->version, sizeof entry->version);
+	entry->version[sizeof entry->version - 1] = '\0';
+	pack_number(packer, &entry->image_length);
+	if (packer->has_failed || entry->image_length > packer->size - packer->at) {
+		packer->has_failed = true;
+		return;
+	}
+	if (packer->is_reading)
+		entry->image = packer->bytes + packer->at;
+	else
+		memmove(packer->bytes + packer->at, entry->image, (size_t)entry->image_length);
+	packer->at += (size_t)entry->image_length;
+}
+
+void entry_pack(struct packer *packer, struct entry_history *history, struct entry *entry)
+{
+	/* Both directions read each field, and events share their memory: what the entry before has
+	 * left there may be no value of this one's type. */
+	if (packer->is_reading)
+		memset(entry, 0, sizeof *entry);
+	/* Most entries are steps, so the kind of event is in the same byte. */
+	uint8_t code =
+	    (uint8_t)(entry->kind == ENTRY_STEP ? ENTRY_STEP + entry->event.kind : entry->kind);
+
+	code = (uint8_t)(code + (entry->has_effects ? WITH_EFFECTS : 0));
+	pack_byte(packer, &code);
+	entry->has_effects = code >= WITH_EFFECTS;
+	code %= WITH_EFFECTS;
+	if (code >= ENTRY_STEP + EVENT_KINDS || (entry->has_effects && code < ENTRY_STEP))
+		packer->has_failed = true;
+	if (packer->has_failed)
+		return;
+	entry->kind = code < ENTRY_STEP ? code : ENTRY_STEP;
+	entry->event.kind = code < ENTRY_STEP ? EVENT_DEADLINE : code - ENTRY_STEP;
+	switch (entry->kind) {
+	case ENTRY_IMAGE:
+		pack_image(packer, history, entry);
+		return;
+	case ENTRY_PAGE:
+		pack_moment(packer, history, &entry->now);
+		pack_byte(packer, &entry->outcome);
+		return;
+	case ENTRY_TIMING:
+		pack_signed(packer, &entry->timing.heartbeat.ns);
+		pack_signed(packer, &entry->timing.lease.ns);
+		pack_signed(packer, &entry->timing.release.ns);
+		return;
+	case ENTRY_PROLONG:
+		pack_signed(packer, &entry->lease.ns);
+		return;
+	case ENTRY_STEP:
+		pack_step(packer, history, entry);
+		return;
+	}
+}
+
+/*
+ * What an entry keeps of the outcome of a step: enough to notice that a replay decides otherwise.
+ */
+
+/* FNV-1a, one byte of it. */
+static uint64_t mix(uint64_t digest, uint64_t value)
+{
+	for (unsigned i = 0; i < sizeof value; i++)
+		digest = (digest ^ (value >> 8 * i & 0xff)) * UINT64_C(0x100000001b3);
+	return digest;
+}
+
+uint8_t entry_step_outcome(struct instant deadline, const struct effects *effects)
+{
+	uint64_t digest = mix(0, (uint64_t)deadline.ns);
+
+	digest = mix(digest, (uint64_t)effects->count << 2 | (uint64_t)effects->send << 1 |
+	                         (uint64_t)effects->persist | (uint64_t)effects->ask_witness << 63);
+	return (uint8_t)(digest >> 32);
+}
+
+static uint64_t mix_all(uint64_t digest, const uint64_t *values, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		digest = mix(digest, values[i]);
+	return digest;
+}
+
+static uint64_t mix_text(uint64_t digest, const char *text)
+{
+	for (; text != NULL && *text != '\0'; text++)
+		digest = mix(digest, (uint8_t)*text);
+	return digest;
+}
+
+/* Its word stays the same when a kind of note is added. */
+static uint64_t mix_note(uint64_t digest, const struct note *note)
+{
+	const uint64_t values[] = {note->role,
+	                           note->epoch,
+	                           note->peer,
+	                           note->other,
+	                           note->detail,
+	                           note->count,
+	                           note->total,
+	                           (uint64_t)note->span.ns,
+	                           note->constraint.kind,
+	                           note->constraint.role};
+
+	digest = mix_text(mix_text(digest, note_word(note->kind)), note->text);
+	return mix_all(digest, values, sizeof values / sizeof *values);
+}
+
+static uint64_t mix_resources(uint64_t digest, const struct effect *effect)
+{
+	const uint64_t values[] = {effect->as.resources.role, effect->as.resources.epoch,
+	                           effect->as.resources.forced, effect->as.resources.previous,
+	                           (uint64_t)effect->as.resources.limit.ns};
+
+	digest = mix_text(digest, effect->as.resources.cause);
+	return mix_all(digest, values, sizeof values / sizeof *values);
+}
+
+static uint64_t mix_answer(uint64_t digest, uint64_t handle, const struct answer *answer)
+{
+	const uint64_t values[] = {handle,          answer->requester, answer->request,
+	                           answer->verdict, answer->detail,    answer->target};
+
+	return mix_all(digest, values, sizeof values / sizeof *values);
+}
+
+/* Field by field: the rest of the union is left over from earlier steps. */
+static uint64_t mix_effect(uint64_t digest, const struct effect *effect)
+{
+	digest = mix(digest, effect->kind);
+	switch (effect->kind) {
+	case EFFECT_START:
+	case EFFECT_RELEASE:
+		return mix_resources(digest, effect);
+	case EFFECT_ANSWER:
+		return mix_answer(digest, effect->as.answer.handle, &effect->as.answer.answer);
+	case EFFECT_NOTE:
+		return mix_note(digest, &effect->as.note);
+	case EFFECT_FENCE:
+	case EFFECT_FENCE_CANCEL:
+		digest = mix(mix(digest, effect->as.fence.member), effect->as.fence.role);
+		return mix(digest, effect->as.fence.incarnation);
+	case EFFECT_STATUS:
+		return mix(mix(digest, effect->as.status.member), effect->as.status.number);
+	case EFFECT_RESTART:
+		digest = mix(mix(digest, effect->as.restart.role), effect->as.restart.reloads);
+		return mix(digest, effect->as.restart.resource);
+	case EFFECT_CLEAR:
+		return mix(digest, effect->as.resources.role);
+	case EFFECT_LEFT:
+		break;
+	}
+	return digest;
+}
+
+uint64_t entry_effects_digest(const struct effects *effects)
+{
+	uint64_t digest = 0;
+
+	for (uint16_t i = 0; i < effects->count; i++)
+		digest = mix_effect(digest, &effects->items[i]);
+	return digest;
+}
+
+uint8_t entry_page_outcome(const struct heartbeat *page)
+{
+	uint64_t digest = mix(0, page == NULL ? 0 : page->stamp.seq);
+
+	for (uint8_t r = 0; page != NULL && r < page->role_count; r++)
+		digest = mix(digest, page->roles[r].claim_epoch ^ page->roles[r].granted << 8 ^
+		                         (uint64_t)page->roles[r].claim << 56);
+	return (uint8_t)(digest >> 32);
+}

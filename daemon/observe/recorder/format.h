@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a recording consists of, as bytes: an image of the member, then everything that changed it
+ * since, in its order. Most values are written as what differs from the entry before. Pure; knows
+ * no file.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "proto/record/packer.h"
+#include "proto/state/effect.h"
+#include "proto/state/event.h"
+#include "proto/wire/wire.h"
+
+/* --- chunk:
+ * The file of a recording: chunks of entries, each written at once, with a checksum. What a crash
+ * or a bad disk damaged is skipped up to the next chunk that begins with an image. Pure.
+ */
+
+enum {
+	CHUNK_HEAD_BYTES = 24,
+	/* Room for the largest image and some entries. */
+	CHUNK_BYTES_MAX = 640 * 1024,
+	/* A recording has two files of this length. With three members that is about a day of
+	 * `lan`, and three hours of `fast`. */
+	RECORDING_BYTES_MAX = 32 * 1024 * 1024,
+	/* One more chunk may follow what has reached the limit. */
+	RECORDING_FILE_BYTES = RECORDING_BYTES_MAX + CHUNK_BYTES_MAX,
+};
+
+/* Writes the head before the `length` bytes that follow it. */
+void chunk_seal(uint8_t *chunk, size_t length, bool has_image);
+
+struct chunk {
+	const uint8_t *bytes; /* borrowed; without the head */
+	size_t length;
+	bool has_image; /* begins with one */
+	bool is_orphan; /* something before it was damaged */
+};
+
+/* Takes the next whole chunk from *at on; false: there is none. */
+bool chunk_next(const uint8_t *bytes, size_t length, size_t *at, struct chunk *chunk);
+
+enum entry_kind {
+	ENTRY_IMAGE,   /* the member as it is then; forgets what came before */
+	ENTRY_PAGE,    /* it was asked for its next page */
+	ENTRY_TIMING,  /* member_set_timing */
+	ENTRY_PROLONG, /* member_prolong */
+	ENTRY_STEP,    /* member_step */
+};
+
+enum { ENTRY_NOTE_BYTES = 128, ENTRY_VERSION_BYTES = 32 };
+
+struct entry {
+	enum entry_kind kind;
+	/* With IMAGE: nanoseconds since 1970 at `now`, which program recorded it, and the bytes of
+	 * image.h. */
+	struct instant now; /* IMAGE, PAGE */
+	uint64_t utc_ns;
+	char version[ENTRY_VERSION_BYTES];
+	const uint8_t *image;
+	uint64_t image_length;
+
+	struct timing timing; /* TIMING */
+	struct span lease;    /* PROLONG */
+
+	/* STEP: of a heartbeat also the body of its datagram, instead of the page. */
+	struct event event;
+	const uint8_t *body;
+	uint64_t body_length;
+
+	/* PAGE and STEP: a digest of the result, to notice a copy that decides differently. */
+	uint8_t outcome;
+	/* STEP: a digest of its effects, where it has any. Early recordings lack it. */
+	bool has_effects;
+	uint64_t effects;
+};
+
+struct entry_body {
+	uint64_t length;
+	uint8_t bytes[WIRE_BODY_BYTES];
+};
+
+/* What entries refer to; all zero before the first, which is an image. */
+struct entry_history {
+	struct instant now;
+	struct span behind;
+	uint16_t minute;
+	struct stamp twins[MEMBERS_MAX];
+	struct entry_body bodies[MEMBERS_MAX]; /* the last of each member */
+	char note[ENTRY_NOTE_BYTES];
+	struct witness_votes votes;
+};
+
+/* Writes the entry, or reads the next: then its pointers are to `history` and to the packer's
+ * bytes. packer->has_failed afterwards: there was no room, or these bytes are no entry. */
+void entry_pack(struct packer *packer, struct entry_history *history, struct entry *entry);
+
+uint8_t entry_step_outcome(struct instant deadline, const struct effects *effects);
+uint64_t entry_effects_digest(const struct effects *effects);
+/* NULL: there was no more page. */
+uint8_t entry_page_outcome(const struct heartbeat *page);

@@ -1,0 +1,544 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The roles as this member sees them, and what it may conclude from that: an owner is unknown, not
+ * absent, where no quorum is heard.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "config/print.h"
+#include "daemon/base/json.h"
+#include "daemon/control/what_if.h"
+#include "daemon/observe/status/sections.h"
+#include "daemon/observe/status/status.h"
+#include "daemon/resource/vip/address_lifetime.h"
+#include "proto/explain/view.h"
+#include "proto/policy/readiness.h"
+
+/*
+ * One entry for each node of a role. Draws no conclusion about the role.
+ */
+
+static void add_detail(cJSON *json, const struct status_sources *from, uint8_t role,
+                       const struct candidate_view *view, struct instant now)
+{
+	char constraint[CONSTRAINT_TEXT_BYTES];
+
+	constraint_text(&from->config->setup, view->constraint, constraint);
+	if (constraint[0] != '\0')
+		json_text(json, "detail", constraint, true);
+	else if (view->unfit == UNFIT_DISK || view->unfit == UNFIT_QUORUM ||
+	         (candidate_is_ready(view) && view->readiness != READY))
+		json_text(json, "detail", readiness_text(view->readiness), true);
+	else if (view->member == from->config->setup.self)
+		status_own_detail(json, from, role);
+	else
+		json_text(json, "detail",
+		          resource_news_why(from->resource_news, role, view->member, now),
+		          view->reachable && view->unfit != UNFIT_NOT);
+}
+
+static void add_candidate(cJSON *list, const struct status_sources *from, uint8_t role,
+                          const struct candidate_view *view, struct instant now)
+{
+	cJSON *json = cJSON_CreateObject();
+
+	(void)cJSON_AddItemToArray(list, json);
+	json_member(json, "member", &from->config->setup, view->member);
+	(void)cJSON_AddBoolToObject(json, "ready", candidate_is_ready(view));
+	json_text(json, "reason", candidate_word(view), true);
+	json_text(json, "no_takeover", readiness_word(view->readiness), true);
+	add_detail(json, from, role, view, now);
+	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
+	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
+	json_number(json, "failures", view->failures);
+	if (view->failed_known)
+		json_ms(json, "failed_ago_ms", view->failed_ago);
+	else
+		(void)cJSON_AddNullToObject(json, "failed_ago_ms");
+	(void)cJSON_AddBoolToObject(json, "may_still_run", view->may_run);
+	(void)cJSON_AddBoolToObject(json, "config_differs", view->mismatch);
+}
+
+void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view,
+                  struct instant now)
+{
+	cJSON *list = cJSON_AddArrayToObject(to, "nodes");
+
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+		const char *name = from->config->setup.members[node->member].name;
+
+		if (from->is_overview && candidate_word(node)[0] == '\0' &&
+		    node->readiness == READY)
+			(void)cJSON_AddItemToArray(list, cJSON_CreateString(name));
+		else
+			add_candidate(list, from, view->setup_role, node, now);
+	}
+}
+
+void status_nodes_risks(cJSON *risks, const struct status_sources *from,
+                        const struct role_view *view, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	char sentence[SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+
+		if (!node->reachable || node->unfit != UNFIT_RESOURCE ||
+		    node->member == view->owner)
+			continue;
+		const char *why = node->member == setup->self
+		                      ? host_role_why(&from->roles[view->setup_role])
+		                      : resource_news_why(from->resource_news, view->setup_role,
+		                                          node->member, now);
+
+		(void)snprintf(sentence, sizeof sentence, "%s cannot run on %s%s%.160s",
+		               setup->roles[view->setup_role].name,
+		               setup->members[node->member].name, why[0] != '\0' ? ": " : "", why);
+		json_sentence(risks, sentence);
+	}
+}
+
+/* Two may have it at this moment: nothing is worse, whatever an operator wants of the role. */
+static void warn_of_second(cJSON *problems, const struct status_sources *from, const char *name,
+                           const struct role_view *view)
+{
+	char sentence[SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const char *node = from->config->setup.members[view->candidates[i].member].name;
+		if (!view->candidates[i].may_run)
+			continue;
+		(void)snprintf(sentence, sizeof sentence,
+		               "%s may still run on %s: its stop has not succeeded; see the log "
+		               "there, stop it by hand, then run `failoverd clear %s %s`",
+		               name, node, name, node);
+		json_sentence(problems, sentence);
+	}
+}
+
+static bool is_candidate(const struct role_view *view, uint8_t member)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].member == member)
+			return true;
+	return false;
+}
+
+/* The same for a node that the file no longer lists for the role, or a role that it has dropped.
+ * Only that node still knows the name of such a role. */
+static void warn_of_retired(cJSON *problems, const struct status_sources *from, uint8_t role,
+                            const struct role_view *view, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const bool is_named = view->setup_role < setup->role_count;
+	const bool is_removed = !is_named || setup->roles[view->setup_role].forgotten;
+	const char *name = is_named ? setup->roles[view->setup_role].name : "a removed role";
+	char sentence[SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const bool may_run = member_may_still_run(from->member, role, i, now);
+
+		if (may_run && !is_candidate(view, i))
+			(void)snprintf(sentence, sizeof sentence,
+			               "%s may still run on %s: its stop has not succeeded; see "
+			               "`failoverd status` there",
+			               name, setup->members[i].name);
+		else if (!may_run && is_removed && member_is_releasing(from->member, role, i, now))
+			(void)snprintf(sentence, sizeof sentence,
+			               "%s is not down yet: stopping on %s", name,
+			               setup->members[i].name);
+		else
+			continue;
+		json_sentence(problems, sentence);
+	}
+}
+
+/* The node that is stopping the role, where it may be up until that is done; NO_MEMBER: none is
+ * known. warn_of_second reports a release that is overdue. */
+static uint8_t stopping_on(const struct status_sources *from, const struct role_view *view)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+		const bool is_present = node->reachable || node->member == from->config->setup.self;
+		if (node->claim == CLAIM_RELEASING && is_present && !node->may_run)
+			return node->member;
+	}
+	return NO_MEMBER;
+}
+
+/* The node that keeps the lease because its stop has failed; NO_MEMBER: there is none. */
+static uint8_t stuck_on(const struct role_view *view)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *node = &view->candidates[i];
+		if (node->claim == CLAIM_RELEASING && node->reachable && node->may_run)
+			return node->member;
+	}
+	return NO_MEMBER;
+}
+
+static bool may_run_somewhere(const struct role_view *view)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].may_run)
+			return true;
+	return false;
+}
+
+static bool is_followed_nowhere(const struct role_view *view)
+{
+	bool follows = false;
+
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		if (view->candidates[i].reachable && view->candidates[i].unfit != UNFIT_FOLLOW)
+			return false;
+		follows |= view->candidates[i].reachable;
+	}
+	return follows;
+}
+
+/* Why a wanted role is not up, as far as this member can know: it sees owners only through the
+ * heartbeats of the members it hears. */
+static void explain_role(cJSON *problems, const struct status_sources *from, const char *name,
+                         const struct role_view *view, bool quorum)
+{
+	const bool waits =
+	    view->obstacle == OBSTACLE_DISARMED || view->obstacle == OBSTACLE_BOOT ||
+	    view->obstacle == OBSTACLE_FENCING || view->obstacle == OBSTACLE_FENCE_TURN ||
+	    view->obstacle == OBSTACLE_FENCE_FAILED || view->obstacle == OBSTACLE_NO_FENCE ||
+	    view->obstacle == OBSTACLE_FLAPPING || view->obstacle == OBSTACLE_RETRIED ||
+	    view->obstacle == OBSTACLE_RESERVED;
+	const uint8_t stopping = stopping_on(from, view);
+	char sentence[SENTENCE_BYTES], constraint[CONSTRAINT_TEXT_BYTES], wait[WAIT_TEXT_BYTES];
+
+	constraint_text(&from->config->setup, view->constraint, constraint);
+	wait_text(view->retry_in, wait);
+	if (view->owner == NO_MEMBER && stopping != NO_MEMBER)
+		(void)snprintf(sentence, sizeof sentence, "%s is not down yet: stopping on %s",
+		               name, from->config->setup.members[stopping].name);
+	else if (view->owner != NO_MEMBER && constraint[0] != '\0')
+		(void)snprintf(sentence, sizeof sentence, "%s is not up yet: %s", name, constraint);
+	else if (view->owner != NO_MEMBER)
+		(void)snprintf(sentence, sizeof sentence, "%s is not up yet: %s on %s", name,
+		               phase_word(view->owner_phase),
+		               from->config->setup.members[view->owner].name);
+	else if (!quorum)
+		(void)snprintf(sentence, sizeof sentence, "%s: owner unknown: no quorum here",
+		               name);
+	else if (stuck_on(view) != NO_MEMBER && !waits)
+		(void)snprintf(sentence, sizeof sentence, "%s waits for its stop on %s", name,
+		               from->config->setup.members[stuck_on(view)].name);
+	else if (view->obstacle == OBSTACLE_FENCE_FAILED && view->retrying)
+		(void)snprintf(sentence, sizeof sentence, "%s %s no owner: %s; retry in %s", name,
+		               may_run_somewhere(view) ? "has" : "is down: it has",
+		               obstacle_text(view->obstacle), wait);
+	else if (is_followed_nowhere(view))
+		(void)snprintf(sentence, sizeof sentence,
+		               "%s is down: no reachable node has what it follows", name);
+	else
+		(void)snprintf(sentence, sizeof sentence, "%s %s no owner%s%s", name,
+		               may_run_somewhere(view) ? "has" : "is down: it has",
+		               waits || constraint[0] != '\0' ? ": " : "",
+		               waits ? obstacle_text(view->obstacle) : constraint);
+	json_sentence(problems, sentence);
+}
+
+/* What the roles are judged by. */
+struct outlook {
+	struct member_view self;
+	struct exposure exposures[ROLES_MAX];
+};
+
+static void warn_of_limit(cJSON *outages, const char *name, struct span wait)
+{
+	char sentence[SENTENCE_BYTES], span[SPAN_TEXT_BYTES];
+
+	span_text(span_ms((wait.ns / SECOND_NS + 1) * 1000), span);
+	(void)snprintf(sentence, sizeof sentence,
+	               "%s has failed over as often as failover_limit allows: for %s no other node "
+	               "acquires it if its owner is lost",
+	               name, span);
+	json_sentence(outages, sentence);
+}
+
+/* A role that is up, and that one failure would take down. A suspension of failover and the last
+ * voter of a quorum are reported once for all roles. */
+static void warn_of_exposure(cJSON *outages, const struct setup *setup,
+                             const struct outlook *outlook, const struct role_view *view)
+{
+	const struct exposure *exposure = &outlook->exposures[view->setup_role];
+	const struct member_view *self = &outlook->self;
+	const char *name = setup->roles[view->setup_role].name;
+	const bool is_last_voter = self->voters_heard <= self->votes_needed && !setup->is_pair &&
+	                           (self->voters_total > 1 || self->file_voters_differ);
+	const bool lacks_votes =
+	    exposure->example != view->owner || exposure->result.readiness == READINESS_QUORUM;
+	const bool is_uncertain = exposure->result.is_uncertain;
+	char sentence[SENTENCE_BYTES], reason[FORECAST_TEXT_BYTES], span[SPAN_TEXT_BYTES];
+
+	if (exposure->fatal == 0 || self->disarmed_for.ns > 0 || (lacks_votes && is_last_voter))
+		return;
+	if (exposure->result.readiness == READINESS_LIMIT && view->flaps_for.ns > 0) {
+		warn_of_limit(outages, name, view->flaps_for);
+		return;
+	}
+	what_if_reason(setup, &exposure->result, reason);
+	span_text(exposure->result.wait, span);
+	if (exposure->result.wait.ns > 0 && !is_uncertain)
+		(void)snprintf(sentence, sizeof sentence, "losing %s would take %s down for %s: %s",
+		               setup->members[exposure->example].name, name, span, reason);
+	else if (exposure->example != view->owner)
+		(void)snprintf(sentence, sizeof sentence, "losing %s %s take %s down%s%s",
+		               setup->members[exposure->example].name,
+		               is_uncertain ? "may" : "would", name, reason[0] != '\0' ? ": " : "",
+		               reason);
+	else
+		(void)snprintf(sentence, sizeof sentence, "%s %s no standby: %s", name,
+		               is_uncertain ? "may have" : "has",
+		               reason[0] != '\0' ? reason : "no other node can acquire it");
+	json_sentence(outages, sentence);
+}
+
+/* Where it fails everywhere, the nodes are not what is broken. */
+static void warn_of_shared_cause(cJSON *warnings, const char *name, const struct role_view *view)
+{
+	char sentence[SENTENCE_BYTES];
+
+	for (uint8_t i = 0; i < view->candidate_count; i++)
+		if (view->candidates[i].failures == 0)
+			return;
+	if (view->candidate_count < 2)
+		return;
+	(void)snprintf(sentence, sizeof sentence,
+	               "%s failed on every node: look for a shared cause, such as its data or its "
+	               "configuration",
+	               name);
+	json_sentence(warnings, sentence);
+}
+
+/* What failed where, how long ago, and the command that ends the wait. */
+static void warn_of_failures(const struct status_verdict *verdict,
+                             const struct status_sources *from, const char *name,
+                             const struct role_view *view)
+{
+	for (uint8_t i = 0; i < view->candidate_count; i++) {
+		const struct candidate_view *candidate = &view->candidates[i];
+		const char *node = from->config->setup.members[candidate->member].name;
+		char sentence[SENTENCE_BYTES], ago[SPAN_TEXT_BYTES + sizeof ", last  ago"] = "";
+		char span[SPAN_TEXT_BYTES], wait[WAIT_TEXT_BYTES], retry[WAIT_TEXT_BYTES + 24] = "";
+
+		if (candidate->failures == 0)
+			continue;
+		span_text(span_ms((candidate->failed_ago.ns / SECOND_NS + 1) * 1000), span);
+		if (candidate->failed_known)
+			(void)snprintf(ago, sizeof ago, ", last %s ago", span);
+		wait_text(candidate->retry_in, wait);
+		if (candidate->retry_in.ns > 0 && view->wanted == WANTED_STARTED)
+			(void)snprintf(retry, sizeof retry, ", %s in %s",
+			               view->owner == NO_MEMBER ? "retry" : "eligible again", wait);
+		(void)snprintf(sentence, sizeof sentence,
+		               "%s failed on %s %u time%s%s%s; `failoverd clear %s %s` once the "
+		               "cause is fixed",
+		               name, node, candidate->failures, candidate->failures == 1 ? "" : "s",
+		               ago, retry, name, node);
+		json_sentence(view->owner == NO_MEMBER || candidate->unfit == UNFIT_FAILED
+		                  ? verdict->causes
+		                  : verdict->warnings,
+		              sentence);
+	}
+}
+
+/* Which of the two holds on this node for a role with `release = gate`; "" for others. */
+static const char *release_word(const struct setup_role *role, const struct gatekeeper_view *view)
+{
+	if (!role->is_gated)
+		return "";
+	return view->use == GATE_NONE ? "cluster" : "gate";
+}
+
+/* What the kernel does about the role's addresses when nobody else can. */
+static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t role)
+{
+	static const char *const uses[GATE_USES] = {
+	    [GATE_NONE] = "none",
+	    [GATE_STANDBY] = "standby",
+	    [GATE_OPEN] = "open",
+	    [GATE_CLOSED] = "closed",
+	};
+	struct gatekeeper_view view;
+	cJSON *json;
+
+	if (role >= from->config->setup.role_count ||
+	    !gatekeeper_view(&from->self_fencing->gatekeeper, role, &view)) {
+		(void)cJSON_AddNullToObject(to, "kernel");
+		return;
+	}
+	json = cJSON_AddObjectToObject(to, "kernel");
+	(void)cJSON_AddStringToObject(json, "gate", uses[view.use]);
+	json_text(json, "gate_error", view.why, true);
+	json_number(json, "dropped", view.dropped);
+	json_text(json, "release", release_word(&from->config->setup.roles[role], &view), true);
+	(void)cJSON_AddBoolToObject(json, "lifetime",
+	                            address_lifetime_is_possible(from->config->setup.timing));
+}
+
+static void add_rehearsed(cJSON *to, const struct status_sources *from, uint8_t role)
+{
+	const struct rehearsal_record *record = &from->rehearsals->roles[role];
+	uv_timeval64_t now = {0};
+	cJSON *json;
+
+	if (role >= from->config->setup.role_count || record->at == 0) {
+		(void)cJSON_AddNullToObject(to, "rehearsed");
+		return;
+	}
+	(void)uv_gettimeofday(&now);
+	json = cJSON_AddObjectToObject(to, "rehearsed");
+	json_number(json, "seconds_ago",
+	            now.tv_sec > record->at ? (uint64_t)(now.tv_sec - record->at) : 0);
+	json_ms(json, "longest_ms", record->longest);
+}
+
+static bool is_configured(const struct status_sources *from, const struct role_view *view)
+{
+	const struct setup *setup = &from->config->setup;
+
+	return view->setup_role < setup->role_count && !setup->roles[view->setup_role].forgotten;
+}
+
+/* A role that no file names any more is of interest while somebody still says something about it;
+ * what remains of it after that is an epoch, which is no news. */
+static bool is_shown(const struct status_sources *from, const struct role_view *view)
+{
+	return is_configured(from, view) || view->owner != NO_MEMBER || view->holder != NO_MEMBER ||
+	       view->claim != CLAIM_NONE;
+}
+
+static void warn_of_hold(cJSON *problems, const char *name)
+{
+	char sentence[SENTENCE_BYTES];
+
+	(void)snprintf(sentence, sizeof sentence,
+	               "%s is held without a majority: another node may run it, too", name);
+	json_sentence(problems, sentence);
+}
+
+static void warn_of_unheard_owner(cJSON *warnings, const struct setup *setup, const char *name,
+                                  const struct role_view *view)
+{
+	char sentence[SENTENCE_BYTES];
+
+	(void)snprintf(sentence, sizeof sentence,
+	               "%s is on %s, as %s shows; only its owner knows whether it is up", name,
+	               setup->members[view->owner].name, setup->members[view->shown_by].name);
+	json_sentence(warnings, sentence);
+}
+
+/* What is wrong with a role of the configuration, or soon could be. */
+static void judge_role(const struct status_verdict *verdict, const struct status_sources *from,
+                       const char *name, const struct role_view *view,
+                       const struct outlook *outlook)
+{
+	const bool quorum = outlook->self.quorum;
+
+	if (view->is_held)
+		warn_of_hold(verdict->problems, name);
+	if (view->wanted != WANTED_STARTED) {
+		/* A stop that does not succeed is not what was asked for. */
+		if (stopping_on(from, view) != NO_MEMBER)
+			explain_role(verdict->problems, from, name, view, quorum);
+		return;
+	}
+	if (view->is_phase_unknown)
+		warn_of_unheard_owner(verdict->warnings, &from->config->setup, name, view);
+	if (!view->is_phase_unknown && (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP))
+		explain_role(verdict->consequences, from, name, view, quorum);
+	else
+		warn_of_exposure(verdict->outages, &from->config->setup, outlook, view);
+}
+
+static void add_details(cJSON *json, const struct status_sources *from,
+                        const struct role_view *view, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+
+	(void)cJSON_AddBoolToObject(json, "placed", view->placed);
+	json_number(json, "priority",
+	            is_configured(from, view) ? setup->roles[view->setup_role].priority : 0);
+	json_text(json, "with", view->leader == ROLES_MAX ? "" : setup->roles[view->leader].name,
+	          view->leader != ROLES_MAX);
+	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
+	json_ms(json, "lease_left_ms", view->lease_left);
+	cJSON *vote = cJSON_AddObjectToObject(json, "vote");
+	json_member(vote, "holder", setup, view->holder);
+	json_ms(vote, "promised_ms", view->promised);
+	if (view->retrying)
+		json_ms(json, "retry_in_ms", view->retry_in);
+	else
+		(void)cJSON_AddNullToObject(json, "retry_in_ms");
+	add_kernel(json, from, view->setup_role);
+	add_rehearsed(json, from, view->setup_role);
+	status_owned(json, from, view->setup_role, view->owner, now);
+}
+
+static void add_role(cJSON *list, const struct status_verdict *verdict,
+                     const struct status_sources *from, const struct role_view *view,
+                     const struct outlook *outlook, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const bool configured = is_configured(from, view);
+	char name[NAME_BYTES];
+	cJSON *json = cJSON_CreateObject();
+
+	if (view->setup_role < setup->role_count)
+		(void)snprintf(name, sizeof name, "%s", setup->roles[view->setup_role].name);
+	else
+		(void)snprintf(name, sizeof name, "%016" PRIx64, view->id);
+	(void)cJSON_AddItemToArray(list, json);
+	(void)cJSON_AddStringToObject(json, "name", name);
+	(void)cJSON_AddBoolToObject(json, "configured", configured);
+	(void)cJSON_AddStringToObject(json, "wanted", wanted_word(view->wanted));
+	json_member(json, "owner", &from->config->setup, view->owner);
+	(void)cJSON_AddBoolToObject(json, "owner_unknown",
+	                            view->owner == NO_MEMBER && !outlook->self.quorum);
+	json_text(json, "phase", status_phase(from, view, now), view->owner != NO_MEMBER);
+	json_member(json, "next", setup,
+	            configured ? outlook->exposures[view->setup_role].next : NO_MEMBER);
+	json_number(json, "epoch", view->epoch);
+	json_exact(json, "epoch_text", view->epoch);
+	status_maintenance(json, verdict->risks, verdict->problems, from, view, now);
+	if (!from->is_overview)
+		add_details(json, from, view, now);
+	status_nodes(json, from, view, now);
+	warn_of_second(verdict->problems, from, name, view);
+	if (!configured)
+		return;
+	judge_role(verdict, from, name, view, outlook);
+	status_missing(verdict, from, view, now);
+	warn_of_shared_cause(verdict->warnings, name, view);
+	warn_of_failures(verdict, from, name, view);
+	if (view->owner != NO_MEMBER)
+		status_nodes_risks(verdict->risks, from, view, now);
+}
+
+void status_roles(cJSON *json, const struct status_verdict *verdict,
+                  const struct status_sources *from, struct instant now)
+{
+	cJSON *list = cJSON_AddArrayToObject(json, "roles");
+	const uint8_t count = member_role_count(from->member);
+	struct outlook outlook;
+
+	member_view(from->member, now, &outlook.self);
+	forecast_exposure(from->member, now, outlook.exposures);
+	for (uint8_t i = 0; i < count; i++) {
+		struct role_view view;
+
+		member_view_role(from->member, i, now, &view);
+		warn_of_retired(verdict->problems, from, i, &view, now);
+		if (is_shown(from, &view))
+			add_role(list, verdict, from, &view, &outlook, now);
+	}
+}

@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One object, and one sentence that says what the voters wait for, if anything.
+ */
+#include "daemon/observe/status/sections.h"
+
+#include "daemon/base/buffer.h"
+#include "daemon/base/json.h"
+#include "daemon/control/names.h"
+#include "proto/explain/voters_view.h"
+
+/* What follows the name of the member that it is about, if it is about one. */
+static const struct {
+	const char *word, *text;
+} hindrances[HINDRANCES] = {
+    [HINDRANCE_NONE] = {"", ""},
+    [HINDRANCE_OFF] = {"off", "the old set counts, see `failoverd help set-voters`"},
+    [HINDRANCE_JOINING] = {"joining", "this member is joining"},
+    [HINDRANCE_NO_QUORUM] = {"no-quorum", "the members that are reachable are no majority"},
+    [HINDRANCE_UNSETTLED] = {"unsettled", "promises from before the last change have to expire"},
+    [HINDRANCE_OLD_PEER] = {"old-member", "runs a version that cannot follow a change"},
+    [HINDRANCE_FILES] = {"files-differ", "has a configuration with other voters"},
+    [HINDRANCE_ABSENT] = {"absent", "gets its vote when it is reachable"},
+    [HINDRANCE_TOO_FEW] = {"too-few", "those that are reachable would be no majority then"},
+    [HINDRANCE_LAST_MAN] = {"last-man", "of two voters only one keeps its vote, with floor = 1"},
+    [HINDRANCE_OPINIONS] = {"opinions", "no majority wants the same change"},
+    [HINDRANCE_FORGOTTEN] = {"forgotten",
+                             "too many voters lost their state during a change; if this lasts, "
+                             "use `failoverd force-quorum`, then restart them with `run --join`"},
+};
+
+/* The text is a risk; NULL: there is none, or another sentence tells of it. */
+static const struct {
+	const char *word, *text;
+} pair_states[PAIR_STATES] = {
+    [PAIR_NONE] = {"", NULL},
+    [PAIR_FORMING] = {"forming", "this node could not continue without the other one yet"},
+    [PAIR_READY] = {"ready", NULL},
+    [PAIR_FENCING] = {"fencing", "the other node is unreachable and is being fenced"},
+    [PAIR_FENCE_FAILED] = {"fence-failed", "the other node could not be fenced: see the log"},
+    [PAIR_ALONE] = {"alone", NULL},
+    [PAIR_BARRED] = {"barred", "the other node may have continued alone, so this one waits for it; "
+                               "if it is off and stays off: `failoverd force-quorum "
+                               "--others-are-off`"},
+};
+
+static const char refusal[] = "in a forced quorum that this member refuses: the other members may "
+			      "have a majority; switch them off and force it again";
+
+static const char *const change_words[CHANGE_KINDS] = {
+    [CHANGE_NONE] = "", [CHANGE_ADD] = "add", [CHANGE_REMOVE] = "remove", [CHANGE_RENEW] = "renew"};
+
+static void add_name(cJSON *to, const char *key, const struct setup *setup, uint64_t id)
+{
+	char spare[NAME_BYTES];
+
+	json_text(to, key, names_of_id(setup, id, spare), id != 0);
+}
+
+/* In the order of the file, and then those that it does not have. */
+static void add_voters(cJSON *to, const struct setup *setup, const struct voters *voters)
+{
+	cJSON *list = cJSON_AddArrayToObject(to, "voters");
+	char spare[NAME_BYTES];
+
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (voters_contain(voters, setup->members[i].id))
+			json_sentence(list, setup->members[i].name);
+	for (uint8_t i = 0; i < voters->count; i++)
+		if (setup_member_of(setup, voters->ids[i]) == NO_MEMBER)
+			json_sentence(list, names_of_id(setup, voters->ids[i], spare));
+}
+
+static bool is_under_way(const struct chain_view *view)
+{
+	return view->change.kind != CHANGE_NONE && view->hindrance == HINDRANCE_NONE;
+}
+
+static void tell_change(const struct setup *setup, const struct chain_view *view,
+                        struct buffer *out)
+{
+	char spare[NAME_BYTES];
+
+	buffer_add(out, "the voters change: ");
+	if (view->change.kind != CHANGE_RENEW)
+		buffer_add(out, "%s %s its vote, ", names_of_id(setup, view->change.member, spare),
+		           view->change.kind == CHANGE_ADD ? "gets" : "loses");
+	buffer_add(out, "%u of %u accepted", view->accepted, view->needed);
+}
+
+static void tell_hindrance(const struct setup *setup, const struct chain_view *view,
+                           struct buffer *out)
+{
+	const uint8_t passive = setup_passive(setup);
+	const bool is_named = view->hindrance == HINDRANCE_OLD_PEER ||
+	                      view->hindrance == HINDRANCE_FILES ||
+	                      view->hindrance == HINDRANCE_ABSENT;
+
+	buffer_add(out, "the voters are not those of the configuration: ");
+	if (is_named)
+		buffer_add(out, "%s ",
+		           view->who == NO_MEMBER ? "a member" : setup->members[view->who].name);
+	buffer_add(out, "%s", hindrances[view->hindrance].text);
+	if (view->hindrance == HINDRANCE_NO_QUORUM && passive != NO_MEMBER)
+		buffer_add(out, " without %s, which takes no part in changes",
+		           setup->members[passive].name);
+}
+
+/* Adds nothing while the voters are at rest. */
+static void tell_state(const struct setup *setup, const struct chain_view *view, struct buffer *out)
+{
+	if (view->ahead != 0) {
+		names_list(setup, view->ahead, out);
+		buffer_add(out, ": %s",
+		           view->refuses_forced ? refusal
+		                                : "in a later generation of voters, which this "
+		                                  "member does not follow: see the log");
+	} else if (view->is_closed) {
+		buffer_add(out, "the forced voters do not count yet: they wait for ");
+		if (view->awaited != 0)
+			names_list(setup, view->awaited, out);
+		else
+			buffer_add(out, "earlier promises to expire");
+	} else if (view->succession->is_joining) {
+		buffer_add(out, "this member is joining: it has no vote until it hears the voters");
+	} else if (is_under_way(view)) {
+		tell_change(setup, view, out);
+	} else if (view->hindrance == HINDRANCE_FORGOTTEN) {
+		buffer_add(out, "%s", hindrances[view->hindrance].text);
+	} else if (view->hindrance != HINDRANCE_NONE) {
+		tell_hindrance(setup, view, out);
+	}
+}
+
+static void add_change(cJSON *to, const struct setup *setup, const struct chain_view *view)
+{
+	cJSON *json;
+
+	if (!is_under_way(view)) {
+		(void)cJSON_AddNullToObject(to, "change");
+		return;
+	}
+	json = cJSON_AddObjectToObject(to, "change");
+	(void)cJSON_AddStringToObject(json, "kind", change_words[view->change.kind]);
+	add_name(json, "member", setup, view->change.member);
+	json_number(json, "accepted", view->accepted);
+	json_number(json, "needed", view->needed);
+}
+
+/* Not at a first start, where the others have only to be started. */
+static void advise(cJSON *warnings, const struct member *member, const struct chain_view *view,
+                   struct instant now)
+{
+	struct member_view self;
+
+	member_view(member, now, &self);
+	if (view->pair != PAIR_NONE && view->pair != PAIR_READY)
+		return;
+	if (self.quorum || self.relearning || view->is_closed || view->succession->is_joining)
+		return;
+	json_sentence(warnings,
+	              "to regain quorum, start or reconnect the other voters; if they are "
+	              "lost, see `failoverd help force-quorum`");
+}
+
+void status_voters(cJSON *to, const struct status_verdict *verdict, const struct member *member,
+                   struct instant now)
+{
+	const struct setup *setup = member->setup;
+	cJSON *json = cJSON_AddObjectToObject(to, "generation");
+	struct buffer text = {0};
+	struct chain_view view;
+
+	member_view_chain(member, now, &view);
+	json_number(json, "number", view.succession->id.number);
+	json_number(json, "forced", view.succession->id.force);
+	add_name(json, "forced_on", setup, view.succession->forcing.maker);
+	json_text(json, "forced_note", view.succession->forcing.note, true);
+	(void)cJSON_AddBoolToObject(json, "open", !view.is_closed);
+	(void)cJSON_AddBoolToObject(json, "joining", view.succession->is_joining);
+	(void)cJSON_AddBoolToObject(json, "refuses_forced", view.refuses_forced);
+	add_voters(json, setup, view.voters);
+	json_number(json, "spare", view.spare);
+	json_ms(json, "dynamic_ms", setup->dynamic);
+	json_number(json, "floor", setup_floor(setup));
+	json_text(json, "pair", pair_states[view.pair].word, true);
+	if (pair_states[view.pair].text != NULL)
+		json_sentence(view.pair == PAIR_FORMING ? verdict->outages : verdict->risks,
+		              pair_states[view.pair].text);
+	add_change(json, setup, &view);
+	json_text(json, "hindrance", hindrances[view.hindrance].word, true);
+	tell_state(setup, &view, &text);
+	json_text(json, "text", text.length > 0 ? text.text : "", !text.has_failed);
+	if (text.length > 0 && !text.has_failed)
+		json_sentence(verdict->warnings, text.text);
+	buffer_clear(&text);
+	advise(verdict->warnings, member, &view, now);
+}
