@@ -10,11 +10,11 @@
 #include "config/openly.h"
 #include "daemon/base/json.h"
 #include "daemon/base/version.h"
-#include "daemon/fence/levels.h"
+#include "daemon/enforce/address_lifetime.h"
+#include "daemon/fence/fencer.h"
 #include "daemon/io/file.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
-#include "daemon/resource/vip/address_lifetime.h"
 #include "daemon/state/roll_lock.h"
 
 static void add_digest(cJSON *json, const char *name, uint64_t digest)

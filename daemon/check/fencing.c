@@ -17,13 +17,11 @@
 #include "config/print.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
+#include "daemon/enforce/address_lifetime.h"
+#include "daemon/enforce/gatekeeper.h"
 #include "daemon/fence/agent.h"
-#include "daemon/fence/agent_stdin.h"
-#include "daemon/fence/commands.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/watchdog.h"
-#include "daemon/resource/vip/address_lifetime.h"
-#include "daemon/self_fencing/gatekeeper.h"
 
 /*
  * The questions to the platform behind each layer.

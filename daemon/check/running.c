@@ -14,8 +14,8 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/rollout/order.h"
 #include "daemon/platform/platform.h"
+#include "daemon/witness/passive.h"
 #include "daemon/witness/trial.h"
-#include "daemon/witness/verified.h"
 #include "proto/explain/version.h"
 
 /* NULL: the daemon does not answer. */

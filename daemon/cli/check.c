@@ -16,6 +16,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/host.h"
 #include "daemon/io/file.h"
+#include "daemon/observe/self_check.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/programs.h"
@@ -24,7 +25,6 @@
 #include "daemon/platform/standin.h"
 #include "daemon/resource/resource.h"
 #include "daemon/state/store.h"
-#include "daemon/worker/self_check.h"
 
 /* Bits of access(2), which libuv takes everywhere. */
 enum { MAY_EXECUTE = 1, MAY_WRITE = 2 };

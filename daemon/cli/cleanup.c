@@ -13,15 +13,15 @@
 #include <uv.h>
 
 #include "daemon/cli/base/host.h"
-#include "daemon/guard/enforce.h"
-#include "daemon/guard/shared_memory.h"
+#include "daemon/enforce/lease_expiry.h"
+#include "daemon/enforce/ledger.h"
+#include "daemon/enforce/vet.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "daemon/resource/runner.h"
-#include "daemon/resource/vet.h"
 
 enum {
 	PAUSE_MS = 5,

@@ -7,15 +7,15 @@
 #include <uv.h>
 
 #include "daemon/cli/base/host.h"
-#include "daemon/clusters/clusters.h"
-#include "daemon/daemon.h"
-#include "daemon/guard/guard.h"
+#include "daemon/enforce/guard.h"
+#include "daemon/enforce/vet.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/self.h"
-#include "daemon/resource/vet.h"
-#include "daemon/state/recall.h"
+#include "daemon/state/store.h"
+#include "daemon/witness/clusters/clusters.h"
+#include "daemon/worker/worker.h"
 
 enum { WORDS = 12 };
 

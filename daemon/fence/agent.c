@@ -7,21 +7,274 @@
 #include "daemon/fence/agent.h"
 
 #include <assert.h>
+#include <sodium.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "config/act.h"
+#include "config/option.h"
 #include "config/print.h"
+#include "config/value.h"
 #include "daemon/base/buffer.h"
 #include "daemon/base/timer.h"
-#include "daemon/fence/agent_stdin.h"
-#include "daemon/fence/commands.h"
+#include "daemon/fence/redaction.h"
 #include "daemon/io/file.h"
+#include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/programs.h"
+#include "daemon/platform/secret.h"
+#include "daemon/platform/self.h"
 #include "daemon/resource/run_file.h"
 #include "daemon/run/account.h"
 #include "daemon/run/output_lines.h"
 #include "daemon/run/program.h"
+
+/*
+ * The lines of an agent's standard input. The action always stands first: without one an agent does
+ * what is its default, and that is a reboot.
+ */
+
+enum {
+	ACTION_BYTES = 32,
+	LINES_BYTES = CHILD_INPUT_BYTES - ACTION_BYTES,
+	QUOTES_BYTES = 2, /* around a secret */
+};
+
+static_assert(CONFIG_OPTIONS_BYTES +
+                      CONFIG_FENCE_SECRETS_MAX * (MASK_SECRET_BYTES + QUOTES_BYTES) <=
+                  LINES_BYTES,
+              "options and secrets always fit");
+static_assert((int)CONFIG_FENCE_SECRETS_MAX == (int)MASK_SECRETS_MAX, "each secret is hidden");
+
+struct agent_stdin {
+	char text[CHILD_INPUT_BYTES]; /* the action ends where the lines begin */
+	size_t length;                /* of the lines */
+	size_t secret_count;
+	char secrets[CONFIG_FENCE_SECRETS_MAX][MASK_SECRET_BYTES];
+};
+
+static void add(struct agent_stdin *input, const char *text)
+{
+	size_t length = strlen(text);
+	assert(input->length + length <= LINES_BYTES);
+	memcpy(input->text + ACTION_BYTES + input->length, text, length);
+	input->length += length;
+}
+
+/*
+ * The library of the fence agents takes blanks off both ends of a line and then one pair of double
+ * quotes off a value, and blanks are whatever Unicode calls so. A secret that would arrive changed
+ * is given a pair to lose. Others are not: an agent without that library may take quotes as they
+ * are.
+ */
+static bool needs_quotes(const char *secret)
+{
+	const size_t length = strlen(secret);
+	const unsigned char last = (unsigned char)secret[length - 1];
+
+	return last == ' ' || last >= 0x80 || (length > 1 && *secret == '"' && last == '"');
+}
+
+static void add_line(struct agent_stdin *input, const char *name, const char *value, bool quotes)
+{
+	add(input, name);
+	add(input, quotes ? "=\"" : "=");
+	add(input, value);
+	add(input, quotes ? "\"\n" : "\n");
+}
+
+static enum code add_option(struct agent_stdin *input, const char *name, const char *value,
+                            struct error *error)
+{
+	char plain[OPTION_NAME_BYTES];
+	bool quotes = false;
+
+	if (option_is_secret_file(name, plain)) {
+		assert(input->secret_count < CONFIG_FENCE_SECRETS_MAX);
+		char *secret = input->secrets[input->secret_count];
+		size_t length;
+		enum code code =
+		    platform_secret_read(value, secret, MASK_SECRET_BYTES, &length, error);
+		if (code != CODE_OK)
+			return error_wrap(error, "%s", name);
+		input->secret_count++;
+		name = plain;
+		value = secret;
+		quotes = needs_quotes(secret);
+	}
+	add_line(input, name, value, quotes);
+	return CODE_OK;
+}
+
+enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence *fence,
+                           struct error *error)
+{
+	/* Locked in memory where that is allowed, and wiped when it is freed. */
+	struct agent_stdin *made = sodium_malloc(sizeof *made);
+	const char *name = NULL, *value;
+	enum code code = CODE_OK;
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	platform_keep_from_children(made, sizeof *made);
+	sodium_memzero(made, sizeof *made);
+	while (code == CODE_OK && option_next(&fence->options, &name, &value))
+		code = add_option(made, name, value, error);
+	if (code != CODE_OK) {
+		agent_stdin_close(made);
+		return code;
+	}
+	*input = made;
+	return CODE_OK;
+}
+
+void agent_stdin_close(struct agent_stdin *input)
+{
+	sodium_free(input);
+}
+
+/* The lines for an action: "off", "status". Valid until the next call or agent_stdin_close. */
+static const char *agent_stdin_text(struct agent_stdin *input, const char *action, size_t *length)
+{
+	char line[ACTION_BYTES + 1];
+	int line_length = snprintf(line, sizeof line, "action=%s\n", action);
+	assert(line_length > 0 && line_length <= ACTION_BYTES);
+	char *begin = input->text + ACTION_BYTES - line_length;
+	memcpy(begin, line, (size_t)line_length);
+	*length = (size_t)line_length + input->length;
+	return begin;
+}
+
+/* The secrets are borrowed by the mask. */
+static void agent_stdin_hide_secrets(const struct agent_stdin *input, struct redact *mask)
+{
+	for (size_t i = 0; i < input->secret_count; i++)
+		redact_hide(mask, input->secrets[i]);
+}
+
+/*
+ * An agent says "off" with exit status 2. Ordinary programs exit with that when they fail, so a
+ * command has to say it with 0; and in words, because scripts often exit with 0 after an error.
+ */
+
+static bool may_run(const char *path)
+{
+	return platform_may_use(NULL, path, USE_EXECUTE, NULL) == CODE_OK;
+}
+
+static enum code find_agent(const char *name, struct fence_commands *commands, struct error *error)
+{
+	char found[CONFIG_PATH_BYTES];
+	const bool is_path = value_is_absolute(name);
+	if (is_path ? !may_run(name) : !platform_find_agent(name, found))
+		return error_set(error, CODE_NOT_FOUND,
+		                 "there is no program %s on this host; install it (fence-agents)",
+		                 name);
+	*commands = (struct fence_commands){.says_off = 2, .says_on = 0};
+	act_add(&commands->off, is_path ? name : found);
+	commands->status = commands->off;
+	return CODE_OK;
+}
+
+static enum code find_command(const struct config_fence *fence, const char *key,
+                              struct command *command, struct error *error)
+{
+	const char *name = NULL, *value = NULL;
+	while (option_next(&fence->options, &name, &value)) {
+		if (strcmp(name, key) != 0)
+			continue;
+		if (value_command(value, command, error) != CODE_OK)
+			return error_wrap(error, "%s", key);
+		return may_run(command->words)
+		           ? CODE_OK
+		           : error_set(error, CODE_NOT_FOUND,
+		                       "%s: there is no program %s on this host", key,
+		                       command->words);
+	}
+	return error_set(error, CODE_INVALID, "`%s = COMMAND` is missing in its section", key);
+}
+
+enum code fence_commands_find(const struct config_fence *fence, enum fence_purpose purpose,
+                              struct fence_commands *commands, struct error *error)
+{
+	if (strcmp(fence->agent, "command") != 0)
+		return find_agent(fence->agent, commands, error);
+	*commands = (struct fence_commands){.says_off = 0, .says_on = 1, .word = "off"};
+	if (purpose == FENCE_TO_IDENTIFY)
+		return CODE_OK;
+	if (purpose == FENCE_TO_ASK)
+		return find_command(fence, "is_off", &commands->status, error);
+	const enum code code = find_command(fence, "off", &commands->off, error);
+	return code == CODE_OK && fence->verify
+	           ? find_command(fence, "is_off", &commands->status, error)
+	           : code;
+}
+
+/*
+ * Looks for one tag and parses no XML: warnings of the interpreter may be mixed into the text.
+ */
+
+static const char BLANKS[] = " \t\r\n";
+
+/* `tag` ends at `end`. */
+static bool has_attribute(const char *tag, const char *end, const char *name, const char *value)
+{
+	const size_t length = strlen(value);
+
+	for (const char *at = tag; at < end; at++) {
+		if (strchr(BLANKS, *at) == NULL || strncmp(at + 1, name, strlen(name)) != 0)
+			continue;
+		const char *rest = at + 1 + strlen(name);
+		rest += strspn(rest, BLANKS);
+		if (*rest != '=')
+			continue;
+		rest += 1 + strspn(rest + 1, BLANKS);
+		return (*rest == '"' || *rest == '\'') && strncmp(rest + 1, value, length) == 0 &&
+		       rest[1 + length] == *rest;
+	}
+	return false;
+}
+
+enum fence_method metadata_method(const char *text)
+{
+	/* `required` is the name that older agents use. */
+	static const char *const names[] = {"automatic", "required"};
+	const char *tag = text;
+
+	while ((tag = strstr(tag, "<action")) != NULL) {
+		const char *end = tag + strcspn(tag, ">");
+
+		for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+			if (has_attribute(tag, end, "name", "on") &&
+			    (has_attribute(tag, end, names[i], "1") ||
+			     has_attribute(tag, end, names[i], "true")))
+				return FENCE_FABRIC;
+		tag = end;
+	}
+	return FENCE_POWER;
+}
+
+const char *metadata_agent_name(const struct config_fence *fence)
+{
+	const char *slash = strrchr(fence->agent, '/');
+
+	return slash == NULL ? fence->agent : slash + 1;
+}
+
+/* The agents for disks must not pass for power switches when they are missing or broken.
+ * A site's own script that does not know `status` may power the node off whatever it is asked. */
+enum fence_method metadata_assumed(const struct config_fence *fence)
+{
+	const char *name = metadata_agent_name(fence);
+	const bool is_packaged = strncmp(name, "fence_", strlen("fence_")) == 0;
+
+	if (strcmp(name, "fence_scsi") == 0 || strcmp(name, "fence_mpath") == 0)
+		return FENCE_FABRIC;
+	return strcmp(fence->agent, "command") == 0 || (!fence->verify && !is_packaged)
+	           ? FENCE_POWER
+	           : FENCE_UNKNOWN;
+}
 
 enum { LAST_LINE_BYTES = 120, ORPHAN_MS = 20 };
 

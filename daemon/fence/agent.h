@@ -20,9 +20,65 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/fence/commands.h"
-#include "daemon/fence/metadata.h"
+#include "daemon/fence/redaction.h"
 #include "proto/base/error.h"
+
+/* --- stdin_:
+ * What a fence agent is told through its standard input: key=value lines, with the secrets that are
+ * read from their files for it, in memory that is locked and wiped. Knows no process.
+ */
+
+struct agent_stdin; /* owned by whom made it */
+
+/* Reads the secrets. Blocks on the disk; callable from any thread. CODE_NOT_FOUND, CODE_DENIED,
+ * CODE_INVALID: a secret cannot be used. */
+enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence *fence,
+                           struct error *error);
+void agent_stdin_close(struct agent_stdin *input); /* accepts NULL */
+
+/* --- commands:
+ * What a section [fence NODE] runs on this host: an agent for both actions, or with `agent =
+ * command` the commands in its options. Runs nothing.
+ */
+
+struct fence_commands {
+	struct command off, status;
+	int says_off, says_on; /* exit statuses of `status` */
+	const char *word;      /* which it must also print last for "off"; NULL: none */
+};
+
+enum fence_purpose {
+	FENCE_TO_SWITCH,   /* `off`, and `status` to verify it */
+	FENCE_TO_ASK,      /* `status` alone */
+	FENCE_TO_UNFENCE,  /* `on`, and `status` to verify it */
+	FENCE_TO_IDENTIFY, /* `metadata` alone */
+};
+
+/* CODE_NOT_FOUND: a program is missing. CODE_INVALID: an option is missing, or is no command. May
+ * block on the disk; callable from any thread. */
+enum code fence_commands_find(const struct config_fence *fence, enum fence_purpose purpose,
+                              struct fence_commands *commands, struct error *error);
+
+/* --- metadata:
+ * What a fence agent does to a node, as its metadata tells. Runs nothing.
+ */
+
+enum fence_method {
+	FENCE_UNKNOWN,
+	FENCE_POWER,
+	/* Cuts the node off from its storage; the node keeps running and needs unfencing. */
+	FENCE_FABRIC,
+};
+
+/* By the output of `action=metadata`, any text: fabric if the action `on` is automatic. */
+enum fence_method metadata_method(const char *text);
+
+/* FENCE_POWER for what must not be asked for metadata, FENCE_FABRIC for fence_scsi and
+ * fence_mpath, else FENCE_UNKNOWN. */
+enum fence_method metadata_assumed(const struct config_fence *fence);
+
+/* The name of the program without its directory; borrowed from the section. */
+const char *metadata_agent_name(const struct config_fence *fence);
 
 enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 

@@ -4,11 +4,270 @@
  */
 #include "daemon/fence/fencer.h"
 
+#include <assert.h>
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
+#include "config/fences.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
+
+/*
+ * Runs of fence agents, one for each node at a time. A run keeps a copy of what it needs of the
+ * configuration, so that a reload in its middle changes nothing.
+ */
+
+struct run {
+	struct fence *fence;
+	uint64_t member;          /* 0: nothing runs here */
+	struct agent_order order; /* but for the method */
+	char node[NAME_BYTES];
+	struct instant began;
+	unsigned count, turn; /* of the agents; `turn` is the one that runs */
+	struct config_fence agents[CONFIG_NODE_FENCES_MAX];
+	bool needs_power;    /* of all agents; that of the first may need it in any case */
+	bool has_untested;   /* a test leaves out an agent without a status */
+	struct agent *agent; /* owned */
+	char text[FENCE_TEXT_BYTES];
+};
+
+struct fence {
+	uv_loop_t *loop;
+	struct fence_events events;
+	struct run runs[MEMBERS_MAX];
+	unsigned known_count;
+	struct {
+		char agent[CONFIG_PATH_BYTES];
+		enum fence_method method;
+	} known[CONFIG_FENCES_MAX];
+};
+
+enum fence_method fence_method_of(const struct fence *fence, const struct config_fence *section)
+{
+	for (unsigned i = 0; i < fence->known_count; i++)
+		if (strcmp(fence->known[i].agent, section->agent) == 0)
+			return fence->known[i].method;
+	return metadata_assumed(section);
+}
+
+void fence_remember(struct fence *fence, const struct config_fence *section,
+                    enum fence_method method)
+{
+	if (method == FENCE_UNKNOWN || fence_method_of(fence, section) != FENCE_UNKNOWN ||
+	    fence->known_count == CONFIG_FENCES_MAX)
+		return;
+	memcpy(fence->known[fence->known_count].agent, section->agent, sizeof section->agent);
+	fence->known[fence->known_count++].method = method;
+}
+
+struct fence *fence_open(uv_loop_t *loop, const struct fence_events *events)
+{
+	/* Guarded memory for secrets rests on it; once more does no harm. */
+	if (sodium_init() < 0)
+		return NULL;
+	struct fence *fence = calloc(1, sizeof *fence);
+	if (fence == NULL)
+		return NULL;
+	fence->loop = loop;
+	fence->events = *events;
+	return fence;
+}
+
+static void end_run(struct run *run)
+{
+	agent_close(run->agent);
+	run->agent = NULL;
+	run->member = 0;
+}
+
+void fence_close(struct fence *fence)
+{
+	if (fence == NULL)
+		return;
+	for (size_t i = 0; i < MEMBERS_MAX; i++)
+		end_run(&fence->runs[i]);
+	free(fence);
+}
+
+/* The place of the run against the member, or of a free one for 0; MEMBERS_MAX: there is none. */
+static size_t find_run(const struct fence *fence, uint64_t member)
+{
+	size_t place = 0;
+	while (place < MEMBERS_MAX && fence->runs[place].member != member)
+		place++;
+	return place;
+}
+
+bool fence_is_running(const struct fence *fence, uint64_t member)
+{
+	return find_run(fence, member) < MEMBERS_MAX;
+}
+
+void fence_cancel(struct fence *fence, uint64_t member)
+{
+	size_t place = find_run(fence, member);
+	if (place < MEMBERS_MAX)
+		end_run(&fence->runs[place]);
+}
+
+static void on_said(void *context, const char *line, uint64_t left_out)
+{
+	const struct run *run = context;
+	const struct fence_events *events = &run->fence->events;
+	if (run->order.purpose == FENCE_TO_SWITCH)
+		events->said(events->context, run->node, run->agents[run->turn].agent, line,
+		             left_out);
+}
+
+static void add_text(struct run *run, const char *text)
+{
+	size_t used = strlen(run->text);
+	snprintf(run->text + used, sizeof run->text - used, "%s%s %s", used == 0 ? "" : "; ",
+	         run->agents[run->turn].agent, text);
+}
+
+static void on_ended(void *context, const struct agent_result *result);
+
+static bool start_agent(struct run *run)
+{
+	const struct agent_events events = {.context = run, .said = on_said, .ended = on_ended};
+	run->order.method = fence_method_of(run->fence, &run->agents[run->turn]);
+	run->agent = agent_start(run->fence->loop, &run->agents[run->turn], &run->order, &events);
+	return run->agent != NULL;
+}
+
+static void on_ended(void *context, const struct agent_result *result)
+{
+	struct run *run = context;
+	struct fence *fence = run->fence;
+	char node[NAME_BYTES], text[FENCE_TEXT_BYTES];
+	add_text(run, result->text);
+	const bool is_off = result->is_off, is_on = result->is_on;
+	const enum fence_method method = result->method;
+	fence_remember(fence, &run->agents[run->turn], method);
+	agent_close(run->agent);
+	run->agent = NULL;
+	const bool asks = run->order.purpose == FENCE_TO_ASK, is_first = run->turn == 0;
+	run->order.needs_power = run->needs_power;
+	if (!is_off && !(asks && is_on) && ++run->turn < run->count && start_agent(run))
+		return;
+	struct fence_result outcome = {
+	    .node = node,
+	    .member = run->member,
+	    .purpose = run->order.purpose,
+	    .is_off = is_off && (is_first || !asks),
+	    .is_on = is_on && (is_first || !asks),
+	    .has_fallback = asks && !is_off && (is_on ? !is_first : run->has_untested),
+	    .method = method,
+	    .took = instant_since(platform_now(), run->began),
+	    .text = text,
+	};
+	/* Copied, because the run is free for another from here on. */
+	memcpy(node, run->node, sizeof node);
+	memcpy(text, run->text, sizeof text);
+	end_run(run);
+	fence->events.ended(fence->events.context, &outcome);
+}
+
+/* The agents of the member in the order of their turns. */
+static unsigned collect(const struct config *config, uint8_t index,
+                        struct config_fence agents[CONFIG_NODE_FENCES_MAX])
+{
+	unsigned count = 0;
+	for (uint8_t turn = 1; turn <= CONFIG_NODE_FENCES_MAX; turn++)
+		for (uint8_t i = 0; i < config->fence_count; i++)
+			if (config->fences[i].member == index && config->fences[i].turn == turn)
+				agents[count++] = config->fences[i];
+	return count;
+}
+
+/* The one agent whose status is believed; in a test, then all others that have a status. */
+static unsigned choose(const struct config *config, uint8_t index, bool is_test, struct run *run)
+{
+	const struct config_fence *chosen = fences_for_status(config, index);
+	unsigned count = 0;
+	if (chosen != NULL)
+		run->agents[count++] = *chosen;
+	for (uint8_t turn = 1; is_test && turn <= CONFIG_NODE_FENCES_MAX; turn++)
+		for (uint8_t i = 0; i < config->fence_count; i++) {
+			const struct config_fence *agent = &config->fences[i];
+			if (agent->member != index || agent->turn != turn || agent == chosen)
+				continue;
+			if (agent->verify)
+				run->agents[count++] = *agent;
+			else
+				run->has_untested = true;
+		}
+	return count;
+}
+
+static enum code begin(struct fence *fence, const struct config *config, uint8_t index,
+                       enum fence_purpose purpose, bool is_test, struct error *error)
+{
+	const struct setup_member *member = &config->setup.members[index];
+	if (fence_is_running(fence, member->id))
+		return error_set(error, CODE_EXISTS, "%s is being fenced already", member->name);
+	size_t place = find_run(fence, 0);
+	if (place == MEMBERS_MAX)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "%u nodes are being fenced already, some of them no longer in the "
+		                 "configuration",
+		                 MEMBERS_MAX);
+	struct run *run = &fence->runs[place];
+	run->has_untested = false;
+	run->count = purpose == FENCE_TO_ASK ? choose(config, index, is_test, run)
+	                                     : collect(config, index, run->agents);
+	if (run->count == 0)
+		return error_set(error, CODE_NOT_FOUND, "there is no section [fence %s]",
+		                 member->name);
+	run->fence = fence;
+	/* Two nodes alone renew leases by their own votes, so one that is only cut off from its
+	 * storage would keep its roles. Nor does a status tell of them while the lease lasts. */
+	const bool is_believed =
+	    purpose == FENCE_TO_ASK && fences_for_status(config, index) != NULL;
+	run->needs_power = config->setup.is_pair;
+	run->order = (struct agent_order){.purpose = purpose,
+	                                  .needs_power = run->needs_power || is_believed,
+	                                  .release = timing_promise(config->setup.timing)};
+	run->turn = 0;
+	run->text[0] = '\0';
+	run->began = platform_now();
+	snprintf(run->node, sizeof run->node, "%s", member->name);
+	if (!start_agent(run))
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	run->member = member->id;
+	return CODE_OK;
+}
+
+enum code fence_start(struct fence *fence, const struct config *config, uint8_t index,
+                      struct error *error)
+{
+	assert(index < config->setup.member_count);
+	/* A question may hang until its time-out, and hold the only session of the device. */
+	const size_t place = find_run(fence, config->setup.members[index].id);
+	if (place < MEMBERS_MAX && fence->runs[place].order.purpose == FENCE_TO_ASK)
+		end_run(&fence->runs[place]);
+	return begin(fence, config, index, FENCE_TO_SWITCH, false, error);
+}
+
+enum code fence_ask(struct fence *fence, const struct config *config, uint8_t index, bool is_test,
+                    struct error *error)
+{
+	assert(index < config->setup.member_count);
+	return begin(fence, config, index, FENCE_TO_ASK, is_test, error);
+}
+
+struct span fence_limit(const struct config *config, uint8_t index)
+{
+	struct span limit = {0};
+	for (uint8_t i = 0; i < config->fence_count; i++)
+		if (config->fences[i].member == index)
+			limit = span_plus(limit, config->fences[i].timeout);
+	return limit;
+}
 
 static void tell_member(struct fencer *fencer, uint8_t member, bool is_off)
 {

@@ -2,9 +2,6 @@
 # Switching off other nodes.
 fence_sources = files(
   'agent.c',
-  'agent_stdin.c',
-  'commands.c',
-  'levels.c',
-  'metadata.c',
-  'redact.c',
+  'fencer.c',
+  'redaction.c',
 )

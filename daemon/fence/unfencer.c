@@ -22,9 +22,9 @@
 #include "config/plain.h"
 #include "config/print.h"
 #include "daemon/base/timer.h"
-#include "daemon/host_role.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
+#include "daemon/state/host_role.h"
 
 enum { RETRY_FIRST_MS = 2000, RECHECK_MS = 60 * 1000 };
 
@@ -403,7 +403,7 @@ enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settin
 	made->settings = *settings;
 	made->due = INSTANT_PAST;
 	made->retry = span_ms(RETRY_FIRST_MS);
-	/* Two nodes alone use no such agent, see levels.c. */
+	/* Two nodes alone use no such agent, see fencer.c. */
 	for (uint8_t r = 0; r < setup->role_count && !setup->is_pair; r++)
 		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self))
 			made->roles |= bit(r);

@@ -11,9 +11,9 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/fence/levels.h"
-#include "daemon/leases.h"
-#include "daemon/worker/strays.h"
+#include "daemon/enforce/leases.h"
+#include "daemon/fence/fencer.h"
+#include "daemon/standby/strays.h"
 #include "proto/member.h"
 
 struct log;

@@ -10,8 +10,8 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "daemon/host_role.h"
 #include "daemon/io/log.h"
+#include "daemon/state/host_role.h"
 #include "proto/explain/version.h"
 #include "proto/member.h"
 #include "proto/wire/heartbeat.h"

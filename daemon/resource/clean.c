@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "config/type.h"
+#include "daemon/enforce/vet.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/cleaning.h"
@@ -17,7 +18,6 @@
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/task.h"
 #include "daemon/resource/unknown.h"
-#include "daemon/resource/vet.h"
 
 enum { LINE_BYTES = 256 };
 

@@ -13,7 +13,7 @@
 #include "config/config.h"
 #include "config/times.h"
 #include "daemon/base/log_throttle.h"
-#include "daemon/guard/shared_memory.h"
+#include "daemon/enforce/ledger.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"

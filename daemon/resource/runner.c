@@ -14,6 +14,7 @@
 #include "config/plain.h"
 #include "config/print.h"
 #include "config/type.h"
+#include "daemon/enforce/address_lifetime.h"
 #include "daemon/probe/probing.h"
 #include "daemon/resource/hook_debt.h"
 #include "daemon/resource/role.h"
@@ -23,7 +24,6 @@
 #include "daemon/resource/role_record.h"
 #include "daemon/resource/run_tracking.h"
 #include "daemon/resource/shared.h"
-#include "daemon/resource/vip/address_lifetime.h"
 
 struct runner {
 	struct role_site site; /* first: tell_soon finds the runner by it */

@@ -12,6 +12,7 @@
 #include <uv.h>
 
 #include "config/config.h"
+#include "daemon/enforce/address_lifetime.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/cleaning.h"
@@ -20,7 +21,6 @@
 #include "daemon/resource/runner_hooks.h"
 #include "daemon/resource/stop_time.h"
 #include "daemon/resource/vip/address_conflict.h"
-#include "daemon/resource/vip/address_lifetime.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 #include "proto/wire/heartbeat.h"

@@ -5,8 +5,24 @@
  */
 #pragma once
 
-#include "daemon/witness/identity.h"
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "config/limits.h"
 #include "daemon/witness/vote_store.h"
+
+/* --- identity:
+ * The text by which a store says whose it is. Knows no store.
+ */
+
+enum { IDENTITY_BYTES = 512 };
+
+/* A new one, which no other store has. */
+void identity_make(char id[CONFIG_WITNESS_ID_BYTES]);
+/* Returns the length. */
+size_t identity_write(char text[IDENTITY_BYTES], const char *id, const char *cluster);
+/* The identity in such a text, whatever follows it. False: it is none, or of another cluster. */
+bool identity_read(const char *text, const char *cluster, char id[CONFIG_WITNESS_ID_BYTES]);
 
 enum {
 	CELL_BYTES = IDENTITY_BYTES + SEALED_BYTES,

@@ -7,7 +7,7 @@
  * Clients of NFS remember which names there are, and also which there are not. They ask the server
  * anew when the directory was opened by its path and has changed since they last asked.
  */
-#include "daemon/witness/directory.h"
+#include "daemon/witness/vote_store.h"
 
 #include <inttypes.h>
 #include <sodium.h>
@@ -19,7 +19,7 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
-#include "daemon/witness/identity.h"
+#include "daemon/witness/cell.h"
 
 enum {
 	NAME_LENGTH = 64,

@@ -8,7 +8,7 @@
  * Whether a transaction whose answer was lost is asked for again, at this server or another, does
  * not matter: its condition holds at most once.
  */
-#include "daemon/witness/etcd.h"
+#include "daemon/witness/vote_store.h"
 
 #include <assert.h>
 #include <cjson/cJSON.h>

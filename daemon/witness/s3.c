@@ -6,7 +6,7 @@
  * deleted the object at the same time: then nothing was written. After any other answer, or none,
  * nobody knows.
  */
-#include "daemon/witness/s3.h"
+#include "daemon/witness/vote_store.h"
 
 #include <sodium.h>
 #include <stdio.h>

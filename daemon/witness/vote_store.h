@@ -91,3 +91,48 @@ static inline bool value_mark_equal(const struct value_mark *a, const struct val
 {
 	return a->number == b->number && memcmp(a->digest, b->digest, sizeof a->digest) == 0;
 }
+
+/* --- directory:
+ * A directory that several hosts share as a store. Takes no locks, and trusts in one thing alone:
+ * that of several hosts that claim a name, one gets it. Everything here changes the working
+ * directory of the process.
+ *
+ * Each value is a file of its own that never changes, "votes.N", N being one more than that of the
+ * value it replaces. So two writers that follow the same value want the same name. Values that are
+ * older than ten minutes are swept away, the oldest first.
+ */
+
+struct directory {
+	struct vote_store store;
+	char prefix[VALUE_NAME_BYTES]; /* of the names of its values */
+	uint64_t newest;               /* 0: there is none, or it is not known */
+	uint64_t oldest;               /* the first that may be old enough to be removed */
+	/* The newest was the newest then, by the clock of this host. */
+	struct instant looked_at, swept_at;
+};
+
+enum code directory_open(struct vote_store **store, const struct store_place *place,
+                         struct error *error);
+
+/* --- etcd:
+ * etcd as a store, by the JSON gateway of its version 3.4 and newer. The key of the votes is
+ * "failoverd/CLUSTER/votes". Of several servers one is asked until it fails, then the next.
+ */
+
+enum code etcd_open(struct vote_store **store, const struct store_place *place,
+                    struct error *error);
+
+/* --- s3:
+ * An object store with the interface of Amazon S3 as a store of votes. The votes are the object
+ * "votes" below the URL. Only stores that honour conditions of a PUT will do.
+ */
+
+enum code s3_open(struct vote_store **store, const struct store_place *place, struct error *error);
+
+/* --- vote_stores:
+ * The table of stores, by the type of the witness. Knows nothing else of them.
+ */
+
+/* Of a witness without a host. Touches nothing there yet. To be closed by its kind. */
+enum code vote_store_open(struct vote_store **store, const struct store_place *place,
+                          struct error *error);

@@ -15,11 +15,11 @@
 #include "config/load.h"
 #include "config/print.h"
 #include "config/retire.h"
+#include "daemon/enforce/vet.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/runner.h"
-#include "daemon/resource/vet.h"
 #include "daemon/run/account.h"
 #include "proto/member.h"
 

@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "daemon/guard/enforce.h"
+#include "daemon/enforce/lease_expiry.h"
 #include "tests/daemon/shared_memory_fixture.h"
 
 enum { ROLE = 7, OTHER_ROLE = 8, LEASE_MS = 100, RELEASE_MS = 80, STRIKE_MS = 160 };

@@ -8,7 +8,7 @@
 #include <stdbool.h>
 
 #include "config/config.h"
-#include "daemon/fence/levels.h"
+#include "daemon/fence/fencer.h"
 #include "tests/daemon/loop_fixture.h"
 
 enum { LAB_TEXT_BYTES = 64 * 1024, ALPHA = 0, BETA = 1 };

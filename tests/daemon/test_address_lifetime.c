@@ -2,7 +2,7 @@
 /*
  * Addresses that the kernel ends by itself, with a real kernel in a network of its own.
  */
-#include "daemon/resource/vip/address_lifetime.h"
+#include "daemon/enforce/address_lifetime.h"
 
 #include <arpa/inet.h>
 #include <check.h>
@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "daemon/platform/platform.h"
-#include "daemon/resource/vip/expiry.h"
 #include "tests/daemon/address_fixture.h"
 #include "tests/daemon/loop_fixture.h"
 #include "tests/daemon/net_fixture.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * daemon/clusters/agenda.c, with a real loop.
+ * daemon/witness/clusters/agenda.c, with a real loop.
  */
-#include "daemon/clusters/agenda.h"
+#include "daemon/witness/clusters/agenda.h"
 
 #include <check.h>
 

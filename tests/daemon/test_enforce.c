@@ -3,7 +3,7 @@
  * Which addresses the guard removes, and when: real ones, in a network of the test's own. The last
  * resort is played: as root a fault here would reboot the host that runs the tests.
  */
-#include "daemon/guard/enforce.h"
+#include "daemon/enforce/lease_expiry.h"
 
 #include <check.h>
 #include <linux/capability.h>

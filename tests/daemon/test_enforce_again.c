@@ -3,7 +3,7 @@
  * An address that comes back while the guard removes it, because the worker asked for it just
  * before. The network is a stand-in.
  */
-#include "daemon/guard/enforce.h"
+#include "daemon/enforce/lease_expiry.h"
 
 #include <check.h>
 

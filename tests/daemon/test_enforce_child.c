@@ -2,7 +2,7 @@
 /*
  * Which processes the guard kills, and when: real ones.
  */
-#include "daemon/guard/enforce.h"
+#include "daemon/enforce/lease_expiry.h"
 
 #include <check.h>
 #include <poll.h>

@@ -3,7 +3,7 @@
  * The guard and services: the test makes a control group, as a service manager does for a service,
  * and the guard finds it by name.
  */
-#include "daemon/guard/enforce.h"
+#include "daemon/enforce/lease_expiry.h"
 
 #include <check.h>
 #include <poll.h>

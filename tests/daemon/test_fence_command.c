@@ -5,7 +5,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "daemon/fence/metadata.h"
+#include "daemon/fence/agent.h"
 #include "tests/daemon/fence_fixture.h"
 #include "tests/suite.h"
 

@@ -4,7 +4,7 @@
  * in the file than at the last start. The gate is a stand-in of memory, which is looked at after
  * each call.
  */
-#include "daemon/self_fencing/gatekeeper.h"
+#include "daemon/enforce/gatekeeper.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * The layer of the packet gate, with a real gate and a neighbour that asks for the addresses: role
  * 0 has an IPv4 address, role 1 an IPv6 one.
  */
-#include "daemon/self_fencing/gatekeeper.h"
+#include "daemon/enforce/gatekeeper.h"
 
 #include <check.h>
 #include <grp.h>
@@ -17,7 +17,6 @@
 
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"
-#include "daemon/self_fencing/gated_roles.h"
 #include "tests/daemon/gate_fixture.h"
 #include "tests/daemon/net_fixture.h"
 #include "tests/suite.h"

@@ -3,7 +3,7 @@
  * A whole guard with a worker of the test's own: this very program, which behaves as its words
  * tell. So the guard meets what a daemon does not do on purpose.
  */
-#include "daemon/guard/guard.h"
+#include "daemon/enforce/guard.h"
 
 #include <check.h>
 #include <poll.h>

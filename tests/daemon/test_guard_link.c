@@ -3,7 +3,7 @@
  * How long a worker waits for its leases before it ends for the next one. The guard is a stand-in,
  * and the test lets the timer expire.
  */
-#include "daemon/worker/guard_link.h"
+#include "daemon/enforce/guard_link.h"
 
 #include <check.h>
 #include <unistd.h>

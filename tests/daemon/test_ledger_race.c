@@ -3,7 +3,7 @@
  * The memory that worker and guard share, stopped at every instruction that writes or reads it: a
  * worker may die there, and a guard may look there.
  */
-#include "daemon/guard/shared_memory.h"
+#include "daemon/enforce/ledger.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * The thread that extends addresses, and what may happen while the kernel is busy with its request.
  * Kernel and clock are stand-ins: a request takes as long, and meets as much, as the test says.
  */
-#include "daemon/resource/vip/address_lifetime.h"
+#include "daemon/enforce/address_lifetime.h"
 
 #include <check.h>
 #include <semaphore.h>

@@ -2,7 +2,7 @@
 /*
  * The sockets of a member, with other members and strangers on loopback.
  */
-#include "daemon/net.h"
+#include "daemon/io/net.h"
 
 #include <check.h>
 #include <netdb.h>

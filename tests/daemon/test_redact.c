@@ -2,7 +2,7 @@
 /*
  * Secrets taken out of a stream, however it is cut.
  */
-#include "daemon/fence/redact.h"
+#include "daemon/fence/redaction.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -11,8 +11,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "daemon/guard/enforce.h"
-#include "daemon/guard/shared_memory.h"
+#include "daemon/enforce/lease_expiry.h"
+#include "daemon/enforce/ledger.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
 #include "tests/daemon/net_fixture.h"

@@ -12,7 +12,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "daemon/witness/vote_stores.h"
 #include "tests/daemon/witness_fixture.h"
 #include "tests/suite.h"
 
@@ -194,12 +193,9 @@ int main(int argc, char **argv)
 	    of_many_writers_one_gets_each_number,
 	};
 	const TTest *const all[SUITE_TESTS_MAX] = {
-	    of_many_writers_one_gets_each_number,
-	    a_value_replaces_the_one_that_it_follows,
-	    a_probe_for_writes_changes_no_value,
-	    a_trial_is_beside_the_votes,
-	    a_store_without_identity_stays_empty,
-	    the_longest_votes_fit,
+	    of_many_writers_one_gets_each_number,        a_value_replaces_the_one_that_it_follows,
+	    a_probe_for_writes_changes_no_value,         a_trial_is_beside_the_votes,
+	    a_store_without_identity_stays_empty,        the_longest_votes_fit,
 	    a_store_with_another_identity_is_left_alone,
 	};
 	const bool is_whole = argc < 2 || strcmp(argv[1], "writers") != 0;

@@ -3,7 +3,7 @@
  * The feeder on a device and a clock that are played: they stand in for the platform's in this
  * program.
  */
-#include "daemon/self_fencing/watchdog_feeder.h"
+#include "daemon/enforce/watchdog.h"
 
 #include <check.h>
 #include <stdarg.h>

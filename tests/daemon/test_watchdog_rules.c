@@ -2,7 +2,7 @@
 /*
  * The policy of the watchdog in virtual time, on a device that fires when it should.
  */
-#include "daemon/self_fencing/watchdog_rules.h"
+#include "daemon/enforce/watchdog_rules.h"
 
 #include <check.h>
 #include <string.h>

@@ -3,7 +3,7 @@
  * daemon/witness/directory.c, as far as a directory differs from other stores: what stands there,
  * and what may become of it. The rest is in test_vote_store.c.
  */
-#include "daemon/witness/directory.h"
+#include "daemon/witness/vote_store.h"
 
 #include <check.h>
 #include <dirent.h>

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "daemon/witness/vote_stores.h"
+#include "daemon/witness/vote_store.h"
 
 enum { TRIES = 10, PATIENCE_MS = 5000 };
 

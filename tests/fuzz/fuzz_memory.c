@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/guard/shared_memory.h"
+#include "daemon/enforce/ledger.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "config/plain.h"
-#include "daemon/fence/redact.h"
+#include "daemon/fence/redaction.h"
 #include "daemon/run/output_lines.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);

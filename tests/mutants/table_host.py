@@ -11,7 +11,7 @@ HOST = [
         " || journal->waiting->count >= JOURNAL_WAITING_MAX / 2", "",
         "a deferred journal loses no more than another", killers=("daemon/journal",)),
     Mutant(
-        "lease-before-claim", "daemon/guard/shared_memory.c",
+        "lease-before-claim", "daemon/enforce/ledger.c",
         "\tbool wakes = false;\n\tshared_memory_keep(memory, kept);\n",
         "\tbool wakes = false;\n\tfor (size_t i = 0; i < count; i++)\n"
         "\t\twakes |= shared_memory_set_lease(memory, leases[i].role, leases[i].end,\n"
@@ -19,7 +19,7 @@ HOST = [
         "of a lease that the guard knows the next worker knows the claim",
         killers=("daemon/ledger_race",)),
     Mutant(
-        "entry-freed-too-early", "daemon/guard/ledger.c",
+        "entry-freed-too-early", "daemon/enforce/ledger.c",
         "\tatomic_store(&place->state, LEDGER_WRITING);\n\tatomic_fetch_add(&place->uses, 1);",
         "\tif (before != NULL && before != place)\n"
         "\t\tatomic_store(&before->state, LEDGER_FREE);\n"
@@ -27,35 +27,35 @@ HOST = [
         "a resource that is written anew is known at every moment",
         killers=("daemon/ledger_race",)),
     Mutant(
-        "entry-up-too-early", "daemon/guard/ledger.c",
+        "entry-up-too-early", "daemon/enforce/ledger.c",
         "\tcopy_content(place, entry);\n\tatomic_store(&place->state, LEDGER_UP);",
         "\tatomic_store(&place->state, LEDGER_UP);\n\tcopy_content(place, entry);",
         "what is not written yet is not up",
         killers=("daemon/ledger_race",)),
     Mutant(
-        "entry-not-counted", "daemon/guard/ledger.c",
+        "entry-not-counted", "daemon/enforce/ledger.c",
         "\tatomic_fetch_add(&place->uses, 1);\n", "",
         "an entry is told from a later one in its place",
         killers=("daemon/ledger", "daemon/ledger_race")),
     Mutant(
-        "entry-read-once", "daemon/guard/ledger.c",
+        "entry-read-once", "daemon/enforce/ledger.c",
         "return atomic_load(&place->uses) == uses && atomic_load(&place->state) == state;",
         "return true;",
         "what is written anew while the guard reads it is not believed",
         killers=("daemon/ledger_race",)),
     Mutant(
-        "another-entry-released", "daemon/guard/ledger.c",
+        "another-entry-released", "daemon/enforce/ledger.c",
         "\t(void)atomic_compare_exchange_strong(&place->state, &released, LEDGER_UP);\n",
         "\t(void)released;\n",
         "what took the place of what the guard brought down is still up",
         killers=("daemon/ledger_race",)),
     Mutant(
-        "end-of-another-role", "daemon/guard/ledger.c",
+        "end-of-another-role", "daemon/enforce/ledger.c",
         "return atomic_load(&role->id) == id ? end : INSTANT_PAST;", "return end;",
         "the lease end of a place that becomes another role's is not believed",
         killers=("daemon/ledger_race",)),
     Mutant(
-        "role-before-its-lease", "daemon/guard/ledger.c",
+        "role-before-its-lease", "daemon/enforce/ledger.c",
         "\tatomic_store(&role->release, release.ns);\n"
         "\tatomic_store(&role->lease_end, end.ns);\n\tatomic_store(&role->id, id);\n",
         "\tatomic_store(&role->id, id);\n\tatomic_store(&role->release, release.ns);\n"
@@ -63,7 +63,7 @@ HOST = [
         "a role has no lease of another one before its own is stored",
         killers=("daemon/ledger_race",)),
     Mutant(
-        "guard-sleeps-on", "daemon/guard/ledger.c",
+        "guard-sleeps-on", "daemon/enforce/ledger.c",
         "\tatomic_store(&memory->guard_looks_at, at.ns);\n"
         "\treturn instant_earlier(at, shared_memory_next_end(memory, now));",
         "\tstruct instant next = instant_earlier(at, shared_memory_next_end(memory, now));\n"
@@ -71,13 +71,13 @@ HOST = [
         "the guard is told of a lease that is stored while it goes to sleep",
         killers=("daemon/ledger_race",)),
     Mutant(
-        "orphan-lives", "daemon/guard/guard.c",
+        "orphan-lives", "daemon/enforce/guard.c",
         "\tif (!orphan_is_gone(guard))\n\t\treturn;\n", "\t(void)orphan_is_gone;\n",
         "the worker of a dead guard is killed before another one starts",
         killers=("daemon/test_guard_process.py::"
                  "test_a_stopped_worker_that_a_guard_left_is_killed_by_the_next",)),
     Mutant(
-        "nothing-cleaned-up", "daemon/daemon.c",
+        "nothing-cleaned-up", "daemon/worker/worker.c",
         "\tcode = clean_up(daemon, kept, error);\n", "\t(void)clean_up;\n",
         "what an earlier life left is down before the first heartbeat says `none`",
         killers=("daemon/test_ends.py::"
@@ -89,30 +89,30 @@ HOST = [
         "an address follows its role to another slot",
         killers=("daemon/gatekeeper",)),
     Mutant(
-        "open-while-slots-move", "daemon/self_fencing/gatekeeper.c",
+        "open-while-slots-move", "daemon/enforce/gatekeeper.c",
         "\tif (slots_have_moved(", "\tif (false && slots_have_moved(",
         "no slot of the gate is believed while addresses move to other slots",
         killers=("daemon/gate_moves",)),
     Mutant(
-        "lifetime-for-another", "daemon/resource/vip/address_lifetime.c",
+        "lifetime-for-another", "daemon/enforce/address_lifetime.c",
         "network_extend(lifetime->network, &address, seconds, &error);",
         "network_extend(lifetime->network, &lifetime->entries[i].address, seconds, &error);",
         "what is extended does not change while the kernel is asked",
         killers=("daemon/lifetime_race",)),
     Mutant(
-        "lifetime-from-the-request", "daemon/resource/vip/address_lifetime.c",
+        "lifetime-from-the-request", "daemon/enforce/address_lifetime.c",
         "if (seconds_under(&lease, after) >= seconds)",
         "if (seconds_under(&lease, before) >= seconds)",
         "a lifetime counts from the end of the request that set it",
         killers=("daemon/lifetime_race",)),
     Mutant(
-        "removed-while-extended", "daemon/resource/vip/address_lifetime.c",
+        "removed-while-extended", "daemon/enforce/address_lifetime.c",
         "\t\twhile (lifetime->busy == (int)(entry - lifetime->entries))\n"
         "\t\t\tuv_cond_wait(&lifetime->rested, &lifetime->mutex);\n", "",
         "what was removed is not extended any more",
         killers=("daemon/lifetime_race",)),
     Mutant(
-        "comes-back-behind-the-guard", "daemon/resource/vip/address_lifetime.c",
+        "comes-back-behind-the-guard", "daemon/enforce/address_lifetime.c",
         "if (instant_reached(after, lifetime->leases[lifetime->entries[i].role].end))",
         "if (lifetime->is_closing && code != CODE_OK)",
         "an address that the guard removed during an extension does not come back",

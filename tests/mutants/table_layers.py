@@ -25,40 +25,40 @@ LAYERS = [
         "what the disk refused is not on it",
         killers=("daemon/store",)),
     Mutant(
-        "fed-after-the-lease", "daemon/self_fencing/watchdog_rules.c",
+        "fed-after-the-lease", "daemon/enforce/watchdog_rules.c",
         "\tif (instant_reached(pet_limit(watchdog, watchdog->armed), now))\n", "\tif (true)\n",
         "the watchdog is fed only as far as a majority has confirmed",
         killers=("daemon/watchdog_rules",)),
     Mutant(
-        "latest-role-decides", "daemon/self_fencing/watchdog_rules.c",
+        "latest-role-decides", "daemon/enforce/watchdog_rules.c",
         "limit = instant_earlier(limit, watchdog->reset_by[i]);",
         "limit = limit.ns == INSTANT_NEVER.ns\n\t\t\t            ? watchdog->reset_by[i]\n"
         "\t\t\t            : instant_later(limit, watchdog->reset_by[i]);",
         "the role whose lease ends first decides when the watchdog resets the host",
         killers=("daemon/watchdog_rules",)),
     Mutant(
-        "reset-too-late", "daemon/self_fencing/watchdog_rules.c",
+        "reset-too-late", "daemon/enforce/watchdog_rules.c",
         "instant_plus(lease_end, half(release))", "instant_plus(lease_end, span_times(release, 2))",
         "the watchdog resets the host before another node may start",
         killers=("daemon/watchdog_rules",)),
     Mutant(
-        "no-time-after-a-freeze", "daemon/self_fencing/escalation.c",
+        "no-time-after-a-freeze", "daemon/enforce/escalation.c",
         "instant_plus(escalation->since, span_divided(release, 2))", "escalation->since",
         "a host that was frozen has time to release before it is rebooted",
         killers=("daemon/escalation",)),
     Mutant(
-        "guard-takes-it-for-gone", "daemon/guard/enforce.c",
+        "guard-takes-it-for-gone", "daemon/enforce/lease_expiry.c",
         "network_present(network, &entry->address, &is_here, NULL) == CODE_OK && !is_here;",
         "is_here;",
         "the guard has released an address when no interface has it",
         killers=("daemon/enforce_again",)),
     Mutant(
-        "renewed-lease-is-over", "daemon/guard/enforce.c",
+        "renewed-lease-is-over", "daemon/enforce/lease_expiry.c",
         "return round->everything ||", "return true ||",
         "the guard releases nothing whose lease still runs",
         killers=("daemon/enforce",)),
     Mutant(
-        "speaks-without-a-claim", "daemon/self_fencing/gatekeeper.c",
+        "speaks-without-a-claim", "daemon/enforce/gatekeeper.c",
         "\t\t\tgate_disclaim(keeper->gate, r);", "\t\t\tgate_pass(keeper->gate, r);",
         "a host without a claim says nothing of a role's address",
         killers=("daemon/gatekeeper",)),

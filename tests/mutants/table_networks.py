@@ -34,7 +34,7 @@ NETWORKS = [
         "only the network of the role's address counts",
         killers=("config/paths",)),
     Mutant(
-        "one-queue-for-all", "daemon/net.c",
+        "one-queue-for-all", "daemon/io/net.c",
         "if (known == count)", "if (known > count)",
         "what comes from one address pushes out no datagram of the others",
         killers=("daemon/net",)),

@@ -25,7 +25,7 @@ STORES = [
         "return length > 0", "a directory with another identity is neither read nor written",
         killers=("daemon/vote_store",)),
     Mutant(
-        "no-time-to-start", "daemon/witness/witness.c", "START_MS = 2000,", "START_MS = 0,",
+        "no-time-to-start", "daemon/witness/passive.c", "START_MS = 2000,", "START_MS = 0,",
         "a process that has to connect first is not ended before it can answer",
         killers=("daemon/witness",)),
     Mutant(
@@ -39,7 +39,7 @@ STORES = [
         "rename(fresh, name)", "of two writers only one gets the next name",
         killers=("daemon/vote_store",)),
     Mutant(
-        "votes-follow-anything", "daemon/witness/witness.c", " && follows_newest(witness))", ")",
+        "votes-follow-anything", "daemon/witness/passive.c", " && follows_newest(witness))", ")",
         "votes replace only those that they were made from", killers=("daemon/witness",)),
     Mutant(
         "directory-not-mounted", "daemon/witness/directory.c",
@@ -48,16 +48,16 @@ STORES = [
         "? CODE_OK : check_identity(place, error);",
         "nothing is written where the share is not mounted", killers=("daemon/vote_store",)),
     Mutant(
-        "revoked-key-believed", "daemon/witness/verified.c",
+        "revoked-key-believed", "daemon/witness/passive.c",
         "memcmp(digest, verified->digest, sizeof digest) == 0", "true",
         "of what a revoked key has signed, only the very bytes that were verified are believed",
         killers=("daemon/witness",)),
     Mutant(
-        "refused-votes-remembered", "daemon/witness/verified.c", "if (code == CODE_OK)",
-        "if (true)",
+        "refused-votes-remembered", "daemon/witness/passive.c",
+        "if (code == CODE_OK)\n\t\tmemcpy(verified", "if (true)\n\t\tmemcpy(verified",
         "votes are remembered only if their signature was good", killers=("daemon/witness",)),
     Mutant(
-        "reseal-raises-version", "daemon/witness/witness.c", "request->votes = witness->votes;",
+        "reseal-raises-version", "daemon/witness/passive.c", "request->votes = witness->votes;",
         "request->votes = witness->votes; request->votes.mark.version++;",
         "a new signature does not make a backup pass for the newest votes",
         killers=("daemon/witness",)),

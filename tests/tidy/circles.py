@@ -13,10 +13,9 @@ import re
 import sys
 
 #: Who may know the struct that owns all parts.
-ROOT_HEADER = "daemon/root.h"
-MAY_KNOW_ROOT = {"daemon/daemon.c", "daemon/events.c", "daemon/events_resources.c",
-                 "daemon/effects.c", "daemon/parts.c",
-                 "daemon/parts_remote.c"}
+ROOT_HEADER = "daemon/worker/root.h"
+MAY_KNOW_ROOT = {"daemon/worker/worker.c", "daemon/worker/events.c", "daemon/worker/effects.c",
+                 "daemon/worker/wiring.c"}
 COMMENT = re.compile(r"/\*.*?\*/", re.DOTALL)
 
 

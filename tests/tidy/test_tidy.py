@@ -135,10 +135,12 @@ PARTS = {
         "daemon/c.c": '#include "daemon/a.h"\n', "daemon/c.h": "", "daemon/a.h": ""},
         "circle: daemon/a, daemon/b, daemon/c"),
     "a part that knows the root": ({
-        "daemon/a.c": '#include "daemon/root.h"\n', "daemon/root.h": ""}, "daemon/a.c: includes"),
+        "daemon/a.c": '#include "daemon/worker/root.h"\n', "daemon/worker/root.h": ""},
+        "daemon/a.c: includes"),
     "the root that knows parts": ({
-        "daemon/root.h": '#include "daemon/a.h"\n', "daemon/a.h": "void a_do(int x);\n",
-        "daemon/events.c": '#include "daemon/root.h"\na_do(1); /* b_do(1) */\n'}, None),
+        "daemon/worker/root.h": '#include "daemon/a.h"\n', "daemon/a.h": "void a_do(int x);\n",
+        "daemon/worker/events.c": '#include "daemon/worker/root.h"\na_do(1); /* b_do(1) */\n'},
+        None),
 }
 
 

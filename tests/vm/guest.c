@@ -13,9 +13,9 @@
 #include <unistd.h>
 
 #include "config/fit.h"
+#include "daemon/enforce/watchdog_rules.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
-#include "daemon/self_fencing/watchdog_rules.h"
 #include "tests/vm/box.h"
 
 enum { ROLE = 0, OWNS_MS = 3000, NS_PER_MS = 1000000 };

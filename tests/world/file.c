@@ -8,7 +8,7 @@
 
 #include "tests/world/world.h"
 
-/* As daemon/worker/guard_link.c does. */
+/* As daemon/enforce/guard_link.c does. */
 enum { LOOK_EVERY_MS = 20, LOOKS = 250 };
 
 static bool lists(const struct setup_role *role, uint8_t member)

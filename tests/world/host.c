@@ -223,7 +223,7 @@ void host_notices_ends(struct world *world, uint8_t h)
 	host->is_adopting = false;
 }
 
-/* Then may_act of daemon/events_resources.c refuses the start. */
+/* Then may_act of daemon/worker/events.c refuses the start. */
 static bool lacks_leader(const struct host *host, uint8_t role)
 {
 	for (uint8_t r = 0; r < host->setup.role_count; r++)

@@ -13,12 +13,12 @@
 #include "config/local.h"
 #include "config/plain.h"
 #include "daemon/io/file.h"
-#include "daemon/key.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/sandbox.h"
 #include "daemon/platform/self.h"
 #include "daemon/run/account.h"
+#include "daemon/state/keys.h"
 
 static void print_findings(const struct findings *findings, const char *file)
 {

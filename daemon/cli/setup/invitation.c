@@ -14,9 +14,9 @@
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/rollout/versions.h"
-#include "daemon/key.h"
 #include "daemon/platform/secret.h"
 #include "daemon/platform/self.h"
+#include "daemon/state/keys.h"
 
 /*
  * Every value that comes from another host is written from its parsed form, so that none can begin

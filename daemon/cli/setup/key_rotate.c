@@ -28,7 +28,7 @@
 #include "daemon/cli/rollout/versions.h"
 #include "daemon/cli/setup/invitation.h"
 #include "daemon/io/file.h"
-#include "daemon/key.h"
+#include "daemon/state/keys.h"
 
 enum { NAMES_BYTES = MEMBERS_MAX * NAME_BYTES, STEPS = 3 };
 

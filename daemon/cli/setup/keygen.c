@@ -8,9 +8,9 @@
 
 #include "config/print.h"
 #include "daemon/cli/commands.h"
-#include "daemon/key.h"
 #include "daemon/platform/secret.h"
 #include "daemon/platform/self.h"
+#include "daemon/state/keys.h"
 
 enum exit_code command_keygen(const struct options *options)
 {

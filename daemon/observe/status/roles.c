@@ -11,7 +11,7 @@
 #include "daemon/control/what_if.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
-#include "daemon/resource/vip/address_lifetime.h"
+#include "daemon/enforce/address_lifetime.h"
 #include "proto/explain/view.h"
 #include "proto/policy/readiness.h"
 

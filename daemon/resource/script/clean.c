@@ -13,11 +13,11 @@
 #include "config/print.h"
 #include "config/type.h"
 #include "daemon/base/timer.h"
+#include "daemon/enforce/vet.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/runner.h"
 #include "daemon/resource/script/down.h"
 #include "daemon/resource/task.h"
-#include "daemon/resource/vet.h"
 
 enum { LINE_BYTES = 256 };
 

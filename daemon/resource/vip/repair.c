@@ -5,7 +5,7 @@
  */
 #include "daemon/resource/vip/vip.h"
 
-#include "daemon/resource/vip/address_lifetime.h"
+#include "daemon/enforce/address_lifetime.h"
 
 bool vip_pauses(struct vip *vip)
 {

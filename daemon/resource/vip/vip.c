@@ -10,9 +10,9 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "daemon/enforce/address_lifetime.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/run_tracking.h"
-#include "daemon/resource/vip/address_lifetime.h"
 
 /* --- coming, staying, leaving */
 

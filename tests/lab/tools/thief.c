@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/net.h"
+#include "daemon/io/net.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 #include "proto/member.h"

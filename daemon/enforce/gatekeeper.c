@@ -1,0 +1,533 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * When the gate is opened, guarded and looked after. Putting it at an interface for the first time
+ * holds the loop for milliseconds: done at once for the interfaces of addresses, a few at a time
+ * for all others, of which a host with containers makes many.
+ */
+#include "daemon/enforce/gatekeeper.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "config/type.h"
+#include "daemon/enforce/address_lifetime.h"
+#include "daemon/platform/gate.h"
+#include "daemon/platform/platform.h"
+
+/*
+ * Each role has the slot of its number. After a rename a retired role has the same address as one
+ * of the file, which does not start before the retired one is down (retire_allows): so the address
+ * is the retired role's while that has a claim, and the other's from then on.
+ */
+
+/* The next address of the role from *at on, *at moves behind it; false: there is none. */
+static bool slots_next_address(const struct config *config, uint8_t role, uint8_t *at,
+                               struct network_address *address)
+{
+	const struct config_role *listed = &config->roles[role];
+	while (*at < listed->resource_count) {
+		const struct config_resource *found = &config->resources[listed->resources[*at]];
+		(*at)++;
+		if (!type_is_address(found))
+			continue;
+		*address =
+		    (struct network_address){.address = found->address, .prefix = found->prefix};
+		memcpy(address->interface, found->interface, sizeof address->interface);
+		return true;
+	}
+	return false;
+}
+
+static bool slots_has_address(const struct config *config, uint8_t role)
+{
+	struct network_address address;
+	uint8_t at = 0;
+	return slots_next_address(config, role, &at, &address);
+}
+
+static bool lists_address(const struct config *config, uint8_t role, const struct address *wanted)
+{
+	struct network_address address;
+	uint8_t at = 0;
+	while (slots_next_address(config, role, &at, &address))
+		if (memcmp(&address.address, wanted, sizeof *wanted) == 0)
+			return true;
+	return false;
+}
+
+static bool has_claim(const struct leases *leases, uint8_t role)
+{
+	return leases->end[role].ns != INSTANT_PAST.ns;
+}
+
+static int precedence(const struct config *config, const struct leases *leases, uint8_t role)
+{
+	if (!config->setup.roles[role].retired)
+		return 0;
+	return has_claim(leases, role) ? 1 : -1;
+}
+
+/* The slot whose lease end counts for this address of the role now. */
+static uint8_t slots_find(const struct config *config, const struct leases *leases, uint8_t role,
+                          const struct address *address)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (precedence(config, leases, r) > precedence(config, leases, role) &&
+		    lists_address(config, r, address))
+			role = r;
+	return role;
+}
+
+/* Whether an earlier incarnation, with another configuration, gave an address to another slot. */
+static bool slots_have_moved(const struct config *config, const struct leases *leases,
+                             const struct gate *gate)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		struct network_address address;
+		uint8_t at = 0;
+		unsigned slot = r;
+		while (slots_next_address(config, r, &at, &address))
+			if (gate_slot_of(gate, &address.address, &slot) &&
+			    slot != slots_find(config, leases, r, &address.address))
+				return true;
+	}
+	return false;
+}
+
+uint64_t slots_of_resource(const struct config *config, const char *resource)
+{
+	uint64_t roles = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			if (strcmp(config->resources[config->roles[r].resources[i]].name,
+			           resource) == 0)
+				roles |= UINT64_C(1) << r;
+	return roles;
+}
+
+/* Whether a role with `release = gate` has a claim here. */
+static bool slots_hold_gated(const struct config *config, const struct leases *leases)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (config->setup.roles[r].is_gated && has_claim(leases, r))
+			return true;
+	return false;
+}
+
+enum {
+	LOOK_SOON_MS = 1000,   /* after news of other interfaces; while a gated role is held */
+	LOOK_ON_MS = 100,      /* there are more than fit one turn of the loop */
+	TURN_MS = 5,           /* so much fits */
+	TRY_AGAIN_MS = 10000,  /* what failed */
+	LOOK_EVERY_MS = 60000, /* whether somebody took away what should stand */
+};
+
+static const struct config *config_of(const struct gatekeeper *keeper)
+{
+	return keeper->settings.config;
+}
+
+static bool is_required(const struct gatekeeper *keeper)
+{
+	return config_of(keeper)->gate == USE_REQUIRED;
+}
+
+/* --- addresses of roles */
+
+static bool lists_self(const struct setup *setup, uint8_t role)
+{
+	return setup_role_lists(&setup->roles[role], setup->self);
+}
+
+/* Where it stands, it also guards addresses of roles that belong elsewhere only. */
+bool gatekeeper_is_needed(const struct config *config)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (lists_self(&config->setup, r) &&
+		    (slots_has_address(config, r) || config->gate == USE_REQUIRED))
+			return true;
+	return false;
+}
+
+/* --- what people and the member are told */
+
+static void tell_trouble(struct gatekeeper *keeper, const char *text)
+{
+	if (strcmp(keeper->told, text) == 0)
+		return;
+	(void)snprintf(keeper->told, sizeof keeper->told, "%s", text);
+	log_write(keeper->settings.log, LEVEL_WARNING, "packet gate: %s", text);
+}
+
+static void tell_fitness(const struct gatekeeper *keeper, uint8_t role)
+{
+	const struct gatekeeper_hooks *hooks = &keeper->settings.hooks;
+	char why[GATEKEEPER_WHY_BYTES + 32];
+	const char *text = keeper->gate == NULL ? keeper->why : keeper->roles[role].why;
+	if (!is_required(keeper) || !keeper->roles[role].has_address ||
+	    !lists_self(&config_of(keeper)->setup, role))
+		return;
+	(void)snprintf(why, sizeof why, "the packet gate is required: %s", text);
+	hooks->fitness(hooks->context, role, text[0] == '\0' ? NULL : why);
+}
+
+static void tell_looked(const struct gatekeeper *keeper)
+{
+	if (keeper->settings.hooks.looked != NULL)
+		keeper->settings.hooks.looked(keeper->settings.hooks.context);
+}
+
+static void tell_absence(struct gatekeeper *keeper, const struct error *error)
+{
+	bool expire = address_lifetime_is_possible(config_of(keeper)->setup.timing);
+	if (strcmp(keeper->why, error->text) == 0)
+		return;
+	(void)snprintf(keeper->why, sizeof keeper->why, "%s", error->text);
+	log_write(keeper->settings.log, LEVEL_WARNING,
+	          "packet gate: none: %s. Without it, addresses whose lease has expired are "
+	          "silenced when the worker or the guard removes them%s",
+	          keeper->why,
+	          expire ? ", or when they expire" : ", and stay if both are killed or stopped");
+	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++)
+		tell_fitness(keeper, r);
+}
+
+/* --- guarding */
+
+/* `index`: only addresses of this interface; 0: all. */
+static void guard_role(struct gatekeeper *keeper, uint8_t role, unsigned index)
+{
+	struct gatekeeper_role *known = &keeper->roles[role];
+	struct network_address address;
+	struct error error, trouble = {.code = CODE_OK};
+	uint8_t at = 0;
+	if (!known->has_address)
+		return;
+	while (slots_next_address(config_of(keeper), role, &at, &address)) {
+		address.index = network_index(keeper->network, address.interface);
+		if (index != 0 && index != address.index)
+			continue;
+		/* Where its interface is missing, so is the address. */
+		enum code code = gate_guard(
+		    keeper->gate, &address,
+		    slots_find(config_of(keeper), keeper->settings.leases, role, &address.address),
+		    &error);
+		if (code != CODE_OK && code != CODE_NOT_FOUND)
+			trouble = error;
+	}
+	if (trouble.code == CODE_OK && (index != 0 || known->why[0] == '\0'))
+		return;
+	(void)snprintf(known->why, sizeof known->why, "%s",
+	               trouble.code == CODE_OK ? "" : trouble.text);
+	if (trouble.code != CODE_OK)
+		tell_trouble(keeper, trouble.text);
+	tell_fitness(keeper, role);
+}
+
+static void guard_all(struct gatekeeper *keeper, unsigned index)
+{
+	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++)
+		guard_role(keeper, r, index);
+}
+
+/* A host answers for an address at every interface, so no role is silenced now. */
+static void fail_cover(struct gatekeeper *keeper, const struct error *error)
+{
+	(void)snprintf(keeper->uncovered, sizeof keeper->uncovered, "%s", error->text);
+	keeper->has_round_failed = true;
+	tell_trouble(keeper, error->text);
+}
+
+/* It is no failure that the interface has gone meanwhile. */
+static void cover(struct gatekeeper *keeper, unsigned index)
+{
+	struct network_link link;
+	struct error error;
+	const enum code code = gate_cover(keeper->gate, index, &error);
+	if (code != CODE_OK && code != CODE_NOT_FOUND &&
+	    network_link_of(keeper->network, index, &link))
+		fail_cover(keeper, &error);
+}
+
+/* Until `until`, from where the last call ended; true: all. */
+static bool cover_others(struct gatekeeper *keeper, struct instant until)
+{
+	unsigned indexes[NETWORK_INTERFACES_MAX];
+	struct error error;
+	size_t count = 0;
+	if (network_interfaces(keeper->network, indexes, &count, &error) != CODE_OK) {
+		fail_cover(keeper, &error);
+		return true;
+	}
+	if (keeper->covered == 0)
+		keeper->has_round_failed = false;
+	for (; keeper->covered < count; keeper->covered++) {
+		if (instant_reached(platform_now(), until))
+			return false;
+		cover(keeper, indexes[keeper->covered]);
+	}
+	keeper->covered = 0;
+	if (!keeper->has_round_failed)
+		keeper->uncovered[0] = '\0';
+	return true;
+}
+
+bool gatekeeper_guard_processes(struct gatekeeper *keeper, uint64_t roles,
+                                const struct gate_processes *processes)
+{
+	struct error error;
+	if (keeper->gate == NULL)
+		return false;
+	const enum code code = gate_guard_processes(keeper->gate, processes, roles, &error);
+	if (code != CODE_OK && code != CODE_NOT_FOUND) {
+		(void)error_wrap(&error, "a resource can still send when its lease has expired");
+		tell_trouble(keeper, error.text);
+	}
+	return code == CODE_OK;
+}
+
+/* The retired role is down: its addresses go to the roles that have them in the file. Not by
+ * guard_role, whose hooks must not be called within a step. */
+static void hand_on(struct gatekeeper *keeper, uint8_t role)
+{
+	struct network_address address;
+	struct error error;
+	uint8_t at = 0;
+	while (slots_next_address(config_of(keeper), role, &at, &address)) {
+		const uint8_t slot =
+		    slots_find(config_of(keeper), keeper->settings.leases, role, &address.address);
+		const enum code code = gate_guard(keeper->gate, &address, slot, &error);
+		if (code != CODE_OK && code != CODE_NOT_FOUND)
+			tell_trouble(keeper, error.text);
+	}
+}
+
+static void look(uv_timer_t *timer);
+
+static void look_soon(struct gatekeeper *keeper)
+{
+	if (uv_timer_get_due_in(&keeper->look) > LOOK_SOON_MS)
+		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
+}
+
+void gatekeeper_follow(struct gatekeeper *keeper)
+{
+	if (keeper->gate == NULL)
+		return;
+	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++) {
+		struct instant end = keeper->settings.leases->end[r];
+		if (end.ns == INSTANT_PAST.ns)
+			gate_disclaim(keeper->gate, r);
+		else
+			gate_lease_end(keeper->gate, r, end);
+		if (keeper->roles[r].is_retiring && end.ns == INSTANT_PAST.ns)
+			hand_on(keeper, r);
+		keeper->roles[r].is_retiring =
+		    config_of(keeper)->setup.roles[r].retired && end.ns != INSTANT_PAST.ns;
+	}
+	/* Then nothing but the gate keeps this host from answering beside the next owner. */
+	if (slots_hold_gated(config_of(keeper), keeper->settings.leases))
+		look_soon(keeper);
+}
+
+static void take_over(struct gatekeeper *keeper)
+{
+	struct error error;
+	keeper->why[0] = '\0';
+	/* No slot is believed until all addresses are where they belong. */
+	if (slots_have_moved(config_of(keeper), keeper->settings.leases, keeper->gate)) {
+		for (unsigned slot = 0; slot < GATE_SLOTS; slot++)
+			gate_lease_end(keeper->gate, slot, INSTANT_PAST);
+		guard_all(keeper, 0);
+	}
+	gatekeeper_follow(keeper);
+	guard_all(keeper, 0);
+	(void)cover_others(keeper, INSTANT_NEVER);
+	if (gate_forget_rest(keeper->gate, &error) != CODE_OK)
+		tell_trouble(keeper, error.text);
+	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++)
+		tell_fitness(keeper, r);
+	log_write(keeper->settings.log, LEVEL_INFO,
+	          "packet gate: active; an address is silenced when its lease expires");
+}
+
+/* Gates of this run directory that nobody tells of leases any more may be closed for ever. What an
+ * ordinary user cannot see, an ordinary user has not made. */
+static void remove_gates(struct gatekeeper *keeper, const char *keep)
+{
+	struct error error;
+	unsigned removed = 0;
+	enum code code = gate_remove_others(keeper->settings.run_dir, keep, &removed, &error);
+	if (removed > 0)
+		log_write(keeper->settings.log, LEVEL_INFO,
+		          "packet gate: removed the one of an earlier configuration");
+	if (code != CODE_OK && code != CODE_DENIED && code != CODE_UNSUPPORTED)
+		log_write(keeper->settings.log, LEVEL_WARNING, "packet gate: %s", error.text);
+}
+
+static void open_gate(struct gatekeeper *keeper)
+{
+	char name[GATE_NAME_BYTES];
+	struct error error;
+	gate_name(config_of(keeper)->cluster, keeper->settings.run_dir, name);
+	remove_gates(keeper, name);
+	if (gate_open(&keeper->gate, name, &error) == CODE_OK)
+		take_over(keeper);
+	else
+		tell_absence(keeper, &error);
+}
+
+/* --- looking after it */
+
+static bool has_trouble(const struct gatekeeper *keeper)
+{
+	bool is_any = keeper->gate == NULL || keeper->uncovered[0] != '\0';
+	for (uint8_t r = 0; r < ROLES_MAX; r++)
+		is_any = is_any || keeper->roles[r].why[0] != '\0';
+	return is_any;
+}
+
+static void look(uv_timer_t *timer)
+{
+	struct gatekeeper *keeper = timer->data;
+	struct instant until = instant_plus(platform_now(), span_ms(TURN_MS));
+	bool is_all = true;
+	struct error error;
+	if (keeper->gate == NULL) {
+		open_gate(keeper);
+	} else {
+		is_all = cover_others(keeper, until);
+		guard_all(keeper, 0);
+		if (is_all && gate_forget_rest(keeper->gate, &error) != CODE_OK)
+			tell_trouble(keeper, error.text);
+	}
+	(void)uv_timer_start(timer, look,
+	                     !is_all               ? LOOK_ON_MS
+	                     : has_trouble(keeper) ? TRY_AGAIN_MS
+	                                           : LOOK_EVERY_MS,
+	                     0);
+	if (keeper->gate != NULL && slots_hold_gated(config_of(keeper), keeper->settings.leases))
+		look_soon(keeper);
+	tell_looked(keeper);
+}
+
+void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *change)
+{
+	if (keeper->gate == NULL)
+		return;
+	switch (change->news) {
+	case NEWS_LINK:
+		gate_doubt(keeper->gate, change->index);
+		if (change->link.state != LINK_ABSENT)
+			guard_all(keeper, change->index);
+		break;
+	case NEWS_MISSED:
+		gate_doubt(keeper->gate, 0);
+		guard_all(keeper, 0);
+		break;
+	case NEWS_ADDRESS_GONE:
+	case NEWS_ADDRESS_HERE:
+		return;
+	}
+	look_soon(keeper);
+	tell_looked(keeper);
+}
+
+bool gatekeeper_silences(const struct gatekeeper *keeper, uint8_t role)
+{
+	const struct gatekeeper_role *known = &keeper->roles[role];
+	return keeper->gate != NULL && known->has_address && known->why[0] == '\0' &&
+	       keeper->uncovered[0] == '\0';
+}
+
+bool gatekeeper_view(const struct gatekeeper *keeper, uint8_t role, struct gatekeeper_view *view)
+{
+	const struct gatekeeper_role *known = &keeper->roles[role];
+	struct instant end = keeper->settings.leases->end[role];
+	*view = (struct gatekeeper_view){.use = GATE_NONE, .why = ""};
+	if (!known->has_address)
+		return false;
+	if (!gatekeeper_silences(keeper, role)) {
+		view->why = keeper->gate == NULL ? keeper->why : known->why;
+		if (view->why[0] == '\0')
+			view->why = keeper->uncovered;
+		return true;
+	}
+	view->dropped = gate_dropped(keeper->gate, role);
+	if (end.ns == INSTANT_PAST.ns)
+		view->use = GATE_STANDBY;
+	else
+		view->use = instant_reached(platform_now(), end) ? GATE_CLOSED : GATE_OPEN;
+	return true;
+}
+
+enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_settings *settings,
+                          struct error *error)
+{
+	keeper->settings = *settings;
+	for (uint8_t r = 0; r < settings->config->setup.role_count; r++)
+		keeper->roles[r].has_address = slots_has_address(settings->config, r);
+	if (!gatekeeper_is_needed(settings->config) || config_of(keeper)->gate == USE_OFF) {
+		(void)snprintf(keeper->why, sizeof keeper->why, "not wanted");
+		remove_gates(keeper, NULL);
+		return CODE_OK;
+	}
+	enum code code = network_open_deaf(&keeper->network, error);
+	if (code != CODE_OK)
+		return code;
+	(void)uv_timer_init(settings->loop, &keeper->look); /* cannot fail */
+	keeper->look.data = keeper;
+	keeper->is_open = true;
+	open_gate(keeper);
+	/* One that is not required is not asked for again: what a host lacks, it lacks. */
+	if (keeper->gate != NULL || is_required(keeper))
+		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
+	return CODE_OK;
+}
+
+void gatekeeper_close(struct gatekeeper *keeper)
+{
+	if (keeper->is_open)
+		uv_close((uv_handle_t *)&keeper->look, NULL);
+	keeper->is_open = false;
+	network_close(keeper->network);
+	gate_close(keeper->gate);
+	keeper->network = NULL;
+	keeper->gate = NULL;
+}
+
+/*
+ * The first look is news even where there is no gate: the last worker may have had one.
+ */
+
+static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenced)
+{
+	const struct setup *setup = &keeper->settings.config->setup;
+	char release[SPAN_TEXT_BYTES];
+
+	span_text((is_silenced ? timing_gated(setup->timing) : setup->timing).release, release);
+	log_write(keeper->settings.log, is_silenced ? LEVEL_INFO : LEVEL_WARNING,
+	          "%s: %s packet gate here, so its release is %s", setup->roles[role].name,
+	          is_silenced ? "behind the" : "no", release);
+}
+
+bool gated_roles_look(struct gated_roles *roles, const struct gatekeeper *keeper)
+{
+	const struct setup *setup = &keeper->settings.config->setup;
+	bool is_news = false;
+
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		const uint64_t bit = UINT64_C(1) << r;
+		const bool is_silenced = gatekeeper_silences(keeper, r);
+
+		if (!setup->roles[r].is_gated || !setup_role_lists(&setup->roles[r], setup->self) ||
+		    (roles->is_known && is_silenced == ((roles->silenced & bit) != 0)))
+			continue;
+		roles->silenced = is_silenced ? roles->silenced | bit : roles->silenced & ~bit;
+		report(keeper, r, is_silenced);
+		is_news = true;
+	}
+	roles->is_known = true;
+	return is_news;
+}

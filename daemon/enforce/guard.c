@@ -1,0 +1,519 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The life cycle of the worker, with enforcement (lease_expiry.h) before every wait.
+ */
+#include "daemon/enforce/guard.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <uv.h>
+
+#include "daemon/enforce/escalation.h"
+#include "daemon/enforce/lease_expiry.h"
+#include "daemon/enforce/vet.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/self.h"
+
+enum {
+	/* Looks again this soon at an orphan that did not go away. */
+	ORPHAN_AGAIN_MS = 5,
+	/* A worker that dies this often within this time is not started again at once. */
+	DEATHS_MAX = 5,
+	DEATHS_WINDOW_S = 60,
+	PAUSE_FIRST_S = 5,
+	PAUSE_LIMIT_S = 60,
+	CHECK_EVERY_MS = 1000,
+	LACKING_BYTES = 400,
+	HOW_BYTES = 64,
+};
+
+struct guard {
+	struct shared_memory *memory;
+	struct network *network;
+	struct guard_host *host;
+	char *const *argv, *const *reload_argv;
+	bool owes_reload; /* until a worker is ready for it */
+	bool is_running;  /* there is a worker */
+	bool has_worked;  /* a worker was ready once, or left something up */
+	bool is_told;     /* the service manager knows that one is ready */
+	bool is_ready;    /* the present one said so */
+	bool is_asked_to_end;
+	bool is_replacing;     /* the worker ends for another program to take over */
+	enum worker_task task; /* of the present or next worker */
+	bool is_releasing_all;
+	bool is_hurried; /* it was asked to end more than once */
+	bool has_repeated_cleanup;
+	bool has_orphan;                       /* it was said */
+	struct instant deaths[DEATHS_MAX - 1]; /* the last before the present one */
+	unsigned death;                        /* next place in deaths */
+	struct span pause;                     /* before the next start, while it dies too often */
+	struct instant pause_end;              /* of that pause, while a worker cleans up */
+	struct instant start_at;               /* INSTANT_NEVER: it runs */
+	uint64_t turns;                        /* of the worker's loop, when last seen to turn */
+	struct span silent;                    /* since then; a host that sleeps does not count */
+	struct instant check_at;
+	struct instant manager_at; /* when the manager is to hear next */
+	struct last_resort last_resort;
+};
+
+/* --- the life cycle of the worker */
+
+/* One that an earlier guard left is ended first: two would write the same memory. */
+static bool orphan_is_gone(struct guard *guard)
+{
+	struct shared_memory *memory = guard->memory;
+	const struct worker_id orphan = {atomic_load(&memory->worker_pid),
+	                                 atomic_load(&memory->worker_started)};
+	if (guard_host_end_orphan(&orphan)) {
+		atomic_store(&memory->worker_pid, 0);
+		return true;
+	}
+	if (!guard->has_orphan)
+		guard_say(LEVEL_WARNING,
+		          "guard: process %" PRId64
+		          " is the worker of an earlier guard: killing it",
+		          orphan.pid);
+	guard->has_orphan = true;
+	guard->start_at = instant_plus(platform_now(), span_ms(ORPHAN_AGAIN_MS));
+	return false;
+}
+
+static void start_worker(struct guard *guard)
+{
+	struct error error;
+	struct worker_id worker = {0};
+	if (!orphan_is_gone(guard))
+		return;
+	if (guard_host_spawn(guard->host, guard->argv, &worker, &error) != CODE_OK) {
+		guard_say(LEVEL_ERROR, "%s; retrying in %d s", error.text, PAUSE_FIRST_S);
+		guard->start_at = instant_plus(platform_now(), span_ms(PAUSE_FIRST_S * 1000));
+		return;
+	}
+	guard->is_releasing_all = guard->task == WORKER_CLEANS_UP;
+	guard->is_ready = guard->is_replacing = false;
+	guard->is_running = true;
+	guard->start_at = INSTANT_NEVER;
+	guard->silent = span_ms(0);
+	/* Before it begins: a guard after this one must not miss it. */
+	atomic_store(&guard->memory->worker_task, (uint8_t)guard->task);
+	atomic_store(&guard->memory->worker_started, worker.started);
+	atomic_store(&guard->memory->worker_pid, worker.pid);
+	guard_host_go(guard->host);
+	atomic_fetch_add(&guard->memory->worker_starts, 1);
+}
+
+static void start_at_once(struct guard *guard)
+{
+	guard->start_at = platform_now();
+	start_worker(guard);
+}
+
+/* The guard runs no commands, and nothing else ends a script. True: a worker is doing that. */
+static bool start_cleanup(struct guard *guard)
+{
+	guard->task = WORKER_CLEANS_UP;
+	if (ledger_has_scripts(guard->memory))
+		start_at_once(guard);
+	if (!guard->is_running)
+		guard->task = WORKER_RUNS;
+	return guard->is_running;
+}
+
+/* What is still up is released rather than left without a worker. */
+static void begin_pause(struct guard *guard)
+{
+	guard_say(LEVEL_ERROR, "guard: %srestarting the worker in %" PRId64 " s",
+	          ledger_is_used(guard->memory) ? "releasing everything that is up here; " : "",
+	          guard->pause.ns / 1000000000);
+	guard->is_releasing_all = true;
+	guard->pause_end = instant_plus(platform_now(), guard->pause);
+	if (!start_cleanup(guard))
+		guard->start_at = guard->pause_end;
+	guard->pause = span_times(guard->pause, 2);
+	if (guard->pause.ns > span_ms(PAUSE_LIMIT_S * 1000).ns)
+		guard->pause = span_ms(PAUSE_LIMIT_S * 1000);
+}
+
+/* Five deaths within a minute: something is wrong that another start does not mend. But only a
+ * worker can stop services in order, and tell the others that they need not wait for a promise to
+ * end. So one more is tried for that, unless the last has refused to start. Leases are enforced
+ * meanwhile as always. */
+static void worker_died(struct guard *guard, const char *how, bool has_refused)
+{
+	struct instant now = platform_now();
+	struct instant oldest = guard->deaths[guard->death];
+	guard->deaths[guard->death] = now;
+	guard->death = (guard->death + 1) % (DEATHS_MAX - 1);
+	bool too_often =
+	    oldest.ns != 0 && instant_since(now, oldest).ns < span_ms(DEATHS_WINDOW_S * 1000).ns;
+	if (!too_often) {
+		guard_say(LEVEL_ERROR, "guard: the worker %s: restarting it", how);
+		guard->pause = span_ms(PAUSE_FIRST_S * 1000);
+		start_at_once(guard);
+		return;
+	}
+	const bool hands_over = !has_refused && ledger_is_used(guard->memory);
+	guard->task = hands_over ? WORKER_HANDS_OVER : WORKER_RUNS;
+	guard_say(LEVEL_ERROR, "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
+	          DEATHS_WINDOW_S, hands_over ? ": handing all roles over" : "");
+	if (hands_over)
+		start_at_once(guard);
+	if (!guard->is_running)
+		begin_pause(guard);
+}
+
+static void go_on_with_new_program(struct guard *guard)
+{
+	struct error error;
+	atomic_store(&guard->memory->worker_pid, 0);
+	if (guard_host_renew(guard->host, guard->argv, &error) != CODE_OK)
+		guard_say(LEVEL_ERROR, "%s; continuing with the old program", error.text);
+	start_at_once(guard);
+}
+
+static void name_scripts(const struct guard *guard)
+{
+	struct ledger_entry entry;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (ledger_read(guard->memory, i, &entry) && entry.kind == LEDGER_SCRIPT)
+			guard_say(LEVEL_ERROR,
+			          "guard: resource %s: could not be stopped, and another node may "
+			          "start it: stop it by hand%s",
+			          entry.resource,
+			          guard->is_asked_to_end ? ", or with `failoverd cleanup`"
+			                                 : "; the next worker tries again");
+}
+
+/* One that fails may have been killed, and is repeated once. After that the next worker finds what
+ * is left, and stops it or reports it. */
+static bool cleanup_ended(struct guard *guard, const struct worker_end *end, const char *how,
+                          int *status)
+{
+	const bool has_failed = !end->exited || end->status != 0;
+	const bool repeats = has_failed && !guard->has_repeated_cleanup && !guard->is_hurried;
+	if (has_failed)
+		guard_say(LEVEL_ERROR, "guard: the cleanup %s%s", how,
+		          repeats ? ": repeating it" : "");
+	guard->has_repeated_cleanup = repeats && start_cleanup(guard);
+	if (guard->has_repeated_cleanup)
+		return false;
+	if (has_failed) {
+		name_scripts(guard);
+		*status = 1;
+	}
+	guard->task = WORKER_RUNS;
+	guard->start_at = guard->pause_end;
+	return guard->is_asked_to_end;
+}
+
+/* True: the guard's work is done, *status is the worker's. */
+static bool worker_ended(struct guard *guard, const struct worker_end *end, int *status)
+{
+	char how[HOW_BYTES];
+	if (end->exited)
+		(void)snprintf(how, sizeof how, "exited with status %d", end->status);
+	else
+		(void)snprintf(how, sizeof how, "was killed by %s", end->cause);
+	guard->is_running = false;
+	if (guard->task == WORKER_CLEANS_UP)
+		return cleanup_ended(guard, end, how, status);
+	if (guard->is_replacing && !guard->is_asked_to_end) {
+		go_on_with_new_program(guard);
+		return false;
+	}
+	/* On Windows a process that is killed has an exit status, too. */
+	const bool has_left_scripts = !guard->is_hurried && ledger_has_scripts(guard->memory);
+	if (end->exited && !has_left_scripts && (guard->is_asked_to_end || !guard->has_worked)) {
+		*status = end->status;
+		return true;
+	}
+	/* It had not begun to listen, let alone to start anything. */
+	if (guard->is_asked_to_end && !guard->is_ready && end->was_asked) {
+		*status = 0;
+		return true;
+	}
+	if (!guard->is_asked_to_end) {
+		if (guard->task == WORKER_HANDS_OVER)
+			begin_pause(guard);
+		else
+			worker_died(guard, how, end->exited && !guard->is_ready);
+		return false;
+	}
+	guard_say(LEVEL_ERROR,
+	          "guard: the worker %s while shutting down: releasing what it left running", how);
+	*status = 1;
+	return !start_cleanup(guard);
+}
+
+/* One that is not ready yet releases what an earlier incarnation left, which takes as long as it
+ * takes, unless somebody waits for the end. */
+static void check_worker(struct guard *guard, struct instant now)
+{
+	uint64_t turns = atomic_load(&guard->memory->worker_turns);
+	bool is_expected = guard->is_running && guard->task != WORKER_CLEANS_UP &&
+	                   (guard->is_ready || guard->is_asked_to_end);
+	bool turned = turns != guard->turns || !is_expected;
+	guard->turns = turns;
+	guard->check_at = instant_plus(now, span_ms(CHECK_EVERY_MS));
+	/* However long ago the last look was: this process may have been held up with the worker.
+	 */
+	guard->silent = turned ? span_ms(0) : span_plus(guard->silent, span_ms(CHECK_EVERY_MS));
+	if (guard->silent.ns < span_ms(GUARD_HANG_LIMIT_S * 1000).ns)
+		return;
+	guard_say(LEVEL_ERROR, "guard: the worker was unresponsive for %d s: killing it",
+	          GUARD_HANG_LIMIT_S);
+	guard->silent = span_ms(0);
+	guard_host_kill_worker(guard->host);
+}
+
+static void tell_manager(struct guard *guard, struct instant now)
+{
+	struct span interval = guard_host_manager_interval(guard->host);
+	if (interval.ns == 0) {
+		guard->manager_at = INSTANT_NEVER;
+		return;
+	}
+	if (!instant_reached(now, guard->manager_at))
+		return;
+	guard_host_tell_manager(guard->host, MANAGER_ALIVE);
+	guard->manager_at = instant_plus(now, interval);
+}
+
+static void worker_is_ready(struct guard *guard)
+{
+	guard->is_ready = true;
+	if (!guard->is_told)
+		guard_host_tell_manager(guard->host, MANAGER_READY);
+	guard->has_worked = guard->is_told = true;
+}
+
+/* For the manager the reload ends with the next worker that is ready, whichever program it is. */
+static void worker_is_replaced(struct guard *guard)
+{
+	guard->is_replacing = true;
+	guard->is_told = false;
+	guard_host_tell_manager(guard->host, MANAGER_RELOADING);
+}
+
+/* As an operator would: the installed program checks the file, and writes to the log what it has
+ * changed or why it refuses. */
+static void start_reload(struct guard *guard)
+{
+	struct error error;
+	int64_t pid;
+	if (!guard->owes_reload || !guard->is_running || !guard->is_ready || guard->is_replacing ||
+	    guard->is_asked_to_end)
+		return;
+	guard->owes_reload = false;
+	if (guard->reload_argv == NULL)
+		guard_say(LEVEL_INFO, "guard: SIGHUP: nothing to reload: the files are watched");
+	else if (guard_channel_start_installed(guard->reload_argv, &pid, &error) == CODE_OK)
+		guard_say(LEVEL_INFO, "guard: SIGHUP: running `failoverd reload`");
+	else
+		guard_say(LEVEL_ERROR, "%s; not reloaded", error.text);
+}
+
+static void asked_to_end(struct guard *guard)
+{
+	/* It is on its way: a second request would mean force. */
+	const bool is_leaving = guard->task != WORKER_RUNS && !guard->is_asked_to_end;
+	guard->is_hurried = guard->is_asked_to_end;
+	guard->is_asked_to_end = true;
+	guard_host_tell_manager(guard->host, MANAGER_STOPPING);
+	if (guard->is_hurried && guard->task == WORKER_CLEANS_UP)
+		guard_host_kill_worker(guard->host);
+	else if (!is_leaving)
+		guard_host_ask_worker(guard->host);
+}
+
+static struct instant next_wake(const struct guard *guard, struct instant enforce_at)
+{
+	struct instant next = instant_earlier(enforce_at, guard->start_at);
+	next = instant_earlier(next, guard->manager_at);
+	return guard->is_running ? instant_earlier(next, guard->check_at) : next;
+}
+
+/* True: the guard's work is done. */
+static bool turn(struct guard *guard, int *status)
+{
+	struct worker_end end = {0};
+	bool done = false;
+	struct instant now = platform_now();
+	struct instant next =
+	    guard_enforce(guard->memory, guard->network, now, guard->is_releasing_all);
+	if (atomic_load(&guard->memory->escalates))
+		next = instant_earlier(
+		    next, last_resort_follow(&guard->last_resort, guard->memory, platform_now()));
+	next = shared_memory_guard_sleeps(guard->memory, now, next_wake(guard, next));
+	unsigned wake = guard_host_wait(guard->host, next, &end);
+	now = platform_now();
+	if ((wake & WAKE_WORKER_READY) != 0)
+		worker_is_ready(guard);
+	if ((wake & WAKE_WORKER_REPLACE) != 0)
+		worker_is_replaced(guard);
+	guard->owes_reload |= (wake & WAKE_ASKED_TO_RELOAD) != 0;
+	if ((wake & WAKE_ASKED_TO_END) != 0) {
+		asked_to_end(guard);
+		/* Nobody is there to be asked. */
+		done = !guard->is_running;
+		*status = 0;
+	}
+	if ((wake & WAKE_WORKER_ENDED) != 0)
+		done = worker_ended(guard, &end, status);
+	if (instant_reached(now, guard->check_at))
+		check_worker(guard, now);
+	tell_manager(guard, now);
+	start_reload(guard);
+	if (!done && !guard->is_asked_to_end && instant_reached(now, guard->start_at))
+		start_worker(guard);
+	return done;
+}
+
+/* Brings down everything, however long it takes, unless it is asked to end once more. */
+static void release_all(struct guard *guard)
+{
+	struct worker_end end;
+	struct instant next = INSTANT_PAST;
+	unsigned wake = 0;
+	while (instant_before(next, INSTANT_NEVER) && (wake & WAKE_ASKED_TO_END) == 0) {
+		next = guard_enforce(guard->memory, guard->network, platform_now(), true);
+		if (instant_before(next, INSTANT_NEVER))
+			wake = guard_host_wait(guard->host, next, &end);
+	}
+}
+
+static enum code open_guard(struct guard *guard, const struct guard_settings *settings,
+                            struct error *error)
+{
+	char lacking[LACKING_BYTES];
+	bool fresh = false;
+	enum code code = shared_memory_open(&guard->memory, settings->run_dir, &fresh, error);
+	if (code == CODE_OK)
+		code = reboot_reason_path(guard->last_resort.path, settings->state_dir, error);
+	if (code == CODE_OK)
+		code = network_open_deaf(&guard->network, error);
+	if (code == CODE_OK)
+		code = guard_host_open(&guard->host, lacking, sizeof lacking, error);
+	if (code != CODE_OK)
+		return error_wrap(error, "guard");
+	if (lacking[0] != '\0')
+		guard_say(LEVEL_WARNING, "guard: %s", lacking);
+	/* A worker that cannot start, with something up here, is a death and no refusal. */
+	guard->has_worked = ledger_is_used(guard->memory);
+	atomic_store(&guard->memory->guard_pid, (int64_t)uv_os_getpid());
+	atomic_store(&guard->memory->worker_starts, 0);
+	return CODE_OK;
+}
+
+enum code guard_run(const struct guard_settings *settings, int *status, struct error *error)
+{
+	struct guard guard = {.argv = settings->argv,
+	                      .reload_argv = settings->reload_argv,
+	                      .pause = span_ms(PAUSE_FIRST_S * 1000),
+	                      .check_at = platform_now(),
+	                      .manager_at = platform_now()};
+	enum code code = open_guard(&guard, settings, error);
+	if (code == CODE_OK)
+		start_at_once(&guard);
+	while (code == CODE_OK && !turn(&guard, status))
+		;
+	/* Nobody is left to bring down what may still be up at its lease end. */
+	if (code == CODE_OK)
+		release_all(&guard);
+	guard_host_close(guard.host);
+	network_close(guard.network);
+	shared_memory_close(guard.memory);
+	return code;
+}
+
+/*
+ * The last duties of a guard, for a program that refuses to become one. Starts no worker.
+ */
+
+enum {
+	AGAIN_MS = 5,
+	/* The program is to end anyway. */
+	RELEASE_LIMIT_S = 10,
+	WATCH_MS = 20,
+};
+
+/* What is in doubt stays in the ledger, for a command that has the configuration. */
+static bool may_release(void *context, const struct ledger_entry *entry)
+{
+	struct error why;
+	if (vet_target(context, (enum ledger_kind)entry->kind, entry->resource, &entry->child,
+	               &why) == CODE_OK)
+		return true;
+	guard_say(LEVEL_ERROR, "%s; it may still run here", why.text);
+	return false;
+}
+
+/* No other guard will come, and only the worker can hand its roles over. Until it has ended, leases
+ * are enforced as usual, and it is killed if it hangs. */
+static void shut_worker_down(struct shared_memory *memory, struct network *network,
+                             const struct enforce_filter *filter, const struct worker_id *worker)
+{
+	uint64_t turns = 0;
+	int silent_ms = 0;
+	atomic_store(&memory->worker_task, WORKER_SHUTS_DOWN);
+	while (guard_host_worker_lives(worker) && silent_ms < 2 * GUARD_HANG_LIMIT_S * 1000) {
+		const uint64_t seen = atomic_load(&memory->worker_turns);
+		silent_ms = seen == turns ? silent_ms + WATCH_MS : 0;
+		turns = seen;
+		if (silent_ms == GUARD_HANG_LIMIT_S * 1000) {
+			guard_say(LEVEL_ERROR,
+			          "guard: the worker was unresponsive for %d s: killing it",
+			          GUARD_HANG_LIMIT_S);
+			(void)guard_host_end_orphan(worker);
+		}
+		(void)guard_enforce_some(memory, network, platform_now(), false, filter);
+		uv_sleep(WATCH_MS);
+	}
+}
+
+static void release_what_is_up(struct shared_memory *memory, struct network *network,
+                               const struct enforce_filter *filter)
+{
+	const struct instant until = instant_plus(platform_now(), span_ms(RELEASE_LIMIT_S * 1000));
+	while (instant_before(guard_enforce_some(memory, network, platform_now(), true, filter),
+	                      INSTANT_NEVER)) {
+		if (instant_reached(platform_now(), until)) {
+			guard_say(LEVEL_ERROR,
+			          "guard: some resources could not be released: see `failoverd "
+			          "status` on the other members, and stop them by hand");
+			return;
+		}
+		uv_sleep(AGAIN_MS);
+	}
+}
+
+bool guard_release(const char *run_dir)
+{
+	struct shared_memory *memory = NULL;
+	struct network *network = NULL;
+	struct error error;
+	char path[FILE_PATH_BYTES];
+	struct vet vet = {.run_dir = run_dir};
+	const struct enforce_filter filter = {may_release, &vet};
+	/* Where nothing ever ran nothing is made. */
+	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
+		return false;
+	const struct worker_id recorded = {atomic_load(&memory->worker_pid),
+	                                   atomic_load(&memory->worker_started)};
+	const bool is_alone = (ledger_is_used(memory) || guard_host_worker_lives(&recorded)) &&
+	                      file_path(path, run_dir, "lock", &error) == CODE_OK &&
+	                      platform_lock(path, &error) == CODE_OK;
+	const bool can_enforce = is_alone && network_open_deaf(&network, &error) == CODE_OK;
+	if (can_enforce) {
+		const struct worker_id worker = vet_worker(run_dir, memory);
+		shut_worker_down(memory, network, &filter, &worker);
+	}
+	const bool has_scripts = is_alone && ledger_has_scripts(memory);
+	if (can_enforce)
+		release_what_is_up(memory, network, &filter);
+	network_close(network);
+	shared_memory_close(memory);
+	return has_scripts;
+}

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One channel and one timer.
+ */
+#include "daemon/enforce/guard_link.h"
+
+#include <inttypes.h>
+
+#include "daemon/enforce/ledger.h"
+#include "daemon/io/log.h"
+#include "daemon/platform/guard_host.h"
+
+enum {
+	/* The answer to who asked for it leaves first. Then so often it is seen whether the roles
+	 * outlast the change: the disks of others may have to be written for that, or a start may
+	 * be in progress. A start that takes longer than these 5 s does not hold it up. */
+	REPLACE_AFTER_MS = 20,
+	REPLACE_LOOKS = 250,
+	/* Where heartbeats are rare it waits longer: a lease grows, or ceases to need the packet
+	 * gate, only with the next heartbeat of the voters. */
+	REPLACE_HEARTBEATS = 2,
+	/* A new guard ends this process within a moment; a service manager waits a little before it
+	 * starts one. */
+	GUARD_WAIT_MS = 30000,
+	GUARD_RETRY_MS = 5000,
+	/* For one that has refused to start, which has no channel to this process. */
+	GUARD_POLL_MS = 50,
+};
+
+static void give_up(struct guard_link *link, const char *why)
+{
+	log_write(link->settings.log, LEVEL_ERROR, "%s: handing over every role and exiting", why);
+	link->settings.hooks.forsaken(link->settings.hooks.context);
+}
+
+static void seek_guard(uv_timer_t *timer)
+{
+	struct guard_link *link = timer->data;
+	const bool is_due = link->waited_ms % GUARD_RETRY_MS == 0;
+	struct error error;
+
+	if (link->revived != 0 && guard_channel_collect(link->revived))
+		link->revived = 0;
+	if (atomic_load(&link->settings.memory->worker_task) == WORKER_SHUTS_DOWN) {
+		give_up(link, "the new guard has refused to start");
+		return;
+	}
+	if (link->waited_ms >= GUARD_WAIT_MS) {
+		give_up(link, "no new guard has started");
+		return;
+	}
+	link->waited_ms += GUARD_POLL_MS;
+	(void)uv_timer_start(timer, seek_guard, GUARD_POLL_MS, 0);
+	if (link->settings.is_managed || link->revived != 0 || !is_due)
+		return;
+	if (guard_channel_start_installed(link->settings.argv, &link->revived, &error) != CODE_OK)
+		log_write(link->settings.log, LEVEL_ERROR, "%s; retrying in %d s", error.text,
+		          GUARD_RETRY_MS / 1000);
+}
+
+static void guard_is_gone(void *context)
+{
+	struct guard_link *link = context;
+
+	log_write(link->settings.log, LEVEL_ERROR,
+	          "the guard of this process has died: %s; until then nothing releases the roles "
+	          "of this host if this process hangs",
+	          link->settings.is_managed ? "waiting for the service manager to start a new one"
+	                                    : "starting a new one");
+	if (!link->is_replacing)
+		seek_guard(&link->timer);
+	link->is_orphan = true;
+	link->settings.hooks.orphaned(link->settings.hooks.context);
+}
+
+enum code guard_link_open(struct guard_link *link, const struct guard_link_settings *settings,
+                          struct error *error)
+{
+	enum code code;
+
+	link->settings = *settings;
+	if (settings->channel == NULL)
+		return CODE_OK;
+	(void)uv_timer_init(settings->loop, &link->timer);
+	link->timer.data = link;
+	code = guard_channel_watch(settings->channel, settings->loop, guard_is_gone, link, error);
+	link->is_open = code == CODE_OK;
+	if (code != CODE_OK)
+		uv_close((uv_handle_t *)&link->timer, NULL);
+	return code;
+}
+
+void guard_link_ready(struct guard_link *link)
+{
+	if (link->is_open)
+		guard_channel_ready(link->settings.channel);
+}
+
+void guard_link_wake_guard(struct guard_link *link)
+{
+	if (link->is_open)
+		guard_channel_wake(link->settings.channel);
+}
+
+static bool has_waited_enough(const struct guard_link *link)
+{
+	return link->looks >= REPLACE_LOOKS &&
+	       span_times(span_ms(REPLACE_AFTER_MS), link->looks).ns >=
+	           span_times(link->settings.heartbeat, REPLACE_HEARTBEATS).ns;
+}
+
+static void replace(uv_timer_t *timer)
+{
+	struct guard_link *link = timer->data;
+
+	/* It died after it was asked: nobody would go on with what runs. */
+	if (guard_channel_is_dead(link->settings.channel)) {
+		link->is_replacing = false;
+		link->settings.hooks.stay(link->settings.hooks.context);
+		seek_guard(timer);
+		return;
+	}
+	if (!link->settings.hooks.prolong(link->settings.hooks.context) &&
+	    !has_waited_enough(link)) {
+		link->looks++;
+		(void)uv_timer_start(timer, replace, REPLACE_AFTER_MS, 0);
+		return;
+	}
+	guard_channel_replace(link->settings.channel);
+	link->settings.hooks.replaced(link->settings.hooks.context);
+}
+
+bool guard_link_replace(struct guard_link *link)
+{
+	if (!link->is_open || guard_channel_is_dead(link->settings.channel))
+		return false;
+	link->is_replacing = true;
+	link->looks = 0;
+	log_write(link->settings.log, LEVEL_INFO,
+	          "exiting to be replaced by the installed binary; resources stay up");
+	(void)link->settings.hooks.prolong(link->settings.hooks.context);
+	(void)uv_timer_start(&link->timer, replace, REPLACE_AFTER_MS, 0);
+	return true;
+}
+
+bool guard_link_begin_anew(struct guard_link *link)
+{
+	if (!guard_link_holds(link))
+		return false;
+	guard_channel_replace(link->settings.channel);
+	return true;
+}
+
+bool guard_link_holds(const struct guard_link *link)
+{
+	return link->is_open && !guard_channel_is_dead(link->settings.channel);
+}
+
+void guard_link_close(struct guard_link *link)
+{
+	if (!link->is_open)
+		return;
+	uv_close((uv_handle_t *)&link->timer, NULL);
+	guard_channel_close(link->settings.channel);
+}

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Addresses go before processes: what clients see ends first. A lease that was renewed a moment ago
+ * is read again right before each act.
+ */
+#include "daemon/enforce/lease_expiry.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "config/plain.h"
+#include "daemon/enforce/escalation.h"
+#include "daemon/io/log.h"
+#include "daemon/platform/guard_host.h"
+#include "daemon/platform/host_log.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/service_manager.h"
+
+/*
+ * One line, cut where it is too long.
+ */
+
+enum { LINE_BYTES = 400 };
+
+void guard_say(enum note_level level, const char *format, ...)
+{
+	char line[LINE_BYTES + 1];
+	va_list args;
+	const size_t head = log_head(fileno(stderr), level, line, LINE_BYTES);
+	size_t used = head;
+	va_start(args, format);
+	int length = vsnprintf(line + used, LINE_BYTES - used, format, args);
+	va_end(args);
+	used += length < 0 ? 0 : (size_t)length;
+	used = used < LINE_BYTES ? used : LINE_BYTES - 1;
+	plain_make(line + head);
+	host_log_tell(EVENT_ID_GUARD, level, line + head);
+	line[used++] = '\n';
+	guard_host_say(line, used);
+}
+
+enum {
+	/* Looks again this soon at what did not go away. */
+	STRIKE_AGAIN_MS = 5,
+	/* And at a service that its manager may start anew. */
+	RETURN_AGAIN_MS = 20,
+	REBOOT_AGAIN_MS = 1000,
+	REASON_BYTES = 200,
+};
+
+struct round {
+	struct instant now;
+	bool everything;
+	const struct enforce_filter *filter;
+};
+
+static bool is_due(const struct shared_memory *memory, const struct ledger_entry *entry,
+                   const struct round *round)
+{
+	if (round->filter != NULL && !round->filter->allows(round->filter->context, entry))
+		return false;
+	return round->everything ||
+	       instant_reached(round->now, shared_memory_end(memory, entry->role,
+	                                                     (enum ledger_kind)entry->kind));
+}
+
+static bool removes(const struct ledger_entry *entry, struct network *network)
+{
+	struct error error;
+	const enum code code = network_remove(network, &entry->address, &error);
+	if (code == CODE_DAMAGED) /* it is gone, and took others along */
+		guard_say(LEVEL_ERROR, "guard: resource %s: %s", entry->resource, error.text);
+	return code == CODE_OK || code == CODE_DAMAGED;
+}
+
+/* True: it was seen to be down, an address on no interface of this host. */
+static bool bring_down(const struct ledger_entry *entry, struct network *network)
+{
+	bool is_here = true;
+	if (entry->kind != LEDGER_ADDRESS)
+		return guard_host_strike(&entry->child);
+	return removes(entry, network) &&
+	       network_present(network, &entry->address, &is_here, NULL) == CODE_OK && !is_here;
+}
+
+static void mark_released(struct shared_memory *memory, size_t i, const struct ledger_entry *entry,
+                          const struct round *round)
+{
+	const char *what = entry->kind == LEDGER_ADDRESS   ? "address removed"
+	                   : entry->kind == LEDGER_COMMAND ? "command killed"
+	                   : entry->kind == LEDGER_SCRIPT  ? "service killed"
+	                                                   : "processes killed";
+	/* Else the worker has dropped it meanwhile: then it was down already. */
+	if (!ledger_release(memory, i, entry))
+		return;
+	for (size_t r = 0; r < ROLES_MAX; r++)
+		if (atomic_load(&memory->roles[r].id) == entry->role)
+			atomic_fetch_add(&memory->roles[r].enforced, 1);
+	guard_say(LEVEL_WARNING, "guard: resource %s: %s, because %s", entry->resource, what,
+	          round->everything ? "no worker is running" : "its lease had expired");
+}
+
+/* Returns when to look again at what did not go away. */
+static struct instant enforce_kind(struct shared_memory *memory, struct network *network,
+                                   const struct round *round, enum ledger_kind kind)
+{
+	struct instant next = INSTANT_NEVER;
+	struct ledger_entry entry;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
+		if (!ledger_read(memory, i, &entry) || entry.kind != (uint32_t)kind ||
+		    !is_due(memory, &entry, round))
+			continue;
+		if (bring_down(&entry, network))
+			mark_released(memory, i, &entry, round);
+		else
+			next = instant_plus(platform_now(), span_ms(STRIKE_AGAIN_MS));
+	}
+	return next;
+}
+
+static bool is_service(const struct ledger_entry *entry)
+{
+	return entry->kind == LEDGER_SCRIPT && entry->child.group[0] != '\0';
+}
+
+/* Until a worker has had them stopped, and drops them from the ledger. */
+static struct instant enforce_services(struct shared_memory *memory, const struct round *round)
+{
+	struct instant next = INSTANT_NEVER;
+	struct ledger_entry entry;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
+		const bool was_down = ledger_read_released(memory, i, &entry);
+		if ((!was_down && !ledger_read(memory, i, &entry)) || !is_service(&entry) ||
+		    !is_due(memory, &entry, round))
+			continue;
+		const struct service_mark mark = service_mark_of(&entry.child);
+		const bool is_down = service_strike(entry.child.group, mark);
+		/* With stop commands and no main process, its work may be anywhere. */
+		const bool is_proof = mark.up_at.ns == 0 || mark.main_pid != 0;
+		if (is_down && !was_down && is_proof)
+			mark_released(memory, i, &entry, round);
+		else if (!is_down && was_down)
+			ledger_revive(memory, i);
+		/* At the end of everything nobody comes back to look. */
+		if (!is_down || !round->everything)
+			next = instant_earlier(
+			    next, instant_plus(platform_now(), span_ms(is_down ? RETURN_AGAIN_MS
+			                                                       : STRIKE_AGAIN_MS)));
+	}
+	return next;
+}
+
+struct instant guard_enforce(struct shared_memory *memory, struct network *network,
+                             struct instant now, bool everything)
+{
+	return guard_enforce_some(memory, network, now, everything, NULL);
+}
+
+struct instant guard_enforce_some(struct shared_memory *memory, struct network *network,
+                                  struct instant now, bool everything,
+                                  const struct enforce_filter *filter)
+{
+	const struct round round = {now, everything, filter};
+	struct instant a = enforce_kind(memory, network, &round, LEDGER_ADDRESS);
+	struct instant b = enforce_kind(memory, network, &round, LEDGER_CHILD);
+	struct instant c = enforce_kind(memory, network, &round, LEDGER_COMMAND);
+	struct instant d = enforce_services(memory, &round);
+	struct instant next = instant_earlier(instant_earlier(a, b), instant_earlier(c, d));
+	/* Of every role, also of those that have nothing up: what is added later is under one of
+	 * these ends. */
+	return everything ? next : instant_earlier(next, shared_memory_next_end(memory, now));
+}
+
+static const struct ledger_entry *still_up(const struct shared_memory *memory, uint64_t role)
+{
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (atomic_load(&memory->entries[i].state) == LEDGER_UP &&
+		    memory->entries[i].role == role)
+			return &memory->entries[i];
+	return NULL;
+}
+
+static void reboot_host(const struct last_resort *resort, const struct ledger_entry *entry)
+{
+	struct error error;
+	char why[REASON_BYTES];
+	(void)snprintf(
+	    why, sizeof why,
+	    "resource %s: still up when other nodes may start it, and the guard could not stop it",
+	    entry->resource);
+	guard_say(LEVEL_ERROR, "guard: %s; rebooting this host", why);
+	if (reboot_reason_and_reboot(resort->path, why, &error) != CODE_OK)
+		guard_say(LEVEL_ERROR, "guard: %s; retrying", error.text);
+}
+
+struct instant last_resort_follow(struct last_resort *resort, const struct shared_memory *memory,
+                                  struct instant now)
+{
+	struct instant next = INSTANT_NEVER;
+	for (size_t i = 0; i < ROLES_MAX; i++) {
+		const struct ledger_role *role = &memory->roles[i];
+		const uint64_t id = atomic_load(&role->id);
+		const struct instant lease_end = {atomic_load(&role->lease_end)};
+		/* Without a lease a worker that has just begun is ending what it found. */
+		if (id == 0 || lease_end.ns == INSTANT_PAST.ns)
+			continue;
+		const struct ledger_entry *entry = still_up(memory, id);
+		escalation_follow(&resort->roles[i], lease_end, entry != NULL, now);
+		struct instant due =
+		    escalation_due(&resort->roles[i], (struct span){atomic_load(&role->release)});
+		due = instant_later(due, resort->again_at);
+		if (entry != NULL && instant_reached(now, due)) {
+			reboot_host(resort, entry);
+			resort->again_at = due = instant_plus(now, span_ms(REBOOT_AGAIN_MS));
+		}
+		next = instant_earlier(next, due);
+	}
+	return next;
+}

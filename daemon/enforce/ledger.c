@@ -1,0 +1,467 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The part of the memory that the guard enforces while the worker writes it. Entries are made
+ * visible by one atomic store, last; the guard takes a copy after it saw that store, and believes
+ * the copy when the place was not used anew meanwhile.
+ */
+#include "daemon/enforce/ledger.h"
+
+#include <sodium.h>
+#include <stddef.h>
+#include <string.h>
+
+#include "daemon/io/file.h"
+#include "daemon/platform/shared.h"
+
+/*
+ * Mapping and the two slots.
+ */
+
+static const char MAGIC[8] = "FOVDMEM";
+enum { LAYOUT_VERSION = 7 };
+
+static uint64_t layout(void)
+{
+	return (uint64_t)sizeof(struct shared_memory) << 16 | LAYOUT_VERSION;
+}
+
+/* Only the roles and peers that are there: a step costs what it must. */
+static void checksum(const struct kept *kept, uint64_t generation, uint8_t out[16])
+{
+	crypto_generichash_state state;
+	size_t head = offsetof(struct kept, roles);
+	crypto_generichash_init(&state, NULL, 0, 16);
+	crypto_generichash_update(&state, (const uint8_t *)&generation, sizeof generation);
+	crypto_generichash_update(&state, (const uint8_t *)kept, head);
+	crypto_generichash_update(&state, (const uint8_t *)kept->roles,
+	                          kept->role_count * sizeof kept->roles[0]);
+	crypto_generichash_final(&state, out, 16);
+}
+
+static bool is_whole(const struct memory_slot *slot)
+{
+	uint8_t expected[16];
+	if (slot->generation == 0 || slot->kept.role_count > ROLES_MAX ||
+	    slot->kept.peer_count > MEMBERS_MAX)
+		return false;
+	checksum(&slot->kept, slot->generation, expected);
+	return sodium_memcmp(expected, slot->checksum, sizeof expected) == 0;
+}
+
+static bool is_of_boot(const struct shared_memory *memory, const struct boot *boot)
+{
+	return memcmp(memory->magic, MAGIC, sizeof MAGIC) == 0 &&
+	       memcmp(&memory->boot, boot, sizeof *boot) == 0;
+}
+
+static bool is_ours(const struct shared_memory *memory, const struct boot *boot)
+{
+	return is_of_boot(memory, boot) && memory->layout == layout();
+}
+
+static void make_new(struct shared_memory *memory, const struct boot *boot)
+{
+	memory->boot = *boot;
+	memory->layout = layout();
+	atomic_thread_fence(memory_order_release);
+	memcpy(memory->magic, MAGIC, sizeof MAGIC);
+}
+
+/* `is_cut`: something is missing at its end, and of what is left nobody can say how old it is. */
+static enum code map_file(const char *path, struct shared_memory **memory, bool *is_cut,
+                          struct error *error)
+{
+	void *mapped = NULL;
+	enum code code = platform_shared_open(path, sizeof **memory, &mapped, is_cut, error);
+	*memory = mapped;
+	return code;
+}
+
+/* A file of its own: the worker of another version, which may still run, goes on writing to the one
+ * it has. Who that is, is taken over: two must not be the same member. */
+static enum code replace_file(const char *path, struct shared_memory **memory,
+                              const struct boot *boot, struct error *error)
+{
+	struct shared_memory *old = *memory;
+	bool has_worker = is_of_boot(old, boot);
+	int64_t pid = has_worker ? atomic_load(&old->worker_pid) : 0;
+	uint64_t started = has_worker ? atomic_load(&old->worker_started) : 0;
+	shared_memory_close(old);
+	bool is_cut;
+	enum code code = platform_shared_forget(path, error);
+	if (code == CODE_OK)
+		code = map_file(path, memory, &is_cut, error);
+	if (code != CODE_OK)
+		return code;
+	atomic_store(&(*memory)->worker_pid, pid);
+	atomic_store(&(*memory)->worker_started, started);
+	make_new(*memory, boot);
+	return CODE_OK;
+}
+
+enum code shared_memory_open(struct shared_memory **memory, const char *run_dir, bool *fresh,
+                             struct error *error)
+{
+	char path[FILE_PATH_BYTES];
+	struct boot boot;
+	struct shared_memory *mapped = NULL;
+	bool is_cut = false;
+	enum code code = platform_boot(&boot, error);
+	if (code == CODE_OK)
+		code = file_path(path, run_dir, "memory", error);
+	if (code == CODE_OK)
+		code = map_file(path, &mapped, &is_cut, error);
+	if (code != CODE_OK)
+		return code;
+	*fresh = is_cut || !is_ours(mapped, &boot);
+	if (*fresh)
+		code = replace_file(path, &mapped, &boot, error);
+	if (code == CODE_OK)
+		*memory = mapped;
+	return code;
+}
+
+enum code shared_memory_find(struct shared_memory **memory, const char *run_dir,
+                             struct error *error)
+{
+	char path[FILE_PATH_BYTES];
+	struct boot boot;
+	void *mapped = NULL;
+	enum code code = platform_boot(&boot, error);
+	if (code == CODE_OK)
+		code = file_path(path, run_dir, "memory", error);
+	if (code == CODE_OK)
+		code = platform_shared_find(path, sizeof **memory, &mapped, error);
+	if (code != CODE_OK)
+		return code;
+	if (!is_ours(mapped, &boot)) {
+		shared_memory_close(mapped);
+		return error_set(error, CODE_NOT_FOUND, "%s: not usable", path);
+	}
+	*memory = mapped;
+	return CODE_OK;
+}
+
+void shared_memory_close(struct shared_memory *memory)
+{
+	platform_shared_close(memory, sizeof *memory);
+}
+
+void shared_memory_keep(struct shared_memory *memory, const struct kept *kept)
+{
+	struct memory_slot *a = &memory->slots[0], *b = &memory->slots[1];
+	struct memory_slot *older = a->generation <= b->generation ? a : b;
+	uint64_t newest = a->generation > b->generation ? a->generation : b->generation;
+	/* Until it has its new generation, the checksum is not that of this slot. */
+	memcpy(&older->kept, kept, offsetof(struct kept, roles));
+	memcpy(older->kept.roles, kept->roles, kept->role_count * sizeof kept->roles[0]);
+	checksum(kept, newest + 1, older->checksum);
+	atomic_thread_fence(memory_order_release);
+	older->generation = newest + 1;
+}
+
+bool shared_memory_follow(struct shared_memory *memory, const struct kept *kept,
+                          const struct memory_lease *leases, size_t count)
+{
+	bool wakes = false;
+	shared_memory_keep(memory, kept);
+	for (size_t i = 0; i < count; i++)
+		wakes |= shared_memory_set_lease(memory, leases[i].role, leases[i].end,
+		                                 leases[i].release);
+	return wakes;
+}
+
+bool shared_memory_kept(const struct shared_memory *memory, struct kept *kept)
+{
+	const struct memory_slot *best = NULL;
+	for (size_t i = 0; i < 2; i++) {
+		const struct memory_slot *slot = &memory->slots[i];
+		if (is_whole(slot) && (best == NULL || slot->generation > best->generation))
+			best = slot;
+	}
+	if (best == NULL)
+		return false;
+	*kept = best->kept;
+	return true;
+}
+
+/* No other worker writes here when this one begins, so what is half written stays so. */
+void shared_memory_claim(struct shared_memory *memory, struct memory_owner owner)
+{
+	bool is_same =
+	    memory->owner.cluster == owner.cluster && memory->owner.member == owner.member;
+	/* A generation that is not to be believed would make the whole slot look like the older. */
+	for (size_t i = 0; i < 2; i++)
+		if (!is_same || !is_whole(&memory->slots[i]))
+			memory->slots[i].generation = 0;
+	memory->owner = owner;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (atomic_load(&memory->entries[i].state) == LEDGER_WRITING)
+			atomic_store(&memory->entries[i].state, LEDGER_FREE);
+}
+
+static struct ledger_role *role_of(struct shared_memory *memory, uint64_t id)
+{
+	for (size_t i = 0; i < ROLES_MAX; i++)
+		if (atomic_load(&memory->roles[i].id) == id)
+			return &memory->roles[i];
+	return NULL;
+}
+
+/* Of a role that the configuration no longer has: as many places as roles. */
+static struct ledger_role *stalest_role(struct shared_memory *memory)
+{
+	struct ledger_role *stalest = &memory->roles[0];
+	for (size_t i = 1; i < ROLES_MAX; i++)
+		if (atomic_load(&memory->roles[i].lease_end) < atomic_load(&stalest->lease_end))
+			stalest = &memory->roles[i];
+	atomic_store(&stalest->id, 0);
+	atomic_store(&stalest->enforced, 0);
+	return stalest;
+}
+
+bool shared_memory_set_lease(struct shared_memory *memory, uint64_t id, struct instant end,
+                             struct span release)
+{
+	struct ledger_role *role = role_of(memory, id);
+	if (role == NULL)
+		role = role_of(memory, 0);
+	if (role == NULL)
+		role = stalest_role(memory);
+	atomic_store(&role->release, release.ns);
+	atomic_store(&role->lease_end, end.ns);
+	atomic_store(&role->id, id);
+	/* Read after the stores: the guard stores this and reads the ends after it, so that one of
+	 * the two sees the other. */
+	return end.ns > INSTANT_PAST.ns && end.ns < atomic_load(&memory->guard_looks_at);
+}
+
+static const struct ledger_role *find_role(const struct shared_memory *memory, uint64_t id)
+{
+	for (size_t i = 0; i < ROLES_MAX; i++)
+		if (atomic_load(&memory->roles[i].id) == id)
+			return &memory->roles[i];
+	return NULL;
+}
+
+/* What no worker stores may stand there all the same, and must not overflow. */
+static int64_t read_ns(const _Atomic int64_t *ns)
+{
+	const int64_t read = atomic_load(ns);
+	if (read < INSTANT_PAST.ns)
+		return INSTANT_PAST.ns;
+	return read > INSTANT_NEVER.ns ? INSTANT_NEVER.ns : read;
+}
+
+static struct instant end_of(const struct ledger_role *role, enum ledger_kind kind)
+{
+	struct instant end = {read_ns(&role->lease_end)};
+	struct span release = {read_ns(&role->release)};
+	if (kind == LEDGER_ADDRESS)
+		return end;
+	return instant_plus(end, span_times(span_divided(release, 4), 3));
+}
+
+struct instant shared_memory_end(const struct shared_memory *memory, uint64_t id,
+                                 enum ledger_kind kind)
+{
+	const struct ledger_role *role = find_role(memory, id);
+	if (role == NULL)
+		return INSTANT_PAST;
+	struct instant end = end_of(role, kind);
+	/* The place may have become another role's. */
+	return atomic_load(&role->id) == id ? end : INSTANT_PAST;
+}
+
+struct instant shared_memory_next_end(const struct shared_memory *memory, struct instant now)
+{
+	struct instant next = INSTANT_NEVER;
+	for (size_t i = 0; i < ROLES_MAX; i++) {
+		const struct ledger_role *role = &memory->roles[i];
+		const struct instant ends[] = {end_of(role, LEDGER_ADDRESS),
+		                               end_of(role, LEDGER_CHILD)};
+		if (atomic_load(&role->id) == 0)
+			continue;
+		for (size_t k = 0; k < 2; k++)
+			if (instant_before(now, ends[k]))
+				next = instant_earlier(next, ends[k]);
+	}
+	return next;
+}
+
+struct instant shared_memory_guard_sleeps(struct shared_memory *memory, struct instant now,
+                                          struct instant at)
+{
+	atomic_store(&memory->guard_looks_at, at.ns);
+	return instant_earlier(at, shared_memory_next_end(memory, now));
+}
+
+uint32_t shared_memory_enforced(const struct shared_memory *memory, uint64_t id)
+{
+	const struct ledger_role *role = find_role(memory, id);
+	return role == NULL ? 0 : atomic_load(&role->enforced);
+}
+
+static struct ledger_entry *entry_of(struct shared_memory *memory, enum ledger_kind kind,
+                                     const char *resource)
+{
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
+		struct ledger_entry *entry = &memory->entries[i];
+		if (atomic_load(&entry->state) != LEDGER_FREE && entry->kind == (uint32_t)kind &&
+		    strcmp(entry->resource, resource) == 0)
+			return entry;
+	}
+	return NULL;
+}
+
+static struct ledger_entry *free_entry(struct shared_memory *memory)
+{
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (atomic_load(&memory->entries[i].state) == LEDGER_FREE)
+			return &memory->entries[i];
+	return NULL;
+}
+
+static void copy_content(struct ledger_entry *to, const struct ledger_entry *from)
+{
+	to->kind = from->kind;
+	to->role = from->role;
+	memcpy(to->resource, from->resource, sizeof to->resource);
+	to->address = from->address;
+	to->child = from->child;
+	/* A worker that went wrong may have written anything. */
+	to->resource[sizeof to->resource - 1] = '\0';
+	to->address.interface[sizeof to->address.interface - 1] = '\0';
+	to->child.group[sizeof to->child.group - 1] = '\0';
+}
+
+/* In another place than what stands there of the resource, so that a worker that dies meanwhile
+ * leaves one of the two. */
+bool ledger_add(struct shared_memory *memory, const struct ledger_entry *entry)
+{
+	struct ledger_entry *before =
+	    entry_of(memory, (enum ledger_kind)entry->kind, entry->resource);
+	struct ledger_entry *place = free_entry(memory);
+	if (place == NULL)
+		place = before;
+	if (place == NULL)
+		return false;
+	atomic_store(&place->state, LEDGER_WRITING);
+	atomic_fetch_add(&place->uses, 1);
+	atomic_thread_fence(memory_order_seq_cst);
+	copy_content(place, entry);
+	atomic_store(&place->state, LEDGER_UP);
+	if (before != NULL && before != place)
+		atomic_store(&before->state, LEDGER_FREE);
+	return true;
+}
+
+static bool read_in_state(const struct shared_memory *memory, size_t i, enum ledger_state state,
+                          struct ledger_entry *entry)
+{
+	const struct ledger_entry *place = &memory->entries[i];
+	uint32_t uses = atomic_load(&place->uses);
+	if (atomic_load(&place->state) != state)
+		return false;
+	copy_content(entry, place);
+	atomic_thread_fence(memory_order_seq_cst);
+	atomic_store(&entry->uses, uses);
+	atomic_store(&entry->state, state);
+	return atomic_load(&place->uses) == uses && atomic_load(&place->state) == state;
+}
+
+bool ledger_read(const struct shared_memory *memory, size_t i, struct ledger_entry *entry)
+{
+	return read_in_state(memory, i, LEDGER_UP, entry);
+}
+
+bool ledger_read_released(const struct shared_memory *memory, size_t i, struct ledger_entry *entry)
+{
+	return read_in_state(memory, i, LEDGER_RELEASED, entry);
+}
+
+/* Nobody but the guard makes this state, so it is the same entry or none. */
+void ledger_revive(struct shared_memory *memory, size_t i)
+{
+	uint32_t released = LEDGER_RELEASED;
+	(void)atomic_compare_exchange_strong(&memory->entries[i].state, &released, LEDGER_UP);
+}
+
+bool ledger_release(struct shared_memory *memory, size_t i, const struct ledger_entry *entry)
+{
+	struct ledger_entry *place = &memory->entries[i];
+	uint32_t up = LEDGER_UP, released = LEDGER_RELEASED;
+	uint32_t uses = atomic_load(&entry->uses);
+	if (atomic_load(&place->uses) != uses ||
+	    !atomic_compare_exchange_strong(&place->state, &up, LEDGER_RELEASED))
+		return false;
+	if (atomic_load(&place->uses) == uses)
+		return true;
+	/* It became another entry at this very moment, which nobody brought down. */
+	(void)atomic_compare_exchange_strong(&place->state, &released, LEDGER_UP);
+	return false;
+}
+
+void ledger_drop(struct shared_memory *memory, enum ledger_kind kind, const char *resource)
+{
+	/* Two, when a worker died between writing the one and freeing the other. */
+	for (struct ledger_entry *entry; (entry = entry_of(memory, kind, resource)) != NULL;)
+		atomic_store(&entry->state, LEDGER_FREE);
+}
+
+const struct ledger_entry *ledger_find(const struct shared_memory *memory, enum ledger_kind kind,
+                                       const char *resource)
+{
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++) {
+		const struct ledger_entry *entry = &memory->entries[i];
+		uint32_t state = atomic_load(&entry->state);
+		if ((state == LEDGER_UP || state == LEDGER_RELEASED) &&
+		    entry->kind == (uint32_t)kind && strcmp(entry->resource, resource) == 0)
+			return entry;
+	}
+	return NULL;
+}
+
+bool ledger_is_used(const struct shared_memory *memory)
+{
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (atomic_load(&memory->entries[i].state) == LEDGER_UP)
+			return true;
+	return false;
+}
+
+bool ledger_has_scripts(const struct shared_memory *memory)
+{
+	struct ledger_entry entry;
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (ledger_read(memory, i, &entry) && entry.kind == LEDGER_SCRIPT)
+			return true;
+	return false;
+}
+
+bool ledger_was_released(const struct shared_memory *memory, uint64_t role)
+{
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		if (atomic_load(&memory->entries[i].state) == LEDGER_RELEASED &&
+		    memory->entries[i].role == role)
+			return true;
+	return false;
+}
+
+void shared_memory_release(struct shared_memory *memory)
+{
+	struct kept kept;
+	if (shared_memory_kept(memory, &kept)) {
+		for (uint8_t i = 0; i < kept.role_count; i++) {
+			kept.roles[i].claim = CLAIM_NONE;
+			kept.roles[i].lease_end = INSTANT_PAST;
+			kept.roles[i].releasing = false;
+			kept.roles[i].phase = PHASE_DOWN;
+		}
+		shared_memory_keep(memory, &kept);
+	}
+	for (size_t i = 0; i < ROLES_MAX; i++)
+		atomic_store(&memory->roles[i].lease_end, INSTANT_PAST.ns);
+	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
+		atomic_store(&memory->entries[i].state, LEDGER_FREE);
+}

@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One entry for each resource of the configuration, both ways.
+ */
+#include "daemon/observe/resource_news.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "proto/base/setup.h"
+#include "proto/wire/wire.h"
+
+enum {
+	LOOKS = 16, /* at resources for one page: to look costs time as well */
+};
+/* A page that was lost is made up for by the next. */
+static const struct span REPEAT = {1000000000LL};
+static const struct span STALE = {10 * 1000000000LL};
+
+void resource_news_open(struct resource_news *news, const struct config *config)
+{
+	news->config = config;
+	memset(news->role_of, ROLES_MAX, sizeof news->role_of);
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		news->ids[i] = name_id(config->resources[i].name);
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++)
+			news->role_of[config->roles[r].resources[i]] = r;
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		news->ids[CONFIG_RESOURCES_MAX + r] = name_id("(unstopped)");
+		news->role_of[CONFIG_RESOURCES_MAX + r] = r;
+	}
+}
+
+uint32_t resource_news_seconds(const struct resource_view *view, struct instant now)
+{
+	if (!view->since_known)
+		return UINT32_MAX;
+	int64_t seconds = instant_since(now, view->since).ns / 1000000000;
+	return seconds < 0 ? 0 : seconds < UINT32_MAX ? (uint32_t)seconds : UINT32_MAX - 1;
+}
+
+static bool is_due(const struct resource_said *said, const struct resource_report *report,
+                   struct instant now)
+{
+	return !said->is_known || said->state != report->state ||
+	       strcmp(said->detail, report->detail) != 0 ||
+	       said->in_maintenance != (report->maintenance_s != 0) ||
+	       strcmp(said->note, report->note) != 0 ||
+	       instant_since(now, said->at).ns >= REPEAT.ns;
+}
+
+/* False: it is due and does not fit. */
+static bool say_one(struct resource_news *news, uint8_t resource, const struct resource_view *view,
+                    struct heartbeat *page, struct instant now)
+{
+	struct resource_said *said = view->state == RESOURCE_UNFIT
+	                                 ? &news->unfit_said[news->role_of[resource]]
+	                                 : &news->said[resource];
+	struct resource_report *report = &page->resources[page->resource_count];
+	memset(report, 0, sizeof *report);
+	report->role = news->config->setup.roles[news->role_of[resource]].id;
+	report->resource = news->ids[resource];
+	report->state = view->state;
+	report->seconds = resource_news_seconds(view, now);
+	resource_view_text(view, report->detail, sizeof report->detail);
+	report->maintenance_s = view->maintenance_s;
+	memcpy(report->note, view->note, strnlen(view->note, sizeof report->note - 1));
+	if (!is_due(said, report, now))
+		return true;
+	page->resource_count++;
+	if (wire_bytes(page) > WIRE_BODY_BYTES) {
+		page->resource_count--;
+		return false;
+	}
+	*said = (struct resource_said){.is_known = true, .at = now, .state = report->state};
+	memcpy(said->detail, report->detail, sizeof said->detail);
+	said->in_maintenance = report->maintenance_s != 0;
+	memcpy(said->note, report->note, sizeof said->note);
+	return true;
+}
+
+void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
+                       const struct leases *leases, struct heartbeat *page, struct instant now)
+{
+	const uint8_t count = news->config->resource_count;
+	/* Who was switched off has a page of its own, and no word beside it. */
+	for (uint8_t i = 0; i < count && i < LOOKS && page->fenced_count == 0; i++) {
+		const uint8_t resource = news->next < count ? news->next : 0;
+		const uint8_t role = news->role_of[resource];
+		bool is_ours = role < leases->count && leases->end[role].ns != INSTANT_PAST.ns;
+		struct resource_view view;
+		const bool is_stray = eyes.find_stray(eyes.context, resource, &view);
+		if (is_ours && !is_stray)
+			eyes.look(eyes.context, resource, &view);
+		if ((is_ours || is_stray) && (page->resource_count == RESOURCES_SAID_MAX ||
+		                              !say_one(news, resource, &view, page, now)))
+			return;
+		if (!is_ours && !is_stray)
+			news->said[resource].is_known = false;
+		news->next = (uint8_t)(resource + 1);
+	}
+}
+
+/* Its end is said once; if that page is lost, the last report goes stale. */
+void resource_news_say_faults(struct resource_news *news, uint8_t role, struct owner_faults faults,
+                              struct heartbeat *page, struct instant now)
+{
+	const uint8_t subject = (uint8_t)(CONFIG_RESOURCES_MAX + role);
+	const bool is_any = faults.unstopped[0] != '\0' || faults.unfencing[0] != '\0';
+	if ((!is_any && news->said[subject].state != RESOURCE_FAILED) || page->fenced_count != 0 ||
+	    page->resource_count == RESOURCES_SAID_MAX)
+		return;
+	struct resource_view view = {.state = is_any ? RESOURCE_FAILED : RESOURCE_DOWN};
+	(void)snprintf(view.detail, sizeof view.detail, "%s", faults.unstopped);
+	(void)snprintf(view.note, sizeof view.note, "%s", faults.unfencing);
+	(void)say_one(news, subject, &view, page, now);
+}
+
+struct owner_faults resource_news_faults(const struct resource_news *news, uint8_t role,
+                                         uint8_t member, struct instant now)
+{
+	const struct resource_heard *heard =
+	    resource_news_find(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), member, now);
+	return heard != NULL ? (struct owner_faults){heard->report.detail, heard->report.note}
+	                     : (struct owner_faults){"", ""};
+}
+
+void resource_news_say_why(struct resource_news *news, uint8_t role, const char *why,
+                           struct heartbeat *page, struct instant now)
+{
+	if (why[0] == '\0' || page->fenced_count != 0 || page->resource_count == RESOURCES_SAID_MAX)
+		return;
+	const int part = RESOURCE_DETAIL_BYTES - 1;
+	struct resource_view view = {.state = RESOURCE_UNFIT};
+	(void)snprintf(view.detail, sizeof view.detail, "%.*s", part, why);
+	(void)snprintf(view.note, sizeof view.note, "%.*s", part, why + strlen(view.detail));
+	(void)say_one(news, (uint8_t)(CONFIG_RESOURCES_MAX + role), &view, page, now);
+}
+
+const char *resource_news_why(const struct resource_news *news, uint8_t role, uint8_t member,
+                              struct instant now)
+{
+	const struct unfit_heard *heard = &news->unfit[role][member];
+	return instant_since(now, heard->at).ns < STALE.ns ? heard->why : "";
+}
+
+static bool is_about(const struct resource_news *news, uint8_t resource,
+                     const struct resource_report *report)
+{
+	const uint8_t role = news->role_of[resource];
+	return role < ROLES_MAX && news->ids[resource] == report->resource &&
+	       news->config->setup.roles[role].id == report->role;
+}
+
+static bool is_fresh(const struct resource_heard *heard, struct instant now)
+{
+	return heard->is_known && instant_since(now, heard->at).ns < STALE.ns;
+}
+
+/* Its own entry, else a free one, else that of one that is gone. NULL: there is no room. */
+static struct resource_heard *place_of(struct resource_heard *strays,
+                                       const struct resource_heard *heard)
+{
+	struct resource_heard *unused = NULL, *gone = NULL;
+	for (struct resource_heard *at = strays; at < strays + STRAYS_HEARD_MAX; at++) {
+		if (at->is_known && at->resource == heard->resource)
+			return at;
+		if (!is_fresh(at, heard->at))
+			unused = unused != NULL ? unused : at;
+		else if (at->report.state == RESOURCE_WAS_STRAY)
+			gone = at;
+	}
+	return unused != NULL ? unused : gone;
+}
+
+static void keep(struct resource_news *news, const struct resource_heard *heard)
+{
+	const enum resource_state state = heard->report.state;
+	struct resource_heard *stray = place_of(news->strays[heard->member], heard);
+	if (state == RESOURCE_UNFIT) {
+		struct unfit_heard *unfit =
+		    &news->unfit[news->role_of[heard->resource]][heard->member];
+		unfit->at = heard->at;
+		(void)snprintf(unfit->why, sizeof unfit->why, "%s%s", heard->report.detail,
+		               heard->report.note);
+		return;
+	}
+	if (state == RESOURCE_STRAY || state == RESOURCE_WAS_STRAY) {
+		if (stray != NULL)
+			*stray = *heard;
+		return;
+	}
+	news->heard[heard->resource] = *heard;
+	if (stray != NULL && stray->is_known && stray->resource == heard->resource)
+		stray->is_known = false;
+}
+
+void resource_news_hear(struct resource_news *news, const struct heartbeat *page, uint8_t member,
+                        struct instant now)
+{
+	for (uint8_t i = 0; i < page->resource_count; i++) {
+		const struct resource_report *report = &page->resources[i];
+		for (uint8_t r = 0; r < CONFIG_RESOURCES_MAX + news->config->setup.role_count; r++)
+			if (is_about(news, r, report))
+				keep(news, &(struct resource_heard){.is_known = true,
+				                                    .resource = r,
+				                                    .member = member,
+				                                    .at = now,
+				                                    .report = *report});
+	}
+}
+
+uint64_t resource_news_interrupted(const struct resource_news *news, uint64_t roles, uint8_t member)
+{
+	const struct config *config = news->config;
+	uint64_t interrupted = 0;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; (roles >> r & 1) != 0 && i < config->roles[r].resource_count;
+		     i++) {
+			const struct resource_heard *heard =
+			    &news->heard[config->roles[r].resources[i]];
+			const enum resource_state state = heard->report.state;
+			if ((state == RESOURCE_FAILED || state == RESOURCE_STOPPED) &&
+			    heard->member == member && config_is_critical(config, r, i))
+				interrupted |= UINT64_C(1) << r;
+		}
+	return interrupted;
+}
+
+const struct resource_heard *resource_news_find(const struct resource_news *news, uint8_t resource,
+                                                uint8_t member, struct instant now)
+{
+	const struct resource_heard *heard = &news->heard[resource];
+	return is_fresh(heard, now) && heard->member == member ? heard : NULL;
+}
+
+const struct resource_heard *resource_news_stray(const struct resource_news *news, uint8_t member,
+                                                 uint8_t place, struct instant now)
+{
+	const struct resource_heard *heard = &news->strays[member][place];
+	return is_fresh(heard, now) ? heard : NULL;
+}

@@ -1,0 +1,622 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Only a clear "it is not there" counts as missing. A command must clearly succeed.
+ */
+#include "daemon/standby/monitor.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/act.h"
+#include "config/digest.h"
+#include "config/print.h"
+#include "daemon/io/file.h"
+#include "daemon/resource/run_file.h"
+#include "daemon/resource/run_records.h"
+#include "daemon/resource/script/down.h"
+#include "daemon/resource/script/task.h"
+#include "daemon/resource/service/acts.h"
+#include "daemon/resource/service/managed.h"
+#include "daemon/resource/service/report.h"
+#include "daemon/resource/service/standby.h"
+#include "daemon/resource/task.h"
+#include "daemon/run/account.h"
+#include "daemon/run/output_lines.h"
+#include "daemon/run/program.h"
+#include "daemon/state/host_role.h"
+
+/*
+ * Only a clear "it runs" counts as running.
+ */
+
+enum {
+	/* A short status_interval is meant for the owner. */
+	STATUS_EVERY_MIN_MS = 1000,
+	/* The process that follows a unit prints a line every few seconds. */
+	UNIT_SILENT_MS = 60 * 1000,
+	UNIT_AGAIN_MS = 10 * 1000,
+};
+
+struct monitor {
+	struct monitor_settings settings;
+	struct program *program; /* owned; NULL: none runs */
+	struct output_lines lines;
+	bool is_discarded;          /* the answer of `program` */
+	struct instant due;         /* of the next process */
+	struct instant limit;       /* of `program` */
+	struct instant answered_at; /* INSTANT_PAST: not since the last reset */
+};
+
+static bool has_unit(const struct monitor *monitor)
+{
+	return monitor->settings.resource->ops->basis == BASIS_UNIT;
+}
+
+static void answer(struct monitor *monitor, enum finding finding)
+{
+	monitor->answered_at = platform_now();
+	monitor->settings.found(monitor->settings.context, finding);
+}
+
+static void on_line(void *context, const char *line, uint64_t left_out)
+{
+	static const enum finding findings[] = {
+	    [SIGHT_UNKNOWN] = FINDING_UNKNOWN,   [SIGHT_DOWN] = FINDING_DOWN,
+	    [SIGHT_DOUBTFUL] = FINDING_DOUBTFUL, [SIGHT_STOPPING] = FINDING_UNKNOWN,
+	    [SIGHT_STARTING] = FINDING_STARTING, [SIGHT_UP] = FINDING_UP,
+	};
+	struct monitor *monitor = context;
+
+	(void)left_out;
+	if (!has_unit(monitor) || monitor->is_discarded)
+		return;
+	monitor->limit = instant_plus(platform_now(), span_ms(UNIT_SILENT_MS));
+	answer(monitor, findings[service_sight_read(line)]);
+}
+
+static void on_output(void *context, const char *bytes, size_t length)
+{
+	struct monitor *monitor = context;
+
+	output_lines_feed(&monitor->lines, bytes, length, platform_now());
+}
+
+/* No more of its output is passed on. */
+static void on_cut(void *context)
+{
+	struct monitor *monitor = context;
+
+	if (!has_unit(monitor))
+		return;
+	monitor->is_discarded = true;
+	monitor->due = INSTANT_PAST;
+}
+
+static void conclude(struct monitor *monitor, enum finding finding)
+{
+	struct span pause = resource_times(monitor->settings.resource).interval;
+
+	if (has_unit(monitor))
+		pause = span_ms(UNIT_AGAIN_MS);
+	else if (pause.ns < span_ms(STATUS_EVERY_MIN_MS).ns)
+		pause = span_ms(STATUS_EVERY_MIN_MS);
+	monitor->due = instant_plus(platform_now(), pause);
+	answer(monitor, finding);
+}
+
+static void on_ended(void *context, const struct program_end *end)
+{
+	static const enum finding findings[] = {[STATUS_PROVES_NOTHING] = FINDING_UNKNOWN,
+	                                        [STATUS_SAYS_UP] = FINDING_UP,
+	                                        [STATUS_SAYS_NOT_UP] = FINDING_DOWN};
+	struct monitor *monitor = context;
+	const bool exited = end->problem[0] == '\0' && end->child.exited && !has_unit(monitor);
+	const int status = end->child.status;
+
+	output_lines_end(&monitor->lines, platform_now());
+	program_close(monitor->program);
+	monitor->program = NULL;
+	if (!monitor->is_discarded)
+		conclude(monitor, findings[monitor->settings.resource->ops->dialect->verdict(
+				      exited, status, monitor->lines.last)]);
+}
+
+static void start(struct monitor *monitor, struct instant now)
+{
+	struct resource *resource = monitor->settings.resource;
+	const struct user *user = monitor->settings.user;
+	const struct program_events events = {
+	    .context = monitor, .output = on_output, .cut = on_cut, .ended = on_ended};
+	struct command command = resource->config->status;
+	struct task_environment environment;
+	struct error error;
+
+	if (has_unit(monitor)) {
+		act_begin(&command, "unit", "standby");
+		act_add(&command, resource->config->unit);
+	}
+	script_task_probe_environment(&environment, resource, user);
+	const struct child_options options = {.command = &command,
+	                                      .environment = environment.words,
+	                                      .directory = resource->config->directory,
+	                                      .user = user,
+	                                      .name = "standby"};
+
+	output_lines_init(&monitor->lines, on_line, monitor);
+	monitor->is_discarded = false;
+	monitor->limit = instant_plus(now, has_unit(monitor) ? span_ms(UNIT_SILENT_MS)
+	                                                     : resource_times(resource).status);
+	if (program_start(&monitor->program, resource->site->loop, &options, &events, &error) !=
+	    CODE_OK)
+		conclude(monitor, FINDING_UNKNOWN);
+}
+
+bool monitor_turn(struct monitor *monitor, struct instant now, bool may_start)
+{
+	if (monitor->program != NULL) {
+		if (monitor->limit.ns == INSTANT_NEVER.ns ||
+		    (!monitor->is_discarded && instant_before(now, monitor->limit)))
+			return false;
+		(void)program_kill(monitor->program);
+		monitor->limit = INSTANT_NEVER;
+		return false;
+	}
+	if (!may_start || instant_before(now, monitor->due))
+		return false;
+	start(monitor, now);
+	return true;
+}
+
+void monitor_reset(struct monitor *monitor, struct instant due)
+{
+	monitor->is_discarded = true;
+	monitor->due = due;
+	monitor->answered_at = INSTANT_PAST;
+}
+
+void monitor_hasten(struct monitor *monitor)
+{
+	if (monitor->due.ns != INSTANT_NEVER.ns)
+		monitor->due = INSTANT_PAST;
+}
+
+bool monitor_is_busy(const struct monitor *monitor)
+{
+	return monitor->program != NULL && !has_unit(monitor);
+}
+
+bool monitor_has_answered(const struct monitor *monitor, struct instant since)
+{
+	if (has_unit(monitor))
+		return monitor->answered_at.ns != INSTANT_PAST.ns;
+	return instant_reached(monitor->answered_at, since);
+}
+
+struct monitor *monitor_open(const struct monitor_settings *settings)
+{
+	struct monitor *monitor = calloc(1, sizeof *monitor);
+
+	if (monitor == NULL)
+		return NULL;
+	monitor->settings = *settings;
+	monitor_reset(monitor, INSTANT_PAST);
+	return monitor;
+}
+
+void monitor_close(struct monitor *monitor)
+{
+	if (monitor == NULL)
+		return;
+	program_close(monitor->program);
+	free(monitor);
+}
+
+enum {
+	PRESENT_EVERY_MS = 10 * 1000,
+	/* An administrator may be waiting for the repair to show. */
+	MISSING_EVERY_MS = 2 * 1000,
+	TIME_LIMIT_MS = 10 * 1000,
+	/* A short status_interval is meant for the owner. */
+	COMMAND_EVERY_MIN_MS = 1000,
+};
+
+struct basis {
+	const struct resource *resource;
+	struct instant due;
+	char lack[HOST_ROLE_WHY_BYTES];
+	bool is_sought;
+	struct program *program; /* owned; NULL: none runs */
+	struct output_lines lines;
+	uv_fs_t request;
+	bool is_closed; /* freed when the request ends */
+
+	/* Of a command: */
+	struct user user;
+	bool has_user;      /* false: as the daemon */
+	struct error error; /* CODE_OK, or why it has no user */
+	bool is_late;
+	char last_line[HOST_ROLE_WHY_BYTES];
+};
+
+bool basis_is_command(const struct basis *basis)
+{
+	return basis->resource->config->standby.word_count > 0;
+}
+
+static void conclude_basis(struct basis *basis, const char *lack)
+{
+	const struct span least = span_ms(COMMAND_EVERY_MIN_MS), most = span_ms(MISSING_EVERY_MS);
+	struct span pause = basis_is_command(basis) ? resource_times(basis->resource).interval
+	                                            : span_ms(PRESENT_EVERY_MS);
+
+	if (pause.ns < least.ns)
+		pause = least;
+	if (lack[0] != '\0' && pause.ns > most.ns)
+		pause = most;
+	(void)snprintf(basis->lack, sizeof basis->lack, "%.*s", HOST_ROLE_WHY_BYTES - 1, lack);
+	basis->due = instant_plus(platform_now(), pause);
+	basis->is_sought = false;
+}
+
+static void on_agent(uv_fs_t *request)
+{
+	struct basis *basis = request->data;
+	const bool is_missing = request->result == UV_ENOENT;
+	char lack[HOST_ROLE_WHY_BYTES];
+
+	uv_fs_req_cleanup(request);
+	if (basis->is_closed) {
+		free(basis);
+		return;
+	}
+	(void)snprintf(lack, sizeof lack, "%.128s is not installed",
+	               basis->resource->config->agent);
+	conclude_basis(basis, is_missing ? lack : "");
+}
+
+static bool seek_agent(struct basis *basis)
+{
+	basis->request.data = basis;
+	return uv_fs_stat(basis->resource->site->loop, &basis->request,
+	                  basis->resource->config->start.words, on_agent) == 0;
+}
+
+static void ignore_line(void *context, const char *line, uint64_t left_out)
+{
+	(void)context, (void)line, (void)left_out;
+}
+
+static void on_basis_output(void *context, const char *bytes, size_t length)
+{
+	struct basis *basis = context;
+
+	output_lines_feed(&basis->lines, bytes, length, platform_now());
+}
+
+static void on_unit(void *context, const struct program_end *end)
+{
+	struct basis *basis = context;
+	const bool is_missing = end->child.exited && end->child.status == SERVICE_IS_DOWN;
+
+	output_lines_end(&basis->lines, platform_now());
+	program_close(basis->program);
+	basis->program = NULL;
+	conclude_basis(basis, is_missing ? basis->lines.last : "");
+}
+
+static bool seek_unit(struct basis *basis)
+{
+	const struct resource *resource = basis->resource;
+	struct managed managed;
+	char units[MANAGED_WORD_BYTES];
+	struct command command;
+	struct error error;
+	const struct child_options options = {.command = &command,
+	                                      .environment = (const char *const[]){units, NULL},
+	                                      .directory = "",
+	                                      .name = "standby"};
+	const struct program_events events = {
+	    .context = basis, .output = on_basis_output, .ended = on_unit};
+
+	act_begin(&command, "unit", "find");
+	act_add(&command, resource->config->unit);
+	managed_list(&managed, resource->site->config, resource->config);
+	managed_format(&managed, units);
+	output_lines_init(&basis->lines, ignore_line, NULL);
+	return program_start(&basis->program, resource->site->loop, &options, &events, &error) ==
+	       CODE_OK;
+}
+
+static void keep_line(void *context, const char *line, uint64_t left_out)
+{
+	struct basis *basis = context;
+
+	(void)left_out;
+	if (line[strspn(line, " \t")] != '\0')
+		(void)snprintf(basis->last_line, sizeof basis->last_line, "%.*s",
+		               HOST_ROLE_WHY_BYTES - 1, line);
+}
+
+static void refuse(struct basis *basis, const char *why)
+{
+	char lack[NAME_BYTES + HOST_ROLE_WHY_BYTES + 2];
+
+	(void)snprintf(lack, sizeof lack, "%.*s: %.*s", NAME_BYTES - 1,
+	               basis->resource->config->name, HOST_ROLE_WHY_BYTES - 1, why);
+	conclude_basis(basis, lack);
+}
+
+static void on_command(void *context, const struct program_end *end)
+{
+	struct basis *basis = context;
+
+	output_lines_end(&basis->lines, platform_now());
+	if (end->problem[0] != '\0')
+		refuse(basis, end->problem);
+	else if (end->child.exited && end->child.status == 0)
+		conclude_basis(basis, "");
+	else if (basis->is_late)
+		refuse(basis, "its standby command took longer than status_timeout");
+	else
+		refuse(basis, basis->last_line[0] != '\0' ? basis->last_line
+		                                          : "its standby command failed");
+	program_close(basis->program);
+	basis->program = NULL;
+}
+
+static void run_command(struct basis *basis)
+{
+	const struct resource *resource = basis->resource;
+	struct task_environment environment;
+	struct error error = basis->error;
+	const struct child_options options = {.command = &resource->config->standby,
+	                                      .environment = environment.words,
+	                                      .directory = resource->config->directory,
+	                                      .user = basis->has_user ? &basis->user : NULL,
+	                                      .name = "standby"};
+	const struct program_events events = {
+	    .context = basis, .output = on_basis_output, .ended = on_command};
+
+	task_environment_fill(&environment, resource, "standby",
+	                      basis->has_user ? &basis->user : resource->site->self);
+	basis->last_line[0] = '\0';
+	output_lines_init(&basis->lines, keep_line, basis);
+	if (error.code != CODE_OK || program_start(&basis->program, resource->site->loop, &options,
+	                                           &events, &error) != CODE_OK)
+		refuse(basis, error.text);
+}
+
+void basis_seek(struct basis *basis, struct instant now)
+{
+	basis->due =
+	    instant_plus(now, basis_is_command(basis) ? resource_times(basis->resource).status
+	                                              : span_ms(TIME_LIMIT_MS));
+	basis->is_late = basis->is_sought;
+	if (basis->program != NULL)
+		(void)program_kill(basis->program);
+	if (basis->is_sought)
+		return;
+	basis->is_sought = true;
+	if (basis_is_command(basis))
+		run_command(basis);
+	else if (basis->resource->ops->basis == BASIS_AGENT ? !seek_agent(basis)
+	                                                    : !seek_unit(basis))
+		conclude_basis(basis, "");
+}
+
+bool basis_turn(struct basis *basis, struct instant now, bool may_start)
+{
+	const bool was_sought = basis->is_sought;
+
+	if (instant_before(now, basis->due) || !(was_sought || may_start))
+		return false;
+	basis_seek(basis, now);
+	return !was_sought;
+}
+
+struct instant basis_due(const struct basis *basis)
+{
+	return basis->due;
+}
+
+bool basis_is_sought(const struct basis *basis)
+{
+	return basis->is_sought;
+}
+
+void basis_reset(struct basis *basis, struct instant due)
+{
+	basis->lack[0] = '\0';
+	if (!basis->is_sought)
+		basis->due = due;
+}
+
+const char *basis_lack(const struct basis *basis)
+{
+	return basis->lack;
+}
+
+uint64_t basis_roles(const struct config *config, uint8_t resource)
+{
+	const bool has_command = config->resources[resource].standby.word_count > 0;
+	uint64_t roles = 0;
+
+	for (uint8_t r = 0; r < config->setup.role_count; r++) {
+		if (!setup_role_lists(&config->setup.roles[r], config->setup.self))
+			continue;
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
+			const uint8_t index = config->roles[r].resources[i];
+			const struct resource_ops *kind =
+			    resource_kind(config->resources[index].type);
+
+			if (index == resource && (has_command || kind->basis != BASIS_NONE) &&
+			    config_is_critical(config, r, i))
+				roles |= (uint64_t)1 << r;
+			if (kind->may_provide && !has_command)
+				break;
+		}
+	}
+	return roles;
+}
+
+struct basis *basis_open(const struct resource *resource)
+{
+	struct basis *basis = calloc(1, sizeof *basis);
+
+	if (basis == NULL)
+		return NULL;
+	basis->resource = resource;
+	basis->due = INSTANT_PAST;
+	if (basis_is_command(basis))
+		basis->error.code = account_become(resource->config->user, resource->site->self,
+		                                   &basis->user, &basis->has_user, &basis->error);
+	return basis;
+}
+
+void basis_close(struct basis *basis)
+{
+	if (basis == NULL)
+		return;
+	program_close(basis->program);
+	basis->is_closed = true;
+	if (!basis->is_sought || basis->program != NULL)
+		free(basis);
+}
+
+/*
+ * As in a planned release, the processes of a service are killed when its stop has had its time.
+ */
+
+/* What survives this many hangs in the kernel. */
+enum { STRAY_STRIKES_MAX = 250 };
+
+static void note_problem(struct stray_stop *stop, const char *problem)
+{
+	if (problem != NULL && stop->problem[0] == '\0')
+		(void)snprintf(stop->problem, sizeof stop->problem, "%.*s", DETAIL_BYTES - 1,
+		               problem);
+}
+
+static void on_stop_ended(void *context, enum which which, const char *problem)
+{
+	struct stray_stop *stop = context;
+
+	(void)which;
+	timer_stop(stop->limit);
+	note_problem(stop, problem);
+	(void)script_task_kill(&stop->command); /* and what it left */
+}
+
+/* The act on a unit passes on the unit's own time-out, and which processes a kill must spare. */
+static bool on_stop_line(void *context, const char *line)
+{
+	struct stray_stop *stop = context;
+	struct resource *resource = stop->command.resource;
+	struct service_report report;
+
+	if (resource->ops->basis != BASIS_UNIT || !service_report_read(line, &report))
+		return false;
+	if (report.is_up)
+		resource->mark = report.mark;
+	if (stop->strikes == 0) {
+		stop->allowed =
+		    times_of(resource->config, &(struct action_times){.stop = report.stop}).stop;
+		timer_set(stop->limit,
+		          instant_since(instant_plus(stop->began, stop->allowed), platform_now()));
+	}
+	return true;
+}
+
+static void on_gone(void *context)
+{
+	struct stray_stop *stop = context;
+
+	stray_stop_close(stop);
+	stop->done(stop->context);
+}
+
+static void on_late(void *context)
+{
+	struct stray_stop *stop = context;
+	const struct resource *resource = stop->command.resource;
+	char limit[SPAN_TEXT_BYTES];
+
+	if (stop->strikes++ < STRAY_STRIKES_MAX && script_task_strike(resource)) {
+		timer_set(stop->limit, STRIKE_AGAIN);
+		return;
+	}
+	span_text(stop->allowed, limit);
+	(void)snprintf(stop->problem, sizeof stop->problem, "took longer than %s", limit);
+	(void)script_task_kill(&stop->command);
+}
+
+bool stray_stop_begin(struct stray_stop *stop, struct resource *resource, const struct user *user,
+                      const struct command *instead)
+{
+	struct error error;
+
+	stop->command = (struct script_task){.resource = resource,
+	                                     .which = COMMAND_STOP,
+	                                     .user = user,
+	                                     .ended = on_stop_ended,
+	                                     .gone = on_gone,
+	                                     .take = on_stop_line,
+	                                     .instead = instead,
+	                                     .context = stop};
+	stop->strikes = 0;
+	stop->began = platform_now();
+	stop->allowed = resource_times(resource).stop;
+	resource->mark = (struct service_mark){0};
+	stop->problem[0] = '\0';
+	stop->limit = timer_open(resource->site->loop, on_late, stop);
+	if (stop->limit != NULL && script_task_run(&stop->command, &error) == CODE_OK) {
+		timer_set(stop->limit, stop->allowed);
+		return true;
+	}
+	note_problem(stop, stop->limit != NULL ? error.text : "out of memory");
+	stray_stop_close(stop);
+	return false;
+}
+
+bool stray_stop_runs(const struct stray_stop *stop)
+{
+	return stop->limit != NULL;
+}
+
+void stray_stop_close(struct stray_stop *stop)
+{
+	script_task_close(&stop->command);
+	timer_close(stop->limit);
+	stop->limit = NULL;
+}
+
+/* After its stop command, so that the resource may be renamed. */
+static void name_failure(const struct resource *unit, char name[LEFTOVER_NAME_BYTES])
+{
+	(void)snprintf(name, LEFTOVER_NAME_BYTES, "stray.%016" PRIx64, digest_stop(unit->config));
+}
+
+void stray_stop_record_failure(const struct resource *unit, bool has_failed)
+{
+	const char *text = unit->config->unit;
+	char name[LEFTOVER_NAME_BYTES];
+
+	name_failure(unit, name);
+	if (has_failed)
+		(void)run_file_replace(unit->site->run_dir, name, text, strlen(text), NULL);
+	else
+		leftover_forget_file(unit->site->run_dir, name);
+}
+
+bool stray_stop_has_failed(const struct resource *unit)
+{
+	char name[LEFTOVER_NAME_BYTES], path[FILE_PATH_BYTES];
+	uint8_t text[CONFIG_UNIT_BYTES];
+	size_t length;
+
+	name_failure(unit, name);
+	return file_path(path, unit->site->run_dir, name, NULL) == CODE_OK &&
+	       file_read_own(path, text, sizeof text, &length, NULL) == CODE_OK;
+}

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Finds out whether one resource that should be down on this host is. Never on the loop: a process
+ * follows its unit or runs its `status`. Changes nothing on the host, and leaves no record. Knows
+ * no roles.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "daemon/resource/resource.h"
+#include "daemon/resource/script/task.h"
+
+enum finding {
+	FINDING_UNKNOWN, /* an error, a time-out, or an answer that proves nothing */
+	FINDING_DOWN,
+	FINDING_DOUBTFUL, /* a unit whose stop failed; another stop would only seem to succeed */
+	FINDING_STARTING,
+	FINDING_UP,
+};
+
+struct monitor;
+
+struct monitor_settings {
+	struct resource *resource; /* this and the next: borrowed until closed */
+	const struct user *user;   /* NULL: as the daemon */
+	void *context;
+	/* From the loop, for each answer, and so repeatedly for the same. */
+	void (*found)(void *context, enum finding finding);
+};
+
+/* NULL: out of memory. Starts nothing. */
+struct monitor *monitor_open(const struct monitor_settings *settings);
+/* Ends what is late, and starts what is due; a process only if `may_start`. True: it started one.
+ * To be called at least once a second while the resource should be down. */
+bool monitor_turn(struct monitor *monitor, struct instant now, bool may_start);
+/* Discards the answer that is under way, and asks again from `due` on. Only writes to memory: the
+ * process is killed by the next monitor_turn. */
+void monitor_reset(struct monitor *monitor, struct instant due);
+/* Asks as soon as possible, unless an answer is under way or a unit is being followed. */
+void monitor_hasten(struct monitor *monitor);
+/* Whether a `status` runs, or is being killed. */
+bool monitor_is_busy(const struct monitor *monitor);
+/* Whether there has been an answer since `since`; a unit that is followed always has one. */
+bool monitor_has_answered(const struct monitor *monitor, struct instant since);
+/* Kills what runs. Accepts NULL. */
+void monitor_close(struct monitor *monitor);
+
+/* --- basis:
+ * Whether one resource could start on this host: its unit or agent is installed, or its `standby`
+ * command succeeds. Never on the loop: a process asks for a unit or runs the command, and a thread
+ * looks for the file of an agent.
+ */
+
+struct basis;
+
+/* The roles of this node that cannot start unless config->resources[resource] has its basis. */
+uint64_t basis_roles(const struct config *config, uint8_t resource);
+
+/* `resource` has one, and is borrowed until closed. May block to look up its user. NULL: out of
+ * memory. */
+struct basis *basis_open(const struct resource *resource);
+bool basis_is_command(const struct basis *basis);
+/* Of the next search, or while one is under way of its time limit. */
+struct instant basis_due(const struct basis *basis);
+bool basis_is_sought(const struct basis *basis);
+/* At basis_due: begins a search, or kills the one under way. */
+void basis_seek(struct basis *basis, struct instant now);
+/* Likewise if it is due; a search begins only if `may_start`. True: one has begun. */
+bool basis_turn(struct basis *basis, struct instant now, bool may_start);
+/* Forgets what is missing, and does not search before `due`. */
+void basis_reset(struct basis *basis, struct instant due);
+/* What is missing, for people; "": nothing is known to be. Borrowed. */
+const char *basis_lack(const struct basis *basis);
+/* Kills a search that is under way. Accepts NULL. */
+void basis_close(struct basis *basis);
+
+/* --- stray_stop:
+ * One run of the `stop` command of a stray. It has a record like any other, so the next worker ends
+ * it before it starts the resource. When it is run, and what proves its success, is standby.c's.
+ */
+
+struct stray_stop {
+	struct script_task command;
+	struct timer *limit; /* owned; NULL: it does not run */
+	struct instant began;
+	struct span allowed;
+	unsigned strikes;
+	char problem[DETAIL_BYTES]; /* of the last run; "": it succeeded */
+	void *context;
+	void (*done)(void *context); /* from the loop, when nothing of the command is left */
+};
+
+/* The caller sets `context` and `done` before. `resource` and `user` (NULL: as the daemon) are
+ * borrowed until `done`, which comes within about the resource's stop_timeout. False: it could not
+ * begin, as `problem` says, and `done` is not called. `instead` as in struct script_task. */
+bool stray_stop_begin(struct stray_stop *stop, struct resource *resource, const struct user *user,
+                      const struct command *instead);
+bool stray_stop_runs(const struct stray_stop *stop);
+/* A command under way is left running. */
+void stray_stop_close(struct stray_stop *stop);
+
+/* systemd forgets a failed stop when the unit is reset, so a file in the run directory keeps it.
+ * Both block for a file system in memory. */
+void stray_stop_record_failure(const struct resource *unit, bool has_failed);
+bool stray_stop_has_failed(const struct resource *unit);

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a node does about the units, scripts and agents of the roles that it does not own.
+ *
+ * If one runs here, it is a stray (strays.h), and is stopped in the reverse order of its role,
+ * unless its key `stray` says otherwise or the node is drained. A role that comes here starts only
+ * after those stops; it never waits for a monitor.
+ *
+ * A resource is watched as soon as a release has stopped it. While an orderly release lasts, that
+ * release stops it again instead, and so keeps the lease and the order.
+ *
+ * If a unit or agent is missing, the node is not ready, so no planned move stops the role in vain.
+ * This never affects an owner, and never keeps a role down: the last node that is left may always
+ * try. A node whose `standby` command fails may not.
+ */
+#pragma once
+
+#include <uv.h>
+
+#include "config/config.h"
+#include "daemon/resource/runner.h"
+#include "daemon/standby/strays.h"
+#include "daemon/state/host_role.h"
+#include "proto/base/error.h"
+#include "proto/member.h"
+
+struct standby;
+
+struct standby_settings {
+	const struct config *config; /* this and the others: borrowed until closed */
+	const struct member *member;
+	struct runner *runner;
+	struct strays *strays;
+	struct log *log;
+	const char *run_dir;
+	uv_loop_t *loop;
+	void *context;
+	/* Called from the loop for each change. `why` NULL: the node is ready again. */
+	void (*fitness)(void *context, uint8_t role, enum fitness_source source, const char *why);
+};
+
+/* Leaves *standby alone if there is nothing to watch. May block to look up users. */
+enum code standby_open(struct standby **standby, const struct standby_settings *settings,
+                       struct error *error);
+/* After strays_follow, and before a role is started. Writes to memory and nothing else. Accepts
+ * NULL. */
+void standby_follow(struct standby *standby);
+/* After a step of a release, which may now wait for a monitor. Writes to memory and nothing else.
+ * Accepts NULL. */
+void standby_follow_release(struct standby *standby);
+/* Whether the role may start: no stray of it is being stopped, or about to be. Accepts NULL. */
+bool standby_allows(const struct standby *standby, uint8_t role);
+/* For a shutdown: how long the strays may take in all to have one stop each, and its result. Zero:
+ * none is still to have that. Accepts NULL. */
+struct span standby_stop_limit(const struct standby *standby);
+/* Logs an error for each stray that the daemon leaves behind as it exits. Accepts NULL. */
+void standby_log_remaining(const struct standby *standby);
+/* An operator vouches that the role's units whose stop failed here are down. Accepts NULL. */
+void standby_clear(struct standby *standby, uint8_t role);
+/* No monitor or search is started before `until`: it would hold up a takeover. Accepts NULL. */
+void standby_pause(struct standby *standby, struct instant until);
+/* Kills the monitors. Accepts NULL. */
+void standby_close(struct standby *standby);

@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Keys are searched as text, so a line that a power failure has cut short matches nothing.
+ */
+#include "daemon/state/keys.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/print.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/secret.h"
+
+/*
+ * Making, writing and reading the secret key. Every copy of it made here is wiped before the call
+ * returns.
+ */
+
+enum {
+	SEED_BYTES = crypto_sign_SEEDBYTES,
+	SEED_TEXT_BYTES = sodium_base64_ENCODED_LEN(SEED_BYTES, sodium_base64_VARIANT_ORIGINAL),
+	/* The line, its end in either style, and a byte to spare. */
+	KEY_FILE_BYTES = SEED_TEXT_BYTES + 2,
+};
+
+void key_make(struct secret_key *secret, struct public_key *public)
+{
+	uint8_t seed[SEED_BYTES];
+
+	/* A secret that could also be a public key would not be recognised in a shared file. */
+	do
+		randombytes_buf(seed, sizeof seed);
+	while (crypto_core_ed25519_is_valid_point(seed) == 1);
+	(void)crypto_sign_seed_keypair(public->bytes, secret->bytes, seed);
+	sodium_memzero(seed, sizeof seed);
+}
+
+enum code key_write(const char *path, const struct secret_key *secret, struct error *error)
+{
+	char text[SEED_TEXT_BYTES + 1];
+	uint8_t seed[SEED_BYTES];
+	size_t length;
+	enum code code;
+
+	(void)crypto_sign_ed25519_sk_to_seed(seed, secret->bytes);
+	(void)sodium_bin2base64(text, SEED_TEXT_BYTES, seed, sizeof seed,
+	                        sodium_base64_VARIANT_ORIGINAL);
+	length = strlen(text);
+	text[length] = '\n';
+	code = file_create(path, 0600, (const uint8_t *)text, length + 1, error);
+	sodium_memzero(seed, sizeof seed);
+	sodium_memzero(text, sizeof text);
+	if (code == CODE_EXISTS)
+		return error_set(error, code,
+		                 "%s exists already and is not overwritten; choose another file or "
+		                 "move that one away",
+		                 path);
+	return code;
+}
+
+static enum code decode(const char *path, const char *text, size_t length,
+                        struct secret_key *secret, struct public_key *public, struct error *error)
+{
+	uint8_t seed[SEED_BYTES];
+	size_t seed_length = 0;
+	const char *end = NULL;
+	int failed;
+
+	while (length > 0 && (text[length - 1] == '\n' || text[length - 1] == '\r'))
+		length--;
+	failed = sodium_base642bin(seed, sizeof seed, text, length, NULL, &seed_length, &end,
+	                           sodium_base64_VARIANT_ORIGINAL);
+	if (failed != 0 || seed_length != sizeof seed || end != text + length) {
+		sodium_memzero(seed, sizeof seed);
+		return error_set(
+		    error, CODE_INVALID,
+		    "%s: not a secret key; expected one line of %d characters of base64, "
+		    "as `failoverd keygen` writes it",
+		    path, SEED_TEXT_BYTES - 1);
+	}
+	(void)crypto_sign_seed_keypair(public->bytes, secret->bytes, seed);
+	sodium_memzero(seed, sizeof seed);
+	return CODE_OK;
+}
+
+enum code key_read(const char *path, struct secret_key *secret, struct public_key *public,
+                   struct error *error)
+{
+	char text[KEY_FILE_BYTES + 1];
+	size_t length = 0;
+	enum code code = platform_secret_bytes(path, text, sizeof text, &length, error);
+
+	if (code == CODE_NOT_FOUND)
+		return error_set(error, code,
+		                 "%s: there is no secret key; restore it if this host is a member "
+		                 "already, or generate one with `failoverd keygen`",
+		                 path);
+	if (code == CODE_OK && length > KEY_FILE_BYTES)
+		code = error_set(error, CODE_INVALID, "%s: too long for a secret key", path);
+	if (code == CODE_OK)
+		code = decode(path, text, length, secret, public, error);
+	sodium_memzero(text, sizeof text);
+	return code;
+}
+
+enum {
+	LIST_BYTES = 1024 * KEY_TEXT_BYTES,
+	CONFIG_KEYS_BYTES = MEMBERS_MAX * SEAL_KEYS_MAX * KEY_TEXT_BYTES,
+};
+
+struct list {
+	char path[FILE_PATH_BYTES];
+	size_t length;
+	char text[LIST_BYTES + CONFIG_KEYS_BYTES + 1];
+};
+
+/* The caller frees *list in either case. A missing file is an empty list. */
+static enum code read_list(struct list **list, const char *state_dir, struct error *error)
+{
+	struct list *made = *list = calloc(1, sizeof *made);
+
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory for the known keys");
+	enum code code = file_path(made->path, state_dir, "known-keys", error);
+	if (code == CODE_OK)
+		code = file_read_own(made->path, (uint8_t *)made->text, LIST_BYTES, &made->length,
+		                     error);
+	for (size_t i = 0; code == CODE_OK && i < made->length; i++)
+		if (made->text[i] == '\0')
+			made->text[i] = '\n';
+	return code == CODE_NOT_FOUND ? CODE_OK : code;
+}
+
+static bool lists(const struct config *config, const struct public_key *key)
+{
+	for (uint8_t m = 0; m < config->setup.member_count; m++)
+		for (uint8_t k = 0; k < config->members[m].key_count; k++)
+			if (memcmp(&config->members[m].keys[k], key, sizeof *key) == 0)
+				return true;
+	return false;
+}
+
+static enum code append(struct list *list, size_t from, struct error *error)
+{
+	const uv_buf_t bytes = uv_buf_init(list->text + from, (unsigned)(list->length - from));
+	const int fd = file_open_to_append(list->path, 0600);
+	uv_fs_t request;
+
+	if (fd < 0)
+		return file_failure(error, list->path, "open", fd);
+	const int written = uv_fs_write(NULL, &request, fd, &bytes, 1, -1, NULL);
+	uv_fs_req_cleanup(&request);
+	(void)uv_fs_close(NULL, &request, fd, NULL);
+	uv_fs_req_cleanup(&request);
+	return written < 0 ? file_failure(error, list->path, "write", written) : CODE_OK;
+}
+
+static void add_key(struct list *list, const struct public_key *key)
+{
+	char text[KEY_TEXT_BYTES];
+
+	key_format(key, text);
+	if (strstr(list->text, text) == NULL && list->length + sizeof text < sizeof list->text)
+		list->length +=
+		    (size_t)snprintf(list->text + list->length, sizeof text + 1, "%s\n", text);
+}
+
+static enum code add_keys(struct list *list, const struct config *config, struct error *error)
+{
+	const size_t before = list->length;
+
+	for (uint8_t m = 0; m < config->setup.member_count; m++)
+		for (uint8_t k = 0; k < config->members[m].key_count; k++)
+			add_key(list, &config->members[m].keys[k]);
+	if (list->length > LIST_BYTES)
+		return file_replace(list->path, (const uint8_t *)list->text + CONFIG_KEYS_BYTES,
+		                    list->length - CONFIG_KEYS_BYTES, error);
+	return list->length > before ? append(list, before, error) : CODE_OK;
+}
+
+enum code known_keys_add(const char *state_dir, const struct config *config, struct error *error)
+{
+	struct list *list = NULL;
+	enum code code = read_list(&list, state_dir, error);
+
+	if (code == CODE_OK)
+		code = add_keys(list, config, error);
+	free(list);
+	return code;
+}
+
+/* The place in the list of a key of `config` that `other` lacks, and its member; NULL: none. */
+static char *find_unlisted(struct list *list, const struct config *config,
+                           const struct config *other, uint8_t *member, char text[KEY_TEXT_BYTES])
+{
+	for (uint8_t m = 0; m < config->setup.member_count; m++)
+		for (uint8_t k = 0; k < config->members[m].key_count; k++) {
+			key_format(&config->members[m].keys[k], text);
+			char *at = strstr(list->text, text);
+
+			*member = m;
+			if (at != NULL && !lists(other, &config->members[m].keys[k]))
+				return at;
+		}
+	return NULL;
+}
+
+enum code known_keys_check(const char *state_dir, const struct config *in_use,
+                           const struct config *after, struct error *error)
+{
+	struct list *list = NULL;
+	char text[KEY_TEXT_BYTES];
+	uint8_t member;
+	enum code code = read_list(&list, state_dir, error);
+
+	if (code == CODE_OK && find_unlisted(list, after, in_use, &member, text) != NULL)
+		code = error_set(error, CODE_DENIED, "the key %s of %s was retired", text,
+		                 after->setup.members[member].name);
+	free(list);
+	return code;
+}
+
+enum code known_keys_forget(const char *state_dir, const struct config *undone,
+                            const struct config *restored, struct error *error)
+{
+	struct list *list = NULL;
+	char text[KEY_TEXT_BYTES], *at;
+	uint8_t member;
+	enum code code = read_list(&list, state_dir, error);
+
+	while (code == CODE_OK &&
+	       (at = find_unlisted(list, undone, restored, &member, text)) != NULL) {
+		const char *rest = at + strlen(text);
+
+		rest += *rest == '\n';
+		memmove(at, rest, strlen(rest) + 1);
+	}
+	if (code == CODE_OK && strlen(list->text) < list->length)
+		code = file_replace(list->path, (const uint8_t *)list->text, strlen(list->text),
+		                    error);
+	free(list);
+	return code;
+}
+
+/*
+ * Each member's identity and keys, and one pairing with each of the others.
+ */
+
+void member_keys_load(struct admission *admission, const struct config *config,
+                      const struct secret_key *secret)
+{
+	const struct config_member *self = &config->members[config->setup.self];
+
+	admission->cluster = config->setup.cluster_id;
+	admission->self = config->setup.self;
+	admission->lease = config->setup.timing.lease;
+	admission->trusts_pairs = !config->setup.members[config->setup.self].is_node;
+	admission->member_count = config->setup.member_count;
+	for (uint8_t i = 0; i < config->setup.member_count; i++) {
+		admission->ids[i] = config->setup.members[i].id;
+		admission->key_count[i] = config->members[i].key_count;
+		memcpy(admission->keys[i], config->members[i].keys, sizeof admission->keys[i]);
+		if (i != config->setup.self && !config->setup.members[i].is_passive)
+			pairing_begin(&admission->pairs[i], config->cluster, secret,
+			              config->members[i].keys, config->members[i].key_count,
+			              config->setup.timing.heartbeat);
+	}
+	admission->tag_key_count = self->key_count;
+	for (uint8_t i = 0; i < self->key_count; i++)
+		admission->tag_keys[i] = auth_tag_key(config->cluster, &self->keys[i]);
+}

@@ -1,0 +1,687 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * How a cluster begins, gets another configuration, begins anew and ends. In between cluster.c has
+ * it.
+ */
+#include "daemon/witness/clusters/cluster.h"
+
+#include <sodium.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/base/endpoint.h"
+#include "daemon/base/version.h"
+#include "daemon/io/file.h"
+#include "daemon/io/log.h"
+#include "daemon/match/hosts.h"
+#include "daemon/platform/pages.h"
+#include "daemon/platform/platform.h"
+#include "daemon/state/keys.h"
+#include "daemon/state/store.h"
+#include "daemon/witness/clusters/ports.h"
+#include "proto/explain/voters_view.h"
+#include "proto/wire/wire.h"
+
+/*
+ * The shell around one member: datagrams, its deadline and its state file to events, and effects to
+ * datagrams, the state file and the log. There are no resources here.
+ *
+ * What has to be on disk before it is said waits in the member, until EVENT_PERSISTED: of this file
+ * it needs only that this event names what has reached the disk, and nothing later.
+ */
+
+enum {
+	/* After a fault of this program: as a daemon of its own would be started again. */
+	ANEW_AFTER_MS = 10000,
+	PAUSE_TOLD_MS = 10000,
+};
+
+static void wake_at(struct cluster *cluster, struct instant due)
+{
+	agenda_set(&cluster->site->agenda, &cluster->deadline, due);
+}
+
+/* --- effects */
+
+static void send_to_all(struct cluster *cluster, uint8_t *datagram, size_t body_length,
+                        struct instant now)
+{
+	struct incarnation *incarnation = cluster->incarnation;
+
+	for (uint8_t i = 0; i < incarnation->setup.member_count; i++) {
+		const struct peer_place *peer = &incarnation->peers[i];
+		size_t length;
+
+		if (peer->path_count == 0)
+			continue;
+		length = auth_tag(datagram, body_length,
+		                  pairing_tag(&incarnation->admission.pairs[i], now));
+		for (uint8_t path = 0; path < peer->path_count; path++)
+			port_send(cluster->ports[path], &peer->addresses[path], peer->port,
+			          datagram, length);
+	}
+}
+
+static void send_pages(struct cluster *cluster)
+{
+	struct cluster_site *site = cluster->site;
+	struct incarnation *incarnation = cluster->incarnation;
+	struct host_report own = {0};
+	uint8_t datagram[DATAGRAM_BYTES];
+	struct error error;
+	size_t length;
+
+	memcpy(own.version, failoverd_version, strnlen(failoverd_version, sizeof own.version - 1));
+	for (;;) {
+		const struct instant now = platform_now();
+
+		if (!member_next_page(&incarnation->member, now, &site->page))
+			return;
+		host_say(&own, &site->page);
+		if (wire_encode(&site->page, datagram, &length, &error) != CODE_OK) {
+			log_write(site->log, LEVEL_ERROR, "%s: a page was not sent: %s",
+			          cluster->name, error.text);
+			continue;
+		}
+		if (receipts_cover(&incarnation->receipts, &incarnation->member,
+		                   incarnation->admission.pairs, &site->page, now))
+			auth_leave_bare(datagram, length);
+		else
+			auth_sign(datagram, length, site->secret);
+		send_to_all(cluster, datagram, length, now);
+	}
+}
+
+/* After a step that changed the durable state, or for the first one. */
+static void cluster_write_state(struct cluster *cluster)
+{
+	struct durable *durable = &cluster->site->durable;
+	const uint64_t generation = member_durable(&cluster->incarnation->member, durable);
+
+	store_write(cluster->store, durable, cluster->earlier_generations + generation);
+}
+
+/* Every cluster notices that this process stood still, which is one event. */
+static bool is_told(struct cluster_site *site, const struct note *note, struct instant now)
+{
+	if (note->kind != NOTE_PAUSE_NOTICED)
+		return false;
+	if (instant_since(now, site->pause_told).ns < span_ms(PAUSE_TOLD_MS).ns)
+		return true;
+	site->pause_told = now;
+	return false;
+}
+
+static void apply(struct cluster *cluster)
+{
+	const struct effects *effects = &cluster->site->effects;
+	char text[NOTE_TEXT_BYTES];
+
+	for (uint16_t i = 0; i < effects->count; i++) {
+		const struct effect *effect = &effects->items[i];
+
+		/* A witness has nothing to start, to release or to fence, and nobody asks it. */
+		if (effect->kind != EFFECT_NOTE ||
+		    is_told(cluster->site, &effect->as.note, cluster->incarnation->member.now))
+			continue;
+		note_format(&cluster->incarnation->setup, &effect->as.note, text, sizeof text);
+		log_write(cluster->site->log, note_level(&effect->as.note), "%s: %s", cluster->name,
+		          text);
+	}
+	if (effects->persist)
+		cluster_write_state(cluster);
+	if (effects->send)
+		send_pages(cluster);
+}
+
+/* A fault of this program, met by what one cluster said: nothing of the step leaves it, and the
+ * other clusters are none the worse. */
+static void end_broken(struct cluster *cluster, enum event_kind kind)
+{
+	log_write(cluster->site->log, LEVEL_ERROR,
+	          "%s: internal error: after event %d not \"%s\": this member of the cluster is "
+	          "silent for %d s and begins anew from its state file; please report this with "
+	          "the lines before it",
+	          cluster->name, (int)kind, cluster->site->effects.broken, ANEW_AFTER_MS / 1000);
+	cluster->is_broken = true;
+	wake_at(cluster, instant_plus(platform_now(), span_ms(ANEW_AFTER_MS)));
+}
+
+static void step(struct cluster *cluster, struct event event)
+{
+	struct effects *effects = &cluster->site->effects;
+
+	event.behind = platform_behind();
+	event.now = platform_now();
+	member_step(&cluster->incarnation->member, &event, effects);
+	if (effects->broken != NULL) {
+		end_broken(cluster, event.kind);
+		return;
+	}
+	apply(cluster);
+	wake_at(cluster, member_deadline(&cluster->incarnation->member));
+}
+
+/* --- datagrams */
+
+static uint8_t path_of(const struct cluster *cluster, const struct port *port)
+{
+	uint8_t path = 0;
+
+	while (path < cluster->path_count && cluster->ports[path] != port)
+		path++;
+	return path;
+}
+
+static uint8_t member_at(const struct incarnation *incarnation, const struct sockaddr *from)
+{
+	for (uint8_t i = 0; i < incarnation->setup.member_count; i++) {
+		const struct peer_place *peer = &incarnation->peers[i];
+
+		for (uint8_t path = 0; path < peer->path_count; path++) {
+			if (endpoint_is_at(from, &peer->addresses[path]))
+				return i;
+		}
+	}
+	return NO_MEMBER;
+}
+
+void cluster_receive(struct cluster *cluster, const struct port *port, const struct sockaddr *from,
+                     const uint8_t *bytes, size_t length)
+{
+	struct incarnation *incarnation = cluster->incarnation;
+	const struct arrival arrival = {.source = member_at(incarnation, from),
+	                                .path = path_of(cluster, port),
+	                                .at = platform_now()};
+	struct heartbeat *page = &cluster->site->page;
+	struct event event = {.kind = EVENT_HEARTBEAT};
+	uint8_t sender = NO_MEMBER;
+	enum refusal refusal;
+
+	if (!cluster->has_begun || cluster->is_broken || arrival.path == cluster->path_count)
+		return;
+	refusal = admission_receive(&incarnation->admission, bytes, length, arrival,
+	                            member_heard(&incarnation->member), page, &sender, NULL);
+	if (refusal == REFUSAL_NONE) {
+		event.as.heartbeat.page = page;
+		event.as.heartbeat.sender = sender;
+		event.as.heartbeat.path = arrival.path;
+		receipts_hear(&incarnation->receipts, &incarnation->member, sender, page);
+		step(cluster, event);
+	} else if (refusal == REFUSAL_TWIN) {
+		event.kind = EVENT_TWIN;
+		event.as.twin.stamp = page->stamp;
+		event.as.twin.sender = sender;
+		event.as.twin.path = arrival.path;
+		step(cluster, event);
+	}
+}
+
+/* --- the state file */
+
+static void written(void *context, uint64_t generation)
+{
+	struct cluster *cluster = context;
+	struct event event = {.kind = EVENT_PERSISTED};
+	char directory[FILE_PATH_BYTES];
+
+	if (generation <= cluster->earlier_generations || cluster->is_broken)
+		return;
+	if (cluster->is_asked_to_join &&
+	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK)
+		recall_has_joined(directory);
+	cluster->is_asked_to_join = false;
+	cluster->has_begun = true;
+	event.as.generation = generation - cluster->earlier_generations;
+	step(cluster, event);
+}
+
+static void store_in_trouble(void *context, const struct error *error)
+{
+	struct cluster *cluster = context;
+
+	if (cluster->has_begun && !cluster->is_broken)
+		step(cluster,
+		     (struct event){.kind = EVENT_WRITES, .as.writes.disk_fails = error != NULL});
+	if (error != NULL)
+		log_write(cluster->site->log, LEVEL_ERROR,
+		          "%s: state: %s; retrying every second; until then this member grants no "
+		          "votes that have to be stored first",
+		          cluster->name, error->text);
+	else
+		log_write(cluster->site->log, LEVEL_INFO, "%s: state: writable again",
+		          cluster->name);
+}
+
+static struct store_hooks cluster_store_hooks(struct cluster *cluster)
+{
+	return (struct store_hooks){
+	    .context = cluster, .written = written, .trouble = store_in_trouble};
+}
+
+/* --- time */
+
+void cluster_wake(void *context)
+{
+	struct cluster *cluster = context;
+
+	if (!cluster->is_broken)
+		step(cluster, (struct event){.kind = EVENT_DEADLINE});
+	else if (!cluster_begin_anew(cluster))
+		wake_at(cluster, instant_plus(platform_now(), span_ms(ANEW_AFTER_MS)));
+}
+
+void cluster_leave(struct cluster *cluster)
+{
+	const struct event event = {.kind = EVENT_LEAVE};
+
+	if (cluster->has_begun && !cluster->is_broken)
+		step(cluster, event);
+}
+
+const char *cluster_name(const struct cluster *cluster)
+{
+	return cluster->name;
+}
+
+struct cluster_sources cluster_sources(const struct cluster *cluster)
+{
+	return (struct cluster_sources){
+	    .setup = &cluster->incarnation->setup,
+	    .member = &cluster->incarnation->member,
+	    .admission = &cluster->incarnation->admission,
+	    .trouble = cluster->is_broken ? "this member begins anew after an internal error"
+	                                  : store_trouble(cluster->store),
+	};
+}
+
+static_assert(offsetof(struct setup, roles) + sizeof(struct setup_role[ROLES_MAX]) ==
+                  sizeof(struct setup),
+              "what precedes the roles is all the rest");
+
+static struct incarnation *make_incarnation(const struct cluster_site *site,
+                                            const struct config *config)
+{
+	const struct config_member *self = &config->members[config->setup.self];
+	struct incarnation *incarnation = platform_pages_take(sizeof *incarnation);
+
+	if (incarnation == NULL)
+		return NULL;
+	memcpy(&incarnation->setup, &config->setup, offsetof(struct setup, roles));
+	memcpy(incarnation->setup.roles, config->setup.roles,
+	       config->setup.role_count * sizeof config->setup.roles[0]);
+	member_keys_load(&incarnation->admission, config, site->secret);
+	for (uint8_t i = 0; i < config->setup.member_count; i++) {
+		const struct config_member *member = &config->members[i];
+		struct peer_place *peer = &incarnation->peers[i];
+
+		if (i == config->setup.self)
+			continue;
+		peer->port = member->port;
+		peer->path_count = member->address_count < self->address_count
+		                       ? member->address_count
+		                       : self->address_count;
+		memcpy(peer->addresses, member->addresses,
+		       peer->path_count * sizeof peer->addresses[0]);
+	}
+	return incarnation;
+}
+
+static void end_incarnation(struct incarnation *incarnation)
+{
+	if (incarnation != NULL)
+		sodium_memzero(&incarnation->admission, offsetof(struct admission, recent));
+	platform_pages_return(incarnation, sizeof *incarnation);
+}
+
+/* Nothing is heard or said in it before its first state is on disk. */
+static void begin_incarnation(struct cluster *cluster, struct incarnation *incarnation,
+                              const struct durable *durable, const struct kept *kept)
+{
+	const struct instant now = platform_now();
+	char directory[FILE_PATH_BYTES];
+	uint64_t seed;
+
+	randombytes_buf(&seed, sizeof seed);
+	member_init(&incarnation->member, &incarnation->setup, durable, kept, seed, now);
+	cluster->is_asked_to_join =
+	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK &&
+	    recall_is_asked_to_join(directory);
+	if (cluster->is_asked_to_join)
+		member_join(&incarnation->member);
+	end_incarnation(cluster->incarnation);
+	cluster->incarnation = incarnation;
+	cluster->has_begun = cluster->is_broken = false;
+	agenda_set(&cluster->site->agenda, &cluster->deadline, INSTANT_NEVER);
+	cluster_write_state(cluster);
+}
+
+static enum code recall(const struct cluster *cluster, const struct incarnation *incarnation,
+                        bool *remembered, struct error *error)
+{
+	char directory[FILE_PATH_BYTES], head[NAME_BYTES + 2];
+	const struct recall recall = {
+	    .directory = directory,
+	    .owner = {incarnation->setup.cluster_id,
+	              incarnation->setup.members[incarnation->setup.self].id},
+	    .log = cluster->site->log,
+	    .head = head,
+	};
+	const enum code code = file_path(directory, cluster->site->state_dir, cluster->name, error);
+
+	(void)snprintf(head, sizeof head, "%s: ", cluster->name);
+	return code == CODE_OK ? recall_state(&recall, &cluster->site->durable, remembered, error)
+	                       : code;
+}
+
+bool cluster_begin_anew(struct cluster *cluster)
+{
+	struct incarnation *incarnation = platform_pages_take(sizeof *incarnation);
+	bool remembered = false;
+	struct error error = {.text = "out of memory"};
+
+	if (incarnation == NULL ||
+	    recall(cluster, cluster->incarnation, &remembered, &error) != CODE_OK) {
+		platform_pages_return(incarnation, sizeof *incarnation);
+		log_write(cluster->site->log, LEVEL_ERROR, "%s: %s", cluster->name, error.text);
+		return false;
+	}
+	incarnation->setup = cluster->incarnation->setup;
+	incarnation->admission = cluster->incarnation->admission;
+	memcpy(incarnation->peers, cluster->incarnation->peers, sizeof incarnation->peers);
+	cluster->earlier_generations += cluster->incarnation->member.generation;
+	begin_incarnation(cluster, incarnation, remembered ? &cluster->site->durable : NULL, NULL);
+	return true;
+}
+
+static void leave_ports(struct port *ports[PATHS_MAX])
+{
+	for (uint8_t i = 0; i < PATHS_MAX; i++)
+		ports_leave(ports[i]);
+}
+
+static enum code take_ports(const struct cluster_site *site, const struct config *config,
+                            struct port *ports[PATHS_MAX], struct error *error)
+{
+	const struct config_member *self = &config->members[config->setup.self];
+
+	for (uint8_t i = 0; i < self->address_count; i++) {
+		const enum code code = ports_take(site->ports, &self->addresses[i], self->port,
+		                                  config->dscp, &ports[i], error);
+
+		if (code != CODE_OK)
+			return code;
+	}
+	return CODE_OK;
+}
+
+/* The sockets and tables of a configuration; on failure there are none. */
+static enum code prepare(const struct cluster_site *site, const struct config *config,
+                         struct port *ports[PATHS_MAX], struct incarnation **incarnation,
+                         struct error *error)
+{
+	enum code code = take_ports(site, config, ports, error);
+
+	if (code == CODE_OK) {
+		*incarnation = make_incarnation(site, config);
+		if (*incarnation == NULL)
+			code = error_set(error, CODE_SYSTEM, "out of memory");
+	}
+	if (code != CODE_OK)
+		leave_ports(ports);
+	return code;
+}
+
+static void use_ports(struct cluster *cluster, const struct config *config,
+                      struct port *ports[PATHS_MAX])
+{
+	memcpy(cluster->ports, ports, sizeof cluster->ports);
+	cluster->path_count = config->members[config->setup.self].address_count;
+}
+
+static enum code open_store(struct cluster *cluster, const struct incarnation *incarnation,
+                            struct error *error)
+{
+	const struct state_owner owner = {incarnation->setup.cluster_id,
+	                                  incarnation->setup.members[incarnation->setup.self].id};
+	const struct store_hooks hooks = cluster_store_hooks(cluster);
+	char directory[FILE_PATH_BYTES];
+	enum code code = file_path(directory, cluster->site->state_dir, cluster->name, error);
+
+	if (code == CODE_OK)
+		code = file_make_directory(directory, 0700, error);
+	return code == CODE_OK ? store_open(&cluster->store, cluster->site->loop, directory, &owner,
+	                                    &hooks, error)
+	                       : code;
+}
+
+static enum code open_parts(struct cluster *cluster, const struct incarnation *incarnation,
+                            struct error *error)
+{
+	enum code code = agenda_add(&cluster->site->agenda, &cluster->deadline, error);
+
+	if (code != CODE_OK)
+		return code;
+	cluster->deadline.context = cluster;
+	code = open_store(cluster, incarnation, error);
+	if (code != CODE_OK)
+		agenda_remove(&cluster->site->agenda, &cluster->deadline);
+	return code;
+}
+
+static bool is_closing(const struct cluster_site *site, const char *name)
+{
+	const struct cluster *cluster = site->closing;
+
+	while (cluster != NULL && strcmp(cluster->name, name) != 0)
+		cluster = cluster->next;
+	return cluster != NULL;
+}
+
+enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
+                       const struct config *config, struct error *error)
+{
+	struct cluster *made = calloc(1, sizeof *made);
+	struct port *ports[PATHS_MAX] = {NULL};
+	struct incarnation *incarnation = NULL;
+	bool remembered = false;
+	enum code code;
+
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	if (is_closing(site, config->cluster)) {
+		free(made);
+		site->is_awaited = true;
+		return error_set(error, CODE_TIMEOUT, "its earlier state is still being written");
+	}
+	made->site = site;
+	memcpy(made->name, config->cluster, sizeof made->name);
+	code = prepare(site, config, ports, &incarnation, error);
+	if (code != CODE_OK) {
+		free(made);
+		return code;
+	}
+	code = recall(made, incarnation, &remembered, error);
+	if (code == CODE_OK)
+		code = open_parts(made, incarnation, error);
+	if (code != CODE_OK) {
+		leave_ports(ports);
+		end_incarnation(incarnation);
+		free(made);
+		return code;
+	}
+	use_ports(made, config, ports);
+	begin_incarnation(made, incarnation, remembered ? &site->durable : NULL, NULL);
+	*cluster = made;
+	return CODE_OK;
+}
+
+/* What the new incarnation knows of the one before. As when a daemon is replaced on a running host:
+ * `kept` has what was promised, and the newest snapshot, written or not, has no less than the disk.
+ * Of an incarnation that broke a rule nothing is believed but its state file. */
+static enum code take_over(const struct cluster *cluster, const struct incarnation *next,
+                           bool *remembered, struct error *error)
+{
+	struct cluster_site *site = cluster->site;
+
+	if (cluster->is_broken)
+		return recall(cluster, next, remembered, error);
+	(void)member_durable(&cluster->incarnation->member, &site->durable);
+	member_keep(&cluster->incarnation->member, &site->kept);
+	*remembered = true;
+	return CODE_OK;
+}
+
+static bool is_as_before(const struct cluster *cluster, const struct config *config)
+{
+	return !cluster->is_broken &&
+	       cluster->incarnation->setup.config_digest == config->setup.config_digest;
+}
+
+/* With the new content this witness is silent until its state is on disk. */
+static enum code may_change(const struct cluster *cluster, const struct config *config,
+                            struct error *error)
+{
+	const struct setup *before = &cluster->incarnation->setup, *after = &config->setup;
+	const struct setup_member *was = &before->members[before->self];
+	const char *trouble = store_trouble(cluster->store);
+
+	if (was->id != after->members[after->self].id)
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "this host is witness %s there, and another name makes another "
+		                 "voter: keep the name, or remove the file and %s/%s first",
+		                 was->name, cluster->site->state_dir, cluster->name);
+	return trouble == NULL ? CODE_OK
+	                       : error_set(error, CODE_SYSTEM,
+	                                   "it changes when its state can be "
+	                                   "written: %s",
+	                                   trouble);
+}
+
+enum code cluster_change(struct cluster *cluster, const struct config *config, struct error *error)
+{
+	struct cluster_site *site = cluster->site;
+	struct port *ports[PATHS_MAX] = {NULL};
+	struct incarnation *incarnation = NULL;
+	bool remembered = false;
+	enum code code;
+
+	if (is_as_before(cluster, config))
+		return CODE_OK;
+	code = may_change(cluster, config, error);
+	if (code == CODE_OK)
+		code = prepare(site, config, ports, &incarnation, error);
+	if (code != CODE_OK)
+		return code;
+	code = take_over(cluster, incarnation, &remembered, error);
+	if (code != CODE_OK) {
+		leave_ports(ports);
+		end_incarnation(incarnation);
+		return code;
+	}
+	leave_ports(cluster->ports);
+	use_ports(cluster, config, ports);
+	cluster->earlier_generations += cluster->incarnation->member.generation;
+	begin_incarnation(cluster, incarnation, remembered ? &site->durable : NULL,
+	                  cluster->is_broken ? NULL : &site->kept);
+	return CODE_OK;
+}
+
+static void store_closed(void *context)
+{
+	struct cluster *cluster = context;
+	struct cluster_site *site = cluster->site;
+	struct cluster **place = &site->closing;
+
+	while (*place != cluster)
+		place = &(*place)->next;
+	*place = cluster->next;
+	end_incarnation(cluster->incarnation);
+	free(cluster);
+	if (!site->is_awaited)
+		return;
+	site->is_awaited = false;
+	site->awaited_closed(site->context);
+}
+
+void cluster_close(struct cluster *cluster)
+{
+	leave_ports(cluster->ports);
+	cluster->next = cluster->site->closing;
+	cluster->site->closing = cluster;
+	agenda_remove(&cluster->site->agenda, &cluster->deadline);
+	store_close(cluster->store, store_closed, cluster);
+}
+
+/*
+ * A sorted array: it is searched for each datagram and changed when a file does.
+ */
+
+enum { ROOM_FIRST = 64 };
+
+/* The place of the id, or where it would stand. */
+static size_t place_of(const struct table *table, uint64_t id)
+{
+	size_t low = 0, high = table->count;
+
+	while (low < high) {
+		const size_t middle = low + (high - low) / 2;
+
+		if (table->rows[middle].id < id)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+static bool has(const struct table *table, size_t place, uint64_t id)
+{
+	return place < table->count && table->rows[place].id == id;
+}
+
+struct cluster *table_find(const struct table *table, uint64_t id)
+{
+	const size_t place = place_of(table, id);
+
+	return has(table, place, id) ? table->rows[place].cluster : NULL;
+}
+
+enum code table_add(struct table *table, uint64_t id, struct cluster *cluster, struct error *error)
+{
+	const size_t place = place_of(table, id);
+
+	if (table->count == table->room) {
+		const size_t room = table->room == 0 ? ROOM_FIRST : 2 * table->room;
+		struct table_row *rows = realloc(table->rows, room * sizeof *rows);
+
+		if (rows == NULL)
+			return error_set(error, CODE_SYSTEM, "out of memory");
+		table->rows = rows;
+		table->room = room;
+	}
+	memmove(table->rows + place + 1, table->rows + place,
+	        (table->count - place) * sizeof *table->rows);
+	table->rows[place] = (struct table_row){id, cluster};
+	table->count++;
+	return CODE_OK;
+}
+
+void table_remove(struct table *table, uint64_t id)
+{
+	const size_t place = place_of(table, id);
+
+	if (!has(table, place, id))
+		return;
+	table->count--;
+	memmove(table->rows + place, table->rows + place + 1,
+	        (table->count - place) * sizeof *table->rows);
+}
+
+void table_free(struct table *table)
+{
+	free(table->rows);
+	*table = (struct table){0};
+}

@@ -1,0 +1,377 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Opening and closing, the way from a file to its cluster, and that of a datagram.
+ */
+#include "daemon/witness/clusters/clusters.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/base/version.h"
+#include "daemon/enforce/ledger.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/guard_host.h"
+#include "daemon/platform/host_requests.h"
+#include "daemon/platform/self.h"
+#include "daemon/witness/clusters/cluster.h"
+#include "daemon/witness/clusters/config_dir.h"
+#include "daemon/witness/clusters/ports.h"
+#include "daemon/witness/clusters/status.h"
+#include "daemon/worker/realtime.h"
+#include "proto/wire/wire.h"
+
+/*
+ * The same rules as for a daemon of its own, and one more.
+ */
+
+static enum code first_mistake(const struct findings *findings, struct error *error)
+{
+	for (unsigned i = 0; i < findings->count && i < FINDINGS_MAX; i++) {
+		const struct finding *finding = &findings->items[i];
+
+		if (!finding->is_error)
+			continue;
+		if (finding->line == 0)
+			return error_set(error, CODE_INVALID, "%s", finding->text);
+		return error_set(error, CODE_INVALID, "line %u: %s", finding->line, finding->text);
+	}
+	return error_set(error, CODE_INVALID, "it has too many mistakes");
+}
+
+/* Reads the file and finds this host in it by its public key. Blocks. On failure `error` has the
+ * first mistake with its line, and the configuration must not be used. */
+static enum code reading_take(struct reading *reading, const char *path,
+                              const struct public_key *self, struct error *error)
+{
+	const struct setup *setup = &reading->config.setup;
+	size_t length = 0;
+	const enum code code = file_read(path, reading->text, sizeof reading->text, &length, error);
+
+	if (code != CODE_OK)
+		return code;
+	if (config_load((const char *)reading->text, length, self, &reading->config,
+	                &reading->findings) != CODE_OK)
+		return first_mistake(&reading->findings, error);
+	if (setup->members[setup->self].is_node)
+		return error_set(error, CODE_INVALID,
+		                 "this host is node %s there; expected a section [witness NAME] "
+		                 "with its key",
+		                 setup->members[setup->self].name);
+	return CODE_OK;
+}
+
+enum {
+	STDERR = 2,
+	/* The guard takes a process for dead that does not turn for some seconds. */
+	ALIVE_MS = 250,
+	/* For the last heartbeats to leave. */
+	LAST_WORDS_MS = 200,
+};
+
+struct clusters {
+	struct clusters_settings settings;
+	struct public_key public;
+	struct secret_key *secret; /* owned, in locked memory */
+	struct log *log;           /* owned */
+	struct cluster_site site;
+	uv_loop_t loop;
+	bool is_open;  /* the loop */
+	bool is_ready; /* every file was read once */
+	struct realtime realtime;
+	struct reading *reading; /* owned */
+	struct files files;
+	struct table table;
+	struct console console;
+	struct host_requests *requests;
+	uv_timer_t alive, last_words;
+};
+
+/* --- files */
+
+static void refuse(struct clusters *witness, struct file *file, const struct error *error)
+{
+	char refusal[FILES_REFUSAL_BYTES];
+
+	(void)snprintf(refusal, sizeof refusal, "%.*s", (int)sizeof refusal - 1, error->text);
+	/* Once, although it is read again whenever another file changes. */
+	if (strcmp(refusal, file->refusal) != 0)
+		log_write(witness->log, LEVEL_ERROR, "%s: refused: %s%s", file->name, error->text,
+		          file->cluster != NULL ? "; its previous content stays in use" : "");
+	memcpy(file->refusal, refusal, sizeof refusal);
+}
+
+static void end_cluster(struct clusters *witness, struct cluster *cluster)
+{
+	log_write(witness->log, LEVEL_INFO, "%s: no longer a witness of this cluster",
+	          cluster_name(cluster));
+	table_remove(&witness->table, name_id(cluster_name(cluster)));
+	cluster_leave(cluster);
+	cluster_close(cluster);
+}
+
+/* A cluster that is new here, or has another name than the file had before. */
+static enum code begin_cluster(struct clusters *witness, struct file *file, struct error *error)
+{
+	const struct config *config = &witness->reading->config;
+	const uint64_t id = config->setup.cluster_id;
+	struct cluster *made = NULL;
+	enum code code;
+
+	if (table_find(&witness->table, id) != NULL)
+		return error_set(error, CODE_EXISTS,
+		                 "another file here has a cluster %s, and datagrams tell clusters "
+		                 "apart by their names",
+		                 config->cluster);
+	code = cluster_open(&made, &witness->site, config, error);
+	if (code != CODE_OK)
+		return code;
+	code = table_add(&witness->table, id, made, error);
+	if (code != CODE_OK) {
+		cluster_close(made);
+		return code;
+	}
+	if (file->cluster != NULL)
+		end_cluster(witness, file->cluster);
+	file->cluster = made;
+	return CODE_OK;
+}
+
+static void changed(void *context, struct file *file)
+{
+	struct clusters *witness = context;
+	const struct config *config = &witness->reading->config;
+	char path[FILE_PATH_BYTES];
+	struct error error;
+	enum code code = file_path(path, witness->settings.directory, file->name, &error);
+
+	if (code == CODE_OK)
+		code = reading_take(witness->reading, path, &witness->public, &error);
+	if (code == CODE_OK) {
+		if (file->cluster != NULL &&
+		    strcmp(cluster_name(file->cluster), config->cluster) == 0)
+			code = cluster_change(file->cluster, config, &error);
+		else
+			code = begin_cluster(witness, file, &error);
+	}
+	if (code != CODE_OK) {
+		refuse(witness, file, &error);
+		return;
+	}
+	file->refusal[0] = '\0';
+	log_write(witness->log, LEVEL_INFO, "%s: witness %s, as %s says", config->cluster,
+	          config->setup.members[config->setup.self].name, file->name);
+}
+
+static void gone(void *context, struct file *file)
+{
+	if (file->cluster != NULL)
+		end_cluster(context, file->cluster);
+}
+
+static void awaited_closed(void *context)
+{
+	struct clusters *witness = context;
+
+	/* What was refused is read again. */
+	(void)files_look(&witness->files, NULL);
+}
+
+static void all_read(void *context)
+{
+	struct clusters *witness = context;
+
+	if (witness->is_ready)
+		return;
+	witness->is_ready = true;
+	log_write(witness->log, LEVEL_INFO, "failoverd %s: witness of %zu clusters, from %s",
+	          failoverd_version, witness->table.count, witness->settings.directory);
+	if (witness->settings.guard != NULL)
+		guard_channel_ready(witness->settings.guard);
+}
+
+/* --- datagrams */
+
+/* The head is believed as far as to ask the cluster that it names. */
+static void received(void *context, const struct port *port, const struct sockaddr *from,
+                     const uint8_t *bytes, size_t length)
+{
+	const struct clusters *witness = context;
+	struct wire_head head;
+	struct cluster *cluster;
+
+	if (wire_peek(bytes, length, &head) != CODE_OK)
+		return;
+	cluster = table_find(&witness->table, head.cluster);
+	if (cluster != NULL)
+		cluster_receive(cluster, port, from, bytes, length);
+}
+
+/* --- the end */
+
+static void stop(uv_timer_t *timer)
+{
+	uv_stop(timer->loop);
+}
+
+static void asked(void *context, enum host_request request)
+{
+	struct clusters *witness = context;
+	struct error error;
+
+	if (request == HOST_RELOAD) {
+		if (files_look(&witness->files, &error) != CODE_OK)
+			log_write(witness->log, LEVEL_ERROR, "%s", error.text);
+		return;
+	}
+	if (uv_is_active((const uv_handle_t *)&witness->last_words))
+		return;
+	log_write(witness->log, LEVEL_INFO, "shutting down");
+	for (size_t i = 0; i < witness->table.count; i++)
+		cluster_leave(witness->table.rows[i].cluster);
+	(void)uv_timer_start(&witness->last_words, stop, LAST_WORDS_MS, 0);
+}
+
+/* A service manager starts the next guard, and that another worker. */
+static void guard_is_gone(void *context)
+{
+	struct clusters *witness = context;
+
+	log_write(witness->log, LEVEL_ERROR, "the guard of this process has died: exiting");
+	uv_stop(&witness->loop);
+}
+
+static void tell_alive(uv_timer_t *timer)
+{
+	const struct clusters *witness = timer->data;
+
+	if (witness->settings.memory != NULL)
+		atomic_fetch_add(&witness->settings.memory->worker_turns, 1);
+}
+
+/* --- opening and closing */
+
+static enum code copy_secrets(struct clusters *witness, struct error *error)
+{
+	witness->public = *witness->settings.public;
+	witness->secret = sodium_malloc(sizeof *witness->secret);
+	witness->reading = malloc(sizeof *witness->reading);
+	if (witness->secret == NULL || witness->reading == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	platform_keep_from_children(witness->secret, sizeof *witness->secret);
+	*witness->secret = *witness->settings.secret;
+	return CODE_OK;
+}
+
+static enum code open_parts(struct clusters *witness, struct error *error)
+{
+	const struct clusters_settings *settings = &witness->settings;
+	const struct ports_hooks ports = {.context = witness, .received = received};
+	const struct files_hooks files = {
+	    .context = witness, .changed = changed, .gone = gone, .all_read = all_read};
+	const struct console_settings console = {.loop = &witness->loop,
+	                                         .run_dir = settings->run_dir,
+	                                         .files = &witness->files,
+	                                         .table = &witness->table};
+	enum code code = CODE_OK;
+
+	if (settings->guard != NULL)
+		code = guard_channel_watch(settings->guard, &witness->loop, guard_is_gone, witness,
+		                           error);
+	if (code == CODE_OK)
+		code = host_requests_open(&witness->requests, &witness->loop,
+		                          HOST_STOP | HOST_INTERRUPT | HOST_RELOAD, asked, witness,
+		                          error);
+	if (code == CODE_OK)
+		code = ports_open(&witness->site.ports, &witness->loop, &ports, error);
+	if (code == CODE_OK)
+		code =
+		    files_open(&witness->files, &witness->loop, settings->directory, &files, error);
+	if (code == CODE_OK)
+		code = console_open(&witness->console, &console, error);
+	return code;
+}
+
+static enum code open_loop(struct clusters *witness, struct error *error)
+{
+	const int failed = uv_loop_init(&witness->loop);
+
+	if (failed != 0)
+		return error_set(error, CODE_SYSTEM, "event loop: %s", uv_strerror(failed));
+	witness->is_open = true;
+	realtime_open(&witness->realtime, &witness->loop, witness->log);
+	(void)uv_timer_init(&witness->loop, &witness->alive);
+	(void)uv_timer_init(&witness->loop, &witness->last_words);
+	witness->alive.data = witness;
+	(void)uv_timer_start(&witness->alive, tell_alive, 0, ALIVE_MS);
+	agenda_open(&witness->site.agenda, &witness->loop, cluster_wake);
+	witness->site.loop = &witness->loop;
+	witness->site.log = witness->log;
+	witness->site.secret = witness->secret;
+	witness->site.state_dir = witness->settings.state_dir;
+	witness->site.context = witness;
+	witness->site.awaited_closed = awaited_closed;
+	return open_parts(witness, error);
+}
+
+enum code clusters_open(struct clusters **witness, const struct clusters_settings *settings,
+                        struct error *error)
+{
+	struct clusters *made = calloc(1, sizeof *made);
+	enum code code;
+
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->settings = *settings;
+	(void)platform_outlive_readers(true);
+	realtime_begin(&made->realtime, NULL);
+	code = copy_secrets(made, error);
+	if (code == CODE_OK)
+		code = file_make_directory(settings->state_dir, 0700, error);
+	if (code == CODE_OK)
+		code = log_open(&made->log, STDERR, settings->log_level, error);
+	if (code == CODE_OK)
+		code = open_loop(made, error);
+	if (code != CODE_OK) {
+		clusters_close(made);
+		return code;
+	}
+	*witness = made;
+	return CODE_OK;
+}
+
+void clusters_run(struct clusters *witness)
+{
+	(void)uv_run(&witness->loop, UV_RUN_DEFAULT);
+}
+
+static void close_loop(struct clusters *witness)
+{
+	console_close(&witness->console);
+	files_close(&witness->files);
+	for (size_t i = 0; i < witness->table.count; i++)
+		cluster_close(witness->table.rows[i].cluster);
+	agenda_close(&witness->site.agenda);
+	host_requests_close(witness->requests);
+	realtime_close(&witness->realtime);
+	uv_close((uv_handle_t *)&witness->alive, NULL);
+	uv_close((uv_handle_t *)&witness->last_words, NULL);
+	guard_channel_close(witness->settings.guard);
+	/* Again when a late request stopped it before everything was closed. */
+	while (uv_run(&witness->loop, UV_RUN_DEFAULT) != 0)
+		;
+	(void)uv_loop_close(&witness->loop);
+	ports_free(witness->site.ports);
+	table_free(&witness->table);
+}
+
+void clusters_close(struct clusters *witness)
+{
+	if (witness->is_open)
+		close_loop(witness);
+	log_close(witness->log);
+	free(witness->reading);
+	sodium_free(witness->secret);
+	free(witness);
+}

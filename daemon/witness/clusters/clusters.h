@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A witness of many clusters, as the command that runs it sees it.
+ *
+ *   struct clusters
+ *   ├─ site                 what the clusters share: loop, log, sockets, key, scratch memory
+ *   ├─ files                the directory of configuration files
+ *   │  └─ cluster           one for each: member, admission, state file
+ *   ├─ table                the clusters by the id in their datagrams
+ *   └─ control              the socket for `failoverd status`
+ *
+ * There is nothing here that would outlive a lease: the guard is needed only to start this process
+ * again when it dies or hangs. Then the member of each cluster abstains for a promise, as after a
+ * reboot.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "config/load.h"
+#include "daemon/io/log.h"
+#include "proto/base/error.h"
+#include "proto/wire/auth.h"
+
+/* --- reading:
+ * One configuration file at a time, for a member that is a witness there.
+ */
+
+struct reading {
+	struct config config; /* of the file that was read last */
+	struct findings findings;
+	uint8_t text[CONFIG_FILE_BYTES];
+};
+
+struct guard_channel;
+struct shared_memory;
+struct clusters;
+
+struct clusters_settings {
+	const char *directory; /* of the configuration files; borrowed, as the next two */
+	const char *state_dir, *run_dir;
+	const struct secret_key *secret; /* copied; the caller wipes its own */
+	const struct public_key *public; /* copied */
+	enum note_level log_level;
+	struct shared_memory *memory; /* borrowed until clusters_close */
+	struct guard_channel *guard;  /* owned from now on */
+};
+
+/* Blocks. On failure nothing is left open. */
+enum code clusters_open(struct clusters **witness, const struct clusters_settings *settings,
+                        struct error *error);
+/* Runs until it was asked to end. */
+void clusters_run(struct clusters *witness);
+void clusters_close(struct clusters *witness);

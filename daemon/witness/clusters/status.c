@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Reads the member; changes nothing.
+ */
+#include "daemon/witness/clusters/status.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "daemon/base/version.h"
+#include "daemon/control/json.h"
+#include "daemon/control/request.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/access.h"
+#include "daemon/platform/platform.h"
+#include "daemon/witness/clusters/cluster.h"
+#include "daemon/witness/clusters/config_dir.h"
+
+/* "unhealthy", "degraded" or "healthy". */
+static const char *standing_word(enum standing standing)
+{
+	static const char *const words[STANDINGS] = {"unhealthy", "degraded", "healthy"};
+
+	return words[standing];
+}
+
+/* A role that should be up and has no owner; NULL: there is none. */
+static const char *ownerless_role(const struct cluster_sources *from, struct instant now)
+{
+	for (uint8_t r = 0; r < from->setup->role_count; r++) {
+		struct role_view view;
+
+		member_view_role(from->member, r, now, &view);
+		if (view.wanted == WANTED_STARTED && view.owner == NO_MEMBER)
+			return from->setup->roles[r].name;
+	}
+	return NULL;
+}
+
+/* How many of the others are not heard, and in *others how many could be; `name` is one of them. A
+ * passive witness says nothing to anybody. */
+static unsigned count_silent(const struct cluster_sources *from, struct instant now,
+                             unsigned *others, const char **name)
+{
+	unsigned silent = 0;
+
+	*others = 0;
+
+	for (uint8_t i = 0; i < from->setup->member_count; i++) {
+		struct peer_view view;
+
+		member_view_peer(from->member, i, now, &view);
+		if (i == from->setup->self || from->setup->members[i].is_passive)
+			continue;
+		(*others)++;
+		if (view.heard)
+			continue;
+		*name = from->setup->members[i].name;
+		silent++;
+	}
+	return silent;
+}
+
+/* `reason` says what is worst; "" for STANDING_GOOD. */
+static enum standing view_judge(const struct cluster *cluster, struct instant now,
+                                char reason[VIEW_REASON_BYTES])
+{
+	const struct cluster_sources from = cluster_sources(cluster);
+	const char *name = NULL;
+	unsigned others;
+	const unsigned silent = count_silent(&from, now, &others, &name);
+	struct member_view self;
+
+	reason[0] = '\0';
+	if (from.trouble != NULL) {
+		(void)snprintf(reason, VIEW_REASON_BYTES, "%s", from.trouble);
+		return STANDING_BAD;
+	}
+	if (silent == others) {
+		(void)snprintf(reason, VIEW_REASON_BYTES, "no other member is reachable");
+		return STANDING_BAD;
+	}
+	name = silent > 0 ? name : ownerless_role(&from, now);
+	if (silent == 0 && name != NULL) {
+		(void)snprintf(reason, VIEW_REASON_BYTES, "role %s has no owner", name);
+		return STANDING_BAD;
+	}
+	if (silent > 0) {
+		const char *down = ownerless_role(&from, now);
+
+		(void)snprintf(reason, VIEW_REASON_BYTES, "%s%s%s%s is unreachable",
+		               down != NULL ? "role " : "", down != NULL ? down : "",
+		               down != NULL ? " has no owner, and " : "", name);
+		return down != NULL ? STANDING_BAD : STANDING_RISK;
+	}
+	member_view(from.member, now, &self);
+	if (!self.relearning && !self.abstaining)
+		return STANDING_GOOD;
+	(void)snprintf(reason, VIEW_REASON_BYTES, "this witness does not vote yet: it %s",
+	               self.relearning ? "has to learn from the others first"
+	                               : "may have made promises before it started");
+	return STANDING_RISK;
+}
+
+static void add_members(cJSON *json, const struct cluster_sources *from, struct instant now)
+{
+	cJSON *list = cJSON_AddArrayToObject(json, "members");
+
+	for (uint8_t i = 0; i < from->setup->member_count; i++) {
+		const bool is_self = i == from->setup->self;
+		struct peer_view view;
+		cJSON *member;
+
+		if (from->setup->members[i].is_passive)
+			continue;
+		member = cJSON_CreateObject();
+		member_view_peer(from->member, i, now, &view);
+		(void)cJSON_AddStringToObject(member, "name", from->setup->members[i].name);
+		(void)cJSON_AddStringToObject(member, "kind",
+		                              from->setup->members[i].is_node ? "node" : "witness");
+		(void)cJSON_AddStringToObject(member, "state",
+		                              is_self      ? "self"
+		                              : view.fresh ? "up"
+		                              : view.heard ? "one-way"
+		                              : view.ever  ? "silent"
+		                                           : "never-heard");
+		(void)cJSON_AddBoolToObject(
+		    member, "votes",
+		    voters_contain(&from->member->voters, from->setup->members[i].id));
+		if (view.ever && !is_self)
+			json_ms(member, "age_ms", view.age);
+		else
+			(void)cJSON_AddNullToObject(member, "age_ms");
+		json_refused(member, from->admission->refused[i]);
+		(void)cJSON_AddItemToArray(list, member);
+	}
+}
+
+static void add_roles(cJSON *json, const struct cluster_sources *from, struct instant now)
+{
+	cJSON *list = cJSON_AddArrayToObject(json, "roles");
+
+	for (uint8_t r = 0; r < from->setup->role_count; r++) {
+		struct role_view view;
+		cJSON *role = cJSON_CreateObject();
+
+		member_view_role(from->member, r, now, &view);
+		(void)cJSON_AddStringToObject(role, "name", from->setup->roles[r].name);
+		(void)cJSON_AddStringToObject(role, "wanted", wanted_word(view.wanted));
+		json_member(role, "owner", from->setup, view.owner);
+		(void)cJSON_AddStringToObject(role, "phase",
+		                              view.owner == NO_MEMBER ? phase_word(PHASE_DOWN)
+		                                                      : owner_phase_word(&view));
+		json_exact(role, "epoch", view.epoch);
+		json_member(role, "promised_to", from->setup, view.holder);
+		json_ms(role, "promised_ms", view.promised);
+		(void)cJSON_AddItemToArray(list, role);
+	}
+}
+
+/* The caller frees it. */
+static cJSON *view_json(const struct cluster *cluster, struct instant now)
+{
+	const struct cluster_sources from = cluster_sources(cluster);
+	char reason[VIEW_REASON_BYTES];
+	const enum standing standing = view_judge(cluster, now, reason);
+	cJSON *json = cJSON_CreateObject();
+
+	json_number(json, "schema", VIEW_SCHEMA);
+	(void)cJSON_AddStringToObject(json, "cluster", cluster_name(cluster));
+	(void)cJSON_AddStringToObject(json, "self", from.setup->members[from.setup->self].name);
+	(void)cJSON_AddBoolToObject(json, "healthy", standing != STANDING_BAD);
+	(void)cJSON_AddBoolToObject(json, "degraded", standing == STANDING_RISK);
+	json_text(json, "reason", reason, true);
+	add_members(json, &from, now);
+	add_roles(json, &from, now);
+	return json;
+}
+
+/*
+ * The control socket, and the list of all clusters, what is wrong first.
+ */
+
+enum {
+	/* Of names and reasons: a client that does not read at once is dropped beyond
+	 * CONTROL_WAITING_BYTES. */
+	LIST_BYTES = CONTROL_WAITING_BYTES - 64 * 1024,
+	ROW_BYTES = 48, /* what stands around them */
+};
+
+struct list {
+	cJSON *rows;
+	size_t bytes;
+	unsigned counts[STANDINGS], left_out;
+};
+
+static void add_row(struct list *list, const char *name, enum standing standing, const char *reason)
+{
+	const size_t bytes = strlen(name) + strlen(reason) + ROW_BYTES;
+	cJSON *row;
+
+	if (list->bytes + bytes > LIST_BYTES) {
+		list->left_out++;
+		return;
+	}
+	list->bytes += bytes;
+	row = cJSON_CreateObject();
+	(void)cJSON_AddStringToObject(row, "cluster", name);
+	(void)cJSON_AddStringToObject(row, "state", standing_word(standing));
+	json_text(row, "reason", reason, true);
+	(void)cJSON_AddItemToArray(list->rows, row);
+}
+
+/* Files that were refused count as clusters: somebody expects a vote there. */
+static enum standing judge_file(const struct file *file, struct instant now,
+                                char reason[VIEW_REASON_BYTES])
+{
+	if (file->refusal[0] == '\0' && file->cluster != NULL)
+		return view_judge(file->cluster, now, reason);
+	(void)snprintf(reason, VIEW_REASON_BYTES, "%s: %s", file->name,
+	               file->refusal[0] != '\0' ? file->refusal : "not read yet");
+	return file->cluster == NULL ? STANDING_BAD : STANDING_RISK;
+}
+
+static cJSON *make_list(const struct console *console, struct instant now)
+{
+	const struct files *files = console->settings.files;
+	cJSON *json = cJSON_CreateObject();
+	struct list list = {.rows = cJSON_CreateArray()};
+
+	for (int wanted = STANDING_BAD; wanted <= STANDING_GOOD; wanted++) {
+		for (size_t i = 0; i < files->count; i++) {
+			const struct file *file = files->items[i];
+			char reason[VIEW_REASON_BYTES];
+			const enum standing standing = judge_file(file, now, reason);
+
+			if ((int)standing != wanted)
+				continue;
+			list.counts[standing]++;
+			add_row(&list,
+			        file->cluster != NULL ? cluster_name(file->cluster) : file->name,
+			        standing, reason);
+		}
+	}
+	json_number(json, "schema", VIEW_SCHEMA);
+	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
+	(void)cJSON_AddBoolToObject(json, "healthy", list.counts[STANDING_BAD] == 0);
+	(void)cJSON_AddBoolToObject(
+	    json, "degraded", list.counts[STANDING_BAD] == 0 && list.counts[STANDING_RISK] > 0);
+	json_number(json, "clusters_total", files->count);
+	json_number(json, "clusters_unhealthy", list.counts[STANDING_BAD]);
+	json_number(json, "clusters_degraded", list.counts[STANDING_RISK]);
+	json_number(json, "clusters_left_out", list.left_out);
+	(void)cJSON_AddItemToObject(json, "clusters", list.rows);
+	return json;
+}
+
+static void answer_status(const struct console *console, struct control_client *client,
+                          const struct control_request *request)
+{
+	const struct instant now = platform_now();
+	struct cluster *cluster;
+
+	if (request->cluster[0] == '\0') {
+		control_reply_json(client, make_list(console, now));
+		return;
+	}
+	cluster = table_find(console->settings.table, name_id(request->cluster));
+	if (cluster == NULL)
+		control_refuse(client, "this host is no witness of a cluster of that name; "
+		                       "`failoverd status` lists them");
+	else
+		control_reply_json(client, view_json(cluster, now));
+}
+
+static void take_line(void *context, struct control_client *client, const char *line, size_t length)
+{
+	const struct console *console = context;
+	struct control_request request;
+	struct error error;
+
+	if (request_parse(line, length, &request, &error) != CODE_OK)
+		control_refuse(client, error.text);
+	else if (strcmp(request.verb, "version") == 0)
+		control_done(client, failoverd_version);
+	else if (strcmp(request.verb, "status") == 0)
+		answer_status(console, client, &request);
+	else
+		control_refuse(client, "this host is a witness of many clusters and answers only "
+		                       "`failoverd status`; ask a node of the cluster");
+}
+
+static void forget_client(void *context, struct control_client *client)
+{
+	(void)context;
+	(void)client;
+}
+
+enum code console_open(struct console *console, const struct console_settings *settings,
+                       struct error *error)
+{
+	const struct control_hooks hooks = {
+	    .context = console, .line = take_line, .gone = forget_client};
+	char path[FILE_PATH_BYTES];
+	struct access *access = NULL;
+	enum code code = file_path(path, settings->run_dir, "control.sock", error);
+
+	console->settings = *settings;
+	if (code == CODE_OK)
+		code = platform_access_open(&access, "", error);
+	return code == CODE_OK
+	           ? control_open(&console->control, settings->loop, path, access, &hooks, error)
+	           : code;
+}
+
+static void closed(void *context)
+{
+	(void)context;
+}
+
+void console_close(struct console *console)
+{
+	if (console->control != NULL)
+		control_close(console->control, closed, NULL);
+	console->control = NULL;
+}

@@ -1,0 +1,593 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The store numbers its values, the member tells votes apart by their marks. What was last read
+ * says which number the mark has that a write follows; a write that follows anything else came too
+ * late, and is answered with what is there.
+ */
+#include "daemon/witness/passive.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "daemon/base/timer.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/platform.h"
+#include "daemon/witness/helper.h"
+
+/*
+ * The file holds the digest and nothing else. A key that was revoked gains nothing by it: all that
+ * the key signs from then on has another digest. To put the same bytes back later is to put back a
+ * backup, which takes no key, and which passive.c notices by the version.
+ *
+ * Nothing waits for the file. If it is missing, damaged or behind, fewer votes are believed.
+ */
+
+enum {
+	DIGEST_BYTES = 32,
+	/* Between two writes. Votes that are being renewed are soon replaced: spare the disk. */
+	AT_REST_MS = 1000,
+	RENEWED_MS = 60 * 1000,
+};
+
+struct verified {
+	uint8_t digest[DIGEST_BYTES]; /* all zero: none */
+	uint8_t kept[DIGEST_BYTES];   /* on disk, or on its way there */
+	struct instant kept_at;
+	char path[FILE_PATH_BYTES];
+	uv_loop_t *loop;
+	struct log *log;
+	uv_work_t work;
+	bool is_writing, is_closed, has_failed;
+	struct error error; /* of the write */
+};
+
+struct verified *verified_open(const char *state_dir, uv_loop_t *loop, struct log *log)
+{
+	struct verified *made = calloc(1, sizeof *made);
+	size_t length = 0;
+
+	if (made == NULL)
+		return NULL;
+	made->loop = loop;
+	made->log = log;
+	made->kept_at = INSTANT_PAST;
+	made->work.data = made;
+	if (file_path(made->path, state_dir, "witness-verified", NULL) == CODE_OK &&
+	    file_read_own(made->path, made->kept, DIGEST_BYTES, &length, NULL) == CODE_OK)
+		memcpy(made->digest, made->kept, DIGEST_BYTES);
+	return made;
+}
+
+enum code verified_unseal(struct verified *verified, const struct config *config, uint8_t witness,
+                          const struct store_message *value, struct witness_votes *votes,
+                          bool *needs_seal, struct error *error)
+{
+	uint8_t digest[DIGEST_BYTES];
+	const enum code code =
+	    witness_unseal(config, witness, value->bytes, value->length, votes, error);
+
+	(void)crypto_generichash(digest, sizeof digest, value->bytes, value->length, NULL, 0);
+	if (code == CODE_OK)
+		memcpy(verified->digest, digest, sizeof digest);
+	*needs_seal = code != CODE_OK && memcmp(digest, verified->digest, sizeof digest) == 0 &&
+	              witness_read_unverified(config, witness, value->bytes, value->length, votes);
+	return *needs_seal ? CODE_OK : code;
+}
+
+static void write_file(uv_work_t *work)
+{
+	struct verified *verified = work->data;
+
+	verified->error.code =
+	    file_replace(verified->path, verified->kept, DIGEST_BYTES, &verified->error);
+}
+
+static void written(uv_work_t *work, int status)
+{
+	struct verified *verified = work->data;
+	const bool has_failed = verified->error.code != CODE_OK;
+
+	(void)status; /* it is never cancelled */
+	verified->is_writing = false;
+	if (verified->is_closed) {
+		free(verified);
+		return;
+	}
+	if (has_failed && !verified->has_failed)
+		log_write(verified->log, LEVEL_WARNING, "witness: %s", verified->error.text);
+	verified->has_failed = has_failed;
+}
+
+/* After each answer: has the digest written if that is due. `is_at_rest`: the answer before had the
+ * same votes. Never blocks. */
+static void verified_keep(struct verified *verified, bool is_at_rest, struct instant now)
+{
+	const struct span pause = span_ms(is_at_rest ? AT_REST_MS : RENEWED_MS);
+	const bool is_behind =
+	    verified->has_failed || memcmp(verified->kept, verified->digest, DIGEST_BYTES) != 0;
+
+	if (!is_behind || verified->is_writing ||
+	    instant_before(now, instant_plus(verified->kept_at, pause)))
+		return;
+	memcpy(verified->kept, verified->digest, DIGEST_BYTES);
+	verified->kept_at = now;
+	verified->is_writing = true;
+	(void)uv_queue_work(verified->loop, &verified->work, write_file, written);
+}
+
+void verified_close(struct verified *verified)
+{
+	if (verified != NULL && verified->is_writing)
+		verified->is_closed = true;
+	else
+		free(verified);
+}
+
+enum {
+	PATIENCE_LEASES = 2,
+	/* A new process gets at least so long: to load a library, to connect and to authenticate
+	 * may take longer than two short leases, and then none would ever answer. */
+	START_MS = 2000,
+	/* A vote of the witness counts from before it was asked for, and is renewed three times in
+	 * a lease: an answer that takes longer than this part of it may come too late. */
+	SLOW_PART = 4,
+	TIMES = 100,
+	RESEAL_MS = 10 * 1000, /* between tries: a store that takes no write is still read */
+	/* Between trial writes to an object store, which cost money. */
+	TRY_S3_MS = 10 * 1000,
+};
+
+struct passive_witness {
+	struct passive_witness_settings settings;
+	uint8_t index;         /* of the member */
+	struct helper *helper; /* owned, as are the next two */
+	struct verified *verified;
+	struct timer *limit;
+	struct witness_request request; /* the newest */
+	bool is_asked;                  /* it was not answered yet */
+	uint64_t passed_on;             /* number of the request that the helper has; 0: none */
+	uint64_t requests;
+	struct instant asked_at; /* when the helper got its request */
+
+	/* The newest value that was read. */
+	bool is_known;
+	struct value_mark mark;
+	enum witness_answer found;
+	struct witness_votes votes; /* as the answer has them; NONE: all zero */
+	bool needs_seal;            /* their key has left the configuration */
+	struct instant reseal_at;
+	struct store_message message; /* scratch */
+
+	bool is_trying;                  /* the helper has a trial write, and not the request */
+	struct instant try_at;           /* the next one follows the first answer after this */
+	char refusal[WITNESS_WHY_BYTES]; /* of the last one; "": it succeeded */
+
+	enum witness_health health;
+	char why[WITNESS_WHY_BYTES];
+	bool has_answered;
+	struct instant answered_at;
+	struct span took[TIMES]; /* a ring of the last ones */
+	unsigned took_count;     /* ever */
+};
+
+/* --- how it is */
+
+const char *witness_health_word(enum witness_health health)
+{
+	static const char *const words[WITNESS_HEALTHS] = {
+	    [HEALTH_UNKNOWN] = "unknown",
+	    [HEALTH_GOOD] = "good",
+	    [HEALTH_SLOW] = "slow",
+	    [HEALTH_READ_ONLY] = "read-only",
+	    [HEALTH_UNMOUNTED] = "not-mounted",
+	    [HEALTH_EMPTY] = "empty",
+	    [HEALTH_OTHER] = "other-identity",
+	    [HEALTH_UNREACHABLE] = "unreachable",
+	};
+	return words[health];
+}
+
+/* All of the last ones but the longest. */
+static struct span most_took(const struct passive_witness *witness)
+{
+	const unsigned count = witness->took_count < TIMES ? witness->took_count : TIMES;
+	struct span longest = {0}, second = {0};
+
+	for (unsigned i = 0; i < count; i++) {
+		const struct span took = witness->took[i];
+
+		if (took.ns > longest.ns) {
+			second = longest;
+			longest = took;
+		} else if (took.ns > second.ns) {
+			second = took;
+		}
+	}
+	return second;
+}
+
+/* One line for each change. */
+static void become(struct passive_witness *witness, enum witness_health health, const char *why)
+{
+	const char *name = witness->settings.config->setup.members[witness->index].name;
+	const enum witness_health before = witness->health;
+
+	witness->health = health;
+	if (why != witness->why)
+		(void)snprintf(witness->why, sizeof witness->why, "%s", why);
+	if (health == before)
+		return;
+	if (health == HEALTH_GOOD)
+		log_write(witness->settings.log, LEVEL_INFO, "witness %s: %s", name,
+		          before == HEALTH_UNKNOWN ? "answers" : "answers again, and in time");
+	else
+		log_write(witness->settings.log, LEVEL_WARNING, "witness %s: %s: %s", name,
+		          witness_health_word(health), why);
+}
+
+static void judge_time(struct passive_witness *witness)
+{
+	const struct span lease = witness->settings.config->setup.timing.lease;
+	const struct span took = most_took(witness);
+	char text[SPAN_TEXT_BYTES], why[WITNESS_WHY_BYTES];
+
+	if (passive_witness_refuses(witness)) {
+		become(witness, HEALTH_READ_ONLY, witness->refusal);
+		return;
+	}
+	if (took.ns <= span_divided(lease, SLOW_PART).ns) {
+		become(witness, HEALTH_GOOD, "");
+		return;
+	}
+	span_text(span_ms(took.ns / 1000000), text);
+	(void)snprintf(why, sizeof why,
+	               "answers take up to %s, more than a quarter of the lease: its vote may come "
+	               "too late",
+	               text);
+	become(witness, HEALTH_SLOW, why);
+}
+
+void passive_witness_view(const struct passive_witness *witness, struct passive_witness_view *view)
+{
+	*view = (struct passive_witness_view){
+	    .health = witness->health,
+	    .why = witness->why,
+	    .is_refused = witness->mark.number != 0 && witness->found != WITNESS_VOTES,
+	    .has_answered = witness->has_answered,
+	    .answered_at = witness->answered_at,
+	    .took_99 = most_took(witness),
+	};
+	if (witness->took_count > 0)
+		view->took = witness->took[(witness->took_count - 1) % TIMES];
+}
+
+/* --- trial writes */
+
+bool passive_witness_refuses(const struct passive_witness *witness)
+{
+	return witness != NULL && witness->refusal[0] != '\0';
+}
+
+/* `refusal` "": a write has succeeded. */
+static void set_refusal(struct passive_witness *witness, const char *refusal)
+{
+	const bool is_s3 = witness->settings.config->members[witness->index].type == WITNESS_S3;
+	const bool refused = passive_witness_refuses(witness);
+
+	/* With the wait for the next read, a refusal shows within two leases. */
+	const struct span often =
+	    span_divided(span_times(witness->settings.config->setup.timing.lease, 3), 4);
+	witness->try_at = instant_plus(platform_now(), is_s3 ? span_ms(TRY_S3_MS) : often);
+	(void)snprintf(witness->refusal, sizeof witness->refusal, "%s", refusal);
+	if (refused == passive_witness_refuses(witness))
+		return;
+	judge_time(witness);
+	witness->settings.tried(witness->settings.context);
+}
+
+static void set_limit(struct passive_witness *witness)
+{
+	witness->asked_at = platform_now();
+	timer_set(witness->limit,
+	          span_times(witness->settings.config->setup.timing.lease, PATIENCE_LEASES));
+}
+
+/* Right after an answer, when the next request is furthest away. Only nodes write votes. */
+static void try_write(struct passive_witness *witness)
+{
+	const struct setup *setup = &witness->settings.config->setup;
+	struct store_message *message = &witness->message;
+	struct error error;
+
+	if (witness->is_asked || instant_before(platform_now(), witness->try_at) ||
+	    !setup->members[setup->self].is_node || witness->settings.tried == NULL)
+		return;
+	message->id = witness->requests;
+	message->what = ACT_TRY;
+	message->length = 0;
+	if (helper_ask(witness->helper, message, &error) != CODE_OK)
+		return;
+	witness->passed_on = message->id;
+	witness->is_trying = true;
+	set_limit(witness);
+}
+
+static void pass_on(struct passive_witness *witness);
+
+static void end_trial(struct passive_witness *witness, const char *refusal)
+{
+	witness->is_trying = false;
+	witness->passed_on = 0;
+	timer_stop(witness->limit);
+	if (witness->is_asked)
+		pass_on(witness);
+	if (refusal != NULL)
+		set_refusal(witness, refusal);
+}
+
+/* --- answers */
+
+static void answer(struct passive_witness *witness, enum witness_answer answer)
+{
+	if (!witness->is_asked)
+		return;
+	witness->is_asked = false;
+	timer_stop(witness->limit);
+	witness->settings.answered(
+	    witness->settings.context, witness->request.id, answer,
+	    answer == WITNESS_VOTES || answer == WITNESS_UNREADABLE ? &witness->votes : NULL);
+}
+
+static void fail(struct passive_witness *witness, enum code code, const char *why)
+{
+	const bool is_directory =
+	    witness->settings.config->members[witness->index].type == WITNESS_DIRECTORY;
+
+	become(witness,
+	       code == CODE_NOT_FOUND ? (is_directory ? HEALTH_UNMOUNTED : HEALTH_EMPTY)
+	       : code == CODE_INVALID ? HEALTH_OTHER
+	                              : HEALTH_UNREACHABLE,
+	       why);
+	witness->try_at = INSTANT_PAST;
+	answer(witness, WITNESS_SILENT);
+}
+
+/* During a rolling change of the configuration, a new member may write votes that this one cannot
+ * read. A new mark for each change shows that the votes are in use. */
+static void mark_unreadable(struct passive_witness *witness)
+{
+	struct witness_mark *mark = &witness->votes.mark;
+
+	static_assert(sizeof mark->writer <= sizeof witness->mark.digest, "a part of it tells");
+	memcpy(&mark->writer, witness->mark.digest, sizeof mark->writer);
+	mark->by.seq = witness->mark.number;
+}
+
+static enum witness_answer take_votes(struct passive_witness *witness,
+                                      const struct store_message *value)
+{
+	const struct config *config = witness->settings.config;
+	struct error error;
+	const enum code code = verified_unseal(witness->verified, config, witness->index, value,
+	                                       &witness->votes, &witness->needs_seal, &error);
+
+	if (code == CODE_OK)
+		return WITNESS_VOTES;
+	memset(&witness->votes, 0, sizeof witness->votes);
+	if (witness->found == WITNESS_VOTES) /* else it was said */
+		log_write(witness->settings.log, LEVEL_WARNING,
+		          "witness %s: %s: it has no vote; " VERIFIED_REMEDY,
+		          config->setup.members[witness->index].name, error.text);
+	if (code == CODE_DENIED)
+		return WITNESS_NONE;
+	mark_unreadable(witness);
+	return WITNESS_UNREADABLE;
+}
+
+static void take_value(struct passive_witness *witness, const struct store_message *value)
+{
+	const struct instant now = platform_now();
+	const bool is_same = witness->is_known && value_mark_equal(&witness->mark, &value->mark);
+
+	witness->took[witness->took_count++ % TIMES] = instant_since(now, witness->asked_at);
+	witness->has_answered = true;
+	witness->answered_at = now;
+	judge_time(witness);
+	if (!is_same) {
+		witness->is_known = true;
+		witness->needs_seal = false;
+		witness->mark = value->mark;
+		memset(&witness->votes, 0, sizeof witness->votes);
+		witness->found =
+		    value->mark.number == 0 ? WITNESS_NONE : take_votes(witness, value);
+	}
+	verified_keep(witness->verified, is_same, now);
+}
+
+static void on_answered(void *context, const struct store_message *message)
+{
+	struct passive_witness *witness = context;
+	const bool is_latest = witness->passed_on == witness->requests;
+	const bool was_write = witness->message.what == ACT_WRITE;
+	char why[WITNESS_WHY_BYTES] = "";
+
+	if (message->id != witness->passed_on)
+		return;
+	if (message->what != CODE_OK)
+		(void)snprintf(why, sizeof why, "%.*s", (int)message->length,
+		               (const char *)message->bytes);
+	if (witness->is_trying) {
+		end_trial(witness, why);
+		return;
+	}
+	witness->passed_on = 0;
+	if (message->what == CODE_OK)
+		take_value(witness, message);
+	if (!is_latest) {
+		pass_on(witness);
+	} else if (message->what != CODE_OK) {
+		fail(witness, (enum code)message->what, why);
+	} else {
+		answer(witness, witness->found);
+		if (was_write)
+			set_refusal(witness, "");
+		try_write(witness);
+	}
+}
+
+static void on_ended(void *context, const char *why)
+{
+	struct passive_witness *witness = context;
+
+	if (witness->is_trying) {
+		end_trial(witness, NULL);
+		return;
+	}
+	if (witness->passed_on == 0)
+		return;
+	witness->passed_on = 0;
+	fail(witness, CODE_SYSTEM, why);
+}
+
+static void on_limit(void *context)
+{
+	struct passive_witness *witness = context;
+	const struct span waited = instant_since(platform_now(), witness->asked_at);
+
+	if (helper_is_starting(witness->helper) && waited.ns < span_ms(START_MS).ns) {
+		answer(witness, WITNESS_SILENT);
+		timer_set(witness->limit, span_ms(START_MS - waited.ns / 1000000));
+		return;
+	}
+	helper_give_up(witness->helper);
+	const bool was_trying = witness->is_trying;
+
+	witness->is_trying = false;
+	witness->passed_on = 0;
+	if (was_trying)
+		set_refusal(witness, "no answer to a write within two leases");
+	/* That may have led to another request. */
+	if (witness->passed_on != 0)
+		return;
+	if (witness->is_asked)
+		fail(witness, CODE_TIMEOUT,
+		     witness->health == HEALTH_UNREACHABLE ? witness->why
+		                                           : "no answer within two leases");
+}
+
+/* --- requests */
+
+/* Whether the request replaces the votes that were read last. */
+static bool follows_newest(const struct passive_witness *witness)
+{
+	return witness->is_known &&
+	       witness_mark_equal(&witness->request.follows, &witness->votes.mark);
+}
+
+/* Rewrites the votes, signed with this member's key, so that other members can verify them. The
+ * votes do not change, so no promise gets longer or shorter. Nor does the version: a restored
+ * backup must not pass for the newest votes. */
+static void reseal(struct passive_witness *witness)
+{
+	const struct setup *setup = &witness->settings.config->setup;
+	struct witness_request *request = &witness->request;
+
+	request->writes = true;
+	request->follows = witness->votes.mark;
+	request->votes = witness->votes;
+	request->votes.mark.writer = setup->members[setup->self].id;
+	witness->reseal_at = instant_plus(platform_now(), span_ms(RESEAL_MS));
+	log_write(witness->settings.log, LEVEL_INFO,
+	          "witness %s: the key that signed its votes has left the configuration: signing "
+	          "them again",
+	          setup->members[witness->index].name);
+}
+
+static void pass_on(struct passive_witness *witness)
+{
+	struct store_message *message = &witness->message;
+	struct error error;
+
+	message->id = witness->passed_on = witness->requests;
+	message->what = ACT_READ;
+	message->mark = witness->mark;
+	message->length = 0;
+	if (witness->needs_seal && !witness->request.writes &&
+	    instant_reached(platform_now(), witness->reseal_at))
+		reseal(witness);
+	if (witness->request.writes && follows_newest(witness)) {
+		message->what = ACT_WRITE;
+		message->length = (uint32_t)witness_seal(witness->settings.config, witness->index,
+		                                         &witness->request.votes,
+		                                         witness->settings.secret, message->bytes);
+	}
+	set_limit(witness);
+	if (helper_ask(witness->helper, message, &error) == CODE_OK)
+		return;
+	/* The time limit ends the request: to ask again at once would not help. */
+	witness->passed_on = 0;
+	become(witness, HEALTH_UNREACHABLE, error.text);
+}
+
+void passive_witness_ask(struct passive_witness *witness, const struct witness_request *request)
+{
+	if (witness == NULL)
+		return;
+	witness->request = *request;
+	witness->is_asked = true;
+	witness->requests++;
+	/* Else it follows the answer to the one before. */
+	if (witness->passed_on == 0)
+		pass_on(witness);
+}
+
+/* --- the whole */
+
+enum code passive_witness_open(struct passive_witness **witness,
+                               const struct passive_witness_settings *settings, struct error *error)
+{
+	const uint8_t index = setup_passive(&settings->config->setup);
+	struct passive_witness *made;
+
+	if (index == NO_MEMBER)
+		return CODE_OK;
+	made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->settings = *settings;
+	made->index = index;
+	made->reseal_at = made->try_at = INSTANT_PAST;
+	made->verified = verified_open(settings->state_dir, settings->loop, settings->log);
+	const struct helper_settings helper = {
+	    .loop = settings->loop,
+	    .config = settings->config,
+	    .witness = index,
+	    .patience = span_times(settings->config->setup.timing.lease, PATIENCE_LEASES),
+	    .context = made,
+	    .answered = on_answered,
+	    .ended = on_ended,
+	};
+	made->limit = timer_open(settings->loop, on_limit, made);
+	const enum code code = made->limit == NULL || made->verified == NULL
+	                           ? error_set(error, CODE_SYSTEM, "out of memory")
+	                           : helper_open(&made->helper, &helper, error);
+	if (code != CODE_OK) {
+		passive_witness_close(made);
+		return error_wrap(error, "witness %s", settings->config->setup.members[index].name);
+	}
+	*witness = made;
+	return CODE_OK;
+}
+
+void passive_witness_close(struct passive_witness *witness)
+{
+	if (witness == NULL)
+		return;
+	timer_close(witness->limit);
+	helper_close(witness->helper);
+	verified_close(witness->verified);
+	free(witness);
+}

@@ -1,0 +1,369 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Effects to the world, through a table indexed by their kind. The order within one step is free as
+ * far as the member is concerned; here it is what people wait for first: resources, then the disk,
+ * then the datagrams, then words.
+ */
+#include "daemon/worker/root.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "config/plain.h"
+#include "daemon/observe/journal/events.h"
+#include "daemon/observe/notify/notice.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/platform.h"
+#include "proto/explain/forecast.h"
+#include "proto/wire/auth.h"
+#include "proto/wire/receipt.h"
+#include "proto/wire/wire.h"
+
+/* About what a role needs to change hands. The journal waits that long, or until the role has
+ * started here: then one write and one sync are enough for all of it. */
+enum { HAND_OVER_MS = 3 };
+/* A prepared start is kept for `release` plus this, to cover the vote and earlier resources. */
+enum { EXPECTED_FOR_MS = 5000 };
+
+/* Then the runner and the journal are, too. */
+static bool is_closing(const struct daemon *daemon)
+{
+	return uv_is_closing((const uv_handle_t *)&daemon->prepare) != 0;
+}
+
+static void explain(struct daemon *daemon, const struct effect *effect)
+{
+	const struct setup *setup = &daemon->config.setup;
+	const uint8_t previous = effect->as.resources.previous;
+	const char *owner = previous == NO_MEMBER ? "" : setup->members[previous].name;
+
+	runner_explain(daemon->runner, effect->as.resources.role, effect->as.resources.cause,
+	               owner);
+	notifier_explain(daemon->notifier, effect->as.resources.role, effect->as.resources.cause,
+	                 owner);
+}
+
+static void apply_start(struct daemon *daemon, const struct effect *effect)
+{
+	struct host_role *role = &daemon->roles[effect->as.resources.role];
+
+	role->active = true;
+	role->epoch = effect->as.resources.epoch;
+	daemon->writers.has_started = true;
+	explain(daemon, effect);
+	unfencer_require(daemon->unfencer, effect->as.resources.role);
+	runner_start(daemon->runner, effect->as.resources.role, effect->as.resources.epoch);
+}
+
+static void apply_release(struct daemon *daemon, const struct effect *effect)
+{
+	struct host_role *role = &daemon->roles[effect->as.resources.role];
+
+	role->active = true;
+	role->epoch = effect->as.resources.epoch;
+	explain(daemon, effect);
+	runner_release(daemon->runner, effect->as.resources.role, effect->as.resources.epoch,
+	               effect->as.resources.forced, effect->as.resources.limit);
+}
+
+static void apply_restart(struct daemon *daemon, const struct effect *effect)
+{
+	runner_command(daemon->runner, effect->as.restart.role, effect->as.restart.resource,
+	               effect->as.restart.reloads);
+}
+
+static void apply_answer(struct daemon *daemon, const struct effect *effect)
+{
+	verbs_answer(&daemon->verbs, effect->as.answer.handle, &effect->as.answer.answer);
+}
+
+/* When a member has been silent for a lease, the promises to it last for the release time more.
+ * That is used to prepare the start of the roles that will come here. */
+static void expect_roles(struct daemon *daemon, uint8_t silent)
+{
+	const struct setup *setup = &daemon->config.setup;
+	const struct instant now = platform_now();
+	const struct span limit = span_plus(setup->timing.release, span_ms(EXPECTED_FOR_MS));
+	struct forecast forecast;
+
+	forecast_begin(&daemon->member, now, &forecast);
+	forecast_failure(&forecast, member_bit(silent));
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		if (forecast.roles[r].next != setup->self || forecast.roles[r].owner == setup->self)
+			continue;
+		runner_expect(daemon->runner, r, limit);
+		standby_pause(daemon->standby, instant_plus(now, limit));
+		self_check_pause(&daemon->self_check, instant_plus(now, limit));
+	}
+}
+
+static void note_seeking(struct daemon *daemon, const struct note *note)
+{
+	const uint8_t r = setup_role_of(&daemon->config.setup, note->role);
+
+	if (r >= daemon->config.setup.role_count)
+		return;
+	daemon->roles[r].sought = note->epoch;
+	daemon->owes_preparing = true;
+}
+
+void effects_prepare(struct daemon *daemon)
+{
+	if (!daemon->owes_preparing)
+		return;
+	daemon->owes_preparing = false;
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++) {
+		struct host_role *role = &daemon->roles[r];
+
+		/* Not if it has started meanwhile. */
+		if (role->sought > role->epoch)
+			runner_prepare(daemon->runner, r, role->sought);
+		role->sought = 0;
+	}
+}
+
+/* The member takes all fencing for a power-off, and a fenced node that lives for a fault. */
+static bool is_about_fabric(const struct daemon *daemon, const struct note *note)
+{
+	if (note->kind == NOTE_CALLED_OFF)
+		return unfencer_is_needed(daemon->unfencer);
+	return (note->kind == NOTE_FENCED || note->kind == NOTE_NOT_OFF) &&
+	       daemon->fencer.runs[note->peer].is_cut_off;
+}
+
+static void apply_note(struct daemon *daemon, const struct effect *effect)
+{
+	const bool is_fabric = is_about_fabric(daemon, &effect->as.note);
+	char text[NOTE_TEXT_BYTES];
+
+	if (is_fabric && effect->as.note.kind != NOTE_FENCED)
+		return;
+	if (is_fabric)
+		(void)snprintf(text, sizeof text,
+		               "%s fenced, cut off from its storage: the votes for it are free",
+		               daemon->config.setup.members[effect->as.note.peer].name);
+	else
+		note_format(&daemon->config.setup, &effect->as.note, text, sizeof text);
+	plain_make(text); /* words of people on other members may be in it */
+	log_event(daemon->log, notice_id(effect->as.note.kind), note_level(&effect->as.note), "%s",
+	          text);
+	notifier_tell(daemon->notifier, &effect->as.note, text);
+	journal_note(daemon->journal, &daemon->member, &effect->as.note, text);
+	if (CHILD_IS_SLOW && effect->as.note.kind == NOTE_PEER_SILENT && !is_closing(daemon))
+		expect_roles(daemon, effect->as.note.peer);
+	if (effect->as.note.kind == NOTE_SEEKING)
+		note_seeking(daemon, &effect->as.note);
+}
+
+static void apply_left(struct daemon *daemon, const struct effect *effect)
+{
+	(void)effect;
+	shutdown_done(&daemon->shutdown);
+}
+
+static void apply_fence(struct daemon *daemon, const struct effect *effect)
+{
+	fencer_start(&daemon->fencer, effect);
+}
+
+static void apply_fence_cancel(struct daemon *daemon, const struct effect *effect)
+{
+	fencer_cancel(&daemon->fencer, effect->as.fence.member);
+}
+
+static void apply_status(struct daemon *daemon, const struct effect *effect)
+{
+	fencer_ask(&daemon->fencer, effect);
+}
+
+static void apply_clear(struct daemon *daemon, const struct effect *effect)
+{
+	runner_clear(daemon->runner, effect->as.resources.role);
+	standby_clear(daemon->standby, effect->as.resources.role);
+	(void)runner_retry(daemon->runner, effect->as.resources.role, RUNNER_WHOLE_ROLE);
+}
+
+static const struct applier {
+	unsigned turn; /* in which pass over the effects */
+	void (*apply)(struct daemon *daemon, const struct effect *effect);
+} appliers[] = {
+    [EFFECT_START] = {0, apply_start},     [EFFECT_RELEASE] = {0, apply_release},
+    [EFFECT_RESTART] = {0, apply_restart}, [EFFECT_ANSWER] = {1, apply_answer},
+    [EFFECT_NOTE] = {0, apply_note},       [EFFECT_LEFT] = {1, apply_left},
+    [EFFECT_FENCE] = {1, apply_fence},     [EFFECT_FENCE_CANCEL] = {1, apply_fence_cancel},
+    [EFFECT_STATUS] = {1, apply_status},   [EFFECT_CLEAR] = {1, apply_clear},
+};
+
+static void apply_turn(struct daemon *daemon, unsigned turn)
+{
+	for (uint16_t i = 0; i < daemon->effects.count; i++) {
+		const struct effect *effect = &daemon->effects.items[i];
+
+		if (appliers[effect->kind].turn == turn)
+			appliers[effect->kind].apply(daemon, effect);
+	}
+}
+
+static void look(const void *context, uint8_t resource, struct resource_view *view)
+{
+	const struct daemon *daemon = context;
+
+	runner_view(daemon->runner, resource, view);
+}
+
+static bool find_stray(const void *context, uint8_t resource, struct resource_view *view)
+{
+	const struct daemon *daemon = context;
+	const struct stray *stray = strays_get(&daemon->strays, resource, platform_now());
+
+	if (stray == NULL)
+		return false;
+	*view = (struct resource_view){
+	    .state = stray->state, .since_known = true, .since = stray->since};
+	memcpy(view->detail, stray->detail, sizeof stray->detail);
+	return true;
+}
+
+static bool next_page(struct daemon *daemon)
+{
+	const struct instant now = platform_now();
+	const bool is_made = member_next_page(&daemon->member, now, &daemon->page);
+
+	recorder_page(daemon->recorder, now, is_made ? &daemon->page : NULL);
+	return is_made;
+}
+
+static void say_faults(struct daemon *daemon, uint8_t role, struct instant now)
+{
+	const char *unstopped = runner_unstopped(daemon->runner, role);
+	char unfencing[RESOURCE_DETAIL_BYTES];
+	const struct owner_faults faults = {unstopped != NULL ? unstopped : "", unfencing};
+
+	(void)unfencer_problem(daemon->unfencer, role, unfencing, sizeof unfencing);
+	resource_news_say_faults(&daemon->resource_news, role, faults, &daemon->page, now);
+}
+
+/* What is not for the rules, as far as the page has room. */
+static void say_more(struct daemon *daemon)
+{
+	const struct instant now = platform_now();
+
+	hosts_say(&daemon->hosts, &daemon->page);
+	matcher_say(daemon->matcher, &daemon->page, now);
+	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, find_stray, daemon},
+	                  &daemon->leases, &daemon->page, now);
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		say_faults(daemon, r, now);
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		resource_news_say_why(&daemon->resource_news, r, host_role_why(&daemon->roles[r]),
+		                      &daemon->page, now);
+	receipt_say(&daemon->admission, &daemon->config.setup, &daemon->page, now);
+}
+
+/* Each page is signed once and tagged for each receiver. */
+static void send_pages(struct daemon *daemon)
+{
+	uint8_t datagram[DATAGRAM_BYTES];
+	struct error error;
+	size_t length;
+
+	while (next_page(daemon)) {
+		if (!is_closing(daemon))
+			say_more(daemon);
+		if (wire_encode(&daemon->page, datagram, &length, &error) != CODE_OK) {
+			log_write(daemon->log, LEVEL_ERROR, "a page was not sent: %s", error.text);
+			continue;
+		}
+		auth_sign(datagram, length, daemon->secret);
+		net_send(daemon->net, datagram, length, daemon->admission.pairs);
+	}
+}
+
+static void ask_witness(struct daemon *daemon)
+{
+	struct witness_request request;
+
+	member_witness_request(&daemon->member, &request);
+	passive_witness_ask(daemon->witness, &request);
+}
+
+void effects_send(struct daemon *daemon)
+{
+	if (!daemon->owes_pages)
+		return;
+	daemon->owes_pages = false;
+	send_pages(daemon);
+}
+
+/* What the resources answered at once is known to the member in the next turn of the loop, which is
+ * now: one heartbeat says all of it, and others do not check two. */
+static bool is_about_to_change(const struct daemon *daemon)
+{
+	return !is_closing(daemon) && runner_has_news(daemon->runner);
+}
+
+/* Whether resources start or stop; their lines of the log belong behind those of the decision. */
+static bool has_act(const struct effects *effects)
+{
+	for (uint16_t i = 0; i < effects->count; i++)
+		if (effects->items[i].kind == EFFECT_START ||
+		    effects->items[i].kind == EFFECT_RELEASE)
+			return true;
+	return false;
+}
+
+/* A thread that is woken to write takes the processor from the loop. */
+static void defer_writers(struct daemon *daemon)
+{
+	if (is_closing(daemon))
+		return;
+	daemon->writers.are_deferred = true;
+	log_defer(daemon->log, true);
+	journal_defer(daemon->journal, true);
+}
+
+static void wake_journal(uv_timer_t *timer)
+{
+	const struct daemon *daemon = timer->data;
+
+	journal_defer(daemon->journal, false);
+}
+
+void effects_wake_writers(struct daemon *daemon, bool is_urgent)
+{
+	uv_timer_t *timer = &daemon->writers.timer;
+
+	if (daemon->writers.are_deferred)
+		log_defer(daemon->log, false);
+	if (is_urgent || daemon->writers.has_started) {
+		(void)uv_timer_stop(timer);
+		wake_journal(timer);
+	} else if (daemon->writers.are_deferred && !uv_is_active((uv_handle_t *)timer)) {
+		(void)uv_timer_start(timer, wake_journal, HAND_OVER_MS, 0);
+	}
+	daemon->writers.are_deferred = daemon->writers.has_started = false;
+}
+
+void effects_apply(struct daemon *daemon)
+{
+	const bool has_acts = has_act(&daemon->effects);
+
+	daemon->owes_pages = daemon->owes_pages || daemon->effects.send;
+	/* A vote leaves before its line is logged: its claimant waits for it. */
+	if (!has_acts && !is_about_to_change(daemon))
+		effects_send(daemon);
+	if (daemon->effects.count > 0)
+		defer_writers(daemon);
+	apply_turn(daemon, 0);
+	if (daemon->effects.persist) {
+		uint64_t generation = member_durable(&daemon->member, &daemon->durable);
+
+		store_write(daemon->store, &daemon->durable, generation);
+	}
+	/* A request refers to the pages before it. */
+	if (daemon->effects.ask_witness || !is_about_to_change(daemon))
+		effects_send(daemon);
+	if (daemon->effects.ask_witness)
+		ask_witness(daemon);
+	apply_turn(daemon, 1);
+}

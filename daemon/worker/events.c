@@ -1,0 +1,621 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Callbacks of the loop to events, and the one timer that follows the member's deadline. Loop time
+ * only wakes the loop; what time it is for the member is read from the lease clock right before
+ * each step.
+ */
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/observe/journal/events.h"
+#include "daemon/enforce/gatekeeper.h"
+#include "daemon/platform/platform.h"
+#include "daemon/worker/root.h"
+
+/* A fault of this program: nothing of the step leaves it, and what was kept before the step is what
+ * the next worker continues from. If that breaks again, the guard releases everything. */
+_Noreturn static void end_broken(struct daemon *daemon, enum event_kind kind)
+{
+	log_write(daemon->log, LEVEL_ERROR,
+	          "internal error: after event %d not \"%s\": exiting before any effect of this "
+	          "step; please report this with the lines before it",
+	          (int)kind, daemon->effects.broken);
+	recorder_finish(daemon->recorder);
+	log_close(daemon->log); /* which writes what is left */
+	abort();
+}
+
+void events_step(struct daemon *daemon, struct event event)
+{
+	assert(!daemon->stepping);
+	daemon->stepping = true;
+	event.behind = platform_behind();
+	event.minute = daemon->needs_minute ? platform_minute() : 0;
+	event.now = platform_now();
+	member_step(&daemon->member, &event, &daemon->effects);
+	recorder_step(daemon->recorder, &event, &daemon->effects);
+	if (daemon->effects.broken != NULL)
+		end_broken(daemon, event.kind);
+	leases_read(&daemon->leases, &daemon->member, daemon->config.setup.role_count);
+	self_fencing_follow(&daemon->self_fencing);
+	strays_follow(&daemon->strays);
+	standby_follow(daemon->standby);
+	effects_apply(daemon);
+	if (!uv_is_closing((uv_handle_t *)&daemon->prepare)) /* the runner is, too */
+		reannounce_follow(&daemon->reannounce, &daemon->effects, daemon->runner);
+	retire_follow(&daemon->retire);
+	unfencer_follow(daemon->unfencer);
+	realtime_follow(&daemon->realtime, &daemon->leases);
+	daemon->stepping = false;
+	followers_after_step(&daemon->verbs.followers,
+	                     uv_is_closing((uv_handle_t *)&daemon->prepare) ? NULL
+	                                                                    : daemon->runner);
+}
+
+/* --- the network */
+
+static void received(void *context, struct arrival arrival, const uint8_t *bytes, size_t length)
+{
+	struct daemon *daemon = context;
+	struct error error = {0};
+	uint8_t sender = NO_MEMBER;
+	enum refusal refusal;
+
+	if (remote_receive(&daemon->remote, arrival, bytes, length))
+		return;
+	refusal = admission_receive(&daemon->admission, bytes, length, arrival,
+	                            member_heard(&daemon->member), &daemon->page, &sender, &error);
+
+	if (refusal == REFUSAL_NONE) {
+		struct event event = {.kind = EVENT_HEARTBEAT};
+		const uint64_t roles_up = journal_roles_up(&daemon->member, sender);
+		const uint64_t interrupted =
+		    resource_news_interrupted(&daemon->resource_news, roles_up, sender);
+
+		event.as.heartbeat.page = &daemon->page;
+		event.as.heartbeat.sender = sender;
+		event.as.heartbeat.path = arrival.path;
+		if (daemon->page.stamp.incarnation >
+		    member_heard(&daemon->member)[sender].newest.incarnation)
+			journal_restart(daemon->journal, &daemon->member, sender,
+			                daemon->page.abstaining);
+		resource_news_hear(&daemon->resource_news, &daemon->page, sender, platform_now());
+		matcher_hear(daemon->matcher, &daemon->page, sender, platform_now());
+		hosts_hear(&daemon->hosts, &daemon->page, sender, platform_now());
+		recorder_hear(daemon->recorder, bytes, length - WIRE_TRAILER_BYTES);
+		events_step(daemon, event);
+		journal_heard(daemon->journal, &daemon->member, sender, roles_up, interrupted);
+	} else if (refusal == REFUSAL_TWIN) {
+		struct event event = {.kind = EVENT_TWIN};
+
+		event.as.twin.stamp = daemon->page.stamp;
+		event.as.twin.sender = sender;
+		event.as.twin.path = arrival.path;
+		events_step(daemon, event);
+	} else if (refusal == REFUSAL_MALFORMED) {
+		refused_log_malformed(&daemon->refused_log, error.text);
+	}
+}
+
+struct net_hooks events_net_hooks(struct daemon *daemon)
+{
+	return (struct net_hooks){.context = daemon, .received = received};
+}
+
+/* --- the state file */
+
+static void written(void *context, uint64_t generation)
+{
+	struct event event = {.kind = EVENT_PERSISTED};
+
+	event.as.generation = generation;
+	events_step(context, event);
+}
+
+void events_writes(void *context)
+{
+	struct daemon *daemon = context;
+	struct event event = {.kind = EVENT_WRITES};
+
+	event.as.writes.disk_fails = store_trouble(daemon->store) != NULL;
+	event.as.writes.witness_fails = passive_witness_refuses(daemon->witness);
+	event.as.writes.lacks_guard = daemon->guard_link.is_orphan;
+	events_step(daemon, event);
+}
+
+static void store_in_trouble(void *context, const struct error *error)
+{
+	struct daemon *daemon = context;
+
+	if (error != NULL)
+		log_write(daemon->log, LEVEL_ERROR,
+		          "state: %s; retrying every second; until then this member grants no "
+		          "votes and acquires no roles that have to be stored first",
+		          error->text);
+	else
+		log_write(daemon->log, LEVEL_INFO, "state: writable again");
+	if (error == NULL)
+		journal_retry(daemon->journal);
+	events_writes(daemon);
+}
+
+struct store_hooks events_store_hooks(struct daemon *daemon)
+{
+	return (struct store_hooks){
+	    .context = daemon, .written = written, .trouble = store_in_trouble};
+}
+
+/* --- resources in the wrong place */
+
+static bool is_silent(void *context, uint8_t role)
+{
+	const struct daemon *daemon = context;
+
+	return gatekeeper_silences(&daemon->self_fencing.gatekeeper, role);
+}
+
+static bool is_outgoing(void *context, uint8_t resource)
+{
+	const struct daemon *daemon = context;
+
+	return daemon->runner != NULL &&
+	       runner_is_outgoing(daemon->runner, &daemon->config.resources[resource]);
+}
+
+static void strays_changed(void *context, bool is_any)
+{
+	struct event event = {.kind = EVENT_STRAY};
+
+	event.as.is_stray = is_any;
+	events_step(context, event);
+}
+
+static void record_stray(void *context, uint8_t role, uint8_t resource, bool runs, const char *text)
+{
+	const struct daemon *daemon = context;
+	const struct resource_change change = {.kind = runs ? CHANGE_STRAY : CHANGE_STRAY_GONE,
+	                                       .role = role,
+	                                       .resource = daemon->config.resources[resource].name,
+	                                       .text = text};
+
+	journal_resource(daemon->journal, &daemon->config, &change);
+	notifier_tell_stray(daemon->notifier,
+	                    &(struct stray_notice){role, change.resource, runs, text});
+}
+
+struct strays_hooks events_strays_hooks(struct daemon *daemon)
+{
+	return (struct strays_hooks){
+	    .context = daemon,
+	    .is_silent = is_silent,
+	    .is_outgoing = is_outgoing,
+	    .changed = strays_changed,
+	    .record = record_stray,
+	};
+}
+
+/* --- the layers that end an ownership */
+
+static void watchdog_fitness(void *context, uint8_t role, const char *why)
+{
+	events_fitness(context, role, FIT_WATCHDOG, why);
+}
+
+static void watchdog_works(void *context, bool works)
+{
+	events_step(context, (struct event){.kind = EVENT_WATCHDOG, .as.has_watchdog = works});
+}
+
+static void gate_fitness(void *context, uint8_t role, const char *why)
+{
+	events_fitness(context, role, FIT_GATE, why);
+}
+
+void events_gates(void *context)
+{
+	struct self_fencing *layers = &((struct daemon *)context)->self_fencing;
+	struct event event = {.kind = EVENT_GATES};
+
+	if (!gated_roles_look(&layers->gated_roles, &layers->gatekeeper))
+		return;
+	event.as.gates = layers->gated_roles.silenced;
+	events_step(context, event);
+}
+
+static void keep(void *context, struct kept *kept)
+{
+	const struct daemon *daemon = context;
+
+	member_keep(&daemon->member, kept);
+}
+
+static void wake_guard(void *context)
+{
+	struct daemon *daemon = context;
+
+	guard_link_wake_guard(&daemon->guard_link);
+}
+
+static void limit_addresses(void *context, uint8_t role, struct lifetime_lease lease)
+{
+	struct daemon *daemon = context;
+
+	runner_lease(daemon->runner, role, lease);
+}
+
+static void list_up(void *context, uint8_t role, char *out, size_t size)
+{
+	const struct daemon *daemon = context;
+
+	runner_list_up(daemon->runner, role, out, size);
+}
+
+static void kill_again(void *context, uint8_t role)
+{
+	struct daemon *daemon = context;
+
+	runner_release(daemon->runner, role, daemon->roles[role].epoch, true,
+	               daemon->leases.release[role]);
+}
+
+struct self_fencing_hooks events_self_fencing_hooks(struct daemon *daemon)
+{
+	return (struct self_fencing_hooks){
+	    .context = daemon,
+	    .watchdog_fitness = watchdog_fitness,
+	    .watchdog_works = watchdog_works,
+	    .gate_fitness = gate_fitness,
+	    .gate_looked = events_gates,
+	    .keep = keep,
+	    .wake_guard = wake_guard,
+	    .limit_addresses = limit_addresses,
+	    .list_up = list_up,
+	    .kill_again = kill_again,
+	};
+}
+
+/* --- fencing */
+
+void events_fenced(void *context, uint8_t member, uint32_t incarnation, bool is_off)
+{
+	struct event event = {.kind = EVENT_FENCED};
+
+	event.as.fenced.member = member;
+	event.as.fenced.incarnation = incarnation;
+	event.as.fenced.is_off = is_off;
+	events_step(context, event);
+}
+
+void events_status(void *context, uint8_t member, uint32_t number, enum power power)
+{
+	struct event event = {.kind = EVENT_STATUS};
+
+	event.as.status.member = member;
+	event.as.status.number = number;
+	event.as.status.power = power;
+	events_step(context, event);
+}
+
+/* --- time */
+
+static void wake_up(void *context)
+{
+	struct daemon *daemon = context;
+	const struct instant now = platform_now();
+	const struct event event = {.kind = EVENT_DEADLINE};
+
+	daemon->rang = now;
+	reannounce_late(&daemon->reannounce, now, instant_since(now, daemon->due));
+	events_step(daemon, event);
+}
+
+/* Right before the loop waits: sets the timer to the deadline as it is now. After it expired it has
+ * to move, or the loop would spin. */
+static void follow_deadline(uv_prepare_t *prepare)
+{
+	struct daemon *daemon = prepare->data;
+
+	hosts_turn(&daemon->hosts, platform_now());
+	effects_send(daemon);
+	effects_prepare(daemon);
+	self_fencing_turn(&daemon->self_fencing);
+	daemon->due = member_deadline(&daemon->member);
+	if (!instant_before(daemon->rang, daemon->due))
+		daemon->due = instant_plus(daemon->rang, span_ms(1));
+	wakeup_set(daemon->wakeup, daemon->due);
+	effects_wake_writers(daemon, false);
+}
+
+/* The time of day is dear to find out, and only a window for failback asks for it. */
+static bool needs_minute(const struct setup *setup)
+{
+	for (uint8_t r = 0; r < setup->role_count; r++)
+		if (setup->roles[r].failback_from != setup->roles[r].failback_to)
+			return true;
+	return false;
+}
+
+enum code events_open(struct daemon *daemon, struct error *error)
+{
+	const struct reannounce_settings reannounce = {
+	    .setup = &daemon->config.setup, .member = &daemon->member, .log = daemon->log};
+
+	reannounce_init(&daemon->reannounce, &reannounce);
+	daemon->rang = INSTANT_PAST;
+	daemon->needs_minute = needs_minute(&daemon->config.setup);
+	(void)uv_prepare_init(&daemon->loop, &daemon->prepare);
+	(void)uv_timer_init(&daemon->loop, &daemon->writers.timer);
+	daemon->prepare.data = daemon->writers.timer.data = daemon;
+	(void)uv_prepare_start(&daemon->prepare, follow_deadline);
+	return wakeup_open(&daemon->wakeup, &daemon->loop, wake_up, daemon, error);
+}
+
+void events_close(struct daemon *daemon)
+{
+	wakeup_close(daemon->wakeup);
+	daemon->wakeup = NULL;
+	if (daemon->prepare.data == NULL) /* it was never open */
+		return;
+	uv_close((uv_handle_t *)&daemon->prepare, NULL);
+	uv_close((uv_handle_t *)&daemon->writers.timer, NULL);
+}
+
+/*
+ * What the resources report, as events; and what they ask of the rest of the daemon.
+ */
+
+static void resources_step(struct daemon *daemon, enum event_kind kind, uint8_t role,
+                           uint64_t epoch)
+{
+	struct event event = {.kind = kind};
+
+	event.as.resources.role = role;
+	event.as.resources.epoch = epoch;
+	events_step(daemon, event);
+}
+
+/* A resource in maintenance may fail to restart, or lose its carrier. Its maintenance then covers
+ * the whole role, which would otherwise move because of it. */
+static bool covers_role(const struct daemon *daemon, uint8_t role, uint8_t scope)
+{
+	struct resource_view view;
+
+	if (scope == MAINTENANCE_ROLE)
+		return true;
+	runner_view(daemon->runner, daemon->config.roles[role].resources[scope], &view);
+	return ((view.state == RESOURCE_FAILED && !view.is_left_alone) || view.is_unfit) &&
+	       config_is_critical(&daemon->config, role, scope);
+}
+
+static struct event maintenance_of(const struct daemon *daemon, uint8_t role)
+{
+	struct event event = {.kind = EVENT_MAINTENANCE};
+
+	event.as.maintenance.role = role;
+	event.as.maintenance.epoch = daemon->roles[role].epoch;
+	for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++) {
+		const struct instant until = runner_maintenance(daemon->runner, role, scope)->until;
+
+		if (until.ns == INSTANT_PAST.ns)
+			continue;
+		if (covers_role(daemon, role, scope)) {
+			event.as.maintenance.what = MAINTAINED_ROLE;
+			event.as.maintenance.until = until;
+		} else if (event.as.maintenance.what == MAINTAINED_NOTHING) {
+			event.as.maintenance.what = MAINTAINED_RESOURCES;
+		}
+	}
+	return event;
+}
+
+static void maintenance(void *context, uint8_t role)
+{
+	events_step(context, maintenance_of(context, role));
+}
+
+static void refresh_maintenance(struct daemon *daemon, uint8_t role)
+{
+	if (maintenance_of(daemon, role).as.maintenance.what != MAINTAINED_NOTHING)
+		maintenance(daemon, role);
+}
+
+void events_resume_maintenance(struct daemon *daemon)
+{
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		refresh_maintenance(daemon, r);
+}
+
+static void started(void *context, uint8_t role, uint64_t epoch)
+{
+	struct daemon *daemon = context;
+
+	daemon->roles[role].failure[0] = '\0';
+	daemon->roles[role].is_adopting = false;
+	unfencer_started(daemon->unfencer, role);
+	resources_step(daemon, EVENT_STARTED, role, epoch);
+	refresh_maintenance(daemon, role);
+}
+
+static void dropped(void *context, uint8_t role, uint64_t epoch)
+{
+	resources_step(context, EVENT_DROPPED, role, epoch);
+}
+
+static void released(void *context, uint8_t role, uint64_t epoch)
+{
+	struct daemon *daemon = context;
+
+	if (daemon->roles[role].epoch == epoch)
+		daemon->roles[role].active = false;
+	resources_step(daemon, EVENT_RELEASED, role, epoch);
+}
+
+static void stop_failed(void *context, uint8_t role, uint64_t epoch)
+{
+	resources_step(context, EVENT_STOP_FAILED, role, epoch);
+}
+
+static void stopped(void *context, uint8_t role, uint16_t slots)
+{
+	struct daemon *daemon = context;
+
+	strays_set_stopped(&daemon->strays, role, slots);
+	standby_follow(daemon->standby);
+	if (slots != 0)
+		standby_follow_release(daemon->standby);
+}
+
+static void failed(void *context, uint8_t role, uint64_t epoch, const char *why)
+{
+	struct daemon *daemon = context;
+
+	(void)snprintf(daemon->roles[role].failure, HOST_ROLE_WHY_BYTES, "%s", why);
+	log_write(daemon->log, LEVEL_ERROR, "%s: cannot run here: %s",
+	          daemon->config.setup.roles[role].name, why);
+	refresh_maintenance(daemon, role);
+	resources_step(daemon, EVENT_FAILED, role, epoch);
+}
+
+static void answered(void *context, uint8_t role, enum verdict verdict)
+{
+	struct event event = {.kind = EVENT_RESTARTED};
+
+	event.as.restarted.role = role;
+	event.as.restarted.verdict = verdict;
+	events_step(context, event);
+}
+
+static void restarted(void *context, uint8_t role, const char *problem)
+{
+	const struct daemon *daemon = context;
+
+	if (problem != NULL)
+		log_write(daemon->log, LEVEL_WARNING, "%s: the restart has failed: %s",
+		          daemon->config.setup.roles[role].name, problem);
+	answered(context, role, problem == NULL ? VERDICT_ACCEPTED : VERDICT_FAILED);
+}
+
+static void proven(void *context, uint8_t role, uint64_t epoch, struct instant at)
+{
+	struct event event = {.kind = EVENT_WORKS};
+
+	event.as.resources.role = role;
+	event.as.resources.epoch = epoch;
+	event.as.resources.at = at;
+	events_step(context, event);
+}
+
+static void stuck(void *context, uint8_t role)
+{
+	struct daemon *daemon = context;
+
+	escalator_stuck(&daemon->self_fencing.escalator, &daemon->member, role);
+}
+
+void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source source,
+                    const char *why)
+{
+	struct host_role *known = &daemon->roles[role];
+	struct event event = {.kind = EVENT_FITNESS};
+	char before[HOST_ROLE_WHY_BYTES];
+
+	memcpy(before, host_role_why(known), sizeof before);
+	(void)snprintf(known->unfit[source], HOST_ROLE_WHY_BYTES, "%s", why == NULL ? "" : why);
+	if (daemon->runner == NULL)
+		return;
+	const char *after = host_role_why(known);
+
+	if (after[0] != '\0' && strcmp(before, after) != 0) {
+		log_write(daemon->log, LEVEL_WARNING, "%s: not possible here: %s",
+		          daemon->config.setup.roles[role].name, after);
+		journal_unable(daemon->journal, &daemon->config, role, after);
+	}
+	event.as.fitness.role = role;
+	event.as.fitness.fit = after[0] == '\0';
+	event.as.fitness.follows =
+	    host_role_lacks_only(known, FIT_RESOURCES) && runner_only_follows(daemon->runner, role);
+	event.as.fitness.yields = host_role_only_yields(known);
+	events_step(daemon, event);
+}
+
+static void fitness(void *context, uint8_t role, bool fit, const char *why)
+{
+	if (!fit)
+		refresh_maintenance(context, role);
+	events_fitness(context, role, FIT_RESOURCES, fit ? NULL : why);
+	if (fit)
+		refresh_maintenance(context, role);
+}
+
+static void changed(void *context, const struct resource_change *change)
+{
+	const struct daemon *daemon = context;
+
+	journal_resource(daemon->journal, &daemon->config, change);
+}
+
+/* The member remembers the role that this one is with as up, but the guard may have released it,
+ * or a reload added to it. */
+static bool waits_for_leader(const struct daemon *daemon, uint8_t role)
+{
+	const struct setup *setup = &daemon->config.setup;
+
+	for (uint8_t r = 0; daemon->roles[role].is_adopting && r < setup->role_count; r++)
+		if ((setup->roles[role].with >> r & 1) != 0 && daemon->roles[r].is_adopting)
+			return true;
+	return false;
+}
+
+static bool may_act(void *context, uint8_t role)
+{
+	const struct daemon *daemon = context;
+
+	return member_may_act(&daemon->member, role, platform_now()) &&
+	       self_fencing_allow(&daemon->self_fencing, role) &&
+	       unfencer_allows(daemon->unfencer, role) && standby_allows(daemon->standby, role) &&
+	       retire_allows(&daemon->retire, role) && !waits_for_leader(daemon, role);
+}
+
+static bool silence(void *context, const char *resource, uint8_t role,
+                    const struct gate_processes *processes)
+{
+	struct daemon *daemon = context;
+	const uint64_t roles =
+	    role < ROLES_MAX ? UINT64_C(1) << role : slots_of_resource(&daemon->config, resource);
+
+	return gatekeeper_guard_processes(&daemon->self_fencing.gatekeeper, roles, processes);
+}
+
+static void network_changed(void *context, const struct network_change *change)
+{
+	struct daemon *daemon = context;
+
+	self_fencing_network(&daemon->self_fencing, change);
+	strays_hear(&daemon->strays, change);
+}
+
+struct runner_hooks events_runner_hooks(struct daemon *daemon)
+{
+	return (struct runner_hooks){
+	    .context = daemon,
+	    .started = started,
+	    .dropped = dropped,
+	    .released = released,
+	    .stop_failed = stop_failed,
+	    .stopped = stopped,
+	    .failed = failed,
+	    .fitness = fitness,
+	    .proven = proven,
+	    .restarted = restarted,
+	    .answered = answered,
+	    .maintenance = maintenance,
+	    .stuck = stuck,
+	    .may_act = may_act,
+	    .changed = changed,
+	    .silence = silence,
+	    .network = network_changed,
+	};
+}

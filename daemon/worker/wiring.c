@@ -1,0 +1,550 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The settings and hooks of each part, filled from the root.
+ */
+
+#include "config/config.h"
+#include "daemon/check/facts.h"
+#include "daemon/control/ask.h"
+#include "daemon/control/status.h"
+#include "daemon/io/file.h"
+#include "daemon/observe/status/status.h"
+#include "daemon/journal/tail.h"
+#include "daemon/platform/access.h"
+#include "daemon/platform/platform.h"
+#include "daemon/state/keys.h"
+#include "daemon/worker/root.h"
+#include "daemon/worker/worker.h"
+
+static void step(void *context, const struct event *event)
+{
+	events_step(context, *event);
+}
+
+static bool replace(void *context)
+{
+	struct daemon *daemon = context;
+
+	return guard_link_replace(&daemon->guard_link);
+}
+
+static void maintain(void *context, uint8_t role, uint8_t scope, const struct maintenance *time)
+{
+	struct daemon *daemon = context;
+
+	runner_maintain(daemon->runner, role, scope, time);
+}
+
+static void rehearsed(void *context, uint8_t role, struct span longest)
+{
+	struct daemon *daemon = context;
+
+	rehearsals_note(&daemon->rehearsals, role, longest);
+}
+
+struct status_sources parts_sources(void *context)
+{
+	const struct daemon *daemon = context;
+
+	return (struct status_sources){
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .admission = &daemon->admission,
+	    .roles = daemon->roles,
+	    .log = daemon->log,
+	    .journal = daemon->journal,
+	    .net = daemon->net,
+	    .store = daemon->store,
+	    .runner = daemon->runner,
+	    .strays = &daemon->strays,
+	    .address_use = daemon->address_use,
+	    .resource_news = &daemon->resource_news,
+	    .matcher = daemon->matcher,
+	    .hosts = &daemon->hosts,
+	    .fencer = &daemon->fencer,
+	    .unfencer = &daemon->unfencer,
+	    .witness = daemon->witness,
+	    .notifier = daemon->notifier,
+	    .self_check = &daemon->self_check,
+	    .rehearsals = &daemon->rehearsals,
+	    .reannounce = &daemon->reannounce,
+	    .self_fencing = &daemon->self_fencing,
+	    .guard_link = &daemon->guard_link,
+	    .state_dir = daemon->state_dir,
+	    .started = daemon->started,
+	};
+}
+
+/* For the group that may ask, where the package has made it. A daemon that was started before that
+ * has to be restarted once: its user is not in the group yet. */
+static void open_readers(struct daemon *daemon, struct control_hooks hooks)
+{
+	char path[FILE_PATH_BYTES];
+	struct access *access = NULL;
+	struct error error;
+	enum code code = platform_access_open(&access, PLATFORM_READERS, &error);
+
+	if (code == CODE_NOT_FOUND)
+		return;
+	hooks.is_for_readers = true;
+	if (code == CODE_OK)
+		code = file_path(path, daemon->run_dir, "status.sock", &error);
+	if (code == CODE_OK)
+		code = control_open(&daemon->readers, &daemon->loop, path, access, &hooks, &error);
+	if (code != CODE_OK)
+		log_write(daemon->log, LEVEL_INFO,
+		          "failoverd-web cannot read the status until the daemon is restarted: %s",
+		          error.text);
+}
+
+enum code parts_open_control(struct daemon *daemon, struct error *error)
+{
+	const struct verbs_settings verbs = {
+	    .loop = &daemon->loop,
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .hooks = {.context = daemon,
+	              .step = step,
+	              .sources = parts_sources,
+	              .rehearsed = rehearsed,
+	              .replace = replace},
+	    .maintenance = {.context = daemon, .maintain = maintain},
+	    .remote = &daemon->remote,
+	    .self_check = &daemon->self_check,
+	};
+	const struct control_hooks answers = verbs_open(&daemon->verbs, &verbs);
+	const struct control_hooks hooks =
+	    typed_commands_open(&daemon->typed_commands, daemon->journal, &answers);
+	char path[FILE_PATH_BYTES];
+	struct access *access = NULL;
+	enum code code = file_path(path, daemon->run_dir, "control.sock", error);
+
+	if (code != CODE_OK)
+		return code;
+	if (platform_access_open(&access, daemon->config.group, error) != CODE_OK)
+		return error_wrap(error, "[cluster] group");
+	code = control_open(&daemon->control, &daemon->loop, path, access, &hooks, error);
+	if (code == CODE_OK)
+		open_readers(daemon, hooks);
+	return code;
+}
+
+enum code parts_open_self_fencing(struct daemon *daemon, struct error *error)
+{
+	const struct self_fencing_settings settings = {
+	    .config = &daemon->config,
+	    .leases = &daemon->leases,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .state_dir = daemon->state_dir,
+	    .run_dir = daemon->run_dir,
+	    .hooks = events_self_fencing_hooks(daemon),
+	};
+
+	return self_fencing_open(&daemon->self_fencing, &settings, error);
+}
+
+enum code parts_open_recorder(struct daemon *daemon, struct error *error)
+{
+	const struct recorder_settings settings = {
+	    .loop = &daemon->loop,
+	    .member = &daemon->member,
+	    .log = daemon->log,
+	    .state_dir = daemon->state_dir,
+	};
+
+	return daemon->config.recording ? recorder_open(&daemon->recorder, &settings, error)
+	                                : CODE_OK;
+}
+
+enum code parts_open_strays(struct daemon *daemon, struct error *error)
+{
+	const struct strays_settings settings = {
+	    .config = &daemon->config,
+	    .leases = &daemon->leases,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .hooks = events_strays_hooks(daemon),
+	};
+
+	return strays_open(&daemon->strays, &settings, error);
+}
+
+static void force(void *context, uint8_t role, struct span limit)
+{
+	struct daemon *daemon = context;
+
+	runner_release(daemon->runner, role, daemon->roles[role].epoch, true, limit);
+}
+
+static bool is_guarded(void *context)
+{
+	const struct daemon *daemon = context;
+
+	return guard_link_holds(&daemon->guard_link);
+}
+
+enum code parts_open_shutdown(struct daemon *daemon, struct error *error)
+{
+	const struct shutdown_settings settings = {
+	    .config = &daemon->config,
+	    .runner = &daemon->runner,
+	    .standby = &daemon->standby,
+	    .roles = daemon->roles,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .hooks = {.context = daemon, .step = step, .force = force, .is_guarded = is_guarded},
+	};
+
+	return shutdown_open(&daemon->shutdown, &settings, error);
+}
+
+static void no_guard_came(void *context)
+{
+	struct daemon *daemon = context;
+
+	shutdown_now(&daemon->shutdown);
+}
+
+static bool prolong(void *context)
+{
+	struct daemon *daemon = context;
+	const struct event soon = {.kind = EVENT_DEADLINE};
+
+	member_prolong(&daemon->member, span_ms(CHANGE_LEASE_MS));
+	recorder_prolong(daemon->recorder, span_ms(CHANGE_LEASE_MS));
+	events_step(daemon, soon);
+	return member_may_be_replaced(&daemon->member, platform_now());
+}
+
+static void stay(void *context)
+{
+	struct daemon *daemon = context;
+
+	member_set_timing(&daemon->member, daemon->config.setup.timing);
+	recorder_timing(daemon->recorder, daemon->config.setup.timing);
+}
+
+static void end_for_next_program(void *context)
+{
+	struct daemon *daemon = context;
+
+	uv_stop(&daemon->loop);
+}
+
+enum code parts_open_guard_link(struct daemon *daemon, const struct daemon_settings *settings,
+                                struct error *error)
+{
+	const struct guard_link_settings link = {
+	    .loop = &daemon->loop,
+	    .log = daemon->log,
+	    .channel = settings->guard,
+	    .memory = settings->memory,
+	    .is_managed = settings->is_managed,
+	    .argv = settings->argv,
+	    .heartbeat = daemon->config.setup.timing.heartbeat,
+	    .hooks = {.context = daemon,
+	              .orphaned = events_writes,
+	              .forsaken = no_guard_came,
+	              .prolong = prolong,
+	              .stay = stay,
+	              .replaced = end_for_next_program},
+	};
+
+	return guard_link_open(&daemon->guard_link, &link, error);
+}
+
+/* The next daemon would not know, from an emptied directory, what runs here. So nothing does when
+ * this process ends: what is handed over in order costs no more than a move. */
+static void run_directory_lost(void *context, const char *name)
+{
+	struct daemon *daemon = context;
+
+	log_write(daemon->log, LEVEL_ERROR,
+	          "%s/%s is gone: the run directory was emptied, and no command reaches this "
+	          "daemon; handing over every role and restarting, which creates it again",
+	          daemon->run_dir, name);
+	(void)guard_link_begin_anew(&daemon->guard_link);
+	shutdown_now(&daemon->shutdown);
+}
+
+enum code parts_open_run_directory(struct daemon *daemon, struct error *error)
+{
+	const struct run_directory_settings settings = {
+	    .loop = &daemon->loop,
+	    .path = daemon->run_dir,
+	    .context = daemon,
+	    .lost = run_directory_lost,
+	};
+
+	return run_directory_open(&daemon->run_directory, &settings, error);
+}
+
+static void unfencing_fitness(void *context, uint8_t role, const char *why)
+{
+	events_fitness(context, role, FIT_UNFENCING, why);
+}
+
+static enum code open_unfencer(struct daemon *daemon, struct error *error)
+{
+	const struct unfencer_settings settings = {
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .leases = &daemon->leases,
+	    .strays = &daemon->strays,
+	    .run_dir = daemon->run_dir,
+	    .fence = daemon->fencer.fence,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .context = daemon,
+	    .fitness = unfencing_fitness,
+	};
+
+	return unfencer_open(&daemon->unfencer, &settings, error);
+}
+
+enum code parts_open_fencer(struct daemon *daemon, struct error *error)
+{
+	const struct fencer_settings settings = {
+	    .config = &daemon->config,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .context = daemon,
+	    .ended = events_fenced,
+	    .answered = events_status,
+	};
+	const enum code code = fencer_open(&daemon->fencer, &settings, error);
+
+	return code == CODE_OK ? open_unfencer(daemon, error) : code;
+}
+
+static void match_fitness(void *context, uint8_t role, const char *why, bool is_last_resort)
+{
+	struct daemon *daemon = context;
+
+	daemon->roles[role].is_last_resort = is_last_resort;
+	events_fitness(daemon, role, FIT_MATCH, why);
+}
+
+static void host_fitness(void *context, uint8_t role, enum fitness_source source, const char *why)
+{
+	events_fitness(context, role, source, why);
+}
+
+enum code parts_open_news(struct daemon *daemon, struct error *error)
+{
+	const struct matcher_settings matcher = {
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .admission = &daemon->admission,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .context = daemon,
+	    .fitness = match_fitness,
+	};
+	const struct hosts_settings hosts = {
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .log = daemon->log,
+	    .context = daemon,
+	    .fitness = host_fitness,
+	};
+
+	resource_news_open(&daemon->resource_news, &daemon->config);
+	hosts_open(&daemon->hosts, &hosts);
+	return matcher_open(&daemon->matcher, &matcher, error);
+}
+
+void parts_close_news(struct daemon *daemon)
+{
+	matcher_close(daemon->matcher);
+	daemon->matcher = NULL;
+}
+
+enum code parts_open_journal(struct daemon *daemon, struct error *error)
+{
+	const struct setup *setup = &daemon->config.setup;
+	const struct journal_settings settings = {
+	    .loop = &daemon->loop,
+	    .log = daemon->log,
+	    .state_dir = daemon->state_dir,
+	    .member = setup->members[setup->self].name,
+	    .incarnation = daemon->durable.incarnation,
+	};
+
+	return journal_open(&daemon->journal, &settings, error);
+}
+
+enum code parts_open_notifier(struct daemon *daemon, struct error *error)
+{
+	const struct notifier_settings settings = {
+	    .loop = &daemon->loop,
+	    .config = &daemon->config,
+	    .log = daemon->log,
+	    .state_dir = daemon->state_dir,
+	};
+
+	return notifier_open(&daemon->notifier, &settings, error);
+}
+
+enum code parts_open_self_check(struct daemon *daemon, const struct daemon_settings *settings,
+                                struct error *error)
+{
+	const struct self_check_settings check = {
+	    .config = &daemon->config,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .argv = settings->argv,
+	};
+	const struct standby_settings standby = {.config = &daemon->config,
+	                                         .member = &daemon->member,
+	                                         .runner = daemon->runner,
+	                                         .strays = &daemon->strays,
+	                                         .log = daemon->log,
+	                                         .run_dir = daemon->run_dir,
+	                                         .loop = &daemon->loop,
+	                                         .context = daemon,
+	                                         .fitness = host_fitness};
+	const enum code code = self_check_open(&daemon->self_check, &check, error);
+
+	return code == CODE_OK ? standby_open(&daemon->standby, &standby, error) : code;
+}
+
+void parts_open_retire(struct daemon *daemon, const struct daemon_settings *settings,
+                       const struct kept *kept)
+{
+	const struct retire_settings retire = {
+	    .config = &daemon->config,
+	    .run_dir = daemon->run_dir,
+	    .member = &daemon->member,
+	    .log = daemon->log,
+	    .remains = &daemon->remains,
+	    .is_kept = daemon->self_fencing.memory != NULL,
+	};
+	struct error error;
+
+	retire_open(&daemon->retire, &retire, settings->config, kept);
+	if (retire.is_kept &&
+	    known_keys_add(daemon->state_dir, settings->config, &error) != CODE_OK)
+		log_write(daemon->log, LEVEL_WARNING, "%s", error.text);
+}
+
+/*
+ * Plugs in the questions between members, and those to the passive witness: what they are answered
+ * with, how datagrams leave, and who gets the answers.
+ */
+
+static struct remote_peer find_peer(void *context, uint8_t member)
+{
+	const struct daemon *daemon = context;
+	struct peer_view view;
+
+	member_view_peer(&daemon->member, member, platform_now(), &view);
+	return (struct remote_peer){.is_heard = view.heard,
+	                            .is_reachable = view.fresh,
+	                            .is_expected = view.expected,
+	                            .minor = view.minor,
+	                            .incarnation = view.incarnation};
+}
+
+static void send_datagram(void *context, uint8_t member, uint8_t path, const uint8_t *datagram,
+                          size_t length)
+{
+	struct daemon *daemon = context;
+
+	net_send_one(daemon->net, member, path, datagram, length);
+}
+
+static char *make_document(void *context, enum question_document document, bool *is_later)
+{
+	struct daemon *daemon = context;
+	const struct status_sources sources = parts_sources(context);
+	cJSON *json = NULL;
+	char *text;
+
+	switch (document) {
+	case DOCUMENT_STATUS:
+		json = status_json(&sources, platform_now());
+		break;
+	case DOCUMENT_FACTS:
+		json = facts_json(&sources, platform_now());
+		break;
+	case DOCUMENT_CONFIG:
+		json = facts_config(sources.config);
+		break;
+	case DOCUMENT_JOURNAL:
+		text = journal_tail_take(daemon->journal_tail, daemon->journal);
+		*is_later = text == NULL;
+		return text;
+	case DOCUMENT_CHECKED:
+		*is_later = !self_check_refresh(&daemon->self_check);
+		if (*is_later)
+			return NULL;
+		json = cJSON_CreateObject();
+		break;
+	}
+	text = cJSON_PrintUnformatted(json);
+	cJSON_Delete(json);
+	return text;
+}
+
+static void answered(void *context, void *asker, const struct fetch_result *result)
+{
+	const struct daemon *daemon = context;
+
+	ask_done(&daemon->config, asker, result);
+}
+
+static void witness_answered(void *context, uint64_t id, enum witness_answer answer,
+                             const struct witness_votes *votes)
+{
+	struct event event = {.kind = EVENT_WITNESS};
+
+	event.as.witness.id = id;
+	event.as.witness.answer = answer;
+	event.as.witness.votes = votes;
+	events_step(context, event);
+}
+
+static enum code open_witness(struct daemon *daemon, struct error *error)
+{
+	const struct passive_witness_settings settings = {
+	    .config = &daemon->config,
+	    .secret = daemon->secret,
+	    .log = daemon->log,
+	    .state_dir = daemon->state_dir,
+	    .loop = &daemon->loop,
+	    .context = daemon,
+	    .answered = witness_answered,
+	    .tried = events_writes,
+	};
+
+	return passive_witness_open(&daemon->witness, &settings, error);
+}
+
+enum code parts_open_remote(struct daemon *daemon, struct error *error)
+{
+	const struct remote_settings settings = {
+	    .config = &daemon->config,
+	    .admission = &daemon->admission,
+	    .loop = &daemon->loop,
+	    .hooks = {.context = daemon,
+	              .peer = find_peer,
+	              .send = send_datagram,
+	              .make = make_document,
+	              .done = answered},
+	};
+
+	daemon->journal_tail = journal_tail_open(&daemon->loop, daemon->state_dir);
+	if (daemon->journal_tail == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	const enum code code = open_witness(daemon, error);
+	return code == CODE_OK ? remote_open(&daemon->remote, &settings, error) : code;
+}
+
+void parts_close_remote(struct daemon *daemon)
+{
+	remote_close(&daemon->remote);
+	passive_witness_close(daemon->witness);
+	daemon->witness = NULL;
+}

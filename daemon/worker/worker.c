@@ -1,0 +1,481 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Opening and closing of the root object, in the order its header draws. What must be true before
+ * the first heartbeat (a lock, state on disk, nothing left of an earlier incarnation) is made true
+ * here.
+ */
+#include "daemon/worker/worker.h"
+
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "daemon/base/version.h"
+#include "daemon/io/file.h"
+#include "daemon/observe/journal/events.h"
+#include "daemon/observe/journal/journal.h"
+#include "daemon/platform/guard_host.h"
+#include "daemon/platform/pages.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/self.h"
+#include "daemon/state/keys.h"
+#include "daemon/state/store.h"
+#include "daemon/worker/root.h"
+#include "proto/explain/voters_view.h"
+#include "proto/lease/member_check.h"
+
+enum { STDERR = 2 };
+
+static enum code copy_settings(struct daemon *daemon, const struct daemon_settings *settings,
+                               struct error *error)
+{
+	daemon->state_dir = settings->state_dir;
+	daemon->run_dir = settings->run_dir;
+	daemon->self_fencing.memory = settings->memory;
+	daemon->started = platform_now();
+	config_copy(&daemon->config, settings->config);
+	/* Locked, kept out of dumps, and wiped when it is freed. */
+	daemon->secret = sodium_malloc(sizeof *daemon->secret);
+	if (daemon->secret == NULL)
+		return error_set(error, CODE_SYSTEM, "no memory for the secret key");
+	platform_keep_from_children(daemon->secret, sizeof *daemon->secret);
+	*daemon->secret = *settings->secret;
+	return CODE_OK;
+}
+
+static enum code open_host(struct daemon *daemon, enum note_level level, struct error *error)
+{
+	enum code code = file_make_directory(daemon->state_dir, 0700, error);
+
+	if (code == CODE_OK)
+		code = log_open(&daemon->log, STDERR, level, error);
+	return code;
+}
+
+static void log_line(void *context, const char *line)
+{
+	struct daemon *daemon = context;
+
+	log_write(daemon->log, LEVEL_WARNING, "%s", line);
+}
+
+/* What the worker before this one kept; NULL: there was none on this boot. */
+static const struct kept *find_kept(struct daemon *daemon)
+{
+	const struct setup *setup = &daemon->config.setup;
+	struct self_fencing *layers = &daemon->self_fencing;
+	const char *broken;
+
+	if (layers->memory == NULL)
+		return NULL;
+	shared_memory_claim(layers->memory, (struct memory_owner){setup->cluster_id,
+	                                                          setup->members[setup->self].id});
+	if (!shared_memory_kept(layers->memory, &layers->kept))
+		return NULL;
+	broken = kept_check(&layers->kept, platform_now());
+	if (broken == NULL)
+		return &layers->kept;
+	log_write(daemon->log, LEVEL_ERROR,
+	          "memory: not \"%s\": the memory of the previous worker is discarded; this member "
+	          "releases everything that runs here and abstains from votes for a while",
+	          broken);
+	return NULL;
+}
+
+/* The epoch under which something of the role may be up here; 0: nothing is. An owner that has not
+ * begun to start, because the role is stopped, has nothing to take over. */
+static uint64_t kept_epoch(const struct kept *kept, uint64_t role)
+{
+	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++) {
+		const struct kept_role *known = &kept->roles[i];
+
+		if (known->role == role &&
+		    (known->claim == CLAIM_RELEASING ||
+		     (known->claim == CLAIM_HOLDING && known->phase != PHASE_DOWN)))
+			return known->claim_epoch;
+	}
+	return 0;
+}
+
+static bool has_claim(const struct kept *kept, uint64_t role)
+{
+	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++)
+		if (kept->roles[i].role == role)
+			return kept->roles[i].claim == CLAIM_HOLDING ||
+			       kept->roles[i].claim == CLAIM_RELEASING;
+	return false;
+}
+
+/* What runs without a claim, because the memory was lost, is adopted too and then released by
+ * force: its stop may take long or fail, and the other roles must not wait for that. */
+static void find_remains(struct daemon *daemon, const struct kept *kept)
+{
+	struct runner_remains found;
+
+	runner_find_remains(daemon->run_dir, &found);
+	daemon->remains.count = 0;
+	for (uint8_t i = 0; i < found.count; i++)
+		if (!has_claim(kept, found.roles[i].role))
+			daemon->remains.roles[daemon->remains.count++] = found.roles[i];
+}
+
+static uint64_t remains_epoch(const struct daemon *daemon, uint8_t role)
+{
+	const struct setup *setup = &daemon->config.setup;
+
+	for (uint8_t i = 0; i < daemon->remains.count; i++)
+		if (daemon->remains.roles[i].role == setup->roles[role].id &&
+		    setup_role_lists(&setup->roles[role], setup->self))
+			return daemon->remains.roles[i].epoch;
+	return 0;
+}
+
+static uint64_t adopted_epoch(const struct daemon *daemon, const struct kept *kept, uint8_t role)
+{
+	const uint64_t epoch = kept_epoch(kept, daemon->config.setup.roles[role].id);
+
+	return epoch != 0 ? epoch : remains_epoch(daemon, role);
+}
+
+static void release_remains(struct daemon *daemon)
+{
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++) {
+		if (remains_epoch(daemon, r) == 0)
+			continue;
+		log_write(daemon->log, LEVEL_WARNING,
+		          "%s: an earlier daemon left resources running without a lease: releasing "
+		          "them by force",
+		          daemon->config.setup.roles[r].name);
+		member_find_remains(&daemon->member, r, remains_epoch(daemon, r), platform_now());
+	}
+}
+
+static struct runner_cleaning cleaning_of(struct daemon *daemon, const uint64_t *adopted)
+{
+	return (struct runner_cleaning){
+	    .config = &daemon->config,
+	    .run_dir = daemon->run_dir,
+	    .memory = daemon->self_fencing.memory,
+	    .adopted = adopted,
+	    .report = log_line,
+	    .context = daemon,
+	};
+}
+
+static enum code clean_once(struct daemon *daemon, const struct kept *kept, struct error *error)
+{
+	uint64_t adopted[ROLES_MAX] = {0};
+	const struct runner_cleaning cleaning = cleaning_of(daemon, adopted);
+
+	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
+		adopted[r] = adopted_epoch(daemon, kept, r);
+	return runner_clean(&cleaning, error);
+}
+
+/* Nothing else may be up here when the first heartbeat says `none`. What cannot be ended is
+ * adopted instead, so its role is reported as one that may still run. */
+static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct error *error)
+{
+	if (clean_once(daemon, kept, error) == CODE_OK)
+		return CODE_OK;
+	find_remains(daemon, kept);
+	retire_load(&daemon->retire, kept);
+	if (clean_once(daemon, kept, error) != CODE_OK)
+		return error_wrap(error, "releasing what an earlier daemon left running");
+	return CODE_OK;
+}
+
+/* Resources of a role that the member goes on with are taken over as they are. */
+static enum code open_runner(struct daemon *daemon, const struct kept *kept, struct error *error)
+{
+	const struct setup *setup = &daemon->config.setup;
+	const struct runner_hooks hooks = events_runner_hooks(daemon);
+	const struct runner_settings settings = {
+	    .config = &daemon->config,
+	    .run_dir = daemon->run_dir,
+	    .state_dir = daemon->state_dir,
+	    .log = daemon->log,
+	    .memory = daemon->self_fencing.memory,
+	    .guard = daemon->guard_link.settings.channel,
+	};
+	enum code code = runner_open(&daemon->runner, &daemon->loop, &settings, &hooks, error);
+	uint64_t adopted[ROLES_MAX] = {0};
+
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		adopted[r] = adopted_epoch(daemon, kept, r);
+		daemon->roles[r].is_adopting = adopted[r] != 0;
+	}
+	if (code == CODE_OK)
+		code = runner_review(daemon->runner, adopted, error);
+	for (uint8_t r = 0; code == CODE_OK && r < setup->role_count; r++) {
+		uint64_t epoch = adopted_epoch(daemon, kept, r);
+
+		if (epoch == 0)
+			continue;
+		daemon->roles[r].active = true;
+		daemon->roles[r].epoch = epoch;
+		code = runner_adopt(daemon->runner, r, epoch, error);
+	}
+	return code;
+}
+
+/* The member as it is after its new incarnation has reached the disk. */
+static enum code open_member(struct daemon *daemon, const struct kept *kept, struct error *error)
+{
+	const struct setup *setup = &daemon->config.setup;
+	const struct state_owner owner = {setup->cluster_id, setup->members[setup->self].id};
+	const struct store_hooks hooks = events_store_hooks(daemon);
+	const bool joins = recall_is_asked_to_join(daemon->state_dir);
+	bool remembered = false;
+	uint64_t seed;
+	const struct recall recall = {
+	    .directory = daemon->state_dir, .owner = owner, .log = daemon->log, .head = ""};
+	enum code code = recall_state(&recall, &daemon->durable, &remembered, error);
+
+	if (code == CODE_OK)
+		code = store_open(&daemon->store, &daemon->loop, daemon->state_dir, &owner, &hooks,
+		                  error);
+	if (code == CODE_OK)
+		code = clean_up(daemon, kept, error);
+	if (code != CODE_OK)
+		return code;
+	randombytes_buf(&seed, sizeof seed);
+	member_init(&daemon->member, setup, remembered ? &daemon->durable : NULL, kept, seed,
+	            platform_now());
+	release_remains(daemon);
+	if (joins)
+		member_join(&daemon->member);
+	leases_read(&daemon->leases, &daemon->member, setup->role_count);
+	(void)member_durable(&daemon->member, &daemon->durable);
+	if (store_write_now(daemon->store, &daemon->durable, error) != CODE_OK)
+		return error_wrap(error, "this member cannot store its promises");
+	store_watch(daemon->store);
+	if (joins)
+		recall_has_joined(daemon->state_dir);
+	return CODE_OK;
+}
+
+static enum code open_address_use(struct daemon *daemon, struct error *error)
+{
+	const struct address_use_settings settings = {.config = &daemon->config,
+	                                              .member = &daemon->member,
+	                                              .log = daemon->log,
+	                                              .loop = &daemon->loop,
+	                                              .guard = daemon->guard_link.settings.channel};
+
+	return address_use_open(&daemon->address_use, &settings, error);
+}
+
+static enum code open_remains(struct daemon *daemon, const struct daemon_settings *settings,
+                              const struct kept *kept, struct error *error)
+{
+	const struct runner_cleaning cleaning = cleaning_of(daemon, NULL);
+	const enum code code = runner_sift(&cleaning, error);
+
+	if (code != CODE_OK)
+		return code;
+	find_remains(daemon, kept);
+	parts_open_retire(daemon, settings, kept);
+	return CODE_OK;
+}
+
+static enum code open_loop(struct daemon *daemon, const struct daemon_settings *settings,
+                           struct error *error)
+{
+	const struct net_hooks net_hooks = events_net_hooks(daemon);
+	const struct kept *kept = find_kept(daemon);
+	enum code code;
+	int failed = uv_loop_init(&daemon->loop);
+
+	if (failed != 0)
+		return error_set(error, CODE_SYSTEM, "event loop: %s", uv_strerror(failed));
+	daemon->loop_open = true;
+	member_keys_load(&daemon->admission, &daemon->config, daemon->secret);
+	code = open_remains(daemon, settings, kept, error);
+	if (code == CODE_OK)
+		code = parts_open_shutdown(daemon, error);
+	if (code == CODE_OK)
+		code = events_open(daemon, error);
+	refused_log_open(&daemon->refused_log, &daemon->loop, daemon->log, &daemon->config.setup,
+	                 &daemon->admission);
+	realtime_open(&daemon->realtime, &daemon->loop, daemon->log);
+	if (code == CODE_OK)
+		code = parts_open_guard_link(daemon, settings, error);
+	if (code == CODE_OK)
+		code = open_member(daemon, kept, error);
+	if (code == CODE_OK)
+		code = parts_open_recorder(daemon, error);
+	if (code == CODE_OK)
+		code = parts_open_journal(daemon, error);
+	if (code == CODE_OK)
+		code = parts_open_self_fencing(daemon, error);
+	if (code == CODE_OK)
+		code = parts_open_strays(daemon, error);
+	if (code == CODE_OK)
+		code = net_open(&daemon->net, &daemon->loop, &daemon->config, &net_hooks, error);
+	if (code == CODE_OK)
+		code = parts_open_fencer(daemon, error);
+	if (code == CODE_OK)
+		code = open_runner(daemon, kept, error);
+	if (code == CODE_OK)
+		code = parts_open_news(daemon, error);
+	if (code == CODE_OK)
+		code = parts_open_notifier(daemon, error);
+	if (code == CODE_OK)
+		code = parts_open_self_check(daemon, settings, error);
+	if (code == CODE_OK)
+		code = open_address_use(daemon, error);
+	if (code == CODE_OK)
+		code = rehearsals_open(&daemon->rehearsals, &daemon->config.setup, &daemon->loop,
+		                       daemon->log, daemon->state_dir, error);
+	if (code == CODE_OK)
+		code = parts_open_remote(daemon, error);
+	if (code == CODE_OK)
+		code = parts_open_control(daemon, error);
+	if (code == CODE_OK)
+		code = parts_open_run_directory(daemon, error);
+	return code;
+}
+
+enum code daemon_open(struct daemon **daemon, const struct daemon_settings *settings,
+                      struct error *error)
+{
+	struct daemon *made = calloc(1, sizeof *made);
+	enum code code;
+
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	(void)platform_outlive_readers(true);
+	realtime_begin(&made->realtime, settings->config);
+	platform_pages_for_tables(true);
+	code = copy_settings(made, settings, error);
+	if (code == CODE_OK)
+		code = open_host(made, settings->log_level, error);
+	if (code == CODE_OK)
+		code = open_loop(made, settings, error);
+	platform_pages_for_tables(false);
+	if (code != CODE_OK) {
+		if (!made->guard_link.is_open)
+			guard_channel_close(settings->guard);
+		daemon_close(made);
+		return code;
+	}
+	*daemon = made;
+	return CODE_OK;
+}
+
+static void note_end(struct daemon *daemon)
+{
+	if (daemon->guard_link.is_replacing)
+		journal_end(daemon->journal, "replaced",
+		            "this process ends; another takes over what runs here");
+	else if (daemon->shutdown.stage == LEAVE_DONE)
+		journal_end(daemon->journal, "shutdown", "the daemon ended; no role is up here");
+	else
+		journal_end(daemon->journal, "given-up",
+		            "the daemon ended, and something of its roles may still be up here");
+}
+
+/* In a disarmed cluster no failure moves a role: there the guard releases them. */
+static void hand_over(struct daemon *daemon)
+{
+	struct member_view view;
+
+	member_view(&daemon->member, platform_now(), &view);
+	if (view.disarmed_for.ns == 0) {
+		shutdown_soon(&daemon->shutdown);
+		return;
+	}
+	log_write(daemon->log, LEVEL_WARNING, "the cluster is disarmed: no role is handed over");
+	uv_stop(&daemon->loop);
+}
+
+bool daemon_run(struct daemon *daemon)
+{
+	const struct setup *setup = &daemon->config.setup;
+	struct shared_memory *memory = daemon->self_fencing.memory;
+	const bool hands_over =
+	    memory != NULL && atomic_load(&memory->worker_task) == WORKER_HANDS_OVER;
+	struct event event = {.kind = EVENT_PERSISTED};
+	char lease[SPAN_TEXT_BYTES], heartbeat[SPAN_TEXT_BYTES];
+
+	span_text(setup->timing.lease, lease);
+	span_text(setup->timing.heartbeat, heartbeat);
+	log_write(daemon->log, LEVEL_INFO,
+	          "failoverd %s: %s of cluster %s, %u member%s, %u role%s, heartbeat %s, lease %s",
+	          failoverd_version, setup->members[setup->self].name, daemon->config.cluster,
+	          setup->member_count, setup->member_count == 1 ? "" : "s", setup->role_count,
+	          setup->role_count == 1 ? "" : "s", heartbeat, lease);
+	journal_begin(daemon->journal, &daemon->config, hands_over);
+	events_resume_maintenance(daemon);
+	events_gates(daemon);
+	event.as.generation = member_durable(&daemon->member, &daemon->durable);
+	events_step(daemon, event);
+	guard_link_ready(&daemon->guard_link);
+	if (hands_over)
+		hand_over(daemon);
+	(void)uv_run(&daemon->loop, UV_RUN_DEFAULT);
+	effects_wake_writers(daemon, true);
+	note_end(daemon);
+	return daemon->shutdown.stage == LEAVE_DONE || daemon->guard_link.is_replacing;
+}
+
+static void one_closed(void *context)
+{
+	(void)context;
+}
+
+/* Whatever is still open gets closed; the loop ends when all of it is. */
+static void close_loop(struct daemon *daemon)
+{
+	if (daemon->control != NULL)
+		control_close(daemon->control, one_closed, NULL);
+	if (daemon->readers != NULL)
+		control_close(daemon->readers, one_closed, NULL);
+	verbs_close(&daemon->verbs);
+	parts_close_remote(daemon);
+	journal_tail_close(daemon->journal_tail);
+	unfencer_close(daemon->unfencer);
+	daemon->unfencer = NULL;
+	fencer_close(&daemon->fencer);
+	notifier_close(daemon->notifier);
+	journal_close(daemon->journal);
+	self_check_close(&daemon->self_check);
+	standby_close(daemon->standby);
+	daemon->standby = NULL;
+	address_use_close(daemon->address_use);
+	daemon->address_use = NULL;
+	parts_close_news(daemon);
+	if (daemon->runner != NULL)
+		runner_close(daemon->runner, one_closed, NULL);
+	if (daemon->net != NULL)
+		net_close(daemon->net, one_closed, NULL);
+	if (daemon->store != NULL)
+		store_close(daemon->store, one_closed, NULL);
+	recorder_close(daemon->recorder);
+	daemon->recorder = NULL;
+	run_directory_close(&daemon->run_directory);
+	strays_close(&daemon->strays);
+	refused_log_close(&daemon->refused_log);
+	realtime_close(&daemon->realtime);
+	self_fencing_close(&daemon->self_fencing);
+	guard_link_close(&daemon->guard_link);
+	shutdown_close(&daemon->shutdown);
+	events_close(daemon);
+	/* Again when a late signal stopped it before everything was closed. */
+	while (uv_run(&daemon->loop, UV_RUN_DEFAULT) != 0)
+		;
+	(void)uv_loop_close(&daemon->loop);
+}
+
+void daemon_close(struct daemon *daemon)
+{
+	if (daemon->loop_open)
+		close_loop(daemon);
+	log_close(daemon->log);
+	sodium_free(daemon->secret);
+	free(daemon);
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a daemon is started with.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "config/config.h"
+#include "daemon/enforce/ledger.h"
+#include "daemon/io/log.h"
+#include "proto/base/error.h"
+
+struct guard_channel;
+
+struct daemon_settings {
+	const struct config *config;     /* copied */
+	const struct secret_key *secret; /* copied; the caller wipes its own */
+	const char *state_dir, *run_dir; /* borrowed until daemon_close */
+	enum note_level log_level;
+	struct shared_memory *memory; /* borrowed until daemon_close; NULL: no guard watches */
+	struct guard_channel *guard;  /* owned by the daemon from now on; NULL: none watches */
+	bool is_managed;              /* a service manager starts guards */
+	char *const *argv;            /* how else to start one; borrowed, NULL at the end */
+};
+
+/* --- daemon:
+ * A running daemon, as the command that runs it sees it. What it is made of is in root.h.
+ */
+
+struct daemon;
+
+/* Everything up to the first heartbeat. Blocks. On failure nothing is left open. */
+enum code daemon_open(struct daemon **daemon, const struct daemon_settings *settings,
+                      struct error *error);
+/* Runs until it has left. True: nothing of what it owned is still up. */
+bool daemon_run(struct daemon *daemon);
+void daemon_close(struct daemon *daemon);
