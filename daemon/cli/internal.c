@@ -13,7 +13,7 @@
 #include "daemon/resource/dns/acts.h"
 #include "daemon/resource/service/acts.h"
 #include "daemon/resource/service/standby.h"
-#include "daemon/witness/message.h"
+#include "daemon/witness/helper.h"
 
 /*
  * `failoverd unit`: one act on a service of this host's own manager. The daemon runs it for

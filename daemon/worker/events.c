@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/observe/journal/events.h"
 #include "daemon/enforce/gatekeeper.h"
+#include "daemon/observe/journal/events.h"
 #include "daemon/platform/platform.h"
 #include "daemon/worker/root.h"
 

@@ -5,11 +5,10 @@
 
 #include "config/config.h"
 #include "daemon/check/facts.h"
-#include "daemon/control/ask.h"
-#include "daemon/control/status.h"
+#include "daemon/control/remote_query.h"
 #include "daemon/io/file.h"
+#include "daemon/observe/journal/journal.h"
 #include "daemon/observe/status/status.h"
-#include "daemon/journal/tail.h"
 #include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/keys.h"

@@ -2,7 +2,9 @@
 # Layering, purity, style, the lists of faults and mutants, and a test that these checks can fail.
 python = find_program('python3')
 test('sources', python, args: [files('tidy.py'), meson.project_source_root()], suite: 'tidy')
-test('circles', python, args: [files('circles.py'), meson.project_source_root()], suite: 'tidy')
+test('cycles', python,
+  args: [files('cycles.py'), meson.project_source_root(), meson.project_build_root()],
+  depends: failoverd_exe, suite: 'tidy')
 test('windows', python, args: [files('windows.py'), meson.project_source_root()], suite: 'tidy')
 test('faults', python, args: [files('faults.py'), meson.project_source_root()], suite: 'tidy')
 test('keys', python, args: [files('keys.py'), keys, meson.project_source_root()], suite: 'tidy')

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """The rules have teeth: each planted violation is reported, at its line; a clean tree is clean."""
+import json
 import os
 import pathlib
 import subprocess
@@ -11,7 +12,7 @@ import unittest
 sys.dont_write_bytecode = True
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE), str(HERE.parent / "mutants")]
-import circles  # noqa: E402
+import cycles  # noqa: E402
 import faults  # noqa: E402
 import keys  # noqa: E402
 import mutant  # noqa: E402
@@ -122,38 +123,65 @@ class Sources(unittest.TestCase):
 
 
 # name: files of daemon/, what is reported (None: nothing)
-PARTS = {
-    "headers that include each other": ({
-        "daemon/a.h": '#include "daemon/b.h"\n', "daemon/b.h": '#include "daemon/a.h"\n'},
-        "circle: daemon/a, daemon/b"),
-    "a call upwards": ({
-        "daemon/a.h": "void a_do(int x);\n", "daemon/a.c": '#include "daemon/a.h"\nb_do(1);\n',
-        "daemon/b.h": "void b_do(int x);\n", "daemon/b.c": '#include "daemon/a.h"\n'},
-        "circle: daemon/a, daemon/b"),
-    "a circle of three": ({
-        "daemon/a.c": '#include "daemon/b.h"\n', "daemon/b.h": '#include "daemon/c.h"\n',
-        "daemon/c.c": '#include "daemon/a.h"\n', "daemon/c.h": "", "daemon/a.h": ""},
-        "circle: daemon/a, daemon/b, daemon/c"),
-    "a part that knows the root": ({
-        "daemon/a.c": '#include "daemon/worker/root.h"\n', "daemon/worker/root.h": ""},
-        "daemon/a.c: includes"),
-    "the root that knows parts": ({
-        "daemon/worker/root.h": '#include "daemon/a.h"\n', "daemon/a.h": "void a_do(int x);\n",
-        "daemon/worker/events.c": '#include "daemon/worker/root.h"\na_do(1); /* b_do(1) */\n'},
-        None),
+def ring(folder, count):
+    return [(f"{folder}/f{i}.c", f"{folder}/f{(i + 1) % count}.c") for i in range(count)]
+
+
+# name: which file uses which, the one violation expected (None: none)
+USES = {
+    "layers": ([("daemon/a/a.c", "daemon/b/b.c"), ("daemon/b/b.c", "proto/c.c")], None),
+    "two folders": ([("config/a/a.c", "config/b/b.c"), ("config/b/c.c", "config/a/d.c")],
+                    "config: cycle of 2 folders: config/a/ config/b/"),
+    "three folders": ([("proto/a/a.c", "proto/b/a.c"), ("proto/b/b.c", "proto/c/a.c"),
+                       ("proto/c/b.c", "proto/a/b.c")], "proto: cycle of 3 folders"),
+    "a sub-folder": ([("daemon/a/a.c", "daemon/a/b/b.c"), ("daemon/a/b/c.c", "daemon/a/d.c")],
+                     "daemon: cycle of 2 folders: daemon/a/ daemon/a/b/"),
+    "the platform": ([("daemon/platform/a.c", "daemon/platform/linux/b.c"),
+                      ("daemon/platform/linux/c.c", "daemon/platform/d.c")], None),
+    "two files of the daemon": (ring("daemon/a", 2), "daemon: cycle of 2 files"),
+    "eight files of the core": (ring("proto/a", 8), None),
+    "nine files of the core": (ring("proto/a", 9), "proto: cycle of 9 files"),
+    "eight files of the configuration": (ring("config", 8), None),
+    "nine files of the configuration": (ring("config", 9), "config: cycle of 9 files"),
+    "policy uses the lease": ([("proto/policy/a.c", "proto/lease/b.c")], None),
+    **{f"the lease uses {name}": ([("proto/lease/a.c", f"proto/{name}/b.c")],
+                                  f"proto: proto/lease/a.c must not use proto/{name}/b.c")
+       for name in ("policy", "explain", "record")},
 }
 
 
-class Circles(unittest.TestCase):
-    def test_a_circle_of_parts_is_found_and_who_knows_the_root(self):
-        for name, (files, expected) in PARTS.items():
-            with self.subTest(name), plant(files) as root:
-                found = list(circles.violations(pathlib.Path(root)))
-                if expected is None:
-                    self.assertEqual(found, [])
-                else:
-                    self.assertEqual(len(found), 1, found)
-                    self.assertTrue(found[0].startswith(expected), found[0])
+class Cycles(unittest.TestCase):
+    def assert_reports(self, found, expected):
+        found = list(found)
+        self.assertEqual(len(found), expected is not None, found)
+        self.assertTrue(expected is None or found[0].startswith(expected), found)
+
+    def test_each_rule_about_symbols(self):
+        for name, (uses, expected) in USES.items():
+            with self.subTest(name):
+                self.assert_reports(cycles.symbol_violations({use: ["f"] for use in uses}),
+                                    expected)
+
+    def test_a_call_through_a_table_is_seen_in_the_objects(self):
+        files = {"daemon/a.c": "void b(void);\nvoid (*const table[])(void) = {b};\n",
+                 "daemon/b.c": "extern void (*const table[])(void);\n"
+                               "void b(void) { table[0](); }\n"}
+        with plant(files) as name:
+            root = pathlib.Path(name).resolve()
+            (root / "compile_commands.json").write_text(json.dumps(
+                [{"directory": name, "file": path, "output": path + ".o"} for path in files]))
+            self.assert_reports(cycles.violations(root, root), f"{root}: no objects")
+            for path in files:
+                subprocess.run([*os.environ.get("CC", "cc").split(), "-c", path, "-o", path + ".o"],
+                               cwd=root, check=True)
+            self.assert_reports(cycles.violations(root, root), "daemon: cycle of 2 files")
+
+    def test_only_the_wiring_includes_the_root(self):
+        for path, expected in (("daemon/worker/events.c", None),
+                               ("daemon/worker/a.c", "daemon/worker/a.c: includes"),
+                               ("daemon/b/a.h", "daemon/b/a.h: includes")):
+            with self.subTest(path), plant({path: f'#include "{cycles.ROOT_HEADER}"\n'}) as root:
+                self.assert_reports(cycles.root_violations(pathlib.Path(root)), expected)
 
 
 # name: a file of a tree whose list is in order otherwise, what is reported (None: nothing)

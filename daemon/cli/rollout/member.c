@@ -16,8 +16,8 @@
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/versions.h"
-#include "daemon/known_keys.h"
 #include "daemon/platform/self.h"
+#include "daemon/state/keys.h"
 
 /*
  * The operator edits the file in its place, so only the daemon's copy says what is in use.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keeps retired keys (daemon/known_keys.h) out of a configuration that is about to replace the one
+ * Keeps retired keys (daemon/state/keys.h) out of a configuration that is about to replace the one
  * in use on this host. Blocks on the disk.
  */
 #pragma once

@@ -11,7 +11,7 @@
 #include "daemon/control/names.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
-#include "daemon/witness/verified.h"
+#include "daemon/witness/passive.h"
 #include "proto/policy/readiness.h"
 
 /*

@@ -9,9 +9,9 @@
 #include "config/print.h"
 #include "daemon/base/json.h"
 #include "daemon/control/what_if.h"
+#include "daemon/enforce/address_lifetime.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
-#include "daemon/enforce/address_lifetime.h"
 #include "proto/explain/view.h"
 #include "proto/policy/readiness.h"
 

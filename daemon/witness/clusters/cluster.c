@@ -15,7 +15,7 @@
 #include "daemon/base/version.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
-#include "daemon/match/hosts.h"
+#include "daemon/observe/hosts.h"
 #include "daemon/platform/pages.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/keys.h"

@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "daemon/base/control_request.h"
+#include "daemon/base/json.h"
 #include "daemon/base/version.h"
-#include "daemon/control/json.h"
-#include "daemon/control/request.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"
