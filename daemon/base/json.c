@@ -5,6 +5,7 @@
 #include "daemon/base/json.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -30,19 +31,39 @@ void json_ms(cJSON *to, const char *name, struct span span)
 	(void)cJSON_AddNumberToObject(to, name, (double)(span.ns / 1000000));
 }
 
-/* Text of scripts, operators and the system goes to terminals and JSON parsers. */
-static void make_printable(const char *text, char out[SENTENCE_BYTES])
+void json_number_if(cJSON *to, const char *name, uint64_t value, bool is_known)
 {
-	(void)snprintf(out, SENTENCE_BYTES, "%s", text);
-	plain_make(out);
+	if (is_known)
+		json_number(to, name, value);
+	else
+		json_null(to, name);
 }
 
-/* The text, or null when it is empty or `says` is false. */
+void json_ms_if(cJSON *to, const char *name, struct span span, bool is_known)
+{
+	if (is_known)
+		json_ms(to, name, span);
+	else
+		json_null(to, name);
+}
+
+void json_bool(cJSON *to, const char *name, bool value)
+{
+	(void)cJSON_AddBoolToObject(to, name, value);
+}
+
+void json_null(cJSON *to, const char *name)
+{
+	(void)cJSON_AddNullToObject(to, name);
+}
+
+/* Text from scripts, operators and the system goes to terminals and JSON parsers. */
 void json_text(cJSON *to, const char *name, const char *text, bool says)
 {
 	char printable[SENTENCE_BYTES];
 
-	make_printable(text, printable);
+	(void)snprintf(printable, sizeof printable, "%s", text);
+	plain_make(printable);
 	if (says && text[0] != '\0')
 		(void)cJSON_AddStringToObject(to, name, printable);
 	else
@@ -56,12 +77,24 @@ void json_member(cJSON *to, const char *name, const struct setup *setup, uint8_t
 	json_text(to, name, known ? setup->members[member].name : "", known);
 }
 
-void json_sentence(cJSON *list, const char *sentence)
+void json_sentence(cJSON *list, const char *format, ...)
 {
 	char printable[SENTENCE_BYTES];
+	va_list arguments;
 
-	make_printable(sentence, printable);
+	va_start(arguments, format);
+	(void)vsnprintf(printable, sizeof printable, format, arguments);
+	va_end(arguments);
+	plain_make(printable);
 	(void)cJSON_AddItemToArray(list, cJSON_CreateString(printable));
+}
+
+cJSON *json_append(cJSON *list)
+{
+	cJSON *object = list != NULL ? cJSON_CreateObject() : NULL;
+
+	(void)cJSON_AddItemToArray(list, object);
+	return object;
 }
 
 /* {"bad-tag": 3}: only what was refused at all. */

@@ -17,11 +17,19 @@ void json_number(cJSON *to, const char *name, uint64_t value);
 /* As text: readers hold numbers in 53 bits (RFC 8259, section 6). */
 void json_exact(cJSON *to, const char *name, uint64_t value);
 void json_ms(cJSON *to, const char *name, struct span span);
+/* The value, or null unless `is_known`. */
+void json_number_if(cJSON *to, const char *name, uint64_t value, bool is_known);
+void json_ms_if(cJSON *to, const char *name, struct span span, bool is_known);
+void json_bool(cJSON *to, const char *name, bool value);
+void json_null(cJSON *to, const char *name);
 /* The text, or null when it is empty or `says` is false; what does not print becomes "?". */
 void json_text(cJSON *to, const char *name, const char *text, bool says);
 /* The name of the member with this index; null for NO_MEMBER. */
 void json_member(cJSON *to, const char *name, const struct setup *setup, uint8_t member);
-void json_sentence(cJSON *list, const char *sentence);
+/* Appends a sentence of at most 511 bytes, formatted as by printf. */
+void json_sentence(cJSON *list, const char *format, ...) __attribute__((format(__printf__, 2, 3)));
+/* Appends an empty object, and returns it; NULL without memory. */
+cJSON *json_append(cJSON *list);
 /* "refused": only what was refused at all. */
 void json_refused(cJSON *to, const uint64_t counts[REFUSALS]);
 

@@ -91,7 +91,7 @@ static void add_check(cJSON *json, const struct self_check *check, struct instan
 	else
 		(void)cJSON_AddNullToObject(found, "ago_ms");
 	for (unsigned i = 0; i < check->told.count; i++)
-		json_sentence(check->told.items[i].is_lack ? missing : warnings,
+		json_sentence(check->told.items[i].is_lack ? missing : warnings, "%s",
 		              check->told.items[i].text);
 }
 
@@ -160,7 +160,7 @@ static void add_unfit(cJSON *json, const struct status_sources *from)
 			continue;
 		(void)snprintf(sentence, sizeof sentence, "%.*s: %.*s", NAME_BYTES, role->name,
 		               HOST_ROLE_WHY_BYTES, host_role_why(&own));
-		json_sentence(list, sentence);
+		json_sentence(list, "%s", sentence);
 	}
 }
 

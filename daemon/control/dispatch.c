@@ -108,7 +108,8 @@ static void restart_cause(const struct status_sources *from, const struct answer
 		const char *name = from->config->resources[role->resources[i]].name;
 		struct resource_heard seen;
 
-		if (!status_look_at(from, role->resources[i], owner, platform_now(), &seen) ||
+		if (!status_resource_report(from, role->resources[i], owner, platform_now(),
+		                            &seen) ||
 		    seen.report.detail[0] == '\0')
 			continue;
 		if (about->kind == REQUEST_RELOAD ? strcmp(name, about->resource) == 0
@@ -129,7 +130,8 @@ static const char *restart_given_up(const struct status_sources *from, uint8_t r
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		struct resource_heard seen;
 
-		if (status_look_at(from, config->resources[i], node, platform_now(), &seen) &&
+		if (status_resource_report(from, config->resources[i], node, platform_now(),
+		                           &seen) &&
 		    seen.report.state == RESOURCE_FAILED)
 			return from->config->resources[config->resources[i]].name;
 	}

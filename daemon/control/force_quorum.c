@@ -10,6 +10,7 @@
 #include "daemon/base/json.h"
 #include "daemon/base/utc.h"
 #include "daemon/control/names.h"
+#include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
 #include "proto/explain/voters_view.h"
 

@@ -4,7 +4,6 @@
  */
 #include "daemon/control/names.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -81,21 +80,4 @@ uint16_t names_members(const struct setup *setup, struct control_client *client,
 	if (found == 0)
 		control_refuse(client, "there are no \"members\"");
 	return found;
-}
-
-void names_list(const struct setup *setup, uint16_t members, struct buffer *out)
-{
-	for (uint8_t i = 0, shown = 0; i < setup->member_count; i++)
-		if ((members >> i & 1) != 0)
-			buffer_add(out, "%s%s", shown++ == 0 ? "" : ", ", setup->members[i].name);
-}
-
-const char *names_of_id(const struct setup *setup, uint64_t id, char spare[NAME_BYTES])
-{
-	const uint8_t member = setup_member_of(setup, id);
-
-	if (member != NO_MEMBER)
-		return setup->members[member].name;
-	(void)snprintf(spare, NAME_BYTES, "member-%016" PRIx64, id);
-	return spare;
 }

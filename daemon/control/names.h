@@ -7,7 +7,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "daemon/base/buffer.h"
 #include "daemon/control/control.h"
 #include "proto/base/setup.h"
 
@@ -19,8 +18,3 @@ uint8_t names_find_member(const struct setup *setup, const char *name, size_t le
 uint16_t names_members(const struct setup *setup, struct control_client *client, const char *list);
 /* Index in setup.members of a node; refuses the client otherwise and returns NO_MEMBER. */
 uint8_t names_node(const struct setup *setup, struct control_client *client, const char *name);
-
-/* The other way, for people: adds "alpha, beta" for a bit of each. */
-void names_list(const struct setup *setup, uint16_t members, struct buffer *out);
-/* A voter that was taken out of the file has only its id, which is then written to `spare`. */
-const char *names_of_id(const struct setup *setup, uint64_t id, char spare[NAME_BYTES]);

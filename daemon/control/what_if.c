@@ -9,23 +9,8 @@
 
 #include "daemon/base/json.h"
 #include "daemon/control/names.h"
+#include "daemon/observe/status/status.h"
 #include "proto/policy/readiness.h"
-
-void what_if_reason(const struct setup *setup, const struct forecast_role *role,
-                    char out[FORECAST_TEXT_BYTES])
-{
-	out[0] = '\0';
-	if (role->is_uncertain && role->deaf == NO_MEMBER)
-		(void)snprintf(out, FORECAST_TEXT_BYTES, "no quorum here");
-	else if (role->is_uncertain)
-		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s does not hear %s",
-		               setup->members[role->deaf].name, setup->members[role->unheard].name);
-	else if (role->readiness != READY)
-		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s: %s",
-		               setup->members[role->unready].name, readiness_text(role->readiness));
-	else
-		constraint_text(setup, role->constraint, out);
-}
 
 static void add_role(cJSON *list, const struct forecast *forecast, uint8_t r)
 {
@@ -35,7 +20,7 @@ static void add_role(cJSON *list, const struct forecast *forecast, uint8_t r)
 	cJSON *json = cJSON_CreateObject();
 	char reason[FORECAST_TEXT_BYTES];
 
-	what_if_reason(setup, role, reason);
+	status_forecast_reason(setup, role, reason);
 	if (forecast->is_disarmed && role->next == NO_MEMBER && reason[0] == '\0')
 		(void)snprintf(reason, sizeof reason, "the cluster is disarmed");
 	(void)cJSON_AddItemToArray(list, json);

@@ -8,8 +8,6 @@
 #include "daemon/control/control.h"
 #include "proto/explain/forecast.h"
 
-enum { FORECAST_TEXT_BYTES = 256 };
-
 /*
  * Answers or refuses the request.
  *   what-if     `members` fail at once
@@ -20,7 +18,3 @@ enum { FORECAST_TEXT_BYTES = 256 };
  */
 void what_if_answer(const struct member *member, struct control_client *client,
                     const struct control_request *request, struct instant now);
-
-/* Why a role would have no node, could not move, or cannot be foreseen; "": nothing is known. */
-void what_if_reason(const struct setup *setup, const struct forecast_role *role,
-                    char out[FORECAST_TEXT_BYTES]);

@@ -12,12 +12,12 @@
 START_TEST(every_cause_is_kept_and_comes_before_what_the_list_has_already)
 {
 	cJSON *status = cJSON_CreateObject();
-	const struct status_verdict verdict = status_verdict_open(status);
+	const struct status_health verdict = health_open(status);
 	json_sentence(verdict.consequences, "consequence");
 	json_sentence(verdict.problems, "problem");
 	json_sentence(verdict.causes, "first");
 	json_sentence(verdict.causes, "second");
-	status_verdict_close(&verdict, status);
+	health_close(&verdict, status);
 	char *text = cJSON_PrintUnformatted(cJSON_GetObjectItem(status, "problems"));
 	ck_assert_str_eq(text, "[\"first\",\"second\",\"problem\",\"consequence\"]");
 	cJSON_free(text);
@@ -30,5 +30,5 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    every_cause_is_kept_and_comes_before_what_the_list_has_already,
 	};
-	return suite_run(&(struct suite){.name = "status_verdict"}, tests);
+	return suite_run(&(struct suite){.name = "status_health"}, tests);
 }

@@ -16,8 +16,8 @@
 static cJSON *expect_sentence(const struct member *member, struct instant now, const char *sentence)
 {
 	cJSON *status = cJSON_CreateObject();
-	const struct status_verdict verdict = {.warnings =
-	                                           cJSON_AddArrayToObject(status, "warnings")};
+	const struct status_health verdict = {.warnings =
+	                                          cJSON_AddArrayToObject(status, "warnings")};
 
 	status_voters(status, &verdict, member, now);
 	cJSON *generation = cJSON_DetachItemFromObject(status, "generation");

@@ -52,6 +52,11 @@ static const struct field {
 };
 enum { FIELDS = sizeof fields / sizeof fields[0] };
 
+const char *journal_level_word(enum note_level level)
+{
+	return level_words[level];
+}
+
 void journal_set(char *field, size_t size, const char *value)
 {
 	(void)snprintf(field, size, "%s", value);

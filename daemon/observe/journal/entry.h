@@ -53,6 +53,7 @@ struct journal_entry {
 	struct journal_number numbers[JOURNAL_NUMBERS_MAX];
 };
 
+const char *journal_level_word(enum note_level level);
 /* Copies what fits, and makes it printable. */
 void journal_set(char *field, size_t size, const char *value);
 void journal_add_number(struct journal_entry *entry, const char *name, int64_t value);

@@ -1,24 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Six lists become the three of the document, each with the causes first.
+ * The summary of the status document: merges six lists of findings into "problems", "risks" and
+ * "warnings", causes first, and derives "healthy" and "degraded" from them.
  */
 #include "daemon/observe/status/sections.h"
 
 #include <stdbool.h>
 
-struct status_verdict status_verdict_open(cJSON *document)
+struct status_health health_open(cJSON *document)
 {
-	struct status_verdict verdict = {.causes = cJSON_CreateArray(),
-	                                 .consequences = cJSON_CreateArray(),
-	                                 .outages = cJSON_CreateArray()};
+	struct status_health health = {.causes = cJSON_CreateArray(),
+	                               .consequences = cJSON_CreateArray(),
+	                               .outages = cJSON_CreateArray()};
 
 	(void)cJSON_AddFalseToObject(document, "healthy");
 	(void)cJSON_AddFalseToObject(document, "degraded");
 	(void)cJSON_AddFalseToObject(document, "single_point_of_failure");
-	verdict.problems = cJSON_AddArrayToObject(document, "problems");
-	verdict.risks = cJSON_AddArrayToObject(document, "risks");
-	verdict.warnings = cJSON_AddArrayToObject(document, "warnings");
-	return verdict;
+	health.problems = cJSON_AddArrayToObject(document, "problems");
+	health.risks = cJSON_AddArrayToObject(document, "risks");
+	health.warnings = cJSON_AddArrayToObject(document, "warnings");
+	return health;
 }
 
 static bool has_any(const cJSON *list)
@@ -44,24 +45,32 @@ static void set(cJSON *document, const char *name, bool value)
 	(void)cJSON_ReplaceItemInObject(document, name, cJSON_CreateBool(value));
 }
 
-void status_verdict_close(const struct status_verdict *verdict, cJSON *document)
+void health_close(const struct status_health *health, cJSON *document)
 {
-	const bool has_outages = has_any(verdict->outages);
-	cJSON *effects = has_any(verdict->consequences) ? verdict->problems
-	                 : has_outages                  ? verdict->risks
-	                                                : verdict->warnings;
+	const bool has_outages = has_any(health->outages);
+	cJSON *effects = has_any(health->consequences) ? health->problems
+	                 : has_outages                 ? health->risks
+	                                               : health->warnings;
 
-	/* Only by appending: see role_order_apply. */
-	move_all(verdict->causes, effects);
-	merge(effects, verdict->causes);
-	merge(verdict->problems, verdict->consequences);
-	merge(verdict->risks, verdict->outages);
-	set(document, "healthy", !has_any(verdict->problems));
-	set(document, "degraded", !has_any(verdict->problems) && has_any(verdict->risks));
+	/* Append only: cJSON_InsertItemInArray is broken in some releases of cJSON. */
+	move_all(health->causes, effects);
+	merge(effects, health->causes);
+	merge(health->problems, health->consequences);
+	merge(health->risks, health->outages);
+	set(document, "healthy", !has_any(health->problems));
+	set(document, "degraded", !has_any(health->problems) && has_any(health->risks));
 	set(document, "single_point_of_failure", has_outages);
 }
 
-cJSON *status_verdict_faults(const struct status_verdict *verdict)
+cJSON *health_faults(const struct status_health *health)
 {
-	return has_any(verdict->consequences) ? verdict->causes : verdict->risks;
+	return has_any(health->consequences) ? health->causes : health->risks;
+}
+
+struct health_span health_seconds(struct span span)
+{
+	struct health_span out;
+
+	span_text(span_ms((span.ns / span_ms(1000).ns + 1) * 1000), out.text);
+	return out;
 }

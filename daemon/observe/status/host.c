@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One function for each of its objects.
+ * The sections of the status document about this host and process: matches, clocks and versions,
+ * recent journal entries, guard, watchdog, pauses, address conflicts, disk and notifications.
  */
 #include <stdio.h>
 
@@ -12,9 +13,7 @@
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
 
-/*
- * One entry for each match of the configuration, with what each node of its role said.
- */
+/* --- matches, clocks and versions */
 
 static const char *node_word(const struct match_verdict *verdict, uint8_t node)
 {
@@ -36,19 +35,16 @@ static void add_nodes(cJSON *json, const struct status_sources *from, uint8_t ma
 	for (uint8_t i = 0; i < role->node_count; i++) {
 		const struct match_report *report =
 		    matcher_report(from->matcher, match, role->nodes[i], now);
-		cJSON *node = cJSON_CreateObject();
+		const uint16_t days = report != NULL ? report->days : MATCH_DAYS_NONE;
+		cJSON *node = json_append(nodes);
 
-		(void)cJSON_AddItemToArray(nodes, node);
 		json_member(node, "member", setup, role->nodes[i]);
 		(void)cJSON_AddStringToObject(node, "state", node_word(&item->verdict, i));
-		if (report != NULL && report->days != MATCH_DAYS_NONE)
-			json_number(node, "days_left", report->days);
-		else
-			(void)cJSON_AddNullToObject(node, "days_left");
+		json_number_if(node, "days_left", days, days != MATCH_DAYS_NONE);
 	}
 }
 
-/* The earliest of its troubles; each is a sentence, too. */
+/* "since_ms" is the age of the oldest trouble. */
 static void add_troubles(cJSON *json, cJSON *risks, const struct match_item *item,
                          const struct status_sources *from, uint8_t match, struct instant now)
 {
@@ -56,108 +52,86 @@ static void add_troubles(cJSON *json, cJSON *risks, const struct match_item *ite
 	bool is_any = false;
 
 	for (unsigned t = 0; t < MATCH_TROUBLES; t++) {
-		char sentence[MATCH_SENTENCE_BYTES], span[SPAN_TEXT_BYTES];
-		char whole[MATCH_SENTENCE_BYTES + SPAN_TEXT_BYTES + sizeof ", for "];
+		const struct span age = instant_since(now, item->troubles[t].since);
+		char sentence[MATCH_SENTENCE_BYTES];
 
 		if (!matcher_sentence(from->matcher, match, (enum match_trouble)t, sentence))
 			continue;
-		const struct span lasts = instant_since(now, item->troubles[t].since);
-		span_text(span_ms((lasts.ns / 1000000000 + 1) * 1000), span);
-		(void)snprintf(whole, sizeof whole, "%s, for %s", sentence, span);
-		json_sentence(risks, t == TROUBLE_ENDS ? sentence : whole);
+		if (t == TROUBLE_ENDS)
+			json_sentence(risks, "%s", sentence);
+		else
+			json_sentence(risks, "%s, for %s", sentence, health_seconds(age).text);
 		since = instant_earlier(since, item->troubles[t].since);
 		is_any = true;
 	}
-	(void)cJSON_AddBoolToObject(json, "agrees", !is_any);
-	if (is_any)
-		json_ms(json, "since_ms", instant_since(now, since));
-	else
-		(void)cJSON_AddNullToObject(json, "since_ms");
+	json_bool(json, "agrees", !is_any);
+	json_ms_if(json, "since_ms", instant_since(now, since), is_any);
 }
 
-static void add_hosts(const struct status_verdict *verdict, const struct status_sources *from,
+static void add_hosts(const struct status_health *health, const struct status_sources *from,
                       struct instant now)
 {
 	char sentence[HOSTS_SENTENCE_BYTES];
 
 	for (uint8_t i = 0; i < from->config->setup.member_count; i++) {
 		if (hosts_clock_sentence(from->hosts, i, sentence))
-			json_sentence(verdict->risks, sentence);
+			json_sentence(health->risks, "%s", sentence);
 		if (hosts_apart_sentence(from->hosts, i, sentence))
-			json_sentence(verdict->risks, sentence);
+			json_sentence(health->risks, "%s", sentence);
 		else if (hosts_version_sentence(from->hosts, i, now, sentence))
-			json_sentence(verdict->warnings, sentence);
+			json_sentence(health->warnings, "%s", sentence);
 	}
 }
 
-void status_matches(cJSON *json, const struct status_verdict *verdict,
-                    const struct status_sources *from, struct instant now)
+/* A mismatch is a risk: the takeover may not work. */
+static void add_matches(cJSON *json, const struct status_health *health,
+                        const struct status_sources *from, struct instant now)
 {
 	const struct config *config = from->config;
 	cJSON *list = cJSON_AddArrayToObject(json, "matches");
 
 	for (uint8_t i = 0; i < config->match_count; i++) {
-		cJSON *match = cJSON_CreateObject();
+		cJSON *match = json_append(list);
 
-		(void)cJSON_AddItemToArray(list, match);
 		(void)cJSON_AddStringToObject(match, "name", config->matches[i].name);
 		(void)cJSON_AddStringToObject(match, "role",
 		                              config->setup.roles[config->matches[i].role].name);
-		add_troubles(match, verdict->risks, matcher_item(from->matcher, i), from, i, now);
+		add_troubles(match, health->risks, matcher_item(from->matcher, i), from, i, now);
 		add_nodes(match, from, i, now);
 	}
-	add_hosts(verdict, from, now);
+	add_hosts(health, from, now);
 }
 
-void status_member_host(cJSON *json, const struct status_sources *from, uint8_t member,
-                        struct instant now)
+/* --- the journal */
+
+/* The latest first, from memory. */
+static void add_journal(cJSON *json, const struct journal *journal)
 {
-	const struct host_heard *heard = hosts_find(from->hosts, member, now);
-
-	json_text(json, "version", heard != NULL ? heard->report.version : "", heard != NULL);
-	if (heard != NULL)
-		(void)cJSON_AddNumberToObject(json, "clock_off_ms", (double)heard->off_ms);
-	else
-		(void)cJSON_AddNullToObject(json, "clock_off_ms");
-}
-
-/*
- * From memory: the files are for `failoverd history`.
- */
-
-/* The clock of this host may have been set since. */
-static void find_dates(struct dates *dates, const struct journal *journal)
-{
+	cJSON *list = cJSON_AddArrayToObject(json, "journal");
+	struct dates dates = {0};
 	unsigned count = 0;
 
 	while (journal_recent(journal, count) != NULL)
 		count++;
-	while (count > 0)
-		dates_look(dates, journal_recent(journal, --count));
-	dates_look_now(dates);
-}
-
-void status_journal(cJSON *json, const struct journal *journal)
-{
-	cJSON *list = cJSON_AddArrayToObject(json, "journal");
-	const struct journal_entry *entry;
-	struct dates dates = {0};
-
-	find_dates(&dates, journal);
-	for (unsigned back = 0; (entry = journal_recent(journal, back)) != NULL; back++) {
-		cJSON *line = cJSON_CreateObject();
+	/* The clock of this host may have been set since. */
+	for (unsigned back = count; back > 0; back--)
+		dates_look(&dates, journal_recent(journal, back - 1));
+	dates_look_now(&dates);
+	for (unsigned back = 0; back < count; back++) {
+		const struct journal_entry *entry = journal_recent(journal, back);
+		cJSON *line = json_append(list);
 
 		json_number(line, "sequence", (uint64_t)entry->sequence);
 		json_number(line, "unix_ms", (uint64_t)dates_find(&dates, entry));
+		json_text(line, "level", journal_level_word(entry->level), true);
 		json_text(line, "role", entry->role, true);
 		json_text(line, "text", entry->text, true);
-		(void)cJSON_AddItemToArray(list, line);
 	}
 }
 
-enum {
-	CONFLICT_WARNS_MS = 10 * 60 * 1000,
-};
+/* --- this host */
+
+enum { CONFLICT_WARNS_MS = 10 * 60 * 1000 };
 
 static void add_guard(cJSON *json, const struct status_sources *from)
 {
@@ -165,14 +139,11 @@ static void add_guard(cJSON *json, const struct status_sources *from)
 	cJSON *guard = cJSON_AddObjectToObject(json, "guard");
 
 	json_number(json, "pid", (uint64_t)uv_os_getpid());
-	(void)cJSON_AddBoolToObject(guard, "watches", guard_link_holds(from->guard_link));
-	if (memory == NULL) {
-		(void)cJSON_AddNullToObject(guard, "pid");
-		(void)cJSON_AddNullToObject(guard, "worker_starts");
-	} else {
-		json_number(guard, "pid", (uint64_t)atomic_load(&memory->guard_pid));
-		json_number(guard, "worker_starts", atomic_load(&memory->worker_starts));
-	}
+	json_bool(guard, "watches", guard_link_holds(from->guard_link));
+	json_number_if(guard, "pid", memory != NULL ? (uint64_t)atomic_load(&memory->guard_pid) : 0,
+	               memory != NULL);
+	json_number_if(guard, "worker_starts",
+	               memory != NULL ? atomic_load(&memory->worker_starts) : 0, memory != NULL);
 }
 
 /* This member withholds votes that it cannot store, so a failover may lack its vote. */
@@ -182,7 +153,7 @@ static void add_store(cJSON *json, cJSON *risks, const struct status_sources *fr
 
 	json_text(json, "state_error", trouble != NULL ? trouble : "", trouble != NULL);
 	if (trouble != NULL)
-		json_sentence(risks, trouble);
+		json_sentence(risks, "%s", trouble);
 }
 
 static void add_watchdog(cJSON *json, const struct status_sources *from, struct instant now)
@@ -195,19 +166,13 @@ static void add_watchdog(cJSON *json, const struct status_sources *from, struct 
 	(void)cJSON_AddStringToObject(watchdog, "use", use_word(from->config->watchdog));
 	json_text(watchdog, "device", feeder->device.path, feeder->in_use);
 	json_text(watchdog, "identity", feeder->facts.identity, feeder->proven);
-	(void)cJSON_AddBoolToObject(watchdog, "armed", armed);
-	if (feeder->in_use)
-		json_ms(watchdog, "timeout_ms", policy->timeout);
-	else
-		(void)cJSON_AddNullToObject(watchdog, "timeout_ms");
-	if (armed)
-		json_ms(watchdog, "fed_ms", instant_since(now, policy->fed));
-	else
-		(void)cJSON_AddNullToObject(watchdog, "fed_ms");
+	json_bool(watchdog, "armed", armed);
+	json_ms_if(watchdog, "timeout_ms", policy->timeout, feeder->in_use);
+	json_ms_if(watchdog, "fed_ms", instant_since(now, policy->fed), armed);
 	json_text(watchdog, "error", feeder->trouble, true);
 }
 
-static void add_senses(cJSON *json, const struct status_sources *from, struct instant now)
+static void add_pauses(cJSON *json, const struct status_sources *from, struct instant now)
 {
 	const struct reannounce *reannounce = from->reannounce;
 	cJSON *pauses = cJSON_AddObjectToObject(json, "pauses");
@@ -215,10 +180,8 @@ static void add_senses(cJSON *json, const struct status_sources *from, struct in
 	json_number(pauses, "count", reannounce->pauses);
 	json_ms(pauses, "last_ms", reannounce->last_pause);
 	json_ms(pauses, "longest_ms", reannounce->longest_pause);
-	if (reannounce->pauses > 0)
-		json_ms(pauses, "ago_ms", instant_since(now, reannounce->paused_at));
-	else
-		(void)cJSON_AddNullToObject(pauses, "ago_ms");
+	json_ms_if(pauses, "ago_ms", instant_since(now, reannounce->paused_at),
+	           reannounce->pauses > 0);
 	json_number(json, "announced_again", reannounce->announced);
 }
 
@@ -228,7 +191,7 @@ static void warn_of_conflicts(cJSON *warnings, const struct status_sources *from
 	const struct config *config = from->config;
 
 	for (uint8_t i = 0; i < config->resource_count; i++) {
-		char station[STATION_TEXT_BYTES], sentence[SENTENCE_BYTES];
+		char station[STATION_TEXT_BYTES];
 		struct resource_view view;
 
 		runner_view(from->runner, i, &view);
@@ -236,23 +199,20 @@ static void warn_of_conflicts(cJSON *warnings, const struct status_sources *from
 		    instant_since(now, view.conflict.heard_at).ns > span_ms(CONFLICT_WARNS_MS).ns)
 			continue;
 		station_format(view.conflict.station, station);
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s: station %s claims the address (seen %u times)",
-		               config->resources[i].name, station, (unsigned)view.conflict.signs);
-		json_sentence(warnings, sentence);
+		json_sentence(warnings, "%s: station %s claims the address (seen %u times)",
+		              config->resources[i].name, station, (unsigned)view.conflict.signs);
 	}
 }
 
 static void warn_of_use(cJSON *warnings, const struct status_sources *from)
 {
 	for (uint8_t i = 0; i < from->config->resource_count; i++) {
-		char use[ADDRESS_USE_TEXT_BYTES], sentence[SENTENCE_BYTES];
+		char use[ADDRESS_USE_TEXT_BYTES];
 
 		if (!address_use_find(from->address_use, i, use))
 			continue;
-		(void)snprintf(sentence, sizeof sentence, "%s: %s while its role has no owner",
-		               from->config->resources[i].name, use);
-		json_sentence(warnings, sentence);
+		json_sentence(warnings, "%s: %s while its role has no owner",
+		              from->config->resources[i].name, use);
 	}
 }
 
@@ -260,66 +220,56 @@ static void add_escalation(cJSON *json, cJSON *warnings, const struct status_sou
 {
 	const struct reboot_reason *last = &from->self_fencing->escalator.last;
 	cJSON *escalation = cJSON_AddObjectToObject(json, "escalation");
-	char sentence[LASTWORDS_TEXT_BYTES + 96];
 
 	(void)cJSON_AddStringToObject(escalation, "means", escalate_word(from->config->escalate));
 	json_text(escalation, "last_at", last->date, last->known);
 	json_text(escalation, "last_why", last->text, last->known);
 	if (!last->fresh)
 		return;
-	(void)snprintf(sentence, sizeof sentence, "failoverd rebooted this host at %s: %s",
-	               last->date, last->text);
-	json_sentence(warnings, sentence);
+	json_sentence(warnings, "failoverd rebooted this host at %s: %s", last->date, last->text);
 }
 
-static void warn_of_notices(const struct status_verdict *verdict, const struct status_sources *from)
+static void warn_of_notices(const struct status_health *health, const struct status_sources *from)
 {
 	const struct notifier_backlog backlog = notifier_backlog(from->notifier);
-	char sentence[SENTENCE_BYTES];
 
-	if (backlog.why[0] != '\0' || backlog.is_half_full) {
-		(void)snprintf(sentence, sizeof sentence,
-		               "notifications: %u wait, because the command %s", backlog.count,
-		               backlog.why[0] != '\0' ? backlog.why : "does not keep up");
-		json_sentence(backlog.is_half_full ? verdict->problems : verdict->warnings,
-		              sentence);
-	}
-	if (backlog.lost > 0) {
-		(void)snprintf(sentence, sizeof sentence,
-		               "notifications: the queue was full; events dropped: %u",
-		               backlog.lost);
-		json_sentence(verdict->problems, sentence);
-	}
+	if (backlog.why[0] != '\0' || backlog.is_half_full)
+		json_sentence(backlog.is_half_full ? health->problems : health->warnings,
+		              "notifications: %u wait, because the command %s", backlog.count,
+		              backlog.why[0] != '\0' ? backlog.why : "does not keep up");
+	if (backlog.lost > 0)
+		json_sentence(health->problems,
+		              "notifications: the queue was full; events dropped: %u",
+		              backlog.lost);
 }
 
-static void add_findings(const struct status_verdict *verdict, const struct self_check_list *found)
+static void add_findings(const struct status_health *health, const struct self_check_list *found)
 {
-	char sentence[SELF_CHECK_TEXT_BYTES + 8];
-
 	for (unsigned i = 0; i < found->count; i++) {
 		if (!found->items[i].is_of_resource)
 			continue;
-		(void)snprintf(sentence, sizeof sentence, "check: %s", found->items[i].text);
-		json_sentence(found->items[i].is_lack ? verdict->risks : verdict->warnings,
-		              sentence);
+		json_sentence(found->items[i].is_lack ? health->risks : health->warnings,
+		              "check: %s", found->items[i].text);
 	}
 }
 
-void status_host(cJSON *json, const struct status_verdict *verdict,
-                 const struct status_sources *from, struct instant now)
+void status_host(cJSON *json, const struct status_health *health, const struct status_sources *from,
+                 struct instant now)
 {
-	cJSON *warnings = verdict->warnings;
-	cJSON *strangers = cJSON_AddObjectToObject(json, "strangers");
+	cJSON *warnings = health->warnings;
 
-	json_refused(strangers, from->admission->refused_strangers);
-	add_store(json, status_verdict_faults(verdict), from);
+	add_matches(json, health, from, now);
+	json_refused(cJSON_AddObjectToObject(json, "strangers"),
+	             from->admission->refused_strangers);
+	add_store(json, health_faults(health), from);
 	json_number(json, "log_lines_lost", log_dropped(from->log));
 	add_guard(json, from);
-	add_senses(json, from, now);
+	add_pauses(json, from, now);
 	warn_of_conflicts(warnings, from, now);
 	warn_of_use(warnings, from);
 	add_watchdog(json, from, now);
 	add_escalation(json, warnings, from);
-	warn_of_notices(verdict, from);
-	add_findings(verdict, &from->self_check->told);
+	warn_of_notices(health, from);
+	add_findings(health, &from->self_check->told);
+	add_journal(json, from->journal);
 }

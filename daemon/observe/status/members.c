@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Every heartbeat says whether its sender has a stray; the names follow where a page has room.
+ * The "members" of the status document: the state of each member and of the networks to it, its
+ * fencing, its strays, and the store of a passive witness.
  */
 #include <stdio.h>
 
@@ -8,64 +9,43 @@
 #include "config/schema.h"
 #include "config/witness.h"
 #include "daemon/base/json.h"
-#include "daemon/control/names.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
 #include "daemon/witness/passive.h"
 #include "proto/policy/readiness.h"
 
-/*
- * One object for each member that this one can switch off.
- */
+/* --- fencing */
 
-void status_fence(cJSON *member, cJSON *warnings, const struct status_sources *from, uint8_t index,
-                  struct instant now)
+static void add_fencing(cJSON *member, cJSON *warnings, const struct status_sources *from,
+                        uint8_t index, struct instant now)
 {
 	const struct setup_member *setup = &from->config->setup.members[index];
 	const struct fencer_run *run = &from->fencer->runs[index];
-	char sentence[SENTENCE_BYTES];
 	cJSON *json, *last;
 
 	if (setup->fence_limit.ns == 0 || index == from->config->setup.self) {
-		(void)cJSON_AddNullToObject(member, "fencing");
+		json_null(member, "fencing");
 		return;
 	}
 	json = cJSON_AddObjectToObject(member, "fencing");
-	(void)cJSON_AddBoolToObject(json, "running", run->is_running);
-	(void)cJSON_AddBoolToObject(json, "failing", readiness_cannot_fence(from->member, index));
+	json_bool(json, "running", run->is_running);
+	json_bool(json, "failing", readiness_cannot_fence(from->member, index));
 	if (run->is_known) {
 		last = cJSON_AddObjectToObject(json, "last");
-		(void)cJSON_AddBoolToObject(last, "off", run->is_off);
+		json_bool(last, "off", run->is_off);
 		json_ms(last, "ago_ms", instant_since(now, run->ended));
 		json_ms(last, "took_ms", run->took);
 		json_text(last, "text", run->text, true);
 	} else {
-		(void)cJSON_AddNullToObject(json, "last");
+		json_null(json, "last");
 	}
-	if (!run->is_running)
-		return;
-	(void)snprintf(sentence, sizeof sentence, "%s is being fenced", setup->name);
-	json_sentence(warnings, sentence);
+	if (run->is_running)
+		json_sentence(warnings, "%s is being fenced", setup->name);
 }
 
-/*
- * One object: how the store answers here, and what is wrong with it.
- */
+/* --- a passive witness */
 
-static void add_times(cJSON *json, const struct passive_witness_view *view, struct instant now)
-{
-	if (view->has_answered) {
-		json_ms(json, "answered_ms", instant_since(now, view->answered_at));
-		json_ms(json, "took_ms", view->took);
-		json_ms(json, "took_99_ms", view->took_99);
-		return;
-	}
-	(void)cJSON_AddNullToObject(json, "answered_ms");
-	(void)cJSON_AddNullToObject(json, "took_ms");
-	(void)cJSON_AddNullToObject(json, "took_99_ms");
-}
-
-/* Here: the lease of another node is its own to tell. */
+/* Only the roles owned here: other nodes report their own. */
 static void add_roles(cJSON *json, const struct status_sources *from)
 {
 	const struct setup *setup = &from->config->setup;
@@ -98,7 +78,6 @@ void status_witness_no_vote(cJSON *list, const struct status_sources *from, stru
 	const uint8_t index = setup_passive(setup);
 	struct passive_witness_view store;
 	struct peer_view peer;
-	struct error sentence;
 
 	if (index == NO_MEMBER || from->witness == NULL)
 		return;
@@ -106,27 +85,25 @@ void status_witness_no_vote(cJSON *list, const struct status_sources *from, stru
 	passive_witness_view(from->witness, &store);
 	if (!peer.abstaining)
 		return;
-	(void)error_set(
-	    &sentence, CODE_OK,
-	    "%s has no votes, or has lost them: it votes after a minute with a majority "
-	    "of members that have their state; without them it takes `failoverd "
-	    "force-quorum`%s",
-	    setup->members[index].name,
-	    store.is_refused ? ". Its newest file cannot be verified; " VERIFIED_REMEDY : "");
-	json_sentence(list, sentence.text);
+	json_sentence(list,
+	              "%s has no votes, or has lost them: it votes after a minute with a majority "
+	              "of members that have their state; without them it takes `failoverd "
+	              "force-quorum`%s",
+	              setup->members[index].name,
+	              store.is_refused ? ". Its newest file cannot be verified; " VERIFIED_REMEDY
+	                               : "");
 }
 
-void status_witness(cJSON *member, cJSON *causes, const struct status_sources *from, uint8_t index,
-                    struct instant now)
+static void add_witness(cJSON *member, cJSON *causes, const struct status_sources *from,
+                        uint8_t index, struct instant now)
 {
 	const struct config_member *config = &from->config->members[index];
 	const char *name = from->config->setup.members[index].name;
-	char sentence[SENTENCE_BYTES];
 	struct passive_witness_view view;
 	cJSON *json;
 
 	if (!from->config->setup.members[index].is_passive || from->witness == NULL) {
-		(void)cJSON_AddNullToObject(member, "witness");
+		json_null(member, "witness");
 		return;
 	}
 	passive_witness_view(from->witness, &view);
@@ -135,61 +112,56 @@ void status_witness(cJSON *member, cJSON *causes, const struct status_sources *f
 	(void)cJSON_AddStringToObject(json, "path", witness_place(&config->store));
 	(void)cJSON_AddStringToObject(json, "health", witness_health_word(view.health));
 	json_text(json, "why", view.why, true);
-	add_times(json, &view, now);
+	json_ms_if(json, "answered_ms", instant_since(now, view.answered_at), view.has_answered);
+	json_ms_if(json, "took_ms", view.took, view.has_answered);
+	json_ms_if(json, "took_99_ms", view.took_99, view.has_answered);
 	add_roles(json, from);
 	add_holders(json, from, index);
 	status_witness_no_vote(causes, from, now);
-	if (view.why[0] == '\0')
-		return;
-	(void)snprintf(sentence, sizeof sentence, "%s is %s: %s", name,
-	               witness_health_word(view.health), view.why);
-	json_sentence(causes, sentence);
+	if (view.why[0] != '\0')
+		json_sentence(causes, "%s is %s: %s", name, witness_health_word(view.health),
+		              view.why);
 }
+
+/* --- strays */
 
 static void add_stray(cJSON *to, const char *resource, const char *node, bool runs,
                       const char *detail)
 {
-	char text[STRAY_TEXT_BYTES], sentence[SENTENCE_BYTES];
+	char text[STRAY_TEXT_BYTES];
 
 	if (!runs && detail[0] == '\0')
 		return;
 	stray_text(text, node, runs, detail);
-	(void)snprintf(sentence, sizeof sentence, "%s: %s", resource, text);
-	json_sentence(to, sentence);
+	json_sentence(to, "%s: %s", resource, text);
 }
 
 static void add_address(cJSON *problems, const struct config_resource *resource,
                         const struct network_place *place)
 {
-	char address[ADDRESS_TEXT_BYTES], sentence[SENTENCE_BYTES];
+	char address[ADDRESS_TEXT_BYTES];
 
 	address_format(&resource->address, address);
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s: %s is on interface %s of this host, which does not own its "
-	               "role%s%s: remove it there",
-	               resource->name, address, place->interface,
-	               place->swallowed[0] != '\0' ? " and so reaches no other host in " : "",
-	               place->swallowed);
-	json_sentence(problems, sentence);
+	json_sentence(problems,
+	              "%s: %s is on interface %s of this host, which does not own its "
+	              "role%s%s: remove it there",
+	              resource->name, address, place->interface,
+	              place->swallowed[0] != '\0' ? " and so reaches no other host in " : "",
+	              place->swallowed);
 }
 
-static void add_name(cJSON *names, const struct config_resource *resource)
-{
-	(void)cJSON_AddItemToArray(names, cJSON_CreateString(resource->name));
-}
-
-static void add_own(cJSON *names, const struct status_verdict *verdict,
+static void add_own(cJSON *names, const struct status_health *health,
                     const struct status_sources *from, struct instant now)
 {
 	const struct config *config = from->config;
-	cJSON *problems = verdict->problems, *warnings = verdict->warnings;
+	cJSON *problems = health->problems, *warnings = health->warnings;
 
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		const struct stray *stray = strays_get(from->strays, i, now);
 		const bool runs = stray != NULL && stray->state == RESOURCE_STRAY;
 
 		if (runs)
-			add_name(names, &config->resources[i]);
+			json_sentence(names, "%s", config->resources[i].name);
 		if (strays_find(from->strays, i) != NULL)
 			add_address(problems, &config->resources[i], strays_find(from->strays, i));
 		else if (stray != NULL)
@@ -199,29 +171,18 @@ static void add_own(cJSON *names, const struct status_verdict *verdict,
 	}
 }
 
-/* Nothing stops or reports it once the daemon there is gone. */
-static void warn_of_unheard(cJSON *risks, const char *node)
-{
-	char sentence[SENTENCE_BYTES];
-
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s ran a resource of a role that it did not own when it was last heard: "
-	               "stop it there, or start the daemon again",
-	               node);
-	json_sentence(risks, sentence);
-}
-
-void status_strays(cJSON *to, const struct status_verdict *verdict,
-                   const struct status_sources *from, uint8_t member, struct instant now)
+/* A stray that runs is a problem; one that was stopped is a warning. Every heartbeat says whether
+ * its sender has a stray; the names follow when a page has room. */
+static void add_strays(cJSON *to, const struct status_health *health,
+                       const struct status_sources *from, uint8_t member, struct instant now)
 {
 	const char *node = from->config->setup.members[member].name;
 	cJSON *names = cJSON_AddArrayToObject(to, "strays");
-	char sentence[SENTENCE_BYTES];
 	struct peer_view view;
 	bool is_named = false;
 
 	if (member == from->config->setup.self) {
-		add_own(names, verdict, from, now);
+		add_own(names, health, from, now);
 		return;
 	}
 	member_view_peer(from->member, member, now, &view);
@@ -234,17 +195,213 @@ void status_strays(cJSON *to, const struct status_verdict *verdict,
 			continue;
 		const struct config_resource *resource = &from->config->resources[heard->resource];
 
-		add_stray(runs ? verdict->problems : verdict->warnings, resource->name, node, runs,
+		add_stray(runs ? health->problems : health->warnings, resource->name, node, runs,
 		          heard->report.detail);
 		if (runs)
-			add_name(names, resource);
+			json_sentence(names, "%s", resource->name);
 		is_named = is_named || runs;
 	}
+	/* Nothing stops or reports it once the daemon there is gone. */
 	if (!view.heard && view.stray)
-		warn_of_unheard(verdict->risks, node);
-	if (!view.heard || !view.stray || is_named)
+		json_sentence(
+		    health->risks,
+		    "%s ran a resource of a role that it did not own when it was last heard: "
+		    "stop it there, or start the daemon again",
+		    node);
+	if (view.heard && view.stray && !is_named)
+		json_sentence(health->problems,
+		              "%s runs a resource of a role that it does not own: see status there",
+		              node);
+}
+
+/* --- members and networks */
+
+static void add_path(cJSON *list, const struct status_sources *from, uint8_t member, uint8_t path,
+                     const struct path_view *view)
+{
+	const struct config *config = from->config;
+	const struct net_errors errors = net_path_errors(from->net, member, path);
+	char here[ADDRESS_TEXT_BYTES], there[ADDRESS_TEXT_BYTES];
+	cJSON *json = json_append(list);
+
+	address_format(&config->members[config->setup.self].addresses[path], here);
+	address_format(&config->members[member].addresses[path], there);
+	(void)cJSON_AddStringToObject(json, "here", here);
+	(void)cJSON_AddStringToObject(json, "there", there);
+	json_bool(json, "heard", view->heard);
+	json_ms_if(json, "age_ms", view->age, view->heard);
+	json_number_if(json, "rtt_us", (uint64_t)(view->rtt.ns / 1000), view->has_rtt);
+	json_number(json, "loss_in_percent", view->loss_in);
+	json_number(json, "loss_out_percent", view->loss_out);
+	json_number(json, "send_errors", errors.count);
+	json_text(json, "send_error", errors.last, true);
+}
+
+static const char *member_state(const struct peer_view *view, bool is_self, bool is_passive)
+{
+	if (is_self)
+		return "self";
+	if (view->fresh)
+		return "up";
+	if (view->heard && !is_passive)
+		return "one-way";
+	return view->ever ? "silent" : "never-heard";
+}
+
+static void warn_of_member(const struct status_health *health, const char *name,
+                           const struct peer_view *view)
+{
+	const struct {
+		bool holds;
+		cJSON *list;
+		const char *text;
+	} rows[] = {
+	    {!view->heard && !view->leaving && view->ever, health->causes, " is unreachable"},
+	    {!view->heard && !view->leaving && !view->ever, health->causes,
+	     " was never heard: is its daemon running, and the UDP port open between the two?"},
+	    {view->leaving, health->causes, view->heard ? " is shutting down" : " was shut down"},
+	    {view->heard && !view->fresh && !view->leaving, health->causes,
+	     " is heard but does not hear this member"},
+	    {view->voters_differ, health->causes,
+	     " has a different voter set: its votes do not count"},
+	    {view->config_differs, health->warnings, " has a different configuration"},
+	    {view->disbelieved, health->warnings,
+	     " sends implausible reports and its key may be compromised: see the log"},
+	    {view->crowds, health->warnings,
+	     " claims too many roles that no other member has: reload the others"},
+	    {view->paused, health->causes, " is paused"},
+	};
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
+		if (rows[i].holds)
+			json_sentence(rows[i].list, "%s%s", name, rows[i].text);
+}
+
+static void add_quarantine(cJSON *to, cJSON *causes, const char *name, struct span left)
+{
+	json_ms(to, "quarantine_ms", left);
+	if (left.ns != 0)
+		json_sentence(
+		    causes,
+		    "%s keeps dropping out: in quarantine for another %s; `failoverd clear ROLE "
+		    "%s` once the cause is fixed",
+		    name, health_seconds(left).text, name);
+}
+
+static void add_version_and_clock(cJSON *json, const struct host_heard *heard)
+{
+	json_text(json, "version", heard != NULL ? heard->report.version : "", heard != NULL);
+	if (heard != NULL)
+		(void)cJSON_AddNumberToObject(json, "clock_off_ms", (double)heard->off_ms);
+	else
+		json_null(json, "clock_off_ms");
+}
+
+static void add_member(cJSON *list, const struct status_health *health,
+                       const struct status_sources *from, uint8_t member, struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const bool is_self = member == setup->self;
+	const bool is_passive = setup->members[member].is_passive;
+	struct peer_view view;
+	cJSON *json = json_append(list);
+	cJSON *paths;
+
+	member_view_peer(from->member, member, now, &view);
+	(void)cJSON_AddStringToObject(json, "name", setup->members[member].name);
+	(void)cJSON_AddStringToObject(json, "kind",
+	                              setup->members[member].is_node ? "node" : "witness");
+	json_bool(json, "votes", voters_contain(&from->member->voters, setup->members[member].id));
+	json_bool(json, "votes_in_file", setup->members[member].votes);
+	(void)cJSON_AddStringToObject(json, "state", member_state(&view, is_self, is_passive));
+	json_ms_if(json, "age_ms", view.age, view.ever && !is_self);
+	json_number(json, "incarnation", view.incarnation);
+	json_bool(json, "paused", view.paused);
+	json_bool(json, "relearning", view.relearning);
+	json_bool(json, "abstaining", view.abstaining);
+	json_bool(json, "disk_fails", view.disk_fails);
+	json_bool(json, "witness_refuses", view.witness_refuses);
+	json_bool(json, "leaving", view.leaving);
+	json_bool(json, "disarmed", view.disarmed);
+	json_bool(json, "voters_differ", view.voters_differ);
+	json_bool(json, "config_differs", view.config_differs);
+	json_bool(json, "disbelieved", view.disbelieved);
+	json_bool(json, "too_many_roles", view.crowds);
+	add_quarantine(json, health->causes, setup->members[member].name, view.quarantine);
+	add_version_and_clock(json, hosts_find(from->hosts, member, now));
+	paths = cJSON_AddArrayToObject(json, "paths");
+	for (uint8_t i = 0; i < view.path_count; i++)
+		add_path(paths, from, member, i, &view.paths[i]);
+	json_refused(json, from->admission->refused[member]);
+	add_fencing(json, health->warnings, from, member, now);
+	add_witness(json, health->causes, from, member, now);
+	if (!is_passive)
+		warn_of_member(health, setup->members[member].name, &view);
+	add_strays(json, health, from, member, now);
+}
+
+/* Reports a dead network while others work: once for all, or for each member on it. */
+static void warn_of_path(cJSON *warnings, const struct status_sources *from, uint8_t path,
+                         struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	bool silent[MEMBERS_MAX] = {false};
+	unsigned with = 0, dead = 0;
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		struct peer_view view;
+
+		member_view_peer(from->member, i, now, &view);
+		if (!view.heard || path >= view.path_count || view.path_count < 2)
+			continue;
+		silent[i] = !view.paths[path].heard;
+		with++;
+		dead += silent[i];
+	}
+	if (dead > 1 && dead == with) {
+		json_sentence(warnings, "network %u is silent: no member heard on it", path + 1u);
 		return;
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s runs a resource of a role that it does not own: see status there", node);
-	json_sentence(verdict->problems, sentence);
+	}
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if (silent[i])
+			json_sentence(warnings, "network %u to %s is silent", path + 1u,
+			              setup->members[i].name);
+}
+
+void status_members(cJSON *to, const struct status_health *health,
+                    const struct status_sources *from, struct instant now)
+{
+	cJSON *list = cJSON_AddArrayToObject(to, "members");
+
+	for (uint8_t i = 0; i < from->config->setup.member_count; i++)
+		add_member(list, health, from, i, now);
+	for (uint8_t path = 0; path < PATHS_MAX; path++)
+		warn_of_path(health->warnings, from, path, now);
+}
+
+/* status_host reports the disk error of this member itself. */
+void status_member_faults(const struct status_health *health, const struct status_sources *from,
+                          struct instant now)
+{
+	const struct setup *setup = &from->config->setup;
+	const uint8_t witness = setup_passive(setup);
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const char *name = setup->members[i].name;
+		struct peer_view view;
+
+		member_view_peer(from->member, i, now, &view);
+		if (view.disk_fails && i != setup->self)
+			json_sentence(
+			    health_faults(health),
+			    "%s cannot write its state to disk: see `failoverd status` there",
+			    name);
+		if (view.lacks_guard)
+			json_sentence(health->risks, "the daemon on %s has no guard: see its log",
+			              name);
+		if (view.witness_refuses && witness != NO_MEMBER)
+			json_sentence(health_faults(health),
+			              "%s cannot write to %s, so it cannot get its vote", name,
+			              setup->members[witness].name);
+	}
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One object for each resource of a role that lists this node.
+ * The resources in the status document: those of this node, those of each role on its owner, what
+ * is missing from a role that should be up, and maintenance.
  */
 #include <stdio.h>
 
-#include "config/plain.h"
 #include "config/print.h"
 #include "config/type.h"
 #include "daemon/base/json.h"
@@ -13,7 +13,7 @@
 
 enum { DETAIL_TEXT_BYTES = 200 };
 
-/* A role that the file does not let this node own any more is of interest until it is down here. */
+/* A role that the configuration no longer lets this node own is shown until it is down here. */
 static bool is_ours(const struct status_sources *from, uint8_t role, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
@@ -30,7 +30,7 @@ static bool is_ours(const struct status_sources *from, uint8_t role, struct inst
 	return false;
 }
 
-/* Whether another station called its address its own. */
+/* Whether another host has claimed the address. */
 static void add_conflicts(cJSON *to, const struct address_conflict *conflict, struct instant now)
 {
 	cJSON *json = cJSON_AddObjectToObject(to, "conflicts");
@@ -39,40 +39,25 @@ static void add_conflicts(cJSON *to, const struct address_conflict *conflict, st
 	station_format(conflict->station, station);
 	json_number(json, "signs", conflict->signs);
 	json_text(json, "station", station, conflict->signs > 0);
-	if (conflict->signs > 0)
-		json_ms(json, "ago_ms", instant_since(now, conflict->heard_at));
-	else
-		(void)cJSON_AddNullToObject(json, "ago_ms");
-}
-
-static void add_stop_time(cJSON *to, const struct stop_time *time)
-{
-	if (time->is_known) {
-		json_ms(to, "stop_last_ms", time->last);
-		json_ms(to, "stop_longest_ms", time->longest);
-	} else {
-		(void)cJSON_AddNullToObject(to, "stop_last_ms");
-		(void)cJSON_AddNullToObject(to, "stop_longest_ms");
-	}
+	json_ms_if(json, "ago_ms", instant_since(now, conflict->heard_at), conflict->signs > 0);
 }
 
 static void warn_of_stop_time(cJSON *warnings, const struct config_resource *config,
                               const struct stop_time *time, struct timing timing)
 {
-	char sentence[SENTENCE_BYTES], longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
+	char longest[SPAN_TEXT_BYTES], release[SPAN_TEXT_BYTES];
 
 	if (!stop_time_is_long(time, timing))
 		return;
 	span_text(timing.release, release);
 	span_text(span_ms(time->longest.ns / 1000000 + 1), longest);
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s: its stop took %s here, and release is %s: after a lost lease another "
-	               "node may start it before it is down",
-	               config->name, longest, release);
-	json_sentence(warnings, sentence);
+	json_sentence(warnings,
+	              "%s: its stop took %s here, and release is %s: after a lost lease another "
+	              "node may start it before it is down",
+	              config->name, longest, release);
 }
 
-/* How often somebody else removed it, and it was put back. */
+/* How often another program removed the address and it was put back. */
 static void add_repairs(cJSON *to, const struct repairs *repairs, struct instant now)
 {
 	cJSON *json = cJSON_AddObjectToObject(to, "repairs");
@@ -80,33 +65,25 @@ static void add_repairs(cJSON *to, const struct repairs *repairs, struct instant
 	json_number(json, "total", repairs->total);
 	json_number(json, "last_minute", repairs_last_minute(repairs, now));
 	json_text(json, "last_by", repairs->by, true);
-	if (repairs->total > 0)
-		json_ms(json, "ago_ms", instant_since(now, repairs->back_at));
-	else
-		(void)cJSON_AddNullToObject(json, "ago_ms");
+	json_ms_if(json, "ago_ms", instant_since(now, repairs->back_at), repairs->total > 0);
 }
 
-/* Once is an accident; more is somebody who will go on. */
+/* One removal is an accident; more mean that it will happen again. */
 static void warn_of_repairs(cJSON *warnings, const struct config_resource *config,
                             const struct repairs *repairs, struct instant now)
 {
 	char text[REPAIRS_TEXT_BYTES], address[ADDRESS_TEXT_BYTES];
-	char sentence[SENTENCE_BYTES];
 
 	if (repairs_last_minute(repairs, now) < 2)
 		return;
 	address_format(&config->address, address);
 	repairs_text(repairs, now, text);
-	(void)snprintf(sentence, sizeof sentence, "%s: %s was %s", config->name, address, text);
-	json_sentence(warnings, sentence);
+	json_sentence(warnings, "%s: %s was %s", config->name, address, text);
 }
 
-static void json_since(cJSON *to, uint32_t seconds)
+static void add_since(cJSON *to, uint32_t seconds)
 {
-	if (seconds == UINT32_MAX)
-		(void)cJSON_AddNullToObject(to, "since_ms");
-	else
-		json_number(to, "since_ms", (uint64_t)seconds * 1000);
+	json_number_if(to, "since_ms", (uint64_t)seconds * 1000, seconds != UINT32_MAX);
 }
 
 static void warn_of_resource(cJSON *warnings, const struct status_sources *from, uint8_t role,
@@ -128,39 +105,29 @@ static void add_resource(cJSON *list, const struct status_sources *from, uint8_t
 	const struct config_resource *config = &from->config->resources[resource];
 	const struct network_place *stray = strays_find(from->strays, resource);
 	struct resource_view view;
-	cJSON *json = cJSON_CreateObject();
+	cJSON *json = json_append(list);
 
 	runner_view(from->runner, resource, &view);
-	(void)cJSON_AddItemToArray(list, json);
 	(void)cJSON_AddStringToObject(json, "name", config->name);
 	(void)cJSON_AddStringToObject(json, "role", from->config->setup.roles[role].name);
 	(void)cJSON_AddStringToObject(json, "type", type_word(config->type));
-	(void)cJSON_AddBoolToObject(json, "critical",
-	                            config_is_critical(from->config, role, place));
+	json_bool(json, "critical", config_is_critical(from->config, role, place));
 	(void)cJSON_AddStringToObject(json, "state", resource_word(view.state));
-	json_since(json, resource_news_seconds(&view, now));
+	add_since(json, resource_news_seconds(&view, now));
 	json_number(json, "restarts", view.restarts);
 	json_text(json, "last_failure", view.last_failure, true);
-	(void)cJSON_AddBoolToObject(json, "failure_ignored", view.is_failure_ignored);
+	json_bool(json, "failure_ignored", view.is_failure_ignored);
 	json_text(json, "action", view.action != NULL ? view.action : "", true);
-	if (view.action != NULL)
-		json_ms(json, "action_in_ms", view.action_in);
-	else
-		(void)cJSON_AddNullToObject(json, "action_in_ms");
-	if (view.is_unverified)
-		json_ms(json, "unverified_ms", view.unverified_for);
-	else
-		(void)cJSON_AddNullToObject(json, "unverified_ms");
-	if (view.has_pid)
-		(void)cJSON_AddNumberToObject(json, "pid", (double)view.pid);
-	else
-		(void)cJSON_AddNullToObject(json, "pid");
+	json_ms_if(json, "action_in_ms", view.action_in, view.action != NULL);
+	json_ms_if(json, "unverified_ms", view.unverified_for, view.is_unverified);
+	json_number_if(json, "pid", (uint64_t)view.pid, view.has_pid);
 	json_text(json, "detail", view.detail, true);
-	(void)cJSON_AddBoolToObject(json, "gated", view.is_gated);
+	json_bool(json, "gated", view.is_gated);
 	json_text(json, "stray", stray != NULL ? stray->interface : "", true);
 	json_text(json, "stray_network", stray != NULL ? stray->swallowed : "", true);
 	add_conflicts(json, &view.conflict, now);
-	add_stop_time(json, &view.stop_time);
+	json_ms_if(json, "stop_last_ms", view.stop_time.last, view.stop_time.is_known);
+	json_ms_if(json, "stop_longest_ms", view.stop_time.longest, view.stop_time.is_known);
 	add_repairs(json, &view.repairs, now);
 }
 
@@ -194,8 +161,8 @@ void status_resources(cJSON *to, cJSON *warnings, const struct status_sources *f
 	}
 }
 
-bool status_look_at(const struct status_sources *from, uint8_t resource, uint8_t owner,
-                    struct instant now, struct resource_heard *seen)
+bool status_resource_report(const struct status_sources *from, uint8_t resource, uint8_t owner,
+                            struct instant now, struct resource_heard *seen)
 {
 	const struct resource_heard *heard;
 	struct resource_view view;
@@ -238,8 +205,8 @@ const char *status_phase(const struct status_sources *from, const struct role_vi
 		struct resource_heard seen;
 
 		if (!config_is_critical(config, role, i) ||
-		    !status_look_at(from, config->roles[role].resources[i], view->owner, now,
-		                    &seen) ||
+		    !status_resource_report(from, config->roles[role].resources[i], view->owner,
+		                            now, &seen) ||
 		    !is_missing(&seen.report))
 			continue;
 		if (seen.report.state == RESOURCE_FAILED || seen.report.state == RESOURCE_STOPPED)
@@ -255,7 +222,7 @@ static void warn_of_owner(cJSON *problems, const struct status_sources *from, ui
 	const struct setup *setup = &from->config->setup;
 	const char *node = setup->members[owner].name, *name = setup->roles[role].name;
 	struct owner_faults faults = resource_news_faults(from->resource_news, role, owner, now);
-	char sentence[SENTENCE_BYTES], unfencing[DETAIL_TEXT_BYTES];
+	char unfencing[DETAIL_TEXT_BYTES];
 
 	if (owner == setup->self) {
 		const char *unstopped = runner_unstopped(from->runner, role);
@@ -263,22 +230,18 @@ static void warn_of_owner(cJSON *problems, const struct status_sources *from, ui
 		(void)unfencer_problem(*from->unfencer, role, unfencing, sizeof unfencing);
 		faults = (struct owner_faults){unstopped != NULL ? unstopped : "", unfencing};
 	}
-	if (faults.unfencing[0] != '\0') {
-		(void)snprintf(sentence, sizeof sentence, "%s may lack its storage on %s: %s", name,
-		               node, faults.unfencing);
-		json_sentence(problems, sentence);
-	}
-	if (faults.unstopped[0] == '\0')
-		return;
-	(void)snprintf(
-	    sentence, sizeof sentence,
-	    "%s may still run on %s: its stop after an edit has failed; stop it by hand, "
-	    "then run `failoverd clear %s %s`",
-	    faults.unstopped, node, name, node);
-	json_sentence(problems, sentence);
+	if (faults.unfencing[0] != '\0')
+		json_sentence(problems, "%s may lack its storage on %s: %s", name, node,
+		              faults.unfencing);
+	if (faults.unstopped[0] != '\0')
+		json_sentence(
+		    problems,
+		    "%s may still run on %s: its stop after an edit has failed; stop it by hand, "
+		    "then run `failoverd clear %s %s`",
+		    faults.unstopped, node, name, node);
 }
 
-/* The owner has more of it than fits into a report. */
+/* The owner has a longer text than fits into a report. */
 static void whole_detail(const struct status_sources *from, uint8_t resource, uint8_t owner,
                          const struct resource_report *report, char out[DETAIL_TEXT_BYTES])
 {
@@ -297,35 +260,28 @@ static void warn_of_optional(cJSON *risks, const struct config_resource *resourc
                              const char *detail)
 {
 	const char *why = detail[0] != '\0' ? detail : resource_word(report->state);
-	char sentence[SENTENCE_BYTES + CONFIG_HOST_BYTES];
 
 	if (!is_missing(report) && (report->state != RESOURCE_STARTING || detail[0] == '\0'))
 		return;
 	if (resource->type == RESOURCE_DNS)
-		(void)snprintf(sentence, sizeof sentence, "%s: %s may not lead to %s: %s",
-		               resource->name, resource->record, owner, why);
+		json_sentence(risks, "%s: %s may not lead to %s: %s", resource->name,
+		              resource->record, owner, why);
 	else
-		(void)snprintf(sentence, sizeof sentence, "%s: the role runs without it: %s",
-		               resource->name, why);
-	json_sentence(risks, sentence);
+		json_sentence(risks, "%s: the role runs without it: %s", resource->name, why);
 }
 
 static void warn_of_critical(cJSON *problems, const char *role, const char *owner, const char *name,
                              enum resource_state state, const char *detail)
 {
-	char sentence[SENTENCE_BYTES];
-
 	if (state == RESOURCE_STOPPED)
-		(void)snprintf(sentence, sizeof sentence, "%s is not up on %s: %s was %s", role,
-		               owner, name, detail);
+		json_sentence(problems, "%s is not up on %s: %s was %s", role, owner, name, detail);
 	else
-		(void)snprintf(sentence, sizeof sentence, "%s is not up on %s: %s %s %s%s%s", role,
-		               owner, name, state == RESOURCE_FAILED ? "has" : "is",
-		               resource_word(state), detail[0] != '\0' ? ": " : "", detail);
-	json_sentence(problems, sentence);
+		json_sentence(problems, "%s is not up on %s: %s %s %s%s%s", role, owner, name,
+		              state == RESOURCE_FAILED ? "has" : "is", resource_word(state),
+		              detail[0] != '\0' ? ": " : "", detail);
 }
 
-void status_missing(const struct status_verdict *verdict, const struct status_sources *from,
+void status_missing(const struct status_health *health, const struct status_sources *from,
                     const struct role_view *view, struct instant now)
 {
 	const struct config *config = from->config;
@@ -333,7 +289,7 @@ void status_missing(const struct status_verdict *verdict, const struct status_so
 	bool is_reported = false;
 
 	if (view->owner != NO_MEMBER)
-		warn_of_owner(verdict->problems, from, role, view->owner, now);
+		warn_of_owner(health->problems, from, role, view->owner, now);
 	if (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP)
 		return;
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
@@ -342,7 +298,7 @@ void status_missing(const struct status_verdict *verdict, const struct status_so
 		char detail[DETAIL_TEXT_BYTES];
 		struct resource_heard seen;
 
-		if (!status_look_at(from, index, view->owner, now, &seen) ||
+		if (!status_resource_report(from, index, view->owner, now, &seen) ||
 		    seen.report.state == RESOURCE_UP)
 			continue;
 		const enum resource_state state = seen.report.state;
@@ -350,16 +306,16 @@ void status_missing(const struct status_verdict *verdict, const struct status_so
 
 		whole_detail(from, index, view->owner, &seen.report, detail);
 		if (!config_is_critical(config, role, i)) {
-			warn_of_optional(verdict->risks, &config->resources[index], owner,
+			warn_of_optional(health->risks, &config->resources[index], owner,
 			                 &seen.report, detail);
 			continue;
 		}
-		/* Those that follow the first mostly just wait for it. status_maintenance reports a
-		 * failure that is deferred. */
+		/* Later resources usually just wait for the first. status_maintenance reports a
+		 * deferred failure. */
 		if (!is_missing(&seen.report) || (is_reported && !is_cause) ||
 		    (state == RESOURCE_FAILED && view->defers_failure))
 			continue;
-		warn_of_critical(verdict->problems, config->setup.roles[role].name, owner,
+		warn_of_critical(health->problems, config->setup.roles[role].name, owner,
 		                 config->resources[index].name, state, detail);
 		is_reported = true;
 	}
@@ -376,44 +332,34 @@ void status_owned(cJSON *to, const struct status_sources *from, uint8_t role, ui
 	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
 		const uint8_t index = config->roles[role].resources[i];
 		const struct config_resource *resource = &config->resources[index];
-		struct resource_heard seen;
-		const bool known = status_look_at(from, index, owner, now, &seen);
-		cJSON *json = cJSON_CreateObject();
+		struct resource_heard seen = {0};
+		const bool known = status_resource_report(from, index, owner, now, &seen);
+		cJSON *json = json_append(list);
 
-		(void)cJSON_AddItemToArray(list, json);
 		(void)cJSON_AddStringToObject(json, "name", resource->name);
 		(void)cJSON_AddStringToObject(json, "type", type_word(resource->type));
-		(void)cJSON_AddBoolToObject(json, "critical", config_is_critical(config, role, i));
+		json_bool(json, "critical", config_is_critical(config, role, i));
 		json_text(json, "state", known ? resource_word(seen.report.state) : "", known);
 		json_text(json, "detail", known ? seen.report.detail : "", known);
-		json_since(json, known ? seen.report.seconds : UINT32_MAX);
-		if (known && seen.report.maintenance_s != 0)
-			json_number(json, "maintenance_ms",
-			            seen.report.maintenance_s * UINT64_C(1000));
-		else
-			(void)cJSON_AddNullToObject(json, "maintenance_ms");
-		if (known)
-			json_ms(json, "ago_ms", instant_since(now, seen.at));
-		else
-			(void)cJSON_AddNullToObject(json, "ago_ms");
+		add_since(json, known ? seen.report.seconds : UINT32_MAX);
+		json_number_if(json, "maintenance_ms", seen.report.maintenance_s * UINT64_C(1000),
+		               known && seen.report.maintenance_s != 0);
+		json_ms_if(json, "ago_ms", instant_since(now, seen.at), known);
 	}
 }
 
 /*
+ * --- maintenance
+ *
  * The owner's report of a role says whether it is in maintenance, and the reports of its resources
- * carry the notes. The owner itself shows a note at full length.
+ * carry the notes. Only the owner shows a note at full length.
  */
 
 static void warn(cJSON *risks, const char *name, struct span left, const char *note)
 {
-	char sentence[SENTENCE_BYTES], span[SPAN_TEXT_BYTES];
-
-	span_text(span_ms((left.ns + SECOND_NS - 1) / SECOND_NS * 1000), span);
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s is in maintenance for another %s: failures have no consequences%s%s",
-	               name, span, note[0] != '\0' ? ": " : "", note);
-	plain_make(sentence); /* a note from the wire may end within a character */
-	json_sentence(risks, sentence);
+	json_sentence(
+	    risks, "%s is in maintenance for another %s: failures have no consequences%s%s", name,
+	    health_seconds((struct span){left.ns - 1}).text, note[0] != '\0' ? ": " : "", note);
 }
 
 static void warn_of_resources(cJSON *risks, const struct status_sources *from,
@@ -425,7 +371,7 @@ static void warn_of_resources(cJSON *risks, const struct status_sources *from,
 	for (uint8_t i = 0; i < role->resource_count; i++) {
 		struct resource_heard seen;
 
-		if (status_look_at(from, role->resources[i], view->owner, now, &seen) &&
+		if (status_resource_report(from, role->resources[i], view->owner, now, &seen) &&
 		    seen.report.maintenance_s != 0)
 			warn(risks, from->config->resources[role->resources[i]].name,
 			     span_ms(seen.report.maintenance_s * INT64_C(1000)),
@@ -457,40 +403,35 @@ static void report_failures(cJSON *problems, const struct status_sources *from,
 {
 	const struct config *config = from->config;
 	const uint8_t r = view->setup_role;
-	char sentence[SENTENCE_BYTES];
 
 	for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
 		const uint8_t resource = config->roles[r].resources[i];
 		struct resource_heard seen;
 
 		if (!config_is_critical(config, r, i) ||
-		    !status_look_at(from, resource, view->owner, now, &seen) ||
+		    !status_resource_report(from, resource, view->owner, now, &seen) ||
 		    seen.report.state != RESOURCE_FAILED)
 			continue;
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s stays on %s during maintenance, although %s has failed",
-		               config->setup.roles[r].name, config->setup.members[view->owner].name,
-		               config->resources[resource].name);
-		json_sentence(problems, sentence);
+		json_sentence(problems, "%s stays on %s during maintenance, although %s has failed",
+		              config->setup.roles[r].name, config->setup.members[view->owner].name,
+		              config->resources[resource].name);
 	}
 }
 
-void status_maintenance(cJSON *to, cJSON *risks, cJSON *problems, const struct status_sources *from,
-                        const struct role_view *view, struct instant now)
+void status_maintenance(cJSON *to, const struct status_health *health,
+                        const struct status_sources *from, const struct role_view *view,
+                        struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
 
-	if (view->maintenance_left.ns > 0)
-		json_ms(to, "maintenance_ms", view->maintenance_left);
-	else
-		(void)cJSON_AddNullToObject(to, "maintenance_ms");
+	json_ms_if(to, "maintenance_ms", view->maintenance_left, view->maintenance_left.ns > 0);
 	if (view->setup_role >= setup->role_count)
 		return;
 	if (view->maintenance_left.ns > 0)
-		warn(risks, setup->roles[view->setup_role].name, view->maintenance_left,
+		warn(health->risks, setup->roles[view->setup_role].name, view->maintenance_left,
 		     note_of_role(from, view, now));
 	if (view->in_maintenance)
-		warn_of_resources(risks, from, view, now);
+		warn_of_resources(health->risks, from, view, now);
 	if (view->defers_failure)
-		report_failures(problems, from, view, now);
+		report_failures(health->problems, from, view, now);
 }

@@ -1,23 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The roles as this member sees them, and what it may conclude from that: an owner is unknown, not
- * absent, where no quorum is heard.
+ * The "roles" of the status document: the owner of each role, the nodes that could take it over,
+ * and what is wrong with it. Without a quorum an owner is reported as unknown, not as absent.
  */
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "config/print.h"
 #include "daemon/base/json.h"
-#include "daemon/control/what_if.h"
 #include "daemon/enforce/address_lifetime.h"
 #include "daemon/observe/status/sections.h"
 #include "daemon/observe/status/status.h"
 #include "proto/explain/view.h"
-#include "proto/policy/readiness.h"
 
-/*
- * One entry for each node of a role. Draws no conclusion about the role.
- */
+/* --- the nodes of a role */
 
 static void add_detail(cJSON *json, const struct status_sources *from, uint8_t role,
                        const struct candidate_view *view, struct instant now)
@@ -41,27 +37,23 @@ static void add_detail(cJSON *json, const struct status_sources *from, uint8_t r
 static void add_candidate(cJSON *list, const struct status_sources *from, uint8_t role,
                           const struct candidate_view *view, struct instant now)
 {
-	cJSON *json = cJSON_CreateObject();
+	cJSON *json = json_append(list);
 
-	(void)cJSON_AddItemToArray(list, json);
 	json_member(json, "member", &from->config->setup, view->member);
-	(void)cJSON_AddBoolToObject(json, "ready", candidate_is_ready(view));
+	json_bool(json, "ready", candidate_is_ready(view));
 	json_text(json, "reason", candidate_word(view), true);
 	json_text(json, "no_takeover", readiness_word(view->readiness), true);
 	add_detail(json, from, role, view, now);
 	(void)cJSON_AddStringToObject(json, "claim", claim_word(view->claim));
 	(void)cJSON_AddStringToObject(json, "phase", phase_word(view->phase));
 	json_number(json, "failures", view->failures);
-	if (view->failed_known)
-		json_ms(json, "failed_ago_ms", view->failed_ago);
-	else
-		(void)cJSON_AddNullToObject(json, "failed_ago_ms");
-	(void)cJSON_AddBoolToObject(json, "may_still_run", view->may_run);
-	(void)cJSON_AddBoolToObject(json, "config_differs", view->mismatch);
+	json_ms_if(json, "failed_ago_ms", view->failed_ago, view->failed_known);
+	json_bool(json, "may_still_run", view->may_run);
+	json_bool(json, "config_differs", view->mismatch);
 }
 
-void status_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view,
-                  struct instant now)
+static void add_nodes(cJSON *to, const struct status_sources *from, const struct role_view *view,
+                      struct instant now)
 {
 	cJSON *list = cJSON_AddArrayToObject(to, "nodes");
 
@@ -77,11 +69,12 @@ void status_nodes(cJSON *to, const struct status_sources *from, const struct rol
 	}
 }
 
-void status_nodes_risks(cJSON *risks, const struct status_sources *from,
-                        const struct role_view *view, struct instant now)
+/* A standby that lacks something matters even while another is ready: a replica, for example, may
+ * need its peers to take over. */
+static void warn_of_standbys(cJSON *risks, const struct status_sources *from,
+                             const struct role_view *view, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
-	char sentence[SENTENCE_BYTES];
 
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
 		const struct candidate_view *node = &view->candidates[i];
@@ -94,28 +87,26 @@ void status_nodes_risks(cJSON *risks, const struct status_sources *from,
 		                      : resource_news_why(from->resource_news, view->setup_role,
 		                                          node->member, now);
 
-		(void)snprintf(sentence, sizeof sentence, "%s cannot run on %s%s%.160s",
-		               setup->roles[view->setup_role].name,
-		               setup->members[node->member].name, why[0] != '\0' ? ": " : "", why);
-		json_sentence(risks, sentence);
+		json_sentence(risks, "%s cannot run on %s%s%.160s",
+		              setup->roles[view->setup_role].name,
+		              setup->members[node->member].name, why[0] != '\0' ? ": " : "", why);
 	}
 }
 
-/* Two may have it at this moment: nothing is worse, whatever an operator wants of the role. */
+/* --- why a role is down */
+
+/* Two copies may run now. Nothing is worse, whatever state an operator has asked for. */
 static void warn_of_second(cJSON *problems, const struct status_sources *from, const char *name,
                            const struct role_view *view)
 {
-	char sentence[SENTENCE_BYTES];
-
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
 		const char *node = from->config->setup.members[view->candidates[i].member].name;
 		if (!view->candidates[i].may_run)
 			continue;
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s may still run on %s: its stop has not succeeded; see the log "
-		               "there, stop it by hand, then run `failoverd clear %s %s`",
-		               name, node, name, node);
-		json_sentence(problems, sentence);
+		json_sentence(problems,
+		              "%s may still run on %s: its stop has not succeeded; see the log "
+		              "there, stop it by hand, then run `failoverd clear %s %s`",
+		              name, node, name, node);
 	}
 }
 
@@ -127,8 +118,8 @@ static bool is_candidate(const struct role_view *view, uint8_t member)
 	return false;
 }
 
-/* The same for a node that the file no longer lists for the role, or a role that it has dropped.
- * Only that node still knows the name of such a role. */
+/* The same for a node that the configuration no longer lists for the role, or for a role that it
+ * has dropped. Only that node still knows the name of such a role. */
 static void warn_of_retired(cJSON *problems, const struct status_sources *from, uint8_t role,
                             const struct role_view *view, struct instant now)
 {
@@ -136,23 +127,18 @@ static void warn_of_retired(cJSON *problems, const struct status_sources *from, 
 	const bool is_named = view->setup_role < setup->role_count;
 	const bool is_removed = !is_named || setup->roles[view->setup_role].forgotten;
 	const char *name = is_named ? setup->roles[view->setup_role].name : "a removed role";
-	char sentence[SENTENCE_BYTES];
 
 	for (uint8_t i = 0; i < setup->member_count; i++) {
 		const bool may_run = member_may_still_run(from->member, role, i, now);
 
 		if (may_run && !is_candidate(view, i))
-			(void)snprintf(sentence, sizeof sentence,
-			               "%s may still run on %s: its stop has not succeeded; see "
-			               "`failoverd status` there",
-			               name, setup->members[i].name);
+			json_sentence(problems,
+			              "%s may still run on %s: its stop has not succeeded; see "
+			              "`failoverd status` there",
+			              name, setup->members[i].name);
 		else if (!may_run && is_removed && member_is_releasing(from->member, role, i, now))
-			(void)snprintf(sentence, sizeof sentence,
-			               "%s is not down yet: stopping on %s", name,
-			               setup->members[i].name);
-		else
-			continue;
-		json_sentence(problems, sentence);
+			json_sentence(problems, "%s is not down yet: stopping on %s", name,
+			              setup->members[i].name);
 	}
 }
 
@@ -212,60 +198,62 @@ static void explain_role(cJSON *problems, const struct status_sources *from, con
 	    view->obstacle == OBSTACLE_FLAPPING || view->obstacle == OBSTACLE_RETRIED ||
 	    view->obstacle == OBSTACLE_RESERVED;
 	const uint8_t stopping = stopping_on(from, view);
-	char sentence[SENTENCE_BYTES], constraint[CONSTRAINT_TEXT_BYTES], wait[WAIT_TEXT_BYTES];
+	char constraint[CONSTRAINT_TEXT_BYTES], wait[WAIT_TEXT_BYTES];
 
 	constraint_text(&from->config->setup, view->constraint, constraint);
 	wait_text(view->retry_in, wait);
 	if (view->owner == NO_MEMBER && stopping != NO_MEMBER)
-		(void)snprintf(sentence, sizeof sentence, "%s is not down yet: stopping on %s",
-		               name, from->config->setup.members[stopping].name);
+		json_sentence(problems, "%s is not down yet: stopping on %s", name,
+		              from->config->setup.members[stopping].name);
 	else if (view->owner != NO_MEMBER && constraint[0] != '\0')
-		(void)snprintf(sentence, sizeof sentence, "%s is not up yet: %s", name, constraint);
+		json_sentence(problems, "%s is not up yet: %s", name, constraint);
 	else if (view->owner != NO_MEMBER)
-		(void)snprintf(sentence, sizeof sentence, "%s is not up yet: %s on %s", name,
-		               phase_word(view->owner_phase),
-		               from->config->setup.members[view->owner].name);
+		json_sentence(problems, "%s is not up yet: %s on %s", name,
+		              phase_word(view->owner_phase),
+		              from->config->setup.members[view->owner].name);
 	else if (!quorum)
-		(void)snprintf(sentence, sizeof sentence, "%s: owner unknown: no quorum here",
-		               name);
+		json_sentence(problems, "%s: owner unknown: no quorum here", name);
 	else if (stuck_on(view) != NO_MEMBER && !waits)
-		(void)snprintf(sentence, sizeof sentence, "%s waits for its stop on %s", name,
-		               from->config->setup.members[stuck_on(view)].name);
+		json_sentence(problems, "%s waits for its stop on %s", name,
+		              from->config->setup.members[stuck_on(view)].name);
 	else if (view->obstacle == OBSTACLE_FENCE_FAILED && view->retrying)
-		(void)snprintf(sentence, sizeof sentence, "%s %s no owner: %s; retry in %s", name,
-		               may_run_somewhere(view) ? "has" : "is down: it has",
-		               obstacle_text(view->obstacle), wait);
+		json_sentence(problems, "%s %s no owner: %s; retry in %s", name,
+		              may_run_somewhere(view) ? "has" : "is down: it has",
+		              obstacle_text(view->obstacle), wait);
 	else if (is_followed_nowhere(view))
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s is down: no reachable node has what it follows", name);
+		json_sentence(problems, "%s is down: no reachable node has what it follows", name);
 	else
-		(void)snprintf(sentence, sizeof sentence, "%s %s no owner%s%s", name,
-		               may_run_somewhere(view) ? "has" : "is down: it has",
-		               waits || constraint[0] != '\0' ? ": " : "",
-		               waits ? obstacle_text(view->obstacle) : constraint);
-	json_sentence(problems, sentence);
+		json_sentence(problems, "%s %s no owner%s%s", name,
+		              may_run_somewhere(view) ? "has" : "is down: it has",
+		              waits || constraint[0] != '\0' ? ": " : "",
+		              waits ? obstacle_text(view->obstacle) : constraint);
 }
 
-/* What the roles are judged by. */
+/* --- what one more failure would do */
+
 struct outlook {
 	struct member_view self;
 	struct exposure exposures[ROLES_MAX];
 };
 
-static void warn_of_limit(cJSON *outages, const char *name, struct span wait)
+void status_forecast_reason(const struct setup *setup, const struct forecast_role *role,
+                            char out[FORECAST_TEXT_BYTES])
 {
-	char sentence[SENTENCE_BYTES], span[SPAN_TEXT_BYTES];
-
-	span_text(span_ms((wait.ns / SECOND_NS + 1) * 1000), span);
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s has failed over as often as failover_limit allows: for %s no other node "
-	               "acquires it if its owner is lost",
-	               name, span);
-	json_sentence(outages, sentence);
+	out[0] = '\0';
+	if (role->is_uncertain && role->deaf == NO_MEMBER)
+		(void)snprintf(out, FORECAST_TEXT_BYTES, "no quorum here");
+	else if (role->is_uncertain)
+		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s does not hear %s",
+		               setup->members[role->deaf].name, setup->members[role->unheard].name);
+	else if (role->readiness != READY)
+		(void)snprintf(out, FORECAST_TEXT_BYTES, "%s: %s",
+		               setup->members[role->unready].name, readiness_text(role->readiness));
+	else
+		constraint_text(setup, role->constraint, out);
 }
 
-/* A role that is up, and that one failure would take down. A suspension of failover and the last
- * voter of a quorum are reported once for all roles. */
+/* Reports a role that is up, and that one failure would take down. A suspension of failover and the
+ * last voter of a quorum are reported once for all roles. */
 static void warn_of_exposure(cJSON *outages, const struct setup *setup,
                              const struct outlook *outlook, const struct role_view *view)
 {
@@ -277,81 +265,80 @@ static void warn_of_exposure(cJSON *outages, const struct setup *setup,
 	const bool lacks_votes =
 	    exposure->example != view->owner || exposure->result.readiness == READINESS_QUORUM;
 	const bool is_uncertain = exposure->result.is_uncertain;
-	char sentence[SENTENCE_BYTES], reason[FORECAST_TEXT_BYTES], span[SPAN_TEXT_BYTES];
+	char reason[FORECAST_TEXT_BYTES], span[SPAN_TEXT_BYTES];
 
 	if (exposure->fatal == 0 || self->disarmed_for.ns > 0 || (lacks_votes && is_last_voter))
 		return;
 	if (exposure->result.readiness == READINESS_LIMIT && view->flaps_for.ns > 0) {
-		warn_of_limit(outages, name, view->flaps_for);
+		json_sentence(
+		    outages,
+		    "%s has failed over as often as failover_limit allows: for %s no other node "
+		    "acquires it if its owner is lost",
+		    name, health_seconds(view->flaps_for).text);
 		return;
 	}
-	what_if_reason(setup, &exposure->result, reason);
+	status_forecast_reason(setup, &exposure->result, reason);
 	span_text(exposure->result.wait, span);
 	if (exposure->result.wait.ns > 0 && !is_uncertain)
-		(void)snprintf(sentence, sizeof sentence, "losing %s would take %s down for %s: %s",
-		               setup->members[exposure->example].name, name, span, reason);
+		json_sentence(outages, "losing %s would take %s down for %s: %s",
+		              setup->members[exposure->example].name, name, span, reason);
 	else if (exposure->example != view->owner)
-		(void)snprintf(sentence, sizeof sentence, "losing %s %s take %s down%s%s",
-		               setup->members[exposure->example].name,
-		               is_uncertain ? "may" : "would", name, reason[0] != '\0' ? ": " : "",
-		               reason);
+		json_sentence(outages, "losing %s %s take %s down%s%s",
+		              setup->members[exposure->example].name,
+		              is_uncertain ? "may" : "would", name, reason[0] != '\0' ? ": " : "",
+		              reason);
 	else
-		(void)snprintf(sentence, sizeof sentence, "%s %s no standby: %s", name,
-		               is_uncertain ? "may have" : "has",
-		               reason[0] != '\0' ? reason : "no other node can acquire it");
-	json_sentence(outages, sentence);
+		json_sentence(outages, "%s %s no standby: %s", name,
+		              is_uncertain ? "may have" : "has",
+		              reason[0] != '\0' ? reason : "no other node can acquire it");
 }
 
-/* Where it fails everywhere, the nodes are not what is broken. */
+/* If a role fails everywhere, the nodes are not to blame. */
 static void warn_of_shared_cause(cJSON *warnings, const char *name, const struct role_view *view)
 {
-	char sentence[SENTENCE_BYTES];
-
 	for (uint8_t i = 0; i < view->candidate_count; i++)
 		if (view->candidates[i].failures == 0)
 			return;
 	if (view->candidate_count < 2)
 		return;
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s failed on every node: look for a shared cause, such as its data or its "
-	               "configuration",
-	               name);
-	json_sentence(warnings, sentence);
+	json_sentence(warnings,
+	              "%s failed on every node: look for a shared cause, such as its data or its "
+	              "configuration",
+	              name);
 }
 
 /* What failed where, how long ago, and the command that ends the wait. */
-static void warn_of_failures(const struct status_verdict *verdict,
-                             const struct status_sources *from, const char *name,
-                             const struct role_view *view)
+static void warn_of_failures(const struct status_health *health, const struct status_sources *from,
+                             const char *name, const struct role_view *view)
 {
 	for (uint8_t i = 0; i < view->candidate_count; i++) {
 		const struct candidate_view *candidate = &view->candidates[i];
 		const char *node = from->config->setup.members[candidate->member].name;
-		char sentence[SENTENCE_BYTES], ago[SPAN_TEXT_BYTES + sizeof ", last  ago"] = "";
-		char span[SPAN_TEXT_BYTES], wait[WAIT_TEXT_BYTES], retry[WAIT_TEXT_BYTES + 24] = "";
+		char ago[SPAN_TEXT_BYTES + sizeof ", last  ago"] = "";
+		char wait[WAIT_TEXT_BYTES], retry[WAIT_TEXT_BYTES + 24] = "";
 
 		if (candidate->failures == 0)
 			continue;
-		span_text(span_ms((candidate->failed_ago.ns / SECOND_NS + 1) * 1000), span);
 		if (candidate->failed_known)
-			(void)snprintf(ago, sizeof ago, ", last %s ago", span);
+			(void)snprintf(ago, sizeof ago, ", last %s ago",
+			               health_seconds(candidate->failed_ago).text);
 		wait_text(candidate->retry_in, wait);
 		if (candidate->retry_in.ns > 0 && view->wanted == WANTED_STARTED)
 			(void)snprintf(retry, sizeof retry, ", %s in %s",
 			               view->owner == NO_MEMBER ? "retry" : "eligible again", wait);
-		(void)snprintf(sentence, sizeof sentence,
-		               "%s failed on %s %u time%s%s%s; `failoverd clear %s %s` once the "
-		               "cause is fixed",
-		               name, node, candidate->failures, candidate->failures == 1 ? "" : "s",
-		               ago, retry, name, node);
 		json_sentence(view->owner == NO_MEMBER || candidate->unfit == UNFIT_FAILED
-		                  ? verdict->causes
-		                  : verdict->warnings,
-		              sentence);
+		                  ? health->causes
+		                  : health->warnings,
+		              "%s failed on %s %u time%s%s%s; `failoverd clear %s %s` once the "
+		              "cause is fixed",
+		              name, node, candidate->failures, candidate->failures == 1 ? "" : "s",
+		              ago, retry, name, node);
 	}
 }
 
-/* Which of the two holds on this node for a role with `release = gate`; "" for others. */
+/* --- the object of a role */
+
+/* The mode in effect on this node for a role with `release = gate`; "" for other roles. */
 static const char *release_word(const struct setup_role *role, const struct gatekeeper_view *view)
 {
 	if (!role->is_gated)
@@ -359,7 +346,7 @@ static const char *release_word(const struct setup_role *role, const struct gate
 	return view->use == GATE_NONE ? "cluster" : "gate";
 }
 
-/* What the kernel does about the role's addresses when nobody else can. */
+/* What the kernel does with the role's addresses if the daemon cannot act. */
 static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t role)
 {
 	static const char *const uses[GATE_USES] = {
@@ -373,7 +360,7 @@ static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t rol
 
 	if (role >= from->config->setup.role_count ||
 	    !gatekeeper_view(&from->self_fencing->gatekeeper, role, &view)) {
-		(void)cJSON_AddNullToObject(to, "kernel");
+		json_null(to, "kernel");
 		return;
 	}
 	json = cJSON_AddObjectToObject(to, "kernel");
@@ -381,8 +368,7 @@ static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t rol
 	json_text(json, "gate_error", view.why, true);
 	json_number(json, "dropped", view.dropped);
 	json_text(json, "release", release_word(&from->config->setup.roles[role], &view), true);
-	(void)cJSON_AddBoolToObject(json, "lifetime",
-	                            address_lifetime_is_possible(from->config->setup.timing));
+	json_bool(json, "lifetime", address_lifetime_is_possible(from->config->setup.timing));
 }
 
 static void add_rehearsed(cJSON *to, const struct status_sources *from, uint8_t role)
@@ -392,7 +378,7 @@ static void add_rehearsed(cJSON *to, const struct status_sources *from, uint8_t 
 	cJSON *json;
 
 	if (role >= from->config->setup.role_count || record->at == 0) {
-		(void)cJSON_AddNullToObject(to, "rehearsed");
+		json_null(to, "rehearsed");
 		return;
 	}
 	(void)uv_gettimeofday(&now);
@@ -409,55 +395,40 @@ static bool is_configured(const struct status_sources *from, const struct role_v
 	return view->setup_role < setup->role_count && !setup->roles[view->setup_role].forgotten;
 }
 
-/* A role that no file names any more is of interest while somebody still says something about it;
- * what remains of it after that is an epoch, which is no news. */
+/* A role that is no longer configured is shown while any member still reports on it; after that
+ * only its epoch remains. */
 static bool is_shown(const struct status_sources *from, const struct role_view *view)
 {
 	return is_configured(from, view) || view->owner != NO_MEMBER || view->holder != NO_MEMBER ||
 	       view->claim != CLAIM_NONE;
 }
 
-static void warn_of_hold(cJSON *problems, const char *name)
-{
-	char sentence[SENTENCE_BYTES];
-
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s is held without a majority: another node may run it, too", name);
-	json_sentence(problems, sentence);
-}
-
-static void warn_of_unheard_owner(cJSON *warnings, const struct setup *setup, const char *name,
-                                  const struct role_view *view)
-{
-	char sentence[SENTENCE_BYTES];
-
-	(void)snprintf(sentence, sizeof sentence,
-	               "%s is on %s, as %s shows; only its owner knows whether it is up", name,
-	               setup->members[view->owner].name, setup->members[view->shown_by].name);
-	json_sentence(warnings, sentence);
-}
-
 /* What is wrong with a role of the configuration, or soon could be. */
-static void judge_role(const struct status_verdict *verdict, const struct status_sources *from,
+static void judge_role(const struct status_health *health, const struct status_sources *from,
                        const char *name, const struct role_view *view,
                        const struct outlook *outlook)
 {
+	const struct setup *setup = &from->config->setup;
 	const bool quorum = outlook->self.quorum;
 
 	if (view->is_held)
-		warn_of_hold(verdict->problems, name);
+		json_sentence(health->problems,
+		              "%s is held without a majority: another node may run it, too", name);
 	if (view->wanted != WANTED_STARTED) {
-		/* A stop that does not succeed is not what was asked for. */
+		/* A stop that has not finished is a problem, too. */
 		if (stopping_on(from, view) != NO_MEMBER)
-			explain_role(verdict->problems, from, name, view, quorum);
+			explain_role(health->problems, from, name, view, quorum);
 		return;
 	}
 	if (view->is_phase_unknown)
-		warn_of_unheard_owner(verdict->warnings, &from->config->setup, name, view);
+		json_sentence(health->warnings,
+		              "%s is on %s, as %s shows; only its owner knows whether it is up",
+		              name, setup->members[view->owner].name,
+		              setup->members[view->shown_by].name);
 	if (!view->is_phase_unknown && (view->owner == NO_MEMBER || view->owner_phase != PHASE_UP))
-		explain_role(verdict->consequences, from, name, view, quorum);
+		explain_role(health->consequences, from, name, view, quorum);
 	else
-		warn_of_exposure(verdict->outages, &from->config->setup, outlook, view);
+		warn_of_exposure(health->outages, setup, outlook, view);
 }
 
 static void add_details(cJSON *json, const struct status_sources *from,
@@ -465,7 +436,7 @@ static void add_details(cJSON *json, const struct status_sources *from,
 {
 	const struct setup *setup = &from->config->setup;
 
-	(void)cJSON_AddBoolToObject(json, "placed", view->placed);
+	json_bool(json, "placed", view->placed);
 	json_number(json, "priority",
 	            is_configured(from, view) ? setup->roles[view->setup_role].priority : 0);
 	json_text(json, "with", view->leader == ROLES_MAX ? "" : setup->roles[view->leader].name,
@@ -475,56 +446,51 @@ static void add_details(cJSON *json, const struct status_sources *from,
 	cJSON *vote = cJSON_AddObjectToObject(json, "vote");
 	json_member(vote, "holder", setup, view->holder);
 	json_ms(vote, "promised_ms", view->promised);
-	if (view->retrying)
-		json_ms(json, "retry_in_ms", view->retry_in);
-	else
-		(void)cJSON_AddNullToObject(json, "retry_in_ms");
+	json_ms_if(json, "retry_in_ms", view->retry_in, view->retrying);
 	add_kernel(json, from, view->setup_role);
 	add_rehearsed(json, from, view->setup_role);
 	status_owned(json, from, view->setup_role, view->owner, now);
 }
 
-static void add_role(cJSON *list, const struct status_verdict *verdict,
+static void add_role(cJSON *list, const struct status_health *health,
                      const struct status_sources *from, const struct role_view *view,
                      const struct outlook *outlook, struct instant now)
 {
 	const struct setup *setup = &from->config->setup;
 	const bool configured = is_configured(from, view);
 	char name[NAME_BYTES];
-	cJSON *json = cJSON_CreateObject();
+	cJSON *json = json_append(list);
 
 	if (view->setup_role < setup->role_count)
 		(void)snprintf(name, sizeof name, "%s", setup->roles[view->setup_role].name);
 	else
 		(void)snprintf(name, sizeof name, "%016" PRIx64, view->id);
-	(void)cJSON_AddItemToArray(list, json);
 	(void)cJSON_AddStringToObject(json, "name", name);
-	(void)cJSON_AddBoolToObject(json, "configured", configured);
+	json_bool(json, "configured", configured);
 	(void)cJSON_AddStringToObject(json, "wanted", wanted_word(view->wanted));
 	json_member(json, "owner", &from->config->setup, view->owner);
-	(void)cJSON_AddBoolToObject(json, "owner_unknown",
-	                            view->owner == NO_MEMBER && !outlook->self.quorum);
+	json_bool(json, "owner_unknown", view->owner == NO_MEMBER && !outlook->self.quorum);
 	json_text(json, "phase", status_phase(from, view, now), view->owner != NO_MEMBER);
 	json_member(json, "next", setup,
 	            configured ? outlook->exposures[view->setup_role].next : NO_MEMBER);
 	json_number(json, "epoch", view->epoch);
 	json_exact(json, "epoch_text", view->epoch);
-	status_maintenance(json, verdict->risks, verdict->problems, from, view, now);
+	status_maintenance(json, health, from, view, now);
 	if (!from->is_overview)
 		add_details(json, from, view, now);
-	status_nodes(json, from, view, now);
-	warn_of_second(verdict->problems, from, name, view);
+	add_nodes(json, from, view, now);
+	warn_of_second(health->problems, from, name, view);
 	if (!configured)
 		return;
-	judge_role(verdict, from, name, view, outlook);
-	status_missing(verdict, from, view, now);
-	warn_of_shared_cause(verdict->warnings, name, view);
-	warn_of_failures(verdict, from, name, view);
+	judge_role(health, from, name, view, outlook);
+	status_missing(health, from, view, now);
+	warn_of_shared_cause(health->warnings, name, view);
+	warn_of_failures(health, from, name, view);
 	if (view->owner != NO_MEMBER)
-		status_nodes_risks(verdict->risks, from, view, now);
+		warn_of_standbys(health->risks, from, view, now);
 }
 
-void status_roles(cJSON *json, const struct status_verdict *verdict,
+void status_roles(cJSON *json, const struct status_health *health,
                   const struct status_sources *from, struct instant now)
 {
 	cJSON *list = cJSON_AddArrayToObject(json, "roles");
@@ -537,8 +503,8 @@ void status_roles(cJSON *json, const struct status_verdict *verdict,
 		struct role_view view;
 
 		member_view_role(from->member, i, now, &view);
-		warn_of_retired(verdict->problems, from, i, &view, now);
+		warn_of_retired(health->problems, from, i, &view, now);
 		if (is_shown(from, &view))
-			add_role(list, verdict, from, &view, &outlook, now);
+			add_role(list, health, from, &view, &outlook, now);
 	}
 }

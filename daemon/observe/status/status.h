@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the status document is made of: read, never changed, and borrowed for one document.
+ * The status document: everything that a member knows, as JSON. failoverd-status(5) describes it,
+ * and status.schema.json is its schema.
  */
 #pragma once
 
 #include <cjson/cJSON.h>
 
 #include "config/config.h"
+#include "daemon/base/buffer.h"
 #include "daemon/enforce/guard_link.h"
 #include "daemon/enforce/self_fencing.h"
 #include "daemon/fence/fencer.h"
@@ -28,9 +30,11 @@
 #include "daemon/state/store.h"
 #include "daemon/witness/passive.h"
 #include "proto/base/clock.h"
+#include "proto/explain/forecast.h"
 #include "proto/member.h"
 #include "proto/wire/admission.h"
 
+/* All of these are only read, and borrowed while one document is made. */
 struct status_sources {
 	const struct config *config;
 	const struct member *member;
@@ -58,22 +62,34 @@ struct status_sources {
 	const char *state_dir;
 	struct instant started;
 	/* Only what the overview of `failoverd status` shows; a node that is ready for a role is
-	 * just its name. In a large cluster the rest takes longer to write and to read than to
-	 * find out. */
+	 * just its name. In a large cluster the rest takes longer to print and parse than to
+	 * compute. */
 	bool is_overview;
 };
-
-/* --- status:
- * Everything a member knows, as JSON of schema 1, which failoverd-status(5) documents. Reads, never
- * changes.
- */
-
-struct status_sources;
 
 enum { STATUS_SCHEMA = 1 };
 
 /* The caller frees it; NULL without memory. */
 cJSON *status_json(const struct status_sources *from, struct instant now);
 
-/* What a request names as its "document" to get status_sources.is_overview. */
+/* The "document" of a request that sets status_sources.is_overview. */
 #define STATUS_OVERVIEW "overview"
+
+/* --- parts of it that answers to commands also use */
+
+/* A resource as its owner last reported it, or as it is now if this node is the owner (then without
+ * the note). False: not known. */
+bool status_resource_report(const struct status_sources *from, uint8_t resource, uint8_t owner,
+                            struct instant now, struct resource_heard *seen);
+/* If a passive witness has no vote, adds a sentence that says how to restore it. */
+void status_witness_no_vote(cJSON *list, const struct status_sources *from, struct instant now);
+
+enum { FORECAST_TEXT_BYTES = 256 };
+/* Why the role would find no node, or would have to wait; "": no reason is known. */
+void status_forecast_reason(const struct setup *setup, const struct forecast_role *role,
+                            char out[FORECAST_TEXT_BYTES]);
+
+/* Appends "alpha, beta" for a set of members. */
+void names_list(const struct setup *setup, uint16_t members, struct buffer *out);
+/* A voter that was removed from the configuration has only its id, which is written to `spare`. */
+const char *names_of_id(const struct setup *setup, uint64_t id, char spare[NAME_BYTES]);

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One object, and one sentence that says what the voters wait for, if anything.
+ * The "generation" of the status document: the current voters, a change in progress, and a sentence
+ * that says what the change waits for.
  */
 #include "daemon/observe/status/sections.h"
 
 #include "daemon/base/buffer.h"
 #include "daemon/base/json.h"
-#include "daemon/control/names.h"
+#include "daemon/observe/status/status.h"
 #include "proto/explain/voters_view.h"
 
-/* What follows the name of the member that it is about, if it is about one. */
+/* The text follows the name of the member that it is about, if there is one. */
 static const struct {
 	const char *word, *text;
 } hindrances[HINDRANCES] = {
@@ -29,7 +30,7 @@ static const struct {
                              "use `failoverd force-quorum`, then restart them with `run --join`"},
 };
 
-/* The text is a risk; NULL: there is none, or another sentence tells of it. */
+/* The text is a risk; NULL: there is none, or another sentence reports it. */
 static const struct {
 	const char *word, *text;
 } pair_states[PAIR_STATES] = {
@@ -57,7 +58,7 @@ static void add_name(cJSON *to, const char *key, const struct setup *setup, uint
 	json_text(to, key, names_of_id(setup, id, spare), id != 0);
 }
 
-/* In the order of the file, and then those that it does not have. */
+/* In the order of the configuration, then those that it lacks. */
 static void add_voters(cJSON *to, const struct setup *setup, const struct voters *voters)
 {
 	cJSON *list = cJSON_AddArrayToObject(to, "voters");
@@ -65,10 +66,10 @@ static void add_voters(cJSON *to, const struct setup *setup, const struct voters
 
 	for (uint8_t i = 0; i < setup->member_count; i++)
 		if (voters_contain(voters, setup->members[i].id))
-			json_sentence(list, setup->members[i].name);
+			json_sentence(list, "%s", setup->members[i].name);
 	for (uint8_t i = 0; i < voters->count; i++)
 		if (setup_member_of(setup, voters->ids[i]) == NO_MEMBER)
-			json_sentence(list, names_of_id(setup, voters->ids[i], spare));
+			json_sentence(list, "%s", names_of_id(setup, voters->ids[i], spare));
 }
 
 static bool is_under_way(const struct chain_view *view)
@@ -76,8 +77,8 @@ static bool is_under_way(const struct chain_view *view)
 	return view->change.kind != CHANGE_NONE && view->hindrance == HINDRANCE_NONE;
 }
 
-static void tell_change(const struct setup *setup, const struct chain_view *view,
-                        struct buffer *out)
+static void describe_change(const struct setup *setup, const struct chain_view *view,
+                            struct buffer *out)
 {
 	char spare[NAME_BYTES];
 
@@ -88,8 +89,8 @@ static void tell_change(const struct setup *setup, const struct chain_view *view
 	buffer_add(out, "%u of %u accepted", view->accepted, view->needed);
 }
 
-static void tell_hindrance(const struct setup *setup, const struct chain_view *view,
-                           struct buffer *out)
+static void describe_hindrance(const struct setup *setup, const struct chain_view *view,
+                               struct buffer *out)
 {
 	const uint8_t passive = setup_passive(setup);
 	const bool is_named = view->hindrance == HINDRANCE_OLD_PEER ||
@@ -106,8 +107,9 @@ static void tell_hindrance(const struct setup *setup, const struct chain_view *v
 		           setup->members[passive].name);
 }
 
-/* Adds nothing while the voters are at rest. */
-static void tell_state(const struct setup *setup, const struct chain_view *view, struct buffer *out)
+/* Adds nothing while no change is pending. */
+static void describe_state(const struct setup *setup, const struct chain_view *view,
+                           struct buffer *out)
 {
 	if (view->ahead != 0) {
 		names_list(setup, view->ahead, out);
@@ -124,11 +126,11 @@ static void tell_state(const struct setup *setup, const struct chain_view *view,
 	} else if (view->succession->is_joining) {
 		buffer_add(out, "this member is joining: it has no vote until it hears the voters");
 	} else if (is_under_way(view)) {
-		tell_change(setup, view, out);
+		describe_change(setup, view, out);
 	} else if (view->hindrance == HINDRANCE_FORGOTTEN) {
 		buffer_add(out, "%s", hindrances[view->hindrance].text);
 	} else if (view->hindrance != HINDRANCE_NONE) {
-		tell_hindrance(setup, view, out);
+		describe_hindrance(setup, view, out);
 	}
 }
 
@@ -137,7 +139,7 @@ static void add_change(cJSON *to, const struct setup *setup, const struct chain_
 	cJSON *json;
 
 	if (!is_under_way(view)) {
-		(void)cJSON_AddNullToObject(to, "change");
+		json_null(to, "change");
 		return;
 	}
 	json = cJSON_AddObjectToObject(to, "change");
@@ -147,7 +149,7 @@ static void add_change(cJSON *to, const struct setup *setup, const struct chain_
 	json_number(json, "needed", view->needed);
 }
 
-/* Not at a first start, where the others have only to be started. */
+/* Not at a first start, when the others simply have not been started yet. */
 static void advise(cJSON *warnings, const struct member *member, const struct chain_view *view,
                    struct instant now)
 {
@@ -163,7 +165,7 @@ static void advise(cJSON *warnings, const struct member *member, const struct ch
 	              "lost, see `failoverd help force-quorum`");
 }
 
-void status_voters(cJSON *to, const struct status_verdict *verdict, const struct member *member,
+void status_voters(cJSON *to, const struct status_health *health, const struct member *member,
                    struct instant now)
 {
 	const struct setup *setup = member->setup;
@@ -176,23 +178,40 @@ void status_voters(cJSON *to, const struct status_verdict *verdict, const struct
 	json_number(json, "forced", view.succession->id.force);
 	add_name(json, "forced_on", setup, view.succession->forcing.maker);
 	json_text(json, "forced_note", view.succession->forcing.note, true);
-	(void)cJSON_AddBoolToObject(json, "open", !view.is_closed);
-	(void)cJSON_AddBoolToObject(json, "joining", view.succession->is_joining);
-	(void)cJSON_AddBoolToObject(json, "refuses_forced", view.refuses_forced);
+	json_bool(json, "open", !view.is_closed);
+	json_bool(json, "joining", view.succession->is_joining);
+	json_bool(json, "refuses_forced", view.refuses_forced);
 	add_voters(json, setup, view.voters);
 	json_number(json, "spare", view.spare);
 	json_ms(json, "dynamic_ms", setup->dynamic);
 	json_number(json, "floor", setup_floor(setup));
 	json_text(json, "pair", pair_states[view.pair].word, true);
 	if (pair_states[view.pair].text != NULL)
-		json_sentence(view.pair == PAIR_FORMING ? verdict->outages : verdict->risks,
+		json_sentence(view.pair == PAIR_FORMING ? health->outages : health->risks, "%s",
 		              pair_states[view.pair].text);
 	add_change(json, setup, &view);
 	json_text(json, "hindrance", hindrances[view.hindrance].word, true);
-	tell_state(setup, &view, &text);
+	describe_state(setup, &view, &text);
 	json_text(json, "text", text.length > 0 ? text.text : "", !text.has_failed);
 	if (text.length > 0 && !text.has_failed)
-		json_sentence(verdict->warnings, text.text);
+		json_sentence(health->warnings, "%s", text.text);
 	buffer_clear(&text);
-	advise(verdict->warnings, member, &view, now);
+	advise(health->warnings, member, &view, now);
+}
+
+void names_list(const struct setup *setup, uint16_t members, struct buffer *out)
+{
+	for (uint8_t i = 0, shown = 0; i < setup->member_count; i++)
+		if ((members >> i & 1) != 0)
+			buffer_add(out, "%s%s", shown++ == 0 ? "" : ", ", setup->members[i].name);
+}
+
+const char *names_of_id(const struct setup *setup, uint64_t id, char spare[NAME_BYTES])
+{
+	const uint8_t member = setup_member_of(setup, id);
+
+	if (member != NO_MEMBER)
+		return setup->members[member].name;
+	(void)snprintf(spare, NAME_BYTES, "member-%016" PRIx64, id);
+	return spare;
 }

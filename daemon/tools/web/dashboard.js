@@ -132,6 +132,7 @@ function showStatus(status) {
 	keep(byId("roles"), roles, role => role.name, makeRole,
 		(row, role) => updateRole(row, role, status.journal || []));
 	keep(byId("members"), status.members, member => member.name, makeMember, updateMember);
+	showHistory(status.journal);
 	byId("present").hidden = false;
 }
 
@@ -145,12 +146,13 @@ function showLost(text, why) {
 
 function showHistory(entries) {
 	const today = new Date().toDateString();
-	keep(byId("history"), entries, entry => `${entry.at} ${entry.text}`,
+	keep(byId("history"), entries, entry => entry.sequence,
 		() => element("li", "", element("time"), element("span")), (line, entry) => {
-			const at = new Date(entry.at);
+			const at = new Date(entry.unix_ms);
+			const bad = entry.level === "error" || entry.level === "warning";
 			const day = at.toDateString() === today ? "" : `${at.toLocaleDateString()} `;
 			show(line.firstChild, day + at.toLocaleTimeString([], { hourCycle: "h23" }));
-			show(line.lastChild, (entry.bad ? "✗ " : "") + entry.text, entry.bad ? "bad" : "");
+			show(line.lastChild, (bad ? "✗ " : "") + entry.text, bad ? "bad" : "");
 		});
 	byId("history").hidden = entries.length === 0;
 	byId("no-history").hidden = entries.length > 0;
@@ -161,7 +163,6 @@ function follow() {
 	source.onmessage = event => {
 		const news = JSON.parse(event.data);
 		heardAt = Date.now();
-		showHistory(news.history);
 		if (news.status)
 			showStatus(news.status);
 		else

@@ -15,7 +15,6 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/control/watch.h"
 #include "daemon/platform/platform.h"
-#include "daemon/tools/web/history.h"
 #include "daemon/tools/web/metrics.h"
 
 /*
@@ -247,9 +246,7 @@ struct site {
 	struct MHD_Response *dashboard;
 	struct metrics_pages no_metrics;
 	struct events *events;
-	cJSON *last; /* owned, or `status`: to compare the next one with */
 	char why[WHY_BYTES];
-	struct history history;
 };
 
 /* --- responses */
@@ -332,19 +329,12 @@ enum code site_open(struct site **site, struct error *error)
 	return CODE_OK;
 }
 
-static void set_time(struct history *history)
-{
-	uv_timeval64_t now = {0};
-
-	(void)uv_gettimeofday(&now);
-	history->unix_ms = now.tv_sec * 1000 + now.tv_usec / 1000;
-}
-
-/* `status` and what goes with it replace what was there. */
-static void replace(struct site *site, cJSON *status)
+/* Replaces the status and its metrics. Returns the previous status, which the caller frees. */
+static cJSON *replace(struct site *site, cJSON *status)
 {
 	const struct metrics_pages metrics =
 	    status != NULL ? make_metrics(status) : (struct metrics_pages){0};
+	cJSON *previous = site->status;
 	struct metrics_pages old;
 
 	uv_mutex_lock(&site->lock);
@@ -360,6 +350,7 @@ static void replace(struct site *site, cJSON *status)
 		MHD_destroy_response(old.plain);
 	if (old.open != NULL)
 		MHD_destroy_response(old.open);
+	return previous;
 }
 
 static void tell_browsers(struct site *site)
@@ -367,7 +358,6 @@ static void tell_browsers(struct site *site)
 	cJSON *json = cJSON_CreateObject();
 	char *text;
 
-	(void)cJSON_AddItemToObject(json, "history", history_json(&site->history));
 	if (site->status != NULL)
 		(void)cJSON_AddItemReferenceToObject(json, "status", site->status);
 	else
@@ -381,26 +371,14 @@ static void tell_browsers(struct site *site)
 
 void site_publish(struct site *site, cJSON *status)
 {
-	cJSON *last = site->last;
-
-	set_time(&site->history);
-	if (site->status == NULL && last != NULL)
-		history_note(&site->history, false, "the daemon of this host answers again");
-	if (last != NULL)
-		history_compare(&site->history, last, status);
-	replace(site, status);
-	site->last = status;
-	cJSON_Delete(last);
+	cJSON_Delete(replace(site, status));
 	tell_browsers(site);
 }
 
 void site_lose(struct site *site, const char *why)
 {
-	set_time(&site->history);
-	if (site->status != NULL)
-		history_note(&site->history, true, "the daemon of this host does not answer");
 	(void)snprintf(site->why, sizeof site->why, "%s", why);
-	replace(site, NULL);
+	cJSON_Delete(replace(site, NULL));
 	tell_browsers(site);
 }
 
