@@ -152,10 +152,8 @@ static void look(struct escalator *escalator, struct instant now)
 	const struct leases *leases = escalator->settings.leases;
 
 	for (uint8_t r = 0; r < leases->count; r++) {
-		const struct instant end = leases->end[r];
-		const bool claims = end.ns != INSTANT_PAST.ns;
-
-		escalation_follow(&escalator->roles[r], end, claims, now);
+		escalation_follow(&escalator->roles[r], leases->end[r], leases_has_claim(leases, r),
+		                  now);
 		if (!escalator->roles[r].is_killing)
 			escalator->again_at[r] = INSTANT_PAST;
 	}
@@ -188,7 +186,7 @@ static enum code reboot_host(const struct escalator *escalator, const char *why,
 
 static void escalate(struct escalator *escalator, uint8_t role, struct instant now)
 {
-	const struct escalator_settings *settings = &escalator->settings;
+	const struct layer_settings *settings = &escalator->settings;
 	const char *name = settings->config->setup.roles[role].name;
 	const struct span passed = instant_since(now, escalator->roles[role].lease_end);
 	char up[LASTWORDS_TEXT_BYTES / 2], why[LASTWORDS_TEXT_BYTES], since[SPAN_TEXT_BYTES];
@@ -226,7 +224,7 @@ static void wake_up(uv_timer_t *timer)
 	schedule(escalator, platform_now());
 }
 
-enum code escalator_open(struct escalator *escalator, const struct escalator_settings *settings,
+enum code escalator_open(struct escalator *escalator, const struct layer_settings *settings,
                          struct error *error)
 {
 	enum code code = reboot_reason_path(escalator->path, settings->state_dir, error);
@@ -272,10 +270,10 @@ static bool has_successor(const struct role_view *view, uint8_t self)
 	return false;
 }
 
-static const char *objection_to_reboot(const struct escalator *escalator,
-                                       const struct member *member, uint8_t role)
+static const char *objection_to_reboot(const struct escalator *escalator, uint8_t role)
 {
 	const struct setup *setup = &escalator->settings.config->setup;
+	const struct member *member = escalator->settings.member;
 	const struct instant now = platform_now();
 	struct member_view self;
 	struct role_view view;
@@ -298,9 +296,9 @@ static const char *objection_to_reboot(const struct escalator *escalator,
 
 /* The lease is not given up: the others learn of the reboot as of a power cut. It is tried once,
  * because each attempt blocks the renewals. */
-void escalator_stuck(struct escalator *escalator, const struct member *member, uint8_t role)
+void escalator_stuck(struct escalator *escalator, uint8_t role)
 {
-	const struct escalator_settings *settings = &escalator->settings;
+	const struct layer_settings *settings = &escalator->settings;
 	char up[LASTWORDS_TEXT_BYTES / 2], why[LASTWORDS_TEXT_BYTES];
 	struct error error;
 
@@ -310,7 +308,7 @@ void escalator_stuck(struct escalator *escalator, const struct member *member, u
 	(void)snprintf(why, sizeof why,
 	               "%s: cannot be stopped, so no other node can take it over: %s",
 	               settings->config->setup.roles[role].name, up);
-	const char *objection = objection_to_reboot(escalator, member, role);
+	const char *objection = objection_to_reboot(escalator, role);
 	if (objection != NULL) {
 		log_write(settings->log, LEVEL_ERROR, "%s; not rebooting: %s", why, objection);
 	} else if (reboot_host(escalator, why, &error) != CODE_OK) {

@@ -20,7 +20,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/enforce/leases.h"
+#include "daemon/enforce/layer.h"
 #include "daemon/io/file.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
@@ -95,24 +95,8 @@ void reboot_reason_recall(struct reboot_reason *words, const char *state_dir);
  * same in the worker's place. Shows what an earlier incarnation had to do.
  */
 
-struct log;
-struct member;
-
-struct escalator_settings {
-	const struct config *config; /* borrowed until escalator_close, as are all pointers */
-	const struct leases *leases;
-	struct log *log;
-	uv_loop_t *loop;
-	const char *state_dir;
-	void *context;
-	/* What is up of the role, for the log: "db: does not go away, app". */
-	void (*list_up)(void *context, uint8_t role, char *out, size_t size);
-	/* The role is released by force again. */
-	void (*kill_again)(void *context, uint8_t role);
-};
-
 struct escalator {
-	struct escalator_settings settings;
+	struct layer_settings settings;
 	bool is_open;
 	uv_timer_t timer;
 	bool reboots;
@@ -124,12 +108,12 @@ struct escalator {
 };
 
 /* Blocks: reads what an earlier incarnation left, and logs what nobody has logged yet. */
-enum code escalator_open(struct escalator *escalator, const struct escalator_settings *settings,
+enum code escalator_open(struct escalator *escalator, const struct layer_settings *settings,
                          struct error *error);
 /* After each step of the member. */
 void escalator_follow(struct escalator *escalator);
 /* The role cannot be stopped although its lease is renewed, so it is down and cannot move. Reboots
  * the host where that is configured, and where it helps (escalation_objection). */
-void escalator_stuck(struct escalator *escalator, const struct member *member, uint8_t role);
+void escalator_stuck(struct escalator *escalator, uint8_t role);
 /* Its handle ends with the loop's next turn. */
 void escalator_close(struct escalator *escalator);

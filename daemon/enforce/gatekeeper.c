@@ -56,16 +56,11 @@ static bool lists_address(const struct config *config, uint8_t role, const struc
 	return false;
 }
 
-static bool has_claim(const struct leases *leases, uint8_t role)
-{
-	return leases->end[role].ns != INSTANT_PAST.ns;
-}
-
 static int precedence(const struct config *config, const struct leases *leases, uint8_t role)
 {
 	if (!config->setup.roles[role].retired)
 		return 0;
-	return has_claim(leases, role) ? 1 : -1;
+	return leases_has_claim(leases, role) ? 1 : -1;
 }
 
 /* The slot whose lease end counts for this address of the role now. */
@@ -110,7 +105,7 @@ uint64_t slots_of_resource(const struct config *config, const char *resource)
 static bool slots_hold_gated(const struct config *config, const struct leases *leases)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
-		if (config->setup.roles[r].is_gated && has_claim(leases, r))
+		if (config->setup.roles[r].is_gated && leases_has_claim(leases, r))
 			return true;
 	return false;
 }
@@ -162,20 +157,20 @@ static void tell_trouble(struct gatekeeper *keeper, const char *text)
 
 static void tell_fitness(const struct gatekeeper *keeper, uint8_t role)
 {
-	const struct gatekeeper_hooks *hooks = &keeper->settings.hooks;
 	char why[GATEKEEPER_WHY_BYTES + 32];
 	const char *text = keeper->gate == NULL ? keeper->why : keeper->roles[role].why;
 	if (!is_required(keeper) || !keeper->roles[role].has_address ||
 	    !lists_self(&config_of(keeper)->setup, role))
 		return;
 	(void)snprintf(why, sizeof why, "the packet gate is required: %s", text);
-	hooks->fitness(hooks->context, role, text[0] == '\0' ? NULL : why);
+	keeper->settings.fitness(keeper->settings.context, role, FIT_GATE,
+	                         text[0] == '\0' ? NULL : why);
 }
 
 static void tell_looked(const struct gatekeeper *keeper)
 {
-	if (keeper->settings.hooks.looked != NULL)
-		keeper->settings.hooks.looked(keeper->settings.hooks.context);
+	if (keeper->settings.gate_checked != NULL)
+		keeper->settings.gate_checked(keeper->settings.context);
 }
 
 static void tell_absence(struct gatekeeper *keeper, const struct error *error)
@@ -462,7 +457,7 @@ bool gatekeeper_view(const struct gatekeeper *keeper, uint8_t role, struct gatek
 	return true;
 }
 
-enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_settings *settings,
+enum code gatekeeper_open(struct gatekeeper *keeper, const struct layer_settings *settings,
                           struct error *error)
 {
 	keeper->settings = *settings;

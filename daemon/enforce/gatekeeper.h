@@ -21,7 +21,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/enforce/leases.h"
+#include "daemon/enforce/layer.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/network.h"
 #include "proto/base/clock.h"
@@ -31,31 +31,11 @@
  * What belongs in which slot of the packet gate. Changes nothing; that is for gatekeeper.c.
  */
 
-struct gate;
-
 /* A bit for each. By name: a role that the file does not have any more lists a copy of it. */
 uint64_t slots_of_resource(const struct config *config, const char *resource);
 
 struct gate;
 struct gate_processes;
-
-struct gatekeeper_hooks {
-	void *context; /* borrowed until gatekeeper_close */
-	/* Only where a gate is required: whether the role can run here; `why` NULL: it can. Called
-	 * from gatekeeper_open and from the loop. */
-	void (*fitness)(void *context, uint8_t role, const char *why);
-	/* From the loop: gatekeeper_silences may have another answer now. NULL: nobody asks. */
-	void (*looked)(void *context);
-};
-
-struct gatekeeper_settings {
-	const struct config *config; /* borrowed until gatekeeper_close, as are the next four */
-	const struct leases *leases;
-	const char *run_dir;
-	struct log *log;
-	uv_loop_t *loop;
-	struct gatekeeper_hooks hooks;
-};
 
 enum { GATEKEEPER_WHY_BYTES = ERROR_TEXT_BYTES };
 
@@ -66,7 +46,7 @@ struct gatekeeper_role {
 };
 
 struct gatekeeper {
-	struct gatekeeper_settings settings;
+	struct layer_settings settings;
 	struct gate *gate;       /* owned; NULL: there is none */
 	struct network *network; /* owned */
 	uv_timer_t look;
@@ -97,7 +77,7 @@ struct gatekeeper_view {
 bool gatekeeper_is_needed(const struct config *config);
 /* Opens, makes or, where it is not wanted, takes down the gate. That there is none is no failure.
  * *keeper is all zero before. */
-enum code gatekeeper_open(struct gatekeeper *keeper, const struct gatekeeper_settings *settings,
+enum code gatekeeper_open(struct gatekeeper *keeper, const struct layer_settings *settings,
                           struct error *error);
 /* Brings the lease ends into the gate: after each step. Writes to memory and nothing else, unless a
  * claim has just ended whose lease had expired or whose role is retired. */

@@ -4,7 +4,7 @@
  */
 #include "daemon/enforce/self_fencing.h"
 
-#include "daemon/enforce/leases.h"
+#include "daemon/enforce/layer.h"
 
 /*
  * A copy, role by role.
@@ -24,8 +24,8 @@ void leases_read(struct leases *leases, const struct member *member, uint8_t rol
  * address itself. */
 static void follow_addresses(struct self_fencing *self_fencing)
 {
-	const struct self_fencing_hooks *hooks = &self_fencing->settings.hooks;
-	const struct leases *leases = self_fencing->settings.leases;
+	const struct layer_settings *settings = &self_fencing->settings;
+	const struct leases *leases = settings->leases;
 
 	gatekeeper_follow(&self_fencing->gatekeeper);
 	for (uint8_t r = 0; r < leases->count; r++) {
@@ -35,79 +35,29 @@ static void follow_addresses(struct self_fencing *self_fencing)
 		    .is_silent_after = gatekeeper_silences(&self_fencing->gatekeeper, r),
 		};
 
-		hooks->limit_addresses(hooks->context, r, lease);
+		settings->limit_addresses(settings->context, r, lease);
 	}
 }
 
 static void follow_memory(struct self_fencing *self_fencing)
 {
-	const struct self_fencing_hooks *hooks = &self_fencing->settings.hooks;
-	const struct setup *setup = &self_fencing->settings.config->setup;
-	const struct leases *known = self_fencing->settings.leases;
+	const struct layer_settings *settings = &self_fencing->settings;
+	const struct setup *setup = &settings->config->setup;
+	const struct leases *known = settings->leases;
 	struct memory_lease leases[ROLES_MAX];
 
 	if (self_fencing->memory == NULL)
 		return;
-	hooks->keep(hooks->context, &self_fencing->kept);
+	member_keep(settings->member, &self_fencing->kept);
 	for (uint8_t r = 0; r < known->count; r++)
 		leases[r] = (struct memory_lease){
 		    .role = setup->roles[r].id, .end = known->end[r], .release = known->release[r]};
 	if (shared_memory_follow(self_fencing->memory, &self_fencing->kept, leases, known->count))
-		hooks->wake_guard(hooks->context);
-}
-
-static void open_watchdog(struct self_fencing *self_fencing)
-{
-	const struct self_fencing_settings *own = &self_fencing->settings;
-	const struct watchdog_layer_settings settings = {
-	    .config = own->config,
-	    .leases = own->leases,
-	    .log = own->log,
-	    .loop = own->loop,
-	    .context = own->hooks.context,
-	    .fitness = own->hooks.watchdog_fitness,
-	    .works = own->hooks.watchdog_works,
-	};
-
-	watchdog_layer_open(&self_fencing->watchdog, &settings);
-}
-
-static enum code open_escalator(struct self_fencing *self_fencing, struct error *error)
-{
-	const struct self_fencing_settings *own = &self_fencing->settings;
-	const struct escalator_settings settings = {
-	    .config = own->config,
-	    .leases = own->leases,
-	    .log = own->log,
-	    .loop = own->loop,
-	    .state_dir = own->state_dir,
-	    .context = own->hooks.context,
-	    .list_up = own->hooks.list_up,
-	    .kill_again = own->hooks.kill_again,
-	};
-
-	return escalator_open(&self_fencing->escalator, &settings, error);
-}
-
-static enum code open_gatekeeper(struct self_fencing *self_fencing, struct error *error)
-{
-	const struct self_fencing_settings *own = &self_fencing->settings;
-	const struct gatekeeper_settings settings = {
-	    .config = own->config,
-	    .leases = own->leases,
-	    .run_dir = own->run_dir,
-	    .log = own->log,
-	    .loop = own->loop,
-	    .hooks = {.context = own->hooks.context,
-	              .fitness = own->hooks.gate_fitness,
-	              .looked = own->hooks.gate_looked},
-	};
-
-	return gatekeeper_open(&self_fencing->gatekeeper, &settings, error);
+		settings->wake_guard(settings->context);
 }
 
 enum code self_fencing_open(struct self_fencing *self_fencing,
-                            const struct self_fencing_settings *settings, struct error *error)
+                            const struct layer_settings *settings, struct error *error)
 {
 	struct shared_memory *memory = self_fencing->memory;
 	enum code code;
@@ -115,9 +65,9 @@ enum code self_fencing_open(struct self_fencing *self_fencing,
 	self_fencing->settings = *settings;
 	if (memory != NULL)
 		atomic_store(&memory->escalates, settings->config->escalate == ESCALATE_REBOOT);
-	open_watchdog(self_fencing);
-	code = open_escalator(self_fencing, error);
-	return code == CODE_OK ? open_gatekeeper(self_fencing, error) : code;
+	watchdog_layer_open(&self_fencing->watchdog, settings);
+	code = escalator_open(&self_fencing->escalator, settings, error);
+	return code == CODE_OK ? gatekeeper_open(&self_fencing->gatekeeper, settings, error) : code;
 }
 
 void self_fencing_follow(struct self_fencing *self_fencing)
@@ -128,14 +78,9 @@ void self_fencing_follow(struct self_fencing *self_fencing)
 	escalator_follow(&self_fencing->escalator);
 }
 
-void self_fencing_network(struct self_fencing *self_fencing, const struct network_change *change)
-{
-	gatekeeper_hear(&self_fencing->gatekeeper, change);
-}
-
 bool self_fencing_allow(const struct self_fencing *self_fencing, uint8_t role)
 {
-	return watchdog_layer_allows(&self_fencing->watchdog, role);
+	return watchdog_feeder_allows(&self_fencing->watchdog.feeder, role);
 }
 
 void self_fencing_turn(struct self_fencing *self_fencing)

@@ -279,19 +279,10 @@ static void log_line(void *context, enum note_level level, const char *line)
 	log_write(context, level, "%s", line);
 }
 
-static bool is_candidate(const struct setup *setup, uint8_t role)
-{
-	for (uint8_t i = 0; i < setup->roles[role].node_count; i++) {
-		if (setup->roles[role].nodes[i] == setup->self)
-			return true;
-	}
-	return false;
-}
-
 static bool is_any_candidate(const struct setup *setup)
 {
 	for (uint8_t r = 0; r < setup->role_count; r++) {
-		if (is_candidate(setup, r))
+		if (setup_role_lists(&setup->roles[r], setup->self))
 			return true;
 	}
 	return false;
@@ -330,8 +321,8 @@ static void tell_fitness(struct watchdog_layer *layer)
 	(void)snprintf(layer->told, sizeof layer->told, "%s", obstacle(layer));
 	(void)snprintf(why, sizeof why, "watchdog: %s", layer->told);
 	for (uint8_t r = 0; r < setup->role_count; r++) {
-		if (is_candidate(setup, r))
-			layer->settings.fitness(layer->settings.context, r,
+		if (setup_role_lists(&setup->roles[r], setup->self))
+			layer->settings.fitness(layer->settings.context, r, FIT_WATCHDOG,
 			                        layer->told[0] == '\0' ? NULL : why);
 	}
 }
@@ -341,7 +332,7 @@ static void tell_works(struct watchdog_layer *layer)
 	if (watchdog_feeder_works(&layer->feeder) == layer->told_works)
 		return;
 	layer->told_works = !layer->told_works;
-	layer->settings.works(layer->settings.context, layer->told_works);
+	layer->settings.watchdog_works(layer->settings.context, layer->told_works);
 }
 
 static void wake_up(uv_timer_t *timer)
@@ -354,8 +345,7 @@ static void wake_up(uv_timer_t *timer)
 	schedule(layer);
 }
 
-void watchdog_layer_open(struct watchdog_layer *layer,
-                         const struct watchdog_layer_settings *settings)
+void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settings *settings)
 {
 	const struct config *config = settings->config;
 	const struct watchdog_feeder_settings feeder = {
@@ -384,11 +374,6 @@ void watchdog_layer_follow(struct watchdog_layer *layer)
 		                       leases->release[r]);
 	watchdog_feeder_turn(&layer->feeder);
 	schedule(layer);
-}
-
-bool watchdog_layer_allows(const struct watchdog_layer *layer, uint8_t role)
-{
-	return watchdog_feeder_allows(&layer->feeder, role);
 }
 
 void watchdog_layer_close(struct watchdog_layer *layer)

@@ -15,7 +15,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/enforce/leases.h"
+#include "daemon/enforce/layer.h"
 #include "daemon/enforce/watchdog_rules.h"
 #include "daemon/platform/watchdog.h"
 #include "proto/explain/note.h" /* enum note_level */
@@ -81,24 +81,8 @@ const char *watchdog_feeder_obstacle(const struct watchdog_feeder *feeder);
  * role can run here.
  */
 
-struct log;
-
-struct watchdog_layer_settings {
-	const struct config
-	    *config; /* borrowed until watchdog_layer_close, as are the next three */
-	const struct leases *leases;
-	struct log *log;
-	uv_loop_t *loop;
-	void *context;
-	/* Whether the role can run here as far as the watchdog is concerned; `why` NULL: it can.
-	 * Called from the loop. */
-	void (*fitness)(void *context, uint8_t role, const char *why);
-	/* The device has begun or ceased to work. Called from the loop. */
-	void (*works)(void *context, bool works);
-};
-
 struct watchdog_layer {
-	struct watchdog_layer_settings settings;
+	struct layer_settings settings;
 	bool is_open;
 	struct watchdog_feeder feeder;
 	uv_timer_t timer;
@@ -106,11 +90,8 @@ struct watchdog_layer {
 	bool told_works;
 };
 
-void watchdog_layer_open(struct watchdog_layer *layer,
-                         const struct watchdog_layer_settings *settings);
+void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settings *settings);
 /* After each step of the member, before anything of it is done. A device may take milliseconds. */
 void watchdog_layer_follow(struct watchdog_layer *layer);
-/* Whether something of the role may be started here. */
-bool watchdog_layer_allows(const struct watchdog_layer *layer, uint8_t role);
 /* Its handle ends with the loop's next turn. */
 void watchdog_layer_close(struct watchdog_layer *layer);

@@ -89,7 +89,7 @@ static const char *find_obstacle(const struct unfencer *unfencer, struct instant
 	struct member_view view;
 
 	for (uint8_t r = 0; r < leases->count; r++)
-		if (leases->end[r].ns != INSTANT_PAST.ns && instant_reached(now, leases->end[r]))
+		if (leases_has_claim(leases, r) && instant_reached(now, leases->end[r]))
 			return "a role has lost its lease here and is not down yet";
 	if (!unfencer->is_unfenced && has_stray(unfencer))
 		return "a resource runs here without its role";
@@ -143,7 +143,7 @@ static void report_fitness(struct unfencer *unfencer)
 	unfencer->is_why_new = false;
 	for (uint8_t r = 0; r < unfencer->settings.config->setup.role_count; r++)
 		if ((news & bit(r)) != 0)
-			unfencer->settings.fitness(unfencer->settings.context, r,
+			unfencer->settings.fitness(unfencer->settings.context, r, FIT_UNFENCING,
 			                           (unfit & bit(r)) != 0 ? unfencer->why : NULL);
 }
 
@@ -323,7 +323,7 @@ void unfencer_follow(struct unfencer *unfencer)
 	const char *obstacle = find_obstacle(unfencer, platform_now());
 
 	for (uint8_t r = 0; r < unfencer->settings.leases->count; r++)
-		if (unfencer->settings.leases->end[r].ns == INSTANT_PAST.ns)
+		if (!leases_has_claim(unfencer->settings.leases, r))
 			unfencer->waiting &= ~bit(r);
 	unfencer->covered &= unfencer->waiting;
 	if (obstacle != unfencer->obstacle) {
@@ -365,7 +365,7 @@ bool unfencer_problem(const struct unfencer *unfencer, uint8_t role, char *out, 
 	out[0] = '\0';
 	if (unfencer == NULL || !unfencer->has_failed || (unfencer->roles & bit(role)) == 0 ||
 	    role >= unfencer->settings.leases->count ||
-	    unfencer->settings.leases->end[role].ns == INSTANT_PAST.ns)
+	    !leases_has_claim(unfencer->settings.leases, role))
 		return false;
 	const struct instant now = platform_now();
 
@@ -409,7 +409,7 @@ enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settin
 			made->roles |= bit(r);
 	/* What is missing of an adopted role is started, too. */
 	for (uint8_t r = 0; r < setup->role_count; r++)
-		if (settings->leases->end[r].ns != INSTANT_PAST.ns)
+		if (leases_has_claim(settings->leases, r))
 			made->waiting |= made->roles & bit(r);
 	timer_set(made->timer, (struct span){0});
 	*unfencer = made;

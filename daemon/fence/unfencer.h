@@ -11,7 +11,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/enforce/leases.h"
+#include "daemon/enforce/layer.h"
 #include "daemon/fence/fencer.h"
 #include "daemon/standby/strays.h"
 #include "proto/member.h"
@@ -29,8 +29,7 @@ struct unfencer_settings {
 	struct log *log;
 	uv_loop_t *loop;
 	void *context;
-	/* `why` NULL: it is fit again. Called from the loop, outside of a step of the member. */
-	void (*fitness)(void *context, uint8_t role, const char *why);
+	fitness_hook *fitness; /* called from the loop, outside of a step of the member */
 };
 
 struct unfencer;

@@ -88,7 +88,7 @@ void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
 	for (uint8_t i = 0; i < count && i < LOOKS && page->fenced_count == 0; i++) {
 		const uint8_t resource = news->next < count ? news->next : 0;
 		const uint8_t role = news->role_of[resource];
-		bool is_ours = role < leases->count && leases->end[role].ns != INSTANT_PAST.ns;
+		bool is_ours = role < leases->count && leases_has_claim(leases, role);
 		struct resource_view view;
 		const bool is_stray = eyes.find_stray(eyes.context, resource, &view);
 		if (is_ours && !is_stray)

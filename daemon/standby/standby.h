@@ -35,8 +35,7 @@ struct standby_settings {
 	const char *run_dir;
 	uv_loop_t *loop;
 	void *context;
-	/* Called from the loop for each change. `why` NULL: the node is ready again. */
-	void (*fitness)(void *context, uint8_t role, enum fitness_source source, const char *why);
+	fitness_hook *fitness; /* called from the loop for each change */
 };
 
 /* Leaves *standby alone if there is nothing to watch. May block to look up users. */

@@ -200,7 +200,7 @@ static uint64_t claims_of(const struct leases *leases)
 {
 	uint64_t claims = 0;
 	for (uint8_t r = 0; r < leases->count; r++)
-		claims |= (uint64_t)(leases->end[r].ns != INSTANT_PAST.ns) << r;
+		claims |= (uint64_t)leases_has_claim(leases, r) << r;
 	return claims;
 }
 

@@ -15,7 +15,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/enforce/leases.h"
+#include "daemon/enforce/layer.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/network.h"
 #include "proto/base/clock.h"

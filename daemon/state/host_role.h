@@ -23,6 +23,9 @@ enum fitness_source {
 };
 enum { FITNESS_SOURCES = FIT_STANDBY + 1 };
 
+/* Reports why the role cannot run on this host; `why` NULL: that source has no objection. */
+typedef void fitness_hook(void *context, uint8_t role, enum fitness_source source, const char *why);
+
 struct host_role {
 	bool active;      /* started, and not yet released */
 	bool is_adopting; /* taken over from an earlier worker, and not found up yet */

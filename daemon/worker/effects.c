@@ -25,12 +25,6 @@ enum { HAND_OVER_MS = 3 };
 /* A prepared start is kept for `release` plus this, to cover the vote and earlier resources. */
 enum { EXPECTED_FOR_MS = 5000 };
 
-/* Then the runner and the journal are, too. */
-static bool is_closing(const struct daemon *daemon)
-{
-	return uv_is_closing((const uv_handle_t *)&daemon->prepare) != 0;
-}
-
 static void explain(struct daemon *daemon, const struct effect *effect)
 {
 	const struct setup *setup = &daemon->config.setup;

@@ -44,15 +44,13 @@ void events_step(struct daemon *daemon, struct event event)
 	strays_follow(&daemon->strays);
 	standby_follow(daemon->standby);
 	effects_apply(daemon);
-	if (!uv_is_closing((uv_handle_t *)&daemon->prepare)) /* the runner is, too */
+	if (!is_closing(daemon))
 		reannounce_follow(&daemon->reannounce, &daemon->effects, daemon->runner);
 	retire_follow(&daemon->retire);
 	unfencer_follow(daemon->unfencer);
 	realtime_follow(&daemon->realtime, &daemon->leases);
 	daemon->stepping = false;
-	followers_after_step(&daemon->verbs.followers,
-	                     uv_is_closing((uv_handle_t *)&daemon->prepare) ? NULL
-	                                                                    : daemon->runner);
+	followers_after_step(&daemon->verbs.followers, is_closing(daemon) ? NULL : daemon->runner);
 }
 
 /* --- the network */
@@ -100,9 +98,11 @@ static void received(void *context, struct arrival arrival, const uint8_t *bytes
 	}
 }
 
-struct net_hooks events_net_hooks(struct daemon *daemon)
+enum code events_open_net(struct daemon *daemon, struct error *error)
 {
-	return (struct net_hooks){.context = daemon, .received = received};
+	const struct net_hooks hooks = {.context = daemon, .received = received};
+
+	return net_open(&daemon->net, &daemon->loop, &daemon->config, &hooks, error);
 }
 
 /* --- the state file */
@@ -186,32 +186,28 @@ static void record_stray(void *context, uint8_t role, uint8_t resource, bool run
 	                    &(struct stray_notice){role, change.resource, runs, text});
 }
 
-struct strays_hooks events_strays_hooks(struct daemon *daemon)
+enum code events_open_strays(struct daemon *daemon, struct error *error)
 {
-	return (struct strays_hooks){
-	    .context = daemon,
-	    .is_silent = is_silent,
-	    .is_outgoing = is_outgoing,
-	    .changed = strays_changed,
-	    .record = record_stray,
+	const struct strays_settings settings = {
+	    .config = &daemon->config,
+	    .leases = &daemon->leases,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .hooks = {.context = daemon,
+	              .is_silent = is_silent,
+	              .is_outgoing = is_outgoing,
+	              .changed = strays_changed,
+	              .record = record_stray},
 	};
+
+	return strays_open(&daemon->strays, &settings, error);
 }
 
 /* --- the layers that end an ownership */
 
-static void watchdog_fitness(void *context, uint8_t role, const char *why)
-{
-	events_fitness(context, role, FIT_WATCHDOG, why);
-}
-
 static void watchdog_works(void *context, bool works)
 {
 	events_step(context, (struct event){.kind = EVENT_WATCHDOG, .as.has_watchdog = works});
-}
-
-static void gate_fitness(void *context, uint8_t role, const char *why)
-{
-	events_fitness(context, role, FIT_GATE, why);
 }
 
 void events_gates(void *context)
@@ -223,13 +219,6 @@ void events_gates(void *context)
 		return;
 	event.as.gates = layers->gated_roles.silenced;
 	events_step(context, event);
-}
-
-static void keep(void *context, struct kept *kept)
-{
-	const struct daemon *daemon = context;
-
-	member_keep(&daemon->member, kept);
 }
 
 static void wake_guard(void *context)
@@ -261,25 +250,32 @@ static void kill_again(void *context, uint8_t role)
 	               daemon->leases.release[role]);
 }
 
-struct self_fencing_hooks events_self_fencing_hooks(struct daemon *daemon)
+enum code events_open_self_fencing(struct daemon *daemon, struct error *error)
 {
-	return (struct self_fencing_hooks){
+	const struct layer_settings settings = {
+	    .config = &daemon->config,
+	    .member = &daemon->member,
+	    .leases = &daemon->leases,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .state_dir = daemon->state_dir,
+	    .run_dir = daemon->run_dir,
 	    .context = daemon,
-	    .watchdog_fitness = watchdog_fitness,
+	    .fitness = events_fitness,
 	    .watchdog_works = watchdog_works,
-	    .gate_fitness = gate_fitness,
-	    .gate_looked = events_gates,
-	    .keep = keep,
+	    .gate_checked = events_gates,
 	    .wake_guard = wake_guard,
 	    .limit_addresses = limit_addresses,
 	    .list_up = list_up,
 	    .kill_again = kill_again,
 	};
+
+	return self_fencing_open(&daemon->self_fencing, &settings, error);
 }
 
 /* --- fencing */
 
-void events_fenced(void *context, uint8_t member, uint32_t incarnation, bool is_off)
+static void fenced(void *context, uint8_t member, uint32_t incarnation, bool is_off)
 {
 	struct event event = {.kind = EVENT_FENCED};
 
@@ -289,7 +285,7 @@ void events_fenced(void *context, uint8_t member, uint32_t incarnation, bool is_
 	events_step(context, event);
 }
 
-void events_status(void *context, uint8_t member, uint32_t number, enum power power)
+static void power_known(void *context, uint8_t member, uint32_t number, enum power power)
 {
 	struct event event = {.kind = EVENT_STATUS};
 
@@ -297,6 +293,20 @@ void events_status(void *context, uint8_t member, uint32_t number, enum power po
 	event.as.status.number = number;
 	event.as.status.power = power;
 	events_step(context, event);
+}
+
+enum code events_open_fencer(struct daemon *daemon, struct error *error)
+{
+	const struct fencer_settings settings = {
+	    .config = &daemon->config,
+	    .log = daemon->log,
+	    .loop = &daemon->loop,
+	    .context = daemon,
+	    .ended = fenced,
+	    .answered = power_known,
+	};
+
+	return fencer_open(&daemon->fencer, &settings, error);
 }
 
 /* --- time */
@@ -512,12 +522,12 @@ static void stuck(void *context, uint8_t role)
 {
 	struct daemon *daemon = context;
 
-	escalator_stuck(&daemon->self_fencing.escalator, &daemon->member, role);
+	escalator_stuck(&daemon->self_fencing.escalator, role);
 }
 
-void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source source,
-                    const char *why)
+void events_fitness(void *context, uint8_t role, enum fitness_source source, const char *why)
 {
+	struct daemon *daemon = context;
 	struct host_role *known = &daemon->roles[role];
 	struct event event = {.kind = EVENT_FITNESS};
 	char before[HOST_ROLE_WHY_BYTES];
@@ -593,7 +603,7 @@ static void network_changed(void *context, const struct network_change *change)
 {
 	struct daemon *daemon = context;
 
-	self_fencing_network(&daemon->self_fencing, change);
+	gatekeeper_hear(&daemon->self_fencing.gatekeeper, change);
 	strays_hear(&daemon->strays, change);
 }
 

@@ -92,7 +92,7 @@ void realtime_follow(struct realtime *realtime, const struct leases *leases)
 	bool is_owner = false;
 
 	for (uint8_t r = 0; r < leases->count && realtime->has_short_lease; r++)
-		is_owner = is_owner || leases->end[r].ns != INSTANT_PAST.ns;
+		is_owner = is_owner || leases_has_claim(leases, r);
 	if (is_owner == realtime->is_owner)
 		return;
 	realtime->is_owner = is_owner;

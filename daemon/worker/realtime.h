@@ -11,7 +11,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/enforce/leases.h"
+#include "daemon/enforce/layer.h"
 #include "proto/base/error.h"
 
 struct latency;

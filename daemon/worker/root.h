@@ -48,7 +48,7 @@
 #include "daemon/control/control.h"
 #include "daemon/control/dispatch.h"
 #include "daemon/enforce/guard_link.h"
-#include "daemon/enforce/leases.h"
+#include "daemon/enforce/layer.h"
 #include "daemon/enforce/self_fencing.h"
 #include "daemon/fence/fencer.h"
 #include "daemon/fence/unfencer.h"
@@ -75,6 +75,7 @@
 #include "daemon/worker/refused_log.h"
 #include "daemon/worker/retire.h"
 #include "daemon/worker/shutdown.h"
+#include "daemon/worker/worker.h"
 #include "proto/base/error.h"
 #include "proto/member.h"
 #include "proto/state/effect.h"
@@ -82,6 +83,7 @@
 #include "proto/wire/admission.h"
 
 struct daemon {
+	const struct daemon_settings *settings; /* borrowed while it is being opened */
 	struct config config;
 	struct secret_key *secret; /* owned, in locked memory */
 	const char *state_dir;     /* borrowed from the command line */
@@ -146,102 +148,55 @@ struct daemon {
 	struct retire retire;
 };
 
-/* --- effects:
- * What the member asks for, done: one function for each kind of effect. Decides nothing.
- */
+/* Once this is true, the runner and the journal must not be used. */
+static inline bool is_closing(const struct daemon *daemon)
+{
+	return uv_is_closing((const uv_handle_t *)&daemon->prepare) != 0;
+}
 
-struct daemon;
+/* --- effects.c */
 
-/* Applies daemon->effects. Nothing here steps the member: answers come later, as events. */
+/* Applies daemon->effects. Never steps the member: results come back later, as events. */
 void effects_apply(struct daemon *daemon);
-/* Sends the heartbeat that waited for what was about to change, if there is one. Before the loop
- * sleeps. */
+/* Before the loop sleeps: sends a heartbeat that was held back for an imminent change. */
 void effects_send(struct daemon *daemon);
-/* Log and journal wait from the first effect until this, so that addresses and heartbeats do not.
- * Before the loop waits; and when it has ended, which is urgent. */
+/* After that: prepares the start of the roles for which votes have just been requested. */
+void effects_prepare(struct daemon *daemon);
+/* Last before the loop sleeps, and urgently when it has ended. The writers of log and journal are
+ * held back from the first effect until then, so that they delay no address or heartbeat. */
 void effects_wake_writers(struct daemon *daemon, bool is_urgent);
 
-/* Prepares the start of the roles for which this node has just requested votes. Called when the
- * requests have left and the loop is about to wait for the answers. */
-void effects_prepare(struct daemon *daemon);
+/* --- events.c; `context` is the daemon */
 
-/* --- events:
- * Everything that happens becomes a struct event here and goes through the member. Decides nothing.
- */
-
-struct daemon;
-
-/* Stamps the event with the present, steps the member and applies the effects. Never called from
- * inside the application of effects. */
+/* Timestamps the event, steps the member and applies the effects. Not reentrant. */
 void events_step(struct daemon *daemon, struct event event);
-
-/* What the source says of whether the role can run on this host; `why` NULL: nothing against it.
- * The member is told when that changes something for the role as a whole. While the daemon is being
- * opened it is only noted: the first word of the resources carries it. */
-void events_fitness(struct daemon *daemon, uint8_t role, enum fitness_source source,
-                    const char *why);
-
-/* The hooks to give to what reports. */
-struct net_hooks events_net_hooks(struct daemon *daemon);
-struct store_hooks events_store_hooks(struct daemon *daemon);
-struct runner_hooks events_runner_hooks(struct daemon *daemon);
-struct strays_hooks events_strays_hooks(struct daemon *daemon);
-struct self_fencing_hooks events_self_fencing_hooks(struct daemon *daemon);
-
-/* Reports the maintenance of adopted roles. Due before any other event, which could move them. */
+/* While the daemon is being opened this only records the reason; the first report of the resources
+ * passes it to the member. */
+fitness_hook events_fitness;
+/* Reports the maintenance of adopted roles. Must precede any event that could move them. */
 void events_resume_maintenance(struct daemon *daemon);
-
-/* Tells the member what the packet gate silences, if that is news; `context` is the daemon. Due
- * before the first page. */
+/* Reports which roles the packet gate silences, if that has changed. Must precede the first
+ * page. */
 void events_gates(void *context);
-
-/* Whether the disk and the passive witness accept writes has changed; `context` is the daemon. */
+/* Reports whether the disk and the passive witness accept writes, and whether there is a guard. */
 void events_writes(void *context);
 
-/* For the fencer; `context` is the daemon. */
-void events_fenced(void *context, uint8_t member, uint32_t incarnation, bool is_off);
-void events_status(void *context, uint8_t member, uint32_t number, enum power power);
-
-/* Wakes the member at its deadlines from now on. */
+struct store_hooks events_store_hooks(struct daemon *daemon);
+struct runner_hooks events_runner_hooks(struct daemon *daemon);
+/* Starts the timer for the member's deadlines. */
 enum code events_open(struct daemon *daemon, struct error *error);
-/* Closes its handles; they end with the loop's next turn. */
 void events_close(struct daemon *daemon);
+/* Each opens a part whose callbacks become events. */
+enum code events_open_net(struct daemon *daemon, struct error *error);
+enum code events_open_strays(struct daemon *daemon, struct error *error);
+enum code events_open_self_fencing(struct daemon *daemon, struct error *error);
+enum code events_open_fencer(struct daemon *daemon, struct error *error);
 
-/* --- parts:
- * How the parts of the daemon are plugged together: one function opens one part with what it needs
- * of the others. A part knows no root; what it reports comes back through the hooks given here and
- * in events.h.
- */
+/* --- wiring.c */
 
-struct daemon;
-struct daemon_settings;
-struct kept;
-struct status_sources;
+enum wiring_phase { BEFORE_MEMBER, BEFORE_RUNNER, AFTER_RUNNER };
 
-/* What a status document is made of, as it is now. `context` is the daemon. */
-struct status_sources parts_sources(void *context);
-
-/* Each needs what worker.h draws above it. On failure the part is not open, or closes as usual. */
-enum code parts_open_remote(struct daemon *daemon, struct error *error);
-void parts_close_remote(struct daemon *daemon);
-enum code parts_open_control(struct daemon *daemon, struct error *error);
-enum code parts_open_self_fencing(struct daemon *daemon, struct error *error);
-enum code parts_open_recorder(struct daemon *daemon, struct error *error);
-enum code parts_open_strays(struct daemon *daemon, struct error *error);
-/* After everything that leaves a file there. */
-enum code parts_open_run_directory(struct daemon *daemon, struct error *error);
-enum code parts_open_fencer(struct daemon *daemon, struct error *error);
-/* After the member. */
-/* What members tell each other besides what the rules need. */
-enum code parts_open_news(struct daemon *daemon, struct error *error);
-void parts_close_news(struct daemon *daemon);
-enum code parts_open_journal(struct daemon *daemon, struct error *error);
-enum code parts_open_notifier(struct daemon *daemon, struct error *error);
-enum code parts_open_self_check(struct daemon *daemon, const struct daemon_settings *settings,
-                                struct error *error);
-enum code parts_open_guard_link(struct daemon *daemon, const struct daemon_settings *settings,
-                                struct error *error);
-/* Adds to daemon->config what is still up here of an earlier one. Blocks for reading a file. */
-void parts_open_retire(struct daemon *daemon, const struct daemon_settings *settings,
-                       const struct kept *kept);
-enum code parts_open_shutdown(struct daemon *daemon, struct error *error);
+/* Opens the parts of one phase, up to the first that fails. */
+enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct error *error);
+/* Closes every part that is open, and then the loop. Blocks until writes under way have ended. */
+void wiring_close(struct daemon *daemon);

@@ -241,6 +241,8 @@ enum code shutdown_open(struct shutdown *leave, const struct shutdown_settings *
 
 void shutdown_close(struct shutdown *leave)
 {
+	if (leave->limit.data == NULL) /* never opened */
+		return;
 	host_requests_close(leave->requests);
 	uv_close((uv_handle_t *)&leave->limit, NULL);
 }

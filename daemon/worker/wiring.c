@@ -41,7 +41,7 @@ static void rehearsed(void *context, uint8_t role, struct span longest)
 	rehearsals_note(&daemon->rehearsals, role, longest);
 }
 
-struct status_sources parts_sources(void *context)
+static struct status_sources status_sources(void *context)
 {
 	const struct daemon *daemon = context;
 
@@ -96,7 +96,7 @@ static void open_readers(struct daemon *daemon, struct control_hooks hooks)
 		          error.text);
 }
 
-enum code parts_open_control(struct daemon *daemon, struct error *error)
+static enum code open_control(struct daemon *daemon, struct error *error)
 {
 	const struct verbs_settings verbs = {
 	    .loop = &daemon->loop,
@@ -104,7 +104,7 @@ enum code parts_open_control(struct daemon *daemon, struct error *error)
 	    .member = &daemon->member,
 	    .hooks = {.context = daemon,
 	              .step = step,
-	              .sources = parts_sources,
+	              .sources = status_sources,
 	              .rehearsed = rehearsed,
 	              .replace = replace},
 	    .maintenance = {.context = daemon, .maintain = maintain},
@@ -128,22 +128,7 @@ enum code parts_open_control(struct daemon *daemon, struct error *error)
 	return code;
 }
 
-enum code parts_open_self_fencing(struct daemon *daemon, struct error *error)
-{
-	const struct self_fencing_settings settings = {
-	    .config = &daemon->config,
-	    .leases = &daemon->leases,
-	    .log = daemon->log,
-	    .loop = &daemon->loop,
-	    .state_dir = daemon->state_dir,
-	    .run_dir = daemon->run_dir,
-	    .hooks = events_self_fencing_hooks(daemon),
-	};
-
-	return self_fencing_open(&daemon->self_fencing, &settings, error);
-}
-
-enum code parts_open_recorder(struct daemon *daemon, struct error *error)
+static enum code open_recorder(struct daemon *daemon, struct error *error)
 {
 	const struct recorder_settings settings = {
 	    .loop = &daemon->loop,
@@ -154,19 +139,6 @@ enum code parts_open_recorder(struct daemon *daemon, struct error *error)
 
 	return daemon->config.recording ? recorder_open(&daemon->recorder, &settings, error)
 	                                : CODE_OK;
-}
-
-enum code parts_open_strays(struct daemon *daemon, struct error *error)
-{
-	const struct strays_settings settings = {
-	    .config = &daemon->config,
-	    .leases = &daemon->leases,
-	    .log = daemon->log,
-	    .loop = &daemon->loop,
-	    .hooks = events_strays_hooks(daemon),
-	};
-
-	return strays_open(&daemon->strays, &settings, error);
 }
 
 static void force(void *context, uint8_t role, struct span limit)
@@ -183,7 +155,7 @@ static bool is_guarded(void *context)
 	return guard_link_holds(&daemon->guard_link);
 }
 
-enum code parts_open_shutdown(struct daemon *daemon, struct error *error)
+static enum code open_shutdown(struct daemon *daemon, struct error *error)
 {
 	const struct shutdown_settings settings = {
 	    .config = &daemon->config,
@@ -231,9 +203,9 @@ static void end_for_next_program(void *context)
 	uv_stop(&daemon->loop);
 }
 
-enum code parts_open_guard_link(struct daemon *daemon, const struct daemon_settings *settings,
-                                struct error *error)
+static enum code open_guard_link(struct daemon *daemon, struct error *error)
 {
+	const struct daemon_settings *settings = daemon->settings;
 	const struct guard_link_settings link = {
 	    .loop = &daemon->loop,
 	    .log = daemon->log,
@@ -267,7 +239,7 @@ static void run_directory_lost(void *context, const char *name)
 	shutdown_now(&daemon->shutdown);
 }
 
-enum code parts_open_run_directory(struct daemon *daemon, struct error *error)
+static enum code open_run_directory(struct daemon *daemon, struct error *error)
 {
 	const struct run_directory_settings settings = {
 	    .loop = &daemon->loop,
@@ -277,11 +249,6 @@ enum code parts_open_run_directory(struct daemon *daemon, struct error *error)
 	};
 
 	return run_directory_open(&daemon->run_directory, &settings, error);
-}
-
-static void unfencing_fitness(void *context, uint8_t role, const char *why)
-{
-	events_fitness(context, role, FIT_UNFENCING, why);
 }
 
 static enum code open_unfencer(struct daemon *daemon, struct error *error)
@@ -296,25 +263,10 @@ static enum code open_unfencer(struct daemon *daemon, struct error *error)
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
 	    .context = daemon,
-	    .fitness = unfencing_fitness,
+	    .fitness = events_fitness,
 	};
 
 	return unfencer_open(&daemon->unfencer, &settings, error);
-}
-
-enum code parts_open_fencer(struct daemon *daemon, struct error *error)
-{
-	const struct fencer_settings settings = {
-	    .config = &daemon->config,
-	    .log = daemon->log,
-	    .loop = &daemon->loop,
-	    .context = daemon,
-	    .ended = events_fenced,
-	    .answered = events_status,
-	};
-	const enum code code = fencer_open(&daemon->fencer, &settings, error);
-
-	return code == CODE_OK ? open_unfencer(daemon, error) : code;
 }
 
 static void match_fitness(void *context, uint8_t role, const char *why, bool is_last_resort)
@@ -325,12 +277,7 @@ static void match_fitness(void *context, uint8_t role, const char *why, bool is_
 	events_fitness(daemon, role, FIT_MATCH, why);
 }
 
-static void host_fitness(void *context, uint8_t role, enum fitness_source source, const char *why)
-{
-	events_fitness(context, role, source, why);
-}
-
-enum code parts_open_news(struct daemon *daemon, struct error *error)
+static enum code open_news(struct daemon *daemon, struct error *error)
 {
 	const struct matcher_settings matcher = {
 	    .config = &daemon->config,
@@ -346,7 +293,7 @@ enum code parts_open_news(struct daemon *daemon, struct error *error)
 	    .member = &daemon->member,
 	    .log = daemon->log,
 	    .context = daemon,
-	    .fitness = host_fitness,
+	    .fitness = events_fitness,
 	};
 
 	resource_news_open(&daemon->resource_news, &daemon->config);
@@ -354,13 +301,7 @@ enum code parts_open_news(struct daemon *daemon, struct error *error)
 	return matcher_open(&daemon->matcher, &matcher, error);
 }
 
-void parts_close_news(struct daemon *daemon)
-{
-	matcher_close(daemon->matcher);
-	daemon->matcher = NULL;
-}
-
-enum code parts_open_journal(struct daemon *daemon, struct error *error)
+static enum code open_journal(struct daemon *daemon, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;
 	const struct journal_settings settings = {
@@ -374,7 +315,7 @@ enum code parts_open_journal(struct daemon *daemon, struct error *error)
 	return journal_open(&daemon->journal, &settings, error);
 }
 
-enum code parts_open_notifier(struct daemon *daemon, struct error *error)
+static enum code open_notifier(struct daemon *daemon, struct error *error)
 {
 	const struct notifier_settings settings = {
 	    .loop = &daemon->loop,
@@ -386,14 +327,13 @@ enum code parts_open_notifier(struct daemon *daemon, struct error *error)
 	return notifier_open(&daemon->notifier, &settings, error);
 }
 
-enum code parts_open_self_check(struct daemon *daemon, const struct daemon_settings *settings,
-                                struct error *error)
+static enum code open_self_check(struct daemon *daemon, struct error *error)
 {
 	const struct self_check_settings check = {
 	    .config = &daemon->config,
 	    .log = daemon->log,
 	    .loop = &daemon->loop,
-	    .argv = settings->argv,
+	    .argv = daemon->settings->argv,
 	};
 	const struct standby_settings standby = {.config = &daemon->config,
 	                                         .member = &daemon->member,
@@ -403,29 +343,10 @@ enum code parts_open_self_check(struct daemon *daemon, const struct daemon_setti
 	                                         .run_dir = daemon->run_dir,
 	                                         .loop = &daemon->loop,
 	                                         .context = daemon,
-	                                         .fitness = host_fitness};
+	                                         .fitness = events_fitness};
 	const enum code code = self_check_open(&daemon->self_check, &check, error);
 
 	return code == CODE_OK ? standby_open(&daemon->standby, &standby, error) : code;
-}
-
-void parts_open_retire(struct daemon *daemon, const struct daemon_settings *settings,
-                       const struct kept *kept)
-{
-	const struct retire_settings retire = {
-	    .config = &daemon->config,
-	    .run_dir = daemon->run_dir,
-	    .member = &daemon->member,
-	    .log = daemon->log,
-	    .remains = &daemon->remains,
-	    .is_kept = daemon->self_fencing.memory != NULL,
-	};
-	struct error error;
-
-	retire_open(&daemon->retire, &retire, settings->config, kept);
-	if (retire.is_kept &&
-	    known_keys_add(daemon->state_dir, settings->config, &error) != CODE_OK)
-		log_write(daemon->log, LEVEL_WARNING, "%s", error.text);
 }
 
 /*
@@ -457,7 +378,7 @@ static void send_datagram(void *context, uint8_t member, uint8_t path, const uin
 static char *make_document(void *context, enum question_document document, bool *is_later)
 {
 	struct daemon *daemon = context;
-	const struct status_sources sources = parts_sources(context);
+	const struct status_sources sources = status_sources(context);
 	cJSON *json = NULL;
 	char *text;
 
@@ -521,7 +442,7 @@ static enum code open_witness(struct daemon *daemon, struct error *error)
 	return passive_witness_open(&daemon->witness, &settings, error);
 }
 
-enum code parts_open_remote(struct daemon *daemon, struct error *error)
+static enum code open_remote(struct daemon *daemon, struct error *error)
 {
 	const struct remote_settings settings = {
 	    .config = &daemon->config,
@@ -541,9 +462,105 @@ enum code parts_open_remote(struct daemon *daemon, struct error *error)
 	return code == CODE_OK ? remote_open(&daemon->remote, &settings, error) : code;
 }
 
-void parts_close_remote(struct daemon *daemon)
+static enum code open_address_use(struct daemon *daemon, struct error *error)
 {
+	const struct address_use_settings settings = {.config = &daemon->config,
+	                                              .member = &daemon->member,
+	                                              .log = daemon->log,
+	                                              .loop = &daemon->loop,
+	                                              .guard = daemon->guard_link.settings.channel};
+
+	return address_use_open(&daemon->address_use, &settings, error);
+}
+
+static enum code open_rehearsals(struct daemon *daemon, struct error *error)
+{
+	return rehearsals_open(&daemon->rehearsals, &daemon->config.setup, &daemon->loop,
+	                       daemon->log, daemon->state_dir, error);
+}
+
+/* --- the order */
+
+enum code wiring_open(struct daemon *daemon, enum wiring_phase phase, struct error *error)
+{
+	static const struct {
+		enum wiring_phase phase;
+		enum code (*open)(struct daemon *daemon, struct error *error);
+	} parts[] = {
+	    {BEFORE_MEMBER, open_shutdown},
+	    {BEFORE_MEMBER, events_open},
+	    {BEFORE_MEMBER, open_guard_link},
+	    {BEFORE_RUNNER, open_recorder},
+	    {BEFORE_RUNNER, open_journal},
+	    {BEFORE_RUNNER, events_open_self_fencing},
+	    {BEFORE_RUNNER, events_open_strays},
+	    {BEFORE_RUNNER, events_open_net},
+	    {BEFORE_RUNNER, events_open_fencer},
+	    {BEFORE_RUNNER, open_unfencer},
+	    {AFTER_RUNNER, open_news},
+	    {AFTER_RUNNER, open_notifier},
+	    {AFTER_RUNNER, open_self_check},
+	    {AFTER_RUNNER, open_address_use},
+	    {AFTER_RUNNER, open_rehearsals},
+	    {AFTER_RUNNER, open_remote},
+	    {AFTER_RUNNER, open_control},
+	    {AFTER_RUNNER, open_run_directory}, /* after every part that creates a file there */
+	};
+	enum code code = CODE_OK;
+
+	for (size_t i = 0; code == CODE_OK && i < sizeof parts / sizeof *parts; i++)
+		if (parts[i].phase == phase)
+			code = parts[i].open(daemon, error);
+	return code;
+}
+
+static void one_closed(void *context)
+{
+	(void)context;
+}
+
+/* Whatever is still open gets closed; the loop ends when all of it is. */
+void wiring_close(struct daemon *daemon)
+{
+	if (daemon->control != NULL)
+		control_close(daemon->control, one_closed, NULL);
+	if (daemon->readers != NULL)
+		control_close(daemon->readers, one_closed, NULL);
+	verbs_close(&daemon->verbs);
 	remote_close(&daemon->remote);
 	passive_witness_close(daemon->witness);
 	daemon->witness = NULL;
+	journal_tail_close(daemon->journal_tail);
+	unfencer_close(daemon->unfencer);
+	daemon->unfencer = NULL;
+	fencer_close(&daemon->fencer);
+	notifier_close(daemon->notifier);
+	journal_close(daemon->journal);
+	self_check_close(&daemon->self_check);
+	standby_close(daemon->standby);
+	daemon->standby = NULL;
+	address_use_close(daemon->address_use);
+	daemon->address_use = NULL;
+	matcher_close(daemon->matcher);
+	daemon->matcher = NULL;
+	if (daemon->runner != NULL)
+		runner_close(daemon->runner, one_closed, NULL);
+	if (daemon->net != NULL)
+		net_close(daemon->net, one_closed, NULL);
+	if (daemon->store != NULL)
+		store_close(daemon->store, one_closed, NULL);
+	recorder_close(daemon->recorder);
+	daemon->recorder = NULL;
+	run_directory_close(&daemon->run_directory);
+	strays_close(&daemon->strays);
+	refused_log_close(&daemon->refused_log);
+	realtime_close(&daemon->realtime);
+	self_fencing_close(&daemon->self_fencing);
+	guard_link_close(&daemon->guard_link);
+	shutdown_close(&daemon->shutdown);
+	events_close(daemon);
+	/* Again when a late signal stopped it before everything was closed. */
+	while (uv_run(&daemon->loop, UV_RUN_DEFAULT) != 0)
+		;
+	(void)uv_loop_close(&daemon->loop);
 }

@@ -32,6 +32,7 @@ enum { STDERR = 2 };
 static enum code copy_settings(struct daemon *daemon, const struct daemon_settings *settings,
                                struct error *error)
 {
+	daemon->settings = settings;
 	daemon->state_dir = settings->state_dir;
 	daemon->run_dir = settings->run_dir;
 	daemon->self_fencing.memory = settings->memory;
@@ -44,15 +45,6 @@ static enum code copy_settings(struct daemon *daemon, const struct daemon_settin
 	platform_keep_from_children(daemon->secret, sizeof *daemon->secret);
 	*daemon->secret = *settings->secret;
 	return CODE_OK;
-}
-
-static enum code open_host(struct daemon *daemon, enum note_level level, struct error *error)
-{
-	enum code code = file_make_directory(daemon->state_dir, 0700, error);
-
-	if (code == CODE_OK)
-		code = log_open(&daemon->log, STDERR, level, error);
-	return code;
 }
 
 static void log_line(void *context, const char *line)
@@ -258,19 +250,26 @@ static enum code open_member(struct daemon *daemon, const struct kept *kept, str
 	return CODE_OK;
 }
 
-static enum code open_address_use(struct daemon *daemon, struct error *error)
+static void open_retire(struct daemon *daemon, const struct daemon_settings *settings,
+                        const struct kept *kept)
 {
-	const struct address_use_settings settings = {.config = &daemon->config,
-	                                              .member = &daemon->member,
-	                                              .log = daemon->log,
-	                                              .loop = &daemon->loop,
-	                                              .guard = daemon->guard_link.settings.channel};
+	const struct retire_settings retire = {
+	    .config = &daemon->config,
+	    .run_dir = daemon->run_dir,
+	    .member = &daemon->member,
+	    .log = daemon->log,
+	    .remains = &daemon->remains,
+	    .is_kept = daemon->self_fencing.memory != NULL,
+	};
+	struct error error;
 
-	return address_use_open(&daemon->address_use, &settings, error);
+	retire_open(&daemon->retire, &retire, settings->config, kept);
+	if (retire.is_kept &&
+	    known_keys_add(daemon->state_dir, settings->config, &error) != CODE_OK)
+		log_write(daemon->log, LEVEL_WARNING, "%s", error.text);
 }
 
-static enum code open_remains(struct daemon *daemon, const struct daemon_settings *settings,
-                              const struct kept *kept, struct error *error)
+static enum code open_remains(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	const struct runner_cleaning cleaning = cleaning_of(daemon, NULL);
 	const enum code code = runner_sift(&cleaning, error);
@@ -278,14 +277,12 @@ static enum code open_remains(struct daemon *daemon, const struct daemon_setting
 	if (code != CODE_OK)
 		return code;
 	find_remains(daemon, kept);
-	parts_open_retire(daemon, settings, kept);
+	open_retire(daemon, daemon->settings, kept);
 	return CODE_OK;
 }
 
-static enum code open_loop(struct daemon *daemon, const struct daemon_settings *settings,
-                           struct error *error)
+static enum code open_loop(struct daemon *daemon, struct error *error)
 {
-	const struct net_hooks net_hooks = events_net_hooks(daemon);
 	const struct kept *kept = find_kept(daemon);
 	enum code code;
 	int failed = uv_loop_init(&daemon->loop);
@@ -294,50 +291,19 @@ static enum code open_loop(struct daemon *daemon, const struct daemon_settings *
 		return error_set(error, CODE_SYSTEM, "event loop: %s", uv_strerror(failed));
 	daemon->loop_open = true;
 	member_keys_load(&daemon->admission, &daemon->config, daemon->secret);
-	code = open_remains(daemon, settings, kept, error);
-	if (code == CODE_OK)
-		code = parts_open_shutdown(daemon, error);
-	if (code == CODE_OK)
-		code = events_open(daemon, error);
+	code = open_remains(daemon, kept, error);
 	refused_log_open(&daemon->refused_log, &daemon->loop, daemon->log, &daemon->config.setup,
 	                 &daemon->admission);
 	realtime_open(&daemon->realtime, &daemon->loop, daemon->log);
 	if (code == CODE_OK)
-		code = parts_open_guard_link(daemon, settings, error);
+		code = wiring_open(daemon, BEFORE_MEMBER, error);
 	if (code == CODE_OK)
 		code = open_member(daemon, kept, error);
 	if (code == CODE_OK)
-		code = parts_open_recorder(daemon, error);
-	if (code == CODE_OK)
-		code = parts_open_journal(daemon, error);
-	if (code == CODE_OK)
-		code = parts_open_self_fencing(daemon, error);
-	if (code == CODE_OK)
-		code = parts_open_strays(daemon, error);
-	if (code == CODE_OK)
-		code = net_open(&daemon->net, &daemon->loop, &daemon->config, &net_hooks, error);
-	if (code == CODE_OK)
-		code = parts_open_fencer(daemon, error);
+		code = wiring_open(daemon, BEFORE_RUNNER, error);
 	if (code == CODE_OK)
 		code = open_runner(daemon, kept, error);
-	if (code == CODE_OK)
-		code = parts_open_news(daemon, error);
-	if (code == CODE_OK)
-		code = parts_open_notifier(daemon, error);
-	if (code == CODE_OK)
-		code = parts_open_self_check(daemon, settings, error);
-	if (code == CODE_OK)
-		code = open_address_use(daemon, error);
-	if (code == CODE_OK)
-		code = rehearsals_open(&daemon->rehearsals, &daemon->config.setup, &daemon->loop,
-		                       daemon->log, daemon->state_dir, error);
-	if (code == CODE_OK)
-		code = parts_open_remote(daemon, error);
-	if (code == CODE_OK)
-		code = parts_open_control(daemon, error);
-	if (code == CODE_OK)
-		code = parts_open_run_directory(daemon, error);
-	return code;
+	return code == CODE_OK ? wiring_open(daemon, AFTER_RUNNER, error) : code;
 }
 
 enum code daemon_open(struct daemon **daemon, const struct daemon_settings *settings,
@@ -353,9 +319,12 @@ enum code daemon_open(struct daemon **daemon, const struct daemon_settings *sett
 	platform_pages_for_tables(true);
 	code = copy_settings(made, settings, error);
 	if (code == CODE_OK)
-		code = open_host(made, settings->log_level, error);
+		code = file_make_directory(made->state_dir, 0700, error);
 	if (code == CODE_OK)
-		code = open_loop(made, settings, error);
+		code = log_open(&made->log, STDERR, settings->log_level, error);
+	if (code == CODE_OK)
+		code = open_loop(made, error);
+	made->settings = NULL;
 	platform_pages_for_tables(false);
 	if (code != CODE_OK) {
 		if (!made->guard_link.is_open)
@@ -423,58 +392,10 @@ bool daemon_run(struct daemon *daemon)
 	return daemon->shutdown.stage == LEAVE_DONE || daemon->guard_link.is_replacing;
 }
 
-static void one_closed(void *context)
-{
-	(void)context;
-}
-
-/* Whatever is still open gets closed; the loop ends when all of it is. */
-static void close_loop(struct daemon *daemon)
-{
-	if (daemon->control != NULL)
-		control_close(daemon->control, one_closed, NULL);
-	if (daemon->readers != NULL)
-		control_close(daemon->readers, one_closed, NULL);
-	verbs_close(&daemon->verbs);
-	parts_close_remote(daemon);
-	journal_tail_close(daemon->journal_tail);
-	unfencer_close(daemon->unfencer);
-	daemon->unfencer = NULL;
-	fencer_close(&daemon->fencer);
-	notifier_close(daemon->notifier);
-	journal_close(daemon->journal);
-	self_check_close(&daemon->self_check);
-	standby_close(daemon->standby);
-	daemon->standby = NULL;
-	address_use_close(daemon->address_use);
-	daemon->address_use = NULL;
-	parts_close_news(daemon);
-	if (daemon->runner != NULL)
-		runner_close(daemon->runner, one_closed, NULL);
-	if (daemon->net != NULL)
-		net_close(daemon->net, one_closed, NULL);
-	if (daemon->store != NULL)
-		store_close(daemon->store, one_closed, NULL);
-	recorder_close(daemon->recorder);
-	daemon->recorder = NULL;
-	run_directory_close(&daemon->run_directory);
-	strays_close(&daemon->strays);
-	refused_log_close(&daemon->refused_log);
-	realtime_close(&daemon->realtime);
-	self_fencing_close(&daemon->self_fencing);
-	guard_link_close(&daemon->guard_link);
-	shutdown_close(&daemon->shutdown);
-	events_close(daemon);
-	/* Again when a late signal stopped it before everything was closed. */
-	while (uv_run(&daemon->loop, UV_RUN_DEFAULT) != 0)
-		;
-	(void)uv_loop_close(&daemon->loop);
-}
-
 void daemon_close(struct daemon *daemon)
 {
 	if (daemon->loop_open)
-		close_loop(daemon);
+		wiring_close(daemon);
 	log_close(daemon->log);
 	sodium_free(daemon->secret);
 	free(daemon);

@@ -148,7 +148,7 @@ static void live(const uint8_t order[ROLES], uint8_t owned)
 	uv_loop_t loop;
 	struct log *log = NULL;
 	ck_assert_int_eq(log_open(&log, STDERR_FILENO, LEVEL_ERROR, NULL), CODE_OK);
-	const struct gatekeeper_settings settings = {
+	const struct layer_settings settings = {
 	    .config = &stage.config,
 	    .leases = &stage.leases,
 	    .run_dir = "/nowhere",

@@ -39,9 +39,10 @@ struct scene {
 	unsigned gated_news;
 };
 
-static void fitness(void *context, uint8_t role, const char *why)
+static void fitness(void *context, uint8_t role, enum fitness_source source, const char *why)
 {
 	struct scene *scene = context;
+	ck_assert_int_eq(source, FIT_GATE);
 	scene->told++;
 	(void)snprintf(scene->why[role], sizeof scene->why[role], "%s", why == NULL ? "" : why);
 }
@@ -54,13 +55,15 @@ static void looked(void *context)
 
 static void open_keeper(struct scene *scene)
 {
-	const struct gatekeeper_settings settings = {
+	const struct layer_settings settings = {
 	    .config = &scene->config,
 	    .leases = &scene->leases,
 	    .run_dir = scene->run_dir,
 	    .log = scene->log,
 	    .loop = &scene->loop,
-	    .hooks = {.context = scene, .fitness = fitness, .looked = looked},
+	    .context = scene,
+	    .fitness = fitness,
+	    .gate_checked = looked,
 	};
 	struct error error;
 	scene->keeper = (struct gatekeeper){0};

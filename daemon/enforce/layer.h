@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The input of every self-fencing layer: the lease of each role as of the member's last step, and
+ * the callbacks into the worker. The layers see nothing of votes.
+ */
+#pragma once
+
+#include <uv.h>
+
+#include "config/config.h"
+#include "daemon/enforce/address_lifetime.h"
+#include "daemon/state/host_role.h"
+#include "proto/member.h"
+
+struct log;
+
+/* Indexed like the roles of the configuration. */
+struct leases {
+	uint8_t count;
+	struct instant end[ROLES_MAX];          /* INSTANT_PAST: this host has no claim */
+	struct instant watchdog_end[ROLES_MAX]; /* the lease end that the watchdog enforces */
+	struct span release[ROLES_MAX]; /* how long the release may take after the lease end */
+};
+
+static inline bool leases_has_claim(const struct leases *leases, uint8_t role)
+{
+	return leases->end[role].ns != INSTANT_PAST.ns;
+}
+
+void leases_read(struct leases *leases, const struct member *member, uint8_t role_count);
+
+/* All pointers are borrowed until the layer is closed. */
+struct layer_settings {
+	const struct config *config;
+	const struct member *member;
+	const struct leases *leases;
+	struct log *log;
+	uv_loop_t *loop;
+	const char *state_dir, *run_dir;
+	void *context;
+
+	/* These may step the member, so they are never called from a *_follow function. */
+	fitness_hook *fitness; /* a required layer is missing for the role, or is back */
+	void (*watchdog_works)(void *context, bool works);
+	void (*gate_checked)(void *context); /* gatekeeper_silences may have changed; may be NULL */
+
+	/* A lease ends before the guard would wake up. */
+	void (*wake_guard)(void *context);
+	/* Passes the role's lease on to address_lifetime_follow. */
+	void (*limit_addresses)(void *context, uint8_t role, struct lifetime_lease lease);
+	/* Lists what is up of the role, for the log: "db: does not go away, app". */
+	void (*list_up)(void *context, uint8_t role, char *out, size_t size);
+	/* Repeats the forced release of the role. */
+	void (*kill_again)(void *context, uint8_t role);
+};
