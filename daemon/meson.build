@@ -44,7 +44,7 @@ running_sources = files(
   'enforce/lease_expiry.c',
   'enforce/ledger.c',
   'enforce/self_fencing.c',
-  'enforce/vet.c',
+  'enforce/validate.c',
   'enforce/watchdog.c',
   'enforce/watchdog_rules.c',
   'fence/fencer.c',

@@ -15,7 +15,7 @@
 #include "daemon/cli/base/host.h"
 #include "daemon/enforce/lease_expiry.h"
 #include "daemon/enforce/ledger.h"
-#include "daemon/enforce/vet.h"
+#include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/gate.h"
 #include "daemon/platform/guard_host.h"
@@ -72,11 +72,11 @@ static bool lease_is_over(const struct shared_memory *memory, uint64_t role, str
 static bool may_end(void *context, const struct ledger_entry *entry)
 {
 	struct cleanup *cleanup = context;
-	const struct vet vet = {cleanup->options->run_dir,
-	                        cleanup->host == NULL ? NULL : &cleanup->host->config};
+	const struct validation validation = {
+	    cleanup->options->run_dir, cleanup->host == NULL ? NULL : &cleanup->host->config};
 	return lease_is_over(cleanup->memory, entry->role, platform_now()) &&
-	       vet_target(&vet, (enum ledger_kind)entry->kind, entry->resource, &entry->child,
-	                  &cleanup->doubt) == CODE_OK;
+	       validate_target(&validation, (enum ledger_kind)entry->kind, entry->resource,
+	                       &entry->child, &cleanup->doubt) == CODE_OK;
 }
 
 /* Finds something that may be up of a role whose lease was over at `now`. */
@@ -118,7 +118,7 @@ static enum code end_expired(struct cleanup *cleanup, struct error *error)
 		    "no lease is recorded here; the next daemon stops everything that is left\n");
 		return CODE_OK;
 	}
-	if (vet_is_needed(cleanup->options->run_dir))
+	if (validation_is_needed(cleanup->options->run_dir))
 		read_config(cleanup);
 	enum code code = network_open_deaf(&network, error);
 	/* Processes are given the time that a release of the role has for its stop commands. */
@@ -148,7 +148,7 @@ static enum code end_worker(struct cleanup *cleanup, struct error *error)
 	char line[96];
 	if (memory == NULL || atomic_load(&memory->worker_pid) == 0)
 		return CODE_OK;
-	const struct worker_id worker = vet_worker(cleanup->options->run_dir, memory);
+	const struct worker_id worker = validate_worker(cleanup->options->run_dir, memory);
 	if (guard_host_end_orphan(&worker))
 		return CODE_OK;
 	while (!guard_host_end_orphan(&worker))

@@ -8,7 +8,7 @@
 
 #include "daemon/cli/base/host.h"
 #include "daemon/enforce/guard.h"
-#include "daemon/enforce/vet.h"
+#include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
@@ -154,8 +154,8 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	if (code == CODE_OK && options->join)
 		code = recall_ask_to_join(options->state_dir, &error);
 	if (code == CODE_OK)
-		vet_memory(&(struct vet){options->run_dir,
-		                         options->clusters == NULL ? &host->config : NULL});
+		validate_memory(&(struct validation){
+		    options->run_dir, options->clusters == NULL ? &host->config : NULL});
 	host_close(host);
 	if (code == CODE_OK)
 		code = guard_run(&settings, &status, &error);

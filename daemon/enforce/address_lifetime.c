@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of addresses, and the thread that extends them. The mutex is never held while the
- * kernel is asked for something. All addresses are extended together: the kernel looks for those
- * that are over at most once a second, so ends that lie apart by less would be met late.
+ * The table of addresses and the thread that extends their lifetimes. The mutex is never held
+ * during a request to the kernel. All addresses are extended together: the kernel looks for expired
+ * ones at most once a second, so it would be late for expiries that are closer than that.
  */
 #include "daemon/enforce/address_lifetime.h"
 
@@ -12,14 +12,10 @@
 
 #include "daemon/platform/platform.h"
 
-/*
- * The kernel counts whole seconds, and its timers are coarser the farther they are set.
- */
-
 enum {
 	SECOND_MS = 1000,
 	EXACT_SECONDS = 2,
-	COARSER = 8, /* what is more than that may be late by an eighth */
+	COARSER = 8, /* any time beyond that may be late by an eighth */
 };
 
 static uint32_t whole_seconds(int64_t ns)
@@ -45,12 +41,13 @@ uint32_t expiry_reaching(struct span left)
 enum {
 	LEAST_MS = 2000, /* lease + release */
 	KERNEL_EARLY_MS = 20,
-	/* Every program of the host that follows addresses hears of each extension. Less than two
-	 * heartbeats of 200 ms, to take the second one. */
+	/* Each extension wakes every program that watches addresses. Just under two heartbeats of
+	 * 200 ms, so that every second one is used. */
 	EXTEND_EVERY_MS = 350,
-	/* Without a confirmation: so long before the time left falls below whole seconds, ... */
+	/* Without a confirmation, extend this long before the time left drops below whole seconds,
+	 * ... */
 	AHEAD_MS = 30,
-	/* ... but so long before the end at the latest, and with pauses. */
+	/* ... but no later than this before the expiry, and with a pause between passes. */
 	LAST_MOMENT_MS = 300,
 	PAUSE_MS = 50,
 	TRIES = 3,
@@ -69,19 +66,19 @@ struct address_lifetime {
 	bool is_possible;
 	struct network *network; /* owned; the thread's */
 	uv_thread_t thread;
-	struct lifetime_lease told[ROLES_MAX]; /* the caller's: spares the mutex */
+	struct lifetime_lease told[ROLES_MAX]; /* the caller's copy, to avoid the mutex */
 
-	uv_mutex_t mutex; /* of all below */
+	uv_mutex_t mutex; /* protects the rest */
 	uv_cond_t changed, rested;
 	bool is_closing;
-	bool has_moved;        /* a lease, since the last pass over all entries */
+	bool has_moved;        /* a lease has changed since the last pass */
 	struct instant passed; /* when that was */
 	int busy;              /* the entry that the thread is asking the kernel about */
 	struct lifetime_lease leases[ROLES_MAX];
 	struct entry entries[CONFIG_RESOURCES_MAX];
 	struct error trouble; /* CODE_OK: none */
 	bool is_trouble_new;
-	struct error removal; /* what came of the thread's own, until it is told */
+	struct error removal; /* the error of a removal by the thread, until it is reported */
 };
 
 bool address_lifetime_is_possible(struct timing timing)
@@ -110,8 +107,8 @@ static void note_trouble(struct address_lifetime *lifetime, const struct error *
 	lifetime->trouble = *error;
 }
 
-/* Whoever removes it next finds it gone, and cannot tell what went with it. */
-static void take_back(struct address_lifetime *lifetime, const struct network_address *address)
+/* Keeps the error: a later removal finds the address gone and cannot see what was lost with it. */
+static void remove_expired(struct address_lifetime *lifetime, const struct network_address *address)
 {
 	struct error error;
 	uv_mutex_unlock(&lifetime->mutex);
@@ -121,7 +118,8 @@ static void take_back(struct address_lifetime *lifetime, const struct network_ad
 		lifetime->removal = error;
 }
 
-/* What the call took counts from its end, in case the kernel counts from there. True: done. */
+/* Checks the lifetime again after the call, in case the kernel started counting late. True:
+ * done. */
 static bool extend_once(struct address_lifetime *lifetime, int i, struct lifetime_lease lease)
 {
 	const struct network_address address = lifetime->entries[i].address;
@@ -138,10 +136,10 @@ static bool extend_once(struct address_lifetime *lifetime, int i, struct lifetim
 	uv_mutex_lock(&lifetime->mutex);
 	/* The guard may have removed it at the lease end, before this request put it back. */
 	if (instant_reached(after, lifetime->leases[lifetime->entries[i].role].end))
-		take_back(lifetime, &address);
+		remove_expired(lifetime, &address);
 	lifetime->busy = NOBODY;
 	uv_cond_broadcast(&lifetime->rested);
-	/* One that is not there is put back by its resource, with an end. */
+	/* A missing address is added again by its resource. */
 	if (code != CODE_OK) {
 		if (code != CODE_NOT_FOUND)
 			note_trouble(lifetime, &error);
@@ -174,18 +172,18 @@ static void pass(struct address_lifetime *lifetime)
 			extend(lifetime, i);
 }
 
-/* The moment to put the end off to the latest that is allowed; see the header. */
+/* The moment at which an extension reaches furthest; see the header. */
 static struct instant best_moment(const struct entry *entry, const struct lifetime_lease *lease,
                                   struct instant now)
 {
 	struct span whole = span_ms(SECOND_MS);
 	struct instant last = instant_minus(entry->ends, span_ms(LAST_MOMENT_MS));
-	/* Whole seconds before this one. */
+	/* The best moments are whole seconds before this one. */
 	struct instant sums = instant_minus(lease->gone_by, span_ms(EXPIRY_LATE_MS));
 	int64_t before = (instant_since(sums, last).ns + whole.ns - 1) / whole.ns;
 	struct instant best = instant_minus(sums, span_times(whole, before < 1 ? 1 : before));
 	best = instant_minus(best, span_ms(AHEAD_MS));
-	/* If that moment is over, it was missed, or was no gain. */
+	/* If that moment has passed, it was missed or gained nothing. */
 	return instant_reached(now, instant_plus(best, span_ms(AHEAD_MS))) ? last : best;
 }
 
@@ -239,7 +237,7 @@ static void work(void *context)
 	uv_mutex_unlock(&lifetime->mutex);
 }
 
-/* --- its owner's side */
+/* --- called from the loop */
 
 static enum code start(struct address_lifetime *lifetime, struct error *error)
 {
@@ -321,7 +319,7 @@ static bool is_same(const struct network_address *a, const struct network_addres
 	       memcmp(a->address.bytes, b->address.bytes, sizeof a->address.bytes) == 0;
 }
 
-/* The entry of the address, else a free one; there are as many as addresses. */
+/* The entry of the address, or else a free one. There is room for all addresses. */
 static struct entry *place_of(struct address_lifetime *lifetime,
                               const struct network_address *address)
 {
@@ -358,7 +356,7 @@ enum code address_lifetime_add(struct address_lifetime *lifetime, struct network
 	uv_mutex_unlock(&lifetime->mutex);
 	struct instant now = platform_now();
 	uint32_t seconds = seconds_under(&lease, now);
-	/* Rather gone a little late than never. */
+	/* Expiring a little late is better than never. */
 	seconds = seconds == 0 ? 1 : seconds;
 	enum code code = network_add(network, address, seconds, error);
 	if (code == CODE_OK)
@@ -370,7 +368,7 @@ enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct netwo
                                  uint8_t role, const struct network_address *address,
                                  struct error *error)
 {
-	/* An earlier incarnation with another timing may have given it an end. */
+	/* An earlier incarnation with other timing may have given it a lifetime. */
 	if (!lifetime->is_possible)
 		return network_extend(network, address, NETWORK_FOR_EVER, error);
 	put(lifetime, role, address, INSTANT_PAST);

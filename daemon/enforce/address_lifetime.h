@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The end that the kernel gives to the addresses of this host: each expires by itself unless it is
- * extended, and it is extended only as far as a majority has confirmed the lease of its role. So an
- * address goes although nothing of the daemon runs any more. A thread of its own extends, because
- * the kernel's network lock may be held by others for long. Knows no votes and no other layer.
+ * Address lifetimes: the kernel removes each address unless its lifetime is extended, and it is
+ * extended only as far as a majority has confirmed the role's lease. So an address disappears even
+ * if the whole daemon is gone. A separate thread does the extending, because other programs may
+ * hold the kernel's network lock for long.
  *
- * How far, where the packet gate does not silence the address: it must be gone by lease end +
- * release, like everything of its role. The kernel counts whole seconds, and is late by up to 0.25
- * s for batching plus what its timers are coarser the farther they are set, an eighth at most;
- * never early by more than 20 ms. Measured: up to 0.43 s for lifetimes of 1 to 4 s, 2.05 s for 20
- * s. So it is told the most whole seconds S, at least one, for which
+ * Without the packet gate, an address must be gone by lease end + release. The kernel counts whole
+ * seconds. It is late by up to 0.25 s for batching, plus up to an eighth because distant timers are
+ * coarser, and never early by more than 20 ms. (Measured: 0.43 s late for lifetimes of 1 to 4 s,
+ * 2.05 s for 20 s.) So the lifetime is the largest whole number of seconds S >= 1 with
  *
  *     S + 0.4 s + (S - 2 s) / 8  <=  lease end + release - now
  *
- * and where there are none, the address keeps the end it has. When confirmations stay away, it is
- * put off once more when the time left is just more than whole seconds, which brings it to lease
- * end + release - 0.45 s: behind the lease end if `release` is half a second or more, and else
- * before it by no more than 0.45 s, of a lease that nobody has confirmed for all the rest of its
- * time. If the whole process stands still, an address may go up to a second before its lease does;
- * its resource puts it back when the process runs again under a lease that still holds.
+ * If there is none, the address keeps its current expiry. When confirmations stop, it is extended
+ * once more, at a moment when the time left is just over a whole number of seconds. It then expires
+ * at lease end + release - 0.45 s: after the lease end if `release` is at least half a second, and
+ * otherwise at most 0.45 s before the end of an unconfirmed lease. If the whole process is paused,
+ * an address may expire up to a second before its lease; its resource adds it again if the lease is
+ * still valid when the process resumes.
  *
- * Where the gate silences it from the lease end on, nothing is gained by having it gone early, and
- * a process that is stopped for a moment or started again must not lose it: the kernel is told the
- * least whole seconds that reach the lease end (less 50 ms, so that two seconds of lease are two).
+ * With the packet gate, the address is silent from the lease end on. Removing it early gains
+ * nothing, and a short pause or a restart of the worker must not lose it. So the lifetime is the
+ * smallest whole number of seconds that reaches the lease end (less 50 ms, so that a lease of two
+ * seconds gets two).
  */
 #pragma once
 
@@ -34,19 +34,14 @@
 #include "proto/base/error.h"
 #include "proto/base/setup.h"
 
-/* --- expiry:
- * After how many whole seconds the kernel is to remove an address. address_lifetime.h says why so
- * many. Knows neither addresses nor clocks.
- */
-
 enum {
-	EXPIRY_LATE_MS = 400, /* the kernel, for up to two seconds */
-	EXPIRY_SHORT_MS = 50, /* of the lease end, where it is as good as reached */
+	EXPIRY_LATE_MS = 400, /* how late the kernel is, for lifetimes of up to two seconds */
+	EXPIRY_SHORT_MS = 50, /* a lifetime this short of the lease end counts as reaching it */
 };
 
-/* What the kernel is told when so much time is left until lease end + release; 0: too little. */
+/* The lifetime in seconds, given the time until lease end + release; 0: too little is left. */
 uint32_t expiry_before(struct span left);
-/* The same for an address that is silent from its lease end on, until that. */
+/* The lifetime of a gated address, given the time until the lease end. */
 uint32_t expiry_reaching(struct span left);
 
 struct address_lifetime;
@@ -55,25 +50,24 @@ struct address_lifetime;
  * timing: lease + release of 2 s or more. */
 bool address_lifetime_is_possible(struct timing timing);
 
-/* `is_possible` false: addresses get no end, and the functions below do what is left of their work.
- */
+/* If `is_possible` is false, addresses are added and removed without a lifetime. */
 enum code address_lifetime_open(struct address_lifetime **lifetime, bool is_possible,
                                 struct error *error);
-/* Addresses keep the end they have. Accepts NULL. */
+/* Addresses keep their current expiry. Accepts NULL. */
 void address_lifetime_close(struct address_lifetime *lifetime);
 
-/* Of one role, as far as is confirmed. */
+/* The confirmed lease of one role. */
 struct lifetime_lease {
 	struct instant end;     /* INSTANT_PAST: it may not be up here at all */
 	struct instant gone_by; /* end + release */
-	bool is_silent_after;   /* the packet gate sees to it */
+	bool is_silent_after;   /* the packet gate silences it after `end` */
 };
 
-/* Told again after each change, before anything is added under it. Does not block. */
+/* Call after each change, before any address is added under the lease. Does not block. */
 void address_lifetime_follow(struct address_lifetime *lifetime, uint8_t role,
                              struct lifetime_lease lease);
 
-/* network_add, with an end that is put off from then on. */
+/* network_add, with a lifetime that is extended from then on. */
 enum code address_lifetime_add(struct address_lifetime *lifetime, struct network *network,
                                uint8_t role, const struct network_address *address,
                                struct error *error);
@@ -85,9 +79,9 @@ enum code address_lifetime_adopt(struct address_lifetime *lifetime, struct netwo
 enum code address_lifetime_remove(struct address_lifetime *lifetime, struct network *network,
                                   const struct network_address *address, struct error *error);
 
-/* Whether the kernel may have removed the address because nobody put its end off in time. */
+/* Whether the address may have expired because it was not extended in time. */
 bool address_lifetime_ran_out(struct address_lifetime *lifetime,
                               const struct network_address *address);
-/* True: since the last call, an address could not be extended for this new reason; or the thread
- * removed one whose lease had ended, and network_remove said this. */
+/* True: since the last call, an extension has failed for a new reason, or the thread has failed to
+ * remove an address whose lease had ended. *error says why. */
 bool address_lifetime_trouble(struct address_lifetime *lifetime, struct error *error);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A claim stays until all of its role is down: so a claim whose lease is over is what may be up. It
- * is looked at again at the moment when it is due, for it may be down by then.
+ * When to escalate, the record of a reboot, and the worker's timer for both. A claim lasts until
+ * its whole role is down, so a claim with an expired lease marks what may still be up. The claim is
+ * checked again when the time comes, because the role may be down by then.
  */
 #include "daemon/enforce/escalation.h"
 
@@ -16,10 +17,6 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/reboot.h"
 #include "proto/member.h"
-
-/*
- * The arithmetic of the last resort.
- */
 
 void escalation_follow(struct escalation *escalation, struct instant lease_end, bool may_be_up,
                        struct instant now)
@@ -40,8 +37,8 @@ struct instant escalation_due(const struct escalation *escalation, struct span r
 	                     instant_plus(escalation->since, span_divided(release, 2)));
 }
 
-/* A reboot also ends the roles of this host that work. And if it hangs until the lease is over, the
- * role starts elsewhere beside what is stuck here. */
+/* A reboot also ends the healthy roles of this host. And if it hangs until the lease expires, the
+ * role starts elsewhere while it is still stuck here. */
 const char *escalation_objection(const struct stuck_role *role)
 {
 	const struct {
@@ -50,7 +47,7 @@ const char *escalation_objection(const struct stuck_role *role)
 	} rows[] = {
 	    {role->is_disarmed, "the cluster is disarmed"},
 	    {!role->is_wanted, "the role is to be stopped, not taken over"},
-	    {!role->has_successor, "no other node is ready for the role"},
+	    {!role->has_other_node, "no other node is ready for the role"},
 	    {!role->has_vote_to_spare, "the others would lose quorum"},
 	    {role->was_rebooted, "this host was rebooted less than an hour ago"},
 	    {!role->fences && role->lease_left.ns <= role->reboot_limit.ns,
@@ -62,9 +59,7 @@ const char *escalation_objection(const struct stuck_role *role)
 	return NULL;
 }
 
-/*
- * The file between two boots.
- */
+/* --- the reason for a reboot */
 
 enum { DISK_MS = 200 };
 
@@ -76,7 +71,7 @@ enum code reboot_reason_path(char path[FILE_PATH_BYTES], const char *state_dir, 
 	return file_path(path, state_dir, NAME, error);
 }
 
-/* How long that blocks at most. */
+/* The longest time that reboot_reason_and_reboot blocks. */
 static struct span reboot_reason_limit(void)
 {
 	return span_ms(DISK_MS + PLATFORM_REBOOT_MS);
@@ -93,47 +88,48 @@ enum code reboot_reason_and_reboot(const char *path, const char *why, struct err
 	return code;
 }
 
-/* CODE_OK: `words` are those of the file. */
-static enum code read_words(struct reboot_reason *words, const char *path)
+static enum code read_reason(struct reboot_reason *reason, const char *path)
 {
 	uv_fs_t request = {0};
 	size_t length = 0;
 	time_t at;
 	const struct tm *utc;
 	enum code code =
-	    file_read_own(path, (uint8_t *)words->text, sizeof words->text - 1, &length, NULL);
+	    file_read_own(path, (uint8_t *)reason->text, sizeof reason->text - 1, &length, NULL);
 
 	if (code != CODE_OK)
 		return code;
-	words->text[length] = '\0';
-	words->text[strcspn(words->text, "\n")] = '\0';
+	reason->text[length] = '\0';
+	reason->text[strcspn(reason->text, "\n")] = '\0';
 	if (uv_fs_stat(NULL, &request, path, NULL) == 0)
-		words->written_at = request.statbuf.st_mtim.tv_sec;
+		reason->written_at = request.statbuf.st_mtim.tv_sec;
 	uv_fs_req_cleanup(&request);
-	at = (time_t)words->written_at;
+	at = (time_t)reason->written_at;
 	utc = gmtime(&at);
 	if (utc == NULL ||
-	    strftime(words->date, sizeof words->date, "%Y-%m-%dT%H:%M:%SZ", utc) == 0)
-		words->date[0] = '\0';
-	words->known = true;
+	    strftime(reason->date, sizeof reason->date, "%Y-%m-%dT%H:%M:%SZ", utc) == 0)
+		reason->date[0] = '\0';
+	reason->known = true;
 	return CODE_OK;
 }
 
-void reboot_reason_recall(struct reboot_reason *words, const char *state_dir)
+void reboot_reason_recall(struct reboot_reason *reason, const char *state_dir)
 {
 	char path[FILE_PATH_BYTES], told[FILE_PATH_BYTES + sizeof TOLD];
 
-	memset(words, 0, sizeof *words);
+	memset(reason, 0, sizeof *reason);
 	if (reboot_reason_path(path, state_dir, NULL) != CODE_OK)
 		return;
 	(void)snprintf(told, sizeof told, "%s%s", path, TOLD);
-	words->fresh = read_words(words, path) == CODE_OK;
-	/* Where it cannot be renamed it is told again, which is better than never. */
-	if (words->fresh)
+	reason->fresh = read_reason(reason, path) == CODE_OK;
+	/* If the rename fails, the reason is logged again, which is better than never. */
+	if (reason->fresh)
 		(void)file_set_aside(path, TOLD, NULL);
 	else
-		(void)read_words(words, told);
+		(void)read_reason(reason, told);
 }
+
+/* --- the worker's timer */
 
 enum { AGAIN_MS = 5000 };
 
@@ -147,7 +143,7 @@ static struct instant due_at(const struct escalator *escalator, uint8_t role)
 	return instant_later(due, escalator->again_at[role]);
 }
 
-static void look(struct escalator *escalator, struct instant now)
+static void update(struct escalator *escalator, struct instant now)
 {
 	const struct leases *leases = escalator->settings.leases;
 
@@ -216,7 +212,7 @@ static void wake_up(uv_timer_t *timer)
 	struct escalator *escalator = timer->data;
 	const struct instant now = platform_now();
 
-	look(escalator, now);
+	update(escalator, now);
 	for (uint8_t r = 0; r < escalator->settings.leases->count; r++) {
 		if (instant_reached(now, due_at(escalator, r)))
 			escalate(escalator, r, now);
@@ -252,17 +248,18 @@ void escalator_follow(struct escalator *escalator)
 
 	if (!escalator->is_open)
 		return; /* closed: the loop ends */
-	look(escalator, now);
+	update(escalator, now);
 	schedule(escalator, now);
 }
 
-/* By the time of day, for nothing else outlives a reboot. A clock set back counts as yes. */
+/* Uses the wall clock, the only one that survives a reboot. A clock that was set back counts as
+ * yes. */
 static bool was_rebooted(const struct reboot_reason *last)
 {
 	return last->known && (int64_t)time(NULL) - last->written_at < STUCK_AGAIN_S;
 }
 
-static bool has_successor(const struct role_view *view, uint8_t self)
+static bool has_other_node(const struct role_view *view, uint8_t self)
 {
 	for (uint8_t i = 0; i < view->candidate_count; i++)
 		if (view->candidates[i].member != self && candidate_is_ready(&view->candidates[i]))
@@ -283,7 +280,7 @@ static const char *objection_to_reboot(const struct escalator *escalator, uint8_
 	return escalation_objection(&(struct stuck_role){
 	    .is_disarmed = self.disarmed_for.ns > 0,
 	    .is_wanted = view.wanted == WANTED_STARTED,
-	    .has_successor = has_successor(&view, setup->self),
+	    .has_other_node = has_other_node(&view, setup->self),
 	    .has_vote_to_spare =
 		self.voters_heard >=
 		self.votes_needed + voters_contain(&member->voters, member->self_id),
@@ -294,8 +291,8 @@ static const char *objection_to_reboot(const struct escalator *escalator, uint8_
 	});
 }
 
-/* The lease is not given up: the others learn of the reboot as of a power cut. It is tried once,
- * because each attempt blocks the renewals. */
+/* The lease is not given up: to the other nodes the reboot looks like a power cut. It is tried only
+ * once, because each attempt blocks the renewals. */
 void escalator_stuck(struct escalator *escalator, uint8_t role)
 {
 	const struct layer_settings *settings = &escalator->settings;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When a role that does not go down is a reason to end this host. Pure: for the worker, and for the
- * guard in its place. Knows neither what is up nor how it is brought down.
+ * Escalation: rebooting this host when a role does not go down. The worker and the guard both use
+ * these rules.
  *
- * As long as the lease is valid nobody else starts the role, and there is no hurry: a stop that
- * never ends is escalator_stuck's business. When the lease is over, everything of the role is
- * killed, and may take the `release` that the others wait for. What is still here then may be up on
- * two hosts a moment later. A host that was frozen meanwhile comes to killing only later; it gets
- * half of `release` for that, for as a rule nothing is left then.
+ * While the lease is valid, no other node starts the role, so there is no hurry; escalator_stuck
+ * handles a stop that never ends. When the lease expires, everything of the role is killed, which
+ * may take the `release` that the other nodes wait. Anything still up after that may run on two
+ * hosts a moment later. A host that was frozen starts killing late; it still gets half of
+ * `release`, which is usually enough.
  *
  *     lease end                        lease end + release: others may start
  *     |------------ killing ----------------|
@@ -26,74 +26,65 @@
 #include "proto/base/error.h"
 #include "proto/base/limits.h"
 
-/* One role. All zero: nothing of it is here. */
+/* The state of one role. All zero: nothing of it is up. */
 struct escalation {
 	bool is_killing; /* its lease is over, and something of it may be up */
 	struct instant lease_end;
 	struct instant since; /* when that was first seen, and killing began */
 };
 
-/* What is true now; `may_be_up`: not everything of the role is confirmed to be down. */
+/* Updates the state. `may_be_up`: the role is not confirmed to be down. */
 void escalation_follow(struct escalation *escalation, struct instant lease_end, bool may_be_up,
                        struct instant now);
-/* From when on it is time, if nothing changes before; INSTANT_NEVER: there is no reason. `release`
- * is what was promised together with the lease end. */
+/* When to escalate if nothing changes; INSTANT_NEVER: no need. `release` is the one that was
+ * promised with the lease end. */
 struct instant escalation_due(const struct escalation *escalation, struct span release);
 
-/* A role cannot be stopped although its lease is renewed: it is down, and cannot move. */
+/* A role that cannot be stopped although its lease is renewed: it is out of service and cannot
+ * move. */
 struct stuck_role {
 	bool is_disarmed;
 	bool is_wanted;         /* no operator has stopped it */
-	bool has_successor;     /* another node is ready for it */
+	bool has_other_node;    /* another node is ready for it */
 	bool has_vote_to_spare; /* the others have a quorum without this member */
 	bool was_rebooted;      /* this daemon rebooted the host less than STUCK_AGAIN_S ago */
-	bool fences;            /* nobody starts it before this host is off */
+	bool fences;            /* no node starts it before this host is off */
 	struct span lease_left;
-	struct span reboot_limit; /* for so long a reboot that hangs keeps the lease from renewal */
+	struct span reboot_limit; /* how long a hung reboot blocks the renewal of the lease */
 };
 
-/* What a reboot did not cure the last time is shared by all nodes, or a mistake in the file. */
+/* If a reboot did not help, the cause is common to all nodes or is in the configuration. */
 enum { STUCK_AGAIN_S = 3600 };
 
 /* Why a reboot would do more harm than good, to follow "not rebooting: "; NULL: it would not. */
 const char *escalation_objection(const struct stuck_role *role);
 
-/* --- reboot_reason:
- * Why this daemon rebooted its host: written before it does, told by the next incarnation. Knows
- * the file last-escalation in the state directory, and not what is a reason.
- */
+/* --- the reason for a reboot, kept in the file last-escalation for the next incarnation */
 
 enum { LASTWORDS_TEXT_BYTES = 512 };
 
-/* Where to write; made in advance, because nothing may fail then. */
+/* Builds the path in advance, because nothing may fail when it is needed. */
 enum code reboot_reason_path(char path[FILE_PATH_BYTES], const char *state_dir,
                              struct error *error);
 
-/*
- * Writes `why`, one line, and reboots this host at once. Returns only when it cannot be rebooted.
- * Waits a fifth of a second for the disk and no longer: what is written helps people, the reboot
- * protects data. Allocates nothing; for the worker and the guard alike.
- */
+/* Writes `why`, one line, and reboots at once; returns only on failure. Waits at most 200 ms for
+ * the disk: the line helps people, but the reboot protects data. Allocates nothing. */
 enum code reboot_reason_and_reboot(const char *path, const char *why, struct error *error);
 
 /* What an earlier incarnation left. */
 struct reboot_reason {
 	bool known;
-	bool fresh;         /* not told by any incarnation so far: to be logged */
+	bool fresh;         /* not logged by any incarnation yet */
 	int64_t written_at; /* seconds since 1970, for people */
 	char date[32];      /* the same, "2026-11-21T12:00:00Z" */
 	char text[LASTWORDS_TEXT_BYTES];
 };
 
-/* Reads it. What is told as fresh is renamed to last-escalation.told and is fresh no more. Blocks;
- * for the start. No file, or one that cannot be read: not known. */
-void reboot_reason_recall(struct reboot_reason *words, const char *state_dir);
+/* Reads the file and renames it to last-escalation.told, so that it is fresh only once. Blocks. A
+ * missing or unreadable file leaves `known` false. */
+void reboot_reason_recall(struct reboot_reason *reason, const char *state_dir);
 
-/* --- escalator:
- * The last resort of the worker, where a role is still up here although others may start it: says
- * so and kills again, or reboots this host. When that is, escalation.h decides; the guard does the
- * same in the worker's place. Shows what an earlier incarnation had to do.
- */
+/* --- escalation in the worker: logs and kills again, or reboots */
 
 struct escalator {
 	struct layer_settings settings;
@@ -104,16 +95,15 @@ struct escalator {
 	char path[FILE_PATH_BYTES];
 	struct reboot_reason last; /* of an earlier incarnation */
 	struct escalation roles[ROLES_MAX];
-	struct instant again_at[ROLES_MAX]; /* what was done did not help: not before */
+	struct instant again_at[ROLES_MAX]; /* earliest time of the next attempt */
 };
 
-/* Blocks: reads what an earlier incarnation left, and logs what nobody has logged yet. */
+/* Reads and logs the reason for an earlier reboot. Blocks. */
 enum code escalator_open(struct escalator *escalator, const struct layer_settings *settings,
                          struct error *error);
 /* After each step of the member. */
 void escalator_follow(struct escalator *escalator);
-/* The role cannot be stopped although its lease is renewed, so it is down and cannot move. Reboots
- * the host where that is configured, and where it helps (escalation_objection). */
+/* For a stuck_role: reboots the host if that is configured and escalation_objection has none. */
 void escalator_stuck(struct escalator *escalator, uint8_t role);
-/* Its handle ends with the loop's next turn. */
+/* The handle is closed in the next turn of the loop. */
 void escalator_close(struct escalator *escalator);

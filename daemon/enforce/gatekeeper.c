@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When the gate is opened, guarded and looked after. Putting it at an interface for the first time
- * holds the loop for milliseconds: done at once for the interfaces of addresses, a few at a time
- * for all others, of which a host with containers makes many.
+ * Opens, attaches and periodically checks the packet gate. Attaching it to an interface blocks the
+ * loop for milliseconds. So interfaces with role addresses are done at once, and the others a few
+ * at a time: a host with containers has many.
  */
 #include "daemon/enforce/gatekeeper.h"
 
@@ -15,13 +15,11 @@
 #include "daemon/platform/gate.h"
 #include "daemon/platform/platform.h"
 
-/*
- * Each role has the slot of its number. After a rename a retired role has the same address as one
- * of the file, which does not start before the retired one is down (retire_allows): so the address
- * is the retired role's while that has a claim, and the other's from then on.
- */
+/* After a rename, a retired role has the same address as a configured one, which does not start
+ * before the retired one is down (retire_allows). So the address belongs to the retired role's slot
+ * while that role has a claim, and to the other's from then on. */
 
-/* The next address of the role from *at on, *at moves behind it; false: there is none. */
+/* Iterates over the role's addresses, starting at *at; false: there are no more. */
 static bool slots_next_address(const struct config *config, uint8_t role, uint8_t *at,
                                struct network_address *address)
 {
@@ -63,7 +61,7 @@ static int precedence(const struct config *config, const struct leases *leases, 
 	return leases_has_claim(leases, role) ? 1 : -1;
 }
 
-/* The slot whose lease end counts for this address of the role now. */
+/* The slot whose lease end currently applies to this address of the role. */
 static uint8_t slots_find(const struct config *config, const struct leases *leases, uint8_t role,
                           const struct address *address)
 {
@@ -111,11 +109,11 @@ static bool slots_hold_gated(const struct config *config, const struct leases *l
 }
 
 enum {
-	LOOK_SOON_MS = 1000,   /* after news of other interfaces; while a gated role is held */
-	LOOK_ON_MS = 100,      /* there are more than fit one turn of the loop */
-	TURN_MS = 5,           /* so much fits */
-	TRY_AGAIN_MS = 10000,  /* what failed */
-	LOOK_EVERY_MS = 60000, /* whether somebody took away what should stand */
+	LOOK_SOON_MS = 1000,   /* after a change of an interface, and while a gated role is held */
+	LOOK_ON_MS = 100,      /* when the interfaces do not fit into one turn of the loop */
+	TURN_MS = 5,           /* the length of such a turn */
+	TRY_AGAIN_MS = 10000,  /* after a failure */
+	LOOK_EVERY_MS = 60000, /* in case another program has removed the gate */
 };
 
 static const struct config *config_of(const struct gatekeeper *keeper)
@@ -135,7 +133,7 @@ static bool lists_self(const struct setup *setup, uint8_t role)
 	return setup_role_lists(&setup->roles[role], setup->self);
 }
 
-/* Where it stands, it also guards addresses of roles that belong elsewhere only. */
+/* An existing gate also covers the addresses of roles that do not list this node. */
 bool gatekeeper_is_needed(const struct config *config)
 {
 	for (uint8_t r = 0; r < config->setup.role_count; r++)
@@ -145,9 +143,9 @@ bool gatekeeper_is_needed(const struct config *config)
 	return false;
 }
 
-/* --- what people and the member are told */
+/* --- reporting */
 
-static void tell_trouble(struct gatekeeper *keeper, const char *text)
+static void log_trouble(struct gatekeeper *keeper, const char *text)
 {
 	if (strcmp(keeper->told, text) == 0)
 		return;
@@ -155,7 +153,7 @@ static void tell_trouble(struct gatekeeper *keeper, const char *text)
 	log_write(keeper->settings.log, LEVEL_WARNING, "packet gate: %s", text);
 }
 
-static void tell_fitness(const struct gatekeeper *keeper, uint8_t role)
+static void report_fitness(const struct gatekeeper *keeper, uint8_t role)
 {
 	char why[GATEKEEPER_WHY_BYTES + 32];
 	const char *text = keeper->gate == NULL ? keeper->why : keeper->roles[role].why;
@@ -167,13 +165,13 @@ static void tell_fitness(const struct gatekeeper *keeper, uint8_t role)
 	                         text[0] == '\0' ? NULL : why);
 }
 
-static void tell_looked(const struct gatekeeper *keeper)
+static void report_checked(const struct gatekeeper *keeper)
 {
 	if (keeper->settings.gate_checked != NULL)
 		keeper->settings.gate_checked(keeper->settings.context);
 }
 
-static void tell_absence(struct gatekeeper *keeper, const struct error *error)
+static void report_absence(struct gatekeeper *keeper, const struct error *error)
 {
 	bool expire = address_lifetime_is_possible(config_of(keeper)->setup.timing);
 	if (strcmp(keeper->why, error->text) == 0)
@@ -185,7 +183,7 @@ static void tell_absence(struct gatekeeper *keeper, const struct error *error)
 	          keeper->why,
 	          expire ? ", or when they expire" : ", and stay if both are killed or stopped");
 	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++)
-		tell_fitness(keeper, r);
+		report_fitness(keeper, r);
 }
 
 /* --- guarding */
@@ -203,7 +201,7 @@ static void guard_role(struct gatekeeper *keeper, uint8_t role, unsigned index)
 		address.index = network_index(keeper->network, address.interface);
 		if (index != 0 && index != address.index)
 			continue;
-		/* Where its interface is missing, so is the address. */
+		/* Without its interface, the address cannot be up. */
 		enum code code = gate_guard(
 		    keeper->gate, &address,
 		    slots_find(config_of(keeper), keeper->settings.leases, role, &address.address),
@@ -216,8 +214,8 @@ static void guard_role(struct gatekeeper *keeper, uint8_t role, unsigned index)
 	(void)snprintf(known->why, sizeof known->why, "%s",
 	               trouble.code == CODE_OK ? "" : trouble.text);
 	if (trouble.code != CODE_OK)
-		tell_trouble(keeper, trouble.text);
-	tell_fitness(keeper, role);
+		log_trouble(keeper, trouble.text);
+	report_fitness(keeper, role);
 }
 
 static void guard_all(struct gatekeeper *keeper, unsigned index)
@@ -231,10 +229,10 @@ static void fail_cover(struct gatekeeper *keeper, const struct error *error)
 {
 	(void)snprintf(keeper->uncovered, sizeof keeper->uncovered, "%s", error->text);
 	keeper->has_round_failed = true;
-	tell_trouble(keeper, error->text);
+	log_trouble(keeper, error->text);
 }
 
-/* It is no failure that the interface has gone meanwhile. */
+/* An interface that has disappeared is not an error. */
 static void cover(struct gatekeeper *keeper, unsigned index)
 {
 	struct network_link link;
@@ -245,7 +243,7 @@ static void cover(struct gatekeeper *keeper, unsigned index)
 		fail_cover(keeper, &error);
 }
 
-/* Until `until`, from where the last call ended; true: all. */
+/* Continues where the last call stopped, until `until`. True: all interfaces are done. */
 static bool cover_others(struct gatekeeper *keeper, struct instant until)
 {
 	unsigned indexes[NETWORK_INTERFACES_MAX];
@@ -277,14 +275,14 @@ bool gatekeeper_guard_processes(struct gatekeeper *keeper, uint64_t roles,
 	const enum code code = gate_guard_processes(keeper->gate, processes, roles, &error);
 	if (code != CODE_OK && code != CODE_NOT_FOUND) {
 		(void)error_wrap(&error, "a resource can still send when its lease has expired");
-		tell_trouble(keeper, error.text);
+		log_trouble(keeper, error.text);
 	}
 	return code == CODE_OK;
 }
 
-/* The retired role is down: its addresses go to the roles that have them in the file. Not by
+/* The retired role is down: moves its addresses to the slots of the configured roles. Avoids
  * guard_role, whose hooks must not be called within a step. */
-static void hand_on(struct gatekeeper *keeper, uint8_t role)
+static void reassign_addresses(struct gatekeeper *keeper, uint8_t role)
 {
 	struct network_address address;
 	struct error error;
@@ -294,7 +292,7 @@ static void hand_on(struct gatekeeper *keeper, uint8_t role)
 		    slots_find(config_of(keeper), keeper->settings.leases, role, &address.address);
 		const enum code code = gate_guard(keeper->gate, &address, slot, &error);
 		if (code != CODE_OK && code != CODE_NOT_FOUND)
-			tell_trouble(keeper, error.text);
+			log_trouble(keeper, error.text);
 	}
 }
 
@@ -317,11 +315,11 @@ void gatekeeper_follow(struct gatekeeper *keeper)
 		else
 			gate_lease_end(keeper->gate, r, end);
 		if (keeper->roles[r].is_retiring && end.ns == INSTANT_PAST.ns)
-			hand_on(keeper, r);
+			reassign_addresses(keeper, r);
 		keeper->roles[r].is_retiring =
 		    config_of(keeper)->setup.roles[r].retired && end.ns != INSTANT_PAST.ns;
 	}
-	/* Then nothing but the gate keeps this host from answering beside the next owner. */
+	/* Only the gate keeps this host from answering beside the next owner. */
 	if (slots_hold_gated(config_of(keeper), keeper->settings.leases))
 		look_soon(keeper);
 }
@@ -330,7 +328,7 @@ static void take_over(struct gatekeeper *keeper)
 {
 	struct error error;
 	keeper->why[0] = '\0';
-	/* No slot is believed until all addresses are where they belong. */
+	/* Close all slots until every address is in the right one. */
 	if (slots_have_moved(config_of(keeper), keeper->settings.leases, keeper->gate)) {
 		for (unsigned slot = 0; slot < GATE_SLOTS; slot++)
 			gate_lease_end(keeper->gate, slot, INSTANT_PAST);
@@ -340,15 +338,15 @@ static void take_over(struct gatekeeper *keeper)
 	guard_all(keeper, 0);
 	(void)cover_others(keeper, INSTANT_NEVER);
 	if (gate_forget_rest(keeper->gate, &error) != CODE_OK)
-		tell_trouble(keeper, error.text);
+		log_trouble(keeper, error.text);
 	for (uint8_t r = 0; r < config_of(keeper)->setup.role_count; r++)
-		tell_fitness(keeper, r);
+		report_fitness(keeper, r);
 	log_write(keeper->settings.log, LEVEL_INFO,
 	          "packet gate: active; an address is silenced when its lease expires");
 }
 
-/* Gates of this run directory that nobody tells of leases any more may be closed for ever. What an
- * ordinary user cannot see, an ordinary user has not made. */
+/* An old gate of this run directory gets no lease ends and may stay closed forever. An unprivileged
+ * user cannot have made a gate that it cannot see. */
 static void remove_gates(struct gatekeeper *keeper, const char *keep)
 {
 	struct error error;
@@ -370,10 +368,10 @@ static void open_gate(struct gatekeeper *keeper)
 	if (gate_open(&keeper->gate, name, &error) == CODE_OK)
 		take_over(keeper);
 	else
-		tell_absence(keeper, &error);
+		report_absence(keeper, &error);
 }
 
-/* --- looking after it */
+/* --- periodic checks */
 
 static bool has_trouble(const struct gatekeeper *keeper)
 {
@@ -395,7 +393,7 @@ static void look(uv_timer_t *timer)
 		is_all = cover_others(keeper, until);
 		guard_all(keeper, 0);
 		if (is_all && gate_forget_rest(keeper->gate, &error) != CODE_OK)
-			tell_trouble(keeper, error.text);
+			log_trouble(keeper, error.text);
 	}
 	(void)uv_timer_start(timer, look,
 	                     !is_all               ? LOOK_ON_MS
@@ -404,7 +402,7 @@ static void look(uv_timer_t *timer)
 	                     0);
 	if (keeper->gate != NULL && slots_hold_gated(config_of(keeper), keeper->settings.leases))
 		look_soon(keeper);
-	tell_looked(keeper);
+	report_checked(keeper);
 }
 
 void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *change)
@@ -426,7 +424,7 @@ void gatekeeper_hear(struct gatekeeper *keeper, const struct network_change *cha
 		return;
 	}
 	look_soon(keeper);
-	tell_looked(keeper);
+	report_checked(keeper);
 }
 
 bool gatekeeper_silences(const struct gatekeeper *keeper, uint8_t role)
@@ -475,7 +473,7 @@ enum code gatekeeper_open(struct gatekeeper *keeper, const struct layer_settings
 	keeper->look.data = keeper;
 	keeper->is_open = true;
 	open_gate(keeper);
-	/* One that is not required is not asked for again: what a host lacks, it lacks. */
+	/* An optional gate is not retried: the host probably does not support it. */
 	if (keeper->gate != NULL || is_required(keeper))
 		(void)uv_timer_start(&keeper->look, look, LOOK_SOON_MS, 0);
 	return CODE_OK;
@@ -492,9 +490,7 @@ void gatekeeper_close(struct gatekeeper *keeper)
 	keeper->gate = NULL;
 }
 
-/*
- * The first look is news even where there is no gate: the last worker may have had one.
- */
+/* --- roles with `release = gate` */
 
 static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenced)
 {
@@ -507,10 +503,11 @@ static void report(const struct gatekeeper *keeper, uint8_t role, bool is_silenc
 	          is_silenced ? "behind the" : "no", release);
 }
 
+/* The first result counts as a change even without a gate: the last worker may have had one. */
 bool gated_roles_look(struct gated_roles *roles, const struct gatekeeper *keeper)
 {
 	const struct setup *setup = &keeper->settings.config->setup;
-	bool is_news = false;
+	bool has_changed = false;
 
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		const uint64_t bit = UINT64_C(1) << r;
@@ -521,8 +518,8 @@ bool gated_roles_look(struct gated_roles *roles, const struct gatekeeper *keeper
 			continue;
 		roles->silenced = is_silenced ? roles->silenced | bit : roles->silenced & ~bit;
 		report(keeper, r, is_silenced);
-		is_news = true;
+		has_changed = true;
 	}
 	roles->is_known = true;
-	return is_news;
+	return has_changed;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The life cycle of the worker, with enforcement (lease_expiry.h) before every wait.
+ * Supervises the worker, and enforces expired leases (lease_expiry.h) before every wait.
  */
 #include "daemon/enforce/guard.h"
 
@@ -11,13 +11,13 @@
 
 #include "daemon/enforce/escalation.h"
 #include "daemon/enforce/lease_expiry.h"
-#include "daemon/enforce/vet.h"
+#include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/self.h"
 
 enum {
-	/* Looks again this soon at an orphan that did not go away. */
+	/* Retry interval for an orphan that has not exited. */
 	ORPHAN_AGAIN_MS = 5,
 	/* A worker that dies this often within this time is not started again at once. */
 	DEATHS_MAX = 5,
@@ -34,33 +34,33 @@ struct guard {
 	struct network *network;
 	struct guard_host *host;
 	char *const *argv, *const *reload_argv;
-	bool owes_reload; /* until a worker is ready for it */
-	bool is_running;  /* there is a worker */
-	bool has_worked;  /* a worker was ready once, or left something up */
-	bool is_told;     /* the service manager knows that one is ready */
-	bool is_ready;    /* the present one said so */
+	bool owes_reload;   /* until a worker is ready for it */
+	bool is_running;    /* there is a worker */
+	bool has_worked;    /* a worker has been ready, or has left something up */
+	bool manager_knows; /* the service manager knows that one is ready */
+	bool is_ready;      /* the current worker has reported that */
 	bool is_asked_to_end;
 	bool is_replacing;     /* the worker ends for another program to take over */
 	enum worker_task task; /* of the present or next worker */
 	bool is_releasing_all;
 	bool is_hurried; /* it was asked to end more than once */
 	bool has_repeated_cleanup;
-	bool has_orphan;                       /* it was said */
-	struct instant deaths[DEATHS_MAX - 1]; /* the last before the present one */
+	bool has_orphan;                       /* and that is logged */
+	struct instant deaths[DEATHS_MAX - 1]; /* a ring of the previous ones */
 	unsigned death;                        /* next place in deaths */
 	struct span pause;                     /* before the next start, while it dies too often */
 	struct instant pause_end;              /* of that pause, while a worker cleans up */
 	struct instant start_at;               /* INSTANT_NEVER: it runs */
-	uint64_t turns;                        /* of the worker's loop, when last seen to turn */
-	struct span silent;                    /* since then; a host that sleeps does not count */
+	uint64_t turns;                        /* of the worker's loop, as last seen */
+	struct span silent;                    /* since they changed, not counting suspension */
 	struct instant check_at;
-	struct instant manager_at; /* when the manager is to hear next */
+	struct instant manager_at; /* next keep-alive to the service manager */
 	struct last_resort last_resort;
 };
 
 /* --- the life cycle of the worker */
 
-/* One that an earlier guard left is ended first: two would write the same memory. */
+/* The worker of an earlier guard is killed first: two must not write the same memory. */
 static bool orphan_is_gone(struct guard *guard)
 {
 	struct shared_memory *memory = guard->memory;
@@ -71,7 +71,7 @@ static bool orphan_is_gone(struct guard *guard)
 		return true;
 	}
 	if (!guard->has_orphan)
-		guard_say(LEVEL_WARNING,
+		guard_log(LEVEL_WARNING,
 		          "guard: process %" PRId64
 		          " is the worker of an earlier guard: killing it",
 		          orphan.pid);
@@ -87,7 +87,7 @@ static void start_worker(struct guard *guard)
 	if (!orphan_is_gone(guard))
 		return;
 	if (guard_host_spawn(guard->host, guard->argv, &worker, &error) != CODE_OK) {
-		guard_say(LEVEL_ERROR, "%s; retrying in %d s", error.text, PAUSE_FIRST_S);
+		guard_log(LEVEL_ERROR, "%s; retrying in %d s", error.text, PAUSE_FIRST_S);
 		guard->start_at = instant_plus(platform_now(), span_ms(PAUSE_FIRST_S * 1000));
 		return;
 	}
@@ -96,7 +96,7 @@ static void start_worker(struct guard *guard)
 	guard->is_running = true;
 	guard->start_at = INSTANT_NEVER;
 	guard->silent = span_ms(0);
-	/* Before it begins: a guard after this one must not miss it. */
+	/* Recorded before the worker runs, so that a later guard cannot miss it. */
 	atomic_store(&guard->memory->worker_task, (uint8_t)guard->task);
 	atomic_store(&guard->memory->worker_started, worker.started);
 	atomic_store(&guard->memory->worker_pid, worker.pid);
@@ -110,7 +110,8 @@ static void start_at_once(struct guard *guard)
 	start_worker(guard);
 }
 
-/* The guard runs no commands, and nothing else ends a script. True: a worker is doing that. */
+/* The guard runs no commands, and only a command stops a script. True: a worker was started for
+ * that. */
 static bool start_cleanup(struct guard *guard)
 {
 	guard->task = WORKER_CLEANS_UP;
@@ -124,7 +125,7 @@ static bool start_cleanup(struct guard *guard)
 /* What is still up is released rather than left without a worker. */
 static void begin_pause(struct guard *guard)
 {
-	guard_say(LEVEL_ERROR, "guard: %srestarting the worker in %" PRId64 " s",
+	guard_log(LEVEL_ERROR, "guard: %srestarting the worker in %" PRId64 " s",
 	          ledger_is_used(guard->memory) ? "releasing everything that is up here; " : "",
 	          guard->pause.ns / 1000000000);
 	guard->is_releasing_all = true;
@@ -136,10 +137,9 @@ static void begin_pause(struct guard *guard)
 		guard->pause = span_ms(PAUSE_LIMIT_S * 1000);
 }
 
-/* Five deaths within a minute: something is wrong that another start does not mend. But only a
- * worker can stop services in order, and tell the others that they need not wait for a promise to
- * end. So one more is tried for that, unless the last has refused to start. Leases are enforced
- * meanwhile as always. */
+/* After five deaths within a minute, another restart will not help. But only a worker can stop
+ * services in order and spare the other nodes the wait for a promise. So one more is started to
+ * hand over, unless the last one refused to start. Leases are enforced throughout. */
 static void worker_died(struct guard *guard, const char *how, bool has_refused)
 {
 	struct instant now = platform_now();
@@ -149,14 +149,14 @@ static void worker_died(struct guard *guard, const char *how, bool has_refused)
 	bool too_often =
 	    oldest.ns != 0 && instant_since(now, oldest).ns < span_ms(DEATHS_WINDOW_S * 1000).ns;
 	if (!too_often) {
-		guard_say(LEVEL_ERROR, "guard: the worker %s: restarting it", how);
+		guard_log(LEVEL_ERROR, "guard: the worker %s: restarting it", how);
 		guard->pause = span_ms(PAUSE_FIRST_S * 1000);
 		start_at_once(guard);
 		return;
 	}
 	const bool hands_over = !has_refused && ledger_is_used(guard->memory);
 	guard->task = hands_over ? WORKER_HANDS_OVER : WORKER_RUNS;
-	guard_say(LEVEL_ERROR, "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
+	guard_log(LEVEL_ERROR, "guard: the worker %s, and %d times within %d s%s", how, DEATHS_MAX,
 	          DEATHS_WINDOW_S, hands_over ? ": handing all roles over" : "");
 	if (hands_over)
 		start_at_once(guard);
@@ -164,21 +164,21 @@ static void worker_died(struct guard *guard, const char *how, bool has_refused)
 		begin_pause(guard);
 }
 
-static void go_on_with_new_program(struct guard *guard)
+static void switch_program(struct guard *guard)
 {
 	struct error error;
 	atomic_store(&guard->memory->worker_pid, 0);
 	if (guard_host_renew(guard->host, guard->argv, &error) != CODE_OK)
-		guard_say(LEVEL_ERROR, "%s; continuing with the old program", error.text);
+		guard_log(LEVEL_ERROR, "%s; continuing with the old program", error.text);
 	start_at_once(guard);
 }
 
-static void name_scripts(const struct guard *guard)
+static void log_unstopped(const struct guard *guard)
 {
 	struct ledger_entry entry;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
 		if (ledger_read(guard->memory, i, &entry) && entry.kind == LEDGER_SCRIPT)
-			guard_say(LEVEL_ERROR,
+			guard_log(LEVEL_ERROR,
 			          "guard: resource %s: could not be stopped, and another node may "
 			          "start it: stop it by hand%s",
 			          entry.resource,
@@ -186,21 +186,21 @@ static void name_scripts(const struct guard *guard)
 			                                 : "; the next worker tries again");
 }
 
-/* One that fails may have been killed, and is repeated once. After that the next worker finds what
- * is left, and stops it or reports it. */
+/* A failed cleanup may have been killed, so it is repeated once. After that, the next worker stops
+ * or reports what is left. */
 static bool cleanup_ended(struct guard *guard, const struct worker_end *end, const char *how,
                           int *status)
 {
 	const bool has_failed = !end->exited || end->status != 0;
 	const bool repeats = has_failed && !guard->has_repeated_cleanup && !guard->is_hurried;
 	if (has_failed)
-		guard_say(LEVEL_ERROR, "guard: the cleanup %s%s", how,
+		guard_log(LEVEL_ERROR, "guard: the cleanup %s%s", how,
 		          repeats ? ": repeating it" : "");
 	guard->has_repeated_cleanup = repeats && start_cleanup(guard);
 	if (guard->has_repeated_cleanup)
 		return false;
 	if (has_failed) {
-		name_scripts(guard);
+		log_unstopped(guard);
 		*status = 1;
 	}
 	guard->task = WORKER_RUNS;
@@ -220,7 +220,7 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 	if (guard->task == WORKER_CLEANS_UP)
 		return cleanup_ended(guard, end, how, status);
 	if (guard->is_replacing && !guard->is_asked_to_end) {
-		go_on_with_new_program(guard);
+		switch_program(guard);
 		return false;
 	}
 	/* On Windows a process that is killed has an exit status, too. */
@@ -229,7 +229,7 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 		*status = end->status;
 		return true;
 	}
-	/* It had not begun to listen, let alone to start anything. */
+	/* It was not yet listening, so it has started nothing. */
 	if (guard->is_asked_to_end && !guard->is_ready && end->was_asked) {
 		*status = 0;
 		return true;
@@ -241,14 +241,14 @@ static bool worker_ended(struct guard *guard, const struct worker_end *end, int 
 			worker_died(guard, how, end->exited && !guard->is_ready);
 		return false;
 	}
-	guard_say(LEVEL_ERROR,
+	guard_log(LEVEL_ERROR,
 	          "guard: the worker %s while shutting down: releasing what it left running", how);
 	*status = 1;
 	return !start_cleanup(guard);
 }
 
-/* One that is not ready yet releases what an earlier incarnation left, which takes as long as it
- * takes, unless somebody waits for the end. */
+/* A worker that is not ready yet is releasing what an earlier one left. That has no time limit
+ * unless a shutdown is waiting. */
 static void check_worker(struct guard *guard, struct instant now)
 {
 	uint64_t turns = atomic_load(&guard->memory->worker_turns);
@@ -257,18 +257,18 @@ static void check_worker(struct guard *guard, struct instant now)
 	bool turned = turns != guard->turns || !is_expected;
 	guard->turns = turns;
 	guard->check_at = instant_plus(now, span_ms(CHECK_EVERY_MS));
-	/* However long ago the last look was: this process may have been held up with the worker.
-	 */
+	/* Count checks, not elapsed time: this process may have been paused along with the
+	 * worker. */
 	guard->silent = turned ? span_ms(0) : span_plus(guard->silent, span_ms(CHECK_EVERY_MS));
 	if (guard->silent.ns < span_ms(GUARD_HANG_LIMIT_S * 1000).ns)
 		return;
-	guard_say(LEVEL_ERROR, "guard: the worker was unresponsive for %d s: killing it",
+	guard_log(LEVEL_ERROR, "guard: the worker was unresponsive for %d s: killing it",
 	          GUARD_HANG_LIMIT_S);
 	guard->silent = span_ms(0);
 	guard_host_kill_worker(guard->host);
 }
 
-static void tell_manager(struct guard *guard, struct instant now)
+static void notify_manager(struct guard *guard, struct instant now)
 {
 	struct span interval = guard_host_manager_interval(guard->host);
 	if (interval.ns == 0) {
@@ -284,21 +284,21 @@ static void tell_manager(struct guard *guard, struct instant now)
 static void worker_is_ready(struct guard *guard)
 {
 	guard->is_ready = true;
-	if (!guard->is_told)
+	if (!guard->manager_knows)
 		guard_host_tell_manager(guard->host, MANAGER_READY);
-	guard->has_worked = guard->is_told = true;
+	guard->has_worked = guard->manager_knows = true;
 }
 
-/* For the manager the reload ends with the next worker that is ready, whichever program it is. */
+/* For the service manager, the reload ends when the next worker is ready. */
 static void worker_is_replaced(struct guard *guard)
 {
 	guard->is_replacing = true;
-	guard->is_told = false;
+	guard->manager_knows = false;
 	guard_host_tell_manager(guard->host, MANAGER_RELOADING);
 }
 
-/* As an operator would: the installed program checks the file, and writes to the log what it has
- * changed or why it refuses. */
+/* Runs the installed `failoverd reload`, which checks the file and logs its changes or its
+ * refusal. */
 static void start_reload(struct guard *guard)
 {
 	struct error error;
@@ -308,16 +308,16 @@ static void start_reload(struct guard *guard)
 		return;
 	guard->owes_reload = false;
 	if (guard->reload_argv == NULL)
-		guard_say(LEVEL_INFO, "guard: SIGHUP: nothing to reload: the files are watched");
+		guard_log(LEVEL_INFO, "guard: SIGHUP: nothing to reload: the files are watched");
 	else if (guard_channel_start_installed(guard->reload_argv, &pid, &error) == CODE_OK)
-		guard_say(LEVEL_INFO, "guard: SIGHUP: running `failoverd reload`");
+		guard_log(LEVEL_INFO, "guard: SIGHUP: running `failoverd reload`");
 	else
-		guard_say(LEVEL_ERROR, "%s; not reloaded", error.text);
+		guard_log(LEVEL_ERROR, "%s; not reloaded", error.text);
 }
 
 static void asked_to_end(struct guard *guard)
 {
-	/* It is on its way: a second request would mean force. */
+	/* The worker is already leaving, and would take a second request as an order to force. */
 	const bool is_leaving = guard->task != WORKER_RUNS && !guard->is_asked_to_end;
 	guard->is_hurried = guard->is_asked_to_end;
 	guard->is_asked_to_end = true;
@@ -356,7 +356,7 @@ static bool turn(struct guard *guard, int *status)
 	guard->owes_reload |= (wake & WAKE_ASKED_TO_RELOAD) != 0;
 	if ((wake & WAKE_ASKED_TO_END) != 0) {
 		asked_to_end(guard);
-		/* Nobody is there to be asked. */
+		/* Without a worker there is nothing to wait for. */
 		done = !guard->is_running;
 		*status = 0;
 	}
@@ -364,14 +364,14 @@ static bool turn(struct guard *guard, int *status)
 		done = worker_ended(guard, &end, status);
 	if (instant_reached(now, guard->check_at))
 		check_worker(guard, now);
-	tell_manager(guard, now);
+	notify_manager(guard, now);
 	start_reload(guard);
 	if (!done && !guard->is_asked_to_end && instant_reached(now, guard->start_at))
 		start_worker(guard);
 	return done;
 }
 
-/* Brings down everything, however long it takes, unless it is asked to end once more. */
+/* Brings everything down, without a time limit, unless asked to exit again. */
 static void release_all(struct guard *guard)
 {
 	struct worker_end end;
@@ -399,8 +399,9 @@ static enum code open_guard(struct guard *guard, const struct guard_settings *se
 	if (code != CODE_OK)
 		return error_wrap(error, "guard");
 	if (lacking[0] != '\0')
-		guard_say(LEVEL_WARNING, "guard: %s", lacking);
-	/* A worker that cannot start, with something up here, is a death and no refusal. */
+		guard_log(LEVEL_WARNING, "guard: %s", lacking);
+	/* With something up here, a worker that fails to start counts as a crash, not as a
+	 * refusal. */
 	guard->has_worked = ledger_is_used(guard->memory);
 	atomic_store(&guard->memory->guard_pid, (int64_t)uv_os_getpid());
 	atomic_store(&guard->memory->worker_starts, 0);
@@ -419,7 +420,7 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 		start_at_once(&guard);
 	while (code == CODE_OK && !turn(&guard, status))
 		;
-	/* Nobody is left to bring down what may still be up at its lease end. */
+	/* No process will be left to enforce the lease ends. */
 	if (code == CODE_OK)
 		release_all(&guard);
 	guard_host_close(guard.host);
@@ -428,25 +429,23 @@ enum code guard_run(const struct guard_settings *settings, int *status, struct e
 	return code;
 }
 
-/*
- * The last duties of a guard, for a program that refuses to become one. Starts no worker.
- */
+/* --- guard_release */
 
 enum {
 	AGAIN_MS = 5,
-	/* The program is to end anyway. */
+	/* The program is about to exit anyway. */
 	RELEASE_LIMIT_S = 10,
 	WATCH_MS = 20,
 };
 
-/* What is in doubt stays in the ledger, for a command that has the configuration. */
+/* A doubtful entry stays in the ledger, for a command that has the configuration. */
 static bool may_release(void *context, const struct ledger_entry *entry)
 {
 	struct error why;
-	if (vet_target(context, (enum ledger_kind)entry->kind, entry->resource, &entry->child,
-	               &why) == CODE_OK)
+	if (validate_target(context, (enum ledger_kind)entry->kind, entry->resource, &entry->child,
+	                    &why) == CODE_OK)
 		return true;
-	guard_say(LEVEL_ERROR, "%s; it may still run here", why.text);
+	guard_log(LEVEL_ERROR, "%s; it may still run here", why.text);
 	return false;
 }
 
@@ -463,7 +462,7 @@ static void shut_worker_down(struct shared_memory *memory, struct network *netwo
 		silent_ms = seen == turns ? silent_ms + WATCH_MS : 0;
 		turns = seen;
 		if (silent_ms == GUARD_HANG_LIMIT_S * 1000) {
-			guard_say(LEVEL_ERROR,
+			guard_log(LEVEL_ERROR,
 			          "guard: the worker was unresponsive for %d s: killing it",
 			          GUARD_HANG_LIMIT_S);
 			(void)guard_host_end_orphan(worker);
@@ -480,7 +479,7 @@ static void release_what_is_up(struct shared_memory *memory, struct network *net
 	while (instant_before(guard_enforce_some(memory, network, platform_now(), true, filter),
 	                      INSTANT_NEVER)) {
 		if (instant_reached(platform_now(), until)) {
-			guard_say(LEVEL_ERROR,
+			guard_log(LEVEL_ERROR,
 			          "guard: some resources could not be released: see `failoverd "
 			          "status` on the other members, and stop them by hand");
 			return;
@@ -495,9 +494,9 @@ bool guard_release(const char *run_dir)
 	struct network *network = NULL;
 	struct error error;
 	char path[FILE_PATH_BYTES];
-	struct vet vet = {.run_dir = run_dir};
-	const struct enforce_filter filter = {may_release, &vet};
-	/* Where nothing ever ran nothing is made. */
+	struct validation validation = {.run_dir = run_dir};
+	const struct enforce_filter filter = {may_release, &validation};
+	/* Create no memory where no daemon has run. */
 	if (shared_memory_find(&memory, run_dir, &error) != CODE_OK)
 		return false;
 	const struct worker_id recorded = {atomic_load(&memory->worker_pid),
@@ -507,7 +506,7 @@ bool guard_release(const char *run_dir)
 	                      platform_lock(path, &error) == CODE_OK;
 	const bool can_enforce = is_alone && network_open_deaf(&network, &error) == CODE_OK;
 	if (can_enforce) {
-		const struct worker_id worker = vet_worker(run_dir, memory);
+		const struct worker_id worker = validate_worker(run_dir, memory);
 		shut_worker_down(memory, network, &filter, &worker);
 	}
 	const bool has_scripts = is_alone && ledger_has_scripts(memory);

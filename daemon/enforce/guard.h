@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The guard: the parent of the worker. It starts the worker again when it dies or hangs, and brings
- * down what a role has up here when the role's lease is over, whatever the worker does. It knows
- * lease ends and what is up (ledger.h), and no votes, sockets, configuration or loop. After
- * guard_run has begun it allocates nothing.
+ * The guard, the parent process of the worker. It restarts a worker that dies or hangs, and brings
+ * a role down when its lease expires, whatever the worker does. Its only input is the ledger
+ * (ledger.h): it has no votes, sockets, configuration or event loop. It allocates nothing after
+ * startup.
  */
 #pragma once
 
@@ -11,23 +11,23 @@
 #include "daemon/platform/guard_host.h"
 #include "proto/base/error.h"
 
-/* The loop of a worker that works turns with every heartbeat, at the least once a second. Longer
- * than a host is likely to stall, for its death costs more than waiting: by then the guard has long
- * ended every lease that ran out. */
+/* A healthy worker's loop turns with every heartbeat, at least once a second. The limit exceeds any
+ * likely stall of the host, because killing costs more than waiting: expired leases are enforced in
+ * the meantime. */
 enum { GUARD_HANG_LIMIT_S = 10 };
 
 struct guard_settings {
 	const char *run_dir;
-	const char *state_dir; /* where a reboot is explained */
+	const char *state_dir; /* for the reason of a reboot */
 	char *const *argv; /* of the worker, and of the program that takes over; NULL at the end */
 	char *const *reload_argv; /* what is run if the host asks for a reload; NULL: nothing */
 };
 
-/* Runs until the worker ended because it was asked to, or never worked; the result is its exit
- * status. CODE_OK unless the guard itself could not begin. */
+/* Runs until the worker exits on request, or without ever having been ready; *status is its exit
+ * status. Fails only if the guard itself cannot start. */
 enum code guard_run(const struct guard_settings *settings, int *status, struct error *error);
 
-/* For a program that refuses to run: shuts down a worker without a guard in `run_dir`, blocks
- * until it has ended, and brings down what is left, which would outlive its lease. Nothing happens
- * while another guard lives. True: the caller has the lock now, and has to stop the scripts. */
+/* For a program that refuses to start: shuts down an unguarded worker in `run_dir`, blocks until it
+ * has exited, and brings down what would otherwise outlive its lease. Does nothing while another
+ * guard runs. True: the caller now holds the lock and must stop the scripts. */
 bool guard_release(const char *run_dir);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One channel and one timer.
+ * Replacement of the worker, and the wait for a new guard; one timer serves both.
  */
 #include "daemon/enforce/guard_link.h"
 
@@ -11,26 +11,26 @@
 #include "daemon/platform/guard_host.h"
 
 enum {
-	/* The answer to who asked for it leaves first. Then so often it is seen whether the roles
-	 * outlast the change: the disks of others may have to be written for that, or a start may
-	 * be in progress. A start that takes longer than these 5 s does not hold it up. */
+	/* Lets the reply to the command go out first. Then it is the interval for checking whether
+	 * the roles will outlast the replacement: other members may have to write their disks, or a
+	 * start may be in progress. The wait ends after 5 s. */
 	REPLACE_AFTER_MS = 20,
 	REPLACE_LOOKS = 250,
-	/* Where heartbeats are rare it waits longer: a lease grows, or ceases to need the packet
-	 * gate, only with the next heartbeat of the voters. */
+	/* With rare heartbeats the wait is longer: a lease grows, or stops needing the packet gate,
+	 * only with the voters' next heartbeat. */
 	REPLACE_HEARTBEATS = 2,
-	/* A new guard ends this process within a moment; a service manager waits a little before it
-	 * starts one. */
+	/* A new guard kills this process at once, but a service manager waits before it starts
+	 * one. */
 	GUARD_WAIT_MS = 30000,
 	GUARD_RETRY_MS = 5000,
-	/* For one that has refused to start, which has no channel to this process. */
+	/* A guard that refuses to start has no channel to this process. */
 	GUARD_POLL_MS = 50,
 };
 
 static void give_up(struct guard_link *link, const char *why)
 {
 	log_write(link->settings.log, LEVEL_ERROR, "%s: handing over every role and exiting", why);
-	link->settings.hooks.forsaken(link->settings.hooks.context);
+	link->settings.hooks.no_guard(link->settings.hooks.context);
 }
 
 static void seek_guard(uv_timer_t *timer)
@@ -113,7 +113,7 @@ static void replace(uv_timer_t *timer)
 {
 	struct guard_link *link = timer->data;
 
-	/* It died after it was asked: nobody would go on with what runs. */
+	/* The guard has died since the request: no process would adopt what runs. */
 	if (guard_channel_is_dead(link->settings.channel)) {
 		link->is_replacing = false;
 		link->settings.hooks.stay(link->settings.hooks.context);
@@ -143,7 +143,7 @@ bool guard_link_replace(struct guard_link *link)
 	return true;
 }
 
-bool guard_link_begin_anew(struct guard_link *link)
+bool guard_link_restart(struct guard_link *link)
 {
 	if (!guard_link_holds(link))
 		return false;

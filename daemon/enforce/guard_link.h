@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The worker's end of its connection to the guard: says that it works, lets another program take
- * over, and notices when the guard is gone. A worker that nobody watches over is worth little: its
- * own hang would leave a lease to nobody. So it gets a new guard, which ends this worker and starts
- * another that adopts what runs; and when none comes, it hands over its roles and leaves.
+ * The worker's end of its connection to the guard: reports readiness, asks to be replaced, and
+ * notices the guard's death. Without a guard, nothing would enforce the leases of a hung worker. So
+ * the worker gets a new guard, which kills it and starts another that adopts what runs. If no guard
+ * comes, it hands its roles over and exits.
  */
 #pragma once
 
@@ -23,13 +23,13 @@ struct guard_link_hooks {
 	/* The guard has died. */
 	void (*orphaned)(void *context);
 	/* No new guard has come: hand over everything and leave. */
-	void (*forsaken)(void *context);
-	/* This process is about to end for another: its roles are to outlast that. False: they
-	 * would not yet. Asked again in a moment, but not for ever. */
+	void (*no_guard)(void *context);
+	/* This process is about to be replaced: extend the leases to cover that. False: they do not
+	 * yet; the call is repeated for a limited time. */
 	bool (*prolong)(void *context);
-	/* It does not end after all. */
+	/* The replacement is called off. */
 	void (*stay)(void *context);
-	/* The guard has the order to start the program in the file: end now. */
+	/* The guard will start the installed binary: exit now. */
 	void (*replaced)(void *context);
 };
 
@@ -51,23 +51,23 @@ struct guard_link {
 	uv_timer_t timer;
 	bool is_replacing;
 	bool is_orphan;     /* its guard has died */
-	unsigned looks;     /* whether the leases are long enough */
+	unsigned looks;     /* checks of whether the leases are long enough */
 	unsigned waited_ms; /* for a new guard */
-	int64_t revived;    /* process; 0: none under way */
+	int64_t revived;    /* process id of the guard being started; 0: none */
 };
 
 enum code guard_link_open(struct guard_link *link, const struct guard_link_settings *settings,
                           struct error *error);
-/* This process works. */
+/* Reports that this process is ready. */
 void guard_link_ready(struct guard_link *link);
-/* A lease ends before the guard would look again. */
+/* A lease ends before the guard would wake up. */
 void guard_link_wake_guard(struct guard_link *link);
-/* Ends this process soon, without releasing anything, for the program in the file to continue.
- * False: there is no guard that could start it. */
+/* Exits soon, without releasing anything, so that the installed binary takes over. False: there is
+ * no guard to start it. */
 bool guard_link_replace(struct guard_link *link);
-/* When this process has ended, by itself and with everything down, the guard starts the program in
- * the file anew, itself first. False: there is no guard. */
-bool guard_link_begin_anew(struct guard_link *link);
+/* After this process has shut down, the guard executes the installed binary and starts a new
+ * worker. False: there is no guard. */
+bool guard_link_restart(struct guard_link *link);
 /* Whether a guard watches. */
 bool guard_link_holds(const struct guard_link *link);
 void guard_link_close(struct guard_link *link);

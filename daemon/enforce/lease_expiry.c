@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Addresses go before processes: what clients see ends first. A lease that was renewed a moment ago
- * is read again right before each act.
+ * Enforcement of expired leases. Addresses go before processes, so that what clients see ends
+ * first. The lease is read again right before each action, in case it has just been renewed.
  */
 #include "daemon/enforce/lease_expiry.h"
 
@@ -16,13 +16,9 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 
-/*
- * One line, cut where it is too long.
- */
-
 enum { LINE_BYTES = 400 };
 
-void guard_say(enum note_level level, const char *format, ...)
+void guard_log(enum note_level level, const char *format, ...)
 {
 	char line[LINE_BYTES + 1];
 	va_list args;
@@ -40,9 +36,9 @@ void guard_say(enum note_level level, const char *format, ...)
 }
 
 enum {
-	/* Looks again this soon at what did not go away. */
+	/* Retry interval for what did not go away. */
 	STRIKE_AGAIN_MS = 5,
-	/* And at a service that its manager may start anew. */
+	/* Check interval for a service that its manager may restart. */
 	RETURN_AGAIN_MS = 20,
 	REBOOT_AGAIN_MS = 1000,
 	REASON_BYTES = 200,
@@ -68,12 +64,12 @@ static bool removes(const struct ledger_entry *entry, struct network *network)
 {
 	struct error error;
 	const enum code code = network_remove(network, &entry->address, &error);
-	if (code == CODE_DAMAGED) /* it is gone, and took others along */
-		guard_say(LEVEL_ERROR, "guard: resource %s: %s", entry->resource, error.text);
+	if (code == CODE_DAMAGED) /* removed, but other addresses went with it */
+		guard_log(LEVEL_ERROR, "guard: resource %s: %s", entry->resource, error.text);
 	return code == CODE_OK || code == CODE_DAMAGED;
 }
 
-/* True: it was seen to be down, an address on no interface of this host. */
+/* True: confirmed down; an address is then on no interface of this host. */
 static bool bring_down(const struct ledger_entry *entry, struct network *network)
 {
 	bool is_here = true;
@@ -90,17 +86,17 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
 	                   : entry->kind == LEDGER_COMMAND ? "command killed"
 	                   : entry->kind == LEDGER_SCRIPT  ? "service killed"
 	                                                   : "processes killed";
-	/* Else the worker has dropped it meanwhile: then it was down already. */
+	/* Fails if the worker has dropped the entry meanwhile; then it was already down. */
 	if (!ledger_release(memory, i, entry))
 		return;
 	for (size_t r = 0; r < ROLES_MAX; r++)
 		if (atomic_load(&memory->roles[r].id) == entry->role)
 			atomic_fetch_add(&memory->roles[r].enforced, 1);
-	guard_say(LEVEL_WARNING, "guard: resource %s: %s, because %s", entry->resource, what,
+	guard_log(LEVEL_WARNING, "guard: resource %s: %s, because %s", entry->resource, what,
 	          round->everything ? "no worker is running" : "its lease had expired");
 }
 
-/* Returns when to look again at what did not go away. */
+/* Returns when to retry what did not go away. */
 static struct instant enforce_kind(struct shared_memory *memory, struct network *network,
                                    const struct round *round, enum ledger_kind kind)
 {
@@ -123,7 +119,7 @@ static bool is_service(const struct ledger_entry *entry)
 	return entry->kind == LEDGER_SCRIPT && entry->child.group[0] != '\0';
 }
 
-/* Until a worker has had them stopped, and drops them from the ledger. */
+/* Kills services repeatedly, until a worker has stopped them and dropped them from the ledger. */
 static struct instant enforce_services(struct shared_memory *memory, const struct round *round)
 {
 	struct instant next = INSTANT_NEVER;
@@ -141,7 +137,7 @@ static struct instant enforce_services(struct shared_memory *memory, const struc
 			mark_released(memory, i, &entry, round);
 		else if (!is_down && was_down)
 			ledger_revive(memory, i);
-		/* At the end of everything nobody comes back to look. */
+		/* The final release has no later round. */
 		if (!is_down || !round->everything)
 			next = instant_earlier(
 			    next, instant_plus(platform_now(), span_ms(is_down ? RETURN_AGAIN_MS
@@ -166,8 +162,8 @@ struct instant guard_enforce_some(struct shared_memory *memory, struct network *
 	struct instant c = enforce_kind(memory, network, &round, LEDGER_COMMAND);
 	struct instant d = enforce_services(memory, &round);
 	struct instant next = instant_earlier(instant_earlier(a, b), instant_earlier(c, d));
-	/* Of every role, also of those that have nothing up: what is added later is under one of
-	 * these ends. */
+	/* Include roles that have nothing up: an entry added later falls under one of these lease
+	 * ends. */
 	return everything ? next : instant_earlier(next, shared_memory_next_end(memory, now));
 }
 
@@ -188,9 +184,9 @@ static void reboot_host(const struct last_resort *resort, const struct ledger_en
 	    why, sizeof why,
 	    "resource %s: still up when other nodes may start it, and the guard could not stop it",
 	    entry->resource);
-	guard_say(LEVEL_ERROR, "guard: %s; rebooting this host", why);
+	guard_log(LEVEL_ERROR, "guard: %s; rebooting this host", why);
 	if (reboot_reason_and_reboot(resort->path, why, &error) != CODE_OK)
-		guard_say(LEVEL_ERROR, "guard: %s; retrying", error.text);
+		guard_log(LEVEL_ERROR, "guard: %s; retrying", error.text);
 }
 
 struct instant last_resort_follow(struct last_resort *resort, const struct shared_memory *memory,
@@ -201,7 +197,7 @@ struct instant last_resort_follow(struct last_resort *resort, const struct share
 		const struct ledger_role *role = &memory->roles[i];
 		const uint64_t id = atomic_load(&role->id);
 		const struct instant lease_end = {atomic_load(&role->lease_end)};
-		/* Without a lease a worker that has just begun is ending what it found. */
+		/* Without a lease, a new worker is still cleaning up what it found. */
 		if (id == 0 || lease_end.ns == INSTANT_PAST.ns)
 			continue;
 		const struct ledger_entry *entry = still_up(memory, id);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the guard does at the end of a lease: brings down what the ledger says is up, and, where the
- * host is to be rebooted rather than left with something up, that. Knows no worker.
+ * What the guard does when a lease expires: it brings down what the ledger lists and, with
+ * `escalate = reboot`, reboots the host if that fails.
  */
 #pragma once
 
@@ -11,17 +11,13 @@
 #include "daemon/platform/network.h"
 #include "proto/explain/note.h"
 
-/* --- guard_log:
- * Lines of the guard to standard error, in the form of the log. Waits for nobody.
- */
+/* Logs one line to standard error, truncated if necessary. Never blocks. */
 
-void guard_say(enum note_level level, const char *format, ...)
+void guard_log(enum note_level level, const char *format, ...)
     __attribute__((format(__printf__, 2, 3)));
 
-/*
- * One round at `now`: releases every entry whose time is over and returns when to look again.
- * `everything`: as if every lease were over.
- */
+/* One round at `now`: releases every entry that is due, and returns when to check again.
+ * `everything`: as if every lease had expired. */
 struct instant guard_enforce(struct shared_memory *memory, struct network *network,
                              struct instant now, bool everything);
 
@@ -35,13 +31,13 @@ struct instant guard_enforce_some(struct shared_memory *memory, struct network *
                                   struct instant now, bool everything,
                                   const struct enforce_filter *filter);
 
-/* All zero but for the path: nothing is up. */
+/* The guard's escalation state. All zero, except for the path, at first. */
 struct last_resort {
-	char path[FILE_PATH_BYTES];         /* where a reboot is explained; by reboot_reason_path */
+	char path[FILE_PATH_BYTES];         /* from reboot_reason_path */
 	struct escalation roles[ROLES_MAX]; /* by place in memory->roles */
-	struct instant again_at;            /* it did not help: not before */
+	struct instant again_at;            /* earliest time of the next attempt */
 };
 
-/* Reboots this host when it is time to; returns when to look again. */
+/* Reboots this host if that is due; returns when to check again. */
 struct instant last_resort_follow(struct last_resort *resort, const struct shared_memory *memory,
                                   struct instant now);

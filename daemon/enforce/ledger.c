@@ -1,21 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The part of the memory that the guard enforces while the worker writes it. Entries are made
- * visible by one atomic store, last; the guard takes a copy after it saw that store, and believes
- * the copy when the place was not used anew meanwhile.
+ * The shared memory, without locks: either process may stop at any instruction. An entry becomes
+ * visible by one atomic store, which comes last. The guard copies it after seeing that store, and
+ * accepts the copy only if the place was not reused meanwhile.
  */
 #include "daemon/enforce/ledger.h"
 
 #include <sodium.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "daemon/io/file.h"
 #include "daemon/platform/shared.h"
-
-/*
- * Mapping and the two slots.
- */
 
 static const char MAGIC[8] = "FOVDMEM";
 enum { LAYOUT_VERSION = 7 };
@@ -25,26 +22,26 @@ static uint64_t layout(void)
 	return (uint64_t)sizeof(struct shared_memory) << 16 | LAYOUT_VERSION;
 }
 
-/* Only the roles and peers that are there: a step costs what it must. */
-static void checksum(const struct kept *kept, uint64_t generation, uint8_t out[16])
+/* Covers only the roles in use, because it runs after every step. */
+static void checksum(const struct kept *kept, uint64_t sequence, uint8_t out[16])
 {
 	crypto_generichash_state state;
 	size_t head = offsetof(struct kept, roles);
 	crypto_generichash_init(&state, NULL, 0, 16);
-	crypto_generichash_update(&state, (const uint8_t *)&generation, sizeof generation);
+	crypto_generichash_update(&state, (const uint8_t *)&sequence, sizeof sequence);
 	crypto_generichash_update(&state, (const uint8_t *)kept, head);
 	crypto_generichash_update(&state, (const uint8_t *)kept->roles,
 	                          kept->role_count * sizeof kept->roles[0]);
 	crypto_generichash_final(&state, out, 16);
 }
 
-static bool is_whole(const struct memory_slot *slot)
+static bool is_intact(const struct memory_slot *slot)
 {
 	uint8_t expected[16];
-	if (slot->generation == 0 || slot->kept.role_count > ROLES_MAX ||
+	if (slot->sequence == 0 || slot->kept.role_count > ROLES_MAX ||
 	    slot->kept.peer_count > MEMBERS_MAX)
 		return false;
-	checksum(&slot->kept, slot->generation, expected);
+	checksum(&slot->kept, slot->sequence, expected);
 	return sodium_memcmp(expected, slot->checksum, sizeof expected) == 0;
 }
 
@@ -67,7 +64,7 @@ static void make_new(struct shared_memory *memory, const struct boot *boot)
 	memcpy(memory->magic, MAGIC, sizeof MAGIC);
 }
 
-/* `is_cut`: something is missing at its end, and of what is left nobody can say how old it is. */
+/* `is_cut`: the file was truncated, and the age of the rest is unknown. */
 static enum code map_file(const char *path, struct shared_memory **memory, bool *is_cut,
                           struct error *error)
 {
@@ -77,8 +74,8 @@ static enum code map_file(const char *path, struct shared_memory **memory, bool 
 	return code;
 }
 
-/* A file of its own: the worker of another version, which may still run, goes on writing to the one
- * it has. Who that is, is taken over: two must not be the same member. */
+/* Creates a new file: a worker of another version may still be writing to the old one. Its process
+ * id is carried over, so that two workers never run as the same member. */
 static enum code replace_file(const char *path, struct shared_memory **memory,
                               const struct boot *boot, struct error *error)
 {
@@ -150,14 +147,14 @@ void shared_memory_close(struct shared_memory *memory)
 void shared_memory_keep(struct shared_memory *memory, const struct kept *kept)
 {
 	struct memory_slot *a = &memory->slots[0], *b = &memory->slots[1];
-	struct memory_slot *older = a->generation <= b->generation ? a : b;
-	uint64_t newest = a->generation > b->generation ? a->generation : b->generation;
-	/* Until it has its new generation, the checksum is not that of this slot. */
+	struct memory_slot *older = a->sequence <= b->sequence ? a : b;
+	uint64_t newest = a->sequence > b->sequence ? a->sequence : b->sequence;
+	/* The checksum does not match until the new sequence number is stored. */
 	memcpy(&older->kept, kept, offsetof(struct kept, roles));
 	memcpy(older->kept.roles, kept->roles, kept->role_count * sizeof kept->roles[0]);
 	checksum(kept, newest + 1, older->checksum);
 	atomic_thread_fence(memory_order_release);
-	older->generation = newest + 1;
+	older->sequence = newest + 1;
 }
 
 bool shared_memory_follow(struct shared_memory *memory, const struct kept *kept,
@@ -176,7 +173,7 @@ bool shared_memory_kept(const struct shared_memory *memory, struct kept *kept)
 	const struct memory_slot *best = NULL;
 	for (size_t i = 0; i < 2; i++) {
 		const struct memory_slot *slot = &memory->slots[i];
-		if (is_whole(slot) && (best == NULL || slot->generation > best->generation))
+		if (is_intact(slot) && (best == NULL || slot->sequence > best->sequence))
 			best = slot;
 	}
 	if (best == NULL)
@@ -185,15 +182,15 @@ bool shared_memory_kept(const struct shared_memory *memory, struct kept *kept)
 	return true;
 }
 
-/* No other worker writes here when this one begins, so what is half written stays so. */
+/* No other worker is running, so a half-written entry will never be completed. */
 void shared_memory_claim(struct shared_memory *memory, struct memory_owner owner)
 {
 	bool is_same =
 	    memory->owner.cluster == owner.cluster && memory->owner.member == owner.member;
-	/* A generation that is not to be believed would make the whole slot look like the older. */
+	/* An invalid sequence number could make the intact slot look like the older one. */
 	for (size_t i = 0; i < 2; i++)
-		if (!is_same || !is_whole(&memory->slots[i]))
-			memory->slots[i].generation = 0;
+		if (!is_same || !is_intact(&memory->slots[i]))
+			memory->slots[i].sequence = 0;
 	memory->owner = owner;
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
 		if (atomic_load(&memory->entries[i].state) == LEDGER_WRITING)
@@ -208,7 +205,7 @@ static struct ledger_role *role_of(struct shared_memory *memory, uint64_t id)
 	return NULL;
 }
 
-/* Of a role that the configuration no longer has: as many places as roles. */
+/* Frees the place of a role that has left the configuration; there are as many places as roles. */
 static struct ledger_role *stalest_role(struct shared_memory *memory)
 {
 	struct ledger_role *stalest = &memory->roles[0];
@@ -231,8 +228,8 @@ bool shared_memory_set_lease(struct shared_memory *memory, uint64_t id, struct i
 	atomic_store(&role->release, release.ns);
 	atomic_store(&role->lease_end, end.ns);
 	atomic_store(&role->id, id);
-	/* Read after the stores: the guard stores this and reads the ends after it, so that one of
-	 * the two sees the other. */
+	/* Read after the stores. The guard stores this and then reads the lease ends, so at least
+	 * one process sees the other's write. */
 	return end.ns > INSTANT_PAST.ns && end.ns < atomic_load(&memory->guard_looks_at);
 }
 
@@ -244,7 +241,7 @@ static const struct ledger_role *find_role(const struct shared_memory *memory, u
 	return NULL;
 }
 
-/* What no worker stores may stand there all the same, and must not overflow. */
+/* Clamps the value: corrupt memory must not cause an overflow. */
 static int64_t read_ns(const _Atomic int64_t *ns)
 {
 	const int64_t read = atomic_load(ns);
@@ -269,7 +266,7 @@ struct instant shared_memory_end(const struct shared_memory *memory, uint64_t id
 	if (role == NULL)
 		return INSTANT_PAST;
 	struct instant end = end_of(role, kind);
-	/* The place may have become another role's. */
+	/* The place may have been given to another role meanwhile. */
 	return atomic_load(&role->id) == id ? end : INSTANT_PAST;
 }
 
@@ -329,14 +326,13 @@ static void copy_content(struct ledger_entry *to, const struct ledger_entry *fro
 	memcpy(to->resource, from->resource, sizeof to->resource);
 	to->address = from->address;
 	to->child = from->child;
-	/* A worker that went wrong may have written anything. */
+	/* A faulty worker may have written anything. */
 	to->resource[sizeof to->resource - 1] = '\0';
 	to->address.interface[sizeof to->address.interface - 1] = '\0';
 	to->child.group[sizeof to->child.group - 1] = '\0';
 }
 
-/* In another place than what stands there of the resource, so that a worker that dies meanwhile
- * leaves one of the two. */
+/* Uses another place than the resource's current entry, so that one of the two survives a crash. */
 bool ledger_add(struct shared_memory *memory, const struct ledger_entry *entry)
 {
 	struct ledger_entry *before =
@@ -380,7 +376,7 @@ bool ledger_read_released(const struct shared_memory *memory, size_t i, struct l
 	return read_in_state(memory, i, LEDGER_RELEASED, entry);
 }
 
-/* Nobody but the guard makes this state, so it is the same entry or none. */
+/* Only the guard sets this state, so the place holds the same entry or none. */
 void ledger_revive(struct shared_memory *memory, size_t i)
 {
 	uint32_t released = LEDGER_RELEASED;
@@ -397,14 +393,14 @@ bool ledger_release(struct shared_memory *memory, size_t i, const struct ledger_
 		return false;
 	if (atomic_load(&place->uses) == uses)
 		return true;
-	/* It became another entry at this very moment, which nobody brought down. */
+	/* The place was reused at that very moment, and the new entry was not brought down. */
 	(void)atomic_compare_exchange_strong(&place->state, &released, LEDGER_UP);
 	return false;
 }
 
 void ledger_drop(struct shared_memory *memory, enum ledger_kind kind, const char *resource)
 {
-	/* Two, when a worker died between writing the one and freeing the other. */
+	/* There are two if a worker died between writing the new entry and freeing the old one. */
 	for (struct ledger_entry *entry; (entry = entry_of(memory, kind, resource)) != NULL;)
 		atomic_store(&entry->state, LEDGER_FREE);
 }
@@ -464,4 +460,9 @@ void shared_memory_release(struct shared_memory *memory)
 		atomic_store(&memory->roles[i].lease_end, INSTANT_PAST.ns);
 	for (size_t i = 0; i < LEDGER_ENTRIES; i++)
 		atomic_store(&memory->entries[i].state, LEDGER_FREE);
+}
+
+void ledger_mark(char mark[LEDGER_MARK_BYTES], const char *resource)
+{
+	(void)snprintf(mark, LEDGER_MARK_BYTES, "FAILOVERD_RESOURCE=%s", resource);
 }

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The memory that outlives the worker: a mapped file in the run directory, shared by the worker,
- * who writes it, and the guard, who enforces what it says. It holds what the member keeps
- * (proto/state/state.h) and the ledger: what of which role is up on this host, and until when each
- * role's lease runs. Knows no loop; nothing here blocks after shared_memory_open, and nothing
- * allocates after it.
+ * The memory that outlives the worker: a mapped file in the run directory, which the worker writes
+ * and the guard enforces. It holds the ledger (what is up on this host, for which role, and each
+ * role's lease end) and the member's `struct kept`. Nothing here blocks or allocates after
+ * shared_memory_open.
  *
- * The kept part stands twice, each with a generation and a checksum; the older of the two is
- * overwritten, so a worker that dies in the middle of a write leaves the other whole. The whole is
- * stamped with the boot id: what an earlier boot left is not believed.
+ * `struct kept` has two slots, each with a sequence number and a checksum. The older one is
+ * overwritten, so a worker that dies during a write leaves the other intact. The file carries the
+ * boot id, and is ignored after a reboot.
  */
 #pragma once
 
@@ -33,10 +32,10 @@ enum {
 enum ledger_kind {
 	LEDGER_ADDRESS,
 	LEDGER_CHILD,   /* a process, or what the start of a script left running */
-	LEDGER_COMMAND, /* a `status` under way, beside that */
-	/* What the commands of a script set up: only its `stop` brings it down. Of a service the
-	 * guard knows the name, as `child.group`, and kills its processes, again and again until
-	 * `stop` has run: its manager may start it anew. Of others it knows for the last resort. */
+	LEDGER_COMMAND, /* a `status` command that is running */
+	/* What a script has set up; only its `stop` brings it down. For a service, `child.group` is
+	 * its name, and the guard keeps killing its processes until `stop` has run, because its
+	 * manager may restart it. Other scripts are listed only for escalation. */
 	LEDGER_SCRIPT,
 };
 
@@ -49,7 +48,7 @@ enum ledger_state {
 
 struct ledger_entry {
 	_Atomic uint32_t state; /* enum ledger_state */
-	_Atomic uint32_t uses;  /* of this place; tells an entry from a later one in its place */
+	_Atomic uint32_t uses;  /* counts reuses of this place, to detect them */
 	uint32_t kind;          /* enum ledger_kind */
 	uint64_t role;          /* id */
 	char resource[NAME_BYTES];
@@ -65,12 +64,12 @@ struct ledger_role {
 };
 
 struct memory_slot {
-	uint64_t generation; /* 0: never written */
+	uint64_t sequence; /* 0: never written */
 	uint8_t checksum[16];
 	struct kept kept;
 };
 
-/* Whose memory it is; another member's is not believed. */
+/* The memory of another member is ignored. */
 struct memory_owner {
 	uint64_t cluster, member; /* ids */
 };
@@ -78,7 +77,7 @@ struct memory_owner {
 /* What the guard has started the worker for. */
 enum worker_task {
 	WORKER_RUNS,
-	WORKER_HANDS_OVER, /* and ends: those before it kept crashing */
+	WORKER_HANDS_OVER, /* and exits: its predecessors kept crashing */
 	WORKER_CLEANS_UP,  /* as `failoverd cleanup`: it needs no configuration, key or state */
 	WORKER_SHUTS_DOWN, /* set later: its guard has died, and the next has refused to start */
 };
@@ -87,7 +86,7 @@ struct shared_memory {
 	/* The first five are the same in every layout, so that a guard of another version finds the
 	 * worker that an earlier one left. */
 	char magic[8];
-	uint64_t layout; /* sizeof and version: another program's memory is not believed */
+	uint64_t layout; /* size and version; another layout is ignored */
 	struct boot boot;
 	_Atomic int64_t worker_pid; /* 0: none was started */
 	_Atomic uint64_t worker_started;
@@ -98,33 +97,28 @@ struct shared_memory {
 	_Atomic int64_t guard_pid;
 	_Atomic bool escalates;         /* the host is rebooted when a release does not succeed */
 	_Atomic uint8_t worker_task;    /* enum worker_task */
-	_Atomic int64_t guard_looks_at; /* ns of the lease clock: until then it may sleep */
+	_Atomic int64_t guard_looks_at; /* ns of the lease clock: the guard may sleep until then */
 	struct memory_slot slots[2];
 	struct ledger_role roles[ROLES_MAX];
 	struct ledger_entry entries[LEDGER_ENTRIES];
 };
 
-/*
- * Maps the memory of `run_dir`, made anew when it is missing, of another boot or another layout;
- * *fresh tells that. The file is made 0600; a link in its place is refused. CODE_SYSTEM,
- * CODE_DENIED. Unmapped by shared_memory_close.
- */
+/* Maps the memory of `run_dir`. It is created, with *fresh set, if it is missing or of another boot
+ * or layout. The file has mode 0600; a link is refused. CODE_SYSTEM, CODE_DENIED. */
 enum code shared_memory_open(struct shared_memory **memory, const char *run_dir, bool *fresh,
                              struct error *error);
-/* The same of one that is there, to look at what it says or to change it, while others may use it.
- * CODE_NOT_FOUND: there is none that this program believes; nothing is changed then. */
+/* Maps existing memory, which other processes may be using. CODE_NOT_FOUND: there is no valid one,
+ * and nothing was changed. */
 enum code shared_memory_find(struct shared_memory **memory, const char *run_dir,
                              struct error *error);
 void shared_memory_close(struct shared_memory *memory); /* accepts NULL; the file stays */
 
-/* Worker: what the member keeps, after each step. */
+/* Worker: stores the member's kept state. */
 void shared_memory_keep(struct shared_memory *memory, const struct kept *kept);
-/*
- * Worker: a step's outcome, before anything that the step asks for is done: what the member keeps,
- * and then the leases. A lease end that the guard knows must not belong to a claim of which the
- * next worker would not know: it would release nothing, and its first page would say `none`, while
- * the guard lets the resources be. True: the guard has to be woken, see shared_memory_set_lease.
- */
+/* Worker, before any effect of a step: stores the kept state, and only then the leases. The guard
+ * must not hold a lease end for a claim that the next worker would not know: that worker would
+ * release nothing and report `none`, while the guard left the resources up. True: wake the guard;
+ * see shared_memory_set_lease. */
 struct memory_lease {
 	uint64_t role;
 	struct instant end;
@@ -132,51 +126,49 @@ struct memory_lease {
 };
 bool shared_memory_follow(struct shared_memory *memory, const struct kept *kept,
                           const struct memory_lease *leases, size_t count);
-/* The newest whole one; false: there is none. */
+/* Reads the newest intact slot; false: there is none. */
 bool shared_memory_kept(const struct shared_memory *memory, struct kept *kept);
 
-/* Worker: makes the memory its own. What is kept for another member is forgotten. */
+/* Worker: takes ownership of the memory, and discards the kept state of another member. */
 void shared_memory_claim(struct shared_memory *memory, struct memory_owner owner);
 
-/* Everything is down: no claim, no lease and no entry is left. What was promised to others stays.
- */
+/* Records that everything is down: no claim, lease or entry is left. Promises to other members
+ * stay. */
 void shared_memory_release(struct shared_memory *memory);
 
-/* Worker: until when the lease of a role runs, and how long after it all is down by promise;
- * stored before anything is started under it. True: the guard may sleep beyond that end, and has to
- * be woken before anything is started. */
+/* Worker: stores a role's lease end and release time, before anything is started under them. True:
+ * the guard might sleep past that end, and must be woken before anything is started. */
 bool shared_memory_set_lease(struct shared_memory *memory, uint64_t role, struct instant end,
                              struct span release);
-/*
- * When the guard brings down what is of this kind; INSTANT_PAST: there is no lease. Addresses go at
- * the lease end. A worker that lives uses up to three quarters of `release` for the stop commands
- * of scripts (script/script.c): what `start` left running is killed in the last quarter.
- */
+/* When the guard brings down entries of this kind; INSTANT_PAST: there is no lease. Addresses go at
+ * the lease end. Processes are killed after three quarters of `release`, which a live worker uses
+ * for the stop commands of scripts. */
 struct instant shared_memory_end(const struct shared_memory *memory, uint64_t role,
                                  enum ledger_kind kind);
 /* Guard: the first time after `now` at which something has to be down. */
 struct instant shared_memory_next_end(const struct shared_memory *memory, struct instant now);
-/* Guard: it sleeps until `at`, or until something woken by shared_memory_set_lease; the result is
- * the earlier time that was stored meanwhile. */
+/* Guard: announces that it will sleep until `at`. Returns that, or an earlier lease end that was
+ * stored meanwhile. */
 struct instant shared_memory_guard_sleeps(struct shared_memory *memory, struct instant now,
                                           struct instant at);
 /* How often the guard has had to release something of the role. */
 uint32_t shared_memory_enforced(const struct shared_memory *memory, uint64_t role);
 
-/* Worker: something of a role is about to be up. Written before it is, so that nothing can be up
- * that the guard does not know of. False: the ledger is full, and it must not be started. */
+/* Worker: adds an entry before the resource is started, so that nothing is up without the guard's
+ * knowledge. False: the ledger is full, and it must not be started. */
 bool ledger_add(struct shared_memory *memory, const struct ledger_entry *entry);
-/* It is down. Nothing happens when it is not there. */
+/* Worker: the resource is down. Does nothing if it has no entry. */
 void ledger_drop(struct shared_memory *memory, enum ledger_kind kind, const char *resource);
 /* NULL: not there. */
 const struct ledger_entry *ledger_find(const struct shared_memory *memory, enum ledger_kind kind,
                                        const char *resource);
-/* Guard: what stands in place `i`, whole, although the worker may write to that place at any time;
- * false: nothing that may be up. */
+/* Guard: takes a consistent copy of entry `i`, which the worker may be writing. False: nothing
+ * there may be up. */
 bool ledger_read(const struct shared_memory *memory, size_t i, struct ledger_entry *entry);
-/* Guard: what was read there is down now. False: it is not there any more, so it was down. */
+/* Guard: marks the entry that was read as released. False: the worker has dropped it, so it was
+ * already down. */
 bool ledger_release(struct shared_memory *memory, size_t i, const struct ledger_entry *entry);
-/* Guard: the same of what it has brought down; and that it is up again. */
+/* Guard: reads a released entry; marks it as up again. */
 bool ledger_read_released(const struct shared_memory *memory, size_t i, struct ledger_entry *entry);
 void ledger_revive(struct shared_memory *memory, size_t i);
 /* Whether anything may be up. */
@@ -185,3 +177,6 @@ bool ledger_is_used(const struct shared_memory *memory);
 bool ledger_has_scripts(const struct shared_memory *memory);
 /* Whether the guard brought down something of the role since it was added. */
 bool ledger_was_released(const struct shared_memory *memory, uint64_t role);
+
+/* The environment entry that proves to which resource a process belongs. */
+void ledger_mark(char mark[LEDGER_MARK_BYTES], const char *resource);

@@ -1,14 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The first layer is the memory that the guard enforces.
+ * Opens the self-fencing layers and passes the leases to them, the guard's ledger first.
  */
 #include "daemon/enforce/self_fencing.h"
 
 #include "daemon/enforce/layer.h"
-
-/*
- * A copy, role by role.
- */
 
 void leases_read(struct leases *leases, const struct member *member, uint8_t role_count)
 {
@@ -20,8 +16,7 @@ void leases_read(struct leases *leases, const struct member *member, uint8_t rol
 	}
 }
 
-/* The kernel's two: the gate that silences an address when its lease ends, and the end of the
- * address itself. */
+/* The two layers in the kernel: the packet gate and the lifetimes of addresses. */
 static void follow_addresses(struct self_fencing *self_fencing)
 {
 	const struct layer_settings *settings = &self_fencing->settings;

@@ -1,9 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The layers that end an ownership when this process cannot: each learns until when every role may
- * be up here, after each step of the member and before anything that step asks for is done. So
- * nothing is ever up under a lease that a layer does not know of, and no page that frees a promise
- * leaves before the layers know. Knows the layers and their order; how one works is its own file's.
+ * Self-fencing: the layers that end this host's ownership of a role when the worker cannot. This
+ * folder is trusted: "never two owners" rests on it whenever a worker hangs, dies or fails to stop
+ * a resource. Start reading here.
+ *
+ *   layer             acts by                      and
+ *   gatekeeper        lease end                    drops the role's packets, in the kernel
+ *   guard, ledger     lease end                    removes its addresses
+ *                     lease end + 3/4 release      kills its processes
+ *   watchdog          lease end + 1/2 release      resets a host that hangs
+ *   address_lifetime  lease end + release          removes its addresses, in the kernel
+ *   escalation        lease end + release          reboots a host where something is still up
+ *
+ * No other node starts the role before lease end + release.
+ *
+ * The invariant: after each step of the member, and before any effect of that step is applied,
+ * every layer receives every lease end. So nothing is ever up under a lease that a layer does not
+ * know, and no page that frees a promise is sent before the layers know.
  */
 #pragma once
 
@@ -29,10 +42,11 @@ struct self_fencing {
 
 enum code self_fencing_open(struct self_fencing *self_fencing,
                             const struct layer_settings *settings, struct error *error);
-/* Blocks for no longer than it takes to write to memory, and a watchdog some milliseconds. */
+/* Passes the leases to all layers. Only writes to memory, except that a watchdog device may take
+ * some milliseconds. */
 void self_fencing_follow(struct self_fencing *self_fencing);
-/* The loop turns: it does not hang. */
+/* Shows the guard that the loop is not hung. Call it in every turn. */
 void self_fencing_turn(struct self_fencing *self_fencing);
-/* Whether no layer that is required is missing for the role; asked before each act of a start. */
+/* Whether all required layers cover the role. Checked before each action of a start. */
 bool self_fencing_allow(const struct self_fencing *self_fencing, uint8_t role);
 void self_fencing_close(struct self_fencing *self_fencing);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * From orders to the device, and from its answers to words. Trouble is reported when it begins,
- * when it changes and when it is over, not each time the device is tried again.
+ * Feeds the watchdog device. A failure is logged when it begins, changes and ends, not on every
+ * retry.
  */
 #include "daemon/enforce/watchdog.h"
 
@@ -17,9 +17,9 @@
 
 enum {
 	LINE_BYTES = ERROR_TEXT_BYTES + 64,
-	/* More orders than this in a row are a mistake of the policy. */
+	/* More consecutive orders than this would be a bug in the rules. */
 	ORDERS_MAX = 8,
-	SLOW_TOLD_EVERY_MS = 60000,
+	SLOW_LOG_EVERY_MS = 60000,
 };
 
 static void say(const struct watchdog_feeder *feeder, enum note_level level, const char *format,
@@ -72,7 +72,7 @@ void watchdog_feeder_open(struct watchdog_feeder *feeder,
 	feeder->required = settings->use == USE_REQUIRED;
 	feeder->heartbeat = settings->timing.heartbeat;
 	feeder->hooks = settings->hooks;
-	feeder->slow_told = INSTANT_PAST;
+	feeder->slow_logged_at = INSTANT_PAST;
 	for (uint8_t r = 0; r < ROLES_MAX; r++)
 		feeder->ends[r] = INSTANT_PAST;
 	platform_watchdog_init(&feeder->device, settings->device);
@@ -111,7 +111,7 @@ void watchdog_feeder_close(struct watchdog_feeder *feeder)
 	}
 }
 
-/* Each feeding costs a system call: what a lease gains between two heartbeats is not worth one. */
+/* Each feeding is a system call; a small gain between two heartbeats is not worth one. */
 static bool gains(const struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end)
 {
 	const struct span gained = instant_since(lease_end, feeder->ends[role]);
@@ -136,10 +136,10 @@ void watchdog_feeder_follow(struct watchdog_feeder *feeder, uint8_t role, struct
 	}
 }
 
-static enum code carry_out(struct watchdog_feeder *feeder, enum watchdog_act act,
+static enum code carry_out(struct watchdog_feeder *feeder, enum watchdog_action action,
                            struct span *armed, struct error *error)
 {
-	switch (act) {
+	switch (action) {
 	case WATCHDOG_NOTHING:
 		return CODE_OK;
 	case WATCHDOG_ARM:
@@ -154,7 +154,7 @@ static enum code carry_out(struct watchdog_feeder *feeder, enum watchdog_act act
 	return CODE_INVALID;
 }
 
-static void tell_silence(const struct watchdog_feeder *feeder, struct span silent)
+static void log_silence(const struct watchdog_feeder *feeder, struct span silent)
 {
 	char passed[SPAN_TEXT_BYTES], left[SPAN_TEXT_BYTES];
 	const struct span rest = {feeder->policy.armed.ns - silent.ns};
@@ -167,21 +167,21 @@ static void tell_silence(const struct watchdog_feeder *feeder, struct span silen
 	    passed, left);
 }
 
-static void tell_slow(struct watchdog_feeder *feeder, struct instant after, struct span took)
+static void log_slow(struct watchdog_feeder *feeder, struct instant after, struct span took)
 {
 	char text[SPAN_TEXT_BYTES];
 
 	if (took.ns <= feeder->heartbeat.ns / 2 ||
-	    instant_since(after, feeder->slow_told).ns < span_ms(SLOW_TOLD_EVERY_MS).ns)
+	    instant_since(after, feeder->slow_logged_at).ns < span_ms(SLOW_LOG_EVERY_MS).ns)
 		return;
-	feeder->slow_told = after;
+	feeder->slow_logged_at = after;
 	span_text(span_ms(took.ns / 1000000), text);
 	say(feeder, LEVEL_WARNING,
 	    "watchdog: %s took %s to respond, and blocked the daemon that long",
 	    feeder->device.path, text);
 }
 
-static void tell_late(const struct watchdog_feeder *feeder, struct span late)
+static void log_late(const struct watchdog_feeder *feeder, struct span late)
 {
 	char text[SPAN_TEXT_BYTES];
 
@@ -193,38 +193,38 @@ static void tell_late(const struct watchdog_feeder *feeder, struct span late)
 		    text);
 }
 
-/* Armed and stopped at once, as at the start, is no news. */
-static void tell_done(const struct watchdog_feeder *feeder, enum watchdog_act act,
-                      struct span armed)
+/* Arming and disarming at once, as at startup, is not logged. */
+static void log_done(const struct watchdog_feeder *feeder, enum watchdog_action action,
+                     struct span armed)
 {
 	char timeout[SPAN_TEXT_BYTES];
 
 	span_text(armed, timeout);
-	if (act == WATCHDOG_ARM && owns_any(feeder))
+	if (action == WATCHDOG_ARM && owns_any(feeder))
 		say(feeder, LEVEL_INFO, "watchdog: armed with %s", timeout);
-	if (act == WATCHDOG_DISARM && feeder->feedings > 0)
+	if (action == WATCHDOG_DISARM && feeder->feedings > 0)
 		say(feeder, LEVEL_INFO, "watchdog: disarmed: this node owns no role");
 }
 
-static void obey(struct watchdog_feeder *feeder, enum watchdog_act act, struct instant before)
+static void obey(struct watchdog_feeder *feeder, enum watchdog_action action, struct instant before)
 {
 	struct error error;
 	struct span armed = {0}, late;
-	const enum code code = carry_out(feeder, act, &armed, &error);
+	const enum code code = carry_out(feeder, action, &armed, &error);
 	const struct instant after = platform_now();
 
-	tell_slow(feeder, after, instant_since(after, before));
+	log_slow(feeder, after, instant_since(after, before));
 	if (code != CODE_OK) {
 		begin_trouble(feeder, &error);
-		watchdog_failed(&feeder->policy, act, after);
+		watchdog_failed(&feeder->policy, action, after);
 		return;
 	}
 	end_trouble(feeder);
-	late = watchdog_done(&feeder->policy, act, after, armed);
-	tell_done(feeder, act, armed);
-	tell_late(feeder, late);
-	feeder->feedings = act == WATCHDOG_PET ? feeder->feedings + 1 : feeder->feedings;
-	feeder->feedings = act == WATCHDOG_DISARM ? 0 : feeder->feedings;
+	late = watchdog_done(&feeder->policy, action, after, armed);
+	log_done(feeder, action, armed);
+	log_late(feeder, late);
+	feeder->feedings = action == WATCHDOG_PET ? feeder->feedings + 1 : feeder->feedings;
+	feeder->feedings = action == WATCHDOG_DISARM ? 0 : feeder->feedings;
 }
 
 void watchdog_feeder_turn(struct watchdog_feeder *feeder)
@@ -236,10 +236,10 @@ void watchdog_feeder_turn(struct watchdog_feeder *feeder)
 		const struct watchdog_order order = watchdog_next(&feeder->policy, now);
 
 		if (order.silent.ns > 0)
-			tell_silence(feeder, order.silent);
-		if (order.act == WATCHDOG_NOTHING)
+			log_silence(feeder, order.silent);
+		if (order.action == WATCHDOG_NOTHING)
 			return;
-		obey(feeder, order.act, now);
+		obey(feeder, order.action, now);
 	}
 }
 
@@ -267,10 +267,7 @@ const char *watchdog_feeder_obstacle(const struct watchdog_feeder *feeder)
 	return feeder->trouble;
 }
 
-/*
- * Between the member, the feeder and the loop. The member is never stepped from inside of a step:
- * what it has to be told waits for the timer, which then fires at once.
- */
+/* --- the layer */
 
 static void wake_up(uv_timer_t *timer);
 
@@ -295,44 +292,45 @@ static const char *obstacle(const struct watchdog_layer *layer)
 	return why == NULL ? "" : why;
 }
 
+/* The member must not be stepped from inside a step, so reports wait for the timer. */
 static void schedule(struct watchdog_layer *layer)
 {
-	const bool untold = strcmp(obstacle(layer), layer->told) != 0 ||
-	                    watchdog_feeder_works(&layer->feeder) != layer->told_works;
+	const bool unreported = strcmp(obstacle(layer), layer->reported) != 0 ||
+	                        watchdog_feeder_works(&layer->feeder) != layer->reported_works;
 	const struct instant due = watchdog_feeder_deadline(&layer->feeder);
 	const int64_t left = instant_since(due, platform_now()).ns;
 
-	if (!untold && due.ns == INSTANT_NEVER.ns) {
+	if (!unreported && due.ns == INSTANT_NEVER.ns) {
 		(void)uv_timer_stop(&layer->timer);
 		return;
 	}
 	uv_update_time(layer->settings.loop);
 	(void)uv_timer_start(&layer->timer, wake_up,
-	                     untold || left <= 0 ? 0 : (uint64_t)(left / 1000000) + 1, 0);
+	                     unreported || left <= 0 ? 0 : (uint64_t)(left / 1000000) + 1, 0);
 }
 
-static void tell_fitness(struct watchdog_layer *layer)
+static void report_fitness(struct watchdog_layer *layer)
 {
 	const struct setup *setup = &layer->settings.config->setup;
-	char why[sizeof layer->told + 16];
+	char why[sizeof layer->reported + 16];
 
-	if (strcmp(obstacle(layer), layer->told) == 0)
+	if (strcmp(obstacle(layer), layer->reported) == 0)
 		return;
-	(void)snprintf(layer->told, sizeof layer->told, "%s", obstacle(layer));
-	(void)snprintf(why, sizeof why, "watchdog: %s", layer->told);
+	(void)snprintf(layer->reported, sizeof layer->reported, "%s", obstacle(layer));
+	(void)snprintf(why, sizeof why, "watchdog: %s", layer->reported);
 	for (uint8_t r = 0; r < setup->role_count; r++) {
 		if (setup_role_lists(&setup->roles[r], setup->self))
 			layer->settings.fitness(layer->settings.context, r, FIT_WATCHDOG,
-			                        layer->told[0] == '\0' ? NULL : why);
+			                        layer->reported[0] == '\0' ? NULL : why);
 	}
 }
 
-static void tell_works(struct watchdog_layer *layer)
+static void report_works(struct watchdog_layer *layer)
 {
-	if (watchdog_feeder_works(&layer->feeder) == layer->told_works)
+	if (watchdog_feeder_works(&layer->feeder) == layer->reported_works)
 		return;
-	layer->told_works = !layer->told_works;
-	layer->settings.watchdog_works(layer->settings.context, layer->told_works);
+	layer->reported_works = !layer->reported_works;
+	layer->settings.watchdog_works(layer->settings.context, layer->reported_works);
 }
 
 static void wake_up(uv_timer_t *timer)
@@ -340,8 +338,8 @@ static void wake_up(uv_timer_t *timer)
 	struct watchdog_layer *layer = timer->data;
 
 	watchdog_feeder_turn(&layer->feeder);
-	tell_fitness(layer);
-	tell_works(layer);
+	report_fitness(layer);
+	report_works(layer);
 	schedule(layer);
 }
 

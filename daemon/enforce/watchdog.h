@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The watchdog of this host at work: carries out on the device (platform/watchdog.h) what the
- * policy (daemon/enforce/watchdog_rules.h) orders, and says in words what came of it. Knows
- * neither the loop nor the member; what time it is, it reads right before each order and right
- * after.
+ * The watchdog layer. The feeder carries out on the device (platform/watchdog.h) what the rules
+ * (watchdog_rules.h) decide, and logs the results; it reads the clock right before and after each
+ * action. The layer connects the feeder to the loop and the member. If a required device fails, no
+ * role can run here.
  *
- * A device may take some milliseconds for each act, and that long nothing else happens here; one
- * that takes longer is told of.
+ * A device may block the loop for some milliseconds in each action; longer delays are logged.
  */
 #pragma once
 
@@ -20,7 +19,7 @@
 #include "daemon/platform/watchdog.h"
 #include "proto/explain/note.h" /* enum note_level */
 
-/* Gets each line for people, without a newline. */
+/* Receives each log line, without a newline. */
 struct watchdog_feeder_hooks {
 	void *context;
 	void (*say)(void *context, enum note_level level, const char *line);
@@ -35,63 +34,57 @@ struct watchdog_feeder_settings {
 };
 
 struct watchdog_feeder {
-	bool in_use;   /* there is a time-out that fits, and it was not switched off */
+	bool in_use;   /* it is enabled, and a time-out fits the lease */
 	bool required; /* without it nothing may be started */
-	bool proven;   /* the device did what it should at least once */
+	bool proven;   /* the device has worked at least once */
 	struct span heartbeat;
 	struct watchdog_feeder_hooks hooks;
 	struct watchdog policy;
 	struct watchdog_device device;
 	struct watchdog_facts facts;
-	struct instant ends[ROLES_MAX]; /* lease ends as last told to the policy */
+	struct instant ends[ROLES_MAX]; /* lease ends as last passed to the rules */
 	uint64_t feedings;
-	struct instant slow_told;
-	char trouble[ERROR_TEXT_BYTES]; /* why it protects from nothing now; "": it works */
+	struct instant slow_logged_at;
+	char trouble[ERROR_TEXT_BYTES]; /* why it does not work; "": it does */
 };
 
-/* Touches no device yet. */
+/* Does not open the device yet. */
 void watchdog_feeder_open(struct watchdog_feeder *feeder,
                           const struct watchdog_feeder_settings *settings);
-/* Stops the device if nothing is owned; else leaves it counting, for the next incarnation of the
- * worker to take over, or to reset this host. Accepts one that was never opened, if it is all
- * zero. */
+/* Disarms the device if no role is owned. Otherwise it keeps counting, until the next worker takes
+ * it over or it resets this host. Accepts an all-zero feeder. */
 void watchdog_feeder_close(struct watchdog_feeder *feeder);
 
-/* This node has the role until then, with this release; INSTANT_PAST: it does not, and all of the
- * role is down. Cheap, at any time. */
+/* Sets the role's lease end and release; INSTANT_PAST: the role is not owned and is fully down.
+ * Does not touch the device. */
 void watchdog_feeder_follow(struct watchdog_feeder *feeder, uint8_t role, struct instant lease_end,
                             struct span release);
-/* Does what is due now. The first time it takes over whatever an earlier incarnation left, and
- * stops it again where nothing is owned: which shows whether the device works, before it is
- * needed. */
+/* Does what is due. The first call takes over a device that an earlier incarnation left armed, and
+ * disarms it if no role is owned. That also tests the device before it is needed. */
 void watchdog_feeder_turn(struct watchdog_feeder *feeder);
 /* When to call watchdog_feeder_turn again if nothing happens before. */
 struct instant watchdog_feeder_deadline(const struct watchdog_feeder *feeder);
 
-/* Whether the device did what it should the last time. */
+/* Whether the last action on the device succeeded. */
 bool watchdog_feeder_works(const struct watchdog_feeder *feeder);
-/* Whether something of the role may be started as far as the watchdog goes. */
+/* Whether the watchdog allows the role to start. */
 bool watchdog_feeder_allows(const struct watchdog_feeder *feeder, uint8_t role);
-/* What makes every role impossible on this node; NULL: nothing. */
+/* Why no role can run on this node; NULL: no obstacle. */
 const char *watchdog_feeder_obstacle(const struct watchdog_feeder *feeder);
 
-/* --- watchdog:
- * The watchdog as a layer: tells the feeder (watchdog.h) of every lease end, wakes it at its
- * deadlines, and reports to the member whether the device works. If a required device fails, no
- * role can run here.
- */
+/* --- the layer */
 
 struct watchdog_layer {
 	struct layer_settings settings;
 	bool is_open;
 	struct watchdog_feeder feeder;
 	uv_timer_t timer;
-	char told[ERROR_TEXT_BYTES]; /* what the member was told is the obstacle, "" for none */
-	bool told_works;
+	char reported[ERROR_TEXT_BYTES]; /* the obstacle as last reported; "": none */
+	bool reported_works;
 };
 
 void watchdog_layer_open(struct watchdog_layer *layer, const struct layer_settings *settings);
-/* After each step of the member, before anything of it is done. A device may take milliseconds. */
+/* After each step of the member, before its effects. May block for milliseconds. */
 void watchdog_layer_follow(struct watchdog_layer *layer);
-/* Its handle ends with the loop's next turn. */
+/* The handle is closed in the next turn of the loop. */
 void watchdog_layer_close(struct watchdog_layer *layer);

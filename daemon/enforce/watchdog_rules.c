@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The policy of the watchdog. Every feeding is checked against the earliest time by which the host
- * must have been reset; everything else is about not resetting hosts in vain.
+ * The rules of the watchdog. Safety needs only that every feeding is checked against the earliest
+ * time by which the host must be reset; the rest avoids needless resets.
  */
 #include "daemon/enforce/watchdog_rules.h"
 
@@ -10,8 +10,8 @@
 
 enum { WARN_PERCENT = 60, NS_PER_MS = 1000000 };
 
-/* Between two confirmations each feeding goes half of what is left to the limit; closer than this
- * it is not worth another. */
+/* Between confirmations, each feeding comes after half of the time left to the limit, until the
+ * step is shorter than this. */
 static const struct span STEP_LEAST = {5 * NS_PER_MS};
 static const struct span RETRY = {1000000000};
 
@@ -30,8 +30,8 @@ void watchdog_init(struct watchdog *watchdog, struct span timeout, bool left_run
 	watchdog->arm_at = watchdog->disarm_at = INSTANT_PAST;
 }
 
-/* The limit moved: what was too late a moment ago may be possible now. A failure is not tried again
- * any sooner for that. */
+/* The limit has moved, so a feeding that was too late may be possible now. Retries of failures keep
+ * their time. */
 static void look_again(struct watchdog *watchdog)
 {
 	watchdog->pet_at = INSTANT_PAST;
@@ -79,8 +79,7 @@ static bool is_too_long(const struct watchdog *watchdog)
 	return watchdog->armed.ns > watchdog->timeout.ns;
 }
 
-/* By when the host must have been reset; NEVER where nothing is owned: then a reset helps nobody.
- */
+/* By when the host must be reset; INSTANT_NEVER if no role is owned. */
 static struct instant reset_limit(const struct watchdog *watchdog)
 {
 	struct instant limit = INSTANT_NEVER;
@@ -121,7 +120,7 @@ static bool may_arm(struct watchdog *watchdog, struct instant now)
 	return false;
 }
 
-static enum watchdog_act choose(struct watchdog *watchdog, struct instant now)
+static enum watchdog_action choose(struct watchdog *watchdog, struct instant now)
 {
 	if (!is_armed(watchdog))
 		return needs_device(watchdog) && may_arm(watchdog, now) ? WATCHDOG_ARM
@@ -146,7 +145,7 @@ struct watchdog_order watchdog_next(struct watchdog *watchdog, struct instant no
 		watchdog->has_warned = true;
 		order.silent = instant_since(now, watchdog->fed);
 	}
-	order.act = choose(watchdog, now);
+	order.action = choose(watchdog, now);
 	return order;
 }
 
@@ -163,10 +162,10 @@ static struct span note_fed(struct watchdog *watchdog, struct instant now)
 	return (struct span){left.ns < 0 ? -left.ns : 0};
 }
 
-struct span watchdog_done(struct watchdog *watchdog, enum watchdog_act act, struct instant after,
-                          struct span armed)
+struct span watchdog_done(struct watchdog *watchdog, enum watchdog_action action,
+                          struct instant after, struct span armed)
 {
-	switch (act) {
+	switch (action) {
 	case WATCHDOG_NOTHING:
 		return (struct span){0};
 	case WATCHDOG_ARM:
@@ -184,23 +183,23 @@ struct span watchdog_done(struct watchdog *watchdog, enum watchdog_act act, stru
 	return (struct span){0};
 }
 
-void watchdog_failed(struct watchdog *watchdog, enum watchdog_act act, struct instant now)
+void watchdog_failed(struct watchdog *watchdog, enum watchdog_action action, struct instant now)
 {
-	switch (act) {
+	switch (action) {
 	case WATCHDOG_NOTHING:
 		return;
 	case WATCHDOG_ARM:
-		/* Tried again also when nothing is owned any more: who needs a device that works
-		 * has to know when it does. */
+		/* Retried even if no role is owned: a node that requires the device must learn when
+		 * it works again. */
 		watchdog->left_running = true;
 		watchdog->arm_at = instant_plus(now, RETRY);
 		return;
 	case WATCHDOG_PET:
-		/* The next confirmation tries again; until then it counts on. */
+		/* The next confirmation retries; the device keeps counting until then. */
 		watchdog->pet_at = INSTANT_NEVER;
 		return;
 	case WATCHDOG_DISARM:
-		/* It counts, though nothing is owned: taken over anew, fed, and tried again. */
+		/* It is counting although no role is owned: arm it again, feed it, and retry. */
 		watchdog->armed = (struct span){0};
 		watchdog->left_running = true;
 		watchdog->disarm_at = instant_plus(now, RETRY);

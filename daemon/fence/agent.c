@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A fence agent from reading its secrets to the verdict. Files are read in another thread, because
- * a disk may hang; one time-out covers everything, and when it rings the agent is killed with all
- * it started.
+ * A fence agent, from reading its secrets to the verdict. Files are read in another thread, because
+ * a disk may hang. One time-out covers everything; when it expires, the agent is killed with all
+ * its children.
  */
 #include "daemon/fence/agent.h"
 
@@ -31,10 +31,7 @@
 #include "daemon/run/output_lines.h"
 #include "daemon/run/program.h"
 
-/*
- * The lines of an agent's standard input. The action always stands first: without one an agent does
- * what is its default, and that is a reboot.
- */
+/* --- standard input; the action comes first, because an agent's default action is a reboot */
 
 enum {
 	ACTION_BYTES = 32,
@@ -63,12 +60,9 @@ static void add(struct agent_stdin *input, const char *text)
 	input->length += length;
 }
 
-/*
- * The library of the fence agents takes blanks off both ends of a line and then one pair of double
- * quotes off a value, and blanks are whatever Unicode calls so. A secret that would arrive changed
- * is given a pair to lose. Others are not: an agent without that library may take quotes as they
- * are.
- */
+/* The fence-agents library strips Unicode white space from both ends of a line, and then one pair
+ * of double quotes from the value. A secret that this would change is quoted. Others are not,
+ * because an agent without that library may take quotes literally. */
 static bool needs_quotes(const char *secret)
 {
 	const size_t length = strlen(secret);
@@ -153,10 +147,7 @@ static void agent_stdin_hide_secrets(const struct agent_stdin *input, struct red
 		redact_hide(mask, input->secrets[i]);
 }
 
-/*
- * An agent says "off" with exit status 2. Ordinary programs exit with that when they fail, so a
- * command has to say it with 0; and in words, because scripts often exit with 0 after an error.
- */
+/* --- commands */
 
 static bool may_run(const char *path)
 {
@@ -195,6 +186,8 @@ static enum code find_command(const struct config_fence *fence, const char *key,
 	return error_set(error, CODE_INVALID, "`%s = COMMAND` is missing in its section", key);
 }
 
+/* An agent reports "off" with exit status 2. Ordinary programs use that for errors, so a command
+ * must exit with 0, and must also print "off", because scripts often exit with 0 after an error. */
 enum code fence_commands_find(const struct config_fence *fence, enum fence_purpose purpose,
                               struct fence_commands *commands, struct error *error)
 {
@@ -211,9 +204,7 @@ enum code fence_commands_find(const struct config_fence *fence, enum fence_purpo
 	           : code;
 }
 
-/*
- * Looks for one tag and parses no XML: warnings of the interpreter may be mixed into the text.
- */
+/* --- metadata; not parsed as XML, because warnings of the interpreter may be mixed in */
 
 static const char BLANKS[] = " \t\r\n";
 
@@ -304,14 +295,14 @@ struct agent {
 	bool is_late;            /* the time-out rang while it ran */
 	bool is_on;              /* its status said so */
 	bool is_missing;
-	bool is_over; /* the result was told */
+	bool is_over; /* the result was reported */
 	/* Of one program's output. */
 	struct redact mask;
 	struct output_lines lines;
 	char last_line[LAST_LINE_BYTES];
 	struct buffer metadata;
 
-	/* The thread's while it prepares. */
+	/* Owned by the thread while it prepares. */
 	uv_work_t work;
 	bool is_preparing;
 	bool is_closed; /* freed when the thread is done */
@@ -349,7 +340,7 @@ static void prepare(uv_work_t *work)
 		agent->prepared = find_user(agent);
 }
 
-static void let_go(struct agent *agent)
+static void free_if_idle(struct agent *agent)
 {
 	if (agent->is_preparing || !agent->is_closed)
 		return;
@@ -358,8 +349,8 @@ static void let_go(struct agent *agent)
 	free(agent);
 }
 
-/* Says so, from a callback of the loop. The owner may close the agent: nothing of it is touched
- * afterwards. */
+/* Reports the result, from a callback of the loop. The owner may close the agent, so it is not
+ * touched afterwards. */
 static void finish(struct agent *agent, bool is_off, const char *text)
 {
 	struct agent_result result = {.method = agent->order.method,
@@ -417,7 +408,7 @@ struct environment {
 	char texts[ENVIRONMENT_WORDS][ENVIRONMENT_WORD_BYTES];
 };
 
-/* Agents that log in by ssh or at a cloud look for keys and settings at home. */
+/* Agents that use ssh or a cloud API look for keys and settings in the home directory. */
 static void fill_environment(struct environment *environment, const struct user *self,
                              enum stage stage)
 {
@@ -513,8 +504,8 @@ static void finish_off(struct agent *agent)
 	finish(agent, true, text);
 }
 
-/* A node that is only cut off still runs, and the votes for all its roles come free: each
- * of their leases has to run out, and the release after it. */
+/* A node that is only cut off keeps running, and the votes for all its roles become free. So each
+ * of its leases must expire first, and the release after it. */
 static void switched_off(struct agent *agent)
 {
 	const struct instant now = platform_now();
@@ -527,8 +518,8 @@ static void switched_off(struct agent *agent)
 	timer_set(agent->timeout, instant_since(released, now));
 }
 
-/* A failure of `off` is not followed by `status`: agents also exit with 2 when they do not
- * understand what they are told, and then they would not understand that question either. */
+/* A failed `off` is not followed by `status`: agents also exit with 2 for input that they do not
+ * understand, and would do so again. */
 static void judge_switch(struct agent *agent, int status)
 {
 	char text[AGENT_TEXT_BYTES];
@@ -653,7 +644,7 @@ static void prepare_done(uv_work_t *work, int status)
 	(void)status; /* it is never cancelled */
 	agent->is_preparing = false;
 	if (agent->is_closed) {
-		let_go(agent);
+		free_if_idle(agent);
 		return;
 	}
 	if (agent->is_over)
@@ -702,7 +693,7 @@ void agent_close(struct agent *agent)
 		redact_end(&agent->mask);
 	}
 	agent->is_closed = true;
-	let_go(agent);
+	free_if_idle(agent);
 }
 
 void agent_end_orphan(const char *run_dir)

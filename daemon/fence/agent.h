@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One fence agent switching one node off, and then asked whether it is off; or only asked. Knows
- * the programming interface of the fence-agents package and nothing of other agents, roles or
- * leases.
+ * Runs one fence agent against one node: an action and its verification, or only a status query.
+ * Implements the interface of the fence-agents package.
  *
- * An agent is a program that reads key=value lines from its standard input. Nothing is ever said on
- * its command line or in its environment, where everybody could read it. Exit status 0 of `off`
- * says that it was done; exit status 2 of `status` says that the node is off. Ordinary
- * commands can stand in for one: see commands.h.
+ * An agent reads key=value lines from standard input. Nothing is passed on the command line or in
+ * the environment, which other users can read. Exit status 0 of `off` means done; exit status 2 of
+ * `status` means that the node is off. With `agent = command`, ordinary commands take the place of
+ * an agent.
  *
- * An agent whose method is not known is first asked for its metadata. It gets no options for that,
- * so one that does not know the action has no node to act on.
+ * An agent whose method is unknown is first asked for its metadata. It gets no options for that, so
+ * one that does not know the action has no node to act on.
  */
 #pragma once
 
@@ -23,12 +22,7 @@
 #include "daemon/fence/redaction.h"
 #include "proto/base/error.h"
 
-/* --- stdin_:
- * What a fence agent is told through its standard input: key=value lines, with the secrets that are
- * read from their files for it, in memory that is locked and wiped. Knows no process.
- */
-
-struct agent_stdin; /* owned by whom made it */
+struct agent_stdin; /* an agent's input with its secrets, in locked memory that is wiped */
 
 /* Reads the secrets. Blocks on the disk; callable from any thread. CODE_NOT_FOUND, CODE_DENIED,
  * CODE_INVALID: a secret cannot be used. */
@@ -36,10 +30,7 @@ enum code agent_stdin_open(struct agent_stdin **input, const struct config_fence
                            struct error *error);
 void agent_stdin_close(struct agent_stdin *input); /* accepts NULL */
 
-/* --- commands:
- * What a section [fence NODE] runs on this host: an agent for both actions, or with `agent =
- * command` the commands in its options. Runs nothing.
- */
+/* What a [fence NODE] section runs: one agent for both actions, or two commands. */
 
 struct fence_commands {
 	struct command off, status;
@@ -59,9 +50,7 @@ enum fence_purpose {
 enum code fence_commands_find(const struct config_fence *fence, enum fence_purpose purpose,
                               struct fence_commands *commands, struct error *error);
 
-/* --- metadata:
- * What a fence agent does to a node, as its metadata tells. Runs nothing.
- */
+/* What an agent does to a node, according to its metadata. */
 
 enum fence_method {
 	FENCE_UNKNOWN,
@@ -70,7 +59,8 @@ enum fence_method {
 	FENCE_FABRIC,
 };
 
-/* By the output of `action=metadata`, any text: fabric if the action `on` is automatic. */
+/* Parses the output of `action=metadata`, which may be any text: fabric if the action `on` is
+ * automatic. */
 enum fence_method metadata_method(const char *text);
 
 /* FENCE_POWER for what must not be asked for metadata, FENCE_FABRIC for fence_scsi and
@@ -84,11 +74,10 @@ enum { AGENT_TEXT_BYTES = ERROR_TEXT_BYTES };
 
 struct agent_order {
 	enum fence_purpose purpose;
-	enum fence_method method; /* as an earlier result had it */
-	bool needs_power;         /* an agent of another method fails, and does nothing */
+	enum fence_method method; /* from an earlier result */
+	bool needs_power;         /* an agent of another method fails without acting */
 	const char *run_dir;      /* borrowed; with FENCE_TO_UNFENCE, for agent_end_orphan */
-	struct span
-	    release; /* a node that is only cut off counts as off this late at the earliest */
+	struct span release;      /* earliest time at which a cut-off node counts as off */
 };
 
 struct agent_result {
@@ -96,8 +85,7 @@ struct agent_result {
 	bool is_missing; /* this host does not have its program */
 	bool is_off;     /* confirmed; false: it may be off or not */
 	bool is_on;      /* its status says so */
-	/* A sentence part that follows the agent's name: "switched it off, and says that it is
-	 * off", "off: exited with status 1: cannot log in". */
+	/* Follows the agent's name in messages: "off: exited with status 1: cannot log in". */
 	char text[AGENT_TEXT_BYTES];
 };
 
@@ -113,11 +101,11 @@ struct agent_events {
 
 struct agent;
 
-/* Begins at once; the options are copied. NULL: out of memory. */
+/* Starts at once; the options are copied. NULL: out of memory. */
 struct agent *agent_start(uv_loop_t *loop, const struct config_fence *fence,
                           const struct agent_order *order, const struct agent_events *events);
-/* No more events; what it runs is killed. It may have switched the node off by then, or still do
- * so. Accepts NULL. */
+/* Kills the agent, without further events. The node may be off by then, or still go off. Accepts
+ * NULL. */
 void agent_close(struct agent *agent);
 /* Kills an `on` that a killed worker left running: it could undo a later fencing. Blocks for at
  * most 20 ms. */

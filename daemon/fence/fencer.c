@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Between effects and events on one side and fence.h on the other.
+ * Fencing levels, and the fencer on top of them. A run copies what it needs of the configuration,
+ * so a reload does not affect it.
  */
 #include "daemon/fence/fencer.h"
 
@@ -14,11 +15,6 @@
 #include "config/fences.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
-
-/*
- * Runs of fence agents, one for each node at a time. A run keeps a copy of what it needs of the
- * configuration, so that a reload in its middle changes nothing.
- */
 
 struct run {
 	struct fence *fence;
@@ -65,7 +61,7 @@ void fence_remember(struct fence *fence, const struct config_fence *section,
 
 struct fence *fence_open(uv_loop_t *loop, const struct fence_events *events)
 {
-	/* Guarded memory for secrets rests on it; once more does no harm. */
+	/* sodium_malloc needs it; a second call is harmless. */
 	if (sodium_init() < 0)
 		return NULL;
 	struct fence *fence = calloc(1, sizeof *fence);
@@ -224,8 +220,9 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 		return error_set(error, CODE_NOT_FOUND, "there is no section [fence %s]",
 		                 member->name);
 	run->fence = fence;
-	/* Two nodes alone renew leases by their own votes, so one that is only cut off from its
-	 * storage would keep its roles. Nor does a status tell of them while the lease lasts. */
+	/* In a two-node cluster each node renews leases with its own vote, so one that is only cut
+	 * off from its storage would keep its roles. Nor does a fabric agent's status prove
+	 * anything while the lease lasts. */
 	const bool is_believed =
 	    purpose == FENCE_TO_ASK && fences_for_status(config, index) != NULL;
 	run->needs_power = config->setup.is_pair;
@@ -246,7 +243,7 @@ enum code fence_start(struct fence *fence, const struct config *config, uint8_t 
                       struct error *error)
 {
 	assert(index < config->setup.member_count);
-	/* A question may hang until its time-out, and hold the only session of the device. */
+	/* A status query may hang until its time-out, and hold the only session of the device. */
 	const size_t place = find_run(fence, config->setup.members[index].id);
 	if (place < MEMBERS_MAX && fence->runs[place].order.purpose == FENCE_TO_ASK)
 		end_run(&fence->runs[place]);
@@ -269,13 +266,13 @@ struct span fence_limit(const struct config *config, uint8_t index)
 	return limit;
 }
 
-static void tell_member(struct fencer *fencer, uint8_t member, bool is_off)
+static void report_result(struct fencer *fencer, uint8_t member, bool is_off)
 {
 	fencer->settings.ended(fencer->settings.context, member, fencer->runs[member].incarnation,
 	                       is_off);
 }
 
-static void tell_power(struct fencer *fencer, uint8_t member, enum power power)
+static void report_power(struct fencer *fencer, uint8_t member, enum power power)
 {
 	fencer->settings.answered(fencer->settings.context, member, fencer->runs[member].question,
 	                          power);
@@ -311,7 +308,7 @@ static void answered(struct fencer *fencer, uint8_t member, const struct fence_r
 		log_write(fencer->settings.log, LEVEL_WARNING,
 		          "fence %s: no status after %" PRId64 " ms: %s", result->node,
 		          result->took.ns / 1000000, result->text);
-	tell_power(fencer, member, result->is_off ? POWER_OFF : otherwise);
+	report_power(fencer, member, result->is_off ? POWER_OFF : otherwise);
 }
 
 static void ended(void *context, const struct fence_result *result)
@@ -335,23 +332,23 @@ static void ended(void *context, const struct fence_result *result)
 	log_write(fencer->settings.log, is_off ? LEVEL_WARNING : LEVEL_ERROR,
 	          "fence %s: %s after %" PRId64 " ms: %s", result->node,
 	          is_off ? "off" : "not confirmed off", result->took.ns / 1000000, result->text);
-	tell_member(fencer, member, is_off);
+	report_result(fencer, member, is_off);
 }
 
-/* The member must not be told in the middle of the step that asked. */
-static void tell_failures(uv_timer_t *timer)
+/* The member must not be stepped from inside the step that asked. */
+static void report_failures(uv_timer_t *timer)
 {
 	struct fencer *fencer = timer->data;
 
 	for (uint8_t i = 0; i < fencer->settings.config->setup.member_count; i++) {
 		if (fencer->runs[i].was_not_asked) {
 			fencer->runs[i].was_not_asked = false;
-			tell_power(fencer, i, POWER_UNKNOWN);
+			report_power(fencer, i, POWER_UNKNOWN);
 		}
 		if (!fencer->runs[i].has_failed)
 			continue;
 		fencer->runs[i].has_failed = false;
-		tell_member(fencer, i, false);
+		report_result(fencer, i, false);
 	}
 }
 
@@ -364,9 +361,9 @@ enum code fencer_open(struct fencer *fencer, const struct fencer_settings *setti
 	fencer->fence = fence_open(settings->loop, &events);
 	if (fencer->fence == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	(void)uv_timer_init(settings->loop, &fencer->told);
-	fencer->told.data = fencer;
-	fencer->told_open = true;
+	(void)uv_timer_init(settings->loop, &fencer->report_timer);
+	fencer->report_timer.data = fencer;
+	fencer->is_open = true;
 	return CODE_OK;
 }
 
@@ -374,9 +371,9 @@ void fencer_close(struct fencer *fencer)
 {
 	fence_close(fencer->fence);
 	fencer->fence = NULL;
-	if (fencer->told_open)
-		uv_close((uv_handle_t *)&fencer->told, NULL);
-	fencer->told_open = false;
+	if (fencer->is_open)
+		uv_close((uv_handle_t *)&fencer->report_timer, NULL);
+	fencer->is_open = false;
 }
 
 void fencer_start(struct fencer *fencer, const struct effect *effect)
@@ -395,7 +392,7 @@ void fencer_start(struct fencer *fencer, const struct effect *effect)
 	log_write(fencer->settings.log, LEVEL_ERROR, "fence %s: not started: %s",
 	          config->setup.members[member].name, error.text);
 	run->has_failed = true;
-	(void)uv_timer_start(&fencer->told, tell_failures, 0, 0);
+	(void)uv_timer_start(&fencer->report_timer, report_failures, 0, 0);
 }
 
 void fencer_cancel(struct fencer *fencer, uint8_t member)
@@ -423,5 +420,5 @@ void fencer_ask(struct fencer *fencer, const struct effect *effect)
 		return;
 	log_write(fencer->settings.log, LEVEL_WARNING, "fence %s: no status: %s",
 	          config->setup.members[member].name, error.text);
-	(void)uv_timer_start(&fencer->told, tell_failures, 0, 0);
+	(void)uv_timer_start(&fencer->report_timer, report_failures, 0, 0);
 }

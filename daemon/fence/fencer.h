@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The member's wish to have another node switched off, carried to the fence agents, and their
- * answer carried back; and what became of the last time, for people. Decides nothing.
+ * Fencing of other nodes. The fence_ functions run a node's agents in order (its fencing levels)
+ * until one confirms that it is off, never two runs against one node at a time. The fencer carries
+ * the member's effects to them and their results back, and remembers the last result for the
+ * status. Whether a node must be fenced is decided in proto/fence/.
  */
 #pragma once
 
@@ -15,12 +17,6 @@
 #include "proto/base/error.h"
 #include "proto/state/effect.h"
 #include "proto/state/event.h"
-
-/* --- levels:
- * Switching off nodes through their fence agents: of each node one after the other until one
- * confirms that it is off, and never two runs against one node at a time. Knows neither roles nor
- * leases; whether a node has to be off is for others to say.
- */
 
 enum { FENCE_TEXT_BYTES = CONFIG_NODE_FENCES_MAX * (AGENT_TEXT_BYTES + CONFIG_PATH_BYTES) };
 
@@ -56,15 +52,13 @@ struct fence *fence_open(uv_loop_t *loop, const struct fence_events *events);
 /* Cancels what runs; no more events. Accepts NULL. */
 void fence_close(struct fence *fence);
 
-/*
- * Begins to switch off member `index` of the configuration, which is not needed afterwards.
- * CODE_EXISTS: a run against it is under way, and its result will do. CODE_NOT_FOUND: it has no
- * fence section. A question about it is ended without a result.
- */
+/* Starts to fence member `index`; the configuration is not needed afterwards. A status query about
+ * that member is cancelled. CODE_EXISTS: a run against it is under way, and its result will do.
+ * CODE_NOT_FOUND: it has no fence section. */
 enum code fence_start(struct fence *fence, const struct config *config, uint8_t index,
                       struct error *error);
-/* Begins to ask for its status, and switches nothing. CODE_EXISTS as above. CODE_NOT_FOUND: it has
- * no agent that may be asked. A test continues with the other agents until one answers. */
+/* Starts a status query. CODE_EXISTS as above. CODE_NOT_FOUND: the member has no agent that may be
+ * queried. A test continues with the other agents until one answers. */
 enum code fence_ask(struct fence *fence, const struct config *config, uint8_t index, bool is_test,
                     struct error *error);
 /* `member` is an id, which a reload does not change. */
@@ -73,7 +67,7 @@ bool fence_is_running(const struct fence *fence, uint64_t member);
 void fence_cancel(struct fence *fence, uint64_t member);
 /* The method of the section's agent, as far as it is known without running that. */
 enum fence_method fence_method_of(const struct fence *fence, const struct config_fence *section);
-/* Spares later runs the question for the metadata. FENCE_UNKNOWN is ignored. */
+/* Caches the method, so that later runs need no metadata. FENCE_UNKNOWN is ignored. */
 void fence_remember(struct fence *fence, const struct config_fence *section,
                     enum fence_method method);
 /* The longest a run against the member can take; 0: it has no fence section. */
@@ -89,18 +83,18 @@ struct fencer_settings {
 	/* Whether the node is off, as far as its agents say. Called from the loop, outside of a
 	 * step of the member. */
 	void (*ended)(void *context, uint8_t member, uint32_t incarnation, bool is_off);
-	/* Likewise, of a question. */
+	/* The same for a status query. */
 	void (*answered)(void *context, uint8_t member, uint32_t number, enum power power);
 };
 
 /* What this daemon has done about one node. */
 struct fencer_run {
 	bool is_running;
-	bool has_failed;      /* to begin; the member is told when its step is over */
+	bool has_failed;      /* to start; reported after the current step */
 	uint32_t incarnation; /* as the member asked for it */
-	bool was_not_asked;   /* like has_failed, of a question */
+	bool was_not_asked;   /* the same for a status query */
 	uint32_t question;    /* its number */
-	bool is_known;        /* the rest means something: of the last run that ended */
+	bool is_known;        /* the rest is valid, and describes the last run */
 	bool is_off;
 	bool is_cut_off; /* from its storage, by the last run that succeeded; it kept running */
 	struct instant ended;
@@ -111,8 +105,8 @@ struct fencer_run {
 struct fencer {
 	struct fencer_settings settings;
 	struct fence *fence; /* owned */
-	uv_timer_t told;
-	bool told_open;
+	uv_timer_t report_timer;
+	bool is_open;
 	struct fencer_run runs[MEMBERS_MAX];
 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A filter that holds back what may become a secret until that is decided.
+ * Holds back bytes that may be the start of a secret until that is decided.
  */
 #include "daemon/fence/redaction.h"
 

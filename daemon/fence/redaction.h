@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Takes secrets out of what a program prints, however it is cut into pieces. Pure; knows neither
- * lines nor the log.
+ * Removes secrets from a program's output, however that is split into pieces.
  */
 #pragma once
 
@@ -27,5 +26,5 @@ void redact_init(struct redact *mask, void (*pass)(void *context, const char *by
 void redact_hide(struct redact *mask, const char *secret);
 /* Passes on what is harmless, and *** in place of each secret. */
 void redact_feed(struct redact *mask, const char *bytes, size_t length);
-/* There is no more: what may be the beginning of a secret counts as one. Forgets the secrets. */
+/* End of output: a partial secret counts as a secret. Forgets the secrets. */
 void redact_end(struct redact *mask);

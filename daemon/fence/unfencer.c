@@ -4,9 +4,9 @@
  * So it does that only with a quorum, and only when everything that lost its lease here is down.
  *
  * It need not learn that it was fenced: that happens only to a node without a quorum or a lease, so
- * it assumes the worst whenever it has been one. A late `off` or a disk that forgets its keys can
- * still take the access away unnoticed. So access is confirmed again before each start of a role,
- * and once a minute. That also makes sure that a reservation exists before the new owner writes,
+ * it assumes the worst after any such time. A late `off` or a disk that forgets its keys can still
+ * take the access away unnoticed. So access is confirmed again before each start of a role, and
+ * once a minute. That also makes sure that a reservation exists before the new owner writes,
  * without which "already off" would keep no node from the disk.
  *
  * Before a start only `on` will do: the status of fence_scsi is "on" with a key on any one disk,
@@ -40,7 +40,7 @@ struct unfencer {
 	uint64_t waiting;    /* their start waits for an attempt */
 	uint64_t covered;    /* of these, for the attempt under way */
 	uint64_t unfit;      /* as reported */
-	bool is_needed;      /* an agent is known to be of this kind, or did not tell */
+	bool is_needed;      /* an agent is a fabric agent, or has not answered */
 	bool is_unfenced;
 	bool has_failed;      /* the last attempt that had a result */
 	const char *obstacle; /* as of the last step; NULL: it may unfence */
@@ -49,7 +49,7 @@ struct unfencer {
 
 	/* An attempt visits each section of this node. */
 	bool is_attempting;
-	bool has_fabric;    /* one of them was found to be of this kind */
+	bool has_fabric;    /* one of them has a fabric agent */
 	struct instant due; /* of the next one */
 	struct span retry;
 	uint8_t section;     /* index in config.fences */
@@ -103,7 +103,7 @@ static const char *find_obstacle(const struct unfencer *unfencer, struct instant
 }
 
 /* An owner keeps the roles that are up: they fail by themselves if the storage is gone. It gives up
- * one whose start waits for an access that is not about to come. */
+ * a role whose start waits for access that is not about to come. */
 static uint64_t unfit_roles(const struct unfencer *unfencer)
 {
 	if (!unfencer->is_needed || unfencer->is_unfenced)
@@ -174,7 +174,7 @@ static void fail(struct unfencer *unfencer, const char *text)
 
 static void succeed(struct unfencer *unfencer)
 {
-	if (!unfencer->has_fabric) { /* an agent may have failed to tell at first */
+	if (!unfencer->has_fabric) { /* the first metadata query may have failed */
 		unfencer->is_needed = false;
 		unfencer->obstacle = NULL;
 	}
@@ -218,7 +218,7 @@ static void run(struct unfencer *unfencer, enum fence_purpose purpose)
 		fail(unfencer, "was not started: out of memory");
 }
 
-/* By the clock of now: the machine may have been paused since the last step. */
+/* Reads the clock again: the machine may have been paused since the last step. */
 static void run_if_allowed(struct unfencer *unfencer, enum fence_purpose purpose)
 {
 	unfencer->obstacle = find_obstacle(unfencer, platform_now());
@@ -403,11 +403,11 @@ enum code unfencer_open(struct unfencer **unfencer, const struct unfencer_settin
 	made->settings = *settings;
 	made->due = INSTANT_PAST;
 	made->retry = span_ms(RETRY_FIRST_MS);
-	/* Two nodes alone use no such agent, see fencer.c. */
+	/* A two-node cluster uses no fabric agents; see fencer.c. */
 	for (uint8_t r = 0; r < setup->role_count && !setup->is_pair; r++)
 		if (setup->roles[r].fences && setup_role_lists(&setup->roles[r], setup->self))
 			made->roles |= bit(r);
-	/* What is missing of an adopted role is started, too. */
+	/* The missing resources of an adopted role are started, too. */
 	for (uint8_t r = 0; r < setup->role_count; r++)
 		if (leases_has_claim(settings->leases, r))
 			made->waiting |= made->roles & bit(r);

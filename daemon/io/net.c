@@ -2,10 +2,10 @@
 /*
  * Sockets, sending to all, and receiving many datagrams with one system call.
  *
- * Each path has a socket for everybody, and one for each address of another member. So what floods
- * this member from one address, or in its name, fills one queue and pushes out no heartbeat of the
- * others. In each turn, libuv runs timers first and then reads at most about 32 datagrams from each
- * socket, so a flood delays heartbeats and leases of this member by a few milliseconds at most.
+ * Each path has a general socket and one for each peer address. So a flood from one address, even a
+ * spoofed one, fills one queue and displaces no heartbeat of the other members. In each turn, libuv
+ * runs timers first and then reads at most about 32 datagrams from each socket, so a flood delays
+ * heartbeats and leases of this member by a few milliseconds at most.
  */
 #include "daemon/io/net.h"
 
@@ -49,7 +49,7 @@ struct net {
 	uint8_t path_count;
 	uint8_t socket_count; /* those that libuv knows */
 	uint8_t closing_count;
-	struct net_socket sockets[SOCKETS_MAX]; /* that of path i for everybody is number i */
+	struct net_socket sockets[SOCKETS_MAX]; /* number i is the general socket of path i */
 	struct net_peer peers[MEMBERS_MAX];
 	void (*closed)(void *context);
 	void *closed_context; /* borrowed */
@@ -124,7 +124,7 @@ static enum code receive_from(struct net_socket *socket, struct error *error)
 {
 	int failed;
 
-	/* Only an economy; without it admission refuses the same datagrams. */
+	/* Only an optimization; admission refuses the same datagrams. */
 	(void)platform_udp_filter(&socket->reader.udp, &match_magic, 1, DATAGRAM_BYTES, NULL);
 	failed = platform_udp_read(&socket->reader);
 	return failed == 0 ? CODE_OK : refuse(failed, error);
@@ -173,7 +173,7 @@ static size_t sources_of(const struct config *config, uint8_t path,
 	return count;
 }
 
-/* Only a better order: where a system has no such sockets, the one for everybody gets it all. */
+/* Optional: where the system has no such sockets, the general one receives everything. */
 static enum code listen_to_each(struct net *net, uv_loop_t *loop, uint8_t path, struct error *error)
 {
 	struct address sources[MEMBERS_MAX];

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The datagrams of one member: sockets on each of its own addresses. Address i here and address i
- * of a peer form path i; every page goes over all of them. Knows nothing of what a datagram says.
- * An error on a path is counted and never fatal: the next page tries again.
+ * The UDP sockets of one member. Its address i and a peer's address i form path i, and every page
+ * is sent over all paths. An error on a path is counted and never fatal.
  */
 #pragma once
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One entry for each resource of the configuration, both ways.
+ * Keeps the last report sent and the last one received for each resource of the configuration.
  */
 #include "daemon/observe/resource_news.h"
 
@@ -11,7 +11,7 @@
 #include "proto/wire/wire.h"
 
 enum {
-	LOOKS = 16, /* at resources for one page: to look costs time as well */
+	LOOKS = 16, /* resources examined for one page, to bound the time */
 };
 /* A page that was lost is made up for by the next. */
 static const struct span REPEAT = {1000000000LL};
@@ -84,7 +84,7 @@ void resource_news_say(struct resource_news *news, struct resource_eyes eyes,
                        const struct leases *leases, struct heartbeat *page, struct instant now)
 {
 	const uint8_t count = news->config->resource_count;
-	/* Who was switched off has a page of its own, and no word beside it. */
+	/* A page about fenced members carries nothing else. */
 	for (uint8_t i = 0; i < count && i < LOOKS && page->fenced_count == 0; i++) {
 		const uint8_t resource = news->next < count ? news->next : 0;
 		const uint8_t role = news->role_of[resource];

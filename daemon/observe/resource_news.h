@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The state of a role's resources, as its owner reports it to the other members, so that each can
- * answer for it; and likewise each member's strays. For people only: no rule reads it. What a
- * member says fills what is left of its pages, a changed resource first and each once a second at
- * least, in turn: where pages are full it is late, and nothing else is. Knows the configuration and
- * pages, and no sockets.
+ * Resource reports in heartbeats: an owner sends the state of its resources, and every member its
+ * strays, so that any member can show them. No rule reads them. They fill the free space of pages,
+ * changed resources first and each at least once a second; when pages are full, only the reports
+ * are late.
  */
 #pragma once
 
@@ -16,7 +15,7 @@
 #include "daemon/resource/runner.h"
 #include "proto/wire/heartbeat.h"
 
-/* What this member last said of one. */
+/* The last report that was sent about a resource. */
 struct resource_said {
 	bool is_known;
 	struct instant at;
@@ -26,7 +25,7 @@ struct resource_said {
 	char note[RESOURCE_DETAIL_BYTES];
 };
 
-/* What was last heard of one, from whom. */
+/* The last report that was received about a resource. */
 struct resource_heard {
 	bool is_known;
 	uint8_t member;
@@ -61,7 +60,7 @@ struct resource_news {
 
 /* *news is all zero before; `config` is borrowed from then on. */
 void resource_news_open(struct resource_news *news, const struct config *config);
-/* How the resources of this host are: runner_view. */
+/* Access to the resources of this host; see runner_view. */
 struct resource_eyes {
 	void (*look)(const void *context, uint8_t resource, struct resource_view *view);
 	/* False: it is no stray, nor was it recently, and *view is untouched. */
@@ -92,7 +91,7 @@ void resource_news_say_why(struct resource_news *news, uint8_t role, const char 
 /* That reason, as the member has reported it lately, or "". Borrowed until the next call. */
 const char *resource_news_why(const struct resource_news *news, uint8_t role, uint8_t member,
                               struct instant now);
-/* Of a page that was let in, from that member. */
+/* Takes the reports from an admitted page of that member. */
 void resource_news_hear(struct resource_news *news, const struct heartbeat *page, uint8_t member,
                         struct instant now);
 /* Those of `roles`, one bit each, of which that member last reported a critical resource failed or
@@ -106,5 +105,5 @@ const struct resource_heard *resource_news_find(const struct resource_news *news
 /* The stray of that member at `place`, below STRAYS_HEARD_MAX; NULL and borrowed as above. */
 const struct resource_heard *resource_news_stray(const struct resource_news *news, uint8_t member,
                                                  uint8_t place, struct instant now);
-/* As a view of a resource is said: seconds since its state, UINT32_MAX: not known. */
+/* Seconds since the view's state began; UINT32_MAX: unknown. */
 uint32_t resource_news_seconds(const struct resource_view *view, struct instant now);

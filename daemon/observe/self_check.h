@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Runs `failoverd check` beside the daemon from time to time, and keeps what it finds about the
- * resources for the status: a unit that was enabled again, or a program that an upgrade removed, is
- * noticed before the role has to start here. Judges nothing itself.
+ * Runs `failoverd check` periodically and keeps its findings about resources for the status. So a
+ * unit that was enabled again, or a program that an upgrade removed, is noticed before the role has
+ * to start here.
  */
 #pragma once
 
@@ -19,7 +19,7 @@
 #define SELF_CHECK_READS_ONLY "FAILOVERD_CHECK_READS_ONLY"
 
 enum {
-	/* Who has more to mend begins with these. */
+	/* Further findings are dropped. */
 	SELF_CHECK_FINDINGS = 24,
 	SELF_CHECK_TEXT_BYTES = 256,
 };
@@ -71,7 +71,7 @@ void self_check_repeat(struct self_check *check);
 bool self_check_is_running(const struct self_check *check);
 /* Whether the status shows any finding. */
 bool self_check_shows_findings(const struct self_check *check);
-/* No run begins before `until`, unless somebody asks for it: it would hold up a takeover. */
+/* No unrequested run begins before `until`: it would delay a takeover. */
 void self_check_pause(struct self_check *check, struct instant until);
 /* Kills a running command. Does nothing if the check is not open. */
 void self_check_close(struct self_check *check);

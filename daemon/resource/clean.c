@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "config/type.h"
-#include "daemon/enforce/vet.h"
+#include "daemon/enforce/validate.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/network.h"
 #include "daemon/resource/cleaning.h"
@@ -34,8 +34,8 @@ void clean_report(const struct cleaning *cleaning, const char *resource, const c
 enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,
                       struct error *error)
 {
-	char mark[TASK_MARK_BYTES], detail[LINE_BYTES];
-	task_mark(mark, leftover->resource);
+	char mark[LEDGER_MARK_BYTES], detail[LINE_BYTES];
+	ledger_mark(mark, leftover->resource);
 	bool was_there = false;
 	enum code code = platform_child_end(&leftover->child, mark, KILL_LIMIT, &was_there, error);
 	if (code != CODE_OK)
@@ -51,9 +51,9 @@ enum code clean_child(const struct cleaning *cleaning, const struct leftover *le
 enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
                         struct error *error)
 {
-	char mark[TASK_MARK_BYTES];
+	char mark[LEDGER_MARK_BYTES];
 	bool was_there = false;
-	task_mark(mark, leftover->resource);
+	ledger_mark(mark, leftover->resource);
 	if (cleaning->asked->adopted == NULL)
 		return platform_child_end(&leftover->child, mark, KILL_LIMIT, &was_there, error) ==
 		               CODE_OK
@@ -68,9 +68,9 @@ enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *
 static enum code clean_after_stop(const struct cleaning *cleaning, const struct leftover *leftover,
                                   struct error *error)
 {
-	char mark[TASK_MARK_BYTES];
+	char mark[LEDGER_MARK_BYTES];
 	bool was_there = false;
-	task_mark(mark, leftover->resource);
+	ledger_mark(mark, leftover->resource);
 	if (platform_child_end(&leftover->child, mark, GLANCE_LIMIT, &was_there, error) != CODE_OK)
 		clean_report(cleaning, leftover->resource, "a process: killed, and not gone yet");
 	else if (was_there)
@@ -163,11 +163,12 @@ static enum code clean_unknown(const struct cleaning *cleaning, const char *name
 static bool may_be_forged(const struct cleaning *cleaning, const struct resource_part *part,
                           const struct leftover *leftover, struct error *why)
 {
-	const struct vet vet = {cleaning->site.run_dir, cleaning->config};
+	const struct validation validation = {cleaning->site.run_dir, cleaning->config};
 	const enum ledger_kind kind = part->is_in_ledger ? part->kind : LEDGER_COMMAND;
 	return kind != LEDGER_SCRIPT && part != unknown_parts &&
 	       is_of_this_boot(cleaning, leftover) &&
-	       vet_target(&vet, kind, leftover->resource, &leftover->child, why) != CODE_OK;
+	       validate_target(&validation, kind, leftover->resource, &leftover->child, why) !=
+	           CODE_OK;
 }
 
 /* A process in doubt may be a real leftover: its record stays, and the cleaning fails once it has

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Long pauses and returning members are learned from what the member notes about them.
+ * Logs pauses, and limits the rate of repeated announcements.
  */
 #include "daemon/resource/reannounce.h"
 
@@ -17,8 +17,8 @@
 enum {
 	/* Lateness below this is the timer's own coarseness, however fast the heartbeats. */
 	PAUSE_LEAST_MS = 10,
-	/* A host that stutters says so this often. */
-	TOLD_EVERY_MS = 10000,
+	/* Interval between log lines about pauses. */
+	LOG_EVERY_MS = 10000,
 	/* A member that comes and goes is no reason to flood the link. */
 	ANNOUNCED_EVERY_MS = 5000,
 };
@@ -27,7 +27,7 @@ void reannounce_init(struct reannounce *reannounce, const struct reannounce_sett
 {
 	memset(reannounce, 0, sizeof *reannounce);
 	reannounce->settings = *settings;
-	reannounce->paused_at = reannounce->told_at = INSTANT_PAST;
+	reannounce->paused_at = reannounce->logged_at = INSTANT_PAST;
 	for (uint8_t r = 0; r < ROLES_MAX; r++)
 		reannounce->announced_at[r] = INSTANT_PAST;
 }
@@ -41,25 +41,25 @@ static struct span tolerated(const struct setup *setup)
 	return half.ns > span_ms(PAUSE_LEAST_MS).ns ? half : span_ms(PAUSE_LEAST_MS);
 }
 
-static void tell_pause(struct reannounce *reannounce, struct instant now, struct span late)
+static void log_pause(struct reannounce *reannounce, struct instant now, struct span late)
 {
 	char others[64] = "", promised[SPAN_TEXT_BYTES];
 
-	if (instant_since(now, reannounce->told_at).ns < span_ms(TOLD_EVERY_MS).ns) {
-		reannounce->untold++;
+	if (instant_since(now, reannounce->logged_at).ns < span_ms(LOG_EVERY_MS).ns) {
+		reannounce->unlogged++;
 		return;
 	}
-	if (reannounce->untold > 0)
+	if (reannounce->unlogged > 0)
 		(void)snprintf(others, sizeof others,
 		               "; %" PRIu64 " more since the last such message",
-		               reannounce->untold);
+		               reannounce->unlogged);
 	span_text(reannounce->settings.setup->timing.lease, promised);
 	log_write(reannounce->settings.log, LEVEL_WARNING,
 	          "this process was not scheduled for %" PRId64
 	          " ms (the lease is %s): the host was busy or paused%s",
 	          late.ns / 1000000, promised, others);
-	reannounce->told_at = now;
-	reannounce->untold = 0;
+	reannounce->logged_at = now;
+	reannounce->unlogged = 0;
 }
 
 void reannounce_late(struct reannounce *reannounce, struct instant now, struct span late)
@@ -71,10 +71,10 @@ void reannounce_late(struct reannounce *reannounce, struct instant now, struct s
 	reannounce->last_pause = late;
 	if (late.ns > reannounce->longest_pause.ns)
 		reannounce->longest_pause = late;
-	tell_pause(reannounce, now, late);
+	log_pause(reannounce, now, late);
 }
 
-/* --- telling the neighbours again */
+/* --- announcing */
 
 void reannounce_hear(struct reannounce *reannounce, const struct effects *effects)
 {

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What this daemon notices of the world besides heartbeats: that it did not run for a while, and
- * that others are heard again. Both mean that neighbours may have learned wrong things about this
- * node's addresses meanwhile, and that nobody told them better: an owner tells them again, as soon
- * as it may act again. Counted for people. Decides nothing about votes or leases.
+ * Repeats gratuitous ARP and neighbour advertisements after this process was paused or a member has
+ * returned. In both cases neighbours may have learned a wrong location for this node's addresses.
+ * The owner announces them as soon as it may act again. Also counts the pauses, for the status.
  */
 #pragma once
 
@@ -33,12 +32,12 @@ struct reannounce {
 	uint64_t pauses; /* turns of the loop that came late by half a heartbeat or more */
 	struct span last_pause, longest_pause;
 	struct instant paused_at;
-	struct instant told_at; /* the last line about one */
-	uint64_t untold;
+	struct instant logged_at; /* when a pause was last logged */
+	uint64_t unlogged;
 
-	enum sense owed[ROLES_MAX]; /* why its neighbours are to be told again */
+	enum sense owed[ROLES_MAX]; /* why the role has to be announced again */
 	struct instant announced_at[ROLES_MAX];
-	uint64_t announced; /* roles whose neighbours were told again, ever */
+	uint64_t announced; /* repeated announcements so far */
 };
 
 void reannounce_init(struct reannounce *reannounce, const struct reannounce_settings *settings);
@@ -51,7 +50,7 @@ void reannounce_follow(struct reannounce *reannounce, const struct effects *effe
 
 /* Parts of reannounce_follow, for tests. */
 void reannounce_hear(struct reannounce *reannounce, const struct effects *effects);
-/* Why the neighbours of the role are to be told now; SENSE_NOTHING: they are not. `holds`: this
- * node claims to own it; `may_act`: a majority confirmed that since. */
+/* Why the role is to be announced now; SENSE_NOTHING: it is not. `holds`: this node claims it;
+ * `may_act`: a majority has confirmed that since. */
 enum sense reannounce_due(struct reannounce *reannounce, uint8_t role, bool holds, bool may_act,
                           struct instant now);

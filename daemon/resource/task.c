@@ -20,11 +20,6 @@
  * The words that the configuration gives come first: what they set is not set again.
  */
 
-void task_mark(char mark[TASK_MARK_BYTES], const char *resource)
-{
-	snprintf(mark, TASK_MARK_BYTES, "FAILOVERD_RESOURCE=%s", resource);
-}
-
 static bool is_set(const struct task_environment *environment, const char *word)
 {
 	size_t length = strcspn(word, "=") + 1;
@@ -69,10 +64,10 @@ void task_environment_fill(struct task_environment *environment, const struct re
                            const char *event, const struct user *user)
 {
 	const struct occasion *occasion = &resource->occasion;
-	char mark[TASK_MARK_BYTES];
+	char mark[LEDGER_MARK_BYTES];
 	memset(environment, 0, sizeof *environment);
 	add_configured(environment, &resource->config->environment);
-	task_mark(mark, resource->config->name);
+	ledger_mark(mark, resource->config->name);
 	task_environment_add(environment, "FAILOVERD_ROLE=%s", resource->role);
 	task_environment_add(environment, "FAILOVERD_EPOCH=%" PRIu64, resource->epoch);
 	task_environment_add(environment, "FAILOVERD_NODE=%s", resource->site->node);
@@ -99,7 +94,7 @@ enum {
 static const struct span LOOK_AGAIN_FIRST = {1000000};
 static const struct span LOOK_AGAIN_LAST = {50 * 1000000LL};
 
-static_assert((int)TASK_MARK_BYTES <= (int)CHILD_MARK_BYTES, "a mark fits into a child");
+static_assert((int)LEDGER_MARK_BYTES <= (int)CHILD_MARK_BYTES, "a mark fits into a child");
 
 enum ending { ENDING_NOT, ENDING_ASKED, ENDING_KILLED };
 
@@ -379,8 +374,8 @@ bool task_begin(struct task *task, const struct task_events *events)
 static enum code take_over(struct task *task, const struct leftover *record, struct error *error)
 {
 	const struct resource *resource = task->resource;
-	char mark[TASK_MARK_BYTES], output[FILE_PATH_BYTES];
-	task_mark(mark, resource->config->name);
+	char mark[LEDGER_MARK_BYTES], output[FILE_PATH_BYTES];
+	ledger_mark(mark, resource->config->name);
 	enum code code = run_tracking_output(resource, task->what, output, error);
 	if (code != CODE_OK)
 		return code;

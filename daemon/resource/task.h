@@ -18,10 +18,6 @@
  * and what it is run for. Nothing of the daemon's own is in it.
  */
 
-/* The word of a child's environment that proves to which resource it belongs. */
-enum { TASK_MARK_BYTES = 24 + NAME_BYTES };
-void task_mark(char mark[TASK_MARK_BYTES], const char *resource);
-
 enum {
 	TASK_VARIABLES_OURS = 12, /* of every task */
 	TASK_VARIABLES_KIND = 64, /* of the resource's kind */

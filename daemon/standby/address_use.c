@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Nobody waits for an answer: it is noted when it comes, and judged a tick later.
+ * Never waits for an answer: it is recorded when it arrives, and evaluated at the next tick.
  */
 #include "daemon/standby/address_use.h"
 
@@ -17,8 +17,8 @@
 
 enum {
 	TICK_MS = 2000,
-	/* Between the questions for an address that is free. One that is not is asked for in each
-	 * tick: somebody may be waiting for the repair to show. */
+	/* Between probes of a free address. One in use is probed at every tick, so that a repair
+	 * shows soon. */
 	FREE_EVERY_TICKS = 5,
 	/* One frame may be lost. */
 	SILENCES_UNTIL_FREE = 2,

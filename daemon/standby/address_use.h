@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether the addresses of roles that are down everywhere are free: asks the neighbours, and
- * reports who answers. Under an owner nothing is asked: its answer cannot be told from that of a
- * stranger, and it asks itself.
+ * Duplicate address detection for roles that are down everywhere: probes the link and reports the
+ * station that answers. An address with an owner is not probed, because the owner's answer looks
+ * like a stranger's, and the owner probes for itself.
  *
- * This only reads the member, and so cannot delay or prevent a takeover. Nor should it: who answers
- * may be a former owner that is frozen, or a router with proxy ARP, and a stranger is in the way of
- * every node alike.
+ * This never delays or prevents a takeover: the answer may come from a frozen former owner or from
+ * proxy ARP, and a stranger obstructs every node alike.
  */
 #pragma once
 

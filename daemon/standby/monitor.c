@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Only a clear "it is not there" counts as missing. A command must clearly succeed.
+ * Monitors, prerequisites and stops of standby resources. Only a clear answer counts as "running"
+ * or as "missing", and a `standby` command must clearly succeed.
  */
 #include "daemon/standby/monitor.h"
 
@@ -26,10 +27,6 @@
 #include "daemon/run/output_lines.h"
 #include "daemon/run/program.h"
 #include "daemon/state/host_role.h"
-
-/*
- * Only a clear "it runs" counts as running.
- */
 
 enum {
 	/* A short status_interval is meant for the owner. */
@@ -485,11 +482,9 @@ void basis_close(struct basis *basis)
 		free(basis);
 }
 
-/*
- * As in a planned release, the processes of a service are killed when its stop has had its time.
- */
+/* --- stopping; as in a planned release, a service is killed when its stop times out */
 
-/* What survives this many hangs in the kernel. */
+/* A process that survives this many kills hangs in the kernel. */
 enum { STRAY_STRIKES_MAX = 250 };
 
 static void note_problem(struct stray_stop *stop, const char *problem)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Finds out whether one resource that should be down on this host is. Never on the loop: a process
- * follows its unit or runs its `status`. Changes nothing on the host, and leaves no record. Knows
- * no roles.
+ * The three things that a standby does with one resource: monitor that it is down, check that it
+ * could start, and stop it as a stray. Each runs in a process or a thread, never in the loop.
+ * standby.c decides when.
  */
 #pragma once
 
@@ -46,11 +46,7 @@ bool monitor_has_answered(const struct monitor *monitor, struct instant since);
 /* Kills what runs. Accepts NULL. */
 void monitor_close(struct monitor *monitor);
 
-/* --- basis:
- * Whether one resource could start on this host: its unit or agent is installed, or its `standby`
- * command succeeds. Never on the loop: a process asks for a unit or runs the command, and a thread
- * looks for the file of an agent.
- */
+/* --- prerequisites: the unit or agent is installed, or the `standby` command succeeds */
 
 struct basis;
 
@@ -75,10 +71,8 @@ const char *basis_lack(const struct basis *basis);
 /* Kills a search that is under way. Accepts NULL. */
 void basis_close(struct basis *basis);
 
-/* --- stray_stop:
- * One run of the `stop` command of a stray. It has a record like any other, so the next worker ends
- * it before it starts the resource. When it is run, and what proves its success, is standby.c's.
- */
+/* --- one run of a stray's `stop`; it has a run record, so the next worker ends it before a
+ * start */
 
 struct stray_stop {
 	struct script_task command;

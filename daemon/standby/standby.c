@@ -75,7 +75,7 @@ struct standby {
 	struct instant paused_until;
 	struct instant seek_at; /* no search for a unit or agent begins before */
 	char barring[ROLES_MAX][HOST_ROLE_WHY_BYTES]; /* why the node is not ready; "": it is */
-	unsigned next; /* who is offered a process first, so that none starves */
+	unsigned next; /* the first to be offered a process, so that none starves */
 	unsigned count;
 	struct subject subjects[];
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keeps no picture of the host's addresses: looks again whenever something may have changed.
+ * Keeps no copy of the host's addresses, but checks again whenever something may have changed.
  */
 #include "daemon/standby/strays.h"
 
@@ -15,8 +15,8 @@
 
 enum {
 	LOOK_SOON_MS = 1,      /* in the loop rather than in a step of the member */
-	LOOK_EVERY_MS = 60000, /* in case news were lost */
-	QUIET_MS = 10000,      /* one that comes and goes without end must not fill the log */
+	LOOK_EVERY_MS = 60000, /* in case a change was missed */
+	QUIET_MS = 10000,      /* a flapping stray must not fill the log */
 	/* How long one that was stopped stays in the status. */
 	STOPPED_FOR_MS = 10 * 60 * 1000,
 	/* Of one that ended by itself: long enough for the other members to hear of it. */

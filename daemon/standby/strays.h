@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Strays: resources that are up on this host although it has no claim to their role. This is the
- * one list of them, from which the log, the journal, the notifications, the status and the other
- * members learn of them.
+ * Strays: resources that are up on this host although it has no claim to their role. This list is
+ * the one source for the log, the journal, the notifications, the status and the other members.
  *
- * Addresses are found here, by news of the network. They are not removed: an address that this
- * daemon did not add may be part of the host's configuration and come back with it; the packet gate
- * keeps it silent meanwhile. All other kinds are found and stopped by standby.h.
+ * Stray addresses are found here, from network changes. They are not removed, because an address
+ * that this daemon did not add may be part of the host's configuration; the packet gate keeps it
+ * silent. All other kinds are found and stopped by standby.h.
  */
 #pragma once
 
@@ -46,7 +45,7 @@ struct strays_settings {
 	struct strays_hooks hooks;
 };
 
-/* By which a resource is seen, and by which it is stopped; 0: there is no such thing. */
+/* Digests of how a resource is monitored and stopped; 0: it is not. */
 struct stray_marks {
 	uint64_t seen, stopped;
 };
@@ -79,14 +78,14 @@ struct strays {
 	struct stray of[CONFIG_RESOURCES_MAX];
 };
 
-/* Looks soon, in the loop. *strays is all zero before. */
+/* Schedules the first check. *strays must be all zero. */
 enum code strays_open(struct strays *strays, const struct strays_settings *settings,
                       struct error *error);
 /* After each step of the member: claims that came or went. Writes to memory and nothing else. */
 void strays_follow(struct strays *strays);
 /* The claim to the role no longer covers these slots (bits). Writes to memory and nothing else. */
 void strays_set_stopped(struct strays *strays, uint8_t role, uint16_t slots);
-/* News of the network. An address of a role is looked for in the next turn of the loop. */
+/* A change of a role's address schedules a check. */
 void strays_hear(struct strays *strays, const struct network_change *change);
 /* Whether this host has a claim to a role that lists the resource, or another that cannot be told
  * apart from it, and has not stopped that for a release. */
@@ -100,5 +99,5 @@ const struct stray *strays_get(const struct strays *strays, uint8_t resource, st
 const struct network_place *strays_find(const struct strays *strays, uint8_t resource);
 /* "runs on beta, which does not own its role: DETAIL", or "ran". */
 void stray_text(char text[STRAY_TEXT_BYTES], const char *node, bool runs, const char *detail);
-/* Its handle ends with the loop's next turn. */
+/* The handle is closed in the next turn of the loop. */
 void strays_close(struct strays *strays);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What this host itself knows of a role of its configuration, besides the member: what is started
- * here, and why it could not be.
+ * What this host knows about a role apart from the member's state: whether it is started here, and
+ * why it cannot run.
  */
 #pragma once
 
@@ -10,7 +10,7 @@
 
 enum { HOST_ROLE_WHY_BYTES = 160 };
 
-/* Who may say that a role cannot run on this host. */
+/* The parts that can declare a role unable to run on this host. */
 enum fitness_source {
 	FIT_RESOURCES,
 	FIT_WATCHDOG,
@@ -36,7 +36,7 @@ struct host_role {
 	char failure[HOST_ROLE_WHY_BYTES]; /* of the last failure here, "" for none */
 };
 
-/* Why it cannot run here, as the first source says; "": it can. */
+/* The first reason why the role cannot run here; "": it can. */
 static inline const char *host_role_why(const struct host_role *role)
 {
 	unsigned source = 0;
@@ -46,7 +46,7 @@ static inline const char *host_role_why(const struct host_role *role)
 	return role->unfit[source];
 }
 
-/* Whether that source, and no other, says that it cannot run here. */
+/* Whether that source is the only one with an objection. */
 static inline bool host_role_lacks_only(const struct host_role *role, enum fitness_source source)
 {
 	for (unsigned i = 0; i < FITNESS_SOURCES; i++)

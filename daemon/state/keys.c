@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keys are searched as text, so a line that a power failure has cut short matches nothing.
+ * The key files. Every copy of the secret is wiped before a call returns. Known keys are searched
+ * as text, so a line truncated by a power failure matches nothing.
  */
 #include "daemon/state/keys.h"
 
@@ -14,15 +15,10 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/secret.h"
 
-/*
- * Making, writing and reading the secret key. Every copy of it made here is wiped before the call
- * returns.
- */
-
 enum {
 	SEED_BYTES = crypto_sign_SEEDBYTES,
 	SEED_TEXT_BYTES = sodium_base64_ENCODED_LEN(SEED_BYTES, sodium_base64_VARIANT_ORIGINAL),
-	/* The line, its end in either style, and a byte to spare. */
+	/* The line, either kind of line ending, and a spare byte. */
 	KEY_FILE_BYTES = SEED_TEXT_BYTES + 2,
 };
 
@@ -30,7 +26,7 @@ void key_make(struct secret_key *secret, struct public_key *public)
 {
 	uint8_t seed[SEED_BYTES];
 
-	/* A secret that could also be a public key would not be recognised in a shared file. */
+	/* A seed that is also a valid public key could not be detected in a shared file. */
 	do
 		randombytes_buf(seed, sizeof seed);
 	while (crypto_core_ed25519_is_valid_point(seed) == 1);
@@ -105,6 +101,8 @@ enum code key_read(const char *path, struct secret_key *secret, struct public_ke
 	sodium_memzero(text, sizeof text);
 	return code;
 }
+
+/* --- known keys */
 
 enum {
 	LIST_BYTES = 1024 * KEY_TEXT_BYTES,
@@ -192,7 +190,7 @@ enum code known_keys_add(const char *state_dir, const struct config *config, str
 	return code;
 }
 
-/* The place in the list of a key of `config` that `other` lacks, and its member; NULL: none. */
+/* Finds in the list a key that `config` has and `other` lacks, and its member; NULL: none. */
 static char *find_unlisted(struct list *list, const struct config *config,
                            const struct config *other, uint8_t *member, char text[KEY_TEXT_BYTES])
 {
@@ -245,9 +243,7 @@ enum code known_keys_forget(const char *state_dir, const struct config *undone,
 	return code;
 }
 
-/*
- * Each member's identity and keys, and one pairing with each of the others.
- */
+/* --- admission */
 
 void member_keys_load(struct admission *admission, const struct config *config,
                       const struct secret_key *secret)

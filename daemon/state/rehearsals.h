@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When each role was last rehearsed from this host, and its longest outage then. For people; a file
- * in the state directory keeps it. Knows nothing of how a rehearsal is done.
+ * When each role was last rehearsed from this host, and its longest outage then. Kept in the state
+ * directory, for the status only.
  */
 #pragma once
 
@@ -36,7 +36,7 @@ struct rehearsals {
 	struct error error;
 };
 
-/* Reads the file, if there is one. Blocks; for the start. CODE_TOO_LARGE: so is the path. */
+/* Reads the file if it exists. Blocks. CODE_TOO_LARGE: the path is too long. */
 enum code rehearsals_open(struct rehearsals *rehearsals, const struct setup *setup, uv_loop_t *loop,
                           struct log *log, const char *state_dir, struct error *error);
 /* The role was rehearsed just now. Another thread writes the file. */

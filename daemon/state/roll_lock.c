@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The file stays when the lock is free: to remove it could give two rolls a lock of their own.
+ * The lock file is never removed: that could give two rolls a lock each.
  */
 #include "daemon/state/roll_lock.h"
 

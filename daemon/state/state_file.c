@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Encoding and decoding of the state file. The checksum is looked at before anything is believed;
- * the ranges are checked all the same, for a file can be made by hand.
+ * Encodes and decodes the state file. The checksum is verified first. Ranges are checked as well,
+ * because a file can be made by hand.
  */
 #include "daemon/state/state_file.h"
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The bytes of the state file and their translation to and from struct durable. Knows no files;
- * what it reads may be cut, flipped or made up.
+ * The format of the state file. The decoder accepts truncated, corrupt and forged input.
  *
  * All integers are big-endian:
  *   0  8  "failover"

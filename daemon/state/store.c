@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Loading, and the queue of one write under way and one waiting. Each write is complete: it is
- * encoded in the loop, so that the worker thread touches nothing but bytes and a path.
+ * Loads and writes the state file. The state is encoded in the loop, so the writing thread touches
+ * only bytes and a path.
  */
 #include "daemon/state/store.h"
 
@@ -15,12 +15,12 @@
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
 
-/* A full or failing disk is not asked more often than this. */
+/* Interval of retries on a full or failing disk. */
 enum { RETRY_MS = 1000 };
 
-/* A watched disk is looked at as often. That writes nothing, unless there is reason for doubt. */
+/* A watched disk is checked at the same interval, normally without a write. */
 enum {
-	TRIAL_LOOKS = 60, /* one in so many writes anyway: quotas and I/O errors show no sooner */
+	TRIAL_EVERY = 60, /* every nth check writes: only that reveals quotas and I/O errors */
 	ROOM_BYTES = 1024 * 1024,
 	ROOM_FILES = 16,
 	HANGS_S = 10,
@@ -34,14 +34,14 @@ struct store {
 	uv_timer_t timer;
 	bool is_watched;
 	bool must_retry; /* the last write of the state has failed */
-	unsigned looks;  /* since the last trial */
+	unsigned checks; /* since the last trial */
 	uv_work_t work;
 
 	bool busy; /* `work` is with the worker thread, which alone reads the next seven */
-	bool is_look, is_trial; /* it leaves the state alone; and writes beside it in any case */
+	bool is_check, is_trial; /* only a check of the disk; with a trial write in any case */
 	uint8_t bytes[STATE_FILE_BYTES];
 	size_t length;
-	uint64_t generation;
+	uint64_t write_seq;
 	struct error failed; /* of that write; code CODE_OK: it succeeded */
 	struct span took;
 
@@ -50,16 +50,15 @@ struct store {
 
 	bool waiting; /* `next` is to be written */
 	struct durable next;
-	uint64_t next_generation;
+	uint64_t next_write_seq;
 	struct error trouble; /* last failure; code CODE_OK: none since */
 
 	void (*closed)(void *context);
 	void *closed_context; /* borrowed */
 };
 
-/* One generation. CODE_NOT_FOUND when there is none. */
-static enum code read_generation(const char *path, const struct state_owner *owner,
-                                 struct durable *durable, struct error *error)
+static enum code read_copy(const char *path, const struct state_owner *owner,
+                           struct durable *durable, struct error *error)
 {
 	uint8_t bytes[STATE_FILE_BYTES];
 	size_t length = 0;
@@ -90,7 +89,7 @@ static bool is_loss(enum code code)
 static void make_floor(struct durable *durable)
 {
 	durable->relearning = true;
-	/* What the lost generation may have had beyond this one. */
+	/* The lost write may have gone this far. */
 	durable->incarnation++;
 	durable->reserved_epoch = epoch_block_end(durable->reserved_epoch);
 }
@@ -108,7 +107,7 @@ enum code store_load(const char *directory, const struct state_owner *owner,
 		code = file_path(old, directory, "state.old", error);
 	if (code != CODE_OK)
 		return code;
-	newest = read_generation(path, owner, durable, error);
+	newest = read_copy(path, owner, durable, error);
 	if (newest == CODE_OK) {
 		*origin = STORE_FOUND;
 		return CODE_OK;
@@ -116,7 +115,7 @@ enum code store_load(const char *directory, const struct state_owner *owner,
 	if (!is_loss(newest))
 		return newest;
 	*text = *error;
-	before = read_generation(old, owner, durable, error);
+	before = read_copy(old, owner, durable, error);
 	if (before != CODE_OK && !is_loss(before))
 		return before;
 	if (newest == CODE_NOT_FOUND && before == CODE_NOT_FOUND) {
@@ -199,17 +198,17 @@ enum code store_write_now(struct store *store, const struct durable *durable, st
 static bool looks_writable(const char *directory)
 {
 	uv_fs_t request;
-	bool is_well = uv_fs_access(NULL, &request, directory, W_OK, NULL) == 0;
+	bool is_ok = uv_fs_access(NULL, &request, directory, W_OK, NULL) == 0;
 
 	uv_fs_req_cleanup(&request);
 	if (uv_fs_statfs(NULL, &request, directory, NULL) == 0) {
 		const uv_statfs_t *facts = request.ptr;
 
-		is_well = is_well && facts->f_bavail * facts->f_bsize >= ROOM_BYTES &&
-		          (facts->f_files == 0 || facts->f_ffree >= ROOM_FILES);
+		is_ok = is_ok && facts->f_bavail * facts->f_bsize >= ROOM_BYTES &&
+		        (facts->f_files == 0 || facts->f_ffree >= ROOM_FILES);
 	}
 	uv_fs_req_cleanup(&request);
-	return is_well;
+	return is_ok;
 }
 
 static void write_in_thread(uv_work_t *work)
@@ -217,7 +216,7 @@ static void write_in_thread(uv_work_t *work)
 	struct store *store = work->data;
 
 	store->failed.code = CODE_OK;
-	if (!store->is_look)
+	if (!store->is_check)
 		(void)write_timed(store, &store->failed);
 	else if (store->is_trial || !looks_writable(store->directory))
 		(void)file_try_replace(store->path, store->bytes, store->length, &store->failed);
@@ -231,14 +230,14 @@ static void free_store(uv_handle_t *handle)
 	free(store);
 }
 
-/* `trouble` has the code CODE_OK where there is none. */
+/* trouble->code is CODE_OK if there is none. */
 static void set_trouble(struct store *store, const struct error *trouble)
 {
-	const bool was_well = store->trouble.code == CODE_OK, is_well = trouble->code == CODE_OK;
+	const bool was_ok = store->trouble.code == CODE_OK, is_ok = trouble->code == CODE_OK;
 
 	store->trouble = *trouble;
-	if (is_well != was_well)
-		store->hooks.trouble(store->hooks.context, is_well ? NULL : &store->trouble);
+	if (is_ok != was_ok)
+		store->hooks.trouble(store->hooks.context, is_ok ? NULL : &store->trouble);
 }
 
 static void begin_work(struct store *store);
@@ -265,9 +264,9 @@ static void start_timer(struct store *store)
 static void work_done(uv_work_t *work, int status)
 {
 	struct store *store = work->data;
-	const uint64_t written = store->generation;
+	const uint64_t written = store->write_seq;
 	const struct error failed = store->failed;
-	const bool is_written = !store->is_look && failed.code == CODE_OK;
+	const bool is_written = !store->is_check && failed.code == CODE_OK;
 
 	(void)status; /* it is never cancelled */
 	store->busy = false;
@@ -275,10 +274,10 @@ static void work_done(uv_work_t *work, int status)
 		uv_close((uv_handle_t *)&store->timer, free_store);
 		return;
 	}
-	store->must_retry = !store->is_look && !is_written;
+	store->must_retry = !store->is_check && !is_written;
 	if (is_written)
 		add_time(&store->times, store->took);
-	if (store->must_retry) /* the same again after a while, or what waits by then */
+	if (store->must_retry) /* retry later, with the newest state by then */
 		start_timer(store);
 	else if (store->waiting)
 		begin_work(store);
@@ -289,12 +288,12 @@ static void work_done(uv_work_t *work, int status)
 
 static void begin_work(struct store *store)
 {
-	store->is_look = !store->waiting && !store->must_retry;
-	store->looks = store->is_look ? (store->looks + 1) % TRIAL_LOOKS : 0;
-	store->is_trial = store->looks == 0 || store->trouble.code != CODE_OK;
+	store->is_check = !store->waiting && !store->must_retry;
+	store->checks = store->is_check ? (store->checks + 1) % TRIAL_EVERY : 0;
+	store->is_trial = store->checks == 0 || store->trouble.code != CODE_OK;
 	if (store->waiting) {
 		store->length = state_file_encode(&store->owner, &store->next, store->bytes);
-		store->generation = store->next_generation;
+		store->write_seq = store->next_write_seq;
 		store->waiting = false;
 	}
 	store->busy = true;
@@ -303,10 +302,10 @@ static void begin_work(struct store *store)
 	(void)uv_queue_work(store->loop, &store->work, write_in_thread, work_done);
 }
 
-void store_write(struct store *store, const struct durable *durable, uint64_t generation)
+void store_write(struct store *store, const struct durable *durable, uint64_t write_seq)
 {
 	store->next = *durable;
-	store->next_generation = generation;
+	store->next_write_seq = write_seq;
 	store->waiting = true;
 	if (!store->busy && !store->must_retry)
 		begin_work(store);
@@ -323,7 +322,7 @@ struct store_times store_times(const struct store *store)
 	struct store_times times = store->times;
 	const struct span pending = since(store->queued_ns);
 
-	if (store->busy && !store->is_look && pending.ns > times.last.ns)
+	if (store->busy && !store->is_check && pending.ns > times.last.ns)
 		add_time(&times, pending);
 	return times;
 }
@@ -342,9 +341,7 @@ void store_close(struct store *store, void (*closed)(void *context), void *conte
 		uv_close((uv_handle_t *)&store->timer, free_store);
 }
 
-/*
- * One line for each thing that can have become of the state.
- */
+/* --- loading with log messages, and the request to join */
 
 enum code recall_state(const struct recall *recall, struct durable *durable, bool *remembered,
                        struct error *error)
@@ -366,7 +363,7 @@ enum code recall_state(const struct recall *recall, struct durable *durable, boo
 		break;
 	case STORE_SALVAGED:
 		log_write(recall->log, LEVEL_ERROR,
-		          "%sstate: %s; the previous generation serves only as a lower bound: this "
+		          "%sstate: %s; the previous copy serves only as a lower bound: this "
 		          "member votes again when it has recovered its state from the others",
 		          recall->head, why.text);
 		break;
@@ -399,7 +396,7 @@ enum code recall_ask_to_join(const char *directory, struct error *error)
 	return code == CODE_EXISTS ? CODE_OK : code;
 }
 
-/* Whoever owns it, and whatever it is. */
+/* Any owner and any file type will do. */
 bool recall_is_asked_to_join(const char *directory)
 {
 	char path[FILE_PATH_BYTES];

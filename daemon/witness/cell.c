@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Text first, for people who come across it; the bytes of the value follow an empty line.
+ * A cell begins with a warning for people who come across it. The value follows an empty line.
  */
 #include "daemon/witness/cell.h"
 
@@ -10,10 +10,6 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-
-/*
- * People may find the text, so it begins with what they should know.
- */
 
 void identity_make(char id[CONFIG_WITNESS_ID_BYTES])
 {

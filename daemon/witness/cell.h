@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a server keeps under one name: the identity of the store, the number of the value, and the
- * value. They are one text, so a conditional write checks all three. Knows no server.
+ * A cell is what a server stores under one key: the identity of the store, a sequence number and
+ * the value. They form one text, so a conditional write checks all three.
  */
 #pragma once
 
@@ -11,17 +11,13 @@
 #include "config/limits.h"
 #include "daemon/witness/vote_store.h"
 
-/* --- identity:
- * The text by which a store says whose it is. Knows no store.
- */
-
 enum { IDENTITY_BYTES = 512 };
 
-/* A new one, which no other store has. */
+/* Generates a unique identity. */
 void identity_make(char id[CONFIG_WITNESS_ID_BYTES]);
-/* Returns the length. */
+/* Writes the text that names a store's identity and cluster; returns its length. */
 size_t identity_write(char text[IDENTITY_BYTES], const char *id, const char *cluster);
-/* The identity in such a text, whatever follows it. False: it is none, or of another cluster. */
+/* Parses such a text, ignoring what follows. False: it is none, or of another cluster. */
 bool identity_read(const char *text, const char *cluster, char id[CONFIG_WITNESS_ID_BYTES]);
 
 enum {
@@ -30,12 +26,12 @@ enum {
 };
 
 struct cell {
-	char tag[CELL_TAG_BYTES]; /* by which the server tells it from others; "": there is none */
+	char tag[CELL_TAG_BYTES]; /* the server's version tag; "": there is no cell */
 	size_t length;
-	char bytes[CELL_BYTES + 1]; /* with a zero behind them */
+	char bytes[CELL_BYTES + 1]; /* NUL-terminated */
 };
 
-/* Nothing but the identity has the number 0. Leaves the tag, which is the server's to give. */
+/* Number 0 holds only the identity. Leaves the tag, which the server assigns. */
 void cell_write(struct cell *cell, const struct store_place *place, uint64_t number,
                 const uint8_t *bytes, size_t length);
 /* CODE_NOT_FOUND: there is none, though this is no trial; CODE_INVALID: it has another identity. */

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The cell that was read last is remembered, so that a write takes one request. If it is not the
- * newest any more, the server does not replace it, and the answer or another request tells what is
- * there now. Requests that were lost and come late fail in the same way, because no content is ever
- * written twice: each has the number after that of the one before, and votes have the mark of
- * their writer.
+ * The last cell read is cached, so a write takes one request. If the cache is stale, the server
+ * refuses, and its answer or a second request returns the current cell. Delayed requests fail in
+ * the same way, because no content is ever written twice: each has the next number, and votes carry
+ * the mark of their writer.
  */
 #include "daemon/witness/cell_store.h"
 
@@ -86,7 +85,7 @@ static enum code try_write(struct vote_store *store, struct error *error)
 	return finish(base, code, error);
 }
 
-/* A value takes the place of the one before it. */
+/* Each value replaces the previous one, so there is nothing to remove. */
 static void sweep(struct vote_store *store)
 {
 	(void)store;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What stores on servers have in common. Each value is one cell. The server replaces a cell only if
- * it has not changed since the writer read it. Each kind of server has its own request for that.
+ * The common part of the stores on servers, etcd and S3. Each value is one cell, which the server
+ * replaces only if it is unchanged since the writer read it (compare-and-swap).
  */
 #pragma once
 
@@ -11,14 +11,12 @@
 
 struct cell_store;
 
-/*
- * Each sets base->cell to what the server has when it answers. After an error the cell stays what
- * it was, and nobody knows whether the server did what it was asked, or will do it.
- */
+/* Each sets base->cell to what the server has. After an error the cell is unchanged, and the
+ * request may or may not take effect, even later. */
 struct cell_server {
 	enum code (*get)(struct cell_store *base, struct error *error);
-	/* Puts base->next in the place of base->cell, if the server has exactly that: the same
-	 * content, written at the same time. */
+	/* Replaces base->cell with base->next, if the server has exactly that version and
+	 * content. */
 	enum code (*replace)(struct cell_store *base, struct error *error);
 	enum code (*remove)(struct cell_store *base, struct error *error);
 	const char *unused_tag; /* well-formed, and never that of a cell */
@@ -37,8 +35,8 @@ struct cell_store {
 	struct http_answer answer; /* scratch */
 };
 
-/* Fills what was zero, reads the password, and opens `http`. `signature` is as for that. The caller
- * frees `base` after an error. */
+/* Initializes an all-zero `base`, reads the password and opens `http`, with `signature` as in
+ * http_settings. The caller frees `base` after an error. */
 enum code cell_store_open(struct cell_store *base, const struct store_place *place,
                           const struct cell_server *kind, const char *signature,
                           struct error *error);

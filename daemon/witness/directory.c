@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Where no share is mounted, the path leads to an empty directory of this host, and a share can
- * come and go at any moment. So each access enters it once, looks at its identity from inside, and
- * uses names without a path: whatever is mounted there meanwhile, this is the same directory.
+ * A shared directory as a vote store. It takes no locks and relies on one thing: of several hosts
+ * that claim a name, exactly one gets it. Each value is an immutable file "votes.N", where N is one
+ * more than in the value it replaces, so two writers that follow the same value compete for the
+ * same name. Values older than ten minutes are removed, the oldest first.
  *
- * Clients of NFS remember which names there are, and also which there are not. They ask the server
- * anew when the directory was opened by its path and has changed since they last asked.
+ * Where no share is mounted, the path leads to an empty local directory, and a share can come and
+ * go at any moment. So each access makes it the working directory, checks its identity from inside,
+ * and uses relative names.
+ *
+ * NFS clients cache both existing and missing names. They ask the server again when the directory
+ * is opened by its path and has changed.
  */
 #include "daemon/witness/vote_store.h"
 
@@ -26,7 +31,7 @@ enum {
 	MODE = 0644, /* the other nodes may read it as other users */
 	/* Old values are kept for so long, by the clock of the store. */
 	KEEP_S = 10 * 60,
-	/* Half of that: what was added since a look that is not older is still there. */
+	/* Half of that: anything added since a check this recent is still there. */
 	SURE_MS = KEEP_S * 1000 / 2,
 	SWEEP_MS = 60 * 1000,
 	/* At a time: more than are written, and few enough that the next request does not wait. */
@@ -128,7 +133,7 @@ static int64_t time_of(const char *name)
 	return failed < 0 ? failed : written < 0 ? 0 : written;
 }
 
-/* 1, 0, or an error of libuv: then nobody knows. */
+/* 1, 0, or an error of libuv. */
 static int is_there(const struct directory *directory, uint64_t number)
 {
 	char name[NAME_LENGTH];
@@ -244,7 +249,7 @@ static enum code add(struct directory *directory, const uint8_t *bytes, size_t l
 	int failed = platform_file_claim(fresh, name);
 	file_remove(fresh);
 	if (failed == UV_EEXIST)
-		return CODE_OK; /* what is read next tells */
+		return CODE_OK; /* the next read shows who won */
 	if (failed == 0)
 		failed = platform_sync_name(name, ".");
 	/* Some network file systems have no such call: their servers do it with each name. */
@@ -293,7 +298,7 @@ static enum code try_write(struct vote_store *store, struct error *error)
 	return code == CODE_OK ? code : error_wrap(error, "%s", store->place.at.path);
 }
 
-/* Looks which values there are, and removes what a writer or a trial left that was killed. */
+/* Finds the oldest value, and removes the leftovers of killed writers and trials. */
 static void look_for_old(struct directory *directory, int64_t before)
 {
 	const struct instant now = platform_now();
@@ -387,7 +392,7 @@ static void disown(struct vote_store *store)
 		file_remove(file);
 }
 
-/* --- the whole */
+/* --- opening */
 
 static void close_directory(struct vote_store *store)
 {

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A write is one transaction, on the condition that the key has both the revision and the content
- * that were read. Revisions tell contents apart as long as etcd remembers; after a backup was put
- * back they begin to repeat, and then the content tells. All reads are linearizable, which is the
- * default of etcd.
+ * etcd as a vote store, through the JSON gateway of version 3.4 and newer. The key is
+ * "failoverd/CLUSTER/votes". Of several servers, one is used until it fails.
  *
- * Whether a transaction whose answer was lost is asked for again, at this server or another, does
- * not matter: its condition holds at most once.
+ * A write is one transaction, on the condition that the key has both the revision and the content
+ * that were read. Revisions repeat after a backup is restored; then the content decides. Reads are
+ * linearizable, which is etcd's default. A transaction whose answer was lost may be repeated at any
+ * server, because its condition holds at most once.
  */
 #include "daemon/witness/vote_store.h"
 
@@ -61,7 +61,7 @@ static enum code ask_server(struct etcd *etcd, const char *path, const char *bod
 	return http_ask(base->http, &request, &base->answer, error);
 }
 
-/* Until a server answers that is well. */
+/* Tries the servers in turn until one answers without a server error. */
 static enum code ask_any(struct etcd *etcd, const char *path, const char *body, struct error *error)
 {
 	const uint8_t count = etcd->base.store.place.at.url_count;
@@ -129,7 +129,7 @@ static enum code ask(struct etcd *etcd, const char *path, struct error *error)
 	return code == CODE_OK ? judge(etcd, error) : code;
 }
 
-/* --- what they say: written as one text, so that no condition can be missing for want of memory */
+/* --- request bodies: plain text, so that a failed allocation cannot drop a condition */
 
 static void encode(const struct cell *cell, char base64[BASE64_BYTES])
 {
@@ -142,7 +142,7 @@ static void write_key_request(struct etcd *etcd)
 	(void)snprintf(etcd->request, sizeof etcd->request, "{\"key\":\"%s\"}", etcd->key);
 }
 
-/* In the place of a cell; or of none, as a key has that was never made. */
+/* The condition is the known cell, or that the key does not exist. */
 static void write_put_request(struct etcd *etcd)
 {
 	static const char same[] = "{\"key\":\"%s\",\"target\":\"MOD\",\"mod_revision\":\"%s\"},"

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A process that is killed while it waits for a dead server keeps its place until the kernel lets
- * it go. There are some places, so that a server that returns is asked at once.
+ * Both ends of the helper. A helper that is killed while it waits for a dead server keeps its place
+ * until the kernel releases it. There are several places, so that a server that returns is used at
+ * once.
  */
 #include "daemon/witness/helper.h"
 
@@ -19,9 +20,7 @@
 #include "daemon/run/account.h"
 #include "daemon/witness/vote_store.h"
 
-/*
- * One request after the other, in a process that may hang as long as it wants.
- */
+/* --- in the helper process */
 
 enum { FROM_WORKER = 0, TO_WORKER = 1 }; /* standard input and output */
 static_assert((int)ERROR_TEXT_BYTES <= (int)SEALED_BYTES, "a sentence fits");
@@ -30,7 +29,7 @@ typedef int transfer(uv_loop_t *loop, uv_fs_t *request, uv_file file, const uv_b
                      unsigned count, int64_t offset, uv_fs_cb done);
 
 /* False: the other side has ended. */
-static bool move(transfer *how, uv_file file, void *bytes, size_t length)
+static bool transfer_all(transfer *how, uv_file file, void *bytes, size_t length)
 {
 	for (char *at = bytes; length > 0;) {
 		const uv_buf_t buffer = uv_buf_init(at, (unsigned)length);
@@ -48,9 +47,9 @@ static bool move(transfer *how, uv_file file, void *bytes, size_t length)
 
 static bool receive(struct store_message *message)
 {
-	return move(uv_fs_read, FROM_WORKER, message, MESSAGE_HEAD_BYTES) &&
+	return transfer_all(uv_fs_read, FROM_WORKER, message, MESSAGE_HEAD_BYTES) &&
 	       message->length <= sizeof message->bytes &&
-	       move(uv_fs_read, FROM_WORKER, message->bytes, message->length);
+	       transfer_all(uv_fs_read, FROM_WORKER, message->bytes, message->length);
 }
 
 static enum code identify(struct vote_store *store, struct store_value *answer, struct error *error)
@@ -64,10 +63,10 @@ static enum code identify(struct vote_store *store, struct store_value *answer, 
 	return code;
 }
 
-static enum code act(struct vote_store *store, const struct store_message *message,
-                     struct store_value *newest, struct error *error)
+static enum code execute(struct vote_store *store, const struct store_message *message,
+                         struct store_value *newest, struct error *error)
 {
-	switch ((enum message_act)message->what) {
+	switch ((enum message_action)message->what) {
 	case ACT_READ:
 		return store->kind->read(store, newest, error);
 	case ACT_WRITE:
@@ -86,8 +85,8 @@ static enum code act(struct vote_store *store, const struct store_message *messa
 	return error_set(error, CODE_UNSUPPORTED, "there is no such request");
 }
 
-/* Puts the answer in the place of the request. A store that cannot be opened may be later. One that
- * refuses is opened again: the password that it wants may be another one since. */
+/* Replaces the request with its answer. A store that cannot be opened is tried again next time. One
+ * that denies access is reopened, because its password may have changed. */
 static void serve(const struct store_place *place, struct vote_store **store,
                   struct store_message *message)
 {
@@ -96,7 +95,7 @@ static void serve(const struct store_place *place, struct vote_store **store,
 	enum code code = *store == NULL ? vote_store_open(store, place, &error) : CODE_OK;
 
 	if (code == CODE_OK)
-		code = act(*store, message, &value, &error);
+		code = execute(*store, message, &value, &error);
 	if (code == CODE_DENIED && *store != NULL) {
 		(*store)->kind->close(*store);
 		*store = NULL;
@@ -118,13 +117,14 @@ void message_serve(void)
 	struct vote_store *store = NULL;
 	struct store_message message;
 
-	if (!move(uv_fs_read, FROM_WORKER, &place, sizeof place))
+	if (!transfer_all(uv_fs_read, FROM_WORKER, &place, sizeof place))
 		return;
 	while (receive(&message)) {
 		const bool has_written = message.what == ACT_WRITE;
 
 		serve(&place, &store, &message);
-		if (!move(uv_fs_write, TO_WORKER, &message, MESSAGE_HEAD_BYTES + message.length))
+		if (!transfer_all(uv_fs_write, TO_WORKER, &message,
+		                  MESSAGE_HEAD_BYTES + message.length))
 			break;
 		/* Also after a write that failed, perhaps for want of room. */
 		if (has_written && store != NULL)
@@ -133,6 +133,8 @@ void message_serve(void)
 	if (store != NULL)
 		store->kind->close(store);
 }
+
+/* --- in the worker */
 
 enum { PROCESSES_MAX = 4, WHY_BYTES = 160 };
 
@@ -150,7 +152,7 @@ struct helper {
 	struct command command;
 	struct store_place place;
 	struct user user;
-	bool is_other;        /* who it runs as: `user` */
+	bool is_other;        /* it runs as `user` */
 	struct error no_user; /* it cannot be found */
 	struct process processes[PROCESSES_MAX];
 	struct process *current; /* NULL: none that could answer */
@@ -185,7 +187,7 @@ static void on_output(void *context, const char *bytes, size_t length)
 		helper->have += part;
 		bytes += part;
 		length -= part;
-		/* It was told to be brief; this is no answer of this program. */
+		/* No helper of this program sends that much. */
 		if (helper->have >= MESSAGE_HEAD_BYTES &&
 		    helper->answer.length > sizeof helper->answer.bytes) {
 			helper_give_up(helper);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The process that reads and writes the store of a passive witness, as another user and without any
- * right: a network file system may hang, and what hangs there can perhaps not even be killed. Then
- * another process takes its place. Knows nothing of votes.
+ * The helper process that reads and writes the store of a passive witness, as another user and
+ * without privileges. A network file system may hang so that the helper cannot even be killed; then
+ * another helper replaces it.
  */
 #pragma once
 
@@ -15,26 +15,24 @@
 #include "daemon/witness/vote_store.h"
 #include "proto/base/error.h"
 
-/* --- message:
- * What the worker and the process that reads and writes a store say to each other. Both are the
- * same program on the same host, so a message is a struct, without the bytes behind its end.
- */
+/* --- messages; both ends are the same program, so a message is a struct, cut after its last
+ * byte */
 
 /* The answer to ACT_IDENTIFY has the identity as its bytes, and the number 1 if it is new. */
-enum message_act { ACT_READ, ACT_WRITE, ACT_CLEAR, ACT_IDENTIFY, ACT_DISOWN, ACT_TRY };
+enum message_action { ACT_READ, ACT_WRITE, ACT_CLEAR, ACT_IDENTIFY, ACT_DISOWN, ACT_TRY };
 
 struct store_message {
 	uint64_t id;                 /* of the request; repeated by its answer */
 	struct value_mark mark;      /* of the value that is to be replaced, or of the newest */
-	uint32_t what;               /* enum message_act, or the enum code of the answer */
+	uint32_t what;               /* enum message_action, or the enum code of the answer */
 	uint32_t length;             /* of the bytes */
-	uint8_t bytes[SEALED_BYTES]; /* a value; with another code than CODE_OK a sentence */
+	uint8_t bytes[SEALED_BYTES]; /* a value, or the error text */
 };
 
 enum { MESSAGE_HEAD_BYTES = offsetof(struct store_message, bytes) };
 
-/* Answers requests on standard input until that ends. A struct store_place precedes them. Blocks,
- * perhaps for ever. */
+/* The helper's main loop: reads a struct store_place from standard input, then answers requests
+ * until the input ends. May block forever. */
 void message_serve(void);
 
 struct helper;
@@ -62,6 +60,6 @@ enum code helper_ask(struct helper *helper, const struct store_message *request,
                      struct error *error);
 /* Whether the process has not answered anything yet. */
 bool helper_is_starting(const struct helper *helper);
-/* Ends the process: it does not answer in time. */
+/* Kills a helper that does not answer in time. */
 void helper_give_up(struct helper *helper);
 void helper_close(struct helper *helper); /* accepts NULL */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The store numbers its values, the member tells votes apart by their marks. What was last read
- * says which number the mark has that a write follows; a write that follows anything else came too
- * late, and is answered with what is there.
+ * The store numbers its values, while the member identifies votes by their marks. The last read
+ * maps one to the other. A write that follows any other mark is stale, and is answered with the
+ * current votes.
  */
 #include "daemon/witness/passive.h"
 
@@ -18,11 +18,11 @@
 #include "daemon/witness/helper.h"
 
 /*
- * The file holds the digest and nothing else. A key that was revoked gains nothing by it: all that
- * the key signs from then on has another digest. To put the same bytes back later is to put back a
- * backup, which takes no key, and which passive.c notices by the version.
+ * The file witness-verified holds only the digest. A revoked key gains nothing from it, because
+ * anything that it signs later has another digest. Writing the same bytes back is like restoring a
+ * backup, which needs no key and which the member detects by the version.
  *
- * Nothing waits for the file. If it is missing, damaged or behind, fewer votes are believed.
+ * Nothing waits for the file. If it is missing, damaged or stale, fewer votes are accepted.
  */
 
 enum {
@@ -173,7 +173,7 @@ struct passive_witness {
 	unsigned took_count;     /* ever */
 };
 
-/* --- how it is */
+/* --- health */
 
 const char *witness_health_word(enum witness_health health)
 {
@@ -190,7 +190,7 @@ const char *witness_health_word(enum witness_health health)
 	return words[health];
 }
 
-/* All of the last ones but the longest. */
+/* The second longest of the recent response times. */
 static struct span most_took(const struct passive_witness *witness)
 {
 	const unsigned count = witness->took_count < TIMES ? witness->took_count : TIMES;
@@ -210,7 +210,7 @@ static struct span most_took(const struct passive_witness *witness)
 }
 
 /* One line for each change. */
-static void become(struct passive_witness *witness, enum witness_health health, const char *why)
+static void set_health(struct passive_witness *witness, enum witness_health health, const char *why)
 {
 	const char *name = witness->settings.config->setup.members[witness->index].name;
 	const enum witness_health before = witness->health;
@@ -235,11 +235,11 @@ static void judge_time(struct passive_witness *witness)
 	char text[SPAN_TEXT_BYTES], why[WITNESS_WHY_BYTES];
 
 	if (passive_witness_refuses(witness)) {
-		become(witness, HEALTH_READ_ONLY, witness->refusal);
+		set_health(witness, HEALTH_READ_ONLY, witness->refusal);
 		return;
 	}
 	if (took.ns <= span_divided(lease, SLOW_PART).ns) {
-		become(witness, HEALTH_GOOD, "");
+		set_health(witness, HEALTH_GOOD, "");
 		return;
 	}
 	span_text(span_ms(took.ns / 1000000), text);
@@ -247,7 +247,7 @@ static void judge_time(struct passive_witness *witness)
 	               "answers take up to %s, more than a quarter of the lease: its vote may come "
 	               "too late",
 	               text);
-	become(witness, HEALTH_SLOW, why);
+	set_health(witness, HEALTH_SLOW, why);
 }
 
 void passive_witness_view(const struct passive_witness *witness, struct passive_witness_view *view)
@@ -346,11 +346,11 @@ static void fail(struct passive_witness *witness, enum code code, const char *wh
 	const bool is_directory =
 	    witness->settings.config->members[witness->index].type == WITNESS_DIRECTORY;
 
-	become(witness,
-	       code == CODE_NOT_FOUND ? (is_directory ? HEALTH_UNMOUNTED : HEALTH_EMPTY)
-	       : code == CODE_INVALID ? HEALTH_OTHER
-	                              : HEALTH_UNREACHABLE,
-	       why);
+	set_health(witness,
+	           code == CODE_NOT_FOUND ? (is_directory ? HEALTH_UNMOUNTED : HEALTH_EMPTY)
+	           : code == CODE_INVALID ? HEALTH_OTHER
+	                                  : HEALTH_UNREACHABLE,
+	           why);
 	witness->try_at = INSTANT_PAST;
 	answer(witness, WITNESS_SILENT);
 }
@@ -377,7 +377,7 @@ static enum witness_answer take_votes(struct passive_witness *witness,
 	if (code == CODE_OK)
 		return WITNESS_VOTES;
 	memset(&witness->votes, 0, sizeof witness->votes);
-	if (witness->found == WITNESS_VOTES) /* else it was said */
+	if (witness->found == WITNESS_VOTES) /* otherwise it is already logged */
 		log_write(witness->settings.log, LEVEL_WARNING,
 		          "witness %s: %s: it has no vote; " VERIFIED_REMEDY,
 		          config->setup.members[witness->index].name, error.text);
@@ -529,7 +529,7 @@ static void pass_on(struct passive_witness *witness)
 		return;
 	/* The time limit ends the request: to ask again at once would not help. */
 	witness->passed_on = 0;
-	become(witness, HEALTH_UNREACHABLE, error.text);
+	set_health(witness, HEALTH_UNREACHABLE, error.text);
 }
 
 void passive_witness_ask(struct passive_witness *witness, const struct witness_request *request)
@@ -544,7 +544,7 @@ void passive_witness_ask(struct passive_witness *witness, const struct witness_r
 		pass_on(witness);
 }
 
-/* --- the whole */
+/* --- opening */
 
 enum code passive_witness_open(struct passive_witness **witness,
                                const struct passive_witness_settings *settings, struct error *error)

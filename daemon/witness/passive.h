@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The passive witness, as the worker asks it: requests of the member to a store, its answers back.
- * Votes are sealed and opened here, so that who reads the store has no key. Decides nothing.
+ * The passive witness in the worker: passes the member's requests to a store, and the answers back.
+ * Votes are signed and verified here, so the helper needs no key.
  */
 #pragma once
 
@@ -15,12 +15,6 @@
 #include "proto/base/error.h"
 #include "proto/record/witness_votes.h"
 
-/* --- verified:
- * Stores the digest of the last witness votes whose signature this member verified. Votes with that
- * digest stay valid after their key is removed from the configuration. Knows nothing of stores, or
- * of what the votes mean.
- */
-
 /* Advice for votes that have neither a valid signature nor the stored digest. */
 #define VERIFIED_REMEDY                                                                            \
 	"if a key has left the configuration and was not stolen, list it again until the witness " \
@@ -28,8 +22,9 @@
 
 struct verified;
 
-/* Reads what an earlier process kept. `loop` and `log` serve verified_keep alone. NULL: out of
- * memory. */
+/* The digest of the last votes whose signature this member verified, kept on disk: those votes stay
+ * valid after their key has left the configuration. `loop` and `log` are needed only for writing.
+ * NULL: out of memory. */
 struct verified *verified_open(const char *state_dir, uv_loop_t *loop, struct log *log);
 /* As witness_unseal. *needs_seal: the votes are good only because they were verified before. */
 enum code verified_unseal(struct verified *verified, const struct config *config, uint8_t witness,
@@ -59,15 +54,15 @@ struct passive_witness_settings {
 enum code passive_witness_open(struct passive_witness **witness,
                                const struct passive_witness_settings *settings,
                                struct error *error);
-/* Takes the place of a request that was not answered. Never blocks; gives up after two leases.
- * Accepts NULL: then nobody answers. */
+/* Replaces an unanswered request. Never blocks; gives up after two leases. Accepts NULL, and then
+ * never answers. */
 void passive_witness_ask(struct passive_witness *witness, const struct witness_request *request);
 /* Whether the store can be read, but refused the last trial write. One is made after the first read
  * and then about once in a lease, except while votes are being written. Accepts NULL. */
 bool passive_witness_refuses(const struct passive_witness *witness);
 void passive_witness_close(struct passive_witness *witness); /* accepts NULL */
 
-/* What people want to know. */
+/* --- status */
 
 enum witness_health {
 	HEALTH_UNKNOWN, /* it was not asked yet */

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
+ * An S3-compatible object store as a vote store; it must support conditional PUT. The votes are the
+ * object "votes" below the URL.
+ *
  * A write is one PUT, on the condition that the object still has the entity tag that was read. The
- * tag depends on the content, and no content is ever written twice, so the object is the same one.
- * Such a store answers 412 if the condition did not hold, and 409 or 404 if somebody else wrote or
- * deleted the object at the same time: then nothing was written. After any other answer, or none,
- * nobody knows.
+ * tag depends on the content, and no content is ever written twice. The store answers 412 if the
+ * condition failed, and 409 or 404 after a concurrent write or deletion; then nothing was written.
+ * After any other answer, or none, the outcome is unknown.
  */
 #include "daemon/witness/vote_store.h"
 
@@ -37,7 +39,7 @@ struct s3 {
 	char url[URL_BYTES]; /* of the object */
 };
 
-/* The word by which the store names an error, as "AccessDenied"; "": there is none. */
+/* The store's error code, such as "AccessDenied"; "": none. */
 static void read_reason(const char *xml, char reason[REASON_BYTES])
 {
 	static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";

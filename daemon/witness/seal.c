@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A head, the votes, and an Ed25519 signature over both. The head begins with words that no
- * datagram begins with: what a member signs for the network is of no use here.
+ * A header, the votes, and an Ed25519 signature over both. No datagram begins like the header, so a
+ * signature made for the network is useless here.
  */
 #include "daemon/witness/seal.h"
 
@@ -49,7 +49,7 @@ size_t witness_seal(const struct config *config, uint8_t witness, struct witness
 	return length + crypto_sign_BYTES;
 }
 
-/* The member of whom the head says that it wrote the votes; NO_MEMBER: of none, or not for here. */
+/* The writer that the header names; NO_MEMBER: unknown, or the header is for another store. */
 static uint8_t find_writer(const struct config *config, uint8_t witness, const uint8_t *sealed)
 {
 	uint8_t head[HEAD_BYTES];

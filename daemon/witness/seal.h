@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The votes of a passive witness as a file: for one store of one cluster, and signed by the member
- * that wrote them, so that nobody gives a vote who can merely write to the store. Knows no store.
+ * Signs and verifies the votes of a passive witness. They are bound to one store of one cluster and
+ * signed by the member that wrote them, so write access to the store is not enough to cast a vote.
  */
 #pragma once
 
@@ -25,7 +25,7 @@ size_t witness_seal(const struct config *config, uint8_t witness, struct witness
  * not name. The text says which. */
 enum code witness_unseal(const struct config *config, uint8_t witness, const uint8_t *sealed,
                          size_t length, struct witness_votes *votes, struct error *error);
-/* Without a look at the signature: only for bytes that were verified. False: they cannot be
- * understood, or are of another store or cluster. */
+/* Skips the signature: only for bytes that were verified before. False: they cannot be decoded, or
+ * are of another store or cluster. */
 bool witness_read_unverified(const struct config *config, uint8_t witness, const uint8_t *sealed,
                              size_t length, struct witness_votes *votes);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A loop of its own, which ends when every process that was asked has answered.
+ * Each trial runs a private event loop until all its helpers have answered.
  */
 #include "daemon/witness/trial.h"
 
@@ -203,7 +203,7 @@ enum code trial_read(const struct config *config, uint8_t witness, unsigned time
 	return code;
 }
 
-/* Each wants to write its own number, in the place of what both know. */
+/* Each helper tries to replace the same value with its own number. */
 static enum code race(struct trial *trial)
 {
 	const struct value_mark before = trial->rivals[0].message.mark;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Tries the store of a passive witness as the daemon uses it: from another process, as the same
- * user. For commands; blocks, for a limited time.
+ * Tests the store of a passive witness the way the daemon uses it: from a helper process, as the
+ * same user. For commands; blocks for a limited time.
  */
 #pragma once
 
@@ -16,12 +16,12 @@ struct trial_times {
 	struct span usual, longest; /* the first is the median */
 };
 
-/* Makes the store that of the cluster, or finds out that it is (*is_new false), and sets its id in
- * the configuration. CODE_EXISTS: it is that of another cluster. */
+/* Assigns the store to the cluster, or finds it assigned (*is_new false), and sets its id in the
+ * configuration. CODE_EXISTS: it belongs to another cluster. */
 enum code trial_identify(struct config *config, uint8_t witness, bool *is_new, struct error *error);
-/* Takes the identity away that was just given. */
+/* Removes the identity that was just assigned. */
 void trial_disown(const struct config *config, uint8_t witness);
-/* Writes the first votes of a store that nobody has used. */
+/* Writes the first votes of an unused store. */
 enum code trial_begin(const struct config *config, uint8_t witness, struct witness_votes *votes,
                       const struct secret_key *secret, struct error *error);
 /* Reads the votes of this member so many times, the last time into *newest; changes nothing. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One row for each type of witness.
+ * The table of stores, by the type of the witness.
  */
 #include "daemon/witness/vote_store.h"
 

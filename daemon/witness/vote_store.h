@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What every store of a passive witness can do: keep one value, which is replaced only by a writer
- * that knows the newest one. Knows neither what the value means nor how a store does it: each kind
- * has a file of its own. All functions block, perhaps for ever.
+ * The interface of a passive witness's store: one value, which only a writer that knows the newest
+ * one can replace (compare-and-swap). directory.c, etcd.c and s3.c implement it. All functions may
+ * block forever.
  */
 #pragma once
 
@@ -20,18 +20,18 @@
 
 enum { VALUE_DIGEST_BYTES = 16, VALUE_NAME_BYTES = sizeof "trial-01234567" };
 
-/* Which value it is. Without pointers, as one process passes it to another. */
+/* Locates a value. Has no pointers, because it is passed to the helper process. */
 struct store_place {
 	enum witness_type type;
 	struct config_store at;
-	char cluster[NAME_BYTES]; /* for which the store is */
+	char cluster[NAME_BYTES];
 	/* 0: the votes. Else a value beside them that may be lost. Each trial has a number of its
 	 * own, so that several hosts can try the store at the same time. */
 	uint32_t trial;
-	struct span patience; /* within which an answer is of use; a store need not keep to it */
+	struct span patience; /* how long an answer is useful; only a hint */
 };
 
-/* Tells a value from every other: the number alone does not, where a backup was put back. */
+/* Identifies a value. The number alone may repeat after a backup is restored. */
 struct value_mark {
 	uint64_t number; /* 0: there is none, and the rest is zero */
 	uint8_t digest[VALUE_DIGEST_BYTES];
@@ -39,7 +39,7 @@ struct value_mark {
 
 struct store_value {
 	struct value_mark mark;
-	size_t length; /* 0: no value can be as long as what is there */
+	size_t length; /* 0: the stored data is too long to be a value */
 	uint8_t bytes[SEALED_BYTES];
 };
 
@@ -70,10 +70,10 @@ struct store_kind {
 	/* Removes the value, and all before it: of a trial. */
 	enum code (*clear)(struct vote_store *store, struct error *error);
 
-	/* Makes this the store of the cluster (*is_new), or finds out that it is: then it keeps its
-	 * identity. Sets that in the place. CODE_EXISTS: it is that of another cluster. */
+	/* Assigns the store to the cluster (*is_new), or finds it assigned and keeps its identity;
+	 * sets that in the place. CODE_EXISTS: it belongs to another cluster. */
 	enum code (*identify)(struct vote_store *store, bool *is_new, struct error *error);
-	/* Takes the identity away that was just given. */
+	/* Removes the identity that was just assigned. */
 	void (*disown)(struct vote_store *store);
 	void (*close)(struct vote_store *store);
 };
@@ -92,47 +92,25 @@ static inline bool value_mark_equal(const struct value_mark *a, const struct val
 	return a->number == b->number && memcmp(a->digest, b->digest, sizeof a->digest) == 0;
 }
 
-/* --- directory:
- * A directory that several hosts share as a store. Takes no locks, and trusts in one thing alone:
- * that of several hosts that claim a name, one gets it. Everything here changes the working
- * directory of the process.
- *
- * Each value is a file of its own that never changes, "votes.N", N being one more than that of the
- * value it replaces. So two writers that follow the same value want the same name. Values that are
- * older than ten minutes are swept away, the oldest first.
- */
+/* --- the stores */
 
 struct directory {
 	struct vote_store store;
 	char prefix[VALUE_NAME_BYTES]; /* of the names of its values */
 	uint64_t newest;               /* 0: there is none, or it is not known */
 	uint64_t oldest;               /* the first that may be old enough to be removed */
-	/* The newest was the newest then, by the clock of this host. */
+	/* When `newest` was last confirmed, and the last sweep, by the clock of this host. */
 	struct instant looked_at, swept_at;
 };
 
 enum code directory_open(struct vote_store **store, const struct store_place *place,
                          struct error *error);
 
-/* --- etcd:
- * etcd as a store, by the JSON gateway of its version 3.4 and newer. The key of the votes is
- * "failoverd/CLUSTER/votes". Of several servers one is asked until it fails, then the next.
- */
-
 enum code etcd_open(struct vote_store **store, const struct store_place *place,
                     struct error *error);
 
-/* --- s3:
- * An object store with the interface of Amazon S3 as a store of votes. The votes are the object
- * "votes" below the URL. Only stores that honour conditions of a PUT will do.
- */
-
 enum code s3_open(struct vote_store **store, const struct store_place *place, struct error *error);
 
-/* --- vote_stores:
- * The table of stores, by the type of the witness. Knows nothing else of them.
- */
-
-/* Of a witness without a host. Touches nothing there yet. To be closed by its kind. */
+/* Opens the store of the place's type, without accessing it yet. Close it with kind->close. */
 enum code vote_store_open(struct vote_store **store, const struct store_place *place,
                           struct error *error);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Effects to the world, through a table indexed by their kind. The order within one step is free as
- * far as the member is concerned; here it is what people wait for first: resources, then the disk,
- * then the datagrams, then words.
+ * Applies the member's effects. The member allows any order within a step; this one minimizes the
+ * outage: resources, then the disk, then datagrams, then the log.
  */
 #include "daemon/worker/root.h"
 
@@ -19,8 +18,8 @@
 #include "proto/wire/receipt.h"
 #include "proto/wire/wire.h"
 
-/* About what a role needs to change hands. The journal waits that long, or until the role has
- * started here: then one write and one sync are enough for all of it. */
+/* About the time that a handover takes. The journal waits that long, or until the role has started
+ * here, so that one write and one sync cover it all. */
 enum { HAND_OVER_MS = 3 };
 /* A prepared start is kept for `release` plus this, to cover the vote and earlier resources. */
 enum { EXPECTED_FOR_MS = 5000 };
@@ -71,8 +70,8 @@ static void apply_answer(struct daemon *daemon, const struct effect *effect)
 	verbs_answer(&daemon->verbs, effect->as.answer.handle, &effect->as.answer.answer);
 }
 
-/* When a member has been silent for a lease, the promises to it last for the release time more.
- * That is used to prepare the start of the roles that will come here. */
+/* After a member has been silent for a lease, the promises to it last for `release` more. That time
+ * is used to prepare the start of the roles that will move here. */
 static void expect_roles(struct daemon *daemon, uint8_t silent)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -116,7 +115,7 @@ void effects_prepare(struct daemon *daemon)
 	}
 }
 
-/* The member takes all fencing for a power-off, and a fenced node that lives for a fault. */
+/* The member treats all fencing as a power-off, and a fenced node that lives as a fault. */
 static bool is_about_fabric(const struct daemon *daemon, const struct note *note)
 {
 	if (note->kind == NOTE_CALLED_OFF)
@@ -138,7 +137,7 @@ static void apply_note(struct daemon *daemon, const struct effect *effect)
 		               daemon->config.setup.members[effect->as.note.peer].name);
 	else
 		note_format(&daemon->config.setup, &effect->as.note, text, sizeof text);
-	plain_make(text); /* words of people on other members may be in it */
+	plain_make(text); /* it may contain text typed on other members */
 	log_event(daemon->log, notice_id(effect->as.note.kind), note_level(&effect->as.note), "%s",
 	          text);
 	notifier_tell(daemon->notifier, &effect->as.note, text);
@@ -227,7 +226,7 @@ static bool next_page(struct daemon *daemon)
 	return is_made;
 }
 
-static void say_faults(struct daemon *daemon, uint8_t role, struct instant now)
+static void add_faults(struct daemon *daemon, uint8_t role, struct instant now)
 {
 	const char *unstopped = runner_unstopped(daemon->runner, role);
 	char unfencing[RESOURCE_DETAIL_BYTES];
@@ -237,8 +236,8 @@ static void say_faults(struct daemon *daemon, uint8_t role, struct instant now)
 	resource_news_say_faults(&daemon->resource_news, role, faults, &daemon->page, now);
 }
 
-/* What is not for the rules, as far as the page has room. */
-static void say_more(struct daemon *daemon)
+/* Fills the rest of the page with reports that no rule reads. */
+static void add_reports(struct daemon *daemon)
 {
 	const struct instant now = platform_now();
 
@@ -247,7 +246,7 @@ static void say_more(struct daemon *daemon)
 	resource_news_say(&daemon->resource_news, (struct resource_eyes){look, find_stray, daemon},
 	                  &daemon->leases, &daemon->page, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
-		say_faults(daemon, r, now);
+		add_faults(daemon, r, now);
 	for (uint8_t r = 0; r < daemon->config.setup.role_count; r++)
 		resource_news_say_why(&daemon->resource_news, r, host_role_why(&daemon->roles[r]),
 		                      &daemon->page, now);
@@ -263,7 +262,7 @@ static void send_pages(struct daemon *daemon)
 
 	while (next_page(daemon)) {
 		if (!is_closing(daemon))
-			say_more(daemon);
+			add_reports(daemon);
 		if (wire_encode(&daemon->page, datagram, &length, &error) != CODE_OK) {
 			log_write(daemon->log, LEVEL_ERROR, "a page was not sent: %s", error.text);
 			continue;
@@ -289,15 +288,15 @@ void effects_send(struct daemon *daemon)
 	send_pages(daemon);
 }
 
-/* What the resources answered at once is known to the member in the next turn of the loop, which is
- * now: one heartbeat says all of it, and others do not check two. */
+/* The member gets immediate results of resources in the next turn of the loop. Waiting for that
+ * saves a heartbeat, which the other members would have to verify. */
 static bool is_about_to_change(const struct daemon *daemon)
 {
 	return !is_closing(daemon) && runner_has_news(daemon->runner);
 }
 
-/* Whether resources start or stop; their lines of the log belong behind those of the decision. */
-static bool has_act(const struct effects *effects)
+/* Whether resources start or stop; their log lines belong after those of the decision. */
+static bool has_action(const struct effects *effects)
 {
 	for (uint16_t i = 0; i < effects->count; i++)
 		if (effects->items[i].kind == EFFECT_START ||
@@ -306,7 +305,7 @@ static bool has_act(const struct effects *effects)
 	return false;
 }
 
-/* A thread that is woken to write takes the processor from the loop. */
+/* A writer thread that wakes up takes the processor from the loop. */
 static void defer_writers(struct daemon *daemon)
 {
 	if (is_closing(daemon))
@@ -340,19 +339,19 @@ void effects_wake_writers(struct daemon *daemon, bool is_urgent)
 
 void effects_apply(struct daemon *daemon)
 {
-	const bool has_acts = has_act(&daemon->effects);
+	const bool has_actions = has_action(&daemon->effects);
 
 	daemon->owes_pages = daemon->owes_pages || daemon->effects.send;
-	/* A vote leaves before its line is logged: its claimant waits for it. */
-	if (!has_acts && !is_about_to_change(daemon))
+	/* A vote is sent before it is logged: the candidate is waiting for it. */
+	if (!has_actions && !is_about_to_change(daemon))
 		effects_send(daemon);
 	if (daemon->effects.count > 0)
 		defer_writers(daemon);
 	apply_turn(daemon, 0);
 	if (daemon->effects.persist) {
-		uint64_t generation = member_durable(&daemon->member, &daemon->durable);
+		uint64_t write_seq = member_durable(&daemon->member, &daemon->durable);
 
-		store_write(daemon->store, &daemon->durable, generation);
+		store_write(daemon->store, &daemon->durable, write_seq);
 	}
 	/* A request refers to the pages before it. */
 	if (daemon->effects.ask_witness || !is_about_to_change(daemon))

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Callbacks of the loop to events, and the one timer that follows the member's deadline. Loop time
- * only wakes the loop; what time it is for the member is read from the lease clock right before
- * each step.
+ * Turns callbacks of the loop into events for the member, and wakes it at its deadline. Loop time
+ * only wakes the loop; the member's time is read from the lease clock right before each step.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -15,8 +14,8 @@
 #include "daemon/platform/platform.h"
 #include "daemon/worker/root.h"
 
-/* A fault of this program: nothing of the step leaves it, and what was kept before the step is what
- * the next worker continues from. If that breaks again, the guard releases everything. */
+/* An invariant is broken. No effect of the step is applied, and the next worker continues from the
+ * state kept before it. If that fails again, the guard releases everything. */
 _Noreturn static void end_broken(struct daemon *daemon, enum event_kind kind)
 {
 	log_write(daemon->log, LEVEL_ERROR,
@@ -107,11 +106,11 @@ enum code events_open_net(struct daemon *daemon, struct error *error)
 
 /* --- the state file */
 
-static void written(void *context, uint64_t generation)
+static void written(void *context, uint64_t write_seq)
 {
 	struct event event = {.kind = EVENT_PERSISTED};
 
-	event.as.generation = generation;
+	event.as.generation = write_seq;
 	events_step(context, event);
 }
 
@@ -148,7 +147,7 @@ struct store_hooks events_store_hooks(struct daemon *daemon)
 	    .context = daemon, .written = written, .trouble = store_in_trouble};
 }
 
-/* --- resources in the wrong place */
+/* --- strays */
 
 static bool is_silent(void *context, uint8_t role)
 {
@@ -203,7 +202,7 @@ enum code events_open_strays(struct daemon *daemon, struct error *error)
 	return strays_open(&daemon->strays, &settings, error);
 }
 
-/* --- the layers that end an ownership */
+/* --- self-fencing */
 
 static void watchdog_works(void *context, bool works)
 {
@@ -322,8 +321,8 @@ static void wake_up(void *context)
 	events_step(daemon, event);
 }
 
-/* Right before the loop waits: sets the timer to the deadline as it is now. After it expired it has
- * to move, or the loop would spin. */
+/* Runs right before the loop sleeps, and sets the timer to the current deadline. After it has
+ * fired, the timer must move forward, or the loop would spin. */
 static void follow_deadline(uv_prepare_t *prepare)
 {
 	struct daemon *daemon = prepare->data;
@@ -339,7 +338,7 @@ static void follow_deadline(uv_prepare_t *prepare)
 	effects_wake_writers(daemon, false);
 }
 
-/* The time of day is dear to find out, and only a window for failback asks for it. */
+/* Reading local time is slow, and only a failback window needs it. */
 static bool needs_minute(const struct setup *setup)
 {
 	for (uint8_t r = 0; r < setup->role_count; r++)
@@ -373,9 +372,7 @@ void events_close(struct daemon *daemon)
 	uv_close((uv_handle_t *)&daemon->writers.timer, NULL);
 }
 
-/*
- * What the resources report, as events; and what they ask of the rest of the daemon.
- */
+/* --- resources */
 
 static void resources_step(struct daemon *daemon, enum event_kind kind, uint8_t role,
                            uint64_t epoch)
@@ -567,8 +564,8 @@ static void changed(void *context, const struct resource_change *change)
 	journal_resource(daemon->journal, &daemon->config, change);
 }
 
-/* The member remembers the role that this one is with as up, but the guard may have released it,
- * or a reload added to it. */
+/* The member remembers the colocated role as up, but the guard may have released it, or a reload
+ * may have added resources to it. */
 static bool waits_for_leader(const struct daemon *daemon, uint8_t role)
 {
 	const struct setup *setup = &daemon->config.setup;

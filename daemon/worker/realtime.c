@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One request, one timer, and what is held only while it is worth its power.
+ * Takes and drops the priority. Low latency costs power, so it is held only by an owner.
  */
 #include "daemon/worker/realtime.h"
 
@@ -33,8 +33,7 @@ static void yield(void *context, enum host_request request)
 	(void)uv_timer_start(&realtime->again, hold_again, ORDINARY_FOR_MS, 0);
 }
 
-/* What the file of this member says about it. */
-static void follow_file(struct realtime *realtime, const struct config *config)
+static void apply_config(struct realtime *realtime, const struct config *config)
 {
 	const uint64_t cpus = config->members[config->setup.self].cpus;
 
@@ -47,7 +46,7 @@ static void follow_file(struct realtime *realtime, const struct config *config)
 void realtime_begin(struct realtime *realtime, const struct config *config)
 {
 	if (config != NULL)
-		follow_file(realtime, config);
+		apply_config(realtime, config);
 	realtime->memory.code = platform_hold_memory(&realtime->memory);
 	realtime->processor.code = platform_hold_processor(HOLD_WORKER, &realtime->processor);
 }

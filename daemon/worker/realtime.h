@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keeps the worker able to run on a busy host: memory that stays, and a place before ordinary
- * processes. A place that it must not abuse: a loop that never pauses,
- * because of a flood of datagrams or of a mistake of ours, is an ordinary process for a while. One
- * that does not even turn is ended by the guard.
+ * Keeps the worker responsive on a busy host, with locked memory and real-time priority. A loop
+ * that never sleeps, because of a flood or a bug, loses that priority for a while. One that does
+ * not turn at all is killed by the guard.
  */
 #pragma once
 
@@ -17,7 +16,7 @@
 struct latency;
 struct log;
 
-/* With a lease below this, the sleep of a processor and a page that has to be read count. */
+/* With a shorter lease than this, processor sleep states and page faults matter. */
 enum { REALTIME_SHORT_LEASE_MS = 100 };
 
 struct realtime {
@@ -26,19 +25,17 @@ struct realtime {
 	bool has_short_lease;
 	bool is_owner;                  /* as of the last step */
 	struct latency *latency;        /* owned; NULL: it owns nothing, or has no short lease */
-	struct error slow;              /* what that lacked, and was logged */
+	struct error slow;              /* why that failed; logged once */
 	uv_loop_t *loop;                /* borrowed until closed */
 	struct host_requests *requests; /* owned */
 	uv_timer_t again;
 };
 
-/* Before this process has another thread than the calling one: all have to have the same place.
- * `config` is NULL for a worker of many clusters. */
+/* Call before any other thread exists, so that all inherit the priority. `config` is NULL for a
+ * witness of many clusters. */
 void realtime_begin(struct realtime *realtime, const struct config *config);
-/* What this host does not allow is logged, here and once. `loop` and `log` are borrowed until
- * closed. */
+/* Logs what this host did not allow. `loop` and `log` are borrowed until closed. */
 void realtime_open(struct realtime *realtime, uv_loop_t *loop, struct log *log);
-/* After each step of the member, when its effects are done: an owner with a short lease has the
- * host answer sooner. */
+/* After the effects of each step: an owner with a short lease requests low wake-up latency. */
 void realtime_follow(struct realtime *realtime, const struct leases *leases);
 void realtime_close(struct realtime *realtime);

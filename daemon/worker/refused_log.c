@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Compares admission's counters with what was told, every ten seconds.
+ * Compares admission's counters with their last values every ten seconds.
  */
 #include "daemon/worker/refused_log.h"
 
@@ -12,7 +12,7 @@
 
 enum { EVERY_MS = 10000 };
 
-/* How many in one interval are worth a line, and what an operator should look at. 0: never. */
+/* How many refusals in one interval are logged (0: never), and the advice for the operator. */
 static const struct advice {
 	uint64_t least;
 	const char *text;
@@ -25,7 +25,7 @@ static const struct advice {
     [REFUSAL_BAD_TAG] = {5, "sent with a different configuration: compare the keys in both files"},
     [REFUSAL_UNKNOWN_KEY] = {1, "the sender is not in this configuration"},
     [REFUSAL_SOURCE] = {1, "the source address is not one of the member's: compare `address`"},
-    /* A network that repeats or overtakes does this now and then. */
+    /* A network that duplicates or reorders causes a few. */
     [REFUSAL_REPLAY] =
 	{20, "stale datagrams received: traffic is being replayed, or two hosts use the same key"},
     [REFUSAL_TOO_MANY] = {1, "the sender floods this member, or somebody does in its name"},
@@ -45,12 +45,12 @@ static void report(struct refused_log *refused_log, const char *whose, enum refu
 }
 
 static void compare(struct refused_log *refused_log, const char *whose,
-                    const uint64_t counts[REFUSALS], uint64_t told[REFUSALS])
+                    const uint64_t counts[REFUSALS], uint64_t logged[REFUSALS])
 {
 	for (unsigned i = 0; i < REFUSALS; i++) {
-		const uint64_t count = counts[i] - told[i];
+		const uint64_t count = counts[i] - logged[i];
 
-		told[i] = counts[i];
+		logged[i] = counts[i];
 		if (advices[i].least != 0 && count >= advices[i].least)
 			report(refused_log, whose, (enum refusal)i, count);
 	}
@@ -63,9 +63,9 @@ static void look(uv_timer_t *timer)
 
 	for (uint8_t i = 0; i < refused_log->setup->member_count; i++)
 		compare(refused_log, refused_log->setup->members[i].name, admission->refused[i],
-		        refused_log->told[i]);
+		        refused_log->logged[i]);
 	compare(refused_log, "strangers", admission->refused_strangers,
-	        refused_log->told_strangers);
+	        refused_log->logged_strangers);
 }
 
 void refused_log_open(struct refused_log *refused_log, uv_loop_t *loop, struct log *log,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What admission refused, told to the log in at most one line for each member and reason in ten
- * seconds: a flood must not fill the log, and a wrong key must not stay silent.
+ * Logs refused datagrams, at most one line for each member and reason in ten seconds: a flood must
+ * not fill the log, and a wrong key must not go unnoticed.
  */
 #pragma once
 
@@ -19,12 +19,12 @@ struct refused_log {
 	const struct setup *setup;         /* for the names of members */
 	const struct admission *admission; /* the counters */
 	uv_timer_t timer;
-	uint64_t told[MEMBERS_MAX][REFUSALS];
-	uint64_t told_strangers[REFUSALS];
+	uint64_t logged[MEMBERS_MAX][REFUSALS];
+	uint64_t logged_strangers[REFUSALS];
 	char malformed[ERROR_TEXT_BYTES]; /* the last page that was signed and not understood */
 };
 
-/* Looks every ten seconds from now on. What is passed is borrowed until closed. */
+/* The arguments are borrowed until closed. */
 void refused_log_open(struct refused_log *refused_log, uv_loop_t *loop, struct log *log,
                       const struct setup *setup, const struct admission *admission);
 void refused_log_malformed(struct refused_log *refused_log, const char *text);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The configuration is kept in its printed form, without fence agents: a retired role switches
- * nobody off, and their options may hold a secret. Each retired role has a copy of the last one
- * that listed this node for it, so any number of reloads may follow before it is down.
+ * The configuration is kept in printed form, without fence agents: a retired role fences no node,
+ * and their options may hold secrets. Each retired role has a copy of the last configuration that
+ * listed this node for it, so any number of reloads may follow before it is down.
  */
 #include "daemon/worker/retire.h"
 
@@ -15,7 +15,7 @@
 #include "config/load.h"
 #include "config/print.h"
 #include "config/retire.h"
-#include "daemon/enforce/vet.h"
+#include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
@@ -26,7 +26,7 @@
 static const char NAME[] = "running.ini";
 enum { COPY_NAME_BYTES = 40 };
 
-/* What is read and what is written, too large for a stack. */
+/* Too large for the stack. */
 struct work {
 	struct config config;
 	struct findings findings;
@@ -55,7 +55,7 @@ static enum code read_before(struct work *work, const char *run_dir, const char 
 	                                       &work->length, error);
 }
 
-/* As this member read it, with its own values, unless its key was another then. */
+/* Loads it with this member's own values, unless the member had another key then. */
 static enum code load_before(struct work *work, const struct config *now, struct error *error)
 {
 	const struct public_key *self = &now->members[now->setup.self].keys[0];
@@ -103,7 +103,7 @@ static enum code add_retired(struct config *config, struct work *work, const cha
 	           : error_set(error, CODE_TOO_LARGE, "there is no room for another role");
 }
 
-void retire_foresee(struct config *config, const char *run_dir, uint64_t role)
+void retire_preview(struct config *config, const char *run_dir, uint64_t role)
 {
 	struct work *work = is_listed(&config->setup, role) ? NULL : calloc(1, sizeof *work);
 	if (work != NULL)
@@ -146,7 +146,7 @@ static void retire_role(struct retire *retire, struct work *work, uint64_t role)
 	struct error error;
 	/* Its commands would run with the rights of this process. */
 	const enum code code =
-	    vet_is_needed(settings->run_dir)
+	    validation_is_needed(settings->run_dir)
 		? error_set(&error, CODE_DENIED, "another user can write %s", NAME)
 		: add_retired(settings->config, work, settings->run_dir, role, &error);
 	if (code != CODE_OK) {
@@ -189,7 +189,7 @@ void retire_load(struct retire *retire, const struct kept *kept)
 		retire_if_unlisted(retire, remains->roles[i].role);
 }
 
-/* A restart by hand asks nobody whether the members still hear each other. */
+/* A manual restart does not check whether the members can still reach each other. */
 static void warn_of_cuts(const struct config *config, struct log *log, struct work *before)
 {
 	char why[CUT_OFF_WHY_BYTES];

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The roles that an earlier incarnation of this daemon owns and that the configuration does not let
- * this member own any more. What they are made of stands in the configuration of that incarnation,
- * which is kept in the run directory for it. Knows no votes; how such a role is given up is in
- * proto/policy/retire.c.
+ * Retired roles: an earlier incarnation owned them, and the configuration no longer lets this node
+ * own them. Their definitions come from the earlier configuration, which is kept in the run
+ * directory. proto/policy/ decides how they are given up.
  */
 #pragma once
 
@@ -31,12 +30,10 @@ struct retire {
 	uint64_t roles; /* that are being given up, a bit for each */
 };
 
-/*
- * Before anything is cleaned up: adds to settings->config, which is `file` so far, the roles that
- * `kept` has a claim to and that it does not list setup.self for, as they were. A role whose
- * definition is lost is added without resources if it has records of more than addresses. Says in
- * the log what becomes of each. Blocks.
- */
+/* Call before any cleanup, with settings->config equal to `file`. Adds the earlier definition of
+ * each role that `kept` claims and that no longer lists this node, and logs it. A role whose
+ * definition is lost is added without resources, if it has records of more than addresses.
+ * Blocks. */
 void retire_open(struct retire *retire, const struct retire_settings *settings,
                  const struct config *file, const struct kept *kept);
 
@@ -44,7 +41,7 @@ void retire_open(struct retire *retire, const struct retire_settings *settings,
 void retire_load(struct retire *retire, const struct kept *kept);
 
 /* Adds to `config` what retire_open would for a claim to this role. Changes no file. Blocks. */
-void retire_foresee(struct config *config, const char *run_dir, uint64_t role);
+void retire_preview(struct config *config, const char *run_dir, uint64_t role);
 
 /* After each step: forgets the definition of a retired role that is down. */
 void retire_follow(struct retire *retire);

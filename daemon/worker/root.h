@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The one root object of a running daemon: the member, and the world around it.
+ * The root object of the worker process. Only worker.c, wiring.c, events.c and effects.c include
+ * it; every other part gets settings and hooks.
  *
  *   struct daemon
  *   ├─ config, secret          what was read at start
  *   ├─ log                     its own thread
  *   ├─ member, admission, effects   proto/: plain values, nothing to free
- *   ├─ reannounce                  pauses of this process, members that return
- *   ├─ layers                  what ends an ownership when the loop cannot
+ *   ├─ reannounce              pauses of this process, members that return
+ *   ├─ self_fencing            ends an ownership when the loop cannot
  *   ├─ loop                    every handle below belongs to it
  *   │  ├─ wakeup, prepare      follow member_deadline
- *   │  ├─ tie                  to the guard, this process's parent
- *   │  ├─ signals, leave       how it ends
- *   │  ├─ audit                what admission refused, for the log
- *   │  ├─ priority             its place among the processes of this host
- *   │  ├─ run_directory        whether what stands in it is still there
+ *   │  ├─ guard_link           to the guard, this process's parent
+ *   │  ├─ shutdown             signals and the stages of leaving
+ *   │  ├─ refused_log          refused datagrams, for the log
+ *   │  ├─ realtime             locked memory and scheduling priority
+ *   │  ├─ run_directory        notices when it is emptied
  *   │  ├─ strays               resources that are up here without a claim to their role
  *   │  ├─ net                  a socket on each path
  *   │  ├─ store                the state file, written by a worker thread
@@ -34,8 +35,8 @@
  *   │  ├─ remote               questions to other members, and answers to theirs
  *   │  └─ control              the socket for commands; verbs answers what comes in
  *
- * Opened from top to bottom, closed from bottom to top. Only the loop's thread touches any of it;
- * the worker and the log thread see nothing but their own bytes.
+ * wiring.c has the order of opening and closing. Only the loop's thread touches any of it; the
+ * threads that write files see only their own buffers.
  */
 #pragma once
 
@@ -114,7 +115,7 @@ struct daemon {
 		uv_timer_t timer;
 	} writers;           /* of log and journal: see effects.c */
 	struct instant due;  /* what wakeup is set for */
-	struct instant rang; /* it did so last */
+	struct instant rang; /* when it last fired */
 	struct reannounce reannounce;
 	struct guard_link guard_link;
 	struct run_directory run_directory;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Requests to end, and the limits of each stage of leaving.
+ * The stages of a shutdown and their time limits, and the watch on the run directory.
  */
 #include "daemon/worker/shutdown.h"
 
@@ -17,10 +17,10 @@
 #include "proto/state/event.h"
 
 enum {
-	/* `none`, or what may still run, is said this often before the socket closes, so that a
-	 * lost datagram does not make the others wait for the promise to end. */
+	/* The final state is sent this often, so that one lost datagram does not make the other
+	 * members wait for the promise to expire. */
 	LAST_HEARTBEATS = 2,
-	LAST_WORDS_MS_MAX = 1000,
+	LAST_HEARTBEATS_MS_MAX = 1000,
 	/* One to hear the others, and one for them to learn that. */
 	FIRST_HEARTBEATS = 2,
 	/* Beyond what the resources themselves may take. */
@@ -39,13 +39,14 @@ static void set_limit(struct shutdown *leave, struct span limit)
 	(void)uv_timer_start(&leave->limit, limit_reached, (uint64_t)(limit.ns / 1000000) + 1, 0);
 }
 
-static void last_words(struct shutdown *leave)
+static void send_last_heartbeats(struct shutdown *leave)
 {
 	const struct timing timing = leave->settings.config->setup.timing;
 	struct span words = span_times(timing.heartbeat, LAST_HEARTBEATS);
 
-	set_limit(leave,
-	          words.ns < span_ms(LAST_WORDS_MS_MAX).ns ? words : span_ms(LAST_WORDS_MS_MAX));
+	set_limit(leave, words.ns < span_ms(LAST_HEARTBEATS_MS_MAX).ns
+	                     ? words
+	                     : span_ms(LAST_HEARTBEATS_MS_MAX));
 }
 
 /* Twice what the slowest role may need to stop, and a promise for the others to answer. */
@@ -112,8 +113,8 @@ static void force(struct shutdown *leave)
 	set_limit(leave, span_plus(limit, span_ms(GRACE_MS)));
 }
 
-/* What is not down now outlives this process. Its last heartbeats say so, and the claim that is
- * kept says it again from the next start on. */
+/* What is not down now outlives this process. The last heartbeats report that, and so does the next
+ * incarnation, from the kept claim. */
 static void give_up(struct shutdown *leave)
 {
 	const struct event event = {.kind = EVENT_GIVE_UP};
@@ -127,17 +128,17 @@ static void give_up(struct shutdown *leave)
 			          "nodes may start it when its promise expires",
 			          leave->settings.config->setup.roles[r].name);
 	}
-	last_words(leave);
+	send_last_heartbeats(leave);
 	leave->settings.hooks.step(leave->settings.hooks.context, &event);
 }
 
 static void finish(struct shutdown *leave)
 {
 	leave->stage = LEAVE_DONE;
-	last_words(leave);
+	send_last_heartbeats(leave);
 }
 
-/* False: each has had its stop, or the time for that is over. */
+/* False: every stray has had its stop, or the time is over. */
 static bool wait_for_strays(struct shutdown *leave)
 {
 	const struct span limit = standby_stop_limit(*leave->settings.standby);
@@ -149,7 +150,7 @@ static bool wait_for_strays(struct shutdown *leave)
 }
 
 /* The next stage, by a signal or because the present one took too long. */
-static void go_on(struct shutdown *leave)
+static void advance(struct shutdown *leave)
 {
 	switch (leave->stage) {
 	case LEAVE_NOT:
@@ -182,7 +183,7 @@ static void limit_reached(uv_timer_t *timer)
 		return;
 	if (leave->stage == LEAVE_ASKED || leave->stage == LEAVE_FORCED)
 		log_write(leave->settings.log, LEVEL_WARNING, "the shutdown takes too long");
-	go_on(leave);
+	advance(leave);
 }
 
 void shutdown_now(struct shutdown *leave)
@@ -206,11 +207,11 @@ static void on_request(void *context, enum host_request request)
 		log_write(
 		    leave->settings.log, LEVEL_WARNING,
 		    "the worker ignores SIGHUP: its parent, the guard, reloads on that signal");
-	/* A terminal interrupts both processes, and the guard passes it on: the second time would
-	 * be by force. */
+	/* A terminal interrupts both processes, and the guard passes it on: counting both would
+	 * force the release. */
 	else if (request != HOST_INTERRUPT ||
 	         !leave->settings.hooks.is_guarded(leave->settings.hooks.context))
-		go_on(leave);
+		advance(leave);
 }
 
 void shutdown_done(struct shutdown *leave)
@@ -247,9 +248,7 @@ void shutdown_close(struct shutdown *leave)
 	uv_close((uv_handle_t *)&leave->limit, NULL);
 }
 
-/*
- * Looks by number and not by name: what somebody else made in the place of a file is not it.
- */
+/* --- the run directory; compares inodes, because a new file of the same name is no substitute */
 
 enum { LOOK_EVERY_MS = 2000 };
 

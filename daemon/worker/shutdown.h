@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How the daemon ends: a first signal asks the member to hand over or release every role; a second
- * one, or too long a wait, releases by force; a third, or a release that does not end, gives up and
- * says what may still run, in the log and to the others. It never says that something is down which
- * may not be.
+ * Shutdown. The first signal asks the member to hand over or release every role. A second one, or a
+ * time-out, releases by force. A third, or another time-out, gives up and reports what may still
+ * run, in the log and to the other members. Nothing is reported as down unless it is.
  */
 #pragma once
 
@@ -59,23 +58,21 @@ struct shutdown {
 	uv_timer_t limit;
 };
 
-/* To be closed also after a failure. */
-enum code shutdown_open(struct shutdown *leave, const struct shutdown_settings *settings,
+/* Must be closed even after a failure. */
+enum code shutdown_open(struct shutdown *shutdown, const struct shutdown_settings *settings,
                         struct error *error);
-/* As if asked to end. */
-void shutdown_now(struct shutdown *leave);
-/* The same for a daemon that has just started: first it hears who could take its roles. */
-void shutdown_soon(struct shutdown *leave);
+/* Acts like a first signal. */
+void shutdown_now(struct shutdown *shutdown);
+/* The same for a worker that has just started: it first listens for nodes that can take its
+ * roles. */
+void shutdown_soon(struct shutdown *shutdown);
 /* EFFECT_LEFT: nothing is owned any more. */
-void shutdown_done(struct shutdown *leave);
-void shutdown_close(struct shutdown *leave);
+void shutdown_done(struct shutdown *shutdown);
+void shutdown_close(struct shutdown *shutdown);
 
-/* --- run_directory:
- * Whether what this daemon left in its run directory is still there. Somebody may empty it: a
- * script that cleans up, or one who took it for rubbish. Without it no command reaches the daemon,
- * and a next incarnation would know neither what it promised nor what runs here. Knows nothing of
- * roles, and mends nothing.
- */
+/* Watches for the run directory being emptied, for instance by a cleanup script. After that no
+ * command reaches the daemon, and the next incarnation would know neither its promises nor what
+ * runs here. */
 
 enum { RUN_DIRECTORY_FILES = 2 };
 
@@ -83,7 +80,7 @@ struct run_directory_settings {
 	uv_loop_t *loop; /* borrowed until run_directory_close */
 	const char *path;
 	void *context;
-	/* The file of this name is not there any more. Called once, from the loop. */
+	/* The named file is gone. Called once, from the loop. */
 	void (*lost)(void *context, const char *name);
 };
 
@@ -94,12 +91,12 @@ struct run_directory {
 	struct run_directory_file {
 		char path[FILE_PATH_BYTES];
 		const char *name;
-		uint64_t number; /* of the file itself; 0: it was not there at the beginning */
+		uint64_t number; /* inode; 0: it was missing from the start */
 	} files[RUN_DIRECTORY_FILES];
 };
 
-/* After all of them were made. Blocks for looking at them, then and once in a while. */
+/* Call after the files were created. Blocks briefly, now and for each periodic check. */
 enum code run_directory_open(struct run_directory *directory,
                              const struct run_directory_settings *settings, struct error *error);
-/* Accepts one that is not open; its handle ends with the loop's next turn. */
+/* Accepts one that is not open. */
 void run_directory_close(struct run_directory *directory);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The settings and hooks of each part, filled from the root.
+ * Opens each part of the worker with its settings and hooks, and closes them all. Parts that report
+ * events to the member are opened in events.c.
  */
 
 #include "config/config.h"
@@ -11,7 +12,6 @@
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"
-#include "daemon/state/keys.h"
 #include "daemon/worker/root.h"
 #include "daemon/worker/worker.h"
 
@@ -74,8 +74,8 @@ static struct status_sources status_sources(void *context)
 	};
 }
 
-/* For the group that may ask, where the package has made it. A daemon that was started before that
- * has to be restarted once: its user is not in the group yet. */
+/* The read-only socket, if the package has created its group. A daemon that is older than the group
+ * needs one restart to become a member of it. */
 static void open_readers(struct daemon *daemon, struct control_hooks hooks)
 {
 	char path[FILE_PATH_BYTES];
@@ -216,7 +216,7 @@ static enum code open_guard_link(struct daemon *daemon, struct error *error)
 	    .heartbeat = daemon->config.setup.timing.heartbeat,
 	    .hooks = {.context = daemon,
 	              .orphaned = events_writes,
-	              .forsaken = no_guard_came,
+	              .no_guard = no_guard_came,
 	              .prolong = prolong,
 	              .stay = stay,
 	              .replaced = end_for_next_program},
@@ -225,8 +225,8 @@ static enum code open_guard_link(struct daemon *daemon, struct error *error)
 	return guard_link_open(&daemon->guard_link, &link, error);
 }
 
-/* The next daemon would not know, from an emptied directory, what runs here. So nothing does when
- * this process ends: what is handed over in order costs no more than a move. */
+/* From an emptied directory the next daemon could not learn what runs here. So everything is handed
+ * over first, which costs no more than a move. */
 static void run_directory_lost(void *context, const char *name)
 {
 	struct daemon *daemon = context;
@@ -235,7 +235,7 @@ static void run_directory_lost(void *context, const char *name)
 	          "%s/%s is gone: the run directory was emptied, and no command reaches this "
 	          "daemon; handing over every role and restarting, which creates it again",
 	          daemon->run_dir, name);
-	(void)guard_link_begin_anew(&daemon->guard_link);
+	(void)guard_link_restart(&daemon->guard_link);
 	shutdown_now(&daemon->shutdown);
 }
 
@@ -349,10 +349,7 @@ static enum code open_self_check(struct daemon *daemon, struct error *error)
 	return code == CODE_OK ? standby_open(&daemon->standby, &standby, error) : code;
 }
 
-/*
- * Plugs in the questions between members, and those to the passive witness: what they are answered
- * with, how datagrams leave, and who gets the answers.
- */
+/* --- queries between members, and the passive witness */
 
 static struct remote_peer find_peer(void *context, uint8_t member)
 {
@@ -519,7 +516,6 @@ static void one_closed(void *context)
 	(void)context;
 }
 
-/* Whatever is still open gets closed; the loop ends when all of it is. */
 void wiring_close(struct daemon *daemon)
 {
 	if (daemon->control != NULL)
@@ -559,7 +555,7 @@ void wiring_close(struct daemon *daemon)
 	guard_link_close(&daemon->guard_link);
 	shutdown_close(&daemon->shutdown);
 	events_close(daemon);
-	/* Again when a late signal stopped it before everything was closed. */
+	/* A late signal may stop the loop before everything is closed. */
 	while (uv_run(&daemon->loop, UV_RUN_DEFAULT) != 0)
 		;
 	(void)uv_loop_close(&daemon->loop);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Opening and closing of the root object, in the order its header draws. What must be true before
- * the first heartbeat (a lock, state on disk, nothing left of an earlier incarnation) is made true
- * here.
+ * Startup, recovery and exit of the worker. Before the first heartbeat, the new incarnation is on
+ * disk, and everything that an earlier one left running is adopted or stopped.
  */
 #include "daemon/worker/worker.h"
 
@@ -54,7 +53,7 @@ static void log_line(void *context, const char *line)
 	log_write(daemon->log, LEVEL_WARNING, "%s", line);
 }
 
-/* What the worker before this one kept; NULL: there was none on this boot. */
+/* The kept state of the previous worker; NULL: there was none in this boot. */
 static const struct kept *find_kept(struct daemon *daemon)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -77,8 +76,8 @@ static const struct kept *find_kept(struct daemon *daemon)
 	return NULL;
 }
 
-/* The epoch under which something of the role may be up here; 0: nothing is. An owner that has not
- * begun to start, because the role is stopped, has nothing to take over. */
+/* The epoch under which something of the role may be up here; 0: nothing is. The owner of a stopped
+ * role has started nothing. */
 static uint64_t kept_epoch(const struct kept *kept, uint64_t role)
 {
 	for (uint8_t i = 0; kept != NULL && i < kept->role_count; i++) {
@@ -101,8 +100,8 @@ static bool has_claim(const struct kept *kept, uint64_t role)
 	return false;
 }
 
-/* What runs without a claim, because the memory was lost, is adopted too and then released by
- * force: its stop may take long or fail, and the other roles must not wait for that. */
+/* What runs without a claim, because the memory was lost, is adopted and then released by force:
+ * its stop may be slow or fail, and the other roles must not wait for it. */
 static void find_remains(struct daemon *daemon, const struct kept *kept)
 {
 	struct runner_remains found;
@@ -180,7 +179,7 @@ static enum code clean_up(struct daemon *daemon, const struct kept *kept, struct
 	return CODE_OK;
 }
 
-/* Resources of a role that the member goes on with are taken over as they are. */
+/* The resources of a role that the member still owns are adopted as they are. */
 static enum code open_runner(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;
@@ -214,7 +213,7 @@ static enum code open_runner(struct daemon *daemon, const struct kept *kept, str
 	return code;
 }
 
-/* The member as it is after its new incarnation has reached the disk. */
+/* Initializes the member and writes its new incarnation to disk. */
 static enum code open_member(struct daemon *daemon, const struct kept *kept, struct error *error)
 {
 	const struct setup *setup = &daemon->config.setup;

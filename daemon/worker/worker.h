@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a daemon is started with.
+ * The worker: the process that runs the member and the resources, under the guard. root.h shows its
+ * parts.
  */
 #pragma once
 
@@ -24,15 +25,11 @@ struct daemon_settings {
 	char *const *argv;            /* how else to start one; borrowed, NULL at the end */
 };
 
-/* --- daemon:
- * A running daemon, as the command that runs it sees it. What it is made of is in root.h.
- */
-
 struct daemon;
 
-/* Everything up to the first heartbeat. Blocks. On failure nothing is left open. */
+/* Does everything up to the first heartbeat. Blocks. On failure nothing is left open. */
 enum code daemon_open(struct daemon **daemon, const struct daemon_settings *settings,
                       struct error *error);
-/* Runs until it has left. True: nothing of what it owned is still up. */
+/* Runs until shutdown or replacement. True: nothing was left up unintentionally. */
 bool daemon_run(struct daemon *daemon);
 void daemon_close(struct daemon *daemon);

@@ -80,7 +80,7 @@ END_TEST
 static struct stuck_role curable(void)
 {
 	return (struct stuck_role){.is_wanted = true,
-	                           .has_successor = true,
+	                           .has_other_node = true,
 	                           .has_vote_to_spare = true,
 	                           .lease_left = span_ms(1201),
 	                           .reboot_limit = span_ms(1200)};
@@ -89,7 +89,7 @@ static struct stuck_role curable(void)
 START_TEST(a_stuck_role_reboots_its_host_only_where_that_helps)
 {
 	struct stuck_role role = curable();
-	bool *const facts[] = {&role.is_disarmed, &role.is_wanted, &role.has_successor,
+	bool *const facts[] = {&role.is_disarmed, &role.is_wanted, &role.has_other_node,
 	                       &role.has_vote_to_spare, &role.was_rebooted};
 	ck_assert_ptr_null(escalation_objection(&role));
 	for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++) {

@@ -42,8 +42,8 @@ static uint32_t kept_incarnation(const struct shared_memory *memory)
 
 static struct memory_slot *newest(struct shared_memory *memory)
 {
-	return memory->slots[0].generation > memory->slots[1].generation ? &memory->slots[0]
-	                                                                 : &memory->slots[1];
+	return memory->slots[0].sequence > memory->slots[1].sequence ? &memory->slots[0]
+	                                                             : &memory->slots[1];
 }
 
 START_TEST(a_memory_that_was_never_written_holds_nothing)
@@ -111,19 +111,18 @@ START_TEST(a_write_torn_at_any_byte_leaves_the_last_whole_one)
 		struct kept kept = sample(i, 3);
 		shared_memory_keep(bench.memory, &kept);
 	}
-	struct memory_slot *target = bench.memory->slots[0].generation == 2
-	                                 ? &bench.memory->slots[0]
-	                                 : &bench.memory->slots[1];
+	struct memory_slot *target = bench.memory->slots[0].sequence == 2 ? &bench.memory->slots[0]
+	                                                                  : &bench.memory->slots[1];
 	struct kept fourth = sample(4, 3);
 	before = *target;
 	shared_memory_keep(bench.memory, &fourth);
 	after = *target;
-	ck_assert_uint_eq(after.generation, 4);
+	ck_assert_uint_eq(after.sequence, 4);
 	size_t end = offsetof(struct memory_slot, kept.roles) + 3 * sizeof(struct kept_role);
-	for (size_t torn = sizeof before.generation; torn <= end; torn++) {
+	for (size_t torn = sizeof before.sequence; torn <= end; torn++) {
 		*target = before;
 		memcpy(target, &after, torn);
-		target->generation = before.generation;
+		target->sequence = before.sequence;
 		ck_assert_uint_eq(kept_incarnation(bench.memory), 3);
 	}
 	*target = after;
@@ -141,7 +140,7 @@ START_TEST(a_damaged_generation_does_not_make_a_worker_write_over_the_whole_one)
 		struct kept kept = sample(i, 1);
 		shared_memory_keep(bench.memory, &kept);
 	}
-	newest(bench.memory)->generation = UINT64_MAX;
+	newest(bench.memory)->sequence = UINT64_MAX;
 	ck_assert_uint_eq(kept_incarnation(bench.memory), 1);
 	shared_memory_claim(bench.memory, owner); /* the next worker */
 	const struct memory_slot whole = *newest(bench.memory);
@@ -151,7 +150,7 @@ START_TEST(a_damaged_generation_does_not_make_a_worker_write_over_the_whole_one)
 	/* And the one that was whole is still there, should this one be torn. */
 	newest(bench.memory)->checksum[0] ^= 1;
 	ck_assert_uint_eq(kept_incarnation(bench.memory), 1);
-	ck_assert_uint_eq(whole.generation, 1);
+	ck_assert_uint_eq(whole.sequence, 1);
 	bench_close(&bench);
 }
 END_TEST

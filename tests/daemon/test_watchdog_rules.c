@@ -38,7 +38,7 @@ static struct bench begin(struct timing timing)
 	return bench;
 }
 
-static void count_act(struct bench *bench, enum watchdog_act act)
+static void count_act(struct bench *bench, enum watchdog_action act)
 {
 	switch (act) {
 	case WATCHDOG_NOTHING:
@@ -66,15 +66,15 @@ static void obey(struct bench *bench)
 	for (unsigned i = 0; i < 8; i++) {
 		struct watchdog_order order = watchdog_next(&bench->watchdog, bench->now);
 		bench->warnings += order.silent.ns > 0 ? 1 : 0;
-		if (order.act == WATCHDOG_NOTHING)
+		if (order.action == WATCHDOG_NOTHING)
 			return;
 		if (bench->refuses) {
-			watchdog_failed(&bench->watchdog, order.act, bench->now);
+			watchdog_failed(&bench->watchdog, order.action, bench->now);
 			continue;
 		}
-		count_act(bench, order.act);
-		struct span late =
-		    watchdog_done(&bench->watchdog, order.act, bench->now, bench->watchdog.timeout);
+		count_act(bench, order.action);
+		struct span late = watchdog_done(&bench->watchdog, order.action, bench->now,
+		                                 bench->watchdog.timeout);
 		ck_assert_int_eq(late.ns, 0);
 	}
 	ck_abort_msg("it orders without end");
@@ -246,7 +246,7 @@ START_TEST(a_host_held_up_between_clock_and_device_is_reported)
 {
 	struct bench bench = begin(LAN);
 	watchdog_hold(&bench.watchdog, 0, at_ms(2000), LAN.release);
-	ck_assert_int_eq(watchdog_next(&bench.watchdog, at_ms(0)).act, WATCHDOG_ARM);
+	ck_assert_int_eq(watchdog_next(&bench.watchdog, at_ms(0)).action, WATCHDOG_ARM);
 	struct span late =
 	    watchdog_done(&bench.watchdog, WATCHDOG_ARM, at_ms(400), bench.watchdog.timeout);
 	ck_assert_int_eq(late.ns, span_ms(150).ns);
@@ -305,8 +305,8 @@ START_TEST(a_device_that_does_not_stop_is_fed_and_stopped_again)
 	hold(&bench, 0, 0, LAN);
 	watchdog_released(&bench.watchdog, 0);
 	struct watchdog_order order = watchdog_next(&bench.watchdog, bench.now);
-	ck_assert_int_eq(order.act, WATCHDOG_DISARM);
-	watchdog_failed(&bench.watchdog, order.act, bench.now);
+	ck_assert_int_eq(order.action, WATCHDOG_DISARM);
+	watchdog_failed(&bench.watchdog, order.action, bench.now);
 	pass(&bench, at_ms(900)); /* taken over at once; not stopped yet */
 	ck_assert_uint_eq(bench.armings, 2);
 	ck_assert_uint_eq(bench.stops, 0);

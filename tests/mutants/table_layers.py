@@ -21,7 +21,7 @@ LAYERS = [
         killers=("daemon/store",)),
     Mutant(
         "written-although-it-failed", "daemon/state/store.c",
-        "!store->is_look && failed.code == CODE_OK;", "!store->is_look;",
+        "!store->is_check && failed.code == CODE_OK;", "!store->is_check;",
         "what the disk refused is not on it",
         killers=("daemon/store",)),
     Mutant(

@@ -41,7 +41,7 @@ static struct owner make_owner(void)
 	return owner;
 }
 
-static enum code act_on(struct owner *owner, enum watchdog_act act, struct span *armed,
+static enum code act_on(struct owner *owner, enum watchdog_action act, struct span *armed,
                         struct error *error)
 {
 	switch (act) {
@@ -67,18 +67,18 @@ static void obey(struct owner *owner)
 		struct watchdog_order order = watchdog_next(&owner->watchdog, platform_now());
 		if (order.silent.ns > 0)
 			box_say("not fed for %lld ms", (long long)(order.silent.ns / NS_PER_MS));
-		if (order.act == WATCHDOG_NOTHING)
+		if (order.action == WATCHDOG_NOTHING)
 			return;
-		enum code code = act_on(owner, order.act, &armed, &error);
+		enum code code = act_on(owner, order.action, &armed, &error);
 		if (code != CODE_OK) {
 			box_say("failed: %s", error.text);
-			watchdog_failed(&owner->watchdog, order.act, platform_now());
+			watchdog_failed(&owner->watchdog, order.action, platform_now());
 			continue;
 		}
 		struct span late =
-		    watchdog_done(&owner->watchdog, order.act, platform_now(), armed);
-		if (words[order.act] != NULL)
-			box_say("%s %lld", words[order.act], (long long)(armed.ns / NS_PER_MS));
+		    watchdog_done(&owner->watchdog, order.action, platform_now(), armed);
+		if (words[order.action] != NULL)
+			box_say("%s %lld", words[order.action], (long long)(armed.ns / NS_PER_MS));
 		if (late.ns > 0)
 			box_say("late by %lld ms", (long long)(late.ns / NS_PER_MS));
 	}

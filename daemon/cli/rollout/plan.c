@@ -233,7 +233,7 @@ static void foresee(struct plan *plan, const char *run_dir)
 		if (!is_here(plan, role))
 			continue;
 		/* A role that leaves may share resources with one that stays. */
-		retire_foresee(config, run_dir, id);
+		retire_preview(config, run_dir, id);
 		const uint8_t index = setup_role_of(&config->setup, id);
 
 		if (index < config->setup.role_count)

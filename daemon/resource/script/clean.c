@@ -13,7 +13,7 @@
 #include "config/print.h"
 #include "config/type.h"
 #include "daemon/base/timer.h"
-#include "daemon/enforce/vet.h"
+#include "daemon/enforce/validate.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/runner.h"
 #include "daemon/resource/script/down.h"
@@ -134,7 +134,7 @@ static enum code find_writer(const struct resource_site *site,
 static enum code read_record(const struct resource_site *site, const struct leftover *leftover,
                              struct config_resource *config, struct error *error)
 {
-	const struct vet vet = {site->run_dir, site->config};
+	const struct validation validation = {site->run_dir, site->config};
 	memcpy(config->directory, leftover->directory, sizeof config->directory);
 	memcpy(config->user, leftover->user, sizeof config->user);
 	config->stop = leftover->stop;
@@ -144,8 +144,8 @@ static enum code read_record(const struct resource_site *site, const struct left
 	config->parameters = leftover->parameters;
 	config->type = RESOURCE_SCRIPT;
 	(void)type_find(leftover->type, &config->type);
-	const enum code code =
-	    vet_target(&vet, LEDGER_SCRIPT, leftover->resource, &leftover->child, error);
+	const enum code code = validate_target(&validation, LEDGER_SCRIPT, leftover->resource,
+	                                       &leftover->child, error);
 	if (code == CODE_OK)
 		memcpy(config->unit, leftover->child.group, sizeof config->unit);
 	return code;

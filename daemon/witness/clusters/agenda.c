@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An array in no order, swept when the earliest deadline may have come. Nearly every step puts a
- * deadline off, which is one store here; in a heap of timers it is a dozen cache misses.
+ * An unsorted array, swept when the earliest deadline may be due. Nearly every step postpones a
+ * deadline, which is one store here and a dozen cache misses in a heap of timers.
  */
 #include "daemon/witness/clusters/agenda.h"
 
@@ -27,7 +27,7 @@ static void arm(struct agenda *agenda, struct instant due)
 	                     0);
 }
 
-/* Goes on where the last one stopped, so that every item has its turn. */
+/* Continues where the last sweep stopped, so that no item starves. */
 static void sweep(struct agenda *agenda)
 {
 	const struct instant now = platform_now();

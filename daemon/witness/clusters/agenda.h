@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The deadlines of thousands of clusters, behind one timer. Only a few of them ring in one turn of
- * the loop, so that a witness that is behind still reads: what it says is worth nothing unless it
- * has heard the nodes. Knows no cluster.
+ * The deadlines of thousands of clusters behind one timer. Only a few fire in each turn of the
+ * loop, so that an overloaded witness still reads its sockets: its heartbeats are useless unless it
+ * has heard the nodes.
  */
 #pragma once
 
@@ -37,8 +37,8 @@ struct agenda {
 void agenda_open(struct agenda *agenda, uv_loop_t *loop, void (*ring)(void *context));
 /* Without a deadline at first. */
 enum code agenda_add(struct agenda *agenda, struct agenda_item *item, struct error *error);
-/* In place of the one before. It rings once, not before `due`; INSTANT_NEVER: not at all. */
+/* Replaces the deadline. It fires once, not before `due`; INSTANT_NEVER: not at all. */
 void agenda_set(struct agenda *agenda, const struct agenda_item *item, struct instant due);
 void agenda_remove(struct agenda *agenda, const struct agenda_item *item);
-/* Its handles end with the loop's next turn. */
+/* The handles are closed in the next turn of the loop. */
 void agenda_close(struct agenda *agenda);

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How a cluster begins, gets another configuration, begins anew and ends. In between cluster.c has
- * it.
+ * The loop around the member of one cluster: datagrams, the deadline and the state file become
+ * events, and effects become datagrams, writes and log lines. A witness has no resources.
+ *
+ * Whatever must be on disk before it is sent waits in the member for EVENT_PERSISTED. This file
+ * need only ensure that the event never names a write that has not reached the disk.
  */
 #include "daemon/witness/clusters/cluster.h"
 
@@ -24,19 +27,46 @@
 #include "proto/explain/voters_view.h"
 #include "proto/wire/wire.h"
 
-/*
- * The shell around one member: datagrams, its deadline and its state file to events, and effects to
- * datagrams, the state file and the log. There are no resources here.
- *
- * What has to be on disk before it is said waits in the member, until EVENT_PERSISTED: of this file
- * it needs only that this event names what has reached the disk, and nothing later.
- */
-
 enum {
-	/* After a fault of this program: as a daemon of its own would be started again. */
-	ANEW_AFTER_MS = 10000,
-	PAUSE_TOLD_MS = 10000,
+	/* The delay of a restart after a broken invariant. */
+	RESTART_AFTER_MS = 10000,
+	PAUSE_LOG_MS = 10000,
 };
+
+struct peer_place {
+	uint8_t path_count;
+	uint16_t port;
+	struct address addresses[PATHS_MAX];
+};
+
+/* One incarnation of the member. Has room for the largest cluster, of which a small one touches
+ * little. */
+struct incarnation {
+	struct member member;
+	struct receipts receipts;
+	struct admission admission;
+	struct peer_place peers[MEMBERS_MAX];
+	struct setup setup;
+};
+
+struct cluster {
+	struct cluster_site *site; /* borrowed */
+	char name[NAME_BYTES];
+	struct incarnation *incarnation; /* owned */
+	struct store *store;             /* owned */
+	/* The write_seq of all earlier incarnations; writes up to here are not of this one. */
+	uint64_t earlier_writes;
+	bool has_begun;        /* its state is on disk */
+	bool is_asked_to_join; /* by a file, which is then removed */
+	bool is_broken;        /* a step broke an invariant; it restarts soon */
+	struct agenda_item deadline;
+	uint8_t path_count;
+	struct port *ports[PATHS_MAX];
+	struct cluster *next; /* in the list of closing clusters */
+};
+
+/* After a broken invariant: starts over from the state file alone. False: not possible now. */
+static bool restart(struct cluster *cluster);
 
 static void wake_at(struct cluster *cluster, struct instant due)
 {
@@ -98,19 +128,19 @@ static void send_pages(struct cluster *cluster)
 static void cluster_write_state(struct cluster *cluster)
 {
 	struct durable *durable = &cluster->site->durable;
-	const uint64_t generation = member_durable(&cluster->incarnation->member, durable);
+	const uint64_t write_seq = member_durable(&cluster->incarnation->member, durable);
 
-	store_write(cluster->store, durable, cluster->earlier_generations + generation);
+	store_write(cluster->store, durable, cluster->earlier_writes + write_seq);
 }
 
-/* Every cluster notices that this process stood still, which is one event. */
-static bool is_told(struct cluster_site *site, const struct note *note, struct instant now)
+/* Every cluster notices a pause of this process; it is logged once. */
+static bool is_logged(struct cluster_site *site, const struct note *note, struct instant now)
 {
 	if (note->kind != NOTE_PAUSE_NOTICED)
 		return false;
-	if (instant_since(now, site->pause_told).ns < span_ms(PAUSE_TOLD_MS).ns)
+	if (instant_since(now, site->pause_logged_at).ns < span_ms(PAUSE_LOG_MS).ns)
 		return true;
-	site->pause_told = now;
+	site->pause_logged_at = now;
 	return false;
 }
 
@@ -122,9 +152,9 @@ static void apply(struct cluster *cluster)
 	for (uint16_t i = 0; i < effects->count; i++) {
 		const struct effect *effect = &effects->items[i];
 
-		/* A witness has nothing to start, to release or to fence, and nobody asks it. */
+		/* A witness has nothing to start, release or fence, and takes no commands. */
 		if (effect->kind != EFFECT_NOTE ||
-		    is_told(cluster->site, &effect->as.note, cluster->incarnation->member.now))
+		    is_logged(cluster->site, &effect->as.note, cluster->incarnation->member.now))
 			continue;
 		note_format(&cluster->incarnation->setup, &effect->as.note, text, sizeof text);
 		log_write(cluster->site->log, note_level(&effect->as.note), "%s: %s", cluster->name,
@@ -136,17 +166,17 @@ static void apply(struct cluster *cluster)
 		send_pages(cluster);
 }
 
-/* A fault of this program, met by what one cluster said: nothing of the step leaves it, and the
- * other clusters are none the worse. */
+/* An invariant of this cluster is broken. No effect of the step is applied, and the other clusters
+ * are not affected. */
 static void end_broken(struct cluster *cluster, enum event_kind kind)
 {
 	log_write(cluster->site->log, LEVEL_ERROR,
 	          "%s: internal error: after event %d not \"%s\": this member of the cluster is "
 	          "silent for %d s and begins anew from its state file; please report this with "
 	          "the lines before it",
-	          cluster->name, (int)kind, cluster->site->effects.broken, ANEW_AFTER_MS / 1000);
+	          cluster->name, (int)kind, cluster->site->effects.broken, RESTART_AFTER_MS / 1000);
 	cluster->is_broken = true;
-	wake_at(cluster, instant_plus(platform_now(), span_ms(ANEW_AFTER_MS)));
+	wake_at(cluster, instant_plus(platform_now(), span_ms(RESTART_AFTER_MS)));
 }
 
 static void step(struct cluster *cluster, struct event event)
@@ -221,20 +251,20 @@ void cluster_receive(struct cluster *cluster, const struct port *port, const str
 
 /* --- the state file */
 
-static void written(void *context, uint64_t generation)
+static void written(void *context, uint64_t write_seq)
 {
 	struct cluster *cluster = context;
 	struct event event = {.kind = EVENT_PERSISTED};
 	char directory[FILE_PATH_BYTES];
 
-	if (generation <= cluster->earlier_generations || cluster->is_broken)
+	if (write_seq <= cluster->earlier_writes || cluster->is_broken)
 		return;
 	if (cluster->is_asked_to_join &&
 	    file_path(directory, cluster->site->state_dir, cluster->name, NULL) == CODE_OK)
 		recall_has_joined(directory);
 	cluster->is_asked_to_join = false;
 	cluster->has_begun = true;
-	event.as.generation = generation - cluster->earlier_generations;
+	event.as.generation = write_seq - cluster->earlier_writes;
 	step(cluster, event);
 }
 
@@ -269,8 +299,8 @@ void cluster_wake(void *context)
 
 	if (!cluster->is_broken)
 		step(cluster, (struct event){.kind = EVENT_DEADLINE});
-	else if (!cluster_begin_anew(cluster))
-		wake_at(cluster, instant_plus(platform_now(), span_ms(ANEW_AFTER_MS)));
+	else if (!restart(cluster))
+		wake_at(cluster, instant_plus(platform_now(), span_ms(RESTART_AFTER_MS)));
 }
 
 void cluster_leave(struct cluster *cluster)
@@ -336,7 +366,7 @@ static void end_incarnation(struct incarnation *incarnation)
 	platform_pages_return(incarnation, sizeof *incarnation);
 }
 
-/* Nothing is heard or said in it before its first state is on disk. */
+/* The incarnation neither receives nor sends before its first state is on disk. */
 static void begin_incarnation(struct cluster *cluster, struct incarnation *incarnation,
                               const struct durable *durable, const struct kept *kept)
 {
@@ -376,7 +406,7 @@ static enum code recall(const struct cluster *cluster, const struct incarnation 
 	                       : code;
 }
 
-bool cluster_begin_anew(struct cluster *cluster)
+static bool restart(struct cluster *cluster)
 {
 	struct incarnation *incarnation = platform_pages_take(sizeof *incarnation);
 	bool remembered = false;
@@ -391,7 +421,7 @@ bool cluster_begin_anew(struct cluster *cluster)
 	incarnation->setup = cluster->incarnation->setup;
 	incarnation->admission = cluster->incarnation->admission;
 	memcpy(incarnation->peers, cluster->incarnation->peers, sizeof incarnation->peers);
-	cluster->earlier_generations += cluster->incarnation->member.generation;
+	cluster->earlier_writes += cluster->incarnation->member.generation;
 	begin_incarnation(cluster, incarnation, remembered ? &cluster->site->durable : NULL, NULL);
 	return true;
 }
@@ -518,9 +548,9 @@ enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
 	return CODE_OK;
 }
 
-/* What the new incarnation knows of the one before. As when a daemon is replaced on a running host:
- * `kept` has what was promised, and the newest snapshot, written or not, has no less than the disk.
- * Of an incarnation that broke a rule nothing is believed but its state file. */
+/* What the new incarnation inherits, as when a worker is replaced: `kept` has the promises, and the
+ * newest snapshot, written or not, has no less than the disk. After a broken invariant only the
+ * state file is trusted. */
 static enum code take_over(const struct cluster *cluster, const struct incarnation *next,
                            bool *remembered, struct error *error)
 {
@@ -540,7 +570,7 @@ static bool is_as_before(const struct cluster *cluster, const struct config *con
 	       cluster->incarnation->setup.config_digest == config->setup.config_digest;
 }
 
-/* With the new content this witness is silent until its state is on disk. */
+/* After a change this witness is silent until its state is on disk. */
 static enum code may_change(const struct cluster *cluster, const struct config *config,
                             struct error *error)
 {
@@ -583,7 +613,7 @@ enum code cluster_change(struct cluster *cluster, const struct config *config, s
 	}
 	leave_ports(cluster->ports);
 	use_ports(cluster, config, ports);
-	cluster->earlier_generations += cluster->incarnation->member.generation;
+	cluster->earlier_writes += cluster->incarnation->member.generation;
 	begin_incarnation(cluster, incarnation, remembered ? &site->durable : NULL,
 	                  cluster->is_broken ? NULL : &site->kept);
 	return CODE_OK;
@@ -615,13 +645,11 @@ void cluster_close(struct cluster *cluster)
 	store_close(cluster->store, store_closed, cluster);
 }
 
-/*
- * A sorted array: it is searched for each datagram and changed when a file does.
- */
+/* --- the table: a sorted array, searched for each datagram and changed only with a file */
 
 enum { ROOM_FIRST = 64 };
 
-/* The place of the id, or where it would stand. */
+/* The place of the id, or where to insert it. */
 static size_t place_of(const struct table *table, uint64_t id)
 {
 	size_t low = 0, high = table->count;

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One cluster of a witness that has many: the member of it here, its admission, its state file. A
- * cluster shares nothing that another one could fill or damage: sockets, the log and scratch memory
- * are shared, tables and limits are its own. Knows no other cluster.
+ * One cluster on a witness of many: its member, its admission and its state file. Clusters share
+ * sockets, the log and scratch memory, but no table or limit that one could exhaust for another.
  */
 #pragma once
 
@@ -24,27 +23,24 @@
 #include "proto/wire/heartbeat.h"
 #include "proto/wire/receipt.h"
 
-/* --- site:
- * What all clusters of a witness have in common.
- */
-
 struct cluster;
 struct log;
 struct ports;
 
-/* Borrowed until the loop has ended. */
+/* What all clusters share. Borrowed until the loop has ended. */
 struct cluster_site {
 	uv_loop_t *loop;
 	struct log *log;
 	struct ports *ports;
 	struct agenda agenda; /* rings cluster_wake */
 	const struct secret_key *secret;
-	const char *state_dir;     /* each cluster has a directory there, of its name */
-	struct instant pause_told; /* see is_told */
-	/* Whose last write may still be under way. A cluster of the same name has to wait for it:
-	 * it could take the place of a later one, and an incarnation or a promise be forgotten. */
+	const char *state_dir;          /* each cluster has a directory there, of its name */
+	struct instant pause_logged_at; /* see is_logged */
+	/* Clusters whose last write may still be under way. A new cluster of the same name must
+	 * wait: that write could replace a later one, and an incarnation or a promise would be
+	 * forgotten. */
 	struct cluster *closing;
-	bool is_awaited; /* somebody does */
+	bool is_awaited; /* one is waiting */
 	void *context;
 	void (*awaited_closed)(void *context); /* called from the loop */
 	/* Scratch, of the step under way. */
@@ -58,14 +54,14 @@ struct cluster;
 struct cluster_site;
 struct port;
 
-/* Begins to vote in the cluster when its state is on disk. Blocks for reading the state. `config`
- * is not needed afterwards; its setup.self is a witness. CODE_TIMEOUT: an earlier cluster of this
- * name is still closing; site->awaited_closed tells when to try again. */
+/* Starts voting once its state is on disk. Blocks to read the state. `config`, whose setup.self is
+ * a witness, is not needed afterwards. CODE_TIMEOUT: an earlier cluster of this name is still
+ * closing; retry after site->awaited_closed. */
 enum code cluster_open(struct cluster **cluster, struct cluster_site *site,
                        const struct config *config, struct error *error);
 
-/* Another configuration of the same cluster. Votes and promises stand. On failure nothing has
- * changed. */
+/* Applies a new configuration of the same cluster; votes and promises remain. On failure nothing
+ * has changed. */
 enum code cluster_change(struct cluster *cluster, const struct config *config, struct error *error);
 
 /* A datagram that names this cluster. */
@@ -75,14 +71,14 @@ void cluster_receive(struct cluster *cluster, const struct port *port, const str
 /* Its deadline has come; `context` is the cluster. For the agenda of the site. */
 void cluster_wake(void *context);
 
-/* Tells the others that this member ends. */
+/* Announces to the other members that this one is leaving. */
 void cluster_leave(struct cluster *cluster);
 /* The memory is freed in the loop, when a write that is under way has ended. */
 void cluster_close(struct cluster *cluster);
 
 const char *cluster_name(const struct cluster *cluster);
 
-/* For people; borrowed for the turn. */
+/* For the status; borrowed for this turn of the loop. */
 struct cluster_sources {
 	const struct setup *setup;
 	const struct member *member;
@@ -91,53 +87,10 @@ struct cluster_sources {
 };
 struct cluster_sources cluster_sources(const struct cluster *cluster);
 
-/* --- cluster_state:
- * The memory of one cluster of a witness. Private to cluster.c and cluster.c.
- */
-
 struct cluster_site;
 struct port;
 
-struct peer_place {
-	uint8_t path_count;
-	uint16_t port;
-	struct address addresses[PATHS_MAX];
-};
-
-/* One incarnation of the member. Has room for the largest cluster, of which a small one touches
- * little. */
-struct incarnation {
-	struct member member;
-	struct receipts receipts;
-	struct admission admission;
-	struct peer_place peers[MEMBERS_MAX];
-	struct setup setup;
-};
-
-struct cluster {
-	struct cluster_site *site; /* borrowed */
-	char name[NAME_BYTES];
-	struct incarnation *incarnation; /* owned */
-	struct store *store;             /* owned */
-	/* Of the incarnations before this one: what the store has written up to here is not of
-	 * it. */
-	uint64_t earlier_generations;
-	bool has_begun;        /* its state is on disk */
-	bool is_asked_to_join; /* by a file, which goes then */
-	bool is_broken;        /* a step broke a rule; it begins anew soon */
-	struct agenda_item deadline;
-	uint8_t path_count;
-	struct port *ports[PATHS_MAX];
-	struct cluster *next; /* in the list of closing clusters */
-};
-
-/* After a fault of this program, as a daemon of its own would after it was ended by one: knows only
- * the state file. False: not possible now. */
-bool cluster_begin_anew(struct cluster *cluster);
-
-/* --- table:
- * The clusters of a witness by what their datagrams call them.
- */
+/* --- the clusters by the id in their datagrams */
 
 struct cluster;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Opening and closing, the way from a file to its cluster, and that of a datagram.
+ * Startup and shutdown, and the dispatch of configuration files and datagrams to their clusters.
  */
 #include "daemon/witness/clusters/clusters.h"
 
@@ -22,11 +22,13 @@
 #include "daemon/worker/realtime.h"
 #include "proto/wire/wire.h"
 
-/*
- * The same rules as for a daemon of its own, and one more.
- */
+struct reading {
+	struct config config; /* of the file that was read last */
+	struct findings findings;
+	uint8_t text[CONFIG_FILE_BYTES];
+};
 
-static enum code first_mistake(const struct findings *findings, struct error *error)
+static enum code first_error(const struct findings *findings, struct error *error)
 {
 	for (unsigned i = 0; i < findings->count && i < FINDINGS_MAX; i++) {
 		const struct finding *finding = &findings->items[i];
@@ -53,7 +55,7 @@ static enum code reading_take(struct reading *reading, const char *path,
 		return code;
 	if (config_load((const char *)reading->text, length, self, &reading->config,
 	                &reading->findings) != CODE_OK)
-		return first_mistake(&reading->findings, error);
+		return first_error(&reading->findings, error);
 	if (setup->members[setup->self].is_node)
 		return error_set(error, CODE_INVALID,
 		                 "this host is node %s there; expected a section [witness NAME] "
@@ -64,7 +66,7 @@ static enum code reading_take(struct reading *reading, const char *path,
 
 enum {
 	STDERR = 2,
-	/* The guard takes a process for dead that does not turn for some seconds. */
+	/* The guard kills a worker whose loop does not turn for some seconds. */
 	ALIVE_MS = 250,
 	/* For the last heartbeats to leave. */
 	LAST_WORDS_MS = 200,
@@ -81,7 +83,7 @@ struct clusters {
 	bool is_ready; /* every file was read once */
 	struct realtime realtime;
 	struct reading *reading; /* owned */
-	struct files files;
+	struct config_dir files;
 	struct table table;
 	struct console console;
 	struct host_requests *requests;
@@ -92,10 +94,10 @@ struct clusters {
 
 static void refuse(struct clusters *witness, struct file *file, const struct error *error)
 {
-	char refusal[FILES_REFUSAL_BYTES];
+	char refusal[CONFIG_DIR_REFUSAL_BYTES];
 
 	(void)snprintf(refusal, sizeof refusal, "%.*s", (int)sizeof refusal - 1, error->text);
-	/* Once, although it is read again whenever another file changes. */
+	/* Logged once, although the file is read again whenever another one changes. */
 	if (strcmp(refusal, file->refusal) != 0)
 		log_write(witness->log, LEVEL_ERROR, "%s: refused: %s%s", file->name, error->text,
 		          file->cluster != NULL ? "; its previous content stays in use" : "");
@@ -175,7 +177,7 @@ static void awaited_closed(void *context)
 	struct clusters *witness = context;
 
 	/* What was refused is read again. */
-	(void)files_look(&witness->files, NULL);
+	(void)config_dir_scan(&witness->files, NULL);
 }
 
 static void all_read(void *context)
@@ -193,7 +195,7 @@ static void all_read(void *context)
 
 /* --- datagrams */
 
-/* The head is believed as far as to ask the cluster that it names. */
+/* The unauthenticated header only selects the cluster that verifies the datagram. */
 static void received(void *context, const struct port *port, const struct sockaddr *from,
                      const uint8_t *bytes, size_t length)
 {
@@ -208,7 +210,7 @@ static void received(void *context, const struct port *port, const struct sockad
 		cluster_receive(cluster, port, from, bytes, length);
 }
 
-/* --- the end */
+/* --- shutdown */
 
 static void stop(uv_timer_t *timer)
 {
@@ -221,7 +223,7 @@ static void asked(void *context, enum host_request request)
 	struct error error;
 
 	if (request == HOST_RELOAD) {
-		if (files_look(&witness->files, &error) != CODE_OK)
+		if (config_dir_scan(&witness->files, &error) != CODE_OK)
 			log_write(witness->log, LEVEL_ERROR, "%s", error.text);
 		return;
 	}
@@ -242,7 +244,7 @@ static void guard_is_gone(void *context)
 	uv_stop(&witness->loop);
 }
 
-static void tell_alive(uv_timer_t *timer)
+static void show_alive(uv_timer_t *timer)
 {
 	const struct clusters *witness = timer->data;
 
@@ -268,7 +270,7 @@ static enum code open_parts(struct clusters *witness, struct error *error)
 {
 	const struct clusters_settings *settings = &witness->settings;
 	const struct ports_hooks ports = {.context = witness, .received = received};
-	const struct files_hooks files = {
+	const struct config_dir_hooks files = {
 	    .context = witness, .changed = changed, .gone = gone, .all_read = all_read};
 	const struct console_settings console = {.loop = &witness->loop,
 	                                         .run_dir = settings->run_dir,
@@ -286,8 +288,8 @@ static enum code open_parts(struct clusters *witness, struct error *error)
 	if (code == CODE_OK)
 		code = ports_open(&witness->site.ports, &witness->loop, &ports, error);
 	if (code == CODE_OK)
-		code =
-		    files_open(&witness->files, &witness->loop, settings->directory, &files, error);
+		code = config_dir_open(&witness->files, &witness->loop, settings->directory, &files,
+		                       error);
 	if (code == CODE_OK)
 		code = console_open(&witness->console, &console, error);
 	return code;
@@ -304,7 +306,7 @@ static enum code open_loop(struct clusters *witness, struct error *error)
 	(void)uv_timer_init(&witness->loop, &witness->alive);
 	(void)uv_timer_init(&witness->loop, &witness->last_words);
 	witness->alive.data = witness;
-	(void)uv_timer_start(&witness->alive, tell_alive, 0, ALIVE_MS);
+	(void)uv_timer_start(&witness->alive, show_alive, 0, ALIVE_MS);
 	agenda_open(&witness->site.agenda, &witness->loop, cluster_wake);
 	witness->site.loop = &witness->loop;
 	witness->site.log = witness->log;
@@ -349,7 +351,7 @@ void clusters_run(struct clusters *witness)
 static void close_loop(struct clusters *witness)
 {
 	console_close(&witness->console);
-	files_close(&witness->files);
+	config_dir_close(&witness->files);
 	for (size_t i = 0; i < witness->table.count; i++)
 		cluster_close(witness->table.rows[i].cluster);
 	agenda_close(&witness->site.agenda);
@@ -358,7 +360,7 @@ static void close_loop(struct clusters *witness)
 	uv_close((uv_handle_t *)&witness->alive, NULL);
 	uv_close((uv_handle_t *)&witness->last_words, NULL);
 	guard_channel_close(witness->settings.guard);
-	/* Again when a late request stopped it before everything was closed. */
+	/* A late signal may stop the loop before everything is closed. */
 	while (uv_run(&witness->loop, UV_RUN_DEFAULT) != 0)
 		;
 	(void)uv_loop_close(&witness->loop);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A witness of many clusters, as the command that runs it sees it.
+ * The worker of a witness that serves many clusters.
  *
  *   struct clusters
  *   ├─ site                 what the clusters share: loop, log, sockets, key, scratch memory
@@ -9,9 +9,8 @@
  *   ├─ table                the clusters by the id in their datagrams
  *   └─ control              the socket for `failoverd status`
  *
- * There is nothing here that would outlive a lease: the guard is needed only to start this process
- * again when it dies or hangs. Then the member of each cluster abstains for a promise, as after a
- * reboot.
+ * Nothing here can outlive a lease, so the guard only restarts this process when it dies or hangs.
+ * Then the member of each cluster abstains for a promise, as after a reboot.
  */
 #pragma once
 
@@ -21,16 +20,6 @@
 #include "daemon/io/log.h"
 #include "proto/base/error.h"
 #include "proto/wire/auth.h"
-
-/* --- reading:
- * One configuration file at a time, for a member that is a witness there.
- */
-
-struct reading {
-	struct config config; /* of the file that was read last */
-	struct findings findings;
-	uint8_t text[CONFIG_FILE_BYTES];
-};
 
 struct guard_channel;
 struct shared_memory;

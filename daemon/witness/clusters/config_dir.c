@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One look at the names and dates of all files, then the new ones in short turns, so that thousands
- * of them hold up no heartbeat.
+ * Scans the names and dates of all files at once, then reads the changed ones in short turns, so
+ * that thousands of them delay no heartbeat.
  */
 #include "daemon/witness/clusters/config_dir.h"
 
@@ -11,13 +11,13 @@
 #include "daemon/io/file.h"
 
 enum {
-	/* Who copies a file writes it in several pieces. */
+	/* A copy writes a file in several pieces. */
 	SETTLE_MS = 200,
 	/* A file that was refused may be right by now, and some file systems report no changes. */
 	AGAIN_MS = 30000,
 	/* Of reading, before the loop turns again. */
 	TURN_NS = 4000000,
-	/* The process waits for so long: without a pause it would lose its real-time priority. */
+	/* A pause between turns; without it the process would lose its real-time priority. */
 	PAUSE_MS = 4,
 	ROOM_FIRST = 64,
 };
@@ -28,7 +28,7 @@ static bool is_configuration(const char *name)
 {
 	const size_t length = strlen(name);
 
-	if (name[0] == '.' || length >= FILES_NAME_BYTES)
+	if (name[0] == '.' || length >= CONFIG_DIR_NAME_BYTES)
 		return false;
 	for (size_t i = 0; i < sizeof endings / sizeof endings[0]; i++) {
 		const size_t end = strlen(endings[i]);
@@ -39,7 +39,7 @@ static bool is_configuration(const char *name)
 	return false;
 }
 
-static size_t place_of(const struct files *files, const char *name)
+static size_t place_of(const struct config_dir *files, const char *name)
 {
 	size_t low = 0, high = files->count;
 
@@ -55,7 +55,7 @@ static size_t place_of(const struct files *files, const char *name)
 }
 
 /* The file of this name, which is added if it is not known; NULL: out of memory. */
-static struct file *take(struct files *files, const char *name)
+static struct file *take(struct config_dir *files, const char *name)
 {
 	const size_t place = place_of(files, name);
 	struct file *file;
@@ -82,7 +82,7 @@ static struct file *take(struct files *files, const char *name)
 	return file;
 }
 
-static void look_at(struct files *files, const char *name)
+static void look_at(struct config_dir *files, const char *name)
 {
 	char path[FILE_PATH_BYTES];
 	struct file *file;
@@ -93,7 +93,7 @@ static void look_at(struct files *files, const char *name)
 		return;
 	const int failed = uv_fs_stat(NULL, &request, path, NULL);
 	if (failed != 0 && failed != UV_ENOENT && (file = take(files, name)) != NULL)
-		file->is_there = true; /* nobody knows */
+		file->is_there = true; /* assume so */
 	if (failed == 0 && (file = take(files, name)) != NULL) {
 		const uv_stat_t *facts = &request.statbuf;
 
@@ -111,7 +111,7 @@ static void look_at(struct files *files, const char *name)
 	uv_fs_req_cleanup(&request);
 }
 
-static void forget_gone(struct files *files)
+static void forget_gone(struct config_dir *files)
 {
 	size_t left = 0;
 
@@ -132,7 +132,7 @@ static void settled(uv_timer_t *timer);
 
 static void read_some(uv_timer_t *timer)
 {
-	struct files *files = timer->data;
+	struct config_dir *files = timer->data;
 	const uint64_t end = uv_hrtime() + TURN_NS;
 
 	while (files->next < files->count && uv_hrtime() < end) {
@@ -151,7 +151,7 @@ static void read_some(uv_timer_t *timer)
 		(void)uv_timer_start(&files->settle, settled, AGAIN_MS, 0);
 }
 
-enum code files_look(struct files *files, struct error *error)
+enum code config_dir_scan(struct config_dir *files, struct error *error)
 {
 	uv_fs_t request;
 	uv_dirent_t entry;
@@ -180,7 +180,7 @@ enum code files_look(struct files *files, struct error *error)
 
 static void on_event(uv_fs_event_t *event, const char *name, int events, int status)
 {
-	struct files *files = event->data;
+	struct config_dir *files = event->data;
 
 	(void)name;
 	(void)events;
@@ -189,7 +189,7 @@ static void on_event(uv_fs_event_t *event, const char *name, int events, int sta
 }
 
 /* Another directory may have taken its place, of which nothing would be reported. */
-static void watch(struct files *files)
+static void watch(struct config_dir *files)
 {
 	(void)uv_fs_event_stop(&files->event);
 	(void)uv_fs_event_start(&files->event, on_event, files->directory, 0);
@@ -200,28 +200,28 @@ static void settled(uv_timer_t *timer)
 	/* Before the look, so that nothing happens in between. */
 	watch(timer->data);
 	/* What cannot be read now stays in use. */
-	if (files_look(timer->data, NULL) != CODE_OK)
+	if (config_dir_scan(timer->data, NULL) != CODE_OK)
 		(void)uv_timer_start(timer, settled, AGAIN_MS, 0);
 }
 
-enum code files_open(struct files *files, uv_loop_t *loop, const char *directory,
-                     const struct files_hooks *hooks, struct error *error)
+enum code config_dir_open(struct config_dir *files, uv_loop_t *loop, const char *directory,
+                          const struct config_dir_hooks *hooks, struct error *error)
 {
 	enum code code;
 
-	*files = (struct files){.loop = loop, .directory = directory, .hooks = *hooks};
+	*files = (struct config_dir){.loop = loop, .directory = directory, .hooks = *hooks};
 	(void)uv_timer_init(loop, &files->settle);
 	(void)uv_timer_init(loop, &files->turn);
 	(void)uv_fs_event_init(loop, &files->event);
 	files->settle.data = files->turn.data = files->event.data = files;
 	watch(files);
-	code = files_look(files, error);
+	code = config_dir_scan(files, error);
 	if (code != CODE_OK)
-		files_close(files);
+		config_dir_close(files);
 	return code;
 }
 
-void files_close(struct files *files)
+void config_dir_close(struct config_dir *files)
 {
 	if (files->loop == NULL)
 		return;

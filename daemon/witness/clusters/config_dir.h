@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A directory of configuration files: which there are, and which have appeared, changed or gone.
- * Does not read them.
+ * Watches a directory of configuration files and reports which have appeared, changed or gone.
  */
 #pragma once
 
@@ -13,24 +12,24 @@
 #include "proto/base/error.h"
 
 enum {
-	FILES_NAME_BYTES = 64, /* of a file with its zero; what has a longer name is left out */
-	FILES_REFUSAL_BYTES = 256,
+	CONFIG_DIR_NAME_BYTES = 64, /* with the NUL; files with longer names are ignored */
+	CONFIG_DIR_REFUSAL_BYTES = 256,
 };
 
 struct cluster;
 
 struct file {
-	char name[FILES_NAME_BYTES];
+	char name[CONFIG_DIR_NAME_BYTES];
 	uint64_t size, changed_ns, number; /* as of the last look */
 	bool is_there, is_new;             /* at this look; changed since it was read */
 	/* For the user of this part: */
-	struct cluster *cluster;           /* made of it; NULL: none */
-	char refusal[FILES_REFUSAL_BYTES]; /* why its content is not in use; "": it is */
+	struct cluster *cluster;                /* made of it; NULL: none */
+	char refusal[CONFIG_DIR_REFUSAL_BYTES]; /* why its content is not in use; "": it is */
 };
 
 /* Called from the loop. */
-struct files_hooks {
-	void *context; /* borrowed until files_close */
+struct config_dir_hooks {
+	void *context; /* borrowed until config_dir_close */
 	/* To be read: it is new, or has changed. */
 	void (*changed)(void *context, struct file *file);
 	/* It is not there any more; freed afterwards. */
@@ -39,10 +38,10 @@ struct files_hooks {
 	void (*all_read)(void *context);
 };
 
-struct files {
+struct config_dir {
 	uv_loop_t *loop;       /* borrowed */
 	const char *directory; /* likewise */
-	struct files_hooks hooks;
+	struct config_dir_hooks hooks;
 	uv_fs_event_t event;
 	uv_timer_t settle, turn;
 	struct file **items; /* owned, sorted by name */
@@ -50,11 +49,11 @@ struct files {
 	size_t next; /* to be read, if it is new */
 };
 
-/* Looks at once, and whenever something happens in the directory. CODE_NOT_FOUND and others: it
- * cannot be read. Where a system does not tell, files_look does. */
-enum code files_open(struct files *files, uv_loop_t *loop, const char *directory,
-                     const struct files_hooks *hooks, struct error *error);
-/* Looks at all of them; those to be read follow a few at a time. */
-enum code files_look(struct files *files, struct error *error);
+/* Scans now and on every change. Fails if the directory cannot be read. Where the system reports no
+ * changes, call config_dir_scan. */
+enum code config_dir_open(struct config_dir *files, uv_loop_t *loop, const char *directory,
+                          const struct config_dir_hooks *hooks, struct error *error);
+/* Scans all files; the changed ones are reported a few at a time. */
+enum code config_dir_scan(struct config_dir *files, struct error *error);
 /* Calls no hook. */
-void files_close(struct files *files);
+void config_dir_close(struct config_dir *files);

@@ -85,7 +85,7 @@ static enum code listen_at(struct port *port, uint8_t dscp, struct error *error)
 
 	if (code != CODE_OK)
 		return code;
-	/* Only an economy; without it admission refuses the same datagrams. */
+	/* Only an optimization; admission refuses the same datagrams. */
 	(void)platform_udp_filter(&port->udp, &match_magic, 1, DATAGRAM_BYTES, NULL);
 	failed = uv_udp_recv_start(&port->udp, lend_batch, on_datagram);
 	return failed == 0

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The sockets of a witness of many clusters: one for each of its addresses and ports, shared by all
- * clusters that name it. Knows no cluster and nothing of what a datagram says.
+ * The sockets of a witness of many clusters: one for each address and port, shared by all clusters
+ * that name it.
  */
 #pragma once
 
@@ -25,11 +25,11 @@ struct ports_hooks {
 enum code ports_open(struct ports **ports, uv_loop_t *loop, const struct ports_hooks *hooks,
                      struct error *error);
 
-/* The socket at this address; makes it for the first who asks. `dscp` is that of the first.
+/* Returns the socket at this address, creating it for the first user, whose `dscp` applies.
  * CODE_EXISTS: another process has the port. */
 enum code ports_take(struct ports *ports, const struct address *address, uint16_t number,
                      uint8_t dscp, struct port **port, struct error *error);
-/* Closes the socket when nobody has it any more. Accepts NULL. */
+/* Closes the socket after its last user. Accepts NULL. */
 void ports_leave(struct port *port);
 
 /* Never blocks. What does not go out is lost, as on a network. */

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reads the member; changes nothing.
+ * The health of each cluster as its witness sees it, and the list of all clusters, the worst first.
  */
 #include "daemon/witness/clusters/status.h"
 
+#include <cjson/cJSON.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -16,12 +17,17 @@
 #include "daemon/witness/clusters/cluster.h"
 #include "daemon/witness/clusters/config_dir.h"
 
-/* "unhealthy", "degraded" or "healthy". */
-static const char *standing_word(enum standing standing)
-{
-	static const char *const words[STANDINGS] = {"unhealthy", "degraded", "healthy"};
+enum { VIEW_SCHEMA = 1, VIEW_REASON_BYTES = 336 };
 
-	return words[standing];
+/* The worst first. */
+enum health { CLUSTER_BAD, CLUSTER_RISK, CLUSTER_GOOD };
+enum { HEALTHS = CLUSTER_GOOD + 1 };
+
+static const char *health_word(enum health health)
+{
+	static const char *const words[HEALTHS] = {"unhealthy", "degraded", "healthy"};
+
+	return words[health];
 }
 
 /* A role that should be up and has no owner; NULL: there is none. */
@@ -37,8 +43,7 @@ static const char *ownerless_role(const struct cluster_sources *from, struct ins
 	return NULL;
 }
 
-/* How many of the others are not heard, and in *others how many could be; `name` is one of them. A
- * passive witness says nothing to anybody. */
+/* Counts the silent members, and in *others all that send heartbeats; *name is a silent one. */
 static unsigned count_silent(const struct cluster_sources *from, struct instant now,
                              unsigned *others, const char **name)
 {
@@ -61,9 +66,9 @@ static unsigned count_silent(const struct cluster_sources *from, struct instant 
 	return silent;
 }
 
-/* `reason` says what is worst; "" for STANDING_GOOD. */
-static enum standing view_judge(const struct cluster *cluster, struct instant now,
-                                char reason[VIEW_REASON_BYTES])
+/* `reason` says what is worst; "" for CLUSTER_GOOD. */
+static enum health view_judge(const struct cluster *cluster, struct instant now,
+                              char reason[VIEW_REASON_BYTES])
 {
 	const struct cluster_sources from = cluster_sources(cluster);
 	const char *name = NULL;
@@ -74,16 +79,16 @@ static enum standing view_judge(const struct cluster *cluster, struct instant no
 	reason[0] = '\0';
 	if (from.trouble != NULL) {
 		(void)snprintf(reason, VIEW_REASON_BYTES, "%s", from.trouble);
-		return STANDING_BAD;
+		return CLUSTER_BAD;
 	}
 	if (silent == others) {
 		(void)snprintf(reason, VIEW_REASON_BYTES, "no other member is reachable");
-		return STANDING_BAD;
+		return CLUSTER_BAD;
 	}
 	name = silent > 0 ? name : ownerless_role(&from, now);
 	if (silent == 0 && name != NULL) {
 		(void)snprintf(reason, VIEW_REASON_BYTES, "role %s has no owner", name);
-		return STANDING_BAD;
+		return CLUSTER_BAD;
 	}
 	if (silent > 0) {
 		const char *down = ownerless_role(&from, now);
@@ -91,15 +96,15 @@ static enum standing view_judge(const struct cluster *cluster, struct instant no
 		(void)snprintf(reason, VIEW_REASON_BYTES, "%s%s%s%s is unreachable",
 		               down != NULL ? "role " : "", down != NULL ? down : "",
 		               down != NULL ? " has no owner, and " : "", name);
-		return down != NULL ? STANDING_BAD : STANDING_RISK;
+		return down != NULL ? CLUSTER_BAD : CLUSTER_RISK;
 	}
 	member_view(from.member, now, &self);
 	if (!self.relearning && !self.abstaining)
-		return STANDING_GOOD;
+		return CLUSTER_GOOD;
 	(void)snprintf(reason, VIEW_REASON_BYTES, "this witness does not vote yet: it %s",
 	               self.relearning ? "has to learn from the others first"
 	                               : "may have made promises before it started");
-	return STANDING_RISK;
+	return CLUSTER_RISK;
 }
 
 static void add_members(cJSON *json, const struct cluster_sources *from, struct instant now)
@@ -163,38 +168,36 @@ static cJSON *view_json(const struct cluster *cluster, struct instant now)
 {
 	const struct cluster_sources from = cluster_sources(cluster);
 	char reason[VIEW_REASON_BYTES];
-	const enum standing standing = view_judge(cluster, now, reason);
+	const enum health health = view_judge(cluster, now, reason);
 	cJSON *json = cJSON_CreateObject();
 
 	json_number(json, "schema", VIEW_SCHEMA);
 	(void)cJSON_AddStringToObject(json, "cluster", cluster_name(cluster));
 	(void)cJSON_AddStringToObject(json, "self", from.setup->members[from.setup->self].name);
-	(void)cJSON_AddBoolToObject(json, "healthy", standing != STANDING_BAD);
-	(void)cJSON_AddBoolToObject(json, "degraded", standing == STANDING_RISK);
+	(void)cJSON_AddBoolToObject(json, "healthy", health != CLUSTER_BAD);
+	(void)cJSON_AddBoolToObject(json, "degraded", health == CLUSTER_RISK);
 	json_text(json, "reason", reason, true);
 	add_members(json, &from, now);
 	add_roles(json, &from, now);
 	return json;
 }
 
-/*
- * The control socket, and the list of all clusters, what is wrong first.
- */
+/* --- the control socket */
 
 enum {
 	/* Of names and reasons: a client that does not read at once is dropped beyond
 	 * CONTROL_WAITING_BYTES. */
 	LIST_BYTES = CONTROL_WAITING_BYTES - 64 * 1024,
-	ROW_BYTES = 48, /* what stands around them */
+	ROW_BYTES = 48, /* the JSON around them */
 };
 
 struct list {
 	cJSON *rows;
 	size_t bytes;
-	unsigned counts[STANDINGS], left_out;
+	unsigned counts[HEALTHS], left_out;
 };
 
-static void add_row(struct list *list, const char *name, enum standing standing, const char *reason)
+static void add_row(struct list *list, const char *name, enum health health, const char *reason)
 {
 	const size_t bytes = strlen(name) + strlen(reason) + ROW_BYTES;
 	cJSON *row;
@@ -206,50 +209,50 @@ static void add_row(struct list *list, const char *name, enum standing standing,
 	list->bytes += bytes;
 	row = cJSON_CreateObject();
 	(void)cJSON_AddStringToObject(row, "cluster", name);
-	(void)cJSON_AddStringToObject(row, "state", standing_word(standing));
+	(void)cJSON_AddStringToObject(row, "state", health_word(health));
 	json_text(row, "reason", reason, true);
 	(void)cJSON_AddItemToArray(list->rows, row);
 }
 
-/* Files that were refused count as clusters: somebody expects a vote there. */
-static enum standing judge_file(const struct file *file, struct instant now,
-                                char reason[VIEW_REASON_BYTES])
+/* A refused file counts as a cluster, because its members expect a vote. */
+static enum health judge_file(const struct file *file, struct instant now,
+                              char reason[VIEW_REASON_BYTES])
 {
 	if (file->refusal[0] == '\0' && file->cluster != NULL)
 		return view_judge(file->cluster, now, reason);
 	(void)snprintf(reason, VIEW_REASON_BYTES, "%s: %s", file->name,
 	               file->refusal[0] != '\0' ? file->refusal : "not read yet");
-	return file->cluster == NULL ? STANDING_BAD : STANDING_RISK;
+	return file->cluster == NULL ? CLUSTER_BAD : CLUSTER_RISK;
 }
 
 static cJSON *make_list(const struct console *console, struct instant now)
 {
-	const struct files *files = console->settings.files;
+	const struct config_dir *files = console->settings.files;
 	cJSON *json = cJSON_CreateObject();
 	struct list list = {.rows = cJSON_CreateArray()};
 
-	for (int wanted = STANDING_BAD; wanted <= STANDING_GOOD; wanted++) {
+	for (int wanted = CLUSTER_BAD; wanted <= CLUSTER_GOOD; wanted++) {
 		for (size_t i = 0; i < files->count; i++) {
 			const struct file *file = files->items[i];
 			char reason[VIEW_REASON_BYTES];
-			const enum standing standing = judge_file(file, now, reason);
+			const enum health health = judge_file(file, now, reason);
 
-			if ((int)standing != wanted)
+			if ((int)health != wanted)
 				continue;
-			list.counts[standing]++;
+			list.counts[health]++;
 			add_row(&list,
 			        file->cluster != NULL ? cluster_name(file->cluster) : file->name,
-			        standing, reason);
+			        health, reason);
 		}
 	}
 	json_number(json, "schema", VIEW_SCHEMA);
 	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
-	(void)cJSON_AddBoolToObject(json, "healthy", list.counts[STANDING_BAD] == 0);
-	(void)cJSON_AddBoolToObject(
-	    json, "degraded", list.counts[STANDING_BAD] == 0 && list.counts[STANDING_RISK] > 0);
+	(void)cJSON_AddBoolToObject(json, "healthy", list.counts[CLUSTER_BAD] == 0);
+	(void)cJSON_AddBoolToObject(json, "degraded",
+	                            list.counts[CLUSTER_BAD] == 0 && list.counts[CLUSTER_RISK] > 0);
 	json_number(json, "clusters_total", files->count);
-	json_number(json, "clusters_unhealthy", list.counts[STANDING_BAD]);
-	json_number(json, "clusters_degraded", list.counts[STANDING_RISK]);
+	json_number(json, "clusters_unhealthy", list.counts[CLUSTER_BAD]);
+	json_number(json, "clusters_degraded", list.counts[CLUSTER_RISK]);
 	json_number(json, "clusters_left_out", list.left_out);
 	(void)cJSON_AddItemToObject(json, "clusters", list.rows);
 	return json;

@@ -1,36 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One cluster as its witness sees it: in one sentence, and as JSON, which failoverd(8) documents.
+ * The control socket of a witness of many clusters. It answers `version`, and `status` of all
+ * clusters or of one, as failoverd-witness(7) describes. All changes are made through files.
  */
 #pragma once
 
-#include <cjson/cJSON.h>
 #include <uv.h>
 
 #include "daemon/control/control.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-struct cluster;
-
-enum { VIEW_SCHEMA = 1, VIEW_REASON_BYTES = 336 };
-
-/* The worst first. */
-enum standing { STANDING_BAD, STANDING_RISK, STANDING_GOOD };
-enum { STANDINGS = STANDING_GOOD + 1 };
-
-/* --- console:
- * What a witness of many clusters answers at its control socket: `version`, and `status` of all
- * clusters or of one. Nothing can be changed there: that is done with files.
- */
-
-struct files;
+struct config_dir;
 struct table;
 
 struct console_settings {
 	uv_loop_t *loop; /* borrowed until console_close, as are the others */
 	const char *run_dir;
-	const struct files *files;
+	const struct config_dir *files;
 	const struct table *table;
 };
 
