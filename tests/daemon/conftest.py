@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster for each test that asks for one; nothing of it is left afterwards."""
-import signal
-import subprocess
 import sys
 from pathlib import Path
 
@@ -10,7 +8,9 @@ import pytest
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 
 from lab import hide_installation, stalls, verdict  # noqa: E402
-from lab.loopback import PATIENCE, Cluster, until  # noqa: E402
+from lab.loopback import Cluster  # noqa: E402
+
+OPEN_CLUSTERS = []
 
 
 def pytest_configure(config):
@@ -25,29 +25,20 @@ def pytest_collection_modifyitems(items):
             item.add_marker("realtime")
 
 
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item):
+    outcome = yield
+    verdict.keep_report(item, outcome.get_result(), OPEN_CLUSTERS)
+
+
 def lend_cluster(path):
     cluster = Cluster(path)
+    OPEN_CLUSTERS.append(cluster)
     yield cluster
-    # What a killed daemon left behind is released by its next life.
-    for member in cluster.members:
-        if member.process is None and (member.path / "run").exists():
-            member.start()
-            until(lambda m=member: m.process.poll() is not None or m.status(), "the next life")
-    for member in cluster.members:
-        if member.process is not None:
-            member.process.send_signal(signal.SIGTERM)
-    for member in cluster.members:
-        if member.process is not None:
-            try:
-                member.process.wait(PATIENCE)
-            except subprocess.TimeoutExpired:
-                member.process.kill()
-                raise
-    crashes = cluster.crashes + [line for member in cluster.members
-                                 if (member.path / "log").is_file()
-                                 for line in stalls.crashes(member.log)]
-    if crashes and not cluster.is_sabotaged:
-        pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(crashes), pytrace=False)
+    OPEN_CLUSTERS.remove(cluster)
+    cluster.close()
+    if violations := cluster.violations():
+        pytest.fail(f"{stalls.NEVER_REPEATED}:\n" + "\n".join(violations), pytrace=False)
 
 
 @pytest.fixture(name="cluster")

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Three real daemons on the loopback interface. Nothing here needs privileges."""
+"""Three real daemons on the loopback interface. Nothing here needs privileges.
+
+Like the cluster of cluster.py, it ends with a verdict, and leaves a report if its test fails.
+"""
 import contextlib
-import json
 import os
 import pathlib
 import signal
@@ -11,7 +13,9 @@ import time
 
 import pytest
 
-from . import paths
+from . import paths, stalls
+from .daemon import has_ended, read
+from .status import Status, faults_of
 
 BINARY = str(paths.FAILOVERD)
 #: Of resources, where the daemon could run them as another.
@@ -42,11 +46,8 @@ def until(true, what):
 
 
 def runs(pid):
-    """Whether a process is there and more than a zombie that nobody has taken note of."""
-    try:
-        return pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()[0] != "Z"
-    except (FileNotFoundError, ProcessLookupError):
-        return False
+    """Whether a process is there and not a zombie."""
+    return not has_ended(pid)
 
 
 class Member:
@@ -55,6 +56,7 @@ class Member:
         self.path = cluster.path / name
         self.path.mkdir()
         self.process = None
+        self.seen = None    # its last status
         self.public = self.command("keygen", "--out", self.path / "key").stdout.strip()
 
     @property
@@ -92,22 +94,18 @@ class Member:
 
     def status(self):
         result = self.ask("status", "--json")
-        return json.loads(result.stdout) if result.stdout else None
+        if not result.stdout:
+            return None
+        self.seen = Status(result.stdout)
+        return Status(result.stdout).json   # a copy, which the test may change
 
     @property
     def worker(self):
         """Process id of the guard's child; 0 when there is none."""
         pid = self.process.pid
         children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-        return next((int(child) for child in children if self.is_worker(child)), 0)
-
-    @staticmethod
-    def is_worker(pid):
-        try:
-            words = pathlib.Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")
-        except (FileNotFoundError, ProcessLookupError): # it ends right now
-            return False
-        return words[:2] == [b"failoverd", b"run"]
+        return next((int(child) for child in children
+                     if read(f"/proc/{child}/cmdline").startswith(b"failoverd\0run\0")), 0)
 
     def kill(self):
         """Guard and worker at once; the worker must not find the time to start another guard."""
@@ -142,7 +140,7 @@ class Member:
 class Cluster:
     def __init__(self, path):
         self.path, self.config = path, path / "failoverd.ini"
-        self.crashes = []           # of commands; conftest.py looks for those of the daemons
+        self.crashes = []           # of commands; those of the daemons are in their logs
         self.is_sabotaged = False   # the test crashes a daemon on purpose
         port = free_port()
         self.members = [Member(self, "alpha", "127.0.0.1"), Member(self, "beta", "127.0.0.2"),
@@ -181,6 +179,38 @@ command = /bin/sleep 1000
         until(lambda: all(node["ready"] for node in self.w1.status()["roles"][0]["nodes"]),
               "every node is ready")
         return self
+
+    def close(self):
+        """Ends all daemons. What a killed one has left behind is released by its next life."""
+        for member in self.members:
+            if member.process is None and (member.path / "run").exists():
+                member.start()
+                until(lambda m=member: m.process.poll() is not None or m.status(), "the next life")
+        running = [member.process for member in self.members if member.process is not None]
+        for process in running:
+            process.send_signal(signal.SIGTERM)
+        for process in running:
+            try:
+                process.wait(PATIENCE)
+            except subprocess.TimeoutExpired:
+                process.kill()
+                raise
+
+    def logs(self):
+        return {member.name: member.log for member in self.members
+                if (member.path / "log").is_file()}
+
+    def violations(self):
+        """In words, everything that must never happen; a test that finds any fails."""
+        crashes = self.crashes + stalls.crashes("\n".join(self.logs().values()))
+        return ([] if self.is_sabotaged else crashes) + [
+            fault for member in self.members if member.seen is not None
+            for fault in faults_of(member.name, member.seen)]
+
+    def report(self):
+        """Everything that helps to understand a failure."""
+        return "\n".join(["== configuration\n" + read(self.config).decode(errors="replace"),
+                          *(f"== log of {name}\n{log}" for name, log in self.logs().items())])
 
 
 def owner_of(cluster):

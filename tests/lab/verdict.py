@@ -23,7 +23,7 @@ def keep_report(item, report, clusters):
     if not report.failed or not clusters:
         return
     directory = paths.BUILD / f"{item.path.parent.name}-failures"
-    directory.mkdir(exist_ok=True)
+    directory.mkdir(parents=True, exist_ok=True)
     file = directory / f"{item.name.replace('/', '-')}.txt"
     text = "\n".join(cluster.report() for cluster in clusters)
     file.write_text(text)
