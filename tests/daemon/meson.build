@@ -1,196 +1,240 @@
 # SPDX-License-Identifier: Apache-2.0
-# One executable for each test_NAME.c; those that wait longest begin first. Those that need a
-# network make one of their own or are skipped by name.
+# The folders are those of daemon/. Each FOLDER/test_NAME.c is the test NAME. Linking takes longer
+# than most tests, so those of a folder share one program: `test_daemon_FOLDER NAME`. Marks:
+#   pure, realtime  suites: see tests/meson.build
+#   timing          a matter of milliseconds: measured alone, by `scripts/test gate_silence`
+#   portable        also runs on Windows
+#   slow            gets more time, and begins first
+#   traced          stopped at every instruction, of which a sanitizer would add too many
+#   gate, web       only where the build has the packet gate, or the web server
+#   own             replaces functions of the daemon or takes arguments, so it has a program of its
+#                   own: test_daemon_FOLDER_NAME
+# Tests that need a network create one, or are skipped.
+daemon_tests = {
+  'base': {
+    'refrain': ['pure', 'portable'],
+    'request': ['pure', 'portable'],
+  },
+  'io': {
+    'log': ['realtime'],
+    'net': ['realtime'],
+  },
+  'run': {
+    'account': [],
+    'output_lines': ['pure', 'portable'],
+  },
+  'platform': {
+    'child': ['realtime'],
+    'child_adopt': ['realtime'],
+    'contract': ['portable'],
+    'gate': ['gate', 'slow'],
+    'gate_frames': ['gate', 'slow'],
+    'network': ['realtime'],
+    'platform': [],
+    'reboot': ['own'],
+    'wakeup': ['portable'],
+    'watchdog_device': [],
+  },
+  'state': {
+    'state_file': ['pure', 'portable'],
+    'store': ['realtime'],
+  },
+  'enforce': {
+    'address_lifetime': ['slow'],
+    'enforce': ['own'],
+    'enforce_again': ['own'],
+    'enforce_child': [],
+    'enforce_service': [],
+    'escalation': ['pure', 'portable'],
+    'gate_moves': ['own'],
+    'gate_silence': ['gate', 'slow', 'timing'],
+    'gatekeeper': ['gate', 'slow'],
+    'guard': ['realtime', 'own'],
+    'guard_link': ['own'],
+    'ledger': [],
+    'ledger_race': ['pure', 'traced'],
+    'lifetime_race': ['own'],
+    'reboot_reason': ['own'],
+    'shared_memory': [],
+    'watchdog_feeder': ['pure', 'portable', 'own'],
+    'watchdog_rules': ['pure', 'portable'],
+  },
+  'resource': {
+    'address': ['realtime', 'own'],
+    'address_conflict': ['pure', 'portable'],
+    'adopt': ['realtime'],
+    'apart': ['realtime'],
+    'clean': ['realtime'],
+    'consequence': ['pure', 'portable'],
+    'dropped': [],
+    'follow': ['realtime'],
+    'group': ['pure', 'portable'],
+    'group_needs': ['pure', 'portable'],
+    'group_restarts': ['pure', 'portable'],
+    'hook': ['realtime'],
+    'kinds': ['pure', 'portable'],
+    'maintenance': ['realtime'],
+    'ocf': ['realtime'],
+    'probe_count': ['pure', 'portable'],
+    'probing': ['realtime', 'own'],
+    'process': ['realtime', 'own'],
+    'reannounce': ['pure', 'portable'],
+    'repairs': ['pure', 'portable'],
+    'run_records': ['realtime'],
+    'run_tracking': ['realtime'],
+    'runner': ['realtime'],
+    'script': ['realtime'],
+    'service': ['realtime', 'own'],
+    'service_judge': ['pure', 'portable'],
+    'shared': ['realtime'],
+    'task_environment': [],
+    'vip': ['realtime'],
+    'vip_apart': ['realtime'],
+    'vip_link': ['realtime'],
+  },
+  'fence': {
+    'fence': ['realtime', 'slow'],
+    'fence_command': ['realtime', 'slow'],
+    'fence_ipmilan': ['realtime', 'slow'],
+    'redact': ['realtime', 'slow'],
+  },
+  'witness': {
+    'agenda': [],
+    'vote_store': ['own'],
+    'witness': ['realtime', 'own'],
+    'witness_directory': [],
+    'witness_seal': [],
+  },
+  'observe': {
+    'dates': ['pure', 'portable'],
+    'hosts': [],
+    'journal': [],
+    'match_look': [],
+    'match_looker': ['realtime'],
+    'remote': [],
+    'resource_news': [],
+    'status_verdict': ['pure', 'portable'],
+    'status_voters': ['pure', 'portable'],
+    'why': ['pure', 'portable'],
+  },
+  'check': {
+    'findings_all': ['pure', 'portable'],
+  },
+  'control': {
+    'control': ['realtime'],
+  },
+  'tools': {
+    'acknowledged': ['pure', 'portable'],
+    'audit': ['pure', 'portable'],
+    'web_verdicts': ['pure', 'own', 'web'],
+  },
+  'cli': {
+    'config_versions': [],
+    'join': ['realtime'],
+    'role_order': ['pure', 'portable'],
+  },
+}
+# Each FOLDER/test_NAME.py runs failoverd itself, without privileges, on loopback.
+program_tests = {
+  'enforce': ['cleanup', 'guard_process', 'owner', 'self_fencing'],
+  'resource': ['dns', 'in_maintenance', 'probe', 'restart'],
+  'standby': ['strays'],
+  'witness': ['clusters'],
+  'observe': ['history', 'long_history', 'notify'],
+  'check': ['check', 'check_html', 'check_ocf'],
+  'control': ['local', 'placing', 'watch'],
+  'worker': ['ends', 'life'],
+  'tools': ['bundle', 'replay', 'screens_agree', 'web'],
+  'cli': ['cli', 'complete', 'init', 'screen', 'status'],
+}
 
-# What knows no system is tested on each.
-plain_fixtures = static_library('plain_fixtures', files('durable.c', 'play.c'),
-  include_directories: root, dependencies: [daemon, check])
-foreach name : [
-  'acknowledged',
-  'address_conflict',
-  'audit',
-  'dates',
-  'escalation',
-  'findings_all',
-  'consequence',
-  'group',
-  'group_needs',
-  'group_restarts',
-  'kinds',
-  'output_lines',
-  'probe_count',
-  'reannounce',
-  'refrain',
-  'repairs',
-  'request',
-  'role_order',
-  'service_judge',
-  'state_file',
-  'status_verdict',
-  'status_voters',
-  'watchdog_feeder',
-  'watchdog_rules',
-  'why',
-]
-  test(name, executable('test_daemon_' + name, 'test_' + name + '.c',
-      include_directories: root, link_with: [plain_fixtures, proto_fixtures],
-      dependencies: [daemon, check]),
-    env: in_one_process, suite: ['unit', 'pure'], protocol: 'exitcode', timeout: 60)
+on_linux = host_machine.system() == 'linux'
+with_gate = is_variable('gate_is_possible') and gate_is_possible
+fixture_sources = files(
+  'fixtures/durable.c', 'fixtures/loop_fixture.c', 'fixtures/place.c', 'fixtures/play.c')
+if on_linux
+  fixture_sources += files('../lab/tools/question.c',
+    'fixtures/address_fixture.c', 'fixtures/enforce_fixture.c', 'fixtures/fence_fixture.c',
+    'fixtures/net_fixture.c', 'fixtures/process_fixture.c', 'fixtures/rival_fixture.c',
+    'fixtures/shared_memory_fixture.c', 'fixtures/stage.c', 'fixtures/stepper.c',
+    'fixtures/witness_fixture.c')
+endif
+if with_gate
+  fixture_sources += files('fixtures/gate_fixture.c', 'fixtures/gateframe.c')
+endif
+daemon_fixtures = static_library('daemon_fixtures', fixture_sources, include_directories: root,
+  dependencies: [daemon, check])
+own_link_args = {'address': ['-Wl,--wrap=mnl_socket_sendto']}
+
+store_tests = [] # run again by tests/witness
+foreach folder, tests : daemon_tests
+  programs = {}
+  names = []
+  libraries = []
+  foreach name, marks : tests
+    if ((not on_linux and 'portable' not in marks) or ('gate' in marks and not with_gate)
+        or ('web' in marks and not has_web)
+        or ('traced' in marks and get_option('b_sanitize') != 'none'))
+      continue
+    endif
+    source = folder / 'test_' + name + '.c'
+    if 'own' in marks
+      programs += {name: executable('_'.join('test_daemon', folder, name), source,
+        include_directories: root, link_with: [daemon_fixtures, proto_fixtures],
+        link_args: own_link_args.get(name, []),
+        dependencies: ['web' in marks ? web : daemon, check])}
+    else
+      names += name
+      libraries += static_library('test_' + name, source, include_directories: root,
+        c_args: ['-Dmain=main_' + name, '-Wno-missing-prototypes'], dependencies: [daemon, check])
+    endif
+  endforeach
+
+  if names.length() > 0
+    rows = []
+    foreach name : names
+      rows += '{"@0@", main_@0@}'.format(name)
+    endforeach
+    shared_program = executable('test_daemon_' + folder,
+      configure_file(input: 'main.c.in', output: folder + '_main.c', configuration: {
+        'MAINS': 'main_' + '(void), main_'.join(names) + '(void)', 'ROWS': ', '.join(rows)}),
+      link_with: [libraries, daemon_fixtures, proto_fixtures], dependencies: [daemon, check])
+  endif
+
+  foreach name : names + programs.keys()
+    marks = tests[name]
+    suites = 'timing' in marks ? ['timing'] : ['unit']
+    foreach mark : ['pure', 'realtime']
+      suites += mark in marks ? [mark] : []
+    endforeach
+    test(name, name in names ? shared_program : programs[name], args: name in names ? [name] : [],
+      env: ['FENCE_FAKE=' + meson.current_source_dir() / 'fence/fence_fake.py']
+        + ('pure' in marks and 'traced' not in marks ? in_one_process : []),
+      suite: suites, protocol: 'exitcode', timeout: 'slow' in marks ? 180 : 60,
+      priority: 'slow' in marks ? 1 : 0)
+    store_tests += name in ['vote_store', 'witness'] ? [programs[name]] : []
+  endforeach
 endforeach
-# So is the contract of daemon/platform.
-foreach name : ['contract', 'wakeup']
-  test(name, executable('test_daemon_' + name, 'test_' + name + '.c', 'loop_fixture.c', 'place.c',
-      include_directories: root, dependencies: [daemon, check]),
-    suite: 'unit', protocol: 'exitcode', timeout: 60)
-endforeach
-if host_machine.system() != 'linux'
+if not on_linux
   subdir_done()
 endif
 
-daemon_fixtures = static_library('daemon_fixtures',
-  files('address_fixture.c', 'enforce_fixture.c', 'loop_fixture.c', 'shared_memory_fixture.c',
-    'net_fixture.c', 'process_fixture.c', 'rival_fixture.c', 'stage.c', 'stepper.c',
-    'witness_fixture.c', '../lab/tools/question.c'),
-  include_directories: root, dependencies: [daemon, check])
-daemon_tests = [
-  'account',
-  'agenda',
-  'address',
-  'adopt',
-  'apart',
-  'child',
-  'child_adopt',
-  'clean',
-  'control',
-  'dropped',
-  'enforce',
-  'enforce_again',
-  'enforce_child',
-  'enforce_service',
-  'guard',
-  'guard_link',
-  'join',
-  'journal',
-  'maintenance',
-  'match_look',
-  'match_looker',
-  'reboot_reason',
-  'ledger',
-  'ledger_race',
-  'lifetime_race',
-  'follow',
-  'gate_moves',
-  'config_versions',
-  'run_records',
-  'address_lifetime',
-  'hook',
-  'log',
-  'shared',
-  'shared_memory',
-  'net',
-  'network',
-  'ocf',
-  'platform',
-  'process',
-  'probing',
-  'reboot',
-  'runner',
-  'script',
-  'service',
-  'store',
-  'run_tracking',
-  'task_environment',
-  'vip',
-  'vip_apart',
-  'vip_link',
-  'vote_store',
-  'watchdog_device',
-  'witness',
-  'witness_directory',
-  'witness_seal',
-]
-# They speak in datagrams.
-foreach name : ['hosts', 'remote', 'resource_news']
-  test(name, executable('test_daemon_' + name, 'test_' + name + '.c',
-      include_directories: root, link_with: [daemon_fixtures, proto_fixtures],
-      dependencies: [daemon, check]),
-    suite: 'unit', protocol: 'exitcode', timeout: 60)
-endforeach
-realtime_tests = ['address', 'adopt', 'apart', 'child', 'child_adopt', 'clean', 'control', 'follow',
-  'guard', 'hook', 'join', 'log', 'maintenance', 'match_looker', 'net', 'network', 'ocf', 'probing',
-  'process', 'run_records', 'run_tracking', 'runner', 'script', 'service', 'shared', 'store', 'vip',
-  'vip_apart', 'vip_link', 'witness']
-store_tests = [] # run again by tests/witness
-foreach name : daemon_tests
-  program = executable('test_daemon_' + name, 'test_' + name + '.c',
-    include_directories: root, link_with: [daemon_fixtures, plain_fixtures],
-    link_args: name == 'address' ? ['-Wl,--wrap=mnl_socket_sendto'] : [],
-    dependencies: [daemon, check])
-  if name in ['vote_store', 'witness']
-    store_tests += program
-  endif
-  # It is stopped at every instruction: those that a sanitizer adds are many, and not what is
-  # tested.
-  if name == 'ledger_race' and get_option('b_sanitize') != 'none'
-    continue
-  endif
-  marks = name in realtime_tests ? ['realtime'] : []
-  if name == 'ledger_race'
-    marks = ['pure']
-  endif
-  test(name, program, suite: ['unit'] + marks,
-    protocol: 'exitcode', timeout: name == 'address_lifetime' ? 180 : 60,
-    priority: name == 'address_lifetime' ? 1 : 0)
-endforeach
-
-# Fence agents: one that behaves as it is told, and a real one where it is installed.
-fence_fixtures = static_library('fence_fixtures', files('fence_fixture.c'),
-  include_directories: root, dependencies: [daemon, check])
-foreach name : ['fence', 'fence_command', 'fence_ipmilan', 'redact']
-  test(name, executable('test_daemon_' + name, 'test_' + name + '.c', include_directories: root,
-      link_with: [fence_fixtures, daemon_fixtures], dependencies: [daemon, check]),
-    env: ['FENCE_FAKE=' + meson.current_source_dir() / 'fence_fake.py'],
-    suite: ['unit', 'realtime'], protocol: 'exitcode', timeout: 120, priority: 1)
-endforeach
-
-# The binary itself, without privileges and without a network beyond loopback. Some distributions
-# have another python3 first in PATH, without pytest.
+# Some distributions have another python3 first in PATH, without pytest.
 daemon_python = find_program('/usr/bin/python3', 'python3')
-foreach name : ['in_maintenance', 'restart',
-    'bundle', 'check', 'check_html', 'check_ocf', 'cleanup', 'cli', 'clusters',
-    'complete', 'dns',
-    'ends', 'guard_process', 'history', 'init', 'life', 'local', 'long_history', 'notify', 'owner',
-    'probe', 'placing', 'replay', 'screen', 'self_fencing', 'status', 'strays', 'watch']
-  # These wait longest, so several of their tests run at a time.
-  at_once = name in ['dns', 'guard_process', 'local'] ? ['--numprocesses', '3'] : []
-  test(name, daemon_python,
-    args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', at_once, files('test_' + name + '.py')],
-    env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',
-      'FLOOD=' + meson.project_build_root() / 'tests/lab/tools/flood'],
-    depends: failoverd_exe, suite: ['program', 'realtime'], timeout: 300, priority: 1)
-endforeach
-
-if has_web
-  test('web_verdicts', executable('test_daemon_web_verdicts', 'test_web_verdicts.c',
-      include_directories: root, dependencies: [web, check]),
-    env: in_one_process, suite: ['unit', 'pure'], protocol: 'exitcode', timeout: 60)
-  foreach name : ['screens_agree', 'web']
+foreach folder, names : program_tests
+  foreach name : names
+    needs_web = name in ['screens_agree', 'web']
+    if needs_web and not has_web
+      continue
+    endif
+    # These wait longest, so several of their tests run at a time.
+    at_once = name in ['dns', 'guard_process', 'local'] ? ['--numprocesses', '3'] : []
     test(name, daemon_python,
-      args: ['-m', 'pytest', '-q', '-p', 'no:cacheprovider', files('test_' + name + '.py')],
-      env: ['FAILOVERD=' + failoverd_exe.full_path(), 'FAILOVERD_WEB=' + web_exe.full_path(),
-        'PYTHONDONTWRITEBYTECODE=1'],
-      depends: [failoverd_exe, web_exe], suite: ['program', 'realtime'], timeout: 300, priority: 1)
+      args: ['-m', 'pytest', '-q', at_once, files(folder / 'test_' + name + '.py')],
+      env: ['FAILOVERD=' + failoverd_exe.full_path(), 'PYTHONDONTWRITEBYTECODE=1',
+        'FLOOD=' + meson.project_build_root() / 'tests/lab/tools/flood']
+        + (needs_web ? ['FAILOVERD_WEB=' + web_exe.full_path()] : []),
+      depends: [failoverd_exe] + (needs_web ? [web_exe] : []),
+      suite: ['program', 'realtime'], timeout: 300, priority: 1)
   endforeach
-endif
-
-# The packet gate, where this build has one.
-if is_variable('gate_is_possible') and gate_is_possible
-  gate_fixtures = static_library('gate_fixtures', files('gate_fixture.c', 'gateframe.c'),
-    include_directories: root, dependencies: [daemon, check])
-  # The silence is a matter of milliseconds: measured alone, by `scripts/test gate_silence`.
-  foreach name : ['gate', 'gate_frames', 'gate_silence', 'gatekeeper']
-    test(name, executable('test_daemon_' + name, 'test_' + name + '.c', include_directories: root,
-        link_with: [gate_fixtures, daemon_fixtures], dependencies: [daemon, check]),
-      suite: name == 'gate_silence' ? 'timing' : 'unit', protocol: 'exitcode', timeout: 120)
-  endforeach
-endif
+endforeach

@@ -157,7 +157,7 @@ class Watch:
                 if a.life.name != b.life.name and a.outlasts_start_of(b)]
 
 
-#: The neighbour of tests/daemon/gateframe.c.
+#: The neighbour of tests/daemon/fixtures/gateframe.c.
 NEIGHBOUR_MAC = "02:00:00:00:00:02"
 NEIGHBOUR_ADDRESSES = ("10.9.0.2", "fd00:9::2")
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Captures journals for the golden stories; tests/daemon/test_history.py says how."""
+"""Captures journals for the golden stories; tests/daemon/observe/test_history.py says how."""
 
 import json
 import os
@@ -21,6 +21,6 @@ def capture(cluster, fault, role):
     if "FAILOVERD_CAPTURE" not in os.environ:
         return
     cluster.pass_time(1)    # another thread writes the journal
-    (paths.ROOT / "tests/daemon/stories/faults" / f"{fault}.jsonl").write_text("".join(
+    (paths.ROOT / "tests/daemon/observe/stories/faults" / f"{fault}.jsonl").write_text("".join(
         line for name in cluster.nodes if name in cluster.running()
         for line in last_takeover(cluster.members[name].directory / "state/journal.jsonl", role)))

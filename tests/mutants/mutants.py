@@ -23,7 +23,7 @@ from typing import NamedTuple
 
 sys.dont_write_bytecode = True
 from mutant import Mutant  # noqa: E402  (next to this file)
-from rows import mutated, source_of, violations  # noqa: E402
+from rows import find_test, mutated, source_of, violations  # noqa: E402
 from table import MUTANTS  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parents[2]
@@ -53,18 +53,6 @@ def run(command: list[str], directory: pathlib.Path | None = None,
         return subprocess.CompletedProcess(command, 124, "", "does not end")
 
 
-def program_of(killer: str) -> str:
-    """What the build directory makes for this test."""
-    kind, _, name = killer.partition("/")
-    if killer.partition(":")[0] == "sim":
-        return "tests/sim/sim"
-    if ".py" in killer:
-        return "daemon/failoverd"
-    if kind == "scenario":
-        return "tests/scenario/scenario"
-    return f"tests/sim/test_{name}" if kind == "sim" else f"tests/{kind}/test_{kind}_{name}"
-
-
 class Build:
     """The build directory, and how it makes its programs."""
 
@@ -75,6 +63,26 @@ class Build:
         commands = json.loads((directory / "compile_commands.json").read_text())
         self.compiles = {(directory / row["file"]).resolve(): shlex.split(row["command"])
                          for row in commands}
+        self.tests = json.loads((directory / "meson-info" / "intro-tests.json").read_text())
+
+    def test_of(self, killer: str) -> dict:
+        """Meson's test for "LAYER/NAME"; empty if this build has none."""
+        layer, _, name = killer.partition("/")
+        return next((test for test in self.tests if test["name"] == name and pathlib.Path(
+            test["cmd"][0]).resolve().parent == self.directory / "tests" / layer), {})
+
+    def command_of(self, killer: str) -> list[str]:
+        """What the build directory makes for this test, and then its arguments."""
+        kind, _, name = killer.partition("/")
+        if killer.partition(":")[0] == "sim":
+            return ["tests/sim/sim"]
+        if ".py" in killer:
+            return ["daemon/failoverd"]
+        if kind == "scenario":
+            return ["tests/scenario/scenario"]
+        if kind == "daemon" and (test := self.test_of(killer)):
+            return [f"tests/daemon/{pathlib.Path(test['cmd'][0]).name}", *test["cmd"][1:]]
+        return [f"tests/sim/test_{name}" if kind == "sim" else f"tests/{kind}/test_{kind}_{name}"]
 
     def make(self, programs: set[str]) -> None:
         made = subprocess.run(["ninja", "-C", str(self.directory), *sorted(programs)],
@@ -124,7 +132,7 @@ class Bench:
         self.heavy = threading.Lock()  # tests with real clocks, one at a time
 
     def program(self, killer: str, changed: pathlib.Path | None, place: pathlib.Path) -> str:
-        name = program_of(killer)
+        name = self.build.command_of(killer)[0]
         if changed is None:
             return str(self.build.directory / name)
         return str(self.build.link(name, changed, place))
@@ -154,10 +162,11 @@ class Bench:
     def check(self, killer: str, changed: pathlib.Path | None, place: pathlib.Path) -> str:
         """A program made with Check: tests/LAYER/test_NAME.c."""
         program, (layer, _, name) = self.program(killer, changed, place), killer.partition("/")
-        fake = str(self.build.root / "tests" / "daemon" / "fence_fake.py")
+        fake = str(self.build.root / "tests" / "daemon" / "fence" / "fence_fake.py")
         # Some mutants make a test loop for ever; those of pure code need under a second.
         limit = "60" if layer == "daemon" else "15"
-        ran = run([program], CK_DEFAULT_TIMEOUT=limit, FENCE_FAKE=fake)
+        ran = run([program, *self.build.command_of(killer)[1:]], CK_DEFAULT_TIMEOUT=limit,
+                  FENCE_FAKE=fake)
         if ran.returncode == 0:
             return ""
         failed = re.search(r"^\S+:\d+:[FE]:[^:]*:(\w+):", ran.stdout, re.MULTILINE)
@@ -166,10 +175,10 @@ class Bench:
     def pytest(self, where: str, changed: pathlib.Path | None, place: pathlib.Path) -> str:
         """tests/WHERE, with the program itself."""
         binary = self.program(where, changed, place)
-        test = self.build.root / "tests" / where
+        test = str(find_test(self.build.root, where)) + "".join(where.partition("::")[1:])
         with self.heavy:
             ran = run(["/usr/bin/python3", "-m", "pytest", "-q", "-p", "no:cacheprovider", "-x",
-                       str(test)], FAILOVERD=binary, FAILOVERD_BUILD=str(self.build.directory),
+                       test], FAILOVERD=binary, FAILOVERD_BUILD=str(self.build.directory),
                       PYTHONDONTWRITEBYTECODE="1")
         if ran.returncode == 0:
             return ""
@@ -215,11 +224,13 @@ def choose(names: list[str]) -> list[Mutant]:
 
 def noticed_by_pure(build: Build, mutants: list[Mutant]) -> list[Mutant]:
     """Those whose first test is a scenario, or a program of meson's suite `pure`."""
-    tests = json.loads((build.directory / "meson-info" / "intro-tests.json").read_text())
-    pure = {pathlib.Path(test["cmd"][0]).resolve() for test in tests
-            if {"failoverd:pure", "failoverd:scenario"} & set(test["suite"])}
-    return [mutant for mutant in mutants
-            if build.directory / program_of(mutant.killers[0]) in pure]
+    pure = [(pathlib.Path(test["cmd"][0]).resolve(), test["cmd"][1:]) for test in build.tests
+            if {"failoverd:pure", "failoverd:scenario"} & set(test["suite"])]
+
+    def is_pure(program: str, *words: str) -> bool:
+        return any(path == build.directory / program and (not words or list(words) == arguments)
+                   for path, arguments in pure)
+    return [mutant for mutant in mutants if is_pure(*build.command_of(mutant.killers[0]))]
 
 
 def report(results: list[Result], unchanged: dict[str, tuple[str, int]]) -> int:
@@ -260,7 +271,7 @@ def main() -> int:
         bench = Bench(build, options.takeovers)
         if options.pure:
             chosen = noticed_by_pure(build, chosen)
-        build.make({program_of(killer) for mutant in chosen for killer in mutant.killers})
+        build.make({build.command_of(killer)[0] for mutant in chosen for killer in mutant.killers})
         print(f"{'mutant':34} {'takeovers':>9} {'seeds':>6} {'seconds':>8}  found by")
         results = []
         for result in pool.map(bench.try_one, chosen):

@@ -29,17 +29,17 @@ def mutated(root: pathlib.Path, mutant: Mutant) -> str:
     return text.replace(mutant.old, mutant.new)
 
 
-def find_test(root: pathlib.Path, killer: str) -> None:
-    """Raises Stale unless the test is there; see Mutant.killers."""
-    kind, _, name = killer.partition("/")
+def find_test(root: pathlib.Path, killer: str) -> pathlib.Path | None:
+    """The file of the test, None for the simulator; see Mutant.killers. Raises Stale."""
     if killer.partition(":")[0] == "sim":
-        return
+        return None
     where, _, function = killer.partition("::")
-    path = root / "tests" / (where if ".py" in killer else
-                             f"scenario/{name}.txt" if kind == "scenario" else
-                             f"{kind}/test_{name}.c")
-    if not path.is_file() or f"def {function}(" not in path.read_text() and function:
+    kind, _, name = where.partition("/")
+    file = name if ".py" in name else f"{name}.txt" if kind == "scenario" else f"test_{name}.c"
+    found = list((root / "tests" / kind).rglob(file))
+    if len(found) != 1 or function and f"def {function}(" not in found[0].read_text():
         raise Stale(f"there is no test {killer}")
+    return found[0]
 
 
 def violations(root: pathlib.Path, mutants: Iterable[Mutant]) -> Iterator[str]:

@@ -12,7 +12,7 @@ from lab.stories import capture
 VIP = "10.77.0.100/24"
 AGENT = pathlib.Path(__file__).with_name("agent.sh")
 #: Reads its options as the library of the fence agents does.
-FAKE = pathlib.Path(__file__).parents[1] / "daemon" / "fence_fake.py"
+FAKE = pathlib.Path(__file__).parents[1] / "daemon" / "fence" / "fence_fake.py"
 
 
 class Plugs:

@@ -302,7 +302,7 @@ esac""")
 @pytest.mark.skipif(shutil.which("nsupdate") is None, reason="nsupdate is not installed")
 @pytest.mark.keys(resource="record target server ttl tsig_key keytab")
 def test_updates_of_names_are_as_configured(make, tmp_path):
-    """tests/daemon/test_dns.py has real servers for such updates."""
+    """tests/daemon/resource/test_dns.py has real servers for such updates."""
     said = tmp_path / "said"
     key = script(tmp_path, "key", "")
     name = {"type": "dns", "server": "127.0.0.1:5399", "target": "10.1.2.3", "ttl": "77s"}

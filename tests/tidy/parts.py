@@ -15,14 +15,17 @@ import sys
 
 FILES = ("**/test_*.c", "**/test_*.py", "scenario/*.txt")
 #: Not in every build. For these it is enough that their meson.build has the name.
-OPTIONAL = re.compile(r"tests/(windows/|daemon/test_(gate|web))")
+OPTIONAL = re.compile(r"tests/(windows/|daemon/\w+/test_(gate|web))")
 
 
 def files_run_by(tests, targets):
-    """The arguments of meson's tests, and the sources of their programs."""
+    """The arguments of meson's tests, and the sources of their programs. In a program that tests
+    share, each is a library with its name: see tests/daemon/meson.build."""
     words = {pathlib.Path(word).resolve() for test in tests for word in test["cmd"]}
+    libraries = {f"test_{test['name']}" for test in tests if test["cmd"][1:] == [test["name"]]}
     return words | {pathlib.Path(source).resolve() for target in targets
                     if pathlib.Path(target["filename"][0]).resolve() in words
+                    or target.get("name") in libraries
                     for group in target["target_sources"] for source in group.get("sources", [])}
 
 
@@ -38,7 +41,7 @@ def violations(root, selected, tests, targets):
             continue
         if OPTIONAL.match(name.as_posix()) and re.search(
                 rf"'({file.stem.removeprefix('test_')}|{file.name})'",
-                file.with_name("meson.build").read_text()):
+                root.joinpath(*name.parts[:2], "meson.build").read_text()):
             continue
         yield f"{name}: no part runs it; add it to meson.build or to scripts/lib/parts.sh"
 

@@ -17,8 +17,9 @@ actor = executable('actor', 'actor.c', '../../daemon/platform/windows/canary.c',
   link_args: '-municode')
 foreach name : ['access', 'child', 'datagrams', 'dependants', 'dns', 'fence', 'guard', 'host',
     'log_file', 'network', 'registry', 'services']
-  test(name, executable('test_windows_' + name, 'test_' + name + '.c', '../daemon/loop_fixture.c',
-      '../daemon/place.c', include_directories: root, dependencies: [daemon, check]),
+  test(name, executable('test_windows_' + name, 'test_' + name + '.c',
+      '../daemon/fixtures/loop_fixture.c', '../daemon/fixtures/place.c',
+      include_directories: root, dependencies: [daemon, check]),
     depends: actor, suite: ['unit', 'realtime'], protocol: 'exitcode', timeout: 120)
 endforeach
 test('event_texts', executable('test_windows_event_log', 'test_event_log.c',

@@ -13,7 +13,7 @@
 
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/arguments.h"
-#include "tests/daemon/loop_fixture.h"
+#include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
 
 enum { PATIENCE_MS = 20000, ROUNDS = 25, WORDS = 6, OUTPUT_BYTES = 16384 };

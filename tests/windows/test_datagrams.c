@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "config/value.h"
-#include "tests/daemon/loop_fixture.h"
+#include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
 
 enum { PATIENCE_MS = 20000, BURST = 100, BURST_TURNS = 5, LONGEST = 65507 };

@@ -12,7 +12,7 @@
 #include "config/option.h"
 #include "config/value.h"
 #include "daemon/platform/windows/arguments.h"
-#include "tests/daemon/loop_fixture.h"
+#include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
 
 enum { PATIENCE_MS = 30000 };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What only Windows has of files, their rights and accounts. See also tests/daemon/test_contract.c.
+ * What only Windows has of files, their rights and accounts. See also
+ * tests/daemon/platform/test_contract.c.
  */
 #include "daemon/platform/platform.h"
 
@@ -17,7 +18,7 @@
 #include "daemon/platform/self.h"
 #include "daemon/platform/windows/accounts.h"
 #include "daemon/platform/windows/rights.h"
-#include "tests/daemon/place.h"
+#include "tests/daemon/fixtures/place.h"
 #include "tests/suite.h"
 
 #include <sddl.h>

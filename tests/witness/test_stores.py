@@ -39,7 +39,7 @@ def login_of(kind, password_file):
 def run_program(name, kind, url, password_file, *words):
     settings = {"type": kind, "url": url, **login_of(kind, password_file)}
     environment = {f"WITNESS_{key.upper()}": str(value) for key, value in settings.items()}
-    done = subprocess.run([PROGRAMS / f"test_daemon_{name}", *words], capture_output=True,
+    done = subprocess.run([PROGRAMS / f"test_daemon_witness_{name}", *words], capture_output=True,
                           text=True, timeout=LIMIT_S, env={**os.environ, **environment})
     assert done.returncode == 0, done.stdout + done.stderr
 
@@ -165,7 +165,7 @@ def test_an_etcd_wants_a_password_and_another_server_takes_over(tmp_path, passwo
         settings = {"WITNESS_TYPE": "etcd", "WITNESS_LOGIN": servers.LOGIN,
                     "WITNESS_PASSWORD_FILE": str(password_file),
                     "WITNESS_URL": f"http://127.0.0.1:{servers.free_port()} {url}"}
-        with subprocess.Popen([PROGRAMS / "test_daemon_vote_store", "writers"], text=True,
+        with subprocess.Popen([PROGRAMS / "test_daemon_witness_vote_store", "writers"], text=True,
                               stdout=subprocess.PIPE, env={**os.environ, **settings}) as program:
             root = ["--user", f"root:{servers.SECRET}"]
             while not control(url, *root, "get", "failoverd/ledger/votes"):

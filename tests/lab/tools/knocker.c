@@ -21,7 +21,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "tests/daemon/gateframe.h"
+#include "tests/daemon/fixtures/gateframe.h"
 
 enum { PERIOD_NS = 1000000, PRIORITY = 20, FRAME_ROOM = 2048, CONTROL_ROOM = 128 };
 

@@ -16,7 +16,7 @@ if host_machine.system() == 'linux'
   }
     lab_tools += executable(tool, sources, include_directories: root)
   endforeach
-  lab_tools += executable('knocker', 'knocker.c', '../../daemon/gateframe.c',
+  lab_tools += executable('knocker', 'knocker.c', '../../daemon/fixtures/gateframe.c',
     include_directories: root)
   lab_tools += executable('crowd', 'crowd.c', include_directories: root, dependencies: config)
   lab_tools += executable('pulse', 'pulse.c', include_directories: root, dependencies: config)

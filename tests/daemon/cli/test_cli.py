@@ -1,0 +1,240 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The command line without a daemon: usage, keys, exit codes."""
+import base64
+import pathlib
+import re
+import socket
+import stat
+import subprocess
+
+import pytest
+
+from typed import BINARY, DONE, NOT_RUNNING, REFUSED, USAGE, failoverd
+
+
+# --- usage
+
+
+def test_no_command_prints_usage_and_fails():
+    result = failoverd()
+    assert result.code == USAGE and "usage: failoverd COMMAND" in result.err and not result.out
+
+
+@pytest.mark.parametrize("words", [["help"], ["--help"], ["-h"]])
+def test_help_lists_every_command_on_stdout(words):
+    result = failoverd(*words)
+    assert result.code == DONE and not result.err
+    for name in ["run", "keygen", "check", "status", "move", "stop", "start", "pause", "resume",
+                 "clear", "reload", "set-voters", "cleanup", "version", "help"]:
+        assert f"\n  {name}" in result.out
+
+
+def commands():
+    """Each command of the binary's own table."""
+    return [line.split()[0] for line in failoverd("help").out.splitlines()
+            if line.startswith("  ") and line[2] != " "]
+
+
+def test_every_command_and_each_of_its_options_is_in_the_manual():
+    text = (pathlib.Path(__file__).parents[3] / "man" / "failoverd.8").read_text()
+    synopsis, rest = text.split(".Sh DESCRIPTION", 1)
+    described = rest.split(".Sh COMMANDS", 1)[1].split(".Sh OPTIONS", 1)[0]
+    assert len(commands()) > 10
+    for name in commands():
+        entry = [part for part in synopsis.split(".Nm\n")
+                 if re.match(r"\.Cm (?:[\w-]+ \| )*" + name + r"\b", part)]
+        assert len(entry) == 1, f"{name} is in SYNOPSIS once"
+        assert re.search(r"^\.It Cm (?:[\w-]+ \| )*" + name + r"\b", described, re.M), name
+        options = set(re.findall(r"^  --([\w-]+)", failoverd("help", name).out, re.M)) - {"help"}
+        assert options == set(re.findall(r"Fl -([\w-]+)", entry[0])), name
+
+
+@pytest.mark.parametrize("words", [["help", "move"], ["move", "--help"]])
+def test_help_of_a_command_tells_its_operands_and_options(words):
+    result = failoverd(*words)
+    assert result.code == DONE
+    assert "usage: failoverd move ROLE [NODE]" in result.out
+    assert "--wait" in result.out and "--run-dir DIR" in result.out
+
+
+@pytest.mark.parametrize("words", [["help", "adopt-voters"], ["adopt-voters", "--help"]])
+def test_the_older_name_of_set_voters_still_works(words):
+    result = failoverd(*words)
+    assert result.code == DONE and "usage: failoverd set-voters" in result.out
+
+
+@pytest.mark.parametrize("words", [["version"], ["--version"], ["-V"]])
+def test_version_names_version_and_protocol(words):
+    result = failoverd(*words)
+    assert result.code == DONE
+    assert result.out.startswith("failoverd ") and "(protocol 1.5)" in result.out
+
+
+@pytest.mark.parametrize("words, says", [
+    (["dance"], "unknown command dance"),
+    (["help", "dance"], "unknown command dance"),
+    (["status", "--jsno"], "unknown option --jsno"),
+    (["status", "--config", "x"], "--config is not valid for this command"),
+    (["status", "extra", "more"], "expected [ROLE|MEMBER]"),
+    (["status", "--json=yes"], "--json takes no value"),
+    (["move"], "expected ROLE [NODE]"),
+    (["move", "a", "b", "c"], "expected ROLE [NODE]"),
+    (["move", "a", "--timeout"], "--timeout needs a TIME"),
+    (["move", "a", "--timeout", "5"], "--timeout: "),
+    (["move", "a", "--timeout="], "--timeout needs a TIME"),
+    (["move", "a", "--timeout", "0s"], "out of range"),
+    (["run", "--log-level", "loud"], "\"loud\" is not a log level"),
+    (["keygen", "--out", ""], "--out needs a FILE"),
+    (["check", "--timing", "--jsno"], "unknown option --jsno"),
+    (["check", "--json"], "--json needs --all"),
+    (["config", "show", "a"], "expected diff MEMBER, push -- COMMAND WORD..., or rollback"),
+    (["config", "push"], "expected diff MEMBER, push -- COMMAND WORD..."),
+    (["config", "push", "--", "ssh", "root@beta"], "no word of the command has %m"),
+    (["config", "rollback", "--", "ssh", "root@beta"], "no word of the command has %m"),
+])
+def test_a_wrong_command_line_is_told_and_exits_with_usage(words, says):
+    result = failoverd(*words)
+    assert result.code == USAGE and says in result.err and not result.out
+
+
+def test_options_may_stand_anywhere_and_end_with_two_dashes(tmp_path):
+    result = failoverd("move", "--wait", "a", f"--run-dir={tmp_path}", "b", "--timeout", "1s")
+    assert result.code == NOT_RUNNING
+    assert failoverd("stop", f"--run-dir={tmp_path}", "--", "--odd-role").code == NOT_RUNNING
+
+
+# --- without a daemon
+
+
+@pytest.mark.parametrize("words", [
+    ["status"], ["status", "--json"], ["move", "a"], ["move", "a", "b", "--wait"], ["stop", "a"],
+    ["start", "a"], ["pause", "b"], ["resume", "b"]])
+def test_commands_say_that_no_daemon_runs(words, tmp_path):
+    result = failoverd(*words, "--run-dir", tmp_path)
+    assert result.code == NOT_RUNNING and not result.out
+    assert f"the daemon is not running: no answer at {tmp_path}/control.sock" in result.err
+
+
+def test_a_socket_that_nobody_serves_is_no_daemon(tmp_path):
+    dead = socket.socket(socket.AF_UNIX)
+    dead.bind(str(tmp_path / "control.sock"))
+    dead.close()
+    assert failoverd("status", "--run-dir", tmp_path).code == NOT_RUNNING
+
+
+@pytest.fixture(name="listener")
+def listen_as_a_daemon(tmp_path):
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.settimeout(30)
+        listener.bind(str(tmp_path / "control.sock"))
+        listener.listen()
+        yield listener
+
+
+@pytest.mark.parametrize("words", [["status"], ["quorum"], ["am-i", "a"], ["timeline"],
+                                   ["move", "a"], ["move", "a", "--wait"], ["stop", "a"]])
+def test_a_daemon_that_hangs_is_told_soon_and_gets_no_command(words, listener, tmp_path):
+    result = failoverd(*words, "--run-dir", tmp_path)
+    assert result.code == NOT_RUNNING
+    assert "the daemon has answered nothing for 2 s: it hangs, or this host is" in result.err
+    assert listener.accept()[0].recv(1000) == b"{\"verb\":\"version\"}\n"
+
+
+def test_a_new_command_says_that_the_daemon_is_older(listener, tmp_path):
+    """The package was upgraded, and its daemon was not."""
+    with subprocess.Popen([BINARY, "status", "--run-dir", tmp_path], stderr=subprocess.PIPE,
+                          text=True) as client:
+        with listener.accept()[0] as connection, connection.makefile() as questions:
+            for question in questions:
+                connection.sendall(b'{"ok":true}\n' if '"version"' in question else
+                                   b'{"ok":false,"error":"unknown verb \\"status\\""}\n')
+        assert "the daemon here runs an older version without this command" in client.stderr.read()
+    assert client.returncode == REFUSED
+
+
+def test_one_who_watches_hears_of_each_failure_once(listener, tmp_path):
+    with subprocess.Popen([BINARY, "status", "--watch", "--json", "--run-dir", tmp_path],
+                          stderr=subprocess.PIPE, text=True) as watch:
+        for reason in "full", "full", "full", "closed":
+            with listener.accept()[0] as client:
+                client.sendall(f'{{"ok":false,"error":"{reason}"}}\n'.encode())
+        assert [watch.stderr.readline() for _ in range(2)] == [
+            "failoverd: status: full\n", "failoverd: status: closed\n"]
+        watch.terminate()
+
+
+# --- keygen
+
+
+def test_keygen_writes_a_private_file_and_prints_the_public_key(tmp_path):
+    key = tmp_path / "key"
+    result = failoverd("keygen", "--out", key, umask=0)
+    assert result.code == DONE
+    assert stat.S_IMODE(key.stat().st_mode) == 0o600
+    assert len(base64.b64decode(result.out)) == 32
+    assert len(base64.b64decode(key.read_text())) == 32
+    assert key.read_text().strip() not in result.text
+    assert str(key) in result.err
+
+
+def test_keygen_makes_another_key_each_time(tmp_path):
+    publics = {failoverd("keygen", "--out", tmp_path / str(i)).out for i in range(3)}
+    assert len(publics) == 3
+
+
+@pytest.mark.parametrize("kind", ["file", "link", "dangling", "directory"])
+def test_keygen_never_writes_over_anything(tmp_path, kind):
+    key, target = tmp_path / "key", tmp_path / "target"
+    if kind == "file":
+        key.write_text("precious")
+    elif kind == "directory":
+        key.mkdir()
+    else:
+        key.symlink_to(target)
+        if kind == "link":
+            target.write_text("precious")
+    result = failoverd("keygen", "--out", key)
+    assert result.code == REFUSED and "exists already and is not overwritten" in result.err
+    assert not result.out
+    if kind in ("file", "link"):
+        assert key.read_text() == "precious"
+    assert target.exists() == (kind == "link")
+
+
+def test_keygen_into_a_missing_directory_fails_and_leaves_nothing(tmp_path):
+    result = failoverd("keygen", "--out", tmp_path / "no" / "key")
+    assert result.code == REFUSED and "no such file or directory" in result.err and not result.out
+
+
+def test_output_that_cannot_be_written_is_a_failure(tmp_path):
+    with open("/dev/full", "w", encoding="ascii") as full:
+        done = subprocess.run([BINARY, "keygen", "--out", tmp_path / "key"], stdout=full,
+                              stderr=subprocess.PIPE, timeout=20, check=False)
+    assert done.returncode == REFUSED
+
+
+def test_nothing_is_read_from_the_working_directory(tmp_path):
+    result = failoverd("check", cwd=tmp_path, env={})
+    assert "/etc/failoverd/" in result.err or result.code == DONE
+
+
+@pytest.mark.parametrize("closed", [(1,), (0, 1), (0, 1, 2)])
+def test_a_command_runs_with_closed_standard_descriptors(tmp_path, closed):
+    marks = " ".join(f"{number}>&-" for number in closed)
+    key = tmp_path / "node.key"
+    done = subprocess.run(["/bin/sh", "-c", f'exec "$0" keygen --out "$1" {marks}', BINARY, key],
+                          capture_output=True, text=True, timeout=20, check=False)
+    assert done.returncode == DONE, done.stderr
+    assert key.stat().st_size > 0
+
+
+def test_a_windows_cluster_is_read_from_a_file_or_standard_input(tmp_path):
+    source = pathlib.Path(__file__).parents[2] / "import" / "wsfc" / "generic-service.json"
+    expected = source.with_suffix(".ini").read_text()
+    assert failoverd("import-wsfc", source).out == expected
+    with source.open("rb") as file:
+        done = subprocess.run([BINARY, "import-wsfc", "-"], stdin=file, capture_output=True,
+                              text=True, check=True)
+    assert done.stdout == expected
+    missing = failoverd("import-wsfc", tmp_path / "none")
+    assert missing.code == REFUSED and "none: open: no such file or directory" in missing.err

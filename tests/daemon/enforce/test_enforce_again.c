@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * An address that comes back while the guard removes it, because the worker asked for it just
+ * before. The network is a stand-in.
+ */
+#include "daemon/enforce/lease_expiry.h"
+
+#include <check.h>
+
+#include "tests/daemon/fixtures/shared_memory_fixture.h"
+#include "tests/suite.h"
+
+enum { ROLE = 7, LEASE_MS = 100 };
+
+static struct network {
+	unsigned returns; /* so often it will be there again after a removal */
+	bool is_there;
+} network;
+
+enum code network_remove(struct network *from, const struct network_address *address,
+                         struct error *error)
+{
+	(void)address, (void)error;
+	from->is_there = from->returns > 0;
+	from->returns -= from->is_there;
+	return CODE_OK;
+}
+
+enum code network_present(struct network *on, const struct network_address *address, bool *present,
+                          struct error *error)
+{
+	(void)address, (void)error;
+	*present = on->is_there;
+	return CODE_OK;
+}
+
+START_TEST(an_address_that_is_there_again_is_not_taken_for_released)
+{
+	struct bench bench = bench_open();
+	const struct instant end = {LEASE_MS * 1000000};
+	const struct ledger_entry ip = {.kind = LEDGER_ADDRESS, .role = ROLE, .resource = "ip"};
+	ck_assert(ledger_add(bench.memory, &ip));
+	shared_memory_set_lease(bench.memory, ROLE, end, span_ms(LEASE_MS));
+	network = (struct network){.returns = 1, .is_there = true};
+	const struct instant next = guard_enforce(bench.memory, &network, end, false);
+	ck_assert(ledger_is_used(bench.memory));
+	ck_assert(instant_before(next, INSTANT_NEVER));
+	(void)guard_enforce(bench.memory, &network, end, false);
+	ck_assert(!network.is_there);
+	ck_assert(!ledger_is_used(bench.memory));
+	bench_close(&bench);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    an_address_that_is_there_again_is_not_taken_for_released,
+	};
+	return suite_run(&(struct suite){.name = "enforce_again"}, tests);
+}

@@ -1,0 +1,412 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Two members that ask each other, over a network that loses, repeats, reorders and records.
+ */
+#include "daemon/observe/remote.h"
+
+#include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/platform/platform.h"
+#include "tests/daemon/fixtures/loop_fixture.h"
+#include "tests/proto/random.h"
+#include "tests/proto/sealed.h"
+#include "tests/suite.h"
+
+enum {
+	MEMBERS = 2,
+	AIR_MAX = 256,
+	LONG = 100 * 1024,
+	PATIENCE_MS = 20000,
+};
+
+struct air {
+	uint8_t to;
+	size_t length;
+	uint8_t bytes[DATAGRAM_BYTES];
+};
+
+struct end {
+	struct config config;
+	struct admission admission;
+	struct remote remote;
+	uint32_t incarnation;
+	uint8_t minor; /* 0: it is not heard */
+	bool is_expected;
+	size_t size;         /* of its documents */
+	unsigned made, late; /* so often it is not ready yet */
+	bool is_done;
+	unsigned results;
+	size_t length;
+	char text[LONG + 1], why[128];
+	int64_t ahead_us;
+};
+
+static struct loop_fixture loop;
+static uv_timer_t wind;
+static struct end ends[MEMBERS];
+static struct air air[AIR_MAX];
+static unsigned air_count, loss_percent;
+static struct air recorded; /* the last question that was sent */
+static struct random chance;
+
+static struct remote_peer peer(void *context, uint8_t member)
+{
+	(void)context;
+	return (struct remote_peer){.is_heard = ends[member].minor != 0,
+	                            .is_reachable = ends[member].minor != 0,
+	                            .is_expected = ends[member].is_expected,
+	                            .minor = ends[member].minor,
+	                            .incarnation = ends[member].incarnation};
+}
+
+static void send_datagram(void *context, uint8_t member, uint8_t path, const uint8_t *datagram,
+                          size_t length)
+{
+	struct air one = {.to = member, .length = length};
+
+	(void)context;
+	ck_assert_uint_eq(path, 0);
+	memcpy(one.bytes, datagram, length);
+	if (datagram[5] == QUESTION_ASKS)
+		recorded = one;
+	if (air_count < AIR_MAX && random_upto(&chance, 99) >= loss_percent)
+		air[air_count++] = one;
+}
+
+static bool arrive(const struct air *one)
+{
+	const struct arrival arrival = {.source = (uint8_t)(1 - one->to), .at = platform_now()};
+
+	return remote_receive(&ends[one->to].remote, arrival, one->bytes, one->length);
+}
+
+/* Delivers what is in the air, in any order. */
+static void blow(uv_timer_t *timer)
+{
+	(void)timer;
+	while (air_count > 0) {
+		const unsigned i = (unsigned)random_upto(&chance, air_count - 1);
+		const struct air one = air[i];
+
+		air[i] = air[--air_count];
+		ck_assert(arrive(&one));
+	}
+}
+
+static char *make(void *context, enum question_document document, bool *is_later)
+{
+	struct end *end = context;
+	char *text = malloc(end->size + 1);
+
+	ck_assert_ptr_nonnull(text);
+	if (end->made++ < end->late) {
+		free(text);
+		*is_later = true;
+		return NULL;
+	}
+	if (document != DOCUMENT_STATUS) {
+		free(text);
+		return NULL;
+	}
+	for (size_t i = 0; i < end->size; i++)
+		text[i] = (char)('a' + i * 7 % 26 + i / 1000 % 3);
+	text[end->size] = '\0';
+	return text;
+}
+
+static void done(void *context, void *asker, const struct fetch_result *result)
+{
+	struct end *end = context;
+
+	ck_assert_ptr_eq(asker, end);
+	end->is_done = true;
+	end->results++;
+	end->length = result->text == NULL ? 0 : result->length;
+	end->ahead_us = result->ahead_us;
+	(void)snprintf(end->why, sizeof end->why, "%s", result->text == NULL ? result->why : "");
+	if (result->text != NULL)
+		memcpy(end->text, result->text, result->length + 1);
+}
+
+static void open_end(uint8_t self, uint8_t keys_of)
+{
+	struct end *end = &ends[self];
+	const struct keys own = sealed_keys(keys_of), other = sealed_keys(1 - self);
+	const struct remote_settings settings = {
+	    .config = &end->config,
+	    .admission = &end->admission,
+	    .loop = &loop.loop,
+	    .hooks =
+		{.context = end, .peer = peer, .send = send_datagram, .make = make, .done = done},
+	};
+
+	memset(end, 0, sizeof *end);
+	end->config.setup.self = self;
+	end->config.setup.member_count = end->admission.member_count = MEMBERS;
+	for (uint8_t i = 0; i < MEMBERS; i++) {
+		end->config.setup.members[i].id = 10u + i;
+		end->config.members[i].address_count = end->config.members[i].key_count = 1;
+	}
+	pairing_begin(&end->admission.pairs[1 - self], "test", &own.secret, &other.public, 1,
+	              span_ms(200));
+	end->minor = QUESTION_SINCE_MINOR;
+	end->incarnation = 5;
+	end->size = LONG;
+	ck_assert_int_eq(remote_open(&end->remote, &settings, NULL), CODE_OK);
+}
+
+static void setup(void)
+{
+	chance = random_announced("remote");
+	loop_fixture_open(&loop);
+	air_count = loss_percent = 0;
+	(void)uv_timer_init(&loop.loop, &wind);
+	(void)uv_timer_start(&wind, blow, 1, 1);
+	open_end(0, 0);
+	open_end(1, 1);
+}
+
+static void teardown(void)
+{
+	for (uint8_t i = 0; i < MEMBERS; i++)
+		remote_close(&ends[i].remote);
+	uv_close((uv_handle_t *)&wind, NULL);
+	loop_fixture_close(&loop);
+}
+
+static void ask(enum question_document document, int limit_ms)
+{
+	ends[0].is_done = false;
+	ck_assert_int_eq(
+	    remote_ask(&ends[0].remote, &ends[0], 1, document, span_ms(limit_ms), NULL), CODE_OK);
+	ck_assert(loop_fixture_run(&loop, &ends[0].is_done, PATIENCE_MS));
+}
+
+static void is_whole(void)
+{
+	bool is_later;
+	char *expected = make(&ends[1], DOCUMENT_STATUS, &is_later);
+
+	ck_assert_str_eq(ends[0].why, "");
+	ck_assert_uint_eq(ends[0].length, ends[1].size);
+	ck_assert_int_eq(memcmp(ends[0].text, expected, ends[1].size + 1), 0);
+	free(expected);
+}
+
+START_TEST(a_document_arrives_whole_and_is_made_once)
+{
+	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ck_assert_uint_eq(ends[1].made, 1);
+	is_whole();
+	/* Both have the same clock. */
+	ck_assert_int_lt(llabs(ends[0].ahead_us), 1000000);
+}
+END_TEST
+
+START_TEST(a_third_of_all_datagrams_may_be_lost)
+{
+	loss_percent = 33;
+	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	is_whole();
+}
+END_TEST
+
+START_TEST(a_document_that_takes_time_to_make_is_asked_for_again)
+{
+	ends[1].late = 2;
+	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ck_assert_uint_eq(ends[1].made, 3);
+	is_whole();
+}
+END_TEST
+
+START_TEST(a_member_asks_itself_without_datagrams)
+{
+	ends[0].is_done = false;
+	ck_assert_int_eq(
+	    remote_ask(&ends[0].remote, &ends[0], 0, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    CODE_OK);
+	(void)uv_timer_stop(&wind);
+	ck_assert(loop_fixture_run(&loop, &ends[0].is_done, PATIENCE_MS));
+	ck_assert_uint_eq(air_count, 0);
+	is_whole();
+}
+END_TEST
+
+START_TEST(what_a_member_does_not_have_is_said)
+{
+	ask(DOCUMENT_CONFIG, PATIENCE_MS);
+	ck_assert_str_eq(ends[0].why, "it has no such document");
+}
+END_TEST
+
+START_TEST(a_silent_member_is_given_up)
+{
+	loss_percent = 100;
+	ask(DOCUMENT_STATUS, 300);
+	ck_assert_str_eq(ends[0].why, "no answer in time");
+}
+END_TEST
+
+START_TEST(a_question_counts_once)
+{
+	const uint64_t *refused = ends[1].admission.refused[0];
+
+	ends[1].size = 10;
+	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ck_assert_uint_eq(refused[REFUSAL_REPLAY], 0);
+	for (int i = 0; i < 3; i++)
+		ck_assert(arrive(&recorded));
+	ck_assert_uint_eq(refused[REFUSAL_REPLAY], 3);
+	ck_assert_uint_eq(ends[1].remote.answers.waiting[0].wanted, 0);
+	/* Nor does a later life of the daemon, which has forgotten it, answer it. */
+	remote_close(&ends[1].remote);
+	open_end(1, 1);
+	ends[1].incarnation++;
+	ck_assert(arrive(&recorded));
+	ck_assert_uint_eq(refused[REFUSAL_REPLAY], 1);
+	ck_assert_uint_eq(ends[1].remote.answers.waiting[0].wanted, 0);
+}
+END_TEST
+
+START_TEST(another_key_is_not_understood)
+{
+	remote_close(&ends[0].remote);
+	open_end(0, 2);
+	ask(DOCUMENT_STATUS, 300);
+	ck_assert_str_eq(ends[0].why, "no answer in time");
+	ck_assert_uint_gt(ends[1].admission.refused[0][REFUSAL_BAD_TAG], 0);
+	ck_assert_uint_eq(ends[1].made, 0);
+}
+END_TEST
+
+START_TEST(strangers_are_not_answered)
+{
+	const struct arrival arrival = {.source = NO_MEMBER};
+
+	ends[1].size = 10;
+	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	ck_assert(remote_receive(&ends[1].remote, arrival, recorded.bytes, recorded.length));
+	ck_assert_uint_eq(ends[1].admission.refused_strangers[REFUSAL_SOURCE], 1);
+	/* What only begins like a question is left to admission. */
+	ck_assert(!remote_receive(&ends[1].remote, arrival, recorded.bytes, 40));
+}
+END_TEST
+
+START_TEST(members_that_cannot_answer_are_not_asked)
+{
+	struct error error;
+
+	ends[1].minor = QUESTION_SINCE_MINOR - 1;
+	ck_assert_int_eq(
+	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(1), &error),
+	    CODE_UNSUPPORTED);
+	ends[1].minor = 0;
+	ck_assert_int_eq(
+	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(1), &error),
+	    CODE_NOT_FOUND);
+	ck_assert_uint_eq(air_count, 0);
+}
+END_TEST
+
+static void expect_until_it_speaks(uint8_t minor)
+{
+	ends[1].minor = 0;
+	ends[1].is_expected = true;
+	ck_assert_int_eq(
+	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    CODE_OK);
+	ck_assert_uint_eq(air_count, 0);
+	ends[1].minor = minor;
+	ends[1].is_expected = false;
+	ck_assert(loop_fixture_run(&loop, &ends[0].is_done, PATIENCE_MS));
+}
+
+START_TEST(a_member_that_is_expected_is_asked_once_it_is_heard)
+{
+	expect_until_it_speaks(QUESTION_SINCE_MINOR);
+	is_whole();
+}
+END_TEST
+
+START_TEST(a_member_that_was_expected_in_vain_is_called_silent)
+{
+	expect_until_it_speaks(0);
+	ck_assert_ptr_nonnull(strstr(ends[0].why, "nothing is heard from it"));
+}
+END_TEST
+
+START_TEST(an_asker_that_has_gone_hears_nothing)
+{
+	const bool never = false;
+
+	ck_assert_int_eq(
+	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    CODE_OK);
+	ck_assert_int_eq(
+	    remote_ask(&ends[0].remote, &ends[0], 1, DOCUMENT_STATUS, span_ms(PATIENCE_MS), NULL),
+	    CODE_OK);
+	remote_forget(&ends[0].remote, &ends[0]);
+	(void)loop_fixture_run(&loop, &never, 200);
+	ck_assert_uint_eq(ends[0].results, 0);
+	ask(DOCUMENT_STATUS, PATIENCE_MS);
+	is_whole();
+}
+END_TEST
+
+/* Whatever a member with a key asks for, what leaves in a second is limited. */
+START_TEST(a_flood_of_questions_gets_a_limited_answer)
+{
+	const struct tag_key *key = &ends[0].remote.keys[1].to[0];
+	const uint64_t begun = uv_hrtime();
+	struct question question = {.stamp = {.incarnation = 9}, .receiver = 5};
+	uint64_t pieces = 0;
+
+	question.document = DOCUMENT_STATUS;
+	question.wanted = UINT16_MAX;
+	(void)uv_timer_stop(&wind);
+	while (uv_hrtime() - begun < 500000000) {
+		static const uint8_t nonce[AUTH_NONCE_BYTES];
+		struct air one = {.to = 1};
+
+		question.stamp.seq++;
+		one.length = question_write(&question, 10, nonce, key, one.bytes);
+		ck_assert(arrive(&one));
+		(void)uv_run(&loop.loop, UV_RUN_NOWAIT);
+		pieces += air_count;
+		air_count = 0;
+	}
+	ck_assert_uint_gt(pieces, 0);
+	ck_assert_uint_le(pieces, 4 * (500 / 4 + 1));
+	ck_assert_uint_le(ends[1].made, 1);
+}
+END_TEST
+
+int main(void)
+{
+	const TTest *const tests[SUITE_TESTS_MAX] = {
+	    a_document_arrives_whole_and_is_made_once,
+	    a_third_of_all_datagrams_may_be_lost,
+	    a_document_that_takes_time_to_make_is_asked_for_again,
+	    a_member_asks_itself_without_datagrams,
+	    what_a_member_does_not_have_is_said,
+	    a_silent_member_is_given_up,
+	    a_question_counts_once,
+	    another_key_is_not_understood,
+	    strangers_are_not_answered,
+	    members_that_cannot_answer_are_not_asked,
+	    a_member_that_is_expected_is_asked_once_it_is_heard,
+	    a_member_that_was_expected_in_vain_is_called_silent,
+	    an_asker_that_has_gone_hears_nothing,
+	    a_flood_of_questions_gets_a_limited_answer,
+	};
+	const struct suite suite = {
+	    .name = "remote",
+	    .setup = setup,
+	    .teardown = teardown,
+	};
+	return suite_run(&suite, tests);
+}

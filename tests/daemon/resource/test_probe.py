@@ -1,0 +1,277 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Probes of every kind against servers that behave, and against others: `failoverd probe` is what
+the daemon runs. And what `check` says of probes."""
+import contextlib
+import os
+import pathlib
+import re
+import signal
+import socket
+import ssl
+import subprocess
+import threading
+import time
+
+import pytest
+
+from lab.loopback import USER, until
+from typed import DONE, REFUSED, USAGE, Host, failoverd
+
+
+@pytest.fixture(name="host")
+def make_host(tmp_path):
+    return Host(tmp_path)
+
+
+@contextlib.contextmanager
+def listening(family=socket.AF_INET, address="127.0.0.1"):
+    with socket.socket(family) as server:
+        server.bind((address, 0))
+        server.listen()
+        yield server.getsockname()[1]
+
+
+def free_port():
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return probe.getsockname()[1]
+
+
+def probe(*words):
+    result = failoverd("probe", *words)
+    return result.code, result.out.strip()
+
+
+def test_a_port_is_open_or_says_why_not():
+    with listening() as port:
+        assert probe("tcp", f"127.0.0.1:{port}") == (DONE, "ok")
+        assert probe("tcp", f"localhost:{port}") == (DONE, "ok")
+    with listening(socket.AF_INET6, "::1") as port:
+        assert probe("tcp", f"[::1]:{port}") == (DONE, "ok")
+    assert probe("tcp", f"127.0.0.1:{free_port()}") == (REFUSED, "connection refused")
+    code, text = probe("tcp", "no-such-host.invalid:80")
+    assert code == REFUSED and text.startswith("cannot look up no-such-host.invalid: ")
+
+
+def test_a_file_is_there_and_new_enough(tmp_path):
+    file = tmp_path / "heartbeat"
+    assert probe("file", file) == (REFUSED, "no such file or directory")
+    file.touch()
+    assert probe("file", file, "newer", "60s") == (DONE, "ok")
+    old = time.time() - 3600
+    os.utime(file, (old, old))
+    assert probe("file", file) == (DONE, "ok")
+    code, text = probe("file", file, "newer", "60s")
+    assert code == REFUSED and text.endswith(" ago, more than 1m"), text
+
+
+def openssl(*words):
+    subprocess.run(["openssl", *words], check=True, capture_output=True)
+
+
+@pytest.mark.parametrize("kind, convert", [
+    ("rsa:2048", ["pkey", "-traditional"]), ("ec", ["ec"]), ("ed25519", ["pkey"])])
+def test_a_private_key_belongs_to_its_certificate(tmp_path, kind, convert):
+    """In the forms in which openssl writes keys, and in DER."""
+    curve = ["-pkeyopt", "ec_paramgen_curve:P-256"] if kind == "ec" else []
+    for name in ("app", "other"):
+        openssl("req", "-x509", "-newkey", kind, *curve, "-nodes", "-subj", "/CN=app",
+                "-addext", "subjectAltName=DNS:app.example", "-keyout", tmp_path / f"{name}.key",
+                "-out", tmp_path / f"{name}.pem")
+    openssl(*convert, "-in", tmp_path / "app.key", "-out", tmp_path / "old.key")
+    openssl("pkey", "-in", tmp_path / "app.key", "-outform", "DER", "-out", tmp_path / "der.key")
+    certificate = ("certificate", tmp_path / "app.pem")
+    for name in ("app", "old", "der"):
+        assert probe("key", tmp_path / f"{name}.key", *certificate) == (DONE, "ok"), name
+    code, text = probe("key", tmp_path / "other.key", *certificate)
+    assert code == REFUSED and text.endswith("does not belong to the certificate"), text
+    both = tmp_path / "both.pem"
+    both.write_text((tmp_path / "app.pem").read_text() + (tmp_path / "app.key").read_text())
+    assert probe("key", both) == (DONE, "ok")
+
+
+@pytest.mark.parametrize("form", [["ec", "-no_public"], ["pkcs8", "-topk8", "-nocrypt"]])
+def test_a_private_key_without_its_public_half_is_not_called_a_wrong_one(tmp_path, form):
+    """The advice leads to one that can be compared."""
+    key, pair = tmp_path / "app.key", ("certificate", tmp_path / "app.pem")
+    openssl("req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+            "-subj", "/CN=app", "-keyout", tmp_path / "whole.key", "-out", tmp_path / "app.pem")
+    openssl("ec", "-no_public", "-in", tmp_path / "whole.key", "-out", tmp_path / "half.key")
+    openssl(*form, "-in", tmp_path / "half.key", "-out", key)
+    code, text = probe("key", key, *pair)
+    assert code == REFUSED and "lacks its public half" in text, text
+    assert text.endswith("openssl ec -in KEY -out NEW"), text
+    openssl("ec", "-in", key, "-out", tmp_path / "new.key")
+    assert probe("key", tmp_path / "new.key", *pair) == (DONE, "ok")
+
+
+def test_a_private_key_that_cannot_be_used_is_refused(tmp_path):
+    pair = ["-keyout", tmp_path / "app.key", "-out", tmp_path / "app.pem"]
+    openssl("req", "-x509", "-newkey", "ed25519", "-passout", "pass:word", "-subj", "/CN=app",
+            *pair)
+    certificate = ("certificate", tmp_path / "app.pem")
+    code, text = probe("key", tmp_path / "app.key", *certificate)
+    assert code == REFUSED and "is encrypted" in text and "leave private_key out" in text, text
+    code, text = probe("key", tmp_path / "app.pem", *certificate)
+    assert code == REFUSED and "there is no private key" in text, text
+    code, text = probe("key", tmp_path / "none.key", *certificate)
+    assert code == REFUSED and text == f"there is no {tmp_path / 'none.key'}", text
+
+
+def reply(text, status="200 OK"):
+    """A server that answers every request with this."""
+    head = f"HTTP/1.1 {status}\r\nContent-Length: {len(text)}\r\nConnection: close\r\n\r\n"
+
+    def serve(client):
+        client.recv(4096)
+        client.sendall((head + text).encode())
+    return serve
+
+
+def talk_without_end(client):
+    client.recv(4096)
+    client.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n")
+    while True: # until the other end has had enough
+        client.sendall(b"x" * 65536)
+
+
+def close_at_once(client):
+    client.recv(4096)
+
+
+@contextlib.contextmanager
+def serving(serve, context=None):
+    """Each client is served by this function; yields the port."""
+    def run(server):
+        with contextlib.suppress(OSError): # closed at the end of the test
+            while True:
+                client = server.accept()[0]
+                with contextlib.suppress(OSError), client: # a probe that leaves early
+                    if context is not None:
+                        client = context.wrap_socket(client, server_side=True)
+                    serve(client)
+    with socket.socket() as server:
+        server.bind(("127.0.0.1", 0))
+        server.listen()
+        thread = threading.Thread(target=run, args=(server,), daemon=True)
+        thread.start()
+        yield server.getsockname()[1]
+        server.shutdown(socket.SHUT_RDWR)
+    thread.join()
+
+
+@pytest.mark.parametrize("serve,words,expected", [
+    (reply("all is well"), [], "ok"),
+    (reply("", "302 Found"), [], "ok"),
+    (reply("no", "500 Internal Server Error"), [], "status 500"),
+    (reply("no", "404 Not Found"), ["status", "404"], "ok"),
+    (reply("all is well"), ["status", "204"], "status 200, not 204"),
+    (reply("all is well"), ["match", "is well"], "ok"),
+    (reply("all is well"), ["match", "sick"], 'status 200 without the text "sick"'),
+    (reply("sick", "503 Busy"), ["match", "sick", "status", "503"], "ok"),
+    (close_at_once, [], "Empty reply from server"),
+    (talk_without_end, [], "ok"),
+    (talk_without_end, ["match", "ok"], 'status 200 without the text "ok"')])
+def test_a_web_server_is_believed_by_what_it_answers(serve, words, expected):
+    with serving(serve) as port:
+        code, text = probe("http", f"http://127.0.0.1:{port}/health", *words)
+    assert (code, text) == (DONE if expected == "ok" else REFUSED, expected)
+
+
+def test_a_text_may_come_in_pieces():
+    def serve(client):
+        client.recv(4096)
+        client.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nall is")
+        time.sleep(0.1)
+        client.sendall(b" well")
+        client.recv(1) # never ends by itself: the probe has to stop when it has seen enough
+    with serving(serve) as port:
+        assert probe("http", f"http://127.0.0.1:{port}/", "match", "is well") == (DONE, "ok")
+
+
+@pytest.fixture(scope="module", name="certificates")
+def make_certificates(tmp_path_factory):
+    """A context for a server, whose certificate is for www.example.org and lasts `days`."""
+    path = tmp_path_factory.mktemp("certificates")
+
+    def make(days):
+        names = path / f"{days}.pem", path / f"{days}.key"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                        "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=www.example.org",
+                        "-addext", "subjectAltName=DNS:www.example.org", "-days", str(days),
+                        "-out", names[0], "-keyout", names[1]], check=True, capture_output=True)
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(*names)
+        return context
+    return make
+
+
+def test_a_certificate_has_a_name_and_an_end(certificates):
+    with serving(reply("hello"), certificates(10)) as port:
+        place = f"127.0.0.1:{port}"
+        assert probe("http", f"https://{place}/") == (DONE, "ok")
+        assert probe("tls", place) == (DONE, "ok")
+        assert probe("tls", place, "cn", "www.example.org", "days", "9") == (DONE, "ok")
+        code, text = probe("tls", place, "cn", "www.example.com")
+        assert code == REFUSED and "www.example.com" in text, text
+        code, text = probe("tls", place, "days", "14")
+        # Ten whole days are left only in the second in which it was made.
+        assert code == REFUSED and re.fullmatch(
+            r"the certificate expires in (9|10) days, not in 14 or more", text), text
+    with serving(reply("hello")) as port:
+        code, text = probe("tls", f"127.0.0.1:{port}")
+        assert code == REFUSED and "SSL" in text, text
+
+
+@pytest.mark.parametrize("words,says", [
+    (["ping", "x"], "there is no probe 'ping'; known are"),
+    (["tcp"], "expected tcp HOST:PORT"),
+    (["tcp", "localhost"], "'localhost' has no port"),
+    (["file", "/x", "newer", "x"], "newer: 'x' is not a duration")])
+def test_words_that_are_no_probe_are_told(words, says):
+    result = failoverd("probe", *words)
+    assert result.code == USAGE and says in result.text, result.text
+
+
+def test_check_looks_at_what_probes_run_and_computes_when_they_notice(host):
+    host.write(host.good() + "probe = tcp 127.0.0.1:80\nprobe = exec /bin/true\n")
+    result = host.check()
+    assert result.code == DONE, result.text
+    assert "ok       app probe: /bin/true" in result.out, result.out
+    assert "app probes: a resource that does not answer has failed within 14s" in result.out
+    host.write(host.good() + "probe = exec /nowhere/check\nprobe_fall = 1\nprobe_interval = 1s\n")
+    result = host.check()
+    assert result.code == REFUSED
+    assert "MISSING  app probe: /nowhere/check: No such file or directory" in result.out, result.out
+    assert "has failed within 2s" in result.out
+    host.write(host.good() + "probe = exec /bin/true\nprobe_timeout = 1s\n")
+    assert "has failed within 8s" in host.check().out
+
+
+def test_check_names_the_line_of_a_probe_that_cannot_be_meant(host):
+    host.write(host.good() + "probe = tcp 127.0.0.1\n")
+    result = host.check()
+    line = host.config.read_text().count("\n")
+    assert f":{line}: error: probe: '127.0.0.1' has no port" in result.text, result.text
+
+
+TUTORIAL = pathlib.Path(__file__).parents[3] / "man" / "failoverd-tutorial.7"
+
+
+def test_the_example_of_the_tutorial_is_up_when_it_answers_and_restarted_when_it_hangs(cluster):
+    """As it stands there, but for the port and the pace."""
+    example = re.search(r"(\[resource docs\]\n.*?)\.Ed\n", TUTORIAL.read_text(), re.S).group(1)
+    text = cluster.config.read_text().replace("resources = app", "resources = docs")
+    text = text[:text.index("[resource app]")] + example.replace("8080", str(free_port()))
+    cluster.config.write_text(f"{text}{USER}probe_interval = 500ms\n")
+
+    def look():
+        status = cluster.alpha.status() or {"resources": []}
+        return next((r for r in status["resources"] if r["state"] == "up"), None)
+    cluster.start().owned(by="alpha")
+    docs = until(look, "the example is up")
+    os.kill(docs["pid"], signal.SIGSTOP)
+    until(lambda: (look() or docs)["pid"] != docs["pid"], "it is restarted")
+    assert "failed 3 times in a row: no answer within 500ms; restart 1, 3 allowed" in (
+        cluster.alpha.log)
+    assert cluster.alpha.ask("move", "web", "beta", "--wait").returncode == DONE

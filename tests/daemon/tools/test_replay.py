@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`failoverd replay`: parts of recordings, step by step, and where a promise was broken."""
+import datetime
+import hashlib
+import pathlib
+import subprocess
+
+import pytest
+
+from typed import BINARY, DONE, REFUSED, USAGE, failoverd
+
+INCIDENT = pathlib.Path(__file__).parents[2] / "recorded" / "owner-loses-power"
+RECORDINGS = sorted(INCIDENT.glob("*.recording"))
+
+
+def lines_of(*words):
+    result = failoverd("replay", *words, *RECORDINGS)
+    assert (result.code, result.err) == (DONE, "")
+    return result.out.splitlines()
+
+
+def test_a_part_is_what_was_told_in_that_time():
+    whole = lines_of()
+    first, last = whole[len(whole) // 3].split()[0], whole[len(whole) // 2].split()[0]
+    part = lines_of("--since", first, "--until", last)
+    assert part == [line for line in whole if first <= line.split()[0] <= last]
+    assert 0 < len(part) < len(whole)
+
+
+def test_of_one_role_its_decisions_are_told_and_what_befell_the_cluster():
+    part = lines_of("--role", "web")
+    assert any("  web: acquired" in line for line in part)
+    assert any("is unreachable" in line for line in part)
+    result = failoverd("replay", "--role", "nosuch", *RECORDINGS)
+    assert result.code == REFUSED and "these recordings have no role nosuch" in result.err
+
+
+def test_a_step_waits_for_enter():
+    whole = lines_of()
+    with subprocess.Popen([BINARY, "replay", "--step", *RECORDINGS], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, text=True) as replay:
+        seen = [replay.stdout.readline()]
+        replay.stdin.write("\n")
+        replay.stdin.flush()
+        while seen[-1].split()[:2] == seen[0].split()[:2]:  # all decisions of one step
+            seen.append(replay.stdout.readline())
+        replay.stdin.close()  # nobody is there any more: the rest comes at once
+        assert "".join(seen) + replay.stdout.read() == "\n".join(whole) + "\n"
+
+
+def test_an_audit_names_the_members_that_it_does_not_cover():
+    assert failoverd("audit", *RECORDINGS).err == ""
+    result = failoverd("audit", INCIDENT / "alpha.recording", INCIDENT / "gamma.recording")
+    assert result.code == DONE
+    assert result.err == "failoverd: audit: no recording of beta: its decisions are not checked\n"
+
+
+@pytest.mark.parametrize("command", ["replay", "audit"])
+def test_a_recording_that_cannot_be_read_names_its_version(command, tmp_path):
+    """Its first chunk, with another version and an entry of a kind that does not exist."""
+    whole = RECORDINGS[0].read_bytes()
+    body = whole[24:24 + int.from_bytes(whole[8:12], "big")]
+    body = body.replace(b"0.1.0\0", b"9.9.9\0", 1) + b"\x7f"
+    head = len(body).to_bytes(4, "big") + whole[12:16]
+    checksum = hashlib.blake2b(head + body, digest_size=16).digest()[:8]
+    (tmp_path / "recording").write_bytes(whole[:8] + head + checksum + body)
+    result = failoverd(command, tmp_path / "recording")
+    assert result.code == REFUSED
+    assert "cannot read what failoverd 9.9.9 recorded: use that version" in result.err
+
+
+@pytest.mark.parametrize("option", ["--since", "--until"])
+def test_a_wrong_time_is_told(option):
+    result = failoverd("replay", option, "soon", *RECORDINGS)
+    assert result.code == USAGE and f'{option}: "soon" is no time' in result.err
+
+
+def at_noon():
+    """A time zone in which it is between 12:00 and 13:00 now, and today and yesterday there."""
+    now = datetime.datetime.now(datetime.timezone.utc)
+    noon = now + datetime.timedelta(hours=12 - now.hour)
+    return ({"TZ": f"NOON{now.hour - 12}"}, noon.date().isoformat(),
+            (noon - datetime.timedelta(days=1)).date().isoformat())
+
+
+def test_an_end_that_is_still_to_come_is_not_taken_for_that_of_yesterday():
+    zone, _, yesterday = at_noon()
+    result = failoverd("replay", "--until", "23:00", *RECORDINGS, env=zone)
+    assert result.code == USAGE
+    assert f'today it is not 23:00 yet; for yesterday, type "{yesterday} 23:00"' in result.err
+    assert failoverd("replay", "--until", "11:00", *RECORDINGS, env=zone).code == DONE
+
+
+@pytest.mark.parametrize("since, until", [("11:00", "23:00"), ("23:00", "01:00")])
+def test_an_end_follows_its_beginning(since, until):
+    """Also over midnight, and in a time that is not over."""
+    zone, *_ = at_noon()
+    result = failoverd("replay", "--since", since, "--until", until, *RECORDINGS, env=zone)
+    assert result.code == DONE, result.err
+
+
+def test_a_time_without_decisions_is_told():
+    minute = lines_of()[0][:len("2026-01-01T00:00")]
+    result = failoverd("replay", "--role", "web", "--until", "2001-01-01 03:12", *RECORDINGS)
+    assert (result.code, result.out) == (DONE, "")
+    assert f"nothing was decided in that time; the recordings begin at {minute}" in result.err
+    result = failoverd("replay", "--since", "1m", "--until", "2m", *RECORDINGS)
+    assert result.code == USAGE and "--until is before --since" in result.err

@@ -1,0 +1,263 @@
+# SPDX-License-Identifier: Apache-2.0
+"""failoverd-web beside real daemons: metrics, answers for load balancers, the dashboard in a
+browser, and clients that mean no good."""
+import contextlib
+import http.client
+import json
+import os
+import pathlib
+import re
+import signal
+import socket
+import subprocess
+import time
+
+import pytest
+
+from chromium import PROGRAM, browse
+from lab.loopback import DONE, USER, free_port, until
+
+WEB = os.environ["FAILOVERD_WEB"]
+ROOT = pathlib.Path(__file__).parents[3]
+MANUAL = ROOT / "man/failoverd-web.8"
+EXAMPLES = ROOT / "examples/monitoring"
+MARKUP = "<img src=x onerror=alert(1)>\"&"
+OPEN = "application/openmetrics-text"
+
+class Web:
+    """One process beside one member."""
+
+    def __init__(self, member):
+        self.member, self.port = member, free_port(socket.SOCK_STREAM)
+        self.process = subprocess.Popen(
+            [WEB, "--listen", f"127.0.0.1:{self.port}", "--run-dir", member.path / "run"],
+            stderr=subprocess.PIPE, text=True)
+        assert "listening" in self.process.stderr.readline()
+
+    def get(self, path, method="GET"):
+        """Status and text."""
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, 20)) as client:
+            client.request(method, path)
+            answer = client.getresponse()
+            return answer.status, answer.read().decode()
+
+    def metrics(self, accept):
+        """Type and text."""
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, 20)) as client:
+            client.request("GET", "/metrics", headers={"Accept": accept})
+            answer = client.getresponse()
+            assert answer.getheader("Vary") == "Accept"
+            return answer.getheader("Content-Type"), answer.read().decode()
+
+    def events(self, count):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, 20)) as client:
+            client.request("GET", "/events")
+            lines = (line for line in client.getresponse() if line.startswith(b"data: "))
+            return [json.loads(next(lines)[len(b"data: "):]) for _ in range(count)]
+
+    def samples(self):
+        return dict(line.rsplit(" ", 1) for line in self.get("/metrics")[1].splitlines()
+                    if not line.startswith("#"))
+
+@pytest.fixture(name="webs", scope="module")
+def make_webs(shared):
+    """Of alpha, which owns the role, and of beta."""
+    shared.start().owned("alpha")
+    webs = [Web(shared.alpha), Web(shared.beta)]
+    for web in webs:
+        until(lambda w=web: w.get("/healthz") == (200, "healthy\n"), "it knows the status")
+    yield webs
+    for web in webs:
+        web.process.terminate()
+        web.process.communicate()
+
+def test_metrics_are_clean_and_in_the_manual(webs):
+    status, text = webs[0].get("/metrics")
+    lint = subprocess.run(["promtool", "check", "metrics"], input=text, text=True, check=False,
+                          capture_output=True, timeout=60)
+    assert (status, lint.returncode, lint.stdout + lint.stderr) == (200, 0, "")
+    names = set(re.findall(r"^# TYPE (\S+)", text, re.M))
+    told = set(re.findall(r"^\.It Va (.*)$", MANUAL.read_text(encoding="utf-8"), re.M))
+    assert names == {name for item in told for name in item.split(" , ")}
+
+@pytest.mark.parametrize("accept, kind", [
+    (f"{OPEN};version=1.0.0,{OPEN};version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1",
+     OPEN),
+    (f"text/plain; q=0.2, {OPEN.upper()} ; version=1.0.0 ; q=0.3", OPEN),
+    (OPEN, OPEN),
+    (f"{OPEN};q=0.5,text/plain", "text/plain"),
+    (f"{OPEN};q=0", "text/plain"),
+    (f"{OPEN}s", "text/plain"),
+    ("*/*", "text/plain"),
+    (",;q=,;", "text/plain"),
+])
+def test_a_scraper_gets_the_format_that_it_prefers(webs, accept, kind):
+    told, text = webs[0].metrics(accept)
+    assert told.startswith(f"{kind}; version=") and text.endswith("\n# EOF\n") == (kind == OPEN)
+
+def test_openmetrics_has_the_same_series(webs, tmp_path):
+    """The parser of Prometheus for this format reads a file only if its samples have a time."""
+    text = webs[0].metrics(OPEN)[1]
+    families = dict(re.findall(r"^# TYPE (\S+) (\S+)", text, re.M))
+    assert list(families) == re.findall(r"^# HELP (\S+)", text, re.M)
+    endings = {"gauge": [""], "counter": ["_total"], "histogram": ["_bucket", "_sum", "_count"]}
+    names = [name + ending for name, kind in families.items() for ending in endings[kind]]
+    assert set(re.findall(r"^\w+", text, re.M)) <= set(names) and len(names) == len(set(names))
+    assert set(re.findall(r"^(\w.*) ", text, re.M)) == set(webs[0].samples())
+    (tmp_path / "metrics").write_text(re.sub(r"^\w.*", r"\g<0> 1700000000", text, flags=re.M))
+    done = subprocess.run(["promtool", "tsdb", "create-blocks-from", "openmetrics", "metrics"],
+                          cwd=tmp_path, capture_output=True, text=True, timeout=60, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+def test_alerts_and_the_dashboard_of_grafana_use_metrics_that_exist(webs):
+    names = set(re.findall(r"^# TYPE (\S+)", webs[0].get("/metrics")[1], re.M))
+    for file in EXAMPLES.iterdir():
+        used = set(re.findall(r"(?<![:\w])failoverd_\w+", file.read_text(encoding="utf-8")))
+        assert used and used <= names, file
+    json.loads((EXAMPLES / "grafana.json").read_text(encoding="utf-8"))
+
+def test_alerts_fire_when_they_should():
+    for words in (["check", "rules", EXAMPLES / "failoverd.rules.yml"],
+                  ["test", "rules", ROOT / "tests/daemon/tools/monitoring/rules.test.yml"]):
+        done = subprocess.run(["promtool", *words], capture_output=True, text=True, timeout=60,
+                              check=False)
+        assert done.returncode == 0, done.stdout + done.stderr
+
+def test_metrics_tell_who_owns_what_as_values(webs):
+    for web in webs:
+        samples = web.samples()
+        assert samples['failoverd_role_owner{role="web",member="alpha"}'] == "1"
+        assert samples['failoverd_role_owner{role="web",member="beta"}'] == "0"
+        assert samples['failoverd_role_phase{role="web",phase="up"}'] == "1"
+        assert samples["failoverd_up"] == samples["failoverd_healthy"] == "1"
+    leases = [float(web.samples()['failoverd_role_lease_left_seconds{role="web"}']) for web in webs]
+    assert 0 < leases[0] <= 1.5 and leases[1] == 0
+
+def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
+    share, name = cluster.path / "share", 'failoverd_witness_healthy{member="share"}'
+    share.mkdir()
+    text = re.sub(r"\[witness w1\]\n.*\n.*\n", "", cluster.config.read_text())
+    text += f"[witness share]\ntype = directory\npath = {share}\n{USER}"
+    cluster.config.write_text(text)
+    made = cluster.alpha.command("witness-init", "share", *cluster.alpha.options()[:4])
+    cluster.config.write_text(text + re.search(r"^id +=.*\n", made.stdout, re.M)[0])
+    cluster.alpha.start()
+    web = Web(cluster.alpha)
+    try:
+        until(lambda: web.samples().get(name) == "1", "the store answers")
+        cluster.beta.start()
+        until(lambda: web.samples().get('failoverd_role_up{role="web"}') == "1", "web is up")
+        cluster.beta.end()
+        until(lambda: web.samples()['failoverd_witness_needed{member="share"}'] == "1", "needed")
+        assert web.samples()['failoverd_member_abstaining{member="share"}'] == "0"
+        share.rename(cluster.path / "gone")
+        until(lambda: web.samples().get(name) == "0", "it is missed")
+    finally:
+        web.process.terminate()
+        web.process.communicate()
+
+def test_metrics_have_the_histogram_of_the_status(webs):
+    name = "failoverd_lease_renewal_seconds"
+    def renewals():
+        return webs[0].member.status()["timing"]["renewals"]
+    before = renewals()
+    until(lambda: int(webs[0].samples().get(f"{name}_count", 0)) > before["count"], "it counts")
+    samples, after = webs[0].samples(), renewals()
+    for limit in (2**i for i in range(16)):
+        least, most = (sum(count for ms, count in seen["classes"] if ms <= limit)
+                       for seen in (before, after))
+        assert least <= int(samples[f'{name}_bucket{{le="{limit / 1000}"}}']) <= most
+    assert samples[f'{name}_bucket{{le="+Inf"}}'] == samples[f"{name}_count"]
+    assert float(samples[f"{name}_sum"]) > 0
+
+def test_only_the_owner_takes_the_traffic_of_a_role(webs):
+    assert [web.get("/role/web") for web in webs] == [(200, "up here\n"), (503, "up on alpha\n")]
+    assert webs[0].get("/role/nothing") == (404, "no such role\n")
+    assert webs[0].get("/role/../../etc/passwd")[0] == 404
+    assert webs[0].get("/role/web", "POST")[0] == 405
+    assert webs[0].get("/healthz", "HEAD") == (200, "")
+
+@pytest.mark.skipif(PROGRAM is None, reason="chromium is not installed")
+def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
+    with browse(f"http://127.0.0.1:{webs[1].port}/", tmp_path) as page:
+        row = "document.querySelector('[data-role=web]')"
+        page.size(400, 800)
+        page.until(f"{row}?.innerText.includes('up on alpha')")
+        assert page.value("document.documentElement.scrollWidth") == 400, "nothing is cut"
+        # By keyboard alone: the first stop is the role; what was opened stays open and focused.
+        page.press("Tab", 9)
+        page.press("Enter", 13)
+        page.until(f"{row}.open && document.activeElement === {row}.firstChild")
+        assert shared.alpha.ask("move", "web", "beta", "--wait").returncode == DONE
+        page.until(f"{row}.innerText.includes('up on beta')")
+        page.until("document.querySelector('#history').innerText.includes('web: up at epoch 2')")
+        page.until(f"{row}.innerText.includes('acquired at epoch 2: ')")
+        assert page.value(f"{row}.open && document.activeElement === {row}.firstChild")
+        # Text of operators is text, whatever it looks like.
+        assert shared.alpha.ask("disarm", "--note", MARKUP).returncode == DONE
+        page.until(f"document.body.innerText.includes({json.dumps(MARKUP)})")
+        assert page.value("document.images.length") == 0
+        assert shared.alpha.ask("arm").returncode == DONE
+        assert shared.alpha.ask("move", "web", "alpha", "--wait").returncode == DONE
+        page.until(f"{row}.innerText.includes('up on alpha')")
+        page.press("Enter", 13)
+        page.until(f"!{row}.open")
+        page.size(900, 680)
+        page.picture(pathlib.Path(WEB).with_name("dashboard.png"))
+        page.until("document.querySelector('[data-member=alpha] polyline')")    # round trips
+        colour = "getComputedStyle(document.body).color"
+        light = page.value(colour)
+        page.size(400, 800, dark=True)
+        page.until(f"{colour} !== {json.dumps(light)}")
+        shared.alpha.kill()
+        try:
+            page.until(f"{row}.innerText.includes('up on beta')")
+            page.until("document.body.innerText.includes('alpha is unreachable')")
+            assert page.value("document.documentElement.scrollWidth") <= 400, "nothing is cut"
+            page.picture(pathlib.Path(WEB).with_name("dashboard-400.png"))
+        finally:
+            shared.alpha.start().ready()
+        assert page.complaints == []
+    until(lambda: shared.beta.ask("move", "web", "alpha", "--wait").returncode == DONE,
+          "alpha owns the role again")
+    until(lambda: webs[0].get("/role/web")[0] == 200, "its page knows that")
+
+def test_clients_that_mean_no_good_change_nothing_for_others(webs):
+    web = webs[1]
+    def connect():
+        client = socket.create_connection(("127.0.0.1", web.port), 20)
+        client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1)
+        return client
+    with contextlib.ExitStack() as stack:
+        crowd = [stack.enter_context(connect()) for _ in range(50)]
+        for i, client in enumerate(crowd):
+            client.sendall([b"\0\xff\r\n\r\n" * 100, b"GET / HTTP/1.1\r\n", b"GET /" + b"x" * 30000,
+                            b"GET /events HTTP/1.1\r\nHost: x\r\n\r\n",
+                            b"GET / HTTP/1.1\r\nHost: x\r\n\r\n" * 50][i % 5])
+        assert web.get("/healthz")[0] == 200
+        slow = crowd[1]
+        began = time.monotonic()
+        with pytest.raises((BrokenPipeError, ConnectionResetError)):
+            while time.monotonic() < began + 60:
+                slow.sendall(b"a")
+                time.sleep(0.2)
+    assert web.get("/healthz")[0] == 200
+
+def test_nothing_old_is_told_of_a_daemon_that_hangs_or_ends(webs, shared):
+    web, alpha = webs[0], shared.alpha
+    stopped = [alpha.process.pid, alpha.worker]
+    for pid in stopped:
+        os.kill(pid, signal.SIGSTOP)
+    until(lambda: web.get("/role/web")[0] == 503, "its lease has expired")
+    until(lambda: web.samples() == {"failoverd_up": "0"}, "it is known to hang")
+    assert web.get("/healthz") == (503, "the daemon of this host does not answer\n")
+    for pid in reversed(stopped):
+        os.kill(pid, signal.SIGCONT)
+    until(lambda: web.get("/healthz")[0] == 200, "it is back")
+    alpha.end()
+    until(lambda: web.samples() == {"failoverd_up": "0"}, "it has ended")
+    assert web.metrics(OPEN)[1].endswith("\nfailoverd_up 0\n# EOF\n")
+    # A browser that hears nothing more blames its connection.
+    assert all(event["lost"] and "status" not in event for event in web.events(4))
+    alpha.start()
+    until(lambda: web.samples()["failoverd_up"] == "1", "it has started")
