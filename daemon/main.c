@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "daemon/cli/commands.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 int main(int argc, char **argv)
 {

@@ -18,6 +18,7 @@ running_sources = files(
   'base/control_request.c',
   'base/endpoint.c',
   'base/json.c',
+  'base/library.c',
   'base/log_throttle.c',
   'base/timer.c',
   'base/utc.c',

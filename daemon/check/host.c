@@ -10,8 +10,7 @@
 #include "daemon/check/checks.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/sandbox.h"
-#include "daemon/platform/standin.h"
+#include "daemon/platform/run_as.h"
 
 enum { COST_BYTES = 512 };
 

@@ -15,8 +15,8 @@
 #include "config/option.h"
 #include "config/times.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/programs.h"
-#include "daemon/platform/sandbox.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/run_as.h"
 #include "daemon/run/account.h"
 
 /*

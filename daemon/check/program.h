@@ -6,7 +6,7 @@
 #pragma once
 
 #include "daemon/check/report.h"
-#include "daemon/platform/standin.h"
+#include "daemon/platform/run_as.h"
 
 enum { TOLD_BYTES = 4096 };
 

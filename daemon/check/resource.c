@@ -12,7 +12,7 @@
 #include "config/print.h"
 #include "daemon/check/program.h"
 #include "daemon/check/report.h"
-#include "daemon/platform/standin.h"
+#include "daemon/platform/run_as.h"
 #include "daemon/resource/dns/acts.h"
 #include "daemon/resource/kinds.h"
 #include "daemon/resource/ocf/ask.h"

@@ -15,7 +15,7 @@
 #include "daemon/check/checks.h"
 #include "daemon/check/program.h"
 #include "daemon/observe/match/digest.h"
-#include "daemon/platform/registry.h"
+#include "daemon/platform/service_check.h"
 #include "daemon/probe/ask.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"

@@ -20,7 +20,7 @@
 #include "daemon/platform/gate.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "daemon/resource/runner.h"
 
 enum {

@@ -21,7 +21,7 @@
 #include "daemon/cli/procedure.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "daemon/state/roll_lock.h"
 #include "proto/base/error.h"
 #include "proto/base/limits.h"

@@ -12,7 +12,7 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "daemon/state/store.h"
 #include "daemon/witness/clusters/clusters.h"
 #include "daemon/worker/worker.h"

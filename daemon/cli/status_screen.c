@@ -15,7 +15,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/status_view.h"
-#include "daemon/platform/host_requests.h"
+#include "daemon/platform/loop.h"
 
 #define ENTER "\033[?1049h\033[?25l\033[?7l" /* another screen, no cursor, lines are cut */
 #define LEAVE "\033[?7h\033[?25h\033[?1049l"

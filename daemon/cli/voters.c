@@ -10,7 +10,7 @@
 
 #include "daemon/cli/base/host.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "daemon/state/store.h"
 
 static void ignore_closed(void *context)

@@ -8,7 +8,7 @@
 
 #include "daemon/cli/commands.h"
 #include "daemon/platform/files.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 static const char NAME[] = "failoverd-web";
 

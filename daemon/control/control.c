@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/platform/access.h"
+#include "daemon/platform/sockets.h"
 
 enum {
 	TICK_MS = 1000,

@@ -15,7 +15,7 @@
 #include "config/print.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/reboot.h"
+#include "daemon/platform/watchdog.h"
 #include "proto/member.h"
 
 void escalation_follow(struct escalation *escalation, struct instant lease_end, bool may_be_up,

@@ -14,7 +14,7 @@
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 enum {
 	/* Retry interval for an orphan that has not exited. */

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "daemon/io/file.h"
-#include "daemon/platform/shared.h"
+#include "daemon/platform/files.h"
 
 static const char MAGIC[8] = "FOVDMEM";
 enum { LAYOUT_VERSION = 7 };

@@ -11,37 +11,9 @@
 #include <uv.h>
 
 #include "daemon/platform/files.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 enum { STANDARD_INPUT = 0 };
-
-/* The code that fits a libuv error best. */
-static enum code code_of(int failed)
-{
-	static const struct {
-		int uv;
-		enum code code;
-	} codes[] = {
-	    {UV_ENOENT, CODE_NOT_FOUND}, {UV_EEXIST, CODE_EXISTS}, {UV_EACCES, CODE_DENIED},
-	    {UV_EPERM, CODE_DENIED},     {UV_EROFS, CODE_DENIED},
-	};
-
-	for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
-		if (codes[i].uv == failed)
-			return codes[i].code;
-	}
-	return CODE_SYSTEM;
-}
-
-enum code file_failure(struct error *error, const char *path, const char *what, int failed)
-{
-	if (failed == UV_EFTYPE)
-		return error_set(error, CODE_INVALID, "%s: this is no regular file", path);
-	if (failed == UV_ELOOP)
-		return error_set(error, CODE_DENIED, "%s: refusing to follow a link: remove it",
-		                 path);
-	return error_set(error, code_of(failed), "%s: %s: %s", path, what, uv_strerror(failed));
-}
 
 enum code file_path(char path[FILE_PATH_BYTES], const char *directory, const char *name,
                     struct error *error)
@@ -65,47 +37,12 @@ static int open_file(const char *path, int flags, int mode)
 	return opened;
 }
 
-static void close_file(int fd)
-{
-	uv_fs_t request;
-
-	(void)uv_fs_close(NULL, &request, fd, NULL);
-	uv_fs_req_cleanup(&request);
-}
-
-static int look_at(const char *path, uv_stat_t *facts)
-{
-	uv_fs_t request;
-	int failed = uv_fs_stat(NULL, &request, path, NULL);
-
-	*facts = request.statbuf;
-	uv_fs_req_cleanup(&request);
-	return failed;
-}
-
-/* What somebody put there since it was looked at counts, too. */
-static int keep_regular(int fd)
-{
-	if (fd < 0)
-		return fd;
-	const int failed = platform_file_check(fd);
-	if (failed == 0)
-		return fd;
-	close_file(fd);
-	return failed;
-}
-
-int file_open_to_read(const char *path)
-{
-	return keep_regular(platform_file_open(path, O_RDONLY));
-}
-
 int file_open_named(const char *path)
 {
 	/* What a shell hands over in place of a file, as in <(command). */
 	static const char handed[] = "/dev/fd/";
 	uv_stat_t facts;
-	int failed = look_at(path, &facts);
+	int failed = file_stat(path, &facts);
 
 	if (failed != 0)
 		return failed;
@@ -113,7 +50,7 @@ int file_open_named(const char *path)
 		return open_file(path, O_RDONLY, 0);
 	if (!S_ISREG(facts.st_mode))
 		return UV_EFTYPE; /* to open a device may do something */
-	return keep_regular(open_file(path, O_RDONLY | UV_FS_O_NONBLOCK | UV_FS_O_NOCTTY, 0));
+	return file_keep_regular(open_file(path, O_RDONLY | UV_FS_O_NONBLOCK | UV_FS_O_NOCTTY, 0));
 }
 
 static int sync_file(int fd)
@@ -163,7 +100,7 @@ static enum code read_and_close(int fd, const char *path, uint8_t *bytes, size_t
 	if (fd < 0)
 		return file_failure(error, path, "open", fd);
 	const enum code code = read_all(fd, path, bytes, size, length, error);
-	close_file(fd);
+	file_close(fd);
 	return code;
 }
 
@@ -201,46 +138,6 @@ static int write_all(int fd, const uint8_t *bytes, size_t length)
 	return sync_file(fd);
 }
 
-/* The directory of `path`, without the last separator. */
-static void directory_of(const char *path, char directory[FILE_PATH_BYTES])
-{
-	size_t length = strlen(path);
-
-	while (length > 0 && strchr(PLATFORM_SEPARATORS, path[length - 1]) == NULL)
-		length--;
-	if (length > 1)
-		length--; /* but "/" */
-	if (length >= FILE_PATH_BYTES)
-		length = FILE_PATH_BYTES - 1;
-	memcpy(directory, length > 0 ? path : ".", length > 0 ? length : 1);
-	directory[length > 0 ? length : 1] = '\0';
-}
-
-/*
- * By the descriptor, and never of a file with a second name: the owner of the directory could have
- * put something there that is not this process's to give. Who is not root cannot give anything
- * away, and keeps what it made.
- */
-void file_keep_owner(int fd, const char *path)
-{
-	char directory[FILE_PATH_BYTES];
-	uv_stat_t there;
-	uv_fs_t request;
-
-	directory_of(path, directory);
-	if (!PLATFORM_GIVES_FILES || look_at(directory, &there) != 0)
-		return;
-	int failed = uv_fs_fstat(NULL, &request, fd, NULL);
-	const uv_stat_t made = request.statbuf;
-	uv_fs_req_cleanup(&request);
-	if (failed != 0 || made.st_uid == there.st_uid || made.st_uid != platform_own_user() ||
-	    (S_ISREG(made.st_mode) && made.st_nlink != 1))
-		return;
-	(void)uv_fs_fchown(NULL, &request, fd, (uv_uid_t)there.st_uid, (uv_gid_t)there.st_gid,
-	                   NULL);
-	uv_fs_req_cleanup(&request);
-}
-
 enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t length,
                       struct error *error)
 {
@@ -251,7 +148,7 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 		return file_failure(error, path, "create", fd);
 	file_keep_owner(fd, path);
 	failed = write_all(fd, bytes, length);
-	close_file(fd);
+	file_close(fd);
 	if (failed == 0)
 		return CODE_OK;
 	file_remove(path);
@@ -269,22 +166,6 @@ static void keep_old(const char *path)
 	file_remove(link);
 	if (platform_file_link(path, link) == 0 && platform_file_rename(link, old) != 0)
 		file_remove(link);
-}
-
-int file_open_or_make(const char *path, int flags, int mode)
-{
-	int opened = keep_regular(platform_file_open(path, flags));
-
-	if (opened != UV_ENOENT)
-		return opened;
-	opened = platform_file_make(path, mode);
-	if (opened >= 0) {
-		file_keep_owner(opened, path);
-		close_file(opened);
-	} else if (opened != UV_EEXIST) {
-		return opened;
-	}
-	return keep_regular(platform_file_open(path, flags));
 }
 
 int file_open_to_append(const char *path, int mode)
@@ -312,7 +193,7 @@ enum code file_rename(const char *from, const char *to, struct error *error)
 
 	if (failed != 0)
 		return file_failure(error, from, "rename", failed);
-	directory_of(to, directory);
+	file_directory_of(to, directory);
 	failed = platform_sync_name(to, directory);
 	return failed == 0 ? CODE_OK : file_failure(error, to, "sync its directory", failed);
 }
@@ -328,7 +209,7 @@ enum code file_take_rights(const char *path, const char *from, int otherwise, st
 {
 	uv_stat_t facts;
 	uv_fs_t request = {0};
-	const bool is_there = look_at(from, &facts) == 0;
+	const bool is_there = file_stat(from, &facts) == 0;
 	const int mode = is_there ? (int)(facts.st_mode & 0777) : otherwise;
 	int failed = !is_there ? 0
 	                       : uv_fs_chown(NULL, &request, path, (uv_uid_t)facts.st_uid,
@@ -377,32 +258,4 @@ enum code file_replace(const char *path, const uint8_t *bytes, size_t length, st
 		return code;
 	keep_old(path);
 	return file_rename(fresh, path, error);
-}
-
-/* Just made: only the owner of the directory above could replace it, and gains nothing. */
-static void give_directory(const char *path)
-{
-	int fd = platform_file_open(path, O_RDONLY | UV_FS_O_DIRECTORY);
-
-	if (fd < 0)
-		return;
-	file_keep_owner(fd, path);
-	close_file(fd);
-}
-
-enum code file_make_directory(const char *path, int mode, struct error *error)
-{
-	int failed = platform_directory_make(path, mode);
-	uv_stat_t facts;
-
-	if (failed != 0 && failed != UV_EEXIST)
-		return file_failure(error, path, "make the directory", failed);
-	if (failed == 0)
-		give_directory(path);
-	failed = look_at(path, &facts);
-	if (failed != 0)
-		return file_failure(error, path, "look at the directory", failed);
-	if (!S_ISDIR(facts.st_mode))
-		return error_set(error, CODE_INVALID, "%s: not a directory", path);
-	return CODE_OK;
 }

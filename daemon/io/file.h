@@ -9,10 +9,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "daemon/platform/files.h"
 #include "proto/base/error.h"
 
 enum {
-	FILE_PATH_BYTES = 512,
 	/* What records for people leave free on the disk for the state file, without which this
 	 * member gives no votes: many times what that and the lists beside it take. */
 	FILE_RESERVE_BYTES = 1024 * 1024,
@@ -22,14 +22,9 @@ enum {
 enum code file_path(char path[FILE_PATH_BYTES], const char *directory, const char *name,
                     struct error *error);
 
-/* Explains the libuv error `failed` of the operation `what`, and returns the code that fits. */
-enum code file_failure(struct error *error, const char *path, const char *what, int failed);
-
 /* Opens a regular file, and waits for nobody where another user has put a pipe or a device; returns
  * the number of the open file, or an error of libuv, UV_EFTYPE where there is something else. */
 int file_open_named(const char *path);
-/* The same in the run or state directory, where root follows no link of another user: UV_ELOOP. */
-int file_open_to_read(const char *path);
 
 /* Reads at most `size` bytes of a regular file. CODE_NOT_FOUND, CODE_DENIED, CODE_TOO_LARGE,
  * CODE_INVALID (it is something else), CODE_SYSTEM. */
@@ -43,10 +38,6 @@ enum code file_read_own(const char *path, uint8_t *bytes, size_t size, size_t *l
 /* The same from standard input, until its end. */
 enum code file_read_input(uint8_t *bytes, size_t size, size_t *length, struct error *error);
 
-/* Gives what this process has just made at `path` to the owner of its directory, if it can: root
- * may type a command beside a daemon that runs as another user, which has to use the file. */
-void file_keep_owner(int fd, const char *path);
-
 /* Creates a file that must not exist (no symbolic link either), with this mode; it is written and
  * synced, or removed again; it belongs to the owner of its directory. CODE_EXISTS. */
 enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t length,
@@ -59,11 +50,7 @@ enum code file_replace(const char *path, const uint8_t *bytes, size_t length, st
 enum code file_try_replace(const char *path, const uint8_t *bytes, size_t length,
                            struct error *error);
 
-/* Opens a file (no symbolic link) with these flags, and makes it if it is missing: then it has
- * this mode, and the owner of its directory. Returns the number of the open file, or an error of
- * libuv. */
-int file_open_or_make(const char *path, int flags, int mode);
-/* The same, to write at its end. */
+/* As file_open_or_make, for appending. */
 int file_open_to_append(const char *path, int mode);
 
 /* Free bytes on the disk of this directory; UINT64_MAX: not known. */
@@ -87,7 +74,3 @@ enum code file_take_rights(const char *path, const char *from, int otherwise, st
 
 /* Renames path to path<suffix>, over what has that name. */
 enum code file_set_aside(const char *path, const char *suffix, struct error *error);
-
-/* Makes a directory if it is missing, which then belongs to the owner of its parent; that must
- * exist. */
-enum code file_make_directory(const char *path, int mode, struct error *error);

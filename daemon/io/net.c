@@ -14,8 +14,8 @@
 #include <string.h>
 
 #include "daemon/base/endpoint.h"
-#include "daemon/platform/datagrams.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/sockets.h"
 #include "proto/wire/auth.h"
 #include "proto/wire/wire.h"
 

@@ -13,6 +13,8 @@
 
 #include "config/config.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/run_as.h"
+#include "proto/base/clock.h"
 #include "proto/base/error.h"
 
 enum {
@@ -35,6 +37,27 @@ struct child_id {
 	char group[CHILD_GROUP_BYTES]; /* the system's name for all it started; "": there is none,
 	                                  and what took leave of the child is not found */
 };
+
+/* Tells the stop commands of a service from its other processes without asking its manager, which
+ * starts them after the service was last seen up. Records and the ledger keep the mark in the
+ * child_id that has the name of the service. All zero: it has no stop commands, or was not seen
+ * up. */
+struct service_mark {
+	struct instant up_at;
+	int64_t main_pid; /* at that time; 0: it had none */
+};
+
+static inline struct service_mark service_mark_of(const struct child_id *id)
+{
+	const bool is_valid = id->started < (uint64_t)INSTANT_NEVER.ns;
+	return (struct service_mark){{is_valid ? (int64_t)id->started : 0}, id->pid};
+}
+
+static inline void service_mark_put(struct service_mark mark, struct child_id *id)
+{
+	id->started = (uint64_t)mark.up_at.ns;
+	id->pid = mark.main_pid;
+}
 
 /* Of the child and all that it starts, together; 0: no limit. */
 struct child_limits {
@@ -167,3 +190,39 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
  * or is gone. `mark` NULL: a worker. May block on the name service. */
 bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
                                const char *run_dir);
+
+/* --- programs:
+ * What an operating system must provide: where a program is that has only a name. Runs nothing.
+ */
+
+/* False: there is none that `user` may run; NULL is the user of this process. May block on the
+ * disk; callable from any thread. */
+bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES]);
+/* Likewise a program that gets the rights of this process, and secrets: only where nobody but an
+ * administrator can put one. */
+bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES]);
+
+/* --- readiness:
+ * What an operating system must provide for programs that tell when they are ready: a place to send
+ * messages to, and who sent each. It knows no resource, and no message.
+ */
+
+enum {
+	READINESS_BYTES = 4096, /* of a message; a longer one is cut */
+	READINESS_VARIABLE_BYTES = 128,
+};
+
+struct readiness_socket;
+
+/* From the loop, with a text without zeros. `pid`: of the process that sent it, which may have
+ * ended; 0: not known. Its sender may wait until this returns. */
+typedef void (*readiness_heard)(void *context, int64_t pid, const char *text);
+
+/* Everybody on this host may send. What is at `path` is replaced. `context` is borrowed until
+ * closed. */
+enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, const char *path,
+                         readiness_heard heard, void *context, struct error *error);
+/* The variable by which a program finds the place: "NAME=value". */
+const char *readiness_variable(const struct readiness_socket *readiness);
+/* Also from `heard`. Accepts NULL. */
+void readiness_close(struct readiness_socket *readiness);

@@ -9,7 +9,9 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
+#include <uv.h>
 
 #include "proto/base/error.h"
 
@@ -63,3 +65,80 @@ enum writers {
 /* Returns who can write to a file, and in `advice` the command that restricts it. A file that does
  * not exist is WRITERS_TRUSTED. */
 enum writers platform_writers(const char *path, const char **advice);
+
+/* --- secret:
+ * What an operating system must provide, part seven: reading a secret from a file that is really
+ * one. Knows nothing of what it is for. Blocks on the disk; callable from any thread.
+ */
+
+/*
+ * The only line of the file, without its end, with a zero behind it; `size` has room for both.
+ * CODE_DENIED: others may read or replace the file, which belongs to neither the administrator of
+ * this host nor the user of this process, or it cannot be opened. CODE_NOT_FOUND. CODE_INVALID: not
+ * a regular file, not one line of printable text, or longer than fits. On failure nothing of it is
+ * left in `secret`.
+ */
+enum code platform_secret_read(const char *path, char *secret, size_t size, size_t *length,
+                               struct error *error);
+
+/* The same, but the first `size` bytes as they stand, whatever they are. */
+enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
+                                struct error *error);
+
+/* Lets the daemon of this host read a secret that the administrator has just made, where it runs as
+ * another user. CODE_OK also where there is no such user yet. */
+enum code platform_secret_share(const char *path, struct error *error);
+
+/* Where the service manager of this host keeps a secret of this name for the daemon: of this very
+ * process, or, for a command that is typed beside it, of the unit that runs. False: nowhere. */
+bool platform_secret_handed(const char *name, char *path, size_t size);
+
+/* --- shared:
+ * What an operating system must provide, part nine: memory that processes share and that outlives
+ * them, by the name of a file. Knows nothing of what is in it. Nothing here logs; each call blocks
+ * as long as the file system of that name does, which should be one in memory.
+ */
+
+/*
+ * Maps the first `size` bytes of the file, which is made if it is missing, and which only this user
+ * and the owner of its directory may use. All of it has its space when the call returns: no later
+ * store can fail. *is_cut: something was missing at its end, as all is in a new one; there are
+ * zeros now. CODE_DENIED: not allowed, or it is a link or no file. CODE_SYSTEM.
+ */
+enum code platform_shared_open(const char *path, size_t size, void **memory, bool *is_cut,
+                               struct error *error);
+/* The same without making anything. CODE_NOT_FOUND: there is none of exactly that size. */
+enum code platform_shared_find(const char *path, size_t size, void **memory, struct error *error);
+/* Who opens that name next gets memory of its own; those who have this one keep it. */
+enum code platform_shared_forget(const char *path, struct error *error);
+void platform_shared_close(void *memory, size_t size); /* accepts NULL */
+
+/* Built on the above, alike on every system (common.c). Whole files are in daemon/io/file.h. */
+
+enum { FILE_PATH_BYTES = 512 };
+
+/* Explains the libuv error `failed` of the operation `what`, and returns the code that fits. */
+enum code file_failure(struct error *error, const char *path, const char *what, int failed);
+/* The directory of `path`, without the last separator. */
+void file_directory_of(const char *path, char directory[FILE_PATH_BYTES]);
+/* As stat(2). Returns 0 or an error of libuv. */
+int file_stat(const char *path, uv_stat_t *facts);
+/* Returns `file` if it is an error or a regular file. Otherwise closes it and returns an error: the
+ * name may have been replaced since it was checked. */
+int file_keep_regular(int file);
+void file_close(int file);
+
+/* Opens a regular file in the run or state directory, following no link of another user
+ * (UV_ELOOP). Returns the open file or an error of libuv. */
+int file_open_to_read(const char *path);
+/* Opens a file (no symbolic link) with these flags, and makes it if it is missing: then it has
+ * this mode, and the owner of its directory. Returns the number of the open file, or an error of
+ * libuv. */
+int file_open_or_make(const char *path, int flags, int mode);
+/* Gives what this process has just made at `path` to the owner of its directory, if it can: an
+ * administrator may run a command beside a daemon that runs as another user, which has to use the
+ * file. */
+void file_keep_owner(int file, const char *path);
+/* Makes a directory if it is missing, which then belongs to the owner of its parent; that must
+ * exist. */
+enum code file_make_directory(const char *path, int mode, struct error *error);

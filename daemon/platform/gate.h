@@ -111,3 +111,10 @@ enum code gate_remove(const char *name, struct error *error);
  * not see whether there are any. */
 enum code gate_remove_others(const char *run_dir, const char *keep, unsigned *removed,
                              struct error *error);
+
+/* --- gate_absent:
+ * What a system tells people if this program has no packet gate there.
+ */
+
+/* Why there is none, and what to do. */
+extern const char GATE_ABSENCE[];

@@ -2,7 +2,7 @@
 /*
  * The functions of gate.h for a program without a packet gate.
  */
-#include "daemon/platform/gate_absent.h"
+#include "daemon/platform/gate.h"
 
 #include <stddef.h>
 

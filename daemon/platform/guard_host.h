@@ -123,3 +123,13 @@ bool guard_channel_is_dead(const struct guard_channel *channel);
 enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct error *error);
 /* True: the guard that was started has ended without having taken over. */
 bool guard_channel_collect(int64_t pid);
+
+/* --- harden:
+ * What each system does first for a guard: it stays in memory, runs before others, and is killed
+ * last.
+ */
+
+/* Writes what the host refused to `lacking`, for people; "": nothing. */
+void harden(char *lacking, size_t size);
+/* Adds a reason. */
+void harden_lack(char *lacking, size_t size, const char *what);

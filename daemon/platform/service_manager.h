@@ -10,8 +10,9 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
-#include "daemon/platform/service_mark.h"
+#include "daemon/platform/child.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 

@@ -12,7 +12,7 @@
 #include "config/print.h"
 #include "daemon/certificate.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 /* --- tcp */
 

@@ -41,7 +41,7 @@ struct leftover {
 	char role[NAME_BYTES];
 	uint64_t epoch;
 	struct boot boot;      /* of another boot: nothing is left of it */
-	struct child_id child; /* of a unit: its name and its mark, see service_mark.h */
+	struct child_id child; /* of a unit: its name and its mark, see service_manager.h */
 	struct network_address address;
 	struct command stop;
 	struct span stop_timeout;

@@ -13,7 +13,7 @@
 
 #include "config/print.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/secret.h"
+#include "daemon/platform/files.h"
 
 enum {
 	SEED_BYTES = crypto_sign_SEEDBYTES,

@@ -5,7 +5,7 @@
 #include "daemon/state/roll_lock.h"
 
 #include "daemon/io/file.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 static const char NAME[] = "roll.lock";
 

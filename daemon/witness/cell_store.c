@@ -11,8 +11,8 @@
 #include <stdlib.h>
 
 #include "config/witness.h"
-#include "daemon/platform/secret.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/process.h"
 
 /* One server may take nearly all the time that the worker waits, which is two leases. Of several,
  * each gets half a lease: an owner renews its votes three times in a lease, so the next server can

@@ -5,9 +5,8 @@
 #include "daemon/worker/realtime.h"
 
 #include "daemon/io/log.h"
-#include "daemon/platform/host_requests.h"
-#include "daemon/platform/latency.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/loop.h"
+#include "daemon/platform/process.h"
 
 enum { ORDINARY_FOR_MS = 60000 };
 

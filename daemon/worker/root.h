@@ -62,7 +62,7 @@
 #include "daemon/observe/remote.h"
 #include "daemon/observe/resource_news.h"
 #include "daemon/observe/self_check.h"
-#include "daemon/platform/wakeup.h"
+#include "daemon/platform/loop.h"
 #include "daemon/resource/reannounce.h"
 #include "daemon/resource/runner.h"
 #include "daemon/standby/address_use.h"

@@ -9,7 +9,7 @@
 #include "config/config.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/files.h"
-#include "daemon/platform/host_requests.h"
+#include "daemon/platform/loop.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/runner.h"
 #include "daemon/standby/standby.h"

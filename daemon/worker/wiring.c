@@ -10,8 +10,8 @@
 #include "daemon/io/file.h"
 #include "daemon/observe/journal/journal.h"
 #include "daemon/observe/status/status.h"
-#include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/sockets.h"
 #include "daemon/worker/root.h"
 #include "daemon/worker/worker.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "config/plain.h"
-#include "daemon/platform/readiness.h"
+#include "daemon/platform/child.h"
 #include "daemon/resource/process/says.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);

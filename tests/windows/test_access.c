@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The contract of access.h, where somebody connects and leaves all the time.
+ * The contract of sockets.h, where somebody connects and leaves all the time.
  */
-#include "daemon/platform/access.h"
+#include "daemon/platform/sockets.h"
 
 #include <accctrl.h>
 #include <aclapi.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reading datagrams (datagrams.h), on loopback.
+ * Reading datagrams (sockets.h), on loopback.
  */
-#include "daemon/platform/datagrams.h"
+#include "daemon/platform/sockets.h"
 
 #include <check.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 /*
  * The order in which services are stopped.
  */
-#include "daemon/platform/windows/dependants.h"
+#include "daemon/platform/windows/scm.h"
 
 #include <check.h>
 

@@ -11,7 +11,7 @@
 
 #include "config/option.h"
 #include "config/value.h"
-#include "daemon/platform/windows/arguments.h"
+#include "daemon/platform/windows/spawn.h"
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/suite.h"
 

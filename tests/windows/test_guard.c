@@ -7,7 +7,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "daemon/platform/host_requests.h"
+#include "daemon/platform/loop.h"
 #include "daemon/platform/platform.h"
 #include "tests/suite.h"
 

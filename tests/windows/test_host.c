@@ -12,12 +12,10 @@
 #include <uv.h>
 
 #include "daemon/io/file.h"
-#include "daemon/platform/access.h"
 #include "daemon/platform/files.h"
-#include "daemon/platform/secret.h"
-#include "daemon/platform/self.h"
-#include "daemon/platform/windows/accounts.h"
-#include "daemon/platform/windows/rights.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/sockets.h"
+#include "daemon/platform/windows/users.h"
 #include "tests/daemon/fixtures/place.h"
 #include "tests/suite.h"
 

@@ -2,7 +2,7 @@
 /*
  * The log of a service: never much longer than its limit, and nothing of it lost for no reason.
  */
-#include "daemon/platform/windows/log_file.h"
+#include "daemon/platform/windows/host_log.h"
 
 #include <check.h>
 #include <io.h>

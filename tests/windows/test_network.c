@@ -11,7 +11,7 @@
 #include <wchar.h>
 
 #include "config/value.h"
-#include "daemon/platform/windows/sockaddr.h"
+#include "daemon/platform/windows/sockets.h"
 #include "tests/suite.h"
 
 enum { ROWS_MAX = 8, LINKS = 3, QUESTIONS = 3, ETHERNET = 7, SECOND = 12, FILTER = 13 };

@@ -3,7 +3,7 @@
  * What [match NAME] compares on Windows alone: a value of the registry with its type, and the
  * account of a service.
  */
-#include "daemon/platform/registry.h"
+#include "daemon/platform/service_check.h"
 
 #include <check.h>
 #include <stdio.h>

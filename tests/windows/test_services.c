@@ -11,10 +11,10 @@
 #include <windows.h>
 
 #include "daemon/platform/platform.h"
-#include "daemon/platform/services.h"
+#include "daemon/platform/service_check.h"
 #include "daemon/platform/windows/job.h"
+#include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/service_group.h"
-#include "daemon/platform/windows/service_order.h"
 #include "tests/suite.h"
 
 #include <sddl.h>

@@ -15,9 +15,9 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/control/watch.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/sockets.h"
 
 enum {
 	/* A status of the largest cluster, with room. */

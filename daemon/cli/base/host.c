@@ -15,8 +15,8 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/sandbox.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/run_as.h"
 #include "daemon/run/account.h"
 #include "daemon/state/keys.h"
 

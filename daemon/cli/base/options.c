@@ -10,7 +10,6 @@
 
 #include "config/value.h"
 #include "daemon/platform/files.h"
-#include "daemon/platform/secret.h"
 
 struct option {
 	const char *name;

@@ -10,7 +10,7 @@
 
 #include "config/plain.h"
 #include "daemon/cli/base/options.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 enum {
 	WORD_BYTES = 1024,

@@ -16,7 +16,7 @@
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/versions.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "daemon/state/keys.h"
 
 /*

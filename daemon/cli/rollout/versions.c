@@ -20,7 +20,7 @@
 #include "config/digest.h"
 #include "config/load.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 enum { MODE = 0644, ASK_AGAIN_MS = 100 };
 

@@ -14,8 +14,8 @@
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
 #include "daemon/cli/rollout/versions.h"
-#include "daemon/platform/secret.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/process.h"
 #include "daemon/state/keys.h"
 
 /*

@@ -10,7 +10,7 @@
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"
 #include "daemon/join/guest.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 struct joining {
 	const struct options *options;

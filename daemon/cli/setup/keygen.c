@@ -8,8 +8,8 @@
 
 #include "config/print.h"
 #include "daemon/cli/commands.h"
-#include "daemon/platform/secret.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/process.h"
 #include "daemon/state/keys.h"
 
 enum exit_code command_keygen(const struct options *options)

@@ -14,8 +14,8 @@
 #include "daemon/io/file.h"
 #include "daemon/observe/journal/dates.h"
 #include "daemon/observe/journal/reader.h"
-#include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/sockets.h"
 
 /* About ten takeovers. */
 enum { KEPT_MAX = JOURNAL_WAITING_MAX / 2 };

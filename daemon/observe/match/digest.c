@@ -19,7 +19,7 @@
 #include "config/probe.h"
 #include "daemon/certificate.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/registry.h"
+#include "daemon/platform/service_check.h"
 
 enum {
 	PIECE_BYTES = 64 * 1024,

@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "config/match.h"
-#include "daemon/platform/registry.h"
+#include "daemon/platform/service_check.h"
 #include "daemon/run/account.h"
 #include "proto/wire/wire.h"
 

@@ -14,7 +14,7 @@
 #include <uv.h>
 
 #include "daemon/platform/platform.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 enum {
 	STACK_BYTES = 256 * 1024, /* all of it is locked in memory */

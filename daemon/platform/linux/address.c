@@ -11,6 +11,7 @@
  */
 #include <errno.h>
 #include <linux/if_addr.h>
+#include <linux/ip.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <stdio.h>
@@ -18,9 +19,162 @@
 
 #include "config/print.h"
 #include "daemon/platform/linux/netlink.h"
-#include "daemon/platform/linux/sockaddr.h"
+#include "daemon/platform/linux/sockets.h"
 
-enum { REQUEST_BYTES = 256, FOUND_MAX = 8, SINGLE_BITS = 32 /* of IPv4 */ };
+/*
+ * The host's own addresses, as opposed to those of roles: whether there are any.
+ */
+
+struct own {
+	unsigned index;
+	const struct network_address *role; /* NULL: any will do */
+	bool has; /* one, whose network has the role's address in it and all around it */
+};
+
+bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags)
+{
+	/* The scope of an IPv6 address tells those of its link, that of an IPv4 address is what its
+	 * owner has made of it. */
+	return body->ifa_scope < RT_SCOPE_LINK && (flags & IFA_F_DEPRECATED) == 0;
+}
+
+static bool is_around(const struct nlattr *local, uint8_t prefix,
+                      const struct network_address *role)
+{
+	size_t width = address_bytes(role->address.family);
+	if (local == NULL || mnl_attr_get_payload_len(local) != width || prefix > role->prefix)
+		return false;
+	const uint8_t *bytes = mnl_attr_get_payload(local);
+	for (unsigned bit = 0; bit < prefix; bit++)
+		if (((bytes[bit / 8] ^ role->address.bytes[bit / 8]) & 0x80 >> bit % 8) != 0)
+			return false;
+	return true;
+}
+
+static int look_for_own(const struct nlmsghdr *message, void *context)
+{
+	struct own *own = context;
+	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
+	const struct nlattr *table[IFA_MAX + 1] = {NULL};
+	if (message->nlmsg_type != RTM_NEWADDR || body->ifa_index != own->index)
+		return MNL_CB_OK;
+	mnl_attr_parse(message, sizeof *body, netlink_take_ifa, table);
+	uint32_t flags =
+	    table[IFA_FLAGS] == NULL ? body->ifa_flags : mnl_attr_get_u32(table[IFA_FLAGS]);
+	const struct nlattr *local =
+	    table[IFA_LOCAL] != NULL ? table[IFA_LOCAL] : table[IFA_ADDRESS];
+	if (netlink_is_own(body, flags) &&
+	    (own->role == NULL || is_around(local, body->ifa_prefixlen, own->role)))
+		own->has = true;
+	return MNL_CB_OK;
+}
+
+static int look_for_any(const struct nlmsghdr *message, void *context)
+{
+	struct own *own = context;
+	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
+	own->has =
+	    own->has || (message->nlmsg_type == RTM_NEWADDR && body->ifa_index == own->index);
+	return MNL_CB_OK;
+}
+
+static int find_own(struct network *network, uint8_t family, mnl_cb_t each, struct own *own)
+{
+	return netlink_each_address(network, family, own->index, each, own);
+}
+
+enum code network_has_own(struct network *network, unsigned index, uint8_t family, bool *has,
+                          struct error *error)
+{
+	struct own own = {.index = index};
+	int reason = find_own(network, family, look_for_own, &own);
+	*has = own.has;
+	if (reason == 0)
+		return CODE_OK;
+	return error_set(error, CODE_SYSTEM, "cannot look up the host's own addresses: %s",
+	                 strerror(reason));
+}
+
+bool netlink_has_address(struct network *network, unsigned index)
+{
+	struct own own = {.index = index};
+	return find_own(network, AF_INET, look_for_any, &own) != 0 ||
+	       find_own(network, AF_INET6, look_for_any, &own) != 0 || own.has;
+}
+
+int netlink_is_among_own(struct network *network, const struct network_address *address, bool *is)
+{
+	struct network_address shared = *address;
+	memset(shared.station, 0, sizeof shared.station);
+	struct own own = {.index = netlink_place(network, &shared), .role = address};
+	const int reason = find_own(network, address->address.family, look_for_own, &own);
+	*is = own.has;
+	return reason;
+}
+
+/*
+ * Linux removes all IPv4 addresses of a network from an interface together with the first of them,
+ * unless promote_secondaries is set. Knows nothing of whose addresses they are.
+ */
+
+enum { REQUEST_BYTES = 256, KEPT_MAX = 8 };
+
+/* The secondary IPv4 addresses of an interface, as the kernel told them. */
+struct secondaries {
+	unsigned index, count;
+	char messages[KEPT_MAX][REQUEST_BYTES] __attribute__((aligned(8))); /* of the first ones */
+};
+
+static int collect_secondary(const struct nlmsghdr *message, void *context)
+{
+	struct secondaries *all = context;
+	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
+	if (message->nlmsg_type != RTM_NEWADDR || body->ifa_index != all->index ||
+	    (body->ifa_flags & IFA_F_SECONDARY) == 0)
+		return MNL_CB_OK;
+	if (all->count < KEPT_MAX && message->nlmsg_len <= REQUEST_BYTES)
+		memcpy(all->messages[all->count], message, message->nlmsg_len);
+	all->count++;
+	return MNL_CB_OK;
+}
+
+static void list_secondaries(struct network *network, struct secondaries *all)
+{
+	(void)netlink_each_address(network, AF_INET, all->index, collect_secondary, all);
+}
+
+/* Brings back no address that this daemon added for a role: a /32 is never secondary. */
+static int remove_and_restore(struct network *network, struct nlmsghdr *request, unsigned index,
+                              struct netlink_loss *loss)
+{
+	struct secondaries before = {.index = index}, after = {.index = index};
+	list_secondaries(network, &before);
+	const int reason = netlink_ask(network, request, NULL, NULL);
+	list_secondaries(network, &after);
+	if (after.count >= before.count)
+		return reason;
+	loss->lost += before.count - after.count;
+	for (unsigned i = 0; i < before.count && i < KEPT_MAX; i++) {
+		struct nlmsghdr *message = (void *)before.messages[i];
+		if (message->nlmsg_len == 0)
+			continue;
+		message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL;
+		loss->restored += netlink_ask(network, message, NULL, NULL) == 0;
+	}
+	return reason;
+}
+
+int netlink_remove_first(struct network *network, struct nlmsghdr *request, unsigned index,
+                         struct netlink_loss *loss)
+{
+	/* The request may fail although the setting is on, so read it back. */
+	(void)netlink_set(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES, 1);
+	if (netlink_setting(network, index, IPV4_DEVCONF_PROMOTE_SECONDARIES) == 0)
+		return remove_and_restore(network, request, index, loss);
+	return netlink_ask(network, request, NULL, NULL);
+}
+
+enum { FOUND_MAX = 8, SINGLE_BITS = 32 /* of IPv4 */ };
 
 enum { LOOPBACK_INDEX = 1 }; /* in every network namespace (Linux, net/core/dev.c) */
 static const uint32_t FOREVER = UINT32_MAX;

@@ -3,30 +3,247 @@
  * The frames by which neighbours learn where an address is now, and the question whether somebody
  * else has it. Knows no schedule: when to speak is decided above.
  */
-#include "daemon/platform/linux/announce.h"
-
 #include <errno.h>
 #include <fcntl.h>
-
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <netinet/in.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "config/print.h"
-#include "daemon/platform/linux/frame.h"
 #include "daemon/platform/linux/guard_channel.h"
+#include "daemon/platform/linux/loop.h"
 #include "daemon/platform/linux/netlink.h"
-#include "daemon/platform/linux/sockaddr.h"
+#include "daemon/platform/linux/sockets.h"
 
-enum code announce_find_link(struct network *network, const struct network_address *address,
-                             struct link *link, struct error *error)
+/*
+ * What sending announcements and listening for rivals have in common: the interface of an address,
+ * and the packet socket of its family.
+ */
+
+/* --- frame:
+ * Ethernet frames of announcements and of questions for others, as bytes. Does no I/O.
+ */
+
+enum { FRAME_BYTES = 96, ANNOUNCEMENT_FORMS = 2 };
+
+/* What is said with each announcement: in each form, and the question. */
+enum { ANNOUNCEMENT_FRAMES = ANNOUNCEMENT_FORMS + 1 };
+
+struct frame {
+	uint8_t bytes[FRAME_BYTES]; /* begins with the destination's link address */
+	size_t length;
+};
+
+/* The same as an ordinary request, from an address that the station has. */
+static void frame_arp_request(struct frame *frame, const uint8_t station[6],
+                              const uint8_t address[4], const uint8_t sender[4]);
+
+struct link {
+	unsigned index;
+	char name[IF_NAMESIZE]; /* now */
+	unsigned short type;    /* ARPHRD_ */
+	uint8_t station[6];
+};
+
+/*
+ * Ethernet frames of announcements and of questions for others, as bytes. Does no I/O.
+ */
+
+enum {
+	ETHERNET_BYTES = 14,
+	TYPE_ARP = 0x0806,
+	TYPE_IPV6 = 0x86dd,
+	ARP_REQUEST = 1,
+	ARP_REPLY = 2,
+	NEXT_ICMPV6 = 58,
+	HOP_LIMIT = 255, /* receivers refuse neighbour discovery with any other */
+	SOLICITATION = 135,
+	ADVERTISEMENT = 136,
+	DISCOVERY_BYTES = 32, /* of either, with the option that carries a link address */
+	FLAG_ROUTER = 0x80,
+	FLAG_OVERRIDE = 0x20,
+	OPTION_SOURCE_STATION = 1,
+	OPTION_TARGET_STATION = 2,
+};
+
+static const uint8_t EVERYBODY[STATION_BYTES] = {0xff, 0xff, 0xff, 0xff, 0xff, 0xff};
+
+static void put(struct frame *frame, const void *bytes, size_t length)
+{
+	memcpy(frame->bytes + frame->length, bytes, length);
+	frame->length += length;
+}
+
+static void put_byte(struct frame *frame, uint8_t value)
+{
+	frame->bytes[frame->length++] = value;
+}
+
+static void put_half(struct frame *frame, unsigned value)
+{
+	put_byte(frame, (uint8_t)(value >> 8));
+	put_byte(frame, (uint8_t)value);
+}
+
+static void put_ethernet(struct frame *frame, const uint8_t to[6], const uint8_t from[6],
+                         unsigned type)
+{
+	frame->length = 0;
+	put(frame, to, STATION_BYTES);
+	put(frame, from, STATION_BYTES);
+	put_half(frame, type);
+}
+
+struct arp {
+	unsigned operation;
+	const uint8_t *sender;         /* IPv4 address */
+	const uint8_t *target_station; /* in the packet; the frame goes to everybody */
+};
+
+static void put_arp(struct frame *frame, const uint8_t station[6], const uint8_t address[4],
+                    const struct arp *arp)
+{
+	put_ethernet(frame, EVERYBODY, station, TYPE_ARP);
+	put_half(frame, 1); /* Ethernet */
+	put_half(frame, 0x0800);
+	put_byte(frame, STATION_BYTES);
+	put_byte(frame, 4);
+	put_half(frame, arp->operation);
+	put(frame, station, STATION_BYTES);
+	put(frame, arp->sender, 4);
+	put(frame, arp->target_station, STATION_BYTES);
+	put(frame, address, 4);
+}
+
+/* Gratuitous ARP for an IPv4 address, as a request and as a reply: some switches and hosts learn
+ * from only one of the two. */
+static void frame_arp(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t station[6],
+                      const uint8_t address[4])
+{
+	static const unsigned operations[ANNOUNCEMENT_FORMS] = {ARP_REQUEST, ARP_REPLY};
+	for (int i = 0; i < ANNOUNCEMENT_FORMS; i++) {
+		const struct arp arp = {operations[i], address, EVERYBODY};
+		put_arp(&frames[i], station, address, &arp);
+	}
+}
+
+/* Asks who else has the IPv4 address, as RFC 5227 does: without a sender that anybody could learn.
+ */
+static void frame_arp_probe(struct frame *frame, const uint8_t station[6], const uint8_t address[4])
+{
+	frame_arp_request(frame, station, address, (const uint8_t[4]){0});
+}
+
+static void frame_arp_request(struct frame *frame, const uint8_t station[6],
+                              const uint8_t address[4], const uint8_t sender[4])
+{
+	static const uint8_t unknown[STATION_BYTES];
+	const struct arp arp = {ARP_REQUEST, sender, unknown};
+	put_arp(frame, station, address, &arp);
+}
+
+/* The Internet checksum over the pseudo-header and the message, whose own checksum is 0 so far. */
+static unsigned checksum(const uint8_t addresses[32], const uint8_t *message, size_t length)
+{
+	uint32_t sum = (uint32_t)length + NEXT_ICMPV6;
+	for (size_t i = 0; i < 32; i += 2)
+		sum += (uint32_t)addresses[i] << 8 | addresses[i + 1];
+	for (size_t i = 0; i < length; i += 2)
+		sum += (uint32_t)message[i] << 8 | message[i + 1];
+	while (sum > 0xffff)
+		sum = (sum & 0xffff) + (sum >> 16);
+	return ~sum & 0xffff;
+}
+
+struct discovery {
+	uint8_t type, flags, option; /* the option carries the link address */
+	const uint8_t *from, *to;    /* IPv6 addresses; `to` is a group */
+};
+
+static void put_discovery(struct frame *frame, const uint8_t station[6], const uint8_t target[16],
+                          const struct discovery *discovery)
+{
+	uint8_t to_station[STATION_BYTES] = {0x33, 0x33};
+	memcpy(to_station + 2, discovery->to + 12, 4);
+	put_ethernet(frame, to_station, station, TYPE_IPV6);
+	put(frame, (const uint8_t[4]){0x60}, 4);
+	put_half(frame, DISCOVERY_BYTES);
+	put_byte(frame, NEXT_ICMPV6);
+	put_byte(frame, HOP_LIMIT);
+	size_t addresses = frame->length;
+	put(frame, discovery->from, 16);
+	put(frame, discovery->to, 16);
+	size_t message = frame->length;
+	put_byte(frame, discovery->type);
+	put_byte(frame, 0);
+	put_half(frame, 0); /* the checksum's place */
+	put(frame, (const uint8_t[4]){discovery->flags}, 4);
+	put(frame, target, 16);
+	put_byte(frame, discovery->option);
+	put_byte(frame, 1); /* in units of eight bytes */
+	put(frame, station, STATION_BYTES);
+	unsigned sum = checksum(frame->bytes + addresses, frame->bytes + message, DISCOVERY_BYTES);
+	frame->bytes[message + 2] = (uint8_t)(sum >> 8);
+	frame->bytes[message + 3] = (uint8_t)sum;
+}
+
+static void advertisement_form(struct frame *frame, const uint8_t station[6],
+                               const uint8_t address[16], uint8_t flags, uint8_t group)
+{
+	const uint8_t to[16] = {0xff, 0x02, [15] = group};
+	const struct discovery discovery = {
+	    .type = ADVERTISEMENT,
+	    .flags = flags,
+	    .option = OPTION_TARGET_STATION,
+	    .from = address,
+	    .to = to,
+	};
+	put_discovery(frame, station, address, &discovery);
+}
+
+/* Unsolicited neighbour advertisement with Override, to all nodes, which corrects entries that
+ * exist; and to all routers, which make an entry from it (RFC 9131). */
+static void frame_advertisement(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t station[6],
+                                const uint8_t address[16], bool is_router)
+{
+	uint8_t router = is_router ? FLAG_ROUTER : 0;
+	advertisement_form(&frames[0], station, address, router | FLAG_OVERRIDE, 1);
+	/* Without Override, as RFC 9131 asks: it adds an entry, it never replaces one by stealth.
+	 */
+	advertisement_form(&frames[1], station, address, router, 2);
+}
+
+/* Asks who else has the IPv6 address. From the link-local address made of the station, not from
+ * none: who answers a question from nobody tells all nodes, and they would believe it. */
+static void frame_solicitation(struct frame *frame, const uint8_t station[6],
+                               const uint8_t address[16])
+{
+	uint8_t from[16] = {0xfe, 0x80}, to[16] = {0xff, 0x02, [11] = 1, [12] = 0xff};
+	const struct discovery discovery = {
+	    .type = SOLICITATION, .option = OPTION_SOURCE_STATION, .from = from, .to = to};
+	memcpy(from + 8, station, 3);
+	from[8] ^= 2; /* RFC 4291, appendix A */
+	from[11] = 0xff;
+	from[12] = 0xfe;
+	memcpy(from + 13, station + 3, 3);
+	memcpy(to + 13, address + 13, 3);
+	put_discovery(frame, station, address, &discovery);
+}
+
+/* The interface that carries the address now. CODE_NOT_FOUND: there is none. */
+static enum code announce_find_link(struct network *network, const struct network_address *address,
+                                    struct link *link, struct error *error)
 {
 	struct ifreq request;
 	memset(&request, 0, sizeof request);
@@ -63,7 +280,9 @@ void network_share(struct network *network, struct guard_channel *guard)
 	network->guard = guard;
 }
 
-enum code announce_open(struct network *network, struct network_frames *frames, struct error *error)
+/* Opens their socket unless it is open. CODE_DENIED: CAP_NET_RAW is missing. */
+static enum code announce_open(struct network *network, struct network_frames *frames,
+                               struct error *error)
 {
 	if (frames->fd >= 0)
 		return CODE_OK;
@@ -76,7 +295,9 @@ enum code announce_open(struct network *network, struct network_frames *frames, 
 	                 errno == EPERM ? " (the daemon needs CAP_NET_RAW)" : "");
 }
 
-struct network_frames *announce_frames(struct network *network, const struct address *address)
+/* Those of the family of the address; part of `network`. */
+static struct network_frames *announce_frames(struct network *network,
+                                              const struct address *address)
 {
 	return address->family == AF_INET ? &network->arp : &network->ipv6;
 }
@@ -181,4 +402,224 @@ enum code network_inquire(struct network *network, const struct network_address 
 	else
 		return CODE_NOT_FOUND;
 	return send_frame(out->fd, &link, &frame) == 0 ? CODE_OK : CODE_SYSTEM;
+}
+
+/*
+ * The ear for other stations that say an address is theirs. All addresses of a family share one
+ * socket, on all interfaces; its filter lets through only what names one of them. Knows nothing of
+ * what is done about a rival.
+ */
+
+/* Offsets in an Ethernet frame (RFC 826; RFC 4861, section 4.4). */
+enum {
+	SOURCE_MAC = ETH_ALEN,
+	ARP_SENDER_MAC = ETH_HLEN + 8,
+	ARP_SENDER_IP = ETH_HLEN + 14,
+	IPV6_NEXT_HEADER = ETH_HLEN + 6,
+	ND_TYPE = ETH_HLEN + 40,
+	ND_TARGET = ETH_HLEN + 48,
+	HEAD_BYTES = ND_TARGET + 16,
+};
+
+/* Read in one turn of the loop. */
+enum { SIGNS_MAX = 64 };
+/* More than a socket has room for, as systems are set up. */
+enum { STALE_MAX = 4096 };
+
+/* Where a frame of a family names the address that it claims, and the station that claims it. */
+static const struct claim_layout {
+	uint16_t protocol;
+	uint8_t address, address_bytes, station;
+} ARP = {ETH_P_ARP, ARP_SENDER_IP, 4, ARP_SENDER_MAC}, ND = {ETH_P_IPV6, ND_TARGET, 16, SOURCE_MAC};
+
+struct network_rivals {
+	struct network *network; /* borrowed, as is the next */
+	const struct network_address *address;
+	struct rival_hooks hooks;
+	struct network_rivals *next; /* of the same family */
+	bool has_heard;              /* and has not told yet */
+	uint8_t station[ETH_ALEN];
+};
+
+struct sign {
+	unsigned index; /* of the interface */
+	uint8_t head[HEAD_BYTES];
+};
+
+static const struct claim_layout *layout_of(const struct network_rivals *rivals)
+{
+	return rivals->address->address.family == AF_INET ? &ARP : &ND;
+}
+
+/* --- hearing */
+
+/* Of two interfaces at one switch each answers for the addresses of the other. Asked only when
+ * somebody else seems to speak. */
+static bool is_own_station(const struct network *network, const uint8_t station[ETH_ALEN])
+{
+	struct if_nameindex *all = if_nameindex();
+	bool is_own = false;
+	const struct if_nameindex *at = all;
+	for (; at != NULL && at->if_index != 0 && !is_own; at++) {
+		struct ifreq request;
+		memset(&request, 0, sizeof request);
+		snprintf(request.ifr_name, sizeof request.ifr_name, "%s", at->if_name);
+		is_own = ioctl(network->control, SIOCGIFHWADDR, &request) == 0 &&
+		         memcmp(request.ifr_hwaddr.sa_data, station, ETH_ALEN) == 0;
+	}
+	if (all != NULL)
+		if_freenameindex(all);
+	return is_own;
+}
+
+static unsigned read_signs(int fd, const struct claim_layout *layout, struct sign signs[SIGNS_MAX])
+{
+	unsigned count = 0;
+	for (unsigned i = 0; i < SIGNS_MAX; i++) {
+		struct sockaddr_ll from;
+		socklen_t length = sizeof from;
+		const ssize_t got = recvfrom(fd, signs[count].head, HEAD_BYTES, MSG_DONTWAIT,
+		                             (struct sockaddr *)&from, &length);
+		if (got < 0)
+			break;
+		if (got >= layout->address + layout->address_bytes &&
+		    from.sll_pkttype != PACKET_OUTGOING)
+			signs[count++].index = (unsigned)from.sll_ifindex;
+	}
+	return count;
+}
+
+/* The interface and its link address are looked up as they are at this moment. */
+static void judge(struct network_rivals *rivals, const struct sign *signs, unsigned count)
+{
+	const struct claim_layout *layout = layout_of(rivals);
+	struct link link = {0};
+	if (!rivals->hooks.cares(rivals->hooks.context))
+		return;
+	for (const struct sign *sign = signs; sign < signs + count; sign++) {
+		const uint8_t *said = sign->head + layout->station;
+		if (memcmp(sign->head + layout->address, rivals->address->address.bytes,
+		           layout->address_bytes) != 0)
+			continue;
+		if (link.index == 0 &&
+		    announce_find_link(rivals->network, rivals->address, &link, NULL) != CODE_OK)
+			return;
+		if (sign->index == link.index && memcmp(said, link.station, ETH_ALEN) != 0 &&
+		    !is_own_station(rivals->network, said)) {
+			memcpy(rivals->station, said, ETH_ALEN);
+			rivals->has_heard = true;
+		}
+	}
+}
+
+static struct network_rivals *find_untold(const struct network_frames *frames)
+{
+	struct network_rivals *rivals = frames->rivals;
+	while (rivals != NULL && !rivals->has_heard)
+		rivals = rivals->next;
+	return rivals;
+}
+
+/* A hook may open and close others, so the list is searched anew after each. */
+static void on_readable(void *context)
+{
+	const struct network_frames *frames = context;
+	struct sign signs[SIGNS_MAX];
+	const unsigned count = read_signs(frames->fd, layout_of(frames->rivals), signs);
+	struct network_rivals *rivals;
+	for (rivals = frames->rivals; rivals != NULL; rivals = rivals->next)
+		judge(rivals, signs, count);
+	while ((rivals = find_untold(frames)) != NULL) {
+		uint8_t station[ETH_ALEN];
+		memcpy(station, rivals->station, ETH_ALEN);
+		rivals->has_heard = false;
+		rivals->hooks.heard(rivals->hooks.context, station);
+	}
+}
+
+/* --- opening and closing */
+
+/* Of an IPv6 address the kernel compares the last four bytes, which keeps the program short. */
+static enum code attach_filter(const struct network_frames *frames,
+                               const struct claim_layout *layout, struct error *error)
+{
+	static const uint8_t icmpv6 = 58, advertisement = 136;
+	const unsigned last = layout->address_bytes - FILTER_WORD_BYTES;
+	struct filter filter;
+	filter_begin(&filter);
+	if (layout == &ND) {
+		filter_require(&filter, IPV6_NEXT_HEADER, &icmpv6, 1);
+		filter_require(&filter, ND_TYPE, &advertisement, 1);
+	}
+	filter_look_at(&filter, layout->address + last);
+	for (const struct network_rivals *each = frames->rivals; each != NULL; each = each->next)
+		if (!filter_pass_if(&filter, each->address->address.bytes + last))
+			return error_set(error, CODE_TOO_LARGE, "too many addresses to watch");
+	return filter_attach_strict(&filter, frames->fd, error);
+}
+
+/* Bound only after the filter stands, so that it never receives anything else. What it still has
+ * from an earlier time, or from an earlier worker, is no news. */
+static enum code begin(struct network_frames *frames, uv_loop_t *loop, struct error *error)
+{
+	const struct sockaddr_ll at = {.sll_family = AF_PACKET,
+	                               .sll_protocol = htons(layout_of(frames->rivals)->protocol)};
+	char byte;
+	for (unsigned i = 0; i < STALE_MAX && recv(frames->fd, &byte, 1, MSG_DONTWAIT) >= 0; i++)
+		;
+	if (bind(frames->fd, (const struct sockaddr *)&at, sizeof at) != 0)
+		return error_set(error, CODE_SYSTEM, "%s", strerror(errno));
+	const int failed = watch_open(&frames->watch, loop, frames->fd, on_readable, frames);
+	return failed == 0 ? CODE_OK : error_set(error, CODE_SYSTEM, "%s", uv_strerror(failed));
+}
+
+enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
+                              uv_loop_t *loop, const struct network_address *address,
+                              const struct rival_hooks *hooks, struct error *error)
+{
+	struct network_frames *frames = announce_frames(network, &address->address);
+	struct link link;
+	enum code code = announce_find_link(network, address, &link, error);
+	if (code == CODE_OK && link.type != ARPHRD_ETHER)
+		code = error_set(error, CODE_UNSUPPORTED, "interface %s is not Ethernet",
+		                 address->interface);
+	if (code == CODE_OK)
+		code = announce_open(network, frames, error);
+	if (code != CODE_OK)
+		return code;
+	struct network_rivals *made = malloc(sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	*made = (struct network_rivals){
+	    .network = network, .address = address, .hooks = *hooks, .next = frames->rivals};
+	frames->rivals = made;
+	code = attach_filter(frames, layout_of(made), error);
+	if (code == CODE_OK && frames->watch == NULL)
+		code = begin(frames, loop, error);
+	if (code != CODE_OK) {
+		network_rivals_close(made);
+		(void)error_wrap(error, "cannot watch for address conflicts");
+		return code;
+	}
+	*rivals = made;
+	return CODE_OK;
+}
+
+/* While others remain, the filter keeps the address until the next is opened: nobody judges what it
+ * lets through. */
+void network_rivals_close(struct network_rivals *rivals)
+{
+	if (rivals == NULL)
+		return;
+	struct network_frames *frames = announce_frames(rivals->network, &rivals->address->address);
+	struct network_rivals **link = &frames->rivals;
+	while (*link != rivals)
+		link = &(*link)->next;
+	*link = rivals->next;
+	if (frames->rivals == NULL) {
+		(void)attach_filter(frames, layout_of(rivals), NULL);
+		watch_close(frames->watch);
+		frames->watch = NULL;
+	}
+	free(rivals);
 }

@@ -1,35 +1,70 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Children as objects of the loop: watched through descriptors, killed with all they started. How
- * one is made is told by childobject.h.
+ * one is made is told by child.h.
  *
  * While the child is not collected its pid, and with it the number of its session's group, is not
  * given to anybody else. So the group is signalled before collecting, and afterwards only while it
  * was never seen empty. One that was adopted is collected by somebody else at any moment: whether
  * the number is still its own is looked at before each signal.
  */
-#include "daemon/platform/linux/childobject.h"
-
 #include <assert.h>
+#include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
 #include <poll.h>
+#include <pthread.h>
+#include <pwd.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
-#include "daemon/platform/linux/childgroup.h"
-#include "daemon/platform/linux/childlimit.h"
-#include "daemon/platform/linux/launch.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/linux/cgroup.h"
+#include "daemon/platform/linux/files.h"
 #include "daemon/platform/linux/procfs.h"
+#include "daemon/platform/linux/spawn.h"
+#include "daemon/platform/platform.h"
+
+/* In the order they are opened. */
+enum watched { WATCHED_CHANNEL, WATCHED_OUTPUT, WATCHED_END };
+enum { WATCHED = WATCHED_END + 1 };
+
+struct child {
+	struct child_id id;
+	struct child_events events;
+	char program[CONFIG_COMMAND_BYTES];
+	uv_poll_t polls[WATCHED]; /* data NULL: not open */
+	int fds[WATCHED];         /* -1: there is none, as for the next */
+	int input;                /* to a child that keeps reading; else -1 */
+	unsigned references;      /* the caller's, and one of each open poll */
+	bool is_adopted;          /* as a rule not a child of this process */
+	bool has_begun;
+	bool has_limits; /* cgroup.h */
+	bool is_collected;
+	bool group_was_empty; /* its number may be somebody else's now */
+	/* Not "": whether the number is its own can only be told by this word of its members'
+	 * environment. */
+	char mark[CHILD_MARK_BYTES];
+	bool is_closing;
+	struct child_end end;
+};
 
 enum { OUTPUT_BYTES = 4096, READS_PER_TURN = 16, PROBLEM_BYTES = 512 };
 
-struct child *child_new(const struct child_events *events)
+/* With nothing open yet. NULL: out of memory. platform_child_close frees it. */
+static struct child *child_new(const struct child_events *events)
 {
 	struct child *made = calloc(1, sizeof *made);
 	if (made == NULL)
@@ -323,7 +358,9 @@ void platform_child_close(struct child *child)
 	let_go(child);
 }
 
-enum code child_watch(struct child *child, uv_loop_t *loop, enum watched what, struct error *error)
+/* Has the loop watch the descriptor from now on. */
+static enum code child_watch(struct child *child, uv_loop_t *loop, enum watched what,
+                             struct error *error)
 {
 	static const uv_poll_cb callbacks[] = {
 	    [WATCHED_CHANNEL] = on_channel,
@@ -341,4 +378,419 @@ enum code child_watch(struct child *child, uv_loop_t *loop, enum watched what, s
 		return error_set(error, CODE_SYSTEM, "cannot watch a child: %s",
 		                 uv_strerror(failed));
 	return CODE_OK;
+}
+
+/* Starting. The code between fork and exec is in spawn.c. */
+
+const char CHILD_PATH[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const bool CHILD_IS_SLOW = false;
+
+/* What the parent has open before there is a child; all close-on-exec. */
+struct ends {
+	int input;
+	int output;  /* the child's */
+	int channel; /* the child's */
+};
+
+/* A descriptor from which the input is read, and then its end; -1: errno tells why. A socket has
+ * room where the pipes of a user who has many are small. */
+static int open_input(struct child *child, const struct child_options *options)
+{
+	int input[2];
+	if (options->listens) {
+		if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, input) != 0)
+			return -1;
+		child->input = input[1];
+		return input[0];
+	}
+	if (options->input == NULL)
+		return open("/dev/null", O_RDONLY | O_CLOEXEC);
+	if (pipe2(input, O_CLOEXEC) != 0)
+		return -1;
+	/* It all fits before anybody reads: this cannot block. */
+	ssize_t written = write(input[1], options->input, options->input_length);
+	int reason = errno;
+	close(input[1]);
+	if (written == (ssize_t)options->input_length)
+		return input[0];
+	close(input[0]);
+	errno = written < 0 ? reason : EIO;
+	return -1;
+}
+
+/* A pipe with a name: what is written into it waits there for the next reader. The child's end
+ * reads as well as it writes, so that there is a reader while the child lives, and writing never
+ * fails for want of one. In a directory that is nobody else's, so everybody may write: a program
+ * that opens its /dev/stdout again is another user by then. */
+static bool open_named(const char *path, int output[2])
+{
+	struct path at;
+	(void)platform_file_remove(path);
+	const bool is_made = path_resolve(&at, path) && mkfifoat(at.directory, at.name, 0600) == 0;
+	path_close(&at);
+	output[1] = is_made ? path_open(path, O_RDWR, S_IFIFO) : -1;
+	if (output[1] < 0)
+		return false;
+	file_keep_owner(output[1], path);
+	output[0] = path_open(path, O_RDONLY, S_IFIFO);
+	/* Programs expect their output to block. */
+	return output[0] >= 0 && fcntl(output[1], F_SETFL, 0) == 0 && fchmod(output[1], 0622) == 0;
+}
+
+static bool open_output(const char *path, int output[2])
+{
+	if (path != NULL)
+		return open_named(path, output);
+	/* Only our end does not block: programs expect to. */
+	return pipe2(output, O_CLOEXEC) == 0 && fcntl(output[0], F_SETFL, O_NONBLOCK) == 0;
+}
+
+static enum code open_ends(struct child *child, struct ends *ends,
+                           const struct child_options *options, struct error *error)
+{
+	int output[2] = {-1, -1}, channel[2] = {-1, -1};
+	ends->input = open_input(child, options);
+	if (ends->input < 0 || !open_output(options->output_path, output) ||
+	    socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, channel) != 0)
+		error_set(error, CODE_SYSTEM, "cannot start %s: %s", child->program,
+		          strerror(errno));
+	child->fds[WATCHED_OUTPUT] = output[0];
+	child->fds[WATCHED_CHANNEL] = channel[0];
+	ends->output = output[1];
+	ends->channel = channel[1];
+	if (channel[0] < 0)
+		return CODE_SYSTEM;
+	return CODE_OK;
+}
+
+static void close_ends(const struct ends *ends)
+{
+	const int fds[] = {ends->input, ends->output, ends->channel};
+	for (size_t i = 0; i < sizeof fds / sizeof fds[0]; i++)
+		if (fds[i] >= 0)
+			close(fds[i]);
+}
+
+/* Signals wait meanwhile: a handler of the daemon must not run in the child. */
+static pid_t fork_held(const struct launch *launch)
+{
+	sigset_t all, before;
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
+	pid_t pid = fork();
+	if (pid == 0)
+		launch_run(launch);
+	int reason = errno;
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	errno = reason;
+	return pid;
+}
+
+static enum code start_process(struct child *child, const struct launch *launch,
+                               struct error *error)
+{
+	pid_t pid = fork_held(launch);
+	if (pid < 0)
+		return error_set(error, CODE_SYSTEM, "cannot start %s: %s", child->program,
+		                 strerror(errno));
+	child->id.pid = pid;
+	child->fds[WATCHED_END] = procfs_open(pid);
+	struct process facts;
+	if (child->fds[WATCHED_END] < 0)
+		error_set(error, CODE_UNSUPPORTED, "cannot watch a child: %s (needs Linux 5.3)",
+		          strerror(errno));
+	else if (procfs_look(pid, &facts)) {
+		child->id.started = facts.started;
+		return CODE_OK;
+	} else
+		error_set(error, CODE_SYSTEM, "cannot inspect process %d; is /proc mounted?",
+		          (int)pid);
+	return CODE_SYSTEM;
+}
+
+static enum code start_watched(struct child *child, uv_loop_t *loop,
+                               const struct child_options *options, struct error *error)
+{
+	struct ends ends;
+	enum code code = open_ends(child, &ends, options, error);
+	for (unsigned i = WATCHED_CHANNEL; code == CODE_OK && i < WATCHED_END; i++)
+		code = child_watch(child, loop, i, error);
+	if (code == CODE_OK) {
+		childgroup_make(options->name, child->id.group);
+		child->has_limits = options->limits.memory > 0 || options->limits.tasks > 0;
+		struct launch launch = {
+		    .environment = options->environment,
+		    .directory = options->directory,
+		    .user = options->user,
+		    .group = child->id.group,
+		    .processes = childgroup_share(),
+		    .keeps_rights = options->keeps_rights,
+		    .input = ends.input,
+		    .output = ends.output,
+		    .channel = ends.channel,
+		    .parents_channel = child->fds[WATCHED_CHANNEL],
+		};
+		/* The worker itself may be where nobody else is. */
+		if (sched_getaffinity(getppid(), sizeof launch.processors, &launch.processors) != 0)
+			memset(&launch.processors, 0xff, sizeof launch.processors);
+		launch_prepare(&launch, options->command);
+		code = start_process(child, &launch, error);
+	}
+	close_ends(&ends);
+	if (code == CODE_OK)
+		(void)childlimit_set(&child->id, &options->limits);
+	if (code == CODE_OK)
+		code = child_watch(child, loop, WATCHED_END, error);
+	return code;
+}
+
+enum code platform_child_start(struct child **child, uv_loop_t *loop,
+                               const struct child_options *options,
+                               const struct child_events *events, struct error *error)
+{
+	assert(options->command->word_count > 0);
+	assert(options->input_length <= CHILD_INPUT_BYTES);
+	assert(options->input == NULL || !options->listens);
+	assert(!options->keeps_rights || options->user == NULL);
+	struct child *made = child_new(events);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	memcpy(made->program, options->command->words, sizeof made->program);
+	enum code code = start_watched(made, loop, options, error);
+	if (code == CODE_OK) {
+		*child = made;
+		return CODE_OK;
+	}
+	if (made->id.pid != 0) {
+		/* Held, so it has done nothing yet and dies at once. */
+		kill((pid_t)made->id.pid, SIGKILL);
+		made->is_collected = waitpid((pid_t)made->id.pid, NULL, 0) > 0;
+	}
+	if (options->output_path != NULL)
+		(void)platform_file_remove(options->output_path);
+	platform_child_close(made);
+	return code;
+}
+
+/*
+ * A child that an earlier incarnation of the daemon started becomes an object of the loop again. It
+ * is not our child any more, so nothing but its pid and the time of its start tells that it is the
+ * one; both are looked at after the descriptor was opened, which from then on means that process
+ * alone.
+ */
+
+/* It ended while nobody watched: a descriptor that says so in the next turn of the loop. What it
+ * started is found by its control group, or where it has none by its session, whose number may be
+ * somebody else's by now: what is there and cannot be proven to be its own is neither killed nor
+ * taken for gone. */
+static int open_past_end(struct child *child, const char *mark)
+{
+	child->group_was_empty = child->id.group[0] != '\0';
+	memcpy(child->mark, mark, strlen(mark) + 1);
+	return eventfd(1, EFD_CLOEXEC | EFD_NONBLOCK);
+}
+
+static int open_end(struct child *child, const char *mark)
+{
+	struct process leader;
+	int fd = procfs_open(child->id.pid);
+	if (fd < 0)
+		return errno == ESRCH ? open_past_end(child, mark) : -1;
+	if (procfs_look(child->id.pid, &leader) && leader.started == child->id.started)
+		return fd;
+	close(fd);
+	return open_past_end(child, mark);
+}
+
+enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
+                               const struct child_before *before, const struct child_events *events,
+                               struct error *error)
+{
+	assert(strlen(before->mark) < CHILD_MARK_BYTES);
+	struct child *made = child_new(events);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->id = *before->id;
+	made->is_adopted = made->has_begun = true;
+	made->has_limits = true; /* it may have */
+	enum code code = CODE_OK;
+	made->fds[WATCHED_END] = open_end(made, before->mark);
+	if (made->fds[WATCHED_END] < 0)
+		code = error_set(error, CODE_SYSTEM, "cannot watch process %lld: %s",
+		                 (long long)made->id.pid, strerror(errno));
+	/* Without it the child still runs; what it says is lost. */
+	if (before->output_path != NULL)
+		made->fds[WATCHED_OUTPUT] = path_open(before->output_path, O_RDONLY, S_IFIFO);
+	if (code == CODE_OK && made->fds[WATCHED_OUTPUT] >= 0)
+		code = child_watch(made, loop, WATCHED_OUTPUT, error);
+	if (code == CODE_OK)
+		code = child_watch(made, loop, WATCHED_END, error);
+	if (code == CODE_OK)
+		*child = made;
+	else
+		platform_child_close(made);
+	return code;
+}
+
+/*
+ * Ends what an earlier incarnation of the daemon started. Its processes are not our children any
+ * more, so nothing but /proc and the control group tells which they are.
+ */
+
+enum { PAUSE_NS = 2000000 };
+
+enum remains {
+	REMAINS_NONE,
+	REMAINS_KILLED,  /* look again */
+	REMAINS_UNKNOWN, /* there is something nobody can say the origin of */
+};
+
+struct hunt {
+	const struct child_id *id;
+	const char *mark;
+	bool is_ours;    /* the session: the child itself was seen in it */
+	int64_t unknown; /* pid */
+};
+
+/* Members of the child's session. The number of a session is not given to others while it has
+ * members, so once the child itself was seen alive all of them are its own. If it is gone and its
+ * pid is free they are, unless the number was used and left again meanwhile; the mark tells. */
+static enum remains kill_session(struct hunt *hunt)
+{
+	enum remains result = REMAINS_NONE;
+	DIR *all = opendir("/proc");
+	if (all == NULL)
+		return REMAINS_UNKNOWN;
+	for (const struct dirent *entry = readdir(all); entry != NULL; entry = readdir(all)) {
+		struct process process;
+		int64_t pid = strtoll(entry->d_name, NULL, 10);
+		if (pid <= 1 || !procfs_look(pid, &process) || process.state == 'Z' ||
+		    process.session != hunt->id->pid)
+			continue;
+		if (hunt->is_ours || procfs_has_word(pid, hunt->mark)) {
+			procfs_kill(&process);
+			result = result == REMAINS_NONE ? REMAINS_KILLED : result;
+		} else if (procfs_look(pid, &process)) {
+			hunt->unknown = pid;
+			result = REMAINS_UNKNOWN;
+		}
+	}
+	closedir(all);
+	return result;
+}
+
+static enum remains kill_remains(struct hunt *hunt)
+{
+	enum remains result = REMAINS_NONE;
+	struct process leader;
+	if (!childgroup_is_empty(hunt->id->group)) {
+		childgroup_kill(hunt->id->group);
+		result = REMAINS_KILLED;
+	}
+	bool has_leader = procfs_look(hunt->id->pid, &leader);
+	/* Its pid belongs to somebody else, so its session has no members left. */
+	if (has_leader && leader.started != hunt->id->started)
+		return result;
+	hunt->is_ours = hunt->is_ours || has_leader;
+	if (has_leader && leader.state != 'Z') {
+		procfs_kill(&leader);
+		result = REMAINS_KILLED;
+	}
+	enum remains session = kill_session(hunt);
+	return session == REMAINS_NONE ? result : session;
+}
+
+enum code platform_child_end(const struct child_id *id, const char *mark, struct span limit,
+                             bool *was_there, struct error *error)
+{
+	struct instant until = instant_plus(platform_now(), limit);
+	struct hunt hunt = {.id = id, .mark = mark};
+	*was_there = false;
+	for (;;) {
+		enum remains remains = kill_remains(&hunt);
+		*was_there = *was_there || remains != REMAINS_NONE;
+		if (remains == REMAINS_NONE) {
+			childlimit_remove(id->group);
+			childgroup_remove(id->group);
+			return CODE_OK;
+		}
+		if (instant_reached(platform_now(), until)) {
+			if (remains == REMAINS_UNKNOWN)
+				return error_set(error, CODE_DENIED,
+				                 "process %" PRId64
+				                 " is in the session of process %" PRId64
+				                 ", which an earlier daemon started, but may not "
+				                 "belong to it: stop it by hand",
+				                 hunt.unknown, id->pid);
+			return error_set(error, CODE_TIMEOUT,
+			                 "process %" PRId64 ", which an earlier daemon started, or "
+			                 "one of its children cannot be killed",
+			                 id->pid);
+		}
+		nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
+	}
+}
+
+/* --- records that may be forged */
+
+static bool is_running(int64_t pid)
+{
+	return procfs_runs(pid, "", 0);
+}
+
+struct proofs {
+	const char *mark;
+	uid_t writer, user;
+};
+
+/* The mark alone is not enough: servers that set their process title overwrite it. */
+static bool is_member_proven(int64_t pid, const struct child_id *id, const struct proofs *proofs)
+{
+	static const char worker[] = "failoverd\0run";
+	return procfs_is_of(pid, proofs->writer) || procfs_is_of(pid, proofs->user) ||
+	       childgroup_has(id->group, pid) ||
+	       (proofs->mark == NULL ? procfs_runs(pid, worker, sizeof worker)
+	                             : procfs_has_word(pid, proofs->mark));
+}
+
+/* Without a leader to vouch for them, each member of its session or process group needs proof. */
+static bool are_members_proven(const struct child_id *id, const struct proofs *proofs)
+{
+	bool are_proven = true;
+	DIR *all = opendir("/proc");
+	if (all == NULL)
+		return false;
+	for (const struct dirent *entry; are_proven && (entry = readdir(all)) != NULL;) {
+		const pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
+		if (pid > 1 && (getsid(pid) == id->pid || getpgid(pid) == id->pid))
+			are_proven = is_member_proven(pid, id, proofs) || !is_running(pid);
+	}
+	closedir(all);
+	return are_proven;
+}
+
+static uid_t unprivileged_or(const char *user, uid_t other)
+{
+	char buffer[4096];
+	struct passwd entry, *found = NULL;
+	if (user[0] != '\0')
+		(void)getpwnam_r(user, &entry, buffer, sizeof buffer, &found);
+	return found != NULL && found->pw_uid != 0 ? found->pw_uid : other;
+}
+
+bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
+                               const char *run_dir)
+{
+	struct stat directory;
+	struct process leader;
+	if (id->pid <= 1 || id->pid > INT32_MAX || stat(run_dir, &directory) != 0 ||
+	    (id->group[0] != '\0' && !childgroup_is_ours(id->group)))
+		return false;
+	const struct proofs proofs = {mark, directory.st_uid,
+	                              unprivileged_or(user, directory.st_uid)};
+	/* A pid that was reused is never signalled. */
+	if (procfs_look(id->pid, &leader) &&
+	    (leader.started != id->started || is_member_proven(id->pid, id, &proofs)))
+		return true;
+	return !is_running(id->pid) && are_members_proven(id, &proofs);
 }

@@ -2,16 +2,158 @@
 /*
  * Files as the units, the package and the file systems of Linux have them.
  */
-#include "daemon/platform/files.h"
+#include "daemon/platform/linux/files.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
+#include <linux/openat2.h>
+#include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 #include <uv.h>
 
-#include "daemon/platform/linux/path.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/linux/users.h"
+
+/*
+ * One name at a time, each relative to the descriptor of the one before: what was checked cannot be
+ * swapped afterwards.
+ */
+
+static int close_with(int fd, int reason)
+{
+	(void)close(fd);
+	errno = reason;
+	return -1;
+}
+
+void path_close(struct path *path)
+{
+	if (path->directory >= 0)
+		path->directory = close_with(path->directory, errno);
+}
+
+static bool descend(struct path *path, const char *name)
+{
+	const int flags = O_PATH | O_DIRECTORY | O_CLOEXEC;
+	const uid_t stranger = path->stranger;
+	struct stat facts;
+	int next = openat(path->directory, name, flags | O_NOFOLLOW);
+	const bool is_link = next < 0 && errno == ENOTDIR;
+	if (is_link)
+		next = openat(path->directory, name, flags);
+	path_close(path);
+	path->directory = next;
+	if (next < 0 || fstat(next, &facts) != 0)
+		return false;
+	path->stranger = facts.st_uid;
+	errno = ELOOP;
+	return !is_link || stranger == 0 || facts.st_uid == stranger;
+}
+
+/* The usual way has no link at all, and the kernel can walk it in one call, which a takeover waits
+ * for. False, with *path as it was: take it step by step. */
+static bool descend_at_once(struct path *path)
+{
+	const struct open_how how = {.flags = O_PATH | O_DIRECTORY | O_CLOEXEC,
+	                             .resolve = RESOLVE_NO_SYMLINKS};
+	const char *slash = strrchr(path->name, '/');
+	char directory[PATH_MAX];
+	struct stat facts;
+	if (slash == NULL || slash[1] == '\0' || slash - path->name >= PATH_MAX - 1)
+		return false;
+	(void)snprintf(directory, sizeof directory, "%.*s/", (int)(slash - path->name), path->name);
+	const int fd = (int)syscall(SYS_openat2, AT_FDCWD, directory, &how, sizeof how);
+	if (fd < 0)
+		return false;
+	if (fstat(fd, &facts) != 0) {
+		(void)close(fd);
+		return false;
+	}
+	*path = (struct path){.directory = fd, .name = slash + 1, .stranger = facts.st_uid};
+	return true;
+}
+
+bool path_resolve(struct path *path, const char *text)
+{
+	*path = (struct path){.directory = AT_FDCWD, .name = text};
+	if (geteuid() != 0 || descend_at_once(path))
+		return true;
+	if (!descend(path, text[0] == '/' ? "/" : "."))
+		return false;
+	for (;;) {
+		char name[NAME_MAX + 1] = "";
+		const size_t length = strcspn(path->name, "/");
+		const char *rest = path->name + length + strspn(path->name + length, "/");
+		if (*rest == '\0')
+			return true;
+		errno = ENAMETOOLONG;
+		if (length >= sizeof name)
+			return false;
+		memcpy(name, path->name, length);
+		if (length > 0 && !descend(path, name))
+			return false;
+		path->name = rest;
+	}
+}
+
+/* Returns an errno, or 0. */
+static int objection(const struct path *path, const struct stat *facts, mode_t type)
+{
+	if ((facts->st_mode & S_IFMT) != type)
+		return S_ISLNK(facts->st_mode) ? ELOOP : ENXIO;
+	const bool is_foreign = path->stranger != 0 && facts->st_uid != path->stranger;
+	return is_foreign && type != S_IFDIR && facts->st_nlink > 1 ? ELOOP : 0;
+}
+
+/* Checks before, because opening a device may have an effect, and after, because the file may have
+ * been swapped. */
+static int open_checked(const struct path *path, int flags, mode_t type)
+{
+	const bool follows = flags == O_RDONLY && path->stranger == 0;
+	struct stat facts;
+	if (fstatat(path->directory, path->name, &facts, follows ? 0 : AT_SYMLINK_NOFOLLOW) != 0)
+		return -1;
+	errno = objection(path, &facts, type);
+	if (errno != 0)
+		return -1;
+	const int fd =
+	    openat(path->directory, path->name,
+	           flags | O_CLOEXEC | O_NONBLOCK | O_NOCTTY | (follows ? 0 : O_NOFOLLOW), 0);
+	if (fd < 0)
+		return -1;
+	const int reason = fstat(fd, &facts) != 0 ? errno : objection(path, &facts, type);
+	return reason == 0 ? fd : close_with(fd, reason);
+}
+
+int path_open(const char *text, int flags, mode_t type)
+{
+	struct path path;
+	const int fd = path_resolve(&path, text) ? open_checked(&path, flags, type) : -1;
+	path_close(&path);
+	return fd;
+}
+
+/* A socket opens only with O_PATH, which fchmod(2) refuses. */
+bool path_share_socket(const char *text, gid_t group, mode_t mode)
+{
+	char name[32];
+	const int fd = path_open(text, O_PATH, S_IFSOCK);
+	if (fd < 0)
+		return false;
+	(void)snprintf(name, sizeof name, "/proc/self/fd/%d", fd);
+	const bool is_done =
+	    (group == (gid_t)-1 || chown(name, (uid_t)-1, group) == 0) && chmod(name, mode) == 0;
+	(void)close_with(fd, errno);
+	return is_done;
+}
 
 const char PLATFORM_SEPARATORS[] = "/";
 const bool PLATFORM_GIVES_FILES = true;
@@ -136,4 +278,237 @@ enum writers platform_writers(const char *path, const char **advice)
 	if ((facts.st_mode & S_IWOTH) != 0)
 		return WRITERS_ALL;
 	return (facts.st_mode & S_IWGRP) != 0 ? WRITERS_GROUP : WRITERS_TRUSTED;
+}
+
+/*
+ * A secret file: opened first and judged by its descriptor, so that what was judged is what is
+ * read.
+ */
+
+/* As whom the unit of systemd runs: both its user and its group. */
+static const char UNIT_NAME[] = "failoverd";
+
+/* The group of the daemon: that of this process, or that of the unit if root or another user runs a
+ * command. */
+static bool is_daemons_group(gid_t group)
+{
+	gid_t units;
+	return (geteuid() != 0 && group == getegid()) ||
+	       (credentials_group(UNIT_NAME, &units, NULL) == CODE_OK && group == units);
+}
+
+/* The user of the daemon, likewise. It may own its own secret. */
+static bool is_daemons_user(uid_t owner)
+{
+	struct user unit;
+	return owner == geteuid() || (platform_user(UNIT_NAME, &unit, NULL) == CODE_OK &&
+	                              owner == credentials_of(&unit).user);
+}
+
+/* Where systemd lets nobody in but root and the unit. What it lets the unit's user read by an
+ * access control list looks like a right of root's group. */
+static bool is_credential(const char *path)
+{
+	static const char all[] = "/run/credentials/";
+	const char *own = getenv("CREDENTIALS_DIRECTORY");
+	return strncmp(path, all, strlen(all)) == 0 ||
+	       (own != NULL && *own == '/' && strncmp(path, own, strlen(own)) == 0);
+}
+
+static bool others_can_read(const char *path, const struct stat *facts)
+{
+	const mode_t others = facts->st_mode & (S_IRWXG | S_IRWXO);
+	if (others == S_IRGRP && facts->st_uid == 0)
+		return !(facts->st_gid == 0 && is_credential(path)) &&
+		       !is_daemons_group(facts->st_gid);
+	return others != 0;
+}
+
+static enum code judge(const char *path, const struct stat *facts, struct error *error)
+{
+	if (!S_ISREG(facts->st_mode))
+		return error_set(error, CODE_INVALID, "%s is not a regular file", path);
+	if (facts->st_uid != 0 && !is_daemons_user(facts->st_uid))
+		return error_set(error, CODE_DENIED,
+		                 "%s belongs to user %u, who can replace the secret: chown root %s",
+		                 path, (unsigned)facts->st_uid, path);
+	if (others_can_read(path, facts))
+		return error_set(error, CODE_DENIED,
+		                 "%s has mode %04o, so other users can read the secret: chmod 600 "
+		                 "%s, or 640 if it belongs to root and to the group of the daemon",
+		                 path, (unsigned)facts->st_mode & 07777, path);
+	return CODE_OK;
+}
+
+enum code platform_check_secret(const char *path, struct error *error)
+{
+	struct stat facts;
+	if (stat(path, &facts) != 0)
+		return error_set(error, errno == ENOENT ? CODE_NOT_FOUND : CODE_SYSTEM, "%s: %s",
+		                 path, strerror(errno));
+	return judge(path, &facts, error);
+}
+
+static enum code check_file(const char *path, int fd, struct error *error)
+{
+	struct stat facts;
+	if (fstat(fd, &facts) != 0)
+		return error_set(error, CODE_SYSTEM, "%s: %s", path, strerror(errno));
+	return judge(path, &facts, error);
+}
+
+/* Reads one byte more than fits, if there is one; negative: errno. */
+static ssize_t read_all(int fd, char *bytes, size_t size)
+{
+	size_t length = 0;
+	while (length < size) {
+		ssize_t got = read(fd, bytes + length, size - length);
+		if (got < 0 && errno == EINTR)
+			continue;
+		if (got < 0)
+			return got;
+		if (got == 0)
+			break;
+		length += (size_t)got;
+	}
+	return (ssize_t)length;
+}
+
+static enum code read_bytes(const char *path, int fd, char *secret, size_t size, size_t *length,
+                            struct error *error)
+{
+	ssize_t got = read_all(fd, secret, size);
+	if (got < 0)
+		return error_set(error, CODE_SYSTEM, "%s: %s", path, strerror(errno));
+	*length = (size_t)got;
+	return CODE_OK;
+}
+
+enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
+                                struct error *error)
+{
+	/* Not to wait for a writer where somebody put a pipe there. */
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	if (fd < 0) {
+		enum code code = errno == ENOENT   ? CODE_NOT_FOUND
+		                 : errno == EACCES ? CODE_DENIED
+		                                   : CODE_SYSTEM;
+		return error_set(error, code, "%s: %s", path, strerror(errno));
+	}
+	enum code code = check_file(path, fd, error);
+	if (code == CODE_OK)
+		code = read_bytes(path, fd, secret, size, length, error);
+	close(fd);
+	if (code != CODE_OK)
+		sodium_memzero(secret, size);
+	return code;
+}
+
+enum code platform_secret_share(const char *path, struct error *error)
+{
+	gid_t group;
+	if (geteuid() != 0 || credentials_group(UNIT_NAME, &group, NULL) != CODE_OK)
+		return CODE_OK;
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+	const bool is_done = fd >= 0 && fchown(fd, (uid_t)-1, group) == 0 &&
+	                     fchmod(fd, S_IRUSR | S_IWUSR | S_IRGRP) == 0;
+	const int reason = errno;
+	if (fd >= 0)
+		close(fd);
+	return is_done ? CODE_OK
+	               : error_set(error, CODE_SYSTEM, "%s: chgrp %s: %s", path, UNIT_NAME,
+	                           strerror(reason));
+}
+
+bool platform_secret_handed(const char *name, char *path, size_t size)
+{
+	static const char of_unit[] = "/run/credentials/failoverd.service";
+	const char *const directories[] = {getenv("CREDENTIALS_DIRECTORY"), of_unit};
+	for (size_t i = 0; i < sizeof directories / sizeof *directories; i++) {
+		if (directories[i] == NULL)
+			continue;
+		int length = snprintf(path, size, "%s/%s", directories[i], name);
+		if (length > 0 && (size_t)length < size && access(path, R_OK) == 0)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Shared memory as mapped files.
+ */
+
+enum code platform_shared_open(const char *path, size_t size, void **memory, bool *is_cut,
+                               struct error *error)
+{
+	struct stat info;
+	enum code code = CODE_OK;
+	const int fd = file_open_or_make(path, O_RDWR, 0600);
+	if (fd < 0)
+		return file_failure(error, path, "open", fd);
+	*is_cut = fstat(fd, &info) != 0 || info.st_size < (off_t)size;
+	/* Taken now: a full file system must not kill the worker at a later store. What is longer
+	 * is another program's, and its layout says so. */
+	int failed = posix_fallocate(fd, 0, (off_t)size);
+	void *mapped = MAP_FAILED;
+	if (failed == 0) {
+		mapped = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+		failed = mapped == MAP_FAILED ? errno : 0;
+	}
+	if (failed != 0)
+		code = error_set(error, CODE_SYSTEM, "%s: %s", path, strerror(failed));
+	else
+		*memory = mapped;
+	close(fd);
+	return code;
+}
+
+enum code platform_shared_find(const char *path, size_t size, void **memory, struct error *error)
+{
+	struct stat info;
+	const int fd = platform_file_open(path, O_RDWR);
+	if (fd < 0 && fd != UV_ENOENT && fd != UV_EFTYPE)
+		return file_failure(error, path, "open", fd);
+	void *mapped = MAP_FAILED;
+	if (fd >= 0 && fstat(fd, &info) == 0 && info.st_size == (off_t)size)
+		mapped = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	if (fd >= 0)
+		close(fd);
+	if (mapped == MAP_FAILED)
+		return error_set(error, CODE_NOT_FOUND, "%s: nothing that can be used", path);
+	*memory = mapped;
+	return CODE_OK;
+}
+
+enum code platform_shared_forget(const char *path, struct error *error)
+{
+	const int failed = platform_file_remove(path);
+	return failed == 0 ? CODE_OK : file_failure(error, path, "remove", failed);
+}
+
+void platform_shared_close(void *memory, size_t size)
+{
+	if (memory != NULL)
+		munmap(memory, size);
+}
+
+/*
+ * Where distributions put programs: PATH of a daemon is that of whatever started it.
+ */
+
+bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES])
+{
+	static const char *const places[] = {"/usr/sbin", "/usr/local/sbin", "/sbin",
+	                                     "/usr/bin",  "/usr/local/bin",  "/bin"};
+	for (size_t i = 0; i < sizeof places / sizeof *places; i++)
+		if (snprintf(path, CONFIG_PATH_BYTES, "%s/%s", places[i], name) <
+		        CONFIG_PATH_BYTES &&
+		    platform_may_use(user, path, USE_EXECUTE, NULL) == CODE_OK)
+			return true;
+	return false;
+}
+
+bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES])
+{
+	return platform_find_program(NULL, name, path);
 }

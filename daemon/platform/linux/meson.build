@@ -1,69 +1,34 @@
 # SPDX-License-Identifier: Apache-2.0
 # Everything that knows Linux. meson picks this directory by the host's system.
 platform_sources = files(
-  '../harden.c',
-  '../library.c',
-  '../secret_line.c',
-  'above.c',
-  'access.c',
+  '../common.c',
   'address.c',
   'announce.c',
-  'apart.c',
-  'ask.c',
+  'cgroup.c',
   'child.c',
-  'childadopt.c',
-  'childgroup.c',
-  'childlimit.c',
-  'childstart.c',
   'clock.c',
-  'credentials.c',
   'dns_client.c',
   'files.c',
-  'filter.c',
-  'frame.c',
   'guard_channel.c',
   'guard_host.c',
-  'hold.c',
-  'host.c',
+  'host_check.c',
   'host_log.c',
-  'host_requests.c',
   'installation.c',
-  'latency.c',
-  'launch.c',
-  'leftover.c',
-  'link.c',
-  'manager.c',
+  'interface.c',
+  'loop.c',
   'netlink.c',
-  'news.c',
-  'own.c',
-  'packet_sockets.c',
-  'pages.c',
-  'path.c',
+  'process.c',
   'procfs.c',
-  'programs.c',
   'readiness.c',
   'reboot.c',
-  'registry.c',
-  'rivals.c',
-  'route.c',
-  'sandbox.c',
-  'secondaries.c',
-  'secret.c',
-  'self.c',
+  'run_as.c',
+  'service_check.c',
   'service_group.c',
-  'services.c',
-  'services_remedy.c',
-  'settings.c',
-  'shared.c',
-  'sockaddr.c',
-  'socket.c',
-  'standin.c',
-  'stop_commands.c',
-  'timedaemon.c',
-  'unit_facts.c',
-  'unit_names.c',
-  'wakeup.c',
-  'watch.c',
+  'sockets.c',
+  'spawn.c',
+  'subinterface.c',
+  'systemd_unit.c',
+  'users.c',
   'watchdog.c',
 )
 
@@ -77,7 +42,7 @@ if get_option('static')
   platform_sources += files('service_manager_absent.c')
   program_resources += files('names_static.c')
 else
-  platform_sources += files('sd_bus.c', 'service_manager.c', 'unit_links.c', 'unit_shutdown.c')
+  platform_sources += files('systemd_bus.c', 'service_manager.c')
   platform_dependencies += dependency('libsystemd').partial_dependency(compile_args: true,
     includes: true)
 endif
@@ -102,9 +67,8 @@ if gate_is_possible
     command: [gate_clang, gate_flags, '-MD', '-MF', '@DEPFILE@', '-c', '@INPUT@', '-o', '@OUTPUT@'])
   gate_program = custom_target('gate_program.c', input: gate_object, output: 'gate_program.c',
     capture: true, command: [find_program('embed.py'), '@INPUT@', 'gate_program',
-      'daemon/platform/linux/gate_program.h'])
-  platform_sources += files('gate.c', 'gate_filter.c', 'gate_group.c', 'gate_hook.c',
-    'gate_load.c', 'gate_name.c', 'gate_pin.c')
+      'daemon/platform/linux/gate_load.h'])
+  platform_sources += files('gate.c', 'gate_attach.c', 'gate_load.c')
   platform_sources += gate_program
   platform_dependencies += gate_bpf
 else

@@ -14,7 +14,7 @@ enum { NETLINK_BUFFER_BYTES = 32768 };
 
 /*
  * The packet socket of an address family, for announcements and rivals. Not one for each address:
- * they are slow to close, one after the other (packet_sockets.h).
+ * they are slow to close, one after the other (guard_channel.h).
  */
 struct network_frames {
 	int fd;                        /* -1: not opened yet, or not allowed */

@@ -3,7 +3,7 @@
  * The socket of sd_notify(3). With a message may come descriptors: systemd-notify(1) waits until
  * the other end of a pipe is closed (BARRIER=1), and so stays a process that can be looked at.
  */
-#include "daemon/platform/readiness.h"
+#include "daemon/platform/child.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -16,7 +16,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "daemon/platform/linux/path.h"
+#include "daemon/platform/linux/files.h"
 
 enum {
 	READS_PER_TURN = 16,

@@ -4,7 +4,7 @@
  * which inherits nothing but one end of a pipe: it holds up neither this process, nor the
  * watchdog, nor a lock.
  */
-#include "daemon/platform/reboot.h"
+#include "daemon/platform/watchdog.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,7 +17,7 @@
 #include <unistd.h>
 #include <uv.h>
 
-#include "daemon/io/file.h"
+#include "daemon/platform/files.h"
 
 enum { REPLY_FD = 3, DESCRIPTORS = 1024, NS_PER_MS = 1000000 };
 

@@ -18,10 +18,8 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/procfs.h"
-#include "daemon/platform/linux/sd_bus.h"
-#include "daemon/platform/linux/unit_facts.h"
-#include "daemon/platform/linux/unit_links.h"
-#include "daemon/platform/linux/unit_shutdown.h"
+#include "daemon/platform/linux/systemd_bus.h"
+#include "daemon/platform/linux/systemd_unit.h"
 #include "daemon/platform/platform.h"
 
 static const char SYSTEMD[] = "org.freedesktop.systemd1";
@@ -32,7 +30,7 @@ static const char DIRECT[] = "unix:path=/run/systemd/private";
 
 /* systemd answers within milliseconds. Where polkit, which it may ask, hangs, it takes 25 s. */
 enum { ANSWER_US = 10 * 1000000 };
-/* How often a stop that has not begun is examined: see unit_shutdown.c. */
+/* How often a stop that has not begun is examined: see systemd_bus.c. */
 enum { BLOCKED_US = 20 * 1000 };
 
 struct service_manager {

@@ -12,7 +12,7 @@
 
 #include "config/print.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/windows/sockaddr.h"
+#include "daemon/platform/windows/sockets.h"
 #include "daemon/platform/windows/system.h"
 
 enum {

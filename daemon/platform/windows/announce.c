@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "config/print.h"
-#include "daemon/platform/windows/sockaddr.h"
+#include "daemon/platform/windows/sockets.h"
 #include "daemon/platform/windows/system.h"
 
 enum { BITS_V4 = 32 };

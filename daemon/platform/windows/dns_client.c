@@ -10,7 +10,7 @@
 
 #include "config/dns.h"
 #include "daemon/platform/windows/dns_api.h"
-#include "daemon/platform/windows/text.h"
+#include "daemon/platform/windows/system.h"
 
 struct kind {
 	WORD type;

@@ -3,25 +3,25 @@
  * Files below ProgramData, where every user may make some: so what this program makes has an access
  * control list of its own from the start.
  */
-#include "daemon/platform/files.h"
-#include "daemon/platform/windows/accounts.h"
-
 #include <winsock2.h>
 #include <windows.h>
-
 #include <accctrl.h>
 #include <aclapi.h>
 #include <fcntl.h>
 #include <io.h>
+#include <sodium.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <uv.h>
+#undef interface /* a macro of COM; the configuration has fields of that name */
 
-#include "daemon/io/file.h"
-#include "daemon/platform/windows/rights.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/text.h"
+#include "daemon/platform/windows/users.h"
 
 /* A virus scanner, an indexer or a backup opens each new file for a moment. Meanwhile it can be
  * neither renamed nor replaced, and perhaps not written. */
@@ -270,4 +270,287 @@ enum writers platform_writers(const char *path, const char **advice)
 		writers = WRITERS_ALL;
 	LocalFree(facts);
 	return writers;
+}
+
+/*
+ * A secret file: opened first and judged by its handle, so that what was judged is what is read.
+ */
+
+/* What gives somebody the secret, or lets him put another one in its place. */
+static const DWORD HARMFUL = FILE_READ_DATA | FILE_WRITE_DATA | FILE_APPEND_DATA | DELETE |
+                             WRITE_DAC | WRITE_OWNER | GENERIC_READ | GENERIC_WRITE | GENERIC_ALL;
+
+static enum code refuse(const char *path, PSID who, const char *what, struct error *error)
+{
+	return error_set(error, CODE_DENIED,
+	                 "%s: %s %s the secret: icacls \"%s\" /inheritance:r /grant:r *S-1-5-18:F "
+	                 "*S-1-5-32-544:F",
+	                 path, account_name_of(who).text, what, path);
+}
+
+static enum code judge_list(const char *path, PACL list, struct error *error)
+{
+	if (list == NULL)
+		return error_set(error, CODE_DENIED, "%s: everybody can read and replace it", path);
+	for (DWORD i = 0; i < list->AceCount; i++) {
+		void *entry = NULL;
+		PSID who = GetAce(list, i, &entry) ? account_allowed(entry, HARMFUL) : NULL;
+		if (who != NULL && !account_is_trusted(who))
+			return refuse(path, who, "can read or replace", error);
+	}
+	return CODE_OK;
+}
+
+static enum code judge(const char *path, HANDLE file, struct error *error)
+{
+	PSECURITY_DESCRIPTOR facts = NULL;
+	PSID owner = NULL;
+	PACL list = NULL;
+	if (GetFileType(file) != FILE_TYPE_DISK)
+		return error_set(error, CODE_INVALID, "%s is not a regular file", path);
+	const DWORD failed = GetSecurityInfo(file, SE_FILE_OBJECT,
+	                                     OWNER_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION,
+	                                     &owner, NULL, &list, NULL, &facts);
+	if (failed != ERROR_SUCCESS)
+		return system_failure(error, failed, "%s: who may read it", path);
+	const enum code code = account_is_trusted(owner)
+	                           ? judge_list(path, list, error)
+	                           : refuse(path, owner, "owns the file and can replace", error);
+	LocalFree(facts);
+	return code;
+}
+
+static enum code open_secret(const char *path, HANDLE *file, struct error *error)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return error_set(error, CODE_INVALID, "%s: no path", path);
+	*file = CreateFileW(wide, GENERIC_READ, FILE_SHARE_READ | FILE_SHARE_DELETE, NULL,
+	                    OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, NULL);
+	return *file != INVALID_HANDLE_VALUE ? CODE_OK
+	                                     : system_failure(error, GetLastError(), "%s", path);
+}
+
+enum code platform_check_secret(const char *path, struct error *error)
+{
+	HANDLE file;
+	enum code code = open_secret(path, &file, error);
+	if (code != CODE_OK)
+		return code;
+	code = judge(path, file, error);
+	CloseHandle(file);
+	return code;
+}
+
+/* Reads one byte more than fits, if there is one. */
+static enum code read_bytes(const char *path, HANDLE file, char *secret, size_t size,
+                            size_t *length, struct error *error)
+{
+	size_t have = 0;
+	DWORD got = 0;
+	do {
+		if (!ReadFile(file, secret + have, (DWORD)(size - have), &got, NULL))
+			return system_failure(error, GetLastError(), "%s", path);
+		have += got;
+	} while (got > 0 && have < size);
+	*length = have;
+	return CODE_OK;
+}
+
+enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
+                                struct error *error)
+{
+	HANDLE file;
+	enum code code = open_secret(path, &file, error);
+	if (code != CODE_OK)
+		return code;
+	code = judge(path, file, error);
+	if (code == CODE_OK)
+		code = read_bytes(path, file, secret, size, length, error);
+	CloseHandle(file);
+	if (code != CODE_OK)
+		sodium_memzero(secret, size);
+	return code;
+}
+
+/* The service can read all that this program makes: users.c. */
+enum code platform_secret_share(const char *path, struct error *error)
+{
+	(void)path;
+	(void)error;
+	return CODE_OK;
+}
+
+/* Services of Windows get no secrets from their manager. */
+bool platform_secret_handed(const char *name, char *path, size_t size)
+{
+	(void)name;
+	(void)path;
+	(void)size;
+	return false;
+}
+
+/*
+ * Shared memory as mapped files. The system refuses to delete a file that somebody has mapped, but
+ * renames it: what is forgotten gets another name, and is deleted when the next one is forgotten.
+ */
+
+/* Forgotten files that somebody may still have; a worker and the guard have one each. */
+enum { FORGOTTEN_MAX = 8 };
+
+/* Kept in memory as long as there is room: nobody needs it after a power cut. */
+static HANDLE open_file(const char *path, DWORD disposition)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS)) {
+		SetLastError(ERROR_FILENAME_EXCED_RANGE);
+		return INVALID_HANDLE_VALUE;
+	}
+	return CreateFileW(wide, GENERIC_READ | GENERIC_WRITE,
+	                   FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
+	                   disposition, FILE_ATTRIBUTE_TEMPORARY | FILE_FLAG_OPEN_REPARSE_POINT,
+	                   NULL);
+}
+
+static bool is_link(HANDLE file)
+{
+	BY_HANDLE_FILE_INFORMATION facts;
+	return !GetFileInformationByHandle(file, &facts) ||
+	       (facts.dwFileAttributes & FILE_ATTRIBUTE_REPARSE_POINT) != 0;
+}
+
+static uint64_t size_of(HANDLE file)
+{
+	LARGE_INTEGER size;
+	return GetFileSizeEx(file, &size) ? (uint64_t)size.QuadPart : 0;
+}
+
+/* A mapping makes the file as long as itself, with all its space. */
+static void *map(HANDLE file, size_t size)
+{
+	HANDLE section = CreateFileMappingW(file, NULL, PAGE_READWRITE,
+	                                    (DWORD)((uint64_t)size >> 32), (DWORD)size, NULL);
+	void *mapped = section == NULL ? NULL : MapViewOfFile(section, FILE_MAP_WRITE, 0, 0, size);
+	const DWORD reason = GetLastError();
+	if (section != NULL)
+		CloseHandle(section);
+	SetLastError(reason);
+	return mapped;
+}
+
+enum code platform_shared_open(const char *path, size_t size, void **memory, bool *is_cut,
+                               struct error *error)
+{
+	enum code code = CODE_OK;
+	HANDLE file = open_file(path, OPEN_ALWAYS);
+	if (file == INVALID_HANDLE_VALUE)
+		return system_failure(error, GetLastError(), "%s", path);
+	if (is_link(file)) {
+		code = error_set(error, CODE_DENIED,
+		                 "%s: is a link, which is not followed: remove it", path);
+	} else {
+		*is_cut = size_of(file) < size;
+		*memory = map(file, size);
+		code =
+		    *memory == NULL ? system_failure(error, GetLastError(), "%s", path) : CODE_OK;
+	}
+	CloseHandle(file);
+	return code;
+}
+
+enum code platform_shared_find(const char *path, size_t size, void **memory, struct error *error)
+{
+	HANDLE file = open_file(path, OPEN_EXISTING);
+	void *mapped = NULL;
+	if (file == INVALID_HANDLE_VALUE && GetLastError() != ERROR_FILE_NOT_FOUND &&
+	    GetLastError() != ERROR_PATH_NOT_FOUND)
+		return system_failure(error, GetLastError(), "%s", path);
+	if (file != INVALID_HANDLE_VALUE) {
+		if (!is_link(file) && size_of(file) == size)
+			mapped = map(file, size);
+		CloseHandle(file);
+	}
+	if (mapped == NULL)
+		return error_set(error, CODE_NOT_FOUND, "%s: nothing that can be used", path);
+	*memory = mapped;
+	return CODE_OK;
+}
+
+enum code platform_shared_forget(const char *path, struct error *error)
+{
+	wchar_t wide[TEXT_PATH_UNITS], aside[TEXT_PATH_UNITS + 16];
+	bool is_done = false;
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return error_set(error, CODE_TOO_LARGE, "%s: the path is too long", path);
+	for (int i = 0; i < FORGOTTEN_MAX; i++) {
+		(void)text_format(aside, TEXT_PATH_UNITS + 16, L"%ls.old%d", wide, i);
+		(void)DeleteFileW(aside);
+		if (!is_done && MoveFileExW(wide, aside, 0)) {
+			is_done = true;
+			(void)DeleteFileW(aside);
+		}
+	}
+	return is_done ? CODE_OK : system_failure(error, GetLastError(), "%s: remove", path);
+}
+
+void platform_shared_close(void *memory, size_t size)
+{
+	(void)size;
+	if (memory != NULL)
+		UnmapViewOfFile(memory);
+}
+
+/*
+ * Programs are beside this one, or in PATH. The directories of Unix do not count: every user may
+ * create C:\usr\sbin.
+ */
+
+enum { VARIABLE_UNITS = 32768 /* the most that Windows has */ };
+
+static bool search(const wchar_t *places, const wchar_t *name, char path[CONFIG_PATH_BYTES])
+{
+	static const wchar_t *const endings[] = {L".exe", L".cmd", L".ps1"};
+	wchar_t found[TEXT_PATH_UNITS];
+	for (size_t i = 0; i < sizeof endings / sizeof *endings; i++) {
+		const DWORD length =
+		    SearchPathW(places, name, endings[i], TEXT_PATH_UNITS, found, NULL);
+		if (length > 0 && length < TEXT_PATH_UNITS)
+			return text_from_wide(found, path, CONFIG_PATH_BYTES);
+	}
+	return false;
+}
+
+static bool search_beside(const wchar_t *name, char path[CONFIG_PATH_BYTES])
+{
+	wchar_t own[TEXT_PATH_UNITS];
+	wchar_t *last = arguments_own_program(own) ? wcsrchr(own, L'\\') : NULL;
+	if (last == NULL)
+		return false;
+	last[1] = L'\0';
+	return search(own, name, path);
+}
+
+static bool search_path(const wchar_t *name, char path[CONFIG_PATH_BYTES])
+{
+	wchar_t *places = calloc(VARIABLE_UNITS, sizeof *places);
+	const bool is_found = places != NULL &&
+	                      GetEnvironmentVariableW(L"PATH", places, VARIABLE_UNITS) > 0 &&
+	                      search(places, name, path);
+	free(places);
+	return is_found;
+}
+
+bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES])
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	return text_to_wide(name, wide, TEXT_PATH_UNITS) &&
+	       (search_beside(wide, path) || search_path(wide, path)) &&
+	       platform_may_use(user, path, USE_EXECUTE, NULL) == CODE_OK;
+}
+
+/* Installers often add directories to PATH that every user may write to. */
+bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES])
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	return text_to_wide(name, wide, TEXT_PATH_UNITS) && search_beside(wide, path);
 }

@@ -3,7 +3,7 @@
  * Windows has no packet gate. A filter that outlives the processes, and closes by itself when a
  * lease expires, needs a driver.
  */
-#include "daemon/platform/gate_absent.h"
+#include "daemon/platform/gate.h"
 
 const char GATE_ABSENCE[] = "Windows has no packet gate: an owner whose guard and worker are both "
 			    "killed keeps its addresses until the daemon runs again; use fencing";

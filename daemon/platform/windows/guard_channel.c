@@ -8,11 +8,12 @@
 #include <stdlib.h>
 
 #include "daemon/platform/guard_host.h"
-#include "daemon/platform/windows/arguments.h"
+#include "daemon/platform/loop.h"
 #include "daemon/platform/windows/job.h"
-#include "daemon/platform/windows/launch.h"
+#include "daemon/platform/windows/loop.h"
+#include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/watch.h"
+#include "daemon/platform/windows/users.h"
 
 enum { EXIT_NOT_RUN = 127 };
 
@@ -82,7 +83,7 @@ enum code guard_channel_watch(struct guard_channel *channel, uv_loop_t *loop,
 	                               uv_strerror(failed));
 }
 
-/* The events stay open: host_requests.c may still wait for one. */
+/* The events stay open: guard_channel.c may still wait for one. */
 void guard_channel_close(struct guard_channel *channel)
 {
 	if (channel != NULL)
@@ -144,4 +145,144 @@ bool guard_channel_collect(int64_t pid)
 	if (process != NULL)
 		CloseHandle(process);
 	return has_ended;
+}
+
+/*
+ * Requests of the host: to end, which the guard passes on. The worker has no console that could
+ * interrupt it; files are read again by a command, and Windows tells no process that it computes
+ * for too long. So nobody asks for anything else here.
+ */
+
+struct host_requests {
+	void (*asked)(void *context, enum host_request request);
+	void *context; /* borrowed */
+	struct watch *watch;
+};
+
+static void on_stop(void *context)
+{
+	const struct host_requests *requests = context;
+	requests->asked(requests->context, HOST_STOP);
+}
+
+enum code host_requests_open(struct host_requests **requests, uv_loop_t *loop, unsigned wanted,
+                             void (*asked)(void *context, enum host_request request), void *context,
+                             struct error *error)
+{
+	HANDLE handles[GUARD_HANDLES];
+	int failed = 0;
+	struct host_requests *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->asked = asked;
+	made->context = context;
+	if ((wanted & HOST_STOP) != 0 && guard_channel_handles(handles))
+		failed =
+		    watch_open(&made->watch, loop, handles[GUARD_STOP], WATCH_EVENT, on_stop, made);
+	if (failed == 0) {
+		*requests = made;
+		return CODE_OK;
+	}
+	free(made);
+	return error_set(error, CODE_SYSTEM, "cannot listen to requests: %s", uv_strerror(failed));
+}
+
+void host_requests_close(struct host_requests *requests)
+{
+	if (requests != NULL)
+		watch_close(requests->watch, requests);
+}
+
+/*
+ * The numbers of the HANDLEs stand in a variable that no other child gets. With the job a keeper
+ * gets a named event: where that is, the job is not given again, however often somebody looks at
+ * the service.
+ */
+
+static const wchar_t VARIABLE[] = L"FAILOVERD_KEEPERS";
+
+bool keepers_open(struct keepers *keepers)
+{
+	const DWORD access = PROCESS_DUP_HANDLE | PROCESS_QUERY_LIMITED_INFORMATION;
+	HANDLE guard[GUARD_HANDLES], self = GetCurrentProcess();
+	*keepers = (struct keepers){0};
+	if (!guard_channel_handles(guard))
+		return false;
+	if (!DuplicateHandle(self, self, self, &keepers->processes[0], access, TRUE, 0) ||
+	    !DuplicateHandle(self, guard[GUARD_PROCESS], self, &keepers->processes[1], 0, TRUE,
+	                     DUPLICATE_SAME_ACCESS)) {
+		keepers_close(keepers);
+		return false;
+	}
+	(void)text_format(keepers->variable, KEEPERS_VARIABLE_UNITS, L"%ls=%I64x %I64x", VARIABLE,
+	                  (unsigned long long)(uintptr_t)keepers->processes[0],
+	                  (unsigned long long)(uintptr_t)keepers->processes[1]);
+	return true;
+}
+
+void keepers_close(struct keepers *keepers)
+{
+	for (int i = 0; i < KEEPERS; i++)
+		if (keepers->processes[i] != NULL)
+			CloseHandle(keepers->processes[i]);
+	*keepers = (struct keepers){0};
+}
+
+/* Of this process, which was given them. */
+static bool find(HANDLE processes[KEEPERS])
+{
+	wchar_t text[KEEPERS_VARIABLE_UNITS], *at = text, *rest;
+	const DWORD length = GetEnvironmentVariableW(VARIABLE, text, KEEPERS_VARIABLE_UNITS);
+	if (length == 0 || length >= KEEPERS_VARIABLE_UNITS)
+		return false;
+	for (int i = 0; i < KEEPERS; i++, at = rest) {
+		processes[i] = (HANDLE)(uintptr_t)wcstoull(at, &rest, 16);
+		if (rest == at || GetProcessId(processes[i]) == 0)
+			return false;
+	}
+	return true;
+}
+
+static bool keep(HANDLE job, const char *name, HANDLE keeper)
+{
+	char mark[CHILD_GROUP_BYTES + 16];
+	HANDLE theirs;
+	(void)snprintf(mark, sizeof mark, "%s.%lx", name, GetProcessId(keeper));
+	HANDLE event = CreateEventA(NULL, TRUE, FALSE, mark);
+	const bool has_it =
+	    event != NULL && GetLastError() == ERROR_ALREADY_EXISTS && account_has_made(event);
+	const bool is_kept = has_it || job_give(job, keeper) != NULL;
+	if (is_kept && !has_it && event != NULL)
+		(void)DuplicateHandle(GetCurrentProcess(), event, keeper, &theirs, SYNCHRONIZE,
+		                      FALSE, 0);
+	if (event != NULL)
+		CloseHandle(event);
+	return is_kept;
+}
+
+/* False: nobody took it. */
+static bool keep_all(HANDLE job, const char *name)
+{
+	HANDLE processes[KEEPERS];
+	bool is_kept = false;
+	if (!find(processes))
+		return false;
+	for (int i = 0; i < KEEPERS; i++)
+		is_kept = keep(job, name, processes[i]) || is_kept;
+	return is_kept;
+}
+
+/* It is kept before it is joined: else the end of this process could kill what is in it. */
+bool keepers_join(const char *name, HANDLE process)
+{
+	BOOL is_in = FALSE;
+	HANDLE job = job_shared(name);
+	if (job == NULL)
+		return false;
+	(void)IsProcessInJob(process, job, &is_in);
+	const bool is_kept = keep_all(job, name);
+	if (!is_in && (is_kept || job_give(job, process) != NULL))
+		is_in = AssignProcessToJobObject(job, process);
+	CloseHandle(job);
+	return is_in;
 }

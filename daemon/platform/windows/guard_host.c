@@ -2,28 +2,70 @@
 /*
  * The guard's hold on Windows: events and HANDLEs, made before anything can go wrong.
  */
-#include "daemon/platform/guard_host.h"
-
 #include <io.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <windows.h>
 
-#include "daemon/platform/harden.h"
+#include "daemon/platform/guard_host.h"
 #include "daemon/platform/host_log.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/self.h"
-#include "daemon/platform/windows/arguments.h"
-#include "daemon/platform/windows/childobject.h"
-#include "daemon/platform/windows/event_log.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/windows/child.h"
 #include "daemon/platform/windows/guard_channel.h"
+#include "daemon/platform/windows/host_log.h"
 #include "daemon/platform/windows/job.h"
-#include "daemon/platform/windows/launch.h"
-#include "daemon/platform/windows/manager.h"
-#include "daemon/platform/windows/power.h"
+#include "daemon/platform/windows/service_main.h"
+#include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/terminal.h"
-#include "daemon/platform/windows/text.h"
+
+/*
+ * News that this host goes to sleep, or has woken. Knows no lease.
+ */
+
+/* Sets `event` for each; it is borrowed until power_close. NULL: this Windows does not tell. */
+HANDLE power_open(HANDLE event);
+
+/*
+ * Windows calls back on a thread of its own. powrprof.dll is loaded at run time: see imports.c.
+ */
+
+enum { BY_CALLBACK = 2 }; /* DEVICE_NOTIFY_CALLBACK */
+
+static ULONG CALLBACK on_power(void *event, ULONG what, void *setting)
+{
+	(void)what, (void)setting;
+	(void)SetEvent(event);
+	return ERROR_SUCCESS;
+}
+
+HANDLE power_open(HANDLE event)
+{
+	struct {
+		ULONG(CALLBACK *tell)(void *context, ULONG what, void *setting);
+		void *context;
+	} recipient = {on_power, event}; /* DEVICE_NOTIFY_SUBSCRIBE_PARAMETERS */
+	typedef DWORD(WINAPI * function)(DWORD how, void *recipient, HANDLE *news);
+	const function subscribe =
+	    (function)system_function("powrprof.dll", "PowerRegisterSuspendResumeNotification");
+	HANDLE news = NULL;
+	return subscribe != NULL && subscribe(BY_CALLBACK, &recipient, &news) == ERROR_SUCCESS
+	           ? news
+	           : NULL;
+}
+
+/* accepts NULL */
+static void power_close(HANDLE news)
+{
+	typedef DWORD(WINAPI * function)(HANDLE news);
+	if (news == NULL)
+		return;
+	const function unsubscribe =
+	    (function)system_function("powrprof.dll", "PowerUnregisterSuspendResumeNotification");
+	if (unsubscribe != NULL)
+		(void)unsubscribe(news);
+}
 
 enum {
 	/* Something that should not fail fails: not again and again, before everybody else. */

@@ -4,7 +4,7 @@
  * beyond starting and stopping it is wished for, not needed: some systems refuse parts of it.
  */
 #include "daemon/platform/installation.h"
-#include "daemon/platform/windows/accounts.h"
+#include "daemon/platform/windows/users.h"
 
 #include <winsock2.h>
 #include <windows.h>
@@ -14,14 +14,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/io/file.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/windows/arguments.h"
-#include "daemon/platform/windows/event_log.h"
-#include "daemon/platform/windows/rights.h"
+#include "daemon/platform/windows/host_log.h"
+#include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/text.h"
 
 /* No word joins two commands in both cmd and Windows PowerShell. */
 const char PLATFORM_START[] = "failoverd install, then failoverd start";

@@ -8,10 +8,11 @@
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>
+#include <stdint.h>
 
 #include "daemon/platform/platform.h"
-#include "daemon/platform/windows/accounts.h"
-#include "daemon/platform/windows/text.h"
+#include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
 
 /* Seen from all sessions: a daemon that is started by hand finds what the service has started. */
 static const char PREFIX[] = "Global\\failoverd.";

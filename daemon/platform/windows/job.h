@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <windows.h>
+#include <wchar.h>
 
 #include "daemon/platform/child.h"
 

@@ -4,8 +4,53 @@
  */
 #pragma once
 
+#include <winsock2.h>
+#include <ws2tcpip.h>
+#include <iphlpapi.h>
+#include <netioapi.h>
+#include <stdbool.h>
+#undef interface /* a macro of COM; the configuration has fields of that name */
+
 #include "daemon/platform/network.h"
-#include "daemon/platform/windows/ip_api.h"
+#include "proto/base/error.h"
+
+/* --- ip_api:
+ * The functions of Windows for addresses and interfaces (<netioapi.h>), in a table: some systems
+ * that run this program lack some, and tests put their own there.
+ */
+
+/* Each but the first three returns an error of Windows. Any may be NULL. */
+struct ip_api {
+	void(WINAPI *free_table)(void *table);
+	void(WINAPI *begin_address)(MIB_UNICASTIPADDRESS_ROW *row);
+	void(WINAPI *begin_interface)(MIB_IPINTERFACE_ROW *row);
+	DWORD(WINAPI *create_address)(const MIB_UNICASTIPADDRESS_ROW *row);
+	DWORD(WINAPI *delete_address)(const MIB_UNICASTIPADDRESS_ROW *row);
+	DWORD(WINAPI *get_addresses)(ADDRESS_FAMILY family, MIB_UNICASTIPADDRESS_TABLE **table);
+	DWORD(WINAPI *get_links)(MIB_IF_TABLE2 **table);
+	DWORD(WINAPI *get_link)(MIB_IF_ROW2 *row);
+	DWORD(WINAPI *get_interface)(MIB_IPINTERFACE_ROW *row);
+	DWORD(WINAPI *set_interface)(MIB_IPINTERFACE_ROW *row);
+	DWORD(WINAPI *resolve)(MIB_IPNET_ROW2 *row, const SOCKADDR_INET *source);
+	DWORD(WINAPI *get_route)
+	(NET_LUID *luid, NET_IFINDEX index, const SOCKADDR_INET *from, const SOCKADDR_INET *to,
+	 ULONG options, MIB_IPFORWARD_ROW2 *route, SOCKADDR_INET *source);
+	DWORD(WINAPI *tell_links)
+	(ADDRESS_FAMILY family, PIPINTERFACE_CHANGE_CALLBACK changed, void *context,
+	 BOOLEAN at_once, HANDLE *news);
+	DWORD(WINAPI *tell_addresses)
+	(ADDRESS_FAMILY family, PUNICAST_IPADDRESS_CHANGE_CALLBACK changed, void *context,
+	 BOOLEAN at_once, HANDLE *news);
+	/* Returns when no call of `changed` is under way any more. */
+	DWORD(WINAPI *tell_no_more)(HANDLE news);
+};
+
+/* What this system has. */
+const struct ip_api *ip_api_of_system(void);
+/* Whether addresses can be added and removed with it. */
+bool ip_api_is_complete(const struct ip_api *api);
+/* CODE_UNSUPPORTED: the sentence for one with which they cannot. */
+enum code ip_api_refuse(struct error *error);
 
 struct picture;
 

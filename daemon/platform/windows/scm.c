@@ -7,10 +7,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <assert.h>
+#include <stdbool.h>
 
 #include "config/unit.h"
-#include "daemon/platform/windows/privilege.h"
-#include "daemon/platform/windows/text.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/service_manager.h"
+#include "daemon/platform/windows/system.h"
 
 static const char ENDING[] = ".service";
 
@@ -97,7 +100,9 @@ HANDLE scm_process(SC_HANDLE service, const SERVICE_STATUS_PROCESS *status, DWOR
 }
 
 /* From where the manager has it: it is asked nothing for each of some hundred services. */
-wchar_t *scm_copy_needs(const wchar_t *name)
+/* The services that it depends on, each with its zero, and one more zero. The caller frees them.
+ * NULL: out of memory. */
+static wchar_t *scm_copy_needs(const wchar_t *name)
 {
 	wchar_t key[SCM_NAME_UNITS + 64], *needs = calloc(1, NEEDS_BYTES);
 	DWORD size = NEEDS_BYTES;
@@ -108,4 +113,303 @@ wchar_t *scm_copy_needs(const wchar_t *name)
 	                                  RRF_RT_REG_MULTI_SZ, NULL, needs, &size) != NO_ERROR)
 		needs[0] = L'\0';
 	return needs;
+}
+
+/*
+ * A walk from the service to those that need it, which writes each down when it leaves it.
+ */
+
+struct walk {
+	const struct dependants_row *rows;
+	size_t count;
+	bool is_seen[DEPENDANTS_ROWS];
+	size_t *order, length;
+};
+
+static bool needs(const struct dependants_row *row, const wchar_t *name)
+{
+	for (const wchar_t *at = row->needs; *at != L'\0'; at += wcslen(at) + 1)
+		if (_wcsicmp(at, name) == 0)
+			return true;
+	return false;
+}
+
+/* As deep as the longest chain of services; Windows refuses to make a circle of them. */
+static void visit(struct walk *walk, const wchar_t *name)
+{
+	for (size_t i = 0; i < walk->count; i++) {
+		if (walk->is_seen[i] || !needs(&walk->rows[i], name))
+			continue;
+		walk->is_seen[i] = true;
+		visit(walk, walk->rows[i].name);
+		walk->order[walk->length++] = i;
+	}
+}
+
+size_t dependants_of(const struct dependants_row *rows, size_t count, const wchar_t *name,
+                     size_t order[])
+{
+	struct walk walk = {.rows = rows, .count = count, .order = order};
+	assert(count <= DEPENDANTS_ROWS);
+	visit(&walk, name);
+	return walk.length;
+}
+
+/*
+ * Windows starts what a service depends on, and stop orders include its dependants: see
+ * scm.c. A dependency on a load order group starts no service on demand.
+ */
+
+enum { CONFIG_BYTES = 8 * 1024 /* the most Windows has */, DEPENDANTS_BYTES = 64 * 1024 };
+
+static void report(const struct service_link_sink *sink, const wchar_t *name, unsigned effects)
+{
+	char unit[SERVICE_ID_BYTES];
+	if (name[0] != SC_GROUP_IDENTIFIERW && scm_unit_of(name, unit))
+		sink->found(sink->context, unit, effects, "DependOnService");
+}
+
+/* Only `check` uses them, so a manager that does not list them is no error. */
+static void report_dependants(SC_HANDLE service, const struct service_link_sink *sink)
+{
+	ENUM_SERVICE_STATUSW *all = malloc(DEPENDANTS_BYTES);
+	DWORD size, count = 0;
+	if (all != NULL && EnumDependentServicesW(service, SERVICE_STATE_ALL, all, DEPENDANTS_BYTES,
+	                                          &size, &count))
+		for (DWORD i = 0; i < count; i++)
+			report(sink, all[i].lpServiceName, LINK_STARTED_BY);
+	free(all);
+}
+
+enum code service_links_ask(SC_HANDLE manager, const char *unit,
+                            const struct service_link_sink *sink, struct service_traits *traits,
+                            struct error *error)
+{
+	union {
+		QUERY_SERVICE_CONFIGW config;
+		BYTE room[CONFIG_BYTES];
+	} answer;
+	wchar_t name[SCM_NAME_UNITS];
+	DWORD size;
+	*traits = (struct service_traits){0};
+	if (!scm_name_of(unit, name))
+		return CODE_OK;
+	wchar_t *needs = scm_copy_needs(name);
+	if (needs == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	for (const wchar_t *at = needs; *at != L'\0'; at += wcslen(at) + 1)
+		report(sink, at, LINK_STARTS | LINK_STOPS_WITH);
+	free(needs);
+	SC_HANDLE service =
+	    OpenServiceW(manager, name, SERVICE_QUERY_CONFIG | SERVICE_ENUMERATE_DEPENDENTS);
+	/* Windows hides some of its own services. */
+	if (service == NULL)
+		return CODE_OK;
+	traits->is_automatic = QueryServiceConfigW(service, &answer.config, sizeof answer, &size) &&
+	                       answer.config.dwStartType <= SERVICE_AUTO_START;
+	/* What is automatic may have hundreds, and needs no other reason to start. */
+	if (!traits->is_automatic)
+		report_dependants(service, sink);
+	CloseServiceHandle(service);
+	return CODE_OK;
+}
+
+/*
+ * One order after the other; none has a limit, as the process that gives them has one.
+ */
+
+enum { LOOK_MS = 5 };
+
+struct title {
+	char text[SCM_NAME_UNITS * 2];
+};
+
+static struct title title_of(const wchar_t *name)
+{
+	struct title title;
+	(void)text_from_wide(name, title.text, sizeof title.text);
+	return title;
+}
+
+enum code service_order_denied(const wchar_t *name, struct error *error)
+{
+	return error_set(error, CODE_DENIED,
+	                 "%s: this user may neither start nor stop it: run failoverd as SYSTEM",
+	                 title_of(name).text);
+}
+
+static enum code refuse(const wchar_t *name, const char *what, struct error *error)
+{
+	const DWORD reason = GetLastError();
+	if (reason == ERROR_ACCESS_DENIED)
+		return service_order_denied(name, error);
+	if (reason == ERROR_SERVICE_DISABLED)
+		return error_set(error, CODE_DENIED,
+		                 "%s: it is disabled: run sc.exe config \"%s\" start= demand",
+		                 title_of(name).text, title_of(name).text);
+	return system_failure(error, reason, "%s: cannot %s it", title_of(name).text, what);
+}
+
+/* A service that is starting or stopping has the time of its wait hint to reach its next
+ * checkpoint. */
+void service_progress_follow(struct service_progress *progress,
+                             const SERVICE_STATUS_PROCESS *status)
+{
+	const struct instant now = platform_now();
+	const SERVICE_STATUS_PROCESS *last = &progress->last;
+	if (status->dwCheckPoint != last->dwCheckPoint || status->dwWaitHint != last->dwWaitHint ||
+	    status->dwCurrentState != last->dwCurrentState ||
+	    status->dwProcessId != last->dwProcessId)
+		progress->until = instant_plus(now, span_ms(status->dwWaitHint + INT64_C(1)));
+	progress->last = *status;
+	if (progress->busy == NULL || !instant_before(now, progress->until) ||
+	    instant_before(now, progress->next))
+		return;
+	progress->next = instant_plus(now, span_ms(SERVICE_BUSY_MS));
+	progress->busy(progress->context);
+}
+
+/* Until it is in another state, or its process is gone, of which the manager may not know. */
+static void wait_while(SC_HANDLE service, DWORD state, struct service_progress *progress)
+{
+	SERVICE_STATUS_PROCESS status;
+	while (scm_query(service, &status) && status.dwCurrentState == state &&
+	       !scm_has_died(&status)) {
+		service_progress_follow(progress, &status);
+		Sleep(LOOK_MS);
+	}
+}
+
+/* The guard kills the process of a service whose lease is over: nobody else may live in it. */
+static enum code check_process(SC_HANDLE service, const wchar_t *name, struct error *error)
+{
+	SERVICE_STATUS_PROCESS status;
+	if (!scm_query(service, &status) ||
+	    (status.dwServiceType & SERVICE_WIN32_SHARE_PROCESS) != SERVICE_WIN32_SHARE_PROCESS)
+		return CODE_OK;
+	return error_set(error, CODE_DENIED,
+	                 "%s: it shares its process with other services: run sc.exe config \"%s\" "
+	                 "type= own",
+	                 title_of(name).text, title_of(name).text);
+}
+
+enum code service_order_start(SC_HANDLE manager, const wchar_t *name,
+                              struct service_progress *progress, struct error *error)
+{
+	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_START | SERVICE_QUERY_STATUS);
+	if (service == NULL)
+		return refuse(name, "start", error);
+	/* One that is still stopping counts as running already. */
+	wait_while(service, SERVICE_STOP_PENDING, progress);
+	enum code code = check_process(service, name, error);
+	if (code == CODE_OK && !StartServiceW(service, 0, NULL) &&
+	    GetLastError() != ERROR_SERVICE_ALREADY_RUNNING)
+		code = refuse(name, "start", error);
+	CloseServiceHandle(service);
+	return code;
+}
+
+/* Nobody has to tell it, or can. */
+static bool is_down(SC_HANDLE service)
+{
+	SERVICE_STATUS_PROCESS status;
+	return scm_query(service, &status) &&
+	       (status.dwCurrentState == SERVICE_STOPPED ||
+	        status.dwCurrentState == SERVICE_STOP_PENDING || scm_has_died(&status));
+}
+
+/* A service may take the order and still say that it runs, for as long as it likes. Another process
+ * means that somebody has started it again. */
+static void wait_for_end(SC_HANDLE service, DWORD pid, struct service_progress *progress)
+{
+	SERVICE_STATUS_PROCESS status;
+	while (scm_query(service, &status) && status.dwCurrentState != SERVICE_STOPPED &&
+	       status.dwProcessId == pid && !scm_has_died(&status)) {
+		service_progress_follow(progress, &status);
+		Sleep(LOOK_MS);
+	}
+}
+
+static enum code stop_one(SC_HANDLE manager, const wchar_t *name, struct service_progress *progress,
+                          struct error *error)
+{
+	SERVICE_STATUS status;
+	SERVICE_STATUS_PROCESS before;
+	enum code code = CODE_OK;
+	SC_HANDLE service = OpenServiceW(manager, name, SERVICE_STOP | SERVICE_QUERY_STATUS);
+	if (service == NULL)
+		return refuse(name, "stop", error);
+	/* What is starting takes no orders until it runs. */
+	wait_while(service, SERVICE_START_PENDING, progress);
+	(void)scm_query(service, &before);
+	if (!is_down(service) && !ControlService(service, SERVICE_CONTROL_STOP, &status)) {
+		const DWORD reason = GetLastError();
+		const bool is_late = is_down(service);
+		SetLastError(reason);
+		code = is_late ? CODE_OK : refuse(name, "stop", error);
+	}
+	if (code == CODE_OK)
+		wait_for_end(service, before.dwProcessId, progress);
+	CloseServiceHandle(service);
+	return code;
+}
+
+/* --- what needs it */
+
+struct table {
+	ENUM_SERVICE_STATUS_PROCESSW *services; /* owned */
+	struct dependants_row rows[DEPENDANTS_ROWS];
+	wchar_t *needs[DEPENDANTS_ROWS]; /* owned */
+	size_t order[DEPENDANTS_ROWS];
+	DWORD count;
+};
+
+static bool read_table(SC_HANDLE manager, struct table *table)
+{
+	DWORD size = 0, more = 0;
+	(void)EnumServicesStatusExW(manager, SC_ENUM_PROCESS_INFO, SERVICE_WIN32, SERVICE_ACTIVE,
+	                            NULL, 0, &size, &table->count, NULL, NULL);
+	size += 4096; /* others may start meanwhile */
+	table->services = malloc(size);
+	if (table->services == NULL ||
+	    !EnumServicesStatusExW(manager, SC_ENUM_PROCESS_INFO, SERVICE_WIN32, SERVICE_ACTIVE,
+	                           (BYTE *)table->services, size, &more, &table->count, NULL,
+	                           NULL) ||
+	    table->count > DEPENDANTS_ROWS)
+		return false;
+	for (DWORD i = 0; i < table->count; i++) {
+		table->needs[i] = scm_copy_needs(table->services[i].lpServiceName);
+		if (table->needs[i] == NULL)
+			return false;
+		table->rows[i] = (struct dependants_row){.name = table->services[i].lpServiceName,
+		                                         .needs = table->needs[i]};
+	}
+	return true;
+}
+
+static enum code stop_dependants(SC_HANDLE manager, const wchar_t *name, struct table *table,
+                                 struct service_progress *progress, struct error *error)
+{
+	enum code code = CODE_OK;
+	if (!read_table(manager, table))
+		return error_set(error, CODE_SYSTEM, "%s: cannot list the services that need it",
+		                 title_of(name).text);
+	const size_t count = dependants_of(table->rows, table->count, name, table->order);
+	for (size_t i = 0; i < count && code == CODE_OK; i++)
+		code = stop_one(manager, table->rows[table->order[i]].name, progress, error);
+	return code;
+}
+
+enum code service_order_stop(SC_HANDLE manager, const wchar_t *name,
+                             struct service_progress *progress, struct error *error)
+{
+	struct table *table = calloc(1, sizeof *table);
+	if (table == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	enum code code = stop_dependants(manager, name, table, progress, error);
+	for (size_t i = 0; i < DEPENDANTS_ROWS; i++)
+		free(table->needs[i]);
+	free(table->services);
+	free(table);
+	return code == CODE_OK ? stop_one(manager, name, progress, error) : code;
 }

@@ -9,8 +9,11 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <windows.h>
+#include <wchar.h>
 
 #include "daemon/platform/service_manager.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
 
 enum { SCM_NAME_UNITS = 257 }; /* Windows allows 256 characters */
 
@@ -23,6 +26,54 @@ bool scm_query(SC_HANDLE service, SERVICE_STATUS_PROCESS *status);
 bool scm_has_died(const SERVICE_STATUS_PROCESS *status);
 /* The process of the service. NULL: there is none, or others have it as well. */
 HANDLE scm_process(SC_HANDLE service, const SERVICE_STATUS_PROCESS *status, DWORD access);
-/* The services that it depends on, each with its zero, and one more zero. The caller frees them.
- * NULL: out of memory. */
-wchar_t *scm_copy_needs(const wchar_t *name);
+
+/* --- dependants:
+ * What has to be stopped before a service can be, and in which order. Asks nobody.
+ */
+
+enum { DEPENDANTS_ROWS = 1024 }; /* a host has some two hundred that run */
+
+struct dependants_row {
+	const wchar_t *name;
+	const wchar_t *needs; /* names, each with its zero, and one more zero; "+NAME" is a group */
+};
+
+/* Writes the places of those rows that need `name`, directly or by others, into `order`, each
+ * before what it needs; returns how many. At most DEPENDANTS_ROWS rows. */
+size_t dependants_of(const struct dependants_row *rows, size_t count, const wchar_t *name,
+                     size_t order[]);
+
+/* --- service_links:
+ * The dependencies of a service, in both directions. Private to the Windows platform.
+ */
+
+/* As service_links; a service that does not exist has none. */
+enum code service_links_ask(SC_HANDLE manager, const char *unit,
+                            const struct service_link_sink *sink, struct service_traits *traits,
+                            struct error *error);
+
+/* --- service_order:
+ * Start and stop of a service with all that this takes.
+ */
+
+/* Of the services that an order waits for, one after the other. Begins as all zero. */
+struct service_progress {
+	void (*busy)(void *context); /* as for service_follow_orders; may be NULL */
+	void *context;
+	SERVICE_STATUS_PROCESS last;
+	struct instant until; /* its wait hint is over */
+	struct instant next;  /* `busy` is not called again before */
+};
+
+/* After each look at a service that is waited for. */
+void service_progress_follow(struct service_progress *progress,
+                             const SERVICE_STATUS_PROCESS *status);
+
+/* The manager starts what it needs. Returns when it has a process, which may still be starting. */
+enum code service_order_start(SC_HANDLE manager, const wchar_t *name,
+                              struct service_progress *progress, struct error *error);
+/* What needs it is stopped before, those first that nobody needs. Waits for all. */
+enum code service_order_stop(SC_HANDLE manager, const wchar_t *name,
+                             struct service_progress *progress, struct error *error);
+/* CODE_DENIED, with what would help. */
+enum code service_order_denied(const wchar_t *name, struct error *error);

@@ -13,9 +13,9 @@
 #include <tlhelp32.h>
 
 #include "daemon/platform/service_manager.h"
-#include "daemon/platform/windows/childobject.h"
+#include "daemon/platform/windows/child.h"
+#include "daemon/platform/windows/guard_channel.h"
 #include "daemon/platform/windows/job.h"
-#include "daemon/platform/windows/keepers.h"
 #include "daemon/platform/windows/scm.h"
 
 enum {

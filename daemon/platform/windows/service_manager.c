@@ -12,10 +12,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/windows/scm.h"
 #include "daemon/platform/windows/service_group.h"
-#include "daemon/platform/windows/service_links.h"
-#include "daemon/platform/windows/service_order.h"
 #include "daemon/platform/windows/system.h"
-#include "daemon/platform/windows/text.h"
 
 /* What the manager does not tell is seen this soon. */
 static const struct span LOOK_AGAIN = {500 * 1000000LL};

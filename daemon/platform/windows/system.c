@@ -4,14 +4,71 @@
  */
 #include "daemon/platform/windows/system.h"
 
-#include <winsock2.h>
-#include <windows.h>
-
 #include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
+#include <string.h>
+#include <windows.h>
+#include <winsock2.h>
+#include <stddef.h>
+#include <stdint.h>
 
-#include "daemon/platform/windows/text.h"
+/*
+ * Conversions by the system itself.
+ */
+
+bool text_to_wide(const char *text, wchar_t *out, size_t size)
+{
+	const int made =
+	    MultiByteToWideChar(CP_UTF8, MB_ERR_INVALID_CHARS, text, -1, out, (int)size);
+	if (made <= 0)
+		out[0] = L'\0';
+	return made > 0;
+}
+
+bool text_from_wide(const wchar_t *text, char *out, size_t size)
+{
+	const int made = WideCharToMultiByte(CP_UTF8, 0, text, -1, out, (int)size, NULL, NULL);
+	if (made <= 0)
+		out[0] = '\0';
+	return made > 0;
+}
+
+/* In English, as everything that this program says; a host may not have it. */
+static bool write_message(unsigned long number, DWORD language, char *out, size_t size)
+{
+	wchar_t wide[TEXT_REASON_BYTES];
+	const DWORD flags = FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_IGNORE_INSERTS |
+	                    FORMAT_MESSAGE_MAX_WIDTH_MASK;
+	return FormatMessageW(flags, NULL, number, language, wide, TEXT_REASON_BYTES, NULL) > 0 &&
+	       text_from_wide(wide, out, size);
+}
+
+int text_format(wchar_t *out, size_t size, const wchar_t *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	const int length = _vsnwprintf(out, size - 1, format, arguments);
+	va_end(arguments);
+	const int end = length < 0 ? (int)size - 1 : length;
+	out[end] = L'\0';
+	return end;
+}
+
+struct reason text_reason(unsigned long number)
+{
+	struct reason reason;
+	const DWORD english = MAKELANGID(LANG_ENGLISH, SUBLANG_ENGLISH_US);
+	if (!write_message(number, english, reason.text, sizeof reason.text) &&
+	    !write_message(number, 0, reason.text, sizeof reason.text)) {
+		(void)snprintf(reason.text, sizeof reason.text, "error %lu", number);
+		return reason;
+	}
+	size_t length = strlen(reason.text);
+	while (length > 0 && strchr(" .\r\n", reason.text[length - 1]) != NULL)
+		reason.text[--length] = '\0';
+	return reason;
+}
 
 static enum code code_of(uint32_t number)
 {
@@ -48,4 +105,45 @@ system_any system_function(const char *library, const char *name)
 	/* Never from the directory of the program or of its parent. It stays loaded. */
 	const HMODULE module = LoadLibraryExA(library, NULL, LOAD_LIBRARY_SEARCH_SYSTEM32);
 	return module == NULL ? NULL : (system_any)GetProcAddress(module, name);
+}
+
+/*
+ * Privileges of processes, by their tokens: switched on, or looked for.
+ */
+
+bool privilege_take(const char *name)
+{
+	TOKEN_PRIVILEGES wanted = {.PrivilegeCount = 1};
+	HANDLE token = NULL;
+	if (!OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES | TOKEN_QUERY, &token))
+		return false;
+	wanted.Privileges[0].Attributes = SE_PRIVILEGE_ENABLED;
+	/* The call succeeds also when it switched on nothing; only the last error tells. */
+	const bool is_on = LookupPrivilegeValueA(NULL, name, &wanted.Privileges[0].Luid) != 0 &&
+	                   AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL) != 0 &&
+	                   GetLastError() == ERROR_SUCCESS;
+	CloseHandle(token);
+	return is_on;
+}
+
+bool privilege_has(void *process, const char *name)
+{
+	enum { PRIVILEGES_MAX = 64 }; /* Windows has 36 */
+	union {
+		TOKEN_PRIVILEGES all;
+		uint8_t
+		    bytes[sizeof(TOKEN_PRIVILEGES) + PRIVILEGES_MAX * sizeof(LUID_AND_ATTRIBUTES)];
+	} found;
+	HANDLE token = NULL;
+	DWORD length = 0;
+	LUID wanted;
+	bool has = false;
+	if (!OpenProcessToken(process, TOKEN_QUERY, &token))
+		return false;
+	if (LookupPrivilegeValueA(NULL, name, &wanted) &&
+	    GetTokenInformation(token, TokenPrivileges, &found, sizeof found, &length))
+		for (DWORD i = 0; i < found.all.PrivilegeCount && !has; i++)
+			has = memcmp(&found.all.Privileges[i].Luid, &wanted, sizeof wanted) == 0;
+	CloseHandle(token);
+	return has;
 }

@@ -4,9 +4,37 @@
  */
 #pragma once
 
+#include <stdbool.h>
+#include <stddef.h>
+#include <wchar.h>
 #include <stdint.h>
 
 #include "proto/base/error.h"
+
+/* --- text:
+ * Text on its way to and from the system: ours is UTF-8, that of Windows UTF-16.
+ */
+
+enum {
+	/* Of what is at most FILE_PATH_BYTES or CONFIG_PATH_BYTES of UTF-8. */
+	TEXT_PATH_UNITS = 1024,
+	TEXT_REASON_BYTES = 160,
+};
+
+/* False: it does not fit into `size` units, or is no UTF-8; then `out` is empty. */
+bool text_to_wide(const char *text, wchar_t *out, size_t size);
+/* False: it does not fit; then `out` is empty. */
+bool text_from_wide(const wchar_t *text, char *out, size_t size);
+/* In place of swprintf, which would add 14 KB to the program. The formats are those of msvcrt.dll:
+ * %I64x for 64 bits. `size` is at least 1, and what does not fit is cut off. Returns the length. */
+int text_format(wchar_t *out, size_t size, const wchar_t *format, ...);
+
+struct reason {
+	char text[TEXT_REASON_BYTES];
+};
+
+/* The system's words for one of its error numbers (GetLastError), without a full stop. */
+struct reason text_reason(unsigned long number);
 
 /* As error_set, with the code that fits the error number of Windows best, and ": " and its reason
  * behind the text. */
@@ -17,3 +45,13 @@ typedef void (*system_any)(void);
 
 /* A function of one of the system's own libraries; NULL: this Windows does not have it. */
 system_any system_function(const char *library, const char *name);
+
+/* --- privilege:
+ * Privileges of this process: an account has them, but most are switched off until they are asked
+ * for.
+ */
+
+/* Switches it on, as SE_SHUTDOWN_NAME. False: this process does not have it. */
+bool privilege_take(const char *name);
+/* Whether a process has it, switched on or off. `process`: a HANDLE that may be queried. */
+bool privilege_has(void *process, const char *name);

@@ -2,11 +2,15 @@
 /*
  * Windows gives programs no watchdog device.
  */
-#include "daemon/platform/watchdog.h"
-
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
+#include <winsock2.h>
+#include <windows.h>
+#include <winternl.h>
+
+#include "daemon/platform/watchdog.h"
+#include "daemon/platform/windows/system.h"
 
 static enum code refuse(struct error *error)
 {
@@ -54,4 +58,103 @@ enum code platform_watchdog_disarm(struct watchdog_device *device, struct error 
 void platform_watchdog_abandon(struct watchdog_device *device)
 {
 	assert(!device->is_open);
+}
+
+/*
+ * The end of this host. What may hang runs in a thread of its own, which is left behind.
+ */
+
+enum { NS_PER_MS = 1000000, WORDS_BYTES = 512 };
+
+/* What the caller lends until `is_taken`; the thread works with its own copy. */
+struct words {
+	wchar_t path[TEXT_PATH_UNITS];
+	char text[WORDS_BYTES];
+	HANDLE is_taken;
+};
+
+static DWORD WINAPI write_words(void *context)
+{
+	struct words words;
+	DWORD written = 0, length, failed = ERROR_SUCCESS;
+	memcpy(&words, context, sizeof words);
+	(void)SetEvent(words.is_taken);
+	length = (DWORD)strlen(words.text);
+	HANDLE file = CreateFileW(
+	    words.path, GENERIC_WRITE, FILE_SHARE_READ, NULL, CREATE_ALWAYS,
+	    FILE_ATTRIBUTE_NORMAL | FILE_FLAG_WRITE_THROUGH | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+	if (file == INVALID_HANDLE_VALUE)
+		return GetLastError();
+	if (!WriteFile(file, words.text, length, &written, NULL) || !FlushFileBuffers(file))
+		failed = GetLastError();
+	CloseHandle(file);
+	return failed;
+}
+
+enum code platform_last_words(const char *path, const char *text, struct span limit,
+                              struct error *error)
+{
+	struct words words;
+	DWORD failed = ERROR_SUCCESS;
+	if (!text_to_wide(path, words.path, TEXT_PATH_UNITS))
+		return error_set(error, CODE_SYSTEM, "%s: no path", path);
+	(void)snprintf(words.text, sizeof words.text, "%s", text);
+	words.is_taken = CreateEventW(NULL, TRUE, FALSE, NULL);
+	HANDLE thread = CreateThread(NULL, 0, write_words, &words, 0, NULL);
+	if (words.is_taken == NULL || thread == NULL)
+		return system_failure(error, GetLastError(), "%s: no thread to write it", path);
+	(void)WaitForSingleObject(words.is_taken, INFINITE);
+	const bool is_done =
+	    WaitForSingleObject(thread, (DWORD)(limit.ns / NS_PER_MS)) == WAIT_OBJECT_0;
+	if (is_done)
+		(void)GetExitCodeThread(thread, &failed);
+	CloseHandle(thread);
+	CloseHandle(words.is_taken);
+	if (!is_done)
+		return error_set(error, CODE_TIMEOUT, "%s: the disk does not respond", path);
+	return failed == ERROR_SUCCESS ? CODE_OK : system_failure(error, failed, "%s", path);
+}
+
+/* ShutdownReboot: services are neither asked nor waited for. The other call, which asks them, is
+ * for systems that lack this one. */
+static DWORD WINAPI reboot_orderly(void *unused)
+{
+	enum { REBOOT = 1 };
+	typedef NTSTATUS(NTAPI * shut_down)(int action);
+	typedef BOOL(WINAPI * exit_windows)(UINT how, DWORD reason);
+	const shut_down now = (shut_down)system_function("ntdll.dll", "NtShutdownSystem");
+	(void)unused;
+	if (now != NULL)
+		(void)now(REBOOT);
+	const exit_windows ask = (exit_windows)system_function("user32.dll", "ExitWindowsEx");
+	return ask != NULL && ask(EWX_REBOOT | EWX_FORCE, SHTDN_REASON_MAJOR_APPLICATION)
+	           ? ERROR_SUCCESS
+	           : GetLastError();
+}
+
+/* A stop error, after which Windows restarts at once (as it is set up), as its own failover cluster
+ * does where a node hangs. */
+static void stop_system(void)
+{
+	enum { SHUT_DOWN_SYSTEM = 6 };
+	static const NTSTATUS SYSTEM_PROCESS_TERMINATED = (NTSTATUS)0xc000021a;
+	typedef NTSTATUS(NTAPI * raise_error)(NTSTATUS status, ULONG count, ULONG strings,
+	                                      void *arguments, int option, ULONG *response);
+	const raise_error stop = (raise_error)system_function("ntdll.dll", "NtRaiseHardError");
+	ULONG response = 0;
+	if (stop != NULL)
+		(void)stop(SYSTEM_PROCESS_TERMINATED, 0, 0, NULL, SHUT_DOWN_SYSTEM, &response);
+}
+
+enum code platform_reboot_now(struct error *error)
+{
+	if (!privilege_take(SE_SHUTDOWN_NAME))
+		return error_set(error, CODE_DENIED,
+		                 "this host cannot be rebooted: the daemon lacks the user right "
+		                 "\"Shut down the system\"");
+	HANDLE thread = CreateThread(NULL, 0, reboot_orderly, NULL, 0, NULL);
+	if (thread != NULL)
+		(void)WaitForSingleObject(thread, PLATFORM_REBOOT_MS);
+	stop_system();
+	return error_set(error, CODE_SYSTEM, "this host does not reboot");
 }

@@ -8,7 +8,7 @@
 #include <uv.h>
 
 #include "config/dns.h"
-#include "daemon/platform/standin.h"
+#include "daemon/platform/run_as.h"
 #include "daemon/resource/dns/tool.h"
 #include "daemon/resource/dns/update.h"
 

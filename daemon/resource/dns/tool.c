@@ -7,7 +7,7 @@
 #include <string.h>
 #include <uv.h>
 
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 
 enum { STANDARD_INPUT, STANDARD_OUTPUT, STANDARD_ERROR, STREAMS, READ_BYTES = 4096 };
 

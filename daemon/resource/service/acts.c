@@ -13,7 +13,7 @@
 #include "config/print.h"
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/services.h"
+#include "daemon/platform/service_check.h"
 #include "daemon/resource/service/dependencies.h"
 #include "daemon/resource/service/judge.h"
 #include "daemon/resource/service/report.h"

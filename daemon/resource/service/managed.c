@@ -13,7 +13,7 @@
 
 #include "config/option.h"
 #include "config/unit.h"
-#include "daemon/platform/services.h"
+#include "daemon/platform/service_check.h"
 
 /* FNV-1a. Windows ignores case, and systemctl does not need the suffix. */
 static uint32_t digest_of(const char *unit)

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-#include "daemon/platform/service_mark.h"
+#include "daemon/platform/child.h"
 #include "proto/base/clock.h"
 #include "proto/base/limits.h"
 

@@ -16,7 +16,7 @@
 #include "daemon/cli/commands.h"
 #include "daemon/control/watch.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "daemon/tools/web/site.h"
 
 enum {

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "daemon/base/endpoint.h"
-#include "daemon/platform/datagrams.h"
+#include "daemon/platform/sockets.h"
 #include "proto/base/limits.h"
 
 enum {

@@ -12,8 +12,8 @@
 #include "daemon/base/json.h"
 #include "daemon/base/version.h"
 #include "daemon/io/file.h"
-#include "daemon/platform/access.h"
 #include "daemon/platform/platform.h"
+#include "daemon/platform/sockets.h"
 #include "daemon/witness/clusters/cluster.h"
 #include "daemon/witness/clusters/config_dir.h"
 

@@ -16,7 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "daemon/platform/access.h"
+#include "daemon/platform/sockets.h"
 #include "tests/suite.h"
 
 enum { NOBODY = 65534 };

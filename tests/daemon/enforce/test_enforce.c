@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "daemon/platform/reboot.h"
+#include "daemon/platform/watchdog.h"
 #include "tests/daemon/fixtures/enforce_fixture.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/suite.h"

@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "tests/daemon/fixtures/process_fixture.h"
 #include "tests/daemon/fixtures/shared_memory_fixture.h"
 #include "tests/suite.h"

@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "daemon/platform/reboot.h"
+#include "daemon/platform/watchdog.h"
 #include "tests/suite.h"
 
 /* What the platform was asked for; its functions have no other way to the test. */

@@ -19,7 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "daemon/platform/programs.h"
+#include "daemon/platform/child.h"
 #include "tests/daemon/fixtures/fence_fixture.h"
 #include "tests/suite.h"
 

@@ -19,7 +19,7 @@
 
 #include "config/value.h"
 #include "daemon/platform/child.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "tests/daemon/fixtures/loop_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"

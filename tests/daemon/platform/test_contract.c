@@ -9,10 +9,8 @@
 #include <uv.h>
 
 #include "daemon/io/file.h"
-#include "daemon/platform/access.h"
 #include "daemon/platform/files.h"
-#include "daemon/platform/secret.h"
-#include "daemon/platform/shared.h"
+#include "daemon/platform/sockets.h"
 #include "tests/daemon/fixtures/place.h"
 #include "tests/suite.h"
 

@@ -19,9 +19,8 @@
 #include <unistd.h>
 
 #include "config/value.h"
-#include "daemon/platform/access.h"
-#include "daemon/platform/datagrams.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/sockets.h"
 #include "tests/suite.h"
 
 static struct address address_of(const char *text)

@@ -3,7 +3,7 @@
  * The last words of a host on a real disk. Nothing here reboots anything: that is tested in virtual
  * machines.
  */
-#include "daemon/platform/reboot.h"
+#include "daemon/platform/watchdog.h"
 
 #include <check.h>
 #include <errno.h>

@@ -2,7 +2,7 @@
 /*
  * The timer of the protocol's deadlines.
  */
-#include "daemon/platform/wakeup.h"
+#include "daemon/platform/loop.h"
 
 #include <check.h>
 

@@ -11,7 +11,7 @@
 
 #include "daemon/io/net.h"
 #include "daemon/platform/platform.h"
-#include "daemon/platform/self.h"
+#include "daemon/platform/process.h"
 #include "proto/member.h"
 #include "proto/wire/query.h"
 #include "proto/wire/wire.h"

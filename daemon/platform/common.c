@@ -1,0 +1,225 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A secret as one line of printable text: the half of secret.h that is the same on every system.
+ */
+#include <fcntl.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <uv.h>
+
+#include "daemon/platform/files.h"
+#include "daemon/platform/guard_host.h"
+#include "daemon/platform/process.h"
+
+/*
+ * By the functions that each system has for this.
+ */
+
+void harden_lack(char *lacking, size_t size, const char *what)
+{
+	size_t used = strlen(lacking);
+	(void)snprintf(lacking + used, size - used, "%s%s", used == 0 ? "" : "; ", what);
+}
+
+void harden(char *lacking, size_t size)
+{
+	struct error error;
+	lacking[0] = '\0';
+	if (platform_hold_memory(&error) != CODE_OK)
+		harden_lack(lacking, size, error.text);
+	if (platform_hold_processor(HOLD_GUARD, &error) != CODE_OK)
+		harden_lack(lacking, size, error.text);
+	platform_spare_from_oom();
+}
+
+static enum code check_line(const char *path, const char *line, size_t length, struct error *error)
+{
+	if (length == 0)
+		return error_set(error, CODE_INVALID, "%s: contains no secret", path);
+	for (size_t i = 0; i < length; i++)
+		if ((unsigned char)line[i] < ' ' || line[i] == 0x7f)
+			return error_set(error, CODE_INVALID,
+			                 "%s: expected one line of printable characters", path);
+	return CODE_OK;
+}
+
+/* `got` == `size`: there may be more. */
+static enum code take_line(const char *path, char *secret, size_t size, size_t got, size_t *length,
+                           struct error *error)
+{
+	size_t end = got;
+	if (end > 0 && secret[end - 1] == '\n')
+		end--;
+	if (end < got && end > 0 && secret[end - 1] == '\r')
+		end--;
+	if (end == size)
+		return error_set(error, CODE_INVALID, "%s: a secret has at most %zu characters",
+		                 path, size - 2);
+	enum code code = check_line(path, secret, end, error);
+	if (code != CODE_OK)
+		return code;
+	sodium_memzero(secret + end, size - end);
+	*length = end;
+	return CODE_OK;
+}
+
+enum code platform_secret_read(const char *path, char *secret, size_t size, size_t *length,
+                               struct error *error)
+{
+	size_t got = 0;
+	enum code code = platform_secret_bytes(path, secret, size, &got, error);
+	if (code == CODE_OK)
+		code = take_line(path, secret, size, got, length, error);
+	if (code != CODE_OK)
+		sodium_memzero(secret, size);
+	return code;
+}
+
+/* Opening files. */
+
+/* The code that fits a libuv error best. */
+static enum code code_of(int failed)
+{
+	static const struct {
+		int uv;
+		enum code code;
+	} codes[] = {
+	    {UV_ENOENT, CODE_NOT_FOUND}, {UV_EEXIST, CODE_EXISTS}, {UV_EACCES, CODE_DENIED},
+	    {UV_EPERM, CODE_DENIED},     {UV_EROFS, CODE_DENIED},
+	};
+
+	for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
+		if (codes[i].uv == failed)
+			return codes[i].code;
+	}
+	return CODE_SYSTEM;
+}
+
+enum code file_failure(struct error *error, const char *path, const char *what, int failed)
+{
+	if (failed == UV_EFTYPE)
+		return error_set(error, CODE_INVALID, "%s: this is no regular file", path);
+	if (failed == UV_ELOOP)
+		return error_set(error, CODE_DENIED, "%s: refusing to follow a link: remove it",
+		                 path);
+	return error_set(error, code_of(failed), "%s: %s: %s", path, what, uv_strerror(failed));
+}
+
+void file_close(int file)
+{
+	uv_fs_t request;
+
+	(void)uv_fs_close(NULL, &request, file, NULL);
+	uv_fs_req_cleanup(&request);
+}
+
+int file_stat(const char *path, uv_stat_t *facts)
+{
+	uv_fs_t request;
+	int failed = uv_fs_stat(NULL, &request, path, NULL);
+
+	*facts = request.statbuf;
+	uv_fs_req_cleanup(&request);
+	return failed;
+}
+
+int file_keep_regular(int file)
+{
+	if (file < 0)
+		return file;
+	const int failed = platform_file_check(file);
+	if (failed == 0)
+		return file;
+	file_close(file);
+	return failed;
+}
+
+int file_open_to_read(const char *path)
+{
+	return file_keep_regular(platform_file_open(path, O_RDONLY));
+}
+
+void file_directory_of(const char *path, char directory[FILE_PATH_BYTES])
+{
+	size_t length = strlen(path);
+
+	while (length > 0 && strchr(PLATFORM_SEPARATORS, path[length - 1]) == NULL)
+		length--;
+	if (length > 1)
+		length--; /* but "/" */
+	if (length >= FILE_PATH_BYTES)
+		length = FILE_PATH_BYTES - 1;
+	memcpy(directory, length > 0 ? path : ".", length > 0 ? length : 1);
+	directory[length > 0 ? length : 1] = '\0';
+}
+
+/*
+ * Works on the open file, and never on one with a second name: the directory's owner could have put
+ * a file there that is not ours to give. An unprivileged process cannot give files away and keeps
+ * what it made.
+ */
+void file_keep_owner(int file, const char *path)
+{
+	char directory[FILE_PATH_BYTES];
+	uv_stat_t there;
+	uv_fs_t request;
+
+	file_directory_of(path, directory);
+	if (!PLATFORM_GIVES_FILES || file_stat(directory, &there) != 0)
+		return;
+	int failed = uv_fs_fstat(NULL, &request, file, NULL);
+	const uv_stat_t made = request.statbuf;
+	uv_fs_req_cleanup(&request);
+	if (failed != 0 || made.st_uid == there.st_uid || made.st_uid != platform_own_user() ||
+	    (S_ISREG(made.st_mode) && made.st_nlink != 1))
+		return;
+	(void)uv_fs_fchown(NULL, &request, file, (uv_uid_t)there.st_uid, (uv_gid_t)there.st_gid,
+	                   NULL);
+	uv_fs_req_cleanup(&request);
+}
+
+int file_open_or_make(const char *path, int flags, int mode)
+{
+	int opened = file_keep_regular(platform_file_open(path, flags));
+
+	if (opened != UV_ENOENT)
+		return opened;
+	opened = platform_file_make(path, mode);
+	if (opened >= 0) {
+		file_keep_owner(opened, path);
+		file_close(opened);
+	} else if (opened != UV_EEXIST) {
+		return opened;
+	}
+	return file_keep_regular(platform_file_open(path, flags));
+}
+
+/* Just made: only the owner of the directory above could replace it, and gains nothing. */
+static void give_directory(const char *path)
+{
+	int file = platform_file_open(path, O_RDONLY | UV_FS_O_DIRECTORY);
+
+	if (file < 0)
+		return;
+	file_keep_owner(file, path);
+	file_close(file);
+}
+
+enum code file_make_directory(const char *path, int mode, struct error *error)
+{
+	int failed = platform_directory_make(path, mode);
+	uv_stat_t facts;
+
+	if (failed != 0 && failed != UV_EEXIST)
+		return file_failure(error, path, "make the directory", failed);
+	if (failed == 0)
+		give_directory(path);
+	failed = file_stat(path, &facts);
+	if (failed != 0)
+		return file_failure(error, path, "look at the directory", failed);
+	if (!S_ISDIR(facts.st_mode))
+		return error_set(error, CODE_INVALID, "%s: not a directory", path);
+	return CODE_OK;
+}

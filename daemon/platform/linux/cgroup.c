@@ -1,0 +1,424 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Control groups of children. A child's group is made below the daemon's own: on a host with
+ * systemd that is the unit's, so that the unit's limits go on to hold.
+ */
+#include "daemon/platform/linux/cgroup.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <linux/magic.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "daemon/platform/platform.h"
+
+/* For the daemon, and commands that stop what went wild. */
+enum { KEPT_PROCESSES = 256 };
+
+/* Whether one of the words between the commas is `word`. */
+static bool lists(const char *words, const char *word)
+{
+	const size_t length = strlen(word);
+	while (strncmp(words, word, length) != 0 ||
+	       (words[length] != ',' && words[length] != '\0')) {
+		words = strchr(words, ',');
+		if (words == NULL)
+			return false;
+		words++;
+	}
+	return true;
+}
+
+/* "0::/path", or "4:memory:/path" of version 1, in /proc/PID/cgroup; `pid` 0: of this process. */
+static bool group_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
+{
+	char name[48] = "/proc/self/cgroup";
+	if (pid != 0)
+		(void)snprintf(name, sizeof name, "/proc/%" PRId64 "/cgroup", pid);
+	FILE *file = fopen(name, "re");
+	char line[CHILD_PATH_BYTES];
+	bool found = false;
+	while (file != NULL && !found && fgets(line, sizeof line, file) != NULL) {
+		char *names = strchr(line, ':'),
+		     *end = names == NULL ? NULL : strchr(names + 1, ':');
+		if (end == NULL)
+			continue;
+		*end++ = '\0';
+		end[strcspn(end, "\n")] = '\0';
+		found = lists(names + 1, controller);
+		if (found)
+			(void)snprintf(path, CHILD_PATH_BYTES, "%s", end);
+	}
+	if (file != NULL)
+		fclose(file);
+	return found;
+}
+
+/* "36 35 98:0 /root /mount options - cgroup2 source options"; "- cgroup source rw,memory" is of
+ * version 1. */
+static bool mount_point(const char *controller, char root[CHILD_PATH_BYTES],
+                        char mount[CHILD_PATH_BYTES])
+{
+	const char *type = controller[0] == '\0' ? " - cgroup2 " : " - cgroup ";
+	FILE *file = fopen("/proc/self/mountinfo", "re");
+	char line[CHILD_PATH_BYTES];
+	bool found = false;
+	while (file != NULL && !found && fgets(line, sizeof line, file) != NULL) {
+		line[strcspn(line, "\n")] = '\0';
+		found = strstr(line, type) != NULL &&
+		        (controller[0] == '\0' || lists(strrchr(line, ' ') + 1, controller)) &&
+		        sscanf(line, "%*d %*d %*s %1023s %1023s", root, mount) == 2;
+	}
+	if (file != NULL)
+		fclose(file);
+	return found;
+}
+
+/* Without the last part, if that is where only the daemon is. */
+static void leave_own(char path[CHILD_PATH_BYTES])
+{
+	char *last = strrchr(path, '/');
+	if (last != NULL && last != path && strcmp(last + 1, CHILDGROUP_OWN) == 0)
+		*last = '\0';
+}
+
+/* Where those of children are made, in the hierarchy of version 2, or in that of this controller of
+ * version 1. False: there is none. */
+static bool childgroup_directory(const char *controller, char path[CHILD_PATH_BYTES])
+{
+	return childgroup_directory_of(0, controller, path);
+}
+
+bool childgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES])
+{
+	char own[CHILD_PATH_BYTES], root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
+	if (!group_of(pid, controller, own) || !mount_point(controller, root, mount))
+		return false;
+	leave_own(own);
+	const char *below = own;
+	if (strcmp(root, "/") != 0) {
+		/* In a container only a part of the hierarchy is mounted. */
+		size_t length = strlen(root);
+		if (strncmp(own, root, length) != 0)
+			return false;
+		below = own + length;
+	}
+	const char *end = strcmp(below, "/") == 0 ? "" : below;
+	int length = snprintf(path, CHILD_PATH_BYTES, "%s%s", mount, end);
+	return length > 0 && length < CHILD_PATH_BYTES;
+}
+
+bool childgroup_top(char path[CHILD_PATH_BYTES])
+{
+	char root[CHILD_PATH_BYTES];
+	static const char slice[] = ".slice";
+	if (!childgroup_directory("", path))
+		return false;
+	for (char *at = path; at != NULL; at = strchr(at, '/')) {
+		size_t length = strcspn(++at, "/"), end = sizeof slice - 1;
+		if (length <= end || memcmp(at + length - end, slice, end) != 0)
+			continue;
+		at[-1] = '\0';
+		return true;
+	}
+	/* Outside of everything that the manager of services keeps. */
+	return mount_point("", root, path);
+}
+
+void childgroup_make(const char *name, char path[CHILD_GROUP_BYTES])
+{
+	char directory[CHILD_PATH_BYTES];
+	path[0] = '\0';
+	if (!childgroup_directory("", directory))
+		return;
+	char made[CHILD_GROUP_BYTES];
+	int length = snprintf(made, sizeof made, "%s/failoverd.%s.%d.%" PRIx64, directory, name,
+	                      (int)getpid(), (uint64_t)platform_now().ns);
+	if (length <= 0 || (size_t)length >= sizeof made || mkdir(made, 0755) != 0)
+		return;
+	memcpy(path, made, (size_t)length + 1);
+}
+
+/* The text is enough: the hierarchy has no links. */
+bool childgroup_is_ours(const char *path)
+{
+	char root[CHILD_PATH_BYTES], mount[CHILD_PATH_BYTES];
+	return mount_point("", root, mount) && strncmp(path, mount, strlen(mount)) == 0 &&
+	       path[strlen(mount)] == '/' && strstr(path, "/..") == NULL &&
+	       fnmatch("/failoverd.*.*.*", strrchr(path, '/'), 0) == 0;
+}
+
+bool childgroup_is_possible(void)
+{
+	char path[CHILD_GROUP_BYTES];
+	childgroup_make("check", path);
+	childgroup_remove(path);
+	return path[0] != '\0';
+}
+
+uint64_t childgroup_share(void)
+{
+	char directory[CHILD_PATH_BYTES], path[CHILD_PATH_BYTES + 16], line[32] = "";
+	if (!childgroup_directory("", directory))
+		return 0;
+	snprintf(path, sizeof path, "%s/pids.max", directory);
+	FILE *file = fopen(path, "re");
+	if (file == NULL)
+		return 0;
+	char *got = fgets(line, sizeof line, file);
+	fclose(file);
+	const uint64_t all = got == NULL ? 0 : strtoull(line, NULL, 10); /* "max": 0 */
+	return all > 2 * KEPT_PROCESSES ? all - KEPT_PROCESSES : (all + 1) / 2;
+}
+
+/* The path may come from a record that root reads and another user wrote: nothing but a file of a
+ * control group is opened. */
+static int open_in(const char *path, const char *file, int flags)
+{
+	char full[CHILD_GROUP_BYTES + 32];
+	struct statfs system;
+	/* No snprintf: also called between fork and exec. */
+	size_t length = strlen(path), extra = strlen(file);
+	errno = ENOENT;
+	if (length == 0 || length + extra + 2 > sizeof full)
+		return -1;
+	memcpy(full, path, length);
+	full[length] = '/';
+	memcpy(full + length + 1, file, extra + 1);
+	int fd = open(full, flags | O_CLOEXEC | O_NOFOLLOW);
+	if (fd < 0 || (fstatfs(fd, &system) == 0 && (system.f_type == CGROUP2_SUPER_MAGIC ||
+	                                             system.f_type == CGROUP_SUPER_MAGIC)))
+		return fd;
+	close(fd);
+	errno = ENOENT;
+	return -1;
+}
+
+/* A file of a group, of either version. */
+static bool childgroup_write(const char *path, const char *file, const char *text)
+{
+	int fd = open_in(path, file, O_WRONLY);
+	if (fd < 0)
+		return false;
+	bool done = write(fd, text, strlen(text)) > 0;
+	close(fd);
+	return done;
+}
+
+bool childgroup_join(const char *path)
+{
+	return childgroup_write(path, "cgroup.procs", "0");
+}
+
+static bool childgroup_read(const char *path, const char *file, char *text, size_t size)
+{
+	int fd = open_in(path, file, O_RDONLY);
+	ssize_t length = fd < 0 ? -1 : read(fd, text, size - 1);
+	if (fd >= 0)
+		close(fd);
+	if (length >= 0)
+		text[length] = '\0';
+	return length >= 0;
+}
+
+/* Lets groups that are made there have this controller of version 2, if that is possible. */
+static void childgroup_pass_on(const char *controller)
+{
+	char directory[CHILD_PATH_BYTES], text[32];
+	(void)snprintf(text, sizeof text, "+%s", controller);
+	if (childgroup_directory("", directory))
+		(void)childgroup_write(directory, "cgroup.subtree_control", text);
+}
+
+bool childgroup_is_empty(const char *path)
+{
+	if (path[0] == '\0')
+		return true;
+	int fd = open_in(path, "cgroup.events", O_RDONLY);
+	if (fd < 0)
+		return errno == ENOENT; /* anything else says nothing about the processes */
+	char text[256];
+	ssize_t length = read(fd, text, sizeof text - 1);
+	close(fd);
+	if (length < 0)
+		return errno == ENODEV;
+	text[length] = '\0';
+	return strstr(text, "populated 0") != NULL;
+}
+
+/* Its last part is given to no other group, so where the hierarchy is mounted does not matter. */
+bool childgroup_has(const char *path, int64_t pid)
+{
+	char group[CHILD_PATH_BYTES];
+	const char *name = strrchr(path, '/');
+	if (name == NULL || !group_of(pid, "", group))
+		return false;
+	const char *found = strstr(group, name);
+	return found != NULL && (found[strlen(name)] == '\0' || found[strlen(name)] == '/');
+}
+
+/* Kernels before 5.14. A process that forks meanwhile is caught by the next call. */
+static void kill_each(const char *path)
+{
+	int fd = open_in(path, "cgroup.procs", O_RDONLY);
+	FILE *file = fd < 0 ? NULL : fdopen(fd, "r");
+	char line[32];
+	while (file != NULL && fgets(line, sizeof line, file) != NULL) {
+		long pid = strtol(line, NULL, 10);
+		if (pid > 1)
+			kill((pid_t)pid, SIGKILL);
+	}
+	if (file != NULL)
+		fclose(file);
+	else if (fd >= 0)
+		close(fd);
+}
+
+void childgroup_kill(const char *path)
+{
+	if (path[0] != '\0' && !childgroup_write(path, "cgroup.kill", "1"))
+		kill_each(path);
+}
+
+void childgroup_remove(const char *path)
+{
+	if (path[0] != '\0')
+		rmdir(path);
+}
+
+/*
+ * One row for each controller. Version 2 offers a file in the groups of children once their parent
+ * passes the controller on, which it can only while it has no processes of its own: that is so in
+ * the first group of a host, and where the manager of services puts the daemon into CHILDGROUP_OWN.
+ */
+
+enum { NUMBER_BYTES = 24, EVENTS_BYTES = 512 };
+
+static const struct controller {
+	const char *name, *file, *file_of_version_1;
+} controllers[] = {
+    {"memory", "memory.max", "memory.limit_in_bytes"},
+    {"pids", "pids.max", "pids.max"},
+};
+enum { CONTROLLERS = sizeof controllers / sizeof *controllers };
+
+/* The group of that name in the hierarchy of the controller. */
+static bool twin_of(const char *group, const struct controller *controller,
+                    char path[CHILD_GROUP_BYTES])
+{
+	char directory[CHILD_PATH_BYTES];
+	const char *name = strrchr(group, '/');
+	if (name == NULL || !childgroup_directory(controller->name, directory))
+		return false;
+	const int length = snprintf(path, CHILD_GROUP_BYTES, "%s%s", directory, name);
+	return length > 0 && length < CHILD_GROUP_BYTES;
+}
+
+static bool set_in_twin(const struct child_id *child, const struct controller *controller,
+                        const char *number)
+{
+	char path[CHILD_GROUP_BYTES], pid[NUMBER_BYTES];
+	(void)snprintf(pid, sizeof pid, "%" PRId64, child->pid);
+	if (!twin_of(child->group, controller, path))
+		return false;
+	return (mkdir(path, 0755) == 0 || errno == EEXIST) &&
+	       childgroup_write(path, controller->file_of_version_1, number) &&
+	       (child->pid == 0 || childgroup_write(path, "cgroup.procs", pid));
+}
+
+static bool set_one(const struct child_id *child, const struct controller *controller,
+                    uint64_t limit)
+{
+	char number[NUMBER_BYTES];
+	(void)snprintf(number, sizeof number, "%" PRIu64, limit);
+	if (limit == 0 || childgroup_write(child->group, controller->file, number))
+		return true;
+	childgroup_pass_on(controller->name);
+	return childgroup_write(child->group, controller->file, number) ||
+	       set_in_twin(child, controller, number);
+}
+
+bool childlimit_set(const struct child_id *child, const struct child_limits *limits)
+{
+	const uint64_t numbers[CONTROLLERS] = {limits->memory, limits->tasks};
+	bool are_set = true;
+	for (size_t i = 0; i < CONTROLLERS; i++)
+		are_set = set_one(child, &controllers[i], numbers[i]) && are_set;
+	return are_set;
+}
+
+static bool can_set(const struct child_limits *limits)
+{
+	struct child_id nobody = {.pid = 0};
+	childgroup_make("check", nobody.group);
+	const bool can = nobody.group[0] != '\0' && childlimit_set(&nobody, limits);
+	childlimit_remove(nobody.group);
+	childgroup_remove(nobody.group);
+	return can;
+}
+
+static bool has_text(const char *group, const char *file, const char *wanted)
+{
+	char text[EVENTS_BYTES];
+	return childgroup_read(group, file, text, sizeof text) && strstr(text, wanted) != NULL;
+}
+
+/* This process is in another control group than that daemon, so a trial here would say nothing. */
+static bool is_offered(int64_t by, const struct controller *controller)
+{
+	char group[CHILD_PATH_BYTES];
+	if (childgroup_directory_of(by, controller->name, group))
+		return access(group, W_OK) == 0;
+	if (!childgroup_directory_of(by, "", group))
+		return false;
+	const bool has_processes = has_text(group, "cgroup.procs", "\n");
+	return has_text(group, "cgroup.subtree_control", controller->name) ||
+	       (!has_processes && has_text(group, "cgroup.controllers", controller->name));
+}
+
+enum code platform_child_can_limit(const struct child_limits *limits, int64_t by,
+                                   struct error *error)
+{
+	if (can_set(limits) ||
+	    (by > 0 && (limits->memory == 0 || is_offered(by, &controllers[0])) &&
+	     (limits->tasks == 0 || is_offered(by, &controllers[1]))))
+		return CODE_OK;
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "this host does not let the daemon limit the memory and tasks of what it "
+	                 "starts (with systemd, that takes version 254); use type = service, with "
+	                 "MemoryMax= and TasksMax= in its unit");
+}
+
+/* "oom_kill 1" */
+static bool has_ended_some(const char *group, const char *file)
+{
+	static const char word[] = "oom_kill ";
+	char text[EVENTS_BYTES];
+	const char *found =
+	    childgroup_read(group, file, text, sizeof text) ? strstr(text, word) : NULL;
+	return found != NULL && strtoull(found + sizeof word - 1, NULL, 10) > 0;
+}
+
+bool childlimit_was_short_of_memory(const char *group)
+{
+	char path[CHILD_GROUP_BYTES];
+	return has_ended_some(group, "memory.events") ||
+	       (twin_of(group, &controllers[0], path) &&
+	        has_ended_some(path, "memory.oom_control"));
+}
+
+void childlimit_remove(const char *group)
+{
+	char path[CHILD_GROUP_BYTES];
+	for (size_t i = 0; i < CONTROLLERS; i++)
+		if (twin_of(group, &controllers[i], path))
+			(void)rmdir(path);
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Control groups (version 2) as a way to find and kill all processes a child started, whatever they
+ * did to leave it. Knows no child; every path is "" where the host offers no group.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "daemon/platform/child.h"
+
+enum { CHILD_PATH_BYTES = 1024 };
+
+/* The group that only the daemon is in, where its unit says so (DelegateSubgroup=). Those of its
+ * children are beside it. */
+#define CHILDGROUP_OWN "daemon"
+
+/* The directory below which the manager of services has its groups; false: there are none. */
+bool childgroup_top(char path[CHILD_PATH_BYTES]);
+/* A new empty group; "" in path when this host has none to give: no version 2 hierarchy, or not
+ * writable. */
+void childgroup_make(const char *name, char path[CHILD_GROUP_BYTES]);
+/* Whether childgroup_make of any daemon on this host could have made this path. */
+bool childgroup_is_ours(const char *path);
+bool childgroup_is_possible(void);
+/* How many processes and threads a child may bring its user to, so that the daemon can still start
+ * others in the group that all of them share; 0: that group has no limit. */
+uint64_t childgroup_share(void);
+/* The same for the children of another daemon. */
+bool childgroup_directory_of(int64_t pid, const char *controller, char path[CHILD_PATH_BYTES]);
+/* The caller joins. Safe between fork and exec. */
+bool childgroup_join(const char *path);
+/* True for "" and for a group that does not exist any more. */
+bool childgroup_is_empty(const char *path);
+/* Whether the process is in this group or in one below it. */
+bool childgroup_has(const char *path, int64_t pid);
+void childgroup_kill(const char *path);
+void childgroup_remove(const char *path);
+
+/* --- childlimit:
+ * Limits of what a child and all it starts may use, in either version of control groups. Version 2
+ * keeps them in the group of the child (cgroup.h), version 1 in a group of the same name in the
+ * hierarchy of each controller.
+ */
+
+/* Before the child begins. False: this host cannot keep one of them. A `pid` of 0 is nobody. */
+bool childlimit_set(const struct child_id *child, const struct child_limits *limits);
+/* Whether the kernel has ended a process of the group because of its memory. */
+bool childlimit_was_short_of_memory(const char *group);
+/* What version 1 has of it; nothing happens while a process is in it. */
+void childlimit_remove(const char *group);
+
+/* --- service_group:
+ * The control group of a unit, for other parts of this platform. Asks nobody.
+ */
+
+/* Its open directory, which the caller closes; -1: nothing of the unit runs. */
+int service_group_find(const char *unit);

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What `check` asks about this host. Changes nothing; each answer says what to do about it.
+ */
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <linux/capability.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "config/print.h"
+#include "daemon/platform/linux/cgroup.h"
+#include "daemon/platform/linux/sockets.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/run_as.h"
+#include "proto/base/limits.h"
+
+enum { RIGHT_CAPABILITIES = 3, LIST_BYTES = 96 };
+
+struct capability {
+	const char *name; /* NULL: no more */
+	unsigned number;
+};
+
+static const struct capability needed[RIGHTS][RIGHT_CAPABILITIES + 1] = {
+    [RIGHT_ADDRESSES] = {{"CAP_NET_ADMIN", CAP_NET_ADMIN}, {"CAP_NET_RAW", CAP_NET_RAW}},
+    [RIGHT_GATE] = {{"CAP_NET_ADMIN", CAP_NET_ADMIN},
+                    {"CAP_BPF", CAP_BPF},
+                    {"CAP_PERFMON", CAP_PERFMON}},
+    [RIGHT_URGENCY] = {{"CAP_SYS_NICE", CAP_SYS_NICE}, {"CAP_IPC_LOCK", CAP_IPC_LOCK}},
+    [RIGHT_USERS] = {{"CAP_SETUID", CAP_SETUID},
+                     {"CAP_SETGID", CAP_SETGID},
+                     {"CAP_KILL", CAP_KILL}},
+    [RIGHT_REBOOT] = {{"CAP_SYS_BOOT", CAP_SYS_BOOT}},
+};
+
+/* In a user namespace that an ordinary user made, root is the only user there is, whatever its
+ * capabilities (user_namespaces(7)). */
+static bool has_fixed_groups(int64_t pid)
+{
+	char path[48] = "/proc/self/setgroups", word[8] = "";
+	if (pid != 0)
+		(void)snprintf(path, sizeof path, "/proc/%" PRId64 "/setgroups", pid);
+	FILE *file = fopen(path, "re");
+	const bool is_read = file != NULL && fgets(word, sizeof word, file) != NULL;
+	if (file != NULL)
+		fclose(file);
+	return is_read && strncmp(word, "deny", 4) == 0;
+}
+
+enum code platform_check_right(int64_t pid, enum right right, struct error *error)
+{
+	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3,
+	                                          .pid = (int)pid};
+	struct __user_cap_data_struct data[_LINUX_CAPABILITY_U32S_3];
+	char list[LIST_BYTES] = "";
+	size_t used = 0;
+	memset(data, 0, sizeof data);
+	if (syscall(SYS_capget, &header, data) != 0)
+		return error_set(error, CODE_SYSTEM, "process %d: %s", (int)pid, strerror(errno));
+	for (const struct capability *one = needed[right]; one->name != NULL; one++)
+		if ((data[one->number / 32].permitted & 1U << one->number % 32) == 0)
+			used += (size_t)snprintf(list + used, sizeof list - used, "%s%s",
+			                         used == 0 ? "" : ", ", one->name);
+	if (used == 0 && right == RIGHT_USERS && has_fixed_groups(pid))
+		return error_set(error, CODE_DENIED,
+		                 "the user namespace of the daemon has no other users");
+	if (used == 0)
+		return CODE_OK;
+	return error_set(error, CODE_DENIED, "%s missing (root and the systemd unit have them)",
+	                 list);
+}
+
+enum code platform_check_port(const struct address *address, uint16_t port, struct error *error)
+{
+	char text[ADDRESS_TEXT_BYTES];
+	address_format(address, text);
+	int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return error_set(error, CODE_SYSTEM, "cannot make a UDP socket: %s",
+		                 strerror(errno));
+	struct sockaddr_storage storage;
+	socklen_t length = sockaddr_fill(address, port, &storage);
+	int reason = bind(fd, (const struct sockaddr *)&storage, length) == 0 ? 0 : errno;
+	close(fd);
+	if (reason == EADDRINUSE)
+		return error_set(error, CODE_EXISTS,
+		                 "UDP port %u of %s is in use by another process", port, text);
+	if (reason == EADDRNOTAVAIL)
+		return error_set(error, CODE_NOT_FOUND, "%s is not an address of this host", text);
+	if (reason != 0)
+		return error_set(error, CODE_SYSTEM, "UDP port %u of %s: %s", port, text,
+		                 strerror(reason));
+	return CODE_OK;
+}
+
+enum code platform_check_groups(struct error *error)
+{
+	if (childgroup_is_possible())
+		return CODE_OK;
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "no writable version 2 control group: a process that leaves the session "
+	                 "of its resource is not killed with the resource");
+}
+
+/*
+ * Time daemons that slew the clock by more than promises allow for. Of those in use only chrony
+ * does; ntpd and systemd-timesyncd leave it to the kernel, which slews by 0.05 %.
+ */
+
+enum { PATH_BYTES = 320 };
+
+/* Parts per million; 0: the file does not say. */
+static double limit_in(const char *path)
+{
+	char line[512];
+	double limit = 0, found;
+	FILE *file = fopen(path, "re");
+	if (file == NULL)
+		return 0;
+	while (fgets(line, sizeof line, file) != NULL)
+		if (sscanf(line, " maxslewrate %lf", &found) == 1)
+			limit = found;
+	(void)fclose(file);
+	return limit;
+}
+
+static double limit_below(const char *directory)
+{
+	char path[PATH_BYTES];
+	double limit = 0;
+	DIR *stream = opendir(directory);
+	if (stream == NULL)
+		return 0;
+	for (const struct dirent *entry; (entry = readdir(stream)) != NULL;) {
+		(void)snprintf(path, sizeof path, "%s/%s", directory, entry->d_name);
+		const double found = limit_in(path);
+		limit = found > 0 ? found : limit;
+	}
+	(void)closedir(stream);
+	return limit;
+}
+
+static bool chrony_runs(void)
+{
+	return access("/run/chrony/chronyd.pid", F_OK) == 0 ||
+	       access("/run/chronyd.pid", F_OK) == 0;
+}
+
+enum code platform_check_clock(struct error *error)
+{
+	const double bound = DRIFT_PER_MILLE * 1000 / 2.0;
+	const double found[] = {limit_in("/etc/chrony/chrony.conf"), limit_in("/etc/chrony.conf"),
+	                        limit_below("/etc/chrony/conf.d")};
+	double limit = 0;
+	if (!chrony_runs())
+		return CODE_OK;
+	for (size_t i = 0; i < sizeof found / sizeof *found; i++)
+		limit = found[i] > 0 ? found[i] : limit;
+	if (limit > 0 && limit <= bound)
+		return CODE_OK;
+	return error_set(
+	    error, CODE_UNSUPPORTED,
+	    "chronyd runs and may slew the clock by up to %s, more than promises allow for, which "
+	    "shortens leases: add `maxslewrate %.0f` to its configuration",
+	    limit > 0 ? "its maxslewrate" : "8.3 %", bound);
+}

@@ -1,0 +1,432 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Settings of an interface, as sysctl knows them. Those of IPv4 are read and set by messages and
+ * not by /proc/sys, which a sandbox may have made read-only; those of IPv6 have no such message.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/ip.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <net/if_arp.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "daemon/platform/linux/netlink.h"
+
+/*
+ * Interfaces as the kernel describes them: which one a name stands for, and what it is like. Knows
+ * no addresses.
+ */
+
+enum { REQUEST_BYTES = 256 };
+
+static int take_part(const struct nlattr *attribute, void *context)
+{
+	struct network_link *link = context;
+	/* A part of a VRF receives for itself: a VRF is a table of routes, not a device that frames
+	 * go through. */
+	if (mnl_attr_get_type(attribute) == IFLA_INFO_SLAVE_KIND &&
+	    mnl_attr_validate(attribute, MNL_TYPE_STRING) >= 0)
+		link->is_part = strncmp(mnl_attr_get_str(attribute), "vrf",
+		                        mnl_attr_get_payload_len(attribute)) != 0;
+	return MNL_CB_OK;
+}
+
+static int take_attribute(const struct nlattr *attribute, void *context)
+{
+	struct network_link *link = context;
+	size_t length = mnl_attr_get_payload_len(attribute);
+	switch (mnl_attr_get_type(attribute)) {
+	case IFLA_IFNAME:
+		if (mnl_attr_validate(attribute, MNL_TYPE_NUL_STRING) >= 0)
+			snprintf(link->interface, sizeof link->interface, "%s",
+			         mnl_attr_get_str(attribute));
+		break;
+	case IFLA_ADDRESS:
+		if (length == STATION_BYTES)
+			memcpy(link->station, mnl_attr_get_payload(attribute), STATION_BYTES);
+		break;
+	case IFLA_MTU:
+		if (length == sizeof(uint32_t))
+			link->mtu = mnl_attr_get_u32(attribute);
+		break;
+	case IFLA_MASTER:
+		if (length == sizeof(uint32_t))
+			link->master = mnl_attr_get_u32(attribute);
+		break;
+	case IFLA_LINKINFO:
+		mnl_attr_parse_nested(attribute, take_part, context);
+		break;
+	default:
+		break;
+	}
+	return MNL_CB_OK;
+}
+
+bool netlink_read_link(const struct nlmsghdr *message, struct network_link *link)
+{
+	const struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
+	memset(link, 0, sizeof *link);
+	/* A bridge sends news of its ports under its own family; they are not about the interface.
+	 */
+	if (body->ifi_family != AF_UNSPEC)
+		return false;
+	mnl_attr_parse(message, sizeof *body, take_attribute, link);
+	link->index = (unsigned)body->ifi_index;
+	bool is_up = (body->ifi_flags & IFF_UP) != 0 && (body->ifi_flags & IFF_RUNNING) != 0;
+	link->state = message->nlmsg_type == RTM_DELLINK ? LINK_ABSENT
+	              : is_up                            ? LINK_UP
+	                                                 : LINK_DOWN;
+	return link->interface[0] != '\0';
+}
+
+static int take_link(const struct nlmsghdr *message, void *context)
+{
+	if (message->nlmsg_type == RTM_NEWLINK)
+		(void)netlink_read_link(message, context);
+	/* An answer to such a question is one message without an end. */
+	return MNL_CB_STOP;
+}
+
+/* The kernel finds it by an alternative name as well. */
+unsigned network_index(struct network *network, const char *interface)
+{
+	struct ifreq request;
+	/* The first characters of a longer name could be another one's. */
+	if (strlen(interface) >= sizeof request.ifr_name)
+		return 0;
+	memset(&request, 0, sizeof request);
+	memcpy(request.ifr_name, interface, strlen(interface));
+	if (ioctl(network->control, SIOCGIFINDEX, &request) != 0)
+		return 0;
+	return (unsigned)request.ifr_ifindex;
+}
+
+static struct nlmsghdr *ask_link(void *buffer, unsigned index)
+{
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_GETLINK;
+	message->nlmsg_flags = NLM_F_REQUEST;
+	struct ifinfomsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->ifi_index = (int)index;
+	return message;
+}
+
+enum link_state network_link(struct network *network, const char *interface,
+                             struct network_link *link)
+{
+	unsigned index = network_index(network, interface);
+	memset(link, 0, sizeof *link);
+	if (index == 0 || !network_link_of(network, index, link))
+		return LINK_ABSENT;
+	return link->state;
+}
+
+bool network_link_of(struct network *network, unsigned index, struct network_link *link)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	memset(link, 0, sizeof *link);
+	struct nlmsghdr *message = ask_link(buffer, index);
+	if (netlink_ask(network, message, take_link, link) != 0)
+		memset(link, 0, sizeof *link);
+	return link->index != 0;
+}
+
+static int collect(const struct nlmsghdr *message, void *context)
+{
+	struct network_link link;
+	struct netlink_interfaces *list = context;
+	const struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
+	if (message->nlmsg_type == RTM_NEWLINK && body->ifi_type == ARPHRD_ETHER &&
+	    netlink_read_link(message, &link) && !link.is_part &&
+	    list->count < NETWORK_INTERFACES_MAX)
+		list->indexes[list->count++] = link.index;
+	return MNL_CB_OK;
+}
+
+enum code network_interfaces(struct network *network, unsigned *indexes, size_t *count,
+                             struct error *error)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct netlink_interfaces list = {.indexes = indexes};
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_GETLINK;
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
+	(void)mnl_nlmsg_put_extra_header(message, sizeof(struct ifinfomsg));
+	int reason = netlink_ask(network, message, collect, &list);
+	if (reason != 0)
+		return error_set(error, CODE_SYSTEM, "cannot list the interfaces: %s",
+		                 strerror(reason));
+	*count = list.count;
+	return CODE_OK;
+}
+
+enum { PATH_BYTES = 96 };
+
+struct setting {
+	unsigned number; /* IPV4_DEVCONF_ */
+	uint32_t value;
+};
+
+static int take_setting(const struct nlattr *attribute, void *context)
+{
+	struct setting *setting = context;
+	const uint32_t *values = mnl_attr_get_payload(attribute);
+	if (mnl_attr_get_type(attribute) == IFLA_INET_CONF &&
+	    mnl_attr_get_payload_len(attribute) >= setting->number * sizeof *values)
+		setting->value = values[setting->number - 1];
+	return MNL_CB_OK;
+}
+
+static int take_family(const struct nlattr *attribute, void *context)
+{
+	return mnl_attr_get_type(attribute) == AF_INET
+	           ? mnl_attr_parse_nested(attribute, take_setting, context)
+	           : MNL_CB_OK;
+}
+
+static int take_families(const struct nlattr *attribute, void *context)
+{
+	return mnl_attr_get_type(attribute) == IFLA_AF_SPEC
+	           ? mnl_attr_parse_nested(attribute, take_family, context)
+	           : MNL_CB_OK;
+}
+
+static int take_settings(const struct nlmsghdr *message, void *context)
+{
+	if (message->nlmsg_type == RTM_NEWLINK)
+		(void)mnl_attr_parse(message, sizeof(struct ifinfomsg), take_families, context);
+	/* An answer to such a question is one message without an end. */
+	return MNL_CB_STOP;
+}
+
+uint32_t netlink_setting(struct network *network, unsigned index, unsigned number)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct setting setting = {.number = number};
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_GETLINK;
+	message->nlmsg_flags = NLM_F_REQUEST;
+	struct ifinfomsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->ifi_index = (int)index;
+	(void)netlink_ask(network, message, take_settings, &setting);
+	return setting.value;
+}
+
+int netlink_set(struct network *network, unsigned index, unsigned number, uint32_t value)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_SETLINK;
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
+	struct ifinfomsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->ifi_index = (int)index;
+	struct nlattr *families = mnl_attr_nest_start(message, IFLA_AF_SPEC);
+	struct nlattr *four = mnl_attr_nest_start(message, AF_INET);
+	struct nlattr *settings = mnl_attr_nest_start(message, IFLA_INET_CONF);
+	mnl_attr_put_u32(message, (uint16_t)number, value);
+	mnl_attr_nest_end(message, settings);
+	mnl_attr_nest_end(message, four);
+	mnl_attr_nest_end(message, families);
+	return netlink_ask(network, message, NULL, NULL);
+}
+
+/* A number of /proc/sys; 0 where there is none. */
+static uint32_t read_number(const char *path)
+{
+	unsigned value = 0;
+	FILE *file = fopen(path, "re");
+	if (file == NULL)
+		return 0;
+	if (fscanf(file, "%u", &value) != 1)
+		value = 0;
+	(void)fclose(file);
+	return value;
+}
+
+static void path_of_six(unsigned index, const char *setting, char path[PATH_BYTES])
+{
+	char name[IF_NAMESIZE] = "-";
+	(void)if_indextoname(index, name);
+	snprintf(path, PATH_BYTES, "/proc/sys/net/ipv6/conf/%s/%s", name, setting);
+}
+
+int netlink_ignore_routers(unsigned index)
+{
+	char path[PATH_BYTES];
+	path_of_six(index, "disable_ipv6", path);
+	if (read_number(path) != 0)
+		return 0;
+	path_of_six(index, "accept_ra", path);
+	if (read_number(path) == 0)
+		return 0;
+	int fd = open(path, O_WRONLY | O_CLOEXEC);
+	if (fd < 0)
+		return errno;
+	int reason = write(fd, "0", 1) == 1 ? 0 : errno;
+	(void)close(fd);
+	return reason;
+}
+
+/* Settings that keep neighbours from an answer. Each counts as the larger of what the interface has
+ * and what "all" has. An IPv4 address of a role has scope "host" (address.c): with arp_ignore 3 the
+ * kernel answers for no such address, with 8 for none at all, and 4 to 7 are reserved. Answers from
+ * an interface of its own may leave by the one below it, which rp_filter 1 refuses. (Linux,
+ * ip-sysctl.) */
+static const struct obstacle {
+	const char *name;
+	unsigned number;
+	uint32_t from, to;
+	bool is_for_apart;
+	const char *expected;
+} obstacles[] = {
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 3, UINT32_MAX, false, "0, 1 or 2 serve"},
+    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, true, "0 or 2 serve"},
+};
+
+enum code network_answers(struct network *network, const struct network_address *address,
+                          char why[NETWORK_WHY_BYTES])
+{
+	const unsigned own = netlink_place(network, address);
+	const unsigned index = own != 0 ? own : network_index(network, address->interface);
+	why[0] = '\0';
+	if (address->address.family != AF_INET || index == 0)
+		return CODE_OK;
+	for (size_t i = 0; i < sizeof obstacles / sizeof *obstacles; i++) {
+		const struct obstacle *at = &obstacles[i];
+		char path[PATH_BYTES];
+		snprintf(path, sizeof path, "/proc/sys/net/ipv4/conf/all/%s", at->name);
+		/* What there is not yet gets no such setting of its own. */
+		const bool is_made = !at->is_for_apart || own != 0;
+		const uint32_t here = is_made ? netlink_setting(network, index, at->number) : 0;
+		const uint32_t all = read_number(path), value = all > here ? all : here;
+		if (value < at->from || value > at->to ||
+		    (at->is_for_apart && !network_is_apart(address)))
+			continue;
+		snprintf(why, NETWORK_WHY_BYTES, "net.ipv4.conf.%s.%s is %u; %s",
+		         all > here ? "all" : address->interface, at->name, value, at->expected);
+		return CODE_UNSUPPORTED;
+	}
+	return CODE_OK;
+}
+
+/*
+ * Routes around an address: for how long the host is on a link by itself, and the way from an
+ * address to its network where there is no other.
+ */
+
+enum { TICKS_OF_A_SECOND = 100 /* USER_HZ */ };
+
+struct route {
+	unsigned index;
+	bool has_gateway;
+	uint32_t seconds;
+};
+
+static const uint32_t BEHIND_ALL_OTHERS = UINT32_MAX;
+
+static int take_route_attribute(const struct nlattr *attribute, void *context)
+{
+	struct route *route = context;
+	const struct rta_cacheinfo *facts = mnl_attr_get_payload(attribute);
+	uint16_t type = mnl_attr_get_type(attribute);
+	if (type == RTA_OIF)
+		route->index = mnl_attr_get_u32(attribute);
+	else if (type == RTA_GATEWAY || type == RTA_VIA)
+		route->has_gateway = true;
+	else if (type == RTA_CACHEINFO && mnl_attr_get_payload_len(attribute) >= sizeof *facts)
+		route->seconds =
+		    facts->rta_expires <= 0 ? 0 : (uint32_t)facts->rta_expires / TICKS_OF_A_SECOND;
+	return MNL_CB_OK;
+}
+
+static int take_route(const struct nlmsghdr *message, void *context)
+{
+	const struct rtmsg *body = mnl_nlmsg_get_payload(message);
+	if (message->nlmsg_type == RTM_NEWROUTE && body->rtm_type == RTN_UNICAST)
+		mnl_attr_parse(message, sizeof *body, take_route_attribute, context);
+	/* An answer to such a question is one message without an end. */
+	return MNL_CB_STOP;
+}
+
+/* The neighbour to ask for differs from the address in every bit behind the prefix. */
+uint32_t netlink_on_link_for(struct network *network, const struct network_address *address,
+                             unsigned index)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	uint8_t neighbour[ADDRESS_BYTES];
+	struct route route = {.index = 0};
+	memcpy(neighbour, address->address.bytes, sizeof neighbour);
+	for (unsigned bit = address->prefix; bit < ADDRESS_BYTES * 8; bit++)
+		neighbour[bit / 8] ^= (uint8_t)(0x80 >> bit % 8);
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_GETROUTE;
+	message->nlmsg_flags = NLM_F_REQUEST;
+	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->rtm_family = AF_INET6;
+	body->rtm_dst_len = ADDRESS_BYTES * 8;
+	body->rtm_flags = RTM_F_FIB_MATCH; /* the route itself: only that knows its end */
+	mnl_attr_put(message, RTA_DST, sizeof neighbour, neighbour);
+	mnl_attr_put_u32(message, RTA_OIF, index);
+	if (netlink_ask(network, message, take_route, &route) != 0 || route.index != index ||
+	    route.has_gateway)
+		return 0;
+	return route.seconds;
+}
+
+enum code network_way(struct network *network, const struct address *from, const struct address *to,
+                      unsigned *index, struct error *error)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct route route = {.index = 0};
+	size_t width = to->family == ADDRESS_IPV4 ? 4 : ADDRESS_BYTES;
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = RTM_GETROUTE;
+	message->nlmsg_flags = NLM_F_REQUEST;
+	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->rtm_family = to->family;
+	body->rtm_dst_len = body->rtm_src_len = (uint8_t)(width * 8);
+	mnl_attr_put(message, RTA_DST, width, to->bytes);
+	mnl_attr_put(message, RTA_SRC, width, from->bytes);
+	int reason = netlink_ask(network, message, take_route, &route);
+	*index = route.index;
+	if (reason == 0 && route.index != 0)
+		return CODE_OK;
+	return error_set(error, CODE_NOT_FOUND, "no route: %s", strerror(reason));
+}
+
+/* A route that names the address as its source is removed by the kernel together with it. */
+int netlink_set_route(struct network *network, const struct network_address *address,
+                      unsigned index, bool is_wanted)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	uint8_t around[4];
+	if (address->prefix >= 32)
+		return 0;
+	memcpy(around, address->address.bytes, sizeof around);
+	for (unsigned bit = address->prefix; bit < 32; bit++)
+		around[bit / 8] &= (uint8_t) ~(0x80 >> bit % 8);
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = is_wanted ? RTM_NEWROUTE : RTM_DELROUTE;
+	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
+	/* Several addresses of one network have one such route each. */
+	if (is_wanted)
+		message->nlmsg_flags |= NLM_F_CREATE | NLM_F_APPEND;
+	struct rtmsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->rtm_family = AF_INET;
+	body->rtm_dst_len = address->prefix;
+	body->rtm_table = RT_TABLE_MAIN;
+	body->rtm_protocol = RTPROT_STATIC;
+	body->rtm_scope = RT_SCOPE_LINK;
+	body->rtm_type = RTN_UNICAST;
+	mnl_attr_put(message, RTA_DST, sizeof around, around);
+	mnl_attr_put(message, RTA_PREFSRC, sizeof around, address->address.bytes);
+	mnl_attr_put_u32(message, RTA_OIF, index);
+	mnl_attr_put_u32(message, RTA_PRIORITY, BEHIND_ALL_OTHERS);
+	int reason = netlink_ask(network, message, NULL, NULL);
+	/* Without a link there are no routes; it is added with the link. */
+	return reason == (is_wanted ? EEXIST : ESRCH) || reason == ENETDOWN ? 0 : reason;
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Descriptors watched by the loop, which can be let go at any moment and free themselves later.
+ * Knows nothing of what arrives.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <uv.h>
+
+struct watch;
+
+/* Calls `readable` when `fd` is readable or has an error. If the error persists, the callback must
+ * close the watch. Returns 0, or a libuv error and leaves `fd` unchanged. */
+int watch_open(struct watch **watch, uv_loop_t *loop, int fd, void (*readable)(void *context),
+               void *context);
+/* Accepts NULL. The descriptor stays open. */
+void watch_close(struct watch *watch);

@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What keeps this process able to run on a host that is short of memory or of processors: mlockall,
+ * and a real-time policy of the lowest ranks with a limit.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <link.h>
+#include <linux/capability.h>
+#include <malloc.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+#include <uv.h>
+
+#include "daemon/platform/files.h"
+#include "daemon/platform/linux/spawn.h"
+#include "daemon/platform/process.h"
+
+/*
+ * This process on Linux: prctl, and a lock of the open file description, which the kernel drops
+ * when the process is gone, however it ended, and which can be asked about without taking it.
+ */
+
+enum code platform_open_standard(struct error *error)
+{
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) {
+		if (fcntl(fd, F_GETFD) != -1)
+			continue;
+		/* The lowest free number is this one: those below are open. */
+		if (open("/dev/null", O_RDWR) != fd)
+			return error_set(error, CODE_SYSTEM,
+			                 "descriptor %d is closed, and /dev/null does not open: %s",
+			                 fd, strerror(errno));
+	}
+	return CODE_OK;
+}
+
+char **platform_words(int *count, char **given)
+{
+	(void)count;
+	return given;
+}
+
+void platform_no_core_dumps(void)
+{
+	/* Not the resource limit, which the services would inherit. */
+	(void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+}
+
+void platform_keep_from_children(void *bytes, size_t size)
+{
+	const uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
+	uintptr_t from = (uintptr_t)bytes / page * page;
+	uintptr_t to = ((uintptr_t)bytes + size + page - 1) / page * page;
+
+	(void)madvise((void *)from, to - from, MADV_WIPEONFORK);
+}
+
+bool platform_outlive_readers(bool outlive)
+{
+	return signal(SIGPIPE, outlive ? SIG_IGN : SIG_DFL) == SIG_IGN;
+}
+
+uint64_t platform_own_user(void)
+{
+	return geteuid();
+}
+
+/* What the one who has the lock wrote into it; 0 when it cannot be read. */
+static long holder_of(int fd)
+{
+	char text[24] = "";
+	long pid = 0;
+
+	if (pread(fd, text, sizeof text - 1, 0) > 0 && sscanf(text, "%ld", &pid) != 1)
+		pid = 0;
+	return pid;
+}
+
+static enum code taken(int fd, const char *path, struct error *error)
+{
+	return error_set(error, CODE_EXISTS,
+	                 "failoverd is already running (process %ld has locked %s)", holder_of(fd),
+	                 path);
+}
+
+static enum code failed(const char *path, const char *what, struct error *error)
+{
+	return error_set(error, errno == EACCES ? CODE_DENIED : CODE_SYSTEM, "%s: %s: %s", path,
+	                 what, strerror(errno));
+}
+
+enum code platform_lock(const char *path, struct error *error)
+{
+	struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+	char text[24];
+	int length = snprintf(text, sizeof text, "%ld\n", (long)getpid());
+	int opened = file_open_or_make(path, O_RDWR, 0644);
+
+	if (opened < 0)
+		return file_failure(error, path, "open", opened);
+	if (fcntl(opened, F_OFD_SETLK, &whole) != 0) {
+		enum code code = errno == EAGAIN || errno == EACCES ? taken(opened, path, error)
+		                                                    : failed(path, "lock", error);
+		(void)close(opened);
+		return code;
+	}
+	/* The number is for people; the lock holds without it. */
+	if (ftruncate(opened, 0) != 0 || write(opened, text, (size_t)length) != length)
+		(void)lseek(opened, 0, SEEK_SET);
+	return CODE_OK; /* open until this process ends */
+}
+
+enum code platform_become(const char *program, const char *const argv[], struct error *error)
+{
+	(void)execv(program, (char *const *)(uintptr_t)argv);
+	return error_set(error, errno == ENOENT ? CODE_NOT_FOUND : CODE_SYSTEM, "%s: %s", program,
+	                 strerror(errno));
+}
+
+enum code platform_check_lock(const char *path, struct error *error)
+{
+	struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+	enum code code = CODE_OK;
+	int fd = file_open_to_read(path);
+
+	if (fd == UV_ENOENT)
+		return CODE_OK;
+	if (fd < 0)
+		return file_failure(error, path, "open", fd);
+	if (fcntl(fd, F_OFD_GETLK, &whole) != 0)
+		code = failed(path, "lock", error);
+	else if (whole.l_type != F_UNLCK)
+		code = taken(fd, path, error);
+	(void)close(fd);
+	return code;
+}
+
+int64_t platform_lock_holder(const char *path)
+{
+	int fd = file_open_to_read(path);
+	long pid = fd < 0 ? 0 : holder_of(fd);
+
+	if (fd >= 0)
+		(void)close(fd);
+	return pid > 0 ? pid : -1;
+}
+
+enum { COMPUTING_LIMIT_US = 1000000 };
+
+static bool has_capability(unsigned number)
+{
+	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+	struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3];
+	return syscall(SYS_capget, &header, sets) == 0 &&
+	       (sets[number / 32].effective & 1U << number % 32) != 0;
+}
+
+enum code platform_hold_memory(struct error *error)
+{
+	struct rlimit limit;
+	bool is_free = has_capability(CAP_IPC_LOCK) ||
+	               (getrlimit(RLIMIT_MEMLOCK, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY);
+	if (!is_free)
+		return error_set(error, CODE_DENIED,
+		                 "its memory may be paged out (it needs CAP_IPC_LOCK or an "
+		                 "unlimited RLIMIT_MEMLOCK)");
+	if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0)
+		return error_set(error, CODE_DENIED, "its memory may be paged out (mlockall: %s)",
+		                 strerror(errno));
+	return CODE_OK;
+}
+
+void platform_spare_from_oom(void)
+{
+	int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+	if (fd < 0)
+		return;
+	(void)!write(fd, HOLD_OOM_SCORE, sizeof HOLD_OOM_SCORE - 1);
+	(void)close(fd);
+}
+
+/* It must not end the worker before that listens to it. */
+static void survive_limit(void)
+{
+	struct sigaction now;
+	if (sigaction(SIGXCPU, NULL, &now) == 0 && now.sa_handler == SIG_DFL)
+		(void)signal(SIGXCPU, SIG_IGN);
+}
+
+enum code platform_hold_processor(enum hold_rank rank, struct error *error)
+{
+	/* The lowest: above every ordinary process, below those that asked for more. The same for
+	 * the guard and the worker: the kernel spins while another process looks at /proc of a
+	 * process that is being collected (shrink_dcache_parent). A guard before its worker was
+	 * seen to wait so for the worker on the same processor, which never ran again. */
+	const struct sched_param place = {.sched_priority = 1};
+	/* The worker's threads wait for each other, and libuv does so in a loop: one that is in
+	 * front would keep the one it waits for from running. */
+	const int policy = rank == HOLD_GUARD ? SCHED_RR | SCHED_RESET_ON_FORK : SCHED_RR;
+	struct rlimit limit;
+	if (rank == HOLD_WORKER)
+		survive_limit();
+	/* Of the two only the soft one: a child that inherits it may raise it again. */
+	if (getrlimit(RLIMIT_RTTIME, &limit) == 0 && limit.rlim_max > COMPUTING_LIMIT_US) {
+		limit.rlim_cur = COMPUTING_LIMIT_US;
+		(void)setrlimit(RLIMIT_RTTIME, &limit);
+	}
+	if (sched_setscheduler(0, policy, &place) != 0)
+		return error_set(error, CODE_DENIED,
+		                 "a busy host may delay it (real-time priority: %s; it needs "
+		                 "CAP_SYS_NICE, and a "
+		                 "control group that has real-time bandwidth)",
+		                 strerror(errno));
+	return CODE_OK;
+}
+
+void platform_let_processor_go(void)
+{
+	const struct sched_param ordinary = {.sched_priority = 0};
+	(void)sched_setscheduler(0, SCHED_OTHER, &ordinary);
+}
+
+enum code platform_choose_processors(uint64_t processors, struct error *error)
+{
+	cpu_set_t set;
+	CPU_ZERO(&set);
+	for (unsigned i = 0; i < 64; i++)
+		if ((processors >> i & 1) != 0)
+			CPU_SET(i, &set);
+	if (sched_setaffinity(0, sizeof set, &set) == 0)
+		return CODE_OK;
+	return error_set(error, CODE_INVALID, "it uses any processor (`cpus`: %s)",
+	                 strerror(errno));
+}
+
+/* Not in the headers of older systems; kernels before 5.14 refuse it. */
+enum { POPULATE_READ = 22 };
+
+static int load_object(struct dl_phdr_info *object, size_t size, void *context)
+{
+	const uintptr_t page = (uintptr_t)sysconf(_SC_PAGESIZE);
+	(void)size;
+	(void)context;
+	for (unsigned i = 0; i < object->dlpi_phnum; i++) {
+		const ElfW(Phdr) *part = &object->dlpi_phdr[i];
+		const uintptr_t begin = object->dlpi_addr + part->p_vaddr;
+		const uintptr_t first = begin & ~(page - 1);
+		if (part->p_type == PT_LOAD)
+			(void)madvise((void *)first, begin + part->p_memsz - first, POPULATE_READ);
+	}
+	return 0;
+}
+
+void platform_load_program(void)
+{
+	(void)dl_iterate_phdr(load_object, NULL);
+}
+
+void platform_work_in_background(void)
+{
+	platform_let_processor_go();
+}
+
+/*
+ * Memory straight from the kernel. From malloc it could be memory that was used before, which
+ * calloc has to clear, and so to touch, from end to end.
+ */
+
+enum {
+	TABLE_BYTES = 12 * 1024,
+	/* The status of a large cluster needs this much, and may be asked for again and again. */
+	REUSED_BYTES = 4 * 1024 * 1024,
+	HEAP_STEP_BYTES = 128 * 1024, /* as glibc has it */
+};
+
+void *platform_pages_take(size_t size)
+{
+	void *pages = mmap(NULL, size, PROT_READ | PROT_WRITE,
+	                   MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	if (pages == MAP_FAILED)
+		return NULL;
+	/* A huge page would fill the gaps. Where there are none, this fails and does no harm. */
+	(void)madvise(pages, size, MADV_NOHUGEPAGE);
+	return pages;
+}
+
+void platform_pages_return(void *pages, size_t size)
+{
+	if (pages != NULL)
+		(void)munmap(pages, size);
+}
+
+/* By itself, glibc takes from the heap whatever is smaller than the largest block that was freed:
+ * mallopt(3). */
+void platform_pages_for_tables(bool is_wanted)
+{
+#ifdef __GLIBC__
+	(void)mallopt(M_MMAP_THRESHOLD, is_wanted ? TABLE_BYTES : REUSED_BYTES);
+	(void)mallopt(M_TRIM_THRESHOLD, is_wanted ? TABLE_BYTES : REUSED_BYTES);
+	(void)mallopt(M_TOP_PAD, is_wanted ? 0 : HEAP_STEP_BYTES);
+	(void)malloc_trim(0);
+#else
+	(void)is_wanted;
+#endif
+}

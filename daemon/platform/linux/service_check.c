@@ -1,0 +1,424 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What systemctl says of units, and /proc of processes. Who asks may be anybody: both can be read
+ * by every user.
+ */
+#include <ctype.h>
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "config/config.h"
+#include "config/interpreter.h"
+#include "daemon/platform/linux/spawn.h"
+#include "daemon/platform/service_check.h"
+
+/*
+ * The units that a command has systemd start: by systemctl, by service(8), or by the scripts of
+ * /etc/init.d, also in a script for a shell.
+ */
+
+enum { UNIT_NAMES_MAX = 16 };
+
+struct unit_names {
+	const char *names[UNIT_NAMES_MAX]; /* as they are written, in `text` */
+	unsigned count;
+	char text[CONFIG_COMMAND_BYTES];
+};
+
+/*
+ * A command is looked at as its words, and the script of a shell as several of them. Quotes within
+ * that script are taken for blanks: names of units have none.
+ */
+
+static const char INIT_SCRIPTS[] = "/etc/init.d/";
+
+struct words {
+	const char *at[CONFIG_WORDS_MAX];
+	unsigned count;
+};
+
+static bool is_one_of(const char *word, const char *const *others)
+{
+	for (; *others != NULL; others++)
+		if (strcmp(word, *others) == 0)
+			return true;
+	return false;
+}
+
+/* `enable --now` starts them, too. */
+static bool starts(const char *verb)
+{
+	static const char *const verbs[] = {"start", "restart", "reload-or-restart", "enable",
+	                                    NULL};
+	return is_one_of(verb, verbs);
+}
+
+static void add(struct unit_names *found, const char *name)
+{
+	if (found->count < UNIT_NAMES_MAX)
+		found->names[found->count++] = name;
+}
+
+/* The units that follow the verb. */
+static void take_systemctl(struct unit_names *found, const struct words *words, unsigned first)
+{
+	bool has_verb = false;
+	for (unsigned i = first; i < words->count; i++) {
+		if (words->at[i][0] == '-')
+			continue;
+		if (has_verb)
+			add(found, words->at[i]);
+		else if (!starts(words->at[i]))
+			return;
+		has_verb = true;
+	}
+}
+
+static void take(struct unit_names *found, struct words *words)
+{
+	static const char *const before[] = {"exec", "sudo", NULL};
+	static const char *const others[] = {"service", "invoke-rc.d", NULL};
+	unsigned at = 0;
+	while (at < words->count && is_one_of(words->at[at], before))
+		at++;
+	if (at < words->count) {
+		const char *program = words->at[at], *slash = strrchr(program, '/');
+		const char *base = slash == NULL ? program : slash + 1;
+		const unsigned left = words->count - at;
+		if (strcmp(base, "systemctl") == 0)
+			take_systemctl(found, words, at + 1);
+		else if (strcmp(program, COMMAND_SELF) == 0 && left > 3)
+			add(found, words->at[at + 3]);
+		else if (is_one_of(base, others) && left > 2 && starts(words->at[at + 2]))
+			add(found, words->at[at + 1]);
+		else if (strncmp(program, INIT_SCRIPTS, sizeof INIT_SCRIPTS - 1) == 0 && left > 1 &&
+		         starts(words->at[at + 1]))
+			add(found, base);
+	}
+	words->count = 0;
+}
+
+/* Commands end at these, words also at blanks. */
+static void take_script(struct unit_names *found, char *script)
+{
+	struct words words = {.count = 0};
+	for (bool more = true; more;) {
+		const size_t length = strcspn(script, " \t'\"\n;&|()");
+		const char end = script[length];
+		more = end != '\0';
+		script[length] = '\0';
+		if (length > 0 && words.count < CONFIG_WORDS_MAX)
+			words.at[words.count++] = script;
+		if (!more || strchr("\n;&|()", end) != NULL)
+			take(found, &words);
+		script += length + 1;
+	}
+}
+
+static void unit_names_find(struct unit_names *found, const struct command *command)
+{
+	const bool is_shell = interpreter_of(command->words) == INTERPRETER_READS;
+	struct words words = {.count = command->word_count};
+	found->count = 0;
+	memcpy(found->text, command->words, sizeof found->text);
+	char *word = found->text;
+	for (uint8_t i = 0; i < command->word_count; i++, word += strlen(word) + 1)
+		words.at[i] = word;
+	if (!is_shell)
+		take(found, &words);
+	else if (command->word_count > 2 && strchr(words.at[1], 'c') != NULL)
+		take_script(found, found->text + (words.at[2] - found->text));
+}
+
+enum {
+	WORDS_MAX = 10, /* of a question, without the units */
+	PATH_BYTES = 64,
+};
+
+static const char OWN_UNIT[] = "failoverd.service";
+
+/* --- what a unit runs */
+
+static const char *word_of(const struct command *command, unsigned number)
+{
+	const char *word = command->words;
+	while (number-- > 0)
+		word += strlen(word) + 1;
+	return word;
+}
+
+/* By whatever path: /bin may be /usr/bin, and a program may have links. */
+static bool is_same_file(const char *one, const char *other)
+{
+	struct stat first, second;
+	return strcmp(one, other) == 0 ||
+	       (stat(one, &first) == 0 && stat(other, &second) == 0 &&
+	        first.st_dev == second.st_dev && first.st_ino == second.st_ino);
+}
+
+/* As `systemctl show` writes it: { path=PROGRAM ; argv[]=WORD WORD ; */
+static bool runs_program(const char *line, const char *program)
+{
+	static const char path_key[] = "path=";
+	char path[PATH_MAX];
+	const char *at = strstr(line, path_key), *end = at == NULL ? NULL : strstr(at, " ;");
+	if (end == NULL)
+		return false;
+	at += strlen(path_key);
+	(void)snprintf(path, sizeof path, "%.*s", (int)(end - at), at);
+	return is_same_file(path, program);
+}
+
+static bool runs_command(const char *line, const struct command *command)
+{
+	static const char words_key[] = " argv[]=";
+	char expected[CONFIG_COMMAND_BYTES + 32];
+	if (interpreter_of(command->words) == INTERPRETER_NONE)
+		return runs_program(line, command->words);
+	int length = snprintf(expected, sizeof expected, "%s", words_key);
+	for (unsigned i = 0; i < command->word_count; i++)
+		length += snprintf(expected + length, sizeof expected - (size_t)length, "%s ",
+		                   word_of(command, i));
+	(void)snprintf(expected + length, sizeof expected - (size_t)length, ";");
+	return strstr(line, expected) != NULL;
+}
+
+/* --- the answer: blocks of KEY=VALUE with a blank line between them */
+
+struct block {
+	const struct command *command; /* only units that run it; NULL: all */
+	struct service service;
+	char triggers[SERVICE_NAME_BYTES]; /* sockets and timers that may start it */
+	bool is_meant;
+};
+
+/* NULL: the line has another key. */
+static const char *value_of(const char *line, const char *key)
+{
+	const size_t length = strlen(key);
+	return strncmp(line, key, length) == 0 && line[length] == '=' ? line + length + 1 : NULL;
+}
+
+static void copy_word(char out[SERVICE_NAME_BYTES], const char *words)
+{
+	(void)snprintf(out, SERVICE_NAME_BYTES, "%.*s", (int)strcspn(words, " "), words);
+}
+
+static void take_line(const char *line, struct block *block)
+{
+	struct service *service = &block->service;
+	const char *value;
+	if ((value = value_of(line, "Id")) != NULL)
+		copy_word(service->name, value);
+	else if ((value = value_of(line, "ExecStart")) != NULL) {
+		block->is_meant |= block->command != NULL && runs_command(value, block->command);
+		service->is_hollow |= runs_program(value, "/bin/true");
+	} else if ((value = value_of(line, "NeedDaemonReload")) != NULL)
+		service->is_outdated = strcmp(value, "yes") == 0;
+	else if ((value = value_of(line, "Restart")) != NULL)
+		service->is_restarted = strcmp(value, "no") != 0;
+	else if ((value = value_of(line, "ActiveState")) != NULL)
+		service->is_active = strcmp(value, "active") == 0;
+	else if ((value = value_of(line, "LoadState")) != NULL) {
+		service->is_absent = strcmp(value, "not-found") == 0;
+		service->is_masked = strcmp(value, "masked") == 0;
+	} else if ((value = value_of(line, "TriggeredBy")) != NULL)
+		copy_word(block->triggers, value);
+	else if (((value = value_of(line, "WantedBy")) != NULL ||
+	          (value = value_of(line, "RequiredBy")) != NULL) &&
+	         *value != '\0')
+		copy_word(service->wanted_by, value);
+}
+
+/* A socket or timer that is enabled, or waits now, starts the service later. */
+static bool is_set(const char *trigger)
+{
+	const char *const words[] = {
+	    "systemctl", "show",  "--no-pager", "--property", "WantedBy,ActiveState",
+	    "--",        trigger, NULL};
+	char *text = spawn_for_output(words, -1, SERVICES_WAIT_S, NULL);
+	const bool is = text != NULL && (strstr(text, "ActiveState=active") != NULL ||
+	                                 strstr(text, "WantedBy=\n") == NULL);
+	free(text);
+	return is;
+}
+
+/* Debian generates the links of PostgreSQL's clusters from files of their own. */
+static void write_remedy(struct service *service, const char *enabled)
+{
+	char version[16], cluster[64];
+	if (sscanf(service->name, "postgresql@%15[0-9]-%63[^.].service", version, cluster) == 2 &&
+	    strcmp(service->wanted_by, "postgresql.service") == 0)
+		(void)snprintf(service->remedy, sizeof service->remedy,
+		               "write manual into /etc/postgresql/%s/%s/start.conf and run "
+		               "systemctl daemon-reload",
+		               version, cluster);
+	else
+		(void)snprintf(service->remedy, sizeof service->remedy, "systemctl disable %s",
+		               enabled);
+}
+
+static void finish(struct block *block, void (*found)(void *context, const struct service *service),
+                   void *context)
+{
+	struct service *service = &block->service;
+	const bool is_meant = block->command == NULL || block->is_meant;
+	if (is_meant && service->name[0] != '\0' && strcmp(service->name, OWN_UNIT) != 0) {
+		const char *enabled = service->name;
+		if (service->wanted_by[0] == '\0' && block->triggers[0] != '\0' &&
+		    is_set(block->triggers)) {
+			memcpy(service->wanted_by, block->triggers, sizeof service->wanted_by);
+			enabled = block->triggers;
+		}
+		write_remedy(service, enabled);
+		service->is_named = block->command == NULL;
+		found(context, service);
+	}
+	*block = (struct block){.command = block->command};
+}
+
+static void tell(char *text, const struct command *command,
+                 void (*found)(void *context, const struct service *service), void *context)
+{
+	struct block block = {.command = command};
+	for (char *line = text, *end; line != NULL; line = end) {
+		end = strchr(line, '\n');
+		if (end != NULL)
+			*end++ = '\0';
+		if (*line != '\0')
+			take_line(line, &block);
+		else
+			finish(&block, found, context);
+	}
+}
+
+void services_of(const struct command *command,
+                 void (*found)(void *context, const struct service *service), void *context)
+{
+	static const char keys[] =
+	    "Id,ExecStart,WantedBy,RequiredBy,TriggeredBy,ActiveState,LoadState,Restart,"
+	    "NeedDaemonReload";
+	const char *words[WORDS_MAX + UNIT_NAMES_MAX] = {
+	    "systemctl", "show", "--all", "--no-pager", "--property", keys, "--"};
+	unsigned count = 7;
+	struct unit_names named;
+	unit_names_find(&named, command);
+	for (unsigned i = 0; i < named.count; i++)
+		words[count++] = named.names[i];
+	if (named.count == 0)
+		words[count++] = "*.service";
+	char *text = spawn_for_output(words, -1, SERVICES_WAIT_S, NULL);
+	if (text != NULL)
+		tell(text, named.count > 0 ? NULL : command, found, context);
+	free(text);
+}
+
+void services_named(const struct command *command, void (*found)(void *context, const char *name),
+                    void *context)
+{
+	struct unit_names named;
+	unit_names_find(&named, command);
+	for (unsigned i = 0; i < named.count; i++)
+		found(context, named.names[i]);
+}
+
+/* --- processes */
+
+static bool runs_now(const char *pid, const struct command *command)
+{
+	char path[PATH_BYTES], text[2 * CONFIG_COMMAND_BYTES];
+	(void)snprintf(path, sizeof path, "/proc/%.20s/cmdline", pid);
+	const int fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	const ssize_t length = read(fd, text, sizeof text);
+	(void)close(fd);
+	const char *last = word_of(command, command->word_count - 1U);
+	const size_t expected = (size_t)(last - command->words) + strlen(last) + 1;
+	/* Before the words of a script the system puts those of its interpreter. */
+	const size_t before =
+	    length > 0 && (size_t)length > expected ? (size_t)length - expected : 0;
+	return length > 0 && (size_t)length == before + expected &&
+	       memcmp(text + before, command->words, expected) == 0 &&
+	       (before == 0 || text[before - 1] == '\0');
+}
+
+int64_t services_process(const struct command *command)
+{
+	DIR *stream = opendir("/proc");
+	int64_t found = 0;
+	if (stream == NULL || command->word_count == 0) {
+		if (stream != NULL)
+			(void)closedir(stream);
+		return 0;
+	}
+	for (const struct dirent *entry; found == 0 && (entry = readdir(stream)) != NULL;)
+		if (isdigit((unsigned char)entry->d_name[0]) && runs_now(entry->d_name, command))
+			found = strtoll(entry->d_name, NULL, 10);
+	(void)closedir(stream);
+	return found;
+}
+
+/*
+ * Commands of systemd against what is wrong with a unit.
+ */
+
+static const struct {
+	const char *before,
+	    *after; /* the name of the unit stands between them, if both are there */
+} remedies[SERVICE_FAULTS] = {
+    [SERVICE_FAULT_RUNS] = {"systemctl stop ", ""},
+    [SERVICE_FAULT_BARRED] = {"systemctl unmask ", ""},
+    [SERVICE_FAULT_HOLLOW] = {"see systemctl list-units '", "@*'"},
+    [SERVICE_FAULT_OUTDATED] = {"systemctl daemon-reload", NULL},
+    [SERVICE_FAULT_RESTARTED] = {"set Restart=no with systemctl edit ", ""},
+    [SERVICE_FAULT_SILENT] = {"is dbus installed?", NULL},
+};
+
+enum code services_set_manual(const char *name, struct error *error)
+{
+	return error_set(error, CODE_UNSUPPORTED, "systemctl disable %s", name);
+}
+
+void services_remedy(enum service_fault fault, const char *name, char out[SERVICE_REMEDY_BYTES])
+{
+	const char *before = remedies[fault].before, *after = remedies[fault].after;
+	/* Instances have the name without its ending. */
+	const size_t length = fault == SERVICE_FAULT_HOLLOW ? strcspn(name, ".") : strlen(name);
+	(void)snprintf(out, SERVICE_REMEDY_BYTES, "%s%.*s%s", before,
+	               after == NULL ? 0 : (int)length, name, after == NULL ? "" : after);
+}
+
+/*
+ * Linux has neither a registry nor services with an account of their own beside their units.
+ */
+
+bool platform_has_registry(void)
+{
+	return false;
+}
+
+enum code platform_registry_read(const char *path, uint8_t *bytes, size_t size, size_t *length,
+                                 struct error *error)
+{
+	(void)bytes;
+	(void)size;
+	*length = 0;
+	return error_set(error, CODE_UNSUPPORTED, "%s: only Windows has a registry", path);
+}
+
+enum code platform_service_account(const char *service, uint8_t *bytes, size_t size, size_t *length,
+                                   struct error *error)
+{
+	(void)bytes;
+	(void)size;
+	*length = 0;
+	return error_set(error, CODE_UNSUPPORTED, "%s: only Windows has such services", service);
+}

@@ -1,0 +1,477 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Datagram sockets and the filter that keeps strangers from waking the daemon. Knows no datagram's
+ * meaning.
+ */
+#include "daemon/platform/linux/sockets.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "config/print.h"
+#include "daemon/platform/linux/files.h"
+#include "daemon/platform/linux/procfs.h"
+#include "daemon/platform/linux/users.h"
+#include "daemon/platform/sockets.h"
+
+/*
+ * struct address to and from the forms of the socket interface.
+ */
+
+static_assert((int)ADDRESS_IPV4 == AF_INET && (int)ADDRESS_IPV6 == AF_INET6,
+              "this directory takes families as they are");
+
+size_t address_bytes(uint8_t family)
+{
+	return family == AF_INET ? 4 : 16;
+}
+
+socklen_t sockaddr_fill(const struct address *address, uint16_t port,
+                        struct sockaddr_storage *storage)
+{
+	memset(storage, 0, sizeof *storage);
+	if (address->family == AF_INET) {
+		struct sockaddr_in in = {.sin_family = AF_INET, .sin_port = htons(port)};
+		memcpy(&in.sin_addr, address->bytes, 4);
+		memcpy(storage, &in, sizeof in);
+		return sizeof in;
+	}
+	struct sockaddr_in6 in6 = {.sin6_family = AF_INET6, .sin6_port = htons(port)};
+	memcpy(&in6.sin6_addr, address->bytes, 16);
+	memcpy(storage, &in6, sizeof in6);
+	return sizeof in6;
+}
+
+/*
+ * Small packet filters as classic BPF. Each requirement is: load, compare and jump over the drop,
+ * drop. Each choice is: load, compare and jump to the next choice, for each word; answer.
+ */
+
+static void append(struct filter *filter, struct sock_filter step)
+{
+	assert(filter->length < FILTER_STEPS_MAX);
+	filter->steps[filter->length++] = step;
+}
+
+static void append_drop(struct filter *filter)
+{
+	append(filter, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, 0));
+}
+
+void filter_begin(struct filter *filter)
+{
+	filter->length = 0;
+}
+
+/* Packets longer than this are dropped. */
+static void filter_at_most(struct filter *filter, uint32_t length)
+{
+	append(filter, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_LEN, 0));
+	append(filter, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, length, 0, 1));
+	append_drop(filter);
+}
+
+static uint32_t big_endian(const uint8_t *bytes, size_t width)
+{
+	uint32_t value = 0;
+	for (size_t i = 0; i < width; i++)
+		value = value << 8 | bytes[i];
+	return value;
+}
+
+void filter_require(struct filter *filter, uint32_t offset, const uint8_t *bytes, size_t length)
+{
+	while (length > 0) {
+		size_t width = length >= 4 ? 4 : length >= 2 ? 2 : 1;
+		unsigned short size = width == 4 ? BPF_W : width == 2 ? BPF_H : BPF_B;
+		uint32_t wanted = big_endian(bytes, width);
+		/* A load beyond the end of the packet drops it. */
+		append(filter, (struct sock_filter)BPF_STMT(BPF_LD | size | BPF_ABS, offset));
+		append(filter,
+		       (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, wanted, 1, 0));
+		append_drop(filter);
+		offset += (uint32_t)width;
+		bytes += width;
+		length -= width;
+	}
+}
+
+static enum code attach(struct filter *filter, int fd, int option, uint32_t answer,
+                        struct error *error)
+{
+	append(filter, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, answer));
+	struct sock_fprog program = {.len = filter->length, .filter = filter->steps};
+	if (setsockopt(fd, SOL_SOCKET, option, &program, sizeof program) != 0)
+		return error_set(error, CODE_UNSUPPORTED, "cannot filter packets in the kernel: %s",
+		                 strerror(errno));
+	return CODE_OK;
+}
+
+/* What is left passes. */
+static enum code filter_attach(struct filter *filter, int fd, struct error *error)
+{
+	return attach(filter, fd, SO_ATTACH_FILTER, UINT32_MAX, error);
+}
+
+void filter_look_at(struct filter *filter, uint32_t offset)
+{
+	append(filter, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset));
+}
+
+bool filter_pass_if(struct filter *filter, const uint8_t word[FILTER_WORD_BYTES])
+{
+	/* And one for the end. */
+	if (filter->length + 3 > FILTER_STEPS_MAX)
+		return false;
+	append(filter, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K,
+	                                            big_endian(word, FILTER_WORD_BYTES), 0, 1));
+	append(filter, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, UINT32_MAX));
+	return true;
+}
+
+enum code filter_attach_strict(struct filter *filter, int fd, struct error *error)
+{
+	return attach(filter, fd, SO_ATTACH_FILTER, 0, error);
+}
+
+/* Packets with these bytes, whole words of four, at `offset` go to socket number `chosen`. */
+static void filter_choose(struct filter *filter, uint32_t offset, const uint8_t *bytes,
+                          size_t length, uint32_t chosen)
+{
+	assert(length % FILTER_WORD_BYTES == 0);
+	for (; length > 0; length -= FILTER_WORD_BYTES) {
+		/* Over what is left of this choice. */
+		const uint8_t next = (uint8_t)((length / FILTER_WORD_BYTES - 1) * 2 + 1);
+		append(filter, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset));
+		append(filter,
+		       (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K,
+		                                    big_endian(bytes, FILTER_WORD_BYTES), 0, next));
+		offset += FILTER_WORD_BYTES;
+		bytes += FILTER_WORD_BYTES;
+	}
+	append(filter, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, chosen));
+}
+
+/* What is left goes to the first of the sockets that share the address of `fd`. */
+static enum code filter_attach_choice(struct filter *filter, int fd, struct error *error)
+{
+	return attach(filter, fd, SO_ATTACH_REUSEPORT_CBPF, 0, error);
+}
+
+enum {
+	/* A burst of junk must not push out heartbeats: room for some thousand datagrams. */
+	RECEIVE_BYTES = 4 << 20,
+	/* For what one address sends: some hundred. There may be 60 such sockets. */
+	RECEIVE_BYTES_OF_ONE = 512 << 10,
+	UDP_HEADER_BYTES = 8,
+	/* Of the source in the headers of IPv4 (RFC 791) and IPv6 (RFC 8200). */
+	SOURCE_OFFSET_V4 = 12,
+	SOURCE_OFFSET_V6 = 8,
+};
+
+static bool set_option(int fd, int level, int name, int value)
+{
+	return setsockopt(fd, level, name, &value, sizeof value) == 0;
+}
+
+/* Options whose failure leaves a worse socket, not a useless one, are not checked. */
+static bool set_options(int fd, int family, int receive_bytes)
+{
+	if (!set_option(fd, SOL_SOCKET, SO_RCVBUFFORCE, receive_bytes))
+		set_option(fd, SOL_SOCKET, SO_RCVBUF, receive_bytes);
+	/* Packet sizes learned from unsigned ICMP are ignored: a stranger could shrink them. */
+	if (family == AF_INET) {
+		set_option(fd, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_INTERFACE);
+		return set_option(fd, IPPROTO_IP, IP_FREEBIND, 1);
+	}
+	set_option(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER, IPV6_PMTUDISC_INTERFACE);
+	return set_option(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1) &&
+	       set_option(fd, IPPROTO_IPV6, IPV6_FREEBIND, 1);
+}
+
+/* The class selector in front is the priority of the queue of this host, too. The lower two bits of
+ * the byte are for congestion. A process that may not choose (RFC 2474) sends as usual. */
+static void ask_for_class(int fd, int family, uint8_t dscp)
+{
+	if (family == AF_INET)
+		set_option(fd, IPPROTO_IP, IP_TOS, dscp << 2);
+	else
+		set_option(fd, IPPROTO_IPV6, IPV6_TCLASS, dscp << 2);
+	/* After the byte, which sets a priority of its own. More than 6 is not for everybody. */
+	set_option(fd, SOL_SOCKET, SO_PRIORITY, dscp / 8 > 6 ? 6 : dscp / 8);
+}
+
+static enum code bind_error(const struct address *address, uint16_t port, struct error *error)
+{
+	char text[ADDRESS_TEXT_BYTES];
+	address_format(address, text);
+	if (errno == EADDRINUSE)
+		return error_set(error, CODE_EXISTS,
+		                 "UDP port %u of %s is in use by another process", port, text);
+	return error_set(error, errno == EACCES || errno == EPERM ? CODE_DENIED : CODE_SYSTEM,
+	                 "cannot listen on UDP port %u of %s: %s", port, text, strerror(errno));
+}
+
+static enum code make_socket(int family, int receive_bytes, int *fd, struct error *error)
+{
+	int made = socket(family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (made >= 0 && set_options(made, family, receive_bytes)) {
+		*fd = made;
+		return CODE_OK;
+	}
+	enum code code =
+	    error_set(error, CODE_SYSTEM, "cannot make a UDP socket: %s", strerror(errno));
+	if (made >= 0)
+		close(made);
+	return code;
+}
+
+static enum code hand_over(uv_udp_t *udp, int fd, int family, uint8_t dscp, struct error *error)
+{
+	ask_for_class(fd, family, dscp);
+	int failed = uv_udp_open(udp, fd);
+	if (failed != 0) {
+		close(fd);
+		return error_set(error, CODE_SYSTEM, "listen for datagrams: %s",
+		                 uv_strerror(failed));
+	}
+	/* libuv sets this; it would let any local user bind the same port and take our heartbeats.
+	 */
+	set_option(fd, SOL_SOCKET, SO_REUSEADDR, 0);
+	return CODE_OK;
+}
+
+enum code platform_udp_open(uv_udp_t *udp, const struct address *address, uint16_t port,
+                            uint8_t dscp, struct error *error)
+{
+	int fd = -1;
+	enum code code = make_socket(address->family, RECEIVE_BYTES, &fd, error);
+	if (code != CODE_OK)
+		return code;
+	struct sockaddr_storage at;
+	socklen_t length = sockaddr_fill(address, port, &at);
+	if (bind(fd, (const struct sockaddr *)&at, length) != 0) {
+		code = bind_error(address, port, error);
+		close(fd);
+		return code;
+	}
+	return hand_over(udp, fd, address->family, dscp, error);
+}
+
+/* `first` was bound without SO_REUSEPORT, which found out whether another process has the port. */
+enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, struct error *error)
+{
+	uv_os_fd_t beside;
+	struct sockaddr_storage at;
+	socklen_t length = sizeof at;
+	if (uv_fileno((const uv_handle_t *)first, &beside) != 0 ||
+	    getsockname(beside, (struct sockaddr *)&at, &length) != 0)
+		return error_set(error, CODE_SYSTEM, "only an open socket can be joined");
+	int fd = -1;
+	enum code code = make_socket(at.ss_family, RECEIVE_BYTES_OF_ONE, &fd, error);
+	if (code != CODE_OK)
+		return code;
+	if (!set_option(beside, SOL_SOCKET, SO_REUSEPORT, 1) ||
+	    !set_option(fd, SOL_SOCKET, SO_REUSEPORT, 1) ||
+	    bind(fd, (const struct sockaddr *)&at, length) != 0) {
+		code =
+		    error_set(error, CODE_SYSTEM, "cannot share a UDP port: %s", strerror(errno));
+		close(fd);
+		return code;
+	}
+	return hand_over(udp, fd, at.ss_family, dscp, error);
+}
+
+enum code platform_udp_sort(const uv_udp_t *first, const struct address *sources, size_t count,
+                            struct error *error)
+{
+	uv_os_fd_t fd;
+	struct filter filter;
+	if (uv_fileno((const uv_handle_t *)first, &fd) != 0)
+		return error_set(error, CODE_SYSTEM, "only what arrives at open sockets is sorted");
+	filter_begin(&filter);
+	for (size_t i = 0; i < count; i++) {
+		int offset = sources[i].family == AF_INET ? SOURCE_OFFSET_V4 : SOURCE_OFFSET_V6;
+		/* The sockets are numbered in the order in which they were bound. */
+		filter_choose(&filter, (uint32_t)(SKF_NET_OFF + offset), sources[i].bytes,
+		              address_bytes(sources[i].family), (uint32_t)i + 1);
+	}
+	return filter_attach_choice(&filter, fd, error);
+}
+
+enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *matches,
+                              size_t count, size_t longest, struct error *error)
+{
+	if (count > DATAGRAM_MATCHES_MAX)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "%zu matches for a socket filter; at most %d", count,
+		                 DATAGRAM_MATCHES_MAX);
+	uv_os_fd_t fd;
+	struct filter filter;
+	if (uv_fileno((const uv_handle_t *)udp, &fd) != 0)
+		return error_set(error, CODE_SYSTEM, "a socket filter needs an open socket");
+	filter_begin(&filter);
+	filter_at_most(&filter, UDP_HEADER_BYTES + (uint32_t)longest);
+	for (size_t i = 0; i < count; i++)
+		filter_require(&filter, UDP_HEADER_BYTES + (uint32_t)matches[i].offset,
+		               matches[i].bytes, matches[i].length);
+	return filter_attach(&filter, fd, error);
+}
+
+int platform_udp_read(struct udp_reader *reader)
+{
+	return uv_udp_recv_start(&reader->udp, reader->lend, reader->received);
+}
+
+void platform_udp_closed(struct udp_reader *reader)
+{
+	(void)reader;
+}
+
+/*
+ * Commands come through a socket in the file system here, which its mode keeps for a user and a
+ * group; the kernel tells who connected.
+ */
+
+enum {
+	SOCKET_PATH_BYTES = 107, /* what every Unix has room for, without the zero */
+	BACKLOG = 128,           /* a full one would refuse those that come in a burst */
+	GROUPS_MAX = 64,         /* of who connects; with more it may do less */
+};
+
+const char PLATFORM_READERS[] = "failoverd-web";
+
+struct access {
+	uid_t user;
+	gid_t group;
+	bool has_group;
+};
+
+enum code platform_access_open(struct access **access, const char *group, struct error *error)
+{
+	struct access *made = calloc(1, sizeof *made);
+	enum code code = CODE_OK;
+
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->user = geteuid();
+	made->has_group = group[0] != '\0';
+	if (made->has_group)
+		code = credentials_group(group, &made->group, error);
+	if (code == CODE_OK)
+		*access = made;
+	else
+		free(made);
+	return code;
+}
+
+void platform_access_close(struct access *access)
+{
+	free(access);
+}
+
+/* Before anybody can connect: bound, but not yet listening. */
+static int set_access(const struct access *access, const char *path)
+{
+	const gid_t group = access->has_group ? access->group : (gid_t)-1;
+
+	return path_share_socket(path, group, 0660) ? 0 : uv_translate_sys_error(errno);
+}
+
+enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const char *path,
+                                 uv_connection_cb connected, struct error *error)
+{
+	int failed;
+
+	if (strlen(path) > SOCKET_PATH_BYTES)
+		return error_set(error, CODE_TOO_LARGE,
+		                 "%s: too long for a socket; at most %d characters are possible: "
+		                 "choose a shorter --run-dir",
+		                 path, SOCKET_PATH_BYTES);
+	(void)unlink(path);
+	failed = uv_pipe_bind(pipe, path);
+	if (failed == 0)
+		failed = set_access(access, path);
+	if (failed == 0)
+		failed = uv_listen((uv_stream_t *)pipe, BACKLOG, connected);
+	if (failed == 0)
+		return CODE_OK;
+	return error_set(error, failed == UV_EPERM ? CODE_DENIED : CODE_SYSTEM, "%s: listen: %s%s",
+	                 path, uv_strerror(failed),
+	                 failed == UV_EPERM && access->has_group
+	                     ? ": the user of the daemon must be in the `group` of the "
+	                       "configuration (SupplementaryGroups= of the unit)"
+	                     : "");
+}
+
+/* ERANGE and kernels before 4.13: without supplementary groups who connects may do less, not more.
+ */
+static bool is_in_group(int fd, gid_t group)
+{
+	gid_t groups[GROUPS_MAX];
+	socklen_t length = sizeof groups;
+
+	if (getsockopt(fd, SOL_SOCKET, SO_PEERGROUPS, groups, &length) != 0)
+		return false;
+	for (size_t i = 0; i < length / sizeof groups[0]; i++) {
+		if (groups[i] == group)
+			return true;
+	}
+	return false;
+}
+
+/* Also the open socket in *fd. */
+static bool who_connected(const uv_pipe_t *connection, struct ucred *peer, uv_os_fd_t *fd)
+{
+	socklen_t length = sizeof *peer;
+
+	return uv_fileno((const uv_handle_t *)connection, fd) == 0 &&
+	       getsockopt(*fd, SOL_SOCKET, SO_PEERCRED, peer, &length) == 0;
+}
+
+/* A socket in the file system cannot be reached from elsewhere. */
+bool platform_access_is_local(const uv_pipe_t *connection)
+{
+	(void)connection;
+	return true;
+}
+
+bool platform_access_has(const struct access *access, const uv_pipe_t *connection)
+{
+	struct ucred peer;
+	uv_os_fd_t fd;
+
+	if (!who_connected(connection, &peer, &fd))
+		return false;
+	if (peer.uid == 0 || peer.uid == access->user)
+		return true;
+	return access->has_group && (peer.gid == access->group || is_in_group(fd, access->group));
+}
+
+/* Who logged in stays known through sudo and su: proc_pid_loginuid(5). */
+void platform_access_user(const uv_pipe_t *connection, char *user, size_t size)
+{
+	struct ucred peer;
+	uv_os_fd_t fd;
+	uint32_t login;
+
+	user[0] = '\0';
+	if (!who_connected(connection, &peer, &fd))
+		return;
+	if (!procfs_login(peer.pid, &login))
+		login = peer.uid;
+	(void)snprintf(user, size, "%" PRIu32, login);
+}
+
+void platform_access_connect(uv_connect_t *connect, uv_pipe_t *pipe, const char *path,
+                             uv_connect_cb connected)
+{
+	uv_pipe_connect(connect, pipe, path, connected);
+}

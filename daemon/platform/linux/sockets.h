@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Small programs that the kernel runs for a packet before it costs a wake-up: they drop what lacks
+ * some bytes at their places, or choose a socket by them. Knows no protocol.
+ */
+#pragma once
+
+#include <linux/filter.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/socket.h>
+
+#include "config/config.h"
+#include "proto/base/error.h"
+
+/* --- sockaddr:
+ * struct address to and from the forms of the socket interface.
+ */
+
+socklen_t sockaddr_fill(const struct address *address, uint16_t port,
+                        struct sockaddr_storage *storage);
+/* Bytes of an address of this family: 4 or 16. */
+size_t address_bytes(uint8_t family);
+
+/* Two for each address of a configuration and of the one before it, and some to begin with. */
+enum { FILTER_STEPS_MAX = 528, FILTER_WORD_BYTES = 4 };
+
+struct filter {
+	struct sock_filter steps[FILTER_STEPS_MAX];
+	unsigned short length;
+};
+
+void filter_begin(struct filter *filter);
+/* Packets without these bytes at `offset` are dropped, also those too short to have them. */
+void filter_require(struct filter *filter, uint32_t offset, const uint8_t *bytes, size_t length);
+
+/* Takes the word at `offset` for filter_pass_if; packets too short to have it are dropped. */
+void filter_look_at(struct filter *filter, uint32_t offset);
+/* Packets with this word there pass. False: the filter is full. */
+bool filter_pass_if(struct filter *filter, const uint8_t word[FILTER_WORD_BYTES]);
+/* What is left is dropped. */
+enum code filter_attach_strict(struct filter *filter, int fd, struct error *error);

@@ -1,0 +1,582 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Interfaces that an address has for itself: a VLAN interface, and above it or above the interface
+ * itself a macvlan, which has a link address of its own. They are found by what they are and not by
+ * their names, so that another process ends what one left.
+ *
+ * Such an interface has no other address. The kernel must not add a link-local address or one from
+ * a router advertisement: each node would have the same one, and the host would use it as the
+ * source of its own connections.
+ *
+ * A host answers ARP for its addresses on all interfaces, and asks in their names. Below a macvlan
+ * it would do both with its own link address, so that interface answers for what it has itself
+ * (arp_ignore), and asks in its own name (arp_announce). What it was set to before stands in the
+ * description of the macvlan, and is put back when the last of them is switched off.
+ *
+ * A macvlan that is switched off is no station any more. That takes a fraction of a millisecond;
+ * to delete it takes some twenty, for which no release can wait.
+ */
+#include <errno.h>
+#include <linux/if.h>
+#include <linux/if_link.h>
+#include <linux/ip.h>
+#include <linux/rtnetlink.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "daemon/platform/linux/netlink.h"
+
+/*
+ * Interfaces above others. They are found by what they are, not by their names, so that a process
+ * ends what another one left. For interface.c, which says what they are for.
+ */
+
+enum { ABOVE_NOTE_BYTES = 64, ABOVE_KIND_BYTES = 16 };
+
+/* An interface above another one. */
+struct above {
+	unsigned index; /* 0: nothing */
+	unsigned below; /* that other one */
+	uint32_t flags; /* IFF_ */
+	uint16_t vlan;
+	uint8_t station[STATION_BYTES];
+	char kind[ABOVE_KIND_BYTES], note[ABOVE_NOTE_BYTES]; /* "macvlan"; its description */
+};
+
+struct above_search {
+	const char *kind; /* NULL: any */
+	bool (*fits)(const struct above_search *search, const struct above *link);
+	const struct network_address *address;
+	unsigned index;     /* what `fits` compares with */
+	struct above found; /* the first that fits */
+};
+
+/*
+ * Messages to and from the kernel. Its description of an interface is read as far as this file
+ * needs it.
+ */
+
+enum { REQUEST_BYTES = 512 };
+
+/* Kinds, as the kernel names them. */
+static const char ABOVE_VLAN[] = "vlan", ABOVE_MACVLAN[] = "macvlan";
+
+static void take_text(const struct nlattr *attribute, char *out, size_t size)
+{
+	if (mnl_attr_validate(attribute, MNL_TYPE_STRING) >= 0)
+		snprintf(out, size, "%.*s", (int)mnl_attr_get_payload_len(attribute),
+		         mnl_attr_get_str(attribute));
+}
+
+static int take_data(const struct nlattr *attribute, void *context)
+{
+	struct above *link = context;
+	if (mnl_attr_get_type(attribute) == IFLA_VLAN_ID && strcmp(link->kind, ABOVE_VLAN) == 0 &&
+	    mnl_attr_get_payload_len(attribute) == sizeof(uint16_t))
+		link->vlan = mnl_attr_get_u16(attribute);
+	return MNL_CB_OK;
+}
+
+/* The kind comes first. */
+static int take_info(const struct nlattr *attribute, void *context)
+{
+	struct above *link = context;
+	if (mnl_attr_get_type(attribute) == IFLA_INFO_KIND)
+		take_text(attribute, link->kind, sizeof link->kind);
+	else if (mnl_attr_get_type(attribute) == IFLA_INFO_DATA)
+		mnl_attr_parse_nested(attribute, take_data, context);
+	return MNL_CB_OK;
+}
+
+static int take_attribute(const struct nlattr *attribute, void *context)
+{
+	struct above *link = context;
+	const size_t length = mnl_attr_get_payload_len(attribute);
+	switch (mnl_attr_get_type(attribute)) {
+	case IFLA_LINK:
+		if (length == sizeof(uint32_t))
+			link->below = mnl_attr_get_u32(attribute);
+		break;
+	case IFLA_ADDRESS:
+		if (length == STATION_BYTES)
+			memcpy(link->station, mnl_attr_get_payload(attribute), STATION_BYTES);
+		break;
+	case IFLA_IFALIAS:
+		take_text(attribute, link->note, sizeof link->note);
+		break;
+	case IFLA_LINKINFO:
+		mnl_attr_parse_nested(attribute, take_info, context);
+		break;
+	default:
+		break;
+	}
+	return MNL_CB_OK;
+}
+
+static int try_link(const struct nlmsghdr *message, void *context)
+{
+	struct above_search *search = context;
+	const struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
+	struct above link = {.index = (unsigned)body->ifi_index, .flags = body->ifi_flags};
+	if (message->nlmsg_type != RTM_NEWLINK || search->found.index != 0)
+		return MNL_CB_OK;
+	mnl_attr_parse(message, sizeof *body, take_attribute, &link);
+	if ((search->kind == NULL || strcmp(link.kind, search->kind) == 0) &&
+	    search->fits(search, &link))
+		search->found = link;
+	return MNL_CB_OK;
+}
+
+/* Opens the attribute that says the kind; the caller ends it. */
+static struct nlattr *above_put_kind(struct nlmsghdr *message, const char *kind)
+{
+	struct nlattr *info = mnl_attr_nest_start(message, IFLA_LINKINFO);
+	mnl_attr_put_strz(message, IFLA_INFO_KIND, kind);
+	return info;
+}
+
+/* The head of a message about the interface; 0: about all, or a new one. */
+static struct nlmsghdr *above_begin(void *buffer, uint16_t type, uint16_t flags, unsigned index)
+{
+	struct nlmsghdr *message = mnl_nlmsg_put_header(buffer);
+	message->nlmsg_type = type;
+	message->nlmsg_flags = (uint16_t)(NLM_F_REQUEST | flags);
+	struct ifinfomsg *body = mnl_nlmsg_put_extra_header(message, sizeof *body);
+	body->ifi_index = (int)index;
+	return message;
+}
+
+/* 0, or an errno. Waits as netlink_ask. */
+static int above_find(struct network *network, struct above_search *search)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct nlmsghdr *message = above_begin(buffer, RTM_GETLINK, NLM_F_DUMP, 0);
+	/* Without it the kernel describes all interfaces, of which a host with containers has many.
+	 */
+	if (search->kind != NULL)
+		mnl_attr_nest_end(message, above_put_kind(message, search->kind));
+	memset(&search->found, 0, sizeof search->found);
+	return netlink_ask(network, message, try_link, search);
+}
+
+static int above_switch(struct network *network, unsigned index, bool is_up)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct nlmsghdr *message = above_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
+	struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
+	body->ifi_change = IFF_UP;
+	body->ifi_flags = is_up ? IFF_UP : 0;
+	return netlink_ask(network, message, NULL, NULL);
+}
+
+/* Each returns 0 or an errno. Made are the VLAN or the station of the address; what is made is
+ * down. */
+static int above_make_vlan(struct network *network, const struct network_address *address,
+                           unsigned below)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8))), name[CONFIG_INTERFACE_BYTES + 8];
+	snprintf(name, sizeof name, "%s.%u", address->interface, (unsigned)address->vlan);
+	if (strlen(name) >= IFNAMSIZ)
+		snprintf(name, sizeof name, "vlan%u.%u", (unsigned)address->vlan, below % 100000);
+	struct nlmsghdr *message =
+	    above_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
+	mnl_attr_put_strz(message, IFLA_IFNAME, name);
+	mnl_attr_put_u32(message, IFLA_LINK, below);
+	struct nlattr *info = above_put_kind(message, ABOVE_VLAN);
+	struct nlattr *data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
+	mnl_attr_put_u16(message, IFLA_VLAN_ID, address->vlan);
+	mnl_attr_nest_end(message, data);
+	mnl_attr_nest_end(message, info);
+	return netlink_ask(network, message, NULL, NULL);
+}
+
+/* Others of the kind "bridge" on this host reach it, too. */
+static int above_make_macvlan(struct network *network, const struct network_address *address,
+                              unsigned below)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8))), name[IFNAMSIZ];
+	const uint8_t *station = address->station;
+	snprintf(name, sizeof name, "vip-%02x%02x%02x%02x", station[2], station[3], station[4],
+	         station[5]);
+	struct nlmsghdr *message =
+	    above_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
+	mnl_attr_put_strz(message, IFLA_IFNAME, name);
+	mnl_attr_put_u32(message, IFLA_LINK, below);
+	mnl_attr_put(message, IFLA_ADDRESS, STATION_BYTES, station);
+	struct nlattr *info = above_put_kind(message, ABOVE_MACVLAN);
+	struct nlattr *data = mnl_attr_nest_start(message, IFLA_INFO_DATA);
+	mnl_attr_put_u32(message, IFLA_MACVLAN_MODE, MACVLAN_MODE_BRIDGE);
+	mnl_attr_nest_end(message, data);
+	mnl_attr_nest_end(message, info);
+	return netlink_ask(network, message, NULL, NULL);
+}
+
+enum { IGNORE_OTHERS = 1, ANNOUNCE_BEST = 2 };
+
+static const char OURS[] = "failoverd";
+static const char NOTE[] = "failoverd arp_ignore %u arp_announce %u";
+
+static bool has_station(const struct network_address *address)
+{
+	static const uint8_t none[STATION_BYTES];
+	return memcmp(address->station, none, sizeof none) != 0;
+}
+
+bool network_is_apart(const struct network_address *address)
+{
+	return address->vlan != 0 || has_station(address);
+}
+
+static bool is_its_macvlan(const struct above_search *search, const struct above *link)
+{
+	return memcmp(link->station, search->address->station, STATION_BYTES) == 0;
+}
+
+static bool is_its_vlan(const struct above_search *search, const struct above *link)
+{
+	return link->below == search->index && link->vlan == search->address->vlan;
+}
+
+static bool is_above(const struct above_search *search, const struct above *link)
+{
+	return link->below == search->index;
+}
+
+/* One of ours that has an address now. */
+static bool is_in_use_above(const struct above_search *search, const struct above *link)
+{
+	return is_above(search, link) && (link->flags & IFF_UP) != 0 &&
+	       strncmp(link->note, OURS, strlen(OURS)) == 0;
+}
+
+static unsigned bottom_of(struct network *network, const struct network_address *address)
+{
+	return address->index != 0 ? address->index : network_index(network, address->interface);
+}
+
+static int find_vlan(struct network *network, const struct network_address *address,
+                     struct above *vlan)
+{
+	struct above_search search = {.kind = ABOVE_VLAN, .fits = is_its_vlan, .address = address};
+	search.index = bottom_of(network, address);
+	const int reason = search.index == 0 ? 0 : above_find(network, &search);
+	*vlan = search.found;
+	return reason;
+}
+
+static int find_macvlan(struct network *network, const struct network_address *address,
+                        struct above *macvlan)
+{
+	struct above_search search = {
+	    .kind = ABOVE_MACVLAN, .fits = is_its_macvlan, .address = address};
+	const int reason = above_find(network, &search);
+	*macvlan = search.found;
+	return reason;
+}
+
+static bool is_this(const struct above_search *search, const struct above *link)
+{
+	return link->index == search->index;
+}
+
+/* A macvlan above another one is above what that one is above (Linux, drivers/net/macvlan.c). */
+static unsigned real_one(struct network *network, unsigned index)
+{
+	struct above_search search = {.kind = ABOVE_MACVLAN, .fits = is_this, .index = index};
+	return above_find(network, &search) == 0 && search.found.index != 0 ? search.found.below
+	                                                                    : index;
+}
+
+unsigned netlink_place(struct network *network, const struct network_address *address)
+{
+	struct above vlan, own;
+	unsigned place = bottom_of(network, address);
+	if (place != 0 && address->vlan != 0)
+		place = find_vlan(network, address, &vlan) == 0 ? vlan.index : 0;
+	if (place == 0 || !has_station(address))
+		return place;
+	if (find_macvlan(network, address, &own) != 0 || (own.flags & IFF_UP) == 0 ||
+	    own.below != real_one(network, place))
+		return 0;
+	return own.index;
+}
+
+/* --- making */
+
+/* Nor does it speak for other addresses of the host. Who asks for its own is reached by another
+ * interface, which the strict check of rp_filter refuses. */
+static const struct {
+	unsigned number;
+	uint32_t value;
+} quiet[] = {
+    {IPV4_DEVCONF_ARP_IGNORE, IGNORE_OTHERS},
+    {IPV4_DEVCONF_ARP_ANNOUNCE, ANNOUNCE_BEST},
+    {IPV4_DEVCONF_RP_FILTER, 0},
+};
+
+/* Before it is up. */
+static int make_quiet(struct network *network, unsigned index, const char *note)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct nlmsghdr *message = above_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
+	mnl_attr_put_strz(message, IFLA_IFALIAS, note);
+	int reason = netlink_ask(network, message, NULL, NULL);
+	message = above_begin(buffer, RTM_SETLINK, NLM_F_ACK, index);
+	struct nlattr *families = mnl_attr_nest_start(message, IFLA_AF_SPEC);
+	struct nlattr *six = mnl_attr_nest_start(message, AF_INET6);
+	mnl_attr_put_u8(message, IFLA_INET6_ADDR_GEN_MODE, IN6_ADDR_GEN_MODE_NONE);
+	mnl_attr_nest_end(message, six);
+	mnl_attr_nest_end(message, families);
+	/* Refused where the host has no IPv6, and so no such address. */
+	(void)netlink_ask(network, message, NULL, NULL);
+	for (size_t i = 0; reason == 0 && i < sizeof quiet / sizeof *quiet; i++)
+		reason = netlink_set(network, index, quiet[i].number, quiet[i].value);
+	return reason == 0 ? netlink_ignore_routers(index) : reason;
+}
+
+/* The note of a macvlan in use above the interface, or one of what that is set to now. */
+static void describe(struct network *network, unsigned below, char note[ABOVE_NOTE_BYTES])
+{
+	struct above_search search = {
+	    .kind = ABOVE_MACVLAN, .fits = is_in_use_above, .index = below};
+	if (above_find(network, &search) == 0 && search.found.index != 0)
+		snprintf(note, ABOVE_NOTE_BYTES, "%s", search.found.note);
+	else
+		snprintf(note, ABOVE_NOTE_BYTES, NOTE,
+		         netlink_setting(network, below, IPV4_DEVCONF_ARP_IGNORE),
+		         netlink_setting(network, below, IPV4_DEVCONF_ARP_ANNOUNCE));
+}
+
+static int raise_setting(struct network *network, unsigned index, unsigned number, uint32_t least)
+{
+	if (netlink_setting(network, index, number) >= least)
+		return 0;
+	return netlink_set(network, index, number, least);
+}
+
+static void put_back(struct network *network, const struct above *gone)
+{
+	struct above_search search = {
+	    .kind = ABOVE_MACVLAN, .fits = is_in_use_above, .index = gone->below};
+	unsigned ignore, announce;
+	if (sscanf(gone->note, NOTE, &ignore, &announce) != 2 ||
+	    above_find(network, &search) != 0 || search.found.index != 0)
+		return;
+	/* What somebody else has changed meanwhile is theirs. */
+	if (netlink_setting(network, gone->below, IPV4_DEVCONF_ARP_IGNORE) == IGNORE_OTHERS)
+		(void)netlink_set(network, gone->below, IPV4_DEVCONF_ARP_IGNORE, ignore);
+	if (netlink_setting(network, gone->below, IPV4_DEVCONF_ARP_ANNOUNCE) == ANNOUNCE_BEST)
+		(void)netlink_set(network, gone->below, IPV4_DEVCONF_ARP_ANNOUNCE, announce);
+}
+
+static int remove_link(struct network *network, const struct above *link)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct nlmsghdr *message = above_begin(buffer, RTM_DELLINK, NLM_F_ACK, link->index);
+	const int reason = netlink_ask(network, message, NULL, NULL);
+	if (reason != 0 && reason != ENODEV)
+		return reason;
+	put_back(network, link);
+	return 0;
+}
+
+/* One that somebody else made is taken as it is. */
+static int have_vlan(struct network *network, const struct network_address *address,
+                     unsigned *place)
+{
+	struct above vlan;
+	const unsigned below = *place;
+	int reason = find_vlan(network, address, &vlan);
+	*place = vlan.index;
+	if (reason != 0 || (vlan.index != 0 && strcmp(vlan.note, OURS) != 0))
+		return reason;
+	if (vlan.index == 0) {
+		reason = above_make_vlan(network, address, below);
+		if (reason == 0)
+			reason = find_vlan(network, address, &vlan);
+		if (reason == 0)
+			reason = make_quiet(network, vlan.index, OURS);
+	}
+	*place = vlan.index;
+	return reason == 0 ? above_switch(network, vlan.index, true) : reason;
+}
+
+static int have_macvlan(struct network *network, const struct network_address *address,
+                        unsigned *place)
+{
+	struct above own;
+	char note[ABOVE_NOTE_BYTES];
+	const unsigned below = real_one(network, *place);
+	int reason = find_macvlan(network, address, &own);
+	/* The interface below has got another name, or was made anew. */
+	if (reason == 0 && own.index != 0 && own.below != below) {
+		reason = remove_link(network, &own);
+		own.index = 0;
+	}
+	if (reason == 0 && own.index == 0) {
+		reason = above_make_macvlan(network, address, *place);
+		if (reason == 0)
+			reason = find_macvlan(network, address, &own);
+	}
+	*place = own.index;
+	if (reason == 0 && (own.flags & IFF_UP) == 0) {
+		describe(network, below, note);
+		reason = make_quiet(network, own.index, note);
+	}
+	if (reason == 0)
+		reason = raise_setting(network, below, IPV4_DEVCONF_ARP_IGNORE, IGNORE_OTHERS);
+	if (reason == 0)
+		reason = raise_setting(network, below, IPV4_DEVCONF_ARP_ANNOUNCE, ANNOUNCE_BEST);
+	return reason == 0 ? above_switch(network, own.index, true) : reason;
+}
+
+static const struct {
+	int reason;
+	const char *text;
+} advice[] = {
+    {EOPNOTSUPP, "the kernel has no module for it"},
+    {EBUSY, "the interface is a port of a bridge or bond, or has macvlans of another mode"},
+    {EPERM, "the daemon needs CAP_NET_ADMIN"},
+    {EROFS, "it has to ignore router advertisements, and /proc/sys/net/ipv6 is read-only"},
+    {EACCES, "it has to ignore router advertisements, and /proc/sys/net/ipv6 is read-only"},
+};
+
+static enum code failure(const struct network_address *address, const char *kind, int reason,
+                         struct error *error)
+{
+	const char *text = strerror(reason);
+	for (size_t i = 0; i < sizeof advice / sizeof *advice; i++)
+		if (advice[i].reason == reason)
+			text = advice[i].text;
+	return error_set(error, reason == EPERM ? CODE_DENIED : CODE_SYSTEM,
+	                 "cannot make a %s interface above %s: %s", kind, address->interface, text);
+}
+
+enum code netlink_make_place(struct network *network, const struct network_address *address,
+                             unsigned *place, struct error *error)
+{
+	int reason = 0;
+	*place = bottom_of(network, address);
+	if (*place == 0)
+		return CODE_OK;
+	if (address->vlan != 0)
+		reason = have_vlan(network, address, place);
+	if (reason != 0)
+		return failure(address, ABOVE_VLAN, reason, error);
+	if (has_station(address))
+		reason = have_macvlan(network, address, place);
+	return reason == 0 ? CODE_OK : failure(address, ABOVE_MACVLAN, reason, error);
+}
+
+/* --- removing */
+
+static bool is_our_vlan(const struct above_search *search, const struct above *link)
+{
+	return link->vlan == search->address->vlan && strcmp(link->note, OURS) == 0 &&
+	       link->index > search->index;
+}
+
+/* Other addresses of roles may be in the same VLAN. */
+static bool is_idle(struct network *network, unsigned index)
+{
+	struct above_search above = {.fits = is_above, .index = index};
+	return above_find(network, &above) == 0 && above.found.index == 0 &&
+	       !netlink_has_address(network, index);
+}
+
+/* The next VLAN interface of ours behind `index` that nobody needs; 0: there is none. */
+static int find_idle_vlan(struct network *network, const struct network_address *address,
+                          struct above *vlan)
+{
+	struct above_search search = {.kind = ABOVE_VLAN, .fits = is_our_vlan, .address = address};
+	int reason = above_find(network, &search);
+	while (reason == 0 && search.found.index != 0 && !is_idle(network, search.found.index)) {
+		search.index = search.found.index;
+		reason = above_find(network, &search);
+	}
+	*vlan = search.found;
+	return reason;
+}
+
+static int find_left(struct network *network, const struct network_address *address,
+                     struct above *link)
+{
+	int reason = 0;
+	memset(link, 0, sizeof *link);
+	if (has_station(address))
+		reason = find_macvlan(network, address, link);
+	if (reason == 0 && link->index == 0 && address->vlan != 0)
+		reason = find_idle_vlan(network, address, link);
+	return reason;
+}
+
+enum code network_clear(struct network *network, const struct network_address *address,
+                        struct error *error)
+{
+	struct above link;
+	int reason = find_left(network, address, &link);
+	while (reason == 0 && link.index != 0) {
+		reason = remove_link(network, &link);
+		if (reason == 0)
+			reason = find_left(network, address, &link);
+	}
+	if (reason == 0)
+		return CODE_OK;
+	return error_set(error, reason == EPERM ? CODE_DENIED : CODE_SYSTEM,
+	                 "cannot remove an interface above %s: %s", address->interface,
+	                 strerror(reason));
+}
+
+int netlink_silence(struct network *network, const struct network_address *address)
+{
+	struct above own;
+	int reason = has_station(address) ? find_macvlan(network, address, &own) : 0;
+	if (!has_station(address) || reason != 0 || own.index == 0 || (own.flags & IFF_UP) == 0)
+		return reason;
+	reason = above_switch(network, own.index, false);
+	if (reason == 0)
+		put_back(network, &own);
+	return reason == ENODEV ? 0 : reason;
+}
+
+int netlink_is_silent(struct network *network, const struct network_address *address, bool *is)
+{
+	struct above own = {.index = 0};
+	const int reason = has_station(address) ? find_macvlan(network, address, &own) : 0;
+	*is = (own.flags & IFF_UP) == 0;
+	return reason;
+}
+
+/* --- whether it is possible */
+
+/* A request that lacks what every interface of the kind needs is refused for that reason, or
+ * because nobody knows the kind. */
+static bool is_kind_known(struct network *network, const char *kind)
+{
+	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));
+	struct nlmsghdr *message =
+	    above_begin(buffer, RTM_NEWLINK, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL, 0);
+	mnl_attr_nest_end(message, above_put_kind(message, kind));
+	return netlink_ask(network, message, NULL, NULL) != EOPNOTSUPP;
+}
+
+enum code network_can_set_apart(struct network *network, const struct network_address *address,
+                                struct error *error)
+{
+	char path[CONFIG_INTERFACE_BYTES + 32];
+	snprintf(path, sizeof path, "/sys/class/net/%s/phy80211", address->interface);
+	if (address->vlan != 0 && !is_kind_known(network, ABOVE_VLAN))
+		return failure(address, ABOVE_VLAN, EOPNOTSUPP, error);
+	if (!has_station(address))
+		return CODE_OK;
+	if (!is_kind_known(network, ABOVE_MACVLAN))
+		return failure(address, ABOVE_MACVLAN, EOPNOTSUPP, error);
+	if (access(path, F_OK) == 0)
+		return error_set(error, CODE_UNSUPPORTED,
+		                 "interface %s is wireless, where a host has one MAC address",
+		                 address->interface);
+	return CODE_OK;
+}

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The functions of libsystemd that talk D-Bus, each described by the manual page of its name with
+ * "sd_bus_" before it. Loaded by the few processes that ask systemd: the daemon itself runs without
+ * libsystemd and the six libraries that it brings. Private to the Linux platform.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <systemd/sd-bus.h>
+
+#include "daemon/platform/service_manager.h"
+#include "proto/base/error.h"
+
+struct sd_bus_api {
+	int (*new)(sd_bus **bus);
+	int (*set_address)(sd_bus *bus, const char *address);
+	int (*start)(sd_bus *bus);
+	int (*open_system)(sd_bus **bus);
+	int (*set_method_call_timeout)(sd_bus *bus, uint64_t us);
+	sd_bus *(*unref)(sd_bus *bus);
+	sd_bus *(*flush_close_unref)(sd_bus *bus);
+	int (*process)(sd_bus *bus, sd_bus_message **message);
+	int (*wait)(sd_bus *bus, uint64_t us);
+	int (*call_method)(sd_bus *bus, const char *destination, const char *path,
+	                   const char *interface, const char *member, sd_bus_error *error,
+	                   sd_bus_message **reply, const char *types, ...);
+	int (*match_signal)(sd_bus *bus, sd_bus_slot **slot, const char *sender, const char *path,
+	                    const char *interface, const char *member,
+	                    sd_bus_message_handler_t handler, void *context);
+	int (*message_read)(sd_bus_message *message, const char *types, ...);
+	int (*message_rewind)(sd_bus_message *message, int complete);
+	int (*message_skip)(sd_bus_message *message, const char *types);
+	int (*message_peek_type)(sd_bus_message *message, char *type, const char **contents);
+	int (*message_enter_container)(sd_bus_message *message, char type, const char *contents);
+	int (*message_exit_container)(sd_bus_message *message);
+	sd_bus_message *(*message_unref)(sd_bus_message *message);
+	int (*path_encode)(const char *prefix, const char *name, char **path);
+	int (*error_has_name)(const sd_bus_error *error, const char *name);
+	void (*error_free)(sd_bus_error *error);
+};
+
+/* CODE_UNSUPPORTED: this host has no libsystemd. */
+enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error);
+
+/* --- unit_links:
+ * The dependencies of a unit, read from its properties. Private to the Linux platform.
+ */
+
+/* Reads a reply to GetAll from its beginning. Returns a negative errno on failure. */
+int unit_links_read(const struct sd_bus_api *api, sd_bus_message *properties,
+                    const struct service_link_sink *sink, struct service_traits *traits);
+/* The same for any unit, which systemd loads if necessary. Blocks. */
+int unit_links_ask(const struct sd_bus_api *api, sd_bus *bus, const char *unit,
+                   const struct service_link_sink *sink, struct service_traits *traits);
+
+/* --- unit_shutdown:
+ * Makes systemd leave a unit to the daemon when the host shuts down. All functions block, and
+ * return a negative errno on failure. Private to the Linux platform.
+ */
+
+/* -ELOOP: the unit is ordered after failoverd.service, so it cannot outlast it. `is_trial`: changes
+ * nothing, but needs the same permission. */
+int unit_shutdown_order(const struct sd_bus_api *api, sd_bus *bus, const char *unit, bool is_trial,
+                        sd_bus_error *refusal);
+/* Lets the stop job at this object path run if it waits for the daemon to exit: returns 1. */
+int unit_shutdown_unblock(const struct sd_bus_api *api, sd_bus *bus, const char *unit,
+                          const char *job);

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What an operating system must provide for `check`, part two: what its own manager of services
+ * knows of the programs that roles start, so that nothing runs in two places. Changes nothing on
+ * the host. Blocks, for at most SERVICES_WAIT_S a question.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "config/config.h"
+#include "proto/base/error.h"
+
+enum { SERVICES_WAIT_S = 5, SERVICE_NAME_BYTES = 256, SERVICE_REMEDY_BYTES = 320 };
+
+struct service {
+	char name[SERVICE_NAME_BYTES];
+	char wanted_by[SERVICE_NAME_BYTES]; /* what starts it, at boot or later; empty: nothing */
+	char remedy[SERVICE_REMEDY_BYTES];  /* what an administrator does, so that nothing does */
+	bool is_automatic;                  /* wanted_by is the host itself, not another service */
+	bool is_active;
+	bool is_named; /* the command has the manager start it, which may need a right to */
+	bool is_absent;
+	bool is_masked;    /* nobody can start it */
+	bool is_hollow;    /* it runs nothing itself, but stands for others */
+	bool is_outdated;  /* its files have changed, and the manager has not read them */
+	bool is_restarted; /* by the manager, when it has failed */
+};
+
+enum service_fault {
+	SERVICE_FAULT_RUNS,   /* where it should not */
+	SERVICE_FAULT_BARRED, /* nobody can start it */
+	SERVICE_FAULT_HOLLOW,
+	SERVICE_FAULT_OUTDATED,
+	SERVICE_FAULT_RESTARTED,
+	SERVICE_FAULT_SILENT, /* the manager does not answer */
+	SERVICE_FAULTS
+};
+
+/* What an administrator does about it, as a command where there is one. */
+void services_remedy(enum service_fault fault, const char *name, char out[SERVICE_REMEDY_BYTES]);
+
+/* From now on the host does not start the service by itself. CODE_UNSUPPORTED: the text says what
+ * does it here. */
+enum code services_set_manual(const char *name, struct error *error);
+
+/*
+ * Calls `found` for each service that the command starts by its name, or whose program is that of
+ * the command. Programs that run others, such as interpreters, have to have the same arguments.
+ * Nothing is found where there is no manager that could be asked.
+ */
+void services_of(const struct command *command,
+                 void (*found)(void *context, const struct service *service), void *context);
+
+/* Calls `found` for each service that the command starts by name, as it is written there. Asks
+ * nothing and does not block. */
+void services_named(const struct command *command, void (*found)(void *context, const char *name),
+                    void *context);
+
+/* A process that runs exactly this command, or the interpreter of its script; 0: none. */
+int64_t services_process(const struct command *command);
+
+/* --- registry:
+ * What an operating system must provide for [match NAME]: settings that only Windows has. Another
+ * one answers CODE_UNSUPPORTED. Both block as long as the system does.
+ */
+
+bool platform_has_registry(void);
+
+/* The type and the bytes of a value, "HKLM\KEY\NAME"; nothing behind the last \ is the value of the
+ * key itself. CODE_NOT_FOUND, CODE_DENIED, CODE_TOO_LARGE. */
+enum code platform_registry_read(const char *path, uint8_t *bytes, size_t size, size_t *length,
+                                 struct error *error);
+/* The account that a service runs as, in small letters. CODE_NOT_FOUND: there is no such service.
+ */
+enum code platform_service_account(const char *service, uint8_t *bytes, size_t size, size_t *length,
+                                   struct error *error);

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What an operating system must provide, part eleven: datagram sockets as heartbeats need them.
+ * Knows no datagram's meaning. Nothing here logs or blocks.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <uv.h>
+
+#include "config/config.h"
+#include "proto/base/error.h"
+
+/*
+ * Binds `udp`, which is initialized and has no socket yet, to address and port. Not inherited by
+ * children, shared with no other process, large receive buffer, works although the address is not
+ * (or not yet) on this host, never trusts what strangers say about the path's packet size. `dscp`,
+ * from 0 to 63, is what networks are asked for; a host that does not allow it sends without. The
+ * caller closes it, also after a failure.
+ * CODE_EXISTS: the port is taken. CODE_DENIED: not allowed. CODE_SYSTEM: any other reason.
+ */
+enum code platform_udp_open(uv_udp_t *udp, const struct address *address, uint16_t port,
+                            uint8_t dscp, struct error *error);
+
+/*
+ * Gives `udp`, which is initialized and has no socket yet, a socket beside `first`, at the same
+ * address and port: one more queue for what arrives there. A datagram arrives in one of them, any
+ * until platform_udp_sort. Only processes of this user could do the same. CODE_UNSUPPORTED: this
+ * system cannot. Else as above.
+ */
+enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp,
+                            struct error *error);
+
+/* Has what sources[i] sends arrive in the i-th socket that joined `first`, from 0, and everything
+ * else in `first`, so that a flood from one address costs the others no datagram. All sources are
+ * of the family of `first`. CODE_UNSUPPORTED: this system cannot; all have to be read as before. */
+enum code platform_udp_sort(const uv_udp_t *first, const struct address *sources, size_t count,
+                            struct error *error);
+
+/* Bytes every datagram worth waking up for has at `offset` of its payload. */
+struct datagram_match {
+	uint16_t offset;
+	uint8_t length; /* at most 8 */
+	uint8_t bytes[8];
+};
+
+enum { DATAGRAM_MATCHES_MAX = 4 };
+
+/* Has the system drop datagrams that lack any of the matches, or are longer than `longest`, before
+ * they cost a wake-up. Only an economy: what passes is still checked. CODE_UNSUPPORTED: this system
+ * cannot; everything passes then. CODE_TOO_LARGE: too many matches. */
+enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *matches,
+                              size_t count, size_t longest, struct error *error);
+
+/* A socket, and who reads it. The caller fills in the first three; the rest is zero at first. */
+struct udp_reader {
+	uv_udp_t udp;
+	uv_alloc_cb lend;
+	uv_udp_recv_cb received;
+	struct udp_inbox *inbox; /* of the system, where it keeps one; owned */
+};
+
+/* As uv_udp_recv_start, also after reading has stopped, but in the way that costs this system least
+ * when datagrams come one by one. A datagram need not be in what `lend` gave. */
+int platform_udp_read(struct udp_reader *reader);
+/* From the callback of uv_close: until then the system may write to the inbox. */
+void platform_udp_closed(struct udp_reader *reader);
+
+/* --- access:
+ * What an operating system must provide, part ten: the local place at which commands reach the
+ * daemon, and who may give them. Knows no command. Nothing here logs.
+ */
+
+struct access;
+
+/* The group of this host that may ask and change nothing. It need not exist. */
+extern const char PLATFORM_READERS[];
+
+/* For the administrator of this host, the user of this process, and the members of `group`; "":
+ * nobody else. Blocks on the host's name service: call it at start, never in the loop.
+ * CODE_NOT_FOUND: no such group. */
+enum code platform_access_open(struct access **access, const char *group, struct error *error);
+void platform_access_close(struct access *access); /* accepts NULL */
+
+/* Listens at the name `path`, where nobody else can connect, and takes the place of what has that
+ * name. `pipe` is initialized, and the caller closes it also after a failure. CODE_TOO_LARGE: the
+ * name. CODE_DENIED: this process may not let the group in. CODE_SYSTEM. */
+enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const char *path,
+                                 uv_connection_cb connected, struct error *error);
+/* False: the connection comes from another host, and is to be closed unanswered. */
+bool platform_access_is_local(const uv_pipe_t *connection);
+
+/* Whether the one who connected may give commands, as the system vouches for it. Does not block. */
+bool platform_access_has(const struct access *access, const uv_pipe_t *connection);
+/* Who connected, as the system identifies a user; "": it does not tell. Where it keeps track of who
+ * logged in, that user, whose rights may have been raised since. For people, not for decisions.
+ * Does not block. */
+void platform_access_user(const uv_pipe_t *connection, char *user, size_t size);
+/* Replaces that by the name of the user; one without a name stays as it is. Blocks on the host's
+ * name service. */
+void platform_user_name(char *user, size_t size);
+
+/* The other side: connects to the daemon that listens at `path`. As uv_pipe_connect. */
+void platform_access_connect(uv_connect_t *connect, uv_pipe_t *pipe, const char *path,
+                             uv_connect_cb connected);

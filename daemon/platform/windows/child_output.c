@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A named pipe, which unlike others can be read without waiting. Its name is used once.
+ */
+#include "daemon/platform/windows/child_output.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/platform/platform.h"
+#include "daemon/platform/windows/loop.h"
+#include "daemon/platform/windows/system.h"
+
+enum {
+	READ_BYTES = 4096,
+	READS_PER_TURN = 16,
+	WAITING_BYTES = 64 * 1024, /* child.h: what waits for the next reader */
+	NAME_UNITS = 96,
+};
+
+struct output {
+	HANDLE pipe;
+	struct watch *watch;
+	OVERLAPPED reading; /* the system writes to this and to `bytes` while it is pending */
+	bool is_pending;
+	bool is_closing;
+	FILE *holders; /* who has the reading end; NULL: nobody wants to know */
+	struct output_events events;
+	char bytes[READ_BYTES];
+};
+
+static void on_arrived(void *context)
+{
+	output_read(context);
+}
+
+/* Takes over the pipe also if it fails. */
+static struct output *open_output(uv_loop_t *loop, HANDLE pipe, const struct output_events *events)
+{
+	struct output *made = calloc(1, sizeof *made);
+	if (made == NULL) {
+		CloseHandle(pipe);
+		return NULL;
+	}
+	made->pipe = pipe;
+	made->events = *events;
+	made->reading.hEvent = CreateEventW(NULL, FALSE, FALSE, NULL);
+	if (made->reading.hEvent != NULL && watch_open(&made->watch, loop, made->reading.hEvent,
+	                                               WATCH_EVENT, on_arrived, made) == 0) {
+		watch_again(made->watch);
+		return made;
+	}
+	output_close(made);
+	return NULL;
+}
+
+/* Nobody else can have the one connection there is, as it is made at once. */
+static bool make_pipe(HANDLE *reader, HANDLE *writer)
+{
+	wchar_t name[NAME_UNITS];
+	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
+	(void)text_format(name, NAME_UNITS, L"\\\\.\\pipe\\failoverd.output.%lu.%I64x",
+	                  GetCurrentProcessId(), (uint64_t)platform_now().ns);
+	*writer = INVALID_HANDLE_VALUE;
+	*reader = CreateNamedPipeW(
+	    name, PIPE_ACCESS_INBOUND | FILE_FLAG_OVERLAPPED | FILE_FLAG_FIRST_PIPE_INSTANCE,
+	    PIPE_TYPE_BYTE | PIPE_REJECT_REMOTE_CLIENTS, 1, 0, WAITING_BYTES, 0, NULL);
+	if (*reader == INVALID_HANDLE_VALUE)
+		return false;
+	*writer = CreateFileW(name, GENERIC_WRITE | FILE_READ_ATTRIBUTES, 0, &inherited,
+	                      OPEN_EXISTING, 0, NULL);
+	if (*writer != INVALID_HANDLE_VALUE)
+		return true;
+	CloseHandle(*reader);
+	return false;
+}
+
+static FILE *open_file(const char *path, const wchar_t *mode)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	return text_to_wide(path, wide, TEXT_PATH_UNITS) ? _wfopen(wide, mode) : NULL;
+}
+
+enum code output_make(struct output **output, uv_loop_t *loop, const char *path, HANDLE *writer,
+                      const struct output_events *events, struct error *error)
+{
+	HANDLE reader;
+	if (!make_pipe(&reader, writer))
+		return system_failure(error, GetLastError(), "cannot make a pipe");
+	*output = open_output(loop, reader, events);
+	if (*output == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	if (path == NULL)
+		return CODE_OK;
+	(*output)->holders = open_file(path, L"wbN");
+	if ((*output)->holders == NULL)
+		return error_set(error, CODE_SYSTEM, "%s: cannot be written", path);
+	return CODE_OK;
+}
+
+void output_give(struct output *output, HANDLE process)
+{
+	HANDLE theirs;
+	if (output == NULL || output->holders == NULL ||
+	    !DuplicateHandle(GetCurrentProcess(), output->pipe, process, &theirs, 0, FALSE,
+	                     DUPLICATE_SAME_ACCESS))
+		return;
+	(void)fprintf(output->holders, "%lu %" PRIuPTR "\n", GetProcessId(process),
+	              (uintptr_t)theirs);
+	(void)fflush(output->holders);
+}
+
+/* The process may be another one by now, or may have closed it: then it is something else. */
+static HANDLE take_pipe(DWORD pid, uintptr_t theirs)
+{
+	HANDLE pipe = NULL;
+	HANDLE process = OpenProcess(PROCESS_DUP_HANDLE, FALSE, pid);
+	if (process == NULL)
+		return NULL;
+	if (!DuplicateHandle(process, (HANDLE)theirs, GetCurrentProcess(), &pipe, 0, FALSE,
+	                     DUPLICATE_SAME_ACCESS))
+		pipe = NULL;
+	CloseHandle(process);
+	DWORD flags = 0;
+	if (pipe != NULL && GetFileType(pipe) == FILE_TYPE_PIPE &&
+	    GetNamedPipeInfo(pipe, &flags, NULL, NULL, NULL) && (flags & PIPE_SERVER_END) != 0)
+		return pipe;
+	if (pipe != NULL)
+		CloseHandle(pipe);
+	return NULL;
+}
+
+struct output *output_find(uv_loop_t *loop, const char *path, const struct output_events *events)
+{
+	unsigned long pid;
+	uintptr_t theirs;
+	HANDLE pipe = NULL;
+	FILE *holders = open_file(path, L"rb+N");
+	if (holders == NULL)
+		return NULL;
+	while (pipe == NULL && fscanf(holders, "%lu %" SCNuPTR, &pid, &theirs) == 2)
+		pipe = take_pipe(pid, theirs);
+	struct output *found = pipe == NULL ? NULL : open_output(loop, pipe, events);
+	if (found == NULL) {
+		(void)fclose(holders);
+		return NULL;
+	}
+	(void)fseek(holders, 0, SEEK_END);
+	found->holders = holders;
+	return found;
+}
+
+/* Whether there are new bytes; if there are none, `arrived` will tell. */
+static bool get(struct output *output, DWORD *length)
+{
+	if (!output->is_pending) {
+		output->is_pending =
+		    ReadFile(output->pipe, output->bytes, READ_BYTES, NULL, &output->reading) ||
+		    GetLastError() == ERROR_IO_PENDING;
+		if (!output->is_pending)
+			return false; /* nobody can write any more */
+	}
+	const bool is_done = GetOverlappedResult(output->pipe, &output->reading, length, FALSE);
+	if (!is_done && GetLastError() == ERROR_IO_INCOMPLETE)
+		return false;
+	output->is_pending = false;
+	return is_done;
+}
+
+void output_read(struct output *output)
+{
+	DWORD length;
+	for (int i = 0; i < READS_PER_TURN && !output->is_closing; i++) {
+		if (!get(output, &length))
+			return;
+		output->events.said(output->events.context, output->bytes, length);
+	}
+	if (!output->is_closing)
+		watch_again(output->watch);
+}
+
+void output_close(struct output *output)
+{
+	DWORD length;
+	if (output == NULL)
+		return;
+	output->is_closing = true;
+	/* First, or the thread that waits could take the signal that is waited for below. */
+	watch_stop(output->watch);
+	/* Until the second has returned, the system may write to this memory. */
+	if (output->is_pending) {
+		(void)CancelIoEx(output->pipe, &output->reading);
+		(void)GetOverlappedResult(output->pipe, &output->reading, &length, TRUE);
+	}
+	if (output->holders != NULL)
+		(void)fclose(output->holders);
+	CloseHandle(output->pipe);
+	if (output->reading.hEvent != NULL)
+		CloseHandle(output->reading.hEvent);
+	watch_close(output->watch, output);
+}

@@ -1,0 +1,347 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The log is opened again for each event, because its service may have been restarted. Every event
+ * id has a text in the message table of the program, which begins with the log line.
+ */
+#include "daemon/platform/windows/host_log.h"
+
+#include <winsock2.h>
+#include <windows.h>
+#include <stdio.h>
+#include <fcntl.h>
+#include <io.h>
+#include <string.h>
+#include <stdbool.h>
+#include <stdlib.h>
+
+#include "daemon/platform/files.h"
+#include "daemon/platform/host_log.h"
+#include "daemon/platform/windows/system.h"
+
+/* As many lines of as many bytes as log.c has. */
+enum { LINE_BYTES = 640, WAITING = 128, FINISH_MS = 500 };
+
+static const wchar_t SOURCE[] = L"failoverd";
+static const wchar_t KEY[] =
+    L"SYSTEM\\CurrentControlSet\\Services\\EventLog\\Application\\failoverd";
+
+/* --- the source */
+
+bool event_log_add_source(void)
+{
+	static const DWORD types =
+	    EVENTLOG_ERROR_TYPE | EVENTLOG_WARNING_TYPE | EVENTLOG_INFORMATION_TYPE;
+	wchar_t program[TEXT_PATH_UNITS];
+	const DWORD length = GetModuleFileNameW(NULL, program, TEXT_PATH_UNITS);
+	if (length == 0 || length >= TEXT_PATH_UNITS)
+		return false;
+	LSTATUS failed =
+	    RegSetKeyValueW(HKEY_LOCAL_MACHINE, KEY, L"EventMessageFile", REG_EXPAND_SZ, program,
+	                    (DWORD)((length + 1) * sizeof *program));
+	if (failed == ERROR_SUCCESS)
+		failed = RegSetKeyValueW(HKEY_LOCAL_MACHINE, KEY, L"TypesSupported", REG_DWORD,
+		                         &types, sizeof types);
+	SetLastError((DWORD)failed);
+	return failed == ERROR_SUCCESS;
+}
+
+void event_log_remove_source(void)
+{
+	(void)RegDeleteKeyW(HKEY_LOCAL_MACHINE, KEY);
+}
+
+static bool has_source(void)
+{
+	HKEY key;
+	if (RegOpenKeyExW(HKEY_LOCAL_MACHINE, KEY, 0, KEY_QUERY_VALUE, &key) != ERROR_SUCCESS)
+		return false;
+	RegCloseKey(key);
+	return true;
+}
+
+/* --- reporting: a thread does it, because the service behind the log may hang */
+
+struct event {
+	enum event_id id;
+	enum note_level level;
+	char line[LINE_BYTES];
+};
+
+/* A ring. `free` and `told` count its places: each side touches only its own. */
+struct teller {
+	HANDLE free, told;
+	unsigned first, next;
+	struct event events[WAITING];
+};
+
+static void report(const struct event *event)
+{
+	static const WORD types[] = {
+	    [LEVEL_ERROR] = EVENTLOG_ERROR_TYPE,
+	    [LEVEL_WARNING] = EVENTLOG_WARNING_TYPE,
+	    [LEVEL_INFO] = EVENTLOG_INFORMATION_TYPE,
+	    [LEVEL_DEBUG] = EVENTLOG_INFORMATION_TYPE,
+	};
+	wchar_t text[LINE_BYTES];
+	const wchar_t *texts[] = {text};
+	if (!has_source() || !text_to_wide(event->line, text, LINE_BYTES))
+		return;
+	HANDLE log = RegisterEventSourceW(NULL, SOURCE);
+	if (log == NULL)
+		return;
+	(void)ReportEventW(log, types[event->level], 0, event->id, NULL, 1, 0, texts, NULL);
+	(void)DeregisterEventSource(log);
+}
+
+static DWORD WINAPI report_all(void *context)
+{
+	struct teller *teller = context;
+	while (WaitForSingleObject(teller->told, INFINITE) == WAIT_OBJECT_0) {
+		report(&teller->events[teller->first]);
+		teller->first = (teller->first + 1) % WAITING;
+		(void)ReleaseSemaphore(teller->free, 1, NULL);
+	}
+	return 0;
+}
+
+static BOOL CALLBACK open_teller(PINIT_ONCE once, void *context, void **unused)
+{
+	struct teller *teller = context;
+	(void)once;
+	(void)unused;
+	teller->told = CreateSemaphoreW(NULL, 0, WAITING, NULL);
+	HANDLE free = CreateSemaphoreW(NULL, WAITING, WAITING, NULL);
+	HANDLE thread = teller->told == NULL || free == NULL
+	                    ? NULL
+	                    : CreateThread(NULL, 0, report_all, teller, CREATE_SUSPENDED, NULL);
+	if (thread == NULL)
+		return TRUE; /* without a thread, no event is reported */
+	teller->free = free;
+	(void)ResumeThread(thread);
+	CloseHandle(thread);
+	return TRUE;
+}
+
+/* Of this process, until it ends. */
+static struct teller *the_teller(void)
+{
+	static INIT_ONCE once = INIT_ONCE_STATIC_INIT;
+	static struct teller teller;
+	(void)InitOnceExecuteOnce(&once, open_teller, &teller, NULL);
+	return &teller;
+}
+
+void event_log_begin(void)
+{
+	(void)the_teller();
+}
+
+static bool take_place(const struct teller *teller, DWORD ms)
+{
+	return teller->free != NULL && WaitForSingleObject(teller->free, ms) == WAIT_OBJECT_0;
+}
+
+void host_log_tell(enum event_id id, enum note_level level, const char *line)
+{
+	if (id == EVENT_ID_OTHER && level > LEVEL_WARNING)
+		return;
+	struct teller *teller = the_teller();
+	if (!take_place(teller, 0))
+		return;
+	struct event *event = &teller->events[teller->next];
+	event->id = id;
+	event->level = level;
+	(void)snprintf(event->line, sizeof event->line, "%s", line);
+	teller->next = (teller->next + 1) % WAITING;
+	(void)ReleaseSemaphore(teller->told, 1, NULL);
+}
+
+/* Every event has been reported when all places are free. */
+void host_log_finish(void)
+{
+	const struct teller *teller = the_teller();
+	const ULONGLONG until = GetTickCount64() + FINISH_MS;
+	LONG taken = 0;
+	for (ULONGLONG now = GetTickCount64(); taken < WAITING && now < until;
+	     now = GetTickCount64()) {
+		if (!take_place(teller, (DWORD)(until - now)))
+			break;
+		taken++;
+	}
+	if (taken > 0)
+		(void)ReleaseSemaphore(teller->free, taken, NULL);
+}
+
+/*
+ * All processes of the daemon append whole lines to one file, which they keep open. So a long file
+ * is copied and truncated, not renamed. A line that another process writes between the copy and the
+ * truncation, a few microseconds, is lost.
+ */
+
+enum {
+	KEPT = 3, /* old ones, besides the one that is written: 16 MiB in all */
+	COPY_BYTES = 4096,
+};
+
+/* Weeks of an ordinary cluster, or the worst day of one. */
+static const LONGLONG LONG_BYTES = 4 << 20;
+
+/* `age` 0: the one that is written. */
+static bool find_place(int age, wchar_t path[TEXT_PATH_UNITS])
+{
+	char text[TEXT_PATH_UNITS], number[8] = "";
+	const char *config = platform_places()->config;
+	const int head = (int)(strrchr(config, PLATFORM_SEPARATORS[0]) - config);
+	if (age > 0)
+		(void)snprintf(number, sizeof number, ".%d", age);
+	(void)snprintf(text, sizeof text, "%.*s\\failoverd%s.log", head, config, number);
+	return text_to_wide(text, path, TEXT_PATH_UNITS);
+}
+
+static HANDLE open_place(int age, DWORD access, DWORD how)
+{
+	wchar_t path[TEXT_PATH_UNITS];
+	return find_place(age, path) ? CreateFileW(path, access, FILE_SHARE_READ | FILE_SHARE_WRITE,
+	                                           NULL, how, FILE_ATTRIBUTE_NORMAL, NULL)
+	                             : INVALID_HANDLE_VALUE;
+}
+
+/* The oldest one goes first, which leaves room for the copy on a full disk, too. */
+static void make_older(void)
+{
+	wchar_t path[TEXT_PATH_UNITS], older[TEXT_PATH_UNITS];
+	for (int age = KEPT - 1; age > 0; age--)
+		if (find_place(age, path) && find_place(age + 1, older))
+			(void)MoveFileExW(path, older, MOVEFILE_REPLACE_EXISTING);
+}
+
+static void copy(HANDLE from, HANDLE to)
+{
+	char bytes[COPY_BYTES];
+	DWORD length, written;
+	while (ReadFile(from, bytes, sizeof bytes, &length, NULL) && length > 0 &&
+	       WriteFile(to, bytes, length, &written, NULL) && written == length)
+		;
+}
+
+/* Some program may keep others from writing to the copy. Then the file grows on, to twice its
+ * length; after that, new lines count for more than old ones. */
+static void begin_anew(HANDLE file, LONGLONG size)
+{
+	make_older();
+	HANDLE old = open_place(1, GENERIC_WRITE, CREATE_ALWAYS);
+	if (old == INVALID_HANDLE_VALUE && size < 2 * LONG_BYTES)
+		return;
+	if (old != INVALID_HANDLE_VALUE) {
+		copy(file, old);
+		CloseHandle(old);
+	}
+	(void)SetFilePointer(file, 0, NULL, FILE_BEGIN);
+	(void)SetEndOfFile(file);
+}
+
+static bool is_same(HANDLE one, HANDLE other)
+{
+	BY_HANDLE_FILE_INFORMATION first, second;
+	return GetFileInformationByHandle(one, &first) &&
+	       GetFileInformationByHandle(other, &second) &&
+	       first.dwVolumeSerialNumber == second.dwVolumeSerialNumber &&
+	       first.nFileIndexHigh == second.nFileIndexHigh &&
+	       first.nFileIndexLow == second.nFileIndexLow;
+}
+
+/* Standard error may lead to any other file, whose length is the business of others. */
+void host_log_trim(int out)
+{
+	HANDLE written = (HANDLE)_get_osfhandle(out);
+	LARGE_INTEGER size;
+	if (GetFileType(written) != FILE_TYPE_DISK || !GetFileSizeEx(written, &size) ||
+	    size.QuadPart < LONG_BYTES)
+		return;
+	HANDLE file = open_place(0, GENERIC_READ | GENERIC_WRITE, OPEN_EXISTING);
+	if (file == INVALID_HANDLE_VALUE)
+		return;
+	if (is_same(file, written))
+		begin_anew(file, size.QuadPart);
+	CloseHandle(file);
+}
+
+int log_file_open(void)
+{
+	HANDLE file =
+	    open_place(0, FILE_APPEND_DATA | FILE_READ_ATTRIBUTES | SYNCHRONIZE, OPEN_ALWAYS);
+	const int fd = file == INVALID_HANDLE_VALUE
+	                   ? -1
+	                   : _open_osfhandle((intptr_t)file, _O_APPEND | _O_BINARY);
+	if (fd < 0 && file != INVALID_HANDLE_VALUE)
+		CloseHandle(file);
+	/* A daemon that refuses to run never opens its log, and is restarted again and again. */
+	if (fd >= 0)
+		host_log_trim(fd);
+	return fd;
+}
+
+bool host_log_output(const char *resource, int priority, const char *line)
+{
+	(void)resource;
+	(void)priority;
+	(void)line;
+	return false;
+}
+
+/*
+ * One thread that may wait.
+ */
+
+enum { STANDARD_ERROR = 2, WAITING_BYTES = 64 * 1024, RELAY_BYTES = 1024, CLOSE_MS = 500 };
+
+struct terminal {
+	int console; /* what was standard error */
+	HANDLE reader;
+	HANDLE thread;
+};
+
+static DWORD WINAPI relay(void *context)
+{
+	const struct terminal *terminal = context;
+	char bytes[RELAY_BYTES];
+	DWORD length;
+	while (ReadFile(terminal->reader, bytes, sizeof bytes, &length, NULL))
+		(void)_write(terminal->console, bytes, length);
+	return 0;
+}
+
+static bool put_in_place(struct terminal *terminal)
+{
+	HANDLE writer;
+	if (!CreatePipe(&terminal->reader, &writer, NULL, WAITING_BYTES))
+		return false;
+	const int fd = _open_osfhandle((intptr_t)writer, _O_WRONLY | _O_BINARY);
+	terminal->console = _dup(STANDARD_ERROR);
+	const bool is_done = terminal->console >= 0 && _dup2(fd, STANDARD_ERROR) == 0;
+	(void)_close(fd);
+	return is_done;
+}
+
+struct terminal *terminal_open(void)
+{
+	DWORD mode;
+	if (!GetConsoleMode((HANDLE)_get_osfhandle(STANDARD_ERROR), &mode))
+		return NULL;
+	struct terminal *made = calloc(1, sizeof *made);
+	if (made != NULL && put_in_place(made))
+		made->thread = CreateThread(NULL, 0, relay, made, 0, NULL);
+	if (made != NULL && made->thread == NULL)
+		terminal_close(made);
+	return made != NULL && made->thread != NULL ? made : NULL;
+}
+
+/* With the last writer the pipe ends, and the thread with it. */
+void terminal_close(struct terminal *terminal)
+{
+	if (terminal == NULL)
+		return;
+	(void)_dup2(terminal->console, STANDARD_ERROR);
+	if (terminal->thread != NULL)
+		(void)WaitForSingleObject(terminal->thread, CLOSE_MS);
+}

@@ -1,0 +1,648 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * News about addresses and links. Windows only says that something has changed, and other systems
+ * that run this program not even that: so both are looked at again then, and at intervals, and
+ * what differs is told.
+ */
+#include <stddef.h>
+#include <string.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "daemon/platform/network.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/windows/network.h"
+#include "daemon/platform/windows/sockets.h"
+#include "daemon/platform/windows/system.h"
+
+/*
+ * The functions of Windows for addresses, looked up once.
+ */
+
+static BOOL CALLBACK look_up(PINIT_ONCE once, void *context, void **unused)
+{
+	static const struct {
+		const char *name;
+		size_t at;
+	} functions[] = {
+	    {"FreeMibTable", offsetof(struct ip_api, free_table)},
+	    {"InitializeUnicastIpAddressEntry", offsetof(struct ip_api, begin_address)},
+	    {"InitializeIpInterfaceEntry", offsetof(struct ip_api, begin_interface)},
+	    {"CreateUnicastIpAddressEntry", offsetof(struct ip_api, create_address)},
+	    {"DeleteUnicastIpAddressEntry", offsetof(struct ip_api, delete_address)},
+	    {"GetUnicastIpAddressTable", offsetof(struct ip_api, get_addresses)},
+	    {"GetIfTable2", offsetof(struct ip_api, get_links)},
+	    {"GetIfEntry2", offsetof(struct ip_api, get_link)},
+	    {"GetIpInterfaceEntry", offsetof(struct ip_api, get_interface)},
+	    {"SetIpInterfaceEntry", offsetof(struct ip_api, set_interface)},
+	    {"ResolveIpNetEntry2", offsetof(struct ip_api, resolve)},
+	    {"GetBestRoute2", offsetof(struct ip_api, get_route)},
+	    {"NotifyIpInterfaceChange", offsetof(struct ip_api, tell_links)},
+	    {"NotifyUnicastIpAddressChange", offsetof(struct ip_api, tell_addresses)},
+	    {"CancelMibChangeNotify2", offsetof(struct ip_api, tell_no_more)},
+	};
+	(void)once;
+	(void)unused;
+	for (size_t i = 0; i < sizeof functions / sizeof *functions; i++) {
+		const system_any found = system_function("iphlpapi.dll", functions[i].name);
+		memcpy((char *)context + functions[i].at, &found, sizeof found);
+	}
+	return TRUE;
+}
+
+const struct ip_api *ip_api_of_system(void)
+{
+	static INIT_ONCE once = INIT_ONCE_STATIC_INIT;
+	static struct ip_api api; /* never changed after that */
+	(void)InitOnceExecuteOnce(&once, look_up, &api, NULL);
+	return &api;
+}
+
+bool ip_api_is_complete(const struct ip_api *api)
+{
+	return api->free_table != NULL && api->begin_address != NULL &&
+	       api->create_address != NULL && api->delete_address != NULL &&
+	       api->get_addresses != NULL && api->get_links != NULL && api->get_link != NULL;
+}
+
+enum code ip_api_refuse(struct error *error)
+{
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "this system cannot add or remove addresses: it lacks "
+	                 "CreateUnicastIpAddressEntry, which Windows has since Vista; use `type = "
+	                 "dns` or another node");
+}
+
+/*
+ * Interfaces as Windows describes them: which one a name stands for, and what it is like. People
+ * call one by its alias ("Ethernet 2"), its GUID in braces, its index, or a network that it is in
+ * ("10.0.0.0/24"), which is the same word on hosts that number their interfaces differently.
+ */
+
+enum { GUID_BYTES = 39 };
+
+bool link_is_filter(const MIB_IF_ROW2 *row)
+{
+	return row->InterfaceAndOperStatusFlags.FilterInterface != 0;
+}
+
+/* What a virtual switch or a team has taken as its port has no IP of its own any more. */
+static bool is_port(const struct ip_api *api, const MIB_IF_ROW2 *row)
+{
+	static const ADDRESS_FAMILY families[] = {AF_INET, AF_INET6};
+	if (api->get_interface == NULL || row->Type != IF_TYPE_ETHERNET_CSMACD)
+		return false;
+	for (size_t i = 0; i < sizeof families / sizeof *families; i++) {
+		MIB_IPINTERFACE_ROW ip;
+		memset(&ip, 0, sizeof ip);
+		ip.Family = families[i];
+		ip.InterfaceIndex = row->InterfaceIndex;
+		if (api->get_interface(&ip) != ERROR_NOT_FOUND)
+			return false;
+	}
+	return true;
+}
+
+/* An interface without a cable is still "up" by its operational status. */
+static bool is_up(const MIB_IF_ROW2 *row)
+{
+	return row->OperStatus == IfOperStatusUp &&
+	       row->MediaConnectState != MediaConnectStateDisconnected;
+}
+
+void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct network_link *link)
+{
+	memset(link, 0, sizeof *link);
+	link->index = row->InterfaceIndex;
+	link->state = is_up(row) ? LINK_UP : LINK_DOWN;
+	link->mtu = row->Mtu;
+	link->is_part = is_port(api, row);
+	if (row->PhysicalAddressLength == sizeof link->station)
+		memcpy(link->station, row->PhysicalAddress, sizeof link->station);
+	if (!text_from_wide(row->Alias, link->interface, sizeof link->interface))
+		(void)snprintf(link->interface, sizeof link->interface, "%u", link->index);
+}
+
+/* --- which one is meant */
+
+struct sought {
+	const char *text;
+	wchar_t wide[CONFIG_INTERFACE_BYTES];
+	unsigned index;         /* 0: not named by a number */
+	struct address network; /* family 0: not named by one */
+	unsigned prefix;
+};
+
+static void read_network(const char *text, struct sought *sought)
+{
+	char head[ADDRESS_TEXT_BYTES];
+	const char *slash = strchr(text, '/');
+	if (slash == NULL || (size_t)(slash - text) >= sizeof head)
+		return;
+	memcpy(head, text, (size_t)(slash - text));
+	head[slash - text] = '\0';
+	if (!address_read(head, &sought->network))
+		sought->network.family = 0;
+	sought->prefix = (unsigned)strtoul(slash + 1, NULL, 10);
+}
+
+static bool is_number(const char *text)
+{
+	return *text != '\0' && strspn(text, "0123456789") == strlen(text);
+}
+
+static void format_guid(const GUID *guid, char text[GUID_BYTES])
+{
+	const uint8_t *end = guid->Data4;
+	(void)snprintf(text, GUID_BYTES, "{%08lX-%04X-%04X-%02X%02X-%02X%02X%02X%02X%02X%02X}",
+	               guid->Data1, guid->Data2, guid->Data3, end[0], end[1], end[2], end[3],
+	               end[4], end[5], end[6], end[7]);
+}
+
+static bool is_called(const MIB_IF_ROW2 *row, const struct sought *sought)
+{
+	char guid[GUID_BYTES];
+	format_guid(&row->InterfaceGuid, guid);
+	return CompareStringOrdinal(row->Alias, -1, sought->wide, -1, TRUE) == CSTR_EQUAL ||
+	       _stricmp(guid, sought->text) == 0;
+}
+
+static unsigned find_called(const struct ip_api *api, const struct sought *sought)
+{
+	MIB_IF_TABLE2 *table = NULL;
+	unsigned found = 0;
+	if (api->get_links(&table) != NO_ERROR)
+		return 0;
+	for (ULONG i = 0; i < table->NumEntries && found == 0; i++) {
+		const MIB_IF_ROW2 *row = &table->Table[i];
+		if (!link_is_filter(row) &&
+		    (sought->index != 0 ? row->InterfaceIndex == sought->index
+		                        : is_called(row, sought)))
+			found = row->InterfaceIndex;
+	}
+	api->free_table(table);
+	return found;
+}
+
+static bool is_in(const struct address *address, const struct sought *sought)
+{
+	if (address->family != sought->network.family)
+		return false;
+	for (unsigned bit = 0; bit < sought->prefix && bit < ADDRESS_BYTES * 8; bit++)
+		if (((address->bytes[bit / 8] ^ sought->network.bytes[bit / 8]) &
+		     0x80 >> bit % 8) != 0)
+			return false;
+	return true;
+}
+
+/* By an address of its own: one of a role may be anywhere. */
+static unsigned find_in_network(const struct ip_api *api, const struct sought *sought)
+{
+	MIB_UNICASTIPADDRESS_TABLE *table = NULL;
+	struct address address;
+	unsigned found = 0;
+	if (api->get_addresses(sockaddr_family(sought->network.family), &table) != NO_ERROR)
+		return 0;
+	for (ULONG i = 0; i < table->NumEntries && found == 0; i++)
+		if (address_is_own(&table->Table[i]) &&
+		    sockaddr_read(&table->Table[i].Address, &address) && is_in(&address, sought))
+			found = table->Table[i].InterfaceIndex;
+	api->free_table(table);
+	return found;
+}
+
+unsigned network_index(struct network *network, const char *interface)
+{
+	struct sought sought = {.text = interface};
+	if (!text_to_wide(interface, sought.wide, CONFIG_INTERFACE_BYTES) || *interface == '\0')
+		return 0;
+	if (is_number(interface))
+		sought.index = (unsigned)strtoul(interface, NULL, 10);
+	read_network(interface, &sought);
+	return sought.network.family != 0 ? find_in_network(network->api, &sought)
+	                                  : find_called(network->api, &sought);
+}
+
+enum link_state network_link(struct network *network, const char *interface,
+                             struct network_link *link)
+{
+	const unsigned index = network_index(network, interface);
+	memset(link, 0, sizeof *link);
+	if (index == 0 || !network_link_of(network, index, link))
+		return LINK_ABSENT;
+	return link->state;
+}
+
+bool network_link_of(struct network *network, unsigned index, struct network_link *link)
+{
+	MIB_IF_ROW2 row;
+	memset(link, 0, sizeof *link);
+	memset(&row, 0, sizeof row);
+	row.InterfaceIndex = index;
+	if (index == 0 || network->api->get_link(&row) != NO_ERROR)
+		return false;
+	link_read(network->api, &row, link);
+	return true;
+}
+
+enum code network_interfaces(struct network *network, unsigned *indexes, size_t *count,
+                             struct error *error)
+{
+	MIB_IF_TABLE2 *table = NULL;
+	struct network_link link;
+	const DWORD failed = network->api->get_links(&table);
+	*count = 0;
+	if (failed != NO_ERROR)
+		return system_failure(error, failed, "cannot list the interfaces");
+	for (ULONG i = 0; i < table->NumEntries; i++) {
+		const MIB_IF_ROW2 *row = &table->Table[i];
+		if (row->Type != IF_TYPE_ETHERNET_CSMACD || link_is_filter(row))
+			continue;
+		link_read(network->api, row, &link);
+		if (!link.is_part && *count < NETWORK_INTERFACES_MAX)
+			indexes[(*count)++] = link.index;
+	}
+	network->api->free_table(table);
+	return CODE_OK;
+}
+
+enum {
+	LOOK_EVERY_MS = 1000,
+	/* Where Windows announces changes: a look costs as much as a second of heartbeats. */
+	LOOK_ANYWAY_MS = 10000,
+	ADDRESSES_MAX = 1024, /* those beyond are not followed */
+};
+
+struct seen_address {
+	unsigned index;
+	bool is_own;
+	struct address address;
+};
+
+/* Both as they were at one moment, in the order of the system. */
+struct seen {
+	unsigned link_count, address_count;
+	struct network_link links[NETWORK_INTERFACES_MAX];
+	struct seen_address addresses[ADDRESSES_MAX];
+};
+
+struct picture {
+	struct seen last, now; /* `now` is scratch */
+	struct instant look_at;
+	_Atomic(bool) has_changed; /* set by threads of Windows */
+};
+
+struct network_listener {
+	struct network *network; /* borrowed, as is the context */
+	void (*heard)(void *context, const struct network_change *change);
+	void *context;
+	HANDLE link_news, address_news; /* NULL: Windows does not tell */
+	uv_timer_t look;
+	uv_async_t wake;
+	unsigned open; /* handles */
+};
+
+/* --- looking */
+
+static bool see_links(const struct ip_api *api, struct seen *seen)
+{
+	MIB_IF_TABLE2 *table = NULL;
+	seen->link_count = 0;
+	if (api->get_links(&table) != NO_ERROR)
+		return false;
+	for (ULONG i = 0; i < table->NumEntries; i++)
+		if (!link_is_filter(&table->Table[i]) && seen->link_count < NETWORK_INTERFACES_MAX)
+			link_read(api, &table->Table[i], &seen->links[seen->link_count++]);
+	api->free_table(table);
+	return true;
+}
+
+static bool see_addresses(const struct ip_api *api, struct seen *seen)
+{
+	MIB_UNICASTIPADDRESS_TABLE *table = NULL;
+	seen->address_count = 0;
+	if (api->get_addresses(AF_UNSPEC, &table) != NO_ERROR)
+		return false;
+	for (ULONG i = 0; i < table->NumEntries && seen->address_count < ADDRESSES_MAX; i++) {
+		const MIB_UNICASTIPADDRESS_ROW *row = &table->Table[i];
+		struct seen_address *next = &seen->addresses[seen->address_count];
+		memset(next, 0, sizeof *next);
+		next->index = row->InterfaceIndex;
+		next->is_own = address_is_own(row);
+		seen->address_count += sockaddr_read(&row->Address, &next->address);
+	}
+	api->free_table(table);
+	return true;
+}
+
+static const struct network_link *find_link(const struct seen *seen, unsigned index)
+{
+	for (unsigned i = 0; i < seen->link_count; i++)
+		if (seen->links[i].index == index)
+			return &seen->links[i];
+	return NULL;
+}
+
+static bool has_address(const struct seen *seen, const struct seen_address *address)
+{
+	for (unsigned i = 0; i < seen->address_count; i++)
+		if (memcmp(&seen->addresses[i], address, sizeof *address) == 0)
+			return true;
+	return false;
+}
+
+/* --- telling */
+
+struct ear {
+	void (*heard)(void *context, const struct network_change *change);
+	void *context;
+};
+
+static void tell_link(const struct ear *ear, const struct network_link *link, bool is_gone)
+{
+	struct network_change change;
+	memset(&change, 0, sizeof change);
+	change.news = NEWS_LINK;
+	change.index = link->index;
+	change.link = *link;
+	if (is_gone)
+		change.link.state = LINK_ABSENT;
+	ear->heard(ear->context, &change);
+}
+
+/* What is in one picture and not in the other. */
+static void tell_addresses(const struct ear *ear, const struct seen *in, const struct seen *not_in,
+                           enum network_news news)
+{
+	for (unsigned i = 0; i < in->address_count; i++) {
+		const struct seen_address *one = &in->addresses[i];
+		struct network_change change;
+		if (has_address(not_in, one))
+			continue;
+		memset(&change, 0, sizeof change);
+		change.news = news;
+		change.index = one->index;
+		change.address = one->address;
+		change.is_own = one->is_own;
+		ear->heard(ear->context, &change);
+	}
+}
+
+static void tell_differences(const struct ear *ear, const struct seen *last, const struct seen *now)
+{
+	for (unsigned i = 0; i < last->link_count; i++)
+		if (find_link(now, last->links[i].index) == NULL)
+			tell_link(ear, &last->links[i], true);
+	tell_addresses(ear, last, now, NEWS_ADDRESS_GONE);
+	for (unsigned i = 0; i < now->link_count; i++) {
+		const struct network_link *link = &now->links[i];
+		const struct network_link *before = find_link(last, link->index);
+		if (before == NULL || memcmp(before, link, sizeof *link) != 0)
+			tell_link(ear, link, false);
+	}
+	tell_addresses(ear, now, last, NEWS_ADDRESS_HERE);
+}
+
+void network_news_read(struct network *network,
+                       void (*heard)(void *context, const struct network_change *change),
+                       void *context)
+{
+	struct picture *picture = network->known;
+	const struct ear ear = {heard, context};
+	const struct instant now = platform_now();
+	if (!picture->has_changed && instant_before(now, picture->look_at))
+		return;
+	/* Before looking: a change during that is looked at again. */
+	picture->has_changed = false;
+	picture->look_at = instant_plus(now, span_ms(LOOK_EVERY_MS));
+	if (!see_links(network->api, &picture->now) || !see_addresses(network->api, &picture->now))
+		return;
+	tell_differences(&ear, &picture->last, &picture->now);
+	memcpy(&picture->last, &picture->now, sizeof picture->last);
+}
+
+enum code news_open(struct network *network, struct error *error)
+{
+	struct picture *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	if (!see_links(network->api, &made->last) || !see_addresses(network->api, &made->last)) {
+		free(made);
+		return error_set(error, CODE_SYSTEM,
+		                 "Windows does not tell the interfaces and addresses of this host");
+	}
+	made->look_at = instant_plus(platform_now(), span_ms(LOOK_EVERY_MS));
+	network->known = made;
+	return CODE_OK;
+}
+
+/* --- in a loop */
+
+static void wake(struct network_listener *listener)
+{
+	listener->network->known->has_changed = true;
+	(void)uv_async_send(&listener->wake);
+}
+
+static void WINAPI on_link(void *context, MIB_IPINTERFACE_ROW *row, MIB_NOTIFICATION_TYPE type)
+{
+	(void)row;
+	(void)type;
+	wake(context);
+}
+
+static void WINAPI on_address(void *context, MIB_UNICASTIPADDRESS_ROW *row,
+                              MIB_NOTIFICATION_TYPE type)
+{
+	(void)row;
+	(void)type;
+	wake(context);
+}
+
+static void on_time(uv_timer_t *look)
+{
+	const struct network_listener *listener = look->data;
+	/* The clock of the loop may be ahead of `look_at`. */
+	listener->network->known->has_changed = true;
+	network_news_read(listener->network, listener->heard, listener->context);
+}
+
+static void on_wake(uv_async_t *async)
+{
+	const struct network_listener *listener = async->data;
+	network_news_read(listener->network, listener->heard, listener->context);
+}
+
+/* True: Windows has agreed to tell of both links and addresses. */
+static bool subscribe(struct network_listener *listener)
+{
+	const struct ip_api *api = listener->network->api;
+	if (api->tell_no_more == NULL || api->tell_links == NULL || api->tell_addresses == NULL)
+		return false;
+	const DWORD links =
+	    api->tell_links(AF_UNSPEC, on_link, listener, FALSE, &listener->link_news);
+	const DWORD addresses =
+	    api->tell_addresses(AF_UNSPEC, on_address, listener, FALSE, &listener->address_news);
+	return links == NO_ERROR && addresses == NO_ERROR;
+}
+
+enum code network_listen(struct network_listener **listener, struct network *network,
+                         uv_loop_t *loop,
+                         void (*heard)(void *context, const struct network_change *change),
+                         void *context, struct error *error)
+{
+	struct network_listener *made = calloc(1, sizeof *made);
+	const int failed = made == NULL ? UV_ENOMEM : uv_async_init(loop, &made->wake, on_wake);
+	if (failed != 0) {
+		free(made);
+		return error_set(error, CODE_SYSTEM, "cannot watch the network: %s",
+		                 uv_strerror(failed));
+	}
+	made->network = network;
+	made->heard = heard;
+	made->context = context;
+	(void)uv_timer_init(loop, &made->look); /* cannot fail, nor can its start */
+	made->wake.data = made->look.data = made;
+	made->open = 2;
+	/* The first look finds what changed before Windows was asked to tell. */
+	(void)uv_timer_start(&made->look, on_time, LOOK_EVERY_MS,
+	                     subscribe(made) ? LOOK_ANYWAY_MS : LOOK_EVERY_MS);
+	*listener = made;
+	return CODE_OK;
+}
+
+void network_listener_rest(struct network_listener *listener)
+{
+	(void)uv_timer_stop(&listener->look);
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+	struct network_listener *listener = handle->data;
+	if (--listener->open == 0)
+		free(listener);
+}
+
+void network_listener_close(struct network_listener *listener)
+{
+	if (listener == NULL)
+		return;
+	if (listener->link_news != NULL)
+		(void)listener->network->api->tell_no_more(listener->link_news);
+	if (listener->address_news != NULL)
+		(void)listener->network->api->tell_no_more(listener->address_news);
+	uv_close((uv_handle_t *)&listener->look, on_closed);
+	uv_close((uv_handle_t *)&listener->wake, on_closed);
+}
+
+/*
+ * The connection to this host's network configuration, and the ways out of it.
+ */
+
+enum code network_open_by(struct network **network, const struct ip_api *api, bool has_news,
+                          struct error *error)
+{
+	struct network *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->api = api;
+	const enum code code = has_news ? news_open(made, error) : CODE_OK;
+	if (code == CODE_OK)
+		*network = made;
+	else
+		network_close(made);
+	return code;
+}
+
+enum code network_open(struct network **network, struct error *error)
+{
+	return network_open_by(network, ip_api_of_system(), true, error);
+}
+
+enum code network_open_deaf(struct network **network, struct error *error)
+{
+	return network_open_by(network, ip_api_of_system(), false, error);
+}
+
+void network_close(struct network *network)
+{
+	if (network == NULL)
+		return;
+	free(network->known);
+	free(network);
+}
+
+/* Nothing here is slow to close. */
+void network_share(struct network *network, struct guard_channel *guard)
+{
+	(void)network;
+	(void)guard;
+}
+
+/* The interface that has the address: what is sent from an address leaves there (the strong host
+ * model, RFC 1122 section 3.3.4.2, which Windows keeps to). */
+static unsigned interface_of(struct network *network, const struct address *address)
+{
+	struct network_place place;
+	return network_find(network, address, &place, NULL) == CODE_OK
+	           ? network_index(network, place.interface)
+	           : 0;
+}
+
+enum code network_way(struct network *network, const struct address *from, const struct address *to,
+                      unsigned *index, struct error *error)
+{
+	SOCKADDR_INET source, target, best;
+	MIB_IPFORWARD_ROW2 route;
+	memset(&route, 0, sizeof route);
+	(void)sockaddr_fill(from, 0, &source);
+	(void)sockaddr_fill(to, 0, &target);
+	const DWORD failed =
+	    network->api->get_route == NULL
+		? ERROR_NOT_SUPPORTED
+		: network->api->get_route(NULL, 0, &source, &target, 0, &route, &best);
+	*index = failed == ERROR_NOT_SUPPORTED ? interface_of(network, from)
+	                                       : (unsigned)route.InterfaceIndex;
+	if ((failed == NO_ERROR || failed == ERROR_NOT_SUPPORTED) && *index != 0)
+		return CODE_OK;
+	return error_set(error, CODE_NOT_FOUND, "no route: %s", text_reason(failed).text);
+}
+
+/*
+ * Interfaces for one address: Windows makes none. What it would answer of others is known.
+ */
+
+bool network_is_apart(const struct network_address *address)
+{
+	static const uint8_t none[STATION_BYTES];
+	return address->vlan != 0 || memcmp(address->station, none, sizeof none) != 0;
+}
+
+enum code network_can_set_apart(struct network *network, const struct network_address *address,
+                                struct error *error)
+{
+	(void)network;
+	(void)address;
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "Windows cannot give an address a VLAN or a MAC address of its own: make "
+	                 "the VLAN with the tool of the network card and name its interface");
+}
+
+enum code network_clear(struct network *network, const struct network_address *address,
+                        struct error *error)
+{
+	(void)network;
+	(void)address;
+	(void)error;
+	return CODE_OK; /* there is none */
+}
+
+/* Windows answers for every address that it has. */
+enum code network_answers(struct network *network, const struct network_address *address,
+                          char why[NETWORK_WHY_BYTES])
+{
+	(void)network;
+	(void)address;
+	why[0] = '\0';
+	return CODE_OK;
+}

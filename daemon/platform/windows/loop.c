@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A thread of the system's pool waits, and wakes the loop.
+ */
+#include "daemon/platform/windows/loop.h"
+
+#include <stdlib.h>
+
+#include "daemon/platform/loop.h"
+#include "daemon/platform/platform.h"
+
+struct watch {
+	uv_async_t wakeup;
+	HANDLE wait; /* NULL: nobody waits */
+	void (*signalled)(void *context);
+	void *context;
+	void *owned; /* freed with it */
+};
+
+static void on_closed(uv_handle_t *handle)
+{
+	struct watch *watch = handle->data;
+	free(watch->owned);
+	free(watch);
+}
+
+static void on_wakeup(uv_async_t *wakeup)
+{
+	const struct watch *watch = wakeup->data;
+	watch->signalled(watch->context);
+}
+
+/* On another thread: the watch is not freed before this has returned (UnregisterWaitEx). */
+static VOID CALLBACK on_signalled(void *context, BOOLEAN timed_out)
+{
+	struct watch *watch = context;
+	(void)timed_out;
+	(void)uv_async_send(&watch->wakeup);
+}
+
+int watch_open(struct watch **watch, uv_loop_t *loop, HANDLE object, enum watch_kind kind,
+               void (*signalled)(void *context), void *context)
+{
+	const ULONG flags =
+	    WT_EXECUTEINWAITTHREAD | (kind == WATCH_STATE ? WT_EXECUTEONLYONCE : 0U);
+	struct watch *made = calloc(1, sizeof *made);
+	int failed = made == NULL ? UV_ENOMEM : uv_async_init(loop, &made->wakeup, on_wakeup);
+	if (failed != 0) {
+		free(made);
+		return failed;
+	}
+	made->wakeup.data = made;
+	made->signalled = signalled;
+	made->context = context;
+	if (object != NULL && !RegisterWaitForSingleObject(&made->wait, object, on_signalled, made,
+	                                                   INFINITE, flags)) {
+		failed = uv_translate_sys_error((int)GetLastError());
+		made->wait = NULL;
+		watch_close(made, NULL);
+		return failed;
+	}
+	*watch = made;
+	return 0;
+}
+
+void watch_again(struct watch *watch)
+{
+	(void)uv_async_send(&watch->wakeup);
+}
+
+void watch_stop(struct watch *watch)
+{
+	if (watch == NULL || watch->wait == NULL)
+		return;
+	/* Waits for a call under way, which blocks nowhere. */
+	(void)UnregisterWaitEx(watch->wait, INVALID_HANDLE_VALUE);
+	watch->wait = NULL;
+}
+
+void watch_close(struct watch *watch, void *owned)
+{
+	if (watch == NULL) {
+		free(owned);
+		return;
+	}
+	watch->owned = owned;
+	watch_stop(watch);
+	uv_close((uv_handle_t *)&watch->wakeup, on_closed);
+}
+
+/*
+ * A timer of libuv, which has whole milliseconds; process.c has Windows keep them.
+ */
+
+enum { NS_PER_MS = 1000000 };
+
+struct wakeup {
+	uv_timer_t timer;
+	struct instant at;
+	void (*ring)(void *context);
+	void *context;
+};
+
+static void on_timer(uv_timer_t *timer)
+{
+	struct wakeup *wakeup = timer->data;
+	const struct instant at = wakeup->at;
+	wakeup->at = INSTANT_NEVER;
+	/* The clock of the loop may be ahead by a millisecond. */
+	if (instant_before(platform_now(), at))
+		wakeup_set(wakeup, at);
+	else
+		wakeup->ring(wakeup->context);
+}
+
+enum code wakeup_open(struct wakeup **wakeup, uv_loop_t *loop, void (*ring)(void *context),
+                      void *context, struct error *error)
+{
+	struct wakeup *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	(void)uv_timer_init(loop, &made->timer); /* cannot fail */
+	made->timer.data = made;
+	made->at = INSTANT_NEVER;
+	made->ring = ring;
+	made->context = context;
+	*wakeup = made;
+	return CODE_OK;
+}
+
+void wakeup_set(struct wakeup *wakeup, struct instant at)
+{
+	const int64_t left = instant_since(at, platform_now()).ns;
+	if (at.ns == wakeup->at.ns)
+		return;
+	wakeup->at = at;
+	if (at.ns >= INSTANT_NEVER.ns) {
+		(void)uv_timer_stop(&wakeup->timer);
+		return;
+	}
+	/* The loop's idea of now may be as old as its turn. */
+	uv_update_time(wakeup->timer.loop);
+	(void)uv_timer_start(&wakeup->timer, on_timer,
+	                     left <= 0 ? 0 : (uint64_t)((left + NS_PER_MS - 1) / NS_PER_MS), 0);
+}
+
+static void on_timer_closed(uv_handle_t *handle)
+{
+	free(handle->data);
+}
+
+void wakeup_close(struct wakeup *wakeup)
+{
+	if (wakeup != NULL)
+		uv_close((uv_handle_t *)&wakeup->timer, on_timer_closed);
+}
+
+/*
+ * Windows has no such request: it follows the power plan that an administrator chooses.
+ */
+
+static enum code refuse(struct error *error)
+{
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "processors of this host may sleep too deeply, unless its power plan is "
+	                 "\"High performance\"");
+}
+
+enum code latency_hold(struct latency **latency, uv_loop_t *loop, struct error *error)
+{
+	(void)loop;
+	*latency = NULL;
+	return refuse(error);
+}
+
+void latency_release(struct latency *latency)
+{
+	(void)latency;
+}
+
+enum code latency_probe(struct error *error)
+{
+	return refuse(error);
+}

@@ -1,0 +1,364 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * This process on Windows, and a lock that ends with it.
+ */
+#include <winsock2.h>
+#include <windows.h>
+#include <fcntl.h>
+#include <io.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/platform/process.h"
+#include "daemon/platform/windows/host_log.h"
+#include "daemon/platform/windows/service_main.h"
+#include "daemon/platform/windows/spawn.h"
+#include "daemon/platform/windows/system.h"
+
+enum {
+	TRIES = 20, /* one who only asks has the lock for a moment */
+	PAUSE_MS = 5,
+	NUMBER_BYTES = 24,
+};
+
+/* The C library has given up a stream without a handle. The older one takes none back by its own
+ * functions. */
+static void revive(FILE *stream, int fd)
+{
+	if (_fileno(stream) == fd)
+		return;
+#ifdef _UCRT
+	if (freopen("NUL", "r+", stream) != NULL)
+		(void)_dup2(fd, _fileno(stream));
+#else
+	stream->_file = fd;
+#endif
+}
+
+/* A service has none of them, or on some systems such as lead nowhere. What it says is for its log.
+ */
+enum code platform_open_standard(struct error *error)
+{
+	static const DWORD all[] = {STD_INPUT_HANDLE, STD_OUTPUT_HANDLE, STD_ERROR_HANDLE};
+	FILE *const streams[] = {stdin, stdout, stderr};
+	for (int fd = 0; fd < (int)(sizeof all / sizeof *all); fd++) {
+		const HANDLE handle = GetStdHandle(all[fd]);
+		const bool is_open = handle != NULL && handle != INVALID_HANDLE_VALUE;
+		const bool is_for_log = all[fd] == STD_ERROR_HANDLE;
+		if (is_open && !(is_for_log && manager_is_parent()))
+			continue;
+		int made = is_for_log ? log_file_open() : -1;
+		if (made < 0)
+			made = _open("NUL", _O_RDWR | _O_BINARY);
+		if (made < 0 || (made != fd && _dup2(made, fd) != 0))
+			return error_set(error, CODE_SYSTEM,
+			                 "descriptor %d is closed, and NUL does not open", fd);
+		if (made != fd)
+			(void)_close(made);
+		revive(streams[fd], fd);
+	}
+	return CODE_OK;
+}
+
+/* Of the C library, which has no header for it: what a wmain would be given. */
+int __wgetmainargs(int *count, wchar_t ***words, wchar_t ***environment, int expands, int *startup);
+
+static char *copy_word(const wchar_t *word)
+{
+	const size_t size = 3 * wcslen(word) + 1;
+	char *copy = malloc(size);
+	if (copy != NULL)
+		(void)text_from_wide(word, copy, size);
+	return copy;
+}
+
+/* Those of main are in the code page of the host, which lacks most characters and puts similar ones
+ * in their place. They have to do if memory is short. */
+char **platform_words(int *count, char **given)
+{
+	wchar_t **wide = NULL, **environment = NULL;
+	int found = 0, startup = 0, copied = 0;
+	if (__wgetmainargs(&found, &wide, &environment, 0, &startup) != 0)
+		return given;
+	char **words = calloc((size_t)found + 1, sizeof *words);
+	while (words != NULL && copied < found && (words[copied] = copy_word(wide[copied])) != NULL)
+		copied++;
+	if (words == NULL || copied < found)
+		return given;
+	*count = found;
+	return words;
+}
+
+/* Windows writes what is left of a process that fails into a file (Windows Error Reporting), unless
+ * the process handles that itself. */
+void platform_no_core_dumps(void)
+{
+	(void)SetErrorMode(SEM_FAILCRITICALERRORS | SEM_NOGPFAULTERRORBOX);
+}
+
+/* They begin with memory of their own. */
+void platform_keep_from_children(void *bytes, size_t size)
+{
+	(void)bytes;
+	(void)size;
+}
+
+/* Writing to somebody who is gone only fails here. */
+bool platform_outlive_readers(bool outlive)
+{
+	(void)outlive;
+	return true;
+}
+
+/* libuv gives every file the owner 0. */
+uint64_t platform_own_user(void)
+{
+	return 0;
+}
+
+/* --- the lock: of a byte behind all that is written, for what is locked cannot be read */
+
+static OVERLAPPED locked_byte(void)
+{
+	return (OVERLAPPED){.Offset = 0x7fffffff};
+}
+
+static bool take(HANDLE file)
+{
+	OVERLAPPED at = locked_byte();
+	return LockFileEx(file, LOCKFILE_EXCLUSIVE_LOCK | LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0,
+	                  &at) != 0;
+}
+
+static HANDLE open_lock(const char *path, DWORD access, DWORD how)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS)) {
+		SetLastError(ERROR_INVALID_NAME);
+		return INVALID_HANDLE_VALUE;
+	}
+	/* No security attributes: no child inherits it. */
+	return CreateFileW(wide, access, FILE_SHARE_READ | FILE_SHARE_WRITE, NULL, how,
+	                   FILE_ATTRIBUTE_NORMAL | FILE_FLAG_OPEN_REPARSE_POINT, NULL);
+}
+
+static long long holder_of(HANDLE file)
+{
+	char text[NUMBER_BYTES] = "";
+	DWORD length = 0;
+	OVERLAPPED from = {.Offset = 0};
+	(void)ReadFile(file, text, sizeof text - 1, &length, &from);
+	return strtoll(text, NULL, 10);
+}
+
+static enum code taken(HANDLE file, const char *path, struct error *error)
+{
+	return error_set(error, CODE_EXISTS,
+	                 "failoverd is already running (process %lld has locked %s)",
+	                 holder_of(file), path);
+}
+
+enum code platform_lock(const char *path, struct error *error)
+{
+	char text[NUMBER_BYTES];
+	DWORD written = 0;
+	OVERLAPPED from = {.Offset = 0};
+	const int length =
+	    snprintf(text, sizeof text, "%lu\r\n", (unsigned long)GetCurrentProcessId());
+	HANDLE file = open_lock(path, GENERIC_READ | GENERIC_WRITE, OPEN_ALWAYS);
+	if (file == INVALID_HANDLE_VALUE)
+		return system_failure(error, GetLastError(), "%s: open", path);
+	for (int tries = 0; !take(file); tries++) {
+		const DWORD reason = GetLastError();
+		if (reason == ERROR_LOCK_VIOLATION && tries < TRIES) {
+			Sleep(PAUSE_MS);
+			continue;
+		}
+		const enum code code = reason == ERROR_LOCK_VIOLATION
+		                           ? taken(file, path, error)
+		                           : system_failure(error, reason, "%s: lock", path);
+		CloseHandle(file);
+		return code;
+	}
+	/* The number is for people; the lock holds without it. */
+	(void)SetEndOfFile(file);
+	(void)WriteFile(file, text, (DWORD)length, &written, &from);
+	return CODE_OK; /* open until this process ends */
+}
+
+/* Returns a job that ends its processes when this process ends. */
+static HANDLE make_tie(void)
+{
+	JOBOBJECT_EXTENDED_LIMIT_INFORMATION limits = {.BasicLimitInformation.LimitFlags =
+	                                                   JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE};
+	HANDLE job = CreateJobObjectW(NULL, NULL);
+	if (job != NULL)
+		(void)SetInformationJobObject(job, JobObjectExtendedLimitInformation, &limits,
+		                              sizeof limits);
+	return job;
+}
+
+/* A process of Windows stays the program that it is: this one waits for the other, and ends as that
+ * does. */
+enum code platform_become(const char *program, const char *const argv[], struct error *error)
+{
+	STARTUPINFOW how = {.cb = sizeof how};
+	PROCESS_INFORMATION made;
+	wchar_t line[ARGUMENTS_UNITS], path[TEXT_PATH_UNITS];
+	DWORD code = 0;
+	if (!text_to_wide(program, path, TEXT_PATH_UNITS) || !arguments_join(argv, line))
+		return error_set(error, CODE_INVALID, "%s: the command is too long", program);
+	if (!CreateProcessW(path, line, NULL, NULL, TRUE, CREATE_SUSPENDED, NULL, NULL, &how,
+	                    &made)) {
+		const DWORD reason = GetLastError();
+		(void)system_failure(error, reason, "%s", program);
+		return reason == ERROR_FILE_NOT_FOUND ? CODE_NOT_FOUND : error->code;
+	}
+	(void)AssignProcessToJobObject(make_tie(), made.hProcess);
+	(void)ResumeThread(made.hThread);
+	(void)WaitForSingleObject(made.hProcess, INFINITE);
+	(void)GetExitCodeProcess(made.hProcess, &code);
+	exit((int)code);
+}
+
+enum code platform_check_lock(const char *path, struct error *error)
+{
+	OVERLAPPED at = locked_byte();
+	enum code code = CODE_OK;
+	HANDLE file = open_lock(path, GENERIC_READ, OPEN_EXISTING);
+	if (file == INVALID_HANDLE_VALUE && GetLastError() == ERROR_FILE_NOT_FOUND)
+		return CODE_OK;
+	if (file == INVALID_HANDLE_VALUE)
+		return system_failure(error, GetLastError(), "%s: open", path);
+	if (take(file))
+		(void)UnlockFileEx(file, 0, 1, 0, &at);
+	else
+		code = GetLastError() == ERROR_LOCK_VIOLATION
+		           ? taken(file, path, error)
+		           : system_failure(error, GetLastError(), "%s: lock", path);
+	CloseHandle(file);
+	return code;
+}
+
+int64_t platform_lock_holder(const char *path)
+{
+	HANDLE file = open_lock(path, GENERIC_READ, OPEN_EXISTING);
+	const int64_t pid = file == INVALID_HANDLE_VALUE ? 0 : holder_of(file);
+	if (file != INVALID_HANDLE_VALUE)
+		CloseHandle(file);
+	return pid > 0 ? pid : -1;
+}
+
+/*
+ * What keeps this process able to run on a host that is short of memory or of processors: a part of
+ * its memory that Windows may not page out, the priority class above that of ordinary processes,
+ * and timers that fire in time.
+ */
+
+enum {
+	KEPT_BYTES = 24 << 20, /* more than this program needs */
+	MOST_BYTES = 64 << 20, /* no limit: Windows wants a number */
+	TIMER_MS = 1,          /* else timers fire up to 15.6 ms late */
+};
+
+enum code platform_hold_memory(struct error *error)
+{
+	/* Now, for reboot.c must not wait for a disk. */
+	(void)system_function("user32.dll", "ExitWindowsEx");
+	(void)privilege_take(SE_INC_WORKING_SET_NAME);
+	if (SetProcessWorkingSetSizeEx(GetCurrentProcess(), KEPT_BYTES, MOST_BYTES,
+	                               QUOTA_LIMITS_HARDWS_MIN_ENABLE |
+	                                   QUOTA_LIMITS_HARDWS_MAX_DISABLE))
+		return CODE_OK;
+	return error_set(error, CODE_DENIED, "its memory may be paged out (%s)",
+	                 text_reason(GetLastError()).text);
+}
+
+/* Windows ends no process when memory runs out. */
+void platform_spare_from_oom(void)
+{
+}
+
+/* Windows 11 lets the timers of processes without a window be late, and slows processes down to
+ * save power, unless they say that they mind. */
+static void refuse_economy(void)
+{
+	enum { POWER_THROTTLING = 4, VERSION = 1, SPEED = 1, TIMERS = 4 };
+	struct {
+		ULONG version, controlled, state;
+	} economy = {VERSION, SPEED | TIMERS, 0};
+	typedef BOOL(WINAPI * set_information)(HANDLE process, int what, void *bytes, DWORD size);
+	const set_information set =
+	    (set_information)system_function("kernel32.dll", "SetProcessInformation");
+	if (set != NULL)
+		(void)set(GetCurrentProcess(), POWER_THROTTLING, &economy, sizeof economy);
+}
+
+/* Looked up, for the reason in imports.c. */
+static void sharpen_timers(void)
+{
+	typedef UINT(WINAPI * begin_period)(UINT ms);
+	const begin_period begin = (begin_period)system_function("winmm.dll", "timeBeginPeriod");
+	if (begin != NULL)
+		(void)begin(TIMER_MS);
+}
+
+/* The class is that of the whole process, and children do not inherit it. It is below that of the
+ * system's own work, and Windows lets others run from time to time, too. */
+enum code platform_hold_processor(enum hold_rank rank, struct error *error)
+{
+	(void)rank;
+	refuse_economy();
+	sharpen_timers();
+	if (SetPriorityClass(GetCurrentProcess(), HIGH_PRIORITY_CLASS))
+		return CODE_OK;
+	return error_set(error, CODE_DENIED, "a busy host may delay it (priority class: %s)",
+	                 text_reason(GetLastError()).text);
+}
+
+void platform_let_processor_go(void)
+{
+	(void)SetPriorityClass(GetCurrentProcess(), NORMAL_PRIORITY_CLASS);
+}
+
+/* Of this thread: what a process may use, its children inherit. */
+enum code platform_choose_processors(uint64_t processors, struct error *error)
+{
+	if (SetThreadAffinityMask(GetCurrentThread(), (DWORD_PTR)processors) != 0)
+		return CODE_OK;
+	return error_set(error, CODE_INVALID, "it uses any processor (`cpus`: %s)",
+	                 text_reason(GetLastError()).text);
+}
+
+/* The working set has room for it, and what was read once stays there. */
+void platform_load_program(void)
+{
+}
+
+void platform_work_in_background(void)
+{
+	(void)SetThreadPriority(GetCurrentThread(), THREAD_MODE_BACKGROUND_BEGIN);
+}
+
+/*
+ * Memory straight from the system, which clears a page when it is first touched.
+ */
+
+void *platform_pages_take(size_t size)
+{
+	return VirtualAlloc(NULL, size, MEM_RESERVE | MEM_COMMIT, PAGE_READWRITE);
+}
+
+void platform_pages_return(void *pages, size_t size)
+{
+	(void)size;
+	if (pages != NULL)
+		(void)VirtualFree(pages, 0, MEM_RELEASE);
+}
+
+/* The heap decides by itself, and has no such setting. */
+void platform_pages_for_tables(bool is_wanted)
+{
+	(void)is_wanted;
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Questions of `check`, asked with the rights of this process: a process of Windows cannot give up
+ * its user.
+ */
+#include <string.h>
+#include <windows.h>
+
+#include "daemon/platform/run_as.h"
+#include "daemon/platform/windows/spawn.h"
+#include "daemon/platform/windows/system.h"
+
+/* Who may run the daemon here is an administrator, and has what its service has. */
+enum code platform_stand_in(int64_t guard, struct error *text)
+{
+	(void)guard;
+	text->code = CODE_OK;
+	text->text[0] = '\0';
+	return CODE_OK;
+}
+
+bool platform_as_user(const struct user *user, void (*ask)(void *data), void *data, size_t size)
+{
+	(void)size;
+	if (user == NULL)
+		ask(data);
+	return user == NULL;
+}
+
+enum privilege platform_privilege_of(const char *path)
+{
+	(void)path;
+	return PRIVILEGE_NONE;
+}
+
+/* By opening it for that, which changes nothing. */
+enum code platform_may_use(const struct user *user, const char *path, enum use use,
+                           struct error *error)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	const DWORD access = ((use & USE_EXECUTE) != 0 ? FILE_EXECUTE : 0U) |
+	                     ((use & USE_WRITE) != 0 ? FILE_WRITE_DATA : 0U) |
+	                     ((use & USE_READ) != 0 ? FILE_READ_DATA : 0U);
+	(void)user; /* its password would be needed */
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return error_set(error, CODE_NOT_FOUND, "the path is too long");
+	/* The last is needed for directories. */
+	HANDLE file =
+	    CreateFileW(wide, access, FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
+	                OPEN_EXISTING, FILE_FLAG_BACKUP_SEMANTICS, NULL);
+	const DWORD reason = GetLastError();
+	if (file != INVALID_HANDLE_VALUE) {
+		CloseHandle(file);
+		return CODE_OK;
+	}
+	/* A program that runs is open, and cannot be written to. */
+	if (reason == ERROR_SHARING_VIOLATION)
+		return CODE_OK;
+	return error_set(error,
+	                 reason == ERROR_FILE_NOT_FOUND || reason == ERROR_PATH_NOT_FOUND
+	                     ? CODE_NOT_FOUND
+	                 : reason == ERROR_WRITE_PROTECT ? CODE_UNSUPPORTED
+	                                                 : CODE_DENIED,
+	                 "%s", text_reason(reason).text);
+}
+
+bool platform_is_program(const char *path, const char header[PROGRAM_HEADER_BYTES])
+{
+	return strncmp(header, "MZ", 2) == 0 || arguments_is_script(path);
+}
+
+bool platform_root_is_limited(int64_t by)
+{
+	(void)by;
+	return false;
+}
+
+enum code platform_check_group(const char *name, struct error *error)
+{
+	wchar_t wide[NAME_BYTES], domain[NAME_BYTES * 4];
+	BYTE sid[SECURITY_MAX_SID_SIZE];
+	DWORD sid_size = sizeof sid, domain_size = NAME_BYTES * 4;
+	SID_NAME_USE kind;
+	if (text_to_wide(name, wide, NAME_BYTES) &&
+	    LookupAccountNameW(NULL, wide, sid, &sid_size, domain, &domain_size, &kind) &&
+	    (kind == SidTypeGroup || kind == SidTypeAlias || kind == SidTypeWellKnownGroup))
+		return CODE_OK;
+	return error_set(error, CODE_NOT_FOUND, "there is no group %s", name);
+}
+
+/* The lease clock is that of the interrupts, which no time daemon of Windows touches. */
+enum code platform_check_clock(struct error *error)
+{
+	(void)error;
+	return CODE_OK;
+}
+
+/*
+ * A service has no sandbox on Windows: it sees the host as an administrator does.
+ */
+
+enum code sandbox_run(const struct sandbox_call *call, int *exit_code, struct error *text)
+{
+	(void)call;
+	(void)exit_code;
+	return error_set(text, CODE_UNSUPPORTED, "services of Windows have no sandbox to ask");
+}
+
+bool sandbox_is_outdated(void)
+{
+	return false;
+}
+
+bool sandbox_has(int64_t pid)
+{
+	(void)pid;
+	return false;
+}
+
+bool sandbox_is_here(void)
+{
+	return false;
+}
+
+const char *sandbox_file(const char *path)
+{
+	return path;
+}

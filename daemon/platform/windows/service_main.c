@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * One thread for the manager, as it wants it (StartServiceCtrlDispatcherW). It only sets an event.
+ */
+#include "daemon/platform/windows/service_main.h"
+
+#include <stdlib.h>
+
+#include "daemon/platform/windows/system.h"
+
+enum {
+	/* While it starts or stops the manager wants to hear of progress, or gives it up. */
+	PROGRESS_MS = 2000,
+	PROGRESS_LIMIT_MS = 20000,
+	CLOSE_MS = 1000,
+};
+
+struct manager {
+	HANDLE asked; /* borrowed */
+	HANDLE answered;
+	HANDLE thread;
+	SERVICE_STATUS_HANDLE handle; /* NULL: this process is no service */
+	SERVICE_STATUS status;
+};
+
+/* The manager calls without a context. */
+static struct manager *the_manager;
+
+static void report(struct manager *manager, DWORD state)
+{
+	const bool is_pending = state == SERVICE_START_PENDING || state == SERVICE_STOP_PENDING;
+	SERVICE_STATUS *status = &manager->status;
+	status->dwServiceType = SERVICE_WIN32_OWN_PROCESS;
+	status->dwCheckPoint =
+	    is_pending && status->dwCurrentState == state ? status->dwCheckPoint + 1 : 0;
+	status->dwCurrentState = state;
+	status->dwWaitHint = is_pending ? PROGRESS_LIMIT_MS : 0;
+	/* The second comes before other services and the network end. */
+	status->dwControlsAccepted =
+	    state == SERVICE_RUNNING ? SERVICE_ACCEPT_STOP | SERVICE_ACCEPT_PRESHUTDOWN : 0;
+	(void)SetServiceStatus(manager->handle, status);
+}
+
+static DWORD WINAPI on_control(DWORD control, DWORD type, void *data, void *context)
+{
+	const struct manager *manager = context;
+	(void)type;
+	(void)data;
+	if (control == SERVICE_CONTROL_INTERROGATE)
+		return NO_ERROR;
+	if (control != SERVICE_CONTROL_STOP && control != SERVICE_CONTROL_PRESHUTDOWN)
+		return ERROR_CALL_NOT_IMPLEMENTED;
+	(void)SetEvent(manager->asked);
+	return NO_ERROR;
+}
+
+static void WINAPI serve(DWORD count, LPWSTR *words)
+{
+	struct manager *manager = the_manager;
+	(void)count;
+	(void)words;
+	manager->handle = RegisterServiceCtrlHandlerExW(L"failoverd", on_control, manager);
+	if (manager->handle != NULL)
+		report(manager, SERVICE_START_PENDING);
+	(void)SetEvent(manager->answered);
+}
+
+/* Returns at once where the manager did not start this process, else when the service has ended. */
+static DWORD WINAPI dispatch(void *context)
+{
+	const struct manager *manager = context;
+	wchar_t name[] = L"";
+	const SERVICE_TABLE_ENTRYW table[] = {{name, serve}, {NULL, NULL}};
+	(void)StartServiceCtrlDispatcherW(table);
+	(void)SetEvent(manager->answered);
+	return 0;
+}
+
+static void free_manager(struct manager *manager)
+{
+	if (manager->thread != NULL)
+		CloseHandle(manager->thread);
+	if (manager->answered != NULL)
+		CloseHandle(manager->answered);
+	free(manager);
+	the_manager = NULL;
+}
+
+enum parent { PARENT_UNKNOWN, PARENT_MANAGER, PARENT_OTHER };
+
+static enum parent find_parent(void)
+{
+	typedef LONG(NTAPI * query_process)(HANDLE, int what, void *facts, ULONG size,
+	                                    ULONG *length);
+	struct {
+		ULONG_PTR status, peb, affinity, priority, pid, parent;
+	} facts; /* ProcessBasicInformation */
+	wchar_t program[TEXT_PATH_UNITS];
+	DWORD size = TEXT_PATH_UNITS;
+	const query_process query =
+	    (query_process)system_function("ntdll.dll", "NtQueryInformationProcess");
+	if (query == NULL || query(GetCurrentProcess(), 0, &facts, sizeof facts, NULL) != 0)
+		return PARENT_UNKNOWN;
+	HANDLE parent = OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, FALSE, (DWORD)facts.parent);
+	if (parent == NULL) /* perhaps it has ended */
+		return GetLastError() == ERROR_INVALID_PARAMETER ? PARENT_OTHER : PARENT_UNKNOWN;
+	const bool is_known = QueryFullProcessImageNameW(parent, 0, program, &size);
+	const wchar_t *name = is_known ? wcsrchr(program, L'\\') : NULL;
+	CloseHandle(parent);
+	if (name == NULL)
+		return PARENT_UNKNOWN;
+	return _wcsicmp(name, L"\\services.exe") == 0 ? PARENT_MANAGER : PARENT_OTHER;
+}
+
+bool manager_is_parent(void)
+{
+	return find_parent() == PARENT_MANAGER;
+}
+
+struct manager *manager_open(HANDLE asked)
+{
+	/* Some systems keep others waiting for 10 s before they say that they are no services. */
+	if (find_parent() == PARENT_OTHER)
+		return NULL;
+	struct manager *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return NULL;
+	made->asked = asked;
+	made->answered = CreateEventW(NULL, TRUE, FALSE, NULL);
+	the_manager = made;
+	if (made->answered != NULL)
+		made->thread = CreateThread(NULL, 0, dispatch, made, 0, NULL);
+	if (made->thread != NULL)
+		(void)WaitForSingleObject(made->answered, INFINITE);
+	if (made->handle != NULL)
+		return made;
+	if (made->thread != NULL)
+		(void)WaitForSingleObject(made->thread, INFINITE);
+	free_manager(made);
+	return NULL;
+}
+
+void manager_tell(struct manager *manager, enum manager_word word)
+{
+	if (manager == NULL)
+		return;
+	/* A new worker can get ready while the service is stopping. */
+	if (word == MANAGER_READY && manager->status.dwCurrentState != SERVICE_STOP_PENDING)
+		report(manager, SERVICE_RUNNING);
+	else if (word == MANAGER_STOPPING)
+		report(manager, SERVICE_STOP_PENDING);
+	else if (word == MANAGER_ALIVE && manager->status.dwCurrentState != SERVICE_RUNNING)
+		report(manager, manager->status.dwCurrentState);
+}
+
+struct span manager_interval(const struct manager *manager)
+{
+	return span_ms(manager == NULL ? 0 : PROGRESS_MS);
+}
+
+void manager_close(struct manager *manager)
+{
+	if (manager == NULL)
+		return;
+	/* Nobody asked for this end. Without an error the manager would not start it again. */
+	if (manager->status.dwCurrentState != SERVICE_STOP_PENDING) {
+		manager->status.dwWin32ExitCode = ERROR_SERVICE_SPECIFIC_ERROR;
+		manager->status.dwServiceSpecificExitCode = EXIT_FAILURE;
+	}
+	report(manager, SERVICE_STOPPED);
+	if (WaitForSingleObject(manager->thread, CLOSE_MS) == WAIT_OBJECT_0)
+		free_manager(manager); /* else its thread still has it */
+}

@@ -1,0 +1,537 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The named pipes. The access control list of that for commands admits only users who may give
+ * them, so each of its clients may. Clients on other hosts are rejected.
+ */
+#include "daemon/platform/windows/sockets.h"
+
+#include <string.h>
+#include <mswsock.h>
+#include <stdlib.h>
+#include <accctrl.h>
+#include <aclapi.h>
+#include <io.h>
+#include <sddl.h>
+#include <stdio.h>
+
+#include "config/print.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/sockets.h"
+#include "daemon/platform/windows/system.h"
+#include "daemon/platform/windows/users.h"
+
+/*
+ * Addresses of the configuration as Windows has them, and back.
+ */
+
+ADDRESS_FAMILY sockaddr_family(uint8_t family)
+{
+	return family == ADDRESS_IPV4 ? AF_INET : AF_INET6;
+}
+
+int sockaddr_fill(const struct address *address, uint16_t port, SOCKADDR_INET *out)
+{
+	memset(out, 0, sizeof *out);
+	out->si_family = sockaddr_family(address->family);
+	if (address->family == ADDRESS_IPV4) {
+		out->Ipv4.sin_port = htons(port);
+		memcpy(&out->Ipv4.sin_addr, address->bytes, sizeof out->Ipv4.sin_addr);
+		return sizeof out->Ipv4;
+	}
+	out->Ipv6.sin6_port = htons(port);
+	memcpy(&out->Ipv6.sin6_addr, address->bytes, sizeof out->Ipv6.sin6_addr);
+	return sizeof out->Ipv6;
+}
+
+bool sockaddr_read(const SOCKADDR_INET *from, struct address *address)
+{
+	memset(address, 0, sizeof *address);
+	if (from->si_family == AF_INET) {
+		address->family = ADDRESS_IPV4;
+		memcpy(address->bytes, &from->Ipv4.sin_addr, sizeof from->Ipv4.sin_addr);
+	} else if (from->si_family == AF_INET6) {
+		address->family = ADDRESS_IPV6;
+		memcpy(address->bytes, &from->Ipv6.sin6_addr, sizeof from->Ipv6.sin6_addr);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+/*
+ * Datagram sockets. Windows filters nothing for a program and spreads nothing over several sockets,
+ * so all datagrams are read and judged here.
+ */
+
+enum {
+	/* A burst of junk must not push out heartbeats: room for some thousand datagrams. */
+	RECEIVE_BYTES = 4 << 20,
+	/* After a start of the host its addresses serve only when nobody else was found to have
+	 * them. */
+	WAIT_MS = 10000,
+	PAUSE_MS = 100,
+};
+
+static bool set_option(SOCKET made, int level, int name, int value)
+{
+	return setsockopt(made, level, name, (const char *)&value, sizeof value) == 0;
+}
+
+/* Else the answer of a host whose daemon is not running would end a later read with an error. */
+static void ignore_refusals(SOCKET made)
+{
+	BOOL is_told = FALSE;
+	DWORD unused = 0;
+	(void)WSAIoctl(made, SIO_UDP_CONNRESET, &is_told, sizeof is_told, NULL, 0, &unused, NULL,
+	               NULL);
+}
+
+/* Options whose failure leaves a worse socket, not a useless one, are not checked: Windows takes a
+ * class of service (RFC 2474) only by a policy of the host. */
+static bool set_options(SOCKET made, ADDRESS_FAMILY family, uint8_t dscp)
+{
+	set_option(made, SOL_SOCKET, SO_RCVBUF, RECEIVE_BYTES);
+	ignore_refusals(made);
+	if (family == AF_INET)
+		set_option(made, IPPROTO_IP, IP_TOS, dscp << 2);
+	/* Else any user could bind the same port and take our heartbeats. */
+	return set_option(made, SOL_SOCKET, SO_EXCLUSIVEADDRUSE, 1) &&
+	       (family == AF_INET || set_option(made, IPPROTO_IPV6, IPV6_V6ONLY, 1));
+}
+
+static enum code bind_error(const struct address *address, uint16_t port, int reason,
+                            struct error *error)
+{
+	char text[ADDRESS_TEXT_BYTES];
+	address_format(address, text);
+	if (reason == WSAEADDRINUSE || reason == WSAEACCES)
+		return error_set(error, CODE_EXISTS,
+		                 "UDP port %u of %s is in use by another process", port, text);
+	return system_failure(error, (uint32_t)reason, "cannot listen on UDP port %u of %s", port,
+	                      text);
+}
+
+/* Windows binds to no address that it does not have: one that is on its way is waited for. */
+static int bind_patiently(SOCKET made, const SOCKADDR_INET *at, int length)
+{
+	const struct instant until = instant_plus(platform_now(), span_ms(WAIT_MS));
+	while (bind(made, (const struct sockaddr *)at, length) != 0) {
+		const int reason = WSAGetLastError();
+		if (reason != WSAEADDRNOTAVAIL || instant_reached(platform_now(), until))
+			return reason;
+		Sleep(PAUSE_MS);
+	}
+	return 0;
+}
+
+enum code platform_udp_open(uv_udp_t *udp, const struct address *address, uint16_t port,
+                            uint8_t dscp, struct error *error)
+{
+	SOCKADDR_INET at;
+	const int length = sockaddr_fill(address, port, &at);
+	const SOCKET made = WSASocketW(at.si_family, SOCK_DGRAM, IPPROTO_UDP, NULL, 0,
+	                               WSA_FLAG_OVERLAPPED | WSA_FLAG_NO_HANDLE_INHERIT);
+	if (made == INVALID_SOCKET || !set_options(made, at.si_family, dscp)) {
+		const int reason = WSAGetLastError();
+		if (made != INVALID_SOCKET)
+			(void)closesocket(made);
+		return system_failure(error, (uint32_t)reason, "cannot make a UDP socket");
+	}
+	const int reason = bind_patiently(made, &at, length);
+	const int failed = reason == 0 ? uv_udp_open(udp, made) : 0;
+	if (reason == 0 && failed == 0)
+		return CODE_OK;
+	(void)closesocket(made);
+	return reason != 0
+	           ? bind_error(address, port, reason, error)
+	           : error_set(error, CODE_SYSTEM, "listen for datagrams: %s", uv_strerror(failed));
+}
+
+static enum code refuse(struct error *error)
+{
+	return error_set(error, CODE_UNSUPPORTED,
+	                 "Windows gives every datagram to one socket, unsorted and unfiltered");
+}
+
+enum code platform_udp_join(uv_udp_t *udp, const uv_udp_t *first, uint8_t dscp, struct error *error)
+{
+	(void)udp;
+	(void)first;
+	(void)dscp;
+	return refuse(error);
+}
+
+enum code platform_udp_sort(const uv_udp_t *first, const struct address *sources, size_t count,
+                            struct error *error)
+{
+	(void)first;
+	(void)sources;
+	(void)count;
+	return refuse(error);
+}
+
+enum code platform_udp_filter(const uv_udp_t *udp, const struct datagram_match *matches,
+                              size_t count, size_t longest, struct error *error)
+{
+	(void)udp;
+	(void)matches;
+	(void)count;
+	(void)longest;
+	return refuse(error);
+}
+
+/*
+ * One call of the system for each datagram. libuv makes three: it waits with a read of no bytes,
+ * reads, and reads again to learn that there is no more. Here the read that waits has room for the
+ * datagram. It takes the place of libuv's, with the same OVERLAPPED, so the end of it, errors and
+ * closing remain libuv's business.
+ *
+ * That takes two fields of uv_udp_t that libuv does not document. A version that has them but never
+ * calls the first reads as it always did.
+ *
+ * libuv asks Windows not to queue a completion for a read that ends at once, and works around a bug
+ * of that mode: if the datagram is longer than the buffer, the result of the call does not tell
+ * whether one is queued (uv__wsarecv_workaround in its src/win/winsock.c). A request that completed
+ * twice would corrupt the loop. libuv's read of no bytes truncates every datagram; this one
+ * truncates none, so plain WSARecvFrom is safe. libuv has a workaround for WSARecvFrom, too, but
+ * does not use it itself, so nothing shows that it still works.
+ */
+
+enum {
+	/* The length in the header of UDP has 16 bits. Must not be less: see above. */
+	LONGEST_BYTES = 64 * 1024,
+	/* A turn of the loop makes about this many of these reads, but 33 times as many of libuv's.
+	 * So a longer backlog is left to libuv. */
+	BACKLOG = 8,
+};
+
+struct udp_inbox {
+	LPFN_WSARECV peek; /* libuv's read of no bytes */
+	unsigned streak;   /* reads that ended at once since the socket was last empty */
+	bool is_posted;    /* the last read of libuv was made here, and was not looked at yet */
+	/* The system writes to these while a read is pending. */
+	DWORD flags;
+	int from_length;
+	struct sockaddr_storage from;
+	char bytes[LONGEST_BYTES];
+};
+
+/* Called by libuv in place of WSARecv. */
+static int WSAAPI post(SOCKET socket, WSABUF *none, DWORD count, DWORD *length, DWORD *peek,
+                       WSAOVERLAPPED *read, LPWSAOVERLAPPED_COMPLETION_ROUTINE routine)
+{
+	struct udp_inbox *inbox =
+	    CONTAINING_RECORD(read, struct udp_reader, udp.recv_req.u.io.overlapped)->inbox;
+	WSABUF room = {.len = sizeof inbox->bytes, .buf = inbox->bytes};
+	inbox->is_posted = inbox->streak < BACKLOG;
+	if (!inbox->is_posted)
+		return inbox->peek(socket, none, count, length, peek, read, routine);
+	inbox->flags = 0;
+	inbox->from_length = sizeof inbox->from;
+	const int result =
+	    WSARecvFrom(socket, &room, 1, length, &inbox->flags, (struct sockaddr *)&inbox->from,
+	                &inbox->from_length, read, routine);
+	inbox->streak = result == 0 ? inbox->streak + 1 : 0;
+	return result;
+}
+
+/* Once the read has ended; `Internal` is its status. */
+static bool has_datagram(const struct udp_reader *reader)
+{
+	return reader->inbox->is_posted && reader->udp.recv_req.u.io.overlapped.Internal == 0;
+}
+
+/* Without room libuv reads nothing, calls on_read with UV_ENOBUFS, and posts the next read. */
+static void lend(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
+{
+	const struct udp_reader *reader = CONTAINING_RECORD(handle, struct udp_reader, udp);
+	if (has_datagram(reader))
+		*buffer = uv_buf_init(NULL, 0);
+	else
+		reader->lend(handle, suggested, buffer);
+}
+
+static void on_read(uv_udp_t *udp, ssize_t length, const uv_buf_t *buffer,
+                    const struct sockaddr *from, unsigned flags)
+{
+	const struct udp_reader *reader = CONTAINING_RECORD(udp, struct udp_reader, udp);
+	struct udp_inbox *inbox = reader->inbox;
+	const uv_buf_t room = uv_buf_init(inbox->bytes, sizeof inbox->bytes);
+	const bool is_here = has_datagram(reader);
+	inbox->is_posted = false;
+	if (!is_here && from == NULL) /* libuv has found no more */
+		inbox->streak = 0;
+	if (is_here)
+		reader->received(udp, (ssize_t)udp->recv_req.u.io.overlapped.InternalHigh, &room,
+		                 (const struct sockaddr *)&inbox->from, 0);
+	else
+		reader->received(udp, length, buffer, from, flags);
+}
+
+int platform_udp_read(struct udp_reader *reader)
+{
+	if (reader->inbox == NULL)
+		reader->inbox = calloc(1, sizeof *reader->inbox);
+	if (reader->inbox == NULL)
+		return UV_ENOMEM;
+	if (reader->udp.func_wsarecv != post)
+		reader->inbox->peek = reader->udp.func_wsarecv;
+	reader->udp.func_wsarecv = post;
+	return uv_udp_recv_start(&reader->udp, lend, on_read);
+}
+
+void platform_udp_closed(struct udp_reader *reader)
+{
+	free(reader->inbox);
+	reader->inbox = NULL;
+}
+
+enum {
+	LISTEN_BACKLOG = 128,
+	PIPE_NAME_CHARACTERS = 256, /* the most that Windows takes */
+	LIST_BYTES = 512,
+	BUSY_MS = 2000,
+	/* To read and write, but not to make a pipe of the same name. */
+	CLIENT_RIGHTS = (FILE_GENERIC_READ | FILE_GENERIC_WRITE) & ~FILE_APPEND_DATA,
+};
+
+/* Without the dot, each start of a worker would wait for a domain controller. */
+const char PLATFORM_READERS[] = ".\\failoverd-web";
+
+struct access {
+	PSECURITY_DESCRIPTOR rights; /* owned */
+	HANDLE anchor;               /* an instance of the pipe; NULL: none yet */
+};
+
+/* *sid: to be given to LocalFree. */
+static enum code take_group(const char *name, char **sid, struct error *error)
+{
+	struct user group;
+	const enum code code = platform_user(name, &group, error);
+	if (code == CODE_NOT_FOUND)
+		return error_set(error, code, "group %s does not exist on this host", name);
+	if (code == CODE_OK && !ConvertSidToStringSidA(account_sid(&group), sid))
+		return system_failure(error, GetLastError(), "group %s", name);
+	return code;
+}
+
+/* SYSTEM, administrators and the user of this process may do everything, the group may talk. */
+static enum code make_rights(struct access *access, const char *group, struct error *error)
+{
+	struct user self;
+	char list[LIST_BYTES], *own = NULL, *others = NULL;
+	enum code code = platform_self(&self, error);
+	if (code != CODE_OK)
+		return code;
+	if (group[0] != '\0')
+		code = take_group(group, &others, error);
+	if (code != CODE_OK)
+		return code;
+	if (!ConvertSidToStringSidA(account_sid(&self), &own))
+		own = NULL;
+	(void)snprintf(list, sizeof list, "D:P(A;;FA;;;SY)(A;;FA;;;BA)(A;;FA;;;%s)",
+	               own != NULL ? own : "BA");
+	if (others != NULL)
+		(void)snprintf(list + strlen(list), sizeof list - strlen(list), "(A;;0x%x;;;%s)",
+		               (unsigned)CLIENT_RIGHTS, others);
+	if (!ConvertStringSecurityDescriptorToSecurityDescriptorA(list, SDDL_REVISION_1,
+	                                                          &access->rights, NULL))
+		code = system_failure(error, GetLastError(), "access rights %s", list);
+	LocalFree(own);
+	LocalFree(others);
+	return code;
+}
+
+enum code platform_access_open(struct access **access, const char *group, struct error *error)
+{
+	struct access *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	const enum code code = make_rights(made, group, error);
+	if (code == CODE_OK)
+		*access = made;
+	else
+		platform_access_close(made);
+	return code;
+}
+
+void platform_access_close(struct access *access)
+{
+	if (access == NULL)
+		return;
+	if (access->anchor != NULL)
+		CloseHandle(access->anchor);
+	LocalFree(access->rights);
+	free(access);
+}
+
+/* Pipes are in a place of their own, without directories. */
+static bool pipe_name(const char *path, char name[PIPE_NAME_CHARACTERS],
+                      wchar_t wide[PIPE_NAME_CHARACTERS])
+{
+	static const char place[] = "\\\\.\\pipe\\";
+	if (strlen(place) + strlen(path) >= PIPE_NAME_CHARACTERS)
+		return false;
+	(void)snprintf(name, PIPE_NAME_CHARACTERS, "%s%s", place, path);
+	for (char *at = name + strlen(place); *at != '\0'; at++)
+		if (strchr("\\/:", *at) != NULL)
+			*at = '-';
+	return text_to_wide(name, wide, PIPE_NAME_CHARACTERS);
+}
+
+/* libuv makes a pipe to which everybody may connect to read. All its instances get the rights of
+ * the first; nothing is sent to anybody who has not written. */
+static DWORD set_rights(const struct access *access, const uv_pipe_t *pipe)
+{
+	uv_os_fd_t handle;
+	BOOL has_list = FALSE, is_default = FALSE;
+	PACL list = NULL;
+	if (uv_fileno((const uv_handle_t *)pipe, &handle) != 0 ||
+	    !GetSecurityDescriptorDacl(access->rights, &has_list, &list, &is_default))
+		return ERROR_INVALID_HANDLE;
+	return SetSecurityInfo(handle, SE_KERNEL_OBJECT,
+	                       DACL_SECURITY_INFORMATION | PROTECTED_DACL_SECURITY_INFORMATION,
+	                       NULL, NULL, list, NULL);
+}
+
+/*
+ * The rights go with the last instance, and libuv closes one whose client has left before it was
+ * served: that could be all. So there is another one, to which nobody can connect, because its
+ * client was sent away. For that somebody has to be connected: as many try as there are instances.
+ */
+static DWORD set_anchor(struct access *access, const wchar_t *name)
+{
+	enum { INSTANCES = 2 };
+	HANDLE clients[INSTANCES];
+	HANDLE anchor = CreateNamedPipeW(name, PIPE_ACCESS_DUPLEX, PIPE_TYPE_BYTE,
+	                                 PIPE_UNLIMITED_INSTANCES, 0, 0, 0, NULL);
+	if (anchor == INVALID_HANDLE_VALUE)
+		return GetLastError();
+	access->anchor = anchor;
+	for (int i = 0; i < INSTANCES; i++)
+		clients[i] = CreateFileW(name, CLIENT_RIGHTS, 0, NULL, OPEN_EXISTING, 0, NULL);
+	const DWORD failed = DisconnectNamedPipe(anchor) ? ERROR_SUCCESS : GetLastError();
+	for (int i = 0; i < INSTANCES; i++)
+		if (clients[i] != INVALID_HANDLE_VALUE)
+			CloseHandle(clients[i]);
+	return failed;
+}
+
+enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const char *path,
+                                 uv_connection_cb connected, struct error *error)
+{
+	char name[PIPE_NAME_CHARACTERS];
+	wchar_t wide[PIPE_NAME_CHARACTERS];
+	if (!pipe_name(path, name, wide))
+		return error_set(error, CODE_TOO_LARGE,
+		                 "%s: too long for a named pipe: choose a shorter --run-dir", path);
+	int failed = uv_pipe_bind(pipe, name);
+	if (failed == UV_EADDRINUSE)
+		return error_set(error, CODE_DENIED, "%s: another process has this named pipe",
+		                 name);
+	DWORD refused = failed == 0 ? set_rights(access, pipe) : ERROR_SUCCESS;
+	if (failed == 0 && refused == ERROR_SUCCESS)
+		refused = set_anchor(access, wide);
+	if (refused != ERROR_SUCCESS)
+		return system_failure(error, refused, "%s: set its access rights", name);
+	if (failed == 0)
+		failed = uv_listen((uv_stream_t *)pipe, LISTEN_BACKLOG, connected);
+	return failed == 0
+	           ? CODE_OK
+	           : error_set(error, CODE_SYSTEM, "%s: listen: %s", name, uv_strerror(failed));
+}
+
+/* Windows lets administrators of other hosts connect, too. */
+bool platform_access_is_local(const uv_pipe_t *connection)
+{
+	typedef BOOL(WINAPI * get_computer)(HANDLE pipe, wchar_t * name, ULONG size);
+	const get_computer get =
+	    (get_computer)system_function("kernel32.dll", "GetNamedPipeClientComputerNameW");
+	wchar_t name[MAX_PATH];
+	uv_os_fd_t handle;
+	if (uv_fileno((const uv_handle_t *)connection, &handle) != 0)
+		return false;
+	/* A system without the function has no pipes over the network. */
+	return get == NULL ||
+	       (!get(handle, name, sizeof name) && GetLastError() == ERROR_PIPE_LOCAL);
+}
+
+bool platform_access_has(const struct access *access, const uv_pipe_t *connection)
+{
+	(void)access;
+	return platform_access_is_local(connection);
+}
+
+void platform_access_user(const uv_pipe_t *connection, char *user, size_t size)
+{
+	typedef BOOL(WINAPI * get_process)(HANDLE pipe, ULONG * pid);
+	const get_process get =
+	    (get_process)system_function("kernel32.dll", "GetNamedPipeClientProcessId");
+	uv_os_fd_t handle;
+	ULONG pid = 0;
+	if (get == NULL || uv_fileno((const uv_handle_t *)connection, &handle) != 0 ||
+	    !get(handle, &pid) || !account_of_process(pid, user, size))
+		user[0] = '\0';
+}
+
+/* --- the other side */
+
+/* The maker of the pipe learns who connects, but may not act in that name. */
+static int open_pipe(const wchar_t *name, int *fd)
+{
+	HANDLE opened;
+	do
+		opened = CreateFileW(
+		    name, CLIENT_RIGHTS, 0, NULL, OPEN_EXISTING,
+		    FILE_FLAG_OVERLAPPED | SECURITY_SQOS_PRESENT | SECURITY_IDENTIFICATION, NULL);
+	while (opened == INVALID_HANDLE_VALUE && GetLastError() == ERROR_PIPE_BUSY &&
+	       WaitNamedPipeW(name, BUSY_MS));
+	if (opened == INVALID_HANDLE_VALUE)
+		return uv_translate_sys_error((int)GetLastError());
+	*fd = account_has_made(opened) ? _open_osfhandle((intptr_t)opened, 0) : -1;
+	if (*fd >= 0)
+		return 0;
+	CloseHandle(opened);
+	return UV_EACCES;
+}
+
+struct connecting {
+	uv_timer_t at_once;
+	uv_connect_t *connect;
+	uv_connect_cb connected;
+	int failed;
+};
+
+static void on_closed(uv_handle_t *timer)
+{
+	free(timer->data);
+}
+
+static void finish(uv_timer_t *timer)
+{
+	const struct connecting *connecting = timer->data;
+	uv_close((uv_handle_t *)timer, on_closed);
+	connecting->connected(connecting->connect, connecting->failed);
+}
+
+void platform_access_connect(uv_connect_t *connect, uv_pipe_t *pipe, const char *path,
+                             uv_connect_cb connected)
+{
+	char name[PIPE_NAME_CHARACTERS];
+	wchar_t wide[PIPE_NAME_CHARACTERS];
+	struct connecting *made = calloc(1, sizeof *made);
+	int fd = -1;
+	connect->handle = (uv_stream_t *)pipe;
+	if (made == NULL) {
+		connected(connect, UV_ENOMEM);
+		return;
+	}
+	made->connect = connect;
+	made->connected = connected;
+	made->failed = pipe_name(path, name, wide) ? open_pipe(wide, &fd) : UV_ENAMETOOLONG;
+	if (made->failed == 0)
+		made->failed = uv_pipe_open(pipe, fd);
+	(void)uv_timer_init(pipe->loop, &made->at_once); /* cannot fail */
+	made->at_once.data = made;
+	(void)uv_timer_start(&made->at_once, finish, 0, 0);
+}

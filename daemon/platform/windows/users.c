@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Users and groups of this host.
+ */
+#include "daemon/platform/windows/users.h"
+
+#include <winsock2.h>
+#include <windows.h>
+#include <accctrl.h>
+#include <aclapi.h>
+#include <assert.h>
+#include <sddl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "daemon/platform/sockets.h"
+#include "daemon/platform/windows/system.h"
+
+enum { ACCOUNT_CHARACTERS = 256 };
+static_assert(SECURITY_MAX_SID_SIZE <= USER_IDENTITY_WORDS * sizeof(uint64_t), "it has room");
+
+const char ACCOUNT_DAEMON[] = "S-1-5-80-758118525-4063947972-906590411-3616279749-1373630723";
+
+void *account_sid(const struct user *user)
+{
+	return (void *)(uintptr_t)user->identity; /* functions of Windows take no const */
+}
+
+static bool keep_sid(PSID sid, struct user *user)
+{
+	return CopySid(sizeof user->identity, user->identity, sid) != 0;
+}
+
+/* `what` is TokenUser: who acts in this process; or TokenOwner: whose is what it makes. */
+static bool sid_of(HANDLE process, TOKEN_INFORMATION_CLASS what, struct user *user)
+{
+	/* Both begin with a pointer to the SID, which follows. */
+	union {
+		TOKEN_OWNER owner;
+		TOKEN_USER user;
+		uint8_t bytes[sizeof(TOKEN_USER) + SECURITY_MAX_SID_SIZE];
+	} found;
+	HANDLE token = NULL;
+	DWORD length = 0;
+	if (!OpenProcessToken(process, TOKEN_QUERY, &token))
+		return false;
+	const bool is_found = GetTokenInformation(token, what, &found, sizeof found, &length) != 0;
+	CloseHandle(token);
+	return is_found && keep_sid(found.owner.Owner, user);
+}
+
+static bool own_sid(TOKEN_INFORMATION_CLASS what, struct user *user)
+{
+	return sid_of(GetCurrentProcess(), what, user);
+}
+
+bool account_of_process(uint32_t pid, char *sid, size_t size)
+{
+	struct user user;
+	char *text = NULL;
+	HANDLE process = OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, FALSE, pid);
+	if (process == NULL)
+		return false;
+	const bool is_known =
+	    sid_of(process, TokenUser, &user) && ConvertSidToStringSidA(account_sid(&user), &text);
+	CloseHandle(process);
+	if (is_known)
+		(void)snprintf(sid, size, "%s", text);
+	LocalFree(text);
+	return is_known;
+}
+
+void platform_user_name(char *user, size_t size)
+{
+	PSID sid = NULL;
+	if (!ConvertStringSidToSidA(user, &sid))
+		return;
+	(void)snprintf(user, size, "%s", account_name_of(sid).text);
+	LocalFree(sid);
+}
+
+static bool is_own(PSID sid, TOKEN_INFORMATION_CLASS what)
+{
+	struct user self;
+	return own_sid(what, &self) && EqualSid(sid, account_sid(&self));
+}
+
+static bool is_well_known(PSID sid, WELL_KNOWN_SID_TYPE type)
+{
+	return IsWellKnownSid(sid, type) != 0;
+}
+
+/* Whether this process has the rights of a group, named as in SDDL. */
+static bool account_is_in(const char *group)
+{
+	PSID sid = NULL;
+	BOOL is_member = FALSE;
+	if (ConvertStringSidToSidA(group, &sid))
+		(void)CheckTokenMembership(NULL, sid, &is_member);
+	LocalFree(sid);
+	return is_member != FALSE;
+}
+
+static bool is_daemon(PSID sid)
+{
+	PSID daemon = NULL;
+	const bool is_same =
+	    ConvertStringSidToSidA(ACCOUNT_DAEMON, &daemon) && EqualSid(sid, daemon);
+	LocalFree(daemon);
+	return is_same;
+}
+
+bool account_is_trusted(void *sid)
+{
+	return is_well_known(sid, WinLocalSystemSid) ||
+	       is_well_known(sid, WinBuiltinAdministratorsSid) || is_daemon(sid) ||
+	       is_own(sid, TokenUser) || is_own(sid, TokenOwner);
+}
+
+/* Entries of other kinds than this deny, or only log. */
+void *account_allowed(const void *entry, uint32_t rights)
+{
+	const ACCESS_ALLOWED_ACE *allows = entry;
+	const bool counts = allows->Header.AceType == ACCESS_ALLOWED_ACE_TYPE &&
+	                    (allows->Header.AceFlags & INHERIT_ONLY_ACE) == 0 &&
+	                    (allows->Mask & rights) != 0;
+	return counts ? (void *)(uintptr_t)&allows->SidStart : NULL;
+}
+
+struct account_name account_name_of(void *sid)
+{
+	wchar_t name[ACCOUNT_CHARACTERS], domain[ACCOUNT_CHARACTERS];
+	DWORD name_size = ACCOUNT_CHARACTERS, domain_size = ACCOUNT_CHARACTERS;
+	char part[64];
+	SID_NAME_USE use;
+	struct account_name out = {"an unknown account"};
+	char *text = NULL;
+	if (LookupAccountSidW(NULL, sid, name, &name_size, domain, &domain_size, &use) &&
+	    text_from_wide(domain, part, sizeof part) &&
+	    text_from_wide(name, out.text, sizeof out.text - sizeof part)) {
+		const size_t head = strlen(part);
+		memmove(out.text + head + 1, out.text, strlen(out.text) + 1);
+		memcpy(out.text, part, head);
+		out.text[head] = '\\';
+	} else if (ConvertSidToStringSidA(sid, &text)) {
+		(void)snprintf(out.text, sizeof out.text, "%s", text);
+		LocalFree(text);
+	}
+	return out;
+}
+
+/* Name, home and shell mean something only together: see struct user. */
+static void describe_self(struct user *user)
+{
+	wchar_t name[ACCOUNT_CHARACTERS];
+	DWORD size = ACCOUNT_CHARACTERS;
+	const char *home = getenv("USERPROFILE"), *shell = getenv("ComSpec");
+	if (!GetUserNameW(name, &size) || home == NULL || shell == NULL ||
+	    strlen(home) >= sizeof user->home || strlen(shell) >= sizeof user->shell ||
+	    !text_from_wide(name, user->name, sizeof user->name))
+		return;
+	(void)snprintf(user->home, sizeof user->home, "%s", home);
+	(void)snprintf(user->shell, sizeof user->shell, "%s", shell);
+}
+
+enum code platform_self(struct user *user, struct error *error)
+{
+	memset(user, 0, sizeof *user);
+	if (!own_sid(TokenUser, user))
+		return system_failure(error, GetLastError(),
+		                      "cannot tell the user of this process");
+	describe_self(user);
+	return CODE_OK;
+}
+
+/* Every Windows has it, and it has few rights. */
+const char *platform_common_account(void)
+{
+	return "LocalService";
+}
+
+/* The lookup does not know that ".\NAME" is an account of this host. */
+static bool spell_out(const char *name, wchar_t wide[ACCOUNT_CHARACTERS])
+{
+	DWORD length = ACCOUNT_CHARACTERS;
+	if (strncmp(name, ".\\", 2) != 0)
+		return text_to_wide(name, wide, ACCOUNT_CHARACTERS);
+	return GetComputerNameW(wide, &length) &&
+	       text_to_wide(name + 1, wide + length, ACCOUNT_CHARACTERS - length);
+}
+
+enum code platform_user(const char *name, struct user *user, struct error *error)
+{
+	wchar_t wide[ACCOUNT_CHARACTERS], domain[ACCOUNT_CHARACTERS];
+	DWORD sid_size = sizeof user->identity, domain_size = ACCOUNT_CHARACTERS;
+	SID_NAME_USE use;
+	memset(user, 0, sizeof *user);
+	if (!spell_out(name, wide))
+		return error_set(error, CODE_INVALID, "'%s' cannot be the name of a user", name);
+	if (LookupAccountNameW(NULL, wide, user->identity, &sid_size, domain, &domain_size, &use))
+		return CODE_OK;
+	if (GetLastError() == ERROR_NONE_MAPPED)
+		return error_set(error, CODE_NOT_FOUND, "user %s does not exist on this host",
+		                 name);
+	return system_failure(error, GetLastError(), "cannot look up user %s", name);
+}
+
+static enum code find_owner(const char *path, struct user *user, struct error *error)
+{
+	wchar_t wide[TEXT_PATH_UNITS];
+	PSECURITY_DESCRIPTOR facts = NULL;
+	PSID owner = NULL;
+	memset(user, 0, sizeof *user);
+	if (!text_to_wide(path, wide, TEXT_PATH_UNITS))
+		return error_set(error, CODE_INVALID, "%s: no path", path);
+	const DWORD failed = GetNamedSecurityInfoW(wide, SE_FILE_OBJECT, OWNER_SECURITY_INFORMATION,
+	                                           &owner, NULL, NULL, NULL, &facts);
+	if (failed != ERROR_SUCCESS)
+		return system_failure(error, failed, "%s", path);
+	(void)keep_sid(owner, user);
+	LocalFree(facts);
+	return CODE_OK;
+}
+
+/* Only under wine is there an object without an owner. */
+bool account_has_made(void *object)
+{
+	PSECURITY_DESCRIPTOR facts = NULL;
+	PSID owner = NULL;
+	if (GetSecurityInfo(object, SE_KERNEL_OBJECT, OWNER_SECURITY_INFORMATION, &owner, NULL,
+	                    NULL, NULL, &facts) != ERROR_SUCCESS)
+		return false;
+	const bool is_ours =
+	    owner == NULL || account_is_trusted(owner) || account_is_of_service(owner);
+	LocalFree(facts);
+	return is_ours;
+}
+
+enum code account_check_owner(const char *path, struct error *error)
+{
+	struct user owner;
+	const enum code code = find_owner(path, &owner, error);
+	if (code != CODE_OK || account_is_trusted(account_sid(&owner)) ||
+	    account_is_of_service(account_sid(&owner)))
+		return code;
+	return error_set(error, CODE_DENIED,
+	                 "%s belongs to %s, who could run programs as the service: remove it", path,
+	                 account_name_of(account_sid(&owner)).text);
+}
+
+/* Administrators can do here whatever the owner of a directory can, so only another owner counts.
+ * The service is the owner only where it is no administrator. */
+enum code platform_lesser_writer(const char *directory, struct user *user, struct error *error)
+{
+	const enum code code = find_owner(directory, user, error);
+	PSID owner = account_sid(user);
+	if (code != CODE_OK)
+		return code;
+	if (is_daemon(owner) ? account_is_in(ACCOUNT_DAEMON) : account_is_trusted(owner))
+		return CODE_NOT_FOUND;
+	const struct account_name name = account_name_of(owner);
+	if (strlen(name.text) < sizeof user->name)
+		(void)snprintf(user->name, sizeof user->name, "%.*s", (int)sizeof user->name - 1,
+		               name.text);
+	return CODE_OK;
+}
+
+/*
+ * An administrator makes the key, and the service reads it as another user. So the list never names
+ * the administrator's own account: the service could not tell that from any other user's, and
+ * programs of that account would read the key without being elevated.
+ */
+
+enum { LIST_BYTES = 640, OTHERS_READ = 0004 };
+
+static const char ADMINISTRATORS[] = "BA";
+
+static bool is_on_share(const wchar_t *path)
+{
+	wchar_t full[TEXT_PATH_UNITS];
+	const DWORD length = GetFullPathNameW(path, TEXT_PATH_UNITS, full, NULL);
+	if (length == 0 || length >= TEXT_PATH_UNITS)
+		return false;
+	const wchar_t *drive = wcsncmp(full, L"\\\\?\\", 4) == 0 ? full + 4 : full;
+	const wchar_t root[] = {drive[0], L':', L'\\', L'\0'};
+	return drive[1] != L':' || GetDriveTypeW(root) == DRIVE_REMOTE;
+}
+
+/* NULL: neither, so the user of this process needs an entry of its own. */
+static const char *owner_for_new_files(void)
+{
+	if (account_is_in(ADMINISTRATORS))
+		return ADMINISTRATORS;
+	return account_is_in(ACCOUNT_DAEMON) ? ACCOUNT_DAEMON : NULL;
+}
+
+static void allow(char list[LIST_BYTES], const char *inherit, const char *what, const char *whom)
+{
+	const size_t used = strlen(list);
+	(void)snprintf(list + used, LIST_BYTES - used, "(A;%s;%s;;;%s)", inherit, what, whom);
+}
+
+static bool allow_self(char list[LIST_BYTES], const char *inherit)
+{
+	struct user user;
+	char *self = NULL;
+	if (platform_self(&user, NULL) != CODE_OK ||
+	    !ConvertSidToStringSidA(account_sid(&user), &self))
+		return false;
+	allow(list, inherit, "FA", self);
+	LocalFree(self);
+	return true;
+}
+
+bool rights_for(const wchar_t *path, int mode, bool is_directory, PSECURITY_DESCRIPTOR *rights)
+{
+	char list[LIST_BYTES] = "D:P";
+	const char *inherit = is_directory ? "OICI" : "";
+	const bool is_remote = is_on_share(path);
+	*rights = NULL;
+	/* On a server SYSTEM and Administrators are its own, and each node is another user. */
+	if (is_remote && (mode & OTHERS_READ) != 0)
+		return true;
+	const char *owner = is_remote ? NULL : owner_for_new_files();
+	if (owner != NULL)
+		(void)snprintf(list, sizeof list, "O:%sD:P", owner);
+	allow(list, inherit, "FA", "SY");
+	allow(list, inherit, "FA", ADMINISTRATORS);
+	allow(list, inherit, "FA", ACCOUNT_DAEMON);
+	if (owner == NULL && !allow_self(list, inherit))
+		return false;
+	/* Not inherited: who can open a file can keep the daemon from replacing it. */
+	if ((mode & OTHERS_READ) != 0)
+		allow(list, "", "FRFX", "WD");
+	return ConvertStringSecurityDescriptorToSecurityDescriptorA(list, SDDL_REVISION_1, rights,
+	                                                            NULL);
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Accounts of Windows as the contract has them: what identifies one is its security identifier.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <winsock2.h>
+#include <windows.h>
+
+#include "daemon/platform/platform.h"
+
+/* The SID of the user; borrowed from `user`. */
+void *account_sid(const struct user *user);
+
+/* The SID of "NT SERVICE\failoverd" in text. Windows derives it from the name, so it is the same on
+ * every host; the service has it whatever user it runs as. */
+extern const char ACCOUNT_DAEMON[];
+
+/* Whether it is SYSTEM, the group Administrators, the service, or the user of this process: all of
+ * them can read and change the files of the daemon anyway. */
+bool account_is_trusted(void *sid);
+
+/* CODE_DENIED: the file or directory belongs to somebody else, who can give themselves any right
+ * to it. CODE_NOT_FOUND. */
+enum code account_check_owner(const char *path, struct error *error);
+
+/* Whether a trusted account, or that of the service, has made the pipe, job or event of this
+ * handle. Any user can make one with a name that is free. */
+bool account_has_made(void *object);
+
+/* Whether the service failoverd runs as this user. Asks the service control manager. */
+bool account_is_of_service(void *sid);
+
+/* "DOMAIN\NAME", or the SID in text where it has no name. */
+struct account_name {
+	char text[160];
+};
+struct account_name account_name_of(void *sid);
+
+/* Whose rights a process has, as a SID in text. False: the system does not tell. */
+bool account_of_process(uint32_t pid, char *sid, size_t size);
+
+/* Whom an entry of an access control list (a pointer to its ACE_HEADER) gives one of these rights;
+ * NULL: nobody. The SID stands in the entry. */
+void *account_allowed(const void *entry, uint32_t rights);
+
+/* --- rights:
+ * Owner and access control list of the files and directories that this program makes.
+ */
+
+/* For what is to be made at `path`, with `mode` as in files.h. *rights is for LocalFree; NULL: it
+ * takes those of its directory. False: they cannot be determined. */
+bool rights_for(const wchar_t *path, int mode, bool is_directory, PSECURITY_DESCRIPTOR *rights);
