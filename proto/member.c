@@ -12,8 +12,10 @@
 #include "proto/fence/fence_news.h"
 #include "proto/fence/fence_status.h"
 #include "proto/lease/ballot.h"
+#include "proto/lease/claim.h"
 #include "proto/lease/clock_pause.h"
 #include "proto/lease/declared.h"
+#include "proto/lease/disarm.h"
 #include "proto/lease/epochs.h"
 #include "proto/lease/gated.h"
 #include "proto/lease/lease.h"
@@ -26,16 +28,18 @@
 #include "proto/lease/snapshot.h"
 #include "proto/policy/added.h"
 #include "proto/policy/client_path.h"
-#include "proto/policy/disarm.h"
+#include "proto/policy/command.h"
 #include "proto/policy/election.h"
+#include "proto/policy/fitness.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/pace.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
+#include "proto/policy/rank.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/request.h"
 #include "proto/policy/restart.h"
-#include "proto/policy/retire.h"
+#include "proto/receive.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/voters/force.h"
@@ -51,8 +55,7 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		struct role *role = &m->roles[i];
 		role->id = setup->roles[i].id;
 		role->resources_fit = true;
-		role->claim.lease_end = INSTANT_PAST;
-		role->claim.confirmed_at = INSTANT_PAST;
+		claim_begin(role, now);
 		role->claim.candidacy_after = now;
 		role->claim.open_since = role->claim.reserved_since = INSTANT_NEVER;
 		role->retry_at = role->lease_retry_at = now;
@@ -61,7 +64,6 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		role->better_since = INSTANT_NEVER;
 		role->unowned_since = INSTANT_NEVER;
 		role->successor_until = now;
-		role->claim.since = now;
 		role->fence_target = role->fence_failed_on = NO_MEMBER;
 		role->fence_since = INSTANT_NEVER;
 		role->unheard_since = INSTANT_NEVER;
@@ -92,7 +94,7 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 {
 	assert(setup->self < setup->member_count);
 	m->setup = setup;
-	m->timing = m->granted = setup->timing;
+	m->timing = setup->timing;
 	m->self_id = setup->members[setup->self].id;
 	m->roles_id = roles_digest(setup);
 	m->random = seed;
@@ -103,48 +105,18 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	m->request_counter = (uint32_t)seed;
 	m->joined_at = INSTANT_NEVER;
 	m->now = m->started_at = m->heartbeat_at = m->next_heartbeat = m->wake = now;
-	m->reconfirm_since = m->outbid_at = m->hurries_full_at = INSTANT_PAST;
-	m->relearned_at = m->paths_changed_at = INSTANT_NEVER;
-	struct span promise = timing_promise(setup->timing);
+	m->hurries_full_at = INSTANT_PAST;
+	m->votes_lacked_at = now;
+	m->paths_changed_at = INSTANT_NEVER;
 	init_roles(m, setup, now);
 	init_peers(m, setup->member_count);
-	if (durable != NULL)
-		snapshot_take_durable(m, durable);
-	else
-		m->relearning = m->state_lost = true;
+	snapshot_take_durable(m, durable);
 	chain_begin(m, durable);
 	passive_begin(m, durable != NULL ? durable->witness_version : 0);
-	/* What this member may have promised before it lost its memory is over by then. */
-	m->longest_promise = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
-	m->abstain_until = instant_plus(now, m->longest_promise);
-	m->needed_since = m->votes_lacked_at = now;
-	if (kept != NULL) {
-		snapshot_take_kept(m, kept, now);
+	snapshot_begin(m, kept, now);
+	if (kept != NULL)
 		added_begin(m);
-	}
 	pair_begin(m, kept != NULL && kept->is_current);
-	m->abstaining = instant_before(now, m->abstain_until);
-	m->incarnation++;
-	m->reserved_epoch = epoch_block_end(m->reserved_epoch);
-	/* The first snapshot holds all of this; until it is written nothing is sent or granted. */
-	m->generation = 1;
-	m->incarnation_generation = m->reserved_generation = m->longest_generation = 1;
-}
-
-void member_find_remains(struct member *m, uint8_t role, uint64_t epoch, struct instant now)
-{
-	snapshot_take_remains(m, role, epoch, now);
-}
-
-static void abstention_update(struct step *step)
-{
-	struct member *m = step->m;
-	m->abstaining |= chain_is_closed(m);
-	if (!m->abstaining || !step_reached(step, m->abstain_until) || chain_is_closed(m))
-		return;
-	m->abstaining = false;
-	step_changed(step);
-	step_note(step, (struct note){.kind = NOTE_ABSTENTION_OVER, .peer = NO_MEMBER});
 }
 
 static void persisted(struct step *step, uint64_t generation)
@@ -154,19 +126,7 @@ static void persisted(struct step *step, uint64_t generation)
 		return;
 	assert(generation <= m->generation);
 	bool first = m->persisted == 0;
-	m->persisted = generation;
-	if (generation >= m->reserved_generation)
-		m->reserved_on_disk = m->reserved_epoch;
-	if (generation >= m->longest_generation)
-		m->longest_on_disk = m->longest_promise;
-	if (m->relearned_generation != 0 && generation >= m->relearned_generation &&
-	    m->relearning) {
-		m->relearning = false;
-		m->relearned_at = step->now;
-		m->state_lost = false;
-		step_changed(step);
-	}
-	record_persisted(step);
+	record_persisted(step, generation);
 	if (first) {
 		m->joined_at = step->now;
 		step_changed(step);
@@ -181,17 +141,6 @@ static void persisted(struct step *step, uint64_t generation)
 			                              .peer = NO_MEMBER});
 	}
 	chain_persisted(step, first);
-}
-
-/* A gap in which this process did not run: what was true before may not be. */
-static void notice_gap(struct step *step)
-{
-	struct member *m = step->m;
-	struct span gap = instant_since(step->now, instant_later(m->now, m->wake));
-	if (gap.ns <= m->timing.lease.ns / 2)
-		return;
-	m->reconfirm_since = step->now;
-	step_note(step, (struct note){.kind = NOTE_PAUSE_NOTICED, .peer = NO_MEMBER, .span = gap});
 }
 
 static void leave_update(struct step *step)
@@ -228,33 +177,52 @@ static void heartbeat_update(struct step *step)
 	step->out->send = true;
 }
 
+/* Policy is asked twice; the lease is renewed and ended whatever it answers. */
+static void role_update(struct step *step, uint8_t r)
+{
+	hearing_update(step, r);
+	step->m->roles[r].fence_target = NO_MEMBER;
+	election_seek(step, r);
+	if (step->m->roles[r].claim.state == CLAIM_NONE)
+		return;
+	claim_renew(step, r);
+	election_update(step, r);
+	if (claim_is_expiring(step, r)) {
+		lease_note_over(step, r);
+		pace_lease_lost(step, r);
+		claim_expire(step, r);
+	}
+	overdue_update(step, r);
+}
+
 static void update(struct step *step)
 {
 	struct member *m = step->m;
 	abstention_update(step);
 	clock_pause_update(step);
 	peers_update(step);
+	chain_count_reached(step);
 	quarantine_update(step);
 	silent_paths_update(step);
 	epochs_update(step);
 	pace_update(step);
 	relearn_update(step);
 	chain_update(step);
-	request_update(step);
+	command_update(step);
 	disarm_update(step);
-	pair_update(step);
+	pair_update(step, m->setup->is_pair && fitness_has_use(m, step->now));
 	readiness_update(step);
 	for (uint8_t i = 0; i < m->role_count; i++) {
 		uint8_t r = i < m->setup->role_count ? m->order[i] : i;
-		if (election_is_candidate(m, r)) {
-			hearing_update(step, r);
-			election_update(step, r);
-		}
-		ballot_update(step, r);
+		if (election_is_candidate(m, r))
+			role_update(step, r);
+		const uint16_t seekers = ballot_update(step, r);
+		if (seekers != 0)
+			ballot_grant(step, r, rank_best_of(m, r, seekers, step->now));
 	}
 	declared_update(step);
 	fence_update(step);
-	fence_status_update(step);
+	fence_status_update(step, rank_next);
 	record_reserve(step);
 	leave_update(step);
 	heartbeat_update(step);
@@ -321,16 +289,16 @@ static void hear_of_resources(struct step *step, const struct event *event)
 	const uint8_t role = event->as.resources.role;
 	const uint64_t epoch = event->as.resources.epoch;
 	if (event->kind == EVENT_STARTED)
-		election_started(step, role, epoch);
+		claim_started(step, role, epoch);
 	else if (event->kind == EVENT_DROPPED)
 		sharing_dropped(step, role, epoch);
-	else if (event->kind == EVENT_RELEASED)
-		election_released(step, role, epoch);
+	else if (event->kind == EVENT_RELEASED && claim_released(step, role, epoch))
+		election_released(step, role);
 	else if (event->kind == EVENT_STOP_FAILED)
 		overdue_stop_failed(step, role, epoch);
 	else if (event->kind == EVENT_FAILED)
 		election_failed(step, role, epoch);
-	else
+	else if (event->kind == EVENT_WORKS)
 		lease_prove(step, role, epoch, event->as.resources.at);
 }
 
@@ -402,7 +370,7 @@ void member_step(struct member *m, const struct event *event, struct effects *ou
 	struct step step = {.m = m, .now = event->now, .out = out};
 	out->send = out->persist = out->ask_witness = false;
 	out->count = 0;
-	notice_gap(&step);
+	clock_notice_gap(&step);
 	slew_end_leases(&step);
 	m->now = event->now;
 	m->minute = event->minute;
@@ -424,12 +392,4 @@ struct instant member_deadline(const struct member *m)
 const struct replay_window *member_heard(const struct member *m)
 {
 	return m->heard;
-}
-
-bool member_may_act(const struct member *m, uint8_t role, struct instant now)
-{
-	assert(role < m->setup->role_count);
-	const struct claim *claim = &m->roles[role].claim;
-	return claim->state == CLAIM_HOLDING && instant_before(now, claim->lease_end) &&
-	       !instant_before(claim->confirmed_at, m->reconfirm_since) && !claim->grows;
 }

@@ -7,19 +7,23 @@
 
 #include "proto/fence/fence_news.h"
 #include "proto/lease/declared.h"
+#include "proto/lease/disarm.h"
 #include "proto/lease/gated.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
-#include "proto/policy/disarm.h"
+#include "proto/lease/voter.h"
+#include "proto/policy/fitness.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/readiness.h"
-#include "proto/policy/retire.h"
 #include "proto/state/listed.h"
+#include "proto/state/peers.h"
 #include "proto/state/step.h"
+#include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
-#include "proto/voters/two_node.h"
 #include "proto/wire/counted.h"
+#include "proto/wire/path.h"
+#include "proto/wire/sent.h"
 #include "proto/wire/wire.h"
 
 /* Left on a page of brief reports for resources, matches and the host. */
@@ -199,7 +203,7 @@ static void say_roles(struct member *m, struct instant now, struct heartbeat *pa
 			break;
 		long_ones = (uint8_t)(long_ones + (brief == 0));
 		if (report->gated)
-			m->roles[m->next_page_role].claim.gated_seq = m->seq;
+			gated_sent(m, m->next_page_role);
 		page->role_count++;
 		m->next_page_role++;
 	}

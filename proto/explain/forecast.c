@@ -8,11 +8,12 @@
 
 #include <string.h>
 
-#include "proto/policy/disarm.h"
+#include "proto/lease/disarm.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/readiness.h"
+#include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
-#include "proto/voters/two_node.h"
+#include "proto/state/voter_set.h"
 #include "proto/witness/passive.h"
 
 static uint8_t count_voters(const struct member *m, uint16_t down, struct instant now)

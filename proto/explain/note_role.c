@@ -9,7 +9,7 @@
 
 #include "proto/explain/note.h"
 #include "proto/explain/note_text.h"
-#include "proto/explain/note_word.h"
+#include "proto/state/effect.h"
 
 void note_seeking(const struct words *w, char *out, size_t size)
 {

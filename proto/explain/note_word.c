@@ -104,24 +104,6 @@ const char *note_word(enum note_kind kind)
 	return note_words[kind];
 }
 
-const char *release_word(enum release_reason reason)
-{
-	static const char *const words[RELEASE_REASONS] = {
-	    [RELEASE_MOVE] = "move",
-	    [RELEASE_STOP] = "stop",
-	    [RELEASE_FAILED] = "failed",
-	    [RELEASE_UNFIT] = "unfit",
-	    [RELEASE_LEAVE] = "shutdown",
-	    [RELEASE_FAILBACK] = "failback",
-	    [RELEASE_RESTARTED] = "lease-over",
-	    [RELEASE_RETIRED] = "reload",
-	    [RELEASE_NETWORK] = "network-lost",
-	    [RELEASE_CONSTRAINT] = "constraint",
-	};
-	assert((unsigned)reason < RELEASE_REASONS);
-	return words[reason];
-}
-
 const char *refused_vote_word(enum refusal_reason reason)
 {
 	static const char *const words[REFUSAL_REASONS] = {

@@ -7,9 +7,9 @@
 #pragma once
 
 #include "proto/explain/note.h"
+#include "proto/state/effect.h"
 
 /* Each is unlike the others of its kind. None returns NULL. */
 const char *note_word(enum note_kind kind);
-const char *release_word(enum release_reason reason);
 const char *refused_vote_word(enum refusal_reason reason);
 const char *obstacle_word(enum obstacle obstacle);

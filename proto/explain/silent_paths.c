@@ -6,8 +6,6 @@
  */
 #include "proto/explain/silent_paths.h"
 
-#include "proto/state/peers.h"
-
 /* A path is silent when nothing came over it for a lease although its member is heard. */
 static bool is_silent(struct step *step, uint8_t p, uint8_t path)
 {

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "proto/explain/silent_paths.h"
-#include "proto/lease/roles.h"
-#include "proto/policy/disarm.h"
+#include "proto/lease/disarm.h"
+#include "proto/lease/voter.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/placement.h"
@@ -16,9 +16,12 @@
 #include "proto/policy/rank.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/retry.h"
+#include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/voters/membership.h"
+#include "proto/wire/path.h"
+#include "proto/wire/sent.h"
 #include "proto/wire/wire.h"
 #include "proto/witness/passive.h"
 

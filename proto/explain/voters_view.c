@@ -5,6 +5,7 @@
 #include "proto/explain/voters_view.h"
 
 #include "proto/state/peers.h"
+#include "proto/state/voter_set.h"
 #include "proto/voters/handover.h"
 #include "proto/voters/membership.h"
 #include "proto/voters/paxos.h"

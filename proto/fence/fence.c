@@ -23,11 +23,9 @@
 
 #include "proto/base/backoff.h"
 #include "proto/fence/fence_news.h"
-#include "proto/policy/rank.h"
-#include "proto/policy/request.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
-#include "proto/voters/two_node.h"
 
 enum {
 	/* After a failure: an agent that cannot log in now may do so when a controller has come up
@@ -168,63 +166,9 @@ static uint8_t target_of(struct step *step, uint8_t r)
 	return hope.target;
 }
 
-/* A node that has returned since the target was last heard has to watch the votes for a whole lease
- * before it may ask. Nobody waits for that. Afterwards it has its turn again. */
-static uint8_t rank_for(struct step *step, uint8_t r, uint8_t target)
+uint8_t fence_aim(struct step *step, uint8_t r)
 {
-	const struct member *m = step->m;
-	const struct instant heard_at = m->peers[target].heard_at;
-	const struct instant lately =
-	    instant_minus(step->now, timing_promise(m->peers[target].timing));
-	uint8_t rank = rank_own(step, r);
-	for (uint8_t p = 0; heard_at.ns != INSTANT_PAST.ns && p < m->setup->member_count; p++)
-		if (p != m->setup->self && rank_lists(m, r, p) && peer_is_fresh(m, p, step->now) &&
-		    instant_before(heard_at, m->peers[p].link_since) &&
-		    instant_before(lately, m->peers[p].link_since) && rank > 0 &&
-		    rank_is_better(m, r, p, m->setup->self, step->now))
-			rank--;
-	return rank;
-}
-
-/* The best node asks when it was so for a heartbeat, in which all who can be reached have spoken
- * again: a machine that was paused with its clock believes for a moment what was true before. Each
- * further one asks when the one before it must have failed. One that failed is unfit until it may
- * ask again, so the next moves up. */
-static bool is_its_turn(struct step *step, uint8_t r, struct span limit)
-{
-	struct role *role = &step->m->roles[r];
-	uint8_t rank = rank_for(step, r, role->fence_target);
-	if (role->fence_since.ns == INSTANT_NEVER.ns || rank != role->fence_rank)
-		role->fence_since = step->now;
-	role->fence_rank = rank;
-	struct span wait = span_plus(step->m->timing.heartbeat, span_times(limit, rank));
-	return step_reached(step, instant_plus(role->fence_since, wait));
-}
-
-enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle obstacle)
-{
-	struct member *m = step->m;
-	struct role *role = &m->roles[r];
-	if (m->pair.is_stuck)
-		return OBSTACLE_DISK;
-	if (m->pair.is_missing)
-		return pair_state_of(m, step->now) == PAIR_FENCING ? OBSTACLE_FENCING
-		                                                   : OBSTACLE_FENCE_FAILED;
-	if (obstacle != OBSTACLE_NONE && obstacle != OBSTACLE_PROMISED &&
-	    obstacle != OBSTACLE_VOTES)
-		return obstacle;
-	uint8_t target = target_of(step, r);
-	role->fence_target = target;
-	role->fence_due = false;
-	if (target == NO_MEMBER)
-		return obstacle;
-	struct span limit = m->setup->members[target].fence_limit;
-	if (limit.ns == 0)
-		return OBSTACLE_NO_FENCE;
-	if (m->peers[target].fencing.asked)
-		return OBSTACLE_FENCING;
-	role->fence_due = is_its_turn(step, r, limit);
-	return role->fence_due ? OBSTACLE_FENCING : OBSTACLE_FENCE_TURN;
+	return step->m->roles[r].fence_target = target_of(step, r);
 }
 
 /* --- asking for it */

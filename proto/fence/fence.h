@@ -10,9 +10,6 @@
 
 #include "proto/state/step.h"
 
-/* What keeps this member from seeking a role that it wants to run, when nothing does but votes, or
- * `obstacle` is NONE. */
-enum obstacle fence_obstacle(struct step *step, uint8_t role, enum obstacle obstacle);
 /* `peer` is the newest owner of a fenced role that this member has heard itself, and has not said
  * since that it let go. */
 bool fence_is_last_owner(const struct member *m, uint8_t role, uint8_t peer);
@@ -26,3 +23,6 @@ void fence_confirm(struct step *step, uint8_t member, uint32_t incarnation,
 struct span fence_again_after(uint8_t failures);
 /* `member` blocks nothing any more: a node that could not switch it off need not wait. */
 void fence_forgive(struct step *step, uint8_t member);
+/* The node that may be fenced now so that this one can acquire the role; NO_MEMBER: none. It holds
+ * for this step, and fence_update acts on it if policy sets role.fence_due. */
+uint8_t fence_aim(struct step *step, uint8_t role);

@@ -15,7 +15,7 @@
 #include "proto/fence/fence.h"
 #include "proto/fence/fence_status.h"
 #include "proto/lease/ballot.h"
-#include "proto/policy/rank.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/witness/passive.h"

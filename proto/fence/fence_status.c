@@ -33,8 +33,8 @@
 #include <assert.h>
 
 #include "proto/fence/fence.h"
-#include "proto/policy/disarm.h"
-#include "proto/policy/rank.h"
+#include "proto/lease/disarm.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 
 enum {
@@ -69,13 +69,14 @@ static bool lists_any(const struct setup_role *role, uint32_t members)
 /* The role for which this member is the one to ask; ROLES_MAX: none. A controller has few sessions,
  * so the next owner of the first role asks for all roles in which its word counts. Where members
  * disagree on that, two ask or none does, which costs nothing but time. */
-static uint8_t role_to_ask_for(const struct member *m, uint8_t owner, struct instant now)
+static uint8_t role_to_ask_for(const struct member *m, uint8_t owner, next_owner_fn *next_owner,
+                               struct instant now)
 {
 	uint32_t askers = 0;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
 		if (!waits_for(m, r, owner, now) || lists_any(&m->setup->roles[r], askers))
 			continue;
-		const uint8_t next = rank_next(m, r, owner, now);
+		const uint8_t next = next_owner(m, r, owner, now);
 		if (next == m->setup->self)
 			return r;
 		if (next != NO_MEMBER)
@@ -86,7 +87,8 @@ static uint8_t role_to_ask_for(const struct member *m, uint8_t owner, struct ins
 
 /* Whether the readiness of this member needs a test now. The next owner tests at once, and so do
  * the others if it cannot fence; otherwise they wait for their periodic turn. */
-static bool readiness_needs_test(const struct member *m, uint8_t owner, struct instant now)
+static bool readiness_needs_test(const struct member *m, uint8_t owner, next_owner_fn *next_owner,
+                                 struct instant now)
 {
 	const struct setup *setup = m->setup;
 	const struct status_query *query = &m->peers[owner].status;
@@ -99,7 +101,7 @@ static bool readiness_needs_test(const struct member *m, uint8_t owner, struct i
 		if (!setup->roles[r].fences || !waits_for(m, r, owner, now) ||
 		    !setup_role_lists(&setup->roles[r], setup->self))
 			continue;
-		const uint8_t next = rank_next(m, r, owner, now);
+		const uint8_t next = next_owner(m, r, owner, now);
 		if (next == setup->self || query->failures > 0 || instant_reached(now, turn) ||
 		    (next != NO_MEMBER &&
 		     m->peers[next].roles[r].report.readiness == READINESS_FENCE))
@@ -170,7 +172,7 @@ static void ask(struct step *step, uint8_t member, bool is_test)
 	step_status(step, member);
 }
 
-static void owner_update(struct step *step, uint8_t member)
+static void owner_update(struct step *step, uint8_t member, next_owner_fn *next_owner)
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[member];
@@ -185,20 +187,21 @@ static void owner_update(struct step *step, uint8_t member)
 		return;
 	const struct setup_member *setup = &m->setup->members[member];
 	const bool is_early = setup->has_status && !peer->status.is_disproved;
-	const uint8_t r = is_early ? role_to_ask_for(m, member, step->now) : ROLES_MAX;
+	const uint8_t r = is_early ? role_to_ask_for(m, member, next_owner, step->now) : ROLES_MAX;
 	if (r != ROLES_MAX && (!is_silent || majority_misses(m, r, member, step->now)))
 		ask(step, member, !is_silent);
-	else if (!is_silent && setup->has_test && readiness_needs_test(m, member, step->now))
+	else if (!is_silent && setup->has_test &&
+	         readiness_needs_test(m, member, next_owner, step->now))
 		ask(step, member, true);
 }
 
-void fence_status_update(struct step *step)
+void fence_status_update(struct step *step, next_owner_fn *next_owner)
 {
 	const struct setup *setup = step->m->setup;
 	for (uint8_t p = 0; p < setup->member_count; p++)
 		if ((setup->members[p].has_status || setup->members[p].has_test) &&
 		    p != setup->self)
-			owner_update(step, p);
+			owner_update(step, p, next_owner);
 }
 
 /* --- the answer */

@@ -7,8 +7,12 @@
 
 #include "proto/state/step.h"
 
+/* Which node policy expects to get the role if `owner` lost it. It only decides who asks. */
+typedef uint8_t next_owner_fn(const struct member *m, uint8_t role, uint8_t owner,
+                              struct instant now);
+
 /* After fence_update. */
-void fence_status_update(struct step *step);
+void fence_status_update(struct step *step, next_owner_fn *next_owner);
 /* EVENT_STATUS. */
 void fence_status_hear(struct step *step, const struct event *event);
 /* A page of `sender` in that incarnation, which echoes what this member sent at `echoed_at`: an

@@ -11,12 +11,10 @@
 #include "proto/lease/record.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
-#include "proto/policy/cause.h"
-#include "proto/policy/flapping.h"
-#include "proto/policy/rank.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
-#include "proto/voters/membership.h"
+#include "proto/state/voter_set.h"
 
 static struct voter_terms terms_of(const struct member *m, uint8_t r)
 {
@@ -60,8 +58,8 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	enum refusal_reason reason = REFUSED_PROMISED;
 	if (chain_is_closed(step->m)) {
 		/* Or this process could not free what the one before it promised to itself. */
-		if (bid->claimant == step->m->self_id && role->voter.holder == bid->claimant)
-			role->voter.by = bid->by;
+		if (bid->claimant == step->m->self_id)
+			voter_inherit(&role->voter, bid->claimant, bid->by);
 		voter_raise_seen(&role->voter, bid->epoch);
 		return;
 	}
@@ -128,13 +126,19 @@ static bool bids(const struct member *m, uint8_t r, uint8_t peer, enum claim_sta
 	       peer_role->report.claim == claim && instant_before(now, peer_role->fresh_until);
 }
 
+bool ballot_is_new_owner(const struct step *step, uint8_t r, uint8_t peer)
+{
+	return bids(step->m, r, peer, CLAIM_HOLDING, step->now) &&
+	       step->m->peers[peer].roles[r].report.claim_epoch >
+	           step->m->roles[r].noted_owner_epoch;
+}
+
 static void note_owner(struct step *step, uint8_t r, uint8_t peer)
 {
 	struct role *role = &step->m->roles[r];
 	const struct role_report *report = &step->m->peers[peer].roles[r].report;
-	if (report->claim != CLAIM_HOLDING || report->claim_epoch <= role->noted_owner_epoch)
+	if (!ballot_is_new_owner(step, r, peer))
 		return;
-	flapping_see_owner(step, r, step->m->setup->members[peer].id);
 	cause_see_owner(role, step->m->setup->members[peer].id, report->claim_epoch);
 	step_note_of(step, (struct note){.kind = NOTE_OWNER_SEEN,
 	                                 .role = role->id,
@@ -191,40 +195,38 @@ bool ballot_off(struct step *step, uint8_t r, const struct fence_news *news)
 	return true;
 }
 
-/* The seeker that should rather have the role. An owner that this vote was lost for comes first,
- * but it gets the vote with its next page: what it said last may be all that is left of it, and a
- * vote given for that would be promised to the dead. */
-static uint8_t waiting(const struct member *m, uint8_t r, struct instant now)
+/* An owner that lost this vote comes before any seeker, but gets it only with its next page: its
+ * last one may be all that is left of it, and the vote would be promised to a dead node. */
+static uint16_t waiting(const struct member *m, uint8_t r, struct instant now)
 {
-	uint8_t best = NO_MEMBER;
+	uint16_t seekers = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		if (p == m->setup->self)
 			continue;
 		if (bids(m, r, p, CLAIM_HOLDING, now))
-			return NO_MEMBER;
-		if (!bids(m, r, p, CLAIM_SEEKING, now) ||
-		    m->peers[p].roles[r].report.claim_epoch <= m->roles[r].voter.top)
-			continue;
-		if (best == NO_MEMBER || rank_is_better(m, r, p, best, now))
-			best = p;
+			return 0;
+		if (bids(m, r, p, CLAIM_SEEKING, now) &&
+		    m->peers[p].roles[r].report.claim_epoch > m->roles[r].voter.top)
+			seekers |= member_bit(p);
 	}
-	return best;
+	return seekers;
 }
 
-/* A vote that comes free while a seeker waits is given at that instant, so that a takeover costs
- * one hop after the old promise is over. */
-void ballot_update(struct step *step, uint8_t r)
+uint16_t ballot_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	const struct voter *voter = &m->roles[r].voter;
 	retract_update(step, r);
 	if (voter->holder != 0 && !step_reached(step, voter->until))
-		return;
+		return 0;
 	if (m->abstaining || m->relearning || voter->holder == m->self_id)
-		return;
-	uint8_t peer = waiting(m, r, step->now);
-	if (peer == NO_MEMBER)
-		return;
-	struct bid bid = bid_of(m, r, peer);
-	consider(step, r, &bid, sharing_heard(m, r, peer));
+		return 0;
+	return waiting(m, r, step->now);
+}
+
+void ballot_grant(struct step *step, uint8_t r, uint8_t peer)
+{
+	assert(instant_before(step->now, step->m->peers[peer].roles[r].fresh_until));
+	struct bid bid = bid_of(step->m, r, peer);
+	consider(step, r, &bid, sharing_heard(step->m, r, peer));
 }

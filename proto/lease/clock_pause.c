@@ -19,9 +19,11 @@
  */
 #include "proto/lease/clock_pause.h"
 
+#include "proto/lease/lease.h"
 #include "proto/lease/retract.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
+#include "proto/wire/sent.h"
 
 enum {
 	/* How long the least is looked for. */
@@ -92,9 +94,9 @@ static void go_on_without(struct member *m, struct span missed)
 {
 	retract_note_correction(m, m->now, missed);
 	sent_count_as_earlier(&m->sent, missed);
-	for (uint8_t r = 0; r < m->role_count; r++)
-		if (r < m->setup->role_count)
-			count_as_earlier(&m->roles[r].claim.lease_end, missed);
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		lease_shorten(&m->roles[r].claim,
+		              instant_shift(m->roles[r].claim.lease_end, -missed.ns));
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		struct peer *peer = &m->peers[p];
 		count_as_earlier(&peer->fresh_until, missed);
@@ -130,4 +132,15 @@ void clock_pause_update(struct step *step)
 		step_changed(step);
 	}
 	tell(step);
+}
+
+/* A gap in which this process did not run: what was true before may not be. */
+void clock_notice_gap(struct step *step)
+{
+	struct member *m = step->m;
+	struct span gap = instant_since(step->now, instant_later(m->now, m->wake));
+	if (gap.ns <= m->timing.lease.ns / 2)
+		return;
+	m->reconfirm_since = step->now;
+	step_note(step, (struct note){.kind = NOTE_PAUSE_NOTICED, .peer = NO_MEMBER, .span = gap});
 }

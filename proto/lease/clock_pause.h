@@ -12,3 +12,5 @@
 
 void clock_pause_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
 void clock_pause_update(struct step *step);
+/* Before m->now is set. */
+void clock_notice_gap(struct step *step);

@@ -29,17 +29,18 @@
  */
 #include "proto/lease/epochs.h"
 
-#include <assert.h>
 #include <stddef.h>
 
-#include "proto/lease/roles.h"
+#include "proto/lease/voter.h"
 #include "proto/state/listed.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
-#include "proto/voters/handover.h"
+#include "proto/state/voter_set.h"
 
 /* After a start, and after the abstention, in heartbeats: others are not heard at once. */
 enum { PATIENCE = 4 };
+/* A hundred thousand restarts of a host; less than others believe at once (peer_limits.c). */
+enum { EPOCHS_SKIPPED = 100000 * EPOCH_BLOCK };
 
 void epochs_begin(struct member *m, uint64_t reserved)
 {
@@ -206,4 +207,15 @@ void epochs_update(struct step *step)
 	          !others_could(m, step->now)) ||
 	         step_reached(step, instant_plus(m->abstain_until, patience)))
 		epochs_jump(step);
+}
+
+void epochs_skip(struct step *step)
+{
+	struct member *m = step->m;
+	if (m->reserved_epoch >= EPOCH_MAX - 2 * (uint64_t)EPOCHS_SKIPPED)
+		return;
+	/* Those that the file does not name here are not taken up before they have an owner. */
+	m->epoch_floor = m->reserved_epoch + EPOCHS_SKIPPED;
+	for (uint8_t r = 0; r < m->role_count; r++)
+		voter_raise_top(&m->roles[r].voter, m->epoch_floor);
 }

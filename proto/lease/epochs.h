@@ -31,3 +31,5 @@ uint64_t epochs_to_reserve(const struct member *m);
 /* All that may have been used counts as used from now on. */
 void epochs_jump(struct step *step);
 void epochs_update(struct step *step);
+/* Leaps over the epochs that others can have used without this member. */
+void epochs_skip(struct step *step);

@@ -8,6 +8,8 @@
 #include <stddef.h>
 
 #include "proto/state/step.h"
+#include "proto/wire/path.h"
+#include "proto/wire/sent.h"
 
 static void hear_path_echoes(struct step *step, struct peer *peer, const struct echo *echo)
 {

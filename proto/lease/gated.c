@@ -27,6 +27,8 @@
  */
 #include "proto/lease/gated.h"
 
+#include "proto/lease/lease.h"
+
 static bool has_only_addresses(const struct member *m, uint8_t r)
 {
 	const struct setup_role *file = &m->setup->roles[r];
@@ -59,7 +61,7 @@ static struct span silent_after(const struct claim *claim)
 static void fall_back(struct claim *claim)
 {
 	const struct instant silent_by = instant_plus(claim->lease_end, silent_after(claim));
-	claim->lease_end = instant_minus(silent_by, claim->release_limit);
+	lease_shorten(claim, instant_minus(silent_by, claim->release_limit));
 	claim->is_gated = false;
 }
 
@@ -82,4 +84,9 @@ void gated_resume(struct member *m, uint8_t r, bool is_gated)
 struct span member_silent_after(const struct member *m, uint8_t role)
 {
 	return silent_after(&m->roles[role].claim);
+}
+
+void gated_sent(struct member *m, uint8_t r)
+{
+	m->roles[r].claim.gated_seq = m->seq;
 }

@@ -21,3 +21,5 @@ struct span gated_promise(struct timing timing, const struct role_report *report
 void gated_hear(struct member *m, uint64_t roles);
 /* The claim was kept, with all that it covers; `is_gated` as it was then. */
 void gated_resume(struct member *m, uint8_t role, bool is_gated);
+/* The page that is being made says `gated` for the role. */
+void gated_sent(struct member *m, uint8_t role);

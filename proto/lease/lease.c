@@ -5,17 +5,18 @@
  */
 #include "proto/lease/lease.h"
 
+#include <assert.h>
+
 #include "proto/lease/ballot.h"
 #include "proto/lease/declared.h"
 #include "proto/lease/gated.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/slew.h"
-#include "proto/policy/disarm.h"
-#include "proto/policy/request.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
-#include "proto/voters/membership.h"
-#include "proto/voters/two_node.h"
+#include "proto/state/voter_set.h"
+#include "proto/wire/sent.h"
 
 struct support {
 	struct tally until;
@@ -87,63 +88,9 @@ static struct support support_without(const struct step *step, uint8_t r, uint8_
 	return support;
 }
 
-static bool needs_proofs(const struct claim *claim)
+bool lease_needs_proofs(const struct claim *claim)
 {
 	return claim->proven_epoch != 0 && claim->proven_epoch == claim->epoch;
-}
-
-/* One that is heard and could have voted for another owner. It need not hear this member. */
-static bool is_alive(const struct member *m, uint8_t p, struct instant now)
-{
-	const struct peer *peer = &m->peers[p];
-	struct instant lately = instant_minus(now, span_divided(m->timing.lease, 2));
-	return voters_contain(&m->voters, m->setup->members[p].id) &&
-	       (p == m->setup->self ||
-	        (peer_same_voters(m, p) && !peer->abstaining && !peer->relearning &&
-	         instant_before(lately, peer->heard_at)));
-}
-
-static bool hears_majority(const struct member *m, struct instant now)
-{
-	uint8_t alive = 0;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		alive = (uint8_t)(alive + is_alive(m, p, now));
-	return alive >= quorum_of(m->voters.count);
-}
-
-static bool is_to_hold(const struct member *m, uint8_t r, struct instant now)
-{
-	return r < m->setup->role_count && (m->setup->roles[r].holds || disarm_keeps(m, now));
-}
-
-/*
- * What `no_majority = hold` and `disarm --hold` ask for, and the one place where two nodes may own
- * a role by intention. An owner that hears no majority cannot know whether the others are dead or
- * have another owner. It takes them for dead, and a heartbeat before its lease ends it renews that
- * by itself. As soon as it hears a majority, only that can renew it; and a later owner ends it at
- * once (superseded.c). Guard, gate and watchdog follow this lease as any other, so an owner that
- * hangs still ends.
- */
-static void hold_alone(struct step *step, uint8_t r)
-{
-	const struct member *m = step->m;
-	struct claim *claim = &step->m->roles[r].claim;
-	bool was_held = claim->is_held;
-	claim->is_held =
-	    is_to_hold(m, r, step->now) && claim->state == CLAIM_HOLDING && !needs_proofs(claim) &&
-	    !hears_majority(m, step->now) &&
-	    (was_held ||
-	     instant_reached(step->now, instant_minus(claim->lease_end, m->timing.heartbeat)));
-	if (!claim->is_held)
-		return;
-	claim->lease_end =
-	    instant_later(claim->lease_end, instant_plus(step->now, m->timing.lease));
-	claim->is_gated = false; /* it rests on no vote at all */
-	if (!was_held)
-		step_note(step, (struct note){.kind = NOTE_HELD,
-		                              .role = m->roles[r].id,
-		                              .epoch = claim->epoch,
-		                              .peer = NO_MEMBER});
 }
 
 static bool needs_no_gate(const struct claim *claim, const struct support *support, uint8_t voters)
@@ -176,21 +123,21 @@ static uint8_t gather_support(struct step *step, uint8_t r, struct support *supp
 	return 1;
 }
 
-void lease_update(struct step *step, uint8_t r)
+bool lease_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	struct claim *claim = &m->roles[r].claim;
 	ballot_self(step, r);
 	/* A lease that ended never comes back: a voter may have promised another since. */
 	if (claim->state != CLAIM_SEEKING && instant_reached(step->now, claim->lease_end))
-		return;
+		return false;
 	struct support support;
 	const uint8_t voters = gather_support(step, r, &support);
 	/* Also while an earlier, longer lease still counts. */
 	struct instant asked = tally_majority(&support.asked, voters);
 	claim->confirmed_at = instant_later(claim->confirmed_at, asked);
 	struct instant until = tally_majority(&support.until, voters);
-	if (needs_proofs(claim))
+	if (lease_needs_proofs(claim))
 		until = instant_earlier(until, claim->proven_until);
 	if (instant_before(claim->lease_end, until)) {
 		claim->lease_end = until;
@@ -198,7 +145,25 @@ void lease_update(struct step *step, uint8_t r)
 		claim->is_gated = true;
 	}
 	claim->is_gated = claim->is_gated && !needs_no_gate(claim, &support, voters);
-	hold_alone(step, r);
+	return true;
+}
+
+void lease_shorten(struct claim *claim, struct instant end)
+{
+	claim->lease_end = instant_earlier(claim->lease_end, end);
+}
+
+void lease_restore(struct claim *claim, struct instant end)
+{
+	assert(claim->state == CLAIM_NONE);
+	claim->lease_end = end;
+}
+
+void lease_extend_alone(struct claim *claim, struct instant end)
+{
+	assert(claim->is_held);
+	claim->lease_end = instant_later(claim->lease_end, end);
+	claim->is_gated = false; /* it rests on no vote at all */
 }
 
 static void add_all(const struct step *step, uint8_t r, uint64_t first_seq, struct support *support)
@@ -221,7 +186,7 @@ bool lease_rests_on(struct step *step, uint8_t r, uint64_t seq)
 	if (!instant_before(step->now, until))
 		return false;
 	claim->first_seq = seq;
-	claim->lease_end = instant_earlier(claim->lease_end, until);
+	lease_shorten(claim, until);
 	return true;
 }
 
@@ -254,7 +219,7 @@ void lease_note_over(struct step *step, uint8_t r)
 	const struct role *role = &step->m->roles[r];
 	const struct claim *claim = &role->claim;
 	const bool is_stalled =
-	    needs_proofs(claim) && instant_reached(step->now, claim->proven_until);
+	    lease_needs_proofs(claim) && instant_reached(step->now, claim->proven_until);
 	const struct instant since = is_stalled
 	                                 ? instant_minus(claim->proven_until, step->m->timing.lease)
 	                                 : claim->confirmed_at;

@@ -11,7 +11,19 @@
 
 #include "proto/state/step.h"
 
-void lease_update(struct step *step, uint8_t role);
+/* The four ways in which claim.lease_end changes. It grows only by votes, or in hold.c. */
+
+/* Renews the lease from the votes that were heard. False: it has expired, which is final. */
+bool lease_update(struct step *step, uint8_t role);
+/* It ends at `end` at the latest. Always safe. */
+void lease_shorten(struct claim *claim, struct instant end);
+/* Before the first step: what the previous process on this boot had. */
+void lease_restore(struct claim *claim, struct instant end);
+/* Only for hold.c. */
+void lease_extend_alone(struct claim *claim, struct instant end);
+
+/* Whether the lease also depends on EVENT_WORKS. */
+bool lease_needs_proofs(const struct claim *claim);
 /* Until when a majority supports the claim without the vote of `voter`. */
 struct instant lease_without(const struct step *step, uint8_t role, uint8_t voter);
 uint32_t lease_votes(const struct step *step, uint8_t role);

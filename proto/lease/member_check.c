@@ -8,7 +8,7 @@
 
 #include "proto/lease/claim_check.h"
 #include "proto/lease/voter_check.h"
-#include "proto/voters/membership.h"
+#include "proto/state/voter_set.h"
 
 /* --- the member */
 

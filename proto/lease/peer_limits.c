@@ -27,8 +27,6 @@
 #include <stddef.h>
 
 #include "proto/base/rate_limit.h"
-#include "proto/lease/roles.h"
-#include "proto/policy/rank.h"
 #include "proto/state/peers.h"
 
 enum {

@@ -8,6 +8,7 @@
 #include <assert.h>
 
 #include "proto/lease/epochs.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
@@ -82,9 +83,21 @@ bool record_is_decided(const struct member *m, uint8_t r, struct instant now)
 	return votes >= quorum_of(m->voters.count);
 }
 
-void record_persisted(struct step *step)
+void record_persisted(struct step *step, uint64_t generation)
 {
 	struct member *m = step->m;
+	m->persisted = generation;
+	if (generation >= m->reserved_generation)
+		m->reserved_on_disk = m->reserved_epoch;
+	if (generation >= m->longest_generation)
+		m->longest_on_disk = m->longest_promise;
+	if (m->relearned_generation != 0 && generation >= m->relearned_generation &&
+	    m->relearning) {
+		m->relearning = false;
+		m->relearned_at = step->now;
+		m->state_lost = false;
+		step_changed(step);
+	}
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		struct role *role = &m->roles[r];
 		if (m->persisted < role->record_generation ||

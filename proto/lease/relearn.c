@@ -10,7 +10,7 @@
 #include "proto/lease/record.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
-#include "proto/voters/handover.h"
+#include "proto/state/voter_set.h"
 
 /* A member that loses the number of its incarnation again within this time loses it to another
  * machine. */
@@ -129,4 +129,21 @@ void relearn_promise(struct step *step, struct span longest)
 	if (instant_before(before, m->abstain_until))
 		epochs_doubt_late(m);
 	m->abstaining = instant_before(step->now, m->abstain_until);
+}
+
+void abstention_update(struct step *step)
+{
+	struct member *m = step->m;
+	m->abstaining |= chain_is_closed(m);
+	if (!m->abstaining || !step_reached(step, m->abstain_until) || chain_is_closed(m))
+		return;
+	m->abstaining = false;
+	step_changed(step);
+	step_note(step, (struct note){.kind = NOTE_ABSTENTION_OVER, .peer = NO_MEMBER});
+}
+
+void relearn_end_with(struct member *m, uint64_t snapshot)
+{
+	if (m->relearning)
+		m->relearned_generation = snapshot;
 }

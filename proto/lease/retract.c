@@ -22,6 +22,8 @@
  */
 #include "proto/lease/retract.h"
 
+#include "proto/lease/voter.h"
+
 /* Without a watchdog the owner lives to free its votes as soon as the role is down. Until then the
  * renewals keep a successor from starting beside a script that is known to be stopping still. The
  * same holds for a host that outlives `release` in spite of its watchdog. */

@@ -13,6 +13,10 @@
 
 #include <string.h>
 
+#include <string.h>
+
+#include "proto/lease/voter.h"
+#include "proto/state/peers.h"
 #include "proto/state/step.h"
 
 enum {
@@ -23,17 +27,10 @@ enum {
 	TELL_MS = 60000,
 };
 
-uint8_t roles_find(const struct member *m, uint64_t id)
-{
-	for (uint8_t r = 0; r < m->role_count; r++)
-		if (m->roles[r].id == id)
-			return r;
-	return ROLES_MAX;
-}
-
 static void clear(struct member *m, uint8_t r, uint64_t id)
 {
-	m->roles[r] = (struct role){.id = id};
+	memset(&m->roles[r], 0, sizeof m->roles[r]);
+	m->roles[r].id = id;
 	/* The epochs of a role that was forgotten are remembered as one number for all. */
 	voter_raise_top(&m->roles[r].voter, m->epoch_floor);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)

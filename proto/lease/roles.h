@@ -13,5 +13,3 @@
 /* Index of the role that `sender` reports; makes a place for one that is only heard of, if the
  * report says anything that has to be remembered. ROLES_MAX: there is none for it. */
 uint8_t roles_place(struct step *step, uint8_t sender, const struct role_report *report);
-/* ROLES_MAX: it is not in the table. */
-uint8_t roles_find(const struct member *m, uint64_t id);

@@ -28,11 +28,9 @@
  */
 #include "proto/lease/sharing.h"
 
-#include <assert.h>
-
 #include "proto/base/backoff.h"
 #include "proto/lease/lease.h"
-#include "proto/policy/retire.h"
+#include "proto/lease/voter.h"
 #include "proto/state/step.h"
 
 enum { PAUSE_HEARTBEATS = 3, SHORT_PAUSES = 3 };
@@ -120,16 +118,6 @@ bool sharing_hinders(struct step *step, uint8_t r)
 		return false;
 	const struct voter *voter = &m->roles[o].voter;
 	return voter->endless || !step_reached(step, voter->until);
-}
-
-bool sharing_has_successor(const struct member *m, uint8_t r, struct instant now)
-{
-	for (uint8_t o = 0; o < m->setup->role_count; o++)
-		if (o != r && election_unfit(m, o, now) == UNFIT_NOT &&
-		    m->roles[o].claim.state == CLAIM_NONE &&
-		    identities_meet(file_says(m, o), &m->roles[r].claim.covers))
-			return true;
-	return false;
 }
 
 void sharing_take(struct claim *claim, const struct identities *file)

@@ -19,8 +19,6 @@ uint8_t sharing_promised(const struct member *m, uint8_t role, uint64_t claimant
                          const struct identities *what, struct instant now);
 /* Whether something of the role may be up elsewhere, or here, under another name. */
 bool sharing_hinders(struct step *step, uint8_t role);
-/* This member could take another role that has something of this one. */
-bool sharing_has_successor(const struct member *m, uint8_t role, struct instant now);
 /* A new claim, and one that was kept. */
 void sharing_take(struct claim *claim, const struct identities *file);
 void sharing_resume(struct claim *claim, const struct identities *kept,

@@ -24,10 +24,12 @@
  */
 #include "proto/lease/slew.h"
 
+#include "proto/lease/lease.h"
 #include "proto/lease/retract.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
-#include "proto/witness/passive.h"
+#include "proto/wire/sent.h"
 
 enum {
 	/* Less than a lease divided by this is not put right: the reading is not that exact. */
@@ -49,7 +51,8 @@ static void count_lost(struct member *m, struct span lost)
 	retract_note_correction(m, m->now, lost);
 	sent_count_as_earlier(&m->sent, lost);
 	for (uint8_t r = 0; r < m->role_count; r++)
-		m->roles[r].claim.lease_end = instant_shift(m->roles[r].claim.lease_end, -lost.ns);
+		lease_shorten(&m->roles[r].claim,
+		              instant_shift(m->roles[r].claim.lease_end, -lost.ns));
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		struct peer *peer = &m->peers[p];
 
@@ -63,10 +66,25 @@ static void count_lost(struct member *m, struct span lost)
 	}
 }
 
+/* The promises of the passive witness are timed on this clock, too. */
+static void passive_count_gained(struct member *m, struct span gained)
+{
+	const uint8_t w = setup_passive(m->setup);
+	if (w == NO_MEMBER)
+		return;
+	m->passive.older_since = instant_shift(m->passive.older_since, gained.ns);
+	for (uint8_t r = 0; r < m->role_count; r++) {
+		struct peer_role_report *heard = &m->peers[w].roles[r];
+		m->passive.missing_since[r] = instant_shift(m->passive.missing_since[r], gained.ns);
+		heard->same_since = instant_shift(heard->same_since, gained.ns);
+		heard->vote_free_at = instant_shift(heard->vote_free_at, gained.ns);
+	}
+}
+
 static void count_gained(struct member *m, struct span gained)
 {
 	for (uint8_t r = 0; r < m->role_count; r++)
-		m->roles[r].voter.until = instant_shift(m->roles[r].voter.until, gained.ns);
+		voter_prolong(&m->roles[r].voter, gained);
 	retract_note_correction(m, m->now, gained);
 	passive_count_gained(m, gained);
 	if (m->chain.is_informed)
@@ -188,7 +206,7 @@ void slew_end_leases(struct step *step)
 		struct claim *claim = &step->m->roles[r].claim;
 		const struct instant told = slew_expected(step->m, claim);
 		if (claim->state == CLAIM_HOLDING && instant_reached(step->now, told))
-			claim->lease_end = told;
+			lease_shorten(claim, told);
 	}
 }
 

@@ -8,16 +8,16 @@
 #include <assert.h>
 #include <stddef.h>
 
+#include "proto/lease/claim.h"
 #include "proto/lease/epochs.h"
 #include "proto/lease/gated.h"
-#include "proto/lease/roles.h"
+#include "proto/lease/lease.h"
 #include "proto/lease/sharing.h"
 #include "proto/lease/slew.h"
-#include "proto/policy/cause.h"
-#include "proto/policy/retire.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
-#include "proto/voters/membership.h"
+#include "proto/state/voter_set.h"
 
 /* The role's slot for stored or kept state of a role that setup may no longer have. */
 static struct role *slot_of(struct member *m, uint64_t id)
@@ -34,6 +34,10 @@ static struct role *slot_of(struct member *m, uint64_t id)
 
 void snapshot_take_durable(struct member *m, const struct durable *durable)
 {
+	if (durable == NULL) {
+		m->relearning = m->state_lost = true;
+		return;
+	}
 	m->incarnation = durable->incarnation;
 	m->reserved_epoch = durable->reserved_epoch;
 	m->longest_promise = m->longest_on_disk = promise_capped(durable->longest_promise);
@@ -69,7 +73,7 @@ static void resume_lease(struct member *m, uint8_t r, const struct kept_role *ke
 {
 	const struct setup_role *file = &m->setup->roles[r];
 	struct claim *claim = &m->roles[r].claim;
-	claim->lease_end = kept->lease_end;
+	lease_restore(claim, kept->lease_end);
 	/* About; what has to be confirmed after a gap is confirmed anew. */
 	claim->confirmed_at =
 	    instant_earlier(now, instant_minus(kept->lease_end, m->granted.lease));
@@ -88,7 +92,7 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	resume_lease(m, (uint8_t)(role - m->roles), kept, now);
 	bool holds = kept->claim == CLAIM_HOLDING && !kept->releasing &&
 	             instant_before(now, claim->lease_end);
-	claim->state = holds ? CLAIM_HOLDING : CLAIM_RELEASING;
+	claim_restore(role, holds, kept->phase, now);
 	claim->reason = kept->releasing && instant_before(now, claim->lease_end)
 	                    ? kept->reason
 	                    : RELEASE_RESTARTED;
@@ -97,9 +101,6 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	claim->release_due = !holds;
 	/* What was not proven before is no better proven now. */
 	claim->may_run = !holds && kept->may_run;
-	claim->since = now;
-	role->phase = holds ? kept->phase : PHASE_STOPPING;
-	role->up_since = role->phase == PHASE_UP ? now : INSTANT_NEVER;
 	cause_see_owner(role, m->self_id, claim->epoch);
 }
 
@@ -110,30 +111,32 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 		abstain_instead(m, kept, now);
 		return;
 	}
-	role->voter.holder = kept->holder;
-	role->voter.granted = kept->granted;
-	role->voter.by = kept->by;
-	role->voter.until = role->firm_until = kept->until;
-	role->voter.renewed_at = kept->renewed_at;
-	/* A host that is no member any more cannot be switched off by one; the operator who took it
-	 * out of the file answers for it. */
-	role->voter.endless = kept->endless && member_index(m, kept->holder) != NO_MEMBER;
+	const uint8_t r = (uint8_t)(role - m->roles);
+	const bool is_up = kept->claim == CLAIM_HOLDING || kept->claim == CLAIM_RELEASING;
+	/* Otherwise it was seeking when the process died, or the setup does not list this member
+	 * for the role, not even as retired: that claim is gone, and nothing is up. */
+	const bool resumes = is_up && election_is_candidate(m, r);
+	const struct voter vote = {
+	    .holder = !resumes && kept->holder == m->self_id ? 0 : kept->holder,
+	    .granted = kept->granted,
+	    .by = kept->by,
+	    .until = kept->until,
+	    .renewed_at = kept->renewed_at,
+	    /* No member can fence a host that has left the file; the operator who removed it
+	     * answers for it. */
+	    .endless = kept->endless && member_index(m, kept->holder) != NO_MEMBER,
+	    .top = kept->top,
+	};
+	voter_restore(&role->voter, &vote);
+	role->firm_until = kept->until;
 	role->promised = kept->promised;
-	voter_raise_top(&role->voter, kept->top);
 	role->claim.epoch = kept->claim_epoch;
 	role->claim.won = kept->won;
-	bool is_up = kept->claim == CLAIM_HOLDING || kept->claim == CLAIM_RELEASING;
-	if (!is_up || !election_is_candidate(m, (uint8_t)(role - m->roles))) {
-		/* It sought when the process died, or the setup does not have the role as this
-		 * member's, not even to give it up: that claim is gone, and nothing is up. */
-		if (kept->holder == m->self_id)
-			role->voter.holder = 0;
-		return;
-	}
-	resume_claim(m, role, kept, now);
+	if (resumes)
+		resume_claim(m, role, kept, now);
 }
 
-void snapshot_take_remains(struct member *m, uint8_t r, uint64_t epoch, struct instant now)
+void member_find_remains(struct member *m, uint8_t r, uint64_t epoch, struct instant now)
 {
 	struct role *role = &m->roles[r];
 	const struct kept_role kept = {.claim = CLAIM_RELEASING,
@@ -171,7 +174,7 @@ static void take_kept_epochs(struct member *m, const struct kept *kept)
 	}
 }
 
-void snapshot_take_kept(struct member *m, const struct kept *kept, struct instant now)
+static void snapshot_take_kept(struct member *m, const struct kept *kept, struct instant now)
 {
 	if (kept->incarnation > m->incarnation)
 		m->incarnation = kept->incarnation;
@@ -188,6 +191,26 @@ void snapshot_take_kept(struct member *m, const struct kept *kept, struct instan
 	}
 	for (uint8_t i = 0; i < kept->role_count; i++)
 		take_kept_role(m, &kept->roles[i], now);
+}
+
+void snapshot_begin(struct member *m, const struct kept *kept, struct instant now)
+{
+	const struct span promise = timing_promise(m->timing);
+	m->granted = m->timing;
+	m->reconfirm_since = m->outbid_at = INSTANT_PAST;
+	m->relearned_at = INSTANT_NEVER;
+	/* What this member may have promised before it lost its memory is over by then. */
+	m->longest_promise = m->longest_promise.ns > promise.ns ? m->longest_promise : promise;
+	m->abstain_until = instant_plus(now, m->longest_promise);
+	m->needed_since = now;
+	if (kept != NULL)
+		snapshot_take_kept(m, kept, now);
+	m->abstaining = instant_before(now, m->abstain_until);
+	m->incarnation++;
+	m->reserved_epoch = epoch_block_end(m->reserved_epoch);
+	/* The first snapshot holds all of this; until it is written nothing is sent or granted. */
+	m->generation = 1;
+	m->incarnation_generation = m->reserved_generation = m->longest_generation = 1;
 }
 
 uint64_t member_durable(const struct member *m, struct durable *out)

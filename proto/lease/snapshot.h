@@ -10,7 +10,6 @@
 
 #include "proto/state/step.h"
 
+/* The two halves of member_init; the voters are set between them. Either argument may be NULL. */
 void snapshot_take_durable(struct member *m, const struct durable *durable);
-void snapshot_take_kept(struct member *m, const struct kept *kept, struct instant now);
-/* See member_find_remains. */
-void snapshot_take_remains(struct member *m, uint8_t role, uint64_t epoch, struct instant now);
+void snapshot_begin(struct member *m, const struct kept *kept, struct instant now);

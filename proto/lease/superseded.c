@@ -5,8 +5,9 @@
  */
 #include "proto/lease/superseded.h"
 
+#include "proto/lease/lease.h"
 #include "proto/lease/record.h"
-#include "proto/policy/cause.h"
+#include "proto/state/peers.h"
 
 /*
  * Somebody owns the role at a later epoch. No majority grants that while this lease runs, by clocks
@@ -34,7 +35,7 @@ void superseded_update(struct step *step, uint8_t r)
 	/* Only an owner writes a record: a later one is as good as its claim. And after the last of
 	 * an epoch this owner could carry out no command. */
 	if (role->record.epoch > role->claim.epoch || record_is_last(&role->record))
-		role->claim.lease_end = instant_earlier(role->claim.lease_end, step->now);
+		lease_shorten(&role->claim, step->now);
 	if (owner == NO_MEMBER)
 		return;
 	uint64_t epoch = step->m->peers[owner].roles[r].report.claim_epoch;
@@ -44,5 +45,5 @@ void superseded_update(struct step *step, uint8_t r)
 		                              .peer = owner,
 		                              .epoch = epoch});
 	cause_see_owner(role, step->m->setup->members[owner].id, epoch);
-	role->claim.lease_end = instant_earlier(role->claim.lease_end, step->now);
+	lease_shorten(&role->claim, step->now);
 }

@@ -206,3 +206,32 @@ void voter_raise_seen(struct voter *voter, uint64_t epoch)
 	if (epoch > voter->seen)
 		voter->seen = epoch;
 }
+
+void voter_inherit(struct voter *voter, uint64_t self, struct stamp by)
+{
+	if (voter->holder == self)
+		voter->by = by;
+}
+
+void voter_expect_off(struct voter *voter, uint64_t claimant)
+{
+	if (voter->holder == claimant)
+		voter->endless = false;
+}
+
+void voter_prolong(struct voter *voter, struct span by)
+{
+	assert(by.ns >= 0);
+	voter->until = instant_shift(voter->until, by.ns);
+}
+
+void voter_restore(struct voter *voter, const struct voter *kept)
+{
+	voter->holder = kept->holder;
+	voter->granted = kept->granted;
+	voter->by = kept->by;
+	voter->until = kept->until;
+	voter->renewed_at = kept->renewed_at;
+	voter->endless = kept->endless;
+	voter_raise_top(voter, kept->top);
+}

@@ -7,19 +7,37 @@
 #include "proto/policy/candidacy.h"
 
 #include "proto/fence/fence.h"
+#include "proto/lease/claim.h"
+#include "proto/lease/disarm.h"
 #include "proto/lease/sharing.h"
 #include "proto/policy/added.h"
-#include "proto/policy/disarm.h"
+#include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/rejoin.h"
 #include "proto/policy/request.h"
-#include "proto/policy/retire.h"
 #include "proto/policy/retry.h"
+#include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
+#include "proto/voters/two_node.h"
 #include "proto/witness/passive.h"
+
+/* A follower comes along, however its leader got here. */
+static bool owns_its_leader(const struct member *m, uint8_t r)
+{
+	const uint8_t leader = r < m->setup->role_count ? scheduler_leader(m->setup, r) : ROLES_MAX;
+	return leader != ROLES_MAX && m->roles[leader].claim.state == CLAIM_HOLDING;
+}
+
+/* While failover is suspended, only the last owner acquires a role, or a successor that it
+ * named. */
+static bool disarm_holds_back(const struct step *step, uint8_t r)
+{
+	return disarm_is_on(step->m, step->now) && !disarm_owned_last(&step->m->roles[r]) &&
+	       !candidacy_is_successor(step, r) && !owns_its_leader(step->m, r);
+}
 
 /* Someone wants an owner: to run the role, or to write down what an operator decided. */
 static bool has_reason(const struct step *step, uint8_t r, bool *to_run)
@@ -151,22 +169,64 @@ static bool successor_goes_first(struct step *step, uint8_t r)
 	       !step_reached(step, role->successor_until);
 }
 
-bool candidacy_is_successor(const struct step *step, uint8_t r)
+/* A node that has returned since the target was last heard has to watch the votes for a whole lease
+ * before it may ask. Nobody waits for that. Afterwards it has its turn again. */
+static uint8_t rank_for(struct step *step, uint8_t r, uint8_t target)
 {
-	const struct role *role = &step->m->roles[r];
-	return role->successor == step->m->self_id &&
-	       instant_before(step->now, role->successor_until);
+	const struct member *m = step->m;
+	const struct instant heard_at = m->peers[target].heard_at;
+	const struct instant lately =
+	    instant_minus(step->now, timing_promise(m->peers[target].timing));
+	uint8_t rank = rank_own(step, r);
+	for (uint8_t p = 0; heard_at.ns != INSTANT_PAST.ns && p < m->setup->member_count; p++)
+		if (p != m->setup->self && rank_lists(m, r, p) && peer_is_fresh(m, p, step->now) &&
+		    instant_before(heard_at, m->peers[p].link_since) &&
+		    instant_before(lately, m->peers[p].link_since) && rank > 0 &&
+		    rank_is_better(m, r, p, m->setup->self, step->now))
+			rank--;
+	return rank;
 }
 
-bool candidacy_disk_is_ready(const struct member *m, uint8_t r)
+/* The best node asks when it was so for a heartbeat, in which all who can be reached have spoken
+ * again: a machine that was paused with its clock believes for a moment what was true before. Each
+ * further one asks when the one before it must have failed. One that failed is unfit until it may
+ * ask again, so the next moves up. */
+static bool is_its_turn(struct step *step, uint8_t r, struct span limit)
 {
-	const struct role *role = &m->roles[r];
-	uint64_t used = role->voter.seen > role->claim.epoch ? role->voter.seen : role->claim.epoch;
-	if (m->epoch_jump > used)
-		used = m->epoch_jump;
-	return m->persisted >= m->incarnation_generation && used < m->reserved_on_disk &&
-	       !record_newer(&role->record, &role->stored) &&
-	       timing_promise(m->timing).ns <= m->longest_on_disk.ns;
+	struct role *role = &step->m->roles[r];
+	uint8_t rank = rank_for(step, r, role->fence_target);
+	if (role->fence_since.ns == INSTANT_NEVER.ns || rank != role->fence_rank)
+		role->fence_since = step->now;
+	role->fence_rank = rank;
+	struct span wait = span_plus(step->m->timing.heartbeat, span_times(limit, rank));
+	return step_reached(step, instant_plus(role->fence_since, wait));
+}
+
+/* What keeps this member from seeking a role that it wants to run, when nothing does but votes, or
+ * `obstacle` is NONE. */
+static enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle obstacle)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	if (m->pair.is_stuck)
+		return OBSTACLE_DISK;
+	if (m->pair.is_missing)
+		return pair_state_of(m, step->now) == PAIR_FENCING ? OBSTACLE_FENCING
+		                                                   : OBSTACLE_FENCE_FAILED;
+	if (obstacle != OBSTACLE_NONE && obstacle != OBSTACLE_PROMISED &&
+	    obstacle != OBSTACLE_VOTES)
+		return obstacle;
+	const uint8_t target = fence_aim(step, r);
+	role->fence_due = false;
+	if (target == NO_MEMBER)
+		return obstacle;
+	struct span limit = m->setup->members[target].fence_limit;
+	if (limit.ns == 0)
+		return OBSTACLE_NO_FENCE;
+	if (m->peers[target].fencing.asked)
+		return OBSTACLE_FENCING;
+	role->fence_due = is_its_turn(step, r, limit);
+	return role->fence_due ? OBSTACLE_FENCING : OBSTACLE_FENCE_TURN;
 }
 
 static bool is_fencing(const struct member *m)
@@ -183,7 +243,7 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 	if (!has_reason(step, r, to_run))
 		return why_not(step, r);
 	/* An agent at work is not disturbed by a write that does not take long. */
-	bool disk_is_late = !candidacy_disk_is_ready(m, r);
+	bool disk_is_late = !claim_is_stored(m, r);
 	if (disk_is_late && !is_fencing(m))
 		return OBSTACLE_DISK;
 	if (m->roles[r].phase != PHASE_DOWN)

@@ -11,10 +11,6 @@
 #include "proto/state/step.h"
 
 bool candidacy_is_due(struct step *step, uint8_t role);
-/* The owner before has named this member, a moment ago. */
-bool candidacy_is_successor(const struct step *step, uint8_t role);
-/* The disk has the next epoch, the record and the promise: what a claim says must be true. */
-bool candidacy_disk_is_ready(const struct member *m, uint8_t role);
 /* A peer's `report` on the role is about to replace `before`. */
 void candidacy_hear(struct step *step, uint8_t role, const struct peer_role_report *before,
                     const struct role_report *report);

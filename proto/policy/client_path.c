@@ -16,10 +16,9 @@
 #include "proto/policy/client_path.h"
 
 #include "proto/explain/silent_paths.h"
+#include "proto/policy/fitness.h"
 #include "proto/policy/rank.h"
 #include "proto/state/peers.h"
-
-enum { DOUBT_HEARTBEATS = 4 };
 
 static uint8_t paths_of(const struct echo *echo, struct span lease)
 {
@@ -92,11 +91,4 @@ void hearing_update(struct step *step, uint8_t r)
 		role->unheard_since = step->now;
 	struct span doubt = span_times(step->m->timing.heartbeat, DOUBT_HEARTBEATS);
 	(void)step_reached(step, instant_plus(role->unheard_since, doubt));
-}
-
-bool hearing_is_cut_off(const struct member *m, uint8_t r, struct instant now)
-{
-	struct instant since = m->roles[r].unheard_since;
-	struct span doubt = span_times(m->timing.heartbeat, DOUBT_HEARTBEATS);
-	return since.ns != INSTANT_NEVER.ns && instant_reached(now, instant_plus(since, doubt));
 }

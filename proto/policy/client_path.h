@@ -16,5 +16,3 @@
 void hearing_take(struct step *step, uint8_t sender, const struct heartbeat *page);
 /* After what was heard: since when nobody hears this member on a network of the role. */
 void hearing_update(struct step *step, uint8_t role);
-/* Another node that could take the role is heard there, and this one is not, for long enough. */
-bool hearing_is_cut_off(const struct member *m, uint8_t role, struct instant now);

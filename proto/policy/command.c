@@ -9,13 +9,11 @@
 #include <assert.h>
 
 #include "proto/lease/record.h"
-#include "proto/lease/roles.h"
 #include "proto/policy/election.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/request.h"
 #include "proto/policy/restart.h"
-#include "proto/policy/retire.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
@@ -268,7 +266,7 @@ static void finish_pausing(struct step *step)
 	request_answer(step, &answer);
 }
 
-void command_carry_out(struct step *step, const struct asked *asked)
+static void command_carry_out(struct step *step, const struct asked *asked)
 {
 	if (request_is_answered(step->m, asked))
 		return;
@@ -292,8 +290,27 @@ void command_carry_out(struct step *step, const struct asked *asked)
 	}
 }
 
+/* Carrying out may answer and so drop entries of the own table: go from its end. */
+static void carry_out_all(struct step *step)
+{
+	struct member *m = step->m;
+	for (uint8_t i = m->request_count; i-- > 0;) {
+		struct request request = m->requests[i].request;
+		struct asked asked = {m->self_id, &request};
+		command_carry_out(step, &asked);
+	}
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer *peer = &m->peers[p];
+		for (uint8_t i = 0; i < peer->request_count; i++) {
+			struct asked asked = {m->setup->members[p].id, &peer->requests[i]};
+			if (peer_is_fresh(m, p, step->now))
+				command_carry_out(step, &asked);
+		}
+	}
+}
+
 /* Commands whose record a majority has stored meanwhile are done. */
-void command_update(struct step *step)
+static void finish_all(struct step *step)
 {
 	struct member *m = step->m;
 	for (uint8_t r = 0; r < m->setup->role_count; r++) {
@@ -305,4 +322,12 @@ void command_update(struct step *step)
 		restart_update(step, r);
 	}
 	finish_pausing(step);
+}
+
+void command_update(struct step *step)
+{
+	if (request_release_held(step))
+		carry_out_all(step);
+	finish_all(step);
+	request_expire(step);
 }

@@ -11,5 +11,4 @@
 #include "proto/policy/request.h"
 #include "proto/state/step.h"
 
-void command_carry_out(struct step *step, const struct asked *asked);
 void command_update(struct step *step);

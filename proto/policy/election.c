@@ -1,34 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * This member's claim to one role, from seeking to released.
- *
- *     none ----> seeking ----> holding ----> releasing ----> none
- *       ^___________|  (withdrawn)
- *
- * The only assignments to claim.state are in enter(). A lease that ended never comes back, and the
- * claim stays `releasing` until the resources are down, whatever happens to the lease: what a voter
- * hears as `none` frees its promise.
+ * When this member requests votes for a role, when it starts the role, and when it hands it over.
+ * Only asks: lease/claim.c decides what is allowed. So the choices here affect availability, not
+ * safety.
  */
 #include "proto/policy/election.h"
 
-#include <assert.h>
-
-#include "proto/lease/ballot.h"
-#include "proto/lease/epochs.h"
-#include "proto/lease/lease.h"
-#include "proto/lease/overdue.h"
-#include "proto/lease/record.h"
-#include "proto/lease/retract.h"
-#include "proto/lease/sharing.h"
-#include "proto/lease/superseded.h"
+#include "proto/base/backoff.h"
+#include "proto/lease/claim.h"
+#include "proto/lease/disarm.h"
 #include "proto/policy/candidacy.h"
-#include "proto/policy/cause.h"
-#include "proto/policy/client_path.h"
-#include "proto/policy/disarm.h"
 #include "proto/policy/failback.h"
+#include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/maintenance.h"
-#include "proto/policy/pace.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/rank.h"
@@ -42,161 +27,117 @@
 /* The failures of a role are forgiven after it was up for as long as FORGIVEN. */
 enum { FORGIVEN_S = 900, FAILURES_MAX = 100 };
 
-static void enter(struct step *step, uint8_t r, enum claim_state state)
-{
-	static const unsigned allowed[CLAIM_STATES] = {
-	    [CLAIM_NONE] = 1u << CLAIM_SEEKING,
-	    [CLAIM_SEEKING] = 1u << CLAIM_HOLDING | 1u << CLAIM_NONE,
-	    [CLAIM_HOLDING] = 1u << CLAIM_RELEASING,
-	    [CLAIM_RELEASING] = 1u << CLAIM_NONE,
-	};
-	struct claim *claim = &step->m->roles[r].claim;
-	assert(allowed[claim->state] & 1u << state);
-	claim->state = state;
-	claim->since = step->now;
-	claim->open_since = claim->reserved_since = INSTANT_NEVER;
-	claim->may_run = false;
-	claim->maintained = MAINTAINED_NOTHING;
-	claim->failure_due = claim->deferral_noted = false;
-	step_changed(step);
-}
+/* --- seeking */
 
 static void seek(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
 	struct claim *claim = &role->claim;
-	epochs_jump(step);
-	uint64_t used = role->voter.seen > claim->epoch ? role->voter.seen : claim->epoch;
-	/* Above everything seen, so that an old grant never counts for this claim. */
-	claim->epoch = used + 1;
-	sharing_take(claim, &m->setup->roles[r].identities);
-	claim->first_seq = m->seq + 1;
-	claim->lease_end = INSTANT_PAST;
-	claim->confirmed_at = INSTANT_PAST;
-	claim->successor = 0;
+	const bool is_repeated = claim->state == CLAIM_SEEKING;
+	if (!claim_seek(step, r))
+		return;
 	claim->placed = role->successor_placed && candidacy_is_successor(step, r) &&
 	                !rank_is_home(m, r, step->now);
-	claim->forced = false;
 	claim->waits_noted = 0;
-	claim->is_held = claim->is_gated = false;
-	claim->is_repeated = claim->was_split = false;
+	claim->is_repeated = is_repeated;
+	claim->was_split = false;
 	claim->candidacy_deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
-	enter(step, r, CLAIM_SEEKING);
 	step_note(step, (struct note){.kind = NOTE_SEEKING,
 	                              .role = role->id,
 	                              .epoch = claim->epoch,
 	                              .peer = NO_MEMBER,
 	                              .count = rank_own(step, r)});
+	if (is_repeated)
+		claim_renew(step, r);
 }
 
+void election_seek(struct step *step, uint8_t r)
+{
+	if (step->m->roles[r].claim.state == CLAIM_NONE && candidacy_is_due(step, r))
+		seek(step, r);
+}
+
+/* The randomized election timeout. */
 static void withdraw(struct step *step, uint8_t r)
 {
-	struct member *m = step->m;
-	struct role *role = &m->roles[r];
-	step_note(step, (struct note){.kind = NOTE_WITHDRAWN,
-	                              .role = role->id,
-	                              .epoch = role->claim.epoch,
-	                              .peer = NO_MEMBER,
-	                              .count = lease_votes(step, r),
-	                              .total = m->voters.count});
-	enter(step, r, CLAIM_NONE);
-	(void)ballot_none(step, r, m->self_id, (struct stamp){m->incarnation, m->seq + 1});
-	uint8_t rank = rank_own(step, r);
-	struct span backoff = step_jitter(step, span_times(m->timing.heartbeat, 3));
-	backoff.ns += m->timing.heartbeat.ns / 2 * rank;
-	role->claim.candidacy_after = instant_plus(step->now, backoff);
+	const struct span heartbeat = step->m->timing.heartbeat;
+	claim_withdraw(step, r);
+	const uint8_t rank = rank_own(step, r);
+	struct span backoff = step_jitter(step, span_times(heartbeat, 3));
+	backoff.ns += heartbeat.ns / 2 * rank;
+	step->m->roles[r].claim.candidacy_after = instant_plus(step->now, backoff);
 }
 
-void election_give_way(struct step *step, uint8_t r, bool ends_lease)
+/* Its resources are down there, as it says itself. */
+static bool has_released(const struct member *m, uint8_t r, uint8_t peer)
 {
-	struct claim *claim = &step->m->roles[r].claim;
-	if (claim->state == CLAIM_SEEKING) {
-		withdraw(step, r);
-		claim->candidacy_after = step->now; /* it has lost no contest */
-	} else if (claim->state != CLAIM_NONE && ends_lease) {
-		claim->lease_end = instant_earlier(claim->lease_end, step->now);
-	}
+	const struct peer_role_report *heard = &m->peers[peer].roles[r];
+	return heard->known && !heard->was_off &&
+	       heard->report.claim_epoch >= m->roles[r].noted_owner_epoch &&
+	       (heard->report.claim == CLAIM_NONE || heard->report.claim == CLAIM_SEEKING);
 }
 
-static void seek_again(struct step *step, uint8_t r)
+static enum start_cause start_cause(const struct member *m, uint8_t r)
 {
-	enter(step, r, CLAIM_NONE);
-	seek(step, r);
-	step->m->roles[r].claim.is_repeated = true;
-	lease_update(step, r);
+	const struct role *role = &m->roles[r];
+	const uint8_t owner = member_index(m, role->last_owner);
+	if (owner == NO_MEMBER || owner == m->setup->self)
+		return CAUSE_START;
+	if (role->handed_epoch >= role->noted_owner_epoch)
+		return CAUSE_MOVE;
+	return has_released(m, r, owner) ? CAUSE_START : CAUSE_TAKEOVER;
 }
 
 static void take(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
-	enter(step, r, CLAIM_HOLDING);
-	role->claim.won = role->claim.epoch;
 	role->better_since = INSTANT_NEVER;
 	failback_taken(step, r);
 	if (role->successor_placed && candidacy_is_successor(step, r))
 		(void)quarantine_clear(step);
 	flapping_see_owner(step, r, m->self_id);
-	cause_take(m, r);
-	step_note(step, (struct note){.kind = NOTE_TAKEN,
-	                              .role = role->id,
-	                              .peer = NO_MEMBER,
-	                              .epoch = role->claim.epoch,
-	                              .count = lease_votes(step, r),
-	                              .total = m->voters.count,
-	                              .span = instant_since(role->claim.lease_end, step->now)});
-	record_restamp(step, r);
+	role->claim.cause = start_cause(m, r);
+	role->claim.previous = role->last_owner;
+	claim_acquire(step, r);
 }
 
 static void seeking_update(struct step *step, uint8_t r)
 {
-	struct claim *claim = &step->m->roles[r].claim;
+	const struct claim *claim = &step->m->roles[r].claim;
 	contest_update(step, r);
-	if (!instant_before(step->now, claim->lease_end) && contest_has_spent_epoch(step, r) &&
-	    candidacy_disk_is_ready(step->m, r))
-		seek_again(step, r);
+	if (!instant_before(step->now, claim->lease_end) && contest_has_spent_epoch(step, r))
+		seek(step, r);
 	if (instant_before(step->now, claim->lease_end))
 		take(step, r);
 	else if (contest_is_lost(step, r) || step_reached(step, claim->candidacy_deadline))
 		withdraw(step, r);
 }
 
-static void note_releasing(struct step *step, uint8_t r, struct constraint constraint,
-                           uint8_t asked_on)
-{
-	const struct role *role = &step->m->roles[r];
-	step_note(step, (struct note){.kind = NOTE_RELEASING,
-	                              .role = role->id,
-	                              .epoch = role->claim.epoch,
-	                              .detail = (uint8_t)role->claim.reason,
-	                              .constraint = constraint,
-	                              .other = asked_on,
-	                              .peer = role->claim.successor == 0
-	                                          ? NO_MEMBER
-	                                          : member_index(step->m, role->claim.successor)});
-}
+/* --- owning */
 
 static void begin_release(struct step *step, uint8_t r, enum release_reason reason,
                           uint64_t successor, uint8_t asked_on)
 {
-	struct role *role = &step->m->roles[r];
-	assert(role->claim.state == CLAIM_HOLDING);
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
 	struct constraint constraint = {CONSTRAINT_NONE, 0};
 	if (reason == RELEASE_CONSTRAINT)
-		constraint = placement_forbids(step->m, r, step->m->setup->self);
-	role->claim.reason = reason;
-	role->claim.successor = successor;
-	/* Away from a paused node everything goes, wherever that may be. */
-	role->claim.placed = reason == RELEASE_MOVE && !step->m->paused;
-	role->phase = PHASE_STOPPING;
-	role->up_since = INSTANT_NEVER;
-	role->operation.active = false;
-	enter(step, r, CLAIM_RELEASING);
-	note_releasing(step, r, constraint, asked_on);
-	role->claim.release_due = placement_is_needed(step->m, r);
-	if (!role->claim.release_due)
-		step_release(step, r);
+		constraint = placement_forbids(m, r, m->setup->self);
+	if (!claim_release(step, r, reason, successor))
+		return;
+	/* Roles leave a paused node for any other, and need not stay there. */
+	role->claim.placed = reason == RELEASE_MOVE && !m->paused;
+	step_note(step, (struct note){.kind = NOTE_RELEASING,
+	                              .role = role->id,
+	                              .epoch = role->claim.epoch,
+	                              .detail = (uint8_t)reason,
+	                              .constraint = constraint,
+	                              .other = asked_on,
+	                              .peer = member_index(m, successor)});
+	if (!placement_is_needed(m, r))
+		claim_stop(step, r);
 }
 
 void election_release(struct step *step, uint8_t r, enum release_reason reason, uint64_t successor)
@@ -223,27 +164,6 @@ static void release_to_best(struct step *step, uint8_t r, enum release_reason re
 	election_release(step, r, reason, best == NO_MEMBER ? 0 : step->m->setup->members[best].id);
 }
 
-static void lease_over(struct step *step, uint8_t r)
-{
-	struct role *role = &step->m->roles[r];
-	struct claim *claim = &role->claim;
-	lease_note_over(step, r);
-	pace_lease_lost(step, r);
-	claim->forced = true;
-	claim->forced_at = step->now;
-	claim->release_due = false;
-	claim->successor = 0;
-	claim->placed = false;
-	role->phase = PHASE_STOPPING;
-	role->up_since = INSTANT_NEVER;
-	role->operation.active = false;
-	if (claim->state == CLAIM_HOLDING)
-		enter(step, r, CLAIM_RELEASING);
-	if (retract_is_offered(step->m, r, step->now))
-		step_changed(step);
-	step_release(step, r);
-}
-
 /* What an owner whose resources are down does: start them, or let the role go. */
 static void holding_down(struct step *step, uint8_t r)
 {
@@ -263,9 +183,7 @@ static void holding_down(struct step *step, uint8_t r)
 		                unfit == UNFIT_CONSTRAINT ? RELEASE_CONSTRAINT : RELEASE_UNFIT);
 	} else if (member_may_act(m, r, step->now) &&
 	           placement_waits_for(step, r).kind == CONSTRAINT_NONE) {
-		role->phase = PHASE_STARTING;
-		step_changed(step);
-		step_start(step, r);
+		claim_start(step, r);
 	}
 }
 
@@ -292,10 +210,6 @@ static void holding_update(struct step *step, uint8_t r)
 	uint8_t better;
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];
-	if (step_reached(step, role->claim.lease_end)) {
-		lease_over(step, r);
-		return;
-	}
 	const enum release_reason lack = role->resources_fit ? RELEASE_NETWORK : RELEASE_UNFIT;
 	if (m->leaving)
 		release_to_best(step, r, RELEASE_LEAVE);
@@ -322,82 +236,34 @@ static void holding_update(struct step *step, uint8_t r)
 
 void election_update(struct step *step, uint8_t r)
 {
-	struct claim *claim = &step->m->roles[r].claim;
-	step->m->roles[r].fence_target = NO_MEMBER;
-	if (claim->state == CLAIM_NONE && candidacy_is_due(step, r))
-		seek(step, r);
-	if (claim->state == CLAIM_NONE)
-		return;
-	if (claim->state != CLAIM_SEEKING && instant_before(step->now, claim->lease_end))
-		superseded_update(step, r);
-	lease_update(step, r);
-	if (claim->release_due && !placement_is_needed(step->m, r)) {
-		claim->release_due = false;
-		if (claim->may_run)
-			overdue_note(step, r);
-		step_release(step, r);
-	}
-	sharing_update(step, r);
+	const struct claim *claim = &step->m->roles[r].claim;
+	if (claim->release_due && !placement_is_needed(step->m, r))
+		claim_stop(step, r);
 	if (claim->state == CLAIM_SEEKING)
 		seeking_update(step, r);
-	if (claim->state == CLAIM_HOLDING)
+	if (claim->state == CLAIM_HOLDING && instant_before(step->now, claim->lease_end))
 		holding_update(step, r);
-	if (claim->state == CLAIM_RELEASING && !claim->forced &&
-	    step_reached(step, claim->lease_end))
-		lease_over(step, r);
-	overdue_update(step, r);
 }
 
 /* --- what the resources answer */
 
-void election_started(struct step *step, uint8_t r, uint64_t epoch)
+void election_released(struct step *step, uint8_t r)
 {
+	const struct span heartbeat = step->m->timing.heartbeat;
 	struct role *role = &step->m->roles[r];
-	if (role->claim.state != CLAIM_HOLDING || role->claim.epoch != epoch)
-		return;
-	sharing_settle(step, r);
-	role->claim.failure_due = false;
-	if (role->phase != PHASE_STARTING)
-		return;
-	role->phase = PHASE_UP;
-	role->up_since = step->now;
-	step_changed(step);
-	step_note(step, (struct note){.kind = NOTE_UP,
-	                              .role = role->id,
-	                              .epoch = epoch,
-	                              .peer = NO_MEMBER,
-	                              .span = instant_since(step->now, role->claim.since)});
-}
-
-void election_released(struct step *step, uint8_t r, uint64_t epoch)
-{
-	struct member *m = step->m;
-	struct role *role = &m->roles[r];
 	struct claim *claim = &role->claim;
-	if (claim->state != CLAIM_RELEASING || claim->epoch != epoch)
-		return;
-	role->phase = PHASE_DOWN;
 	if (claim->forced || claim->reason == RELEASE_FAILED || claim->reason == RELEASE_UNFIT ||
 	    claim->reason == RELEASE_NETWORK)
-		flapping_lose(role, epoch);
-	step_note(step,
-	          (struct note){.kind = NOTE_RELEASED,
-	                        .role = role->id,
-	                        .epoch = epoch,
-	                        .span = instant_since(step->now, claim->since),
-	                        .peer = claim->successor == 0 ? NO_MEMBER
-	                                                      : member_index(m, claim->successor)});
-	enter(step, r, CLAIM_NONE);
-	(void)ballot_none(step, r, m->self_id, (struct stamp){m->incarnation, m->seq + 1});
-	/* Let another one try first. */
-	struct span pause = span_times(m->timing.heartbeat, 2);
+		flapping_lose(role, claim->epoch);
+	/* Let another node try first. */
+	struct span pause = span_times(heartbeat, 2);
 	pause = span_plus(pause, step_jitter(step, pause));
 	claim->candidacy_after = instant_plus(step->now, pause);
 	if (claim->successor != 0) {
-		role->handed_epoch = epoch;
+		role->handed_epoch = claim->epoch;
 		role->successor = claim->successor;
 		role->successor_placed = claim->placed;
-		role->successor_until = instant_plus(step->now, span_times(m->timing.heartbeat, 3));
+		role->successor_until = instant_plus(step->now, span_times(heartbeat, 3));
 	}
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * This member's claims: what election.c offers to other steps of a member.
- * Private to proto/.
+ * The policy for one role that lists this member.
  */
 #pragma once
 
@@ -10,13 +9,15 @@
 
 #include "proto/state/step.h"
 
+/* In every step, before claim_renew: requests votes if it is this member's turn. */
+void election_seek(struct step *step, uint8_t role);
+/* After claim_renew: acquires, withdraws, starts or releases. */
 void election_update(struct step *step, uint8_t role);
+/* After claim_released. */
+void election_released(struct step *step, uint8_t role);
+/* `successor`: a member id, or 0. */
 void election_release(struct step *step, uint8_t role, enum release_reason reason,
                       uint64_t successor);
 /* The same for an operator, who typed it on the member `asked_on`. */
 void election_move(struct step *step, uint8_t role, uint64_t successor, uint8_t asked_on);
-void election_released(struct step *step, uint8_t role, uint64_t epoch);
-void election_started(struct step *step, uint8_t role, uint64_t epoch);
 void election_failed(struct step *step, uint8_t role, uint64_t epoch);
-/* Withdraws an attempt to get the role; with `ends_lease` an owner has lost it, too. */
-void election_give_way(struct step *step, uint8_t role, bool ends_lease);

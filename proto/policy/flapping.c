@@ -12,7 +12,7 @@
 #include "proto/policy/flapping.h"
 
 #include "proto/base/rate_limit.h"
-#include "proto/policy/candidacy.h"
+#include "proto/policy/fitness.h"
 #include "proto/policy/request.h"
 #include "proto/state/peers.h"
 

@@ -11,6 +11,7 @@
 #include "proto/policy/maintenance.h"
 
 #include "proto/policy/placement.h"
+#include "proto/policy/scheduler.h"
 
 enum { SECOND_NS = 1000000000 };
 

@@ -10,6 +10,8 @@
 #include "proto/base/rate_limit.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
+#include "proto/wire/path.h"
+#include "proto/wire/sent.h"
 
 enum {
 	/* Of its own heartbeats a member has to know when it sent them for so long: others answer

@@ -25,7 +25,7 @@
 
 #include "proto/policy/maintenance.h"
 #include "proto/policy/request.h"
-#include "proto/policy/retire.h"
+#include "proto/policy/scheduler.h"
 
 /* A role gets one retry at the expense of other roles. */
 enum { BROKEN_FAILURES = 2 };

@@ -9,13 +9,14 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "proto/policy/fitness.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/rejoin.h"
 #include "proto/policy/request.h"
-#include "proto/policy/retire.h"
+#include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/witness/passive.h"
@@ -34,24 +35,10 @@ static uint8_t place_of(const struct setup_role *role, uint8_t member)
 	return role->node_count;
 }
 
-bool rank_lists(const struct member *m, uint8_t r, uint8_t member)
-{
-	const struct setup_role *role = &m->setup->roles[r];
-	return place_of(role, member) < role->node_count;
-}
-
 bool rank_is_listed_before(const struct member *m, uint8_t r, uint8_t a, uint8_t b)
 {
 	const struct setup_role *role = &m->setup->roles[r];
 	return place_of(role, a) < place_of(role, b);
-}
-
-struct instant peer_role_failed_at(const struct peer_role_report *before,
-                                   const struct role_report *report, struct instant now)
-{
-	if (!before->known)
-		return INSTANT_PAST;
-	return report->failures > before->report.failures ? now : before->failed_at;
 }
 
 static struct standing reported_standing(const struct member *m, uint8_t r, uint8_t member,
@@ -280,6 +267,15 @@ bool rank_is_better(const struct member *m, uint8_t r, uint8_t a, uint8_t b, str
 		return a < b; /* only heard of: any fixed order will do */
 	schedule_again(m, r, 0, now, &s);
 	return cost_of(m, &s, r, a) < cost_of(m, &s, r, b);
+}
+
+uint8_t rank_best_of(const struct member *m, uint8_t r, uint16_t nodes, struct instant now)
+{
+	uint8_t best = NO_MEMBER;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		if (set_has(nodes, p) && (best == NO_MEMBER || rank_is_better(m, r, p, best, now)))
+			best = p;
+	return best;
 }
 
 /* The scheduler has given this node to another role, or has given the role to a node that another

@@ -19,9 +19,6 @@ struct standing {
 	bool has_other_voters; /* then there is a mismatch, too */
 	uint8_t failures;
 };
-/* When a peer's count of failures was last seen to grow; INSTANT_PAST: not in this incarnation. */
-struct instant peer_role_failed_at(const struct peer_role_report *before,
-                                   const struct role_report *report, struct instant now);
 struct standing rank_standing(const struct member *m, uint8_t role, uint8_t member,
                               struct instant now);
 /* Whether `nodes` names a before b. */
@@ -30,8 +27,6 @@ bool rank_is_ready(struct standing standing);
 /* Whether it can acquire the role if the owner fails. Unlike a planned move, this does not need the
  * same definition of the role. */
 bool rank_can_take_over(struct standing standing);
-/* Among the nodes of a role of setup. */
-bool rank_lists(const struct member *m, uint8_t role, uint8_t member);
 
 /* Fills in the input of the scheduler for the roles of `scope`. It borrows from `m`. */
 void rank_observe(const struct member *m, uint64_t scope, struct instant now,
@@ -43,6 +38,8 @@ uint8_t rank_own(struct step *step, uint8_t role);
 bool rank_must_wait(struct step *step, uint8_t role);
 /* Of two reachable nodes: whether `a` should rather take the role than `b`. */
 bool rank_is_better(const struct member *m, uint8_t role, uint8_t a, uint8_t b, struct instant now);
+/* The same of a set that is not empty. */
+uint8_t rank_best_of(const struct member *m, uint8_t role, uint16_t nodes, struct instant now);
 /* Whether `nodes` lists this member first, and nothing lowers its rank. */
 bool rank_is_home(const struct member *m, uint8_t role, struct instant now);
 /* The node that would get the role if `owner` lost it now; NO_MEMBER: none. */

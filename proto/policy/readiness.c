@@ -6,15 +6,14 @@
  */
 #include "proto/policy/readiness.h"
 
+#include "proto/lease/claim.h"
+#include "proto/lease/disarm.h"
 #include "proto/lease/epochs.h"
-#include "proto/policy/candidacy.h"
-#include "proto/policy/disarm.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/pace.h"
 #include "proto/policy/rank.h"
-#include "proto/policy/retire.h"
 #include "proto/state/peers.h"
-#include "proto/voters/two_node.h"
+#include "proto/state/voter_set.h"
 #include "proto/witness/passive.h"
 
 static_assert(MEMBERS_MAX <= 16, "a set of members fits 16 bits");
@@ -113,7 +112,7 @@ enum readiness readiness_of_role(const struct member *m, uint8_t r, struct insta
 	const struct role *role = &m->roles[r];
 	if (role->claim.state != CLAIM_NONE)
 		return READY;
-	if (m->disk_fails && !candidacy_disk_is_ready(m, r))
+	if (m->disk_fails && !claim_is_stored(m, r))
 		return READINESS_DISK;
 	if (role->last_owner == 0 || role->last_owner == m->self_id)
 		return READY;

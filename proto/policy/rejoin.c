@@ -20,7 +20,6 @@
 #include "proto/policy/rejoin.h"
 
 #include "proto/policy/rank.h"
-#include "proto/policy/retire.h"
 #include "proto/state/peers.h"
 
 enum { PATIENCE_PROMISES = 2 };

@@ -9,12 +9,8 @@
 
 #include <assert.h>
 
-#include "proto/lease/roles.h"
-#include "proto/policy/command.h"
-#include "proto/policy/restart.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
-#include "proto/witness/passive.h"
 
 enum {
 	/* An answer is kept this many leases when its requester is not heard any more. */
@@ -127,6 +123,11 @@ static uint64_t owner_epoch(const struct step *step, uint8_t r, uint32_t *incarn
 		}
 	}
 	return epoch;
+}
+
+uint64_t restart_follows(uint64_t epoch, uint32_t incarnation)
+{
+	return (uint64_t)incarnation << 32 | (epoch & UINT32_MAX);
 }
 
 static uint64_t follows(const struct step *step, const struct request *request)
@@ -324,33 +325,18 @@ static void expire_own(struct step *step)
 	}
 }
 
-/* Carrying out may answer and so drop entries of the own table: go from its end. */
-static void carry_out_all(struct step *step)
+bool request_release_held(struct step *step)
 {
-	struct member *m = step->m;
-	for (uint8_t i = m->request_count; i-- > 0;)
-		if (m->requests[i].is_held_back)
+	if (looks_around(step))
+		return false;
+	for (uint8_t i = step->m->request_count; i-- > 0;)
+		if (step->m->requests[i].is_held_back)
 			form(step, i);
-	for (uint8_t i = m->request_count; i-- > 0;) {
-		struct request request = m->requests[i].request;
-		struct asked asked = {m->self_id, &request};
-		command_carry_out(step, &asked);
-	}
-	for (uint8_t p = 0; p < m->setup->member_count; p++) {
-		const struct peer *peer = &m->peers[p];
-		for (uint8_t i = 0; i < peer->request_count; i++) {
-			struct asked asked = {m->setup->members[p].id, &peer->requests[i]};
-			if (peer_is_fresh(m, p, step->now))
-				command_carry_out(step, &asked);
-		}
-	}
+	return true;
 }
 
-void request_update(struct step *step)
+void request_expire(struct step *step)
 {
-	if (!looks_around(step))
-		carry_out_all(step);
-	command_update(step);
 	expire_own(step);
 	if (step->m->owed_count > 0)
 		forget_answers(step);

@@ -16,9 +16,15 @@ struct asked {
 };
 void request_typed(struct step *step, const struct event *event);
 void request_hear_answers(struct step *step, const struct heartbeat *page);
-void request_update(struct step *step);
+/* False while a daemon that has just started waits to hear the others: no command is carried out
+ * then. Otherwise sends what was typed meanwhile. */
+bool request_release_held(struct step *step);
+/* Times out requests, and forgets answers that have arrived. */
+void request_expire(struct step *step);
 /* Some reachable member asks for `kind` on this role. */
 bool request_is_pending(const struct member *m, uint8_t role, enum request_kind kind,
                         struct instant now);
 void request_answer(struct step *step, const struct answer *answer);
 bool request_is_answered(const struct member *m, const struct asked *asked);
+/* The `follows` of a request that is meant for this epoch and this incarnation of its owner. */
+uint64_t restart_follows(uint64_t epoch, uint32_t incarnation);

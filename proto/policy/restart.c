@@ -7,12 +7,8 @@
  */
 #include "proto/policy/restart.h"
 
+#include "proto/policy/request.h"
 #include "proto/state/peers.h"
-
-uint64_t restart_follows(uint64_t epoch, uint32_t incarnation)
-{
-	return (uint64_t)incarnation << 32 | (epoch & UINT32_MAX);
-}
 
 static void answer(struct step *step, uint8_t r)
 {

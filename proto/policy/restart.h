@@ -10,9 +10,6 @@
 #include "proto/policy/request.h"
 #include "proto/state/step.h"
 
-/* The `follows` of a request that is meant for this epoch and this incarnation of its owner. */
-uint64_t restart_follows(uint64_t epoch, uint32_t incarnation);
-
 /* As the owner of the role, for a request without an answer. VERDICT_ACCEPTED: it is under way,
  * and will be answered here. Any other verdict is for the caller to give. */
 enum verdict restart_begin(struct step *step, uint8_t role, const struct asked *asked);

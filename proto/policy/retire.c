@@ -9,55 +9,21 @@
 
 #include <assert.h>
 
-#include "proto/lease/sharing.h"
-#include "proto/policy/client_path.h"
 #include "proto/policy/election.h"
+#include "proto/policy/fitness.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/rank.h"
 #include "proto/state/step.h"
 
-bool election_is_candidate(const struct member *m, uint8_t r)
+/* This member could take another role that has something of this one. */
+static bool sharing_has_successor(const struct member *m, uint8_t r, struct instant now)
 {
-	return r < m->setup->role_count && setup_role_lists(&m->setup->roles[r], m->setup->self);
-}
-
-static enum unfit trouble_of(const struct member *m, uint8_t r, struct instant now)
-{
-	const struct role *role = &m->roles[r];
-	if (hearing_is_cut_off(m, r, now))
-		return UNFIT_NETWORK;
-	/* Nothing is handed to it either. */
-	if (role->claim.may_run)
-		return UNFIT_FAILED;
-	bool backs_off =
-	    instant_before(now, role->retry_at) || instant_before(now, role->fence_retry_at);
-	if (backs_off)
-		return UNFIT_FAILED;
-	bool lost = instant_before(now, role->lease_retry_at);
-	if (lost || m->is_too_far)
-		return UNFIT_LEASE;
-	return UNFIT_NOT;
-}
-
-enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
-{
-	const struct role *role = &m->roles[r];
-	if (!election_is_candidate(m, r) || m->setup->roles[r].retired)
-		return UNFIT_UNLISTED;
-	if (m->leaving)
-		return UNFIT_LEAVING;
-	if (m->paused)
-		return UNFIT_PAUSED;
-	const enum unfit trouble = trouble_of(m, r, now);
-	if (!role->resources_fit && trouble == UNFIT_NOT && (role->follows || role->yields))
-		return role->follows ? UNFIT_FOLLOW : UNFIT_YIELDS;
-	if (!role->resources_fit)
-		return UNFIT_RESOURCE;
-	if (trouble != UNFIT_NOT)
-		return trouble;
-	/* Last: who hears this knows that nothing else is in the way. */
-	bool is_free = placement_forbids(m, r, m->setup->self).kind == CONSTRAINT_NONE;
-	return is_free ? UNFIT_NOT : UNFIT_CONSTRAINT;
+	for (uint8_t o = 0; o < m->setup->role_count; o++)
+		if (o != r && election_unfit(m, o, now) == UNFIT_NOT &&
+		    m->roles[o].claim.state == CLAIM_NONE &&
+		    identities_meet(&m->setup->roles[o].identities, &m->roles[r].claim.covers))
+			return true;
+	return false;
 }
 
 /* Any that could take it now. Its file may say something else of the role: to have it run there is

@@ -10,8 +10,6 @@
 
 #include "proto/state/step.h"
 
-bool election_is_candidate(const struct member *m, uint8_t role);
-enum unfit election_unfit(const struct member *m, uint8_t role, struct instant now);
 /* Holds a role that is retired, under a lease: gives it up as soon as it is known to whom. */
 void retire_update(struct step *step, uint8_t role);
 /* Whether a role that was up before this daemon began can be released to a known successor that can

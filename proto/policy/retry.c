@@ -9,6 +9,7 @@
 
 #include "proto/base/backoff.h"
 #include "proto/policy/rank.h"
+#include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
 
 enum { RETRY_FIRST_S = 5 };

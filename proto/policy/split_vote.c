@@ -14,6 +14,7 @@
 #include <stddef.h>
 
 #include "proto/base/quorum.h"
+#include "proto/lease/voter.h"
 #include "proto/policy/rank.h"
 #include "proto/state/peers.h"
 

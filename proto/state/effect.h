@@ -78,3 +78,6 @@ struct effects {
 	uint16_t count;
 	struct effect items[EFFECTS_MAX];
 };
+
+/* For the journal, and for the commands of resources. */
+const char *release_word(enum release_reason reason);

@@ -5,35 +5,10 @@
  */
 #include "proto/state/peers.h"
 
-#include <assert.h>
 #include <stddef.h>
 
-#include "proto/fence/fence_news.h"
-#include "proto/lease/ballot.h"
-#include "proto/lease/clock_pause.h"
-#include "proto/lease/epochs.h"
-#include "proto/lease/freshness.h"
-#include "proto/lease/gated.h"
-#include "proto/lease/overdue.h"
-#include "proto/lease/peer_limits.h"
-#include "proto/lease/record.h"
-#include "proto/lease/relearn.h"
-#include "proto/lease/retract.h"
-#include "proto/lease/roles.h"
-#include "proto/policy/candidacy.h"
-#include "proto/policy/client_path.h"
-#include "proto/policy/disarm.h"
-#include "proto/policy/flapping.h"
-#include "proto/policy/rank.h"
-#include "proto/policy/readiness.h"
-#include "proto/policy/rejoin.h"
-#include "proto/policy/request.h"
-#include "proto/state/listed.h"
 #include "proto/state/margin.h"
 #include "proto/state/step.h"
-#include "proto/voters/membership.h"
-#include "proto/voters/two_node.h"
-#include "proto/witness/passive.h"
 
 uint8_t member_index(const struct member *m, uint64_t id)
 {
@@ -70,41 +45,19 @@ bool peer_same_voters(const struct member *m, uint8_t peer)
 	return peer == m->setup->self || m->peers[peer].voters == m->voters_id;
 }
 
+bool passive_answers(const struct member *m, uint8_t peer, struct instant now)
+{
+	const struct passive *passive = &m->passive;
+	struct span patience = span_times(m->timing.lease, WITNESS_PATIENCE_LEASES);
+	struct span lately = span_plus(span_ms(WITNESS_READ_MS), patience);
+	return m->setup->members[peer].is_passive && passive->is_known && !passive->is_silent &&
+	       instant_before(now, instant_plus(m->peers[peer].heard_at, lately));
+}
+
 bool peer_counts(const struct member *m, uint8_t peer, struct instant now)
 {
 	return (peer_is_fresh(m, peer, now) || passive_answers(m, peer, now)) &&
 	       peer_same_voters(m, peer) && voters_contain(&m->voters, m->setup->members[peer].id);
-}
-
-static bool is_same_grant(const struct peer_role_report *before, const struct role_report *report)
-{
-	return before->known && before->report.holder == report->holder &&
-	       stamp_equal(before->report.by, report->by);
-}
-
-/* When the vote of the peer that sent `page` can be had: its promise ran from when it heard the
- * page `by`, which its echo of the holder dates. */
-static struct instant vote_free_at(const struct step *step, uint8_t r,
-                                   const struct peer_role_report *before,
-                                   const struct role_report *report, const struct heartbeat *page,
-                                   struct instant since)
-{
-	const struct member *m = step->m;
-	if (report->holder == 0 ||
-	    (report->holder == m->self_id &&
-	     stamp_continues((struct stamp){m->incarnation, m->seq}, report->by)))
-		return step->now;
-	uint8_t holder = member_index(m, report->holder);
-	struct span promise = timing_promise(m->timing);
-	if (holder != NO_MEMBER && m->peers[holder].heard.incarnation != 0)
-		promise = gated_promise(m->peers[holder].timing, &m->peers[holder].roles[r].report);
-	if (report->endless)
-		return fence_covers(m, report, since, step->now) ? step->now : INSTANT_NEVER;
-	struct instant at_most = instant_plus(step->now, promise);
-	const struct echo *echo = fresh_echo(page, report->holder);
-	if (echo != NULL && stamp_equal(echo->stamp, report->by))
-		return instant_minus(at_most, span_us(echo->age_us));
-	return is_same_grant(before, report) ? before->vote_free_at : at_most;
 }
 
 /* The holder gave up: its votes come free everywhere as fast as here. */
@@ -119,216 +72,6 @@ void peers_votes_come_free(struct step *step, uint8_t r, uint64_t holder, uint32
 		    instant_before(step->now, other->vote_free_at))
 			other->vote_free_at = step->now;
 	}
-}
-
-static void hear_none(struct step *step, uint8_t r, const struct role_report *report,
-                      const struct heartbeat *page)
-{
-	struct role *role = &step->m->roles[r];
-	peers_votes_come_free(step, r, page->sender, page->stamp.incarnation);
-	/* A successor asks for the vote at once, and would first have to check a page from every
-	 * voter that says it is free. */
-	if (ballot_none(step, r, page->sender, page->stamp) && report->successor == 0)
-		step_changed(step);
-	retract_hear_none(step, r, page);
-	passive_hear_none(step, r, page);
-	if (report->unfit == UNFIT_FAILED || report->unfit == UNFIT_RESOURCE ||
-	    report->unfit == UNFIT_FOLLOW || report->unfit == UNFIT_YIELDS)
-		flapping_lose(role, report->claim_epoch);
-	if (report->successor == 0 || report->claim_epoch <= role->handed_epoch)
-		return;
-	role->handed_epoch = report->claim_epoch;
-	role->successor = report->successor;
-	role->successor_placed = report->placed;
-	role->successor_until = instant_plus(step->now, span_times(step->m->timing.heartbeat, 3));
-}
-
-/* False: something was left out that a member without memory has to learn. */
-static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat *page,
-                      const struct role_report *said, struct instant echoed)
-{
-	struct member *m = step->m;
-	const struct instant fresh_until = fresh_until_of(step, page, echoed);
-	struct role_report believed;
-	const struct role_report *report = &believed;
-	if (!listed_in_full(m, page, said, &believed))
-		return true;
-	const bool has_epochs = credible_role(step, sender, &believed);
-	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
-	/* Its epochs are to be handed on, whoever else has the role: see handover.c. */
-	if (m->chain.stored.is_unsettled && report->top != 0 && !report->is_candidate)
-		(void)roles_place(
-		    step, sender,
-		    &(struct role_report){.role = report->role, .claim = CLAIM_HOLDING});
-	uint8_t r = roles_place(step, sender, report);
-	if (r >= m->role_count)
-		return has_epochs;
-	struct peer_role_report *heard = &m->peers[sender].roles[r];
-	/* What the newer page said in its place may not have been believed. */
-	if (heard->known && !stamp_newer(page->stamp, heard->stamp))
-		return has_epochs && report->top <= m->roles[r].voter.top &&
-		       !record_newer(&report->record, &m->roles[r].record);
-	struct instant since = is_same_grant(heard, report) ? heard->same_since : step->now;
-	struct instant free_at = vote_free_at(step, r, heard, report, page, since);
-	overdue_hear(step, sender, heard, report);
-	candidacy_hear(step, r, heard, report);
-	*heard = (struct peer_role_report){
-	    .known = true,
-	    .report = *report,
-	    .stamp = page->stamp,
-	    .at = step->now,
-	    .fresh_until = fresh_until,
-	    .same_since = since,
-	    .promise = gated_promise(page->timing, report),
-	    .vote_free_at = free_at,
-	    .failed_at = peer_role_failed_at(heard, report, step->now),
-	};
-	const bool has_record = credible_record(step, sender, r, &report->record);
-	if (has_record)
-		record_hear(step, r, &report->record);
-	const bool is_put_off = latecomer_hear(step, r, sender, page);
-	/* A voter without memory cannot tell which of the epochs it hears of it granted itself. */
-	if (m->relearning)
-		voter_raise_top(&m->roles[r].voter, report->top);
-	else if (!is_put_off || m->chain.stored.is_unsettled)
-		voter_raise_seen(&m->roles[r].voter, report->top);
-	/* Only a page of the present moves votes, also for `none`: a sender whose disk was lost may
-	 * have used its numbers before, and a recording of that incarnation may be newer by
-	 * number. */
-	bool is_fresh = instant_before(step->now, fresh_until);
-	if (report->is_candidate && report->claim != CLAIM_NONE && is_fresh)
-		ballot_hear(step, r, sender);
-	else if (report->is_candidate && report->claim == CLAIM_NONE &&
-	         (is_fresh || fresh_since_grant(m, r, page)))
-		hear_none(step, r, report, page);
-	retract_hear(step, r, sender, echoed);
-	return has_epochs && has_record;
-}
-
-static void note_differences(struct step *step, uint8_t sender, struct peer *peer)
-{
-	bool voters_differ = peer->voters != step->m->voters_id;
-	bool config_differs = peer->config != step->m->setup->config_digest;
-	if (voters_differ && !peer->voters_differ && !chain_is_shared(step->m, sender))
-		step_note_of(step, (struct note){.kind = NOTE_VOTERS_DIFFER, .peer = sender});
-	if (config_differs && !peer->config_differs)
-		step_note_of(step, (struct note){.kind = NOTE_CONFIG_DIFFERS, .peer = sender});
-	peer->voters_differ = voters_differ;
-	peer->config_differs = config_differs;
-}
-
-/*
- * Two that were without memory at the same time: either the cluster starts for the first time, or a
- * majority lost its disks, which nothing can mend. Told by a fresh page, so that a recording of the
- * first start proves nothing, and with the clocks' drift against it. The drift grows, so what was
- * seen once is kept while this member waits (handover.c), until the peer starts anew. That allows
- * no more than to have acted on it at once.
- */
-static void note_memory(struct step *step, struct peer *peer, const struct heartbeat *page)
-{
-	if (!instant_before(step->now, peer->fresh_until))
-		return;
-	struct span ago =
-	    span_ms((int64_t)page->relearned_ms * (1000 + DRIFT_PER_MILLE) / 1000 + 1);
-	bool overlapped = page->relearned_ms != UINT32_MAX &&
-	                  !instant_before(instant_minus(step->now, ago), step->m->started_at);
-	const bool is_kept = peer->new_with_us && step->m->relearning;
-	peer->new_with_us = page->relearning || overlapped || is_kept;
-}
-
-static void hear_sender(struct step *step, uint8_t sender, const struct heartbeat *page)
-{
-	struct member *m = step->m;
-	struct peer *peer = &m->peers[sender];
-	if (page->leaving && !peer->leaving)
-		step_note_of(step, (struct note){.kind = NOTE_PEER_LEAVING, .peer = sender});
-	peer->minor = page->minor;
-	peer->timing = page->timing;
-	peer->voters = page->voters;
-	peer->config = page->config;
-	/* A first page without it leaves open which list the sender has. */
-	if (page->has_requests || page->roles_id != 0)
-		peer->roles_id = page->roles_id;
-	peer->paused = page->paused;
-	peer->pause_counter = page->pause_counter;
-	peer->relearning = page->relearning;
-	note_memory(step, peer, page);
-	peer->abstaining = page->abstaining;
-	peer->leaving = page->leaving;
-	peer->stray = page->stray;
-	peer->unsure_epoch = page->unsure_epoch;
-	peer->needed_epoch = credible_need(step, sender, page->unsure_epoch);
-	note_differences(step, sender, peer);
-	relearn_promise(step, timing_promise(page->timing));
-	relearn_promise(step, page->longest_promise);
-	if (m->setup->members[sender].is_node && instant_before(step->now, peer->fresh_until))
-		record_expect_promise(step, page->timing);
-}
-
-static void hear_requests(struct step *step, uint8_t sender, const struct heartbeat *page)
-{
-	struct peer *peer = &step->m->peers[sender];
-	peer->requests_from = page->stamp;
-	peer->request_count = page->request_count;
-	/* Said on the first page, like requests. */
-	peer->disarmed = page->disarm.left_ms > 0 ? page->disarm.counter : 0;
-	peer->disarmed_by = page->disarm.by;
-	for (uint8_t i = 0; i < page->request_count; i++)
-		peer->requests[i] = page->requests[i];
-	if (instant_before(step->now, peer->fresh_until))
-		request_hear_answers(step, page);
-}
-
-void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct heartbeat *page)
-{
-	struct member *m = step->m;
-	assert(sender < m->setup->member_count && sender != m->setup->self);
-	struct peer *peer = &m->peers[sender];
-	if (!replay_window_is_news(&m->heard[sender], page->stamp))
-		return;
-	replay_window_add(&m->heard[sender], page->stamp);
-	bool newest = stamp_newer(page->stamp, peer->heard);
-	if (path < PATHS_MAX)
-		path_arrival(&peer->paths[path], page->stamp, step->now);
-	const struct echo *echo = fresh_echo(page, m->self_id);
-	if (echo != NULL)
-		relearn_incarnation(step, sender, echo->stamp);
-	struct instant echoed = fresh_echoed_at(step, peer, page);
-	struct instant fresh_until = fresh_until_of(step, page, echoed);
-	if (newest) {
-		chain_hear(step, sender, page);
-		if (page->stamp.incarnation != peer->heard.incarnation) {
-			peer->highest_said = 0;
-			peer->new_with_us = false;
-		}
-		peer->heard = page->stamp;
-		peer->heard_at = step->now;
-		peer->fresh_until = fresh_until;
-		margin_hear(step, sender, echoed);
-		hear_sender(step, sender, page);
-		hearing_take(step, sender, page);
-		readiness_hear(step, sender, page);
-		clock_pause_hear(step, sender, page);
-		if (instant_before(step->now, fresh_until))
-			fence_hear(step, sender, page, echoed);
-	}
-	chain_hear_section(step, sender, page, fresh_until);
-	if (page->has_requests && stamp_newer(page->stamp, peer->requests_from))
-		hear_requests(step, sender, page);
-	bool is_taken_whole = true;
-	for (uint8_t i = 0; i < page->role_count; i++)
-		is_taken_whole &= hear_role(step, sender, page, &page->roles[i], echoed);
-	if (instant_before(step->now, fresh_until)) {
-		if (is_taken_whole || (!m->relearning && !m->chain.stored.is_unsettled))
-			epochs_hear(step, sender, page, echoed);
-		disarm_hear(step, page);
-	}
-}
-
-void peers_twin(struct step *step, uint8_t sender, uint8_t path, struct stamp stamp)
-{
-	if (path < PATHS_MAX)
-		path_arrival(&step->m->peers[sender].paths[path], stamp, step->now);
 }
 
 /* One-way is said only after a lease of it: every link is one-way until the first echo is back. */
@@ -369,22 +112,6 @@ static void link_update(struct step *step, uint8_t p)
 	                                 .span = instant_since(step->now, peer->heard_at)});
 }
 
-static void quorum_update(struct step *step)
-{
-	struct member *m = step->m;
-	uint8_t heard = 0;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		heard = (uint8_t)(heard + chain_is_reached(m, p, step->now));
-	bool seen = heard >= quorum_of(m->voters.count);
-	if (seen == m->quorum_seen || (!seen && pair_is_taking_over(m)))
-		return;
-	m->quorum_seen = seen;
-	step_note(step, (struct note){.kind = seen ? NOTE_QUORUM_SEEN : NOTE_QUORUM_LOST,
-	                              .peer = NO_MEMBER,
-	                              .count = heard,
-	                              .total = m->voters.count});
-}
-
 void peers_update(struct step *step)
 {
 	struct member *m = step->m;
@@ -398,5 +125,28 @@ void peers_update(struct step *step)
 			peer->first_heard_at = step->now;
 		link_update(step, p);
 	}
-	quorum_update(step);
+}
+
+bool election_is_candidate(const struct member *m, uint8_t r)
+{
+	return r < m->setup->role_count && setup_role_lists(&m->setup->roles[r], m->setup->self);
+}
+
+bool rank_lists(const struct member *m, uint8_t r, uint8_t member)
+{
+	return setup_role_lists(&m->setup->roles[r], member);
+}
+
+uint8_t roles_find(const struct member *m, uint64_t id)
+{
+	for (uint8_t r = 0; r < m->role_count; r++)
+		if (m->roles[r].id == id)
+			return r;
+	return ROLES_MAX;
+}
+
+void cause_see_owner(struct role *role, uint64_t member, uint64_t epoch)
+{
+	role->noted_owner_epoch = epoch;
+	role->last_owner = member;
 }

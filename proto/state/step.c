@@ -7,7 +7,6 @@
 #include <assert.h>
 
 #include "proto/base/rate_limit.h"
-#include "proto/policy/cause.h"
 #include "proto/state/peers.h"
 
 enum {
@@ -56,6 +55,39 @@ void step_note_of(struct step *step, struct note note)
 	peer->is_left_out = false;
 	peer->left_out_until = instant_plus(step->now, span_ms(LEFT_OUT_MS));
 	step_note(step, (struct note){.kind = NOTE_LEFT_OUT, .peer = note.peer});
+}
+
+const char *release_word(enum release_reason reason)
+{
+	static const char *const words[RELEASE_REASONS] = {
+	    [RELEASE_MOVE] = "move",
+	    [RELEASE_STOP] = "stop",
+	    [RELEASE_FAILED] = "failed",
+	    [RELEASE_UNFIT] = "unfit",
+	    [RELEASE_LEAVE] = "shutdown",
+	    [RELEASE_FAILBACK] = "failback",
+	    [RELEASE_RESTARTED] = "lease-over",
+	    [RELEASE_RETIRED] = "reload",
+	    [RELEASE_NETWORK] = "network-lost",
+	    [RELEASE_CONSTRAINT] = "constraint",
+	};
+	assert((unsigned)reason < RELEASE_REASONS);
+	return words[reason];
+}
+
+static const char *cause_of_start(const struct claim *claim)
+{
+	static const char *const words[] = {
+	    [CAUSE_START] = "start",
+	    [CAUSE_MOVE] = "move",
+	    [CAUSE_TAKEOVER] = "takeover",
+	};
+	return words[claim->cause];
+}
+
+static const char *cause_of_release(const struct claim *claim)
+{
+	return release_word(claim->forced ? RELEASE_RESTARTED : claim->reason);
 }
 
 void step_start(struct step *step, uint8_t role)

@@ -16,6 +16,7 @@
 #include "proto/voters/catch_up.h"
 
 #include "proto/state/peers.h"
+#include "proto/state/voter_set.h"
 #include "proto/voters/force.h"
 #include "proto/voters/membership.h"
 #include "proto/voters/proposal.h"

@@ -20,15 +20,14 @@
 #include "proto/base/bytes.h"
 #include "proto/explain/voters_view.h"
 #include "proto/lease/epochs.h"
+#include "proto/lease/relearn.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
+#include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
-#include "proto/voters/two_node.h"
 #include "proto/witness/passive.h"
 
 enum {
-	/* A hundred thousand restarts of a host; less than others believe at once
-	 * (peer_limits.c). */
-	EPOCHS_SKIPPED = 100000 * EPOCH_BLOCK,
 	/* Less than others follow on one member's word (follow.c). */
 	FORCE_LEAP = 512,
 };
@@ -187,17 +186,6 @@ static uint32_t next_force(const struct member *m)
 	return highest + 1;
 }
 
-void forced_skip_epochs(struct step *step)
-{
-	struct member *m = step->m;
-	if (m->reserved_epoch >= EPOCH_MAX - 2 * (uint64_t)EPOCHS_SKIPPED)
-		return;
-	/* Those that the file does not name here are not taken up before they have an owner. */
-	m->epoch_floor = m->reserved_epoch + EPOCHS_SKIPPED;
-	for (uint8_t r = 0; r < m->role_count; r++)
-		voter_raise_top(&m->roles[r].voter, m->epoch_floor);
-}
-
 static struct generation_id next_id(struct step *step)
 {
 	return (struct generation_id){
@@ -241,14 +229,13 @@ void forced_typed(struct step *step, const struct event *event)
 		forcing.basis = m->chain.stored.id;
 	set_note(&forcing, event->as.force.note);
 	if (plan.risk != RISK_NONE)
-		forced_skip_epochs(step);
+		epochs_skip(step);
 	const struct voters voters = voters_of(m, event->as.force.voters);
 	const struct generation_id id = next_id(step);
 	m->chain.next.is_joining = false;
 	chain_enter(step, id, &forcing, &voters);
 	/* It has forgotten nothing of a generation that it makes itself. */
-	if (m->relearning)
-		m->relearned_generation = m->chain.next_generation;
+	relearn_end_with(m, m->chain.next_generation);
 }
 
 /* On the word of the operator, or on what a node of a pair knows itself. */
@@ -256,8 +243,7 @@ static void take_for_off(struct member *m, uint8_t p)
 {
 	for (uint8_t r = 0; r < m->role_count; r++) {
 		struct role_report *report = &m->peers[p].roles[r].report;
-		if (m->roles[r].voter.holder == m->setup->members[p].id)
-			m->roles[r].voter.endless = false;
+		voter_expect_off(&m->roles[r].voter, m->setup->members[p].id);
 		report->claim = CLAIM_NONE;
 		report->phase = PHASE_DOWN;
 	}

@@ -13,8 +13,6 @@
 void forced_typed(struct step *step, const struct event *event);
 /* This node of a pair becomes the only voter; see pair.c for when it may. */
 void forced_go_on_alone(struct step *step, const char *why);
-/* Leaps over the epochs that others can have used without this member. */
-void forced_skip_epochs(struct step *step);
 /* Whether this member is named there, and knows what makes it unsafe. */
 bool forced_is_refused(const struct member *m, uint8_t sender,
                        const struct generation_report *report);

@@ -16,13 +16,15 @@
 #include "proto/voters/membership.h"
 
 #include "proto/explain/voters_view.h"
+#include "proto/lease/claim.h"
 #include "proto/lease/epochs.h"
-#include "proto/policy/election.h"
 #include "proto/state/peers.h"
+#include "proto/state/voter_set.h"
 #include "proto/voters/catch_up.h"
 #include "proto/voters/force.h"
 #include "proto/voters/handover.h"
 #include "proto/voters/paxos.h"
+#include "proto/voters/two_node.h"
 
 static void name_voters(struct member *m)
 {
@@ -50,23 +52,6 @@ void member_join(struct member *m)
 
 /* --- who is there */
 
-bool chain_is_closed(const struct member *m)
-{
-	const struct succession *own = &m->chain.stored;
-	return own->is_joining ||
-	       (own->is_unsettled && own->id.number == 0 && chain_has_vote(m, m->setup->self));
-}
-
-/*
- * An owner does not wait for the disks of its voters. Its votes are a majority of its own set, so
- * they meet those of both neighbours; the generation before those is over, as this one was decided;
- * and a voter that has gone further than this one does not count, as handover.c needs it.
- */
-bool chain_renews(const struct member *m, uint8_t peer)
-{
-	return m->chain.previous != 0 && m->peers[peer].voters == m->chain.previous;
-}
-
 bool chain_is_passing(const struct member *m, uint8_t peer, struct instant now)
 {
 	const struct chain_peer *said = &m->chain.peers[peer];
@@ -79,26 +64,6 @@ bool chain_is_reached(const struct member *m, uint8_t member, struct instant now
 	return peer_counts(m, member, now) ||
 	       (chain_is_passing(m, member, now) && peer_is_fresh(m, member, now) &&
 	        chain_has_vote(m, member));
-}
-
-bool chain_is_shared(const struct member *m, uint8_t peer)
-{
-	return m->setup->voters_change && m->chain.peers[peer].word != CHAIN_UNKNOWN;
-}
-
-bool chain_has_vote(const struct member *m, uint8_t member)
-{
-	return voters_contain(&m->voters, m->setup->members[member].id);
-}
-
-uint8_t chain_count(const struct member *m, uint16_t members, const struct voters *voters)
-{
-	uint8_t count = 0;
-	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if ((members & member_bit(p)) != 0 &&
-		    voters_contain(voters, m->setup->members[p].id))
-			count++;
-	return count;
 }
 
 static bool is_present(const struct member *m, uint8_t p, struct instant now)
@@ -218,11 +183,6 @@ void chain_store(struct step *step)
 	step->m->chain.next_generation = step_persist(step);
 }
 
-bool chain_is_storing(const struct member *m)
-{
-	return m->chain.next_generation != 0;
-}
-
 static bool is_other_chain(struct generation_id a, struct generation_id b)
 {
 	return a.force != b.force || a.tag != b.tag;
@@ -236,7 +196,7 @@ static bool is_other_chain(struct generation_id a, struct generation_id b)
 static void give_way(struct step *step, bool is_forced)
 {
 	for (uint8_t r = 0; r < step->m->setup->role_count; r++)
-		election_give_way(step, r, is_forced);
+		claim_give_way(step, r, is_forced);
 }
 
 void chain_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
@@ -370,4 +330,20 @@ void chain_update(struct step *step)
 	if (speaks && !chain->speaks)
 		step_changed(step);
 	chain->speaks = speaks;
+}
+
+void chain_count_reached(struct step *step)
+{
+	struct member *m = step->m;
+	uint8_t heard = 0;
+	for (uint8_t p = 0; p < m->setup->member_count; p++)
+		heard = (uint8_t)(heard + chain_is_reached(m, p, step->now));
+	bool seen = heard >= quorum_of(m->voters.count);
+	if (seen == m->quorum_seen || (!seen && pair_is_taking_over(m)))
+		return;
+	m->quorum_seen = seen;
+	step_note(step, (struct note){.kind = seen ? NOTE_QUORUM_SEEN : NOTE_QUORUM_LOST,
+	                              .peer = NO_MEMBER,
+	                              .count = heard,
+	                              .total = m->voters.count});
 }

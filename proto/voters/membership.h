@@ -24,25 +24,16 @@ void chain_say(const struct member *m, struct generation_report *report);
 
 /* Writes m->chain.next, which counts when that is done. */
 void chain_store(struct step *step);
-bool chain_is_storing(const struct member *m);
 void chain_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
                  const struct voters *voters);
 
-/* It neither grants nor renews a vote: it is joining, or a voter of a forced generation that it has
- * not opened. */
-bool chain_is_closed(const struct member *m);
-/* Whether the peer is in the generation before, where its vote still counts for an owner. */
-bool chain_renews(const struct member *m, uint8_t peer);
 /* For people: the peer was in the same generation a moment ago, and one of the two has gone ahead.
  * That is no loss of the quorum. So a voter is reached if it counts, or is fresh and passing. */
 bool chain_is_passing(const struct member *m, uint8_t peer, struct instant now);
 bool chain_is_reached(const struct member *m, uint8_t member, struct instant now);
-/* Both this member and the peer follow changes. */
-bool chain_is_shared(const struct member *m, uint8_t peer);
 
-bool chain_has_vote(const struct member *m, uint8_t member);
-/* How many of these members are among the voters. */
-uint8_t chain_count(const struct member *m, uint16_t members, const struct voters *voters);
 /* Those that are fresh in this generation, remember, and are not closed; no passive witness. */
 uint16_t chain_present(const struct member *m, struct instant now);
 bool chain_has_quorum(const struct member *m, struct instant now);
+/* Sets m->quorum_seen, and logs when it changes. */
+void chain_count_reached(struct step *step);

@@ -13,6 +13,7 @@
 #include <stddef.h>
 
 #include "proto/state/peers.h"
+#include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
 #include "proto/voters/proposal.h"
 #include "proto/voters/two_node.h"

@@ -7,6 +7,7 @@
 #include "proto/voters/proposal.h"
 
 #include "proto/state/peers.h"
+#include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
 
 /* A vote is given back after so long, unless `dynamic` is shorter. */

@@ -29,9 +29,10 @@
  */
 #include "proto/voters/two_node.h"
 
-#include "proto/policy/disarm.h"
-#include "proto/policy/retire.h"
+#include "proto/lease/disarm.h"
+#include "proto/lease/epochs.h"
 #include "proto/state/peers.h"
+#include "proto/state/voter_set.h"
 #include "proto/voters/force.h"
 #include "proto/voters/membership.h"
 
@@ -51,32 +52,11 @@ void pair_begin(struct member *m, bool was_current)
 
 /* --- who may go on */
 
-static bool can_be_current(const struct member *m)
-{
-	return !m->leaving && !m->relearning && !chain_is_closed(m) &&
-	       chain_has_vote(m, m->setup->self) &&
-	       chain_count(m, UINT16_MAX, &m->voters) == m->voters.count;
-}
-
 static bool is_confirmed(const struct member *m, struct instant now)
 {
 	const uint8_t p = partner_of(m);
 	return !m->chain.stored.is_unsettled && chain_has_quorum(m, now) &&
 	       (m->voters.count == 1 || (m->peers[p].vouches && chain_is_shared(m, p)));
-}
-
-bool pair_may_go_on(const struct member *m)
-{
-	const struct change accepted = m->chain.next.change;
-	return m->pair.is_current && can_be_current(m) && m->voters.count == 2 &&
-	       (accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW) &&
-	       (m->chain.next_voters.count == 2 || pair_is_mute(m));
-}
-
-bool pair_is_mute(const struct member *m)
-{
-	return m->setup->is_pair && m->chain.next.id.force != m->chain.stored.id.force &&
-	       m->chain.next.forcing.maker == m->self_id;
 }
 
 /* Other voters know nothing of a lease that rests on this node's vote alone. */
@@ -98,7 +78,7 @@ static void cover_for_partner(struct step *step)
 	    m->relearned_at.ns != INSTANT_NEVER.ns)
 		return;
 	m->pair.has_skipped = true;
-	forced_skip_epochs(step);
+	epochs_skip(step);
 	step_note(step, (struct note){.kind = NOTE_PARTNER_FORGOT, .peer = p});
 }
 
@@ -132,16 +112,6 @@ static void tell_if_stuck(struct step *step)
 }
 
 /* --- fencing */
-
-/* A node that could run nothing does not switch off one that may. */
-static bool has_use(const struct member *m, struct instant now)
-{
-	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		if (m->roles[r].claim.state == CLAIM_HOLDING ||
-		    election_unfit(m, r, now) == UNFIT_NOT)
-			return true;
-	return false;
-}
 
 /* The owner of the first role that has one; else the first node of the file. A node that abstains
  * has given no vote, and knows the owner only from its reports. */
@@ -244,13 +214,14 @@ static void tell_if_barred(struct step *step)
 	m->pair.is_told = is_barred;
 }
 
-void pair_update(struct step *step)
+void pair_update(struct step *step, bool has_use)
 {
 	struct member *m = step->m;
 	struct pair *pair = &m->pair;
 	if (!m->setup->is_pair)
 		return;
-	pair->is_current = can_be_current(m) && (pair->is_current || is_confirmed(m, step->now));
+	pair->is_current =
+	    pair_can_be_current(m) && (pair->is_current || is_confirmed(m, step->now));
 	pair->is_gone = pair->is_gone && pair_is_mute(m);
 	hear_process(step);
 	cover_for_partner(step);
@@ -260,7 +231,7 @@ void pair_update(struct step *step)
 	if (may && (pair->is_off || has_left(m))) {
 		go_on(step);
 	} else if (may && is_lost(step) && !disarm_is_on(m, step->now) &&
-	           (m->peers[partner_of(m)].fencing.asked || has_use(m, step->now))) {
+	           (m->peers[partner_of(m)].fencing.asked || has_use)) {
 		miss(step);
 		return;
 	} else {

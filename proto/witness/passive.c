@@ -33,18 +33,13 @@
 
 #include "proto/lease/lease.h"
 #include "proto/lease/sharing.h"
-#include "proto/policy/retire.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
+#include "proto/wire/sent.h"
 
-enum {
-	/* How often it is read while it is not needed. */
-	READ_MS = 1000,
-	/* Reads and renewals in a lease while it is. */
-	TIMES_PER_LEASE = 3,
-	/* A request that takes longer is given up. */
-	PATIENCE_LEASES = 2,
-};
+/* Reads and renewals in a lease while its vote is needed. */
+enum { TIMES_PER_LEASE = 3 };
 
 bool passive_is_missing(const struct member *m, uint8_t r)
 {
@@ -58,29 +53,6 @@ void passive_begin(struct member *m, uint64_t version)
 	m->passive.asked_at = INSTANT_PAST;
 	/* Unlike those of an earlier incarnation, if the incarnation was lost with the disk. */
 	m->passive.requests = m->random >> 1;
-}
-
-bool passive_answers(const struct member *m, uint8_t peer, struct instant now)
-{
-	const struct passive *passive = &m->passive;
-	struct span patience = span_times(m->timing.lease, PATIENCE_LEASES);
-	struct span lately = span_plus(span_ms(READ_MS), patience);
-	return m->setup->members[peer].is_passive && passive->is_known && !passive->is_silent &&
-	       instant_before(now, instant_plus(m->peers[peer].heard_at, lately));
-}
-
-void passive_count_gained(struct member *m, struct span gained)
-{
-	const uint8_t w = setup_passive(m->setup);
-	if (w == NO_MEMBER)
-		return;
-	m->passive.older_since = instant_shift(m->passive.older_since, gained.ns);
-	for (uint8_t r = 0; r < m->role_count; r++) {
-		struct peer_role_report *heard = &m->peers[w].roles[r];
-		m->passive.missing_since[r] = instant_shift(m->passive.missing_since[r], gained.ns);
-		heard->same_since = instant_shift(heard->same_since, gained.ns);
-		heard->vote_free_at = instant_shift(heard->vote_free_at, gained.ns);
-	}
 }
 
 uint8_t passive_owner(const struct member *m, uint8_t r, struct instant now)
@@ -300,7 +272,7 @@ static bool is_due(struct step *step, uint8_t w, uint8_t r)
 static void let_seek_longer(struct step *step, uint8_t r)
 {
 	struct claim *claim = &step->m->roles[r].claim;
-	struct span patience = span_times(step->m->timing.lease, PATIENCE_LEASES);
+	struct span patience = span_times(step->m->timing.lease, WITNESS_PATIENCE_LEASES);
 	if (claim->state == CLAIM_SEEKING)
 		claim->candidacy_deadline =
 		    instant_later(claim->candidacy_deadline, instant_plus(claim->since, patience));
@@ -324,7 +296,7 @@ static void ask(struct step *step, uint64_t writes)
 static bool is_waiting(struct step *step)
 {
 	struct passive *passive = &step->m->passive;
-	struct span patience = span_times(step->m->timing.lease, PATIENCE_LEASES);
+	struct span patience = span_times(step->m->timing.lease, WITNESS_PATIENCE_LEASES);
 	if (!passive->is_asked)
 		return false;
 	if (!step_reached(step, instant_plus(passive->asked_at, patience)))
@@ -338,7 +310,7 @@ static struct instant next_read(const struct step *step, uint8_t w)
 {
 	const struct member *m = step->m;
 	struct span often = span_divided(m->timing.lease, TIMES_PER_LEASE);
-	struct span seldom = span_ms(READ_MS);
+	struct span seldom = span_ms(WITNESS_READ_MS);
 	bool is_urgent = is_short_of_members(m, w, step->now) && often.ns < seldom.ns;
 	return instant_plus(m->passive.asked_at, is_urgent ? often : seldom);
 }
@@ -365,7 +337,7 @@ static void note_needed(struct step *step, uint8_t w, uint8_t r)
 static void note_votes(struct step *step, uint8_t w)
 {
 	struct passive *passive = &step->m->passive;
-	struct span moment = span_times(span_ms(READ_MS), 2);
+	struct span moment = span_times(span_ms(WITNESS_READ_MS), 2);
 	if (passive->is_known == passive->is_told)
 		return;
 	if (!passive->is_known && !step_reached(step, instant_plus(passive->older_since, moment)))

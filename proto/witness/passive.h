@@ -12,10 +12,6 @@
 
 /* `version`: the highest that an earlier incarnation of this member read, as its disk has it. */
 void passive_begin(struct member *m, uint64_t version);
-/* Whether `peer` is the passive witness, and its vote could be had now. */
-bool passive_answers(const struct member *m, uint8_t peer, struct instant now);
-/* The clock gained so much since the last step: promises of the witness end later. See slew.c. */
-void passive_count_gained(struct member *m, struct span gained);
 /* Who renews the vote of the witness for the role, although it is not heard itself; NO_MEMBER:
  * nobody else does. As a rule that is the owner. */
 uint8_t passive_owner(const struct member *m, uint8_t role, struct instant now);

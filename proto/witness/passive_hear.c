@@ -12,6 +12,7 @@
 #include "proto/lease/record.h"
 #include "proto/lease/relearn.h"
 #include "proto/lease/roles.h"
+#include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
@@ -257,7 +258,7 @@ static void end_superseded(struct step *step, uint8_t w)
 		    report->holder != 0 && report->holder != m->self_id &&
 		    report->granted > claim->epoch &&
 		    !instant_before(step->now, lease_without(step, r, w)))
-			claim->lease_end = instant_earlier(claim->lease_end, step->now);
+			lease_shorten(claim, step->now);
 	}
 }
 

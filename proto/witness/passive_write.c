@@ -8,6 +8,7 @@
 
 #include "proto/lease/sharing.h"
 #include "proto/state/step.h"
+#include "proto/wire/sent.h"
 
 /* A witness that is started anew continues this many versions later. No member missed that many
  * while it was cut off, so each takes the new votes for the newest. */

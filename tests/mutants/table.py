@@ -99,7 +99,7 @@ MUTANTS = [
         "a command that is typed on a daemon which has just begun waits until it knows",
         killers=("scenario/typed-at-once",)),
     Mutant(
-        "no-abstention", "proto/member.c",
+        "no-abstention", "proto/lease/snapshot.c",
         "m->abstaining = instant_before(now, m->abstain_until);", "m->abstaining = false;",
         "a voter that lost its memory abstains for its longest promise",
         killers=("proto/snapshot", "sim")),
@@ -162,7 +162,7 @@ MUTANTS = [
         "a vote is promised until its promise is over",
         killers=("proto/voter", "sim")),
     Mutant(
-        "no-restamp", "proto/policy/election.c",
+        "no-restamp", "proto/lease/claim.c",
         "\trecord_restamp(step, r);\n", "",
         "a new owner stamps the record anew",
         killers=("proto/record", "sim")),
@@ -191,8 +191,8 @@ MUTANTS = [
         killers=("scenario/state-lost-many-roles", "proto/whole")),
     Mutant(
         "regained-from-memory", "proto/lease/ballot.c",
-        "if (bids(m, r, p, CLAIM_HOLDING, now))\n\t\t\treturn NO_MEMBER;",
-        "if (bids(m, r, p, CLAIM_HOLDING, now))\n\t\t\treturn p;",
+        "if (bids(m, r, p, CLAIM_HOLDING, now))\n\t\t\treturn 0;",
+        "if (bids(m, r, p, CLAIM_HOLDING, now))\n\t\t\treturn member_bit(p);",
         "an owner regains a vote with a page that arrives, not for what it said last",
         killers=("scenario/owner-power-off",)),
     Mutant(
@@ -212,7 +212,7 @@ MUTANTS = [
         "a member that is silent for its own lease is not there, whatever the lease of others",
         killers=("scenario/timing-mixed",)),
     Mutant(
-        "deaf-owner-waited-for", "proto/state/peers.c",
+        "deaf-owner-waited-for", "proto/receive.c",
         "(is_fresh || fresh_since_grant(m, r, page))", "is_fresh",
         "an owner that is heard but deaf frees its votes when it has released",
         killers=("scenario/owner-deaf",)),
@@ -248,19 +248,19 @@ MUTANTS = [
         "a reboot starts from the end of the reserved epochs unless others vouch",
         killers=("proto/epochs", "sim")),
     Mutant(
-        "stale-none-frees", "proto/state/peers.c",
+        "stale-none-frees", "proto/receive.c",
         "(is_fresh || fresh_since_grant(m, r, page)))\n\t\thear_none",
         "true)\n\t\thear_none",
         "only a fresh page frees a vote",
         killers=("scenario/replayed-after-disk-loss",)),
     Mutant(
-        "older-page-overrules", "proto/state/peers.c",
+        "older-page-overrules", "proto/receive.c",
         "if (heard->known && !stamp_newer(page->stamp, heard->stamp))",
         "if (heard->known && page->sender == 0)",
         "what a page says of a role counts only if no newer one spoke of it",
         killers=("proto/peers",)),
     Mutant(
-        "all-are-new", "proto/state/peers.c",
+        "all-are-new", "proto/receive.c",
         "peer->new_with_us = page->relearning || overlapped || is_kept;",
         "peer->new_with_us = page->relearning || overlapped || is_kept || true;",
         "only members that were without memory together may do without a majority",
@@ -289,7 +289,7 @@ MUTANTS = [
         "state that is older than what others remember of this member is as good as lost",
         killers=("scenario/state-put-back",)),
     Mutant(
-        "clock-stood-still", "proto/policy/election.c",
+        "clock-stood-still", "proto/lease/claim.c",
         "\tif (claim->state != CLAIM_SEEKING && instant_before(step->now, claim->lease_end))\n"
         "\t\tsuperseded_update(step, r);\n", "",
         "an owner that hears of a later one has no lease, whatever its clock says",
@@ -317,8 +317,8 @@ MUTANTS = [
         killers=("proto/voter", "sim")),
     Mutant(
         "fenced-promise-forgotten", "proto/lease/snapshot.c",
-        "role->voter.endless = kept->endless && member_index(m, kept->holder) != NO_MEMBER;",
-        "role->voter.endless = false;",
+        ".endless = kept->endless && member_index(m, kept->holder) != NO_MEMBER,",
+        ".endless = false,",
         "a restart of the process does not give a promise without an end one",
         killers=("proto/fence", "sim:fenced", "sim")),
     Mutant(
@@ -349,13 +349,13 @@ MUTANTS = [
         "a page counts once",
         killers=("proto/replay_window",)),
     Mutant(
-        "released-at-any-epoch", "proto/policy/election.c",
+        "released-at-any-epoch", "proto/lease/claim.c",
         "if (claim->state != CLAIM_RELEASING || claim->epoch != epoch)",
         "if (claim->state != CLAIM_RELEASING || epoch == 0)",
         "word of an earlier release does not free what is up now",
         killers=("proto/election",)),
     Mutant(
-        "started-at-any-epoch", "proto/policy/election.c",
+        "started-at-any-epoch", "proto/lease/claim.c",
         "role->claim.epoch != epoch)\n\t\treturn;\n\tsharing_settle(step, r);",
         "epoch == UINT64_MAX)\n\t\treturn;\n\tsharing_settle(step, r);",
         "word of an earlier start does not count for this one",
@@ -425,12 +425,12 @@ MUTANTS = [
         "who was heard before a standstill is as long silent as it was",
         killers=("proto/clock_pause",)),
     Mutant(
-        "not-confirmed-after-a-gap", "proto/member.c",
+        "not-confirmed-after-a-gap", "proto/lease/clock_pause.c",
         "\tm->reconfirm_since = step->now;\n\tstep_note(", "\tstep_note(",
         "after a long gap nothing is started before a majority has answered",
         killers=("proto/member",)),
     Mutant(
-        "acts-unconfirmed", "proto/member.c",
+        "acts-unconfirmed", "proto/lease/claim.c",
         "!instant_before(claim->confirmed_at, m->reconfirm_since) &&",
         "!instant_before(claim->confirmed_at, INSTANT_PAST) &&",
         "the right to act is confirmed after a gap",
@@ -448,7 +448,7 @@ MUTANTS = [
         "who was overtaken and cannot prove that it is down does not keep others from the role",
         killers=("proto/overdue", "scenario/script-stops-late")),
     Mutant(
-        "overdue-is-fit", "proto/policy/retire.c",
+        "overdue-is-fit", "proto/policy/fitness.c",
         "if (role->claim.may_run)", "if (0)",
         "a role is not handed to a node that may still run it",
         killers=("proto/overdue",)),

@@ -29,7 +29,7 @@ GENERATIONS = [
         "\tgive_way(step, is_forced && chain->stored.is_unsettled);\n", "",
         "a seeker withdraws when it enters a generation", killers=SETTLE),
     Mutant(
-        "seeker-backs-off", "proto/policy/election.c", "claim->candidacy_after = step->now; /*",
+        "seeker-backs-off", "proto/lease/claim.c", "claim->candidacy_after = step->now; /*",
         "/*",
         "and asks again at once", killers=SETTLE),
     Mutant(
@@ -81,7 +81,7 @@ GENERATIONS = [
         "ballots-said-early", "proto/voters/membership.c", ".succession = m->chain.stored,",
         ".succession = m->chain.next,", "it is on disk before it is said", killers=SUCCESSOR),
     Mutant(
-        "change-is-no-quorum", "proto/state/peers.c", "chain_is_reached(m, p, step->now)",
+        "change-is-no-quorum", "proto/voters/membership.c", "chain_is_reached(m, p, step->now)",
         "peer_counts(m, p, step->now)", "a change raises no alarm",
         killers=("scenario/voters-change",)),
     Mutant(
@@ -128,10 +128,10 @@ GENERATIONS = [
         "the majority stays for the whole wait", killers=SETTLE),
     # --- lost disks
     Mutant(
-        "only-voter-again", "proto/voters/handover.c", " && !m->file_voters_differ", "",
+        "only-voter-again", "proto/state/voter_set.c", " && !m->file_voters_differ", "",
         "voters that were learned from others begin no cluster", killers=SETTLE),
     Mutant(
-        "forgetful-acceptor", "proto/voters/handover.c", " && said->promised == 0", "",
+        "forgetful-acceptor", "proto/state/voter_set.c", " && said->promised == 0", "",
         "who may have forgotten a ballot does not vote in that generation", killers=SETTLE),
     Mutant(
         "promise-unsaid", "proto/voters/membership.c", "if (peer->relearning ||", "if (",
@@ -140,7 +140,7 @@ GENERATIONS = [
         "promise-unsaid-after-restart", "proto/voters/membership.c", "(has_begun && ", "(false && ",
         "also by a process that only echoes it", killers=SUCCESSOR),
     Mutant(
-        "learns-from-joining", "proto/voters/handover.c", " && !said->is_joining", "",
+        "learns-from-joining", "proto/state/voter_set.c", " && !said->is_joining", "",
         "nobody relearns a generation that a forced one has replaced", killers=SETTLE),
     Mutant(
         "learns-from-unsettled", "proto/lease/relearn.c",
@@ -167,7 +167,7 @@ GENERATIONS = [
         "renews-before-open", "proto/lease/ballot.c", "if (chain_is_closed(step->m))", "if (false)",
         "no vote is given or renewed until it is open", killers=FORCED),
     Mutant(
-        "own-vote-stuck", "proto/lease/ballot.c", "role->voter.by = bid->by;", ";",
+        "own-vote-stuck", "proto/lease/voter.c", "\t\tvoter->by = by;", "\t\t(void)by;",
         "an owner that restarts while it gives up frees its own vote", killers=FORCED),
     Mutant(
         "owner-outlasts-force", "proto/voters/membership.c", "\t\tgive_way(step, true);", "\t\t;",
@@ -194,10 +194,10 @@ GENERATIONS = [
         "} else if (chain_has_vote(m, p)) {", "every other member is off, voter or not",
         killers=FORCED),
     Mutant(
-        "epochs-of-the-absent", "proto/voters/force.c", "\t\tforced_skip_epochs(step);", "\t\t;",
+        "epochs-of-the-absent", "proto/voters/force.c", "\t\tepochs_skip(step);", "\t\t;",
         "epochs grow beyond those of the members that are off", killers=FORCED),
     Mutant(
-        "joining-votes", "proto/voters/membership.c", "return own->is_joining ||", "return",
+        "joining-votes", "proto/state/voter_set.c", "return own->is_joining ||", "return",
         "the others come back without a vote", killers=FORCED),
     Mutant(
         "joining-ends-joining", "proto/voters/force.c", " && !said->is_joining", "",
@@ -248,16 +248,16 @@ GENERATIONS = [
         "nobody is led to the last ballot", killers=SUCCESSOR),
     # --- voters that never change
     Mutant(
-        "begins-alone", "proto/voters/handover.c", "have_listened(m, now))", "!m->abstaining)",
+        "begins-alone", "proto/state/voter_set.c", "have_listened(m, now))", "!m->abstaining)",
         "a new majority ends its wait together", killers=SETTLE),
     Mutant(
-        "first-start-forgotten", "proto/state/peers.c", "peer->new_with_us && step->m->relearning",
+        "first-start-forgotten", "proto/receive.c", "peer->new_with_us && step->m->relearning",
         "false", "a peer stays new for as long as this member waits", killers=SETTLE),
     Mutant(
-        "first-start-for-ever", "proto/state/peers.c", "peer->new_with_us && step->m->relearning",
+        "first-start-for-ever", "proto/receive.c", "peer->new_with_us && step->m->relearning",
         "peer->new_with_us", "and no longer", killers=SETTLE),
     Mutant(
-        "begins-with-the-dead", "proto/voters/handover.c",
+        "begins-with-the-dead", "proto/state/voter_set.c",
         "!instant_before(m->peers[p].heard_at, m->abstain_until)", "true",
         "a new majority is still there when its wait ends", killers=SETTLE),
     Mutant(

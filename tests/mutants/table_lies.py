@@ -31,7 +31,7 @@ LIES = [
         "a member without state goes at once where a majority is",
         killers=("proto/liar_numbers",)),
     Mutant(
-        "learns-what-it-disbelieves", "proto/state/peers.c",
+        "learns-what-it-disbelieves", "proto/receive.c",
         "if (is_taken_whole || (!m->relearning && !m->chain.stored.is_unsettled))",
         "if (is_taken_whole || sender != NO_MEMBER)",
         "a page that was not believed does not end the relearning",
@@ -67,7 +67,7 @@ LIES = [
         "an owner with the older file keeps the vote for its resources",
         killers=("proto/liar",)),
     Mutant(
-        "records-at-any-rate", "proto/state/peers.c",
+        "records-at-any-rate", "proto/receive.c",
         "\tif (has_record)\n", "",
         "a counter that rises with each page keeps no disk busy",
         killers=("proto/liar_numbers",)),

@@ -5,7 +5,7 @@ from mutant import Mutant
 
 NETWORKS = [
     Mutant(
-        "unheard-owner-stays", "proto/policy/client_path.c",
+        "unheard-owner-stays", "proto/policy/fitness.c",
         "return since.ns != INSTANT_NEVER.ns && instant_reached(",
         "return now.ns < 0 && instant_reached(",
         "an owner that nobody hears on the network of its address hands over",

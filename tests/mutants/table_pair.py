@@ -24,11 +24,11 @@ PAIR = [
         "pair-speaks-while-storing", "proto/page.c", " || pair_is_mute(m)", "",
         "a node that is about to continue alone answers nobody", killers=RACES),
     Mutant(
-        "pair-leaver-stays-current", "proto/voters/two_node.c",
+        "pair-leaver-stays-current", "proto/state/voter_set.c",
         "return !m->leaving && !m->relearning &&", "return !m->relearning &&",
         "a node that says that it leaves does not continue alone", killers=("proto/pair",)),
     Mutant(
-        "pair-ignores-accepted-change", "proto/voters/two_node.c",
+        "pair-ignores-accepted-change", "proto/state/voter_set.c",
         "(accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW)",
         "(accepted.kind <= CHANGE_RENEW)",
         "a node that accepted other voters does not continue alone", killers=("proto/pair",)),
@@ -47,7 +47,7 @@ PAIR = [
         "a disarmed pair fences nobody", killers=("scenario/two-nodes-fence-partition",)),
     Mutant(
         "pair-reuses-lost-epochs", "proto/voters/two_node.c",
-        "forced_skip_epochs(step);", "",
+        "epochs_skip(step);", "",
         "a node skips the epochs that its partner may have used alone and forgotten",
         killers=("scenario/two-nodes-fence-stale",)),
     Mutant(

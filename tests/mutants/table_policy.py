@@ -10,7 +10,7 @@ POLICY = [
         "a role stays while its follower is in maintenance",
         killers=("scenario/maintenance-follower",)),
     Mutant(
-        "maintenance-outlives-the-claim", "proto/policy/election.c",
+        "maintenance-outlives-the-claim", "proto/lease/claim.c",
         "claim->maintained = MAINTAINED_NOTHING;", "",
         "maintenance ends when the role leaves the node",
         killers=("scenario/maintenance-ends",)),
@@ -40,7 +40,7 @@ POLICY = [
         "one bad link is no dropout",
         killers=("scenario/quarantine-excused",)),
     Mutant(
-        "disarmed-watchdog-for-ever", "proto/policy/disarm.c",
+        "disarmed-watchdog-for-ever", "proto/lease/disarm.c",
         "!disarm_keeps(m, m->now)", "!m->disarm.said.holds",
         "the watchdog resets a host whose release hangs before failover resumes",
         killers=("scenario/disarm-watchdog",)),

@@ -95,7 +95,7 @@ PROOFS = [
         "a proof that a voter cannot use does not delay the fencing",
         killers=("proto/fence_status",)),
     Mutant(
-        "off-is-a-release", "proto/policy/cause.c",
+        "off-is-a-release", "proto/policy/election.c",
         " && !heard->was_off",
         "",
         "a start after the owner was off is a takeover",

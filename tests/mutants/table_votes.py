@@ -155,7 +155,7 @@ VOTES = [
         "(!m->changed || !pace_may_hurry(step))", "!m->changed",
         "one member does not dictate how often the others speak", killers=("proto/liar",)),
     Mutant(
-        "free-votes-are-announced", "proto/state/peers.c",
+        "free-votes-are-announced", "proto/receive.c",
         "page->stamp) && report->successor == 0)", "page->stamp))",
         "a successor checks one page of each voter", killers=("proto/pace",)),
     Mutant(
@@ -281,7 +281,8 @@ VOTES = [
         killers=("scenario/split-votes",)),
     Mutant(
         "stays-at-a-spent-epoch", "proto/policy/election.c",
-        "\t\tseek_again(step, r);", "\t\t(void)seek_again;",
+        "contest_has_spent_epoch(step, r))\n\t\tseek(step, r);",
+        "contest_has_spent_epoch(step, r))\n\t\t;",
         "the other one then requests the next epoch at once",
         killers=("scenario/split-votes",)),
     Mutant(
@@ -320,7 +321,7 @@ VOTES = [
         "and what was added for a clock that ran fast",
         killers=("proto/retract",)),
     Mutant(
-        "expiry-is-said-late", "proto/policy/election.c",
+        "expiry-is-said-late", "proto/lease/claim.c",
         "if (retract_is_offered(step->m, r, step->now))", "if (0)",
         "an owner says at once that its lease has expired",
         killers=("proto/retract",)),
@@ -350,7 +351,7 @@ VOTES = [
         "a successor asks as soon as the last owner has released the role",
         killers=("proto/retract",)),
     Mutant(
-        "rebooted-owner-waited-for", "proto/state/peers.c",
+        "rebooted-owner-waited-for", "proto/receive.c",
         "\tretract_hear_none(step, r, page);\n", "",
         "an owner that is back without a claim adds no promise to a fenced takeover",
         killers=("proto/fence",)),
@@ -360,12 +361,12 @@ VOTES = [
         "but it ends none early either",
         killers=("proto/fence",)),
     Mutant(
-        "fencing-waits-for-latecomer", "proto/fence/fence.c",
+        "fencing-waits-for-latecomer", "proto/policy/candidacy.c",
         "\t\t\trank--;", "\t\t\tcontinue;",
         "a node that has just returned does not hold up fencing",
         killers=("scenario/fence-not-held-up-by-returning-node",)),
     Mutant(
-        "leap-followed-at-once", "proto/state/peers.c",
+        "leap-followed-at-once", "proto/receive.c",
         "else if (!is_put_off || m->chain.stored.is_unsettled)", "else if (!is_put_off || 1)",
         "the epochs of a latecomer do not make a takeover wait for disks",
         killers=("proto/latecomer",)),
@@ -395,7 +396,7 @@ VOTES = [
         "and none for long",
         killers=("proto/latecomer",)),
     Mutant(
-        "promise-stored-late", "proto/state/peers.c",
+        "promise-stored-late", "proto/receive.c",
         "record_expect_promise(step, page->timing);", "(void)0;",
         "the promise that a standby would need is stored before the takeover",
         killers=("scenario/timing-stored-ahead",)),

@@ -16,13 +16,11 @@
  * round (RFC 1982), so a member with a stolen key cannot use up the numbers. It can suspend
  * failover, as it can stop roles, until somebody says otherwise, and for a day at most.
  */
-#include "proto/policy/disarm.h"
+#include "proto/lease/disarm.h"
 
 #include <assert.h>
 
 #include "proto/base/bytes.h"
-#include "proto/policy/candidacy.h"
-#include "proto/policy/scheduler.h"
 #include "proto/state/peers.h"
 
 /* The counter of a member that has not heard of any is 0. */
@@ -42,22 +40,9 @@ bool disarm_is_on(const struct member *m, struct instant now)
 
 /* A host forgets this when it reboots. Then the role stays down until an operator starts it or arms
  * the cluster. */
-static bool owned_it_last(const struct role *role)
+bool disarm_owned_last(const struct role *role)
 {
 	return role->claim.won > 0 && role->claim.won >= role->voter.seen;
-}
-
-/* A follower comes along, however its leader got here. */
-static bool owns_its_leader(const struct member *m, uint8_t r)
-{
-	const uint8_t leader = r < m->setup->role_count ? scheduler_leader(m->setup, r) : ROLES_MAX;
-	return leader != ROLES_MAX && m->roles[leader].claim.state == CLAIM_HOLDING;
-}
-
-bool disarm_holds_back(const struct step *step, uint8_t r)
-{
-	return disarm_is_on(step->m, step->now) && !owned_it_last(&step->m->roles[r]) &&
-	       !candidacy_is_successor(step, r) && !owns_its_leader(step->m, r);
 }
 
 /* A passive witness never confirms, and must not be left out. It cannot tell a node that has
@@ -80,7 +65,7 @@ bool disarm_keeps(const struct member *m, struct instant now)
 struct instant member_watchdog_end(const struct member *m, uint8_t role)
 {
 	const struct instant end = member_lease_end(m, role);
-	if (end.ns == INSTANT_PAST.ns || !owned_it_last(&m->roles[role]) ||
+	if (end.ns == INSTANT_PAST.ns || !disarm_owned_last(&m->roles[role]) ||
 	    !disarm_keeps(m, m->now))
 		return end;
 	return instant_later(end, instant_plus(m->now, m->timing.lease));

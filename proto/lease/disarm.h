@@ -11,8 +11,6 @@
 #include "proto/state/step.h"
 
 bool disarm_is_on(const struct member *m, struct instant now);
-/* Whether it keeps this member from requesting votes for `role`. */
-bool disarm_holds_back(const struct step *step, uint8_t role);
 /* Whether an owner may keep a role of this member without a majority. */
 bool disarm_keeps(const struct member *m, struct instant now);
 /* An operator typed disarm or arm on this member. */
@@ -21,3 +19,5 @@ void disarm_typed(struct step *step, const struct event *event);
 void disarm_hear(struct step *step, const struct heartbeat *page);
 void disarm_say(const struct member *m, struct instant now, struct heartbeat *page);
 void disarm_update(struct step *step);
+/* Whether no later owner than this member is known. */
+bool disarm_owned_last(const struct role *role);

@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The state machine of this member's claim to one role.
+ *
+ *     none ----> seeking ----> holding ----> releasing ----> none
+ *      ^___________|  (withdrawn)
+ *
+ * Policy decides when to seek, start and release; every function here checks for itself whether
+ * that is allowed. So no policy can start a role without a lease, keep it past the end of the
+ * lease, or say `none` while it is up. An expired lease never comes back.
+ */
+#include "proto/lease/claim.h"
+
+#include <assert.h>
+
+#include "proto/lease/ballot.h"
+#include "proto/lease/epochs.h"
+#include "proto/lease/hold.h"
+#include "proto/lease/lease.h"
+#include "proto/lease/overdue.h"
+#include "proto/lease/record.h"
+#include "proto/lease/retract.h"
+#include "proto/lease/sharing.h"
+#include "proto/lease/superseded.h"
+#include "proto/state/peers.h"
+#include "proto/state/step.h"
+
+static void enter(struct step *step, uint8_t r, enum claim_state state)
+{
+	static const unsigned allowed[CLAIM_STATES] = {
+	    [CLAIM_NONE] = 1u << CLAIM_SEEKING,
+	    [CLAIM_SEEKING] = 1u << CLAIM_HOLDING | 1u << CLAIM_NONE,
+	    [CLAIM_HOLDING] = 1u << CLAIM_RELEASING,
+	    [CLAIM_RELEASING] = 1u << CLAIM_NONE,
+	};
+	struct claim *claim = &step->m->roles[r].claim;
+	assert(allowed[claim->state] & 1u << state);
+	claim->state = state;
+	claim->since = step->now;
+	claim->may_run = false;
+	/* What policy has noted belongs to the state that ends. */
+	claim->open_since = claim->reserved_since = INSTANT_NEVER;
+	claim->maintained = MAINTAINED_NOTHING;
+	claim->failure_due = claim->deferral_noted = false;
+	step_changed(step);
+}
+
+bool claim_is_stored(const struct member *m, uint8_t r)
+{
+	const struct role *role = &m->roles[r];
+	uint64_t used = role->voter.seen > role->claim.epoch ? role->voter.seen : role->claim.epoch;
+	if (m->epoch_jump > used)
+		used = m->epoch_jump;
+	return m->persisted >= m->incarnation_generation && used < m->reserved_on_disk &&
+	       !record_newer(&role->record, &role->stored) &&
+	       timing_promise(m->timing).ns <= m->longest_on_disk.ns;
+}
+
+void claim_begin(struct role *role, struct instant now)
+{
+	lease_shorten(&role->claim, INSTANT_PAST);
+	role->claim.confirmed_at = INSTANT_PAST;
+	role->claim.since = now;
+}
+
+void claim_restore(struct role *role, bool holds, enum role_phase phase, struct instant now)
+{
+	assert(role->claim.state == CLAIM_NONE);
+	role->claim.state = holds ? CLAIM_HOLDING : CLAIM_RELEASING;
+	role->claim.since = now;
+	role->phase = holds ? phase : PHASE_STOPPING;
+	role->up_since = role->phase == PHASE_UP ? now : INSTANT_NEVER;
+}
+
+/* --- what policy may ask for */
+
+bool claim_seek(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	struct claim *claim = &role->claim;
+	if (claim->state > CLAIM_SEEKING || m->left || !claim_is_stored(m, r))
+		return false;
+	if (claim->state == CLAIM_SEEKING)
+		enter(step, r, CLAIM_NONE);
+	epochs_jump(step);
+	uint64_t used = role->voter.seen > claim->epoch ? role->voter.seen : claim->epoch;
+	/* Above everything seen, so that an old grant never counts for this claim. */
+	claim->epoch = used + 1;
+	sharing_take(claim, &m->setup->roles[r].identities);
+	claim->first_seq = m->seq + 1;
+	lease_shorten(claim, INSTANT_PAST);
+	claim->confirmed_at = INSTANT_PAST;
+	claim->successor = 0;
+	claim->forced = false;
+	claim->is_held = claim->is_gated = false;
+	enter(step, r, CLAIM_SEEKING);
+	return true;
+}
+
+static void end_claim(struct step *step, uint8_t r)
+{
+	const struct member *m = step->m;
+	enter(step, r, CLAIM_NONE);
+	(void)ballot_none(step, r, m->self_id, (struct stamp){m->incarnation, m->seq + 1});
+}
+
+bool claim_withdraw(struct step *step, uint8_t r)
+{
+	const struct role *role = &step->m->roles[r];
+	if (role->claim.state != CLAIM_SEEKING)
+		return false;
+	step_note(step, (struct note){.kind = NOTE_WITHDRAWN,
+	                              .role = role->id,
+	                              .epoch = role->claim.epoch,
+	                              .peer = NO_MEMBER,
+	                              .count = lease_votes(step, r),
+	                              .total = step->m->voters.count});
+	end_claim(step, r);
+	return true;
+}
+
+bool claim_acquire(struct step *step, uint8_t r)
+{
+	struct member *m = step->m;
+	struct role *role = &m->roles[r];
+	if (role->claim.state != CLAIM_SEEKING || !instant_before(step->now, role->claim.lease_end))
+		return false;
+	enter(step, r, CLAIM_HOLDING);
+	role->claim.won = role->claim.epoch;
+	cause_see_owner(role, m->self_id, role->claim.epoch);
+	step_note(step, (struct note){.kind = NOTE_TAKEN,
+	                              .role = role->id,
+	                              .peer = NO_MEMBER,
+	                              .epoch = role->claim.epoch,
+	                              .count = lease_votes(step, r),
+	                              .total = m->voters.count,
+	                              .span = instant_since(role->claim.lease_end, step->now)});
+	record_restamp(step, r);
+	return true;
+}
+
+bool member_may_act(const struct member *m, uint8_t role, struct instant now)
+{
+	assert(role < m->setup->role_count);
+	const struct claim *claim = &m->roles[role].claim;
+	return claim->state == CLAIM_HOLDING && instant_before(now, claim->lease_end) &&
+	       !instant_before(claim->confirmed_at, m->reconfirm_since) && !claim->grows;
+}
+
+bool claim_start(struct step *step, uint8_t r)
+{
+	struct role *role = &step->m->roles[r];
+	const bool is_wanted = role->record.wanted == WANTED_STARTED && !role->operation.active &&
+	                       !step->m->paused && !step->m->leaving;
+	if (role->phase != PHASE_DOWN || !is_wanted || !member_may_act(step->m, r, step->now))
+		return false;
+	role->phase = PHASE_STARTING;
+	step_changed(step);
+	step_start(step, r);
+	return true;
+}
+
+static void begin_release(struct step *step, uint8_t r, uint64_t successor)
+{
+	struct role *role = &step->m->roles[r];
+	role->claim.successor = successor;
+	role->phase = PHASE_STOPPING;
+	role->up_since = INSTANT_NEVER;
+	role->operation.active = false;
+	if (role->claim.state == CLAIM_HOLDING)
+		enter(step, r, CLAIM_RELEASING);
+}
+
+bool claim_release(struct step *step, uint8_t r, enum release_reason reason, uint64_t successor)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (claim->state != CLAIM_HOLDING)
+		return false;
+	claim->reason = reason;
+	claim->release_due = true;
+	begin_release(step, r, successor);
+	return true;
+}
+
+bool claim_stop(struct step *step, uint8_t r)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (!claim->release_due)
+		return false;
+	claim->release_due = false;
+	if (claim->may_run)
+		overdue_note(step, r);
+	step_release(step, r);
+	return true;
+}
+
+/* --- what happens whatever policy asks */
+
+void claim_renew(struct step *step, uint8_t r)
+{
+	const struct claim *claim = &step->m->roles[r].claim;
+	if (claim->state != CLAIM_SEEKING && instant_before(step->now, claim->lease_end))
+		superseded_update(step, r);
+	if (lease_update(step, r))
+		hold_alone(step, r);
+	sharing_update(step, r);
+}
+
+bool claim_is_expiring(struct step *step, uint8_t r)
+{
+	const struct claim *claim = &step->m->roles[r].claim;
+	return (claim->state == CLAIM_HOLDING ||
+	        (claim->state == CLAIM_RELEASING && !claim->forced)) &&
+	       step_reached(step, claim->lease_end);
+}
+
+void claim_expire(struct step *step, uint8_t r)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	claim->forced = true;
+	claim->forced_at = step->now;
+	claim->release_due = false;
+	claim->placed = false;
+	begin_release(step, r, 0);
+	if (retract_is_offered(step->m, r, step->now))
+		step_changed(step);
+	step_release(step, r);
+}
+
+void claim_give_way(struct step *step, uint8_t r, bool ends_lease)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (claim_withdraw(step, r)) {
+		(void)step_jitter(step, (struct span){0});
+		claim->candidacy_after = step->now; /* no back-off: it has lost no election */
+	} else if (claim->state != CLAIM_NONE && ends_lease) {
+		lease_shorten(claim, step->now);
+	}
+}
+
+/* --- what the resources answer */
+
+void claim_started(struct step *step, uint8_t r, uint64_t epoch)
+{
+	struct role *role = &step->m->roles[r];
+	if (role->claim.state != CLAIM_HOLDING || role->claim.epoch != epoch)
+		return;
+	sharing_settle(step, r);
+	role->claim.failure_due = false;
+	if (role->phase != PHASE_STARTING)
+		return;
+	role->phase = PHASE_UP;
+	role->up_since = step->now;
+	step_changed(step);
+	step_note(step, (struct note){.kind = NOTE_UP,
+	                              .role = role->id,
+	                              .epoch = epoch,
+	                              .peer = NO_MEMBER,
+	                              .span = instant_since(step->now, role->claim.since)});
+}
+
+bool claim_released(struct step *step, uint8_t r, uint64_t epoch)
+{
+	struct role *role = &step->m->roles[r];
+	const struct claim *claim = &role->claim;
+	if (claim->state != CLAIM_RELEASING || claim->epoch != epoch)
+		return false;
+	role->phase = PHASE_DOWN;
+	step_note(step, (struct note){.kind = NOTE_RELEASED,
+	                              .role = role->id,
+	                              .epoch = epoch,
+	                              .span = instant_since(step->now, claim->since),
+	                              .peer = member_index(step->m, claim->successor)});
+	end_claim(step, r);
+	return true;
+}

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Whether this member could run a role now, and if not, why. Its heartbeats carry the answer.
+ */
+#include "proto/policy/fitness.h"
+
+#include "proto/policy/placement.h"
+#include "proto/state/peers.h"
+#include "proto/state/step.h"
+
+bool hearing_is_cut_off(const struct member *m, uint8_t r, struct instant now)
+{
+	struct instant since = m->roles[r].unheard_since;
+	struct span doubt = span_times(m->timing.heartbeat, DOUBT_HEARTBEATS);
+	return since.ns != INSTANT_NEVER.ns && instant_reached(now, instant_plus(since, doubt));
+}
+
+static enum unfit trouble_of(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	if (hearing_is_cut_off(m, r, now))
+		return UNFIT_NETWORK;
+	/* Nothing is handed to it either. */
+	if (role->claim.may_run)
+		return UNFIT_FAILED;
+	bool backs_off =
+	    instant_before(now, role->retry_at) || instant_before(now, role->fence_retry_at);
+	if (backs_off)
+		return UNFIT_FAILED;
+	bool lost = instant_before(now, role->lease_retry_at);
+	if (lost || m->is_too_far)
+		return UNFIT_LEASE;
+	return UNFIT_NOT;
+}
+
+enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
+{
+	const struct role *role = &m->roles[r];
+	if (!election_is_candidate(m, r) || m->setup->roles[r].retired)
+		return UNFIT_UNLISTED;
+	if (m->leaving)
+		return UNFIT_LEAVING;
+	if (m->paused)
+		return UNFIT_PAUSED;
+	const enum unfit trouble = trouble_of(m, r, now);
+	if (!role->resources_fit && trouble == UNFIT_NOT && (role->follows || role->yields))
+		return role->follows ? UNFIT_FOLLOW : UNFIT_YIELDS;
+	if (!role->resources_fit)
+		return UNFIT_RESOURCE;
+	if (trouble != UNFIT_NOT)
+		return trouble;
+	/* Last: who hears this knows that nothing else is in the way. */
+	bool is_free = placement_forbids(m, r, m->setup->self).kind == CONSTRAINT_NONE;
+	return is_free ? UNFIT_NOT : UNFIT_CONSTRAINT;
+}
+
+bool fitness_has_use(const struct member *m, struct instant now)
+{
+	for (uint8_t r = 0; r < m->setup->role_count; r++)
+		if (m->roles[r].claim.state == CLAIM_HOLDING ||
+		    election_unfit(m, r, now) == UNFIT_NOT)
+			return true;
+	return false;
+}
+
+bool candidacy_is_successor(const struct step *step, uint8_t r)
+{
+	const struct role *role = &step->m->roles[r];
+	return role->successor == step->m->self_id &&
+	       instant_before(step->now, role->successor_until);
+}
