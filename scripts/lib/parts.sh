@@ -112,10 +112,12 @@ part_sim() {
 	ci)
 		simulate 10000 "$(seed_of_commit)"
 		simulate 10000 "$(seed_of_commit)" changing
+		simulate 2000 "$(seed_of_commit)" random-policy
 		;;
 	*)
 		simulate 100000 1
 		simulate 50000 "$(seed_of_commit)" changing
+		simulate 50000 "$(seed_of_commit)" random-policy
 		;;
 	esac
 	tally "$code" "${counted[@]}"

@@ -267,6 +267,11 @@ void run_draw(struct run *run, uint64_t seed, const struct profile *profile, str
 	run->profile = profile != NULL ? profile : draw_profile(rng);
 	run->changes =
 	    run->profile->edit_permille > 0 || run->profile->is_pair ? run->profile : NULL;
+	/* Constraints between roles, and the hold of a suspension, are promises of policy. */
+	run->has_random_policy = run->profile->has_random_policy;
+	while (run->has_random_policy &&
+	       (run->profile->borrows || run->profile->has_constraints || run->profile->work_holds))
+		run->profile = draw_profile(rng);
 	/* Those two have their own ways to other voters. */
 	while (run->changes != NULL && (run->profile->borrows || run->profile->has_other_voters ||
 	                                run->profile->faults[FAULT_VOTERS] > 0))

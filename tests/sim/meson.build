@@ -15,10 +15,12 @@ simulation_lib = static_library('simulation',
   'pair.c',
   'plots.c',
   'profiles.c',
+  'random_policy.c',
   'run.c',
   'takeover.c',
   dependencies: world)
-simulation = declare_dependency(link_with: simulation_lib, dependencies: world)
+simulation = declare_dependency(link_with: simulation_lib, dependencies: world,
+  link_args: '-Wl,--wrap=election_seek,--wrap=election_update,--wrap=rank_best_of')
 
 sim = executable('sim', 'sim.c', dependencies: [simulation, dependency('threads')])
 if host_machine.system() != 'linux'
@@ -27,7 +29,7 @@ endif
 test('sim', sim, args: ['--takeovers', '1000'], suite: 'sim', timeout: 600)
 test('changing', sim, args: ['--profile', 'changing', '--takeovers', '1000'], suite: 'sim',
   timeout: 600)
-foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-changing']
+foreach profile : ['pair', 'pair-fenced', 'pair-races', 'pair-changing', 'random-policy']
   test(profile, sim, args: ['--profile', profile, '--takeovers', '1000'], suite: 'sim',
     timeout: 600)
 endforeach

@@ -420,6 +420,7 @@ const struct profile run_profiles[] = {
                    [FAULT_REPLAY] = 2,
                    [FAULT_DRIFT] = 1},
     },
+    {.name = "random-policy", .has_random_policy = true, .borrows = true},
     {
 	.name = "planted-drift",
 	.ppm_max = 60000,

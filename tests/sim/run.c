@@ -5,6 +5,7 @@
 #include "tests/sim/run.h"
 
 #include "tests/sim/changes.h"
+#include "tests/sim/random_policy.h"
 
 /* So many mean gaps of faults make one run. */
 enum { RUN_FAULTS = 60 };
@@ -16,6 +17,7 @@ bool run_seed(struct run *run, struct world *world, uint64_t seed, const struct 
 	*run = (struct run){.world = world};
 	run_draw(run, seed, profile, &plan);
 	plan.wire = wire;
+	random_policy_set(run->has_random_policy);
 	world_reset(world, &plan);
 	world->fault = run_fault;
 	world->fault_context = run;
@@ -24,5 +26,7 @@ bool run_seed(struct run *run, struct world *world, uint64_t seed, const struct 
 	if (!world_run(world, first + RUN_FAULTS * run->gap))
 		return false;
 	run->is_over = true;
+	if (run->has_random_policy)
+		return true; /* it promises no owner */
 	return run->changes != NULL ? changes_heal(run) : run_heal(run);
 }

@@ -89,8 +89,9 @@ struct profile {
 	bool splits;           /* planted fault: a file that makes one member its own majority */
 	/* Voters change: at so many faults files are edited, or the quorum is forced. */
 	unsigned edit_permille, force_permille;
-	bool is_pair; /* two nodes that fence each other: pair.c */
-	bool borrows; /* all else is as in a random profile */
+	bool is_pair;           /* two nodes that fence each other: pair.c */
+	bool has_random_policy; /* random_policy.c; with `borrows` */
+	bool borrows;           /* all else is as in a random profile */
 };
 
 extern const struct profile run_profiles[];
@@ -134,8 +135,9 @@ struct run {
 	struct world *world; /* borrowed */
 	const struct profile *profile;
 	struct rng rng;
-	int64_t lease;               /* of the plan's first member: the unit of everything below */
-	int64_t gap;                 /* between faults, on average */
+	int64_t lease; /* of the plan's first member: the unit of everything below */
+	int64_t gap;   /* between faults, on average */
+	bool has_random_policy;
 	bool is_over;                /* the time of faults */
 	bool changes_voters;         /* all were told to stop */
 	unsigned timed[DELAYS];      /* takeovers of takeover.c */
