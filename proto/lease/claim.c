@@ -87,6 +87,7 @@ bool claim_seek(struct step *step, uint8_t r)
 	uint64_t used = role->voter.seen > claim->epoch ? role->voter.seen : claim->epoch;
 	/* Above everything seen, so that an old grant never counts for this claim. */
 	claim->epoch = used + 1;
+	voter_raise_seen(&role->voter, claim->epoch);
 	sharing_take(claim, &m->setup->roles[r].identities);
 	claim->first_seq = m->seq + 1;
 	lease_shorten(claim, INSTANT_PAST);
@@ -157,6 +158,7 @@ bool claim_start(struct step *step, uint8_t r)
 		return false;
 	role->phase = PHASE_STARTING;
 	step_changed(step);
+	step->started |= role_bit(r);
 	step_start(step, r);
 	return true;
 }
@@ -175,7 +177,8 @@ static void begin_release(struct step *step, uint8_t r, uint64_t successor)
 bool claim_release(struct step *step, uint8_t r, enum release_reason reason, uint64_t successor)
 {
 	struct claim *claim = &step->m->roles[r].claim;
-	if (claim->state != CLAIM_HOLDING)
+	/* The effects of a step have no order, so a start could overtake this release. */
+	if (claim->state != CLAIM_HOLDING || set_has(step->started, r))
 		return false;
 	claim->reason = reason;
 	claim->release_due = true;
