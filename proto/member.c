@@ -56,8 +56,8 @@ static void init_roles(struct member *m, const struct setup *setup, struct insta
 		role->id = setup->roles[i].id;
 		role->resources_fit = true;
 		claim_begin(role, now);
-		role->claim.candidacy_after = now;
-		role->claim.open_since = role->claim.reserved_since = INSTANT_NEVER;
+		role->claim.policy.seek_after = now;
+		role->claim.policy.open_since = role->claim.policy.reserved_since = INSTANT_NEVER;
 		role->retry_at = role->lease_retry_at = now;
 		role->failed_at = role->returned_at = role->added_until = INSTANT_PAST;
 		role->up_since = INSTANT_NEVER;

@@ -115,7 +115,7 @@ static void say_candidate(const struct member *m, uint8_t r, struct instant now,
 	report->expired = retract_is_offered(m, r, now);
 	report->gated = gated_is_declared(m, r);
 	report->successor = names_successor(m, role, now) ? role->claim.successor : 0;
-	report->placed = role->claim.placed;
+	report->placed = role->claim.policy.placed;
 	maintenance_say(&role->claim, now, report);
 }
 

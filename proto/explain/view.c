@@ -158,11 +158,11 @@ static void view_owner(const struct member *m, uint8_t r, struct instant now,
 		view->owner = m->setup->self;
 		view->owner_phase = role->phase;
 		view->epoch = role->claim.epoch;
-		view->placed = role->claim.placed;
+		view->placed = role->claim.policy.placed;
 		view->is_held = role->claim.is_held;
-		view->in_maintenance = role->claim.maintained != MAINTAINED_NOTHING;
-		if (role->claim.maintained == MAINTAINED_ROLE)
-			view->maintenance_left = until(now, role->claim.maintained_until);
+		view->in_maintenance = role->claim.policy.maintained != MAINTAINED_NOTHING;
+		if (role->claim.policy.maintained == MAINTAINED_ROLE)
+			view->maintenance_left = until(now, role->claim.policy.maintained_until);
 	}
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer_role_report *heard = &m->peers[p].roles[r];

@@ -39,9 +39,9 @@ static void enter(struct step *step, uint8_t r, enum claim_state state)
 	claim->since = step->now;
 	claim->may_run = false;
 	/* What policy has noted belongs to the state that ends. */
-	claim->open_since = claim->reserved_since = INSTANT_NEVER;
-	claim->maintained = MAINTAINED_NOTHING;
-	claim->failure_due = claim->deferral_noted = false;
+	claim->policy.open_since = claim->policy.reserved_since = INSTANT_NEVER;
+	claim->policy.maintained = MAINTAINED_NOTHING;
+	claim->policy.failure_due = claim->policy.deferral_noted = false;
 	step_changed(step);
 }
 
@@ -224,7 +224,7 @@ void claim_expire(struct step *step, uint8_t r)
 	claim->forced = true;
 	claim->forced_at = step->now;
 	claim->release_due = false;
-	claim->placed = false;
+	claim->policy.placed = false;
 	begin_release(step, r, 0);
 	if (retract_is_offered(step->m, r, step->now))
 		step_changed(step);
@@ -236,7 +236,7 @@ void claim_give_way(struct step *step, uint8_t r, bool ends_lease)
 	struct claim *claim = &step->m->roles[r].claim;
 	if (claim_withdraw(step, r)) {
 		(void)step_jitter(step, (struct span){0});
-		claim->candidacy_after = step->now; /* no back-off: it has lost no election */
+		claim->policy.seek_after = step->now; /* no back-off: it has lost no election */
 	} else if (claim->state != CLAIM_NONE && ends_lease) {
 		lease_shorten(claim, step->now);
 	}
@@ -250,7 +250,7 @@ void claim_started(struct step *step, uint8_t r, uint64_t epoch)
 	if (role->claim.state != CLAIM_HOLDING || role->claim.epoch != epoch)
 		return;
 	sharing_settle(step, r);
-	role->claim.failure_due = false;
+	role->claim.policy.failure_due = false;
 	if (role->phase != PHASE_STARTING)
 		return;
 	role->phase = PHASE_UP;

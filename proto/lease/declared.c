@@ -78,7 +78,7 @@ bool member_may_be_replaced(const struct member *m, struct instant now)
 		const struct role *role = &m->roles[r];
 		bool is_short = instant_before(role->claim.lease_end, enough);
 		/* A start that failed during maintenance is over, and may need a new file. */
-		bool starts = role->phase == PHASE_STARTING && !role->claim.failure_due;
+		bool starts = role->phase == PHASE_STARTING && !role->claim.policy.failure_due;
 		bool moves = starts || role->phase == PHASE_STOPPING || role->restart.active;
 		if (has_lease(&role->claim, now) && (is_short || moves || role->claim.is_gated))
 			return false;

@@ -96,7 +96,7 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	claim->reason = kept->releasing && instant_before(now, claim->lease_end)
 	                    ? kept->reason
 	                    : RELEASE_RESTARTED;
-	claim->placed = holds && kept->placed;
+	claim->policy.placed = holds && kept->placed;
 	claim->first_seq = 1;
 	claim->release_due = !holds;
 	/* What was not proven before is no better proven now. */
@@ -283,7 +283,7 @@ void member_keep(const struct member *m, struct kept *out)
 		    .releasing = role->claim.state == CLAIM_RELEASING,
 		    .reason = role->claim.forced ? RELEASE_RESTARTED : role->claim.reason,
 		    .may_run = role->claim.may_run,
-		    .placed = role->claim.placed,
+		    .placed = role->claim.policy.placed,
 		    .is_gated = role->claim.is_gated,
 		    .phase = role->phase,
 		};

@@ -370,9 +370,9 @@ static bool waits_for_other_roles(struct step *step, uint8_t r)
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (m->setup->members[p].fence_limit.ns > fencing.ns)
 			fencing = m->setup->members[p].fence_limit;
-	claim->reserved_since = instant_earlier(claim->reserved_since, step->now);
+	claim->policy.reserved_since = instant_earlier(claim->policy.reserved_since, step->now);
 	const struct span patience = span_plus(span_times(timing_promise(m->timing), 2), fencing);
-	return !step_reached(step, instant_plus(claim->reserved_since, patience));
+	return !step_reached(step, instant_plus(claim->policy.reserved_since, patience));
 }
 
 /* Skips the back-off once the last owner has released its votes. */
@@ -381,7 +381,7 @@ void candidacy_hear(struct step *step, uint8_t r, const struct peer_role_report 
 {
 	struct claim *claim = &step->m->roles[r].claim;
 	if (before->report.claim == CLAIM_RELEASING && report->claim == CLAIM_NONE)
-		claim->candidacy_after = instant_earlier(claim->candidacy_after, step->now);
+		claim->policy.seek_after = instant_earlier(claim->policy.seek_after, step->now);
 }
 
 bool candidacy_is_due(struct step *step, uint8_t r)
@@ -401,20 +401,20 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 	    (is_added || better_is_still_starting(step, r)))
 		role->obstacle = OBSTACLE_BOOT;
 	if (role->obstacle != OBSTACLE_NONE)
-		claim->reserved_since = INSTANT_NEVER;
-	else if (to_run && !is_successor && claim->open_since.ns == INSTANT_NEVER.ns &&
+		claim->policy.reserved_since = INSTANT_NEVER;
+	else if (to_run && !is_successor && claim->policy.open_since.ns == INSTANT_NEVER.ns &&
 	         waits_for_other_roles(step, r))
 		role->obstacle = OBSTACLE_RESERVED;
 	explain(step, r);
 	if (role->obstacle != OBSTACLE_NONE) {
-		claim->open_since = INSTANT_NEVER;
+		claim->policy.open_since = INSTANT_NEVER;
 		return false;
 	}
-	if (claim->open_since.ns == INSTANT_NEVER.ns) {
-		claim->open_since = step->now;
-		claim->turn_delay = turn(step, r, to_run);
+	if (claim->policy.open_since.ns == INSTANT_NEVER.ns) {
+		claim->policy.open_since = step->now;
+		claim->policy.turn_delay = turn(step, r, to_run);
 	}
-	if (!is_successor && !step_reached(step, claim->candidacy_after))
+	if (!is_successor && !step_reached(step, claim->policy.seek_after))
 		return false;
-	return step_reached(step, instant_plus(claim->open_since, claim->turn_delay));
+	return step_reached(step, instant_plus(claim->policy.open_since, claim->policy.turn_delay));
 }

@@ -37,12 +37,12 @@ static void seek(struct step *step, uint8_t r)
 	const bool is_repeated = claim->state == CLAIM_SEEKING;
 	if (!claim_seek(step, r))
 		return;
-	claim->placed = role->successor_placed && candidacy_is_successor(step, r) &&
-	                !rank_is_home(m, r, step->now);
-	claim->waits_noted = 0;
-	claim->is_repeated = is_repeated;
-	claim->was_split = false;
-	claim->candidacy_deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
+	claim->policy.placed = role->successor_placed && candidacy_is_successor(step, r) &&
+	                       !rank_is_home(m, r, step->now);
+	claim->policy.waits_noted = 0;
+	claim->policy.is_repeated = is_repeated;
+	claim->policy.was_split = false;
+	claim->policy.deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
 	step_note(step, (struct note){.kind = NOTE_SEEKING,
 	                              .role = role->id,
 	                              .epoch = claim->epoch,
@@ -66,7 +66,7 @@ static void withdraw(struct step *step, uint8_t r)
 	const uint8_t rank = rank_own(step, r);
 	struct span backoff = step_jitter(step, span_times(heartbeat, 3));
 	backoff.ns += heartbeat.ns / 2 * rank;
-	step->m->roles[r].claim.candidacy_after = instant_plus(step->now, backoff);
+	step->m->roles[r].claim.policy.seek_after = instant_plus(step->now, backoff);
 }
 
 /* Its resources are down there, as it says itself. */
@@ -98,8 +98,8 @@ static void take(struct step *step, uint8_t r)
 	if (role->successor_placed && candidacy_is_successor(step, r))
 		(void)quarantine_clear(step);
 	flapping_see_owner(step, r, m->self_id);
-	role->claim.cause = start_cause(m, r);
-	role->claim.previous = role->last_owner;
+	role->claim.policy.cause = start_cause(m, r);
+	role->claim.policy.previous = role->last_owner;
 	claim_acquire(step, r);
 }
 
@@ -111,7 +111,7 @@ static void seeking_update(struct step *step, uint8_t r)
 		seek(step, r);
 	if (instant_before(step->now, claim->lease_end))
 		take(step, r);
-	else if (contest_is_lost(step, r) || step_reached(step, claim->candidacy_deadline))
+	else if (contest_is_lost(step, r) || step_reached(step, claim->policy.deadline))
 		withdraw(step, r);
 }
 
@@ -128,7 +128,7 @@ static void begin_release(struct step *step, uint8_t r, enum release_reason reas
 	if (!claim_release(step, r, reason, successor))
 		return;
 	/* Roles leave a paused node for any other, and need not stay there. */
-	role->claim.placed = reason == RELEASE_MOVE && !m->paused;
+	role->claim.policy.placed = reason == RELEASE_MOVE && !m->paused;
 	step_note(step, (struct note){.kind = NOTE_RELEASING,
 	                              .role = role->id,
 	                              .epoch = role->claim.epoch,
@@ -215,7 +215,7 @@ static void holding_update(struct step *step, uint8_t r)
 		release_to_best(step, r, RELEASE_LEAVE);
 	else if (m->setup->roles[r].retired || role->claim.crowded)
 		retire_update(step, r);
-	else if (role->claim.failure_due && !maintenance_defers(step, r, RELEASE_FAILED))
+	else if (role->claim.policy.failure_due && !maintenance_defers(step, r, RELEASE_FAILED))
 		release_failed(step, r);
 	else if (role->phase == PHASE_DOWN)
 		holding_down(step, r);
@@ -258,11 +258,11 @@ void election_released(struct step *step, uint8_t r)
 	/* Let another node try first. */
 	struct span pause = span_times(heartbeat, 2);
 	pause = span_plus(pause, step_jitter(step, pause));
-	claim->candidacy_after = instant_plus(step->now, pause);
+	claim->policy.seek_after = instant_plus(step->now, pause);
 	if (claim->successor != 0) {
 		role->handed_epoch = claim->epoch;
 		role->successor = claim->successor;
-		role->successor_placed = claim->placed;
+		role->successor_placed = claim->policy.placed;
 		role->successor_until = instant_plus(step->now, span_times(heartbeat, 3));
 	}
 }
@@ -272,7 +272,7 @@ void election_failed(struct step *step, uint8_t r, uint64_t epoch)
 	struct role *role = &step->m->roles[r];
 	if (role->claim.state != CLAIM_HOLDING || role->claim.epoch != epoch)
 		return;
-	role->claim.failure_due = maintenance_defers(step, r, RELEASE_FAILED);
-	if (!role->claim.failure_due)
+	role->claim.policy.failure_due = maintenance_defers(step, r, RELEASE_FAILED);
+	if (!role->claim.policy.failure_due)
 		release_failed(step, r);
 }

@@ -99,8 +99,8 @@ uint8_t failback_target(struct step *step, uint8_t r)
 	struct role *role = &m->roles[r];
 	const struct setup_role *setup = &m->setup->roles[r];
 	uint16_t nodes = 0;
-	if (setup->fails_back && !role->claim.placed && role->phase == PHASE_UP && !m->paused &&
-	    !disarm_is_on(m, step->now) &&
+	if (setup->fails_back && !role->claim.policy.placed && role->phase == PHASE_UP &&
+	    !m->paused && !disarm_is_on(m, step->now) &&
 	    !maintenance_blocks(m, r, m->setup->self, RELEASE_FAILBACK))
 		nodes = preferred_nodes(m, r, step->now);
 	if (nodes == 0)

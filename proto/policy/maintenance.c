@@ -27,17 +27,18 @@ void maintenance_hear(struct step *step, const struct event *event)
 	struct claim *claim = &step->m->roles[event->as.maintenance.role].claim;
 	if (claim->state != CLAIM_HOLDING || claim->epoch != event->as.maintenance.epoch)
 		return;
-	claim->maintained = event->as.maintenance.what;
-	claim->maintained_until = event->as.maintenance.until;
+	claim->policy.maintained = event->as.maintenance.what;
+	claim->policy.maintained_until = event->as.maintenance.until;
 	step_changed(step);
 }
 
 void maintenance_say(const struct claim *claim, struct instant now, struct role_report *report)
 {
-	report->in_maintenance = claim->maintained != MAINTAINED_NOTHING;
-	if (claim->maintained != MAINTAINED_ROLE)
+	report->in_maintenance = claim->policy.maintained != MAINTAINED_NOTHING;
+	if (claim->policy.maintained != MAINTAINED_ROLE)
 		return;
-	const struct span left = instant_since(instant_later(claim->maintained_until, now), now);
+	const struct span left =
+	    instant_since(instant_later(claim->policy.maintained_until, now), now);
 	report->maintenance_s = (uint32_t)(left.ns / SECOND_NS + 1);
 }
 
@@ -45,7 +46,7 @@ static enum maintained maintained_at(const struct member *m, uint8_t r, uint8_t 
 {
 	const struct peer_role_report *heard = &m->peers[member].roles[r];
 	if (member == m->setup->self)
-		return m->roles[r].claim.maintained;
+		return m->roles[r].claim.policy.maintained;
 	if (!heard->known || !heard->report.in_maintenance)
 		return MAINTAINED_NOTHING;
 	return heard->report.maintenance_s != 0 ? MAINTAINED_ROLE : MAINTAINED_RESOURCES;
@@ -80,12 +81,12 @@ bool maintenance_defers(struct step *step, uint8_t r, enum release_reason reason
 	/* A role cannot stay without the one that it follows. */
 	const bool defers = maintenance_blocks(m, r, m->setup->self, reason) &&
 	                    placement_forbids(m, r, m->setup->self).kind != CONSTRAINT_WITH;
-	if (defers && !claim->deferral_noted)
+	if (defers && !claim->policy.deferral_noted)
 		step_note(step, (struct note){.kind = NOTE_DEFERRED,
 		                              .role = m->roles[r].id,
 		                              .epoch = claim->epoch,
 		                              .peer = NO_MEMBER,
 		                              .detail = (uint8_t)reason});
-	claim->deferral_noted |= defers;
+	claim->policy.deferral_noted |= defers;
 	return defers;
 }

@@ -43,7 +43,7 @@ enum verdict restart_begin(struct step *step, uint8_t r, const struct asked *ask
 	if (role->restart.active)
 		return VERDICT_BUSY;
 	/* A restart is the way to mend a role that has failed during maintenance. */
-	if (role->phase != PHASE_UP && !role->claim.failure_due)
+	if (role->phase != PHASE_UP && !role->claim.policy.failure_due)
 		return VERDICT_NOT_UP;
 	role->restart = (struct operation){.active = true,
 	                                   .requester = asked->requester,

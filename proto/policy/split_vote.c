@@ -75,7 +75,7 @@ static uint64_t split_by(const struct step *step, uint8_t r)
 
 void contest_update(struct step *step, uint8_t r)
 {
-	step->m->roles[r].claim.was_split |= split_by(step, r) != 0;
+	step->m->roles[r].claim.policy.was_split |= split_by(step, r) != 0;
 }
 
 bool contest_is_lost(const struct step *step, uint8_t r)
@@ -112,9 +112,9 @@ static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
 /* Once in an attempt, or a liar could keep this member from ever waiting for its votes. */
 bool contest_has_spent_epoch(const struct step *step, uint8_t r)
 {
-	if (step->m->roles[r].claim.is_repeated)
+	if (step->m->roles[r].claim.policy.is_repeated)
 		return false;
-	if (step->m->roles[r].claim.was_split && split_by(step, r) == 0)
+	if (step->m->roles[r].claim.policy.was_split && split_by(step, r) == 0)
 		return true;
 	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
 		const struct role_report *report = report_of(step, r, p);

@@ -32,53 +32,58 @@ enum start_cause {
 	CAUSE_TAKEOVER, /* another node was to have them up, and was lost */
 };
 
-/* This member's claim to one role. */
+/* What policy notes about a claim. Safety does not depend on it. */
+struct claim_policy {
+	struct instant deadline;   /* of seeking */
+	struct instant seek_after; /* back-off */
+	struct instant open_since; /* nothing has kept it from seeking since; INSTANT_NEVER: no */
+	struct span turn_delay;    /* after that */
+	struct instant reserved_since; /* only OBSTACLE_RESERVED holds; INSTANT_NEVER: no */
+	bool is_repeated;              /* this attempt is at its second epoch; see split_vote.c */
+	bool was_split;      /* a node that is not heard here had the votes that it needs */
+	uint8_t waits_noted; /* lines logged about a start that waits for another role */
+	bool placed;         /* an operator moved the role: here, or to the successor */
+	enum start_cause cause;
+	uint64_t previous; /* who owned the role before; 0: not known */
+	/* Only while it is holding; see maintenance.c. */
+	enum maintained maintained;
+	struct instant maintained_until; /* of MAINTAINED_ROLE; for display */
+	bool failure_due; /* the resources have failed, and the release is deferred */
+	bool deferral_noted;
+};
+
+/* This member's claim to one role. Only proto/lease/ writes it, except for `policy`. */
 struct claim {
 	enum claim_state state;
-	uint64_t epoch;     /* of this or the last attempt */
-	uint64_t won;       /* of the last attempt that succeeded; 0: not on this boot */
-	uint64_t first_seq; /* first page that carried it in this incarnation */
-	struct instant lease_end;
-	uint64_t proven_epoch; /* under this epoch the lease needs proofs that the resources */
-	struct instant proven_until; /* work, and goes no further than that */
-	struct instant confirmed_at; /* a majority answered something sent then or later */
-	struct span release_limit;   /* shortest `release` declared by the pages that count */
 	struct instant since;        /* when this state began */
-	struct instant candidacy_deadline;
-	struct instant candidacy_after; /* back-off */
-	struct instant open_since; /* all conditions for seeking hold since; INSTANT_NEVER: no */
-	struct span turn_delay;
-	struct instant reserved_since; /* nothing but OBSTACLE_RESERVED holds; INSTANT_NEVER: no */
-	bool release_due; /* it is still to be asked for: an earlier incarnation began it, or a role
-	                     that is only here with this one has to be down first */
-	uint8_t waits_noted; /* that its start waits for another role, and that it waited in vain */
-	bool forced;         /* the lease ended before the resources were down */
-	bool is_held;        /* no majority supports the lease, the configuration does */
-	bool may_run;        /* and `release` after ... nothing had proved that they are down */
-	struct instant forced_at; /* ... that was noticed */
+	uint64_t epoch;              /* of this or the last attempt */
+	uint64_t won;                /* of the last attempt that succeeded; 0: none on this boot */
+	uint64_t first_seq;          /* first page that carried it in this incarnation */
+	struct instant lease_end;    /* only lease.c writes it */
+	struct instant confirmed_at; /* a majority answered a page sent then or later */
+	struct span release_limit;   /* shortest `release` declared by the pages that count */
+	uint64_t proven_epoch;       /* at this epoch the lease needs proofs that the resources */
+	struct instant proven_until; /* work, and goes no further than that */
+	bool is_held;                /* the lease rests on no majority; see hold.c */
+	/* The release. */
 	enum release_reason reason;
 	uint64_t successor;
-	bool placed;            /* an operator moved the role: here, or to the successor */
-	enum start_cause cause; /* see cause.h */
-	uint64_t previous;      /* who owned the role before; 0: not known */
+	bool release_due;         /* EFFECT_RELEASE is still to come; see claim_stop */
+	bool forced;              /* the lease ended before the resources were down, */
+	struct instant forced_at; /* which was noticed then */
+	bool may_run;             /* a stop has failed, or has outlasted `release` */
 	/* What may be up under it, and what its file has in addition; see sharing.c. */
 	struct identities covers, grown;
 	bool grows;             /* not covered yet */
 	bool crowded;           /* both together are too many: the claim is given up */
-	bool grow_noted;        /* that it has to wait was said */
-	uint8_t grow_refused;   /* attempts, one after the other */
+	bool grow_noted;        /* the wait was logged */
+	uint8_t grow_refused;   /* attempts in a row */
 	uint64_t grow_seq;      /* first page that said `grown`; 0: the pages say `covers` */
 	struct instant grow_at; /* the present attempt ends, or the next begins */
-	bool is_repeated;       /* this attempt has gone on to a second epoch: see split_vote.c */
-	bool was_split;         /* a node that is not heard here had the votes that it needs */
 	/* See gated.c. */
 	bool is_gated;      /* its lease needs votes that were given for pages that said `gated` */
 	uint64_t gated_seq; /* the last such page of this incarnation; 0: none */
-	/* Only while it is holding; see maintenance.c. */
-	enum maintained maintained;
-	struct instant maintained_until; /* of MAINTAINED_ROLE; for people */
-	bool failure_due; /* the resources have failed, and the release is deferred */
-	bool deferral_noted;
+	struct claim_policy policy;
 };
 
 /* A command being carried out by this member as owner. */
@@ -224,14 +229,16 @@ struct member {
 	bool is_too_far; /* the voters answer too slowly for the lease */
 
 	/* Disk: what the newest snapshot holds, and what is known to be written. */
-	uint64_t generation, persisted;
+	uint64_t generation;
+	uint64_t persisted;
 	uint64_t reserved_epoch, reserved_on_disk, reserved_generation;
 	struct span longest_promise, longest_on_disk;
 	struct span longest_needed;     /* of the promises asked for ... */
 	struct instant needed_since;    /* ... from then on */
 	struct span corrected;          /* sum of recent clock corrections; see retract.c */
 	struct instant corrected_until; /* after this they affect no promise */
-	uint64_t incarnation_generation, longest_generation, paused_generation;
+	uint64_t incarnation_generation, longest_generation;
+	uint64_t paused_generation;
 	struct operation pausing; /* a pause or resume waiting for the disk */
 
 	uint64_t epoch_followed;   /* highest that another was followed to; see peer_limits.c */

@@ -82,7 +82,7 @@ static const char *cause_of_start(const struct claim *claim)
 	    [CAUSE_MOVE] = "move",
 	    [CAUSE_TAKEOVER] = "takeover",
 	};
-	return words[claim->cause];
+	return words[claim->policy.cause];
 }
 
 static const char *cause_of_release(const struct claim *claim)
@@ -99,7 +99,7 @@ void step_start(struct step *step, uint8_t role)
 	effect->as.resources.forced = false;
 	effect->as.resources.limit = (struct span){0};
 	effect->as.resources.cause = cause_of_start(claim);
-	effect->as.resources.previous = member_index(step->m, claim->previous);
+	effect->as.resources.previous = member_index(step->m, claim->policy.previous);
 }
 
 void step_release(struct step *step, uint8_t role)
@@ -111,7 +111,7 @@ void step_release(struct step *step, uint8_t role)
 	effect->as.resources.forced = claim->forced;
 	effect->as.resources.limit = claim->release_limit;
 	effect->as.resources.cause = cause_of_release(claim);
-	effect->as.resources.previous = member_index(step->m, claim->previous);
+	effect->as.resources.previous = member_index(step->m, claim->policy.previous);
 }
 
 void step_restart(struct step *step, uint8_t role, const struct request *request)

@@ -17,7 +17,7 @@ struct step {
 	struct instant now;
 	struct effects *out;
 	bool has_paid_for_records; /* those of one page are one write; see peer_limits.c */
-	uint64_t started; /* the roles with an EFFECT_START */
+	uint64_t started;          /* the roles with an EFFECT_START */
 	bool knows_claimed;
 	uint64_t claimed; /* a bit for each role that a peer claims: see sharing.c */
 	/* See rank.c. */

@@ -274,8 +274,8 @@ static void let_seek_longer(struct step *step, uint8_t r)
 	struct claim *claim = &step->m->roles[r].claim;
 	struct span patience = span_times(step->m->timing.lease, WITNESS_PATIENCE_LEASES);
 	if (claim->state == CLAIM_SEEKING)
-		claim->candidacy_deadline =
-		    instant_later(claim->candidacy_deadline, instant_plus(claim->since, patience));
+		claim->policy.deadline =
+		    instant_later(claim->policy.deadline, instant_plus(claim->since, patience));
 }
 
 static void ask(struct step *step, uint64_t writes)

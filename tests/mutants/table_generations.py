@@ -29,7 +29,7 @@ GENERATIONS = [
         "\tgive_way(step, is_forced && chain->stored.is_unsettled);\n", "",
         "a seeker withdraws when it enters a generation", killers=SETTLE),
     Mutant(
-        "seeker-backs-off", "proto/lease/claim.c", "claim->candidacy_after = step->now; /*",
+        "seeker-backs-off", "proto/lease/claim.c", "claim->policy.seek_after = step->now; /*",
         "/*",
         "and asks again at once", killers=SETTLE),
     Mutant(

@@ -11,7 +11,7 @@ POLICY = [
         killers=("scenario/maintenance-follower",)),
     Mutant(
         "maintenance-outlives-the-claim", "proto/lease/claim.c",
-        "claim->maintained = MAINTAINED_NOTHING;", "",
+        "claim->policy.maintained = MAINTAINED_NOTHING;", "",
         "maintenance ends when the role leaves the node",
         killers=("scenario/maintenance-ends",)),
     Mutant(

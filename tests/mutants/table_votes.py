@@ -292,7 +292,7 @@ VOTES = [
         killers=("scenario/split-votes-unheard",)),
     Mutant(
         "asks-again-for-ever", "proto/policy/split_vote.c",
-        "if (step->m->roles[r].claim.is_repeated)", "if (0)",
+        "if (step->m->roles[r].claim.policy.is_repeated)", "if (0)",
         "but only once in an attempt",
         killers=("proto/liar_numbers",)),
     Mutant(
@@ -400,4 +400,15 @@ VOTES = [
         "record_expect_promise(step, page->timing);", "(void)0;",
         "the promise that a standby would need is stored before the takeover",
         killers=("scenario/timing-stored-ahead",)),
+    Mutant(
+        "policy-acquires-without-a-lease", "proto/lease/claim.c",
+        " || !instant_before(step->now, role->claim.lease_end))", ")",
+        "a seeker becomes the owner whenever policy asks", ("sim:random-policy",)),
+    Mutant(
+        "policy-starts-a-stopped-role", "proto/lease/claim.c", " || !is_wanted", "",
+        "a role starts against an acknowledged stop or pause", ("sim:random-policy",)),
+    Mutant(
+        "policy-releases-while-it-starts", "proto/lease/claim.c",
+        " || set_has(step->started, r)", "",
+        "one step both starts and stops the resources", ("sim:random-policy",)),
 ]

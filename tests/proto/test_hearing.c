@@ -4,6 +4,7 @@
  * second.
  */
 #include "proto/policy/client_path.h"
+#include "proto/policy/fitness.h"
 
 #include <check.h>
 #include <stdlib.h>

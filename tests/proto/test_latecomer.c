@@ -80,7 +80,7 @@ END_TEST
 START_TEST(a_latecomer_gets_the_role_if_nobody_else_asks_for_it)
 {
 	struct cluster *c = cluster_settled(false);
-	c->members[BETA].roles[0].claim.candidacy_after = instant_plus(c->now, span_ms(60000));
+	c->members[BETA].roles[0].claim.policy.seek_after = instant_plus(c->now, span_ms(60000));
 	return_with_a_leap(c, ALPHA);
 	cluster_run(c, span_ms(PROMISE_MS));
 	ck_assert_uint_eq(cluster_owner(c), NO_MEMBER);
@@ -99,7 +99,7 @@ START_TEST(a_node_that_returns_with_a_longer_lease_does_not_go_first)
 	cluster_run(c, span_ms(2050));
 	member_set_timing(&c->members[ALPHA],
 	                  (struct timing){span_ms(20), span_ms(8000), span_ms(500)});
-	c->members[ALPHA].roles[0].claim.candidacy_after = c->now;
+	c->members[ALPHA].roles[0].claim.policy.seek_after = c->now;
 	c->deaf[ALPHA] = c->mute[ALPHA] = false;
 	cluster_run(c, span_ms(2 * HEARTBEAT_MS));
 	ck_assert_uint_eq(cluster_owner(c), BETA);

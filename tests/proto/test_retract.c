@@ -123,7 +123,7 @@ START_TEST(the_successor_of_a_deaf_owner_starts_when_the_script_has_stopped)
 	c->deaf[ALPHA] = c->unproven[ALPHA] = true;
 	cluster_run(c, span_ms(PROMISE_MS + 1000));
 	ck_assert_uint_eq(c->starts[BETA], 0);
-	c->members[BETA].roles[0].claim.candidacy_after = instant_plus(c->now, span_ms(600));
+	c->members[BETA].roles[0].claim.policy.seek_after = instant_plus(c->now, span_ms(600));
 	const uint64_t epoch = c->members[ALPHA].roles[0].claim.epoch;
 	cluster_step(c, ALPHA, (struct event){.kind = EVENT_RELEASED, .as.resources.epoch = epoch});
 	cluster_run(c, span_ms(STEP_MS));

@@ -32,7 +32,7 @@ static void seek(struct step *step, uint8_t r)
 {
 	const struct span patience = span_times(step->m->timing.heartbeat, 1 + below(step, 8));
 	if (claim_seek(step, r))
-		step->m->roles[r].claim.candidacy_deadline = instant_plus(step->now, patience);
+		step->m->roles[r].claim.policy.deadline = instant_plus(step->now, patience);
 }
 
 /* Rare enough for owners to last a few leases. */
@@ -82,7 +82,7 @@ void __wrap_election_update(struct step *step, uint8_t r)
 	}
 	ask_for_anything(step, r);
 	/* An invariant for the sake of availability, which member_check asserts of any policy. */
-	if (claim->state == CLAIM_SEEKING && step_reached(step, claim->candidacy_deadline))
+	if (claim->state == CLAIM_SEEKING && step_reached(step, claim->policy.deadline))
 		claim_withdraw(step, r);
 }
 
@@ -92,6 +92,6 @@ uint8_t __wrap_rank_best_of(const struct member *m, uint8_t r, uint16_t nodes, s
 		return __real_rank_best_of(m, r, nodes, now);
 	uint8_t node = (uint8_t)(m->random >> 32) % MEMBERS_MAX;
 	while (!set_has(nodes, node))
-		node = (node + 1) % MEMBERS_MAX;
+		node = (uint8_t)((node + 1) % MEMBERS_MAX);
 	return node;
 }

@@ -6,6 +6,9 @@ test('cycles', python,
   args: [files('cycles.py'), meson.project_source_root(), meson.project_build_root()],
   depends: failoverd_exe, suite: 'tidy')
 test('windows', python, args: [files('windows.py'), meson.project_source_root()], suite: 'tidy')
+test('writers', python,
+  args: [files('writers.py'), meson.project_source_root(), cc.cmd_array()], suite: 'tidy',
+  timeout: 120)
 test('faults', python, args: [files('faults.py'), meson.project_source_root()], suite: 'tidy')
 test('keys', python, args: [files('keys.py'), keys, meson.project_source_root()], suite: 'tidy')
 test('mutants', python, args: [files('../mutants/mutants.py'), '--check'], suite: 'tidy')

@@ -20,6 +20,7 @@ import parts  # noqa: E402
 import rows  # noqa: E402
 import symbols  # noqa: E402
 import tidy  # noqa: E402
+import writers  # noqa: E402
 
 HEAD = ("/* SPDX-License-Identifier: Apache-2.0 */\n"
         "/*\n * What this file owns and what it refuses to know.\n */\n")
@@ -215,6 +216,19 @@ class Faults(unittest.TestCase):
                 else:
                     self.assertEqual(len(found), 1, found)
                     self.assertTrue(found[0].startswith(expected), found[0])
+
+
+class Writers(unittest.TestCase):
+    def test_a_write_from_another_file_is_reported(self):
+        rules = [("proto/a.h", "a", "end", "proto/core.c")]
+        for file, body, is_reported in (("core", "a->end = 1;", False),
+                                        ("b", "a->note = 1;", False), ("b", "a->end = 1;", True),
+                                        ("b", "int *end = &a->end; ++*end;", True)):
+            tree = {"proto/a.h": "struct a {\n\tint end;\n\tint note;\n};\n",
+                    f"proto/{file}.c": f'#include "proto/a.h"\nvoid f(struct a *a) {{ {body} }}\n'}
+            with self.subTest(f"{file}: {body}"), plant(tree) as root:
+                found = list(writers.errors(pathlib.Path(root), ["cc"], rules))
+                self.assertEqual(bool(found), is_reported, found)
 
 
 # name: what is different in a row of the mutants, what is reported (None: nothing)

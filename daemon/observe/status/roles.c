@@ -339,7 +339,8 @@ static void warn_of_failures(const struct status_health *health, const struct st
 /* --- the object of a role */
 
 /* The mode in effect on this node for a role with `release = gate`; "" for other roles. */
-static const char *release_word(const struct setup_role *role, const struct gatekeeper_view *view)
+static const char *release_mode_word(const struct setup_role *role,
+                                     const struct gatekeeper_view *view)
 {
 	if (!role->is_gated)
 		return "";
@@ -367,7 +368,8 @@ static void add_kernel(cJSON *to, const struct status_sources *from, uint8_t rol
 	(void)cJSON_AddStringToObject(json, "gate", uses[view.use]);
 	json_text(json, "gate_error", view.why, true);
 	json_number(json, "dropped", view.dropped);
-	json_text(json, "release", release_word(&from->config->setup.roles[role], &view), true);
+	json_text(json, "release", release_mode_word(&from->config->setup.roles[role], &view),
+	          true);
 	json_bool(json, "lifetime", address_lifetime_is_possible(from->config->setup.timing));
 }
 
