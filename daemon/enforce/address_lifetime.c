@@ -66,7 +66,7 @@ struct address_lifetime {
 	bool is_possible;
 	struct network *network; /* owned; the thread's */
 	uv_thread_t thread;
-	struct lifetime_lease told[ROLES_MAX]; /* the caller's copy, to avoid the mutex */
+	struct lifetime_lease last[ROLES_MAX]; /* the caller's copy, to avoid the mutex */
 
 	uv_mutex_t mutex; /* protects the rest */
 	uv_cond_t changed, rested;
@@ -263,7 +263,7 @@ enum code address_lifetime_open(struct address_lifetime **lifetime, bool is_poss
 	made->busy = NOBODY;
 	for (unsigned r = 0; r < ROLES_MAX; r++) {
 		made->leases[r] = (struct lifetime_lease){INSTANT_PAST, INSTANT_PAST, false};
-		made->told[r] = made->leases[r];
+		made->last[r] = made->leases[r];
 	}
 	(void)uv_mutex_init(&made->mutex); /* like the conditions: fails only without memory */
 	(void)uv_cond_init(&made->changed);
@@ -299,11 +299,11 @@ void address_lifetime_close(struct address_lifetime *lifetime)
 void address_lifetime_follow(struct address_lifetime *lifetime, uint8_t role,
                              struct lifetime_lease lease)
 {
-	const struct lifetime_lease *told = &lifetime->told[role];
+	const struct lifetime_lease *last = &lifetime->last[role];
 	if (!lifetime->is_possible ||
-	    (told->end.ns == lease.end.ns && told->is_silent_after == lease.is_silent_after))
+	    (last->end.ns == lease.end.ns && last->is_silent_after == lease.is_silent_after))
 		return;
-	lifetime->told[role] = lease;
+	lifetime->last[role] = lease;
 	uv_mutex_lock(&lifetime->mutex);
 	lifetime->leases[role] = lease;
 	lifetime->has_moved = true;

@@ -147,9 +147,9 @@ bool gatekeeper_is_needed(const struct config *config)
 
 static void log_trouble(struct gatekeeper *keeper, const char *text)
 {
-	if (strcmp(keeper->told, text) == 0)
+	if (strcmp(keeper->logged, text) == 0)
 		return;
-	(void)snprintf(keeper->told, sizeof keeper->told, "%s", text);
+	(void)snprintf(keeper->logged, sizeof keeper->logged, "%s", text);
 	log_write(keeper->settings.log, LEVEL_WARNING, "packet gate: %s", text);
 }
 

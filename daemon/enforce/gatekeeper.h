@@ -50,7 +50,7 @@ struct gatekeeper {
 	bool has_round_failed;                /* at one of those */
 	char why[GATEKEEPER_WHY_BYTES];       /* why there is no gate */
 	char uncovered[GATEKEEPER_WHY_BYTES]; /* why an interface lacks the gate; "": none does */
-	char told[GATEKEEPER_WHY_BYTES];      /* the last trouble that was logged */
+	char logged[GATEKEEPER_WHY_BYTES];    /* the last trouble that was logged */
 	struct gatekeeper_role roles[ROLES_MAX];
 };
 

@@ -15,6 +15,7 @@
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
+#include "proto/base/backoff.h"
 
 enum {
 	/* Retry interval for an orphan that has not exited. */
@@ -132,9 +133,7 @@ static void begin_pause(struct guard *guard)
 	guard->pause_end = instant_plus(platform_now(), guard->pause);
 	if (!start_cleanup(guard))
 		guard->start_at = guard->pause_end;
-	guard->pause = span_times(guard->pause, 2);
-	if (guard->pause.ns > span_ms(PAUSE_LIMIT_S * 1000).ns)
-		guard->pause = span_ms(PAUSE_LIMIT_S * 1000);
+	guard->pause = backoff(guard->pause, span_ms(PAUSE_LIMIT_S * 1000), 1);
 }
 
 /* After five deaths within a minute, another restart will not help. But only a worker can stop

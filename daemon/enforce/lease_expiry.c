@@ -89,9 +89,6 @@ static void mark_released(struct shared_memory *memory, size_t i, const struct l
 	/* Fails if the worker has dropped the entry meanwhile; then it was already down. */
 	if (!ledger_release(memory, i, entry))
 		return;
-	for (size_t r = 0; r < ROLES_MAX; r++)
-		if (atomic_load(&memory->roles[r].id) == entry->role)
-			atomic_fetch_add(&memory->roles[r].enforced, 1);
 	guard_log(LEVEL_WARNING, "guard: resource %s: %s, because %s", entry->resource, what,
 	          round->everything ? "no worker is running" : "its lease had expired");
 }

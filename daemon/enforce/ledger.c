@@ -15,7 +15,7 @@
 #include "daemon/platform/files.h"
 
 static const char MAGIC[8] = "FOVDMEM";
-enum { LAYOUT_VERSION = 7 };
+enum { LAYOUT_VERSION = 8 };
 
 static uint64_t layout(void)
 {
@@ -213,7 +213,6 @@ static struct ledger_role *stalest_role(struct shared_memory *memory)
 		if (atomic_load(&memory->roles[i].lease_end) < atomic_load(&stalest->lease_end))
 			stalest = &memory->roles[i];
 	atomic_store(&stalest->id, 0);
-	atomic_store(&stalest->enforced, 0);
 	return stalest;
 }
 
@@ -291,12 +290,6 @@ struct instant shared_memory_guard_sleeps(struct shared_memory *memory, struct i
 {
 	atomic_store(&memory->guard_looks_at, at.ns);
 	return instant_earlier(at, shared_memory_next_end(memory, now));
-}
-
-uint32_t shared_memory_enforced(const struct shared_memory *memory, uint64_t id)
-{
-	const struct ledger_role *role = find_role(memory, id);
-	return role == NULL ? 0 : atomic_load(&role->enforced);
 }
 
 static struct ledger_entry *entry_of(struct shared_memory *memory, enum ledger_kind kind,

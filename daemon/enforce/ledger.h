@@ -60,7 +60,6 @@ struct ledger_role {
 	_Atomic uint64_t id;       /* 0: unused */
 	_Atomic int64_t lease_end; /* ns of the lease clock */
 	_Atomic int64_t release;   /* ns, promised together with it */
-	_Atomic uint32_t enforced; /* times the guard released it at its lease end */
 };
 
 struct memory_slot {
@@ -151,8 +150,6 @@ struct instant shared_memory_next_end(const struct shared_memory *memory, struct
  * stored meanwhile. */
 struct instant shared_memory_guard_sleeps(struct shared_memory *memory, struct instant now,
                                           struct instant at);
-/* How often the guard has had to release something of the role. */
-uint32_t shared_memory_enforced(const struct shared_memory *memory, uint64_t role);
 
 /* Worker: adds an entry before the resource is started, so that nothing is up without the guard's
  * knowledge. False: the ledger is full, and it must not be started. */

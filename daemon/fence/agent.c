@@ -159,8 +159,7 @@ static enum code find_agent(const char *name, struct fence_commands *commands, s
 	const bool is_path = value_is_absolute(name);
 	if (is_path ? !may_run(name) : !platform_find_agent(name, found))
 		return error_set(error, CODE_NOT_FOUND,
-		                 "there is no program %s on this host; install it (fence-agents)",
-		                 name);
+		                 "no program %s on this host; install it (fence-agents)", name);
 	*commands = (struct fence_commands){.says_off = 2, .says_on = 0};
 	act_add(&commands->off, is_path ? name : found);
 	commands->status = commands->off;
@@ -178,8 +177,7 @@ static enum code find_command(const struct config_fence *fence, const char *key,
 			return error_wrap(error, "%s", key);
 		return may_run(command->words)
 		           ? CODE_OK
-		           : error_set(error, CODE_NOT_FOUND,
-		                       "%s: there is no program %s on this host", key,
+		           : error_set(error, CODE_NOT_FOUND, "%s: no program %s on this host", key,
 		                       command->words);
 	}
 	return error_set(error, CODE_INVALID, "`%s = COMMAND` is missing in its section", key);

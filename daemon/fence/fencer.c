@@ -217,8 +217,7 @@ static enum code begin(struct fence *fence, const struct config *config, uint8_t
 	run->count = purpose == FENCE_TO_ASK ? choose(config, index, is_test, run)
 	                                     : collect(config, index, run->agents);
 	if (run->count == 0)
-		return error_set(error, CODE_NOT_FOUND, "there is no section [fence %s]",
-		                 member->name);
+		return error_set(error, CODE_NOT_FOUND, "no section [fence %s]", member->name);
 	run->fence = fence;
 	/* In a two-node cluster each node renews leases with its own vote, so one that is only cut
 	 * off from its storage would keep its roles. Nor does a fabric agent's status prove

@@ -25,6 +25,7 @@
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
 #include "daemon/state/host_role.h"
+#include "proto/base/backoff.h"
 
 enum { RETRY_FIRST_MS = 2000, RECHECK_MS = 60 * 1000 };
 
@@ -160,7 +161,6 @@ static void end_attempt(struct unfencer *unfencer, struct instant next)
 
 static void fail(struct unfencer *unfencer, const char *text)
 {
-	const struct span doubled = span_times(unfencer->retry, 2);
 	char why[CONFIG_PATH_BYTES + AGENT_TEXT_BYTES];
 
 	(void)snprintf(why, sizeof why, "%s %s", metadata_agent_name(section_of(unfencer)), text);
@@ -169,7 +169,7 @@ static void fail(struct unfencer *unfencer, const char *text)
 	unfencer->is_needed = unfencer->has_failed = true;
 	set_fenced(unfencer, why);
 	end_attempt(unfencer, instant_plus(platform_now(), unfencer->retry));
-	unfencer->retry = doubled.ns < span_ms(RECHECK_MS).ns ? doubled : span_ms(RECHECK_MS);
+	unfencer->retry = backoff(unfencer->retry, span_ms(RECHECK_MS), 1);
 }
 
 static void succeed(struct unfencer *unfencer)

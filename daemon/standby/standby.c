@@ -13,6 +13,7 @@
 #include "daemon/resource/run_records.h"
 #include "daemon/run/account.h"
 #include "daemon/standby/monitor.h"
+#include "proto/base/backoff.h"
 
 enum {
 	TICK_MS = 500,
@@ -138,11 +139,8 @@ static void open_episode(struct subject *subject, struct instant now)
 
 static struct span retry_delay(unsigned attempts)
 {
-	int64_t ms = RETRY_FIRST_MS;
-
-	while (attempts-- > 1 && ms < RETRY_LAST_MS)
-		ms *= 2;
-	return span_ms(ms < RETRY_LAST_MS ? ms : RETRY_LAST_MS);
+	return backoff(span_ms(RETRY_FIRST_MS), span_ms(RETRY_LAST_MS),
+	               attempts > 0 ? attempts - 1 : 0);
 }
 
 /* The first answer after a stop, if it is not "down". */

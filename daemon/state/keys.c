@@ -91,7 +91,7 @@ enum code key_read(const char *path, struct secret_key *secret, struct public_ke
 
 	if (code == CODE_NOT_FOUND)
 		return error_set(error, code,
-		                 "%s: there is no secret key; restore it if this host is a member "
+		                 "%s: no secret key; restore it if this host is a member "
 		                 "already, or generate one with `failoverd keygen`",
 		                 path);
 	if (code == CODE_OK && length > KEY_FILE_BYTES)

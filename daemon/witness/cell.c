@@ -90,7 +90,7 @@ enum code cell_read(const struct cell *cell, const struct store_place *place,
 		           : error_set(
 				 error, CODE_NOT_FOUND,
 				 "it has no votes of cluster %s: `failoverd witness-init` was "
-				 "not run for it, or somebody deleted them",
+				 "not run for it, or they were deleted",
 				 place->cluster);
 	if (!read_number(cell, place, &value->mark.number, &head))
 		return error_set(error, CODE_INVALID,

@@ -14,7 +14,7 @@
 
 static enum code refuse(struct error *error)
 {
-	return error_set(error, CODE_DAMAGED, "it answers otherwise than etcd 3.4 and newer do");
+	return error_set(error, CODE_DAMAGED, "unexpected answer; expected etcd 3.4 or newer");
 }
 
 /* The revision in which a key was last changed is never 0. */

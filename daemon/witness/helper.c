@@ -82,7 +82,7 @@ static enum code execute(struct vote_store *store, const struct store_message *m
 		store->kind->disown(store);
 		return CODE_OK;
 	}
-	return error_set(error, CODE_UNSUPPORTED, "there is no such request");
+	return error_set(error, CODE_UNSUPPORTED, "unknown request");
 }
 
 /* Replaces the request with its answer. A store that cannot be opened is tried again next time. One
@@ -139,7 +139,7 @@ void message_serve(void)
 enum { PROCESSES_MAX = 4, WHY_BYTES = 160 };
 
 static_assert(sizeof(struct store_place) + sizeof(struct store_message) <= CHILD_SAY_BYTES,
-              "the first request can be said at once");
+              "the first request fits one write");
 
 struct process {
 	struct helper *helper;
@@ -304,7 +304,7 @@ enum code helper_ask(struct helper *helper, const struct store_message *request,
 	                       MESSAGE_HEAD_BYTES + request->length))
 		return CODE_OK;
 	helper_give_up(helper);
-	return error_set(error, CODE_SYSTEM, "the process that reads it takes no request");
+	return error_set(error, CODE_SYSTEM, "the process that reads it accepts no request");
 }
 
 bool helper_is_starting(const struct helper *helper)

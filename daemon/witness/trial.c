@@ -226,7 +226,7 @@ static enum code race(struct trial *trial)
 	    memcmp(&answers[0]->mark, &answers[1]->mark, sizeof answers[0]->mark) == 0)
 		return CODE_OK;
 	return error_set(trial->error, CODE_INVALID,
-	                 "of two who wrote at the same time, %u succeeded: with this store two "
+	                 "%u of two concurrent writes succeeded: with this store two "
 	                 "nodes could own a role at the same time; do not use it",
 	                 winners);
 }

@@ -28,7 +28,7 @@ static const struct advice {
     /* A network that duplicates or reorders causes a few. */
     [REFUSAL_REPLAY] =
 	{20, "stale datagrams received: traffic is being replayed, or two hosts use the same key"},
-    [REFUSAL_TOO_MANY] = {1, "the sender floods this member, or somebody does in its name"},
+    [REFUSAL_TOO_MANY] = {1, "flood from the sender, or forged in its name"},
     [REFUSAL_BAD_SIGNATURE] = {1, "signed with a key that is not in the configuration"},
     [REFUSAL_MALFORMED] = {1, "signed, but not valid"},
 };

@@ -100,7 +100,7 @@ static enum code add_retired(struct config *config, struct work *work, const cha
 		return error->code;
 	return config_retire(config, &work->config, setup_role_of(&work->config.setup, role))
 	           ? CODE_OK
-	           : error_set(error, CODE_TOO_LARGE, "there is no room for another role");
+	           : error_set(error, CODE_TOO_LARGE, "no room for another role");
 }
 
 void retire_preview(struct config *config, const char *run_dir, uint64_t role)

@@ -304,7 +304,7 @@ def test_the_guard_says_what_happens_when_no_worker_can_start(make, tmp_path):
     (tmp_path / "go").touch()
     cluster.wait_for(lambda: not daemon.is_running(), "the daemon ends")
     assert daemon.said("address removed, because no worker is running")
-    assert daemon.said("there is no secret key; restore it")
+    assert daemon.said("no secret key; restore it")
     assert not daemon.said("handing all roles over")
     assert daemon.program.wait_end(10) == 0
 

@@ -65,7 +65,7 @@ START_TEST(an_agent_is_found_beside_this_program_and_by_its_path)
 	expect(&by_path, "powered off and verified");
 	(void)remove(by_path.agent);
 	expect(&(struct config_fence){.agent = "hostname"}, /* which is in PATH */
-	       "there is no program hostname on this host; install it (fence-agents)");
+	       "no program hostname on this host; install it (fence-agents)");
 }
 END_TEST
 

@@ -110,7 +110,8 @@ def test_init_refuses_a_store_that_ignores_conditions(node, password_file):
         node.write({"type": "s3", "url": url, **login_of("s3", password_file)})
         done = node.init()
     assert done.returncode == 1
-    assert "2 succeeded: with this store two nodes could own a role at the same time" in done.stderr
+    assert ("2 of two concurrent writes succeeded: with this store two nodes could own a role at "
+            "the same time") in done.stderr
 
 
 def test_check_notices_a_store_that_has_begun_to_ignore_conditions(node, password_file):

@@ -172,7 +172,7 @@ static void end_broken(struct cluster *cluster, enum event_kind kind)
 {
 	log_write(cluster->site->log, LEVEL_ERROR,
 	          "%s: internal error: after event %d not \"%s\": this member of the cluster is "
-	          "silent for %d s and begins anew from its state file; please report this with "
+	          "silent for %d s and restarts from its state file; please report this with "
 	          "the lines before it",
 	          cluster->name, (int)kind, cluster->site->effects.broken, RESTART_AFTER_MS / 1000);
 	cluster->is_broken = true;
@@ -322,7 +322,7 @@ struct cluster_sources cluster_sources(const struct cluster *cluster)
 	    .setup = &cluster->incarnation->setup,
 	    .member = &cluster->incarnation->member,
 	    .admission = &cluster->incarnation->admission,
-	    .trouble = cluster->is_broken ? "this member begins anew after an internal error"
+	    .trouble = cluster->is_broken ? "this member restarts after an internal error"
 	                                  : store_trouble(cluster->store),
 	};
 }

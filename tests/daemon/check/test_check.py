@@ -305,7 +305,7 @@ def test_check_needs_only_the_status_for_a_role_that_never_fences(host):
 def test_check_misses_an_agent_that_is_not_installed(host):
     fenced(host, "/opt/no-such-agent")
     result = host.check()
-    assert result.code != DONE and "MISSING  fence beta: there is no program" in result.out
+    assert result.code != DONE and "MISSING  fence beta: no program" in result.out
 
 
 def test_check_misses_a_secret_that_others_can_read_and_never_prints_one(host):

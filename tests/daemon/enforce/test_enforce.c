@@ -44,8 +44,8 @@ START_TEST(an_address_goes_at_the_end_of_its_lease_and_not_before)
 	lab_enforce(&lab, LEASE_MS);
 	ck_assert(!lab_has(&lab, &ip));
 	ck_assert_int_eq(lab_state(&lab, 0), LEDGER_RELEASED);
-	ck_assert_uint_eq(shared_memory_enforced(lab.bench.memory, ROLE), 1);
-	ck_assert_uint_eq(shared_memory_enforced(lab.bench.memory, OTHER_ROLE), 0);
+	ck_assert(ledger_was_released(lab.bench.memory, ROLE));
+	ck_assert(!ledger_was_released(lab.bench.memory, OTHER_ROLE));
 	lab_close(&lab);
 }
 END_TEST
@@ -119,7 +119,7 @@ START_TEST(what_the_worker_dropped_is_left_alone)
 	lab_enforce(&lab, LEASE_MS);
 	ck_assert(lab_has(&lab, &ip)); /* by now somebody else's */
 	ck_assert_int_eq(lab_state(&lab, 0), LEDGER_FREE);
-	ck_assert_uint_eq(shared_memory_enforced(lab.bench.memory, ROLE), 0);
+	ck_assert(!ledger_was_released(lab.bench.memory, ROLE));
 	lab_close(&lab);
 }
 END_TEST
@@ -208,7 +208,7 @@ START_TEST(an_address_that_cannot_be_removed_is_tried_again)
 	ck_assert_int_eq(status, 0);
 	ck_assert(lab_has(&lab, &ip));
 	ck_assert_int_eq(lab_state(&lab, 0), LEDGER_UP);
-	ck_assert_uint_eq(shared_memory_enforced(lab.bench.memory, ROLE), 0);
+	ck_assert(!ledger_was_released(lab.bench.memory, ROLE));
 	lab_enforce(&lab, LEASE_MS);
 	ck_assert(!lab_has(&lab, &ip));
 	lab_close(&lab);

@@ -122,7 +122,7 @@ START_TEST(processes_are_killed_with_all_they_started_at_their_time_and_not_befo
 	ck_assert_int_eq(lab_state(&lab, 0), LEDGER_UP);
 	enforce_until_released(&lab, STRIKE_MS);
 	ck_assert(!any_lives(&family));
-	ck_assert_uint_eq(shared_memory_enforced(lab.bench.memory, ROLE), 1);
+	ck_assert(ledger_was_released(lab.bench.memory, ROLE));
 	bury(&family);
 	lab_close(&lab);
 }

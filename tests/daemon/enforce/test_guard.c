@@ -184,7 +184,7 @@ START_TEST(what_came_up_while_the_guard_slept_ends_with_its_lease)
 	int64_t late = instant_since(platform_now(), end).ns / 1000000;
 	ck_assert(!process_fixture_lives(post.bench.memory->entries[0].child.pid));
 	ck_assert_msg(late < LATE_MS, "%lld ms late", (long long)late);
-	ck_assert_uint_eq(shared_memory_enforced(post.bench.memory, ROLE), 1);
+	ck_assert(ledger_was_released(post.bench.memory, ROLE));
 	relieve(&post);
 }
 END_TEST

@@ -212,7 +212,7 @@ START_TEST(a_role_nobody_stored_a_lease_for_has_none)
 	struct bench bench = bench_open();
 	ck_assert(shared_memory_end(bench.memory, 1, LEDGER_ADDRESS).ns == INSTANT_PAST.ns);
 	ck_assert(shared_memory_end(bench.memory, 1, LEDGER_CHILD).ns == INSTANT_PAST.ns);
-	ck_assert_uint_eq(shared_memory_enforced(bench.memory, 1), 0);
+	ck_assert(!ledger_was_released(bench.memory, 1));
 	bench_close(&bench);
 }
 END_TEST

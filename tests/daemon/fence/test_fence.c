@@ -301,7 +301,7 @@ START_TEST(agents_are_tried_in_their_order_until_one_succeeds)
 	fence_fixture_fake(lab, BETA, "well", PLENTY_MS);
 	fence_fixture_fake(lab, BETA, "crash", PLENTY_MS);
 	run(lab, BETA);
-	expect(lab, true, "fence_that_is_not_installed there is no program");
+	expect(lab, true, "fence_that_is_not_installed no program");
 	expect(lab, true, "; ");
 	expect(lab, true, "cannot reach the device");
 	expect(lab, true, "powered off and verified");
@@ -379,7 +379,7 @@ START_TEST(node_without_a_section_is_refused)
 	struct fence_fixture *lab = fence_fixture_open();
 	struct error error;
 	ck_assert_int_eq(fence_start(lab->fence, &lab->config, BETA, &error), CODE_NOT_FOUND);
-	ck_assert_str_eq(error.text, "there is no section [fence beta]");
+	ck_assert_str_eq(error.text, "no section [fence beta]");
 	ck_assert_int_eq(fence_limit(&lab->config, BETA).ns, 0);
 	fence_fixture_fake(lab, BETA, "well", 1500);
 	fence_fixture_fake(lab, BETA, "well", 500);

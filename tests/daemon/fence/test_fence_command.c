@@ -24,7 +24,7 @@ static const struct {
     {"/bin/true", "/bin/false", true, false, "its status is on"},
     {"/bin/true", "/bin/sh -c 'exit 2'", true, false, "status: exited with status 2"},
     {"/bin/true", NULL, true, false, "`is_off = COMMAND` is missing"},
-    {"/no/such", "/bin/true", true, false, "off: there is no program /no/such"},
+    {"/no/such", "/bin/true", true, false, "off: no program /no/such"},
     {"true", "/bin/true", true, false, "absolute"},
 };
 
