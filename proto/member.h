@@ -17,7 +17,7 @@
 #include "proto/state/effect.h"
 #include "proto/state/event.h"
 #include "proto/state/member_state.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 #include "proto/wire/heartbeat.h"
 
 /*

@@ -5,12 +5,12 @@
  */
 #include <assert.h>
 
-#include "proto/fence/fence_news.h"
-#include "proto/lease/declared.h"
-#include "proto/lease/disarm.h"
+#include "proto/fence/fence.h"
 #include "proto/lease/gated.h"
+#include "proto/lease/hold.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
+#include "proto/lease/timing.h"
 #include "proto/lease/voter.h"
 #include "proto/policy/fitness.h"
 #include "proto/policy/maintenance.h"

@@ -11,7 +11,7 @@
 
 #include "daemon/cli/base/document.h"
 #include "proto/base/limits.h"
-#include "proto/explain/version.h"
+#include "proto/explain/version_skew.h"
 
 /*
  * Only the last write is judged, so that a warning ends with its cause.

@@ -16,7 +16,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/witness/passive.h"
 #include "daemon/witness/trial.h"
-#include "proto/explain/version.h"
+#include "proto/explain/version_skew.h"
 
 /* NULL: the daemon does not answer. */
 static cJSON *ask_daemon(const struct check *check, const char *verb)

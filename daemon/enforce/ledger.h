@@ -21,7 +21,7 @@
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
 #include "proto/base/error.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 
 enum {
 	/* A resource has at most its address, or itself, its process and one command. */

@@ -28,7 +28,7 @@
 #include "daemon/enforce/ledger.h"
 #include "daemon/enforce/watchdog.h"
 #include "proto/base/error.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 
 struct self_fencing {
 	struct shared_memory *memory; /* borrowed, set before open; NULL: no guard watches */

@@ -15,7 +15,7 @@
 #include "config/match.h"
 #include "daemon/base/version.h"
 #include "daemon/platform/platform.h"
-#include "proto/explain/version.h"
+#include "proto/explain/version_skew.h"
 #include "proto/wire/match.h"
 #include "proto/wire/wire.h"
 

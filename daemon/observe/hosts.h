@@ -12,7 +12,7 @@
 #include "config/config.h"
 #include "daemon/io/log.h"
 #include "daemon/state/host_role.h"
-#include "proto/explain/version.h"
+#include "proto/explain/version_skew.h"
 #include "proto/member.h"
 #include "proto/wire/heartbeat.h"
 

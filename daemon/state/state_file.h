@@ -24,7 +24,7 @@
 #include <stdint.h>
 
 #include "proto/base/error.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 
 enum {
 	/* A program that knows no generations reads the state of a cluster that has had none, and

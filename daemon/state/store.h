@@ -13,7 +13,7 @@
 #include "daemon/state/state_file.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 
 enum store_origin {
 	STORE_FOUND,    /* *durable is what was written last */

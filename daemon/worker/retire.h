@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "config/config.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 
 struct log;
 struct member;

@@ -23,7 +23,7 @@
 #include "daemon/state/store.h"
 #include "daemon/worker/root.h"
 #include "proto/explain/voters_view.h"
-#include "proto/lease/member_check.h"
+#include "proto/lease/invariants.h"
 
 enum { STDERR = 2 };
 

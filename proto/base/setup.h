@@ -42,7 +42,7 @@ struct setup_member {
 	uint64_t id;
 	bool is_node; /* may own roles; false: a witness */
 	bool votes;
-	bool has_status;    /* its fence agent may be asked whether it is off; see fence_status.c */
+	bool has_status;    /* its fence agent may be asked whether it is off; see power_status.c */
 	bool has_test;      /* one of its fence agents has a status, believed early or not */
 	bool is_passive;    /* a witness without a process; see passive.c. One at most */
 	uint16_t capacity;  /* sum of the loads of its roles at most; 0: any */

@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "proto/lease/disarm.h"
+#include "proto/lease/hold.h"
 #include "proto/policy/rank.h"
 #include "proto/policy/readiness.h"
 #include "proto/policy/scheduler.h"

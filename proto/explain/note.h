@@ -11,6 +11,7 @@
 #include "proto/base/clock.h"
 #include "proto/base/constraint.h"
 #include "proto/base/setup.h"
+#include "proto/state/effect.h"
 #include "proto/wire/heartbeat.h"
 
 enum note_kind {
@@ -95,7 +96,7 @@ enum note_kind {
 	NOTE_QUARANTINED, /* peer, which may be this member; count: dropouts; span: so long */
 	NOTE_QUARANTINE_CLEARED, /* peer, likewise */
 	NOTE_RECORD_DISBELIEVED, /* role, peer: who has a newer record too often */
-	/* peer: whose fence agent was asked for its status; see fence_status.c */
+	/* peer: whose fence agent was asked for its status; see power_status.c */
 	NOTE_FOUND_OFF,    /* epoch: its incarnation; other: who asked; span: since last heard */
 	NOTE_STATUS_WORKS, /* it said "on" in a test; span: took */
 	NOTE_STATUS_FAILS, /* it did not; count: 1 it said "off" */
@@ -199,3 +200,14 @@ enum note_level note_level(const struct note *note);
 
 /* Writes one line without newline, at most `size` bytes with the zero. */
 void note_format(const struct setup *setup, const struct note *note, char *out, size_t size);
+
+/* --- note_word:
+ * Decisions and their reasons as words for programs: for the journal, notices and commands of
+ * resources. Administrators filter by them, so no word changes its meaning, and none is used again
+ * for something else.
+ */
+
+/* Each is unlike the others of its kind. None returns NULL. */
+const char *note_word(enum note_kind kind);
+const char *refused_vote_word(enum refusal_reason reason);
+const char *obstacle_word(enum obstacle obstacle);

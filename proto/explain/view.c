@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "proto/explain/silent_paths.h"
-#include "proto/lease/disarm.h"
+#include "proto/lease/hold.h"
 #include "proto/lease/voter.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/maintenance.h"

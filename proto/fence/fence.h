@@ -21,8 +21,18 @@ void fence_confirm(struct step *step, uint8_t member, uint32_t incarnation,
                    struct instant asked_at);
 /* How long an agent is left alone after so many failures in a row. */
 struct span fence_again_after(uint8_t failures);
-/* `member` blocks nothing any more: a node that could not switch it off need not wait. */
-void fence_forgive(struct step *step, uint8_t member);
 /* The node that may be fenced now so that this one can acquire the role; NO_MEMBER: none. It holds
  * for this step, and fence_update acts on it if policy sets role.fence_due. */
 uint8_t fence_aim(struct step *step, uint8_t role);
+
+void fence_learn(struct step *step, const struct fence_news *news);
+/* A page that is fresh: what it says of others that were switched off, and what it shows of the
+ * incarnation of its sender. `echoed_at`: it has heard what this member sent then. */
+void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
+                struct instant echoed_at);
+bool fence_has_news(const struct member *m, struct instant now);
+void fence_say(const struct member *m, struct instant now, struct heartbeat *page);
+/* This member says that what the holder of `report` is promised there, unchanged since `since`,
+ * is void. */
+bool fence_covers(const struct member *m, const struct role_report *report, struct instant since,
+                  struct instant now);

@@ -13,17 +13,128 @@
 
 #include <assert.h>
 
-#include "proto/lease/ballot.h"
 #include "proto/lease/epochs.h"
 #include "proto/lease/hold.h"
 #include "proto/lease/lease.h"
-#include "proto/lease/overdue.h"
 #include "proto/lease/record.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
-#include "proto/lease/superseded.h"
+#include "proto/lease/voter.h"
+#include "proto/lease/voting.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
+
+/*
+ * An owner that learns of another one with a later epoch: its lease is over, whatever its clock
+ * says. Releases nothing; election.c sees the end of the lease.
+ */
+
+/*
+ * Somebody owns the role at a later epoch. No majority grants that while this lease runs, by clocks
+ * within the bound; so the clock of this machine stood still with it, as when a hypervisor paused
+ * it, and the lease end it waits for is long past.
+ */
+static uint8_t superseded_by(const struct member *m, uint8_t r)
+{
+	for (uint8_t p = 0; p < m->setup->member_count; p++) {
+		const struct peer_role_report *heard = &m->peers[p].roles[r];
+		const struct role_report *report = &heard->report;
+		if (p == m->setup->self || !heard->known || !report->is_candidate ||
+		    report->claim_epoch <= m->roles[r].claim.epoch)
+			continue;
+		if (report->claim == CLAIM_HOLDING || report->claim == CLAIM_RELEASING)
+			return p;
+	}
+	return NO_MEMBER;
+}
+
+/* Ends the lease of a claim when a later owner is known. */
+static void superseded_update(struct step *step, uint8_t r)
+{
+	struct role *role = &step->m->roles[r];
+	uint8_t owner = superseded_by(step->m, r);
+	/* Only an owner writes a record: a later one is as good as its claim. And after the last of
+	 * an epoch this owner could carry out no command. */
+	if (role->record.epoch > role->claim.epoch || record_is_last(&role->record))
+		lease_shorten(&role->claim, step->now);
+	if (owner == NO_MEMBER)
+		return;
+	uint64_t epoch = step->m->peers[owner].roles[r].report.claim_epoch;
+	if (epoch > role->noted_owner_epoch)
+		step_note(step, (struct note){.kind = NOTE_OWNER_SEEN,
+		                              .role = role->id,
+		                              .peer = owner,
+		                              .epoch = epoch});
+	cause_see_owner(role, step->m->setup->members[owner].id, epoch);
+	lease_shorten(&role->claim, step->now);
+}
+
+/*
+ * A release in which a stop failed, or a forced one that nothing proves to have succeeded in time:
+ * when that is said, here and by others. Changes nobody's vote or lease.
+ */
+
+/* Says it here. */
+static void overdue_note(struct step *step, uint8_t r)
+{
+	const struct role *role = &step->m->roles[r];
+	step_note(step, (struct note){.kind = NOTE_MAY_RUN,
+	                              .role = role->id,
+	                              .epoch = role->claim.epoch,
+	                              .peer = NO_MEMBER,
+	                              .span = instant_since(step->now, role->claim.lease_end)});
+}
+
+/* The others waited for `release` and may start the role now. What was not proven to be down by
+ * then, such as a script whose `stop` takes longer, may run twice from now on: every member reports
+ * it, and the claim stays until it is proven. A host that was frozen notices only later; it gets
+ * half of `release`, for as a rule nothing is left then. */
+void overdue_update(struct step *step, uint8_t r)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (claim->state != CLAIM_RELEASING || !claim->forced || claim->may_run)
+		return;
+	struct span half = span_divided(claim->release_limit, 2);
+	if (!step_reached(step, instant_later(instant_plus(claim->lease_end, claim->release_limit),
+	                                      instant_plus(claim->forced_at, half))))
+		return;
+	claim->may_run = true;
+	step_changed(step);
+	overdue_note(step, r);
+}
+
+/* The lease is still renewed, so no other node starts the role. A forced release has until
+ * overdue_update to repeat the stop. */
+void overdue_stop_failed(struct step *step, uint8_t r, uint64_t epoch)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (claim->state != CLAIM_RELEASING || claim->epoch != epoch || claim->forced ||
+	    claim->may_run)
+		return;
+	overdue_give_up(step, r);
+	overdue_note(step, r);
+}
+
+void overdue_give_up(struct step *step, uint8_t r)
+{
+	struct claim *claim = &step->m->roles[r].claim;
+	if (claim->state != CLAIM_RELEASING || claim->may_run)
+		return;
+	claim->may_run = true;
+	step_changed(step);
+}
+
+void overdue_hear(struct step *step, uint8_t sender, const struct peer_role_report *before,
+                  const struct role_report *report)
+{
+	bool might = before->known && before->report.may_run;
+	if (might == report->may_run)
+		return;
+	step_note(step, (struct note){.kind = might ? NOTE_PROVEN_DOWN : NOTE_MAY_RUN,
+	                              .role = report->role,
+	                              .epoch = report->claim_epoch,
+	                              .peer = sender});
+}
 
 static void enter(struct step *step, uint8_t r, enum claim_state state)
 {

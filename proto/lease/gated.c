@@ -16,7 +16,7 @@
  *     release takes in addition. From then on it is like any other, and only votes for the whole
  *     release renew it.
  *   - No release absorbs a slew that begins while a worker hangs or is replaced, so the gate and
- *     the next process are told ends that allow for the worst (slew.c).
+ *     the next process are told ends that allow for the worst (clock_correction.c).
  *   - A voter may always promise more. One of an older version, a passive witness and the owner
  *     itself do; so does one that has lost its memory, for disks know of the whole release. A
  *     promise is never shortened by a page that asks for less.

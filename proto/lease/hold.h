@@ -4,6 +4,22 @@
  */
 #pragma once
 
+#include <stdbool.h>
+#include <stdint.h>
+
 #include "proto/state/step.h"
+
+bool disarm_is_on(const struct member *m, struct instant now);
+/* Whether an owner may keep a role of this member without a majority. */
+bool disarm_keeps(const struct member *m, struct instant now);
+/* An operator typed disarm or arm on this member. */
+void disarm_typed(struct step *step, const struct event *event);
+/* Adopts what a fresh page reports if it is newer. */
+void disarm_hear(struct step *step, const struct heartbeat *page);
+void disarm_say(const struct member *m, struct instant now, struct heartbeat *page);
+void disarm_update(struct step *step);
+/* Whether no later owner than this member is known. */
+bool disarm_owned_last(const struct role *role);
+
 /* After lease_update has returned true. */
 void hold_alone(struct step *step, uint8_t role);

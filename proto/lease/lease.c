@@ -7,12 +7,12 @@
 
 #include <assert.h>
 
-#include "proto/lease/ballot.h"
-#include "proto/lease/declared.h"
+#include "proto/lease/clock_correction.h"
 #include "proto/lease/gated.h"
 #include "proto/lease/sharing.h"
-#include "proto/lease/slew.h"
+#include "proto/lease/timing.h"
 #include "proto/lease/voter.h"
+#include "proto/lease/voting.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 #include "proto/state/voter_set.h"

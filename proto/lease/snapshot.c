@@ -9,11 +9,11 @@
 #include <stddef.h>
 
 #include "proto/lease/claim.h"
+#include "proto/lease/clock_correction.h"
 #include "proto/lease/epochs.h"
 #include "proto/lease/gated.h"
 #include "proto/lease/lease.h"
 #include "proto/lease/sharing.h"
-#include "proto/lease/slew.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"

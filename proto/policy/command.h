@@ -11,4 +11,12 @@
 #include "proto/policy/request.h"
 #include "proto/state/step.h"
 
+/* --- restart:
+ * The commands that the resources of an owner carry out: restart and reload.
+ * Private to proto/.
+ */
+
+/* EVENT_RESTARTED. */
+void restart_ended(struct step *step, uint8_t role, enum verdict verdict);
+
 void command_update(struct step *step);

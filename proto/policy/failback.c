@@ -7,7 +7,7 @@
  */
 #include "proto/policy/failback.h"
 
-#include "proto/lease/disarm.h"
+#include "proto/lease/hold.h"
 #include "proto/policy/maintenance.h"
 #include "proto/policy/placement.h"
 #include "proto/policy/quarantine.h"

@@ -7,8 +7,8 @@
 #include "proto/policy/readiness.h"
 
 #include "proto/lease/claim.h"
-#include "proto/lease/disarm.h"
 #include "proto/lease/epochs.h"
+#include "proto/lease/hold.h"
 #include "proto/policy/flapping.h"
 #include "proto/policy/pace.h"
 #include "proto/policy/rank.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * A member and its setup as bytes, for recordings: a copy made from them decides as the original
- * does. The state that a member persists for itself is in state.h.
+ * does. The state that a member persists for itself is in snapshot_state.h.
  */
 #pragma once
 

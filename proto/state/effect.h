@@ -66,7 +66,7 @@ struct effect {
 };
 
 struct effects {
-	/* NULL; else the rule of member_check.h that this step broke. Then nothing of the step may
+	/* NULL; else the rule of invariants.h that this step broke. Then nothing of the step may
 	 * be carried out, kept or sent: the process ends, and the one after it goes on from what
 	 * was kept before. */
 	const char *broken;

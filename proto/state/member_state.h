@@ -9,21 +9,133 @@
 #include <stdint.h>
 
 #include "proto/base/clock.h"
+#include "proto/base/generation.h"
 #include "proto/base/limits.h"
 #include "proto/base/setup.h"
+#include "proto/base/stamp.h"
 #include "proto/explain/note.h"
 #include "proto/lease/voter.h"
-#include "proto/state/chain_state.h"
+#include "proto/record/witness_votes.h"
 #include "proto/state/margin.h"
-#include "proto/state/pair_state.h"
-#include "proto/state/passive_state.h"
 #include "proto/state/peer_state.h"
-#include "proto/state/slew_state.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 #include "proto/wire/heartbeat.h"
 #include "proto/wire/path.h"
 #include "proto/wire/replay_window.h"
 #include "proto/wire/sent.h"
+
+/* --- chain_state:
+ * What a member remembers of generations; a part of member_state.h, and as private. All zero is a
+ * member whose voters never changed.
+ */
+
+/* What a peer said last, in the generation that its newest page names. */
+struct chain_peer {
+	enum chain_word word;
+	struct stamp since; /* it entered that generation, or settled there, before this page */
+	bool has_parted;    /* from the generation of this member */
+	struct instant parted_at;
+	/* Its last section, while the word is CHAIN_SAID; stamp 0: none has arrived. */
+	struct stamp stamp;
+	struct instant fresh_until;
+	struct generation_id id;
+	bool is_unsettled, is_joining;
+	uint64_t promised, accepted;
+	struct change change;
+	struct stance stance;
+	bool is_ahead, is_refused; /* that section names a generation that was not entered */
+	struct instant ahead_since;
+	bool is_told; /* so much was noted */
+};
+
+struct chain {
+	struct succession stored; /* on disk: what the pages say, and the rules go by */
+	/* The same, or what is being written in its place ... */
+	struct succession next;
+	struct voters next_voters;
+	uint64_t next_generation; /* ... by this snapshot; 0: nothing is */
+	uint64_t previous; /* digest of the generation that this one succeeds; 0: not known */
+	bool has_known;    /* its voters, before it came to doubt its memory */
+	bool speaks;       /* heartbeats have the section */
+	bool page_due;     /* which is still to be made */
+	uint16_t stirs;    /* peers that send it, or are in another generation, as a set */
+	/* See handover.c. */
+	struct span longest; /* promise that a peer has declared meanwhile */
+	bool is_informed;
+	uint16_t informed_by;      /* as a set */
+	struct instant settles_at; /* once it is informed */
+	/* See follow.c. */
+	bool is_stranded;
+	struct instant stranded_since;
+	struct instant company_until; /* a promise after it last heard a majority of its chain */
+	/* See paxos.c. */
+	struct stance stance;
+	struct instant ballot_until; /* its own is given up then, or the next one begun */
+	struct instant promised_at;
+	struct chain_peer peers[MEMBERS_MAX];
+};
+
+/* --- pair_state:
+ * What one of two nodes without a third vote remembers; a part of member_state.h, and as private.
+ */
+
+/* See pair.c. */
+struct pair {
+	bool is_current; /* the partner has not continued without this node */
+	bool is_missing; /* the partner is to be fenced, */
+	bool is_due;     /* and the delay is over */
+	bool is_off;     /* it was, and no new process of it has been heard */
+	bool is_told;    /* that this node may not fence it */
+	bool is_gone; /* it was off or had left when the generation that is being stored was made */
+	bool is_stuck;    /* a write has taken a lease, and that was told */
+	bool has_skipped; /* the epochs that the partner may have used alone */
+	uint64_t trial;   /* the snapshot that shows whether the disk works; 0: none */
+	struct instant stuck_at;
+	struct stamp heard;          /* of the partner, as of the last step */
+	struct instant spared_since; /* its process or this one is new */
+	struct instant due_at;
+	struct instant own_until; /* what was renewed by its own vote alone is down by then */
+};
+
+/* --- passive_state:
+ * What a member remembers of the passive witness; a part of member_state.h, and as private.
+ */
+
+/* What this member knows of the passive witness, and asks it for; see passive.c. */
+struct passive {
+	struct witness_votes votes; /* the newest that were read */
+	uint64_t highest;           /* the highest version that was read */
+	bool is_known;              /* they are the newest that there were */
+	/* Else something older is there, or nothing, and was since then; INSTANT_NEVER: it was not
+	 * read yet. */
+	struct instant older_since;
+	struct witness_mark older;
+	bool is_told;     /* what is_known was when people last read of it */
+	uint64_t missing; /* roles of which they say nothing that can be meant, as a set ... */
+	struct instant missing_since[ROLES_MAX]; /* ... since then */
+	uint64_t requests;                       /* made so far */
+	bool is_asked;                           /* the last of them is under way */
+	bool is_silent;                          /* the last that ended had no answer */
+	struct instant asked_at;
+	uint64_t writes; /* roles whose votes the request writes, as a set; 0: it reads */
+	uint64_t needed; /* roles whose lease here rests on its vote */
+};
+
+/* --- slew_state:
+ * What a member remembers of its own clock; a part of member_state.h, and as private.
+ */
+
+/* How the lease clock goes beside the oscillator of the host; see clock_correction.c. */
+struct slew {
+	bool known;
+	struct span least; /* behind by this when it was last put right, or by less since */
+	struct span most;  /* the same of what was gained, or by more since */
+	struct instant marked_at;
+	struct span marked; /* behind by this then */
+	int64_t ppm;        /* over the last window: slow by this; negative: fast */
+	unsigned windows;   /* in a row that contradict `told` */
+	bool told;          /* that it is beyond what promises allow for */
+};
 
 /* Why an owner starts the resources. */
 enum start_cause {
@@ -147,7 +259,7 @@ struct role {
 	uint64_t record_generation; /* snapshot that first contains it */
 
 	struct instant unheard_since; /* see client_path.c; INSTANT_NEVER: it is heard */
-	struct instant added_until;   /* left to a preferred node so long; see added.c */
+	struct instant added_until;   /* left to a preferred node so long; see candidacy.c */
 
 	struct identities promised; /* what the vote is for, while it stands */
 
@@ -172,7 +284,7 @@ struct owed_answer {
 struct member {
 	const struct setup *setup; /* borrowed */
 	struct timing timing;
-	struct timing granted; /* the last that its leases rested on; see declared.c */
+	struct timing granted; /* the last that its leases rested on; see timing.c */
 	bool is_prolonged;     /* see member_prolong */
 	uint64_t gates;        /* as in EVENT_GATES */
 	struct voters voters;

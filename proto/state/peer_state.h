@@ -43,7 +43,7 @@ struct fencing {
 	struct instant doubted_at; /* when it was last said to be off and is not */
 };
 
-/* What this member asks the fence agent of a peer; see fence_status.c. */
+/* What this member asks the fence agent of a peer; see power_status.c. */
 struct status_query {
 	bool is_open;          /* the shell is at it */
 	bool is_test;          /* the peer was heard when it was asked */
@@ -60,7 +60,7 @@ struct status_query {
 	struct instant missed_at; /* the last question that was no test; INSTANT_PAST: none */
 };
 
-/* How far the own clock is behind that of a peer, as its pages show; see clock_pause.c. */
+/* How far the own clock is behind that of a peer, as its pages show; see clock_correction.c. */
 struct lag {
 	uint32_t incarnation;
 	bool has_least;

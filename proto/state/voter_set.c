@@ -98,7 +98,7 @@ bool settle_is_vouched(const struct member *m)
 /*
  * A member without memory does not know which ballots it promised or accepted, nor whether it was
  * in a later generation. But neither an accept nor a successor exists before a majority has
- * promised, and those that it learns from (relearn.c) include one of every majority. So it counts
+ * promised, and those that it learns from (recovery.c) include one of every majority. So it counts
  * only peers that have promised nothing. A mere promise that it forgot is no longer fresh for any
  * proposer when its abstention is over. Where ballots were promised, the others renew the
  * generation (proposal.c), and it learns in the new one. Peers that are joining may have been left

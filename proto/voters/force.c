@@ -20,7 +20,7 @@
 #include "proto/base/bytes.h"
 #include "proto/explain/voters_view.h"
 #include "proto/lease/epochs.h"
-#include "proto/lease/relearn.h"
+#include "proto/lease/recovery.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/voter_set.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How members report a suspension of failover. disarm.c has the rules.
+ * How members report a suspension of failover. hold.c has the rules.
  */
 #pragma once
 

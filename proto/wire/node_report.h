@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a member reports about other nodes. fence_news.c and quarantine.c have the rules.
+ * What a member reports about other nodes. fence.c and quarantine.c have the rules.
  */
 #pragma once
 

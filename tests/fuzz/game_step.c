@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "proto/lease/member_check.h"
+#include "proto/lease/invariants.h"
 #include "proto/wire/wire.h"
 #include "tests/fuzz/game.h"
 

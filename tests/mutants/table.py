@@ -174,12 +174,12 @@ MUTANTS = [
         "a command is acknowledged when a majority has it on disk",
         killers=("proto/record", "sim")),
     Mutant(
-        "relearned-from-the-empty", "proto/lease/relearn.c", "if (heard == others)",
+        "relearned-from-the-empty", "proto/lease/recovery.c", "if (heard == others)",
         "if (heard > 0)",
         "two members that lost their disks do not recover from each other",
         killers=("scenario/state-lost-two-of-five",)),
     Mutant(
-        "relearned-from-one", "proto/lease/relearn.c",
+        "relearned-from-one", "proto/lease/recovery.c",
         "if (!is_enough && !all_new)", "if (heard == 0)",
         "a member that lost its disk votes only after hearing so many that nothing is missed",
         killers=("proto/member", "sim")),
@@ -190,7 +190,7 @@ MUTANTS = [
         "a member that lost its disk has heard a peer when it heard all pages of a heartbeat",
         killers=("scenario/state-lost-many-roles", "proto/whole")),
     Mutant(
-        "regained-from-memory", "proto/lease/ballot.c",
+        "regained-from-memory", "proto/lease/voting.c",
         "if (bids(m, r, p, CLAIM_HOLDING, now))\n\t\t\treturn 0;",
         "if (bids(m, r, p, CLAIM_HOLDING, now))\n\t\t\treturn member_bit(p);",
         "an owner regains a vote with a page that arrives, not for what it said last",
@@ -266,7 +266,7 @@ MUTANTS = [
         "only members that were without memory together may do without a majority",
         killers=("proto/peers", "sim")),
     Mutant(
-        "promise-not-relearned", "proto/lease/relearn.c",
+        "promise-not-relearned", "proto/lease/recovery.c",
         "m->abstain_until = instant_later(before, instant_plus(m->started_at, longest));",
         "(void)longest;",
         "a member that lost its disk abstains for the longest promise anybody knows of",
@@ -284,7 +284,7 @@ MUTANTS = [
         "a pause or resume that follows another command than it knew of is not carried out",
         killers=("scenario/pause-carried-out-once",)),
     Mutant(
-        "old-copy-trusted", "proto/lease/relearn.c",
+        "old-copy-trusted", "proto/lease/recovery.c",
         "\tdistrust_state(step);\n", "",
         "state that is older than what others remember of this member is as good as lost",
         killers=("scenario/state-put-back",)),
@@ -295,17 +295,17 @@ MUTANTS = [
         "an owner that hears of a later one has no lease, whatever its clock says",
         killers=("scenario/machine-paused-early",)),
     Mutant(
-        "clocks-not-compared", "proto/lease/clock_pause.c",
+        "clocks-not-compared", "proto/lease/clock_correction.c",
         "if (missed.ns > enough.ns) {", "if (missed.ns < 0) {",
         "an owner whose clock stood still for longer than its lease has none",
         killers=("scenario/machine-paused",)),
     Mutant(
-        "slew-is-not-lost", "proto/lease/slew.c",
+        "slew-is-not-lost", "proto/lease/clock_correction.c",
         "\t\tcount_lost(step->m, (struct span){behind.ns - slew->least.ns});\n", "",
         "what a slewed clock lost is taken off leases",
         killers=("scenario/slewed-clocks",)),
     Mutant(
-        "slew-is-not-gained", "proto/lease/slew.c",
+        "slew-is-not-gained", "proto/lease/clock_correction.c",
         "\t\tcount_gained(step->m, (struct span){slew->most.ns - behind.ns});\n", "",
         "what a slewed clock gained is added to promises",
         killers=("scenario/slewed-clocks",)),
@@ -372,23 +372,23 @@ MUTANTS = [
         "the owner's own disk counts only if it votes",
         killers=("proto/record",)),
     Mutant(
-        "no-abstention-after-old-copy", "proto/lease/relearn.c",
+        "no-abstention-after-old-copy", "proto/lease/recovery.c",
         "instant_later(m->abstain_until, instant_plus(step->now, m->longest_promise));",
         "instant_later(m->abstain_until, step->now);",
         "who was put back to an old state abstains from when it is found out",
         killers=("proto/peers",)),
     Mutant(
-        "off-of-any-age", "proto/fence/fence_news.c",
+        "off-of-any-age", "proto/fence/fence.c",
         ".off_after = instant_minus(echoed_at, ago),", ".off_after = step->now,",
         "an off frees only what was promised before it",
         killers=("proto/fence",)),
     Mutant(
-        "off-told-by-anybody", "proto/fence/fence_news.c",
+        "off-told-by-anybody", "proto/fence/fence.c",
         "if (!may_tell(m, r, news->teller))", "if (r >= m->role_count)",
         "only who could take the role says that its owner was off",
         killers=("proto/fence",)),
     Mutant(
-        "off-told-with-other-voters", "proto/fence/fence_news.c",
+        "off-told-with-other-voters", "proto/fence/fence.c",
         "if (!peer_same_voters(m, sender))", "if (sender == NO_MEMBER)",
         "an off is believed of who counts with the same voters",
         killers=("proto/fence",)),
@@ -415,17 +415,17 @@ MUTANTS = [
         "the own vote supports no more than its own promise covers",
         killers=("proto/lease",)),
     Mutant(
-        "hearsay-does-not-age", "proto/lease/clock_pause.c",
+        "hearsay-does-not-age", "proto/lease/clock_correction.c",
         "count_as_earlier(&peer->roles[r].fresh_until, missed);", "(void)missed;",
         "what was heard before a standstill is as old as it is",
         killers=("proto/clock_pause",)),
     Mutant(
-        "peers-do-not-age", "proto/lease/clock_pause.c",
+        "peers-do-not-age", "proto/lease/clock_correction.c",
         "count_as_earlier(&peer->fresh_until, missed);", "(void)missed;",
         "who was heard before a standstill is as long silent as it was",
         killers=("proto/clock_pause",)),
     Mutant(
-        "not-confirmed-after-a-gap", "proto/lease/clock_pause.c",
+        "not-confirmed-after-a-gap", "proto/lease/clock_correction.c",
         "\tm->reconfirm_since = step->now;\n\tstep_note(", "\tstep_note(",
         "after a long gap nothing is started before a majority has answered",
         killers=("proto/member",)),
@@ -458,7 +458,7 @@ MUTANTS = [
         "what may still run is said by the next life of the daemon, too",
         killers=("proto/overdue",)),
     Mutant(
-        "overdue-unsaid", "proto/lease/overdue.c",
+        "overdue-unsaid", "proto/lease/claim.c",
         "\tclaim->may_run = true;\n\tstep_changed(step);\n\toverdue_note(step, r);",
         "\tclaim->may_run = false;",
         "what nothing proves to be down is said by every member",

@@ -40,13 +40,13 @@ FILES = [
         "a voter does not grant a resource that it has promised under another name",
         killers=("proto/sharing", "sim/rolling")),
     Mutant(
-        "new-name-waits-for-nobody", "proto/explain/order.c",
+        "new-name-waits-for-nobody", "proto/explain/reload_order.c",
         "if (identities_meet(&before.setup->roles[r].identities, &wait->gets->identities) &&",
         "if (before.setup->role_count == 0 &&",
         "who moves a resource into a role with a new name waits for the owner of the old one",
         killers=("proto/order", "sim/rolling")),
     Mutant(
-        "replaced-while-it-seeks", "proto/lease/declared.c",
+        "replaced-while-it-seeks", "proto/lease/timing.c",
         "if (role->claim.state == CLAIM_SEEKING)\n\t\t\treturn false;", "",
         "a process that asks for votes does not end for the next one",
         killers=("proto/lease", "sim/rolling")),

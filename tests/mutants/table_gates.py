@@ -35,12 +35,12 @@ GATES = [
         "an owner without a gate sends no brief report, which would say that it has one",
         killers=("sim/gates",)),
     Mutant(
-        "gated-without-slew", "proto/lease/slew.c",
+        "gated-without-slew", "proto/lease/clock_correction.c",
         "end.ns - left / WORST", "end.ns",
         "the gate closes in time although a slew begins while the worker hangs",
         killers=("sim/gates",)),
     Mutant(
-        "gated-during-a-reload", "proto/lease/declared.c",
+        "gated-during-a-reload", "proto/lease/timing.c",
         " || role->claim.is_gated", "",
         "a reload waits for a lease that needs no gate",
         killers=("proto/gated",)),

@@ -143,11 +143,11 @@ GENERATIONS = [
         "learns-from-joining", "proto/state/voter_set.c", " && !said->is_joining", "",
         "nobody relearns a generation that a forced one has replaced", killers=SETTLE),
     Mutant(
-        "learns-from-unsettled", "proto/lease/relearn.c",
+        "learns-from-unsettled", "proto/lease/recovery.c",
         "(!m->chain.stored.is_unsettled || settle_is_vouched(m))", "true",
         "a member without memory learns of earlier generations, too", killers=SETTLE),
     Mutant(
-        "second-cluster", "proto/lease/relearn.c",
+        "second-cluster", "proto/lease/recovery.c",
         " && settle_may_be_new(m, heard == others, step->now)",
         "",
         "new members begin no cluster beside one that they hear", killers=SETTLE),
@@ -164,7 +164,7 @@ GENERATIONS = [
         "opens-without-records", "proto/voters/handover.c", "is_forced ? peer->is_learned :",
         "is_forced ? true :", "it opens with what all its voters know", killers=FORCED),
     Mutant(
-        "renews-before-open", "proto/lease/ballot.c", "if (chain_is_closed(step->m))", "if (false)",
+        "renews-before-open", "proto/lease/voting.c", "if (chain_is_closed(step->m))", "if (false)",
         "no vote is given or renewed until it is open", killers=FORCED),
     Mutant(
         "own-vote-stuck", "proto/lease/voter.c", "\t\tvoter->by = by;", "\t\t(void)by;",

@@ -37,12 +37,12 @@ LIES = [
         "a page that was not believed does not end the relearning",
         killers=("proto/liar_numbers",)),
     Mutant(
-        "first-start-beside-memory", "proto/lease/relearn.c",
+        "first-start-beside-memory", "proto/lease/recovery.c",
         "some_remember |= credible_is_ahead(m, p);", "",
         "it is no first start while somebody tells of high epochs",
         killers=("proto/liar_numbers",)),
     Mutant(
-        "disbelieved-witness-vouches", "proto/witness/passive_hear.c",
+        "disbelieved-witness-vouches", "proto/witness/passive.c",
         "m->relearning && has_disbelieved_vote(m)", "m->left && has_disbelieved_vote(m)",
         "nor does a vote of a passive witness that was not believed end it",
         killers=("proto/passive",)),
@@ -82,7 +82,7 @@ LIES = [
         "after the last counter a new owner counts from 0",
         killers=("proto/liar_numbers",)),
     Mutant(
-        "last-counter-keeps-its-owner", "proto/lease/superseded.c",
+        "last-counter-keeps-its-owner", "proto/lease/claim.c",
         " || record_is_last(&role->record)", "",
         "an owner that can write no record any more makes way",
         killers=("proto/liar_numbers",)),
@@ -92,7 +92,7 @@ LIES = [
         "a new owner has a higher epoch than the record",
         killers=("proto/liar_numbers",)),
     Mutant(
-        "any-promise-heard", "proto/lease/relearn.c",
+        "any-promise-heard", "proto/lease/recovery.c",
         "longest = promise_capped(longest);", "",
         "nobody abstains for a longer promise than there can be",
         killers=("proto/liar_numbers",)),

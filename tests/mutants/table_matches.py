@@ -21,12 +21,12 @@ MATCHES = [
         "only the two of a pair can make a digest",
         killers=("proto/pairing",)),
     Mutant(
-        "versions-wait-for-each-other", "proto/explain/version.c",
+        "versions-wait-for-each-other", "proto/explain/version_skew.c",
         "standings[view->candidates[i].member] == VERSION_NEAR &&", "",
         "two nodes with unsuitable versions do not leave the role to each other",
         killers=("proto/version", "scenario/versions-all-different")),
     Mutant(
-        "version-moves-to-failure", "proto/explain/version.c",
+        "version-moves-to-failure", "proto/explain/version_skew.c",
         "(view->claim == CLAIM_NONE || candidate->failures == 0)", "true",
         "a role is not handed over because of a version to a node where it has failed",
         killers=("proto/version",)),

@@ -5,34 +5,34 @@ from mutant import Mutant
 
 PASSIVE = [
     Mutant(
-        "witness-without-wait", "proto/witness/passive_hear.c", "instant_plus(since, promise)",
+        "witness-without-wait", "proto/witness/passive.c", "instant_plus(since, promise)",
         "since",
         "the vote of another is replaced only when its promise is over",
         killers=("proto/passive", "sim:passive")),
     Mutant(
-        "witness-by-own-timing", "proto/witness/passive_hear.c",
+        "witness-by-own-timing", "proto/witness/passive.c",
         "timing_promise((struct timing){.lease = vote->lease, .release = vote->release})",
         "timing_promise(step->m->timing)",
         "a vote binds for as long as its holder declared", killers=("proto/passive_harm",)),
     Mutant(
-        "witness-lease-shrinks", "proto/witness/passive_write.c",
+        "witness-lease-shrinks", "proto/witness/passive.c",
         "vote.lease = longer(old->lease, vote.lease);", "",
         "an earlier write of the holder may have declared a longer lease",
         killers=("proto/passive", "sim:passive")),
     Mutant(
-        "witness-release-shrinks", "proto/witness/passive_write.c",
+        "witness-release-shrinks", "proto/witness/passive.c",
         "vote.release = longer(old->release, vote.release);", "",
         "an earlier write of the holder may have declared a longer release",
         killers=("proto/passive", "sim:passive")),
     Mutant(
-        "witness-freed-before-down", "proto/witness/passive_write.c",
+        "witness-freed-before-down", "proto/witness/passive.c",
         "m->roles[r].claim.state == CLAIM_NONE ? free_vote",
         "m->roles[r].claim.state == CLAIM_NONE || m->roles[r].claim.state == CLAIM_RELEASING"
         " ? free_vote",
         "a vote is given back only when the resources are down",
         killers=("proto/passive", "sim:passive")),
     Mutant(
-        "witness-old-copy-counts", "proto/witness/passive_hear.c",
+        "witness-old-copy-counts", "proto/witness/passive.c",
         "votes->mark.version < passive->highest", "votes->mark.version == 0",
         "votes older than those that were read are nobody's",
         killers=("proto/passive", "sim:passive")),
@@ -57,7 +57,7 @@ PASSIVE = [
         "who does not know the last command gets no vote",
         killers=("proto/passive_harm",)),
     Mutant(
-        "witness-wait-before-start", "proto/witness/passive_hear.c",
+        "witness-wait-before-start", "proto/witness/passive.c",
         ": instant_plus(since, promise);", ": heard->known ? instant_plus(since, promise) : since;",
         "a member that starts waits for what it reads first", killers=("proto/passive_harm",)),
     Mutant(
@@ -78,7 +78,7 @@ PASSIVE = [
         "a claimant waits for the promise to another machine with its key",
         killers=("proto/passive_copy",)),
     Mutant(
-        "witness-of-other-voters", "proto/witness/passive_hear.c",
+        "witness-of-other-voters", "proto/witness/passive.c",
         "m->peers[w].voters = votes->voters;", "(void)w;",
         "a vote counts only among the voters that it was given among",
         killers=("proto/passive_harm",)),
@@ -88,12 +88,12 @@ PASSIVE = [
         "a witness that forgot is not started anew for a role whose owner has to be switched off",
         killers=("proto/passive_harm",)),
     Mutant(
-        "witness-forgets-sharing", "proto/witness/passive_hear.c", "\tplace_claimed(step, w);\n",
+        "witness-forgets-sharing", "proto/witness/passive.c", "\tplace_claimed(step, w);\n",
         "",
         "a resource that another node has up for a role of its file is not started",
         killers=("proto/passive_harm",)),
     Mutant(
-        "witness-freed-by-old-page", "proto/witness/passive_hear.c",
+        "witness-freed-by-old-page", "proto/witness/passive.c",
         "stamp_continues(page->stamp, heard->report.by))",
         "heard->report.by.incarnation == page->stamp.incarnation)",
         "a page says nothing about a vote that is newer", killers=("sim:passive",)),
@@ -104,7 +104,7 @@ PASSIVE = [
         "a role that the witness knows nothing of has no vote there",
         killers=("proto/passive_harm",)),
     Mutant(
-        "witness-paused-owner", "proto/witness/passive_hear.c", "\tend_superseded(step, w);\n", "",
+        "witness-paused-owner", "proto/witness/passive.c", "\tend_superseded(step, w);\n", "",
         "an owner whose clock stood still gives up when another has its vote",
         killers=("proto/passive_harm",)),
     Mutant(
@@ -112,20 +112,20 @@ PASSIVE = [
         "m->seq >= m->roles[r].claim.first_seq)", "m->seq > 0)",
         "a vote is dated by a page that says the claim", killers=("proto/passive_harm",)),
     Mutant(
-        "witness-vouches-too-early", "proto/witness/passive_hear.c",
+        "witness-vouches-too-early", "proto/witness/passive.c",
         "peer->vouches_late |= !instant_before(asked_at, m->abstain_until);",
         "peer->vouches_late = true;",
         "what was read during the abstention may lack an epoch",
         killers=("proto/passive_harm",)),
     Mutant(
-        "witness-dated-by-answer", "proto/witness/passive_hear.c",
+        "witness-dated-by-answer", "proto/witness/passive.c",
         "\trelearn_promise(step, promise);",
         "\tif (report.holder == m->self_id) report.by.seq = m->seq;\n"
         "relearn_promise(step, promise);",
         "its own name in a vote tells a claimant nothing about when it was given",
         killers=("proto/passive",)),
     Mutant(
-        "witness-unknown-is-done", "proto/witness/passive_hear.c", "\tif (passive->is_silent)\n",
+        "witness-unknown-is-done", "proto/witness/passive.c", "\tif (passive->is_silent)\n",
         "\tif (passive->writes & 1) m->peers[w].roles[0].report.by.seq = m->seq;\n"
         "if (passive->is_silent)\n",
         "a write without an answer renews nothing",
@@ -146,17 +146,17 @@ PASSIVE = [
         "if (patience.ns > 0)", "a request without an answer is given up",
         killers=("proto/passive",)),
     Mutant(
-        "witness-wait-from-request", "proto/witness/passive_hear.c",
+        "witness-wait-from-request", "proto/witness/passive.c",
         "heard->same_since : step->now;",
         "heard->same_since : m->passive.asked_at;",
         "the wait for a vote begins when the read has come back",
         killers=("proto/passive_wait",)),
     Mutant(
-        "witness-wait-of-a-lease", "proto/witness/passive_hear.c", "instant_plus(since, promise)",
+        "witness-wait-of-a-lease", "proto/witness/passive.c", "instant_plus(since, promise)",
         "instant_plus(since, vote->lease)", "the wait for a vote covers release and drift",
         killers=("proto/passive_wait",)),
     Mutant(
-        "witness-renewal-unseen", "proto/witness/passive_hear.c",
+        "witness-renewal-unseen", "proto/witness/passive.c",
         "stamp_equal(heard->report.by, report.by);", "true;", "each renewal begins the wait anew",
         killers=("proto/passive",)),
     Mutant(
@@ -181,7 +181,7 @@ PASSIVE = [
         "the highest version that was read survives a restart",
         killers=("proto/passive_wait",)),
     Mutant(
-        "witness-anew-without-leap", "proto/witness/passive_write.c",
+        "witness-anew-without-leap", "proto/witness/passive.c",
         "passive->highest + VERSION_LEAP",
         "passive->highest + 1",
         "a witness is started anew above all versions that others have read",
@@ -197,7 +197,7 @@ PASSIVE = [
         "an owner that has rebooted does not delay the request to the witness",
         killers=("proto/passive_wait",)),
     Mutant(
-        "witness-need-not-confirm-hold", "proto/lease/disarm.c",
+        "witness-need-not-confirm-hold", "proto/lease/hold.c",
         "if (p != m->setup->self &&", "if (p != m->setup->self && p != setup_passive(m->setup) &&",
         "no owner holds a role while a passive witness can vote for a node that has rebooted",
         killers=("scenario/passive-disarm-hold",)),

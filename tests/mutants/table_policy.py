@@ -40,7 +40,7 @@ POLICY = [
         "one bad link is no dropout",
         killers=("scenario/quarantine-excused",)),
     Mutant(
-        "disarmed-watchdog-for-ever", "proto/lease/disarm.c",
+        "disarmed-watchdog-for-ever", "proto/lease/hold.c",
         "!disarm_keeps(m, m->now)", "!m->disarm.said.holds",
         "the watchdog resets a host whose release hangs before failover resumes",
         killers=("scenario/disarm-watchdog",)),

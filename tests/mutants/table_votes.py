@@ -141,7 +141,7 @@ VOTES = [
         "!is_in_reach || !pay(step, peer)", "!is_in_reach || (!pay(step, peer) && epoch == 0)",
         "epochs that rise with each page keep no disk busy", killers=("proto/liar",)),
     Mutant(
-        "invented-roles-fill-the-table", "proto/lease/roles.c",
+        "invented-roles-fill-the-table", "proto/lease/role_table.c",
         "return count >= share(m);", "return count > ROLES_MAX;",
         "roles that one member invents leave places for those of others",
         killers=("proto/liar",)),
@@ -316,7 +316,7 @@ VOTES = [
         "and those for a longer timing",
         killers=("proto/retract",)),
     Mutant(
-        "retracts-a-correction", "proto/lease/slew.c",
+        "retracts-a-correction", "proto/lease/clock_correction.c",
         "\tretract_note_correction(m, m->now, gained);\n", "",
         "and what was added for a clock that ran fast",
         killers=("proto/retract",)),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/lease/clock_pause.c: a member whose clock stood still learns it from the clocks of the
+ * proto/lease/clock_correction.c: a member whose clock stood still learns it from the clocks of the
  * others.
  */
 #include "proto/member.h"

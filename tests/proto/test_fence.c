@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/fence/fence.c and proto/fence/fence_news.c: who is switched off, by whom and when, and what
+ * proto/fence/fence.c and proto/fence/fence.c: who is switched off, by whom and when, and what
  * is believed of it. alpha owns "ledger", beta is next; w1 votes.
  */
 #include "proto/member.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/fence/fence_status.c: who asks an agent whether an owner is off, when, and which answers
+ * proto/fence/power_status.c: who asks an agent whether an owner is off, when, and which answers
  * count. alpha owns "ledger", beta is next. A heartbeat takes 200 ms, a lease 2 s, a promise 2,550
  * ms.
  */

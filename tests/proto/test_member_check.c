@@ -3,7 +3,7 @@
  * Each rule of a member and of its claims, broken by hand in an owner that is as it should be; and
  * each rule of kept memory.
  */
-#include "proto/lease/member_check.h"
+#include "proto/lease/invariants.h"
 
 #include <check.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * proto/explain/note_word.c: every decision and every reason has a word of its own.
+ * proto/explain/note.c: every decision and every reason has a word of its own.
  */
-#include "proto/explain/note_word.h"
+#include "proto/explain/note.h"
 
 #include <check.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 /*
  * Who reads a file first in which a resource is in another role.
  */
-#include "proto/explain/order.h"
+#include "proto/explain/reload_order.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  */
 #include <check.h>
 
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 

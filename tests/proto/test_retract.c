@@ -6,7 +6,7 @@
 
 #include <check.h>
 
-#include "proto/lease/slew.h"
+#include "proto/lease/clock_correction.h"
 #include "tests/proto/cluster.h"
 #include "tests/suite.h"
 

@@ -2,7 +2,7 @@
 /*
  * Which members are too far from the others in their versions, and what they leave to others.
  */
-#include "proto/explain/version.h"
+#include "proto/explain/version_skew.h"
 
 #include <check.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 /*
  * A good vote, in which each rule is broken by hand.
  */
-#include "proto/lease/voter_check.h"
+#include "proto/lease/invariants.h"
 
 #include <check.h>
 

@@ -197,7 +197,7 @@ static bool all_have_arrived(const struct world *world)
 }
 
 /* A member that lost its disk waits so long for a passive witness that has no vote for some role
- * (passive_hear.c), and no change begins before. */
+ * (passive.c), and no change begins before. */
 static int64_t wait_for_store(const struct world *world)
 {
 	for (uint8_t h = 0; h < world->plan.member_count; h++)

@@ -353,8 +353,8 @@ static bool settle(struct run *run)
 
 enum { LAG_LEASES = 4 };
 
-/* That the clock of a machine stood still shows after two whiles of clock_pause.c; until then a
- * lease may end for it that was won since. */
+/* That the clock of a machine stood still shows after two whiles of clock_correction.c; until then
+ * a lease may end for it that was won since. */
 static bool let_pauses_show(struct run *run)
 {
 	struct world *world = run->world;

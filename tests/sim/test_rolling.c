@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/explain/order.h"
+#include "proto/explain/reload_order.h"
 #include "tests/sim/edit.h"
 #include "tests/sim/run.h"
 #include "tests/suite.h"

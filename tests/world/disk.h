@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 
 struct world;
 

@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 
 #include "tests/world/plan.h"
 

@@ -4,7 +4,7 @@
  */
 #include "tests/world/versions.h"
 
-#include "proto/explain/version.h"
+#include "proto/explain/version_skew.h"
 #include "tests/world/world.h"
 
 static void judge(const struct world *world, uint8_t h, struct instant now,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Hosts with different versions of failoverd: what daemon/observe/hosts.c makes of them, at each
- * deadline of a member. Decides nothing: proto/explain/version.h does.
+ * deadline of a member. Decides nothing: proto/explain/version_skew.h does.
  */
 #pragma once
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The rule of proto/explain/order.h, for a status document.
+ * The rule of proto/explain/reload_order.h, for a status document.
  */
 #include "daemon/cli/rollout/order.h"
 
@@ -13,7 +13,7 @@
 #include "config/type.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/io/file.h"
-#include "proto/explain/order.h"
+#include "proto/explain/reload_order.h"
 
 /* Of the cluster as it is, by the file in use and by the new one. */
 struct order {

@@ -14,7 +14,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/watchdog.h"
 #include "proto/base/quorum.h"
-#include "proto/explain/note_word.h"
+#include "proto/explain/note.h"
 
 /*
  * One function for each list: the nodes of a role, the paths to a member, the votes for a lease.

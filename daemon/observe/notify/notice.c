@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "proto/explain/note_word.h"
+#include "proto/explain/note.h"
 
 static const char ROLE[] = "FAILOVERD_ROLE=";
 

@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "proto/base/bytes.h"
-#include "proto/explain/note_word.h"
+#include "proto/explain/note.h"
 
 /*
  * Heads: 8 magic, 4 length, 4 whether it begins with an image, 8 checksum of these two and of the

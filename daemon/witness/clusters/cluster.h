@@ -17,7 +17,7 @@
 #include "proto/base/error.h"
 #include "proto/member.h"
 #include "proto/state/effect.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
 #include "proto/wire/admission.h"
 #include "proto/wire/auth.h"
 #include "proto/wire/heartbeat.h"

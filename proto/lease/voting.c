@@ -3,14 +3,14 @@
  * This member's votes, role by role: which claims are brought before the voter, and what follows
  * from its answer. The rules themselves stand in voter.c.
  */
-#include "proto/lease/ballot.h"
+#include "proto/lease/voting.h"
 
 #include <assert.h>
 
-#include "proto/lease/declared.h"
 #include "proto/lease/record.h"
 #include "proto/lease/retract.h"
 #include "proto/lease/sharing.h"
+#include "proto/lease/timing.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 #include "proto/state/step.h"

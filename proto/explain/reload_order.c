@@ -2,7 +2,7 @@
 /*
  * What this member would drop and another one not yet start would be up nowhere in between.
  */
-#include "proto/explain/order.h"
+#include "proto/explain/reload_order.h"
 
 #include <stddef.h>
 

@@ -7,7 +7,7 @@
  * of that is over. Each vote counts for what its own page declared (lease.c), so nothing rests on
  * the choice but peace.
  */
-#include "proto/lease/declared.h"
+#include "proto/lease/timing.h"
 
 static bool has_lease(const struct claim *claim, struct instant now)
 {

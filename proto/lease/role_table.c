@@ -9,7 +9,7 @@
  * has read it. A place is given back when no node has the role any more and no vote stands; with it
  * goes what operators decided for the role, so this waits until a place is needed.
  */
-#include "proto/lease/roles.h"
+#include "proto/lease/role_table.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a time daemon takes from the own clock: what slew.c offers to other steps of a member.
- * Private to proto/.
+ * What a time daemon takes from the own clock: what clock_correction.c offers to other steps of a
+ * member. Private to proto/.
  */
 #pragma once
 
@@ -24,3 +24,8 @@ struct instant slew_expected(const struct member *m, const struct claim *claim);
  * or gained since the last step of this one. */
 struct instant slew_kept_lease(const struct member *m, const struct claim *claim);
 struct instant slew_kept_promise(const struct member *m, uint8_t role);
+
+void clock_pause_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
+void clock_pause_update(struct step *step);
+/* Before m->now is set. */
+void clock_notice_gap(struct step *step);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Which timing the pages of this member declare, and so what voters promise for them.
- * What declared.c offers to other steps of a member.
+ * What timing.c offers to other steps of a member.
  * Private to proto/.
  */
 #pragma once

@@ -3,7 +3,7 @@
  * How a member finds out that it lost its memory, and when it has learned enough from the others to
  * vote again.
  */
-#include "proto/lease/relearn.h"
+#include "proto/lease/recovery.h"
 
 #include "proto/lease/epochs.h"
 #include "proto/lease/peer_limits.h"

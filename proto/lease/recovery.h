@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The beginning and the end of a loss of memory: what relearn.c offers to other steps of a member.
+ * The beginning and the end of a loss of memory: what recovery.c offers to other steps of a member.
  * Private to proto/.
  */
 #pragma once

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * This member's votes: what ballot.c offers to other steps of a member.
+ * This member's votes: what voting.c offers to other steps of a member.
  * Private to proto/.
  */
 #pragma once

@@ -7,8 +7,22 @@
  */
 #pragma once
 
+#include "proto/lease/voter.h"
 #include "proto/state/member_state.h"
-#include "proto/state/state.h"
+#include "proto/state/snapshot_state.h"
+
+/* --- voter_check:
+ * What is true of every vote between two steps. Finds the first rule that is broken and says its
+ * name; changes nothing and repairs nothing.
+ */
+
+/* The name of the first rule that does not hold at `now`; NULL: all of them do. */
+const char *voter_check(const struct voter *voter, struct instant now);
+
+/* --- claim_check:
+ * What is true of every claim of this member, and of what is up under it, between two steps. Finds
+ * the first rule that is broken and says its name; changes nothing and repairs nothing.
+ */
 
 /* After a step. The name of the first rule that does not hold; NULL: all of them do. */
 const char *member_check(const struct member *m);

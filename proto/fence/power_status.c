@@ -4,7 +4,7 @@
  * question switches nothing, so it needs none of the precautions of fence.c.
  *
  * Why "off" may end a promise at once: the agent read the power at some moment after it was asked.
- * That is all that fencing confirms, too, and it is reported in the same words (fence_news.c).
+ * That is all that fencing confirms, too, and it is reported in the same words (fence.c).
  * Whatever the node had up before that moment is gone, however long its lease would have lasted.
  * A voter frees only a vote that was last renewed before the question, for that incarnation or an
  * earlier one. So the answer may be of any age, and the node may have power again by now: it then
@@ -28,12 +28,12 @@
  * The same test shows whether this node could fence the owner at all (readiness.c). For that, every
  * agent that has a status is tested, even one whose "off" is never believed early.
  */
-#include "proto/fence/fence_status.h"
+#include "proto/fence/power_status.h"
 
 #include <assert.h>
 
 #include "proto/fence/fence.h"
-#include "proto/lease/disarm.h"
+#include "proto/lease/hold.h"
 #include "proto/lease/voter.h"
 #include "proto/state/peers.h"
 

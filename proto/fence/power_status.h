@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether a silent owner is off already: what fence_status.c offers to other steps of a member.
+ * Whether a silent owner is off already: what power_status.c offers to other steps of a member.
  * Private to proto/.
  */
 #pragma once

@@ -3,7 +3,7 @@
  * A member yields only to one whose version is near, and that one to nobody: two cannot wait for
  * each other.
  */
-#include "proto/explain/version.h"
+#include "proto/explain/version_skew.h"
 
 #include <stddef.h>
 #include <string.h>

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The rules of a member as a whole, those of its votes and claims, and those of kept memory.
+ */
+#include "proto/lease/invariants.h"
+
+#include <stddef.h>
+
+#include "proto/state/voter_set.h"
+
+/*
+ * The rules of a vote. Each follows from voter.c; together they say that a promise can
+ * be dated, that it is to somebody, and that its epoch will not be given away again.
+ */
+
+/* An epoch is given once: `top` refuses what it covers, so it covers what was given. */
+static bool a_granted_epoch_is_covered_by_top(const struct voter *voter)
+{
+	return voter->granted <= voter->top;
+}
+
+/* A seeker takes an epoch above all that the pages say was seen, so they never say less than what
+ * was used. */
+static bool top_is_covered_by_what_was_seen(const struct voter *voter)
+{
+	return voter->top <= voter->seen;
+}
+
+/* Epoch 0 and incarnation 0 mean "none"; a lease counts a vote only by both. */
+static bool a_promise_names_its_epoch_and_page(const struct voter *voter)
+{
+	return voter->holder == 0 || (voter->granted > 0 && voter->by.incarnation > 0);
+}
+
+/* A promise runs from the receipt of a page, so it was renewed before it ends, ... */
+static bool a_promise_ends_after_it_was_renewed(const struct voter *voter)
+{
+	return voter->holder == 0 || !instant_before(voter->until, voter->renewed_at);
+}
+
+/* ... and nothing was received in the future. */
+static bool a_promise_was_renewed_before_now(const struct voter *voter, struct instant now)
+{
+	return voter->holder == 0 || instant_reached(now, voter->renewed_at);
+}
+
+const char *voter_check(const struct voter *voter, struct instant now)
+{
+	if (!a_granted_epoch_is_covered_by_top(voter))
+		return "a granted epoch is covered by top";
+	if (!top_is_covered_by_what_was_seen(voter))
+		return "top is covered by what was seen";
+	if (!a_promise_names_its_epoch_and_page(voter))
+		return "a promise names its epoch and page";
+	if (!a_promise_ends_after_it_was_renewed(voter))
+		return "a promise ends after it was renewed";
+	if (!a_promise_was_renewed_before_now(voter, now))
+		return "a promise was renewed before now";
+	return NULL;
+}
+
+/*
+ * The rules of a claim. They say that nothing is up without a claim that others know of,
+ * and that no claim outlives its lease unnoticed. See election.c for the states, lease.c for the
+ * lease.
+ */
+
+/* What others hear as `none` frees their promises, and another member may start the role. */
+static bool nothing_is_up_without_a_claim(const struct role *role)
+{
+	return role->phase == PHASE_DOWN || role->claim.state == CLAIM_HOLDING ||
+	       role->claim.state == CLAIM_RELEASING;
+}
+
+/* Who gives the role up has asked for its end, and for nothing else since. */
+static bool a_release_stops_the_resources(const struct role *role)
+{
+	return role->claim.state != CLAIM_RELEASING || role->phase == PHASE_STOPPING;
+}
+
+/* Only what is to be down is told of as what may still run. */
+static bool what_may_run_is_being_released(const struct role *role)
+{
+	return !role->claim.may_run || role->claim.state == CLAIM_RELEASING;
+}
+
+/* Every grant is for an epoch. */
+static bool a_claim_has_an_epoch(const struct role *role)
+{
+	return role->claim.state == CLAIM_NONE || role->claim.epoch > 0;
+}
+
+/* The next attempt takes an epoch above what the own voter has seen, so no epoch is tried twice. */
+static bool the_own_voter_has_seen_the_epoch(const struct role *role)
+{
+	return role->claim.state == CLAIM_NONE || role->claim.epoch <= role->voter.seen;
+}
+
+/* A lease that ended is noticed in the step that comes after its end, and then it is no longer
+ * `holding` that the pages say: a voter would grant that anew. */
+static bool an_owner_has_a_lease(const struct role *role, struct instant now)
+{
+	return role->claim.state != CLAIM_HOLDING || instant_before(now, role->claim.lease_end);
+}
+
+/* A majority answered something that this member had sent. */
+static bool a_lease_was_confirmed_before_now(const struct role *role, struct instant now)
+{
+	return role->claim.state != CLAIM_HOLDING || instant_reached(now, role->claim.confirmed_at);
+}
+
+/* Nobody seeks for ever: others wait for a seeker. */
+static bool a_seeker_withdraws_in_time(const struct role *role, struct instant now)
+{
+	return role->claim.state != CLAIM_SEEKING ||
+	       instant_before(now, role->claim.policy.deadline);
+}
+
+/* An answer says what a majority stored under this member's lease. */
+static bool only_an_owner_carries_out_commands(const struct role *role)
+{
+	return !role->operation.active || role->claim.state == CLAIM_HOLDING;
+}
+
+/* What the pages say is on disk was known before it was written. */
+static bool the_disk_knows_nothing_newer(const struct role *role)
+{
+	return !record_newer(&role->stored, &role->record);
+}
+
+/* The name of the first rule that does not hold for `role` at `now`; NULL: all of them do. */
+static const char *claim_check(const struct role *role, struct instant now)
+{
+	if (!nothing_is_up_without_a_claim(role))
+		return "nothing is up without a claim";
+	if (!a_release_stops_the_resources(role))
+		return "a release stops the resources";
+	if (!what_may_run_is_being_released(role))
+		return "what may run is being released";
+	if (!a_claim_has_an_epoch(role))
+		return "a claim has an epoch";
+	if (!the_own_voter_has_seen_the_epoch(role))
+		return "the own voter has seen the epoch";
+	if (!an_owner_has_a_lease(role, now))
+		return "an owner has a lease";
+	if (!a_lease_was_confirmed_before_now(role, now))
+		return "a lease was confirmed before now";
+	if (!a_seeker_withdraws_in_time(role, now))
+		return "a seeker withdraws in time";
+	if (!only_an_owner_carries_out_commands(role))
+		return "only an owner carries out commands";
+	if (!the_disk_knows_nothing_newer(role))
+		return "the disk knows nothing newer";
+	return NULL;
+}
+
+/* --- the member */
+
+static bool its_tables_are_within_their_limits(const struct member *m)
+{
+	return m->role_count >= m->setup->role_count && m->role_count <= ROLES_MAX &&
+	       m->request_count <= REQUESTS_MAX && m->owed_count <= ANSWERS_MAX;
+}
+
+/* What no disk holds is not relied on. */
+static bool nothing_is_stored_that_was_not_asked_for(const struct member *m)
+{
+	return m->persisted <= m->generation && m->reserved_on_disk <= m->reserved_epoch;
+}
+
+/* Votes count against the set; with none in it nobody would be a majority. */
+static bool somebody_has_a_vote(const struct member *m)
+{
+	return m->voters.count > 0 && m->voters.count <= MEMBERS_MAX;
+}
+
+/* A voter that may have promised more than it remembers gives nothing until that is over. */
+static bool it_abstains_until_its_promises_are_over(const struct member *m)
+{
+	return m->abstaining == (instant_before(m->now, m->abstain_until) || chain_is_closed(m));
+}
+
+/* A deadline that lies in the past would wake it for ever; ... */
+static bool it_sleeps_until_something_is_due(const struct member *m)
+{
+	return instant_before(m->now, m->wake);
+}
+
+/* ... and one that it sleeps through would leave the others without a word. */
+static bool it_wakes_for_the_next_heartbeat(const struct member *m)
+{
+	return m->persisted < m->incarnation_generation ||
+	       (instant_before(m->now, m->next_heartbeat) &&
+	        !instant_before(m->next_heartbeat, m->wake));
+}
+
+/* Its last word is `none` for every role. */
+static bool it_leaves_without_a_claim(const struct member *m)
+{
+	for (uint8_t r = 0; m->left && r < m->role_count; r++)
+		if (m->roles[r].claim.state != CLAIM_NONE)
+			return false;
+	return !m->left || m->leaving;
+}
+
+static const char *whole_check(const struct member *m)
+{
+	if (!its_tables_are_within_their_limits(m))
+		return "its tables are within their limits";
+	if (!nothing_is_stored_that_was_not_asked_for(m))
+		return "nothing is stored that was not asked for";
+	if (!somebody_has_a_vote(m))
+		return "somebody has a vote";
+	if (!it_abstains_until_its_promises_are_over(m))
+		return "it abstains until its promises are over";
+	if (!it_sleeps_until_something_is_due(m))
+		return "it sleeps until something is due";
+	if (!it_wakes_for_the_next_heartbeat(m))
+		return "it wakes for the next heartbeat";
+	if (!it_leaves_without_a_claim(m))
+		return "it leaves without a claim";
+	return NULL;
+}
+
+const char *member_check(const struct member *m)
+{
+	const char *broken = whole_check(m);
+	for (uint8_t r = 0; r < m->role_count && broken == NULL; r++)
+		broken = voter_check(&m->roles[r].voter, m->now);
+	for (uint8_t r = 0; r < m->setup->role_count && broken == NULL; r++)
+		broken = claim_check(&m->roles[r], m->now);
+	return broken;
+}
+
+/* --- kept memory */
+
+static struct voter voter_of(const struct kept_role *kept)
+{
+	return (struct voter){.holder = kept->holder,
+	                      .granted = kept->granted,
+	                      .by = kept->by,
+	                      .until = kept->until,
+	                      .renewed_at = kept->renewed_at,
+	                      .endless = kept->endless,
+	                      .top = kept->top,
+	                      .seen = kept->top};
+}
+
+/* One that read another number would take an owner for none, or the reverse. */
+static bool its_states_exist(const struct kept_role *kept)
+{
+	return (unsigned)kept->claim < CLAIM_STATES && (unsigned)kept->phase < ROLE_PHASES &&
+	       (unsigned)kept->reason < RELEASE_REASONS;
+}
+
+/* Resources are taken over by their epoch. */
+static bool what_is_up_has_an_epoch(const struct kept_role *kept)
+{
+	return kept->phase == PHASE_DOWN ||
+	       ((kept->claim == CLAIM_HOLDING || kept->claim == CLAIM_RELEASING) &&
+	        kept->claim_epoch > 0);
+}
+
+static const char *kept_role_check(const struct kept_role *kept, struct instant now)
+{
+	struct voter voter = voter_of(kept);
+	if (kept->role == 0)
+		return "every role has a name";
+	if (!its_states_exist(kept))
+		return "its states exist";
+	if (!what_is_up_has_an_epoch(kept))
+		return "what is up has an epoch";
+	return voter_check(&voter, now);
+}
+
+const char *kept_check(const struct kept *kept, struct instant now)
+{
+	const char *broken = NULL;
+	if (kept->role_count > ROLES_MAX || kept->peer_count > MEMBERS_MAX)
+		return "its tables are within their limits";
+	for (uint8_t r = 0; r < kept->role_count && broken == NULL; r++)
+		broken = kept_role_check(&kept->roles[r], now);
+	return broken;
+}
