@@ -11,7 +11,6 @@ proto_sources = files(
   'base/stamp.c',
   'explain/forecast.c',
   'explain/note.c',
-  'explain/note_text.c',
   'explain/reload_order.c',
   'explain/silent_paths.c',
   'explain/version_skew.c',

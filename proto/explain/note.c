@@ -1,14 +1,280 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One function for each sentence, and the table that names them; see note.h.
+ * The journal's word, the level and the sentence of each note. A sentence is a template, or a
+ * function where it has variants.
  */
 #include "proto/explain/note.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
-#include "proto/explain/note_text.h"
+#include "proto/base/generation.h"
+#include "proto/base/limits.h"
+#include "proto/base/setup.h"
+#include "proto/state/effect.h"
+
+/* The parts of a note as text. */
+struct words {
+	const struct note *note;
+	char role[NAME_BYTES + 8];
+	const char *peer, *other;
+	char constraint[CONSTRAINT_TEXT_BYTES];
+	char span[32];
+};
+
+static const char *note_refusal_text(uint8_t reason)
+{
+	static const char *const texts[REFUSAL_REASONS] = {
+	    [REFUSED_PROMISED] = "this vote is promised to another node",
+	    [REFUSED_ABSTAINING] = "this member abstains: its earlier promises are unknown",
+	    [REFUSED_RELEARNING] = "this member lost its state and has not heard a majority yet",
+	    [REFUSED_OLD_EPOCH] = "the epoch is not above those granted before",
+	    [REFUSED_SHARED] = "a resource of it is promised to another node in another role",
+	    [REFUSED_OLD_RECORD] = "the candidate has not seen the latest operator command yet",
+	    [REFUSED_NOT_STORED] = "this member has not stored on disk what a vote needs",
+	};
+	return reason < REFUSAL_REASONS ? texts[reason] : "?";
+}
+
+static const char *note_release_text(uint8_t reason)
+{
+	static const char network[] =
+	    "no member hears this node on the network of its address, where another node is heard; "
+	    "check the cable, the port and its VLAN";
+	static const char *const texts[RELEASE_REASONS] = {
+	    [RELEASE_MOVE] = "moved by an operator",
+	    [RELEASE_STOP] = "stopped by an operator",
+	    [RELEASE_FAILED] = "failed on this node",
+	    [RELEASE_UNFIT] = "this node cannot run it now",
+	    [RELEASE_LEAVE] = "this daemon is shutting down",
+	    [RELEASE_FAILBACK] = "failback to a preferred node",
+	    [RELEASE_RESTARTED] = "the daemon came back after the lease had expired",
+	    [RELEASE_NETWORK] = network,
+	    [RELEASE_RETIRED] = "the configuration no longer lets this node own it",
+	    [RELEASE_CONSTRAINT] = "another role does not allow it here",
+	};
+	return reason < RELEASE_REASONS ? texts[reason] : "?";
+}
+
+const char *obstacle_text(enum obstacle obstacle)
+{
+	static const char *const texts[OBSTACLES] = {
+	    [OBSTACLE_NONE] = "nothing",
+	    [OBSTACLE_UNWANTED] = "stopped by an operator",
+	    [OBSTACLE_DISARMED] = "the cluster is disarmed, and another node owned it last",
+	    [OBSTACLE_UNFIT] = "it is not ready",
+	    [OBSTACLE_CONSTRAINT] = "another role does not allow it here",
+	    [OBSTACLE_DISK] = "it has not stored on disk what a claim needs",
+	    [OBSTACLE_RELEASING] = "its own resources are not down yet",
+	    [OBSTACLE_ABSTAINING] = "it abstains until every promise it may have given has expired",
+	    [OBSTACLE_RELEARNING] = "it lost its state and has not heard enough other members yet",
+	    [OBSTACLE_PROMISED] = "its own vote is promised to another node",
+	    [OBSTACLE_CLAIMED] = "another node claims it",
+	    [OBSTACLE_SHARED] =
+		"a resource of it may still be up in another role, as configured on another node",
+	    [OBSTACLE_QUORUM] = "too few voters are reachable",
+	    [OBSTACLE_VOTES] = "the other voters have promised or withhold their votes",
+	    [OBSTACLE_BOOT] = "a preferred node may still be booting or reloading",
+	    [OBSTACLE_SUCCESSOR] = "the node it was handed to has precedence",
+	    [OBSTACLE_FENCING] = "the last owner is being fenced first",
+	    [OBSTACLE_FENCE_TURN] = "a higher-ranked node has to fence the last owner first",
+	    [OBSTACLE_FENCE_FAILED] = "the last owner could not be fenced from here",
+	    [OBSTACLE_FLAPPING] = "it has failed over too often, and waits before it does again",
+	    [OBSTACLE_RETRIED] = "its failures seem to share a cause, so its last owner retries it",
+	    [OBSTACLE_RESERVED] = "other roles have to reach their nodes first",
+	    [OBSTACLE_NO_FENCE] =
+		("the last owner has to be fenced first, and this node has no fence agent for it"),
+	};
+	return texts[obstacle];
+}
+
+static void note_seeking(const struct words *w, char *out, size_t size)
+{
+	char higher[48];
+	snprintf(higher, sizeof higher, "%" PRIu32 " higher-ranked candidate%s", w->note->count,
+	         w->note->count == 1 ? "" : "s");
+	snprintf(out, size, "%s: requesting votes at epoch %" PRIu64 ": no owner; %s", w->role,
+	         w->note->epoch, w->note->count == 0 ? "highest-ranked candidate" : higher);
+}
+
+static void note_deferred(const struct words *w, char *out, size_t size)
+{
+	const bool is_known = w->note->detail < RELEASE_REASONS;
+	snprintf(out, size, "%s: release at epoch %" PRIu64 " deferred during maintenance: %s",
+	         w->role, w->note->epoch,
+	         is_known ? release_word((enum release_reason)w->note->detail) : "?");
+}
+
+static void note_refused(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s: no vote for %s at epoch %" PRIu64 ": %s", w->role, w->peer,
+	         w->note->epoch, note_refusal_text(w->note->detail));
+}
+
+static void note_releasing(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s: releasing at epoch %" PRIu64 ": %s%s%s", w->role, w->note->epoch,
+	         w->constraint[0] != '\0' ? w->constraint : note_release_text(w->note->detail),
+	         w->note->peer == NO_MEMBER ? "" : "; next is ",
+	         w->note->peer == NO_MEMBER ? "" : w->peer);
+}
+
+static void note_released(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s: released epoch %" PRIu64 " after %s%s%s", w->role, w->note->epoch,
+	         w->span, w->note->peer == NO_MEMBER ? "" : ", for ",
+	         w->note->peer == NO_MEMBER ? "" : w->peer);
+}
+
+static void note_failed_here(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "%s: failed on this node at epoch %" PRIu64 " (%" PRIu32 " time%s); will not be "
+	         "retried here for %s",
+	         w->role, w->note->epoch, w->note->count, w->note->count == 1 ? "" : "s", w->span);
+}
+
+static void note_unfit(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s: this node cannot own it: %s", w->role,
+	         unfit_word((enum unfit)w->note->detail));
+}
+
+static void note_wanted(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s: wanted %s, requested on %s", w->role,
+	         wanted_word((enum wanted)w->note->detail), w->peer);
+}
+
+static void note_restarting(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s: %s in place, requested on %s", w->role,
+	         w->note->detail != 0 ? "reload" : "restart", w->peer);
+}
+
+static void note_unowned(const struct words *w, char *out, size_t size)
+{
+	bool is_unfit = w->note->detail == OBSTACLE_UNFIT;
+	snprintf(out, size, "%s: no owner for %s; this node cannot acquire it: %s%s%s%s", w->role,
+	         w->span,
+	         w->constraint[0] != '\0' ? w->constraint
+	                                  : obstacle_text((enum obstacle)w->note->detail),
+	         is_unfit ? ": " : "", is_unfit ? unfit_word((enum unfit)w->note->count) : "",
+	         w->note->total > 0 ? "; otherwise it would have failed over to this node" : "");
+}
+
+static void note_generation(const struct words *w, char *out, size_t size)
+{
+	const struct note *note = w->note;
+	const char *who = note->peer == NO_MEMBER ? "a former member" : w->peer;
+	const char *what = note->total != 0 ? " has no vote for now (dynamic)" : " has no vote";
+	if (note->detail == CHANGE_ADD)
+		what = " has a vote";
+	if (note->detail == CHANGE_ADD && note->peer == NO_MEMBER)
+		who = "a member that this file does not name";
+	if (note->detail != CHANGE_ADD && note->detail != CHANGE_REMOVE) {
+		who = "";
+		what =
+		    note->detail == CHANGE_RENEW ? "the voters stay" : "caught up with the others";
+	}
+	snprintf(out, size, "generation %" PRIu64 ": %s%s; a majority is %" PRIu32 " of %" PRIu32,
+	         note->epoch, who, what, note->count / 2 + 1, note->count);
+}
+
+static void note_forced(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "quorum was forced on %s%s: %s",
+	         w->note->peer == NO_MEMBER ? "a former member" : w->peer,
+	         w->note->detail != 0 ? ", with no other member running" : "",
+	         w->note->text == NULL ? "" : w->note->text);
+}
+
+static void note_clock_slewed(const struct words *w, char *out, size_t size)
+{
+	const uint32_t ppm = w->note->count;
+
+	snprintf(out, size,
+	         "the clock of this host runs %u.%u %% %s, more than the %d %% that promises allow "
+	         "for: a time daemon slews it (chrony: maxslewrate); %s meanwhile",
+	         ppm / 10000, ppm / 1000 % 10, w->note->detail == 1 ? "fast" : "slow",
+	         DRIFT_PER_MILLE / 10,
+	         w->note->detail == 1 ? "promises are longer" : "leases are shorter");
+}
+
+static void note_fencing(const struct words *w, char *out, size_t size)
+{
+	const bool is_pair = w->note->role == 0;
+	snprintf(out, size, "%s%sfencing %s (incarnation %" PRIu64 ", at most %s): %s", w->role,
+	         is_pair ? "" : ": ", w->peer, w->note->epoch, w->span,
+	         is_pair ? "this node continues alone once it is off"
+	                 : "it may still run the role, without quorum for a lease");
+}
+
+static void note_alone_not_stored(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "cannot continue without %s: the state is not stored; %s until a write succeeds",
+	         w->peer, w->note->detail != 0 ? "silent" : "waiting");
+}
+
+static void note_fence_failed(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         "%s could not be fenced (%" PRIu32
+	         " time%s in a row); not taking over its roles, retrying in %s",
+	         w->peer, w->note->count, w->note->count == 1 ? "" : "s", w->span);
+}
+
+static void note_freed_by_off(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size, "%s: vote for %s at epoch %" PRIu64 " is free: %s %s", w->role, w->peer,
+	         w->note->epoch, w->other,
+	         w->note->count != 0 ? "reports that node powered off" : "had that node fenced");
+}
+
+static void note_status_fails(const struct words *w, char *out, size_t size)
+{
+	snprintf(out, size,
+	         w->note->count != 0
+	             ? "the fence agent of %s reports it off, although it was heard just before: "
+	               "check the agent, then reload"
+	             : "the fence agent of %s reports no status: fencing with it is likely to fail",
+	         w->peer);
+}
+
+static void note_may_run(const struct words *w, char *out, size_t size)
+{
+	if (w->note->peer == NO_MEMBER && w->note->span.ns < 0)
+		snprintf(out, size,
+		         "%s: epoch %" PRIu64 " may still run here: a stop has failed; keeping the "
+		         "lease until it succeeds or an operator clears it",
+		         w->role, w->note->epoch);
+	else if (w->note->peer == NO_MEMBER)
+		snprintf(out, size,
+		         "%s: epoch %" PRIu64
+		         " may still run here: not confirmed down %s after its lease expired; "
+		         "other nodes may start it; repeating the stop",
+		         w->role, w->note->epoch, w->span);
+	else
+		snprintf(out, size,
+		         "%s: may still run on %s, too: epoch %" PRIu64
+		         " is not confirmed down there",
+		         w->role, w->peer, w->note->epoch);
+}
+
+static void note_witness_empty(const struct words *w, char *out, size_t size)
+{
+	const char *why = w->note->count == 0
+	                      ? "has no votes yet"
+	                      : "has lost votes, as when a backup or an empty disk takes its place";
+
+	snprintf(out, size,
+	         "%s %s: it votes after a minute with a majority of members that have their state; "
+	         "without them it takes force-quorum",
+	         w->peer, why);
+}
 
 static void span_words(struct span span, char *out, size_t size)
 {
@@ -51,46 +317,10 @@ static void joined(const struct words *w, char *out, size_t size)
 	         waits ? ", because its earlier promises are unknown" : "");
 }
 
-static void state_lost(const struct words *w, char *out, size_t size)
-{
-	(void)w;
-	snprintf(out, size,
-	         "no usable state is stored here: does not vote until epochs and commands are "
-	         "recovered from enough other members");
-}
-
 static void relearned(const struct words *w, char *out, size_t size)
 {
 	snprintf(out, size, "recovered its state from %" PRIu32 " other member%s", w->note->count,
 	         w->note->count == 1 ? "" : "s");
-}
-
-static void abstention_over(const struct words *w, char *out, size_t size)
-{
-	(void)w;
-	snprintf(out, size, "may vote: every promise given before the start has expired");
-}
-
-static void peer_heard(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "%s is reachable (incarnation %" PRIu64 ")", w->peer, w->note->epoch);
-}
-
-static void peer_silent(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "%s is unreachable: no heartbeat for %s", w->peer, w->span);
-}
-
-static void peer_leaving(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "%s is shutting down", w->peer);
-}
-
-static void peer_one_way(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s is heard but does not hear this member: check the network from here to %s",
-	         w->peer, w->peer);
 }
 
 static void path_silent(const struct words *w, char *out, size_t size)
@@ -111,56 +341,6 @@ static void path_heard(const struct words *w, char *out, size_t size)
 	bool is_all = w->note->peer == NO_MEMBER;
 	snprintf(out, size, "network %" PRIu32 "%s%s works again", w->note->count,
 	         is_all ? "" : " to ", is_all ? "" : w->peer);
-}
-
-static void config_differs(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "%s has a different configuration: deploy the same file", w->peer);
-}
-
-static void quorum_seen(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "quorum: %" PRIu32 " of %" PRIu32 " voters are reachable",
-	         w->note->count, w->note->total);
-}
-
-static void quorum_lost(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "no quorum: only %" PRIu32 " of %" PRIu32 " voters are reachable; "
-	         "no role can be acquired here",
-	         w->note->count, w->note->total);
-}
-
-static void too_far(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "this node cannot own roles: the round trip to a majority of the voters is longer "
-	         "than half the lease of %s; configure a longer lease",
-	         w->span);
-}
-
-static void near_enough(const struct words *w, char *out, size_t size)
-{
-	(void)w;
-	snprintf(out, size, "a majority of the voters answers fast enough for the lease again");
-}
-
-static void promise_lapsed(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "every longer promise has expired: after a reboot this member abstains for %s",
-	         w->span);
-}
-
-static void paused(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "paused, requested on %s: acquires no roles", w->peer);
-}
-
-static void resumed(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "resumed, requested on %s", w->peer);
 }
 
 static void disarmed(const struct words *w, char *out, size_t size)
@@ -199,176 +379,216 @@ static void incarnation_taken(const struct words *w, char *out, size_t size)
 		         w->note->epoch);
 }
 
-static void epochs_reserved(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "reserving epochs up to %" PRIu64 " on disk", w->note->epoch);
-}
-
-static void disbelieved(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s reports epoch %" PRIu64
-	         ", which is not believed: far beyond what this member knows, or rising too fast; "
-	         "does somebody else have the key of %s?",
-	         w->peer, w->note->epoch, w->peer);
-}
-
-static void incarnation_disbelieved(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s reports incarnation %" PRIu64
-	         " of this member, which no second member confirms: not believed",
-	         w->peer, w->note->epoch);
-}
-
-static void record_disbelieved(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s: %s reports new commands all the time: only one a second is believed; does "
-	         "somebody else have the key of %s?",
-	         w->role, w->peer, w->peer);
-}
-
-static void left_out(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s changes what it reports all the time: only one line a second about it is "
-	         "logged; does somebody else have the key of %s?",
-	         w->peer, w->peer);
-}
-
-static void unlisted(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s: %s claims it, but is not among its nodes here, nor in a configuration that "
-	         "a second member has: ignored",
-	         w->role, w->peer);
-}
-
-static void too_many_roles(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s claims more than %" PRIu32
-	         " roles that no other member has: the others get no vote here until a second node "
-	         "or this member has read the same configuration",
-	         w->peer, w->note->count);
-}
-
-static void pause_noticed(const struct words *w, char *out, size_t size)
-{
-	snprintf(
-	    out, size,
-	    "this process was not scheduled for %s; starting nothing until a majority confirms",
-	    w->span);
-}
-
-static void quarantined(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size,
-	         "%s has dropped out %" PRIu32 " times: in quarantine for %s; it acquires "
-	         "only roles that no other node can",
-	         w->peer, w->note->count, w->span);
-}
-
-static void quarantine_cleared(const struct words *w, char *out, size_t size)
-{
-	snprintf(out, size, "%s is out of quarantine: cleared by an operator", w->peer);
-}
-
+/* One row for each note. failoverd-status(5) lists the words under JOURNAL. */
+/* clang-format off */
 static const struct sentence {
+	const char *word;
 	enum note_level level;
+	const char *text; /* for expand(); NULL: `write` makes it */
 	void (*write)(const struct words *words, char *out, size_t size);
 } sentences[NOTES] = {
-    [NOTE_JOINED] = {LEVEL_INFO, joined},
-    [NOTE_STATE_LOST] = {LEVEL_WARNING, state_lost},
-    [NOTE_RELEARNED] = {LEVEL_INFO, relearned},
-    [NOTE_ABSTENTION_OVER] = {LEVEL_INFO, abstention_over},
-    [NOTE_PEER_HEARD] = {LEVEL_INFO, peer_heard},
-    [NOTE_PEER_SILENT] = {LEVEL_WARNING, peer_silent},
-    [NOTE_PEER_LEAVING] = {LEVEL_INFO, peer_leaving},
-    [NOTE_PEER_ONE_WAY] = {LEVEL_WARNING, peer_one_way},
-    [NOTE_VOTERS_DIFFER] = {LEVEL_ERROR, note_voters_differ},
-    [NOTE_CONFIG_DIFFERS] = {LEVEL_WARNING, config_differs},
-    [NOTE_FILE_VOTERS_DIFFER] = {LEVEL_ERROR, note_file_voters_differ},
-    [NOTE_QUORUM_SEEN] = {LEVEL_INFO, quorum_seen},
-    [NOTE_QUORUM_LOST] = {LEVEL_ERROR, quorum_lost},
-    [NOTE_SEEKING] = {LEVEL_INFO, note_seeking},
-    [NOTE_WITHDRAWN] = {LEVEL_INFO, note_withdrawn},
-    [NOTE_TAKEN] = {LEVEL_WARNING, note_taken},
-    [NOTE_UP] = {LEVEL_WARNING, note_up},
-    [NOTE_GRANTED] = {LEVEL_INFO, note_granted},
-    [NOTE_REFUSED] = {LEVEL_INFO, note_refused},
-    [NOTE_LEASE_OVER] = {LEVEL_ERROR, note_lease_over},
-    [NOTE_STALLED] = {LEVEL_ERROR, note_stalled},
-    [NOTE_LEASE_SHORT] = {LEVEL_WARNING, note_lease_short},
-    [NOTE_TOO_FAR] = {LEVEL_ERROR, too_far},
-    [NOTE_NEAR_ENOUGH] = {LEVEL_INFO, near_enough},
-    [NOTE_PROMISE_LAPSED] = {LEVEL_INFO, promise_lapsed},
-    [NOTE_RELEASING] = {LEVEL_WARNING, note_releasing},
-    [NOTE_RELEASED] = {LEVEL_WARNING, note_released},
-    [NOTE_FAILED_HERE] = {LEVEL_ERROR, note_failed_here},
-    [NOTE_UNFIT] = {LEVEL_WARNING, note_unfit},
-    [NOTE_FIT] = {LEVEL_INFO, note_fit},
-    [NOTE_WANTED] = {LEVEL_WARNING, note_wanted},
-    [NOTE_PAUSED] = {LEVEL_WARNING, paused},
-    [NOTE_RESUMED] = {LEVEL_WARNING, resumed},
-    [NOTE_RESTARTING] = {LEVEL_INFO, note_restarting},
-    [NOTE_CLEARED] = {LEVEL_WARNING, note_cleared},
-    [NOTE_REQUEST_REFUSED] = {LEVEL_WARNING, request_refused},
-    [NOTE_INCARNATION_TAKEN] = {LEVEL_WARNING, incarnation_taken},
-    [NOTE_EPOCHS_RESERVED] = {LEVEL_DEBUG, epochs_reserved},
-    [NOTE_SHARED] = {LEVEL_WARNING, note_shared},
-    [NOTE_OWNER_SEEN] = {LEVEL_WARNING, note_owner_seen},
-    [NOTE_PAUSE_NOTICED] = {LEVEL_WARNING, pause_noticed},
-    [NOTE_UNOWNED] = {LEVEL_ERROR, note_unowned},
-    [NOTE_FENCING] = {LEVEL_WARNING, note_fencing},
-    [NOTE_FENCED] = {LEVEL_WARNING, note_fenced},
-    [NOTE_FENCE_FAILED] = {LEVEL_ERROR, note_fence_failed},
-    [NOTE_FENCE_CANCELLED] = {LEVEL_WARNING, note_fence_cancelled},
-    [NOTE_FREED_BY_OFF] = {LEVEL_WARNING, note_freed_by_off},
-    [NOTE_NOT_OFF] = {LEVEL_ERROR, note_not_off},
-    [NOTE_CALLED_OFF] = {LEVEL_ERROR, note_called_off},
-    [NOTE_CLOCK_STOOD] = {LEVEL_WARNING, note_clock_stood},
-    [NOTE_CLOCK_SLEWED] = {LEVEL_WARNING, note_clock_slewed},
-    [NOTE_CLOCK_STEADY] = {LEVEL_INFO, note_clock_steady},
-    [NOTE_PATH_SILENT] = {LEVEL_WARNING, path_silent},
-    [NOTE_PATH_HEARD] = {LEVEL_INFO, path_heard},
-    [NOTE_MAY_RUN] = {LEVEL_ERROR, note_may_run},
-    [NOTE_PROVEN_DOWN] = {LEVEL_WARNING, note_proven_down},
-    [NOTE_DISBELIEVED] = {LEVEL_ERROR, disbelieved},
-    [NOTE_INCARNATION_DISBELIEVED] = {LEVEL_ERROR, incarnation_disbelieved},
-    [NOTE_RECORD_DISBELIEVED] = {LEVEL_ERROR, record_disbelieved},
-    [NOTE_FOUND_OFF] = {LEVEL_WARNING, note_found_off},
-    [NOTE_STATUS_WORKS] = {LEVEL_INFO, note_status_works},
-    [NOTE_STATUS_FAILS] = {LEVEL_WARNING, note_status_fails},
-    [NOTE_LEFT_OUT] = {LEVEL_ERROR, left_out},
-    [NOTE_UNLISTED] = {LEVEL_ERROR, unlisted},
-    [NOTE_TOO_MANY_ROLES] = {LEVEL_ERROR, too_many_roles},
-    [NOTE_WAITS] = {LEVEL_INFO, note_waits},
-    [NOTE_WAITED] = {LEVEL_WARNING, note_waited},
-    [NOTE_DEFERRED] = {LEVEL_WARNING, note_deferred},
-    [NOTE_HELD] = {LEVEL_ERROR, note_held},
-    [NOTE_FLAPS] = {LEVEL_WARNING, note_flaps},
-    [NOTE_QUARANTINED] = {LEVEL_WARNING, quarantined},
-    [NOTE_QUARANTINE_CLEARED] = {LEVEL_INFO, quarantine_cleared},
-    [NOTE_DISARMED] = {LEVEL_WARNING, disarmed},
-    [NOTE_ARMED] = {LEVEL_WARNING, armed},
-    [NOTE_WITNESS_NEEDED] = {LEVEL_WARNING, note_witness_needed},
-    [NOTE_WITNESS_SPARE] = {LEVEL_INFO, note_witness_spare},
-    [NOTE_WITNESS_EMPTY] = {LEVEL_WARNING, note_witness_empty},
-    [NOTE_WITNESS_VOTES] = {LEVEL_INFO, note_witness_votes},
-    [NOTE_GENERATION] = {LEVEL_WARNING, note_generation},
-    [NOTE_GENERATION_DOUBTED] = {LEVEL_ERROR, note_generation_doubted},
-    [NOTE_FORCED] = {LEVEL_WARNING, note_forced},
-    [NOTE_FORCE_OPEN] = {LEVEL_WARNING, note_force_open},
-    [NOTE_FORCE_REFUSED] = {LEVEL_ERROR, note_force_refused},
-    [NOTE_JOINING] = {LEVEL_WARNING, note_joining},
-    [NOTE_JOIN_OVER] = {LEVEL_INFO, note_join_over},
-    [NOTE_FENCE_DELAYED] = {LEVEL_WARNING, note_fence_delayed},
-    [NOTE_FENCE_BARRED] = {LEVEL_ERROR, note_fence_barred},
-    [NOTE_PARTNER_FORGOT] = {LEVEL_WARNING, note_partner_forgot},
-    [NOTE_ALONE_NOT_STORED] = {LEVEL_ERROR, note_alone_not_stored},
+    [NOTE_JOINED] = {"joined", LEVEL_INFO, .write = joined},
+    [NOTE_STATE_LOST] = {"state-lost", LEVEL_WARNING, .text =
+	"no usable state is stored here: does not vote until epochs and commands are recovered "
+	"from enough other members"},
+    [NOTE_RELEARNED] = {"state-recovered", LEVEL_INFO, .write = relearned},
+    [NOTE_ABSTENTION_OVER] = {"may-vote", LEVEL_INFO, .text =
+	"may vote: every promise given before the start has expired"},
+    [NOTE_PEER_HEARD] = {"member-back", LEVEL_INFO, .text =
+	"{peer} is reachable (incarnation {epoch})"},
+    [NOTE_PEER_SILENT] = {"member-lost", LEVEL_WARNING, .text =
+	"{peer} is unreachable: no heartbeat for {span}"},
+    [NOTE_PEER_LEAVING] = {"member-leaving", LEVEL_INFO, .text = "{peer} is shutting down"},
+    [NOTE_PEER_ONE_WAY] = {"member-one-way", LEVEL_WARNING, .text =
+	"{peer} is heard but does not hear this member: check the network from here to {peer}"},
+    [NOTE_VOTERS_DIFFER] = {"voters-differ", LEVEL_ERROR, .text =
+	"{peer} has a different voter set: its votes do not count here, nor ours there"},
+    [NOTE_CONFIG_DIFFERS] = {"config-differs", LEVEL_WARNING, .text =
+	"{peer} has a different configuration: deploy the same file"},
+    [NOTE_FILE_VOTERS_DIFFER] = {"file-voters-differ", LEVEL_ERROR, .text =
+	"the configuration file has a different voter set than this cluster was started with; "
+	"keeping the old one (to change it: set-voters)"},
+    [NOTE_QUORUM_SEEN] = {"quorum-back", LEVEL_INFO, .text =
+	"quorum: {count} of {total} voters are reachable"},
+    [NOTE_QUORUM_LOST] = {"quorum-lost", LEVEL_ERROR, .text =
+	"no quorum: only {count} of {total} voters are reachable; no role can be acquired here"},
+    [NOTE_SEEKING] = {"seeking", LEVEL_INFO, .write = note_seeking},
+    [NOTE_WITHDRAWN] = {"withdrawn", LEVEL_INFO, .text =
+	"{role}: withdrawn from epoch {epoch}: {count} of {total} votes"},
+    [NOTE_TAKEN] = {"acquired", LEVEL_WARNING, .text =
+	"{role}: acquired at epoch {epoch}: {count} of {total} votes, lease {span}"},
+    [NOTE_UP] = {"up", LEVEL_WARNING, .text =
+	"{role}: up at epoch {epoch}, {span} after it was acquired"},
+    [NOTE_GRANTED] = {"vote-granted", LEVEL_INFO, .text =
+	"{role}: vote granted to {peer} at epoch {epoch}, promised for {span}"},
+    [NOTE_REFUSED] = {"vote-refused", LEVEL_INFO, .write = note_refused},
+    [NOTE_LEASE_OVER] = {"lease-over", LEVEL_ERROR, .text =
+	"{role}: lease expired at epoch {epoch}: no quorum for {span}; forcing release"},
+    [NOTE_STALLED] = {"stalled", LEVEL_ERROR, .text =
+	"{role}: lease expired at epoch {epoch}: its resources have not answered for {span}; "
+	"forcing release"},
+    [NOTE_LEASE_SHORT] = {"lease-short", LEVEL_WARNING, .text =
+	"{role}: lease of epoch {epoch} expired soon after it was acquired; not retried here for "
+	"{span}; is the lease long enough for the round trips and losses to the voters?"},
+    [NOTE_TOO_FAR] = {"voters-too-slow", LEVEL_ERROR, .text =
+	"this node cannot own roles: the round trip to a majority of the voters is longer than "
+	"half the lease of {span}; configure a longer lease"},
+    [NOTE_NEAR_ENOUGH] = {"voters-fast-enough", LEVEL_INFO, .text =
+	"a majority of the voters answers fast enough for the lease again"},
+    [NOTE_PROMISE_LAPSED] = {"promise-lapsed", LEVEL_INFO, .text =
+	"every longer promise has expired: after a reboot this member abstains for {span}"},
+    [NOTE_RELEASING] = {"releasing", LEVEL_WARNING, .write = note_releasing},
+    [NOTE_RELEASED] = {"released", LEVEL_WARNING, .write = note_released},
+    [NOTE_FAILED_HERE] = {"failed", LEVEL_ERROR, .write = note_failed_here},
+    [NOTE_UNFIT] = {"unfit", LEVEL_WARNING, .write = note_unfit},
+    [NOTE_FIT] = {"fit", LEVEL_INFO, .text = "{role}: this node can own it"},
+    [NOTE_WANTED] = {"wanted", LEVEL_WARNING, .write = note_wanted},
+    [NOTE_PAUSED] = {"paused", LEVEL_WARNING, .text =
+	"paused, requested on {peer}: acquires no roles"},
+    [NOTE_RESUMED] = {"resumed", LEVEL_WARNING, .text = "resumed, requested on {peer}"},
+    [NOTE_RESTARTING] = {"restarting", LEVEL_INFO, .write = note_restarting},
+    [NOTE_CLEARED] = {"cleared", LEVEL_WARNING, .text =
+	"{role}: failures cleared, requested on {peer}: will be retried"},
+    [NOTE_REQUEST_REFUSED] = {"request-refused", LEVEL_WARNING, .write = request_refused},
+    [NOTE_INCARNATION_TAKEN] = {"incarnation-taken", LEVEL_WARNING, .write = incarnation_taken},
+    [NOTE_EPOCHS_RESERVED] = {"epochs-reserved", LEVEL_DEBUG, .text =
+	"reserving epochs up to {epoch} on disk"},
+    [NOTE_SHARED] = {"resource-shared", LEVEL_WARNING, .text =
+	"{role}: a resource that this configuration adds may still be up in another role, as "
+	"configured on another node: it starts when that node has reloaded"},
+    [NOTE_OWNER_SEEN] = {"owner-seen", LEVEL_WARNING, .text =
+	"{role}: {peer} owns it at epoch {epoch}"},
+    [NOTE_PAUSE_NOTICED] = {"process-paused", LEVEL_WARNING, .text =
+	"this process was not scheduled for {span}; starting nothing until a majority confirms"},
+    [NOTE_UNOWNED] = {"unowned", LEVEL_ERROR, .write = note_unowned},
+    [NOTE_FENCING] = {"fencing", LEVEL_WARNING, .write = note_fencing},
+    [NOTE_FENCED] = {"fenced", LEVEL_WARNING, .text =
+	"{peer} fenced, power-off confirmed after {span}: votes for its incarnations up to "
+	"{epoch} are free"},
+    [NOTE_FENCE_FAILED] = {"fence-failed", LEVEL_ERROR, .write = note_fence_failed},
+    [NOTE_FENCE_CANCELLED] = {"fence-cancelled", LEVEL_WARNING, .text =
+	"{peer} need not be fenced any more; its agent may have powered it off already"},
+    [NOTE_FREED_BY_OFF] = {"vote-freed", LEVEL_WARNING, .write = note_freed_by_off},
+    [NOTE_NOT_OFF] = {"fence-disproved", LEVEL_ERROR, .text =
+	"{peer} was not fenced: its fence agent reported success but the node is alive, or it "
+	"controls another host; fencing protects no role until that is repaired"},
+    [NOTE_CALLED_OFF] = {"fence-missed", LEVEL_ERROR, .text =
+	"{peer} reports that this host was fenced, but it is alive: the fence agent for this host"
+	" had no effect, or controls another host; fencing protects no role until that is "
+	"repaired"},
+    [NOTE_CLOCK_STOOD] = {"clock-stood", LEVEL_WARNING, .text =
+	"the clock of this host stopped for {span}, as in a paused virtual machine; every lease "
+	"expires that much earlier"},
+    [NOTE_CLOCK_SLEWED] = {"clock-slewed", LEVEL_WARNING, .write = note_clock_slewed},
+    [NOTE_CLOCK_STEADY] = {"clock-steady", LEVEL_INFO, .text =
+	"the clock of this host runs at its own rate again"},
+    [NOTE_PATH_SILENT] = {"network-lost", LEVEL_WARNING, .write = path_silent},
+    [NOTE_PATH_HEARD] = {"network-back", LEVEL_INFO, .write = path_heard},
+    [NOTE_MAY_RUN] = {"may-run", LEVEL_ERROR, .write = note_may_run},
+    [NOTE_PROVEN_DOWN] = {"confirmed-down", LEVEL_WARNING, .text =
+	"{role}: confirmed down on {peer}, where it might still have run"},
+    [NOTE_DISBELIEVED] = {"epoch-disbelieved", LEVEL_ERROR, .text =
+	"{peer} reports epoch {epoch}, which is not believed: far beyond what this member knows, "
+	"or rising too fast; does somebody else have the key of {peer}?"},
+    [NOTE_INCARNATION_DISBELIEVED] = {"incarnation-disbelieved", LEVEL_ERROR, .text =
+	"{peer} reports incarnation {epoch} of this member, which no second member confirms: not "
+	"believed"},
+    [NOTE_RECORD_DISBELIEVED] = {"commands-disbelieved", LEVEL_ERROR, .text =
+	"{role}: {peer} reports new commands all the time: only one a second is believed; does "
+	"somebody else have the key of {peer}?"},
+    [NOTE_FOUND_OFF] = {"found-off", LEVEL_WARNING, .text =
+	"{peer} is powered off: no heartbeat for {span}, and its fence agent confirms it to "
+	"{other}"},
+    [NOTE_STATUS_WORKS] = {"fence-status-works", LEVEL_INFO, .text =
+	"the fence agent of {peer} reports it on after {span}"},
+    [NOTE_STATUS_FAILS] = {"fence-status-fails", LEVEL_WARNING, .write = note_status_fails},
+    [NOTE_LEFT_OUT] = {"member-noisy", LEVEL_ERROR, .text =
+	"{peer} changes what it reports all the time: only one line a second about it is logged; "
+	"does somebody else have the key of {peer}?"},
+    [NOTE_UNLISTED] = {"claim-ignored", LEVEL_ERROR, .text =
+	"{role}: {peer} claims it, but is not among its nodes here, nor in a configuration that a"
+	" second member has: ignored"},
+    [NOTE_TOO_MANY_ROLES] = {"too-many-roles", LEVEL_ERROR, .text =
+	"{peer} claims more than {count} roles that no other member has: the others get no vote "
+	"here until a second node or this member has read the same configuration"},
+    [NOTE_WAITS] = {"waiting", LEVEL_INFO, .text =
+	"{role}: {constraint}: waiting for at most {span}"},
+    [NOTE_WAITED] = {"waited", LEVEL_WARNING, .text =
+	"{role}: {constraint}; waited for {span}: starting without it"},
+    [NOTE_DEFERRED] = {"deferred", LEVEL_WARNING, .write = note_deferred},
+    [NOTE_HELD] = {"held", LEVEL_ERROR, .text =
+	"{role}: held without a majority at epoch {epoch}, as requested: another node may run it,"
+	" too"},
+    [NOTE_FLAPS] = {"failover-limit", LEVEL_WARNING, .text =
+	"{role}: failed over as often as failover_limit allows ({count}): not again for {span}"},
+    [NOTE_QUARANTINED] = {"quarantined", LEVEL_WARNING, .text =
+	"{peer} has dropped out {count} times: in quarantine for {span}; it acquires only roles "
+	"that no other node can"},
+    [NOTE_QUARANTINE_CLEARED] = {"quarantine-cleared", LEVEL_INFO, .text =
+	"{peer} is out of quarantine: cleared by an operator"},
+    [NOTE_DISARMED] = {"disarmed", LEVEL_WARNING, .write = disarmed},
+    [NOTE_ARMED] = {"armed", LEVEL_WARNING, .write = armed},
+    [NOTE_WITNESS_NEEDED] = {"witness-needed", LEVEL_WARNING, .text =
+	"{role}: its lease needs the vote of {peer}: too few other members answer"},
+    [NOTE_WITNESS_SPARE] = {"witness-spare", LEVEL_INFO, .text =
+	"{role}: members alone are a majority again; {peer} is not needed"},
+    [NOTE_WITNESS_EMPTY] = {"witness-empty", LEVEL_WARNING, .write = note_witness_empty},
+    [NOTE_WITNESS_VOTES] = {"witness-votes", LEVEL_INFO, .text = "{peer} votes"},
+    [NOTE_GENERATION] = {"voters-changed", LEVEL_WARNING, .write = note_generation},
+    [NOTE_GENERATION_DOUBTED] = {"generation-disbelieved", LEVEL_ERROR, .text =
+	"{peer} alone says that the voters have changed, which is not believed; if the quorum was"
+	" forced there, start this member again with run --join"},
+    [NOTE_FORCED] = {"quorum-forced", LEVEL_WARNING, .write = note_forced},
+    [NOTE_FORCE_OPEN] = {"forced-quorum-open", LEVEL_WARNING, .text =
+	"the forced quorum is open: all its voters were heard, and their earlier promises are "
+	"over"},
+    [NOTE_FORCE_REFUSED] = {"force-refused", LEVEL_ERROR, .text =
+	"refusing the forced quorum of {peer}: the other members may have a majority that it does"
+	" not know of; switch them off and force it again"},
+    [NOTE_JOINING] = {"joining", LEVEL_WARNING, .text =
+	"joining: no vote until the running cluster is heard"},
+    [NOTE_JOIN_OVER] = {"join-over", LEVEL_INFO, .text = "no longer joining"},
+    [NOTE_FENCE_DELAYED] = {"fence-delayed", LEVEL_WARNING, .text =
+	"fencing {peer} in {span}: if it is only cut off, it fences this node first"},
+    [NOTE_FENCE_BARRED] = {"fence-barred", LEVEL_ERROR, .text =
+	"not fencing {peer}: it may have continued without this node; waiting for it (if it is "
+	"off and stays off: force-quorum --others-are-off)"},
+    [NOTE_PARTNER_FORGOT] = {"partner-state-lost", LEVEL_WARNING, .text =
+	"{peer} has lost its state and may have run alone before: skipping epochs; commands given"
+	" there meanwhile are lost, check status"},
+    [NOTE_ALONE_NOT_STORED] = {"alone-not-stored", LEVEL_ERROR, .write = note_alone_not_stored},
 };
+/* clang-format on */
+
+/* Copies `text`, with each {name} replaced by that part of the note. */
+static void expand(const char *text, const struct words *w, char *out, size_t size)
+{
+	char epoch[24], count[12], total[12];
+	const struct {
+		const char *name, *value;
+	} parts[] = {{"{role}", w->role},   {"{peer}", w->peer},
+	             {"{other}", w->other}, {"{span}", w->span},
+	             {"{epoch}", epoch},    {"{count}", count},
+	             {"{total}", total},    {"{constraint}", w->constraint}};
+	size_t used = 0;
+	snprintf(epoch, sizeof epoch, "%" PRIu64, w->note->epoch);
+	snprintf(count, sizeof count, "%" PRIu32, w->note->count);
+	snprintf(total, sizeof total, "%" PRIu32, w->note->total);
+	while (*text != '\0' && used < size) {
+		const int plain = (int)strcspn(text, "{");
+		const char *next = text + plain, *value = "";
+		for (size_t i = 0; *next == '{'; i++) {
+			assert(i < sizeof parts / sizeof parts[0]);
+			if (strncmp(next, parts[i].name, strlen(parts[i].name)) != 0)
+				continue;
+			value = parts[i].value;
+			next += strlen(parts[i].name);
+			break;
+		}
+		used += (size_t)snprintf(out + used, size - used, "%.*s%s", plain, text, value);
+		text = next;
+	}
+}
 
 enum note_level note_level(const struct note *note)
 {
@@ -381,109 +601,17 @@ void note_format(const struct setup *setup, const struct note *note, char *out, 
 	struct words words;
 	assert((unsigned)note->kind < NOTES);
 	words_of(setup, note, &words);
-	sentences[note->kind].write(&words, out, size);
+	const struct sentence *sentence = &sentences[note->kind];
+	if (sentence->text != NULL)
+		expand(sentence->text, &words, out, size);
+	else
+		sentence->write(&words, out, size);
 }
-
-/*
- * One table for each kind of word. failoverd-status(5) lists them under JOURNAL.
- */
-
-static const char *const note_words[NOTES] = {
-    [NOTE_JOINED] = "joined",
-    [NOTE_STATE_LOST] = "state-lost",
-    [NOTE_RELEARNED] = "state-recovered",
-    [NOTE_ABSTENTION_OVER] = "may-vote",
-    [NOTE_PEER_HEARD] = "member-back",
-    [NOTE_PEER_SILENT] = "member-lost",
-    [NOTE_PEER_LEAVING] = "member-leaving",
-    [NOTE_PEER_ONE_WAY] = "member-one-way",
-    [NOTE_VOTERS_DIFFER] = "voters-differ",
-    [NOTE_CONFIG_DIFFERS] = "config-differs",
-    [NOTE_FILE_VOTERS_DIFFER] = "file-voters-differ",
-    [NOTE_QUORUM_SEEN] = "quorum-back",
-    [NOTE_QUORUM_LOST] = "quorum-lost",
-    [NOTE_SEEKING] = "seeking",
-    [NOTE_WITHDRAWN] = "withdrawn",
-    [NOTE_TAKEN] = "acquired",
-    [NOTE_UP] = "up",
-    [NOTE_GRANTED] = "vote-granted",
-    [NOTE_REFUSED] = "vote-refused",
-    [NOTE_LEASE_OVER] = "lease-over",
-    [NOTE_STALLED] = "stalled",
-    [NOTE_RELEASING] = "releasing",
-    [NOTE_RELEASED] = "released",
-    [NOTE_FAILED_HERE] = "failed",
-    [NOTE_UNFIT] = "unfit",
-    [NOTE_FIT] = "fit",
-    [NOTE_WANTED] = "wanted",
-    [NOTE_PAUSED] = "paused",
-    [NOTE_RESUMED] = "resumed",
-    [NOTE_RESTARTING] = "restarting",
-    [NOTE_CLEARED] = "cleared",
-    [NOTE_REQUEST_REFUSED] = "request-refused",
-    [NOTE_INCARNATION_TAKEN] = "incarnation-taken",
-    [NOTE_EPOCHS_RESERVED] = "epochs-reserved",
-    [NOTE_SHARED] = "resource-shared",
-    [NOTE_OWNER_SEEN] = "owner-seen",
-    [NOTE_PAUSE_NOTICED] = "process-paused",
-    [NOTE_UNOWNED] = "unowned",
-    [NOTE_FENCING] = "fencing",
-    [NOTE_FENCED] = "fenced",
-    [NOTE_FENCE_FAILED] = "fence-failed",
-    [NOTE_FENCE_CANCELLED] = "fence-cancelled",
-    [NOTE_FREED_BY_OFF] = "vote-freed",
-    [NOTE_NOT_OFF] = "fence-disproved",
-    [NOTE_CALLED_OFF] = "fence-missed",
-    [NOTE_CLOCK_STOOD] = "clock-stood",
-    [NOTE_LEASE_SHORT] = "lease-short",
-    [NOTE_TOO_FAR] = "voters-too-slow",
-    [NOTE_NEAR_ENOUGH] = "voters-fast-enough",
-    [NOTE_PROMISE_LAPSED] = "promise-lapsed",
-    [NOTE_CLOCK_SLEWED] = "clock-slewed",
-    [NOTE_CLOCK_STEADY] = "clock-steady",
-    [NOTE_MAY_RUN] = "may-run",
-    [NOTE_PATH_SILENT] = "network-lost",
-    [NOTE_PATH_HEARD] = "network-back",
-    [NOTE_PROVEN_DOWN] = "confirmed-down",
-    [NOTE_DISBELIEVED] = "epoch-disbelieved",
-    [NOTE_INCARNATION_DISBELIEVED] = "incarnation-disbelieved",
-    [NOTE_RECORD_DISBELIEVED] = "commands-disbelieved",
-    [NOTE_FOUND_OFF] = "found-off",
-    [NOTE_STATUS_WORKS] = "fence-status-works",
-    [NOTE_STATUS_FAILS] = "fence-status-fails",
-    [NOTE_LEFT_OUT] = "member-noisy",
-    [NOTE_UNLISTED] = "claim-ignored",
-    [NOTE_TOO_MANY_ROLES] = "too-many-roles",
-    [NOTE_WAITS] = "waiting",
-    [NOTE_WAITED] = "waited",
-    [NOTE_DEFERRED] = "deferred",
-    [NOTE_HELD] = "held",
-    [NOTE_FLAPS] = "failover-limit",
-    [NOTE_QUARANTINED] = "quarantined",
-    [NOTE_QUARANTINE_CLEARED] = "quarantine-cleared",
-    [NOTE_DISARMED] = "disarmed",
-    [NOTE_ARMED] = "armed",
-    [NOTE_WITNESS_NEEDED] = "witness-needed",
-    [NOTE_WITNESS_SPARE] = "witness-spare",
-    [NOTE_WITNESS_EMPTY] = "witness-empty",
-    [NOTE_WITNESS_VOTES] = "witness-votes",
-    [NOTE_GENERATION] = "voters-changed",
-    [NOTE_GENERATION_DOUBTED] = "generation-disbelieved",
-    [NOTE_FORCED] = "quorum-forced",
-    [NOTE_FORCE_OPEN] = "forced-quorum-open",
-    [NOTE_FORCE_REFUSED] = "force-refused",
-    [NOTE_JOINING] = "joining",
-    [NOTE_JOIN_OVER] = "join-over",
-    [NOTE_FENCE_DELAYED] = "fence-delayed",
-    [NOTE_FENCE_BARRED] = "fence-barred",
-    [NOTE_PARTNER_FORGOT] = "partner-state-lost",
-    [NOTE_ALONE_NOT_STORED] = "alone-not-stored",
-};
 
 const char *note_word(enum note_kind kind)
 {
 	assert((unsigned)kind < NOTES);
-	return note_words[kind];
+	return sentences[kind].word;
 }
 
 const char *refused_vote_word(enum refusal_reason reason)

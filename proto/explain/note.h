@@ -11,7 +11,6 @@
 #include "proto/base/clock.h"
 #include "proto/base/constraint.h"
 #include "proto/base/setup.h"
-#include "proto/state/effect.h"
 #include "proto/wire/heartbeat.h"
 
 enum note_kind {
@@ -201,13 +200,9 @@ enum note_level note_level(const struct note *note);
 /* Writes one line without newline, at most `size` bytes with the zero. */
 void note_format(const struct setup *setup, const struct note *note, char *out, size_t size);
 
-/* --- note_word:
- * Decisions and their reasons as words for programs: for the journal, notices and commands of
+/* Decisions and their reasons as words for programs: for the journal, notices and commands of
  * resources. Administrators filter by them, so no word changes its meaning, and none is used again
- * for something else.
- */
-
-/* Each is unlike the others of its kind. None returns NULL. */
+ * for something else. Never NULL. */
 const char *note_word(enum note_kind kind);
 const char *refused_vote_word(enum refusal_reason reason);
 const char *obstacle_word(enum obstacle obstacle);
