@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Start and the step. What each event means stands in the file it is handed to.
+ * The start of a member, and its step: hands the event to the layer that it concerns, then lets
+ * every layer act. TRUSTED: the order of these calls is part of the safety argument.
  */
 #include "proto/member.h"
 
@@ -107,12 +108,12 @@ void member_init(struct member *m, const struct setup *setup, const struct durab
 	init_roles(m, setup, now);
 	init_peers(m, setup->member_count);
 	snapshot_take_durable(m, durable);
-	chain_begin(m, durable);
+	membership_begin(m, durable);
 	passive_begin(m, durable != NULL ? durable->witness_version : 0);
 	snapshot_begin(m, kept, now);
 	if (kept != NULL)
 		added_begin(m);
-	pair_begin(m, kept != NULL && kept->is_current);
+	two_node_begin(m, kept != NULL && kept->is_current);
 }
 
 static void persisted(struct step *step, uint64_t generation)
@@ -136,7 +137,7 @@ static void persisted(struct step *step, uint64_t generation)
 			step_note(step, (struct note){.kind = NOTE_FILE_VOTERS_DIFFER,
 			                              .peer = NO_MEMBER});
 	}
-	chain_persisted(step, first);
+	membership_persisted(step, first);
 }
 
 static void leave_update(struct step *step)
@@ -176,7 +177,7 @@ static void heartbeat_update(struct step *step)
 /* Policy is asked twice; the lease is renewed and ended whatever it answers. */
 static void role_update(struct step *step, uint8_t r)
 {
-	hearing_update(step, r);
+	client_path_update(step, r);
 	step->m->roles[r].fence_target = NO_MEMBER;
 	election_seek(step, r);
 	if (step->m->roles[r].claim.state == CLAIM_NONE)
@@ -197,28 +198,28 @@ static void update(struct step *step)
 	abstention_update(step);
 	clock_pause_update(step);
 	peers_update(step);
-	chain_count_reached(step);
+	membership_count_reached(step);
 	quarantine_update(step);
 	silent_paths_update(step);
 	epochs_update(step);
 	pace_update(step);
-	relearn_update(step);
-	chain_update(step);
+	recovery_update(step);
+	membership_update(step);
 	command_update(step);
 	disarm_update(step);
-	pair_update(step, m->setup->is_pair && fitness_has_use(m, step->now));
+	two_node_update(step, m->setup->is_pair && fitness_has_use(m, step->now));
 	readiness_update(step);
 	for (uint8_t i = 0; i < m->role_count; i++) {
 		uint8_t r = i < m->setup->role_count ? m->order[i] : i;
-		if (election_is_candidate(m, r))
+		if (member_is_candidate(m, r))
 			role_update(step, r);
-		const uint16_t seekers = ballot_update(step, r);
+		const uint16_t seekers = voting_update(step, r);
 		if (seekers != 0)
-			ballot_grant(step, r, rank_best_of(m, r, seekers, step->now));
+			voting_grant(step, r, rank_best_of(m, r, seekers, step->now));
 	}
 	declared_update(step);
 	fence_update(step);
-	fence_status_update(step, rank_next);
+	power_status_update(step, rank_next);
 	record_reserve(step);
 	leave_update(step);
 	heartbeat_update(step);
@@ -328,7 +329,7 @@ static void dispatch(struct step *step, const struct event *event)
 		persisted(step, event->as.generation);
 		break;
 	case EVENT_REQUEST:
-		request_typed(step, event);
+		request_submit(step, event);
 		break;
 	case EVENT_LEAVE:
 		leave(step);
@@ -340,13 +341,13 @@ static void dispatch(struct step *step, const struct event *event)
 		fence_ended(step, event);
 		break;
 	case EVENT_STATUS:
-		fence_status_hear(step, event);
+		power_status_hear(step, event);
 		break;
 	case EVENT_WITNESS:
 		passive_hear(step, event);
 		break;
 	case EVENT_DISARM:
-		disarm_typed(step, event);
+		disarm_requested(step, event);
 		break;
 	case EVENT_RESTARTED:
 		restart_ended(step, event->as.restarted.role, event->as.restarted.verdict);
@@ -355,7 +356,7 @@ static void dispatch(struct step *step, const struct event *event)
 		maintenance_hear(step, event);
 		break;
 	case EVENT_FORCE:
-		forced_typed(step, event);
+		force_requested(step, event);
 		break;
 	}
 }

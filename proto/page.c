@@ -101,7 +101,7 @@ static void say_candidate(const struct member *m, uint8_t r, struct instant now,
 	report->claim_epoch = role->claim.epoch;
 	if (role->claim.state != CLAIM_NONE)
 		report->identities = *sharing_said(m, r);
-	report->unfit = election_unfit(m, r, now);
+	report->unfit = fitness_of(m, r, now);
 	if (report->unfit == UNFIT_LEASE)
 		report->unfit = UNFIT_FAILED;
 	if (report->unfit == UNFIT_NETWORK)
@@ -131,7 +131,7 @@ static bool say_role(const struct member *m, uint8_t r, struct instant now,
 		report->by = role->voter.by;
 		report->endless = role->voter.endless;
 	}
-	if (election_is_candidate(m, r))
+	if (member_is_candidate(m, r))
 		say_candidate(m, r, now, report);
 	return report->is_candidate || report->top != 0 || report->record.epoch != 0;
 }
@@ -153,7 +153,7 @@ static void say_sender(const struct member *m, struct instant now, struct heartb
 	page->timing = declared_timing(m, now);
 	page->longest_promise = m->longest_promise;
 	page->voters = m->voters_id;
-	page->chain = chain_word_of(m);
+	page->chain = membership_word_of(m);
 	page->config = m->setup->config_digest;
 	page->paused = m->paused;
 	page->pause_counter = m->pause_counter;
@@ -212,7 +212,7 @@ static void say_roles(struct member *m, struct instant now, struct heartbeat *pa
 
 bool member_next_page(struct member *m, struct instant now, struct heartbeat *page)
 {
-	if (!m->pages_due || pair_is_mute(m))
+	if (!m->pages_due || two_node_is_mute(m))
 		return false;
 	assert(m->persisted >= m->incarnation_generation);
 	m->seq++;
@@ -221,7 +221,7 @@ bool member_next_page(struct member *m, struct instant now, struct heartbeat *pa
 	say_sender(m, now, page);
 	say_echoes(m, now, page);
 	if (m->chain.page_due) {
-		chain_say(m, &page->generation);
+		membership_say(m, &page->generation);
 		m->chain.page_due = false;
 	} else if (m->fenced_page) {
 		/* Before the claims that build on it. */

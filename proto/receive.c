@@ -68,9 +68,9 @@ static struct instant vote_free_at(const struct step *step, uint8_t r,
 
 static void hear_claim(struct step *step, uint8_t r, uint8_t sender)
 {
-	if (ballot_is_new_owner(step, r, sender))
+	if (voting_is_new_owner(step, r, sender))
 		flapping_see_owner(step, r, step->m->setup->members[sender].id);
-	ballot_hear(step, r, sender);
+	voting_hear(step, r, sender);
 }
 
 static void hear_none(struct step *step, uint8_t r, const struct role_report *report,
@@ -80,7 +80,7 @@ static void hear_none(struct step *step, uint8_t r, const struct role_report *re
 	peers_votes_come_free(step, r, page->sender, page->stamp.incarnation);
 	/* A successor asks for the vote at once, and would first have to check a page from every
 	 * voter that says it is free. */
-	if (ballot_none(step, r, page->sender, page->stamp) && report->successor == 0)
+	if (voting_none(step, r, page->sender, page->stamp) && report->successor == 0)
 		step_changed(step);
 	retract_hear_none(step, r, page);
 	passive_hear_none(step, r, page);
@@ -114,14 +114,14 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	const struct role_report *report = &believed;
 	if (!listed_in_full(m, page, said, &believed))
 		return true;
-	const bool has_epochs = credible_role(step, sender, &believed);
+	const bool has_epochs = peer_limits_role(step, sender, &believed);
 	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
 	/* Its epochs are to be handed on, whoever else has the role: see handover.c. */
 	if (m->chain.stored.is_unsettled && report->top != 0 && !report->is_candidate)
-		(void)roles_place(
+		(void)role_table_place(
 		    step, sender,
 		    &(struct role_report){.role = report->role, .claim = CLAIM_HOLDING});
-	uint8_t r = roles_place(step, sender, report);
+	uint8_t r = role_table_place(step, sender, report);
 	if (r >= m->role_count)
 		return has_epochs;
 	struct peer_role_report *heard = &m->peers[sender].roles[r];
@@ -144,10 +144,10 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	    .vote_free_at = free_at,
 	    .failed_at = peer_role_failed_at(heard, report, step->now),
 	};
-	const bool has_record = credible_record(step, sender, r, &report->record);
+	const bool has_record = peer_limits_record(step, sender, r, &report->record);
 	if (has_record)
 		record_hear(step, r, &report->record);
-	const bool is_put_off = latecomer_hear(step, r, sender, page);
+	const bool is_put_off = rejoin_hear(step, r, sender, page);
 	/* A voter without memory cannot tell which of the epochs it hears of it granted itself. */
 	if (m->relearning)
 		voter_raise_top(&m->roles[r].voter, report->top);
@@ -170,7 +170,7 @@ static void note_differences(struct step *step, uint8_t sender, struct peer *pee
 {
 	bool voters_differ = peer->voters != step->m->voters_id;
 	bool config_differs = peer->config != step->m->setup->config_digest;
-	if (voters_differ && !peer->voters_differ && !chain_is_shared(step->m, sender))
+	if (voters_differ && !peer->voters_differ && !membership_is_shared(step->m, sender))
 		step_note_of(step, (struct note){.kind = NOTE_VOTERS_DIFFER, .peer = sender});
 	if (config_differs && !peer->config_differs)
 		step_note_of(step, (struct note){.kind = NOTE_CONFIG_DIFFERS, .peer = sender});
@@ -218,10 +218,10 @@ static void hear_sender(struct step *step, uint8_t sender, const struct heartbea
 	peer->leaving = page->leaving;
 	peer->stray = page->stray;
 	peer->unsure_epoch = page->unsure_epoch;
-	peer->needed_epoch = credible_need(step, sender, page->unsure_epoch);
+	peer->needed_epoch = peer_limits_need(step, sender, page->unsure_epoch);
 	note_differences(step, sender, peer);
-	relearn_promise(step, timing_promise(page->timing));
-	relearn_promise(step, page->longest_promise);
+	recovery_promise(step, timing_promise(page->timing));
+	recovery_promise(step, page->longest_promise);
 	if (m->setup->members[sender].is_node && instant_before(step->now, peer->fresh_until))
 		record_expect_promise(step, page->timing);
 }
@@ -253,11 +253,11 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		path_arrival(&peer->paths[path], page->stamp, step->now);
 	const struct echo *echo = fresh_echo(page, m->self_id);
 	if (echo != NULL)
-		relearn_incarnation(step, sender, echo->stamp);
+		recovery_incarnation(step, sender, echo->stamp);
 	struct instant echoed = fresh_echoed_at(step, peer, page);
 	struct instant fresh_until = fresh_until_of(step, page, echoed);
 	if (newest) {
-		chain_hear(step, sender, page);
+		membership_hear(step, sender, page);
 		if (page->stamp.incarnation != peer->heard.incarnation) {
 			peer->highest_said = 0;
 			peer->new_with_us = false;
@@ -267,13 +267,13 @@ void peers_receive(struct step *step, uint8_t sender, uint8_t path, const struct
 		peer->fresh_until = fresh_until;
 		margin_hear(step, sender, echoed);
 		hear_sender(step, sender, page);
-		hearing_take(step, sender, page);
+		client_path_hear(step, sender, page);
 		readiness_hear(step, sender, page);
 		clock_pause_hear(step, sender, page);
 		if (instant_before(step->now, fresh_until))
 			fence_hear(step, sender, page, echoed);
 	}
-	chain_hear_section(step, sender, page, fresh_until);
+	membership_hear_section(step, sender, page, fresh_until);
 	if (page->has_requests && stamp_newer(page->stamp, peer->requests_from))
 		hear_requests(step, sender, page);
 	bool is_taken_whole = true;

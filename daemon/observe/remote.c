@@ -602,8 +602,8 @@ static enum refusal judge(struct remote *remote, enum question_kind kind, uint64
 	if (arrival.source == NO_MEMBER || arrival.source == config->setup.self ||
 	    config->setup.members[arrival.source].id != sender)
 		return REFUSAL_SOURCE;
-	if (!credit_take(&remote->keys[way.member].full_at, arrival.at,
-	                 span_us(1000000 / DECRYPTIONS_PER_S), DECRYPTIONS_PER_S))
+	if (!rate_limit_take(&remote->keys[way.member].full_at, arrival.at,
+	                     span_us(1000000 / DECRYPTIONS_PER_S), DECRYPTIONS_PER_S))
 		return REFUSAL_TOO_MANY;
 	for (; way.key < config->members[way.member].key_count; way.key++)
 		if (take(remote, kind, &way, datagram, length, &refusal))

@@ -78,7 +78,7 @@ static void look_for_address(struct follow *follow)
 	conclude(follow, code == CODE_OK, code == CODE_NOT_FOUND, why);
 }
 
-static void follow_hear(struct resource *resource, const struct network_change *change)
+static void catch_up_hear(struct resource *resource, const struct network_change *change)
 {
 	struct follow *follow = resource->kind;
 	if (follows_address(follow) && change->news != NEWS_LINK)
@@ -259,7 +259,7 @@ const struct resource_ops follow_ops = {
     .start = follow_start,
     .stop = follow_stop,
     .kill = follow_kill,
-    .network = follow_hear,
+    .network = catch_up_hear,
     .parts = parts,
     .check = follow_check,
 };

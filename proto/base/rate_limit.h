@@ -10,8 +10,8 @@
 #include "proto/base/clock.h"
 
 /* Takes one out of a bucket that holds `most` and gets one each `each`; false: it is empty. */
-static inline bool credit_take(struct instant *full_at, struct instant now, struct span each,
-                               int64_t most)
+static inline bool rate_limit_take(struct instant *full_at, struct instant now, struct span each,
+                                   int64_t most)
 {
 	struct instant full = instant_later(*full_at, now);
 	if (instant_since(full, now).ns > (most - 1) * each.ns)

@@ -195,7 +195,7 @@ void forecast_begin(const struct member *m, struct instant now, struct forecast 
 	f->member = m;
 	f->now = now;
 	f->voters = count_voters(m, 0, now);
-	f->needed = pair_may_go_on(m) ? 1 : quorum_of(m->voters.count);
+	f->needed = two_node_may_continue(m) ? 1 : quorum_of(m->voters.count);
 	f->is_disarmed = false;
 	f->touched = 0;
 	rank_observe(m, count == 0 ? 0 : UINT64_MAX >> (64 - count), now, &f->schedule);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which networks between members are dead while others carry on. Private to proto/.
+ * Logs networks between members that are dead while others work.
  */
 #pragma once
 

@@ -114,7 +114,7 @@ void member_view_peer(const struct member *m, uint8_t member, struct instant now
 	view->lacks_guard = view->heard && peer->readiness.lacks_guard;
 	view->disarmed = peer->disarmed != 0;
 	view->quarantine = quarantine_left(m, member, now);
-	view->voters_differ = peer->voters_differ && !chain_is_passing(m, member, now);
+	view->voters_differ = peer->voters_differ && !membership_is_passing(m, member, now);
 	view->config_differs = peer->config_differs;
 	view->disbelieved = instant_before(now, peer->disbelieved_until);
 	view->crowds = instant_before(now, peer->crowds_until);
@@ -358,7 +358,7 @@ void member_view(const struct member *m, struct instant now, struct member_view 
 {
 	uint8_t heard = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		heard = (uint8_t)(heard + chain_is_reached(m, p, now));
+		heard = (uint8_t)(heard + membership_is_reached(m, p, now));
 	*view = (struct member_view){
 	    .incarnation = m->incarnation,
 	    .quorum = heard >= quorum_of(m->voters.count),

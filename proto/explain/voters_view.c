@@ -17,7 +17,7 @@ static void view_members(const struct member *m, struct instant now, struct chai
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct chain_peer *said = &m->chain.peers[p];
-		if (chain_is_reached(m, p, now)) {
+		if (membership_is_reached(m, p, now)) {
 			view->present |= member_bit(p);
 			count++;
 		}
@@ -58,11 +58,11 @@ static bool have_forgotten(const struct member *m, struct instant now)
 
 static void view_change(const struct member *m, struct instant now, struct chain_view *view)
 {
-	const struct wish wish = wish_of(m, now);
-	const uint8_t dissenter = wish_dissenter(m, now);
+	const struct wish wish = proposal_of(m, now);
+	const uint8_t dissenter = proposal_dissenter(m, now);
 	view->change = wish.change;
 	const uint8_t wishes = count_wishes(m, now, &view->change);
-	view->accepted = successor_leading(m, &view->change);
+	view->accepted = paxos_leading(m, &view->change);
 	const bool is_stuck = wish.hindrance == HINDRANCE_NO_QUORUM &&
 	                      (m->chain.stored.is_unsettled || m->chain.stored.promised != 0);
 	if (!is_stuck && (view->accepted > 0 || (wishes == 0 && !m->file_voters_differ)))
@@ -86,13 +86,13 @@ void member_view_chain(const struct member *m, struct instant now, struct chain_
 	    .succession = own,
 	    .voters = &m->voters,
 	    .is_closed =
-		own->is_unsettled && own->id.number == 0 && chain_has_vote(m, m->setup->self),
+		own->is_unsettled && own->id.number == 0 && voters_include(m, m->setup->self),
 	    .needed = quorum_of(m->voters.count),
 	    .who = NO_MEMBER,
-	    .pair = pair_state_of(m, now),
+	    .pair = two_node_state_of(m, now),
 	};
 	if (view->is_closed && !m->chain.is_informed)
-		view->awaited = settle_awaited(m, now);
+		view->awaited = handover_awaited(m, now);
 	view_members(m, now, view);
 	view_change(m, now, view);
 }

@@ -366,7 +366,7 @@ enum { DOUBT_S = 60 };
 static bool may_tell(const struct member *m, uint8_t r, uint8_t teller)
 {
 	if (r < m->setup->role_count)
-		return rank_lists(m, r, teller);
+		return member_is_listed(m, r, teller);
 	const struct peer_role_report *heard = &m->peers[teller].roles[r];
 	return heard->known && heard->report.is_candidate;
 }
@@ -410,7 +410,7 @@ void fence_learn(struct step *step, const struct fence_news *news)
 			continue;
 		struct peer_role_report *heard = &m->peers[news->member].roles[r];
 		end_freshness(step, news);
-		if (ballot_off(step, r, news))
+		if (voting_off(step, r, news))
 			peers_votes_come_free(step, r, m->setup->members[news->member].id,
 			                      ANY_INCARNATION);
 		passive_hear_off(step, r, news);
@@ -505,7 +505,7 @@ void fence_hear(struct step *step, uint8_t sender, const struct heartbeat *page,
 {
 	struct member *m = step->m;
 	hear_incarnation(step, sender, page, echoed_at);
-	fence_status_hear_page(step, sender, page->stamp.incarnation, echoed_at);
+	power_status_hear_page(step, sender, page->stamp.incarnation, echoed_at);
 	if (!peer_same_voters(m, sender))
 		return;
 	for (uint8_t i = 0; i < page->fenced_count; i++) {

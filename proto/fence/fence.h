@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whom to switch off first: what fence.c offers to other steps of a member.
- * Private to proto/.
+ * Fencing (STONITH): which node may be switched off, and what follows when it is.
  */
 #pragma once
 

@@ -195,7 +195,7 @@ static void owner_update(struct step *step, uint8_t member, next_owner_fn *next_
 		ask(step, member, true);
 }
 
-void fence_status_update(struct step *step, next_owner_fn *next_owner)
+void power_status_update(struct step *step, next_owner_fn *next_owner)
 {
 	const struct setup *setup = step->m->setup;
 	for (uint8_t p = 0; p < setup->member_count; p++)
@@ -244,7 +244,7 @@ static void found_off(struct step *step, uint8_t member)
 	fence_confirm(step, member, query->incarnation, query->asked_at);
 }
 
-void fence_status_hear(struct step *step, const struct event *event)
+void power_status_hear(struct step *step, const struct event *event)
 {
 	const uint8_t member = event->as.status.member;
 	assert(member < step->m->setup->member_count);
@@ -264,7 +264,7 @@ void fence_status_hear(struct step *step, const struct event *event)
 }
 
 /* The page was sent after the answer had come, for it echoes a later one of this member. */
-void fence_status_hear_page(struct step *step, uint8_t sender, uint32_t incarnation,
+void power_status_hear_page(struct step *step, uint8_t sender, uint32_t incarnation,
                             struct instant echoed_at)
 {
 	struct status_query *query = &step->m->peers[sender].status;

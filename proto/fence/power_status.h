@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether a silent owner is off already: what power_status.c offers to other steps of a member.
- * Private to proto/.
+ * Asks a fence agent whether a silent owner is off already.
  */
 #pragma once
 
@@ -12,10 +11,10 @@ typedef uint8_t next_owner_fn(const struct member *m, uint8_t role, uint8_t owne
                               struct instant now);
 
 /* After fence_update. */
-void fence_status_update(struct step *step, next_owner_fn *next_owner);
+void power_status_update(struct step *step, next_owner_fn *next_owner);
 /* EVENT_STATUS. */
-void fence_status_hear(struct step *step, const struct event *event);
+void power_status_hear(struct step *step, const struct event *event);
 /* A page of `sender` in that incarnation, which echoes what this member sent at `echoed_at`: an
  * agent that had called it off before is not asked again. */
-void fence_status_hear_page(struct step *step, uint8_t sender, uint32_t incarnation,
+void power_status_hear_page(struct step *step, uint8_t sender, uint32_t incarnation,
                             struct instant echoed_at);

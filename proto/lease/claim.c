@@ -24,10 +24,7 @@
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
-/*
- * An owner that learns of another one with a later epoch: its lease is over, whatever its clock
- * says. Releases nothing; election.c sees the end of the lease.
- */
+/* --- a later owner */
 
 /*
  * Somebody owns the role at a later epoch. No majority grants that while this lease runs, by clocks
@@ -65,14 +62,11 @@ static void superseded_update(struct step *step, uint8_t r)
 		                              .role = role->id,
 		                              .peer = owner,
 		                              .epoch = epoch});
-	cause_see_owner(role, step->m->setup->members[owner].id, epoch);
+	role_set_owner(role, step->m->setup->members[owner].id, epoch);
 	lease_shorten(&role->claim, step->now);
 }
 
-/*
- * A release in which a stop failed, or a forced one that nothing proves to have succeeded in time:
- * when that is said, here and by others. Changes nobody's vote or lease.
- */
+/* --- a release that fails or is late: reported here and by the others; moves no vote */
 
 /* Says it here. */
 static void overdue_note(struct step *step, uint8_t r)
@@ -135,6 +129,8 @@ void overdue_hear(struct step *step, uint8_t sender, const struct peer_role_repo
 	                              .epoch = report->claim_epoch,
 	                              .peer = sender});
 }
+
+/* --- the states */
 
 static void enter(struct step *step, uint8_t r, enum claim_state state)
 {
@@ -214,7 +210,7 @@ static void end_claim(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	enter(step, r, CLAIM_NONE);
-	(void)ballot_none(step, r, m->self_id, (struct stamp){m->incarnation, m->seq + 1});
+	(void)voting_none(step, r, m->self_id, (struct stamp){m->incarnation, m->seq + 1});
 }
 
 bool claim_withdraw(struct step *step, uint8_t r)
@@ -240,7 +236,7 @@ bool claim_acquire(struct step *step, uint8_t r)
 		return false;
 	enter(step, r, CLAIM_HOLDING);
 	role->claim.won = role->claim.epoch;
-	cause_see_owner(role, m->self_id, role->claim.epoch);
+	role_set_owner(role, m->self_id, role->claim.epoch);
 	step_note(step, (struct note){.kind = NOTE_TAKEN,
 	                              .role = role->id,
 	                              .peer = NO_MEMBER,

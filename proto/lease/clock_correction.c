@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a time daemon takes from the lease clock, or adds to it.
+ * Corrects leases and promises for a clock that a time daemon slews, and (second half) for one that
+ * stopped with its virtual machine.
  *
  * The lease clock counts suspend, and is slewed: a daemon that corrects the time of day lets it run
  * up to a tenth slow or fast, far beyond the drift that promises allow for. The oscillator of the

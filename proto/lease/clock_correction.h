@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a time daemon takes from the own clock: what clock_correction.c offers to other steps of a
- * member. Private to proto/.
+ * Corrections for a clock that was slewed, or that stopped with its virtual machine.
  */
 #pragma once
 

@@ -171,7 +171,7 @@ static bool others_vouch(const struct member *m)
 		all = (uint8_t)(all + m->peers[p].vouches);
 		late = (uint8_t)(late + m->peers[p].vouches_late);
 	}
-	return epochs_suffice(m, all, late) && settle_is_vouched(m);
+	return epochs_suffice(m, all, late) && handover_is_vouched(m);
 }
 
 /* Whether those that are there could vouch, in time. */

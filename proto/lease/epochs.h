@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which epochs this member may have used before its host restarted.
- * What epochs.c offers to other steps of a member.
- * Private to proto/.
+ * Which epochs (fencing tokens) this member may have used before its host restarted.
  */
 #pragma once
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the echoes of a page prove: what freshness.c offers to other steps of a member.
- * Private to proto/.
+ * What the echoes on a page prove about its age.
  */
 #pragma once
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Claims that need no time for a release, because the packet gate silences all that they cover:
- * what gated.c offers to other steps of a member.
- * Private to proto/.
+ * Claims that need no time for a release, because the packet gate silences all that they cover.
  */
 #pragma once
 

@@ -107,7 +107,7 @@ static void adopt(struct step *step, const struct disarm_report *said)
 		                              .text = disarm->said.note});
 }
 
-void disarm_typed(struct step *step, const struct event *event)
+void disarm_requested(struct step *step, const struct event *event)
 {
 	const struct member *m = step->m;
 	assert(event->as.disarm.limit.ns >= 0 &&

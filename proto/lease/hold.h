@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Leases that rest on the configuration in place of a majority.
+ * Suspended failover, and leases that rest on the configuration in place of a majority.
  */
 #pragma once
 
@@ -13,7 +13,7 @@ bool disarm_is_on(const struct member *m, struct instant now);
 /* Whether an owner may keep a role of this member without a majority. */
 bool disarm_keeps(const struct member *m, struct instant now);
 /* An operator typed disarm or arm on this member. */
-void disarm_typed(struct step *step, const struct event *event);
+void disarm_requested(struct step *step, const struct event *event);
 /* Adopts what a fresh page reports if it is newer. */
 void disarm_hear(struct step *step, const struct heartbeat *page);
 void disarm_say(const struct member *m, struct instant now, struct heartbeat *page);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The rules of a member as a whole, those of its votes and claims, and those of kept memory.
+ * The invariants of a vote, a claim, a member and its kept memory. They are checked after every
+ * step, in releases too: a state that breaks one shows a fault in this program, and no decision
+ * made on it can be trusted.
  */
 #include "proto/lease/invariants.h"
 
@@ -8,10 +10,7 @@
 
 #include "proto/state/voter_set.h"
 
-/*
- * The rules of a vote. Each follows from voter.c; together they say that a promise can
- * be dated, that it is to somebody, and that its epoch will not be given away again.
- */
+/* --- a vote; see voter.c */
 
 /* An epoch is given once: `top` refuses what it covers, so it covers what was given. */
 static bool a_granted_epoch_is_covered_by_top(const struct voter *voter)
@@ -59,11 +58,7 @@ const char *voter_check(const struct voter *voter, struct instant now)
 	return NULL;
 }
 
-/*
- * The rules of a claim. They say that nothing is up without a claim that others know of,
- * and that no claim outlives its lease unnoticed. See election.c for the states, lease.c for the
- * lease.
- */
+/* --- a claim; see claim.c and lease.c */
 
 /* What others hear as `none` frees their promises, and another member may start the role. */
 static bool nothing_is_up_without_a_claim(const struct role *role)
@@ -177,7 +172,8 @@ static bool somebody_has_a_vote(const struct member *m)
 /* A voter that may have promised more than it remembers gives nothing until that is over. */
 static bool it_abstains_until_its_promises_are_over(const struct member *m)
 {
-	return m->abstaining == (instant_before(m->now, m->abstain_until) || chain_is_closed(m));
+	return m->abstaining ==
+	       (instant_before(m->now, m->abstain_until) || membership_is_closed(m));
 }
 
 /* A deadline that lies in the past would wake it for ever; ... */

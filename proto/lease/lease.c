@@ -34,7 +34,7 @@ static void add_vote(const struct member *m, uint8_t r, uint8_t peer, uint64_t f
 	const struct peer_role_report *heard = &m->peers[peer].roles[r];
 	const struct role_report *report = &heard->report;
 	const struct claim *claim = &m->roles[r].claim;
-	const bool is_behind = claim->state != CLAIM_SEEKING && chain_renews(m, peer);
+	const bool is_behind = claim->state != CLAIM_SEEKING && membership_renews(m, peer);
 	if (!heard->known || !(peer_same_voters(m, peer) || is_behind) ||
 	    !voters_contain(&m->voters, m->setup->members[peer].id))
 		return;
@@ -106,7 +106,7 @@ static bool rests_on_own_vote(const struct step *step, uint8_t r, const struct s
 {
 	const struct member *m = step->m;
 	const struct instant soon = instant_plus(step->now, span_divided(m->timing.lease, 2));
-	return pair_may_go_on(m) && m->roles[r].claim.state != CLAIM_SEEKING &&
+	return two_node_may_continue(m) && m->roles[r].claim.state != CLAIM_SEEKING &&
 	       instant_before(tally_majority(&support->until, m->voters.count), soon);
 }
 
@@ -127,7 +127,7 @@ bool lease_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	struct claim *claim = &m->roles[r].claim;
-	ballot_self(step, r);
+	voting_self(step, r);
 	/* A lease that ended never comes back: a voter may have promised another since. */
 	if (claim->state != CLAIM_SEEKING && instant_reached(step->now, claim->lease_end))
 		return false;

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Until when a majority supports a claim, and its resources work: what lease.c offers to other
- * steps of a member.
- * Private to proto/.
+ * Until when a majority supports a claim, and its resources are proven to work.
  */
 #pragma once
 

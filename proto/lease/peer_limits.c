@@ -42,7 +42,7 @@ enum {
 
 static bool pay(struct step *step, struct peer *peer)
 {
-	return credit_take(&peer->credit_full_at, step->now, span_ms(CREDIT_MS), CREDIT);
+	return rate_limit_take(&peer->credit_full_at, step->now, span_ms(CREDIT_MS), CREDIT);
 }
 
 /* Up to here any epoch is believed of anybody. */
@@ -66,7 +66,7 @@ static bool majority_said(const struct member *m, uint64_t epoch)
 static void follow_majority(struct member *m)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (credible_is_ahead(m, p) && majority_said(m, m->peers[p].highest_said))
+		if (peer_limits_is_ahead(m, p) && majority_said(m, m->peers[p].highest_said))
 			m->epoch_followed = m->peers[p].highest_said;
 }
 
@@ -95,7 +95,7 @@ static bool is_credible(struct step *step, uint8_t sender, uint64_t epoch)
 	return true;
 }
 
-bool credible_is_ahead(const struct member *m, uint8_t peer)
+bool peer_limits_is_ahead(const struct member *m, uint8_t peer)
 {
 	return m->peers[peer].highest_said > near_epoch(m);
 }
@@ -130,7 +130,7 @@ static void take_out_claim(struct role_report *report)
 /* A member that lost its disk, or got an old copy of it back, goes on from what others remember. A
  * little more than it knows itself is believed of one, and anything of two: one alone could lead it
  * to its last incarnation. */
-bool credible_incarnation(struct step *step, uint8_t sender, uint32_t incarnation)
+bool peer_limits_incarnation(struct step *step, uint8_t sender, uint32_t incarnation)
 {
 	struct member *m = step->m;
 	uint8_t agree = 0, others = (uint8_t)(m->setup->member_count - 1);
@@ -155,7 +155,7 @@ bool credible_incarnation(struct step *step, uint8_t sender, uint32_t incarnatio
  * no later one. Without such a majority this member is of no use until the sender hears it again,
  * and a sender that lies could as well withhold its vote.
  */
-bool credible_new_incarnation(struct step *step, uint8_t sender)
+bool peer_limits_restart(struct step *step, uint8_t sender)
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[sender];
@@ -168,7 +168,7 @@ bool credible_new_incarnation(struct step *step, uint8_t sender)
 		if (peer_is_fresh(m, p, step->now) && peer_counts(m, p, step->now))
 			against++;
 	}
-	if (credit_take(&peer->lone_word_at, step->now, span_ms(LONE_WORD_MS), 1) ||
+	if (rate_limit_take(&peer->lone_word_at, step->now, span_ms(LONE_WORD_MS), 1) ||
 	    against < quorum_of(m->voters.count))
 		return true;
 	/* Of a clone one member is always the first to tell. */
@@ -205,7 +205,7 @@ static bool may_own(const struct member *m, uint8_t sender, uint64_t id)
 	if (!m->setup->members[sender].is_node)
 		return false;
 	return r == m->setup->role_count || m->setup->roles[r].forgotten ||
-	       rank_lists(m, r, sender) ||
+	       member_is_listed(m, r, sender) ||
 	       m->roles[r].voter.holder == m->setup->members[sender].id ||
 	       shares_another_file(m, sender);
 }
@@ -218,7 +218,7 @@ static uint64_t kept_for(const struct member *m, uint8_t sender, uint64_t claime
 		const struct setup_role *role = &m->setup->roles[r];
 		if (role->forgotten || !identities_have(&role->identities, id))
 			continue;
-		if (role->id == claimed || rank_lists(m, r, sender))
+		if (role->id == claimed || member_is_listed(m, r, sender))
 			return 0;
 		found = role->id;
 	}
@@ -256,7 +256,7 @@ static void judge_claim(struct step *step, uint8_t sender, struct role_report *r
 	take_out_claim(report);
 }
 
-bool credible_role(struct step *step, uint8_t sender, struct role_report *report)
+bool peer_limits_role(struct step *step, uint8_t sender, struct role_report *report)
 {
 	struct member *m = step->m;
 	if (report->is_candidate)
@@ -281,7 +281,7 @@ bool credible_role(struct step *step, uint8_t sender, struct role_report *report
  * every page repeats the record, this member acknowledges only what it has stored, and with an
  * older one it gets no majority.
  */
-bool credible_record(struct step *step, uint8_t sender, uint8_t r, const struct record *record)
+bool peer_limits_record(struct step *step, uint8_t sender, uint8_t r, const struct record *record)
 {
 	struct member *m = step->m;
 	const struct role *role = &m->roles[r];
@@ -289,15 +289,15 @@ bool credible_record(struct step *step, uint8_t sender, uint8_t r, const struct 
 	                         role->voter.holder == m->setup->members[sender].id;
 	if (is_of_owner || step->has_paid_for_records || !record_newer(record, &role->record))
 		return true;
-	step->has_paid_for_records = credit_take(&m->peers[sender].records_full_at, step->now,
-	                                         span_ms(CREDIT_MS), RECORD_CREDIT);
+	step->has_paid_for_records = rate_limit_take(&m->peers[sender].records_full_at, step->now,
+	                                             span_ms(CREDIT_MS), RECORD_CREDIT);
 	if (!step->has_paid_for_records)
 		tell(step, (struct note){
 			       .kind = NOTE_RECORD_DISBELIEVED, .role = role->id, .peer = sender});
 	return step->has_paid_for_records;
 }
 
-uint64_t credible_need(struct step *step, uint8_t sender, uint64_t epoch)
+uint64_t peer_limits_need(struct step *step, uint8_t sender, uint64_t epoch)
 {
 	if (is_credible(step, sender, epoch))
 		return epoch;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which claims and numbers of others are believed.
- * Private to proto/.
+ * Which claims and numbers of other members are believed.
  */
 #pragma once
 
@@ -12,14 +11,15 @@
 
 /* Takes out of a report what is not believed of its sender. Numbers that are not are noted, once a
  * minute. False: its epochs are not believed. */
-bool credible_role(struct step *step, uint8_t sender, struct role_report *report);
+bool peer_limits_role(struct step *step, uint8_t sender, struct role_report *report);
 /* Whether the peer has told of an epoch that is not believed yet. */
-bool credible_is_ahead(const struct member *m, uint8_t peer);
+bool peer_limits_is_ahead(const struct member *m, uint8_t peer);
 /* Whether this record may be taken from `sender` now. */
-bool credible_record(struct step *step, uint8_t sender, uint8_t role, const struct record *record);
+bool peer_limits_record(struct step *step, uint8_t sender, uint8_t role,
+                        const struct record *record);
 /* Whether `sender`, which remembers a later incarnation of this member, is followed there. */
-bool credible_incarnation(struct step *step, uint8_t sender, uint32_t incarnation);
+bool peer_limits_incarnation(struct step *step, uint8_t sender, uint32_t incarnation);
 /* Whether this member begins a new incarnation now, on that word of `sender`. */
-bool credible_new_incarnation(struct step *step, uint8_t sender);
+bool peer_limits_restart(struct step *step, uint8_t sender);
 /* The epoch up to which `sender` makes this member reserve; 0: it does not. */
-uint64_t credible_need(struct step *step, uint8_t sender, uint64_t epoch);
+uint64_t peer_limits_need(struct step *step, uint8_t sender, uint64_t epoch);

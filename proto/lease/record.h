@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What operators decided: what record.c offers to other steps of a member.
- * Private to proto/.
+ * What must be on disk: operators' decisions, reserved epochs and the longest promise.
  */
 #pragma once
 

@@ -40,18 +40,18 @@ static void distrust_state(struct step *step)
  * or rolled back. Without a claim there is nothing that the old number still stands for. Two
  * machines that are the same member outbid each other for ever, so each is given a lease to be
  * heard. */
-void relearn_incarnation(struct step *step, uint8_t sender, struct stamp heard)
+void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 {
 	struct member *m = step->m;
 	struct stamp own = {m->incarnation, m->seq};
 	if (!stamp_newer(heard, own) || heard.incarnation >= INCARNATION_MAX ||
-	    !credible_incarnation(step, sender, heard.incarnation) ||
+	    !peer_limits_incarnation(step, sender, heard.incarnation) ||
 	    instant_before(step->now, instant_plus(m->outbid_at, m->timing.lease)))
 		return;
 	for (uint8_t r = 0; r < m->role_count; r++)
 		if (m->roles[r].claim.state != CLAIM_NONE)
 			return;
-	if (!credible_new_incarnation(step, sender))
+	if (!peer_limits_restart(step, sender))
 		return;
 	bool again = instant_before(step->now, instant_plus(m->outbid_at, span_ms(OUTBID_MS)));
 	m->outbid_count = again ? m->outbid_count + 1 : 1;
@@ -70,7 +70,7 @@ void relearn_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 /* A member without memory votes again when so many others were heard that what it promised, granted
  * and stored before is known to one of them; see epochs.c. Of each it has to hear a whole
  * heartbeat: what it was to learn may stand on any of the pages. */
-void relearn_update(struct step *step)
+void recovery_update(struct step *step)
 {
 	struct member *m = step->m;
 	if (!m->relearning || m->relearned_generation != 0)
@@ -79,10 +79,10 @@ void relearn_update(struct step *step)
 	bool some_remember = false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++) {
 		const struct peer *peer = &m->peers[p];
-		some_remember |= credible_is_ahead(m, p);
+		some_remember |= peer_limits_is_ahead(m, p);
 		if (p == m->setup->self || !peer->is_learned || !peer_same_voters(m, p) ||
 		    !voters_contain(&m->voters, m->setup->members[p].id) ||
-		    !settle_is_untouched(m, p))
+		    !handover_is_untouched(m, p))
 			continue;
 		heard++;
 		also_relearning += peer->new_with_us;
@@ -102,8 +102,8 @@ void relearn_update(struct step *step)
 	/* A cluster that starts for the first time: nobody knows anything, so nothing can be missed
 	 * unless a majority lost its disks at once. */
 	bool all_new = !some_remember && heard == also_relearning && heard + self_votes >= quorum;
-	is_enough = is_enough && (!m->chain.stored.is_unsettled || settle_is_vouched(m));
-	all_new = all_new && settle_may_be_new(m, heard == others, step->now);
+	is_enough = is_enough && (!m->chain.stored.is_unsettled || handover_is_vouched(m));
+	all_new = all_new && handover_may_be_new(m, heard == others, step->now);
 	if (!is_enough && !all_new)
 		return;
 	/* What was learned must be on disk before it is relied on: the same snapshot says both. */
@@ -117,7 +117,7 @@ void relearn_update(struct step *step)
  * claimant or one that promised the same. So it abstains for the longest it hears of, until it has
  * relearned.
  */
-void relearn_promise(struct step *step, struct span longest)
+void recovery_promise(struct step *step, struct span longest)
 {
 	struct member *m = step->m;
 	if (!m->state_lost)
@@ -134,15 +134,15 @@ void relearn_promise(struct step *step, struct span longest)
 void abstention_update(struct step *step)
 {
 	struct member *m = step->m;
-	m->abstaining |= chain_is_closed(m);
-	if (!m->abstaining || !step_reached(step, m->abstain_until) || chain_is_closed(m))
+	m->abstaining |= membership_is_closed(m);
+	if (!m->abstaining || !step_reached(step, m->abstain_until) || membership_is_closed(m))
 		return;
 	m->abstaining = false;
 	step_changed(step);
 	step_note(step, (struct note){.kind = NOTE_ABSTENTION_OVER, .peer = NO_MEMBER});
 }
 
-void relearn_end_with(struct member *m, uint64_t snapshot)
+void recovery_end_with(struct member *m, uint64_t snapshot)
 {
 	if (m->relearning)
 		m->relearned_generation = snapshot;

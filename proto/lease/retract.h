@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Renewals that an owner has never heard of: what retract.c offers to other steps of a member.
- * Private to proto/.
+ * Takes back renewals that an owner has never heard of.
  */
 #pragma once
 

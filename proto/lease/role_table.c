@@ -135,7 +135,7 @@ static uint8_t make_place(struct step *step, uint8_t sender, const struct role_r
 	return made < ROLES_MAX ? made : reuse(step, report->role, NO_MEMBER);
 }
 
-uint8_t roles_place(struct step *step, uint8_t sender, const struct role_report *report)
+uint8_t role_table_place(struct step *step, uint8_t sender, const struct role_report *report)
 {
 	const struct member *m = step->m;
 	const uint8_t r = roles_find(m, report->role);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table: what roles.c offers to other steps of a member.
- * Private to proto/.
+ * The table of roles, with those that only other members have.
  */
 #pragma once
 
@@ -12,4 +11,4 @@
 
 /* Index of the role that `sender` reports; makes a place for one that is only heard of, if the
  * report says anything that has to be remembered. ROLES_MAX: there is none for it. */
-uint8_t roles_place(struct step *step, uint8_t sender, const struct role_report *report);
+uint8_t role_table_place(struct step *step, uint8_t sender, const struct role_report *report);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Roles that have a resource in common: what sharing.c offers to other steps of a member.
- * Private to proto/.
+ * Roles that have a resource in common while a new file is rolled out.
  */
 #pragma once
 

@@ -101,7 +101,7 @@ static void resume_claim(struct member *m, struct role *role, const struct kept_
 	claim->release_due = !holds;
 	/* What was not proven before is no better proven now. */
 	claim->may_run = !holds && kept->may_run;
-	cause_see_owner(role, m->self_id, claim->epoch);
+	role_set_owner(role, m->self_id, claim->epoch);
 }
 
 static void take_kept_role(struct member *m, const struct kept_role *kept, struct instant now)
@@ -115,7 +115,7 @@ static void take_kept_role(struct member *m, const struct kept_role *kept, struc
 	const bool is_up = kept->claim == CLAIM_HOLDING || kept->claim == CLAIM_RELEASING;
 	/* Otherwise it was seeking when the process died, or the setup does not list this member
 	 * for the role, not even as retired: that claim is gone, and nothing is up. */
-	const bool resumes = is_up && election_is_candidate(m, r);
+	const bool resumes = is_up && member_is_candidate(m, r);
 	const struct voter vote = {
 	    .holder = !resumes && kept->holder == m->self_id ? 0 : kept->holder,
 	    .granted = kept->granted,
@@ -143,7 +143,7 @@ void member_find_remains(struct member *m, uint8_t r, uint64_t epoch, struct ins
 	                               .covers = m->setup->roles[r].identities,
 	                               .lease_end = now,
 	                               .release_limit = m->timing.release};
-	assert(role->claim.state == CLAIM_NONE && election_is_candidate(m, r));
+	assert(role->claim.state == CLAIM_NONE && member_is_candidate(m, r));
 	/* Any epoch will do to give a role up, but it must be one that this member can have
 	 * used. */
 	role->claim.epoch = epoch > 0 && epoch <= m->reserved_on_disk ? epoch : 1;
@@ -222,7 +222,7 @@ uint64_t member_durable(const struct member *m, struct durable *out)
 	    .paused = m->paused,
 	    .pause_counter = m->pause_counter,
 	    .relearning = m->relearning && m->relearned_generation == 0,
-	    .voters = chain_is_storing(m) ? m->chain.next_voters : m->voters,
+	    .voters = membership_is_storing(m) ? m->chain.next_voters : m->voters,
 	    .succession = m->chain.next,
 	    .witness_version = m->passive.highest,
 	};

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What is kept: what snapshot.c offers to other steps of a member.
- * Private to proto/.
+ * Restores a member from its disk and from its previous process.
  */
 #pragma once
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which timing the pages of this member declare, and so what voters promise for them.
- * What timing.c offers to other steps of a member.
- * Private to proto/.
+ * Which timing this member's pages declare, and so what voters promise for them.
  */
 #pragma once
 

@@ -56,7 +56,7 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 	struct role *role = &step->m->roles[r];
 	struct voter_terms terms = terms_of(step->m, r);
 	enum refusal_reason reason = REFUSED_PROMISED;
-	if (chain_is_closed(step->m)) {
+	if (membership_is_closed(step->m)) {
 		/* Or this process could not free what the one before it promised to itself. */
 		if (bid->claimant == step->m->self_id)
 			voter_inherit(&role->voter, bid->claimant, bid->by);
@@ -126,7 +126,7 @@ static bool bids(const struct member *m, uint8_t r, uint8_t peer, enum claim_sta
 	       peer_role->report.claim == claim && instant_before(now, peer_role->fresh_until);
 }
 
-bool ballot_is_new_owner(const struct step *step, uint8_t r, uint8_t peer)
+bool voting_is_new_owner(const struct step *step, uint8_t r, uint8_t peer)
 {
 	return bids(step->m, r, peer, CLAIM_HOLDING, step->now) &&
 	       step->m->peers[peer].roles[r].report.claim_epoch >
@@ -137,16 +137,16 @@ static void note_owner(struct step *step, uint8_t r, uint8_t peer)
 {
 	struct role *role = &step->m->roles[r];
 	const struct role_report *report = &step->m->peers[peer].roles[r].report;
-	if (!ballot_is_new_owner(step, r, peer))
+	if (!voting_is_new_owner(step, r, peer))
 		return;
-	cause_see_owner(role, step->m->setup->members[peer].id, report->claim_epoch);
+	role_set_owner(role, step->m->setup->members[peer].id, report->claim_epoch);
 	step_note_of(step, (struct note){.kind = NOTE_OWNER_SEEN,
 	                                 .role = role->id,
 	                                 .peer = peer,
 	                                 .epoch = report->claim_epoch});
 }
 
-void ballot_hear(struct step *step, uint8_t r, uint8_t peer)
+void voting_hear(struct step *step, uint8_t r, uint8_t peer)
 {
 	const struct peer_role_report *peer_role = &step->m->peers[peer].roles[r];
 	assert(peer_role->known && peer_role->report.claim != CLAIM_NONE);
@@ -157,7 +157,7 @@ void ballot_hear(struct step *step, uint8_t r, uint8_t peer)
 	consider(step, r, &bid, sharing_heard(step->m, r, peer));
 }
 
-void ballot_self(struct step *step, uint8_t r)
+void voting_self(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	const struct role *role = &m->roles[r];
@@ -173,12 +173,12 @@ void ballot_self(struct step *step, uint8_t r)
 	consider(step, r, &bid, sharing_said(m, r));
 }
 
-bool ballot_none(struct step *step, uint8_t r, uint64_t claimant, struct stamp said)
+bool voting_none(struct step *step, uint8_t r, uint64_t claimant, struct stamp said)
 {
 	return voter_free(&step->m->roles[r].voter, claimant, said);
 }
 
-bool ballot_off(struct step *step, uint8_t r, const struct fence_news *news)
+bool voting_off(struct step *step, uint8_t r, const struct fence_news *news)
 {
 	struct role *role = &step->m->roles[r];
 	uint64_t id = step->m->setup->members[news->member].id;
@@ -212,7 +212,7 @@ static uint16_t waiting(const struct member *m, uint8_t r, struct instant now)
 	return seekers;
 }
 
-uint16_t ballot_update(struct step *step, uint8_t r)
+uint16_t voting_update(struct step *step, uint8_t r)
 {
 	struct member *m = step->m;
 	const struct voter *voter = &m->roles[r].voter;
@@ -224,7 +224,7 @@ uint16_t ballot_update(struct step *step, uint8_t r)
 	return waiting(m, r, step->now);
 }
 
-void ballot_grant(struct step *step, uint8_t r, uint8_t peer)
+void voting_grant(struct step *step, uint8_t r, uint8_t peer)
 {
 	assert(instant_before(step->now, step->m->peers[peer].roles[r].fresh_until));
 	struct bid bid = bid_of(step->m, r, peer);

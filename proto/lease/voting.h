@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * This member's votes: what voting.c offers to other steps of a member.
- * Private to proto/.
+ * This member's votes, role by role.
  */
 #pragma once
 
@@ -10,17 +9,17 @@
 
 #include "proto/state/step.h"
 
-void ballot_hear(struct step *step, uint8_t role, uint8_t peer);
-void ballot_self(struct step *step, uint8_t role);
+void voting_hear(struct step *step, uint8_t role, uint8_t peer);
+void voting_self(struct step *step, uint8_t role);
 /* Whether the newest page of `peer` is fresh, and shows it as the owner at an epoch not seen
  * yet. */
-bool ballot_is_new_owner(const struct step *step, uint8_t role, uint8_t peer);
+bool voting_is_new_owner(const struct step *step, uint8_t role, uint8_t peer);
 /* In every step. Returns the seekers that wait for this vote if it is free now, as a set. The
- * caller picks one for ballot_grant at once, so that a takeover costs one hop after the old promise
+ * caller picks one for voting_grant at once, so that a takeover costs one hop after the old promise
  * ends. */
-uint16_t ballot_update(struct step *step, uint8_t role);
-void ballot_grant(struct step *step, uint8_t role, uint8_t peer);
+uint16_t voting_update(struct step *step, uint8_t role);
+void voting_grant(struct step *step, uint8_t role, uint8_t peer);
 /* True: that has freed the vote. The caller decides whether others hear it at once. */
-bool ballot_none(struct step *step, uint8_t role, uint64_t claimant, struct stamp said);
+bool voting_none(struct step *step, uint8_t role, uint64_t claimant, struct stamp said);
 /* True if that freed this vote. */
-bool ballot_off(struct step *step, uint8_t role, const struct fence_news *news);
+bool voting_off(struct step *step, uint8_t role, const struct fence_news *news);

@@ -94,7 +94,7 @@ static bool owns_its_leader(const struct member *m, uint8_t r)
 static bool disarm_holds_back(const struct step *step, uint8_t r)
 {
 	return disarm_is_on(step->m, step->now) && !disarm_owned_last(&step->m->roles[r]) &&
-	       !candidacy_is_successor(step, r) && !owns_its_leader(step->m, r);
+	       !fitness_is_successor(step, r) && !owns_its_leader(step->m, r);
 }
 
 /* Someone wants an owner: to run the role, or to write down what an operator decided. */
@@ -102,7 +102,7 @@ static bool has_reason(const struct step *step, uint8_t r, bool *to_run)
 {
 	const struct member *m = step->m;
 	*to_run = m->roles[r].record.wanted == WANTED_STARTED &&
-	          election_unfit(m, r, step->now) == UNFIT_NOT && !disarm_holds_back(step, r);
+	          fitness_of(m, r, step->now) == UNFIT_NOT && !disarm_holds_back(step, r);
 	if (*to_run)
 		return true;
 	return !m->leaving && !m->setup->roles[r].retired &&
@@ -120,15 +120,15 @@ static enum obstacle why_not(const struct step *step, uint8_t r)
 		return OBSTACLE_DISARMED;
 	if (instant_before(step->now, role->fence_retry_at))
 		return OBSTACLE_FENCE_FAILED;
-	return election_unfit(m, r, step->now) == UNFIT_CONSTRAINT ? OBSTACLE_CONSTRAINT
-	                                                           : OBSTACLE_UNFIT;
+	return fitness_of(m, r, step->now) == UNFIT_CONSTRAINT ? OBSTACLE_CONSTRAINT
+	                                                       : OBSTACLE_UNFIT;
 }
 
 /* Only to run it is a node switched off, not to write down what an operator decided. */
 static bool runs_it_if_it_can(const struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
-	return election_unfit(m, r, step->now) == UNFIT_NOT &&
+	return fitness_of(m, r, step->now) == UNFIT_NOT &&
 	       (m->roles[r].record.wanted == WANTED_STARTED ||
 	        request_is_pending(m, r, REQUEST_START, step->now));
 }
@@ -196,7 +196,7 @@ static enum obstacle votes_of_others(struct step *step, uint8_t r)
 			continue;
 		reachable++;
 		if (peer->abstaining || peer->relearning ||
-		    latecomer_is_put_off(m, r, p, step->now) || may_be_unheard(m, r, p, step->now))
+		    rejoin_is_deferred(m, r, p, step->now) || may_be_unheard(m, r, p, step->now))
 			continue;
 		if (!peer->roles[r].known || is_free_soon(step, peer->roles[r].vote_free_at))
 			votes++;
@@ -237,7 +237,8 @@ static uint8_t rank_for(struct step *step, uint8_t r, uint8_t target)
 	    instant_minus(step->now, timing_promise(m->peers[target].timing));
 	uint8_t rank = rank_own(step, r);
 	for (uint8_t p = 0; heard_at.ns != INSTANT_PAST.ns && p < m->setup->member_count; p++)
-		if (p != m->setup->self && rank_lists(m, r, p) && peer_is_fresh(m, p, step->now) &&
+		if (p != m->setup->self && member_is_listed(m, r, p) &&
+		    peer_is_fresh(m, p, step->now) &&
 		    instant_before(heard_at, m->peers[p].link_since) &&
 		    instant_before(lately, m->peers[p].link_since) && rank > 0 &&
 		    rank_is_better(m, r, p, m->setup->self, step->now))
@@ -269,8 +270,8 @@ static enum obstacle fence_obstacle(struct step *step, uint8_t r, enum obstacle 
 	if (m->pair.is_stuck)
 		return OBSTACLE_DISK;
 	if (m->pair.is_missing)
-		return pair_state_of(m, step->now) == PAIR_FENCING ? OBSTACLE_FENCING
-		                                                   : OBSTACLE_FENCE_FAILED;
+		return two_node_state_of(m, step->now) == PAIR_FENCING ? OBSTACLE_FENCING
+		                                                       : OBSTACLE_FENCE_FAILED;
 	if (obstacle != OBSTACLE_NONE && obstacle != OBSTACLE_PROMISED &&
 	    obstacle != OBSTACLE_VOTES)
 		return obstacle;
@@ -319,7 +320,7 @@ static enum obstacle obstacle_of(struct step *step, uint8_t r, bool *to_run)
 		obstacle = OBSTACLE_DISK;
 	if (obstacle == OBSTACLE_NONE && flapping_holds_back(step, r))
 		obstacle = OBSTACLE_FLAPPING;
-	if (obstacle == OBSTACLE_NONE && !candidacy_is_successor(step, r) &&
+	if (obstacle == OBSTACLE_NONE && !fitness_is_successor(step, r) &&
 	    !request_is_pending(m, r, REQUEST_START, step->now) && retry_holds_back(step, r))
 		obstacle = OBSTACLE_RETRIED;
 	if (obstacle == OBSTACLE_NONE && successor_goes_first(step, r))
@@ -332,7 +333,7 @@ static bool would_take_over(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	return m->roles[r].obstacle == OBSTACLE_DISARMED && m->quorum_seen &&
-	       election_unfit(m, r, step->now) == UNFIT_NOT && rank_own(step, r) == 0;
+	       fitness_of(m, r, step->now) == UNFIT_NOT && rank_own(step, r) == 0;
 }
 
 /* A role that should run and does not is a thing to explain: once for each reason, and not faster
@@ -365,7 +366,7 @@ static void explain(struct step *step, uint8_t r)
 	                              .role = role->id,
 	                              .peer = NO_MEMBER,
 	                              .detail = (uint8_t)role->obstacle,
-	                              .count = (uint32_t)election_unfit(m, r, step->now),
+	                              .count = (uint32_t)fitness_of(m, r, step->now),
 	                              .total = would_take_over(step, r),
 	                              .span = instant_since(step->now, role->unowned_since),
 	                              .constraint = constraint});
@@ -377,7 +378,7 @@ static struct span turn(struct step *step, uint8_t r, bool to_run)
 {
 	const struct member *m = step->m;
 	struct span slot = span_divided(m->timing.heartbeat, 2);
-	uint8_t rank = candidacy_is_successor(step, r) ? 0 : rank_own(step, r);
+	uint8_t rank = fitness_is_successor(step, r) ? 0 : rank_own(step, r);
 	struct span delay = span_times(slot, rank);
 	if (rank > 0)
 		delay = span_plus(delay, step_jitter(step, span_divided(slot, 2)));
@@ -453,7 +454,7 @@ bool candidacy_is_due(struct step *step, uint8_t r)
 		       step_reached(step, role->fence_retry_at) &&
 		       step_reached(step, role->lease_retry_at));
 	role->obstacle = obstacle_of(step, r, &to_run);
-	bool is_successor = candidacy_is_successor(step, r);
+	bool is_successor = fitness_is_successor(step, r);
 	bool is_added = added_holds_back(step, r);
 	if (role->obstacle == OBSTACLE_NONE && !is_successor &&
 	    (is_added || better_is_still_starting(step, r)))

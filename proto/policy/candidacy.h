@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When to try: what candidacy.c offers to other steps of a member.
- * Private to proto/.
+ * When a node without a claim requests votes.
  */
 #pragma once
 
@@ -9,11 +8,6 @@
 #include <stdint.h>
 
 #include "proto/state/step.h"
-
-/* --- added:
- * A role that a reload has added waits for the nodes listed before this one to get the same file.
- * Private to proto/.
- */
 
 /* After the memory of the previous daemon was taken over: finds the roles that may be new. */
 void added_begin(struct member *m);

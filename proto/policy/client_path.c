@@ -30,7 +30,7 @@ static uint8_t paths_of(const struct echo *echo, struct span lease)
 	return paths;
 }
 
-void hearing_take(struct step *step, uint8_t sender, const struct heartbeat *page)
+void client_path_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
 {
 	struct member *m = step->m;
 	struct peer *peer = &m->peers[sender];
@@ -78,7 +78,7 @@ static bool is_off(const struct member *m, uint8_t r, struct instant now)
 	return false;
 }
 
-void hearing_update(struct step *step, uint8_t r)
+void client_path_update(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];
 	if (r >= step->m->setup->role_count || step->m->setup->roles[r].paths == 0)

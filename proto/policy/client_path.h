@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Who is heard on which path by whom, as the pages say: whether clients on the network of a role's
- * address can reach this member there.
- * What client_path.c offers to other steps of a member.
- * Private to proto/.
+ * Whether clients on the network of a role's address can reach this member, by which members hear
+ * it there.
  */
 #pragma once
 
@@ -13,6 +11,6 @@
 #include "proto/state/step.h"
 
 /* What the newest page of this peer says of the others. */
-void hearing_take(struct step *step, uint8_t sender, const struct heartbeat *page);
+void client_path_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
 /* After what was heard: since when nobody hears this member on a network of the role. */
-void hearing_update(struct step *step, uint8_t role);
+void client_path_update(struct step *step, uint8_t role);

@@ -128,7 +128,7 @@ static enum verdict judge_target(const struct step *step, uint8_t r, uint8_t tar
                                  uint8_t *detail)
 {
 	const struct member *m = step->m;
-	if (target == NO_MEMBER || !rank_lists(m, r, target))
+	if (target == NO_MEMBER || !member_is_listed(m, r, target))
 		return VERDICT_UNLISTED;
 	struct standing standing = rank_standing(m, r, target, step->now);
 	if (!standing.reachable)
@@ -296,7 +296,7 @@ static void clear_failures(struct step *step, const struct asked *asked)
 {
 	struct member *m = step->m;
 	uint8_t r = roles_find(m, asked->request->role);
-	if (r >= m->setup->role_count || !election_is_candidate(m, r)) {
+	if (r >= m->setup->role_count || !member_is_candidate(m, r)) {
 		give_verdict(step, asked, VERDICT_UNLISTED, 0, m->self_id);
 		return;
 	}

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Carrying them out: what command.c offers to other steps of a member.
- * Private to proto/.
+ * Carries out the commands of operators.
  */
 #pragma once
 
@@ -10,11 +9,6 @@
 
 #include "proto/policy/request.h"
 #include "proto/state/step.h"
-
-/* --- restart:
- * The commands that the resources of an owner carry out: restart and reload.
- * Private to proto/.
- */
 
 /* EVENT_RESTARTED. */
 void restart_ended(struct step *step, uint8_t role, enum verdict verdict);

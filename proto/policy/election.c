@@ -25,18 +25,14 @@
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
-/*
- * What this member may own, and how it gives up what it may not own any more: its configuration was
- * changed while it owned the role, and names other nodes for it, or the role not at all. The role
- * stands in the setup all the same, as it was (setup_role.retired): its resources are up here and
- * have to be stopped in order, and another node gets it as in a move. Knows no resources.
- */
+/* --- a role that a reload has taken from this node (setup_role.retired): it is still up here, and
+ * is handed over as in a move */
 
 /* This member could take another role that has something of this one. */
 static bool sharing_has_successor(const struct member *m, uint8_t r, struct instant now)
 {
 	for (uint8_t o = 0; o < m->setup->role_count; o++)
-		if (o != r && election_unfit(m, o, now) == UNFIT_NOT &&
+		if (o != r && fitness_of(m, o, now) == UNFIT_NOT &&
 		    m->roles[o].claim.state == CLAIM_NONE &&
 		    identities_meet(&m->setup->roles[o].identities, &m->roles[r].claim.covers))
 			return true;
@@ -113,7 +109,7 @@ static void seek(struct step *step, uint8_t r)
 	const bool is_repeated = claim->state == CLAIM_SEEKING;
 	if (!claim_seek(step, r))
 		return;
-	claim->policy.placed = role->successor_placed && candidacy_is_successor(step, r) &&
+	claim->policy.placed = role->successor_placed && fitness_is_successor(step, r) &&
 	                       !rank_is_home(m, r, step->now);
 	claim->policy.waits_noted = 0;
 	claim->policy.is_repeated = is_repeated;
@@ -171,7 +167,7 @@ static void take(struct step *step, uint8_t r)
 	struct role *role = &m->roles[r];
 	role->better_since = INSTANT_NEVER;
 	failback_taken(step, r);
-	if (role->successor_placed && candidacy_is_successor(step, r))
+	if (role->successor_placed && fitness_is_successor(step, r))
 		(void)quarantine_clear(step);
 	flapping_see_owner(step, r, m->self_id);
 	role->claim.policy.cause = start_cause(m, r);
@@ -182,12 +178,12 @@ static void take(struct step *step, uint8_t r)
 static void seeking_update(struct step *step, uint8_t r)
 {
 	const struct claim *claim = &step->m->roles[r].claim;
-	contest_update(step, r);
-	if (!instant_before(step->now, claim->lease_end) && contest_has_spent_epoch(step, r))
+	split_vote_update(step, r);
+	if (!instant_before(step->now, claim->lease_end) && split_vote_spent_epoch(step, r))
 		seek(step, r);
 	if (instant_before(step->now, claim->lease_end))
 		take(step, r);
-	else if (contest_is_lost(step, r) || step_reached(step, claim->policy.deadline))
+	else if (split_vote_is_lost(step, r) || step_reached(step, claim->policy.deadline))
 		withdraw(step, r);
 }
 
@@ -254,7 +250,7 @@ static void holding_down(struct step *step, uint8_t r)
 		 * step, which the write of the confirmed record brings about. */
 	} else if (role->record.wanted == WANTED_STOPPED) {
 		election_release(step, r, RELEASE_STOP, 0);
-	} else if ((unfit = election_unfit(m, r, step->now)) != UNFIT_NOT) {
+	} else if ((unfit = fitness_of(m, r, step->now)) != UNFIT_NOT) {
 		release_to_best(step, r,
 		                unfit == UNFIT_CONSTRAINT ? RELEASE_CONSTRAINT : RELEASE_UNFIT);
 	} else if (member_may_act(m, r, step->now) &&
@@ -295,7 +291,7 @@ static void holding_update(struct step *step, uint8_t r)
 		release_failed(step, r);
 	else if (role->phase == PHASE_DOWN)
 		holding_down(step, r);
-	else if ((!role->resources_fit || hearing_is_cut_off(m, r, step->now)) &&
+	else if ((!role->resources_fit || client_path_is_cut_off(m, r, step->now)) &&
 	         !disarm_is_on(m, step->now) && !maintenance_defers(step, r, lack))
 		release_to_best(step, r, lack);
 	else if (placement_forbids(m, r, m->setup->self).kind != CONSTRAINT_NONE &&

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The return to a preferred node: what failback.c offers to other steps of a member.
- * Private to proto/.
+ * The return of a role to a preferred node.
  */
 #pragma once
 

@@ -8,7 +8,7 @@
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
-bool hearing_is_cut_off(const struct member *m, uint8_t r, struct instant now)
+bool client_path_is_cut_off(const struct member *m, uint8_t r, struct instant now)
 {
 	struct instant since = m->roles[r].unheard_since;
 	struct span doubt = span_times(m->timing.heartbeat, DOUBT_HEARTBEATS);
@@ -18,7 +18,7 @@ bool hearing_is_cut_off(const struct member *m, uint8_t r, struct instant now)
 static enum unfit trouble_of(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
-	if (hearing_is_cut_off(m, r, now))
+	if (client_path_is_cut_off(m, r, now))
 		return UNFIT_NETWORK;
 	/* Nothing is handed to it either. */
 	if (role->claim.may_run)
@@ -33,10 +33,10 @@ static enum unfit trouble_of(const struct member *m, uint8_t r, struct instant n
 	return UNFIT_NOT;
 }
 
-enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
+enum unfit fitness_of(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct role *role = &m->roles[r];
-	if (!election_is_candidate(m, r) || m->setup->roles[r].retired)
+	if (!member_is_candidate(m, r) || m->setup->roles[r].retired)
 		return UNFIT_UNLISTED;
 	if (m->leaving)
 		return UNFIT_LEAVING;
@@ -57,13 +57,12 @@ enum unfit election_unfit(const struct member *m, uint8_t r, struct instant now)
 bool fitness_has_use(const struct member *m, struct instant now)
 {
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		if (m->roles[r].claim.state == CLAIM_HOLDING ||
-		    election_unfit(m, r, now) == UNFIT_NOT)
+		if (m->roles[r].claim.state == CLAIM_HOLDING || fitness_of(m, r, now) == UNFIT_NOT)
 			return true;
 	return false;
 }
 
-bool candidacy_is_successor(const struct step *step, uint8_t r)
+bool fitness_is_successor(const struct step *step, uint8_t r)
 {
 	const struct role *role = &step->m->roles[r];
 	return role->successor == step->m->self_id &&

@@ -6,12 +6,12 @@
 
 #include "proto/state/step.h"
 /* The owner before has named this member, a moment ago. */
-bool candidacy_is_successor(const struct step *step, uint8_t role);
+bool fitness_is_successor(const struct step *step, uint8_t role);
 /* UNFIT_NOT: it is fit. */
-enum unfit election_unfit(const struct member *m, uint8_t role, struct instant now);
+enum unfit fitness_of(const struct member *m, uint8_t role, struct instant now);
 /* Whether it owns a role, or is fit for one. */
 bool fitness_has_use(const struct member *m, struct instant now);
 
 /* For so long clients must be unable to reach it before it gives a role up; see client_path.c. */
 enum { DOUBT_HEARTBEATS = 4 };
-bool hearing_is_cut_off(const struct member *m, uint8_t role, struct instant now);
+bool client_path_is_cut_off(const struct member *m, uint8_t role, struct instant now);

@@ -69,7 +69,7 @@ void flapping_see_owner(struct step *step, uint8_t r, uint64_t owner)
 		return;
 	const struct setup_role *setup = &m->setup->roles[r];
 	/* Where it is empty, that node knew of fewer. */
-	(void)credit_take(&role->failovers_full_at, step->now, each(setup), setup->failovers);
+	(void)rate_limit_take(&role->failovers_full_at, step->now, each(setup), setup->failovers);
 	const struct span wait = flapping_wait(m, r, step->now);
 	if (wait.ns > 0 && owner == m->self_id)
 		step_note(step, (struct note){.kind = NOTE_FLAPS,
@@ -83,7 +83,7 @@ bool flapping_holds_back(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;
 	const struct role *role = &m->roles[r];
-	const bool is_placed = candidacy_is_successor(step, r) && role->successor_placed;
+	const bool is_placed = fitness_is_successor(step, r) && role->successor_placed;
 	return is_limited(m, r) && role->last_owner != m->self_id && !is_placed &&
 	       is_lost(step, r) && !request_is_pending(m, r, REQUEST_START, step->now) &&
 	       !step_reached(step, free_at(m, r));

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Roles that fail over more often than `failover_limit` allows: what flapping.c offers to other
- * steps of a member. Private to proto/.
+ * Roles that fail over more often than `failover_limit` allows.
  */
 #pragma once
 
@@ -12,7 +11,7 @@
 
 /* The owner at that epoch has released the role because it could not run there. */
 void flapping_lose(struct role *role, uint64_t epoch);
-/* A member owns the role at a later epoch than all before it; to be called before cause_see_owner.
+/* A member owns the role at a later epoch than all before it; to be called before role_set_owner.
  */
 void flapping_see_owner(struct step *step, uint8_t role, uint64_t owner);
 /* Whether this node has to leave the role without an owner for now. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Maintenance as the member knows it: part of its claim, and a reason not to move a role.
- * Private to proto/.
+ * Maintenance as part of a claim, and as a reason not to move a role.
  */
 #pragma once
 

@@ -174,7 +174,7 @@ bool pace_may_hurry(struct step *step)
 	const struct instant full_at = instant_later(m->hurries_full_at, step->now);
 	return step_reached(step, instant_plus(m->heartbeat_at, collected_for(m))) &&
 	       step_reached(step, instant_minus(full_at, span_times(each, HURRIES - 1))) &&
-	       credit_take(&step->m->hurries_full_at, step->now, each, HURRIES);
+	       rate_limit_take(&step->m->hurries_full_at, step->now, each, HURRIES);
 }
 
 /* The quickest way there and back that was seen of late; 0: none was. */

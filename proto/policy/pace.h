@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How often to speak, and whether the others answer in time.
- * What pace.c offers to other steps of a member.
- * Private to proto/.
+ * The heartbeat interval, and whether the voters answer in time.
  */
 #pragma once
 

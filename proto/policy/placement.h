@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Which roles may be on a node beside each other: what placement.c offers to other steps of a
- * member. Private to proto/.
+ * Colocation, anti-affinity, ordering and capacity on one node.
  */
 #pragma once
 

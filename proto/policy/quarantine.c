@@ -64,7 +64,7 @@ static void adopt(struct step *step, uint8_t node, const struct dropout_report *
 	m->next_dropouts = node;
 	const struct span left = quarantine_left(m, node, step->now);
 	if ((left.ns == 0 && !was_on) ||
-	    !credit_take(&dropouts->notes_full_at, step->now, span_ms(FIRST_MS), NOTES_BURST))
+	    !rate_limit_take(&dropouts->notes_full_at, step->now, span_ms(FIRST_MS), NOTES_BURST))
 		return;
 	step_changed(step);
 	step_note(step,

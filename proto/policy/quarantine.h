@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Nodes that keep dropping out of the cluster: what quarantine.c offers to other steps of a member.
- * Private to proto/.
+ * Nodes that keep dropping out of the cluster.
  */
 #pragma once
 

@@ -47,7 +47,7 @@ static struct standing reported_standing(const struct member *m, uint8_t r, uint
 	if (member == m->setup->self)
 		return (struct standing){.reachable = true,
 		                         .known = true,
-		                         .unfit = election_unfit(m, r, now),
+		                         .unfit = fitness_of(m, r, now),
 		                         .failures = m->roles[r].failures};
 	const struct peer_role_report *heard = &m->peers[member].roles[r];
 	struct standing standing = {.reachable = peer_is_fresh(m, member, now),
@@ -179,7 +179,7 @@ static struct candidates candidates_of(const struct member *m, uint8_t r, uint16
 		struct standing standing = rank_standing(m, r, node, now);
 		if (standing.unfit == UNFIT_CONSTRAINT && (role->with != 0 || (opaque & bit) == 0))
 			standing.unfit = UNFIT_NOT;
-		if (rank_can_take_over(standing) && !latecomer_is_put_off(m, r, node, now))
+		if (rank_can_take_over(standing) && !rejoin_is_deferred(m, r, node, now))
 			candidates.fit |= bit;
 		if ((candidates.fit & bit) != 0 && is_electable(m, r, node, lost, now))
 			candidates.ready |= bit;
@@ -242,7 +242,7 @@ static void schedule_again(const struct member *m, uint8_t r, uint16_t without, 
 
 static unsigned cost_of(const struct member *m, const struct schedule *s, uint8_t r, uint8_t member)
 {
-	return rank_lists(m, r, member) ? s->costs[r][member] : UINT32_MAX;
+	return member_is_listed(m, r, member) ? s->costs[r][member] : UINT32_MAX;
 }
 
 static uint8_t count_better(const struct member *m, const struct schedule *s, uint8_t r,
@@ -336,7 +336,7 @@ bool rank_is_home(const struct member *m, uint8_t r, struct instant now)
 {
 	const struct setup_role *role = &m->setup->roles[r];
 	const uint8_t self = m->setup->self;
-	if (role->nodes[0] != self || election_unfit(m, r, now) != UNFIT_NOT ||
+	if (role->nodes[0] != self || fitness_of(m, r, now) != UNFIT_NOT ||
 	    m->roles[r].failures > 0)
 		return false;
 	for (uint8_t o = 0; role->avoid != 0 && o < m->setup->role_count; o++)

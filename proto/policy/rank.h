@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Who should own it: what rank.c offers to other steps of a member.
- * Private to proto/.
+ * Which node should own a role, as this member sees it.
  */
 #pragma once
 

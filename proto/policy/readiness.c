@@ -43,7 +43,7 @@ static bool must_write_to_vote(const struct member *m)
 static bool witness_knows_roles(const struct member *m)
 {
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		if (passive_is_missing(m, r) && election_is_candidate(m, r) &&
+		if (passive_is_missing(m, r) && member_is_candidate(m, r) &&
 		    m->roles[r].record.wanted == WANTED_STARTED)
 			return false;
 	return timing_promise(m->timing).ns <= span_ms(WITNESS_PROMISE_MS).ns;
@@ -76,7 +76,7 @@ void readiness_update(struct step *step)
 	    .cannot_vote = m->disk_fails && must_write_to_vote(m),
 	    .witness_refuses =
 		m->witness_fails && witness != NO_MEMBER && peer_counts(m, witness, step->now),
-	    .may_go_alone = pair_may_go_on(m),
+	    .may_go_alone = two_node_may_continue(m),
 	    .lacks_guard = m->lacks_guard,
 	};
 	self->votes = 0;

@@ -44,7 +44,7 @@ static bool is_in_step(const struct member *m, uint8_t r, uint8_t p, struct inst
 		return false;
 	if (p == m->setup->self)
 		return !m->abstaining && !m->relearning && m->epoch_jump == 0 &&
-		       (!election_is_candidate(m, r) ||
+		       (!member_is_candidate(m, r) ||
 		        timing_promise(m->timing).ns <= role->owner_stored.ns);
 	return peer_is_fresh(m, p, now) && !peer->abstaining && !peer->relearning &&
 	       peer->unsure_epoch == 0 && !needs_disks(role, &peer->roles[r]);
@@ -74,12 +74,12 @@ static bool may_be_taken_over(const struct member *m, uint8_t r, struct instant 
 	       instant_before(now, instant_plus(role->owner_heard_at, patience));
 }
 
-bool latecomer_is_put_off(const struct member *m, uint8_t r, uint8_t peer, struct instant now)
+bool rejoin_is_deferred(const struct member *m, uint8_t r, uint8_t peer, struct instant now)
 {
 	return m->peers[peer].roles[r].is_put_off && may_be_taken_over(m, r, now);
 }
 
-bool latecomer_hear(struct step *step, uint8_t r, uint8_t peer, const struct heartbeat *page)
+bool rejoin_hear(struct step *step, uint8_t r, uint8_t peer, const struct heartbeat *page)
 {
 	struct member *m = step->m;
 	struct role *role = &m->roles[r];

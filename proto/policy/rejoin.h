@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Members that return in the middle of a takeover, and for which the others would first have to
- * write to their disks. Private to proto/.
+ * Members that return during a takeover, and would make the others wait for their disks.
  */
 #pragma once
 
@@ -12,6 +11,6 @@
 
 /* The newest report of `peer` on the role has arrived on `page`. True if the role is decided
  * without that member for now. */
-bool latecomer_hear(struct step *step, uint8_t role, uint8_t peer, const struct heartbeat *page);
+bool rejoin_hear(struct step *step, uint8_t role, uint8_t peer, const struct heartbeat *page);
 /* Whether that still holds: a hand-over ends it, and so does time. */
-bool latecomer_is_put_off(const struct member *m, uint8_t role, uint8_t peer, struct instant now);
+bool rejoin_is_deferred(const struct member *m, uint8_t role, uint8_t peer, struct instant now);

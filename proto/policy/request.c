@@ -213,7 +213,7 @@ static void form(struct step *step, uint8_t i)
 	           role->record.wanted == WANTED_STOPPED ? VERDICT_STOPPED : VERDICT_NO_OWNER);
 }
 
-void request_typed(struct step *step, const struct event *event)
+void request_submit(struct step *step, const struct event *event)
 {
 	struct member *m = step->m;
 	bool about_role =

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How commands and answers travel: what request.c offers to other steps of a member.
- * Private to proto/.
+ * How commands and their answers travel in heartbeats.
  */
 #pragma once
 
@@ -14,7 +13,7 @@ struct asked {
 	uint64_t requester;
 	const struct request *request;
 };
-void request_typed(struct step *step, const struct event *event);
+void request_submit(struct step *step, const struct event *event);
 void request_hear_answers(struct step *step, const struct heartbeat *page);
 /* False while a daemon that has just started waits to hear the others: no command is carried out
  * then. Otherwise sends what was typed meanwhile. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When and where a role that has failed is tried again: what retry.c offers to other steps of a
- * member. Private to proto/.
+ * When and where a role that has failed is tried again.
  */
 #pragma once
 

@@ -73,12 +73,12 @@ static uint64_t split_by(const struct step *step, uint8_t r)
 	return left < quorum_of(m->voters.count) ? lowest : 0;
 }
 
-void contest_update(struct step *step, uint8_t r)
+void split_vote_update(struct step *step, uint8_t r)
 {
 	step->m->roles[r].claim.policy.was_split |= split_by(step, r) != 0;
 }
 
-bool contest_is_lost(const struct step *step, uint8_t r)
+bool split_vote_is_lost(const struct step *step, uint8_t r)
 {
 	for (uint8_t p = 0; p < step->m->setup->member_count; p++) {
 		const struct role_report *report = report_of(step, r, p);
@@ -110,7 +110,7 @@ static bool is_passed_over_by(const struct step *step, uint8_t r, uint8_t p)
 }
 
 /* Once in an attempt, or a liar could keep this member from ever waiting for its votes. */
-bool contest_has_spent_epoch(const struct step *step, uint8_t r)
+bool split_vote_spent_epoch(const struct step *step, uint8_t r)
 {
 	if (step->m->roles[r].claim.policy.is_repeated)
 		return false;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Nodes that request votes for a role at the same time: what split_vote.c offers to election.c.
- * Private to proto/. All functions are for a role that this member seeks.
+ * Nodes that request votes for a role at the same time. Only for a claim that is seeking.
  */
 #pragma once
 
@@ -11,9 +10,9 @@
 #include "proto/state/step.h"
 
 /* In every step, before the other two. */
-void contest_update(struct step *step, uint8_t role);
+void split_vote_update(struct step *step, uint8_t role);
 /* Another node owns the role, or seeks it and takes precedence. */
-bool contest_is_lost(const struct step *step, uint8_t role);
+bool split_vote_is_lost(const struct step *step, uint8_t role);
 /* Another node has requested this epoch, or a later one, and has given way. If that node is not
  * heard here, the voters show it. */
-bool contest_has_spent_epoch(const struct step *step, uint8_t role);
+bool split_vote_spent_epoch(const struct step *step, uint8_t role);

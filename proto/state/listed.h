@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Brief reports of roles (wire_brief.c): who may get them, and what they mean.
- * Private to proto/.
+ * Brief reports of roles: which members may get them, and what they mean.
  */
 #pragma once
 

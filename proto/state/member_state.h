@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The memory of a member. Public so that its owner can place it; only proto/ looks inside. Fixed in
- * size by limits.h, without pointers except to the setup it borrows.
+ * The memory of a member. Public so that its owner can allocate it; only proto/ looks inside. Fixed
+ * in size by limits.h, and without pointers except to the setup that it borrows.
  */
 #pragma once
 
@@ -23,11 +23,6 @@
 #include "proto/wire/path.h"
 #include "proto/wire/replay_window.h"
 #include "proto/wire/sent.h"
-
-/* --- chain_state:
- * What a member remembers of generations; a part of member_state.h, and as private. All zero is a
- * member whose voters never changed.
- */
 
 /* What a peer said last, in the generation that its newest page names. */
 struct chain_peer {
@@ -75,10 +70,6 @@ struct chain {
 	struct chain_peer peers[MEMBERS_MAX];
 };
 
-/* --- pair_state:
- * What one of two nodes without a third vote remembers; a part of member_state.h, and as private.
- */
-
 /* See pair.c. */
 struct pair {
 	bool is_current; /* the partner has not continued without this node */
@@ -96,10 +87,6 @@ struct pair {
 	struct instant due_at;
 	struct instant own_until; /* what was renewed by its own vote alone is down by then */
 };
-
-/* --- passive_state:
- * What a member remembers of the passive witness; a part of member_state.h, and as private.
- */
 
 /* What this member knows of the passive witness, and asks it for; see passive.c. */
 struct passive {
@@ -120,10 +107,6 @@ struct passive {
 	uint64_t writes; /* roles whose votes the request writes, as a set; 0: it reads */
 	uint64_t needed; /* roles whose lease here rests on its vote */
 };
-
-/* --- slew_state:
- * What a member remembers of its own clock; a part of member_state.h, and as private.
- */
 
 /* How the lease clock goes beside the oscillator of the host; see clock_correction.c. */
 struct slew {

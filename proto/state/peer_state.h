@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a member remembers of each other member; a part of member_state.h, and as private.
+ * What a member remembers of each other member; a part of member_state.h.
  */
 #pragma once
 

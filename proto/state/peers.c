@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the others say: receives pages, keeps the newest of each peer and role, and knows who is
- * reachable. Decides nothing about votes or claims; it hands those what it heard.
+ * Which members are reachable, by the newest page of each; receive.c stores those.
  */
 #include "proto/state/peers.h"
 
@@ -127,12 +126,12 @@ void peers_update(struct step *step)
 	}
 }
 
-bool election_is_candidate(const struct member *m, uint8_t r)
+bool member_is_candidate(const struct member *m, uint8_t r)
 {
 	return r < m->setup->role_count && setup_role_lists(&m->setup->roles[r], m->setup->self);
 }
 
-bool rank_lists(const struct member *m, uint8_t r, uint8_t member)
+bool member_is_listed(const struct member *m, uint8_t r, uint8_t member)
 {
 	return setup_role_lists(&m->setup->roles[r], member);
 }
@@ -145,7 +144,7 @@ uint8_t roles_find(const struct member *m, uint64_t id)
 	return ROLES_MAX;
 }
 
-void cause_see_owner(struct role *role, uint64_t member, uint64_t epoch)
+void role_set_owner(struct role *role, uint64_t member, uint64_t epoch)
 {
 	role->noted_owner_epoch = epoch;
 	role->last_owner = member;

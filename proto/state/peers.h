@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Who is there: what peers.c offers to other steps of a member.
- * Private to proto/.
+ * Which members are reachable, and other questions that every layer asks.
  */
 #pragma once
 
@@ -34,10 +33,10 @@ enum {
 /* Whether `peer` is the passive witness, and its vote could be had now. */
 bool passive_answers(const struct member *m, uint8_t peer, struct instant now);
 /* Whether the configuration lists this member for the role. */
-bool election_is_candidate(const struct member *m, uint8_t role);
+bool member_is_candidate(const struct member *m, uint8_t role);
 /* Among the nodes of a role of setup. */
-bool rank_lists(const struct member *m, uint8_t role, uint8_t member);
+bool member_is_listed(const struct member *m, uint8_t role, uint8_t member);
 /* ROLES_MAX: it is not in the table. */
 uint8_t roles_find(const struct member *m, uint64_t id);
 /* `member` owns the role at a later epoch than all before it. */
-void cause_see_owner(struct role *role, uint64_t member, uint64_t epoch);
+void role_set_owner(struct role *role, uint64_t member, uint64_t epoch);

@@ -44,7 +44,7 @@ void step_note_of(struct step *step, struct note note)
 	struct member *m = step->m;
 	struct peer *peer = note.peer == NO_MEMBER ? NULL : &m->peers[note.peer];
 	if (peer != NULL && note.peer != m->setup->self &&
-	    !credit_take(&peer->notes_full_at, step->now, span_ms(NOTE_MS), NOTES_AT_ONCE)) {
+	    !rate_limit_take(&peer->notes_full_at, step->now, span_ms(NOTE_MS), NOTES_AT_ONCE)) {
 		peer->is_left_out = true;
 		return;
 	}

@@ -7,12 +7,12 @@
 #include "proto/state/peers.h"
 #include "proto/state/step.h"
 
-bool chain_has_vote(const struct member *m, uint8_t member)
+bool voters_include(const struct member *m, uint8_t member)
 {
 	return voters_contain(&m->voters, m->setup->members[member].id);
 }
 
-uint8_t chain_count(const struct member *m, uint16_t members, const struct voters *voters)
+uint8_t voters_among(const struct member *m, uint16_t members, const struct voters *voters)
 {
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -22,11 +22,11 @@ uint8_t chain_count(const struct member *m, uint16_t members, const struct voter
 	return count;
 }
 
-bool chain_is_closed(const struct member *m)
+bool membership_is_closed(const struct member *m)
 {
 	const struct succession *own = &m->chain.stored;
 	return own->is_joining ||
-	       (own->is_unsettled && own->id.number == 0 && chain_has_vote(m, m->setup->self));
+	       (own->is_unsettled && own->id.number == 0 && voters_include(m, m->setup->self));
 }
 
 /*
@@ -34,37 +34,37 @@ bool chain_is_closed(const struct member *m)
  * they meet those of both neighbours; the generation before those is over, as this one was decided;
  * and a voter that has gone further than this one does not count, as handover.c needs it.
  */
-bool chain_renews(const struct member *m, uint8_t peer)
+bool membership_renews(const struct member *m, uint8_t peer)
 {
 	return m->chain.previous != 0 && m->peers[peer].voters == m->chain.previous;
 }
 
-bool chain_is_shared(const struct member *m, uint8_t peer)
+bool membership_is_shared(const struct member *m, uint8_t peer)
 {
 	return m->setup->voters_change && m->chain.peers[peer].word != CHAIN_UNKNOWN;
 }
 
-bool chain_is_storing(const struct member *m)
+bool membership_is_storing(const struct member *m)
 {
 	return m->chain.next_generation != 0;
 }
 
-bool pair_can_be_current(const struct member *m)
+bool two_node_can_be_current(const struct member *m)
 {
-	return !m->leaving && !m->relearning && !chain_is_closed(m) &&
-	       chain_has_vote(m, m->setup->self) &&
-	       chain_count(m, UINT16_MAX, &m->voters) == m->voters.count;
+	return !m->leaving && !m->relearning && !membership_is_closed(m) &&
+	       voters_include(m, m->setup->self) &&
+	       voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
 }
 
-bool pair_may_go_on(const struct member *m)
+bool two_node_may_continue(const struct member *m)
 {
 	const struct change accepted = m->chain.next.change;
-	return m->pair.is_current && pair_can_be_current(m) && m->voters.count == 2 &&
+	return m->pair.is_current && two_node_can_be_current(m) && m->voters.count == 2 &&
 	       (accepted.kind == CHANGE_NONE || accepted.kind == CHANGE_RENEW) &&
-	       (m->chain.next_voters.count == 2 || pair_is_mute(m));
+	       (m->chain.next_voters.count == 2 || two_node_is_mute(m));
 }
 
-bool pair_is_mute(const struct member *m)
+bool two_node_is_mute(const struct member *m)
 {
 	return m->setup->is_pair && m->chain.next.id.force != m->chain.stored.id.force &&
 	       m->chain.next.forcing.maker == m->self_id;
@@ -84,12 +84,12 @@ static bool is_current(const struct member *m, uint8_t p)
 
 /* Voters of this generation vouch for what was granted in it (epochs.c), but need not know what
  * this member granted before. */
-bool settle_is_vouched(const struct member *m)
+bool handover_is_vouched(const struct member *m)
 {
 	if (generation_is_first(m->chain.stored.id))
 		return true;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (p != m->setup->self && chain_is_shared(m, p) && peer_same_voters(m, p) &&
+		if (p != m->setup->self && membership_is_shared(m, p) && peer_same_voters(m, p) &&
 		    m->peers[p].vouches && is_current(m, p) && !m->chain.peers[p].is_unsettled)
 			return true;
 	return false;
@@ -104,7 +104,7 @@ bool settle_is_vouched(const struct member *m)
  * generation (proposal.c), and it learns in the new one. Peers that are joining may have been left
  * behind by a forced generation.
  */
-bool settle_is_untouched(const struct member *m, uint8_t peer)
+bool handover_is_untouched(const struct member *m, uint8_t peer)
 {
 	const struct chain_peer *said = &m->chain.peers[peer];
 	return is_current(m, peer) && said->promised == 0 && !said->is_joining;
@@ -119,7 +119,7 @@ static bool have_listened(const struct member *m, struct instant now)
 		if (peer_counts(m, p, now) && !m->peers[p].abstaining &&
 		    !instant_before(m->peers[p].heard_at, m->abstain_until))
 			done |= member_bit(p);
-	return !m->abstaining && chain_count(m, done, &m->voters) >= quorum_of(m->voters.count);
+	return !m->abstaining && voters_among(m, done, &m->voters) >= quorum_of(m->voters.count);
 }
 
 /*
@@ -127,7 +127,7 @@ static bool have_listened(const struct member *m, struct instant now)
  * they listen for the rest while they abstain anyway. Voters that were learned from others are not
  * those of a new cluster. An only voter that was merely made to doubt has nobody to learn from.
  */
-bool settle_may_be_new(const struct member *m, bool has_heard_all, struct instant now)
+bool handover_may_be_new(const struct member *m, bool has_heard_all, struct instant now)
 {
 	const struct succession *own = &m->chain.stored;
 	if (!m->setup->voters_change)

@@ -5,28 +5,28 @@
 #pragma once
 
 #include "proto/state/step.h"
-bool chain_has_vote(const struct member *m, uint8_t member);
+bool voters_include(const struct member *m, uint8_t member);
 /* How many of these members are among the voters. */
-uint8_t chain_count(const struct member *m, uint16_t members, const struct voters *voters);
+uint8_t voters_among(const struct member *m, uint16_t members, const struct voters *voters);
 /* It neither grants nor renews a vote: it is joining, or a voter of a forced generation that it has
  * not opened. */
-bool chain_is_closed(const struct member *m);
+bool membership_is_closed(const struct member *m);
 /* Whether the peer is in the generation before, where its vote still counts for an owner. */
-bool chain_renews(const struct member *m, uint8_t peer);
+bool membership_renews(const struct member *m, uint8_t peer);
 /* Both this member and the peer follow changes. */
-bool chain_is_shared(const struct member *m, uint8_t peer);
-bool chain_is_storing(const struct member *m);
+bool membership_is_shared(const struct member *m, uint8_t peer);
+bool membership_is_storing(const struct member *m);
 
 /* Of two nodes without a third vote; see two_node.c. */
-bool pair_can_be_current(const struct member *m);
+bool two_node_can_be_current(const struct member *m);
 /* This node is one of two voters, and may continue without the other. */
-bool pair_may_go_on(const struct member *m);
+bool two_node_may_continue(const struct member *m);
 /* No page may be sent. */
-bool pair_is_mute(const struct member *m);
+bool two_node_is_mute(const struct member *m);
 
 /* Whether this member has learned from a peer that knows all of earlier generations. */
-bool settle_is_vouched(const struct member *m);
+bool handover_is_vouched(const struct member *m);
 /* Whether the peer has promised no ballot and is not joining, as of its last heartbeat. */
-bool settle_is_untouched(const struct member *m, uint8_t peer);
+bool handover_is_untouched(const struct member *m, uint8_t peer);
 /* Whether a member without memory may take the cluster for a new one. */
-bool settle_may_be_new(const struct member *m, bool has_heard_all, struct instant now);
+bool handover_may_be_new(const struct member *m, bool has_heard_all, struct instant now);

@@ -52,7 +52,7 @@ static bool is_undisputed(const struct member *m, struct instant now)
 
 static bool is_stranded(const struct member *m, struct instant now)
 {
-	return is_newcomer(m) ? is_undisputed(m, now) : !chain_has_quorum(m, now);
+	return is_newcomer(m) ? is_undisputed(m, now) : !membership_has_quorum(m, now);
 }
 
 static bool is_other_chain(const struct member *m, struct generation_id its)
@@ -75,11 +75,11 @@ static bool has_company(const struct member *m, struct instant now)
 		if (peer_is_fresh(m, p, now) && is_in_chain && !said->is_joining)
 			company |= member_bit(p);
 	}
-	return !chain_is_closed(m) &&
-	       chain_count(m, company, &m->voters) >= quorum_of(m->voters.count);
+	return !membership_is_closed(m) &&
+	       voters_among(m, company, &m->voters) >= quorum_of(m->voters.count);
 }
 
-void follow_update(struct step *step)
+void catch_up_update(struct step *step)
 {
 	if (has_company(step->m, step->now))
 		step->m->chain.company_until =
@@ -125,7 +125,7 @@ static bool completes_choice(const struct member *m, uint8_t sender,
 	struct succession next = {.id = own->id, .forcing = own->forcing};
 	uint16_t members = member_bit(sender);
 	next.id.number++;
-	if (!chain_has_vote(m, sender) || change.kind == CHANGE_NONE ||
+	if (!voters_include(m, sender) || change.kind == CHANGE_NONE ||
 	    generation_digest(&next, &report->voters) != m->peers[sender].voters)
 		return false;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -133,7 +133,7 @@ static bool completes_choice(const struct member *m, uint8_t sender,
 		    change_equal(p == m->setup->self ? own->change : m->chain.peers[p].change,
 		                 change))
 			members |= member_bit(p);
-	return chain_count(m, members, &m->voters) >= quorum_of(m->voters.count);
+	return voters_among(m, members, &m->voters) >= quorum_of(m->voters.count);
 }
 
 static bool is_in_reach(const struct member *m, struct generation_id its)
@@ -148,8 +148,10 @@ static bool is_in_reach(const struct member *m, struct generation_id its)
 static bool rests_on_witness(const struct member *m, struct instant now)
 {
 	const uint8_t w = setup_passive(m->setup);
-	return w != NO_MEMBER && peer_counts(m, w, now) && !m->relearning && !chain_is_closed(m) &&
-	       chain_count(m, chain_present(m, now), &m->voters) + 1 >= quorum_of(m->voters.count);
+	return w != NO_MEMBER && peer_counts(m, w, now) && !m->relearning &&
+	       !membership_is_closed(m) &&
+	       voters_among(m, membership_present(m, now), &m->voters) + 1 >=
+	           quorum_of(m->voters.count);
 }
 
 static bool may_lead(const struct step *step, uint8_t sender,
@@ -161,9 +163,9 @@ static bool may_lead(const struct step *step, uint8_t sender,
 		return who->is_node && (who->votes || m->chain.stored.is_joining);
 	if (is_other_chain(m, report->succession.id))
 		return m->setup->may_force && who->is_node && who->votes &&
-		       chain_count(m, UINT16_MAX, &report->voters) == report->voters.count &&
+		       voters_among(m, UINT16_MAX, &report->voters) == report->voters.count &&
 		       !rests_on_witness(m, step->now);
-	return (who->votes || chain_has_vote(m, sender)) && wish_allows(m, &report->voters);
+	return (who->votes || voters_include(m, sender)) && proposal_allows(m, &report->voters);
 }
 
 /* Hosts that were off for a forced quorum often come back together, and by themselves. They have a
@@ -193,7 +195,7 @@ static bool is_believed(struct step *step, uint8_t sender, const struct generati
 		return true;
 	if (members != member_bit(sender) || !is_in_reach(m, report->succession.id))
 		return false;
-	if (m->voters.count == 1 && chain_has_vote(m, sender) &&
+	if (m->voters.count == 1 && voters_include(m, sender) &&
 	    !is_other_chain(m, report->succession.id))
 		return true;
 	if (!may_lead(step, sender, report))
@@ -227,20 +229,20 @@ static void stay_behind(struct step *step, uint8_t sender)
 		tell(step, sender, NOTE_GENERATION_DOUBTED);
 }
 
-void follow_hear(struct step *step, uint8_t sender, const struct generation_report *report)
+void catch_up_hear(struct step *step, uint8_t sender, const struct generation_report *report)
 {
 	struct member *m = step->m;
 	const struct succession *its = &report->succession;
-	if (peer_same_voters(m, sender) || m->peers[sender].relearning || chain_is_storing(m) ||
-	    generation_newer(m->chain.stored.id, its->id))
+	if (peer_same_voters(m, sender) || m->peers[sender].relearning ||
+	    membership_is_storing(m) || generation_newer(m->chain.stored.id, its->id))
 		return;
 	if (!generation_newer(its->id, m->chain.stored.id) && !is_newcomer(m)) {
 		tell(step, sender, NOTE_VOTERS_DIFFER);
 		return;
 	}
-	m->chain.peers[sender].is_refused = forced_is_refused(m, sender, report);
+	m->chain.peers[sender].is_refused = force_is_refused(m, sender, report);
 	if (!m->chain.peers[sender].is_refused && is_believed(step, sender, report))
-		chain_enter(step, its->id, &its->forcing, &report->voters);
+		membership_enter(step, its->id, &its->forcing, &report->voters);
 	else
 		stay_behind(step, sender);
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether to enter a generation that others say they are in.
- * Private to proto/.
+ * Whether to enter a generation of voters that others report.
  */
 #pragma once
 
@@ -10,5 +9,5 @@
 #include "proto/state/step.h"
 
 /* The newest section of `sender`, on a fresh page. */
-void follow_hear(struct step *step, uint8_t sender, const struct generation_report *report);
-void follow_update(struct step *step);
+void catch_up_hear(struct step *step, uint8_t sender, const struct generation_report *report);
+void catch_up_update(struct step *step);

@@ -110,7 +110,7 @@ static void weigh(const struct member *m, uint16_t members, struct force_plan *p
 /* Nobody is left that could own a role; a voter that the file does not name might. */
 static bool names_all(const struct member *m, const struct force_plan *plan)
 {
-	return plan->others == 0 && chain_count(m, UINT16_MAX, &m->voters) == m->voters.count;
+	return plan->others == 0 && voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
 }
 
 static enum force_verdict judge_member(const struct member *m, uint8_t p, struct instant now)
@@ -119,7 +119,7 @@ static enum force_verdict judge_member(const struct member *m, uint8_t p, struct
 		return FORCE_PASSIVE;
 	if (!peer_is_fresh(m, p, now))
 		return FORCE_UNREACHABLE;
-	return p == m->setup->self || chain_is_shared(m, p) ? FORCE_SAFE : FORCE_OLD_PEER;
+	return p == m->setup->self || membership_is_shared(m, p) ? FORCE_SAFE : FORCE_OLD_PEER;
 }
 
 static enum force_verdict judge_maker(const struct member *m, uint16_t members, struct instant now)
@@ -132,7 +132,7 @@ static enum force_verdict judge_maker(const struct member *m, uint16_t members, 
 		return FORCE_NOT_NODE;
 	if ((members & member_bit(m->setup->self)) == 0)
 		return FORCE_WITHOUT_SELF;
-	return chain_has_quorum(m, now) ? FORCE_HAS_QUORUM : FORCE_SAFE;
+	return membership_has_quorum(m, now) ? FORCE_HAS_QUORUM : FORCE_SAFE;
 }
 
 struct force_plan member_plan_force(const struct member *m, uint16_t voters, struct instant now)
@@ -157,8 +157,8 @@ struct force_plan member_plan_force(const struct member *m, uint16_t voters, str
 	return plan;
 }
 
-bool forced_is_refused(const struct member *m, uint8_t sender,
-                       const struct generation_report *report)
+bool force_is_refused(const struct member *m, uint8_t sender,
+                      const struct generation_report *report)
 {
 	const struct succession *its = &report->succession, *own = &m->chain.stored;
 	if (its->id.force == 0 || its->id.number > 0 || its->forcing.others_are_off ||
@@ -199,7 +199,7 @@ static void set_note(struct forcing *forcing, const char *note)
 		forcing->note[i] = byte_of_text((uint8_t)note[i]);
 }
 
-void forced_go_on_alone(struct step *step, const char *why)
+void force_continue_alone(struct step *step, const char *why)
 {
 	struct member *m = step->m;
 	if (m->chain.next.id.force >= UINT32_MAX - FORCE_LEAP)
@@ -208,10 +208,10 @@ void forced_go_on_alone(struct step *step, const char *why)
 	    .id = next_id(step), .forcing = {.maker = m->self_id, .others_are_off = true}};
 	set_note(&m->chain.next.forcing, why);
 	m->chain.next_voters = voters_of(m, member_bit(m->setup->self));
-	chain_store(step);
+	membership_store(step);
 }
 
-void forced_typed(struct step *step, const struct event *event)
+void force_requested(struct step *step, const struct event *event)
 {
 	struct member *m = step->m;
 	const struct force_plan plan = member_plan_force(m, event->as.force.voters, step->now);
@@ -219,8 +219,8 @@ void forced_typed(struct step *step, const struct event *event)
 	if (plan.verdict != FORCE_SAFE && (plan.verdict != FORCE_IF_OFF || !are_off))
 		return;
 	/* The operator's word stands in for the agent, and the roles here stay up. */
-	if (are_off && plan.others != 0 && pair_may_go_on(m) && !chain_is_storing(m)) {
-		forced_go_on_alone(step, event->as.force.note);
+	if (are_off && plan.others != 0 && two_node_may_continue(m) && !membership_is_storing(m)) {
+		force_continue_alone(step, event->as.force.note);
 		return;
 	}
 	struct forcing forcing = {.maker = m->self_id,
@@ -233,9 +233,9 @@ void forced_typed(struct step *step, const struct event *event)
 	const struct voters voters = voters_of(m, event->as.force.voters);
 	const struct generation_id id = next_id(step);
 	m->chain.next.is_joining = false;
-	chain_enter(step, id, &forcing, &voters);
+	membership_enter(step, id, &forcing, &voters);
 	/* It has forgotten nothing of a generation that it makes itself. */
-	relearn_end_with(m, m->chain.next_generation);
+	recovery_end_with(m, m->chain.next_generation);
 }
 
 /* On the word of the operator, or on what a node of a pair knows itself. */
@@ -249,13 +249,13 @@ static void take_for_off(struct member *m, uint8_t p)
 	}
 }
 
-void forced_entered(struct step *step)
+void force_entered(struct step *step)
 {
 	struct member *m = step->m;
 	const struct succession *own = &m->chain.stored;
-	const bool is_named = own->id.number == 0 && chain_has_vote(m, m->setup->self);
+	const bool is_named = own->id.number == 0 && voters_include(m, m->setup->self);
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (is_named && own->forcing.others_are_off && !chain_has_vote(m, p) &&
+		if (is_named && own->forcing.others_are_off && !voters_include(m, p) &&
 		    (m->pair.is_gone || !peer_is_heard(m, p, step->now)))
 			take_for_off(m, p);
 	step_note(step, (struct note){.kind = NOTE_FORCED,
@@ -277,26 +277,26 @@ static bool has_joined(const struct member *m, uint8_t p, struct instant now)
 
 /* All that were off are joining, and all that were named have left for the forced generation. So
  * where others are that are not joining, this member is not behind it. */
-void forced_update(struct step *step)
+void force_update(struct step *step)
 {
 	struct member *m = step->m;
 	const struct succession *own = &m->chain.stored;
-	if (!own->is_joining || chain_is_storing(m))
+	if (!own->is_joining || membership_is_storing(m))
 		return;
 	uint16_t joined = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (has_joined(m, p, step->now))
 			joined |= member_bit(p);
-	const uint8_t count = chain_count(m, joined, &m->voters);
+	const uint8_t count = voters_among(m, joined, &m->voters);
 	const uint8_t maker = member_index(m, own->forcing.maker);
-	const uint8_t others = chain_count(m, (uint16_t)~member_bit(m->setup->self), &m->voters);
+	const uint8_t others = voters_among(m, (uint16_t)~member_bit(m->setup->self), &m->voters);
 	const bool has_maker =
 	    own->id.number == 0 && maker != NO_MEMBER && (joined & member_bit(maker)) != 0;
 	/* With this member they are a majority. */
-	const uint8_t own_vote = chain_has_vote(m, m->setup->self);
+	const uint8_t own_vote = voters_include(m, m->setup->self);
 	if (!has_maker &&
 	    (count == 0 || (count < others && count + own_vote < quorum_of(m->voters.count))))
 		return;
 	m->chain.next.is_joining = false;
-	chain_store(step);
+	membership_store(step);
 }

@@ -24,7 +24,7 @@
 #include "proto/state/voter_set.h"
 #include "proto/voters/membership.h"
 
-void settle_hear(struct member *m, const struct heartbeat *page)
+void handover_hear(struct member *m, const struct heartbeat *page)
 {
 	const struct span longest = promise_capped(page->longest_promise);
 	if (m->chain.stored.is_unsettled && longest.ns > m->chain.longest.ns)
@@ -69,11 +69,11 @@ static bool has_learned_from(const struct member *m, uint8_t p)
 	       (is_forced ? peer->is_learned : peer->vouches) && shares_endless_promises(m, p);
 }
 
-uint16_t settle_awaited(const struct member *m, struct instant now)
+uint16_t handover_awaited(const struct member *m, struct instant now)
 {
 	uint16_t awaited = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (chain_has_vote(m, p) && (!has_learned_from(m, p) || !peer_is_fresh(m, p, now)))
+		if (voters_include(m, p) && (!has_learned_from(m, p) || !peer_is_fresh(m, p, now)))
 			awaited |= member_bit(p);
 	return awaited;
 }
@@ -81,7 +81,7 @@ uint16_t settle_awaited(const struct member *m, struct instant now)
 static bool is_enough(const struct member *m, uint16_t members)
 {
 	const bool is_forced = m->chain.stored.id.number == 0;
-	return chain_count(m, members, &m->voters) >=
+	return voters_among(m, members, &m->voters) >=
 	       (is_forced ? m->voters.count : quorum_of(m->voters.count));
 }
 
@@ -105,25 +105,25 @@ static void inform(struct step *step)
 	const struct span wait =
 	    chain->longest.ns > m->longest_promise.ns ? chain->longest : m->longest_promise;
 	chain->is_informed = true;
-	chain->informed_by = (uint16_t)~settle_awaited(m, step->now);
+	chain->informed_by = (uint16_t)~handover_awaited(m, step->now);
 	chain->settles_at = instant_plus(step->now, wait);
 }
 
 /* The snapshot that says so also holds the records and the epochs. Until then a restart begins
  * anew. */
-void settle_update(struct step *step)
+void handover_update(struct step *step)
 {
 	struct member *m = step->m;
 	struct chain *chain = &m->chain;
-	if (!chain->stored.is_unsettled || chain_is_storing(m))
+	if (!chain->stored.is_unsettled || membership_is_storing(m))
 		return;
 	if (chain->is_informed && !have_stayed(m, step->now))
 		chain->is_informed = false;
 	if (!chain->is_informed && m->epoch_jump == 0 &&
-	    is_enough(m, (uint16_t)~settle_awaited(m, step->now)))
+	    is_enough(m, (uint16_t)~handover_awaited(m, step->now)))
 		inform(step);
 	if (!chain->is_informed || !step_reached(step, chain->settles_at))
 		return;
 	chain->next.is_unsettled = false;
-	chain_store(step);
+	membership_store(step);
 }

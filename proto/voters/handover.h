@@ -9,7 +9,7 @@
 
 #include "proto/state/step.h"
 
-void settle_hear(struct member *m, const struct heartbeat *page);
-void settle_update(struct step *step);
+void handover_hear(struct member *m, const struct heartbeat *page);
+void handover_update(struct step *step);
 /* The voters that this member has not learned from in its generation, as a set. */
-uint16_t settle_awaited(const struct member *m, struct instant now);
+uint16_t handover_awaited(const struct member *m, struct instant now);

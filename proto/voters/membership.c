@@ -34,7 +34,7 @@ static void name_voters(struct member *m)
 	m->file_voters_differ = m->chain.stance.file != voters_digest(&m->voters);
 }
 
-void chain_begin(struct member *m, const struct durable *durable)
+void membership_begin(struct member *m, const struct durable *durable)
 {
 	if (durable != NULL)
 		m->chain.stored = m->chain.next = durable->succession;
@@ -52,33 +52,33 @@ void member_join(struct member *m)
 
 /* --- who is there */
 
-bool chain_is_passing(const struct member *m, uint8_t peer, struct instant now)
+bool membership_is_passing(const struct member *m, uint8_t peer, struct instant now)
 {
 	const struct chain_peer *said = &m->chain.peers[peer];
 	return said->has_parted &&
 	       instant_before(now, instant_plus(said->parted_at, m->timing.lease));
 }
 
-bool chain_is_reached(const struct member *m, uint8_t member, struct instant now)
+bool membership_is_reached(const struct member *m, uint8_t member, struct instant now)
 {
 	return peer_counts(m, member, now) ||
-	       (chain_is_passing(m, member, now) && peer_is_fresh(m, member, now) &&
-	        chain_has_vote(m, member));
+	       (membership_is_passing(m, member, now) && peer_is_fresh(m, member, now) &&
+	        voters_include(m, member));
 }
 
 static bool is_present(const struct member *m, uint8_t p, struct instant now)
 {
 	const struct chain_peer *said = &m->chain.peers[p];
 	if (p == m->setup->self)
-		return !m->relearning && !chain_is_closed(m);
+		return !m->relearning && !membership_is_closed(m);
 	if (said->word == CHAIN_SAID && said->stamp.incarnation == 0 && m->peers[p].abstaining)
 		return false; /* it may be closed */
 	return peer_is_fresh(m, p, now) && peer_same_voters(m, p) && !m->peers[p].relearning &&
 	       !said->is_joining &&
-	       !(said->is_unsettled && said->id.number == 0 && chain_has_vote(m, p));
+	       !(said->is_unsettled && said->id.number == 0 && voters_include(m, p));
 }
 
-uint16_t chain_present(const struct member *m, struct instant now)
+uint16_t membership_present(const struct member *m, struct instant now)
 {
 	uint16_t present = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
@@ -87,10 +87,10 @@ uint16_t chain_present(const struct member *m, struct instant now)
 	return present;
 }
 
-bool chain_has_quorum(const struct member *m, struct instant now)
+bool membership_has_quorum(const struct member *m, struct instant now)
 {
-	return !chain_is_closed(m) &&
-	       chain_count(m, chain_present(m, now), &m->voters) >= quorum_of(m->voters.count);
+	return !membership_is_closed(m) && voters_among(m, membership_present(m, now),
+	                                                &m->voters) >= quorum_of(m->voters.count);
 }
 
 /* --- hearing and saying */
@@ -112,7 +112,7 @@ static void part(struct step *step, uint8_t peer)
 	said->parted_at = step->now;
 }
 
-void chain_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
+void membership_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
 {
 	struct member *m = step->m;
 	struct chain_peer *said = &m->chain.peers[sender];
@@ -135,11 +135,11 @@ void chain_hear(struct step *step, uint8_t sender, const struct heartbeat *page)
 	m->chain.stirs &= (uint16_t)~member_bit(sender);
 	if (page->chain == CHAIN_SAID || page->voters != m->voters_id)
 		m->chain.stirs |= member_bit(sender);
-	settle_hear(m, page);
+	handover_hear(m, page);
 }
 
-void chain_hear_section(struct step *step, uint8_t sender, const struct heartbeat *page,
-                        struct instant fresh_until)
+void membership_hear_section(struct step *step, uint8_t sender, const struct heartbeat *page,
+                             struct instant fresh_until)
 {
 	struct member *m = step->m;
 	struct chain_peer *said = &m->chain.peers[sender];
@@ -160,17 +160,17 @@ void chain_hear_section(struct step *step, uint8_t sender, const struct heartbea
 	said->accepted = its->accepted;
 	said->change = its->change;
 	said->stance = page->generation.stance;
-	follow_hear(step, sender, &page->generation);
+	catch_up_hear(step, sender, &page->generation);
 }
 
-enum chain_word chain_word_of(const struct member *m)
+enum chain_word membership_word_of(const struct member *m)
 {
 	if (!m->setup->voters_change)
 		return CHAIN_UNKNOWN;
 	return m->chain.speaks ? CHAIN_SAID : CHAIN_QUIET;
 }
 
-void chain_say(const struct member *m, struct generation_report *report)
+void membership_say(const struct member *m, struct generation_report *report)
 {
 	*report = (struct generation_report){
 	    .voters = m->voters, .succession = m->chain.stored, .stance = m->chain.stance};
@@ -178,7 +178,7 @@ void chain_say(const struct member *m, struct generation_report *report)
 
 /* --- the disk */
 
-void chain_store(struct step *step)
+void membership_store(struct step *step)
 {
 	step->m->chain.next_generation = step_persist(step);
 }
@@ -199,8 +199,8 @@ static void give_way(struct step *step, bool is_forced)
 		claim_give_way(step, r, is_forced);
 }
 
-void chain_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
-                 const struct voters *voters)
+void membership_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
+                      const struct voters *voters)
 {
 	struct chain *chain = &step->m->chain;
 	chain->next = (struct succession){.id = id,
@@ -208,7 +208,7 @@ void chain_enter(struct step *step, struct generation_id id, const struct forcin
 	                                  .is_unsettled = !generation_is_first(id),
 	                                  .is_joining = chain->next.is_joining};
 	chain->next_voters = *voters;
-	chain_store(step);
+	membership_store(step);
 	if (is_other_chain(id, chain->stored.id))
 		give_way(step, true);
 }
@@ -245,18 +245,18 @@ static void entered(struct step *step, struct generation_id before)
 	/* Only a node of a pair enters one that is open at once; see pair.c. */
 	give_way(step, is_forced && chain->stored.is_unsettled);
 	if (is_forced)
-		forced_entered(step);
+		force_entered(step);
 	if (!is_forced || chain->stored.id.number > 0)
 		note_entered(step, change);
 }
 
-void chain_persisted(struct step *step, bool is_first)
+void membership_persisted(struct step *step, bool is_first)
 {
 	struct member *m = step->m;
 	struct chain *chain = &m->chain;
 	if (is_first && chain->stored.is_joining)
 		step_note(step, (struct note){.kind = NOTE_JOINING, .peer = NO_MEMBER});
-	if (!chain_is_storing(m) || m->persisted < chain->next_generation)
+	if (!membership_is_storing(m) || m->persisted < chain->next_generation)
 		return;
 	const struct succession before = chain->stored;
 	chain->stored = chain->next;
@@ -265,7 +265,7 @@ void chain_persisted(struct step *step, bool is_first)
 	if (generation_digest(&chain->stored, &chain->next_voters) != m->voters_id)
 		entered(step, before.id);
 	else if (before.is_unsettled && !chain->stored.is_unsettled && before.id.number == 0 &&
-	         chain_has_vote(m, m->setup->self))
+	         voters_include(m, m->setup->self))
 		step_note(step, (struct note){.kind = NOTE_FORCE_OPEN, .peer = NO_MEMBER});
 	if (before.is_joining && !chain->stored.is_joining)
 		step_note(step, (struct note){.kind = NOTE_JOIN_OVER, .peer = NO_MEMBER});
@@ -302,7 +302,7 @@ static bool has_own_news(const struct member *m, struct instant now)
 static bool is_asked(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if ((m->chain.stirs & member_bit(p)) != 0 && chain_is_shared(m, p) &&
+		if ((m->chain.stirs & member_bit(p)) != 0 && membership_is_shared(m, p) &&
 		    peer_is_heard(m, p, now) &&
 		    (!peer_same_voters(m, p) || m->chain.peers[p].stance.wish.kind != CHANGE_NONE))
 			return true;
@@ -315,16 +315,16 @@ static bool is_calm(const struct member *m, struct instant now)
 	       !m->file_voters_differ && m->setup->dynamic.ns == 0;
 }
 
-void chain_update(struct step *step)
+void membership_update(struct step *step)
 {
 	struct member *m = step->m;
 	struct chain *chain = &m->chain;
 	if (!m->setup->voters_change || is_calm(m, step->now))
 		return;
-	follow_update(step);
-	forced_update(step);
-	settle_update(step);
-	successor_update(step);
+	catch_up_update(step);
+	force_update(step);
+	handover_update(step);
+	paxos_update(step);
 	const bool speaks = has_own_news(m, step->now) || chain->stance.wish.kind != CHANGE_NONE ||
 	                    is_asked(m, step->now);
 	if (speaks && !chain->speaks)
@@ -332,14 +332,14 @@ void chain_update(struct step *step)
 	chain->speaks = speaks;
 }
 
-void chain_count_reached(struct step *step)
+void membership_count_reached(struct step *step)
 {
 	struct member *m = step->m;
 	uint8_t heard = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		heard = (uint8_t)(heard + chain_is_reached(m, p, step->now));
+		heard = (uint8_t)(heard + membership_is_reached(m, p, step->now));
 	bool seen = heard >= quorum_of(m->voters.count);
-	if (seen == m->quorum_seen || (!seen && pair_is_taking_over(m)))
+	if (seen == m->quorum_seen || (!seen && two_node_is_taking_over(m)))
 		return;
 	m->quorum_seen = seen;
 	step_note(step, (struct note){.kind = seen ? NOTE_QUORUM_SEEN : NOTE_QUORUM_LOST,

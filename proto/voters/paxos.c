@@ -85,7 +85,7 @@ static uint8_t leading(const struct voices *voices, struct change *change)
 	return most;
 }
 
-uint8_t successor_leading(const struct member *m, struct change *change)
+uint8_t paxos_leading(const struct member *m, struct change *change)
 {
 	struct voices voices;
 	gather(m, m->now, &voices);
@@ -100,7 +100,7 @@ static void enter_if_decided(struct step *step, const struct voices *voices)
 	struct change change = {0};
 	const bool is_decided = leading(voices, &change) >= quorum_of(m->voters.count);
 	if (is_decided && ++id.number != 0 && change_apply(change, &voters))
-		chain_enter(step, id, &m->chain.stored.forcing, &voters);
+		membership_enter(step, id, &m->chain.stored.forcing, &voters);
 }
 
 /* --- the acceptor */
@@ -117,7 +117,7 @@ static bool is_acceptable(const struct member *m, const struct voices *voices, s
 	/* The second voter that accepted it may be away, or have lost its memory. */
 	return change_equal(change, m->chain.stance.wish) || change.kind == CHANGE_RENEW ||
 	       change_equal(change, m->chain.stored.change) || others >= 2 ||
-	       (others == 1 && wish_allows(m, &voters));
+	       (others == 1 && proposal_allows(m, &voters));
 }
 
 static const struct stance *highest_ballot(const struct voices *voices)
@@ -144,12 +144,13 @@ static void answer(struct step *step, const struct voices *voices)
 		chain->promised_at = step->now;
 		chain->next.promised =
 		    asks->ballot - promised > BALLOT_LEAP ? promised + BALLOT_LEAP : asks->ballot;
-		chain_store(step);
+		membership_store(step);
 	} else if (chain->stored.accepted != asks->ballot &&
-	           is_acceptable(m, voices, asks->proposal) && pair_allows(step, asks->proposal)) {
+	           is_acceptable(m, voices, asks->proposal) &&
+	           two_node_allows(step, asks->proposal)) {
 		chain->next.accepted = asks->ballot;
 		chain->next.change = asks->proposal;
-		chain_store(step);
+		membership_store(step);
 	}
 }
 
@@ -220,7 +221,7 @@ static void propose(struct step *step, const struct voices *voices)
 	const uint8_t quorum = quorum_of(m->voters.count);
 	const struct voice *last = &voices->of[voices->own];
 	const uint8_t passive = setup_passive(m->setup);
-	uint8_t promises = 0, against = passive != NO_MEMBER && chain_has_vote(m, passive);
+	uint8_t promises = 0, against = passive != NO_MEMBER && voters_include(m, passive);
 	for (uint8_t i = 0; i < voices->count; i++) {
 		const struct voice *voice = &voices->of[i];
 		if (!voice->is_fresh)
@@ -246,7 +247,7 @@ static void lead(struct step *step, const struct voices *voices)
 	const struct member *m = step->m;
 	const struct stance *own = &m->chain.stance;
 	const bool is_due = step_reached(step, m->chain.ballot_until);
-	if (!is_proposer(m, voices) || wish_dissenter(m, step->now) != NO_MEMBER)
+	if (!is_proposer(m, voices) || proposal_dissenter(m, step->now) != NO_MEMBER)
 		end_ballot(step);
 	else if (own->ballot == 0 && is_due)
 		begin_ballot(step, voices);
@@ -256,21 +257,21 @@ static void lead(struct step *step, const struct voices *voices)
 		propose(step, voices);
 }
 
-void successor_update(struct step *step)
+void paxos_update(struct step *step)
 {
 	struct member *m = step->m;
 	struct voices voices;
-	const struct change wish = wish_of(m, step->now).change;
+	const struct change wish = proposal_of(m, step->now).change;
 	if (!change_equal(wish, m->chain.stance.wish)) {
 		m->chain.stance.wish = wish;
 		end_ballot(step);
 		step_changed(step);
 	}
-	if (chain_is_storing(m) || (m->chain.stirs == 0 && wish.kind == CHANGE_NONE))
+	if (membership_is_storing(m) || (m->chain.stirs == 0 && wish.kind == CHANGE_NONE))
 		return;
 	gather(m, step->now, &voices);
 	enter_if_decided(step, &voices);
-	if (chain_is_storing(m) || wish.kind == CHANGE_NONE)
+	if (membership_is_storing(m) || wish.kind == CHANGE_NONE)
 		return;
 	lead(step, &voices);
 	answer(step, &voices);

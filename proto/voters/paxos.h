@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The choice of the next generation.
- * Private to proto/.
+ * The choice of the next generation of voters.
  */
 #pragma once
 
@@ -9,6 +8,6 @@
 
 #include "proto/state/step.h"
 
-void successor_update(struct step *step);
+void paxos_update(struct step *step);
 /* The change that most voters have accepted in one ballot, and how many they are. */
-uint8_t successor_leading(const struct member *m, struct change *change);
+uint8_t paxos_leading(const struct member *m, struct change *change);

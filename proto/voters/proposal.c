@@ -54,7 +54,7 @@ static void consider(struct scene *scene, enum change_kind kind, uint64_t id)
 		if (p == m->setup->self ? m->abstaining : m->peers[p].abstaining)
 			able &= (uint16_t)~member_bit(p);
 	if (change_apply(change, &voters) &&
-	    chain_count(m, able, &voters) >= quorum_of(voters.count))
+	    voters_among(m, able, &voters) >= quorum_of(voters.count))
 		scene->wish.change = change;
 	else
 		hinder(scene, HINDRANCE_TOO_FEW, member_index(m, id));
@@ -77,7 +77,7 @@ static uint8_t count_candidates(const struct scene *scene)
 	const struct member *m = scene->m;
 	uint8_t count = 0;
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
-		if (m->setup->members[p].votes && !chain_has_vote(m, p) && is_there(scene, p))
+		if (m->setup->members[p].votes && !voters_include(m, p) && is_there(scene, p))
 			count++;
 	return count;
 }
@@ -137,7 +137,7 @@ static void add_missing(struct scene *scene, const struct voters *file)
 {
 	for (uint8_t i = 0; i < file->count; i++) {
 		const uint8_t p = member_index(scene->m, file->ids[i]);
-		if (chain_has_vote(scene->m, p))
+		if (voters_include(scene->m, p))
 			continue;
 		if (!is_back(scene, p))
 			hinder(scene, HINDRANCE_ABSENT, p);
@@ -170,7 +170,7 @@ static void drop_silent(struct scene *scene)
 	}
 }
 
-bool wish_allows(const struct member *m, const struct voters *voters)
+bool proposal_allows(const struct member *m, const struct voters *voters)
 {
 	const struct voters file = setup_voters(m->setup);
 	const bool may_shrink = m->setup->dynamic.ns > 0 && voters->count >= m->setup->floor;
@@ -197,7 +197,7 @@ static bool is_to_renew(const struct member *m, struct instant now)
 		const struct chain_peer *said = &m->chain.peers[p];
 		if (m->peers[p].relearning) {
 			learners++;
-		} else if (said->promised != 0 && chain_has_vote(m, p)) {
+		} else if (said->promised != 0 && voters_include(m, p)) {
 			promises++;
 			is_accepted |= said->accepted != 0;
 		}
@@ -210,12 +210,12 @@ static uint8_t old_peer(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && !m->setup->members[p].is_passive &&
-		    peer_is_heard(m, p, now) && !chain_is_shared(m, p))
+		    peer_is_heard(m, p, now) && !membership_is_shared(m, p))
 			return p;
 	return NO_MEMBER;
 }
 
-uint8_t wish_dissenter(const struct member *m, struct instant now)
+uint8_t proposal_dissenter(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)
 		if (p != m->setup->self && peer_is_fresh(m, p, now) &&
@@ -234,8 +234,8 @@ static void look_around(struct scene *scene)
 		hinder(scene, HINDRANCE_OFF, NO_MEMBER);
 	if (own->is_joining)
 		hinder(scene, HINDRANCE_JOINING, NO_MEMBER);
-	if (!chain_is_closed(m) &&
-	    chain_count(m, scene->present, &m->voters) < quorum_of(m->voters.count))
+	if (!membership_is_closed(m) &&
+	    voters_among(m, scene->present, &m->voters) < quorum_of(m->voters.count))
 		hinder(scene, HINDRANCE_NO_QUORUM, NO_MEMBER);
 	if (own->is_unsettled || m->relearning)
 		hinder(scene, HINDRANCE_UNSETTLED, NO_MEMBER);
@@ -243,9 +243,9 @@ static void look_around(struct scene *scene)
 		hinder(scene, HINDRANCE_OLD_PEER, old);
 }
 
-struct wish wish_of(const struct member *m, struct instant now)
+struct wish proposal_of(const struct member *m, struct instant now)
 {
-	struct scene scene = {m, now, chain_present(m, now), {.who = NO_MEMBER}};
+	struct scene scene = {m, now, membership_present(m, now), {.who = NO_MEMBER}};
 	look_around(&scene);
 	if (scene.wish.hindrance != HINDRANCE_NONE)
 		return scene.wish;
@@ -257,7 +257,7 @@ struct wish wish_of(const struct member *m, struct instant now)
 		scene.wish.change.kind = CHANGE_RENEW;
 	if (has_wish(&scene))
 		scene.wish = (struct wish){scene.wish.change, HINDRANCE_NONE, NO_MEMBER};
-	if (!chain_has_vote(m, m->setup->self))
+	if (!voters_include(m, m->setup->self))
 		scene.wish.change = (struct change){0};
 	return scene.wish;
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Which change of the voters this member would agree to.
- * Private to proto/.
  */
 #pragma once
 
@@ -17,9 +16,9 @@ struct wish {
 	uint8_t who;
 };
 
-struct wish wish_of(const struct member *m, struct instant now);
+struct wish proposal_of(const struct member *m, struct instant now);
 /* Whether it could have wished for these: they are on the way from its voters to those of the file,
  * or `dynamic` may have left them. */
-bool wish_allows(const struct member *m, const struct voters *voters);
+bool proposal_allows(const struct member *m, const struct voters *voters);
 /* A member that is there, and is not known to have the same voters in its file; NO_MEMBER: none. */
-uint8_t wish_dissenter(const struct member *m, struct instant now);
+uint8_t proposal_dissenter(const struct member *m, struct instant now);

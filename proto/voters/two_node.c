@@ -42,7 +42,7 @@ static uint8_t partner_of(const struct member *m)
 }
 
 /* The process before this one may have renewed leases by its own vote. */
-void pair_begin(struct member *m, bool was_current)
+void two_node_begin(struct member *m, bool was_current)
 {
 	m->pair.is_current = was_current && m->setup->is_pair;
 	m->pair.own_until = was_current ? instant_plus(m->now, m->longest_promise) : INSTANT_PAST;
@@ -55,12 +55,12 @@ void pair_begin(struct member *m, bool was_current)
 static bool is_confirmed(const struct member *m, struct instant now)
 {
 	const uint8_t p = partner_of(m);
-	return !m->chain.stored.is_unsettled && chain_has_quorum(m, now) &&
-	       (m->voters.count == 1 || (m->peers[p].vouches && chain_is_shared(m, p)));
+	return !m->chain.stored.is_unsettled && membership_has_quorum(m, now) &&
+	       (m->voters.count == 1 || (m->peers[p].vouches && membership_is_shared(m, p)));
 }
 
 /* Other voters know nothing of a lease that rests on this node's vote alone. */
-bool pair_allows(struct step *step, struct change change)
+bool two_node_allows(struct step *step, struct change change)
 {
 	return change.kind == CHANGE_RENEW || step->m->voters.count != 2 ||
 	       step_reached(step, step->m->pair.own_until);
@@ -99,7 +99,7 @@ static void tell_if_stuck(struct step *step)
 {
 	struct member *m = step->m;
 	struct pair *pair = &m->pair;
-	if (!pair_is_mute(m) && m->persisted >= pair->trial)
+	if (!two_node_is_mute(m) && m->persisted >= pair->trial)
 		pair->stuck_at = INSTANT_NEVER;
 	else if (pair->stuck_at.ns == INSTANT_NEVER.ns)
 		pair->stuck_at = instant_plus(step->now, m->timing.lease);
@@ -107,7 +107,7 @@ static void tell_if_stuck(struct step *step)
 	if (is_stuck && !pair->is_stuck)
 		step_note(step, (struct note){.kind = NOTE_ALONE_NOT_STORED,
 		                              .peer = partner_of(m),
-		                              .detail = pair_is_mute(m)});
+		                              .detail = two_node_is_mute(m)});
 	pair->is_stuck = is_stuck;
 }
 
@@ -174,12 +174,12 @@ static bool has_left(const struct member *m)
 	const uint8_t p = partner_of(m);
 	const struct peer *peer = &m->peers[p];
 	return peer->leaving && instant_before(peer->heard_at, peer->fresh_until) &&
-	       (peer_same_voters(m, p) || chain_renews(m, p));
+	       (peer_same_voters(m, p) || membership_renews(m, p));
 }
 
-bool pair_is_taking_over(const struct member *m)
+bool two_node_is_taking_over(const struct member *m)
 {
-	return pair_may_go_on(m) && has_left(m) && !m->pair.is_stuck;
+	return two_node_may_continue(m) && has_left(m) && !m->pair.is_stuck;
 }
 
 /* The partner runs nothing now, and by rules 1 and 3 no later process of it can acquire a role
@@ -187,11 +187,11 @@ bool pair_is_taking_over(const struct member *m)
 static void go_on(struct step *step)
 {
 	struct pair *pair = &step->m->pair;
-	if (!disk_works(step) || chain_is_storing(step->m))
+	if (!disk_works(step) || membership_is_storing(step->m))
 		return;
 	pair->is_gone = true;
-	forced_go_on_alone(step, pair->is_off ? "failoverd: the other node was fenced"
-	                                      : "failoverd: the other node has shut down");
+	force_continue_alone(step, pair->is_off ? "failoverd: the other node was fenced"
+	                                        : "failoverd: the other node has shut down");
 }
 
 static void hear_process(struct step *step)
@@ -208,26 +208,27 @@ static void hear_process(struct step *step)
 static void tell_if_barred(struct step *step)
 {
 	struct member *m = step->m;
-	const bool is_barred = pair_state_of(m, step->now) == PAIR_BARRED && is_lost(step);
+	const bool is_barred = two_node_state_of(m, step->now) == PAIR_BARRED && is_lost(step);
 	if (is_barred && !m->pair.is_told)
 		step_note(step, (struct note){.kind = NOTE_FENCE_BARRED, .peer = partner_of(m)});
 	m->pair.is_told = is_barred;
 }
 
-void pair_update(struct step *step, bool has_use)
+void two_node_update(struct step *step, bool has_use)
 {
 	struct member *m = step->m;
 	struct pair *pair = &m->pair;
 	if (!m->setup->is_pair)
 		return;
 	pair->is_current =
-	    pair_can_be_current(m) && (pair->is_current || is_confirmed(m, step->now));
-	pair->is_gone = pair->is_gone && pair_is_mute(m);
+	    two_node_can_be_current(m) && (pair->is_current || is_confirmed(m, step->now));
+	pair->is_gone = pair->is_gone && two_node_is_mute(m);
 	hear_process(step);
 	cover_for_partner(step);
 	tell_if_barred(step);
 	tell_if_stuck(step);
-	const bool may = pair_may_go_on(m) && !pair_is_mute(m) && pair->heard.incarnation != 0;
+	const bool may =
+	    two_node_may_continue(m) && !two_node_is_mute(m) && pair->heard.incarnation != 0;
 	if (may && (pair->is_off || has_left(m))) {
 		go_on(step);
 	} else if (may && is_lost(step) && !disarm_is_on(m, step->now) &&
@@ -241,7 +242,7 @@ void pair_update(struct step *step, bool has_use)
 	pair->is_off = pair->is_off && may;
 }
 
-enum pair_state pair_state_of(const struct member *m, struct instant now)
+enum pair_state two_node_state_of(const struct member *m, struct instant now)
 {
 	if (!m->setup->is_pair)
 		return PAIR_NONE;
@@ -249,9 +250,9 @@ enum pair_state pair_state_of(const struct member *m, struct instant now)
 	if (m->pair.is_missing)
 		return peer->fencing.failures > 0 && !peer->fencing.asked ? PAIR_FENCE_FAILED
 		                                                          : PAIR_FENCING;
-	if (pair_may_go_on(m))
+	if (two_node_may_continue(m))
 		return PAIR_READY;
-	if (m->voters.count == 1 && chain_has_vote(m, m->setup->self))
+	if (m->voters.count == 1 && voters_include(m, m->setup->self))
 		return PAIR_ALONE;
 	return m->leaving || peer_is_fresh(m, partner_of(m), now) ? PAIR_FORMING : PAIR_BARRED;
 }

@@ -31,6 +31,6 @@ struct readiness_report {
 	bool disk_fails;      /* its state cannot be written */
 	bool cannot_vote;     /* and a vote for a new owner would have to be stored first */
 	bool witness_refuses; /* it can read the passive witness, but not write to it */
-	bool may_go_alone;    /* see pair_may_go_on */
+	bool may_go_alone;    /* see two_node_may_continue */
 	bool lacks_guard;     /* its guard has died; only reported, decides nothing */
 };

@@ -73,8 +73,8 @@ bool pairing_is_open(const struct pairing *pairing, struct instant now)
 bool pairing_may_check(struct pairing *pairing, bool is_paired, struct instant now)
 {
 	const int rate = is_paired ? CHECKS_PER_S : OPEN_CHECKS_PER_S;
-	return credit_take(is_paired ? &pairing->checks_full_at : &pairing->open_checks_full_at,
-	                   now, span_us(1000000 / rate), is_paired ? CHECKS_AT_ONCE : rate);
+	return rate_limit_take(is_paired ? &pairing->checks_full_at : &pairing->open_checks_full_at,
+	                       now, span_us(1000000 / rate), is_paired ? CHECKS_AT_ONCE : rate);
 }
 
 void pairing_heard(struct pairing *pairing, uint8_t key, uint8_t minor, bool is_paired,

@@ -369,7 +369,7 @@ void passive_update(struct step *step)
 	if (m->persisted < m->incarnation_generation || is_waiting(step))
 		return;
 	for (uint8_t r = 0; r < m->setup->role_count; r++)
-		if (election_is_candidate(m, r) && is_due(step, w, r) && has_page(step, r))
+		if (member_is_candidate(m, r) && is_due(step, w, r) && has_page(step, r))
 			writes |= UINT64_C(1) << r;
 	if (timing_promise(m->timing).ns > span_ms(WITNESS_PROMISE_MS).ns)
 		writes = 0;
@@ -377,9 +377,7 @@ void passive_update(struct step *step)
 		ask(step, writes);
 }
 
-/*
- * What the passive witness answered, as the newest page of a peer. See passive.c.
- */
+/* --- its answer, read as the newest page of a peer */
 
 /* Some hundred new starts of the witness: see passive.c. */
 static const uint64_t VERSIONS_MAX = UINT64_C(1) << 40;
@@ -452,7 +450,7 @@ static void hear_vote(struct step *step, uint8_t w, uint8_t r, const struct witn
 		free_at = step->now;
 	else if (report.endless && !is_same)
 		free_at = INSTANT_NEVER;
-	relearn_promise(step, promise);
+	recovery_promise(step, promise);
 	epochs_hear_role(step, &report, false);
 	record_hear(step, r, &report.record);
 	if (m->relearning)
@@ -490,7 +488,7 @@ static void hear_nothing(struct step *step, uint8_t w, uint8_t r, struct span pr
 static bool is_credible(struct step *step, uint8_t w, const struct witness_vote *vote)
 {
 	struct role_report report = report_of(vote);
-	return credible_role(step, w, &report);
+	return peer_limits_role(step, w, &report);
 }
 
 /* A role that only others have in their files may be made of the same as one of this member: see
@@ -502,7 +500,7 @@ static void place_claimed(struct step *step, uint8_t w)
 		const struct role_report claimed = {.role = votes->votes[i].role,
 		                                    .claim = CLAIM_HOLDING};
 		if (votes->votes[i].holder != 0)
-			(void)roles_place(step, w, &claimed);
+			(void)role_table_place(step, w, &claimed);
 	}
 }
 
@@ -653,9 +651,7 @@ void passive_hear(struct step *step, const struct event *event)
 	end_superseded(step, w);
 }
 
-/*
- * The votes that a request writes. See passive.c.
- */
+/* --- the votes that a request writes */
 
 /* A witness that is started anew continues this many versions later. No member missed that many
  * while it was cut off, so each takes the new votes for the newest. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The vote of a passive witness: what passive.c offers to other steps of a member.
- * Private to proto/.
+ * The vote of a passive witness: a record in a store with compare-and-swap.
  */
 #pragma once
 

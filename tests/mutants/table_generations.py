@@ -20,8 +20,8 @@ GENERATIONS = [
         "a promise binds in the next generation, too", killers=SETTLE),
     Mutant(
         "several-voters-at-once", "proto/voters/paxos.c",
-        "\t\tchain_enter(step, id, &m->chain.stored.forcing, &voters);",
-        "\t\tchain_enter(step, id, &m->chain.stored.forcing,\n"
+        "\t\tmembership_enter(step, id, &m->chain.stored.forcing, &voters);",
+        "\t\tmembership_enter(step, id, &m->chain.stored.forcing,\n"
         "\t\t            (voters = setup_voters(m->setup), &voters));",
         "a successor differs by one voter", killers=("sim:successors",)),
     Mutant(
@@ -81,15 +81,17 @@ GENERATIONS = [
         "ballots-said-early", "proto/voters/membership.c", ".succession = m->chain.stored,",
         ".succession = m->chain.next,", "it is on disk before it is said", killers=SUCCESSOR),
     Mutant(
-        "change-is-no-quorum", "proto/voters/membership.c", "chain_is_reached(m, p, step->now)",
+        "change-is-no-quorum", "proto/voters/membership.c",
+        "membership_is_reached(m, p, step->now)",
         "peer_counts(m, p, step->now)", "a change raises no alarm",
         killers=("scenario/voters-change",)),
     Mutant(
-        "abstainer-added", "proto/voters/proposal.c", "chain_count(m, able, &voters)",
-        "chain_count(m, scene->present, &voters)", "no change costs an owner its lease",
+        "abstainer-added", "proto/voters/proposal.c", "voters_among(m, able, &voters)",
+        "voters_among(m, scene->present, &voters)", "no change costs an owner its lease",
         killers=SUCCESSOR),
     Mutant(
-        "files-may-differ", "proto/voters/paxos.c", " || wish_dissenter(m, step->now) != NO_MEMBER",
+        "files-may-differ", "proto/voters/paxos.c",
+        " || proposal_dissenter(m, step->now) != NO_MEMBER",
         "", "nothing is proposed while the files differ", killers=SUCCESSOR),
     Mutant(
         "older-left-behind", "proto/voters/proposal.c", "if (old != NO_MEMBER)", "if (false)",
@@ -100,7 +102,7 @@ GENERATIONS = [
         "no successor is accepted while leases of the generation before may stand",
         killers=SETTLE),
     Mutant(
-        "settles-by-own-promise", "proto/voters/membership.c", "\tsettle_hear(m, page);\n", "",
+        "settles-by-own-promise", "proto/voters/membership.c", "\thandover_hear(m, page);\n", "",
         "the wait is for the longest promise of any voter", killers=SETTLE),
     Mutant(
         "reboot-settles", "proto/voters/membership.c", "\tif (m->voters.count == 0)\n",
@@ -116,7 +118,7 @@ GENERATIONS = [
         "voter_raise_top(&m->roles[r].voter, m->roles[r].voter.seen);", ";",
         "a settled voter grants no epoch of an earlier generation", killers=SETTLE),
     Mutant(
-        "unsettled-vouch", "proto/lease/epochs.c", " && settle_is_vouched(m)", "",
+        "unsettled-vouch", "proto/lease/epochs.c", " && handover_is_vouched(m)", "",
         "only a settled member knows what another granted in earlier generations",
         killers=SETTLE),
     Mutant(
@@ -144,11 +146,11 @@ GENERATIONS = [
         "nobody relearns a generation that a forced one has replaced", killers=SETTLE),
     Mutant(
         "learns-from-unsettled", "proto/lease/recovery.c",
-        "(!m->chain.stored.is_unsettled || settle_is_vouched(m))", "true",
+        "(!m->chain.stored.is_unsettled || handover_is_vouched(m))", "true",
         "a member without memory learns of earlier generations, too", killers=SETTLE),
     Mutant(
         "second-cluster", "proto/lease/recovery.c",
-        " && settle_may_be_new(m, heard == others, step->now)",
+        " && handover_may_be_new(m, heard == others, step->now)",
         "",
         "new members begin no cluster beside one that they hear", killers=SETTLE),
     # --- the forced quorum
@@ -164,7 +166,8 @@ GENERATIONS = [
         "opens-without-records", "proto/voters/handover.c", "is_forced ? peer->is_learned :",
         "is_forced ? true :", "it opens with what all its voters know", killers=FORCED),
     Mutant(
-        "renews-before-open", "proto/lease/voting.c", "if (chain_is_closed(step->m))", "if (false)",
+        "renews-before-open", "proto/lease/voting.c", "if (membership_is_closed(step->m))",
+        "if (false)",
         "no vote is given or renewed until it is open", killers=FORCED),
     Mutant(
         "own-vote-stuck", "proto/lease/voter.c", "\t\tvoter->by = by;", "\t\t(void)by;",
@@ -191,7 +194,7 @@ GENERATIONS = [
         "a named voter refuses if it cannot know either", killers=FORCED),
     Mutant(
         "only-voters-off", "proto/voters/force.c", "} else if (!m->setup->members[p].is_passive) {",
-        "} else if (chain_has_vote(m, p)) {", "every other member is off, voter or not",
+        "} else if (voters_include(m, p)) {", "every other member is off, voter or not",
         killers=FORCED),
     Mutant(
         "epochs-of-the-absent", "proto/voters/force.c", "\t\tepochs_skip(step);", "\t\t;",
@@ -222,10 +225,11 @@ GENERATIONS = [
         "a member without memory is no second word", killers=FOLLOW),
     Mutant(
         "anybody-completes", "proto/voters/catch_up.c",
-        "return chain_count(m, members, &m->voters) >= quorum_of(m->voters.count);",
+        "return voters_among(m, members, &m->voters) >= quorum_of(m->voters.count);",
         "return true;", "a voter's word is one accept, not a decision", killers=FOLLOW),
     Mutant(
-        "stranded-anywhere", "proto/voters/catch_up.c", " && wish_allows(m, &report->voters)", "",
+        "stranded-anywhere", "proto/voters/catch_up.c", " && proposal_allows(m, &report->voters)",
+        "",
         "one voter leads only where the file would", killers=FOLLOW),
     Mutant(
         "witness-forces", "proto/voters/catch_up.c",

@@ -38,7 +38,7 @@ LIES = [
         killers=("proto/liar_numbers",)),
     Mutant(
         "first-start-beside-memory", "proto/lease/recovery.c",
-        "some_remember |= credible_is_ahead(m, p);", "",
+        "some_remember |= peer_limits_is_ahead(m, p);", "",
         "it is no first start while somebody tells of high epochs",
         killers=("proto/liar_numbers",)),
     Mutant(

@@ -21,7 +21,7 @@ PAIR = [
         "if (may && (pair->is_off ||", "if (may && (pair->is_due ||",
         "a node continues alone only after the power-off is confirmed", killers=RACES),
     Mutant(
-        "pair-speaks-while-storing", "proto/page.c", " || pair_is_mute(m)", "",
+        "pair-speaks-while-storing", "proto/page.c", " || two_node_is_mute(m)", "",
         "a node that is about to continue alone answers nobody", killers=RACES),
     Mutant(
         "pair-leaver-stays-current", "proto/state/voter_set.c",
@@ -34,7 +34,7 @@ PAIR = [
         "a node that accepted other voters does not continue alone", killers=("proto/pair",)),
     Mutant(
         "pair-accepts-under-own-lease", "proto/voters/paxos.c",
-        "pair_allows(step, asks->proposal)", "true",
+        "two_node_allows(step, asks->proposal)", "true",
         "no other voters are accepted while a lease rests on a node's own vote alone",
         killers=("scenario/two-nodes-fence-operator",)),
     Mutant(

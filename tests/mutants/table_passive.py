@@ -119,9 +119,9 @@ PASSIVE = [
         killers=("proto/passive_harm",)),
     Mutant(
         "witness-dated-by-answer", "proto/witness/passive.c",
-        "\trelearn_promise(step, promise);",
+        "\trecovery_promise(step, promise);",
         "\tif (report.holder == m->self_id) report.by.seq = m->seq;\n"
-        "relearn_promise(step, promise);",
+        "recovery_promise(step, promise);",
         "its own name in a vote tells a claimant nothing about when it was given",
         killers=("proto/passive",)),
     Mutant(

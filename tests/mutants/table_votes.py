@@ -281,8 +281,8 @@ VOTES = [
         killers=("scenario/split-votes",)),
     Mutant(
         "stays-at-a-spent-epoch", "proto/policy/election.c",
-        "contest_has_spent_epoch(step, r))\n\t\tseek(step, r);",
-        "contest_has_spent_epoch(step, r))\n\t\t;",
+        "split_vote_spent_epoch(step, r))\n\t\tseek(step, r);",
+        "split_vote_spent_epoch(step, r))\n\t\t;",
         "the other one then requests the next epoch at once",
         killers=("scenario/split-votes",)),
     Mutant(

@@ -63,8 +63,8 @@ static bool is_cut_off(struct lab *lab, int64_t after_ms)
 {
 	struct step step = {.m = &lab->m, .now = NOW, .out = &lab->out};
 	lab->m.roles[0].unheard_since = INSTANT_NEVER;
-	hearing_update(&step, 0);
-	return hearing_is_cut_off(&lab->m, 0, in_ms(after_ms));
+	client_path_update(&step, 0);
+	return client_path_is_cut_off(&lab->m, 0, in_ms(after_ms));
 }
 
 START_TEST(whom_nobody_hears_where_others_hear_each_other_is_cut_off)
@@ -128,12 +128,12 @@ START_TEST(an_echo_says_on_which_paths_within_a_lease)
 	page.echoes[0] = (struct echo){.member = lab->m.self_id, .path_count = 2};
 	page.echoes[0].paths[0].age_us = UINT32_MAX;
 	page.echoes[0].paths[1].age_us = LEASE_MS * 1000 - 1;
-	hearing_take(&step, BETA, &page);
+	client_path_hear(&step, BETA, &page);
 	ck_assert_uint_eq(lab->m.peers[BETA].hears[SELF], SECOND);
 	/* It says nothing of gamma: it does not hear it. */
 	ck_assert_uint_eq(lab->m.peers[BETA].hears[GAMMA], 0);
 	page.echoes[0].paths[1].age_us = LEASE_MS * 1000;
-	hearing_take(&step, BETA, &page);
+	client_path_hear(&step, BETA, &page);
 	ck_assert_uint_eq(lab->m.peers[BETA].hears[SELF], 0);
 	free(lab);
 }

@@ -268,7 +268,8 @@ static bool needs_operator(const struct world *world)
 		if (world->check.voters.forced > 0 &&
 		    (view.ahead != 0 || view.succession->is_joining))
 			return true;
-		if (world->check.has_lost && !chain_has_quorum(host->member, host->member->now))
+		if (world->check.has_lost &&
+		    !membership_has_quorum(host->member, host->member->now))
 			return true;
 		if (host->member->relearning && view.accepted == 1)
 			return true;

@@ -216,8 +216,8 @@ def test_local_times_are_understood(tmp_path):
 
 
 def test_the_manual_lists_every_event():
-    sources = (ROOT / "proto" / "note_word.c").read_text().split("note_words[NOTES]")[1]
-    words = re.findall(r'\[NOTE_\w+\] = "([\w-]+)"', sources)
+    sources = (ROOT / "proto" / "explain" / "note.c").read_text()
+    words = re.findall(r'\[NOTE_\w+\] = {"([\w-]+)"', sources)
     for file in (ROOT / "daemon" / "journal").glob("*.c"):
         text = file.read_text()
         words += re.findall(r'entry\w*[-.>]+event, sizeof [^,]+, "([\w-]+)"', text)
