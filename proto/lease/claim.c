@@ -342,7 +342,6 @@ void claim_give_way(struct step *step, uint8_t r, bool ends_lease)
 {
 	struct claim *claim = &step->m->roles[r].claim;
 	if (claim_withdraw(step, r)) {
-		(void)step_jitter(step, (struct span){0});
 		claim->policy.seek_after = step->now; /* no back-off: it has lost no election */
 	} else if (claim->state != CLAIM_NONE && ends_lease) {
 		lease_shorten(claim, step->now);

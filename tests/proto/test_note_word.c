@@ -4,6 +4,8 @@
  */
 #include "proto/explain/note.h"
 
+#include "proto/state/effect.h"
+
 #include <check.h>
 #include <string.h>
 
