@@ -57,7 +57,7 @@ uint64_t member_durable(const struct member *m, struct durable *out);
 /* The snapshot for a restart of the process on this boot. */
 void member_keep(const struct member *m, struct kept *out);
 
-/* Changes the timing, as a reload does. Standing leases and promises keep what was declared. */
+/* Changes the timing, as a reload does. Leases and promises in force keep what was declared. */
 void member_set_timing(struct member *m, struct timing timing);
 
 /* This process is about to end for another one that continues: asks for leases of `lease` at least,
@@ -74,7 +74,7 @@ void member_witness_request(const struct member *m, struct witness_request *out)
 /* The roles of setup whose lease here rests on the vote of the passive witness, as a set; members
  * alone are no majority for it. */
 uint64_t member_needs_witness(const struct member *m);
-/* Whom the passive witness has given its vote for the role, as last read; 0: nobody. */
+/* The holder of the passive witness's vote for the role, as last read; 0: none. */
 uint64_t member_witness_holder(const struct member *m, uint8_t witness, uint8_t role);
 
 /* What was heard from each member, for admission. */
@@ -156,7 +156,7 @@ struct role_view {
 	uint8_t setup_role; /* setup.role_count: only heard of */
 	enum wanted wanted;
 	uint8_t leader; /* the role that it is with: index in setup.roles; ROLES_MAX: none */
-	uint8_t owner;  /* NO_MEMBER: nobody known to hold it */
+	uint8_t owner;  /* NO_MEMBER: no owner is known */
 	enum role_phase owner_phase;
 	bool is_phase_unknown;        /* only a vote shows the owner; owner_phase is void */
 	uint8_t shown_by;             /* then: the member whose vote that is */
@@ -199,7 +199,7 @@ struct member_view {
 	bool quorum; /* fresh voters of our set, this member included, are a majority */
 	uint8_t voters_heard, voters_total, votes_needed;
 	uint64_t voters_id; /* digest of the voter set */
-	int64_t slow_ppm;   /* the own clock beside its oscillator, of late; negative: fast */
+	int64_t slow_ppm; /* the recent rate of the clock against its oscillator; negative: fast */
 	bool relearning;
 	bool abstaining;
 	struct span abstains_for;

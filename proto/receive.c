@@ -116,7 +116,7 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 		return true;
 	const bool has_epochs = peer_limits_role(step, sender, &believed);
 	epochs_hear_role(step, report, instant_before(step->now, fresh_until));
-	/* Its epochs are to be handed on, whoever else has the role: see handover.c. */
+	/* Its epochs must be handed on, even if only others have the role; see handover.c. */
 	if (m->chain.stored.is_unsettled && report->top != 0 && !report->is_candidate)
 		(void)role_table_place(
 		    step, sender,
@@ -148,7 +148,8 @@ static bool hear_role(struct step *step, uint8_t sender, const struct heartbeat 
 	if (has_record)
 		record_hear(step, r, &report->record);
 	const bool is_put_off = rejoin_hear(step, r, sender, page);
-	/* A voter without memory cannot tell which of the epochs it hears of it granted itself. */
+	/* A voter without memory does not know which of the epochs that it hears of it granted
+	 * itself. */
 	if (m->relearning)
 		voter_raise_top(&m->roles[r].voter, report->top);
 	else if (!is_put_off || m->chain.stored.is_unsettled)
@@ -180,10 +181,10 @@ static void note_differences(struct step *step, uint8_t sender, struct peer *pee
 
 /*
  * Two that were without memory at the same time: either the cluster starts for the first time, or a
- * majority lost its disks, which nothing can mend. Told by a fresh page, so that a recording of the
- * first start proves nothing, and with the clocks' drift against it. The drift grows, so what was
- * seen once is kept while this member waits (handover.c), until the peer starts anew. That allows
- * no more than to have acted on it at once.
+ * majority lost its disks, which nothing can mend. Only a fresh page counts, so that a recording of
+ * the first start proves nothing, and the clocks' drift is counted against it. The drift grows, so
+ * what was seen once is kept while this member waits (handover.c), until the peer restarts. That
+ * allows no more than to have acted on it at once.
  */
 static void note_memory(struct step *step, struct peer *peer, const struct heartbeat *page)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Big-endian integers into and out of a bounded run of bytes. Both ends remember the first overrun
- * and go on harmlessly, so that their users check once, at the end. Knows no layout.
+ * and continue harmlessly, so that callers check once, at the end.
  */
 #pragma once
 
@@ -26,7 +26,7 @@ static inline char byte_of_text(uint64_t byte)
 /* The low `width` bytes (1 to 8) of value, most significant first. */
 void writer_put(struct writer *writer, uint64_t value, size_t width);
 void writer_append(struct writer *writer, const uint8_t *bytes, size_t length);
-/* Replaces what stands at `offset`, if that was written. */
+/* Overwrites the bytes at `offset`, if they were written. */
 void writer_patch(struct writer *writer, size_t offset, uint64_t value, size_t width);
 
 struct reader {

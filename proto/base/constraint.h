@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What keeps a role from a node because of another role: data, and its English. Who decides it is
- * placement.h's business.
+ * What keeps a role from a node because of another role: data, and its English. policy/placement.c
+ * decides it.
  */
 #pragma once
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Fills struct error. A text that does not fit ends early rather than fails: the beginning of a
- * sentence is worth more at three in the morning than none. Knows no other module.
+ * sentence is worth more at three in the morning than none.
  */
 #include "proto/base/error.h"
 

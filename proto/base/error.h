@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Errors as values: a code for the program and a sentence for the person. The lowest function says
- * what happened to what; callers may put before it what they were doing. Knows no other module.
+ * what happened to what; callers may put before it what they were doing.
  */
 #pragma once
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Order, digest and arithmetic of generations. Knows no member.
+ * Order, digest and arithmetic of generations.
  */
 #include "proto/base/generation.h"
 

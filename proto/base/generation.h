@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Voters that change while the cluster runs, as plain values: a numbered set of voters, what a
- * member stores of it, and what it says. The rules stand in membership.c, paxos.c and force.c.
+ * member stores of it, and what it says. The rules are in proto/voters/.
  */
 #pragma once
 
@@ -32,7 +32,7 @@ enum change_kind {
 	CHANGE_NONE,
 	CHANGE_ADD,
 	CHANGE_REMOVE,
-	CHANGE_RENEW, /* the same voters: ends a choice that nobody needs any more */
+	CHANGE_RENEW, /* the same voters: ends a ballot that is no longer needed */
 };
 enum { CHANGE_KINDS = CHANGE_RENEW + 1 };
 

@@ -78,8 +78,8 @@ enum {
 	DRIFT_PER_MILLE = 10,
 };
 
-/* Numbers that only grow: far beyond what a cluster uses in its time, and far from where the next
- * block of epochs, or the next incarnation, would begin anew from 0. */
+/* Numbers that only grow: far beyond what a cluster ever uses, and far from where the next block of
+ * epochs, or the next incarnation, would wrap around. */
 static const uint64_t EPOCH_MAX = UINT64_C(1) << 62;
 static const uint32_t INCARNATION_MAX = UINT32_C(1) << 31;
 

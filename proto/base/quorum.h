@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Counting votes: how many make a majority, and since when or until when a majority agrees. Pure
- * arithmetic; knows no members.
+ * Counting votes: how many make a majority, and since when or until when a majority agrees.
  */
 #pragma once
 

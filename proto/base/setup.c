@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Identities from names, the length of a promise, and look-ups in the setup. Knows nothing of where
- * a setup comes from.
+ * Identities from names, the length of a promise, and look-ups in the setup.
  */
 #include "proto/base/setup.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What the protocol needs to know of the configuration: who the members are, which roles there
- * are, and the timing. Plain data, filled by config/ or by a test; knows nothing of files,
- * addresses or keys.
+ * are, and the timing. Plain data, filled in by config/ or by a test, without files, addresses or
+ * keys.
  */
 #pragma once
 
@@ -137,8 +137,8 @@ static inline unsigned setup_role_load(const struct setup_role *role)
 {
 	return role->load == 0 ? 1 : role->load;
 }
-/* What the takeover of a gated role waits for: the whole promise where it needs the vote of a
- * passive witness, which knows no other. */
+/* What the takeover of a gated role waits for: the whole promise if it needs a passive witness,
+ * which makes no shorter one. */
 struct span setup_gated_promise(const struct setup *setup);
 /* In a pair: from the last heartbeat of a lost owner until the other node may start its roles, if
  * the first run of the agents succeeds. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The order of the pages of one member. Knows nothing of what a page says.
+ * The order of the pages of one member.
  */
 #pragma once
 

@@ -2,7 +2,7 @@
 /*
  * A forecast takes the input that the scheduler would get now (rank.c), changes it as the event
  * would, and runs the scheduler. It names a node only if all nodes that take part in the decision
- * would start from the same input; otherwise they race, and it says that it cannot tell.
+ * would start from the same input; otherwise they race, and the forecast is uncertain.
  */
 #include "proto/explain/forecast.h"
 
@@ -118,7 +118,7 @@ static void find_broken_link_of(const struct forecast *f, uint8_t owner, struct 
 	}
 }
 
-/* A passive witness does not tell whom it hears. So nodes that no member here reaches may be
+/* A passive witness does not report whom it hears. So nodes that no member here reaches may be
  * alive, and make a majority with it. */
 static void find_rival_side(const struct forecast *f, uint16_t listed, uint16_t down,
                             struct forecast_role *out)
@@ -434,7 +434,7 @@ static bool awaits_other_system(const struct forecast *f, uint8_t r, uint16_t ot
 }
 
 /* The role has one fit node by design. A role that goes down with its leader, or waits for a role
- * that goes down, is covered by what is said of that one. */
+ * that goes down, is covered by that role's forecast. */
 static bool is_by_design(const struct forecast *f, uint8_t r, uint8_t failed)
 {
 	const struct setup *setup = f->schedule.setup;

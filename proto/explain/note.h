@@ -52,22 +52,22 @@ enum note_kind {
 	NOTE_SHARED,        /* role, epoch: what the file adds to it may be up in another role */
 	NOTE_OWNER_SEEN,    /* role, epoch, peer: new owner */
 	NOTE_PAUSE_NOTICED, /* span: gap between two steps longer than half a lease */
-	NOTE_UNOWNED, /* role is wanted, nobody claims it; span: so long; detail: enum obstacle;
- total: 1 if this node would take over in an armed cluster */
+	NOTE_UNOWNED,       /* role is wanted and unclaimed; span: so long; detail: enum
+	                 obstacle; total: 1 if this node would take over in an armed cluster */
 	NOTE_FENCING, /* role, peer: who is to be switched off; epoch: its incarnation; span: limit
 	               */
 	NOTE_FENCED,  /* peer, epoch: its incarnation, span: took */
 	NOTE_FENCE_FAILED,    /* peer, count: failures in a row, span: back-off */
 	NOTE_FENCE_CANCELLED, /* peer */
-	NOTE_FREED_BY_OFF,    /* role, epoch: of the grant, peer: to whom, other: who says so;
-	                         count: 1 sooner than anybody is fenced */
+	NOTE_FREED_BY_OFF,    /* role, epoch: of the grant, peer: to whom, other: who reports
+	                 it; count: 1 sooner than any node is fenced */
 	NOTE_NOT_OFF,     /* peer was confirmed to be off, and is heard in the same incarnation */
 	NOTE_CALLED_OFF,  /* peer says that this member was off, and it was not */
-	NOTE_CLOCK_STOOD, /* span: that the clocks of the others went on meanwhile */
+	NOTE_CLOCK_STOOD, /* span: by how much the other clocks advanced meanwhile */
 	NOTE_LEASE_SHORT, /* role, epoch: its lease ended soon after it was won; span: back-off */
 	NOTE_TOO_FAR,     /* span: lease; the voters answer too slowly for it */
 	NOTE_NEAR_ENOUGH, /* they do not any more */
-	NOTE_PROMISE_LAPSED, /* span: the longest promise that may still stand */
+	NOTE_PROMISE_LAPSED, /* span: the longest promise that may still be in force */
 	NOTE_CLOCK_SLEWED,   /* detail: 1 fast, 0 slow; count: ppm, beyond the drift allowed for */
 	NOTE_CLOCK_STEADY,   /* the same, within it again */
 	NOTE_MAY_RUN, /* role, epoch; not proven down span after the lease; peer: where, if not here
@@ -120,7 +120,7 @@ enum { NOTES = NOTE_RESTARTING + 1 };
 
 /* Why a voter did not grant (NOTE_REFUSED). */
 enum refusal_reason {
-	REFUSED_PROMISED, /* the grant to another still stands */
+	REFUSED_PROMISED, /* the grant to another is still in force */
 	REFUSED_ABSTAINING,
 	REFUSED_RELEARNING,
 	REFUSED_OLD_EPOCH,
@@ -148,7 +148,7 @@ enum { RELEASE_REASONS = RELEASE_CONSTRAINT + 1 };
 /* What keeps this node from seeking a role; the first that applies. */
 enum obstacle {
 	OBSTACLE_NONE,
-	OBSTACLE_UNWANTED,   /* stopped by an operator, and nobody asks otherwise */
+	OBSTACLE_UNWANTED,   /* stopped by an operator */
 	OBSTACLE_DISARMED,   /* failover is suspended, and this node did not own it last */
 	OBSTACLE_UNFIT,      /* enum unfit says why */
 	OBSTACLE_CONSTRAINT, /* another role does not let it */
@@ -157,7 +157,7 @@ enum obstacle {
 	OBSTACLE_ABSTAINING,
 	OBSTACLE_RELEARNING,
 	OBSTACLE_PROMISED,  /* this node's own vote is promised to another */
-	OBSTACLE_CLAIMED,   /* somebody reachable claims it */
+	OBSTACLE_CLAIMED,   /* a reachable node claims it */
 	OBSTACLE_SHARED,    /* something of it may be up in another role, as another file has it */
 	OBSTACLE_QUORUM,    /* too few voters are reachable */
 	OBSTACLE_VOTES,     /* enough are reachable, but their votes are promised */

@@ -2,7 +2,7 @@
 /*
  * In which order members take over a file that moves a resource from one role to another: the owner
  * of the role that gets it first. Otherwise it would be up nowhere between the two reloads. Safety
- * does not depend on it, see sharing.c. Pure; knows neither how the cluster is asked nor sentences.
+ * does not depend on it, see sharing.c.
  */
 #pragma once
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Networks between members of which one went dead while others carry on. Nothing depends on it, as
- * every page goes over all paths; but the next fault would be an outage, so people hear of it: once
- * for a network on which nobody is heard, and otherwise once for each member. Knows no claims.
+ * every page goes over all paths; but the next fault would be an outage, so it is logged: once for
+ * a network on which no member is heard, and otherwise once for each member.
  */
 #include "proto/explain/silent_paths.h"
 
@@ -44,7 +44,7 @@ static void look(struct step *step, uint8_t now[MEMBERS_MAX])
 	}
 }
 
-/* Of at least two members that have the path: none is heard on it. It stays dead until somebody is,
+/* Of at least two members that have the path: none is heard on it. It stays dead until one is,
  * however few are left. */
 static bool is_dead(const struct member *m, const uint8_t now[MEMBERS_MAX], uint8_t path)
 {
@@ -102,7 +102,7 @@ void silent_paths_update(struct step *step)
 		m->paths_changed_at = INSTANT_NEVER;
 		return;
 	}
-	/* A network dies for everybody within a heartbeat or two: one line for all of it. */
+	/* A network dies for all members within a heartbeat or two, which makes one line. */
 	if (m->paths_changed_at.ns == INSTANT_NEVER.ns)
 		m->paths_changed_at = step->now;
 	struct span patience = span_times(m->timing.heartbeat, 2);

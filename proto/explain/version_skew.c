@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A member yields only to one whose version is near, and that one to nobody: two cannot wait for
+ * A member yields only to one whose version is near, and that one never yields: two cannot wait for
  * each other.
  */
 #include "proto/explain/version_skew.h"

@@ -2,7 +2,7 @@
 /*
  * Members that run different versions of failoverd: which of them are too far from the others to
  * own a role, and when such a member leaves a role to another node. A version is a text such as
- * "0.2.0": numbers between dots, of which the first two name the minor version. Knows no wire.
+ * "0.2.0": numbers between dots, of which the first two name the minor version.
  */
 #pragma once
 

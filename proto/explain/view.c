@@ -131,7 +131,7 @@ static void view_unheard_owner(const struct member *m, uint8_t r, struct role_vi
 	view->owner_phase = PHASE_STARTING;
 }
 
-/* Who is known to hold the role: by its own fresh word, or by the passive witness. */
+/* The known owner of the role: by its own fresh report, or by the passive witness. */
 /* The node that `voter` hears and has promised its newest vote to, if this member does not reach
  * that node; else NO_MEMBER. */
 static uint8_t unheard_holder(const struct member *m, uint8_t r, uint8_t voter, struct instant now)

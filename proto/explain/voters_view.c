@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How far a change of the voters has come, for people. Changes nothing.
+ * The progress of a membership change, for display. Changes nothing.
  */
 #include "proto/explain/voters_view.h"
 

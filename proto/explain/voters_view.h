@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Voters that change, for the shell and for people: how far a change has come, and what it would
- * mean to force one. Sets of members are a bit for each index in setup.members.
+ * For display: how far a membership change has come, and what it would mean to force one. Sets of
+ * members are a bit for each index in setup.members.
  */
 #pragma once
 
@@ -55,7 +55,7 @@ struct chain_view {
 	struct change change; /* wanted or under way */
 	uint8_t accepted, needed;
 	enum hindrance hindrance;
-	uint8_t who;         /* NO_MEMBER: nobody in particular */
+	uint8_t who;         /* NO_MEMBER: no particular member */
 	uint16_t ahead;      /* members in a later generation that this one does not enter */
 	bool refuses_forced; /* for it may know of a change that the forced voters do not block */
 	enum pair_state pair;
@@ -91,7 +91,7 @@ enum { FORCE_RISKS = RISK_FORGOTTEN + 1 };
 struct force_plan {
 	enum force_verdict verdict;
 	enum force_risk risk;
-	uint8_t who;     /* NO_MEMBER: nobody in particular */
+	uint8_t who;     /* NO_MEMBER: no particular member */
 	uint16_t others; /* every member with a process that is not named, voter or not */
 	uint16_t alive;  /* those of them that are heard: they are not off */
 };

@@ -1,21 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Switching off a node that may still run a role, before this member takes it. Which promises do
- * not end by time, and what frees them, stands in voter.c; this file decides whom to switch off,
- * when, and whose turn that is, and tells the others what came of it. How it is done is the
- * shell's.
+ * Switching off a node that may still run a role, before this member takes it. voter.c has the
+ * promises that do not expire, and what frees them. This file decides which node may be fenced and
+ * reports the result to the others; policy decides whose turn it is. How it is done is the shell's.
  *
- * Nobody is switched off who could be the owner. A node asks for it only when a majority of the
- * voters, itself among them, can reach it now, and each of their votes either is free or is
- * promised to somebody who is not reachable here and has not renewed that for the time of a lease.
- * An owner has a majority too; the voter in both has not renewed for a lease, so the lease of that
- * owner is over, by its own clock too. An isolated node does not reach a
- * majority and never asks; when a cluster splits, at most one side has one. But see pair.c.
+ * A node that could be the owner is never fenced. A node asks for it only when a majority of the
+ * voters, itself among them, can reach it now, and each of their votes is either free or promised
+ * to a node that is unreachable here and has not renewed it for a lease. An owner has a majority
+ * too; the voter in both has not renewed for a lease, so the lease of that owner is over, by its
+ * own clock too. An isolated node does not reach a majority and never asks; when a cluster splits,
+ * at most one side has one. But see pair.c.
  *
- * That somebody was off is said for two leases (fence.c) and then forgotten. A member that was
- * not reachable in that time, or that asked and died before it could say it, costs one more
- * request: to switch off what is off changes nothing. Two that ask at once do no harm either. A
- * restart of the process loses what is here, and nothing but time.
+ * A confirmed power-off is reported for two leases and then forgotten. A member that was not
+ * reachable in that time, or that asked and died before it could say it, costs one more request: to
+ * switch off what is off changes nothing. Two that ask at once do no harm either. A restart of the
+ * process loses what is here, and nothing but time.
  */
 #include "proto/fence/fence.h"
 
@@ -34,8 +33,8 @@ enum {
 	 * again, which takes some of them ten seconds; asking faster locks accounts. After a
 	 * success that did not bring the role, likewise. */
 	AGAIN_FIRST_S = 10,
-	/* Doubled after each failure up to this: somebody has to repair it, and should not have to
-	 * wait longer for the cluster to notice. */
+	/* Doubled after each failure up to this: an operator who repairs the agent should not have
+	 * to wait longer for the cluster to notice. */
 	AGAIN_LIMIT_S = 300,
 	/* To every voter that is reachable several heartbeats bring the news in this time. */
 	SAID_LEASES = 2,
@@ -63,7 +62,7 @@ static bool is_out_of_reach(struct step *step, uint8_t member)
 /* What this member could have if those in its way were off. */
 struct hope {
 	unsigned votes;
-	uint8_t target; /* of those in its way the one with the newest epoch; NO_MEMBER: nobody */
+	uint8_t target; /* the blocking node with the newest epoch; NO_MEMBER: none */
 	uint64_t epoch;
 };
 
@@ -181,7 +180,7 @@ struct span fence_again_after(uint8_t failures)
 	               failures > 0 ? failures - 1u : 0);
 }
 
-/* The newest incarnation of the member that anybody reachable speaks of. */
+/* The newest incarnation of the member that any reachable member reports. */
 static uint32_t newest_incarnation(const struct member *m, uint8_t member)
 {
 	uint64_t id = m->setup->members[member].id;
@@ -346,15 +345,14 @@ void fence_ended(struct step *step, const struct event *event)
 }
 
 /*
- * Who was switched off: told to the others, and believed of them. Whom to switch off stands in
- * fence.c, and who is found to be off already in power_status.c.
+ * Reports of a power-off, sent and received.
  *
- * What is said of a member that was off: at some moment after it was asked for, that member had no
- * power. So whatever it said before that moment is void, in every role, whether that role asks for
- * it or not: voters free what they promised it before (voter_hear_off). They compare with their own
- * clocks: the page that says it was made after one of their own that it echoes, so the request was
- * later than the sending of that page less the age which the page names, stretched by the drift.
- * What was promised later than that may be to an incarnation after the power came back, and stands.
+ * Such a report means that at some moment after the request the member had no power. So whatever it
+ * said before that moment is void, in every role, whether that role asks for it or not: voters free
+ * what they promised it before (voter_hear_off). They compare with their own clocks: the page that
+ * says it was made after one of their own that it echoes, so the request was later than the sending
+ * of that page less the age which the page names, stretched by the drift. A later promise may be to
+ * an incarnation that started after the power came back, and stays in force.
  */
 
 /* Words against each other are noted once in so long. */
@@ -362,7 +360,7 @@ enum { DOUBT_S = 60 };
 
 /* --- believing */
 
-/* Only who could take the role himself has a say in it. */
+/* Only a node that could take the role itself is believed. */
 static bool may_tell(const struct member *m, uint8_t r, uint8_t teller)
 {
 	if (r < m->setup->role_count)
@@ -426,7 +424,7 @@ void fence_learn(struct step *step, const struct fence_news *news)
 	fence_forgive(step, news->member);
 }
 
-/* --- telling */
+/* --- reporting */
 
 static bool is_said(const struct fencing *fencing, struct instant now)
 {
@@ -463,14 +461,14 @@ bool fence_covers(const struct member *m, const struct role_report *report, stru
 	if (holder == NO_MEMBER || holder == m->setup->self)
 		return false;
 	const struct fencing *fencing = &m->peers[holder].fencing;
-	/* A question follows the last renewal so closely that a voter may not be able to tell which
-	 * came first. To wait for that vote would put off the fencing. */
+	/* A status query follows the last renewal so closely that a voter may not know which came
+	 * first. Waiting for that vote would delay the fencing. */
 	return is_said(fencing, now) && !fencing->was_found &&
 	       report->by.incarnation <= fencing->incarnation &&
 	       instant_before(since, fencing->asked_at);
 }
 
-/* Words that cannot both be true: somebody has to look at the agent. */
+/* Reports that contradict each other: an operator has to look at the agent. */
 static void doubt(struct step *step, enum note_kind kind, uint8_t peer)
 {
 	struct fencing *fencing = &step->m->peers[peer].fencing;

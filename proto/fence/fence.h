@@ -14,8 +14,8 @@
 bool fence_is_last_owner(const struct member *m, uint8_t role, uint8_t peer);
 void fence_update(struct step *step);
 void fence_ended(struct step *step, const struct event *event);
-/* An agent that was asked at `asked_at` says that `member` is off, which was in this incarnation
- * then: frees the votes, and tells the others. */
+/* An agent that was asked at `asked_at` confirms that `member`, then in this incarnation, is off:
+ * frees the votes, and informs the others. */
 void fence_confirm(struct step *step, uint8_t member, uint32_t incarnation,
                    struct instant asked_at);
 /* How long an agent is left alone after so many failures in a row. */

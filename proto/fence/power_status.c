@@ -113,7 +113,7 @@ static bool readiness_needs_test(const struct member *m, uint8_t owner, next_own
 /* --- when */
 
 /* It has spoken since the owner fell silent, and has not renewed for it meanwhile. A passive
- * witness hears nobody, and has no opinion. */
+ * witness hears no heartbeats, and has no opinion. */
 static bool misses_too(const struct member *m, uint8_t r, uint8_t voter, uint8_t owner)
 {
 	const struct peer_role_report *heard = &m->peers[voter].roles[r];

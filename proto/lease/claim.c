@@ -27,9 +27,9 @@
 /* --- a later owner */
 
 /*
- * Somebody owns the role at a later epoch. No majority grants that while this lease runs, by clocks
- * within the bound; so the clock of this machine stood still with it, as when a hypervisor paused
- * it, and the lease end it waits for is long past.
+ * Another node owns the role at a later epoch. No majority grants that while this lease runs, by
+ * clocks within the bound; so the clock of this machine has stopped, as when a hypervisor pauses
+ * it, and the lease really ended long ago.
  */
 static uint8_t superseded_by(const struct member *m, uint8_t r)
 {

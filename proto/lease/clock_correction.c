@@ -10,9 +10,9 @@
  *
  * - Lost: what the clock measured lasted longer than it says. So what this member sent counts as
  *   sent that much earlier, and its leases and the freshness of others end that much earlier. Its
- *   promises lasted longer, too, which harms nobody.
+ *   promises lasted longer, too, which is harmless.
  * - Gained: what the clock measured was shorter than it says. So what this member promised ends
- * that much later. Its leases ended early, which harms nobody.
+ * that much later. Its leases ended early, which is harmless.
  *
  * With both, leases and promises are measured by oscillators, as their drift is what promises allow
  * for. What is left is what the clock loses between two events, at most a heartbeat. What acts at
@@ -220,8 +220,8 @@ void slew_wake(struct step *step)
 }
 
 /*
- * Whether this member's clock stood still, as it does in a machine that its hypervisor paused: told
- * by the clocks of the others, which every page carries.
+ * Detects that this member's clock has stopped, as it does in a machine that its hypervisor paused,
+ * from the clocks of the others, which every page carries.
  *
  * The difference between the own clock at the receipt of a page and the sender's at its making is
  * the same for all pages of a sender, but for the time each was on its way, and for the drift. A
@@ -232,10 +232,10 @@ void slew_wake(struct step *step)
  * who can be reached is believed, as a single clock may jump, and only more than half a lease.
  *
  * What was measured by the own clock then lasted longer than it says. Promises given to others last
- * longer too, which harms nobody. What others promised to this member does not: so every page it
- * sent counts as sent that much earlier, and every lease, and the freshness of those it heard,
- * ends that much earlier. Until that many pages are read, this member believes what was true before
- * its pause; the first page of an owner at a later epoch ends a lease by itself (election.c).
+ * longer too, which is harmless. What others promised to this member does not: so every page it
+ * sent counts as sent that much earlier, and every lease, and the freshness of those it heard, ends
+ * that much earlier. Until that many pages are read, this member believes what was true before its
+ * pause; the first page of an owner at a later epoch ends a lease by itself (election.c).
  */
 
 enum {

@@ -11,13 +11,13 @@
 
 /* Before anything is decided in a step. */
 void slew_update(struct step *step, struct span behind);
-/* Before `m->now` is set: a lease whose end was told to others in the step before, and is there, is
- * over. They may have ended the role, also if the clock turns out to have lost less. */
+/* Before `m->now` is set: ends each lease that has reached the end published in the previous step.
+ * They may have ended the role, also if the clock turns out to have lost less. */
 void slew_end_leases(struct step *step);
-/* At the end of a step: the member wakes when a lease ends as it is told now. */
+/* At the end of a step: wakes the member at the lease end that is published now. */
 void slew_wake(struct step *step);
-/* What the clock shows at the end of the claim's lease if it goes on losing as it does; earlier by
- * what it loses while the role is released. Of a gated claim: if it loses all that it can. */
+/* What the clock will show at the end of the claim's lease if it keeps losing at this rate; earlier
+ * by what it loses during the release. Of a gated claim: if it loses all that it can. */
 struct instant slew_expected(const struct member *m, const struct claim *claim);
 /* The ends of a lease and of a promise for the next process, which cannot know what the clock lost
  * or gained since the last step of this one. */

@@ -4,13 +4,13 @@
  *
  * An epoch is given to one owner only, ever: a voter refuses what it granted before, and `top` says
  * what that was. A restart of the host forgets `top`; the disk only knows an upper bound, the end
- * of the reserved block. To jump there is safe, and costs: who hears of it has to follow, and a
- * voter whose disk is full cannot, so that a majority that is up may find no owner.
+ * of the reserved block. To jump there is safe, but has a cost: every voter that hears of it has to
+ * follow, and one whose disk is full cannot, so a live majority may find no owner.
  *
  * So the jump waits for others to vouch. Take an epoch e that this member granted or used before.
- * It matters only if a majority Q of the voters granted it: otherwise nobody ever owned a role at
- * it. A whole heartbeat, made since this start, of somebody who granted or asked for e before that
- * heartbeat was made, holds e. There is such a one
+ * It matters only if a majority Q of the voters granted it: otherwise no role was ever owned at it.
+ * If a member granted or asked for e, each whole heartbeat that it makes afterwards holds e. Among
+ * the heartbeats made since this start there is such a one
  *
  *   - in any n - q + 1 other voters, of n with quorum q: they include another of Q. It granted e
  *     before its heartbeat was made if that was when the abstention of this member was over: what
@@ -20,12 +20,12 @@
  *     of them, and had e before it asked this member for it; or it is this member itself, and who
  *     granted it e did so before it heard of the new incarnation, which its heartbeat echoes.
  *
- * Who vouches must know its own epochs: it does not relearn, and is not waiting here itself.
+ * A member that vouches must know its own epochs: it is neither recovering nor waiting here itself.
  *
- * This member jumps at once when it needs an epoch, when somebody asks for a vote at one that it
- * may have used, when too few are there to vouch, and when they take too long. So nobody waits for
- * this; and others reserve ahead what it would jump to, so that nobody waits for a disk either.
- * Knows no claims and moves no vote.
+ * This member jumps at once when it needs an epoch, when a node requests its vote at one that it
+ * may have used, when too few members are there to vouch, and when they take too long. So no
+ * election waits for this; and the others reserve ahead what it would jump to, so that none waits
+ * for a disk either.
  */
 #include "proto/lease/epochs.h"
 

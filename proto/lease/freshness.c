@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * What the echoes of a page prove: that its sender hears this member, since when, and so that the
- * page is of the present. Moves no vote and knows no claims.
+ * page is of the present.
  */
 #include "proto/lease/freshness.h"
 
@@ -69,12 +69,11 @@ struct instant fresh_until_of(const struct step *step, const struct heartbeat *p
 }
 
 /*
- * Who says `none` after it was given this vote has let go of it, however long ago it heard this
- * member last: an owner that is heard and hears nobody releases at the end of its lease, and says
- * so on pages that are not fresh any more, or just not. That they were made after the vote was
- * given, by the incarnation that it was given to, shows in what they echo: a page which this member
- * sent later. A recording of an earlier incarnation with the same numbers, or of a time before,
- * cannot echo that.
+ * A holder that says `none` after it got this vote has released it, however long ago it last heard
+ * this member: a deaf owner releases at the end of its lease, and says so on pages that are no
+ * longer fresh. That they were made after the vote was given, by the incarnation that it was given
+ * to, shows in what they echo: a page which this member sent later. A recording of an earlier
+ * incarnation with the same numbers, or of a time before, cannot echo that.
  */
 bool fresh_since_grant(const struct member *m, uint8_t r, const struct heartbeat *page)
 {

@@ -8,7 +8,7 @@
  *
  * Why that is safe: the argument of voter.c needs a promise that outlasts the lease and whatever
  * the owner takes after it to fall silent.
- *   - A page says `gated` only while the gate stands for all that the claim covers.
+ *   - A page says `gated` only while the gate is in place for all that the claim covers.
  *   - A vote for such a page counts only while that is still so (lease.c). Any page up to the last
  *     that said it is taken for one, which can only lose a vote.
  *   - A lease that needs such votes is marked, and the mark is kept for the next process. When the
@@ -16,7 +16,7 @@
  *     release takes in addition. From then on it is like any other, and only votes for the whole
  *     release renew it.
  *   - No release absorbs a slew that begins while a worker hangs or is replaced, so the gate and
- *     the next process are told ends that allow for the worst (clock_correction.c).
+ *     the next process get lease ends that allow for the worst (clock_correction.c).
  *   - A voter may always promise more. One of an older version, a passive witness and the owner
  *     itself do; so does one that has lost its memory, for disks know of the whole release. A
  *     promise is never shortened by a page that asks for less.
@@ -73,7 +73,7 @@ void gated_hear(struct member *m, uint64_t roles)
 			fall_back(&m->roles[r].claim);
 }
 
-/* The gate outlives the process: whether it still stands is told before the first page. */
+/* The gate outlives the process: EVENT_GATES comes before the first page. */
 void gated_resume(struct member *m, uint8_t r, bool is_gated)
 {
 	m->roles[r].claim.is_gated = is_gated;

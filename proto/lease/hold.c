@@ -18,10 +18,10 @@
 #include "proto/state/step.h"
 
 /*
- * Failover suspended in the whole cluster, while somebody works on its network or storage. A lease
- * ends as always and its owner releases the role; but only that node acquires it again, or one
- * that an operator or the owner itself has named. Everything else is as before: votes, leases, the
- * guard and the watchdog protect the roles.
+ * Failover can be suspended in the whole cluster, for work on its network or storage. A lease ends
+ * as always and its owner releases the role; but only that node acquires it again, or one that an
+ * operator or the owner itself has named. Everything else is as before: votes, leases, the guard
+ * and the watchdog protect the roles.
  *
  * With --hold an owner that reaches no majority keeps its roles meanwhile. There is no second owner
  * as long as no operator makes one: before, every other member has confirmed this very suspension,
@@ -32,7 +32,7 @@
  * What was said last counts. Each member repeats it in its heartbeats, so that it reaches those
  * that were away, and survives the restart of any of them. It is ordered by a number that goes
  * round (RFC 1982), so a member with a stolen key cannot use up the numbers. It can suspend
- * failover, as it can stop roles, until somebody says otherwise, and for a day at most.
+ * failover, as it can stop roles, until an operator ends that, and for a day at most.
  */
 
 /* The counter of a member that has not heard of any is 0. */
@@ -57,9 +57,9 @@ bool disarm_owned_last(const struct role *role)
 	return role->claim.won > 0 && role->claim.won >= role->voter.seen;
 }
 
-/* A passive witness never confirms, and must not be left out. It cannot tell a node that has
- * rebooted of the suspension, and gives it a vote: of two nodes, one reboot would make a second
- * owner. So the daemon refuses --hold in such a cluster. */
+/* A passive witness never confirms, and must not be left out. It cannot inform a rebooted node of
+ * the suspension, and gives it a vote: of two nodes, one reboot would make a second owner. So the
+ * daemon refuses --hold in such a cluster. */
 bool disarm_keeps(const struct member *m, struct instant now)
 {
 	const struct disarm_report *said = &m->disarm.said;

@@ -67,13 +67,13 @@ static bool nothing_is_up_without_a_claim(const struct role *role)
 	       role->claim.state == CLAIM_RELEASING;
 }
 
-/* Who gives the role up has asked for its end, and for nothing else since. */
+/* A member that gives the role up is stopping it, and has started nothing since. */
 static bool a_release_stops_the_resources(const struct role *role)
 {
 	return role->claim.state != CLAIM_RELEASING || role->phase == PHASE_STOPPING;
 }
 
-/* Only what is to be down is told of as what may still run. */
+/* Only a role that should be down is reported as possibly running. */
 static bool what_may_run_is_being_released(const struct role *role)
 {
 	return !role->claim.may_run || role->claim.state == CLAIM_RELEASING;
@@ -91,8 +91,8 @@ static bool the_own_voter_has_seen_the_epoch(const struct role *role)
 	return role->claim.state == CLAIM_NONE || role->claim.epoch <= role->voter.seen;
 }
 
-/* A lease that ended is noticed in the step that comes after its end, and then it is no longer
- * `holding` that the pages say: a voter would grant that anew. */
+/* An expired lease is noticed in the next step, and then the pages no longer say `holding`, which a
+ * voter would grant again. */
 static bool an_owner_has_a_lease(const struct role *role, struct instant now)
 {
 	return role->claim.state != CLAIM_HOLDING || instant_before(now, role->claim.lease_end);
@@ -104,7 +104,7 @@ static bool a_lease_was_confirmed_before_now(const struct role *role, struct ins
 	return role->claim.state != CLAIM_HOLDING || instant_reached(now, role->claim.confirmed_at);
 }
 
-/* Nobody seeks for ever: others wait for a seeker. */
+/* Seeking is bounded, because others wait for a seeker. */
 static bool a_seeker_withdraws_in_time(const struct role *role, struct instant now)
 {
 	return role->claim.state != CLAIM_SEEKING ||
@@ -163,7 +163,7 @@ static bool nothing_is_stored_that_was_not_asked_for(const struct member *m)
 	return m->persisted <= m->generation && m->reserved_on_disk <= m->reserved_epoch;
 }
 
-/* Votes count against the set; with none in it nobody would be a majority. */
+/* An empty set of voters has no majority. */
 static bool somebody_has_a_vote(const struct member *m)
 {
 	return m->voters.count > 0 && m->voters.count <= MEMBERS_MAX;

@@ -100,8 +100,8 @@ static bool needs_no_gate(const struct claim *claim, const struct support *suppo
 	       support->release.ns >= claim->release_limit.ns;
 }
 
-/* An owner of a pair whose partner is late: nobody else gets the role without the vote of this
- * node, or without switching it off. See pair.c. */
+/* An owner among two nodes whose partner is late: no other node gets the role without this node's
+ * vote, or without fencing it. See pair.c. */
 static bool rests_on_own_vote(const struct step *step, uint8_t r, const struct support *support)
 {
 	const struct member *m = step->m;

@@ -12,15 +12,15 @@
  * is a write to the disk; and never by more than EPOCH_LEAP at a time. At that rate it takes a
  * century to reach EPOCH_MAX.
  *
- * A thief can lead one member on while another does not hear it. So who is ahead by up to
+ * A thief can lead one member on while another does not hear it. So a member that is ahead by up to
  * CATCH_UP_LEAPS is not believed yet, but approached, leap by leap at the same rate. The pages show
  * each leap, so that no third member is left behind in turn.
  *
  * No safety rests on what is not believed: an epoch is given once because voters refuse what they
- * granted themselves. A member without memory cannot tell what that was, and one page can make it
- * doubt its memory. So it has the same limits, but nobody counts as learned from by a page that was
- * not believed: it waits, and forgets nothing. It approaches any epoch, however far; and it goes at
- * once as far as a majority of the voters say. Knows no leases and moves no vote.
+ * granted themselves. A member without memory does not know what that was, and one page can make it
+ * doubt its memory. So it has the same limits, but does not count a page that it disbelieved as
+ * learned: it waits, and forgets nothing. It approaches any epoch, however far; and it goes at once
+ * as far as a majority of the voters say.
  */
 #include "proto/lease/peer_limits.h"
 
@@ -45,7 +45,7 @@ static bool pay(struct step *step, struct peer *peer)
 	return rate_limit_take(&peer->credit_full_at, step->now, span_ms(CREDIT_MS), CREDIT);
 }
 
-/* Up to here any epoch is believed of anybody. */
+/* Up to here every epoch is believed. */
 static uint64_t near_epoch(const struct member *m)
 {
 	const uint64_t reserved = m->reserved_epoch - EPOCH_BLOCK / 2;
@@ -127,9 +127,9 @@ static void take_out_claim(struct role_report *report)
 	report->placed = report->expired = report->gated = false;
 }
 
-/* A member that lost its disk, or got an old copy of it back, goes on from what others remember. A
- * little more than it knows itself is believed of one, and anything of two: one alone could lead it
- * to its last incarnation. */
+/* A member that lost its disk, or got an old copy of it back, continues from what others remember.
+ * A little more than it knows itself is believed of one, and anything of two: one alone could lead
+ * it to its last incarnation. */
 bool peer_limits_incarnation(struct step *step, uint8_t sender, uint32_t incarnation)
 {
 	struct member *m = step->m;
@@ -171,7 +171,7 @@ bool peer_limits_restart(struct step *step, uint8_t sender)
 	if (rate_limit_take(&peer->lone_word_at, step->now, span_ms(LONE_WORD_MS), 1) ||
 	    against < quorum_of(m->voters.count))
 		return true;
-	/* Of a clone one member is always the first to tell. */
+	/* One member is always the first to report a clone. */
 	if (instant_reached(step->now, instant_plus(peer->remembers_since, m->timing.lease)))
 		tell(step, (struct note){.kind = NOTE_INCARNATION_DISBELIEVED,
 		                         .epoch = peer->remembers,
@@ -196,7 +196,7 @@ static bool shares_another_file(const struct member *m, uint8_t sender)
  *
  * A node that the own file does not list for the role may have read another file than this member,
  * as in every edit that goes from member to member. Then a second member has read it, too, before
- * the node is needed: the owner, if there is one, or the operator goes on with the next. One that
+ * the node is needed: the owner, if there is one, or the next that the operator reloads. One that
  * has the vote already may be an owner whose file is the older one.
  */
 static bool may_own(const struct member *m, uint8_t sender, uint64_t id)
@@ -277,9 +277,9 @@ bool peer_limits_role(struct step *step, uint8_t sender, struct role_report *rep
 
 /*
  * Each newer record is a write to the disk. The owner writes one for each takeover and command, and
- * tells everybody itself; that another is the first to tell is rare. Nothing is lost by waiting:
- * every page repeats the record, this member acknowledges only what it has stored, and with an
- * older one it gets no majority.
+ * sends it to all members itself; another member is rarely first. Nothing is lost by waiting: every
+ * page repeats the record, this member acknowledges only what it has stored, and with an older one
+ * it gets no majority.
  */
 bool peer_limits_record(struct step *step, uint8_t sender, uint8_t r, const struct record *record)
 {

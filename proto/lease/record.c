@@ -55,8 +55,8 @@ void record_write(struct step *step, uint8_t r, enum wanted wanted)
 	adopt(step, r, (struct record){role->claim.epoch, role->record.counter + 1, wanted});
 }
 
-/* A write of an earlier owner that never reached a majority may be on some disk. Stamped anew, what
- * this owner's majority knows outranks it for ever. */
+/* A write of an earlier owner that never reached a majority may be on some disk. With the new
+ * epoch, what this owner's majority knows outranks it for ever. */
 void record_restamp(struct step *step, uint8_t r)
 {
 	struct record record = step->m->roles[r].record;
@@ -112,8 +112,8 @@ void record_persisted(struct step *step, uint64_t generation)
  * A lease that was long once, by mistake or for a while, does not bind every reboot for ever. Each
  * promise given before `needed_since` was at most as long as the longest is now, so after that time
  * all of them are over; those given since were at most as long as `longest_needed`. All by the
- * clock of this member, as the promises themselves. A restart of the process only begins the wait
- * anew, and from the moment of the decision on nothing longer is granted, whatever the disk still
+ * clock of this member, as the promises themselves. A restart of the process only restarts the
+ * wait, and from the moment of the decision on nothing longer is granted, whatever the disk still
  * says.
  *
  * A member that lost its disk asks others how long it may have promised something (peers.c).
@@ -138,7 +138,7 @@ static void forget_lapsed_promises(struct step *step)
 	          (struct note){.kind = NOTE_PROMISE_LAPSED, .peer = NO_MEMBER, .span = needed});
 }
 
-/* Reserved ahead of need, so that no disk stands between a failure and a takeover. */
+/* Reserved ahead of need, so that no takeover waits for a disk. */
 void record_reserve(struct step *step)
 {
 	struct member *m = step->m;

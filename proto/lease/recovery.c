@@ -32,14 +32,13 @@ static void distrust_state(struct step *step)
 	m->abstaining = true;
 	m->abstain_until =
 	    instant_later(m->abstain_until, instant_plus(step->now, m->longest_promise));
-	if (m->persisted != 0) /* else it is said when this member joins */
+	if (m->persisted != 0) /* otherwise logged when this member joins */
 		step_note(step, (struct note){.kind = NOTE_STATE_LOST, .peer = NO_MEMBER});
 }
 
 /* Peers remember a later incarnation of this member than it does itself: its stored state was lost
- * or rolled back. Without a claim there is nothing that the old number still stands for. Two
- * machines that are the same member outbid each other for ever, so each is given a lease to be
- * heard. */
+ * or rolled back. Without a claim nothing depends on the old number. Two machines that are the same
+ * member outbid each other for ever, so each is given a lease to be heard. */
 void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 {
 	struct member *m = step->m;
@@ -58,7 +57,7 @@ void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 	m->outbid_at = step->now;
 	m->incarnation = heard.incarnation + 1;
 	m->incarnation_generation = step_persist(step);
-	m->pages_due = false; /* nothing is said in it until that is on disk */
+	m->pages_due = false; /* nothing is sent until that is on disk */
 	step_changed(step);
 	step_note(step, (struct note){.kind = NOTE_INCARNATION_TAKEN,
 	                              .count = m->outbid_count,
@@ -68,8 +67,8 @@ void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard)
 }
 
 /* A member without memory votes again when so many others were heard that what it promised, granted
- * and stored before is known to one of them; see epochs.c. Of each it has to hear a whole
- * heartbeat: what it was to learn may stand on any of the pages. */
+ * and stored before is known to one of them; see epochs.c. It has to hear a whole heartbeat of
+ * each, as any page may hold what it must learn. */
 void recovery_update(struct step *step)
 {
 	struct member *m = step->m;
@@ -92,15 +91,15 @@ void recovery_update(struct step *step)
 	bool self_votes = voters_contain(&m->voters, m->self_id);
 	uint8_t others = (uint8_t)(m->voters.count - self_votes);
 	uint8_t quorum = quorum_of(m->voters.count);
-	/* Another that lost its disk stands in for nobody who is away: that one may be the last who
-	 * knows. Only where nobody is away is there nothing to wait for. */
+	/* Another member that lost its disk does not replace an absent one, which may be the last
+	 * that knows. Only with all members present is there nothing to wait for. */
 	if (heard == others)
 		late = (uint8_t)(late + empty);
 	/* An acknowledged command is on the disks of a quorum, so of one of as many others. */
 	bool is_enough =
 	    heard >= (quorum < others ? quorum : others) && epochs_suffice(m, heard, late);
-	/* A cluster that starts for the first time: nobody knows anything, so nothing can be missed
-	 * unless a majority lost its disks at once. */
+	/* A cluster that starts for the first time has no history, so nothing can be missed unless
+	 * a majority lost its disks at once. */
 	bool all_new = !some_remember && heard == also_relearning && heard + self_votes >= quorum;
 	is_enough = is_enough && (!m->chain.stored.is_unsettled || handover_is_vouched(m));
 	all_new = all_new && handover_may_be_new(m, heard == others, step->now);

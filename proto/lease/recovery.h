@@ -9,7 +9,7 @@
 /* `sender` echoes this stamp of this member. */
 void recovery_incarnation(struct step *step, uint8_t sender, struct stamp heard);
 void recovery_update(struct step *step);
-/* Somebody knows of a promise that long: a member without memory may have given it, too. */
+/* A member knows of a promise that long: one without memory may have given it, too. */
 void recovery_promise(struct step *step, struct span longest);
 /* First in every step: ends the abstention once all forgotten promises have expired. */
 void abstention_update(struct step *step);

@@ -7,15 +7,15 @@
  * a promise nor holds back a candidate, in case the owner hears again before it is reset.
  *
  * Voters cannot simply stop renewing for an owner whose echoes grow old. It may hear the next
- * answer, and then its lease goes on by that renewal: every short outage would cost a lease.
+ * answer, and then its lease continues by that renewal: every short outage would cost a lease.
  *
  * Why that is safe: an expired lease never comes back (lease.c), so the owner counts no vote that
  * it hears after that page. Of this voter it has counted only pages up to the one that it echoes,
- * which report only renewals made before that one was sent. Their promises stand in full, and the
+ * which report only renewals made before that one was sent. Their promises stay in force, and the
  * argument of voter.c holds as if the later ones had never been made. Nothing rests on the
  * watchdog.
  *
- * The promises that stand end one promise after the echoed page at the latest, if all were equally
+ * The remaining promises end one promise after the echoed page at the latest, if all were equally
  * long and for one claim of one process. Whenever that changes, all that was promised until then is
  * firm. Corrections of the voter's clock lengthen a promise, or move the time of the echoed page
  * back; they are added for as long as a promise that they concern can last.
@@ -81,7 +81,7 @@ void retract_hear(struct step *step, uint8_t r, uint8_t peer, struct instant ech
  * A promise without an end gets one when its holder is heard in a new incarnation, a whole promise
  * later, because a page that is still to come may renew the claim (voter.c). Once that incarnation
  * has said that it has none, it has nothing up and there is nothing more to wait for. Every renewal
- * stands in full: it may be a clone, and the lease of the original rests on them.
+ * stays in force: it may be a clone, and the lease of the original rests on them.
  */
 void retract_hear_none(struct step *step, uint8_t r, const struct heartbeat *page)
 {
@@ -90,7 +90,7 @@ void retract_hear_none(struct step *step, uint8_t r, const struct heartbeat *pag
 	                                        promised_until(step, role, role->voter.renewed_at));
 }
 
-/* Candidates cannot tell from the pages when such a vote comes free, so that is said at once. */
+/* The pages do not show when such a vote comes free, so a heartbeat is sent at that moment. */
 void retract_update(struct step *step, uint8_t r)
 {
 	struct role *role = &step->m->roles[r];

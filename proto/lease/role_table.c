@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The table of roles: those of setup stand first and stay; behind them those that are only heard
- * of, so that a member votes for a role its own file does not name yet, while an edit goes from
- * member to member.
+ * The table of roles. Those of the setup come first and stay; after them come those that only other
+ * members have, so that a member votes for a role that its own file does not name yet while an edit
+ * is rolled out.
  *
  * A member that invents roles must not fill the table for others. So each has a share of the places
  * for roles that no other node has. Further roles of a new file get their places when a second node
- * has read it. A place is given back when no node has the role any more and no vote stands; with it
- * goes what operators decided for the role, so this waits until a place is needed.
+ * has read it. A place is freed when no node has the role any more and no vote is in force. That
+ * forgets what operators decided for the role, so it waits until a place is needed.
  */
 #include "proto/lease/role_table.h"
 
@@ -51,7 +51,7 @@ static bool another_has(const struct member *m, uint8_t peer, uint8_t r)
 	return false;
 }
 
-/* A vote tells also after a restart, when nobody has spoken yet. */
+/* A vote shows it after a restart too, before any peer has been heard. */
 static bool is_only_of(const struct member *m, uint8_t r, uint8_t peer)
 {
 	return !another_has(m, peer, r) &&

@@ -14,8 +14,8 @@
  * What a claim covers can change while it is held, for the daemon was restarted with another file
  * (claim.covers is kept with it):
  *   - It may start what the file adds once a majority has renewed a page that says so. Until then
- *     the lease rests on what was covered before; if a majority refuses, the pages say again what
- *     was covered, in time for the lease to go on, and it is tried again later.
+ *     the lease rests on what was covered before. If a majority refuses, the pages return to that
+ *     in time for the lease to continue, and the owner retries later.
  *   - What the file drops is covered until the resources say that it has been stopped. That does
  *     not wait for what the file adds: where two roles change places, each waits for the other to
  *     let go.
@@ -84,7 +84,7 @@ static uint64_t claimed_roles(struct step *step)
 	return step->claimed;
 }
 
-/* Somebody is heard to claim another role that has something of this one. */
+/* Whether a peer claims another role that shares a resource with this one. */
 static bool is_claimed(struct step *step, uint8_t r, const struct identities *what)
 {
 	const struct member *m = step->m;

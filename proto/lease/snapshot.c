@@ -59,8 +59,8 @@ void snapshot_take_durable(struct member *m, const struct durable *durable)
 }
 
 /* The file has other roles, and none of them may take what is promised in this one, for it may be
- * made of the same. Without a place to remember the promise, this member promises nothing to
- * anybody until it is over; one without an end in time binds as it does after a reboot. */
+ * made of the same. Without a place to remember the promise, this member abstains until it is over;
+ * one that does not expire binds as it does after a reboot. */
 static void abstain_instead(struct member *m, const struct kept_role *kept, struct instant now)
 {
 	struct instant until = kept->endless ? instant_plus(now, m->longest_promise) : kept->until;
@@ -74,7 +74,7 @@ static void resume_lease(struct member *m, uint8_t r, const struct kept_role *ke
 	const struct setup_role *file = &m->setup->roles[r];
 	struct claim *claim = &m->roles[r].claim;
 	lease_restore(claim, kept->lease_end);
-	/* About; what has to be confirmed after a gap is confirmed anew. */
+	/* An estimate; after a gap it is confirmed again. */
 	claim->confirmed_at =
 	    instant_earlier(now, instant_minus(kept->lease_end, m->granted.lease));
 	claim->release_limit = kept->release_limit;
@@ -158,8 +158,8 @@ static void take_heard(struct member *m, uint8_t peer, struct stamp heard)
 	m->peers[peer].heard = m->peers[peer].requests_from = heard;
 }
 
-/* What was used on this boot stands with each role; what was before only if the process before this
- * one knew. A role that it did not know of is as after a reboot. */
+/* What was used on this boot is kept with each role; what was used before, only if the previous
+ * process knew. A role that it did not know of is as after a reboot. */
 static void take_kept_epochs(struct member *m, const struct kept *kept)
 {
 	uint64_t reserved = m->epoch_jump;

@@ -4,8 +4,8 @@
  * written. So an owner whose file has a longer timing now, or who wants its leases to outlast the
  * change of its program, could lose a short lease to slow disks. It asks for the longer promise
  * while the present lease has time, and for no more than the voters have granted before when half
- * of that is over. Each vote counts for what its own page declared (lease.c), so nothing rests on
- * the choice but peace.
+ * of that is over. Each vote counts for what its own page declared (lease.c), so the choice affects
+ * availability, not safety.
  */
 #include "proto/lease/timing.h"
 
@@ -82,8 +82,8 @@ bool member_may_be_replaced(const struct member *m, struct instant now)
 		bool moves = starts || role->phase == PHASE_STOPPING || role->restart.active;
 		if (has_lease(&role->claim, now) && (is_short || moves || role->claim.is_gated))
 			return false;
-		/* The next process would seek anew, and the prolonged promises that this one was
-		 * given would keep everybody from the role until they run out (voter.c). */
+		/* The next process would seek again, and the prolonged promises that this one was
+		 * given would block the role until they expire (voter.c). */
 		if (role->claim.state == CLAIM_SEEKING)
 			return false;
 	}

@@ -6,12 +6,12 @@
  * before the promise is over. Each condition below carries a part of this.
  *
  * All of that trusts the first one's host to bring everything down when its lease ends. Where an
- * operator does not trust it so far (`fence = before-takeover`), the promise has no end by time:
- * time proves nothing about a host that nobody hears. It ends when the claimant itself says `none`;
- * when it lives on in a new incarnation, which adopts what it finds, with a claim, or brings it
- * down, before it says its first word; or when it was off after this vote was last renewed. Two
- * majorities still share a voter, so nobody is owner before one of the three is true of the owner
- * before.
+ * operator does not trust it so far (`fence = before-takeover`), the promise does not expire: time
+ * proves nothing about a silent host. It ends when the claimant itself says `none`; when it lives
+ * on in a new incarnation, which adopts what it finds, with a claim, or brings it down, before it
+ * says its first word; or when it was off after this vote was last renewed. Two majorities still
+ * share a voter, so no node becomes the owner before one of the three is true of the previous
+ * owner.
  */
 #include "proto/lease/voter.h"
 
@@ -22,7 +22,7 @@ bool voter_is_free(const struct voter *voter, struct instant now)
 	return voter->holder == 0 || (!voter->endless && instant_reached(now, voter->until));
 }
 
-/* A standing grant goes on. A seeker's grant is not revived once it ran out: it has not run the
+/* A grant in force is renewed. A seeker's grant is not revived once it ran out: it has not run the
  * role yet, so it can seek again at a new epoch, and another may be waiting. */
 static bool renews(const struct voter *voter, const struct bid *bid, struct instant now)
 {
@@ -40,7 +40,7 @@ static bool is_succeeded(const struct voter *voter, const struct bid *bid, struc
 	       instant_reached(now, voter->until);
 }
 
-/* An owner keeps its votes when its process is replaced. Who seeks begins anew, and what was
+/* An owner keeps its votes when its process is replaced. A seeker starts over, and what was
  * promised to an earlier incarnation may be in use by another machine with the same key. */
 static bool is_own(const struct voter *voter, const struct bid *bid)
 {
@@ -125,8 +125,8 @@ enum vote voter_consider(struct voter *voter, const struct bid *bid,
  * A promise to an earlier incarnation of the claimant ends by time only. The new incarnation may be
  * a clone, with the key and the address of the host that has the role up and is not heard any more
  * now, because its numbers are lower: that the clone has no claim says nothing about that host. A
- * host that really begins anew has lost its kept memory with it, so mostly it was off for longer
- * than the promise. (Nor can the clone seek earlier: it does not know what it promised itself.)
+ * host that really starts over has lost its kept memory, so it was usually off for longer than the
+ * promise. (Nor can the clone seek earlier: it does not know what it promised itself.)
  */
 bool voter_free(struct voter *voter, uint64_t claimant, struct stamp said)
 {
@@ -157,7 +157,7 @@ bool voter_retract(struct voter *voter, uint64_t claimant, uint64_t epoch, struc
 /*
  * What the claimant had when it was heard last is gone: its power was cut after that. The
  * incarnation that was off is the one that said it or a later one; an incarnation after that would
- * have to be heard anew, and then `renewed_at` is later. The incarnation alone would not do: a host
+ * have had to be heard, and then `renewed_at` is later. The incarnation alone would not do: a host
  * whose disk was lost begins to count again. The moment alone would; that both must agree costs
  * nothing.
  */
@@ -172,7 +172,7 @@ bool voter_hear_off(struct voter *voter, uint64_t claimant, uint32_t incarnation
 	return true;
 }
 
-/* Not free at once: this may be the first of several pages, and a later one may tell of a claim. A
+/* Not free at once: this may be the first of several pages, and a later one may report a claim. A
  * machine that lost its disk may have the same incarnation again; and a page may come late. */
 void voter_hear_incarnation(struct voter *voter, uint64_t claimant, struct stamp said,
                             struct instant until)

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The vote of one member in one role: to whom it is promised, at which epoch, until when. The rules
- * that keep a majority from being promised twice stand here and nowhere else. Knows neither peers
- * nor its own member's claim.
+ * that keep a majority from being promised twice are here, and only voter.c writes a vote.
  */
 #pragma once
 
@@ -14,7 +13,7 @@
 #include "proto/wire/heartbeat.h"
 
 struct voter {
-	uint64_t holder;      /* member id; 0: nobody since it was freed. See voter_is_free */
+	uint64_t holder;      /* member id; 0: free since. See voter_is_free */
 	uint64_t granted;     /* epoch of the grant to holder */
 	struct stamp by;      /* holder's page that last granted or renewed it */
 	struct instant until; /* end of the promise, on this member's own clock */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * This member's votes, role by role: which claims are brought before the voter, and what follows
- * from its answer. The rules themselves stand in voter.c.
+ * from its answer. The rules themselves are in voter.c.
  */
 #include "proto/lease/voting.h"
 
@@ -85,7 +85,7 @@ static void consider(struct step *step, uint8_t r, const struct bid *bid,
 		break;
 	case VOTE_GRANTED:
 		role->granted_at_seq = step->m->seq;
-		/* Its own vote for itself is news to nobody until it owns the role. */
+		/* Its vote for itself is no news until it owns the role. */
 		if (bid->claimant != step->m->self_id)
 			step_changed(step);
 		step_note_of(step, (struct note){.kind = NOTE_GRANTED,

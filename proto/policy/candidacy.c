@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When a node without a claim tries to get a role: when somebody wants it run, it may, a majority
- * can be had, nobody else claims it, and its turn has come. All of this is for peace and speed;
- * safety rests on the voters alone.
+ * A node without a claim requests votes when the role is wanted, the node is fit, a majority can be
+ * had, no other node claims the role, and its turn has come. This affects availability and speed;
+ * safety rests on the voters. The exception is a fenced role whose voters have all forgotten its
+ * owner: is_awaited covers that.
  */
 #include "proto/policy/candidacy.h"
 
@@ -154,8 +155,8 @@ static bool others_claim(struct step *step, uint8_t r)
 		if (p == m->setup->self || !peer_role->known || !peer_role->report.is_candidate ||
 		    m->peers[p].leaving)
 			continue;
-		/* One that was overtaken holds nobody's vote any more, and for how long it says so
-		 * nobody knows. */
+		/* A claim that was superseded holds no vote any more, and may be reported for any
+		 * length of time. */
 		if (peer_role->report.may_run &&
 		    peer_role->report.claim_epoch < m->roles[r].voter.seen)
 			continue;
@@ -174,8 +175,8 @@ static bool is_free_soon(struct step *step, struct instant free_at)
 }
 
 /* A member with a longer lease counts as reachable for that long. If this node has gone deaf
- * meanwhile, it would be given votes of which it never hears, again and again, and nobody else
- * could have them. So after a claim it asks only those that it has heard since, or lately. */
+ * meanwhile, it would get votes of which it never hears, again and again, and block all other
+ * nodes. So after a claim it asks only those that it has heard since, or lately. */
 static bool may_be_unheard(const struct member *m, uint8_t r, uint8_t p, struct instant now)
 {
 	const struct instant heard_at = m->peers[p].heard_at;
@@ -228,7 +229,7 @@ static bool successor_goes_first(struct step *step, uint8_t r)
 }
 
 /* A node that has returned since the target was last heard has to watch the votes for a whole lease
- * before it may ask. Nobody waits for that. Afterwards it has its turn again. */
+ * before it may ask. The others do not wait for that. Afterwards it has its turn again. */
 static uint8_t rank_for(struct step *step, uint8_t r, uint8_t target)
 {
 	const struct member *m = step->m;
@@ -372,8 +373,8 @@ static void explain(struct step *step, uint8_t r)
 	                              .constraint = constraint});
 }
 
-/* The best node at once, each further one half a heartbeat later, so that usually one node seeks;
- * a command for a role that nobody runs waits for the owner's answer to arrive first. */
+/* The best node at once, each further one half a heartbeat later, so that usually one node seeks; a
+ * command for a role that is not running waits for the owner's answer to arrive first. */
 static struct span turn(struct step *step, uint8_t r, bool to_run)
 {
 	const struct member *m = step->m;
@@ -400,10 +401,10 @@ static struct span patience_with(const struct step *step, uint8_t r, uint8_t p)
 	return abstention.ns > m->setup->boot_wait.ns ? abstention : m->setup->boot_wait;
 }
 
-/* At a cold start of the cluster everybody may vote again at about the same moment; the role should
- * not go to the node that was a millisecond early. Only where nobody is known to have owned it
- * since this member started, and not for long: no takeover waits for a node that has just come
- * back. An operator who starts the role ends the wait. */
+/* At a cold start all members may vote again at about the same moment; the role should not go to
+ * the node that was a millisecond early. This applies only if no owner was seen since this member
+ * started, and not for long: no takeover waits for a node that has just come back. An operator who
+ * starts the role ends the wait. */
 static bool better_is_still_starting(struct step *step, uint8_t r)
 {
 	const struct member *m = step->m;

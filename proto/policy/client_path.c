@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An owner that everybody hears on one network, but nobody on the network of its address, keeps its
- * votes while no client reaches it: a cable with carrier at a dead port of a switch, a wrong VLAN.
- * The others know, and say in each echo on which paths they hear it. It hands over what has its
- * address there, as when its interface has no carrier, if all of this holds for four heartbeats:
+ * An owner that is heard on one network, but not on the network of its address, keeps its votes
+ * while no client reaches it: a cable with carrier at a dead port of a switch, a wrong VLAN. The
+ * others know, and say in each echo on which paths they hear it. It hands over what has its address
+ * there, as when its interface has no carrier, if all of this holds for four heartbeats:
  *
  *   - some member that has an address in that network is heard, and none of them hears this one
  *     there: by its own word, for a lease;

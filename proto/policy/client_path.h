@@ -12,5 +12,5 @@
 
 /* What the newest page of this peer says of the others. */
 void client_path_hear(struct step *step, uint8_t sender, const struct heartbeat *page);
-/* After what was heard: since when nobody hears this member on a network of the role. */
+/* After a page: tracks since when this member is unheard on a network of the role. */
 void client_path_update(struct step *step, uint8_t role);

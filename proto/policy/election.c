@@ -83,7 +83,7 @@ static bool retire_may_begin(struct step *step, uint8_t r)
 }
 
 /* The daemon has just begun: for a lease it waits to hear of a node that can take the role, for
- * nothing is stopped before it is known where it goes. If nobody does, it ends here. */
+ * nothing is stopped before it is known where it goes. Without one, the role stops. */
 /* Holds a role that is retired, under a lease: gives it up as soon as it is known to whom. */
 static void retire_update(struct step *step, uint8_t r)
 {

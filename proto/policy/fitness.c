@@ -49,7 +49,7 @@ enum unfit fitness_of(const struct member *m, uint8_t r, struct instant now)
 		return UNFIT_RESOURCE;
 	if (trouble != UNFIT_NOT)
 		return trouble;
-	/* Last: who hears this knows that nothing else is in the way. */
+	/* Last, so that a peer that hears this knows that nothing else is in the way. */
 	bool is_free = placement_forbids(m, r, m->setup->self).kind == CONSTRAINT_NONE;
 	return is_free ? UNFIT_NOT : UNFIT_CONSTRAINT;
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * How often this member speaks, and whether the others answer it in time. A lease lives on answers:
- * each confirms what the claimant said a moment before, and counts from then. So a voter
- * answers as often as the claimant speaks, also where its own file says less; and who is
- * further from a majority than half its lease does not try.
+ * each confirms what the claimant said a moment before, and counts from then. So a voter answers as
+ * often as the claimant sends, even if its own file says less; and a node that is further from a
+ * majority than half its lease does not try.
  */
 #include "proto/policy/pace.h"
 
@@ -44,7 +44,7 @@ static struct span at_least(struct span span, struct span least)
 	return span.ns > least.ns ? span : least;
 }
 
-/* A vote that stands: its holder waits for it to be said again. */
+/* A vote in force, whose holder waits for it to be repeated. */
 static bool is_awaited(const struct role *role, struct instant now)
 {
 	return role->voter.holder != 0 && instant_before(now, role->voter.until);
@@ -87,11 +87,11 @@ static struct span fastest_remembered(const struct member *m)
 }
 
 /*
- * The cost is borne by who votes: while a member with `wan` votes for an owner with `fast`, it
- * sends and everybody receives 50 heartbeats a second from it instead of one. So it is for as long
- * as that promise only, and there are two limits. One is for what a peer may declare. The other is
- * for the log of what was sent, which is of a fixed size: if it went round before the answers to
- * this member's own claims were there, they would not count.
+ * The voter bears the cost: while a member with `wan` votes for an owner with `fast`, it sends 50
+ * heartbeats a second to every member instead of one. So it is for as long as that promise only,
+ * and there are two limits. One is for what a peer may declare. The other is for the log of what
+ * was sent, which is of a fixed size: if it went round before the answers to this member's own
+ * claims were there, they would not count.
  */
 struct span pace_of(const struct member *m, struct instant now)
 {
@@ -114,7 +114,7 @@ struct span pace_of(const struct member *m, struct instant now)
 	return pace.ns < m->timing.heartbeat.ns ? pace : m->timing.heartbeat;
 }
 
-/* The holder of all votes that stand; NO_MEMBER: there is none, or more than one. */
+/* The holder of all votes in force; NO_MEMBER: there is none, or more than one. */
 static uint8_t leader_of(const struct member *m, struct instant now)
 {
 	uint64_t holder = 0;
@@ -129,7 +129,7 @@ static uint8_t leader_of(const struct member *m, struct instant now)
 }
 
 /*
- * To wake up costs more than all that is done then. So members keep step: who hears the leader
+ * To wake up costs more than all that is done then. So members keep step: one that hears the leader
  * shortly before its own heartbeat is due sends that at once, and the pages of all arrive together.
  * The leader is a little faster than the others, which is how it finds them and stays ahead.
  *
@@ -153,8 +153,8 @@ struct span pace_in_step(const struct member *m, struct instant now)
 	return follows ? soonest : pace;
 }
 
-/* Every page is checked by every receiver: where there are many members, or many roles that take
- * several pages, changes that come soon one after the other are said together. */
+/* Every receiver checks every page, so with many members, or many roles that take several pages,
+ * changes in quick succession are sent together. */
 static struct span collected_for(const struct member *m)
 {
 	int checks = m->page_count * (m->setup->member_count - 1);
@@ -162,10 +162,9 @@ static struct span collected_for(const struct member *m)
 }
 
 /*
- * What changed is said at once, with two limits: that, and how often in a row. Each page may ask
- * for a vote, and no other member dictates how often: so many at once, and then as often as the
- * fastest preset; SENT_MAX counts on that, and what the others check of one member
- * (session_keys.c).
+ * A change is sent at once, with two limits: that, and how often in a row. Each page may ask for a
+ * vote, and no other member dictates how often: so many at once, and then as often as the fastest
+ * preset; SENT_MAX counts on that, and what the others check of one member (session_keys.c).
  */
 bool pace_may_hurry(struct step *step)
 {
@@ -177,7 +176,7 @@ bool pace_may_hurry(struct step *step)
 	       rate_limit_take(&step->m->hurries_full_at, step->now, each, HURRIES);
 }
 
-/* The quickest way there and back that was seen of late; 0: none was. */
+/* The shortest recent round trip; 0: none was measured. */
 static struct span quickest(const struct peer *peer)
 {
 	struct span least = {0};
@@ -191,9 +190,9 @@ static struct span quickest(const struct peer *peer)
 
 /*
  * An answer is there after a round trip and a heartbeat of each side, and a heartbeat is a quarter
- * of a lease at most: so a lease can be held with voters whose round trip is half of it. By the
- * quickest of many, for a machine that stood still a while is not far away. Nothing is known
- * against whom nobody measured yet.
+ * of a lease at most: so a lease can be held with voters whose round trip is half of it. It goes by
+ * the shortest of many, because a machine that stalled for a while is not far away. A peer that was
+ * not measured yet counts as near.
  */
 bool pace_is_near(const struct member *m, uint8_t p)
 {

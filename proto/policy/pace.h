@@ -12,7 +12,7 @@
 struct span pace_of(const struct member *m, struct instant now);
 /* From the last heartbeat to the next: that, or a little less to keep step with the others. */
 struct span pace_in_step(const struct member *m, struct instant now);
-/* A lease of this member can be renewed in time, as far as can be told. */
+/* Whether a lease of this member can be renewed in time, as far as is known. */
 bool pace_holds_lease(const struct member *m, struct instant now);
 /* The same of the vote of one peer. */
 bool pace_is_near(const struct member *m, uint8_t peer);

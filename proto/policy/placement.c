@@ -2,7 +2,7 @@
 /*
  * How a node enforces the constraints between roles. The scheduler (scheduler.c) says which node
  * should have a role, but nodes may disagree on that. Each knows its own
- * claims, and does not seek what they forbid. So a hard constraint needs no word from anybody else:
+ * claims, and does not seek what they forbid. So a hard constraint needs no agreement:
  *
  *   - A role is not sought while this node has a claim to one that it never runs with, from the
  *     first request for votes until the resources are down.
@@ -18,8 +18,8 @@
  * became the owner, and starts after it. When the other goes, for whatever reason, this one cannot
  * be here any more, and its resources are down before those of the other are asked to stop.
  *
- * What a node cannot have it says with its heartbeats, as any other reason for which it cannot own
- * a role, and somebody else takes it.
+ * A node reports a constraint in its heartbeats like any other reason why it cannot own a role, and
+ * another node takes the role.
  */
 #include "proto/policy/placement.h"
 

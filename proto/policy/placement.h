@@ -16,13 +16,13 @@ void placement_begin(struct member *m);
 /* Those before `role` in it, as a set. */
 uint64_t placement_earlier(const struct member *m, uint8_t role);
 
-/* What keeps `role` of setup from `member`, as far as the claims of that member tell. This member
+/* What keeps `role` of setup from `member`, as far as that member's claims show. This member
  * decides by it about itself alone; of others it only explains what they say. */
 struct constraint placement_forbids(const struct member *m, uint8_t role, uint8_t member);
 /* A role that is up nowhere, and after which `role` starts. */
 struct constraint placement_starts_after(const struct member *m, uint8_t role);
-/* What a role that this member owns waits for before its resources start; it is told when that is a
- * role that may be long in coming, or does not come in time. */
+/* What a role that this member owns waits for before its resources start. Logs a wait that may be
+ * long, and one that times out. */
 struct constraint placement_waits_for(struct step *step, uint8_t role);
 /* Whether a role is up here that is only where `role` is: it is stopped before. */
 bool placement_is_needed(const struct member *m, uint8_t role);

@@ -90,7 +90,7 @@ bool quarantine_clear(struct step *step)
 	return was_on;
 }
 
-/* The counter wraps around (RFC 1982), so that nobody can use it up. */
+/* The counter wraps around (RFC 1982), so that it cannot be used up. */
 static bool is_newer(const struct dropout_report *report, const struct dropouts *than)
 {
 	if (report->counter == than->counter)
@@ -138,7 +138,7 @@ void quarantine_say(struct member *m, struct instant now, struct heartbeat *page
 	}
 }
 
-/* Of two members with a bad link between them, neither can tell which one is at fault. A passive
+/* Of two members with a bad link between them, neither knows which one is at fault. A passive
  * witness does not report whom it hears. */
 static bool is_missed_by_majority(const struct member *m, uint8_t node, struct instant now)
 {
@@ -151,7 +151,7 @@ static bool is_missed_by_majority(const struct member *m, uint8_t node, struct i
 	return votes >= quorum_of(m->voters.count);
 }
 
-/* The fault may be here or everywhere, or somebody works on the node or the network. */
+/* The fault may be here or everywhere, or an operator is working on the node or the network. */
 static bool is_excused(const struct member *m, const struct peer *peer, struct instant now)
 {
 	return !m->quorum_seen || peer->leaving || peer->paused || disarm_is_on(m, now);

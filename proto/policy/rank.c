@@ -56,13 +56,13 @@ static struct standing reported_standing(const struct member *m, uint8_t r, uint
 	if (!standing.known)
 		return standing;
 	const struct setup_role *role = setup_role_at(m, r);
-	/* Nobody owns without a vote of its own: what is handed to it would be owned by nobody. */
+	/* A node needs its own vote to own a role, so a role handed to it would stay down. */
 	const struct peer *peer = &m->peers[member];
 	bool is_mute = peer->abstaining || peer->relearning;
 	standing.unfit =
 	    heard->report.unfit == UNFIT_NOT && is_mute ? UNFIT_MUTE : heard->report.unfit;
-	/* One that counts with other voters gets no vote from those of this member: what is handed
-	 * to it would be owned by nobody, and come back. */
+	/* One that counts with other voters gets no vote from those of this member: a role handed
+	 * to it would stay down, and come back. */
 	standing.has_other_voters = !peer_same_voters(m, member);
 	standing.mismatch = (role != NULL && heard->report.definition != role->definition) ||
 	                    standing.has_other_voters;

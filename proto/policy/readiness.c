@@ -247,7 +247,7 @@ bool readiness_yields(const struct member *m, uint8_t r, uint8_t node, struct in
 	return standing.reachable && standing.unfit == UNFIT_YIELDS && !standing.has_other_voters;
 }
 
-/* --- for people */
+/* --- for display */
 
 static const struct {
 	const char *word, *text;

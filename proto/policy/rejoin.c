@@ -7,15 +7,15 @@
  * majority.
  *
  * So the owner goes first. Until its pages have that epoch and that promise, too, the others only
- * store them: they go on with their own epochs, rank the latecomer last, and ignore its
- * request for votes. That holds while they are a majority without it and without the last owner,
- * and have a node that is ready. It ends two promises after that owner was last heard, in case the
- * node does not ask after all.
+ * store them: they keep their own epochs, rank the latecomer last, and ignore its request for
+ * votes. That holds while they are a majority without it and without the last owner, and have a
+ * node that is ready. It ends two promises after that owner was last heard, in case the node does
+ * not ask after all.
  *
  * Why that is safe: a voter may refuse any request. Epochs of owners grow because each voter grants
  * only above its own `top`, not because it knows what others have seen. A member that is unsure of
- * its own `top` puts nobody off, and no owner is ever put off. And a page still says all that its
- * sender has granted or asked for, which is what others rely on in epochs.c.
+ * its own `top` defers no request, and an owner is never deferred. And a page still says all that
+ * its sender has granted or asked for, which is what others rely on in epochs.c.
  */
 #include "proto/policy/rejoin.h"
 
@@ -94,7 +94,7 @@ bool rejoin_hear(struct step *step, uint8_t r, uint8_t peer, const struct heartb
 	                    can_do_without_latecomers(m, r, step->now);
 	if (!heard->is_put_off)
 		return false;
-	/* Nobody waits for a claim that is not fresh, or grants it. */
+	/* A claim that is not fresh is neither waited for nor granted. */
 	heard->fresh_until = instant_earlier(heard->fresh_until, step->now);
 	if (heard->report.top > m->peers[peer].needed_epoch)
 		m->peers[peer].needed_epoch = heard->report.top;

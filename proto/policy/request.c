@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Commands. A request stands in the heartbeats of the member it was typed on until the one that can
- * carry it out answers it there: the owner of the role, or the node that is paused or resumed. The
- * answer stands in that member's heartbeats until the request is gone. Nothing is sent twice, so
- * nothing is done twice.
+ * Commands. The member on which a command was typed repeats the request in its heartbeats until the
+ * one that can carry it out answers: the owner of the role, or the node that is paused or resumed.
+ * That member repeats the answer until the request is gone. Nothing is sent twice, so nothing is
+ * done twice.
  */
 #include "proto/policy/request.h"
 
@@ -155,9 +155,9 @@ static uint64_t follows(const struct step *step, const struct request *request)
 	return 0;
 }
 
-/* A daemon that has just begun knows neither owners nor what operators decided meanwhile, and of
- * nobody whether it is there: what is typed now waits for a moment. No wake-up is needed for its
- * end, as the next heartbeat is one. */
+/* A daemon that has just started knows neither the owners, nor what operators decided meanwhile,
+ * nor which members are there: a command waits for a moment. No wake-up is needed for its end, as
+ * the next heartbeat is one. */
 static bool looks_around(const struct step *step)
 {
 	const struct member *m = step->m;
@@ -296,7 +296,7 @@ static void forget_answers(struct step *step)
 			i++;
 			continue;
 		}
-		m->owed[i] = m->owed[--m->owed_count]; /* nobody waits to hear that */
+		m->owed[i] = m->owed[--m->owed_count]; /* that is no news */
 	}
 }
 

@@ -22,7 +22,7 @@ struct span retry_after(uint8_t failures);
 bool retry_is_shared(const struct member *m, uint8_t role, uint8_t peer);
 /* Whether this node leaves the next attempt to the last owner. */
 bool retry_holds_back(struct step *step, uint8_t role);
-/* For people: until when `node`, which last failed at `failed_at`, leaves the attempts to the last
+/* For display: until when `node`, which last failed at `failed_at`, leaves the attempts to the last
  * owner. INSTANT_PAST: it does not, or that is not known. */
 struct instant retry_left_until(const struct member *m, uint8_t role, uint8_t node,
                                 struct instant failed_at, struct instant now);

@@ -96,7 +96,7 @@ struct event {
 		struct {
 			uint8_t member;
 			uint32_t incarnation; /* of the effect */
-			bool is_off; /* at some moment since then it was; false: nobody knows */
+			bool is_off;          /* it was off at some moment since; false: unknown */
 		} fenced;
 		struct {
 			uint8_t member;

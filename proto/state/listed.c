@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Members with the same list of roles leave out what stands there. The list is named by a digest of
- * all that is left out, so a receiver never fills in anything else than the sender meant.
+ * Members with the same list of roles omit what the list says. The list is named by a digest of all
+ * that is left out, so a receiver never fills in anything else than the sender meant.
  */
 #include "proto/state/listed.h"
 
@@ -13,9 +13,9 @@ enum {
 /*
  * An older member that finds no roles on a fresh page believes that this member knows nothing of
  * them, and may take epochs for free that were used (epochs.c). A page is fresh only for whom it
- * echoes, and until a lease after that one sent what is echoed. So everybody counts who was heard
- * since the longest lease that there can be, or may have been heard by an earlier incarnation of
- * this process, whose echoes are kept.
+ * echoes, and until a lease after that one sent what is echoed. So every member counts that was
+ * heard within the longest possible lease, or may have been heard by an earlier incarnation of this
+ * process, whose echoes are kept.
  */
 bool listed_by_all(const struct member *m, struct instant now)
 {

@@ -9,7 +9,7 @@
 
 #include "proto/member.h"
 
-/* Whether everybody who counts the pages of this member reads brief reports and has its list. */
+/* Whether every member that counts this one's pages reads brief reports and has its list. */
 bool listed_by_all(const struct member *m, struct instant now);
 /* Whether the list has the role as the report describes it. */
 bool listed_is_true(const struct member *m, uint8_t role, const struct role_report *report);

@@ -2,7 +2,7 @@
 /*
  * How long a lease has to be here. Whether this member owns a role or not, it measures how old the
  * newest page became that a majority had answered, before the majority answered another. That takes
- * in the network, pauses of hosts, and how busy they are. For people; no decision depends on it.
+ * in the network, pauses of hosts, and how busy they are. For display; no decision depends on it.
  */
 #pragma once
 

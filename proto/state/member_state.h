@@ -78,7 +78,7 @@ struct pair {
 	bool is_off;     /* it was, and no new process of it has been heard */
 	bool is_told;    /* that this node may not fence it */
 	bool is_gone; /* it was off or had left when the generation that is being stored was made */
-	bool is_stuck;    /* a write has taken a lease, and that was told */
+	bool is_stuck;    /* a write has taken a lease, which was logged */
 	bool has_skipped; /* the epochs that the partner may have used alone */
 	uint64_t trial;   /* the snapshot that shows whether the disk works; 0: none */
 	struct instant stuck_at;
@@ -230,7 +230,7 @@ struct role {
 	enum obstacle explained;          /* last one that was noted */
 	struct instant unowned_since;
 	struct instant explain_at; /* not before */
-	uint8_t fence_target; /* who is to be off first, as of the last step; NO_MEMBER: nobody */
+	uint8_t fence_target; /* the node to fence first, as of the last step; NO_MEMBER: none */
 	bool fence_due;       /* and it is this member's turn to see to it */
 	struct instant fence_since; /* a target is there, and this its rank; INSTANT_NEVER: none */
 	uint8_t fence_rank;
@@ -244,7 +244,7 @@ struct role {
 	struct instant unheard_since; /* see client_path.c; INSTANT_NEVER: it is heard */
 	struct instant added_until;   /* left to a preferred node so long; see candidacy.c */
 
-	struct identities promised; /* what the vote is for, while it stands */
+	struct identities promised; /* what the vote in force is for */
 
 	struct operation restart;     /* the last restart or reload; see restart.c */
 	enum verdict restart_verdict; /* once that is over */
@@ -253,7 +253,7 @@ struct role {
 /* A command typed on this member, not answered yet. */
 struct own_request {
 	struct request request;
-	/* What it follows is not known yet: the others are not told of it. */
+	/* What it follows is not known yet, so it is not sent. */
 	bool is_held_back;
 	uint64_t handle;
 	struct instant expires;
@@ -289,7 +289,7 @@ struct member {
 	struct instant outbid_at; /* when it last took another incarnation, */
 	uint32_t outbid_count;    /* and how often in a row */
 	struct slew slew;
-	struct span stood;              /* for so long the own clock stood still, not told yet */
+	struct span stood;              /* the clock stopped for so long; not logged yet */
 	struct instant stood_at;        /* it was found out */
 	struct instant reconfirm_since; /* a long gap ended then; INSTANT_PAST: none */
 	struct instant heartbeat_at;    /* the last one began */
@@ -317,7 +317,7 @@ struct member {
 	bool lacks_guard;               /* likewise */
 	struct instant votes_lacked_at; /* it could not have got a majority; see readiness.c */
 	bool quorum_seen;
-	uint8_t dead_paths;              /* bits: nobody is heard on it; see silent_paths.c */
+	uint8_t dead_paths;              /* bits: no member is heard on it; see silent_paths.c */
 	struct instant paths_changed_at; /* and is not said yet; INSTANT_NEVER: all is */
 	struct disarm disarm;
 	struct pair pair;

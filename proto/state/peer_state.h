@@ -33,13 +33,13 @@ enum link { PEER_SILENT, PEER_ONE_WAY, PEER_UP };
 /* What this member does about switching a peer off; see fence.c. */
 struct fencing {
 	bool asked;     /* the shell is at it */
-	bool was_found; /* off, by a question alone: that is what is said of it */
+	bool was_found; /* found off by a status query alone, and reported as such */
 	struct instant asked_at;
 	uint32_t incarnation;      /* the highest of its incarnations that was heard of then */
 	uint8_t failures;          /* in a row */
 	struct instant not_before; /* the next time */
 	struct instant off_at; /* when it was confirmed; INSTANT_PAST: it lives since, or was not */
-	struct instant said_until; /* the others are told; INSTANT_PAST: there is nothing to tell */
+	struct instant said_until; /* it is reported so long; INSTANT_PAST: nothing to report */
 	struct instant doubted_at; /* when it was last said to be off and is not */
 };
 
@@ -96,9 +96,9 @@ struct peer {
 	struct instant fresh_until;
 	enum link link;
 	struct instant link_since;
-	/* Of its pages those that were fresh and made by somebody who knew his own epochs; of these
-	 * those of one that was not relearning; of these those made after this member's abstention.
-	 * And whether a whole heartbeat of each was heard; see epochs.c. */
+	/* Its pages that were fresh and made while it knew its own epochs; of these, those made
+	 * while it was not recovering; of these, those made after this member's abstention. And
+	 * whether a whole heartbeat of each was heard; see epochs.c. */
 	struct whole fresh, sure, late;
 	bool is_learned, vouches, vouches_late;
 	bool new_with_us; /* it was without memory while this member was */

@@ -73,7 +73,8 @@ void peers_votes_come_free(struct step *step, uint8_t r, uint64_t holder, uint32
 	}
 }
 
-/* One-way is said only after a lease of it: every link is one-way until the first echo is back. */
+/* A link counts as one-way only after a lease: every link is one-way until the first echo is
+ * back. */
 static enum link link_of(struct step *step, struct peer *peer)
 {
 	struct span lease = peer->timing.lease, own = step->m->timing.lease;

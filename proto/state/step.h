@@ -37,8 +37,8 @@ struct fence_news {
 bool step_reached(struct step *step, struct instant t);
 
 void step_note(struct step *step, struct note note);
-/* The same of what note.peer provokes, which may be somebody who has its key: no more than a few
- * hundred lines at once and then one a second. */
+/* The same for a note that note.peer, or a thief of its key, can provoke: a few hundred lines at
+ * once, then one a second. */
 void step_note_of(struct step *step, struct note note);
 void step_start(struct step *step, uint8_t role);
 void step_release(struct step *step, uint8_t role);

@@ -110,8 +110,9 @@ bool handover_is_untouched(const struct member *m, uint8_t peer)
 	return is_current(m, peer) && said->promised == 0 && !said->is_joining;
 }
 
-/* Who went ahead alone would have a state that the other, after a restart, cannot tell from an old
- * one; and would be too few to learn from. So a majority ends its wait together. */
+/* A member that went ahead alone would have a state that the other, after a restart, cannot
+ * distinguish from an old one; and one is too few to learn from. So a majority ends its wait
+ * together. */
 static bool have_listened(const struct member *m, struct instant now)
 {
 	uint16_t done = member_bit(m->setup->self);
@@ -125,7 +126,7 @@ static bool have_listened(const struct member *m, struct instant now)
 /*
  * New members that are a majority of their file must not begin a cluster beside one that runs. So
  * they listen for the rest while they abstain anyway. Voters that were learned from others are not
- * those of a new cluster. An only voter that was merely made to doubt has nobody to learn from.
+ * those of a new cluster. A sole voter that was merely made to doubt has no other to learn from.
  */
 bool handover_may_be_new(const struct member *m, bool has_heard_all, struct instant now)
 {

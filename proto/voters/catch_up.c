@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An honest member is only ever in a generation that was decided, so to follow anybody to a later
- * one, over any distance, is safe. But then one stolen key could declare itself the only voter, for
- * good. So a generation is believed when
+ * An honest member is only ever in a generation that was decided, so it is safe to follow one to a
+ * later generation, over any distance. But then one stolen key could declare itself the only voter,
+ * for good. So a generation is believed when
  *
  *   - two members are in it; or
  *   - the only voter is; or
@@ -11,7 +11,7 @@
  * That leaves a member that was away and finds only one other left. It is stranded: it has no
  * majority where it is, and nothing to lose. After a promise in that state it follows one voter,
  * but only to voters that its own file would have agreed to. What no file can confirm, a forced
- * generation or the voters of a cluster that this member knows nothing of, takes a node's word.
+ * generation or the voters of an unknown cluster, needs a node's word.
  */
 #include "proto/voters/catch_up.h"
 
@@ -21,7 +21,7 @@
 #include "proto/voters/membership.h"
 #include "proto/voters/proposal.h"
 
-/* How far one member's word leads: nobody is led to the end of the numbers. */
+/* How far one member's word leads, so that the numbers cannot be used up. */
 enum { LEAP = 1024, NEWCOMER_LEAP = 1 << 20, TOLD_AFTER_PROMISES = 3 };
 
 /* Its voters are only those of its file, which may be newer than the cluster's. */
@@ -36,7 +36,7 @@ static bool is_witness_of(const struct member *m, uint8_t p, struct instant now)
 	return p != m->setup->self && peer_is_fresh(m, p, now) && !m->peers[p].relearning;
 }
 
-/* Nobody that remembers says anything else than the others that do. */
+/* All members that remember report the same. */
 static bool is_undisputed(const struct member *m, struct instant now)
 {
 	uint64_t said = 0;
@@ -169,8 +169,8 @@ static bool may_lead(const struct step *step, uint8_t sender,
 }
 
 /* Hosts that were off for a forced quorum often come back together, and by themselves. They have a
- * majority then, but nobody among them owns anything before their abstention is over. The
- * abstention of a member that came to doubt its memory does not say that it was off. */
+ * majority then, but none of them owns anything before their abstention is over. The abstention of
+ * a member that came to doubt its memory does not say that it was off. */
 static bool was_off(const struct member *m, const struct forcing *forcing, struct instant now)
 {
 	if (!forcing->others_are_off || !instant_before(now, m->abstain_until) || m->relearning ||

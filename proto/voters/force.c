@@ -73,8 +73,8 @@ static enum force_risk risk_of(const struct member *m, const struct voters *name
 	return RISK_NONE;
 }
 
-/* An owner that keeps its role without a majority is blocked by nobody. Nor is a node of a
- * pair, which may force itself. */
+/* Nothing blocks an owner that keeps its role without a majority. Nor is a node of a pair, which
+ * may force itself. */
 static bool may_be_held(const struct member *m)
 {
 	bool holds = m->setup->is_pair || (m->disarm.is_on && m->disarm.said.holds);
@@ -107,7 +107,7 @@ static void weigh(const struct member *m, uint16_t members, struct force_plan *p
 	}
 }
 
-/* Nobody is left that could own a role; a voter that the file does not name might. */
+/* No member is left that could own a role; a voter that the file does not name might. */
 static bool names_all(const struct member *m, const struct force_plan *plan)
 {
 	return plan->others == 0 && voters_among(m, UINT16_MAX, &m->voters) == m->voters.count;
@@ -218,7 +218,7 @@ void force_requested(struct step *step, const struct event *event)
 	const bool are_off = event->as.force.others_are_off && plan.alive == 0;
 	if (plan.verdict != FORCE_SAFE && (plan.verdict != FORCE_IF_OFF || !are_off))
 		return;
-	/* The operator's word stands in for the agent, and the roles here stay up. */
+	/* The operator's word replaces the agent's, and the roles here stay up. */
 	if (are_off && plan.others != 0 && two_node_may_continue(m) && !membership_is_storing(m)) {
 		force_continue_alone(step, event->as.force.note);
 		return;

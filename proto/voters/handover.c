@@ -109,8 +109,8 @@ static void inform(struct step *step)
 	chain->settles_at = instant_plus(step->now, wait);
 }
 
-/* The snapshot that says so also holds the records and the epochs. Until then a restart begins
- * anew. */
+/* The snapshot that says so also holds the records and the epochs. Until then a restart starts
+ * over. */
 void handover_update(struct step *step)
 {
 	struct member *m = step->m;

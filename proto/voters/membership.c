@@ -7,8 +7,8 @@
  * Every page names its generation by a digest, and votes count only between members that name the
  * same. But promises and epochs belong to the voter, and entering a generation changes none of
  * them. Majorities of two neighbouring generations share a voter, so that voter keeps two owners
- * apart as in voter.c. Generations that are further apart may share nobody: handover.c sees to it
- * that nothing of the earlier one matters any more when the later one begins.
+ * apart as in voter.c. Generations that are further apart may share no voter: handover.c ensures
+ * that nothing of the earlier one matters when the later one begins.
  *
  * A member acts in a generation, and says what it promised or accepted there, only when that is on
  * its disk. So no restart takes it back.
@@ -50,7 +50,7 @@ void member_join(struct member *m)
 	m->chain.stored.is_joining = m->chain.next.is_joining = m->setup->voters_change;
 }
 
-/* --- who is there */
+/* --- which members are present */
 
 bool membership_is_passing(const struct member *m, uint8_t peer, struct instant now)
 {
@@ -191,7 +191,7 @@ static bool is_other_chain(struct generation_id a, struct generation_id b)
 /*
  * An attempt to own a role ends with the generation that it began in: its epoch may be below what
  * the voters of the new one have learned since they granted it. An owner stays and asks the new
- * majority, unless that was forced: then nobody knows whether it meets the old one.
+ * majority, unless that was forced: then it may not intersect the old one.
  */
 static void give_way(struct step *step, bool is_forced)
 {
@@ -274,9 +274,9 @@ void membership_persisted(struct step *step, bool is_first)
 /* --- each step */
 
 /*
- * A ballot that was only promised matters to nobody but a member without memory (handover.c). A
- * page is fresh for that one only if it echoes a page that said so; but an echo may also have been
- * kept by the process before this one, and is good for the longest lease.
+ * A ballot that was only promised matters only to a member without memory (voter_set.c). A page is
+ * fresh for that one only if it echoes a page that said so; but an echo may also have been kept by
+ * the process before this one, and is good for the longest lease.
  */
 static bool may_be_learned_from(const struct member *m, struct instant now)
 {
@@ -298,7 +298,7 @@ static bool has_own_news(const struct member *m, struct instant now)
 	       (own->promised != 0 && may_be_learned_from(m, now));
 }
 
-/* Somebody has to learn of this generation, or which voters this member's file names. */
+/* Whether a peer has to learn of this generation, or which voters this member's file names. */
 static bool is_asked(const struct member *m, struct instant now)
 {
 	for (uint8_t p = 0; p < m->setup->member_count; p++)

@@ -27,7 +27,7 @@ void membership_store(struct step *step);
 void membership_enter(struct step *step, struct generation_id id, const struct forcing *forcing,
                       const struct voters *voters);
 
-/* For people: the peer was in the same generation a moment ago, and one of the two has gone ahead.
+/* For display: the peer was in the same generation a moment ago, and one of the two has gone ahead.
  * That is no loss of the quorum. So a voter is reached if it counts, or is fresh and passing. */
 bool membership_is_passing(const struct member *m, uint8_t peer, struct instant now);
 bool membership_is_reached(const struct member *m, uint8_t member, struct instant now);

@@ -21,7 +21,8 @@
 enum {
 	/* A ballot is a round times this, plus the place of its proposer among the voters. */
 	ROUND = MEMBERS_MAX,
-	/* A voter goes no further at a time, and only once a heartbeat: nobody uses them up. */
+	/* A voter goes no further at a time, and only once a heartbeat, so that they cannot be used
+	 * up. */
 	BALLOT_LEAP = ROUND << 16,
 	/* Time for two writes on the slowest disk, and the way there and back. */
 	BALLOT_PROMISES = 8,
@@ -208,12 +209,12 @@ static void end_ballot(struct step *step)
 
 /*
  * If a lower ballot decides a change, all later ones propose it. Then it is the change of the
- * highest ballot that the promises tell of, and each of its majority either tells of it or has not
- * promised. Where those are too few, nothing is decided and the wish is free. A passive witness
+ * highest ballot that the promises report, and each member of its majority either reports it or has
+ * not promised. Where those are too few, nothing is decided and the wish is free. A passive witness
  * accepts nothing.
  *
- * It waits for all that take part, not only for a majority. So fewer changes have to be taken over
- * that nobody wants any more, and no voter whose disk is full is left behind.
+ * It waits for all that take part, not only for a majority. So fewer changes that are no longer
+ * wanted have to be adopted, and no voter whose disk is full is left behind.
  */
 static void propose(struct step *step, const struct voices *voices)
 {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One step from the voters towards those of the file: first who is to be added, then who is to be
- * removed. With `dynamic`, a voter that has long been silent is removed, too, and added again when
- * it is back. Members that see the same have the same wish. No safety rests on any of this.
+ * One step from the present voters towards those of the file: additions first, then removals. With
+ * `dynamic`, a voter that has long been silent is removed, too, and added again when it is back.
+ * Members that see the same have the same wish. No safety rests on any of this.
  */
 #include "proto/voters/proposal.h"
 
@@ -82,7 +82,7 @@ static uint8_t count_candidates(const struct scene *scene)
 	return count;
 }
 
-/* Who is to stay: the owner of the first role that has one. */
+/* The one to stay: the owner of the first role that has one. */
 static uint8_t first_owner(const struct scene *scene)
 {
 	const struct member *m = scene->m;

@@ -50,7 +50,7 @@ void two_node_begin(struct member *m, bool was_current)
 	m->pair.stuck_at = INSTANT_NEVER;
 }
 
-/* --- who may go on */
+/* --- which node may continue */
 
 static bool is_confirmed(const struct member *m, struct instant now)
 {
@@ -66,8 +66,8 @@ bool two_node_allows(struct step *step, struct change change)
 	       step_reached(step, step->m->pair.own_until);
 }
 
-/* A node that is not current cannot know whether its partner continued alone, and a partner without
- * its state cannot tell. This runs before the page that the partner relearns from is made. Once is
+/* A node that is not current cannot know whether its partner continued alone, nor can a partner
+ * without its state. This runs before the page that the partner relearns from is made. Once is
  * enough: the partner cannot continue alone again while this process runs. A node that has just
  * relearned, as at the first start, has missed nothing. */
 static void cover_for_partner(struct step *step)
@@ -85,8 +85,8 @@ static void cover_for_partner(struct step *step)
 /* --- the disk */
 
 /* Rule 3 silences a node for as long as its disk takes no write, and its partner cannot start
- * without an answer. So an ordinary write has to succeed before it fences, and again before it goes
- * on alone. Safety does not depend on this. */
+ * without an answer. So an ordinary write has to succeed before it fences, and again before it
+ * continues alone. Safety does not depend on this. */
 static bool disk_works(struct step *step)
 {
 	struct member *m = step->m;

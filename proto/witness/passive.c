@@ -12,22 +12,22 @@
  *     promises, on the own clock, since the read that first showed it had come back. Who gave it
  *     had begun before that. What counts is the lease and release in the vote itself, which do not
  *     shrink while the holder stays: an earlier write of it may have declared more.
- *   - That nobody has written since is what the store proves, by replacing only the record with the
- *     mark that the writer read. So reads may be old, answers may be lost, and a request may land
- *     after its sender died: a late one fails, and the next answer shows whether a write was done.
- *   - What was read before a restart of the process is forgotten, and the wait begins anew.
+ *   - The store proves that there was no write since, by replacing only the record with the mark
+ *     that the writer read. So reads may be old, answers may be lost, and a request may land after
+ *     its sender died: a late one fails, and the next answer shows whether a write was done.
+ *   - What was read before a restart of the process is forgotten, and the wait starts over.
  *
  * A store may also lose what it had, when a backup is put back or a new disk takes its place. Each
  * member knows the highest version that it read. If the record is older, missing or unreadable, the
  * witness has no vote. But a majority of the members knows what the witness forgot. So an owner
- * whose lease rests on members alone starts it anew, once nothing there has changed for as long as
- * any promise of the witness can last. For a role without an owner, a member that hears a majority
- * of members does so. A new role gets its first vote in the same way, but from its owner at once.
+ * whose lease rests on members alone resets it, once nothing there has changed for as long as any
+ * promise of the witness can last. For a role without an owner, a member that hears a majority of
+ * members does so. A new role gets its first vote in the same way, but from its owner at once.
  * There is no proof for a store that forgets the last writes, which only their writer knows.
  *
  * It is asked last: its vote is written only while members alone do not support a claim for long
- * enough. So a slow or dead store costs nothing while members hear each other, and a vote that
- * nobody renewed can be taken at once when an owner dies. Knows no store; the shell asks it.
+ * enough. So a slow or dead store costs nothing while members hear each other, and a vote that was
+ * not renewed can be taken at once when an owner dies. The shell talks to the store.
  */
 #include "proto/witness/passive.h"
 
@@ -184,8 +184,8 @@ static bool is_left_over(struct step *step, uint8_t w, uint8_t r)
 	        step_reached(step, instant_plus(heard->same_since, heard->promise)));
 }
 
-/* Somebody may have the role up until he was switched off. Who voted for him knows that, and the
- * witness may have voted for him, too. */
+/* A node may have the role up until it is fenced. Its voters know that, and the witness may have
+ * been one of them. */
 static bool is_endless(const struct member *m, uint8_t w, uint8_t r, struct instant now)
 {
 	const struct voter *own = &m->roles[r].voter;
@@ -215,7 +215,7 @@ static bool knows_of_members(const struct member *m, uint8_t w, uint8_t r, struc
 	       !record_newer(&m->roles[r].record, &m->roles[r].stored);
 }
 
-/* Whether this member can tell what the witness forgot. */
+/* Whether this member knows what the witness forgot. */
 static bool may_start_anew(struct step *step, uint8_t w, uint8_t r, struct instant since)
 {
 	const struct claim *claim = &step->m->roles[r].claim;
@@ -228,8 +228,8 @@ static bool may_start_anew(struct step *step, uint8_t w, uint8_t r, struct insta
 }
 
 /*
- * It votes among one set of voters, as any voter does; nobody can start it again with another one.
- * So it follows the members: who holds a role by a majority of them takes it over for his voters. A
+ * It votes among one set of voters, as any voter does, but cannot be restarted with another set. So
+ * it follows the members: a node that holds a role by a majority of them claims it for that set. A
  * node that was left out when the voters were changed has no such majority any more, and without
  * this it could own a role by its own vote and that of the witness.
  */
@@ -242,8 +242,8 @@ static bool may_change_voters(struct step *step, uint8_t w, uint8_t r)
 }
 
 /* Whatever the witness may have promised for a role that it does not name was over before it was
- * started anew, or the role is new. So an owner need not wait. Others do, to hear of what that
- * owner and the operators decide. */
+ * reset, or the role is new. So an owner need not wait. Others do, to hear of what that owner and
+ * the operators decide. */
 static struct instant missing_since(const struct member *m, uint8_t w, uint8_t r)
 {
 	bool is_owned = m->roles[r].claim.state == CLAIM_HOLDING;
@@ -275,7 +275,7 @@ static bool is_due(struct step *step, uint8_t w, uint8_t r)
 
 /* --- asking */
 
-/* A store may take longer than members do; but nobody seeks for ever. */
+/* A store may take longer than members do, but seeking is bounded. */
 static void let_seek_longer(struct step *step, uint8_t r)
 {
 	struct claim *claim = &step->m->roles[r].claim;
@@ -299,7 +299,7 @@ static void ask(struct step *step, uint64_t writes)
 	step->out->ask_witness = true;
 }
 
-/* Without an answer nobody knows whether a write was done; the next answer tells. */
+/* Without an answer it is unknown whether a write was done; the next answer shows it. */
 static bool is_waiting(struct step *step)
 {
 	struct passive *passive = &step->m->passive;
@@ -438,7 +438,7 @@ static void hear_vote(struct step *step, uint8_t w, uint8_t r, const struct witn
 	struct member *m = step->m;
 	struct peer_role_report *heard = &m->peers[w].roles[r];
 	struct role_report report = report_of(vote);
-	/* Nobody can fence a member that was taken out of the file: see snapshot.c. */
+	/* A member that was taken out of the file cannot be fenced; see snapshot.c. */
 	report.endless = vote->endless && member_index(m, vote->holder) != NO_MEMBER;
 	struct span promise =
 	    timing_promise((struct timing){.lease = vote->lease, .release = vote->release});
@@ -469,7 +469,7 @@ static void hear_vote(struct step *step, uint8_t w, uint8_t r, const struct witn
 	};
 }
 
-/* Nobody may count on it, nor on having it soon. `promise`: what may still bind the witness. */
+/* Its vote cannot be counted on, now or soon. `promise`: what may still bind the witness. */
 static void hear_nothing(struct step *step, uint8_t w, uint8_t r, struct span promise)
 {
 	step->m->peers[w].roles[r] = (struct peer_role_report){
@@ -492,7 +492,7 @@ static bool is_credible(struct step *step, uint8_t w, const struct witness_vote 
 }
 
 /* A role that only others have in their files may be made of the same as one of this member: see
- * sharing.c. It needs a place here, or nobody would wait for the promise to its owner. */
+ * sharing.c. It needs a place here, so that the promise to its owner is waited for. */
 static void place_claimed(struct step *step, uint8_t w)
 {
 	const struct witness_votes *votes = &step->m->passive.votes;
@@ -528,9 +528,9 @@ static bool has_disbelieved_vote(const struct member *m)
 }
 
 /* It vouches for epochs and commands like a member that was heard whole: see epochs.c. `asked_at`:
- * what it says was true at that moment or later. A role that it knows nothing of for long is new
- * there, or never had an owner since the witness was started anew; to wait on would be in vain,
- * for nobody can give it a vote there while this member learns. */
+ * what it says was true at that moment or later. A role that it has long lacked is new there, or
+ * has had no owner since the witness was reset. Further waiting would be in vain, as no vote can be
+ * written there while this member recovers. */
 static void vouch(struct step *step, uint8_t w, struct instant asked_at)
 {
 	struct member *m = step->m;
@@ -559,12 +559,12 @@ static void hear_newest(struct step *step, uint8_t w, const struct witness_votes
 	hear_votes(step, w);
 	vouch(step, w, passive->asked_at);
 	/* The version on disk may be older by some renewals. A backup of that time has the same
-	 * holder, and this member waits for its promise anew after a restart. */
+	 * holder, and this member waits for its promise again after a restart. */
 	if (is_news)
 		step_persist(step);
 }
 
-/* Further ahead than members can be that were cut off for long: somebody else has a key. */
+/* Further ahead than a long partition explains: a key was stolen. */
 static bool is_too_far(const struct passive *passive, uint64_t version)
 {
 	return passive->highest != 0 && version > passive->highest &&
@@ -609,8 +609,8 @@ void passive_hear_off(struct step *step, uint8_t r, const struct fence_news *new
 		heard->vote_free_at = instant_earlier(heard->vote_free_at, step->now);
 }
 
-/* Another got the vote at a later epoch, which takes longer than a lease that rests on it: the
- * clock of this machine stood still, as in claim.c. */
+/* Another node got the vote at a later epoch, which takes longer than a lease that rests on it: the
+ * clock of this machine has stopped, as in claim.c. */
 static void end_superseded(struct step *step, uint8_t w)
 {
 	struct member *m = step->m;
@@ -653,8 +653,8 @@ void passive_hear(struct step *step, const struct event *event)
 
 /* --- the votes that a request writes */
 
-/* A witness that is started anew continues this many versions later. No member missed that many
- * while it was cut off, so each takes the new votes for the newest. */
+/* A witness that is reset continues this many versions later. No member missed that many while it
+ * was cut off, so each takes the new votes for the newest. */
 static const uint64_t VERSION_LEAP = UINT64_C(1) << 32;
 
 /* The place of the role in the votes; NULL: there is none. Those of roles that no file names any

@@ -11,8 +11,8 @@
 
 /* `version`: the highest that an earlier incarnation of this member read, as its disk has it. */
 void passive_begin(struct member *m, uint64_t version);
-/* Who renews the vote of the witness for the role, although it is not heard itself; NO_MEMBER:
- * nobody else does. As a rule that is the owner. */
+/* The unheard node that renews the witness's vote for the role; NO_MEMBER: none. As a rule that is
+ * the owner. */
 uint8_t passive_owner(const struct member *m, uint8_t role, struct instant now);
 /* Whether the newest votes say nothing of the role that can be meant. */
 bool passive_is_missing(const struct member *m, uint8_t role);
