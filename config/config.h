@@ -43,7 +43,8 @@ struct config_member {
 	char user[NAME_BYTES]; /* as whom it is read and written; "": as the daemon */
 };
 
-/* Each has a row in type.c and one in daemon/resource/kinds.c; nothing else tells them apart. */
+/* Each has a row in type.c and one in daemon/resource/kinds/table.c; nothing else tells them
+ * apart. */
 enum resource_type {
 	RESOURCE_VIP,
 	RESOURCE_PROCESS,

@@ -2,7 +2,7 @@
 /*
  * Which resources of a role need which others: how the key `needs` is read and printed, and what
  * cannot work. For the tables of field.c and rules.c. What comes of it at run time is in
- * daemon/resource/group.c.
+ * daemon/resource/engine/group.c.
  */
 #pragma once
 

@@ -2,7 +2,7 @@
 /*
  * The types of resources, one row each: the word of the file, the keys that such a resource has
  * beside those that all have, and what it is for the cluster. To add a type: its name in config.h,
- * a row in type.c, and how the daemon runs it: daemon/resource/kinds.h.
+ * a row in type.c, and how the daemon runs it: daemon/resource/kinds/table.h.
  */
 #pragma once
 

@@ -3,7 +3,6 @@
 subdir('platform' / host_machine.system())
 subdir('fence')
 subdir('http')
-subdir('probe')
 subdir('resource')
 subdir('tools')
 
@@ -74,7 +73,7 @@ running_sources = files(
   'observe/status/roles.c',
   'observe/status/status.c',
   'observe/status/voters.c',
-  'resource/reannounce.c',
+  'resource/engine/reannounce.c',
   'run/account.c',
   'run/output_lines.c',
   'run/program.c',
@@ -206,9 +205,9 @@ command_sources = files(
 )
 
 daemon_lib = static_library('daemon',
-  running_sources, platform_sources, resource_sources, fence_sources, probe_sources,
+  running_sources, platform_sources, resource_sources, fence_sources,
   resource_program_sources, http_sources, optional_sources,
-  resource_check_sources, command_sources, import_sources,
+  command_sources, import_sources,
   c_pch: platform_headers, override_options: small, c_args: smaller,
   include_directories: root, dependencies: [config, uv, sodium, cjson, curl_headers,
     platform_dependencies])

@@ -10,7 +10,7 @@
 #include "daemon/check/checks.h"
 #include "daemon/check/report.h"
 #include "daemon/platform/network.h"
-#include "daemon/resource/vip/vip.h"
+#include "daemon/resource/kinds/vip.h"
 
 /*
  * Whether several networks between the members are several for this host, too. Two addresses on one

@@ -16,7 +16,7 @@
 #include "daemon/check/program.h"
 #include "daemon/observe/match/digest.h"
 #include "daemon/platform/service_check.h"
-#include "daemon/probe/ask.h"
+#include "daemon/resource/probe/builtin.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"
 #include "daemon/run/program.h"

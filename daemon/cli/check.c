@@ -22,6 +22,7 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
+#include "daemon/resource/kinds/table.h"
 #include "daemon/resource/resource.h"
 #include "daemon/state/store.h"
 

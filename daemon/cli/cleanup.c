@@ -21,7 +21,7 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 enum {
 	PAUSE_MS = 5,

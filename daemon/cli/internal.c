@@ -9,10 +9,9 @@
 #include "config/dns.h"
 #include "config/probe.h"
 #include "daemon/cli/commands.h"
-#include "daemon/probe/ask.h"
-#include "daemon/resource/dns/acts.h"
-#include "daemon/resource/service/acts.h"
-#include "daemon/resource/service/standby.h"
+#include "daemon/resource/kinds/dns.h"
+#include "daemon/resource/kinds/service_action.h"
+#include "daemon/resource/probe/builtin.h"
 #include "daemon/witness/helper.h"
 
 /*

@@ -9,6 +9,7 @@
 #include "daemon/cli/commands.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/service_check.h"
+#include "daemon/resource/kinds/table.h"
 #include "daemon/resource/resource.h"
 
 static enum exit_code finish(enum code code, const struct error *error, const char *verb,

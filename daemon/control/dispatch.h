@@ -14,7 +14,7 @@
 #include "daemon/control/control.h"
 #include "daemon/control/verdict_text.h"
 #include "daemon/control/watch.h"
-#include "daemon/resource/maintenance.h"
+#include "daemon/resource/engine/maintenance.h"
 #include "proto/base/error.h"
 #include "proto/base/limits.h"
 #include "proto/member.h"

@@ -11,7 +11,7 @@
 #include "daemon/base/json.h"
 #include "daemon/observe/status/status.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 #include "proto/member.h"
 
 /*

@@ -12,7 +12,7 @@
 
 #include "config/config.h"
 #include "daemon/enforce/layer.h"
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 #include "proto/wire/heartbeat.h"
 
 /* The last report that was sent about a resource. */

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/resource/runner_hooks.h"
+#include "daemon/resource/callbacks.h"
 
 static void date_failure(struct resource *resource, bool runs)
 {

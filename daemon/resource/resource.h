@@ -18,10 +18,8 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/group.h"
-#include "daemon/resource/repairs.h"
+#include "daemon/resource/interference.h"
 #include "daemon/resource/stop_time.h"
-#include "daemon/resource/vip/address_conflict.h"
 #include "proto/base/error.h"
 #include "proto/wire/heartbeat.h"
 
@@ -46,6 +44,26 @@ struct resource_site {
 	struct shared_memory *memory;      /* its ledger; NULL: nobody watches over this process */
 	struct address_lifetime *lifetime; /* of addresses */
 	struct shared **shared;            /* what several roles share: the first, see shared.h */
+};
+
+/* What a resource says of itself. */
+enum group_report {
+	REPORT_UP, /* answers ACT_START */
+	/* The start failed, or what was up broke; remains may be left. What the resource has put
+	 * right itself is no news (interference.h). */
+	REPORT_FAILED,
+	REPORT_REFUSED, /* ACT_START was not done: the right to act was not there; nothing is left
+	                 */
+	REPORT_DOWN,    /* answers ACT_STOP and ACT_KILL: nothing is left */
+};
+
+/* What is there of a resource when the group takes over from an earlier incarnation of the
+ * daemon. */
+enum group_found {
+	FOUND_NOTHING,
+	FOUND_UP,
+	FOUND_STARTING, /* it reports as after ACT_START */
+	FOUND_REMAINS,  /* something that is not as it should be: restarted, with its dependents */
 };
 
 struct resource;
@@ -146,7 +164,7 @@ struct probing;
 /*
  * Something of a resource that can outlive the daemon: it has a record in the run directory, and
  * where the guard is to know of it an entry in the ledger. What an earlier incarnation left is
- * taken over by `adopt` or ended before the loop runs, see clean.h.
+ * taken over by `adopt` or ended before the loop runs, see cleanup.h.
  */
 struct resource_part {
 	const char *what; /* of the record; no other part has the same. NULL: the list ends */
@@ -168,11 +186,6 @@ struct resource_part {
 	enum code (*end_all)(const struct cleaning *cleaning, const struct leftover *leftovers,
 	                     size_t count, bool *are_down, struct error *error);
 };
-
-/* Of probes, which resources of every kind can have. */
-extern const struct resource_part probe_parts[];
-/* Of the hook of a role (hook.h): `before-start` and `after-stop`, in this order. */
-extern const struct resource_part hook_parts[];
 
 /* VERDICT_ACCEPTED; VERDICT_FAILED, with the cause in `detail`; VERDICT_UNSUPPORTED;
  * VERDICT_NOT_UP: it has ended, or was stopped meanwhile. */
@@ -253,9 +266,6 @@ struct resource_ops {
 	/* What it needs of this host, for `failoverd check`; see check.h. */
 	void (*check)(struct check *check, const struct config_resource *config);
 };
-
-/* NULL is never returned: every type has its kind. */
-const struct resource_ops *resource_kind(enum resource_type type);
 
 /*
  * What a kind calls, from inside its ops or from the loop. The answer counts for the act that was

@@ -12,7 +12,7 @@
 #include <string.h>
 
 #include "daemon/base/timer.h"
-#include "daemon/resource/run_tracking.h"
+#include "daemon/resource/tracking.h"
 #include "daemon/run/account.h"
 #include "daemon/run/output_lines.h"
 

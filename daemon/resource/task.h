@@ -11,7 +11,7 @@
 #include "daemon/platform/child.h"
 #include "daemon/platform/platform.h"
 #include "daemon/resource/resource.h"
-#include "daemon/resource/run_records.h"
+#include "daemon/resource/run_record.h"
 
 /* --- task_environment:
  * The environment of a resource's command: what the configuration gives it, whose rights it has,

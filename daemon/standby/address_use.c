@@ -13,7 +13,7 @@
 #include "daemon/base/timer.h"
 #include "daemon/platform/network.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/vip/address_conflict.h"
+#include "daemon/resource/interference.h"
 
 enum {
 	TICK_MS = 2000,

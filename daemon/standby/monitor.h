@@ -8,8 +8,8 @@
 
 #include <stdbool.h>
 
+#include "daemon/resource/kinds/script_command.h"
 #include "daemon/resource/resource.h"
-#include "daemon/resource/script/task.h"
 
 enum finding {
 	FINDING_UNKNOWN, /* an error, a time-out, or an answer that proves nothing */

@@ -10,7 +10,8 @@
 #include <string.h>
 
 #include "config/type.h"
-#include "daemon/resource/run_records.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/resource/run_record.h"
 #include "daemon/run/account.h"
 #include "daemon/standby/monitor.h"
 #include "proto/base/backoff.h"

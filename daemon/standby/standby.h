@@ -18,7 +18,7 @@
 #include <uv.h>
 
 #include "config/config.h"
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 #include "daemon/standby/strays.h"
 #include "daemon/state/host_role.h"
 #include "proto/base/error.h"

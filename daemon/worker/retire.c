@@ -19,7 +19,7 @@
 #include "daemon/io/file.h"
 #include "daemon/io/log.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 #include "daemon/run/account.h"
 #include "proto/member.h"
 

@@ -11,7 +11,7 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/loop.h"
 #include "daemon/platform/platform.h"
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 #include "daemon/standby/standby.h"
 #include "daemon/state/host_role.h"
 #include "proto/state/event.h"

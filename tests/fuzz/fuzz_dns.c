@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "daemon/resource/dns/update.h"
+#include "daemon/resource/kinds/dns_records.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "config/value.h"
-#include "daemon/resource/record_text.h"
+#include "daemon/resource/run_record.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

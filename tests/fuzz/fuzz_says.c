@@ -7,7 +7,7 @@
 
 #include "config/plain.h"
 #include "daemon/platform/child.h"
-#include "daemon/resource/process/says.h"
+#include "daemon/resource/kinds/sd_notify.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length);
 

@@ -11,7 +11,7 @@ FILES = [
         "word of an earlier epoch does not uncover what is up now",
         killers=("proto/sharing",)),
     Mutant(
-        "dropped-before-it-is-down", "daemon/resource/role_acts.c",
+        "dropped-before-it-is-down", "daemon/resource/engine/role_actions.c",
         "if (state != SLOT_DOWN && state != SLOT_WAITING && state != SLOT_UP)\n\t\t\treturn;", "",
         "what the file dropped is covered until it is down",
         killers=("daemon/dropped",)),

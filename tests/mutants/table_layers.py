@@ -63,25 +63,26 @@ LAYERS = [
         "a host without a claim says nothing of a role's address",
         killers=("daemon/gatekeeper",)),
     Mutant(
-        "starts-without-the-right", "daemon/resource/process/process.c",
+        "starts-without-the-right", "daemon/resource/kinds/process.c",
         "if (!resource_may_act(resource))", "if (resource == NULL)",
         "the lease is looked at right before a process is started",
         killers=("daemon/run_tracking",)),
     Mutant(
-        "script-starts-without-the-right", "daemon/resource/script/script.c",
+        "script-starts-without-the-right", "daemon/resource/kinds/script.c",
         "if (code == CODE_OK && !resource_may_act(resource)) {", "if (resource == NULL) {",
         "the lease is looked at right before a script is started",
         killers=("daemon/script",)),
     Mutant(
-        "stop-believed", "daemon/resource/script/down.c", " && !dialect->is_stop_confirmed", "",
+        "stop-believed", "daemon/resource/kinds/script_stop.c", " && !dialect->is_stop_confirmed",
+        "",
         "of an agent that says that it stopped, monitor must say so, too",
         killers=("daemon/ocf",)),
     Mutant(
-        "not-installed-proves", "daemon/resource/script/script.c",
+        "not-installed-proves", "daemon/resource/kinds/script.c",
         "script->not_installed && says", "says",
         "what was up is not down because its program is gone", killers=("daemon/ocf",)),
     Mutant(
-        "late-probe-goes-on", "daemon/probe/run.c",
+        "late-probe-goes-on", "daemon/resource/probe/probe.c",
         "\tif (is_late)\n\t\ttask_kill(run->task);\n", "",
         "a probe that takes too long is killed", killers=("daemon/probing",)),
 ]

@@ -119,7 +119,7 @@ VOTES = [
         "is_decoded = is_paired && decodes(", "is_decoded = decodes(",
         "only the tag of the pair stands in for a signature", killers=("proto/renewal",)),
     Mutant(
-        "records-command-root", "daemon/resource/script/clean.c",
+        "records-command-root", "daemon/resource/kinds/script_cleanup.c",
         "return is_configured(site->config, recorded)",
         "return (is_configured(site->config, recorded) || recorded->name[0] != 0)",
         "root runs no command that only the daemon's user vouches for",

@@ -92,7 +92,7 @@ def test_units_of_a_frozen_owner_are_stopped_when_it_thaws(shared_units):
 
 
 def test_what_systemctl_says_of_a_unit_is_understood(shared_units):
-    """The words and exit codes that daemon/resource/verdict.c relies on."""
+    """The words and exit codes that daemon/resource/kinds/script_command.c relies on."""
     shell = shared_units.containers["w1"]
 
     def says(unit):

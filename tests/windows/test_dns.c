@@ -2,7 +2,7 @@
 /*
  * `type = dns` without nsupdate, against a fake of dnsapi.dll whose server has one name.
  */
-#include "daemon/resource/dns/acts.h"
+#include "daemon/resource/kinds/dns.h"
 
 #include <check.h>
 #include <stdio.h>

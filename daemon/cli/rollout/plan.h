@@ -32,7 +32,7 @@ void reload_schedule_explain(const struct reload_schedule *made, uint8_t role, s
 /*
  * What a reload of this node changes: its roles and their resources, members, voters, and the
  * settings of each section; and whether another member has to be first. Decides nothing: it asks
- * the daemon what there is, and the rules of the next daemon (foresee.h) what becomes of it.
+ * the daemon what there is, and the rules of the next daemon (transition.h) what becomes of it.
  */
 
 struct reload_plan {

@@ -7,7 +7,7 @@
 
 #include "config/config.h"
 #include "daemon/observe/journal/journal.h"
-#include "daemon/resource/runner_hooks.h"
+#include "daemon/resource/callbacks.h"
 #include "proto/member.h"
 
 /* --- context:

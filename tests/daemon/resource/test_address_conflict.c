@@ -2,7 +2,7 @@
 /*
  * Which signs of another station are answered.
  */
-#include "daemon/resource/vip/address_conflict.h"
+#include "daemon/resource/interference.h"
 
 #include <check.h>
 

@@ -3,7 +3,7 @@
  * What runs goes on when the worker is started again: a first runner starts real addresses and
  * processes and forgets them, a second one takes them over.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <signal.h>
@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/network.h"
-#include "daemon/resource/run_records.h"
+#include "daemon/resource/run_record.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"

@@ -2,7 +2,7 @@
 /*
  * What a killed daemon left is released by the next before it does anything else.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <signal.h>
@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "config/option.h"
-#include "daemon/resource/run_records.h"
+#include "daemon/resource/run_record.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"

@@ -2,7 +2,7 @@
 /*
  * What follows from each kind of trouble with a resource.
  */
-#include "daemon/resource/consequence.h"
+#include "daemon/resource/engine/slot.h"
 
 #include <check.h>
 

@@ -2,7 +2,7 @@
 /*
  * What an earlier life had up and the file does not have any more: when it is said to be down.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 

@@ -2,7 +2,7 @@
 /*
  * The sequencer of a role's resources: order, time-outs, release. In virtual time.
  */
-#include "daemon/resource/group.h"
+#include "daemon/resource/engine/group.h"
 
 #include <check.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 /*
  * The sequencer of a role's resources: what happens when one fails. In virtual time.
  */
-#include "daemon/resource/group.h"
+#include "daemon/resource/engine/group.h"
 
 #include <check.h>
 #include <string.h>

@@ -3,12 +3,12 @@
  * Every type of resource has a whole kind: all that the daemon does with any resource, and a way to
  * end each thing that it can leave behind.
  */
-#include "daemon/resource/kinds.h"
+#include "daemon/resource/kinds/table.h"
 
 #include <check.h>
 #include <string.h>
 
-#include "daemon/resource/script/script.h"
+#include "daemon/resource/kinds/script.h"
 #include "tests/suite.h"
 
 START_TEST(every_type_can_do_all_that_is_asked_of_a_resource)

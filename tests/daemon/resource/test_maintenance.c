@@ -2,7 +2,7 @@
 /*
  * Failures of a role while somebody works on its services, with real processes.
  */
-#include "daemon/resource/maintenance.h"
+#include "daemon/resource/engine/maintenance.h"
 
 #include <check.h>
 #include <signal.h>

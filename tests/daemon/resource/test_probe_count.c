@@ -2,7 +2,7 @@
 /*
  * What rows of results add up to, as a table: each letter is a run that succeeded or failed.
  */
-#include "daemon/probe/count.h"
+#include "daemon/resource/probe/probe.h"
 
 #include <check.h>
 

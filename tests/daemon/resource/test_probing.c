@@ -3,7 +3,7 @@
  * Probes of real resources. `exec` runs commands of the test; for the other kinds a probe runs this
  * very program, which is the test then: main() does what failoverd would.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <signal.h>

@@ -2,7 +2,7 @@
 /*
  * When an owner tells its neighbours again where its addresses are.
  */
-#include "daemon/resource/reannounce.h"
+#include "daemon/resource/engine/reannounce.h"
 
 #include <check.h>
 

@@ -2,7 +2,7 @@
 /*
  * Records of what runs: what is written comes back, what is damaged is never believed.
  */
-#include "daemon/resource/run_records.h"
+#include "daemon/resource/run_record.h"
 
 #include <check.h>
 #include <fcntl.h>
@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "config/value.h"
-#include "daemon/resource/record_text.h"
 #include "tests/suite.h"
 
 enum { FOUND_MAX = 8 };

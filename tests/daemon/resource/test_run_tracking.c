@@ -3,7 +3,7 @@
  * What resources have up stands in the guard's ledger from before it is up until it is down, so
  * that the guard can end it; and what the guard ended does not come back without the right to act.
  */
-#include "daemon/resource/run_tracking.h"
+#include "daemon/resource/tracking.h"
 
 #include <check.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 /*
  * The runner with real addresses and real processes, in a network of its own.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <signal.h>

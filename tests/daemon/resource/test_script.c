@@ -2,13 +2,13 @@
 /*
  * Resources of kind script in a real runner.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/resource/verdict.h"
+#include "daemon/resource/kinds/script_command.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"
 

@@ -3,7 +3,7 @@
  * Resources of kind service in a real runner: what only Windows makes use of, but any system can
  * show. Scripts stand in for the acts, and this very program for `failoverd unit await`.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <stdio.h>

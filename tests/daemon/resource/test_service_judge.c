@@ -2,7 +2,7 @@
 /*
  * What the state of a service means for who wants it up, and for who wants it down.
  */
-#include "daemon/resource/service/judge.h"
+#include "daemon/resource/kinds/service_action.h"
 
 #include <check.h>
 

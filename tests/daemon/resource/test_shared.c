@@ -2,7 +2,7 @@
 /*
  * One resource in two roles of this node, with real processes.
  */
-#include "daemon/resource/shared.h"
+#include "daemon/resource/engine/shared.h"
 
 #include <check.h>
 #include <signal.h>

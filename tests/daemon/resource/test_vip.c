@@ -2,7 +2,7 @@
 /*
  * Announcements and rivals of a virtual address, in a network of its own.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <stdio.h>

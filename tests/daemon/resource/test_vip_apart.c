@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"

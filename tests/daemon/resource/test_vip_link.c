@@ -3,7 +3,7 @@
  * A virtual address whose interface is renamed, swapped, made anew, given another link address or
  * to a bridge, or loses the host's own address. In a network of its own.
  */
-#include "daemon/resource/runner.h"
+#include "daemon/resource/engine/runner.h"
 
 #include <check.h>
 #include <stdio.h>
@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "daemon/platform/network.h"
-#include "daemon/resource/vip/footing.h"
+#include "daemon/resource/kinds/vip.h"
 #include "tests/daemon/fixtures/net_fixture.h"
 #include "tests/daemon/fixtures/stage.h"
 #include "tests/suite.h"

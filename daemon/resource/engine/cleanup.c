@@ -1,0 +1,463 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Releases what an earlier incarnation of this daemon left on this host, before the loop runs.
+ * Addresses first, as in every release. How anything ends is its kind's.
+ */
+#include "daemon/resource/engine/cleanup.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/type.h"
+#include "config/value.h"
+#include "daemon/enforce/validate.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/files.h"
+#include "daemon/platform/network.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/resource/run_file.h"
+#include "daemon/resource/run_record.h"
+#include "daemon/resource/task.h"
+#include "daemon/resource/tracking.h"
+
+/*
+ * The new record is written before the old one is renamed, so a crash in between loses nothing.
+ */
+
+static bool matches(const struct resource_site *site, const struct config_resource *config,
+                    const struct leftover *record)
+{
+	(void)site, (void)config, (void)record;
+	return false;
+}
+
+static enum code define(const struct resource_site *site, const struct leftover *record,
+                        struct config_resource *config, struct error *error)
+{
+	(void)site, (void)record, (void)error;
+	config->type = RESOURCE_SCRIPT;
+	return CODE_OK;
+}
+
+const struct resource_part unknown_parts[] = {
+    {"unknown", .is_adopted = true, .matches = matches, .define = define},
+    {.what = NULL},
+};
+
+static enum code unknown_open(struct resource *resource, struct error *error)
+{
+	(void)error;
+	resource->may_run = resource->is_stop_final = true;
+	(void)snprintf(resource->detail, DETAIL_BYTES, "stop it by hand, then clear its role");
+	return CODE_OK;
+}
+
+static void unknown_close(struct resource *resource)
+{
+	(void)resource;
+}
+
+static enum code unknown_adopt(struct resource *resource, enum group_found *found,
+                               struct error *error)
+{
+	(void)resource, (void)error;
+	*found = FOUND_REMAINS;
+	return CODE_OK;
+}
+
+static void unknown_stop(struct resource *resource)
+{
+	if (resource->may_run)
+		resource->listener->stop_failed(resource);
+	else
+		resource_report(resource, REPORT_DOWN);
+}
+
+static void unknown_kill(struct resource *resource, struct span limit)
+{
+	(void)limit;
+	unknown_stop(resource);
+}
+
+static void unknown_clear(struct resource *resource)
+{
+	const struct resource_site *site = resource->site;
+	const char *name = resource->config->name;
+	log_write(site->log, LEVEL_WARNING, "resource %s: counts as down: cleared by an operator",
+	          name);
+	for (enum ledger_kind kind = 0; site->memory != NULL && kind <= LEDGER_SCRIPT; kind++)
+		ledger_drop(site->memory, kind, name);
+	leftover_forget(site->run_dir, unknown_parts->what, name);
+	resource->may_run = resource->is_stop_final = false;
+	resource_report(resource, REPORT_DOWN);
+}
+
+const struct resource_ops unknown_ops = {
+    .open = unknown_open,
+    .close = unknown_close,
+    .adopt = unknown_adopt,
+    .stop = unknown_stop,
+    .kill = unknown_kill,
+    .clear = unknown_clear,
+    .parts = unknown_parts,
+};
+
+/* Preferably one that this node may own. */
+static const char *role_of(const struct config *config, const char *resource)
+{
+	const char *found = resource;
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		for (uint8_t i = 0; i < config->roles[r].resource_count; i++) {
+			const uint8_t index = config->roles[r].resources[i];
+			if (strcmp(config->resources[index].name, resource) != 0)
+				continue;
+			found = config->setup.roles[r].name;
+			if (setup_role_lists(&config->setup.roles[r], config->setup.self))
+				return found;
+		}
+	return found;
+}
+
+static enum code set_aside(const char *run_dir, const char *name, struct error *error)
+{
+	char from[FILE_PATH_BYTES], to[FILE_PATH_BYTES], aside[LEFTOVER_NAME_BYTES + 16];
+	(void)snprintf(aside, sizeof aside, "unusable.%s", name);
+	enum code code = file_path(from, run_dir, name, error);
+	if (code == CODE_OK)
+		code = file_path(to, run_dir, aside, error);
+	if (code == CODE_OK && platform_file_rename(from, to) < 0)
+		return error_set(error, CODE_SYSTEM, "cannot rename %s", from);
+	return code;
+}
+
+enum code unknown_record(const struct runner_cleaning *asked, const struct resource_site *site,
+                         const char *name, const char *resource, const char *role, const char *why,
+                         struct error *error)
+{
+	const char *run_dir = site->run_dir;
+	struct leftover record = {.kind = LEFTOVER_UNKNOWN, .boot = site->boot};
+	char line[ERROR_TEXT_BYTES + 4 * NAME_BYTES + 96];
+	if (value_name(resource, record.resource, NULL) != CODE_OK)
+		(void)snprintf(record.resource, sizeof record.resource, "%s", unknown_parts->what);
+	(void)snprintf(record.role, sizeof record.role, "%s",
+	               role != NULL ? role : role_of(site->config, record.resource));
+	(void)snprintf(line, sizeof line,
+	               "%s; stop resource %s by hand, then run `failoverd clear %s %s`", why,
+	               record.resource, record.role, site->node);
+	asked->report(asked->context, line);
+	const enum code code = leftover_write(run_dir, unknown_parts->what, &record, error);
+	if (code != CODE_OK || name == NULL ||
+	    leftover_is(name, unknown_parts->what, record.resource))
+		return code;
+	return set_aside(run_dir, name, error);
+}
+
+enum { LINE_BYTES = 256 };
+
+/* Another id proves no other boot: in a container, the sandbox of the daemon shows that of the
+ * host, and a shell that of the container (seen with systemd 252). */
+static bool is_of_this_boot(const struct cleaning *cleaning, const struct leftover *leftover)
+{
+	const struct platform_places *places = platform_places();
+	if (places->boot_empties_run_dir && strcmp(cleaning->site.run_dir, places->run_dir) == 0)
+		return true;
+	return memcmp(&leftover->boot, &cleaning->site.boot, sizeof leftover->boot) == 0;
+}
+
+uint8_t clean_adopting_role(const struct cleaning *cleaning, const struct leftover *leftover)
+{
+	const struct setup *setup = &cleaning->config->setup;
+	const uint64_t *adopted = cleaning->asked->adopted;
+	uint8_t r = 0;
+	while (r < setup->role_count && strcmp(setup->roles[r].name, leftover->role) != 0)
+		r++;
+	if (adopted == NULL || r == setup->role_count || !is_of_this_boot(cleaning, leftover))
+		return ROLES_MAX;
+	return adopted[r] != 0 && setup_role_lists(&setup->roles[r], setup->self) ? r : ROLES_MAX;
+}
+
+static bool is_adopted(const struct cleaning *cleaning, const struct resource_part *part,
+                       const struct leftover *leftover)
+{
+	return part->is_adopted && clean_adopting_role(cleaning, leftover) < ROLES_MAX;
+}
+
+/* Without it nobody can tell what the commands of a script say. */
+static bool is_of_known_type(const struct leftover *leftover)
+{
+	enum resource_type type;
+	return leftover->type[0] == '\0' ||
+	       (type_find(leftover->type, &type) && resource_kind(type)->dialect != NULL);
+}
+
+static const struct resource_part *part_among(const struct resource_part *part, const char *name,
+                                              const struct leftover *leftover)
+{
+	for (; part->what != NULL; part++)
+		if (leftover_is(name, part->what, leftover->resource))
+			return part;
+	return NULL;
+}
+
+const struct resource_part *clean_part_of(const char *name, const struct leftover *leftover)
+{
+	if (!is_of_known_type(leftover))
+		return NULL;
+	const struct resource_part *part = part_among(probe_parts, name, leftover);
+	if (part == NULL)
+		part = part_among(hook_parts, name, leftover);
+	if (part == NULL)
+		part = part_among(unknown_parts, name, leftover);
+	for (enum resource_type i = 0; part == NULL && i < RESOURCE_TYPES; i++)
+		part = part_among(resource_kind(i)->parts, name, leftover);
+	return part;
+}
+
+/* Nothing outlives a boot. */
+static enum code clean_unknown(const struct cleaning *cleaning, const char *name,
+                               const struct leftover *leftover, struct error *error)
+{
+	if (is_of_this_boot(cleaning, leftover))
+		return error_set(
+		    error, CODE_DAMAGED,
+		    "%s/%s: this version does not know such a record; end by hand what "
+		    "resource %s has running on this host, then delete the file",
+		    cleaning->site.run_dir, name, leftover->resource);
+	leftover_forget_file(cleaning->site.run_dir, name);
+	return CODE_OK;
+}
+
+/* A script is vetted when it is stopped. */
+static bool may_be_forged(const struct cleaning *cleaning, const struct resource_part *part,
+                          const struct leftover *leftover, struct error *why)
+{
+	const struct validation validation = {cleaning->site.run_dir, cleaning->config};
+	const enum ledger_kind kind = part->is_in_ledger ? part->kind : LEDGER_COMMAND;
+	return kind != LEDGER_SCRIPT && part != unknown_parts &&
+	       is_of_this_boot(cleaning, leftover) &&
+	       validate_target(&validation, kind, leftover->resource, &leftover->child, why) !=
+	           CODE_OK;
+}
+
+/* A process in doubt may be a real leftover: its record stays, and the cleaning fails once it has
+ * ended the rest. */
+static bool is_in_doubt(struct cleaning *cleaning, const char *name,
+                        const struct resource_part *part, const struct leftover *leftover)
+{
+	struct error why;
+	if (!may_be_forged(cleaning, part, leftover, &why))
+		return false;
+	error_set(&cleaning->doubt, why.code, "%s; stop the resource by hand, then delete %s/%s",
+	          why.text, cleaning->site.run_dir, name);
+	return true;
+}
+
+/* *error says why the thing was not ended. The cleaning fails once it has ended the rest. */
+static enum code give_up(struct cleaning *cleaning, const char *name, const char *resource,
+                         const char *role, struct error *error)
+{
+	cleaning->doubt = *error;
+	return unknown_record(cleaning->asked, &cleaning->site, name, resource, role,
+	                      cleaning->doubt.text, error);
+}
+
+static enum code clean_record(void *context, const char *name, const struct leftover *leftover,
+                              struct error *error)
+{
+	struct cleaning *cleaning = context;
+	const struct resource_part *part = clean_part_of(name, leftover);
+	enum code code = CODE_OK;
+	if (part == NULL)
+		return clean_unknown(cleaning, name, leftover, error);
+	cleaning->kinds |= 1U << leftover->kind;
+	if ((enum leftover_kind)leftover->kind != cleaning->kind ||
+	    is_in_doubt(cleaning, name, part, leftover) || is_adopted(cleaning, part, leftover))
+		return CODE_OK;
+	if (is_of_this_boot(cleaning, leftover) && part->end == NULL)
+		return error_set(error, CODE_DAMAGED,
+		                 "resource %s may still run: stop it by hand, then delete %s/%s",
+		                 leftover->resource, cleaning->site.run_dir, name);
+	if (is_of_this_boot(cleaning, leftover) && part->end_all != NULL &&
+	    cleaning->scripts != NULL && cleaning->script_count < CONFIG_RESOURCES_MAX) {
+		cleaning->scripts[cleaning->script_count++] = *leftover;
+		cleaning->script_part = part;
+		return CODE_OK;
+	}
+	if (is_of_this_boot(cleaning, leftover))
+		code = part->end(cleaning, leftover, error);
+	if (code == CODE_OK)
+		run_tracking_forget_part(&cleaning->site, part, leftover->resource);
+	else if (cleaning->asked->adopted != NULL)
+		return give_up(cleaning, name, leftover->resource, leftover->role, error);
+	return code;
+}
+
+static enum code stop_scripts(struct cleaning *cleaning, struct error *error)
+{
+	bool are_down[CONFIG_RESOURCES_MAX] = {false};
+	const size_t count = cleaning->script_count;
+	const struct resource_part *part = cleaning->script_part;
+	const enum code code = part->end_all(cleaning, cleaning->scripts, count, are_down, error);
+	for (size_t i = 0; i < count; i++)
+		if (are_down[i])
+			run_tracking_forget_part(&cleaning->site, part,
+			                         cleaning->scripts[i].resource);
+	cleaning->script_count = 0;
+	return code;
+}
+
+static enum code note_address(void *context, const char *name, const struct leftover *leftover,
+                              struct error *error)
+{
+	struct cleaning *cleaning = context;
+	(void)name, (void)error;
+	if (leftover->kind == LEFTOVER_ADDRESS &&
+	    clean_adopting_role(cleaning, leftover) < ROLES_MAX &&
+	    cleaning->adopted_address_count < CONFIG_RESOURCES_MAX)
+		cleaning->adopted_addresses[cleaning->adopted_address_count++] =
+		    leftover->address.address;
+	return CODE_OK;
+}
+
+/* Also what has no record. */
+static enum code sweep(struct cleaning *cleaning, struct error *error)
+{
+	const struct config *config = cleaning->config;
+	for (uint8_t i = 0; i < config->resource_count; i++) {
+		const struct config_resource *resource = &config->resources[i];
+		const struct resource_ops *ops = resource_kind(resource->type);
+		struct leftover known;
+		if (ops->sweep == NULL || ops->sweep(cleaning, resource, error) == CODE_OK)
+			continue;
+		const enum code code = error_wrap(error, "resource %s", resource->name);
+		if (cleaning->asked->adopted == NULL)
+			return code;
+		if (leftover_find(cleaning->site.run_dir, unknown_parts->what, resource->name,
+		                  &known, NULL) != CODE_OK &&
+		    give_up(cleaning, NULL, resource->name, NULL, error) != CODE_OK)
+			return error->code;
+	}
+	return CODE_OK;
+}
+
+struct search {
+	struct cleaning cleaning;
+	struct runner_remains *remains;
+};
+
+static enum code note_role(void *context, const char *name, const struct leftover *leftover,
+                           struct error *error)
+{
+	const struct search *search = context;
+	struct runner_remains *remains = search->remains;
+	const struct resource_part *part = clean_part_of(name, leftover);
+	const uint64_t role = name_id(leftover->role);
+	uint8_t at = 0;
+	(void)error;
+	if (part == NULL || part->matches == NULL || leftover->kind == LEFTOVER_ADDRESS ||
+	    !is_of_this_boot(&search->cleaning, leftover))
+		return CODE_OK;
+	while (at < remains->count && remains->roles[at].role != role)
+		at++;
+	if (at < remains->count || at == ROLES_MAX)
+		return CODE_OK;
+	remains->roles[remains->count].role = role;
+	memcpy(remains->roles[remains->count].name, leftover->role, NAME_BYTES);
+	remains->roles[remains->count++].epoch = leftover->epoch > 0 ? leftover->epoch : 1;
+	return CODE_OK;
+}
+
+static enum code sift_record(void *context, const char *name, const struct leftover *leftover,
+                             struct error *error)
+{
+	const struct cleaning *cleaning = context;
+	const struct resource_part *part = clean_part_of(name, leftover);
+	struct error why;
+	if (part == NULL && is_of_this_boot(cleaning, leftover))
+		error_set(&why, CODE_DAMAGED, "this version does not know the record %s", name);
+	else if (part == NULL || !may_be_forged(cleaning, part, leftover, &why))
+		return CODE_OK;
+	return unknown_record(cleaning->asked, &cleaning->site, name, leftover->resource,
+	                      leftover->role, why.text, error);
+}
+
+static enum code sift_damaged(void *context, const char *name, const char *resource,
+                              struct error *error)
+{
+	const struct cleaning *cleaning = context;
+	char why[LINE_BYTES];
+	snprintf(why, sizeof why, "the record %s is damaged", name);
+	return unknown_record(cleaning->asked, &cleaning->site, name, resource, NULL, why, error);
+}
+
+enum code runner_sift(const struct runner_cleaning *asked, struct error *error)
+{
+	struct cleaning cleaning;
+	enum code code = clean_begin(&cleaning, asked, error);
+	if (code == CODE_OK)
+		code =
+		    run_records_sift(asked->run_dir, sift_record, sift_damaged, &cleaning, error);
+	clean_end(&cleaning);
+	return code;
+}
+
+void runner_find_remains(const char *run_dir, struct runner_remains *remains)
+{
+	struct search search = {.cleaning.site.run_dir = run_dir, .remains = remains};
+	struct error error;
+	remains->count = 0;
+	if (platform_boot(&search.cleaning.site.boot, &error) == CODE_OK)
+		(void)run_records_read(run_dir, note_role, &search, &error);
+}
+
+enum code clean_begin(struct cleaning *cleaning, const struct runner_cleaning *asked,
+                      struct error *error)
+{
+	const struct setup *setup = &asked->config->setup;
+	*cleaning = (struct cleaning){
+	    .asked = asked,
+	    .config = asked->config,
+	    .site = {.config = asked->config,
+	             .run_dir = asked->run_dir,
+	             .memory = asked->memory,
+	             .node = setup->members[setup->self].name},
+	};
+	enum code code = platform_boot(&cleaning->site.boot, error);
+	return code == CODE_OK ? network_open(&cleaning->site.network, error) : code;
+}
+
+void clean_end(struct cleaning *cleaning)
+{
+	network_close(cleaning->site.network);
+}
+
+enum code runner_clean(const struct runner_cleaning *asked, struct error *error)
+{
+	struct cleaning cleaning;
+	/* Processes of a script before its stop command: as in a release, commands under way are
+	 * ended for `stop` to run alone. */
+	static const enum leftover_kind order[] = {LEFTOVER_ADDRESS, LEFTOVER_CHILD,
+	                                           LEFTOVER_SCRIPT, LEFTOVER_UNKNOWN};
+	enum code code = clean_begin(&cleaning, asked, error);
+	if (asked->force_for.ns > 0) /* without the memory they are stopped one by one */
+		cleaning.scripts = calloc(CONFIG_RESOURCES_MAX, sizeof *cleaning.scripts);
+	run_file_discard_all(asked->run_dir);
+	/* A damaged record is reported below, when the addresses are gone. */
+	(void)run_records_read(asked->run_dir, note_address, &cleaning, &(struct error){0});
+	if (code == CODE_OK)
+		code = sweep(&cleaning, error);
+	for (size_t i = 0; code == CODE_OK && i < sizeof order / sizeof order[0]; i++) {
+		cleaning.kind = order[i];
+		/* The first pass has seen them all. */
+		if (i == 0 || (cleaning.kinds & 1U << order[i]) != 0)
+			code = run_records_read(asked->run_dir, clean_record, &cleaning, error);
+		if (cleaning.script_count > 0 && stop_scripts(&cleaning, error) != CODE_OK)
+			code = error->code;
+	}
+	free(cleaning.scripts);
+	clean_end(&cleaning);
+	if (code == CODE_OK && cleaning.doubt.code != CODE_OK)
+		return error_set(error, cleaning.doubt.code, "%s", cleaning.doubt.text);
+	return code;
+}

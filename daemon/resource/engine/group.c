@@ -1,0 +1,681 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The sequencer of one role: a table for one resource, and the rule whose turn it is. The only
+ * assignment to a slot's state is in `step`.
+ */
+#include "daemon/resource/engine/group.h"
+
+#include <assert.h>
+#include <stddef.h>
+#include <string.h>
+
+#include "daemon/resource/engine/slot.h"
+
+/* Delay of the first restart; it doubles, so that a crash loop does not eat the host. */
+static const struct span RESTART_DELAY = {200 * 1000000LL};
+static const struct span RESTART_DELAY_MAX = {5 * 1000000000LL};
+/* Without the right to act: it comes back within a round trip, or a release comes instead. */
+static const struct span REFUSED_DELAY = {20 * 1000000LL};
+/* How often to tell that something does not die. */
+static const struct span STUCK_INTERVAL = {5 * 1000000000LL};
+/* How long a release relies on having seen a resource down, so that a quick one checks nothing. */
+static const struct span SEEN_DOWN_FOR = {100 * 1000000LL};
+
+enum slot_event {
+	EVENT_TURN = 1 << 0, /* everything it needs is up */
+	EVENT_UP = 1 << 1,
+	EVENT_BROKE = 1 << 2,
+	EVENT_REFUSED = 1 << 3,
+	EVENT_GONE = 1 << 4,
+	EVENT_LATE = 1 << 5, /* the state lasted too long */
+	EVENT_END = 1 << 6,  /* the role comes down, and it is this one's turn */
+	EVENT_FORCE = 1 << 7,
+	EVENT_FOUND = 1 << 8,    /* by group_adopt: it is up */
+	EVENT_REMAINS = 1 << 9,  /* by group_adopt: something is left of it */
+	EVENT_BEGUN = 1 << 15,   /* by group_adopt: it is starting */
+	EVENT_RESTART = 1 << 10, /* on request, or with what it needs */
+	EVENT_FREE = 1 << 11,    /* its dependents are down */
+	EVENT_DOUBT = 1 << 12,   /* a release begins, and it is believed to be down */
+};
+
+static void step(struct group *group, struct group_slot *slot, enum slot_event event);
+
+static uint8_t index_of(const struct group *group, const struct group_slot *slot)
+{
+	return (uint8_t)(slot - group->slots);
+}
+
+static uint16_t bit_of(const struct group *group, const struct group_slot *slot)
+{
+	return (uint16_t)(1U << index_of(group, slot));
+}
+
+static void emit(struct group *group, enum group_act_kind kind, const struct group_slot *slot)
+{
+	assert(group->act_count < GROUP_ACTS_MAX);
+	struct group_act *act = &group->acts[group->act_count++];
+	*act = (struct group_act){.kind = kind, .epoch = group->epoch};
+	act->slot = slot != NULL ? index_of(group, slot) : GROUP_NO_SLOT;
+}
+
+static struct instant after(const struct group *group, struct span limit)
+{
+	return limit.ns > 0 ? instant_plus(group->now, limit) : INSTANT_NEVER;
+}
+
+static bool delay_is_over(const struct group *group, const struct group_slot *slot)
+{
+	return instant_reached(group->now, slot->until);
+}
+
+/* What a maintenance defers is not reported to the group. */
+static enum consequence of_failure(const struct group *group, const struct group_slot *slot)
+{
+	return consequence_of(TROUBLE_FAILED, slot, (struct circumstances){.now = group->now});
+}
+
+static bool is_fatal(const struct group *group, const struct group_slot *slot)
+{
+	return of_failure(group, slot) == CONSEQUENCE_FAILOVER;
+}
+
+static void begin_start(struct group *group, struct group_slot *slot)
+{
+	slot->until = after(group, slot->options.start_timeout);
+	slot->is_failed = false;
+	emit(group, ACT_START, slot);
+}
+
+static void begin_stop(struct group *group, struct group_slot *slot)
+{
+	slot->until = after(group, slot->options.stop_timeout);
+	emit(group, ACT_STOP, slot);
+}
+
+static void begin_kill(struct group *group, struct group_slot *slot)
+{
+	bool is_forced = group->phase == GROUP_FORCING;
+	struct span limit = is_forced ? group->limit : (struct span){0};
+	slot->until = after(group, limit.ns > 0 ? limit : STUCK_INTERVAL);
+	slot->times_stuck = 0;
+	emit(group, ACT_KILL, slot);
+	group->acts[group->act_count - 1].limit = limit;
+}
+
+static bool is_running(const struct group *group)
+{
+	return group->phase == GROUP_STARTING || group->phase == GROUP_UP;
+}
+
+/* `slot` NULL: because of a release. */
+static void abandon_restart(struct group *group, const struct group_slot *slot)
+{
+	if (group->awaited != 0)
+		emit(group, ACT_NOT_RESTARTED, slot);
+	group->awaited = 0;
+}
+
+/* Schedules its restart and that of its dependents. Recurses through `step`. */
+static void schedule(struct group *group, struct group_slot *slot)
+{
+	slot->until = INSTANT_NEVER;
+	slot->is_restarting = true;
+	for (uint8_t i = 0; i < group->count && is_running(group); i++) {
+		struct group_slot *dependent = &group->slots[i];
+		if ((slot->options.dependents >> i & 1) == 0 ||
+		    (dependent->state != SLOT_STARTING && dependent->state != SLOT_UP))
+			continue;
+		dependent->cause = slot->cause;
+		if ((group->awaited & bit_of(group, slot)) != 0)
+			group->awaited |= bit_of(group, dependent);
+		step(group, dependent, EVENT_RESTART);
+	}
+}
+
+static void note_failure(struct group *group, struct group_slot *slot)
+{
+	slot->has_failed = slot->is_failed = true;
+	slot->is_restarting = slot->is_restarting && slot->options.critical;
+	slot->cause = index_of(group, slot);
+	slot->until = INSTANT_NEVER;
+	if ((group->awaited & bit_of(group, slot)) != 0)
+		abandon_restart(group, slot);
+}
+
+/* After a failed start: what is up beside it did not depend on it. */
+static void try_again(struct group *group, struct group_slot *slot)
+{
+	note_failure(group, slot);
+	slot->given_up = of_failure(group, slot) == CONSEQUENCE_OMISSION;
+	if (!slot->given_up)
+		group_slot_count_restart(slot, group->now);
+}
+
+static void mend(struct group *group, struct group_slot *slot)
+{
+	try_again(group, slot);
+	schedule(group, slot);
+}
+
+static void report_failure(struct group *group, const struct group_slot *slot)
+{
+	if (!is_running(group))
+		return;
+	group->phase = GROUP_FAILED;
+	abandon_restart(group, slot);
+	emit(group, ACT_FAILED, slot);
+}
+
+static void fail_role(struct group *group, struct group_slot *slot)
+{
+	note_failure(group, slot);
+	report_failure(group, slot);
+}
+
+static bool delays_critical(const struct group *group, const struct group_slot *stuck)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].options.critical && group->slots[i].state == SLOT_PENDING &&
+		    (stuck->options.needs >> i & 1) != 0)
+			return true;
+	return false;
+}
+
+static void tell_stuck(struct group *group, struct group_slot *slot)
+{
+	slot->until = after(group, STUCK_INTERVAL);
+	if (slot->times_stuck < UINT16_MAX)
+		slot->times_stuck++;
+	emit(group, ACT_STUCK, slot);
+	if (!group_slot_is_hopeless(slot, STUCK_INTERVAL))
+		return;
+	/* Else the role would count as up for as long as its restart hangs. */
+	if (slot->options.critical || group->is_suspended || delays_critical(group, slot))
+		report_failure(group, slot);
+	if ((group->awaited & bit_of(group, slot)) != 0)
+		abandon_restart(group, slot);
+	/* What never came up may be misconfigured, and would take down one host after the other. */
+	if (group->phase == GROUP_STOPPING && slot->was_up)
+		emit(group, ACT_ESCALATE, slot);
+}
+
+/* A new worker may have missed its success, so a failure is no verdict on this node. */
+static void resume_start(struct group *group, struct group_slot *slot)
+{
+	slot->until = after(group, slot->options.start_timeout);
+	slot->was_up = true;
+}
+
+static void come_up(struct group *group, struct group_slot *slot)
+{
+	slot->until = INSTANT_NEVER;
+	slot->was_up = true;
+	slot->given_up = slot->is_restarting = false;
+	if (group->awaited == bit_of(group, slot))
+		emit(group, ACT_RESTARTED, NULL);
+	group->awaited &= (uint16_t)~bit_of(group, slot);
+}
+
+static void wait_again(struct group *group, struct group_slot *slot)
+{
+	struct span delay = RESTART_DELAY;
+	if (slot->given_up) {
+		slot->is_restarting = false;
+		/* Never is what `restart = none` asks for. */
+		slot->until = slot->options.restarts == 0 ? INSTANT_NEVER
+		                                          : after(group, slot->options.window);
+		return;
+	}
+	for (uint8_t i = group_slot_restarts(slot, group->now); slot->is_failed && i > 1; i--)
+		delay = span_times(delay, delay.ns < RESTART_DELAY_MAX.ns ? 2 : 1);
+	if (delay.ns > RESTART_DELAY_MAX.ns)
+		delay = RESTART_DELAY_MAX;
+	slot->until = after(group, delay);
+}
+
+static void ask_later(struct group *group, struct group_slot *slot)
+{
+	slot->until = after(group, REFUSED_DELAY);
+}
+
+static void rest(struct group *group, struct group_slot *slot)
+{
+	(void)group;
+	slot->until = INSTANT_NEVER;
+}
+
+/* What was stopped a while ago may have been started again. */
+static void doubt_stopped(struct group *group)
+{
+	for (uint8_t i = 0; i < group->count && group->phase == GROUP_STOPPING; i++)
+		if (group->slots[i].state == SLOT_DOWN &&
+		    instant_since(group->now, group->slots[i].seen_down_at).ns > SEEN_DOWN_FOR.ns)
+			group->unconfirmed |= (uint16_t)(group->watched & 1U << i);
+}
+
+static void go_down(struct group *group, struct group_slot *slot)
+{
+	rest(group, slot);
+	slot->seen_down_at = group->now;
+	doubt_stopped(group);
+}
+
+/* Sets of states, for the table. */
+enum {
+	DOWN = 1 << SLOT_DOWN,
+	WAITING = 1 << SLOT_WAITING,
+	STARTING = 1 << SLOT_STARTING,
+	UP = 1 << SLOT_UP,
+	PENDING = 1 << SLOT_PENDING,
+	MENDING = 1 << SLOT_MENDING,
+	CLEARING = 1 << SLOT_CLEARING,
+	BROKEN = 1 << SLOT_BROKEN,
+	STOPPING = 1 << SLOT_STOPPING,
+	KILLING = 1 << SLOT_KILLING,
+	NOT_CLEAN =
+	    WAITING | STARTING | UP | PENDING | MENDING | CLEARING | BROKEN | STOPPING | KILLING,
+};
+
+static const struct transition {
+	unsigned from;                                                          /* set of states */
+	unsigned on;                                                            /* set of events */
+	bool (*when)(const struct group *group, const struct group_slot *slot); /* NULL: always */
+	enum slot_state to;
+	void (*then)(struct group *group, struct group_slot *slot); /* NULL: nothing */
+} transitions[] = {
+    /* clang-format off */
+    /* from                  on                        when           to             then */
+    {DOWN,                    EVENT_TURN,               NULL,          SLOT_STARTING, begin_start},
+    {DOWN,                    EVENT_FOUND,              NULL,          SLOT_UP,       come_up},
+    {DOWN,                    EVENT_BEGUN,              NULL,          SLOT_STARTING, resume_start},
+    {DOWN,                    EVENT_REMAINS,            NULL,          SLOT_PENDING,  schedule},
+    {WAITING,                 EVENT_TURN,               delay_is_over, SLOT_STARTING, begin_start},
+    {DOWN | WAITING,          EVENT_DOUBT,              NULL,          SLOT_WAITING,  rest},
+    {WAITING,                 EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
+    {STARTING,                EVENT_UP,                 NULL,          SLOT_UP,       come_up},
+    {STARTING | PENDING,      EVENT_REFUSED,            NULL,          SLOT_WAITING,  ask_later},
+    {STARTING | UP,           EVENT_BROKE | EVENT_LATE, is_fatal,      SLOT_BROKEN,   fail_role},
+    {STARTING,                EVENT_BROKE | EVENT_LATE, NULL,          SLOT_PENDING,  try_again},
+    {UP,                      EVENT_BROKE,              NULL,          SLOT_PENDING,  mend},
+    {STARTING | UP | BROKEN,  EVENT_RESTART,            NULL,          SLOT_PENDING,  schedule},
+    {PENDING,                 EVENT_FREE,               NULL,          SLOT_MENDING,  begin_stop},
+    {PENDING,                 EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
+    {MENDING | CLEARING,      EVENT_GONE,               NULL,          SLOT_WAITING,  wait_again},
+    {MENDING,                 EVENT_LATE,               NULL,          SLOT_CLEARING, begin_kill},
+    {MENDING,                 EVENT_END,                NULL,          SLOT_STOPPING, NULL},
+    {CLEARING,                EVENT_END,                NULL,          SLOT_KILLING,  NULL},
+    {STARTING | UP | BROKEN,  EVENT_END,                NULL,          SLOT_STOPPING, begin_stop},
+    {STOPPING,                EVENT_LATE,               NULL,          SLOT_KILLING,  begin_kill},
+    {STOPPING | KILLING,      EVENT_GONE,               NULL,          SLOT_DOWN,     go_down},
+    {KILLING,                 EVENT_LATE,               NULL,          SLOT_KILLING,  tell_stuck},
+    {CLEARING,                EVENT_LATE,               NULL,          SLOT_CLEARING, tell_stuck},
+    {NOT_CLEAN,               EVENT_FORCE,              NULL,          SLOT_KILLING,  begin_kill},
+    /* clang-format on */
+};
+
+/* What no row names is news that came too late: a resource that dies while it is being stopped. */
+static void step(struct group *group, struct group_slot *slot, enum slot_event event)
+{
+	for (size_t i = 0; i < sizeof transitions / sizeof transitions[0]; i++) {
+		const struct transition *row = &transitions[i];
+		if ((row->from & 1U << slot->state) == 0 || (row->on & event) == 0)
+			continue;
+		if (row->when != NULL && !row->when(group, slot))
+			continue;
+		if (slot->state != row->to) {
+			slot->since = group->now;
+			slot->is_start_adopted = event == EVENT_BEGUN;
+		}
+		slot->state = row->to;
+		if (row->then != NULL)
+			row->then(group, slot);
+		return;
+	}
+}
+
+static void stop_pending(struct group *group)
+{
+	if (group->has_followers && !group->followers_are_down && group_interrupts_followers(group))
+		return;
+	for (uint8_t i = group->count; i > 0; i--)
+		if (group->slots[i - 1].state == SLOT_PENDING &&
+		    (group->pinned >> (i - 1) & 1) == 0 &&
+		    !group_slot_must_wait(group->slots, group->count, i - 1))
+			step(group, &group->slots[i - 1], EVENT_FREE);
+}
+
+/* Once nothing else is awaited: an omitted resource may not start for a long time. */
+static void give_up_on_omitted(struct group *group)
+{
+	const struct group_slot *omitted = NULL;
+	for (uint8_t i = 0; i < group->count; i++) {
+		const struct group_slot *slot = &group->slots[i];
+		if ((group->awaited >> i & 1) == 0)
+			continue;
+		if (!slot->is_omitted || (slot->state != SLOT_DOWN && slot->state != SLOT_WAITING))
+			return;
+		omitted = slot;
+	}
+	abandon_restart(group, omitted);
+}
+
+static void settle_up(struct group *group)
+{
+	bool all_critical = true;
+	if (group->is_suspended)
+		return;
+	/* Nothing that is started here is up at once. */
+	const uint16_t blocked = group_slots_blocked(group->slots, group->count);
+	for (uint8_t i = 0; i < group->count; i++) {
+		struct group_slot *slot = &group->slots[i];
+		if ((blocked >> i & 1) == 0)
+			step(group, slot, EVENT_TURN);
+		all_critical = all_critical && (slot->state == SLOT_UP || !slot->options.critical);
+	}
+	give_up_on_omitted(group);
+	if (all_critical && group->phase == GROUP_STARTING) {
+		group->phase = GROUP_UP;
+		emit(group, ACT_STARTED, NULL);
+	}
+}
+
+static void settle_down(struct group *group)
+{
+	uint16_t needed = group_slots_needed(group->slots, group->count);
+	bool is_down = group->unconfirmed == 0;
+	for (uint8_t i = 0; i < group->count; i++)
+		if ((group->unconfirmed >> i & 1) != 0)
+			needed |= group->slots[i].options.needs;
+	for (uint8_t i = group->count; i > 0; i--) {
+		struct group_slot *slot = &group->slots[i - 1];
+		if (group->phase == GROUP_STOPPING && (needed >> (i - 1) & 1) == 0)
+			step(group, slot, EVENT_END);
+		is_down = is_down && slot->state == SLOT_DOWN;
+	}
+	if (!is_down)
+		return;
+	group->phase = GROUP_DOWN;
+	emit(group, ACT_RELEASED, NULL);
+	group->acts[group->act_count - 1].epoch = group->release_epoch;
+}
+
+static void settle(struct group *group)
+{
+	if (is_running(group) || (group->is_suspended && group->phase == GROUP_FAILED))
+		stop_pending(group);
+	if ((group->phase == GROUP_STARTING && !group->is_held) || group->phase == GROUP_UP)
+		settle_up(group);
+	else if (group->phase == GROUP_STOPPING || group->phase == GROUP_FORCING)
+		settle_down(group);
+}
+
+void group_init(struct group *group, const struct group_slot_options *options, uint8_t count)
+{
+	assert(count <= GROUP_SLOTS_MAX);
+	memset(group, 0, sizeof *group);
+	group->count = count;
+	for (uint8_t i = 0; i < count; i++) {
+		group->slots[i].options = options[i];
+		group->slots[i].until = INSTANT_NEVER;
+	}
+}
+
+void group_start(struct group *group, uint64_t epoch, struct instant now)
+{
+	group_adopt(group, epoch, (enum group_found[GROUP_SLOTS_MAX]){FOUND_NOTHING}, now);
+}
+
+void group_adopt(struct group *group, uint64_t epoch, const enum group_found *found,
+                 struct instant now)
+{
+	assert(group->phase == GROUP_DOWN);
+	group->now = now;
+	group->epoch = epoch;
+	group->phase = GROUP_STARTING;
+	for (uint8_t i = 0; i < group->count; i++) {
+		struct group_slot *slot = &group->slots[i];
+		assert(slot->state == SLOT_DOWN);
+		slot->was_up = slot->has_failed = slot->given_up = false;
+		slot->is_failed = slot->is_restarting = false;
+		slot->restarts = slot->recent_count = 0;
+		slot->cause = i;
+		if (found[i] == FOUND_UP || found[i] == FOUND_STARTING)
+			step(group, slot, found[i] == FOUND_UP ? EVENT_FOUND : EVENT_BEGUN);
+	}
+	for (uint8_t i = 0; i < group->count; i++)
+		if (found[i] == FOUND_REMAINS)
+			step(group, &group->slots[i], EVENT_REMAINS);
+	settle(group);
+}
+
+static void forgive(struct group *group, struct group_slot *slot)
+{
+	if (slot->given_up)
+		slot->recent_count = 0;
+	slot->given_up = false;
+	if (slot->state == SLOT_WAITING)
+		slot->until = group->now;
+}
+
+/* What failed while the group waited for its release has left its dependents alone. */
+static void resume_restarts(struct group *group)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].state == SLOT_PENDING && group->slots[i].is_restarting)
+			schedule(group, &group->slots[i]);
+}
+
+void group_restart(struct group *group, uint16_t slots, struct instant now)
+{
+	assert(group_is_active(group) && group->awaited == 0);
+	assert(slots != 0 && slots >> group->count == 0);
+	group->now = now;
+	for (uint8_t i = 0; i < group->count; i++)
+		slots |= (uint16_t)((group->slots[i].state == SLOT_BROKEN) << i);
+	group->awaited = slots;
+	if (group->phase == GROUP_FAILED) {
+		group->phase = GROUP_STARTING;
+		resume_restarts(group);
+	}
+	for (uint8_t i = 0; i < group->count; i++) {
+		if ((slots >> i & 1) == 0)
+			continue;
+		group->slots[i].cause = i;
+		forgive(group, &group->slots[i]);
+		step(group, &group->slots[i], EVENT_RESTART);
+	}
+	settle(group);
+}
+
+void group_defer(struct group *group, uint8_t index, struct instant now)
+{
+	struct group_slot *slot = &group->slots[index];
+	assert(slot->state == SLOT_STARTING);
+	group->now = now;
+	slot->until = INSTANT_NEVER;
+	slot->has_failed = true;
+	slot->is_restarting = slot->is_restarting && slot->options.critical;
+	if (slot->options.critical || (group->awaited & bit_of(group, slot)) != 0)
+		abandon_restart(group, slot);
+	settle(group);
+}
+
+void group_resume(struct group *group, uint8_t index, struct instant now)
+{
+	struct group_slot *slot = &group->slots[index];
+	assert(slot->state == SLOT_STARTING);
+	group->now = slot->since = now;
+	slot->until = after(group, slot->options.start_timeout);
+}
+
+uint16_t group_retry(struct group *group, uint16_t slots, struct instant now)
+{
+	uint16_t retried = 0;
+	group->now = now;
+	for (uint8_t i = 0; i < group->count && is_running(group); i++) {
+		if ((slots >> i & 1) == 0 || !group->slots[i].given_up)
+			continue;
+		forgive(group, &group->slots[i]);
+		retried |= (uint16_t)(1U << i);
+	}
+	settle(group);
+	return retried;
+}
+
+/* What the group believes to be down may have been started by hand, so a release stops it, too.
+ * While the group is held, what it has not started is not its own yet. */
+static void distrust_down(struct group *group)
+{
+	for (uint8_t i = 0; i < group->count; i++) {
+		struct group_slot *slot = &group->slots[i];
+		if (slot->state == SLOT_WAITING || (slot->state == SLOT_DOWN && !group->is_held))
+			step(group, slot, EVENT_DOUBT);
+	}
+}
+
+static void interrupt(struct group *group, struct group_slot *slot)
+{
+	if (slot->state != SLOT_STARTING && slot->state != SLOT_UP && slot->state != SLOT_BROKEN)
+		return;
+	slot->cause = GROUP_NO_SLOT;
+	step(group, slot, EVENT_RESTART);
+}
+
+void group_interrupt(struct group *group, uint8_t slot, struct instant now)
+{
+	assert(slot < group->count);
+	group->now = now;
+	if (is_running(group))
+		interrupt(group, &group->slots[slot]);
+	settle(group);
+}
+
+void group_suspend(struct group *group, bool is_suspended, struct instant now)
+{
+	group->now = now;
+	group->is_suspended = is_suspended;
+	for (uint8_t i = 0; i < group->count && is_suspended && group_is_active(group); i++)
+		interrupt(group, &group->slots[i]);
+	settle(group);
+}
+
+static void force_all(struct group *group, bool addresses)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].options.is_address == addresses)
+			step(group, &group->slots[i], EVENT_FORCE);
+}
+
+void group_release(struct group *group, uint64_t epoch, bool forced, struct span limit,
+                   struct instant now)
+{
+	group->now = now;
+	group->release_epoch = epoch;
+	abandon_restart(group, NULL);
+	if (group_is_active(group))
+		distrust_down(group);
+	if (forced) {
+		group->phase = GROUP_FORCING;
+		group->limit = limit;
+		group->unconfirmed = 0;
+		/* Clients must not reach this node any more, whatever the rest takes. */
+		force_all(group, true);
+		force_all(group, false);
+	} else if (group->phase != GROUP_FORCING) {
+		group->phase = GROUP_STOPPING;
+	}
+	settle(group);
+}
+
+void group_confirm(struct group *group, uint8_t index, bool is_down, struct instant now)
+{
+	assert(index < group->count);
+	struct group_slot *slot = &group->slots[index];
+	if (group->phase != GROUP_STOPPING || slot->state != SLOT_DOWN)
+		return;
+	group->now = now;
+	group->unconfirmed &= (uint16_t)~bit_of(group, slot);
+	if (is_down)
+		slot->seen_down_at = now;
+	else
+		step(group, slot, EVENT_DOUBT);
+	settle(group);
+}
+
+void group_report(struct group *group, uint8_t slot, enum group_report report, struct instant now)
+{
+	static const enum slot_event events[] = {
+	    [REPORT_UP] = EVENT_UP,
+	    [REPORT_FAILED] = EVENT_BROKE,
+	    [REPORT_REFUSED] = EVENT_REFUSED,
+	    [REPORT_DOWN] = EVENT_GONE,
+	};
+	assert(slot < group->count);
+	group->now = now;
+	step(group, &group->slots[slot], events[report]);
+	settle(group);
+}
+
+void group_tick(struct group *group, struct instant now)
+{
+	group->now = now;
+	for (uint8_t i = 0; i < group->count; i++) {
+		struct group_slot *slot = &group->slots[i];
+		if (slot->state != SLOT_WAITING && instant_reached(now, slot->until))
+			step(group, slot, EVENT_LATE);
+	}
+	settle(group);
+}
+
+bool group_is_active(const struct group *group)
+{
+	return is_running(group) || group->phase == GROUP_FAILED;
+}
+
+bool group_is_up(const struct group *group)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].options.critical && group->slots[i].state != SLOT_UP)
+			return false;
+	return group->phase == GROUP_UP && !group->is_suspended;
+}
+
+bool group_is_idle(const struct group *group)
+{
+	for (uint8_t i = 0; i < group->count; i++)
+		if (group->slots[i].state != SLOT_DOWN && group->slots[i].state != SLOT_WAITING)
+			return false;
+	return group->is_suspended || !group_is_active(group);
+}
+
+bool group_interrupts_followers(const struct group *group)
+{
+	bool interrupts = group->is_suspended;
+	for (uint8_t i = 0; i < group->count; i++)
+		interrupts = interrupts || (group->slots[i].is_restarting &&
+		                            group->slots[i].options.restarts_followers);
+	return interrupts && group_is_active(group);
+}
+
+struct instant group_deadline(const struct group *group)
+{
+	struct instant deadline = INSTANT_NEVER;
+	for (uint8_t i = 0; i < group->count; i++) {
+		const struct group_slot *slot = &group->slots[i];
+		/* One that waited long enough and was not started waits for others now. */
+		if (slot->state == SLOT_WAITING && instant_reached(group->now, slot->until))
+			continue;
+		deadline = instant_earlier(deadline, slot->until);
+	}
+	return deadline;
+}
+
+bool group_next(struct group *group, struct group_act *act)
+{
+	if (group->act_count == 0)
+		return false;
+	*act = group->acts[0];
+	group->act_count--;
+	memmove(group->acts, group->acts + 1, group->act_count * sizeof group->acts[0]);
+	return true;
+}

@@ -1,0 +1,569 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The role says what it wants, and `proceed` runs what is due whenever nothing runs. The command is
+ * a task of a resource that exists only here, and so is recorded, logged and killed like any other.
+ */
+#include "daemon/resource/engine/hook.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "config/hook.h"
+#include "config/print.h"
+#include "daemon/base/timer.h"
+#include "daemon/io/file.h"
+#include "daemon/resource/callbacks.h"
+#include "daemon/resource/leftover.h"
+#include "daemon/resource/run_file.h"
+#include "daemon/resource/task.h"
+#include "daemon/run/account.h"
+
+/*
+ * In the run directory a file for each role, with one line: a version, the epoch, and 0 or 1. In
+ * the state directory one file, with a line for each debt: the role and the epoch. So the state
+ * file, which has the same thread, never waits for more than one write.
+ */
+
+enum { LINE_BYTES = 64, FILE_NAME_BYTES = NAME_BYTES + 8 };
+
+static_assert(NAME_BYTES + sizeof "18446744073709551615\n" <= LINE_BYTES, "a debt fits a line");
+
+struct entry {
+	char name[NAME_BYTES];
+	uint64_t epoch;
+	bool is_changed;     /* since the last write began */
+	bool is_in_write;    /* the write under way has a change of it */
+	struct timer *timer; /* borrowed; NULL: nobody watches */
+};
+
+struct hook_debts {
+	uv_loop_t *loop;
+	struct log *log;
+	const char *run_dir;
+	char path[FILE_PATH_BYTES];
+	bool is_closed; /* freed when the thread is done */
+
+	uv_work_t work;
+	bool is_writing; /* the thread has the next two */
+	char text[ROLES_MAX * LINE_BYTES];
+	struct error error;
+
+	uint8_t count;
+	struct entry entries[]; /* one for each role */
+};
+
+/* The state directory. */
+
+static void save(struct hook_debts *debts);
+
+static void write_file(uv_work_t *work)
+{
+	struct hook_debts *debts = work->data;
+	debts->error.code = file_replace(debts->path, (const uint8_t *)debts->text,
+	                                 strlen(debts->text), &debts->error);
+}
+
+/* After a failure, the next change has it written again. */
+static void file_written(uv_work_t *work, int status)
+{
+	struct hook_debts *debts = work->data;
+	bool is_behind = false;
+	(void)status; /* it is never cancelled */
+	debts->is_writing = false;
+	if (debts->error.code != CODE_OK)
+		log_write(debts->log, LEVEL_WARNING,
+		          "hooks: %s; a reboot may lose or repeat after-stop", debts->error.text);
+	for (uint8_t r = 0; r < debts->count; r++) {
+		struct entry *entry = &debts->entries[r];
+		if (entry->is_in_write && entry->timer != NULL)
+			timer_set(entry->timer, (struct span){0});
+		entry->is_in_write = false;
+		is_behind = is_behind || entry->is_changed;
+	}
+	if (is_behind)
+		save(debts);
+	if (debts->is_closed)
+		hook_debts_close(debts);
+}
+
+static void save(struct hook_debts *debts)
+{
+	char *end = debts->text;
+	*end = '\0';
+	for (uint8_t r = 0; r < debts->count; r++) {
+		struct entry *entry = &debts->entries[r];
+		entry->is_in_write = entry->is_changed;
+		entry->is_changed = false;
+		if (entry->epoch != 0)
+			end += snprintf(end, LINE_BYTES, "%s %" PRIu64 "\n", entry->name,
+			                entry->epoch);
+	}
+	debts->is_writing = true;
+	int failed = uv_queue_work(debts->loop, &debts->work, write_file, file_written);
+	assert(failed == 0);
+}
+
+static void store(struct hook_debts *debts, uint8_t role, uint64_t epoch)
+{
+	struct entry *entry = &debts->entries[role];
+	if (entry->epoch == epoch)
+		return;
+	entry->epoch = epoch;
+	entry->is_changed = true;
+	if (!debts->is_writing)
+		save(debts);
+}
+
+static void take_line(struct hook_debts *debts, const char *line)
+{
+	for (uint8_t r = 0; r < debts->count; r++) {
+		struct entry *entry = &debts->entries[r];
+		const size_t length = strlen(entry->name);
+		if (strncmp(line, entry->name, length) == 0 && line[length] == ' ')
+			entry->epoch = strtoull(line + length, NULL, 10);
+	}
+}
+
+static void read_file(struct hook_debts *debts)
+{
+	struct error error;
+	size_t length = 0;
+	const enum code code = file_read_own(debts->path, (uint8_t *)debts->text,
+	                                     sizeof debts->text - 1, &length, &error);
+	if (code != CODE_OK && code != CODE_NOT_FOUND)
+		log_write(debts->log, LEVEL_WARNING, "hooks: %s", error.text);
+	debts->text[code == CODE_OK ? length : 0] = '\0';
+	for (const char *line = debts->text, *end; (end = strchr(line, '\n')) != NULL;
+	     line = end + 1)
+		take_line(debts, line);
+}
+
+/* The run directory. */
+
+static void name_of(const struct entry *entry, char name[FILE_NAME_BYTES])
+{
+	(void)snprintf(name, FILE_NAME_BYTES, "hook.%s", entry->name);
+}
+
+struct hook_debt hook_debt_find(struct hook_debts *debts, uint8_t role)
+{
+	char name[FILE_NAME_BYTES], path[FILE_PATH_BYTES], line[LINE_BYTES] = "", digit;
+	uint64_t epoch;
+	size_t length;
+	name_of(&debts->entries[role], name);
+	if (file_path(path, debts->run_dir, name, NULL) != CODE_OK ||
+	    file_read_own(path, (uint8_t *)line, sizeof line - 1, &length, NULL) != CODE_OK ||
+	    sscanf(line, "failoverd-hook 1 %" SCNu64 " %c", &epoch, &digit) != 2)
+		return (struct hook_debt){.epoch = debts->entries[role].epoch};
+	store(debts, role, epoch); /* the last incarnation may have ended before its write */
+	return (struct hook_debt){epoch, digit == '1'};
+}
+
+void hook_debt_record(struct hook_debts *debts, uint8_t role, struct hook_debt debt)
+{
+	char name[FILE_NAME_BYTES], line[LINE_BYTES];
+	struct error error;
+	const int length = snprintf(line, sizeof line, "failoverd-hook 1 %" PRIu64 " %d\n",
+	                            debt.epoch, debt.is_prepared);
+	name_of(&debts->entries[role], name);
+	if (run_file_replace(debts->run_dir, name, line, (size_t)length, &error) != CODE_OK)
+		log_write(debts->log, LEVEL_WARNING, "%s", error.text);
+	store(debts, role, debt.epoch);
+}
+
+bool hook_debt_is_pending(const struct hook_debts *debts, uint8_t role)
+{
+	return debts->entries[role].is_changed || debts->entries[role].is_in_write;
+}
+
+void hook_debt_watch(struct hook_debts *debts, uint8_t role, struct timer *timer)
+{
+	debts->entries[role].timer = timer;
+}
+
+static bool has_hooks(const struct config *config)
+{
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (hook_limit(config, r).ns > 0)
+			return true;
+	return false;
+}
+
+enum code hook_debts_open(struct hook_debts **debts, const struct resource_site *site,
+                          const char *state_dir, struct error *error)
+{
+	const struct setup *setup = &site->config->setup;
+	if (!has_hooks(site->config))
+		return CODE_OK;
+	struct hook_debts *made =
+	    calloc(1, sizeof *made + setup->role_count * sizeof(struct entry));
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	const enum code code = file_path(made->path, state_dir, "hooks", error);
+	if (code != CODE_OK) {
+		free(made);
+		return code;
+	}
+	made->loop = site->loop;
+	made->log = site->log;
+	made->run_dir = site->run_dir;
+	made->work.data = made;
+	made->count = setup->role_count;
+	for (uint8_t r = 0; r < made->count; r++)
+		memcpy(made->entries[r].name, setup->roles[r].name, NAME_BYTES);
+	read_file(made);
+	*debts = made;
+	return CODE_OK;
+}
+
+void hook_debts_close(struct hook_debts *debts)
+{
+	if (debts == NULL)
+		return;
+	debts->is_closed = true;
+	if (!debts->is_writing)
+		free(debts);
+}
+
+/* Without the right to act: it comes back within a round trip, or a release comes instead. */
+static const struct span REFUSED_DELAY = {20 * 1000000LL};
+/* How long a start waits until its debt is on the disk: a role matters more than its hook. */
+static const struct span DISK_LIMIT = {1000 * 1000000LL};
+/* Before a failed `after-stop` is repeated. The node is not ready meanwhile, so the pause stays
+ * short enough for a person who mends the cause and waits. */
+static const struct span REST_FIRST = {1000 * 1000000LL}, REST_LIMIT = {30000 * 1000000LL};
+
+enum hook_event { BEFORE_START, AFTER_STOP }; /* index of hook_parts */
+
+struct hook {
+	struct hook_options options;
+	struct config_resource config; /* has only a name */
+	struct resource resource;
+	struct user user;
+	bool has_user;        /* false: as the daemon */
+	struct error no_user; /* CODE_OK, or why no run is possible */
+
+	struct hook_debt debt;
+	bool is_due;     /* the role is down since that start */
+	uint64_t wanted; /* the epoch of a start that waits for its answer; 0: none */
+	bool is_awaited; /* a release waits for its answer */
+	bool is_forced;
+	bool is_unbegun;           /* `before-start` waits for the disk: nothing is owed yet */
+	struct instant not_before; /* the end of that wait, or of the rest after a failure */
+	struct span rest;
+	char failure[DETAIL_BYTES]; /* of the `after-stop` that is due; "": none */
+	struct occasion occasions[AFTER_STOP + 1];
+
+	struct task *task;          /* owned; NULL: nothing is left of the last run */
+	enum hook_event event;      /* of that run */
+	bool is_over;               /* what is left of it is being killed */
+	struct timer *next, *limit; /* owned */
+};
+
+static const struct resource_ops ops = {.parts = hook_parts};
+
+static struct span limit_of(const struct hook *hook)
+{
+	return hook_limit(hook->options.site->config, hook->options.role);
+}
+
+static void set_debt(struct hook *hook, struct hook_debt debt)
+{
+	hook->debt = debt;
+	hook->is_due = hook->is_unbegun = false;
+	hook_debt_record(hook->options.debts, hook->options.role, debt);
+}
+
+static bool has_failed(const struct hook *hook)
+{
+	return hook->failure[0] != '\0';
+}
+
+static void answer_start(struct hook *hook, const char *problem)
+{
+	hook->wanted = 0;
+	hook->options.prepared(hook->options.context, problem);
+}
+
+/* After each change: answers a release that need not wait any longer, and has `proceed` called. */
+static void settle(struct hook *hook)
+{
+	const bool acts_as_owner = hook->task != NULL && hook->event == BEFORE_START;
+	const bool is_first_run_due = hook->is_due && !has_failed(hook);
+	timer_set(hook->next, (struct span){0});
+	if (!hook->is_awaited || acts_as_owner || (is_first_run_due && !hook->is_forced))
+		return;
+	hook->is_awaited = false;
+	hook->options.released(hook->options.context);
+}
+
+/* With all that it has left. */
+static void end_run(struct hook *hook)
+{
+	hook->is_over = true;
+	if (hook->task != NULL)
+		task_kill(hook->task);
+}
+
+static void after_stop_succeeded(struct hook *hook)
+{
+	set_debt(hook, (struct hook_debt){0});
+	if (!has_failed(hook))
+		return;
+	log_write(hook->options.site->log, LEVEL_INFO, "%s: hook after-stop has succeeded",
+	          hook->resource.role);
+	hook->failure[0] = '\0';
+	hook->options.fitness(hook->options.context);
+}
+
+/* It stays due. Not in the queue of notifications: from there it could run after the next
+ * `before-start`, and undo that. */
+static void after_stop_failed(struct hook *hook, const char *problem)
+{
+	char failure[DETAIL_BYTES], refusal[DETAIL_BYTES + 16];
+	(void)snprintf(failure, sizeof failure, "hook after-stop: %.140s", problem);
+	hook->rest = has_failed(hook) ? span_times(hook->rest, 2) : REST_FIRST;
+	if (hook->rest.ns > REST_LIMIT.ns)
+		hook->rest = REST_LIMIT;
+	hook->not_before = instant_plus(platform_now(), hook->rest);
+	if (strcmp(failure, hook->failure) != 0) {
+		log_write(hook->options.site->log, LEVEL_ERROR,
+		          "%s: %s; the role cannot start here until a repetition succeeds",
+		          hook->resource.role, failure);
+		memcpy(hook->failure, failure, sizeof failure);
+		hook->options.fitness(hook->options.context);
+	}
+	(void)snprintf(refusal, sizeof refusal, "has to follow %s", failure);
+	if (hook->wanted != 0)
+		answer_start(hook, refusal);
+}
+
+static void on_ended(void *context, const char *problem)
+{
+	struct hook *hook = context;
+	if (hook->is_over)
+		return;
+	end_run(hook);
+	if (hook->event == BEFORE_START) {
+		set_debt(hook, (struct hook_debt){hook->wanted, problem == NULL});
+		answer_start(hook, problem);
+		return;
+	}
+	if (problem != NULL)
+		after_stop_failed(hook, problem);
+	else
+		after_stop_succeeded(hook);
+	settle(hook);
+}
+
+static void on_gone(void *context)
+{
+	struct hook *hook = context;
+	task_close(hook->task);
+	hook->task = NULL;
+	timer_stop(hook->limit);
+	settle(hook);
+}
+
+static void on_limit(void *context)
+{
+	struct hook *hook = context;
+	char limit[SPAN_TEXT_BYTES], problem[DETAIL_BYTES];
+	span_text(limit_of(hook), limit);
+	(void)snprintf(problem, sizeof problem, "took longer than %s (notify_wait)", limit);
+	timer_set(hook->limit, limit_of(hook));
+	if (!hook->is_over)
+		on_ended(hook, problem);
+	else if (hook->wanted != 0 && !task_is_gone(hook->task))
+		answer_start(hook, "the previous run was killed and is still there");
+	else if (hook->is_awaited && !task_is_gone(hook->task))
+		log_write(hook->options.site->log, LEVEL_ERROR,
+		          "%s: hook %s was killed and is still there: the release waits for it; "
+		          "does a disk hang?",
+		          hook->resource.role, hook_parts[hook->event].what);
+}
+
+/* Those that the command gets for all other events. */
+static void add_variables(void *context, struct task_environment *environment)
+{
+	const struct hook *hook = context;
+	task_environment_add(environment, "FAILOVERD_CLUSTER=%s",
+	                     hook->options.site->config->cluster);
+	task_environment_add(environment, "FAILOVERD_TIME=%" PRId64, (int64_t)time(NULL));
+	task_environment_add(environment, "FAILOVERD_TEXT=%s: %s", hook->resource.role,
+	                     hook->event == BEFORE_START ? "about to start" : "stopped");
+}
+
+static void run(struct hook *hook, enum hook_event event)
+{
+	const struct task_options options = {
+	    .resource = &hook->resource,
+	    .what = hook_parts[event].what,
+	    .event = hook_parts[event].what,
+	    .command = hook_command(hook->options.site->config, hook->options.role),
+	    .user = hook->has_user ? &hook->user : NULL,
+	    .add_variables = add_variables,
+	    .context = hook,
+	};
+	const struct task_events events = {.context = hook, .ended = on_ended, .gone = on_gone};
+	struct error error = hook->no_user;
+	hook->event = event;
+	hook->is_over = hook->is_unbegun = false;
+	hook->resource.epoch = hook->debt.epoch;
+	hook->resource.occasion = hook->occasions[event];
+	log_write(hook->options.site->log, LEVEL_INFO, "%s: running hook %s", hook->resource.role,
+	          options.event);
+	if (error.code == CODE_OK && task_start(&hook->task, &options, &events, &error) == CODE_OK)
+		timer_set(hook->limit, limit_of(hook));
+	else
+		on_ended(hook, error.text);
+}
+
+/* True: `proceed` is called again by then. */
+static bool is_too_early(struct hook *hook)
+{
+	const struct instant now = platform_now();
+	if (!instant_before(now, hook->not_before))
+		return false;
+	timer_set(hook->next, instant_since(hook->not_before, now));
+	return true;
+}
+
+/* The debt is on the disk first, or a power cut would lose it. */
+static void begin(struct hook *hook)
+{
+	if (hook->debt.epoch != hook->wanted) {
+		set_debt(hook, (struct hook_debt){.epoch = hook->wanted});
+		hook->is_unbegun = true;
+		hook->not_before = instant_plus(platform_now(), DISK_LIMIT);
+	}
+	if (hook->is_unbegun && hook_debt_is_pending(hook->options.debts, hook->options.role)) {
+		if (is_too_early(hook))
+			return;
+		log_write(hook->options.site->log, LEVEL_WARNING,
+		          "%s: the disk is slow: starting although a power cut may lose after-stop",
+		          hook->resource.role);
+	}
+	run(hook, BEFORE_START);
+}
+
+static void proceed(void *context)
+{
+	struct hook *hook = context;
+	const struct runner_hooks *daemon = hook->options.site->hooks;
+	if (hook->task != NULL || (!hook->is_due && hook->wanted == 0))
+		return;
+	if (hook->is_due) {
+		if (!has_failed(hook) || hook->wanted != 0 || !is_too_early(hook))
+			run(hook, AFTER_STOP);
+	} else if (daemon->may_act(daemon->context, hook->options.role)) {
+		begin(hook);
+	} else {
+		timer_set(hook->next, REFUSED_DELAY);
+	}
+}
+
+void hook_start(struct hook *hook, uint64_t epoch, struct occasion occasion)
+{
+	hook->wanted = epoch;
+	hook->occasions[BEFORE_START] = occasion;
+	hook->is_awaited = hook->is_forced = false;
+	settle(hook);
+}
+
+bool hook_adopt(struct hook *hook, uint64_t epoch, struct occasion occasion, bool has_begun)
+{
+	const bool is_same = hook->debt.epoch == epoch;
+	if (has_begun || (is_same && hook->debt.is_prepared)) {
+		set_debt(hook, (struct hook_debt){epoch, true});
+		return false;
+	}
+	hook->is_due = hook->is_due && !is_same;
+	hook_start(hook, epoch, occasion);
+	return true;
+}
+
+void hook_release(struct hook *hook, struct occasion occasion, bool forced)
+{
+	hook->wanted = 0;
+	hook->is_forced = hook->is_forced || forced;
+	if (!hook->is_due) /* else it is that of an earlier release */
+		hook->occasions[AFTER_STOP] = occasion;
+	if (hook->is_unbegun)
+		set_debt(hook, (struct hook_debt){0});
+	if (hook->event == BEFORE_START)
+		end_run(hook);
+}
+
+void hook_down(struct hook *hook)
+{
+	hook->is_due = hook->debt.epoch != 0;
+	hook->is_awaited = true;
+	settle(hook);
+}
+
+const char *hook_obstacle(const struct hook *hook)
+{
+	if (hook == NULL)
+		return NULL;
+	if (hook->no_user.code != CODE_OK)
+		return hook->no_user.text;
+	return has_failed(hook) ? hook->failure : NULL;
+}
+
+static void make_resource(struct hook *hook)
+{
+	const struct resource_site *site = hook->options.site;
+	const struct setup_role *role = &site->config->setup.roles[hook->options.role];
+	char *name = hook->config.name;
+	if (snprintf(name, NAME_BYTES, "%s@hook", role->name) >= NAME_BYTES)
+		(void)snprintf(name, NAME_BYTES, "%" PRIx64 "@hook", role->id);
+	hook->resource = (struct resource){.config = &hook->config,
+	                                   .site = site,
+	                                   .ops = &ops,
+	                                   .role = role->name,
+	                                   .role_id = role->id};
+	hook->no_user.code = account_become(site->config->notify_user, site->self, &hook->user,
+	                                    &hook->has_user, &hook->no_user);
+}
+
+enum code hook_open(struct hook **hook, const struct hook_options *options, struct error *error)
+{
+	const struct resource_site *site = options->site;
+	if (hook_limit(site->config, options->role).ns == 0)
+		return CODE_OK;
+	struct hook *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->options = *options;
+	made->next = timer_open(site->loop, proceed, made);
+	made->limit = timer_open(site->loop, on_limit, made);
+	if (made->next == NULL || made->limit == NULL) {
+		hook_close(made);
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	}
+	make_resource(made);
+	made->debt = hook_debt_find(options->debts, options->role);
+	hook_debt_watch(options->debts, options->role, made->next);
+	made->is_due = made->debt.epoch != 0;
+	made->occasions[AFTER_STOP] = (struct occasion){"cleanup", ""};
+	settle(made);
+	*hook = made;
+	return CODE_OK;
+}
+
+void hook_close(struct hook *hook)
+{
+	if (hook == NULL)
+		return;
+	end_run(hook);
+	task_close(hook->task);
+	hook_debt_watch(hook->options.debts, hook->options.role, NULL);
+	timer_close(hook->next);
+	timer_close(hook->limit);
+	free(hook);
+}

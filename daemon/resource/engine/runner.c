@@ -1,0 +1,733 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * All roles of this node that need resources: opens them, hands them news of the network, and has
+ * their hooks called from the loop.
+ */
+#include "daemon/resource/engine/runner.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/hook.h"
+#include "config/plain.h"
+#include "config/print.h"
+#include "config/type.h"
+#include "daemon/enforce/address_lifetime.h"
+#include "daemon/resource/engine/hook.h"
+#include "daemon/resource/engine/role.h"
+#include "daemon/resource/engine/shared.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/resource/probe/probe.h"
+#include "daemon/resource/tracking.h"
+
+struct runner {
+	struct role_site site; /* first: tell_soon finds the runner by it */
+	struct user self;
+	struct shared *shared;             /* the list of shared.c */
+	struct network_listener *listener; /* owned */
+	uv_idle_t teller;
+	bool is_open;     /* the handle */
+	bool has_remains; /* of an earlier configuration, or has had some */
+	bool tells_more;  /* after the role whose hooks are being called */
+	void (*closed)(void *context);
+	void *closed_context;
+	uint8_t role_count;
+	struct local_role roles[]; /* those of config, in its order */
+};
+
+static void on_tell(uv_idle_t *teller)
+{
+	struct runner *runner = teller->data;
+	uint8_t last = 0;
+	uv_idle_stop(teller); /* a hook may start it again */
+	if (runner->site.followers_are_due) {
+		runner->site.followers_are_due = false;
+		role_followers_update(runner->roles, runner->role_count);
+	}
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		last = role_has_news(&runner->roles[i]) ? i : last;
+	for (uint8_t i = 0; i < runner->role_count; i++) {
+		runner->tells_more = i < last;
+		role_tell(&runner->roles[i]);
+	}
+}
+
+static void tell_soon(struct role_site *site)
+{
+	struct runner *runner = (struct runner *)site;
+	/* An idle handle runs before the loop sleeps again: no delay anybody could measure. */
+	uv_idle_start(&runner->teller, on_tell);
+}
+
+bool runner_has_news(const struct runner *runner)
+{
+	return runner->tells_more || uv_is_active((const uv_handle_t *)&runner->teller) != 0;
+}
+
+static void hear(void *context, const struct network_change *change)
+{
+	struct runner *runner = context;
+	const struct runner_hooks *hooks = &runner->site.hooks;
+	if (hooks->network != NULL)
+		hooks->network(hooks->context, change);
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		role_hear(&runner->roles[i], change);
+}
+
+void runner_explain(struct runner *runner, uint8_t role, const char *reason,
+                    const char *previous_owner)
+{
+	assert(role < runner->role_count);
+	runner->roles[role].occasion = (struct occasion){reason, previous_owner};
+}
+
+static bool may_expect(const struct runner *runner, uint8_t role, struct instant now)
+{
+	unsigned others = 0;
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		if (i != role && instant_before(now, runner->roles[i].expected_until))
+			others++;
+	return others < RUNNER_EXPECTED_MAX;
+}
+
+/* One resource only: the loop waits while a process is made. */
+void runner_expect(struct runner *runner, uint8_t role, struct span limit)
+{
+	const struct instant now = platform_now();
+	assert(role < runner->role_count);
+	if (!may_expect(runner, role, now))
+		return;
+	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
+		struct resource *resource = &runner->roles[role].resources[i];
+		if (resource->ops->expect != NULL) {
+			runner->roles[role].expected_until = instant_plus(now, limit);
+			resource->ops->expect(resource, limit);
+			return;
+		}
+	}
+}
+
+void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch)
+{
+	assert(role < runner->role_count);
+	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
+		struct resource *resource = &runner->roles[role].resources[i];
+		if (resource->ops->prepare != NULL)
+			resource->ops->prepare(resource, epoch);
+	}
+}
+
+void runner_start(struct runner *runner, uint8_t role, uint64_t epoch)
+{
+	assert(role < runner->role_count);
+	role_start(&runner->roles[role], epoch);
+}
+
+/* Records and the guard's ledger know a resource by its name. */
+static bool is_name_retiring(const struct runner *runner, const struct resource *resource)
+{
+	for (uint8_t r = 0; r < runner->role_count; r++)
+		for (uint8_t i = 0;
+		     runner->roles[r].is_retiring && i < runner->roles[r].group.count; i++) {
+			const struct resource *other = &runner->roles[r].resources[i];
+			if (shared_behind(other) != shared_behind(resource) &&
+			    strcmp(other->config->name, resource->config->name) == 0)
+				return true;
+		}
+	return false;
+}
+
+/* It would start beneath them, unless it runs for another role already. */
+static bool has_outgoing_dependents(const struct role_site *site, const struct resource *resource)
+{
+	return !shared_runs(resource) &&
+	       outgoing_restarts_with(site->outgoing, resource->config->name);
+}
+
+static bool is_blocked(struct role_site *site, uint8_t index)
+{
+	const struct runner *runner = (struct runner *)site;
+	const struct local_role *role = &runner->roles[index];
+	if (role->is_retiring || outgoing_holds_role(site->outgoing, index))
+		return true;
+	/* What it has adopted in place of its own outgoing ones is not down, but waiting. */
+	for (uint8_t i = 0; outgoing_has_role(site->outgoing, index) && i < role->group.count; i++)
+		if (role->group.slots[i].state == SLOT_WAITING &&
+		    !role->group.slots[i].is_omitted &&
+		    outgoing_collides(site->outgoing, role->resources[i].config))
+			return true;
+	for (uint8_t i = 0; runner->has_remains && i < role->group.count; i++)
+		if (role->group.slots[i].state == SLOT_DOWN &&
+		    ((outgoing_collides(site->outgoing, role->resources[i].config) &&
+		      !(role->group.slots[i].is_omitted &&
+		        outgoing_failed(site->outgoing, index) != NULL)) ||
+		     has_outgoing_dependents(site, &role->resources[i]) ||
+		     is_name_retiring(runner, &role->resources[i])))
+			return true;
+	return false;
+}
+
+static void resume_all(struct role_site *site)
+{
+	struct runner *runner = (struct runner *)site;
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		role_resume(&runner->roles[i]);
+}
+
+static void on_outgoing_gone(void *context)
+{
+	resume_all(context);
+}
+
+static void on_outgoing_stopping(void *context)
+{
+	struct runner *runner = context;
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		role_record_service(&runner->roles[i]);
+}
+
+static void on_outgoing_failed(void *context, const struct resource *resource, bool is_fatal)
+{
+	struct runner *runner = context;
+	role_hear_outgoing(&runner->roles[resource_role(resource)], resource, is_fatal);
+}
+
+/* As for other resources, only a release that hangs is escalated. */
+static void on_outgoing_stuck(void *context, uint8_t role)
+{
+	const struct runner *runner = context;
+	const struct runner_hooks *hooks = &runner->site.hooks;
+	if (hooks->stuck != NULL && runner->roles[role].is_release_due &&
+	    !role_is_maintained(&runner->roles[role], MAINTENANCE_ROLE))
+		hooks->stuck(hooks->context, role);
+}
+
+/* A shared resource that ran for a role which does not have it any more. */
+static void hand_over(struct runner *runner, struct transition_step *step, uint64_t epoch)
+{
+	const struct setup_role *role = &runner->site.config->setup.roles[step->role];
+	if (strcmp(step->record.role, role->name) == 0)
+		return;
+	run_tracking_hand_over(&(struct resource){.config = step->config,
+	                                          .site = &runner->site.resources,
+	                                          .ops = resource_kind(step->config->type),
+	                                          .role = role->name,
+	                                          .role_id = role->id,
+	                                          .epoch = epoch});
+	memcpy(step->record.role, role->name, sizeof step->record.role);
+	step->record.epoch = epoch;
+}
+
+enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error)
+{
+	struct role_site *site = &runner->site;
+	const struct runner_cleaning asked = {.adopted = adopted};
+	const struct cleaning cleaning = {
+	    .asked = &asked, .config = site->config, .site = site->resources};
+	const struct outgoing_events events = {runner, on_outgoing_gone, on_outgoing_failed,
+	                                       on_outgoing_stuck, on_outgoing_stopping};
+	struct transition transition;
+	assert(site->outgoing == NULL);
+	enum code code = transition_make(&transition, &cleaning, error);
+	for (size_t i = 0; code == CODE_OK && i < transition.count; i++)
+		hand_over(runner, &transition.steps[i], adopted[transition.steps[i].role]);
+	if (code == CODE_OK)
+		code =
+		    outgoing_open(&site->outgoing, &site->resources, &transition, &events, error);
+	transition_clear(&transition);
+	for (uint8_t r = 0; r < runner->role_count; r++) {
+		runner->roles[r].is_retiring =
+		    adopted[r] != 0 && site->config->setup.roles[r].retired;
+		runner->has_remains |= runner->roles[r].is_retiring || site->outgoing != NULL;
+	}
+	return code;
+}
+
+bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource)
+{
+	return outgoing_collides(runner->site.outgoing, resource);
+}
+
+const char *runner_unstopped(const struct runner *runner, uint8_t role)
+{
+	const struct resource *failed = outgoing_failed(runner->site.outgoing, role);
+	return failed == NULL || runner->roles[role].is_releasing ? NULL : failed->config->name;
+}
+
+enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error)
+{
+	assert(role < runner->role_count);
+	return role_adopt(&runner->roles[role], epoch, error);
+}
+
+void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool forced,
+                    struct span limit)
+{
+	assert(role < runner->role_count);
+	role_release(&runner->roles[role], epoch, forced, limit);
+}
+
+/* GROUP_NO_SLOT: the role does not have it on this node. */
+static uint8_t slot_of(const struct local_role *role, uint8_t resource)
+{
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (role->site->config->roles[role->index].resources[i] == resource)
+			return i;
+	return GROUP_NO_SLOT;
+}
+
+void runner_watch(struct runner *runner, uint8_t resource)
+{
+	for (uint8_t r = 0; r < runner->role_count; r++)
+		runner->roles[r].group.watched |=
+		    (uint16_t)(1U << slot_of(&runner->roles[r], resource));
+}
+
+enum release_need runner_release_need(const struct runner *runner, uint8_t resource)
+{
+	enum release_need need = RELEASE_NEEDS_NOTHING;
+	for (uint8_t r = 0; r < runner->role_count; r++) {
+		const struct group *group = &runner->roles[r].group;
+		const uint8_t slot = group->phase == GROUP_STOPPING
+		                         ? slot_of(&runner->roles[r], resource)
+		                         : GROUP_NO_SLOT;
+		if (slot == GROUP_NO_SLOT || group->slots[slot].state != SLOT_DOWN)
+			continue;
+		if ((group->unconfirmed >> slot & 1) != 0)
+			return RELEASE_NEEDS_CONFIRMATION;
+		need = RELEASE_NEEDS_IT_DOWN;
+	}
+	return need;
+}
+
+void runner_confirm(struct runner *runner, uint8_t resource, bool is_down)
+{
+	for (uint8_t r = 0; r < runner->role_count; r++) {
+		struct local_role *role = &runner->roles[r];
+		const uint8_t slot = slot_of(role, resource);
+		if (slot == GROUP_NO_SLOT || role->group.phase != GROUP_STOPPING)
+			continue;
+		group_confirm(&role->group, slot, is_down, platform_now());
+		role_carry_out(role);
+	}
+}
+
+enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, struct error *error)
+{
+	assert(role < runner->role_count);
+	return role_restart(&runner->roles[role], slot, error);
+}
+
+unsigned runner_retry(struct runner *runner, uint8_t role, uint8_t slot)
+{
+	assert(role < runner->role_count);
+	return role_retry(&runner->roles[role], slot);
+}
+
+void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
+                     const struct maintenance *maintenance)
+{
+	assert(role < runner->role_count);
+	role_maintain(&runner->roles[role], scope, maintenance);
+}
+
+const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role,
+                                             uint8_t scope)
+{
+	assert(role < runner->role_count);
+	return &runner->roles[role].maintenance[scope];
+}
+
+void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lease)
+{
+	const struct resource_site *site = &runner->site.resources;
+	struct error error;
+	address_lifetime_follow(site->lifetime, role, lease);
+	if (address_lifetime_trouble(site->lifetime, &error))
+		log_write(site->log, error.code == CODE_DAMAGED ? LEVEL_ERROR : LEVEL_WARNING,
+		          "address lifetimes: %s", error.text);
+}
+
+unsigned runner_announce(struct runner *runner, uint8_t role)
+{
+	assert(role < runner->role_count);
+	return role_announce(&runner->roles[role]);
+}
+
+void runner_clear(struct runner *runner, uint8_t role)
+{
+	assert(role < runner->role_count);
+	for (uint8_t i = 0; i < runner->roles[role].group.count; i++) {
+		struct resource *resource = &runner->roles[role].resources[i];
+		if (resource->ops->clear != NULL)
+			resource->ops->clear(resource);
+	}
+	struct resource *outgoing;
+	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
+		if (resource_role(outgoing) == role && outgoing->ops->clear != NULL)
+			outgoing->ops->clear(outgoing);
+}
+
+struct role_times runner_times(const struct runner *runner, uint8_t role)
+{
+	const struct config *config = runner->site.config;
+	struct role_times all = {.start = hook_limit(config, role),
+	                         .stop = hook_limit(config, role)};
+	assert(role < runner->role_count);
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct action_times times =
+		    times_of(&config->resources[config->roles[role].resources[i]],
+		             runner->roles[role].resources[i].advised);
+		all.start = span_plus(all.start, times.start);
+		all.stop = span_plus(all.stop, times.stop);
+		all.is_blocked |= shared_behind(&runner->roles[role].resources[i])->is_stop_final;
+	}
+	const struct resource *outgoing;
+	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
+		if (resource_role(outgoing) == role) {
+			all.stop = span_plus(all.stop, resource_times(outgoing).stop);
+			all.is_blocked |= outgoing->is_stop_final;
+		}
+	return all;
+}
+
+const struct action_times *runner_advice(const struct runner *runner, uint8_t resource)
+{
+	const struct config_resource *wanted = &runner->site.config->resources[resource];
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		for (uint8_t j = 0; j < runner->roles[i].group.count; j++)
+			if (runner->roles[i].resources[j].config == wanted)
+				return runner->roles[i].resources[j].advised;
+	return NULL;
+}
+
+static void view_maintenance(const struct local_role *role, uint8_t slot,
+                             struct resource_view *view)
+{
+	const uint8_t scope = role_is_maintained(role, slot) ? slot : MAINTENANCE_ROLE;
+	const struct maintenance *maintenance = &role->maintenance[scope];
+	view->maintenance_s = 0;
+	view->note[0] = '\0';
+	if (!role_is_maintained(role, scope))
+		return;
+	memcpy(view->note, maintenance->note, sizeof view->note);
+	const struct span left = instant_since(maintenance->until, platform_now());
+	if (scope == slot && left.ns > 0)
+		view->maintenance_s = (uint32_t)(left.ns / span_ms(1000).ns + 1);
+}
+
+static void view_verification(const struct resource *resource, struct resource_view *view)
+{
+	const struct instant now = platform_now();
+	const bool awaits_probe = probing_is_pending(resource);
+	view->is_unverified = view->state == RESOURCE_UP && !view->is_failure_ignored &&
+	                      (awaits_probe || resource->first_status_at.ns != 0);
+	if (view->is_unverified && !awaits_probe)
+		view->unverified_for =
+		    instant_since(instant_later(resource->first_status_at, now), now);
+}
+
+static void view_left_alone(const struct resource *resource, struct resource_view *view)
+{
+	const struct manual_stop *stop = &resource->manual_stop;
+	view->is_left_alone = true;
+	view->state = stop->since.ns != 0 ? RESOURCE_STOPPED : RESOURCE_FAILED;
+	view->since = stop->since.ns != 0 ? stop->since : resource_failed_at(resource);
+	view->since_known = view->since.ns != 0;
+	view->is_gated = view->is_unverified = false;
+	if (view->state == RESOURCE_STOPPED)
+		(void)snprintf(view->detail, sizeof view->detail, "stopped by %s",
+		               stop->by[0] != '\0' ? stop->by : "hand");
+}
+
+/* When a failure of it has consequences, at the earliest at `at`. */
+static struct instant after_maintenance(const struct local_role *role, uint8_t slot,
+                                        struct instant at)
+{
+	return instant_later(at, instant_later(role->maintenance[slot].until,
+	                                       role->maintenance[MAINTENANCE_ROLE].until));
+}
+
+static void view_action(const struct local_role *role, uint8_t slot, struct resource_view *view)
+{
+	static const char *const actions[CONSEQUENCE_FAILOVER + 1] = {
+	    [CONSEQUENCE_RESTART] = "restart", [CONSEQUENCE_FAILOVER] = "failover"};
+	const struct group_slot *in = &role->group.slots[slot];
+	const struct resource *resource = shared_behind(&role->resources[slot]);
+	const struct instant now = platform_now();
+	struct instant at = INSTANT_NEVER;
+	if (view->is_left_alone) {
+		const bool has_grace = view->state == RESOURCE_STOPPED;
+		at = after_maintenance(
+		    role, slot, has_grace ? instant_later(resource->manual_stop.until, now) : now);
+		view->action =
+		    actions[consequence_of(TROUBLE_FAILED, in, (struct circumstances){.now = at})];
+	} else if (in->state == SLOT_WAITING && in->is_failed && !in->is_omitted &&
+	           group_is_active(&role->group)) {
+		at = in->until;
+		view->action = "restart";
+	} else if (resource->may_run) {
+		at = resource->stop_due;
+		view->action = "stop";
+	}
+	if (at.ns == INSTANT_NEVER.ns || !instant_before(now, at))
+		view->action = NULL;
+	else
+		view->action_in = instant_since(at, now);
+}
+
+void resource_view_text(const struct resource_view *view, char *out, size_t size)
+{
+	char action[WAIT_TEXT_BYTES + 16] = "", wait[WAIT_TEXT_BYTES];
+	wait_text(view->action_in, wait);
+	if (view->action != NULL)
+		(void)snprintf(action, sizeof action, "%s%.8s in %s",
+		               view->detail[0] != '\0' ? ", " : "", view->action, wait);
+	assert(size > sizeof action);
+	const size_t length = strnlen(view->detail, size - 1 - strlen(action));
+	memcpy(out, view->detail, length);
+	if (view->detail[length] != '\0')
+		memset(out + length - 3, '.', 3);
+	memcpy(out + length, action, strlen(action) + 1);
+	plain_make(out); /* the detail may end within a character */
+}
+
+static void view_slot(const struct local_role *role, uint8_t slot, struct resource_view *view)
+{
+	static const enum resource_state states[SLOT_STATES] = {
+	    [SLOT_DOWN] = RESOURCE_DOWN,         [SLOT_WAITING] = RESOURCE_STARTING,
+	    [SLOT_STARTING] = RESOURCE_STARTING, [SLOT_UP] = RESOURCE_UP,
+	    [SLOT_MENDING] = RESOURCE_STARTING,  [SLOT_CLEARING] = RESOURCE_STARTING,
+	    [SLOT_BROKEN] = RESOURCE_FAILED,     [SLOT_STOPPING] = RESOURCE_STOPPING,
+	    [SLOT_KILLING] = RESOURCE_STOPPING,  [SLOT_PENDING] = RESOURCE_STARTING,
+	};
+	const struct group_slot *in = &role->group.slots[slot];
+	const struct resource *resource = shared_behind(&role->resources[slot]);
+	const bool cannot_restart = resource->may_run && states[in->state] == RESOURCE_STARTING;
+	view->state = in->given_up || cannot_restart ? RESOURCE_FAILED : states[in->state];
+	if (in->state == SLOT_WAITING && !group_is_active(&role->group))
+		view->state = RESOURCE_DOWN;
+	if (in->is_omitted && group_is_active(&role->group))
+		view->state = RESOURCE_FAILED;
+	if (in->state == SLOT_STARTING && role->is_spared[slot])
+		view->state = RESOURCE_FAILED;
+	view->since_known = in->since.ns != 0 && !in->is_start_adopted;
+	const bool is_outage = view->state == RESOURCE_STARTING && in->options.critical &&
+	                       role->service == SERVICE_INTERRUPTED;
+	view->since = is_outage ? role->interrupted_at : in->since;
+	view->restarts = in->restarts;
+	if (in->restarts > 0)
+		memcpy(view->last_failure, role->resources[slot].last_failure,
+		       sizeof view->last_failure);
+	view->has_pid = resource->pid != 0;
+	view->is_unfit = !role->resources[slot].is_fit;
+	view->pid = resource->pid;
+	view->is_gated = resource->is_gated && view->state == RESOURCE_UP;
+	view->is_failure_ignored = role->is_spared[slot] && group_is_active(&role->group);
+	view_verification(resource, view);
+	view->conflict = resource->conflict;
+	view->stop_time = resource->stop_time;
+	view->repairs = resource->repairs;
+	view_maintenance(role, slot, view);
+	const bool is_starting = view->state == RESOURCE_STARTING;
+	const bool is_said =
+	    resource->says[0] != '\0' && (is_starting || resource->detail[0] == '\0');
+	memcpy(view->detail, is_said ? resource->says : resource->detail, sizeof view->detail);
+	if (in->is_omitted)
+		memcpy(view->detail, resource->unfit_why, sizeof view->detail);
+	view->is_left_alone = false;
+	if (role_is_left_alone(role, slot))
+		view_left_alone(resource, view);
+	else if (view->state == RESOURCE_UP && role->is_spared[slot])
+		view->detail[0] = '\0'; /* it has recovered */
+	if (view->state == RESOURCE_UP && view->detail[0] == '\0')
+		repairs_text(&resource->repairs, platform_now(), view->detail);
+	view_action(role, slot, view);
+}
+
+/* Of one that several roles have: as it is for one that has it here. */
+void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view)
+{
+	const struct config_resource *wanted = &runner->site.config->resources[resource];
+	memset(view, 0, sizeof *view);
+	view->state = RESOURCE_DOWN;
+	for (uint8_t i = 0; i < runner->role_count && view->state == RESOURCE_DOWN; i++) {
+		const struct local_role *role = &runner->roles[i];
+		for (uint8_t j = 0; j < role->group.count; j++)
+			if (role->resources[j].config == wanted)
+				view_slot(role, j, view);
+	}
+	const struct resource *outgoing = outgoing_find(runner->site.outgoing, wanted->name);
+	if (outgoing == NULL)
+		return;
+	const bool is_released = runner->roles[resource_role(outgoing)].is_release_due;
+	view->state = outgoing->may_run && !is_released ? RESOURCE_FAILED : RESOURCE_STOPPING;
+	view->action = NULL;
+	view->has_pid = outgoing->pid != 0;
+	view->pid = outgoing->pid;
+	memcpy(view->detail, outgoing->detail, sizeof view->detail);
+}
+
+bool runner_only_follows(const struct runner *runner, uint8_t index)
+{
+	const struct local_role *role = &runner->roles[index];
+	for (uint8_t i = 0; i < role->group.count; i++)
+		if (!role->resources[i].is_fit && !role->group.slots[i].is_omitted &&
+		    !shared_behind(&role->resources[i])->is_elsewhere)
+			return false;
+	return hook_obstacle(role->hook) == NULL;
+}
+
+const char *runner_missing(const struct runner *runner, uint8_t index)
+{
+	const struct local_role *role = &runner->roles[index];
+	for (uint8_t i = 0; group_is_active(&role->group) && i < role->group.count; i++)
+		if (role->group.slots[i].options.critical &&
+		    (role->group.slots[i].state != SLOT_UP || role_is_left_alone(role, i)))
+			return role->resources[i].config->name;
+	return NULL;
+}
+
+void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads)
+{
+	assert(role < runner->role_count);
+	role_command(&runner->roles[role], resource, reloads);
+}
+
+static void list_one(char *out, size_t size, const char *name, const char *detail)
+{
+	const size_t length = strlen(out);
+	(void)snprintf(out + length, size - length, "%s%s%s%s", length > 0 ? ", " : "", name,
+	               detail[0] != '\0' ? ": " : "", detail);
+}
+
+void runner_list_up(const struct runner *runner, uint8_t index, char *out, size_t size)
+{
+	const struct local_role *role = &runner->roles[index];
+	const struct resource *outgoing;
+	out[0] = '\0';
+	for (uint8_t i = 0; i < role->group.count; i++) {
+		struct resource_view view;
+		view_slot(role, i, &view);
+		if (view.state != RESOURCE_DOWN)
+			list_one(out, size, role->resources[i].config->name, view.detail);
+	}
+	for (size_t at = 0; (outgoing = outgoing_next(runner->site.outgoing, &at)) != NULL;)
+		if (resource_role(outgoing) == index)
+			list_one(out, size, outgoing->config->name, outgoing->detail);
+}
+
+/* Also of a role that is never here: its address may be here by mistake. */
+static bool follows_network(const struct config *config)
+{
+	for (uint8_t i = 0; i < config->resource_count; i++)
+		if (resource_kind(config->resources[i].type)->network != NULL)
+			return true;
+	return false;
+}
+
+static enum code open_handles(struct runner *runner, struct error *error)
+{
+	uv_loop_t *loop = runner->site.resources.loop;
+	uv_idle_init(loop, &runner->teller); /* cannot fail */
+	runner->teller.data = runner;
+	runner->is_open = true;
+	const enum code code = network_listen(&runner->listener, runner->site.resources.network,
+	                                      loop, hear, runner, error);
+	if (code == CODE_OK && !follows_network(runner->site.config))
+		network_listener_rest(runner->listener);
+	return code;
+}
+
+static enum code open_all(struct runner *runner, struct guard_channel *guard, struct error *error)
+{
+	struct resource_site *site = &runner->site.resources;
+	enum code code = platform_boot(&site->boot, error);
+	site->hooks = &runner->site.hooks;
+	site->self = platform_self(&runner->self, NULL) == CODE_OK ? &runner->self : NULL;
+	if (code == CODE_OK)
+		code = network_open(&site->network, error);
+	if (code == CODE_OK)
+		network_share(site->network, guard);
+	if (code == CODE_OK)
+		code = address_lifetime_open(
+		    &site->lifetime,
+		    address_lifetime_is_possible(runner->site.config->setup.timing), error);
+	if (code == CODE_OK)
+		code = open_handles(runner, error);
+	uint8_t count = runner->site.config->setup.role_count;
+	for (uint8_t i = 0; code == CODE_OK && i < count; i++) {
+		code = role_open(&runner->roles[i], &runner->site, i, error);
+		runner->role_count = (uint8_t)(code == CODE_OK ? i + 1 : i);
+	}
+	if (code == CODE_OK)
+		tell_soon(&runner->site);
+	return code;
+}
+
+enum code runner_open(struct runner **runner, uv_loop_t *loop,
+                      const struct runner_settings *settings, const struct runner_hooks *hooks,
+                      struct error *error)
+{
+	const struct setup *setup = &settings->config->setup;
+	struct runner *made =
+	    calloc(1, sizeof *made + setup->role_count * sizeof(struct local_role));
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->site.config = settings->config;
+	made->site.hooks = *hooks;
+	made->site.tell_soon = tell_soon;
+	made->site.is_blocked = is_blocked;
+	made->site.retired = resume_all;
+	made->site.resources.loop = loop;
+	made->site.resources.config = settings->config;
+	made->site.resources.log = settings->log;
+	made->site.resources.run_dir = settings->run_dir;
+	made->site.resources.memory = settings->memory;
+	made->site.resources.shared = &made->shared;
+	made->site.resources.node = setup->members[setup->self].name;
+	enum code code =
+	    hook_debts_open(&made->site.debts, &made->site.resources, settings->state_dir, error);
+	if (code == CODE_OK)
+		code = open_all(made, settings->guard, error);
+	if (code != CODE_OK)
+		runner_close(made, NULL, NULL);
+	else
+		*runner = made;
+	return code;
+}
+
+static void finish_close(struct runner *runner)
+{
+	void (*closed)(void *context) = runner->closed;
+	void *context = runner->closed_context;
+	address_lifetime_close(runner->site.resources.lifetime);
+	network_close(runner->site.resources.network);
+	free(runner);
+	if (closed != NULL)
+		closed(context);
+}
+
+static void on_handle_closed(uv_handle_t *handle)
+{
+	finish_close(handle->data);
+}
+
+void runner_close(struct runner *runner, void (*closed)(void *context), void *context)
+{
+	runner->closed = closed;
+	runner->closed_context = context;
+	for (uint8_t i = 0; i < runner->role_count; i++)
+		role_close(&runner->roles[i]);
+	runner->role_count = 0;
+	outgoing_close(runner->site.outgoing);
+	runner->site.outgoing = NULL;
+	hook_debts_close(runner->site.debts);
+	network_listener_close(runner->listener);
+	if (runner->is_open)
+		uv_close((uv_handle_t *)&runner->teller, on_handle_closed);
+	else
+		finish_close(runner); /* it was never open */
+}

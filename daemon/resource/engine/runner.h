@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * All resources of this node: starts those of a role in order, stops them in reverse, watches them,
+ * restarts what fails in place, and says when a role is up, down, failed or unfit. Knows nothing of
+ * votes or leases beyond asking may_act before each act.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <uv.h>
+
+#include "config/config.h"
+#include "daemon/enforce/address_lifetime.h"
+#include "daemon/io/log.h"
+#include "daemon/platform/network.h"
+#include "daemon/resource/callbacks.h"
+#include "daemon/resource/engine/cleanup.h"
+#include "daemon/resource/engine/maintenance.h"
+#include "daemon/resource/interference.h"
+#include "daemon/resource/stop_time.h"
+#include "proto/base/clock.h"
+#include "proto/base/error.h"
+#include "proto/wire/heartbeat.h"
+
+struct action_times;
+struct shared_memory;
+struct runner;
+
+struct runner_settings {
+	const struct config *config; /* this and the others: borrowed until closed */
+	const char *run_dir;
+	const char *state_dir;
+	struct log *log;
+	struct shared_memory
+	    *memory; /* what is up is entered in its ledger; NULL: there is no guard */
+	struct guard_channel *guard; /* likewise */
+};
+
+struct resource_view {
+	enum resource_state state;
+	bool since_known;
+	struct instant since;    /* it is in this state */
+	uint32_t restarts;       /* in place, since the role came up here */
+	char last_failure[160];  /* the error behind the last of them, or "" */
+	bool is_failure_ignored; /* until its maintenance ends */
+	bool is_left_alone;      /* it has ended by itself or by hand, and no restart has begun */
+	const char *action; /* "restart", "failover" or "stop" is scheduled; NULL: nothing is */
+	struct span action_in;
+	bool has_pid;
+	bool is_unfit; /* this host lacks what it needs */
+	int64_t pid;
+	bool is_gated; /* it is up, and its processes are silenced when the lease expires */
+	/* It is up, and its status or a probe has yet to succeed; when the first is due. */
+	bool is_unverified;
+	struct span unverified_for;
+	char detail[160]; /* last error or "" */
+	struct address_conflict conflict;
+	struct stop_time stop_time; /* of a script */
+	struct repairs repairs;
+	uint32_t maintenance_s; /* left of its own maintenance, rounded up; 0: there is none */
+	char note[MAINTENANCE_NOTE_BYTES]; /* of that, or else of the maintenance of its role */
+};
+
+/* Watches what the resources of roles owned by setup.self need; starts nothing. */
+enum code runner_open(struct runner **runner, uv_loop_t *loop,
+                      const struct runner_settings *settings, const struct runner_hooks *hooks,
+                      struct error *error);
+/* Stops watching and frees in the loop; resources that run stay as they are. */
+void runner_close(struct runner *runner, void (*closed)(void *context), void *context);
+
+/* Why the role is started or released next, and who owned it before, "" if that is not known; for
+ * the environment of its commands (task.h). Both are borrowed until runner_close. */
+void runner_explain(struct runner *runner, uint8_t role, const char *reason,
+                    const char *previous_owner);
+/* Each costs a process, and no lease is renewed while one is made: tens of milliseconds on Windows,
+ * and more under a virus scanner. Further roles start unprepared. */
+enum { RUNNER_EXPECTED_MAX = 2 };
+/* The role is likely to be started here within `limit`; starts nothing of it. */
+void runner_expect(struct runner *runner, uint8_t role, struct span limit);
+/* This node waits for the votes for the role at this epoch; starts nothing of it. */
+void runner_prepare(struct runner *runner, uint8_t role, uint64_t epoch);
+/* Answered by one of started, failed; never if a release comes first. */
+void runner_start(struct runner *runner, uint8_t role, uint64_t epoch);
+/*
+ * Once, between runner_open and runner_adopt; `adopted` as in struct runner_cleaning. Adopts what
+ * runs for these roles and cannot be kept (transition.h), and stops it in order (outgoing.h). Until
+ * that is down, its role starts nothing and is not released. Fails like runner_adopt.
+ */
+enum code runner_review(struct runner *runner, const uint64_t *adopted, struct error *error);
+/* Whether the resource still runs here under an earlier configuration, by whatever name. */
+bool runner_is_outgoing(const struct runner *runner, const struct config_resource *resource);
+/*
+ * Instead of runner_start, right after runner_review and before anything is asked of the role: goes
+ * on with what an earlier incarnation left up of it under this epoch, unchanged: no address is
+ * touched, no process started or stopped that is as it should be. What is missing is started.
+ * Answered like runner_start. On failure something may be up that nobody looks after: the caller
+ * must end, and leave the rest to the guard.
+ */
+enum code runner_adopt(struct runner *runner, uint8_t role, uint64_t epoch, struct error *error);
+/* Answered by released. forced: addresses are removed before this returns, processes killed at
+ * once, scripts run their stop command for most of `limit` and are killed then; may follow a
+ * graceful release that is under way. Graceful: each resource has its own stop_timeout and is
+ * killed after it; `limit` is ignored. With nothing up, answers all the same. `epoch` comes back in
+ * the answer. */
+void runner_release(struct runner *runner, uint8_t role, uint64_t epoch, bool forced,
+                    struct span limit);
+
+/* From now on, an orderly release waits for runner_confirm if it stopped this resource a while
+ * ago. `resource` is an index of config->resources, here and in the next two. */
+void runner_watch(struct runner *runner, uint8_t resource);
+enum release_need {
+	RELEASE_NEEDS_NOTHING, /* no orderly release that has stopped it is under way */
+	RELEASE_NEEDS_IT_DOWN,
+	RELEASE_NEEDS_CONFIRMATION, /* and waits for runner_confirm */
+};
+enum release_need runner_release_need(const struct runner *runner, uint8_t resource);
+/* Such a release continues if `is_down`, and otherwise stops the resource again. */
+void runner_confirm(struct runner *runner, uint8_t resource, bool is_down);
+
+/* In place of the slot of one resource, which is its place in the role's list. */
+enum { RUNNER_WHOLE_ROLE = MAINTENANCE_ROLE };
+/*
+ * Restarts a resource or the whole role in place: what needs it stops first and starts last. Counts
+ * as no failure; a resource that is down is started. Does not block. CODE_OK: answered once by the
+ * hook `restarted`. CODE_NOT_FOUND: the role does not run here. CODE_EXISTS: an earlier restart in
+ * this role has not been answered yet. A role that has failed and is not released yet starts again
+ * with what made it fail, and the hook `started` or `failed` is called once more.
+ */
+enum code runner_restart(struct runner *runner, uint8_t role, uint8_t slot, struct error *error);
+/* Starts again what was given up of a resource or the whole role, with all its restarts. Returns
+ * the number of such resources; 0 if the role is not here. Does not block. */
+unsigned runner_retry(struct runner *runner, uint8_t role, uint8_t slot);
+/* An operator confirms that resources of the role whose stop failed are down. Those that are seen
+ * to run stay as they are. */
+void runner_clear(struct runner *runner, uint8_t role);
+
+/* Whether the role is unfit here only because a system that it follows is active elsewhere. */
+bool runner_only_follows(const struct runner *runner, uint8_t role);
+
+/* Whether a hook is about to be called: for another role in this turn of the loop, or in the next
+ * turn. */
+bool runner_has_news(const struct runner *runner);
+
+/* The name of the first critical resource of the role that is not up here, borrowed from the
+ * configuration; NULL: there is none, or the role does not run here. */
+const char *runner_missing(const struct runner *runner, uint8_t role);
+/* Until its end or the release of the role, failures within the scope (maintenance.h) have no
+ * consequences. Only for a role that was started here. */
+void runner_maintain(struct runner *runner, uint8_t role, uint8_t scope,
+                     const struct maintenance *maintenance);
+const struct maintenance *runner_maintenance(const struct runner *runner, uint8_t role,
+                                             uint8_t scope);
+
+/* Until when the role may be up here as far as is confirmed. Told before the start and after each
+ * change. Does not block. */
+void runner_lease(struct runner *runner, uint8_t role, struct lifetime_lease lease);
+/* Tells the neighbours again where the addresses of the role are, as after a pause or a partition
+ * in which they may have learned otherwise. The number of addresses that are here. */
+unsigned runner_announce(struct runner *runner, uint8_t role);
+
+/* Carries out an operator's restart or reload of the resource with that name_id; 0: restarts the
+ * whole role. Does not block. Answered once, by the hook `restarted` or `answered`. */
+void runner_command(struct runner *runner, uint8_t role, uint64_t resource, bool reloads);
+
+/* How long the role may take to start and to stop, if nothing of it runs in parallel. */
+struct role_times {
+	struct span start, stop; /* as of now: a unit may extend its time-outs */
+	bool is_blocked;         /* a stop has failed, and only an operator can help */
+};
+struct role_times runner_times(const struct runner *runner, uint8_t role);
+/* The name of a resource that an edit has dropped or changed and whose stop has failed, unless its
+ * role is being released; borrowed. NULL: there is none. */
+const char *runner_unstopped(const struct runner *runner, uint8_t role);
+
+/* The times that the agent of a resource advises; NULL: none are known here. Borrowed until the
+ * runner is closed. */
+const struct action_times *runner_advice(const struct runner *runner, uint8_t resource);
+
+void runner_view(const struct runner *runner, uint8_t resource, struct resource_view *view);
+/* Its detail and its next action: "stopped by root, restart in 41 s". Only the detail is cut. */
+void resource_view_text(const struct resource_view *view, char *out, size_t size);
+/* What is not down of the role, for people: "db: does not go away, app". */
+void runner_list_up(const struct runner *runner, uint8_t role, char *out, size_t size);

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a group knows of each of its resources, and which of them wait for which. Pure. Knows no act
+ * and no clock. For group.h.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "config/config.h"
+#include "proto/base/clock.h"
+
+enum { GROUP_SLOTS_MAX = CONFIG_ROLE_RESOURCES_MAX };
+
+/* One resource in the group. Each state reads as "the resource is ...". */
+enum slot_state {
+	SLOT_DOWN,
+	SLOT_WAITING, /* down, and to be started when its time has come; a release stops it */
+	SLOT_STARTING,
+	SLOT_UP,
+	SLOT_PENDING,  /* to be restarted: it is stopped as soon as its dependents are down */
+	SLOT_MENDING,  /* being stopped in order to start again */
+	SLOT_CLEARING, /* the same, and the stop took too long: being killed */
+	SLOT_BROKEN,   /* it failed, and that is why the role fails; not cleaned up yet */
+	SLOT_STOPPING,
+	SLOT_KILLING,
+};
+enum { SLOT_STATES = SLOT_KILLING + 1 };
+
+struct group_slot_options {
+	bool critical;
+	bool is_address;         /* forced release takes these first */
+	bool is_in_background;   /* those that need it do not wait until it is up */
+	bool restarts_followers; /* the roles `with` its own are among its dependents */
+	/* Slots, as bits: it starts when they are up, and they stop when it is down. With what
+	 * those need, and never itself. */
+	uint16_t needs;
+	uint16_t dependents; /* those of the slots that need it which restart with it */
+	struct span start_timeout, stop_timeout;
+	uint8_t restarts;
+	struct span window;
+};
+
+struct group_slot {
+	struct group_slot_options options;
+	enum slot_state state;
+	struct instant since;  /* it is in this state; 0: from the beginning */
+	bool is_start_adopted; /* it began to start before `since`, under an earlier worker */
+	struct instant until;  /* when the state has lasted too long, or WAITING long enough */
+	struct instant seen_down_at; /* by its stop, or by group_confirm */
+	bool was_up;                 /* since the role was started */
+	bool has_failed;             /* since the role was started */
+	bool given_up;      /* not critical, restarts used up: tried again after a window */
+	bool is_failed;     /* it has failed and has not been started since */
+	bool is_omitted;    /* set by the caller: it is not started, and nothing waits for it */
+	bool is_restarting; /* its dependents wait for the outcome of its next start */
+	uint8_t cause;      /* the slot whose restart last stopped it, or GROUP_NO_SLOT */
+	uint32_t restarts;  /* since the role was started */
+	uint8_t recent_count;
+	uint16_t times_stuck;                    /* told to be, since it was last killed */
+	struct instant recent[CONFIG_TIMES_MAX]; /* the last restarts, oldest first */
+};
+
+/* Slots, as bits, that must not start yet because of what they need. */
+uint16_t group_slots_blocked(const struct group_slot *slots, uint8_t count);
+/* Whether the pending slot `index` has to wait for another one to stop. */
+bool group_slot_must_wait(const struct group_slot *slots, uint8_t count, uint8_t index);
+/* Whether it is pending, or is being stopped in order to start again. */
+bool group_slot_is_leaving(const struct group_slot *slot);
+/* Slots, as bits, that one which is not down needs: they must not be stopped yet. */
+uint16_t group_slots_needed(const struct group_slot *slots, uint8_t count);
+/* Within the window that ends now. */
+uint8_t group_slot_restarts(const struct group_slot *slot, struct instant now);
+void group_slot_count_restart(struct group_slot *slot, struct instant now);
+/* Whether it is pointless to wait for its end; times_stuck grows once in each `interval`. */
+bool group_slot_is_hopeless(const struct group_slot *slot, struct span interval);
+/* Other time-outs, also for a start or stop under way. */
+void group_slot_retime(struct group_slot *slot, struct span start, struct span stop);
+
+/* --- consequence:
+ * What follows from bad news about one resource, as `critical`, `restart` and a maintenance say.
+ * Pure. The group carries out the consequence of a failure, and the role that of the others.
+ */
+
+enum trouble {
+	TROUBLE_FAILED, /* its start failed, or it broke */
+	TROUBLE_UNFIT,  /* the host lacks something that it needs, such as a carrier */
+	TROUBLE_STALE,  /* with probe_lease: a probe has not succeeded for as long as the lease */
+};
+
+enum consequence {
+	CONSEQUENCE_NONE,     /* it is stopped on purpose, and does not have to work */
+	CONSEQUENCE_DEFERRED, /* until the maintenance ends */
+	CONSEQUENCE_RESTART,  /* in place */
+	CONSEQUENCE_OMISSION, /* the role continues without it */
+	CONSEQUENCE_FAILOVER, /* the role leaves this node */
+};
+
+struct circumstances {
+	struct instant now;
+	bool is_maintained; /* the resource or its role */
+	bool is_released;   /* its role is down or on its way down */
+};
+
+enum consequence consequence_of(enum trouble trouble, const struct group_slot *slot,
+                                struct circumstances circumstances);

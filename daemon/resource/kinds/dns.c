@@ -1,0 +1,339 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * dig(1) asks, nsupdate(1) tells; or the client of the system does both, where it can.
+ */
+#include "daemon/resource/kinds/dns.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/dns.h"
+#include "daemon/platform/process.h"
+#include "daemon/platform/run_as.h"
+#include "daemon/resource/kinds/dns_records.h"
+#include "daemon/resource/kinds/script.h"
+#include "daemon/resource/kinds/table.h"
+
+/*
+ * One process in a loop of its own, which ends when the process and its pipes have.
+ */
+
+enum { STANDARD_INPUT, STANDARD_OUTPUT, STANDARD_ERROR, STREAMS, READ_BYTES = 4096 };
+
+struct tool {
+	uv_loop_t loop;
+	uv_process_t process;
+	uv_pipe_t pipes[STREAMS];
+	uv_write_t write;
+	char bytes[READ_BYTES];
+	struct tool_output *output; /* borrowed */
+};
+
+static void on_end(uv_process_t *process, int64_t status, int signal)
+{
+	struct tool *tool = process->loop->data;
+	tool->output->status = signal != 0 ? -1 : status;
+	uv_close((uv_handle_t *)process, NULL);
+}
+
+static void on_room(uv_handle_t *handle, size_t wanted, uv_buf_t *buffer)
+{
+	struct tool *tool = handle->loop->data;
+	(void)wanted;
+	*buffer = uv_buf_init(tool->bytes, sizeof tool->bytes);
+}
+
+static void on_output(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
+{
+	struct tool *tool = stream->loop->data;
+	struct tool_output *output = tool->output;
+	const size_t room = sizeof output->text - 1 - output->length;
+	if (length < 0) {
+		uv_close((uv_handle_t *)stream, NULL);
+		return;
+	}
+	const size_t taken = (size_t)length < room ? (size_t)length : room;
+	memcpy(output->text + output->length, buffer->base, taken);
+	output->length += taken;
+}
+
+/* A program that did not want it says why by itself. */
+static void on_written(uv_write_t *request, int status)
+{
+	(void)status;
+	uv_close((uv_handle_t *)request->handle, NULL);
+}
+
+static void exchange(struct tool *tool, const char *input)
+{
+	uv_stream_t *to = (uv_stream_t *)&tool->pipes[STANDARD_INPUT];
+	/* It is not written to. */
+	uv_buf_t text = uv_buf_init((char *)input, (unsigned)strlen(input));
+	for (int i = STANDARD_OUTPUT; i <= STANDARD_ERROR; i++)
+		if (uv_read_start((uv_stream_t *)&tool->pipes[i], on_room, on_output) != 0)
+			uv_close((uv_handle_t *)&tool->pipes[i], NULL);
+	if (uv_write(&tool->write, to, &text, 1, on_written) != 0)
+		uv_close((uv_handle_t *)to, NULL);
+}
+
+static int spawn(struct tool *tool, const char *const *words)
+{
+	uv_stdio_container_t stdio[STREAMS];
+	for (int i = 0; i < STREAMS; i++) {
+		const int way = i == STANDARD_INPUT ? UV_READABLE_PIPE : UV_WRITABLE_PIPE;
+		(void)uv_pipe_init(&tool->loop, &tool->pipes[i], 0);
+		stdio[i].flags = (uv_stdio_flags)(UV_CREATE_PIPE | way);
+		stdio[i].data.stream = (uv_stream_t *)&tool->pipes[i];
+	}
+	const uv_process_options_t options = {.exit_cb = on_end,
+	                                      .file = words[0],
+	                                      .args = (char **)words, /* not written to either */
+	                                      .stdio_count = STREAMS,
+	                                      .stdio = stdio};
+	return uv_spawn(&tool->loop, &tool->process, &options);
+}
+
+enum code dns_tool_run(const char *const *words, const char *input, struct tool_output *output,
+                       struct error *error)
+{
+	struct tool tool = {.output = output};
+	memset(output, 0, sizeof *output);
+	if (uv_loop_init(&tool.loop) != 0)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	tool.loop.data = &tool;
+	/* It may end before it has read its input. */
+	const bool outlived = platform_outlive_readers(true);
+	const int failed = spawn(&tool, words);
+	if (failed == 0) {
+		exchange(&tool, input == NULL ? "" : input);
+	} else {
+		uv_close((uv_handle_t *)&tool.process, NULL);
+		for (int i = 0; i < STREAMS; i++)
+			uv_close((uv_handle_t *)&tool.pipes[i], NULL);
+	}
+	(void)uv_run(&tool.loop, UV_RUN_DEFAULT);
+	(void)uv_loop_close(&tool.loop);
+	(void)platform_outlive_readers(outlived);
+	if (failed == UV_ENOENT)
+		return error_set(error, CODE_SYSTEM,
+		                 "%s is not installed; it is in the package bind9-dnsutils",
+		                 words[0]);
+	return failed == 0 ? CODE_OK
+	                   : error_set(error, CODE_SYSTEM, "cannot run %s: %s", words[0],
+	                               uv_strerror(failed));
+}
+
+enum { QUESTIONS = 2, PORT_BYTES = 8 };
+
+static bool say(bool result, const char *text)
+{
+	(void)printf("%s\n", text);
+	return result;
+}
+
+bool dns_needs_programs(const struct dns_name *name)
+{
+	return name->tsig_key != NULL || name->server.family != ADDRESS_IPV4 ||
+	       name->port != DNS_PORT || !dns_client_exists();
+}
+
+/* An alias is the answer to both questions. */
+static enum code run_dig(const struct dns_name *name, struct dns_records *found,
+                         struct error *error)
+{
+	char at[ADDRESS_TEXT_BYTES + 1] = "@", port[PORT_BYTES], record[CONFIG_HOST_BYTES + 1];
+	const char *const words[] = {
+	    "dig",    "-r",        at,        "-p",   port, "+time=1", "+tries=2", "+norecurse",
+	    "+noall", "+comments", "+answer", record, "A",  record,    "AAAA",     NULL};
+	char server[DNS_SERVER_BYTES];
+	struct tool_output output;
+	struct dns_answer answer;
+	address_format(&name->server, at + 1);
+	dns_server_text(&name->server, name->port, server);
+	(void)snprintf(port, sizeof port, "%u", name->port);
+	(void)snprintf(record, sizeof record, "%s.", name->record);
+	const enum code code = dns_tool_run(words, NULL, &output, error);
+	if (code != CODE_OK)
+		return code;
+	dns_answer_read(output.text, name->record, &answer);
+	if (answer.refusal[0] != '\0')
+		return error_set(error, CODE_INVALID,
+		                 "name server %s answers %s: it must be one of the zone of %s",
+		                 server, answer.refusal, name->record);
+	if (answer.answers < QUESTIONS)
+		return error_set(error, CODE_SYSTEM, "name server %s does not answer%s%s", server,
+		                 answer.silence[0] == '\0' ? "" : ": ", answer.silence);
+	if (!answer.is_authoritative)
+		return error_set(error, CODE_INVALID,
+		                 "name server %s is not authoritative for %s: set `server` to the "
+		                 "primary of its zone",
+		                 server, name->record);
+	*found = answer.records;
+	return CODE_OK;
+}
+
+enum code dns_ask(const struct dns_name *name, struct dns_records *found, struct error *error)
+{
+	const struct dns_place place = {name->record, name->server};
+	char server[DNS_SERVER_BYTES];
+	if (dns_needs_programs(name))
+		return run_dig(name, found, error);
+	if (dns_client_ask(&place, found, error) == CODE_OK)
+		return CODE_OK;
+	dns_server_text(&name->server, name->port, server);
+	return error_wrap(error, "name server %s", server);
+}
+
+/* Without the file nsupdate would go on and not sign. */
+static enum code find_key(const char *what, const char *path, struct error *error)
+{
+	if (path == NULL || platform_may_use(NULL, path, USE_READ, error) == CODE_OK)
+		return CODE_OK;
+	return error_wrap(error, "%s %s", what, path);
+}
+
+/* Kerberos finds the key by it. The ticket lasts as long as this process. */
+static void hand_over_keytab(const char *path)
+{
+	(void)uv_os_setenv("KRB5_CLIENT_KTNAME", path);
+	(void)uv_os_setenv("KRB5CCNAME", "MEMORY:");
+}
+
+static enum code run_nsupdate(const struct dns_name *name, const struct dns_records *wanted,
+                              char why[DNS_WHY_BYTES], struct error *error)
+{
+	/* One attempt: one that is repeated may arrive when there is another owner. */
+	const char *words[] = {"nsupdate", "-u", "1", "-r", "0", NULL, NULL, NULL};
+	char text[DNS_UPDATE_BYTES];
+	struct tool_output output;
+	enum code code = find_key("tsig_key", name->tsig_key, error);
+	if (code == CODE_OK)
+		code = find_key("keytab", name->keytab, error);
+	if (code != CODE_OK)
+		return code;
+	if (name->tsig_key != NULL) {
+		words[5] = "-k";
+		words[6] = name->tsig_key;
+	} else if (name->keytab != NULL) {
+		words[5] = "-g";
+		hand_over_keytab(name->keytab);
+	}
+	dns_update_write(name->record, wanted, name->ttl, &name->server, name->port, text);
+	code = dns_tool_run(words, text, &output, error);
+	if (code == CODE_OK)
+		dns_update_explain(output.text, why);
+	return code;
+}
+
+/* What the server did with it only its answer tells; `why` if that is nothing. */
+static enum code update(const struct dns_name *name, const struct dns_records *wanted,
+                        const struct dns_records *before, char why[DNS_WHY_BYTES],
+                        struct error *error)
+{
+	const struct dns_place place = {name->record, name->server};
+	struct error failure;
+	if (dns_needs_programs(name))
+		return run_nsupdate(name, wanted, why, error);
+	if (dns_client_replace(&place, before, wanted, name->ttl, &failure) == CODE_OK)
+		dns_update_explain("", why);
+	else
+		(void)snprintf(why, DNS_WHY_BYTES, "%.*s", DNS_WHY_BYTES - 1, failure.text);
+	return CODE_OK;
+}
+
+static enum code replace(const struct dns_name *name, const struct dns_records *wanted,
+                         const struct dns_records *before, struct error *error)
+{
+	char why[DNS_WHY_BYTES], was[DNS_TEXT_BYTES], is[DNS_TEXT_BYTES], server[DNS_SERVER_BYTES];
+	struct dns_records after;
+	enum code code = update(name, wanted, before, why, error);
+	if (code == CODE_OK)
+		code = dns_ask(name, &after, error);
+	if (code != CODE_OK)
+		return code;
+	dns_server_text(&name->server, name->port, server);
+	dns_records_text(before, was);
+	dns_records_text(&after, is);
+	if (!dns_records_equal(&after, wanted))
+		return error_set(error, CODE_DENIED, "name server %s: %s; %s leads to %s", server,
+		                 why, name->record, is);
+	if (!dns_records_equal(before, wanted))
+		return error_set(error, CODE_OK, "%s leads to %s; before, to %s", name->record, is,
+		                 was);
+	return error_set(error, CODE_OK, "%s leads to %s", name->record, is);
+}
+
+/* Also where it leads there already: its TTL may be another. */
+bool dns_start(const struct dns_name *name)
+{
+	struct dns_records wanted, found;
+	struct error error;
+	dns_records_wanted(name->target, &wanted);
+	enum code code = dns_ask(name, &found, &error);
+	if (code == CODE_OK)
+		code = replace(name, &wanted, &found, &error);
+	return say(code == CODE_OK, error.text);
+}
+
+bool dns_stop(const struct dns_name *name)
+{
+	(void)name;
+	return true;
+}
+
+bool dns_status(const struct dns_name *name)
+{
+	struct dns_records wanted, found;
+	struct error error;
+	char text[DNS_TEXT_BYTES];
+	dns_records_wanted(name->target, &wanted);
+	if (dns_ask(name, &found, &error) != CODE_OK)
+		return say(false, error.text);
+	dns_records_text(&found, text);
+	(void)error_set(&error, CODE_OK, "%s leads to %s", name->record, text);
+	return say(dns_records_equal(&found, &wanted), error.text);
+}
+
+bool dns_watch(const struct dns_name *name)
+{
+	struct dns_records wanted, found;
+	struct error error;
+	dns_records_wanted(name->target, &wanted);
+	enum code code = dns_ask(name, &found, &error);
+	if (code == CODE_OK && dns_records_equal(&found, &wanted))
+		return true;
+	if (code == CODE_OK)
+		code = replace(name, &wanted, &found, &error);
+	return say(code == CODE_OK, error.text);
+}
+
+/*
+ * Kind `dns`: a name in the DNS that leads to the owner. A script whose commands are acts of this
+ * program (dns/acts.h).
+ *
+ * When the role stops, the name stays as it is: the next owner replaces it, and a removal that
+ * arrives late would take it from that one. The commands under way are killed, so that of the old
+ * owner at most one datagram is left that is on its way already. If the server takes it after the
+ * update of the new owner, the name leads to the old one until the `watch` of the new one notices.
+ */
+
+/* Nothing of it runs, whatever the name leads to. */
+static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
+{
+	(void)exited;
+	(void)number;
+	(void)last_line;
+	return STATUS_SAYS_NOT_UP;
+}
+
+static const struct dialect dialect = {
+    .is_plain = true, .verdict = verdict, .ends_with_commands = true};
+
+void(dns_check)(struct check *check, const struct config_resource *config);
+
+const struct resource_ops dns_ops = {
+    SCRIPT_OPS,
+    .dialect = &dialect,
+    .check = dns_check,
+};

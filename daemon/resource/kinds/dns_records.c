@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Lines of dig that begin with a semicolon are comments: among them the head of each answer, which
+ * says how it went. The others are records as in RFC 1035, section 5.1.
+ */
+#include "daemon/resource/kinds/dns_records.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/address.h"
+#include "config/dns.h"
+
+enum { LINE_BYTES = 1024, FIELDS = 5 };
+
+/* What stands behind `label` in the line, up to one of `ends`. False: the label is not there. */
+static bool find_value(const char *line, const char *label, const char *ends,
+                       char out[DNS_REASON_BYTES])
+{
+	const char *at = strstr(line, label);
+	if (at == NULL)
+		return false;
+	at += strlen(label);
+	(void)snprintf(out, DNS_REASON_BYTES, "%.*s", (int)strcspn(at, ends), at);
+	return true;
+}
+
+/* "communications error to 10.0.0.53#53: timed out" */
+static void read_silence(const char *line, struct dns_answer *answer)
+{
+	const char *at = strstr(line, "communications error to ");
+	const char *why = at == NULL ? strstr(line, " failed: ") : strstr(at, ": ");
+	if (why != NULL && answer->silence[0] == '\0')
+		(void)find_value(why, ": ", "", answer->silence);
+}
+
+static void read_comment(const char *line, struct dns_answer *answer)
+{
+	char status[DNS_REASON_BYTES], flags[DNS_REASON_BYTES];
+	if (find_value(line, "->>HEADER<<- ", "", flags) &&
+	    find_value(line, " status: ", ",", status)) {
+		answer->answers++;
+		if (strcmp(status, "NOERROR") != 0 && strcmp(status, "NXDOMAIN") != 0)
+			memcpy(answer->refusal, status, sizeof status);
+	} else if (find_value(line, ";; flags:", ";", flags)) {
+		answer->is_authoritative &= strstr(flags, " aa") != NULL;
+	} else {
+		read_silence(line, answer);
+	}
+}
+
+static void add(struct dns_records *records, const char *type, const char *data)
+{
+	char record[DNS_RECORD_BYTES];
+	(void)snprintf(record, sizeof record, "%s %s", type, data);
+	for (unsigned i = 0; i < records->count && i < DNS_RECORDS_MAX; i++)
+		if (strcmp(records->records[i], record) == 0)
+			return;
+	if (records->count < DNS_RECORDS_MAX)
+		memcpy(records->records[records->count], record, sizeof record);
+	records->count++;
+}
+
+/* The data as the configuration would write it; as it is, where that cannot be. */
+static void add_found(struct dns_records *records, const char *type, const char *data)
+{
+	struct address address;
+	char text[CONFIG_HOST_BYTES];
+	const bool is_name = strcmp(type, "CNAME") == 0;
+	if (!is_name && strcmp(type, "A") != 0 && strcmp(type, "AAAA") != 0)
+		return;
+	if (!is_name && address_read(data, &address))
+		address_format(&address, text);
+	else if (!is_name || dns_host(data, text, NULL) != CODE_OK)
+		(void)snprintf(text, sizeof text, "%s", data);
+	add(records, type, text);
+}
+
+/* "db.example.org. 30 IN A 10.0.0.100" */
+static void read_record(char *line, const char *name, struct dns_answer *answer)
+{
+	char *fields[FIELDS], owner[CONFIG_HOST_BYTES];
+	for (int i = 0; i < FIELDS; i++) {
+		line += strspn(line, " \t");
+		if (*line == '\0')
+			return;
+		fields[i] = line;
+		line += strcspn(line, " \t");
+		if (*line != '\0')
+			*line++ = '\0';
+	}
+	if (dns_host(fields[0], owner, NULL) == CODE_OK && strcmp(owner, name) == 0)
+		add_found(&answer->records, fields[3], fields[4]);
+}
+
+void dns_answer_read(const char *text, const char *name, struct dns_answer *answer)
+{
+	char line[LINE_BYTES];
+	memset(answer, 0, sizeof *answer);
+	answer->is_authoritative = true;
+	while (*text != '\0') {
+		const size_t length = strcspn(text, "\n");
+		(void)snprintf(line, sizeof line, "%.*s", (int)length, text);
+		if (line[0] == ';')
+			read_comment(line, answer);
+		else
+			read_record(line, name, answer);
+		text += length + (text[length] == '\n');
+	}
+}
+
+void dns_records_wanted(const char *target, struct dns_records *records)
+{
+	char item[CONFIG_HOST_BYTES];
+	struct address address;
+	memset(records, 0, sizeof *records);
+	while (*target != '\0') {
+		const size_t length = strcspn(target, ",");
+		(void)snprintf(item, sizeof item, "%.*s", (int)length, target);
+		if (!address_read(item, &address))
+			add(records, "CNAME", item);
+		else
+			add(records, address.family == ADDRESS_IPV6 ? "AAAA" : "A", item);
+		target += length + (target[length] == ',');
+	}
+}
+
+bool dns_records_equal(const struct dns_records *one, const struct dns_records *other)
+{
+	if (one->count != other->count || one->count > DNS_RECORDS_MAX)
+		return false;
+	for (unsigned i = 0; i < one->count; i++) {
+		bool is_there = false;
+		for (unsigned j = 0; j < other->count; j++)
+			is_there |= strcmp(one->records[i], other->records[j]) == 0;
+		if (!is_there)
+			return false;
+	}
+	return true;
+}
+
+void dns_records_text(const struct dns_records *records, char out[DNS_TEXT_BYTES])
+{
+	size_t used = 0;
+	(void)snprintf(out, DNS_TEXT_BYTES, "nothing");
+	for (unsigned i = 0; i < records->count && i < DNS_RECORDS_MAX; i++) {
+		const int length = snprintf(out + used, DNS_TEXT_BYTES - used, "%s%s",
+		                            i > 0 ? ", " : "", records->records[i]);
+		if ((size_t)length >= DNS_TEXT_BYTES - used)
+			return;
+		used += (size_t)length;
+	}
+}
+
+/*
+ * An update deletes the types of records that decide where the name leads and adds the wanted ones.
+ */
+
+static_assert((3 + DNS_TARGETS_MAX) * (CONFIG_HOST_BYTES + 32) + 2 * CONFIG_HOST_BYTES <
+                  DNS_UPDATE_BYTES,
+              "all lines fit");
+
+void dns_update_write(const char *name, const struct dns_records *wanted, struct span ttl,
+                      const struct address *server, uint16_t port, char out[DNS_UPDATE_BYTES])
+{
+	static const char *const types[] = {"A", "AAAA", "CNAME"};
+	char address[ADDRESS_TEXT_BYTES];
+	address_format(server, address);
+	int used = snprintf(out, DNS_UPDATE_BYTES, "server %s %u\n", address, port);
+	for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+		used += snprintf(out + used, DNS_UPDATE_BYTES - (size_t)used,
+		                 "update delete %s. %s\n", name, types[i]);
+	for (unsigned i = 0; i < wanted->count; i++)
+		used += snprintf(out + used, DNS_UPDATE_BYTES - (size_t)used,
+		                 "update add %s. %" PRId64 " %s%s\n", name,
+		                 ttl.ns / span_ms(1000).ns, wanted->records[i],
+		                 strncmp(wanted->records[i], "CNAME", 5) == 0 ? "." : "");
+	(void)snprintf(out + used, DNS_UPDATE_BYTES - (size_t)used, "send\n");
+}
+
+/* The last line says it: "update failed: REFUSED". */
+static const char *last_line(const char *text, size_t *length)
+{
+	const char *last = "";
+	*length = 0;
+	while (*text != '\0') {
+		const size_t found = strcspn(text, "\n");
+		if (found > 0) {
+			last = text;
+			*length = found;
+		}
+		text += found + (text[found] == '\n');
+	}
+	return last;
+}
+
+void dns_update_explain(const char *output, char why[DNS_WHY_BYTES])
+{
+	static const char *const heads[] = {
+	    "update failed: ", "tkey query failed: ", "GSSAPI error: Major = "};
+	static const struct {
+		const char *begin, *remedy;
+	} rows[] = {
+	    {"REFUSED", ": it must allow this host or key to update the name"},
+	    {"NOTAUTH(BADKEY)", ": it does not know the key"},
+	    {"NOTAUTH(BADSIG)", ": it has another secret for the key"},
+	    {"NOTAUTH(BADTIME)", ": its clock and that of this host differ"},
+	};
+	size_t length;
+	const char *line = last_line(output, &length), *remedy = "";
+	if (length == 0)
+		line = "it accepts the update and ignores it: has the name records of other types?";
+	else
+		for (size_t i = 0; i < sizeof heads / sizeof *heads; i++)
+			if (length > strlen(heads[i]) &&
+			    strncmp(line, heads[i], strlen(heads[i])) == 0) {
+				line += strlen(heads[i]);
+				length -= strlen(heads[i]);
+			}
+	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+		if (strncmp(line, rows[i].begin, strlen(rows[i].begin)) == 0)
+			remedy = rows[i].remedy;
+	length = length > 0 && length < DNS_REASON_BYTES ? length : DNS_REASON_BYTES;
+	(void)snprintf(why, DNS_WHY_BYTES, "%.*s%s", (int)length, line, remedy);
+}

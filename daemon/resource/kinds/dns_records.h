@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What dig(1) prints about a name, as the set of records that decide where the name leads; and that
+ * set compared with the one that is wanted. Pure; runs nothing.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "config/config.h"
+#include "daemon/platform/dns_client.h"
+
+enum {
+	DNS_REASON_BYTES = 96,
+	DNS_TEXT_BYTES = 320,
+};
+
+struct dns_answer {
+	unsigned answers;               /* that came, to how many questions ever */
+	bool is_authoritative;          /* all of them */
+	char refusal[DNS_REASON_BYTES]; /* "REFUSED", "SERVFAIL"; "": none */
+	char silence[DNS_REASON_BYTES]; /* why no answer came: "timed out"; "": not known */
+	struct dns_records records;
+};
+
+/* `text` is what dig prints with +noall +comments +answer; it ends with a zero. Records of other
+ * names and of other types are left out. */
+void dns_answer_read(const char *text, const char *name, struct dns_answer *answer);
+/* `target` as in struct config_resource. */
+void dns_records_wanted(const char *target, struct dns_records *records);
+bool dns_records_equal(const struct dns_records *one, const struct dns_records *other);
+/* "A 10.0.0.100, AAAA 2001:db8::100", or "nothing". What does not fit is left out. */
+void dns_records_text(const struct dns_records *records, char out[DNS_TEXT_BYTES]);
+
+/* --- update:
+ * What nsupdate(1) reads and what it prints: one update (RFC 2136), and why it failed. Pure; runs
+ * nothing.
+ */
+
+enum { DNS_UPDATE_BYTES = 3072, DNS_WHY_BYTES = DNS_REASON_BYTES + 64 };
+
+/* All in one update: an address beside an alias would be ignored without a word. `ttl` in whole
+ * seconds. `port` of the server. */
+void dns_update_write(const char *name, const struct dns_records *wanted, struct span ttl,
+                      const struct address *server, uint16_t port, char out[DNS_UPDATE_BYTES]);
+/* From its whole output; with a remedy where one is known. It prints nothing when the server
+ * accepted the update, which does not mean that it has done it. */
+void dns_update_explain(const char *output, char why[DNS_WHY_BYTES]);

@@ -1,0 +1,265 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Kind `follow`: makes its role follow something that another system moves between the nodes. It
+ * starts nothing; it looks on every node, all the time, whether that thing is there, and only then
+ * is the node fit for the role.
+ */
+#include "daemon/resource/kinds/table.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/print.h"
+#include "daemon/base/timer.h"
+#include "daemon/check/report.h"
+#include "daemon/resource/task.h"
+#include "daemon/run/output_lines.h"
+#include "daemon/run/program.h"
+
+struct follow {
+	struct resource *resource;
+	struct user user; /* of the command */
+	bool has_user;
+	struct program *program; /* owned, as are the timers; NULL: none runs */
+	struct timer *next;
+	struct timer *limit;
+	bool is_late;
+	unsigned late; /* runs in a row that were */
+	bool is_known; /* the command has answered since the start of the daemon */
+	bool is_here;
+	bool is_starting; /* its role waits for the first answer */
+	struct output_lines lines;
+	char last_line[DETAIL_BYTES / 2];
+};
+
+static void answer_start(struct follow *follow)
+{
+	if (!follow->is_starting || !follow->is_known)
+		return;
+	follow->is_starting = false;
+	if (follow->is_here)
+		resource_report(follow->resource, REPORT_UP);
+	else
+		resource_report_problem(follow->resource, REPORT_FAILED, "%s",
+		                        follow->resource->unfit_why);
+}
+
+/* `is_answer`: it could be looked for. */
+static void conclude(struct follow *follow, bool is_here, bool is_answer, const char *why)
+{
+	follow->resource->is_elsewhere = !is_here && is_answer;
+	follow->is_known = true;
+	follow->is_here = is_here;
+	resource_set_fit(follow->resource, is_here, why);
+	answer_start(follow);
+}
+
+/* An address. */
+
+static bool follows_address(const struct follow *follow)
+{
+	return follow->resource->config->start.word_count == 0;
+}
+
+static void look_for_address(struct follow *follow)
+{
+	const struct address *address = &follow->resource->config->address;
+	struct network_place place;
+	struct error error;
+	char text[ADDRESS_TEXT_BYTES], why[DETAIL_BYTES];
+	const enum code code =
+	    network_find(follow->resource->site->network, address, &place, &error);
+	address_format(address, text);
+	if (code == CODE_NOT_FOUND)
+		snprintf(why, sizeof why, "%s is not on this host", text);
+	else
+		snprintf(why, sizeof why, "%.*s", DETAIL_BYTES - 1, error.text);
+	conclude(follow, code == CODE_OK, code == CODE_NOT_FOUND, why);
+}
+
+static void catch_up_hear(struct resource *resource, const struct network_change *change)
+{
+	struct follow *follow = resource->kind;
+	if (follows_address(follow) && change->news != NEWS_LINK)
+		look_for_address(follow);
+}
+
+/* A command. */
+
+static void show_line(void *context, const char *line, uint64_t left_out)
+{
+	struct follow *follow = context;
+	(void)left_out;
+	if (line[strspn(line, " \t")] != '\0')
+		snprintf(follow->last_line, sizeof follow->last_line, "%s", line);
+}
+
+static void on_output(void *context, const char *bytes, size_t length)
+{
+	struct follow *follow = context;
+	output_lines_feed(&follow->lines, bytes, length, platform_now());
+}
+
+static void on_cut(void *context)
+{
+	(void)context; /* only its last line counts, and it has no end */
+}
+
+static void describe(const struct follow *follow, const struct program_end *end,
+                     char why[DETAIL_BYTES])
+{
+	char limit[SPAN_TEXT_BYTES], how[64];
+	span_text(follow->resource->config->status_timeout, limit);
+	if (end->problem[0] != '\0')
+		snprintf(how, sizeof how, "the command cannot be run");
+	else if (follow->is_late)
+		snprintf(how, sizeof how, "the command took longer than %s", limit);
+	else if (end->child.exited)
+		snprintf(how, sizeof how, "the command exits with status %d", end->child.status);
+	else
+		snprintf(how, sizeof how, "the command was killed by %s", end->child.cause);
+	snprintf(why, DETAIL_BYTES, "%s%s%s", how, follow->last_line[0] != '\0' ? ": " : "",
+	         follow->last_line);
+}
+
+static void on_ended(void *context, const struct program_end *end)
+{
+	struct follow *follow = context;
+	const bool is_answer = end->problem[0] == '\0' && !follow->is_late && end->child.exited;
+	const bool is_here = is_answer && end->child.status == 0;
+	char why[DETAIL_BYTES];
+	timer_stop(follow->limit);
+	output_lines_end(&follow->lines, platform_now());
+	describe(follow, end, why);
+	program_close(follow->program);
+	follow->program = NULL;
+	timer_set(follow->next, follow->resource->config->status_interval);
+	follow->late = follow->is_late ? follow->late + 1 : 0;
+	/* A late run has found nothing out, so the last answer holds for a while. */
+	if (follow->is_late && follow->is_here &&
+	    follow->late < follow->resource->config->status_fall)
+		return;
+	conclude(follow, is_here, is_answer, why);
+}
+
+static void on_limit(void *context)
+{
+	struct follow *follow = context;
+	follow->is_late = program_kill(follow->program);
+}
+
+static void run_command(struct follow *follow)
+{
+	const struct config_resource *config = follow->resource->config;
+	struct task_environment environment;
+	struct error error;
+	task_environment_fill(&environment, follow->resource, "status",
+	                      follow->has_user ? &follow->user : follow->resource->site->self);
+	const struct child_options options = {.command = &config->start,
+	                                      .environment = environment.words,
+	                                      .directory = config->directory,
+	                                      .user = follow->has_user ? &follow->user : NULL,
+	                                      .name = config->name};
+	const struct program_events events = {
+	    .context = follow, .output = on_output, .cut = on_cut, .ended = on_ended};
+	follow->is_late = false;
+	follow->last_line[0] = '\0';
+	output_lines_init(&follow->lines, show_line, follow);
+	if (program_start(&follow->program, follow->resource->site->loop, &options, &events,
+	                  &error) == CODE_OK) {
+		timer_set(follow->limit, config->status_timeout);
+		return;
+	}
+	timer_set(follow->next, config->status_interval);
+	conclude(follow, false, false, error.text);
+}
+
+static void on_next(void *context)
+{
+	struct follow *follow = context;
+	if (follows_address(follow))
+		look_for_address(follow);
+	else
+		run_command(follow);
+}
+
+/* What is asked of the kind. */
+
+static void follow_start(struct resource *resource)
+{
+	struct follow *follow = resource->kind;
+	follow->is_starting = true;
+	answer_start(follow);
+}
+
+static void follow_stop(struct resource *resource)
+{
+	struct follow *follow = resource->kind;
+	follow->is_starting = false;
+	resource_report(resource, REPORT_DOWN);
+}
+
+static void follow_kill(struct resource *resource, struct span limit)
+{
+	(void)limit;
+	follow_stop(resource);
+}
+
+/* Whether it is still there, the next look tells. */
+static enum code follow_adopt(struct resource *resource, enum group_found *found,
+                              struct error *error)
+{
+	(void)resource, (void)error;
+	*found = FOUND_UP;
+	return CODE_OK;
+}
+
+static void follow_close(struct resource *resource)
+{
+	struct follow *follow = resource->kind;
+	timer_close(follow->next);
+	timer_close(follow->limit);
+	program_close(follow->program);
+	free(follow);
+}
+
+static enum code follow_open(struct resource *resource, struct error *error)
+{
+	struct follow *follow = calloc(1, sizeof *follow);
+	if (follow == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	follow->resource = resource;
+	resource->kind = follow;
+	follow->next = timer_open(resource->site->loop, on_next, follow);
+	follow->limit = timer_open(resource->site->loop, on_limit, follow);
+	if (follow->next == NULL || follow->limit == NULL) {
+		follow_close(resource);
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	}
+	task_user(resource, &follow->user, &follow->has_user);
+	if (resource->is_fit)
+		timer_set(follow->next, (struct span){0});
+	return CODE_OK;
+}
+
+static void follow_check(struct check *check, const struct config_resource *config)
+{
+	if (config->start.word_count > 0)
+		check_program(check, config, "command");
+}
+
+/* Nothing of it outlives the daemon. */
+static const struct resource_part parts[] = {{.what = NULL}};
+
+const struct resource_ops follow_ops = {
+    .open = follow_open,
+    .close = follow_close,
+    .adopt = follow_adopt,
+    .start = follow_start,
+    .stop = follow_stop,
+    .kill = follow_kill,
+    .network = catch_up_hear,
+    .parts = parts,
+    .check = follow_check,
+};

@@ -1,0 +1,361 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Kind `ocf`: a script whose commands are the actions of a resource agent (config/ocf.h). Knows
+ * what agents find in their environment and what their exit statuses mean, as "Open Clustering
+ * Framework Resource Agent API" 1.1 has it; and nothing of any one agent.
+ */
+#include "daemon/resource/kinds/ocf.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/ocf.h"
+#include "daemon/base/buffer.h"
+#include "daemon/base/timer.h"
+#include "daemon/resource/kinds/script.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/resource/task.h"
+
+/*
+ * One action, in the environment of any other action.
+ */
+
+/* `options` points into the rest. */
+struct call {
+	struct task_environment environment;
+	struct command command;
+	struct child_options options;
+};
+
+static void prepare(struct call *call, const struct ocf_question *question)
+{
+	const struct config_resource *config = question->config;
+	const struct resource_site site = {.node = ""};
+	struct resource resource = {.config = config, .site = &site, .ops = &ocf_ops, .role = ""};
+	const struct script_task task = {
+	    .resource = &resource, .which = COMMAND_STATUS, .is_probe = true};
+	struct command *command = &call->command;
+	*command = (struct command){.word_count = 2};
+	command->length = (uint16_t)(snprintf(command->words, sizeof command->words, "%s%c%s",
+	                                      config->start.words, '\0', question->action) +
+	                             1);
+	task_environment_fill(&call->environment, &resource, "status", question->user);
+	ocf_ops.dialect->add_variables(&call->environment, &task);
+	call->options = (struct child_options){.command = command,
+	                                       .environment = call->environment.words,
+	                                       .directory = config->directory,
+	                                       .user = question->user,
+	                                       .name = config->name};
+}
+
+enum code ocf_ask_begin(struct program **program, uv_loop_t *loop,
+                        const struct ocf_question *question, const struct program_events *events,
+                        struct error *error)
+{
+	struct call call;
+	prepare(&call, question);
+	return program_start(program, loop, &call.options, events, error);
+}
+
+enum code ocf_ask(const struct config_resource *config, const char *action, const struct user *user,
+                  struct ocf_answer *answer, struct error *error)
+{
+	const struct ocf_question question = {config, action, user};
+	struct program_result result = {.text = answer->text, .size = sizeof answer->text};
+	struct call call;
+	memset(answer, 0, sizeof *answer);
+	prepare(&call, &question);
+	const enum code code =
+	    program_run(&call.options, span_ms(OCF_ASK_S * 1000), &result, error);
+	answer->end = result.end.child;
+	answer->length = result.length;
+	if (code == CODE_TIMEOUT)
+		return error_set(error, CODE_SYSTEM, "%s took longer than %d s", action, OCF_ASK_S);
+	if (code == CODE_OK && result.end.problem[0] != '\0')
+		return error_set(error, CODE_SYSTEM, "%s %s", action, result.end.problem);
+	return code;
+}
+
+/*
+ * The timer first says when to ask, and then when the answer is late.
+ */
+
+/* From one resource to the next: many processes made in one turn would delay heartbeats. */
+static const struct span STAGGER = {20 * 1000000LL};
+
+struct advice {
+	struct resource *resource; /* borrowed, as is the next */
+	const struct user *user;
+	void (*done)(struct resource *resource, const char *problem);
+	struct timer *timer;     /* owned */
+	struct program *program; /* owned; NULL: none runs */
+	struct buffer answer;    /* empty unless one runs */
+	struct action_times times;
+};
+
+static void on_output(void *context, const char *bytes, size_t length)
+{
+	struct advice *advice = context;
+	buffer_add(&advice->answer, "%.*s", (int)length, bytes);
+}
+
+static void take_answer(struct advice *advice)
+{
+	const struct buffer *answer = &advice->answer;
+	struct ocf_metadata metadata;
+	ocf_metadata_read(answer->length > 0 ? answer->text : "", answer->length,
+	                  advice->resource->config->status_depth, &metadata);
+	advice->times = metadata.advised;
+	advice->resource->advised = &advice->times;
+}
+
+static void on_ended(void *context, const struct program_end *end)
+{
+	struct advice *advice = context;
+	char problem[sizeof end->problem]; /* `end` goes with the program */
+	memcpy(problem, end->problem, sizeof problem);
+	if (problem[0] == '\0' && end->child.exited)
+		take_answer(advice);
+	timer_stop(advice->timer);
+	buffer_clear(&advice->answer);
+	program_close(advice->program);
+	advice->program = NULL;
+	advice->done(advice->resource, problem[0] == '\0' ? NULL : problem);
+}
+
+bool advice_ask(struct advice *advice)
+{
+	if (advice == NULL || advice->resource->advised != NULL)
+		return false;
+	if (advice->program != NULL)
+		return true;
+	const struct resource *resource = advice->resource;
+	const struct ocf_question question = {resource->config, "meta-data", advice->user};
+	const struct program_events events = {
+	    .context = advice, .output = on_output, .ended = on_ended};
+	struct error error; /* a start meets the same, and reports it */
+	if (ocf_ask_begin(&advice->program, resource->site->loop, &question, &events, &error) !=
+	    CODE_OK)
+		return false;
+	timer_set(advice->timer, span_ms(OCF_ASK_S * 1000));
+	return true;
+}
+
+static void on_timer(void *context)
+{
+	struct advice *advice = context;
+	if (advice->program == NULL) {
+		(void)advice_ask(advice);
+		return;
+	}
+	/* It advises nothing, then: no takeover is to wait for it again. */
+	advice->resource->advised = &advice->times;
+	if (program_kill(advice->program))
+		log_write(advice->resource->site->log, LEVEL_WARNING,
+		          "resource %s: meta-data took longer than %d s; set its time-outs and "
+		          "status_interval in the configuration",
+		          advice->resource->config->name, OCF_ASK_S);
+}
+
+struct advice *advice_open(struct resource *resource, const struct user *user,
+                           void (*done)(struct resource *resource, const char *problem))
+{
+	struct advice *advice = malloc(sizeof *advice);
+	if (advice == NULL)
+		return NULL;
+	*advice = (struct advice){.resource = resource, .user = user, .done = done};
+	advice->timer = timer_open(resource->site->loop, on_timer, advice);
+	if (advice->timer == NULL) {
+		free(advice);
+		return NULL;
+	}
+	timer_set(advice->timer,
+	          span_times(STAGGER, resource->config - resource->site->config->resources));
+	return advice;
+}
+
+void advice_close(struct advice *advice)
+{
+	if (advice == NULL)
+		return;
+	advice->resource->advised = NULL;
+	program_close(advice->program);
+	timer_close(advice->timer);
+	buffer_clear(&advice->answer);
+	free(advice);
+}
+
+enum ocf_status {
+	OCF_SUCCESS = 0,
+	OCF_UNIMPLEMENTED = 3,
+	OCF_NOT_INSTALLED = 5,
+	OCF_NOT_RUNNING = 7,
+	OCF_RUNNING_PROMOTED = 8,
+	OCF_FAILED_PROMOTED = 9,
+	OCF_DEGRADED = 190,
+	OCF_DEGRADED_PROMOTED = 191,
+};
+
+static_assert(OCF_PARAMETERS_MAX + 10 <= TASK_VARIABLES_KIND, "all variables have room");
+static_assert(CONFIG_OPTIONS_BYTES + OCF_PARAMETERS_MAX * (int)sizeof "OCF_RESKEY_" + 10 * 128 <
+                  TASK_KIND_BYTES,
+              "and their text");
+
+static const char *meaning(int status)
+{
+	static const char *const words[] = {
+	    [1] = "failed",
+	    [2] = "bad parameters",
+	    [OCF_UNIMPLEMENTED] = "action not supported",
+	    [4] = "insufficient rights",
+	    [OCF_NOT_INSTALLED] = "not installed",
+	    [6] = "not configured",
+	    [OCF_NOT_RUNNING] = "not running",
+	    [OCF_RUNNING_PROMOTED] = "running as promoted",
+	    [OCF_FAILED_PROMOTED] = "failed as promoted",
+	};
+	if (status == OCF_SUCCESS)
+		return NULL;
+	return status > 0 && status < (int)(sizeof words / sizeof *words) ? words[status] : "";
+}
+
+/* Some agents report that a database is a primary, although nobody promotes anything here. */
+static bool is_running(int status)
+{
+	return status == OCF_SUCCESS || status == OCF_RUNNING_PROMOTED || status == OCF_DEGRADED ||
+	       status == OCF_DEGRADED_PROMOTED;
+}
+
+static const char *meaning_of_monitor(int status)
+{
+	return is_running(status) ? NULL : meaning(status);
+}
+
+/* A monitor that failed has not seen that it is down. */
+static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
+{
+	(void)last_line;
+	if (exited && number == OCF_NOT_RUNNING)
+		return STATUS_SAYS_NOT_UP;
+	return exited && (is_running(number) || number == OCF_FAILED_PROMOTED)
+	           ? STATUS_SAYS_UP
+	           : STATUS_PROVES_NOTHING;
+}
+
+static void add_agent(struct task_environment *environment, const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash == NULL ? path : slash + 1;
+	const char *provider = slash == NULL ? path : slash;
+	while (provider > path && provider[-1] != '/')
+		provider--;
+	task_environment_add(environment, "OCF_RESOURCE_TYPE=%s", name);
+	task_environment_add(environment, "OCF_RESOURCE_PROVIDER=%.*s", (int)(name - provider) - 1,
+	                     provider);
+}
+
+/* Agents measure by it how long they may wait. */
+static void add_times(struct task_environment *environment, const struct script_task *task)
+{
+	const struct config_resource *config = task->resource->config;
+	const struct action_times times = resource_times(task->resource);
+	const struct span limits[COMMANDS] = {
+	    [COMMAND_START] = times.start,
+	    [COMMAND_STATUS] = times.status,
+	    [COMMAND_STOP] = times.stop,
+	};
+	bool recurs = task->which == COMMAND_STATUS && !task->is_probe;
+	task_environment_add(environment, "OCF_RESKEY_CRM_meta_timeout=%" PRId64,
+	                     limits[task->which].ns / span_ms(1).ns);
+	task_environment_add(environment, "OCF_RESKEY_CRM_meta_interval=%" PRId64,
+	                     recurs ? times.interval.ns / span_ms(1).ns : 0);
+	if (recurs && config->status_depth > 0)
+		task_environment_add(environment, "OCF_CHECK_LEVEL=%u", config->status_depth);
+}
+
+static void add_variables(struct task_environment *environment, const struct script_task *task)
+{
+	const struct config_resource *config = task->resource->config;
+	const char *name = NULL, *value;
+	task_environment_add(environment, "OCF_ROOT=" OCF_ROOT);
+	task_environment_add(environment, "OCF_RA_VERSION_MAJOR=1");
+	task_environment_add(environment, "OCF_RA_VERSION_MINOR=1");
+	task_environment_add(environment, "OCF_RESOURCE_INSTANCE=%s", config->name);
+	/* Of a record there is only the command. */
+	add_agent(environment, config->stop.words);
+	add_times(environment, task);
+	while (option_next(&config->parameters, &name, &value))
+		task_environment_add(environment, "OCF_RESKEY_%s=%s", name, value);
+}
+
+static const struct dialect dialect = {
+    .verdict = verdict,
+    .is_stop_confirmed = true, /* some agents exit with 0 without stopping anything */
+    .add_variables = add_variables,
+    .meanings = {[COMMAND_START] = meaning,
+                 [COMMAND_STATUS] = meaning_of_monitor,
+                 [COMMAND_STOP] = meaning},
+    .not_installed = OCF_NOT_INSTALLED,
+    .not_implemented = OCF_UNIMPLEMENTED,
+};
+
+/* Fails the start without writing a record. After a crash, a record would make the next worker
+ * try to stop an agent that never ran. */
+static void fail_unstarted(struct script *script, const char *problem)
+{
+	script->phase = SCRIPT_STARTING;
+	resource_report_problem(script->resource, REPORT_FAILED, "start %s", problem);
+}
+
+static void on_advice(struct resource *resource, const char *problem)
+{
+	struct script *script = resource->kind;
+	script_retime(resource);
+	resource->listener->retimed(resource);
+	if (script->phase == SCRIPT_PREPARING && problem != NULL)
+		fail_unstarted(script, problem);
+	else if (script->phase == SCRIPT_PREPARING)
+		script_start(resource);
+	else if (script->phase == SCRIPT_HERE) /* adopted; `cleanup` finds the times there */
+		(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
+}
+
+static void ocf_start(struct resource *resource)
+{
+	struct script *script = resource->kind;
+	if (!advice_ask(script->advice)) {
+		script_start(resource);
+		return;
+	}
+	script->phase = SCRIPT_PREPARING;
+	script->never_started = true;
+}
+
+static enum code ocf_open(struct resource *resource, struct error *error)
+{
+	enum code code = script_open(resource, error);
+	/* Unfit: its user does not exist. */
+	if (code != CODE_OK || times_are_set(resource->config) || !resource->is_fit)
+		return code;
+	struct script *script = resource->kind;
+	script->advice = advice_open(resource, script->commands[COMMAND_START].user, on_advice);
+	if (script->advice != NULL)
+		return CODE_OK;
+	script_close(resource);
+	return error_set(error, CODE_SYSTEM, "out of memory");
+}
+
+static void ocf_close(struct resource *resource)
+{
+	const struct script *script = resource->kind;
+	advice_close(script->advice);
+	script_close(resource);
+}
+
+void(ocf_check)(struct check *check, const struct config_resource *config);
+
+const struct resource_ops ocf_ops = {
+    SCRIPT_OPS_ONCE_STARTED, .open = ocf_open,   .close = ocf_close,   .start = ocf_start,
+    .dialect = &dialect,     .check = ocf_check, .basis = BASIS_AGENT, .may_provide = true,
+};

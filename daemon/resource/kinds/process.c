@@ -1,0 +1,395 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Kind `process`: a program that runs in the foreground for as long as the role is here. It is up
+ * once its program runs, or where the configuration wants that once it says so; its end, for
+ * whatever reason, is a failure unless it was asked for.
+ */
+#include "daemon/resource/kinds/table.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "daemon/base/timer.h"
+#include "daemon/check/report.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/gate.h"
+#include "daemon/resource/kinds/sd_notify.h"
+#include "daemon/resource/leftover.h"
+#include "daemon/resource/task.h"
+#include "daemon/resource/tracking.h"
+
+struct process {
+	struct resource *resource;
+	struct task *task; /* owned; NULL: nothing is left of it */
+	struct user user;
+	bool has_user;
+	bool is_ready;
+	struct timer *delay; /* owned: from ready to up; NULL without ready_delay */
+	bool is_leaving;
+	bool was_asked;                     /* to end, by an earlier worker */
+	struct readiness_socket *readiness; /* owned; NULL: nobody listens to it */
+	struct says says;
+};
+
+/* --- whether it is up */
+
+static void come_up(void *context)
+{
+	struct process *process = context;
+	if (process->is_leaving)
+		return;
+	run_tracking_mark(process->resource, MARK_UP);
+	resource_report(process->resource, REPORT_UP);
+}
+
+static void become_ready(struct process *process)
+{
+	if (process->is_ready || task_has_ended(process->task))
+		return;
+	process->is_ready = true;
+	if (process->delay != NULL)
+		timer_set(process->delay, process->resource->config->ready_delay);
+	else
+		come_up(process);
+}
+
+static void put_behind_gate(struct process *process)
+{
+	const struct gate_processes processes = {.group = task_group(process->task)};
+	resource_has_processes(process->resource, &processes);
+}
+
+/* The gate comes only now: while the process joins its group, the kernel would let the loop
+ * wait. */
+static void on_began(void *context)
+{
+	struct process *process = context;
+	put_behind_gate(process);
+	if (!process->resource->config->tells_ready)
+		become_ready(process);
+}
+
+static void refuse_message(const struct process *process, int64_t pid)
+{
+	const struct resource *resource = process->resource;
+	log_write(resource->site->log, LEVEL_WARNING,
+	          "resource %s: ignored a message to its NOTIFY_SOCKET from process %" PRId64
+	          ", which is not one of its own or has ended",
+	          resource->config->name, pid);
+}
+
+static void on_heard(void *context, int64_t pid, const char *text)
+{
+	struct process *process = context;
+	if (process->task == NULL || !task_has(process->task, pid)) {
+		refuse_message(process, pid);
+		return;
+	}
+	says_hear(&process->says, text);
+	says_text(&process->says, process->resource->says);
+	if (process->says.phase == SAYS_READY)
+		become_ready(process);
+}
+
+static enum code listen_to(struct process *process, struct error *error)
+{
+	const struct resource *resource = process->resource;
+	char name[NAME_BYTES + 8], path[FILE_PATH_BYTES];
+	process->says = (struct says){.phase = SAYS_NOTHING};
+	if (!resource->config->tells_ready)
+		return CODE_OK;
+	(void)snprintf(name, sizeof name, "notify.%s", resource->config->name);
+	enum code code = file_path(path, resource->site->run_dir, name, error);
+	return code == CODE_OK ? readiness_open(&process->readiness, resource->site->loop, path,
+	                                        on_heard, process, error)
+	                       : code;
+}
+
+static void stop_listening(struct process *process)
+{
+	readiness_close(process->readiness);
+	process->readiness = NULL;
+	process->resource->says[0] = '\0';
+}
+
+static void add_variables(void *context, struct task_environment *environment)
+{
+	const struct process *process = context;
+	if (process->readiness != NULL)
+		task_environment_add(environment, "%s", readiness_variable(process->readiness));
+}
+
+/* --- its incarnation */
+
+static void on_ended(void *context, const char *problem)
+{
+	struct process *process = context;
+	process->resource->pid = 0;
+	process->resource->is_found_dead = false;
+	if (process->delay != NULL)
+		timer_stop(process->delay);
+	if (process->is_leaving)
+		return;
+	if (process->resource->failed_at.ns != 0) /* an earlier worker saw how it ended */
+		resource_report(process->resource, REPORT_FAILED);
+	else
+		resource_report_problem(process->resource, REPORT_FAILED, "%s",
+		                        problem == NULL ? "exited with status 0" : problem);
+}
+
+static void on_gone(void *context)
+{
+	struct process *process = context;
+	task_close(process->task);
+	process->task = NULL;
+	stop_listening(process);
+	resource_report(process->resource, REPORT_DOWN);
+}
+
+static struct child_limits limits_of(const struct config_resource *config)
+{
+	return (struct child_limits){.memory = config->memory_max, .tasks = config->tasks_max};
+}
+
+static bool has_limits(const struct config_resource *config)
+{
+	return config->memory_max > 0 || config->tasks_max > 0;
+}
+
+/* Without them it runs all the same: to be down would be worse. */
+static void warn_of_limits(const struct resource *resource)
+{
+	const struct child_limits limits = limits_of(resource->config);
+	struct error error;
+	if (has_limits(resource->config) && platform_child_can_limit(&limits, 0, &error) != CODE_OK)
+		log_write(resource->site->log, LEVEL_WARNING,
+		          "resource %s: starts without memory_max and tasks_max: %s",
+		          resource->config->name, error.text);
+}
+
+static struct task_options options_of(struct process *process)
+{
+	return (struct task_options){
+	    .resource = process->resource,
+	    .what = "process",
+	    .event = "start",
+	    .keeps_record = true,
+	    .command = &process->resource->config->start,
+	    .user = process->has_user ? &process->user : NULL,
+	    .limits = limits_of(process->resource->config),
+	    .add_variables = add_variables,
+	    .context = process,
+	};
+}
+
+static struct task_events events_of(struct process *process)
+{
+	return (struct task_events){
+	    .context = process, .began = on_began, .ended = on_ended, .gone = on_gone};
+}
+
+static enum code run(struct process *process, struct error *error)
+{
+	const struct task_options options = options_of(process);
+	const struct task_events events = events_of(process);
+	enum code code = listen_to(process, error);
+	warn_of_limits(process->resource);
+	if (code == CODE_OK)
+		code = task_start(&process->task, &options, &events, error);
+	if (code != CODE_OK)
+		stop_listening(process);
+	return code;
+}
+
+static void process_start(struct resource *resource)
+{
+	struct process *process = resource->kind;
+	struct error error;
+	process->is_ready = process->is_leaving = process->was_asked = false;
+	if (!resource_may_act(resource)) {
+		resource_report(resource, REPORT_REFUSED);
+	} else if (run(process, &error) != CODE_OK) {
+		resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
+	} else {
+		resource->pid = task_pid(process->task);
+		if (process->readiness != NULL)
+			says_text(&process->says, resource->says);
+	}
+}
+
+static bool matches(const struct resource_site *site, const struct config_resource *config,
+                    const struct leftover *record)
+{
+	(void)site;
+	return record->digest == digest_program(config);
+}
+
+/* One that is up and whose messages cannot be heard has no status to show, and nothing else. One
+ * that sent READY=1 while no worker ran is restarted after its start_timeout. */
+static void listen_again(struct process *process)
+{
+	struct error error;
+	if (listen_to(process, &error) != CODE_OK)
+		log_write(process->resource->site->log, LEVEL_WARNING, "resource %s: %s",
+		          process->resource->config->name, error.text);
+	if (process->is_ready)
+		process->says.phase = SAYS_READY;
+}
+
+static enum group_found resume(struct process *process, const struct leftover *record)
+{
+	const struct config_resource *config = process->resource->config;
+	process->was_asked = record->is_stopping;
+	process->is_leaving =
+	    record->is_stopping || !matches(process->resource->site, config, record);
+	if (process->is_leaving)
+		return FOUND_REMAINS;
+	process->is_ready = record->is_up || !config->tells_ready;
+	listen_again(process);
+	if (record->is_up || (process->is_ready && process->delay == NULL))
+		return FOUND_UP;
+	if (process->is_ready)
+		timer_set(process->delay, config->ready_delay);
+	return FOUND_STARTING;
+}
+
+/* One that ended while nobody watched is taken over like one that runs: its end is told at once,
+ * and then it is a failure as any other. */
+static enum code process_adopt(struct resource *resource, enum group_found *found,
+                               struct error *error)
+{
+	struct process *process = resource->kind;
+	const struct task_options options = options_of(process);
+	const struct task_events events = events_of(process);
+	struct leftover record;
+	enum code code = run_tracking_find(resource, "process", &record, error);
+	*found = FOUND_NOTHING;
+	if (code == CODE_NOT_FOUND)
+		return CODE_OK;
+	if (code == CODE_OK)
+		code = task_adopt(&process->task, &options, &record, &events, error);
+	if (code != CODE_OK)
+		return code;
+	resource->pid = task_pid(process->task);
+	put_behind_gate(process);
+	*found = resume(process, &record);
+	if (*found == FOUND_UP)
+		run_tracking_recall_failure(resource, &record);
+	resource->is_found_dead = *found != FOUND_REMAINS && task_is_gone(process->task);
+	if (*found != FOUND_REMAINS && !resource->is_found_dead)
+		log_write(resource->site->log, LEVEL_INFO, "resource %s: process %lld continues%s",
+		          resource->config->name, (long long)resource->pid,
+		          *found == FOUND_STARTING ? " to start" : "");
+	return CODE_OK;
+}
+
+static void process_stop(struct resource *resource)
+{
+	struct process *process = resource->kind;
+	process->is_leaving = true;
+	if (process->task == NULL) {
+		resource_report(resource, REPORT_DOWN);
+	} else if (process->was_asked) {
+		/* Many programs take a second signal as an order to end at once. */
+		task_await(process->task);
+	} else if (task_has_ended(process->task)) {
+		/* What a crashed program leaves of itself has nobody to tell it to end. */
+		task_kill(process->task);
+	} else {
+		task_ask(process->task);
+		run_tracking_mark(resource, MARK_STOPPING);
+	}
+}
+
+static void process_kill(struct resource *resource, struct span limit)
+{
+	struct process *process = resource->kind;
+	(void)limit; /* an orderly end is what was there before */
+	process->is_leaving = true;
+	if (process->task == NULL)
+		resource_report(resource, REPORT_DOWN);
+	else
+		task_kill(process->task);
+}
+
+/* Nothing says what the program makes of the signal. */
+static void process_reload(struct resource *resource, struct reload_answer answer)
+{
+	struct process *process = resource->kind;
+	const char *configured = resource->config->reload_signal;
+	const char *signal = configured[0] != '\0' ? configured : "HUP";
+	enum verdict verdict = VERDICT_ACCEPTED;
+	if (!platform_child_knows(signal))
+		verdict = VERDICT_UNSUPPORTED;
+	else if (process->task == NULL || !task_signal(process->task, signal))
+		verdict = VERDICT_NOT_UP;
+	answer.give(answer.context, verdict);
+}
+
+static void process_close(struct resource *resource)
+{
+	struct process *process = resource->kind;
+	task_close(process->task);
+	readiness_close(process->readiness);
+	timer_close(process->delay);
+	free(process);
+}
+
+static enum code process_open(struct resource *resource, struct error *error)
+{
+	struct process *process = calloc(1, sizeof *process);
+	if (process == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	process->resource = resource;
+	resource->kind = process;
+	task_user(resource, &process->user, &process->has_user);
+	if (resource->config->ready_delay.ns == 0)
+		return CODE_OK;
+	process->delay = timer_open(resource->site->loop, come_up, process);
+	if (process->delay != NULL)
+		return CODE_OK;
+	free(process);
+	return error_set(error, CODE_SYSTEM, "out of memory");
+}
+
+static enum code define(const struct resource_site *site, const struct leftover *record,
+                        struct config_resource *config, struct error *error)
+{
+	(void)site, (void)error;
+	config->type = RESOURCE_PROCESS;
+	memcpy(config->stop_signal, record->stop_signal, sizeof config->stop_signal);
+	return CODE_OK;
+}
+
+static const struct resource_part parts[] = {
+    {"process", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true, .is_adopted = true,
+     .matches = matches, .define = define, .end = clean_child},
+    {.what = NULL},
+};
+
+static void process_check(struct check *check, const struct config_resource *config)
+{
+	const struct child_limits limits = limits_of(config);
+	struct error error;
+	check_program(check, config, "command");
+	if (has_limits(config) &&
+	    platform_child_can_limit(&limits, check->guard, &error) != CODE_OK)
+		check_lack(check, config->name, &error);
+	if (!check_services(check, config))
+		check_running(check, config);
+}
+
+const struct resource_ops process_ops = {
+    .open = process_open,
+    .close = process_close,
+    .adopt = process_adopt,
+    .start = process_start,
+    .stop = process_stop,
+    .kill = process_kill,
+    .reload = process_reload,
+    .parts = parts,
+    .check = process_check,
+};

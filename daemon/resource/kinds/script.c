@@ -1,0 +1,565 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Kind `script`: three commands of the operator's; and what it shares with kinds that bring their
+ * own. `start` must have ended with 0 before the resource is up; `status`, if there is one, is
+ * asked while it is up; `stop` must end with 0.
+ */
+#include "daemon/resource/kinds/script.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/print.h"
+#include "daemon/platform/gate.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/resource/leftover.h"
+#include "daemon/resource/tracking.h"
+
+static const struct span OBSERVE_AGAIN = {1000000000LL};
+
+static enum code run(struct script *script, enum which which, struct error *error)
+{
+	return script_task_run(&script->commands[which], error);
+}
+
+static bool kill_command(struct script *script, enum which which)
+{
+	return script_task_kill(&script->commands[which]);
+}
+
+/* Again and again: a service that somebody has restarted has other processes. Before a start, too:
+ * what is left of the last one may have been silenced. */
+static void put_behind_gate(struct script *script)
+{
+	const struct gate_processes processes = {.service = script->resource->config->unit};
+	if (processes.service[0] != '\0')
+		resource_has_processes(script->resource, &processes);
+}
+
+static void watch_on(struct script *script)
+{
+	put_behind_gate(script);
+	if (script->resource->config->status.word_count > 0)
+		timer_set(script->next, resource_times(script->resource).interval);
+}
+
+/* What commands say. */
+
+static void come_here(struct script *script)
+{
+	struct resource *resource = script->resource;
+	script->phase = SCRIPT_HERE;
+	script->start_ended = true;
+	/* A watch does not end while all is well. */
+	if (resource->config->status.word_count > 0 && resource->config->watch.word_count == 0)
+		resource->first_status_at =
+		    instant_plus(platform_now(), resource_times(resource).interval);
+	script->late = 0;
+	script->seen_up_at = script->asked_at = platform_now();
+	script->is_status_late = script->is_observed = false;
+	watch_on(script);
+}
+
+void script_retime(struct resource *resource)
+{
+	struct script *script = resource->kind;
+	const struct instant due = instant_plus(platform_now(), resource_times(resource).interval);
+	if (script->phase != SCRIPT_HERE || script->is_observed ||
+	    resource->first_status_at.ns == 0 || !instant_before(due, resource->first_status_at))
+		return;
+	resource->first_status_at = due;
+	watch_on(script);
+}
+
+static const struct dialect *dialect_of(const struct script *script)
+{
+	return script->resource->ops->dialect;
+}
+
+static bool says_not_installed(const struct script *script, const struct task_end *end)
+{
+	return end->exited && end->number != 0 && end->number == dialect_of(script)->not_installed;
+}
+
+/* When it failed between two runs of `status` is not known. A watch ends at once. */
+static void date_failure(const struct script *script)
+{
+	struct resource *resource = script->resource;
+	if (script->phase == SCRIPT_HERE && resource->config->watch.word_count == 0)
+		resource->silent_for = resource->unchecked_for =
+		    instant_since(platform_now(), script->seen_up_at);
+}
+
+static void report_failure(struct script *script, enum which which, const char *problem)
+{
+	static const char *const names[] = {[COMMAND_START] = "start", [COMMAND_STATUS] = "status"};
+	const struct task *task = script->commands[which].task;
+	const struct task_end end = task == NULL ? (struct task_end){0} : task_end(task);
+	date_failure(script);
+	if (dialect_of(script)->is_plain && end.exited && end.last_line[0] != '\0')
+		resource_report_problem(script->resource, REPORT_FAILED, "%s", end.last_line);
+	else
+		resource_report_problem(script->resource, REPORT_FAILED, "%s %s", names[which],
+		                        problem);
+}
+
+static void finish_start(struct script *script)
+{
+	script->never_started = script->not_installed = false;
+	script->resource->failed_at = (struct instant){0};
+	/* Without it a later incarnation does not know how the start ended. */
+	(void)script_task_record(script->resource, SCRIPT_IS_UP, NULL);
+	come_here(script);
+	resource_report(script->resource, REPORT_UP);
+}
+
+/* The start's time-out limits this, too. */
+static void ask_after_start(struct script *script)
+{
+	struct error error;
+	script->start_ended = true;
+	script->commands[COMMAND_STATUS].is_probe = true;
+	if (run(script, COMMAND_STATUS, &error) != CODE_OK)
+		resource_report_problem(script->resource, REPORT_FAILED, "%s", error.text);
+}
+
+static void start_ended(struct script *script, const char *problem)
+{
+	const struct task_end end = task_end(script->commands[COMMAND_START].task);
+	/* Also of a start that was cut short: the way down depends on it. */
+	script->never_started = end.never_began;
+	script->not_installed = says_not_installed(script, &end);
+	/* A later incarnation would insist on a `stop`, whose program may be just as missing. */
+	if (script->never_started)
+		run_tracking_forget(script->resource, "script");
+	if (script->phase != SCRIPT_STARTING)
+		return;
+	if (script->is_start_adopted)
+		ask_after_start(script);
+	else if (problem != NULL)
+		report_failure(script, COMMAND_START, problem);
+	else
+		finish_start(script);
+}
+
+/* A failure may have no consequences for hours, as in a maintenance. The stop command of a unit
+ * with a mark may fail at any moment. */
+static void observe(struct script *script)
+{
+	if (script->phase != SCRIPT_HERE)
+		return;
+	const bool is_urgent = !script->is_observed && script->resource->mark.up_at.ns != 0;
+	if (dialect_of(script)->observer == NULL)
+		watch_on(script);
+	else
+		timer_set(script->next, is_urgent ? (struct span){0} : OBSERVE_AGAIN);
+	script->is_observed = true;
+}
+
+static void status_ended(struct script *script, const char *problem)
+{
+	const struct task *task = script->commands[COMMAND_STATUS].task;
+	if ((script->phase == SCRIPT_HERE && !script->is_status_late) ||
+	    script->phase == SCRIPT_ASKING)
+		timer_stop(script->limit);
+	if (script->phase == SCRIPT_ASKING && task != NULL) {
+		const struct task_end end = task_end(task);
+		script->verdict =
+		    script->not_installed && says_not_installed(script, &end)
+			? STATUS_SAYS_NOT_UP
+			: dialect_of(script)->verdict(end.exited, end.number, end.last_line);
+	}
+	kill_command(script, COMMAND_STATUS); /* and what it left */
+	if (problem == NULL)
+		script->resource->first_status_at = (struct instant){0};
+	if (script->phase == SCRIPT_STARTING && script->is_start_adopted) {
+		if (problem == NULL)
+			finish_start(script);
+		else
+			report_failure(script, COMMAND_STATUS, problem);
+		return;
+	}
+	if (script->phase != SCRIPT_HERE || script->is_status_late)
+		return;
+	script->late = 0;
+	if (problem == NULL) {
+		script->seen_up_at = script->asked_at;
+		script->is_observed = false;
+		run_tracking_observe(script->resource, true);
+		watch_on(script);
+		return;
+	}
+	if (!script->is_observed)
+		report_failure(script, COMMAND_STATUS, problem);
+	observe(script);
+}
+
+static void on_command_ended(void *context, enum which which, const char *problem)
+{
+	static void (*const ended[COMMANDS])(struct script *, const char *) = {
+	    [COMMAND_START] = start_ended,
+	    [COMMAND_STATUS] = status_ended,
+	    [COMMAND_STOP] = script_down_stop_ended,
+	};
+	ended[which](context, problem);
+}
+
+static void on_command_gone(void *context)
+{
+	script_down_proceed(context);
+}
+
+static struct span status_limit(const struct script *script)
+{
+	const struct config_resource *config = script->resource->config;
+	return config->watch.word_count > 0 ? config->watch_timeout
+	                                    : resource_times(script->resource).status;
+}
+
+static void on_watch_heard(void *context)
+{
+	struct script *script = context;
+	const struct task *task = script->commands[COMMAND_STATUS].task;
+	if (script->phase != SCRIPT_HERE || task_has_ended(task) || script->is_status_late)
+		return;
+	script->late = 0;
+	timer_set(script->limit, status_limit(script));
+}
+
+/* A late `status` says nothing about the resource: the host may only be busy. */
+static void count_late(struct script *script)
+{
+	struct resource *resource = script->resource;
+	const unsigned late = ++script->late, fall = resource->config->status_fall;
+	char limit[SPAN_TEXT_BYTES], times[32] = "";
+	span_text(status_limit(script), limit);
+	if (late > 1)
+		snprintf(times, sizeof times, " %u times in a row", late);
+	snprintf(resource->detail, DETAIL_BYTES, "status took longer than %s%s", limit, times);
+	if (late >= fall) {
+		if (!script->is_observed) {
+			date_failure(script);
+			resource_report(resource, REPORT_FAILED);
+		}
+		observe(script);
+		return;
+	}
+	resource->listener->probe_failed(resource, fall);
+	resource->detail[0] = '\0';
+	watch_on(script);
+	/* It is late once more if it cannot be killed, as on a disk that hangs. */
+	timer_set(script->limit, status_limit(script));
+}
+
+static void ask_status(struct script *script)
+{
+	struct script_task *status = &script->commands[COMMAND_STATUS];
+	struct command observer;
+	struct error error;
+	script->is_status_late = false;
+	if (script->is_observed && dialect_of(script)->observer != NULL) {
+		dialect_of(script)->observer(script->resource, &observer);
+		status->instead = &observer;
+	}
+	script->asked_at = platform_now();
+	const enum code code = run(script, COMMAND_STATUS, &error);
+	status->instead = NULL;
+	if (code != CODE_OK)
+		resource_report_problem(script->resource, REPORT_FAILED, "%s", error.text);
+	else
+		timer_set(script->limit, status_limit(script));
+}
+
+static void on_next(void *context)
+{
+	struct script *script = context;
+	if (script->phase == SCRIPT_RESTING) {
+		script_down_again(script);
+		return;
+	}
+	if (script->phase != SCRIPT_HERE)
+		return;
+	script->commands[COMMAND_STATUS].is_probe = false;
+	/* What the last one left dies hard; it is not asked again before. */
+	if (script->commands[COMMAND_STATUS].task != NULL)
+		watch_on(script);
+	else
+		ask_status(script);
+}
+
+static void on_limit(void *context)
+{
+	struct script *script = context;
+	if (script->phase == SCRIPT_STOPPING) {
+		script_down_stop_late(script);
+		return;
+	}
+	if (kill_command(script, COMMAND_STATUS) || script->phase != SCRIPT_HERE)
+		return;
+	script->is_status_late = true;
+	count_late(script);
+}
+
+/* Not `stop`, and not the `status` that tells what it did. */
+static void on_sweep(void *context)
+{
+	struct script *script = context;
+	kill_command(script, COMMAND_START);
+	if (script->phase != SCRIPT_ASKING)
+		kill_command(script, COMMAND_STATUS);
+	if (script_task_strike(script->resource))
+		timer_set(script->sweep, STRIKE_AGAIN);
+}
+
+/* What is asked of the kind. */
+
+void script_start(struct resource *resource)
+{
+	struct script *script = resource->kind;
+	struct error error;
+	script->is_forced = script->start_ended = script->is_start_adopted = false;
+	script->never_started = script->not_installed = script->left_processes = false;
+	resource->mark = (struct service_mark){0};
+	resource->silent_for = resource->unchecked_for = (struct span){0};
+	enum code code = script_task_record(resource, SCRIPT_BEGINS, &error);
+	if (code == CODE_OK && !resource_may_act(resource)) {
+		script->phase = SCRIPT_AWAY;
+		run_tracking_forget(resource, "script");
+		resource_report(resource, REPORT_REFUSED);
+		return;
+	}
+	script->phase = SCRIPT_STARTING;
+	put_behind_gate(script);
+	if (code == CODE_OK)
+		code = run(script, COMMAND_START, &error);
+	script->never_started = code != CODE_OK;
+	if (code == CODE_OK)
+		return;
+	run_tracking_forget(resource, "script");
+	resource_report_problem(resource, REPORT_FAILED, "%s", error.text);
+}
+
+static bool matches(const struct resource_site *site, const struct config_resource *config,
+                    const struct leftover *record)
+{
+	(void)site;
+	return record->digest == digest_program(config);
+}
+
+/* Only its parent learns the exit status of a `start` under way, so it takes `status` to judge
+ * it. */
+bool script_continues(const struct resource_site *site, const struct config_resource *config,
+                      const struct leftover *record)
+{
+	struct leftover start;
+	return record->is_up ||
+	       (config->status.word_count > 0 &&
+	        leftover_find(site->run_dir, "start", config->name, &start, NULL) == CODE_OK);
+}
+
+static enum group_found find_state(const struct resource *resource, const struct leftover *record)
+{
+	if (record->is_stopping || !matches(resource->site, resource->config, record) ||
+	    !script_continues(resource->site, resource->config, record))
+		return FOUND_REMAINS;
+	return record->is_up ? FOUND_UP : FOUND_STARTING;
+}
+
+/* What `start` left running is killed after `stop`, as ever. */
+enum code script_adopt(struct resource *resource, enum group_found *found, struct error *error)
+{
+	struct script *script = resource->kind;
+	struct leftover record;
+	*found = FOUND_NOTHING;
+	enum code code = run_tracking_find(resource, "script", &record, error);
+	if (code == CODE_NOT_FOUND)
+		return CODE_OK;
+	if (code == CODE_OK)
+		code = script_task_adopt(&script->commands[COMMAND_START], error);
+	if (code != CODE_OK)
+		return code;
+	resource->mark = service_mark_of(&record.child);
+	resource->is_stop_final = record.is_stop_final && dialect_of(script)->final_stop != NULL;
+	resource->may_run = resource->is_stop_final && !record.is_up;
+	*found = find_state(resource, &record);
+	script->is_left_over = *found == FOUND_REMAINS;
+	script->start_ended = record.is_up || record.is_stopping;
+	if (*found != FOUND_REMAINS)
+		log_write(resource->site->log, LEVEL_INFO, "resource %s: continues%s",
+		          resource->config->name, *found == FOUND_STARTING ? " to start" : "");
+	if (*found == FOUND_STARTING) {
+		script->phase = SCRIPT_STARTING;
+		script->is_start_adopted = true;
+	}
+	if (*found != FOUND_UP) {
+		put_behind_gate(script);
+		return CODE_OK;
+	}
+	resource->manual_stop = (struct manual_stop){record.stopped_at, record.grace_end, ""};
+	memcpy(resource->manual_stop.by, record.stopped_by, sizeof resource->manual_stop.by);
+	if (resource->config->status.word_count > 0)
+		run_tracking_recall_failure(resource, &record);
+	come_here(script);
+	/* The last worker may have been about to ask. */
+	script->seen_up_at = instant_minus(script->seen_up_at, resource_times(resource).interval);
+	/* Its stop may be another now. */
+	return script_task_record(resource, SCRIPT_IS_UP, error);
+}
+
+void script_reload(struct resource *resource, struct reload_answer answer)
+{
+	struct script *script = resource->kind;
+	script_reload_begin(&script->reload, &script->commands[COMMAND_START], answer);
+}
+
+/* It may have been started by hand. */
+static void look_after_start(struct script *script)
+{
+	const struct task *start = script->commands[COMMAND_START].task;
+	if (script->resource->config->status.word_count == 0 ||
+	    script->commands[COMMAND_STATUS].task != NULL ||
+	    (start != NULL && !task_has_ended(start))) {
+		resource_report(script->resource, REPORT_FAILED);
+		return;
+	}
+	script->is_start_adopted = true;
+	ask_after_start(script);
+}
+
+void script_look(struct resource *resource)
+{
+	struct script *script = resource->kind;
+	if (script->phase != SCRIPT_HERE) {
+		look_after_start(script);
+		return;
+	}
+	/* The end of the observer is no answer. */
+	if (script->is_observed) {
+		script->is_status_late = true;
+		kill_command(script, COMMAND_STATUS);
+	}
+	script->is_observed = false;
+	on_next(script);
+}
+
+/* One that is believed to be down may have been started by hand. */
+static void note_precaution(struct script *script)
+{
+	if (script->phase != SCRIPT_AWAY || script->is_left_over)
+		return;
+	script->was_down = true;
+	script->never_started = !script->has_account;
+	script->is_forced = script->left_processes = false;
+}
+
+void script_stop(struct resource *resource)
+{
+	note_precaution(resource->kind);
+	script_down_begin(resource->kind);
+}
+
+void script_clear(struct resource *resource)
+{
+	script_down_clear(resource->kind);
+}
+
+void script_kill(struct resource *resource, struct span limit)
+{
+	struct script *script = resource->kind;
+	note_precaution(script);
+	bool is_first = !script->is_forced;
+	script->is_forced = script->is_forced || limit.ns > 0;
+	/* A quarter is kept for killing what does not end at once. */
+	if (limit.ns > 0)
+		timer_set(script->sweep, span_divided(span_times(limit, 3), 4));
+	switch (script->phase) {
+	case SCRIPT_AWAY:
+	case SCRIPT_PREPARING:
+	case SCRIPT_STARTING:
+	case SCRIPT_HERE:
+		script_down_begin(script);
+		break;
+	case SCRIPT_RESTING:
+		if (is_first && script->is_forced)
+			script_down_begin(script);
+		break;
+	case SCRIPT_STOPPING:
+		if (limit.ns == 0 && !resource->is_stop_final) /* it has had its time */
+			script_down_stop_late(script);
+		break;
+	case SCRIPT_ENDING:
+	case SCRIPT_CLEANING:
+	case SCRIPT_ASKING:
+		break;
+	}
+}
+
+void script_close(struct resource *resource)
+{
+	struct script *script = resource->kind;
+	for (int i = 0; i < COMMANDS; i++)
+		script_task_close(&script->commands[i]);
+	script_reload_close(&script->reload);
+	timer_close(script->next);
+	timer_close(script->limit);
+	timer_close(script->sweep);
+	free(script);
+}
+
+enum code script_open(struct resource *resource, struct error *error)
+{
+	struct script *script = calloc(1, sizeof *script);
+	if (script == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	script->resource = resource;
+	resource->kind = script;
+	resource->stop_time = stop_time_find(resource->site->run_dir, resource->config);
+	script->next = timer_open(resource->site->loop, on_next, script);
+	script->limit = timer_open(resource->site->loop, on_limit, script);
+	script->sweep = timer_open(resource->site->loop, on_sweep, script);
+	script_down_init(script);
+	if (script->next == NULL || script->limit == NULL || script->sweep == NULL) {
+		script_close(resource);
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	}
+	bool has_user;
+	task_user(resource, &script->user, &has_user);
+	script->has_account = resource->is_fit;
+	for (int i = 0; i < COMMANDS; i++)
+		script->commands[i] = (struct script_task){.resource = resource,
+		                                           .which = (enum which)i,
+		                                           .user = has_user ? &script->user : NULL,
+		                                           .ended = on_command_ended,
+		                                           .gone = on_command_gone,
+		                                           .context = script};
+	if (dialect_of(script)->watch_goes_on)
+		script->commands[COMMAND_STATUS].heard = on_watch_heard;
+	return CODE_OK;
+}
+
+/* A `status` under way is not taken over: it is asked again. For `stop`, see outgoing.c. A `stop`
+ * is not in the ledger: the guard would end it, at the very moment when it is all that brings down
+ * what a script set up. Nor is the `status` behind it, its probe, which is all that proves it. */
+const struct resource_part script_parts[] = {
+    {"script", .is_in_ledger = true, .kind = LEDGER_SCRIPT, .is_adopted = true, .matches = matches,
+     .define = script_define, .end = script_clean, .end_all = script_clean_all},
+    {"start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true, .is_adopted = true,
+     .end = clean_child},
+    {"status", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,
+     .end = clean_quietly},
+    {"reload", .is_in_ledger = true, .kind = LEDGER_COMMAND, .has_output = true,
+     .end = clean_quietly},
+    {"stop", .has_output = true, .is_adopted = true, .end = clean_child},
+    {"probe", .has_output = true, .end = clean_quietly},
+    {.what = NULL},
+};
+
+static const struct dialect dialect = {.verdict = verdict_of_status};
+
+const struct resource_ops script_ops = {
+    SCRIPT_OPS,
+    .may_provide = true,
+    .dialect = &dialect,
+    .check = script_check,
+};

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * How a script is brought down, and what proves that it is. Knows neither how it came up nor why it
+ * is to end.
+ *
+ * `stop` is run also when the role is released by force, and then, too, until it has ended: what a
+ * script sets up is seldom only a process (a mounted file system, a unit of systemd), and what two
+ * nodes must not have at once is gone only when somebody says so who can know. The resource is down
+ * when `stop` ended with 0 (in dialects that take its word for it), or `status` says that it is not
+ * up, or, where the script has no `status`, when all processes are gone that `start` left running.
+ * A command that was killed proves nothing. Until then, or until an operator clears it, `stop` is
+ * tried again without limit of time; in an orderly release the lease is kept meanwhile. In a forced
+ * one, what it takes beyond `release` others do not wait for: the claim stays `releasing`, and
+ * everybody is told (proto/policy/election.c). Whatever processes the commands left behind are
+ * killed after `stop`, and in a forced release within it.
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "daemon/base/timer.h"
+#include "daemon/resource/kinds/script_command.h"
+#include "daemon/resource/leftover.h"
+#include "daemon/resource/resource.h"
+
+enum script_phase {
+	SCRIPT_AWAY,
+	SCRIPT_PREPARING, /* its kind calls script_start in a moment */
+	SCRIPT_STARTING,
+	SCRIPT_HERE,
+	SCRIPT_ENDING, /* commands that were under way are being killed, for `stop` to run alone */
+	SCRIPT_STOPPING, /* `stop` runs */
+	SCRIPT_CLEANING, /* what the commands left is being killed */
+	SCRIPT_ASKING,   /* `stop` alone proves nothing; `status` runs */
+	SCRIPT_RESTING,  /* nothing proves that it is down; `stop` comes again */
+};
+
+enum clearance { NOT_CLEARED, CLEAR_ASKED, CLEAR_CHECKING };
+
+/* What is killed dies within a moment, and may have started more. */
+static const struct span STRIKE_AGAIN = {20 * 1000000LL};
+
+struct script {
+	struct resource *resource;
+	struct script_task commands[COMMANDS];
+	struct script_reload reload;
+	enum script_phase phase;
+	bool start_ended;      /* by itself, with 0 */
+	bool never_started;    /* the program of `start` has not run: there is nothing to stop */
+	bool not_installed;    /* said `start`, see struct dialect */
+	bool left_processes;   /* `start` did, and they ran until now: their end proves something */
+	bool has_account;      /* the user of its commands exists */
+	bool was_down;         /* it is stopped as a precaution: there is no sign that it runs */
+	bool is_left_over;     /* by an earlier worker: it may run, although its phase is away */
+	bool is_start_adopted; /* from an earlier worker: its exit status is lost */
+	bool is_forced;
+	bool is_status_late; /* the last `status` was killed for that, and its end means nothing */
+	bool is_observed;    /* it has failed, and `status` only observes it */
+	unsigned late;       /* how often in a row it was late while it is up */
+	struct instant asked_at;   /* when the last `status` began */
+	struct instant seen_up_at; /* the same of the last that succeeded, or the end of `start` */
+	bool stop_failed;
+	bool ends_in_time; /* whatever `stop` takes: what is up can be killed */
+	bool stop_was_killed;
+	enum clearance clearance; /* by an operator, after a failed stop */
+	bool is_sparing; /* `status` is asked while what `start` left may still end by itself */
+	struct instant grace_end;       /* not beyond this */
+	enum verdict_of_status verdict; /* after a stop */
+	unsigned not_up;                /* how often in a row `status` said so after a kill */
+	unsigned attempts;              /* to stop it, since it was up */
+	unsigned strikes;               /* at a service, since the last of them began */
+	struct instant stop_began;      /* the last of them */
+	struct span rest;               /* before the next one */
+	struct timer *next;             /* owned: the next status, or the next stop */
+	struct timer *limit;            /* owned: for the status or the stop under way */
+	struct timer *sweep; /* owned: when a forced release kills the processes of `start` */
+	struct user user;
+	struct action_times reported; /* of the kind `service`: the time-outs of its unit */
+	struct advice *advice;        /* owned by the kind `ocf`; else NULL */
+};
+
+/* Of one that is all zero but for what script.c opened. */
+void script_down_init(struct script *script);
+/* Begins, from any phase: what is under way is ended, for `stop` to run alone. Answers REPORT_DOWN
+ * when it is proven, however long that takes. */
+void script_down_begin(struct script *script);
+/* The next attempt, when SCRIPT_RESTING is over. */
+void script_down_again(struct script *script);
+/* Something of a command is gone. */
+void script_down_proceed(struct script *script);
+/* `problem` as in struct task_events. */
+void script_down_stop_ended(struct script *script, const char *problem);
+/* Kills a `stop` that has had its time. */
+void script_down_stop_late(struct script *script);
+/* The stop time-out has changed: applies it to a `stop` under way. */
+void script_down_retime(struct script *script);
+/* See `clear` in struct resource_ops. */
+void script_down_clear(struct script *script);
+
+/* --- script:
+ * What kinds share whose resources are scripts: three commands, of the operator or of the type
+ * (add_commands in config/type.h), and one way up and down. Only those kinds include it.
+ */
+
+enum code script_open(struct resource *resource, struct error *error);
+void script_close(struct resource *resource);
+enum code script_adopt(struct resource *resource, enum group_found *found, struct error *error);
+bool script_continues(const struct resource_site *site, const struct config_resource *config,
+                      const struct leftover *record);
+void script_start(struct resource *resource);
+/* After its times have changed: brings the first `status` forward, if that is still to come. */
+void script_retime(struct resource *resource);
+void script_stop(struct resource *resource);
+void script_kill(struct resource *resource, struct span limit);
+void script_clear(struct resource *resource);
+void script_look(struct resource *resource);
+void script_reload(struct resource *resource, struct reload_answer answer);
+/* The same records for all of them: a resource may change its type while it is up. */
+extern const struct resource_part script_parts[];
+
+/* Of struct resource_ops; a kind adds its dialect and its check. */
+#define SCRIPT_OPS_ONCE_STARTED                                                                    \
+	.adopt = script_adopt, .continues = script_continues, .stop = script_stop,                 \
+	.kill = script_kill, .clear = script_clear, .look = script_look, .reload = script_reload,  \
+	.parts = script_parts
+#define SCRIPT_OPS                                                                                 \
+	.open = script_open, .close = script_close, .start = script_start, SCRIPT_OPS_ONCE_STARTED
+
+/* As `define` of struct resource_part. What site->config does not confirm gets no more rights than
+ * the user who can write the record has. */
+enum code script_define(const struct resource_site *site, const struct leftover *leftover,
+                        struct config_resource *config, struct error *error);
+/* As script_clean, for one or more at once. are_down[i] is set once their commands have run. The
+ * error is that of the first that may still be up; those of the others are reported. */
+enum code script_clean_all(const struct cleaning *cleaning, const struct leftover *leftovers,
+                           size_t count, bool *are_down, struct error *error);
+/* Stops a script resource left by an earlier incarnation. Blocks for up to its stop_timeout, and
+ * interprets the result in the dialect it was started with. On failure it may still be up. */
+enum code script_clean(const struct cleaning *cleaning, const struct leftover *leftover,
+                       struct error *error);
+
+/* What its commands need, and whether it is down in time and what proves it. */
+void script_check(struct check *check, const struct config_resource *config);
+/* Whether it is down in time. */
+void script_check_time(struct check *check, const struct config_resource *resource);

@@ -1,0 +1,394 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The way down, one phase after the other.
+ */
+#include "daemon/resource/kinds/script.h"
+
+#include <stdio.h>
+
+#include "config/print.h"
+#include "daemon/resource/tracking.h"
+
+/* Before `stop` is tried again; the pause doubles, so that a stop that fails does not eat the host,
+ * and stays short enough for a person who mends the cause and waits. */
+static const struct span REST_FIRST = {1000000000LL};
+static const struct span REST_LIMIT = {30 * 1000000000LL};
+/* Some agents only signal their program, which then needs a moment to undo what it has set up. */
+static const struct span GRACE = {5 * 1000000000LL};
+/* After a stop that was killed, what it had begun may go on behind it, and a `status` that looks in
+ * between may miss it: only when it says so after this many attempts it is believed. */
+enum { NOT_UP_NEEDED_AFTER_KILL = 2 };
+/* What does not die of so many hangs in the kernel. */
+enum { STRIKES_MAX = 250 };
+
+/* True when nothing of it is left; otherwise comes back through script_down_proceed. */
+static bool kill_command(struct script *script, enum which which)
+{
+	return script_task_kill(&script->commands[which]);
+}
+
+static bool has_processes(const struct script *script)
+{
+	const struct task *start = script->commands[COMMAND_START].task;
+	return script->start_ended && start != NULL && !task_is_gone(start);
+}
+
+static bool may_spare(const struct script *script)
+{
+	return !script->is_forced && instant_before(platform_now(), script->grace_end) &&
+	       has_processes(script);
+}
+
+void script_down_init(struct script *script)
+{
+	script->rest = REST_FIRST;
+}
+
+static const struct dialect *dialect_of(const struct script *script)
+{
+	return script->resource->ops->dialect;
+}
+
+void script_down_retime(struct script *script)
+{
+	struct span limit = resource_times(script->resource).stop;
+	if (script->phase != SCRIPT_STOPPING || script->strikes > 0)
+		return;
+	if (script->resource->is_stop_final)
+		limit = span_plus(limit, dialect_of(script)->final_wait);
+	timer_set(script->limit,
+	          instant_since(instant_plus(script->stop_began, limit), platform_now()));
+}
+
+static enum code run_stop(struct script *script, struct error *error)
+{
+	struct script_task *stop = &script->commands[COMMAND_STOP];
+	struct command instead;
+	if (!script->resource->is_stop_final)
+		return script_task_run(stop, error);
+	dialect_of(script)->final_stop(script->resource->config,
+	                               script->clearance == CLEAR_CHECKING, &instead);
+	stop->instead = &instead;
+	const enum code code = script_task_run(stop, error);
+	stop->instead = NULL;
+	return code;
+}
+
+static void enter_stop(struct script *script)
+{
+	const struct config_resource *config = script->resource->config;
+	struct error error;
+	/* Half stopped it is not up for anybody. If that cannot be written, it stands there that it
+	 * is; then the next to look is `status`. */
+	(void)script_task_record(script->resource, SCRIPT_ENDS, NULL);
+	script->phase = SCRIPT_STOPPING;
+	script->stop_failed = script->stop_was_killed = script->is_sparing = false;
+	script->attempts++;
+	script->strikes = 0;
+	script->ends_in_time = script_task_has_processes(config);
+	script->stop_began = platform_now();
+	script_down_retime(script);
+	if (run_stop(script, &error) != CODE_OK)
+		script_down_stop_ended(script, error.text);
+}
+
+/* Even when it was killed: it would have taken longer still. */
+static void measure(struct script *script)
+{
+	struct resource *resource = script->resource;
+	if (script->ends_in_time || resource->is_stop_final)
+		return;
+	stop_time_add(&resource->stop_time, resource->site->run_dir, resource->config,
+	              instant_since(platform_now(), script->stop_began));
+}
+
+static void enter_asking(struct script *script)
+{
+	struct error error;
+	script->phase = SCRIPT_ASKING;
+	script->verdict = STATUS_PROVES_NOTHING;
+	script->commands[COMMAND_STATUS].is_probe = true;
+	if (script_task_run(&script->commands[COMMAND_STATUS], &error) == CODE_OK) {
+		timer_set(script->limit, resource_times(script->resource).status);
+		return;
+	}
+	script->grace_end = INSTANT_PAST;
+	script_down_proceed(script);
+}
+
+static void finish(struct script *script)
+{
+	struct resource *resource = script->resource;
+	if (script->clearance != NOT_CLEARED)
+		log_write(resource->site->log, LEVEL_WARNING,
+		          "resource %s: counts as down: cleared by an operator",
+		          resource->config->name);
+	else if (script->attempts > 1)
+		log_write(resource->site->log, LEVEL_WARNING, "resource %s: down after %u attempts",
+		          resource->config->name, script->attempts);
+	script->phase = SCRIPT_AWAY;
+	script->clearance = NOT_CLEARED;
+	resource->may_run = resource->is_stop_final = false;
+	resource->mark = (struct service_mark){0};
+	script->was_down = script->is_left_over = false;
+	script->attempts = script->not_up = 0;
+	script->rest = REST_FIRST;
+	timer_stop(script->next);
+	timer_stop(script->limit);
+	timer_stop(script->sweep);
+	run_tracking_forget(resource, "script");
+	resource_report(resource, REPORT_DOWN);
+}
+
+static void rest_for(struct script *script, struct span pause)
+{
+	struct resource *resource = script->resource;
+	script->phase = SCRIPT_RESTING;
+	script->clearance = NOT_CLEARED;
+	timer_set(script->next, pause);
+	resource->stop_due = instant_plus(platform_now(), pause);
+	resource->may_run = true;
+	resource->listener->stop_failed(resource);
+}
+
+static void enter_resting(struct script *script, const char *why)
+{
+	struct resource *resource = script->resource;
+	const struct span rest = script->rest;
+	char pause[SPAN_TEXT_BYTES];
+	span_text(rest, pause);
+	log_write(resource->site->log, LEVEL_ERROR,
+	          "resource %s: may still run here: %s%s%s; repeating the stop in %s",
+	          resource->config->name, resource->detail, resource->detail[0] == '\0' ? "" : "; ",
+	          why, pause);
+	script->rest = span_times(script->rest, 2);
+	if (script->rest.ns > REST_LIMIT.ns)
+		script->rest = REST_LIMIT;
+	rest_for(script, rest);
+}
+
+/* What replaces `stop` does the waiting. It would miss a stop by hand during a pause, so there is
+ * one only if it ends at once. */
+static void await_operator(struct script *script)
+{
+	const struct resource *resource = script->resource;
+	const struct instant again =
+	    resource->may_run ? instant_plus(script->stop_began, REST_FIRST) : platform_now();
+	log_write(
+	    resource->site->log, LEVEL_ERROR,
+	    "resource %s: may still run here, and its stop cannot be repeated: start and stop "
+	    "%s, or stop its work by hand and run `failoverd clear %s %s`",
+	    resource->config->name,
+	    resource->config->unit[0] != '\0' ? resource->config->unit : "its unit", resource->role,
+	    resource->site->node);
+	rest_for(script, instant_since(again, platform_now()));
+}
+
+/* Its stop was not the daemon's, and was seen to fail while it should have been up. */
+static bool has_failed_before(const struct script *script)
+{
+	return script->resource->is_stop_final && !script->resource->may_run;
+}
+
+/* Continues in script_down_again: the listener must not hear of it from within its own call. */
+static void skip_stop(struct script *script)
+{
+	script->phase = SCRIPT_RESTING;
+	(void)snprintf(script->resource->detail, DETAIL_BYTES, "its last stop failed");
+	timer_set(script->next, (struct span){0});
+}
+
+static void enter_cleaning(struct script *script)
+{
+	script->phase = SCRIPT_CLEANING;
+	timer_stop(script->limit);
+	script_down_proceed(script);
+}
+
+/* An operator's word replaces a missing proof, but does not overrule what is seen to run: `clear`
+ * is also typed for other reasons. */
+static void check_clearance(struct script *script)
+{
+	script->clearance = CLEAR_CHECKING;
+	if (script->resource->is_stop_final)
+		enter_stop(script);
+	else if (script->resource->config->status.word_count > 0)
+		enter_asking(script);
+	else
+		finish(script);
+}
+
+static void leave_cleaning(struct script *script)
+{
+	const struct dialect *dialect = dialect_of(script);
+	if (script->clearance == CLEAR_ASKED)
+		check_clearance(script);
+	else if (!script->stop_failed && !dialect->is_stop_confirmed)
+		finish(script);
+	else if (script->resource->is_stop_final)
+		await_operator(script);
+	else if (script->resource->config->status.word_count > 0)
+		enter_asking(script);
+	else if (script->left_processes || script->was_down)
+		finish(script);
+	else
+		enter_resting(script, "without a status command only a stop that exits with 0 "
+		                      "confirms that it is down");
+}
+
+static void leave_asking(struct script *script)
+{
+	struct resource *resource = script->resource;
+	bool is_not_up = script->verdict == STATUS_SAYS_NOT_UP;
+	/* Only an answer counts that comes when nothing is left. */
+	if (script->is_sparing) {
+		script->is_sparing = !is_not_up && may_spare(script);
+		enter_cleaning(script);
+		return;
+	}
+	if (script->clearance == CLEAR_CHECKING && script->verdict != STATUS_SAYS_UP) {
+		finish(script);
+		return;
+	}
+	if (!script->stop_failed && script->clearance == NOT_CLEARED) {
+		snprintf(resource->detail, sizeof resource->detail, "stop exited with status 0");
+		measure(script); /* others wait until `status` has agreed */
+	}
+	script->not_up = is_not_up ? script->not_up + 1 : 0;
+	script->was_down = script->was_down && script->verdict != STATUS_SAYS_UP;
+	if (script->was_down ||
+	    (is_not_up && (!script->stop_was_killed || script->not_up >= NOT_UP_NEEDED_AFTER_KILL)))
+		finish(script);
+	else if (is_not_up)
+		enter_resting(
+		    script,
+		    "status reports that it is not up, but what a killed stop began may continue");
+	else
+		enter_resting(script, script->verdict == STATUS_SAYS_UP
+		                          ? "status reports that it still runs"
+		                          : "the result of status is unknown");
+}
+
+void script_down_proceed(struct script *script)
+{
+	const bool needs_stop =
+	    !script->never_started && !script->resource->ops->dialect->ends_with_commands;
+	bool start_gone, status_gone, stop_gone;
+	switch (script->phase) {
+	case SCRIPT_AWAY:
+	case SCRIPT_PREPARING:
+	case SCRIPT_STARTING:
+	case SCRIPT_HERE:
+	case SCRIPT_STOPPING:
+	case SCRIPT_RESTING:
+		break;
+	case SCRIPT_ENDING:
+		/* A start that ended well may have left the very thing `stop` is there for. */
+		start_gone =
+		    (script->start_ended && needs_stop) || kill_command(script, COMMAND_START);
+		status_gone = kill_command(script, COMMAND_STATUS);
+		if (start_gone && status_gone && !needs_stop)
+			finish(script);
+		else if (start_gone && status_gone && has_failed_before(script))
+			skip_stop(script);
+		else if (start_gone && status_gone)
+			enter_stop(script);
+		break;
+	case SCRIPT_CLEANING:
+		start_gone = script->is_sparing || kill_command(script, COMMAND_START);
+		status_gone = kill_command(script, COMMAND_STATUS);
+		stop_gone = kill_command(script, COMMAND_STOP);
+		if (start_gone && status_gone && stop_gone)
+			leave_cleaning(script);
+		break;
+	case SCRIPT_ASKING:
+		if (script->commands[COMMAND_STATUS].task == NULL)
+			leave_asking(script);
+		break;
+	}
+}
+
+static void note_stop_failure(struct script *script, const char *problem)
+{
+	struct resource *resource = script->resource;
+	const struct task *task = script->commands[COMMAND_STOP].task;
+	const struct task_end end = task == NULL ? (struct task_end){0} : task_end(task);
+	const bool is_final =
+	    end.exited && end.number != 0 && end.number == dialect_of(script)->stop_is_final;
+	snprintf(resource->detail, sizeof resource->detail, "%s%s", is_final ? "" : "stop ",
+	         is_final ? end.last_line : problem);
+	if (!is_final) {
+		log_write(resource->site->log, LEVEL_ERROR, "resource %s: stop %s",
+		          resource->config->name, problem);
+		return;
+	}
+	resource->is_stop_final = true;
+	(void)script_task_record(resource, SCRIPT_ENDS, NULL);
+}
+
+void script_down_stop_ended(struct script *script, const char *problem)
+{
+	if (script->phase != SCRIPT_STOPPING)
+		return;
+	script->stop_failed = problem != NULL;
+	script->grace_end = instant_plus(platform_now(), GRACE);
+	script->is_sparing = problem == NULL && script->resource->ops->dialect->is_stop_confirmed &&
+	                     may_spare(script);
+	if (problem == NULL)
+		measure(script);
+	else
+		note_stop_failure(script, problem);
+	enter_cleaning(script);
+}
+
+void script_down_stop_late(struct script *script)
+{
+	struct resource *resource = script->resource;
+	char limit[SPAN_TEXT_BYTES];
+	/* `stop` sees it, and ends by itself. */
+	if (script->strikes < STRIKES_MAX && script_task_strike(resource)) {
+		if (script->strikes++ == 0)
+			log_write(resource->site->log, LEVEL_WARNING,
+			          "resource %s: its processes did not end in time: killing them",
+			          resource->config->name);
+		timer_set(script->limit, STRIKE_AGAIN);
+		return;
+	}
+	span_text(resource_times(resource).stop, limit);
+	snprintf(resource->detail, sizeof resource->detail, "stop took longer than %s", limit);
+	script->stop_failed = script->stop_was_killed = true;
+	script->was_down = false;
+	measure(script);
+	enter_cleaning(script);
+}
+
+void script_down_begin(struct script *script)
+{
+	script_reload_cancel(&script->reload);
+	/* A start that is cut short may go on elsewhere, as a job of systemd does; and what ended
+	 * by now was not what the script is for. */
+	if (has_processes(script))
+		script->left_processes = true;
+	script->phase = SCRIPT_ENDING;
+	timer_stop(script->next);
+	timer_stop(script->limit);
+	script_down_proceed(script);
+}
+
+void script_down_again(struct script *script)
+{
+	if (has_failed_before(script))
+		await_operator(script);
+	else
+		enter_stop(script);
+}
+
+void script_down_clear(struct script *script)
+{
+	if (!script->resource->may_run || script->phase == SCRIPT_HERE)
+		return;
+	script->clearance = CLEAR_ASKED;
+	script->is_sparing = false;
+	timer_stop(script->next);
+	enter_cleaning(script);
+}

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Kind `service`: a unit of the host's own manager of services. A script whose commands are acts of
+ * this program (service/acts.h); and since its processes can be found without asking anybody, what
+ * does not end in time is killed. The stop commands of its unit are not: what they end may be
+ * anywhere.
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "config/act.h"
+#include "daemon/check/service.h"
+#include "daemon/resource/kinds/script.h"
+#include "daemon/resource/kinds/service_action.h"
+#include "daemon/resource/kinds/service_dependencies.h"
+#include "daemon/resource/kinds/table.h"
+#include "daemon/resource/tracking.h"
+
+static enum verdict_of_status verdict(bool exited, int number, const char *last_line)
+{
+	(void)last_line;
+	if (exited && number == SERVICE_IS_DOWN)
+		return STATUS_SAYS_NOT_UP;
+	return exited && (number == SERVICE_IS_FINE || number == SERVICE_IS_NOT)
+	           ? STATUS_SAYS_UP
+	           : STATUS_PROVES_NOTHING;
+}
+
+static void expect(struct resource *resource, struct span limit)
+{
+	struct script *script = resource->kind;
+	struct command command;
+	if (script->phase != SCRIPT_AWAY || resource->config->unit[0] == '\0')
+		return;
+	act_begin(&command, "unit", "await");
+	act_add(&command, resource->config->unit);
+	script_task_prepare(&script->commands[COMMAND_START], &command, limit);
+}
+
+static_assert(MANAGED_WORD_BYTES + sizeof SERVICE_GRACE_VARIABLE "=9223372036854775807" <=
+                  TASK_KIND_BYTES,
+              "the variables fit");
+
+static void add_variables(struct task_environment *environment, const struct script_task *task)
+{
+	const struct manual_stop *stop = &task->resource->manual_stop;
+	struct managed managed;
+	char word[MANAGED_WORD_BYTES];
+	if (task->resource->site->config == NULL)
+		return;
+	managed_list(&managed, task->resource->site->config, task->resource->config);
+	managed_format(&managed, word);
+	task_environment_add(environment, "%s", word);
+	if (stop->since.ns != 0)
+		task_environment_add(environment, SERVICE_GRACE_VARIABLE "=%" PRId64,
+		                     instant_since(stop->until, platform_now()).ns / 1000000);
+}
+
+/* The last word of the stop command. A resource that is known only by its record has no `unit`
+ * unless it had processes to kill. */
+static const char *unit_of(const struct config_resource *config)
+{
+	const char *word = config->stop.words;
+	for (uint8_t i = 1; i < config->stop.word_count; i++)
+		word += strlen(word) + 1;
+	return strlen(word) < sizeof config->unit ? word : "";
+}
+
+static void final_stop(const struct config_resource *config, bool is_cleared,
+                       struct command *command)
+{
+	act_begin(command, "unit", is_cleared ? "clear" : "confirm");
+	act_add(command, unit_of(config));
+}
+
+static void observer(const struct resource *resource, struct command *command)
+{
+	act_begin(command, "unit", "standby");
+	act_add(command, resource->config->unit);
+}
+
+static void take_times(struct script *script, enum which which, const struct service_report *report)
+{
+	struct resource *resource = script->resource;
+	struct action_times *times = &script->reported;
+	/* Probes may still be waiting within a start time-out that was extended. */
+	if (which == COMMAND_START || report->start.ns > times->start.ns)
+		times->start = report->start;
+	times->stop = report->stop;
+	resource->advised = times;
+	resource->listener->retimed(resource);
+	script_down_retime(script);
+}
+
+/* A stop by hand that failed must outlast a reset of the unit. A new start makes up for it. */
+static void take_doubt(struct resource *resource, bool is_up, bool may_run)
+{
+	const struct script *script = resource->kind;
+	if (script->phase != SCRIPT_HERE || (!is_up && !may_run) ||
+	    resource->is_stop_final == may_run)
+		return;
+	resource->is_stop_final = may_run;
+	(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
+}
+
+static void take_absence(struct resource *resource, const struct service_absence *absence)
+{
+	struct manual_stop *stop = &resource->manual_stop;
+	const struct instant now = platform_now();
+	stop->since = absence->grace.ns > 0 ? now : (struct instant){0};
+	stop->until = instant_plus(now, absence->grace);
+	memcpy(stop->by, absence->by, sizeof stop->by);
+}
+
+static bool take(struct resource *resource, enum which which, const char *line)
+{
+	struct script *script = resource->kind;
+	struct service_report report;
+	struct service_absence absence;
+	if (script != NULL && script->is_observed && which == COMMAND_STATUS &&
+	    !script->commands[COMMAND_STATUS].is_probe) {
+		const enum service_sight sight = service_sight_read(line);
+		take_doubt(resource, sight == SIGHT_UP, sight == SIGHT_DOUBTFUL);
+		if (sight != SIGHT_UNKNOWN)
+			run_tracking_observe(resource, sight == SIGHT_UP);
+		return true;
+	}
+	if (which == COMMAND_STATUS && service_absence_read(line, &absence)) {
+		take_absence(resource, &absence);
+		/* For a reload, and for the next worker. */
+		if (script != NULL && script->phase == SCRIPT_HERE)
+			(void)script_task_record(resource, SCRIPT_IS_UP, NULL);
+		if (script != NULL && absence.grace.ns > 0)
+			resource->listener->observed(resource);
+		return true;
+	}
+	if (!service_report_read(line, &report))
+		return false;
+	if (script == NULL) /* a leftover is being cleaned up */
+		return true;
+	take_times(script, which, &report);
+	if (which == COMMAND_STATUS)
+		take_doubt(resource, report.is_up, report.may_run);
+	/* Perhaps from another watch than that which saw it stop. */
+	if (report.is_up)
+		resource->manual_stop.since = (struct instant){0};
+	if (report.is_up && which == COMMAND_STATUS)
+		run_tracking_observe(resource, true);
+	if (!report.is_up || report.mark.up_at.ns == resource->mark.up_at.ns)
+		return true;
+	resource->mark = report.mark;
+	/* For the guard. The end of a start writes the record anyway. */
+	if (script->phase == SCRIPT_HERE || script->phase == SCRIPT_STOPPING)
+		(void)script_task_record(
+		    resource, script->phase == SCRIPT_HERE ? SCRIPT_IS_UP : SCRIPT_ENDS, NULL);
+	return true;
+}
+
+static const struct dialect dialect = {
+    .add_variables = add_variables,
+    .is_plain = true,
+    .watch_goes_on = true,
+    .not_implemented = SERVICE_CANNOT_RELOAD,
+    .verdict = verdict,
+    .stop_is_final = SERVICE_MAY_RUN,
+    .final_stop = final_stop,
+    .final_wait = {SERVICE_CONFIRM_S * 1000000000LL},
+    .observer = observer,
+    .take = take,
+};
+
+const struct resource_ops service_ops = {
+    SCRIPT_OPS, .expect = expect, .basis = BASIS_UNIT, .dialect = &dialect, .check = service_check,
+};

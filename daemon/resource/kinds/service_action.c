@@ -1,0 +1,643 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Order, look, wait, look again.
+ */
+#include "daemon/resource/kinds/service_action.h"
+
+#include <assert.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "config/plain.h"
+#include "config/print.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/platform.h"
+#include "daemon/platform/service_check.h"
+#include "daemon/platform/service_manager.h"
+#include "daemon/resource/kinds/service_dependencies.h"
+
+/*
+ * A word and numbers; times are nanoseconds.
+ */
+
+#define LINE_FORMAT "failoverd-unit %" PRId64 " %" PRId64 " %d %" PRId64 " %" PRId64
+#define LINE_SCAN   "failoverd-unit %18" SCNd64 " %18" SCNd64 " %1d %18" SCNd64 " %18" SCNd64
+
+enum { STATE_OTHER, STATE_UP, STATE_MAY_RUN };
+
+void service_report_write(const struct service_report *report, char line[SERVICE_REPORT_BYTES])
+{
+	const int state = report->is_up ? STATE_UP : report->may_run ? STATE_MAY_RUN : STATE_OTHER;
+	(void)snprintf(line, SERVICE_REPORT_BYTES, LINE_FORMAT, report->start.ns, report->stop.ns,
+	               state, report->mark.up_at.ns, report->mark.main_pid);
+}
+
+bool service_report_read(const char *line, struct service_report *report)
+{
+	int state = STATE_OTHER;
+	const int count = sscanf(line, LINE_SCAN, &report->start.ns, &report->stop.ns, &state,
+	                         &report->mark.up_at.ns, &report->mark.main_pid);
+	report->is_up = state == STATE_UP;
+	report->may_run = state == STATE_MAY_RUN;
+	return count == 5 && report->mark.up_at.ns >= 0 && report->mark.main_pid >= 0;
+}
+
+void service_absence_write(const struct service_absence *absence, char line[SERVICE_REPORT_BYTES])
+{
+	(void)snprintf(line, SERVICE_REPORT_BYTES, "failoverd-absent %" PRId64 " %s",
+	               absence->grace.ns, absence->by);
+}
+
+bool service_absence_read(const char *line, struct service_absence *absence)
+{
+	int used = 0;
+	if (sscanf(line, "failoverd-absent %18" SCNd64 " %n", &absence->grace.ns, &used) != 1)
+		return false;
+	(void)snprintf(absence->by, sizeof absence->by, "%.*s", NAME_BYTES - 1, line + used);
+	plain_make(absence->by);
+	return absence->grace.ns >= 0;
+}
+
+/*
+ * One table, a column for each question.
+ */
+
+struct verdicts {
+	enum service_judgement start, up, ordered, stop;
+};
+
+/* `ordered`: somebody had it stopped or restarted while it was to be up. A service that its manager
+ * would start again by itself has failed: how often and where it is started is the role's. */
+static const struct verdicts table[] = {
+    [SERVICE_ABSENT] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_FAILED, JUDGED_FINE},
+    [SERVICE_DOWN] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FINE},
+    [SERVICE_FAILED] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FINE},
+    [SERVICE_RETURNING] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FAILED},
+    [SERVICE_STARTING] = {JUDGED_WAIT, JUDGED_FAILED, JUDGED_WAIT, JUDGED_FAILED},
+    [SERVICE_LAUNCHED] = {JUDGED_WAIT, JUDGED_FINE, JUDGED_FINE, JUDGED_FAILED},
+    [SERVICE_UP] = {JUDGED_FINE, JUDGED_FINE, JUDGED_FINE, JUDGED_FAILED},
+    [SERVICE_STOPPING] = {JUDGED_FAILED, JUDGED_FAILED, JUDGED_WAIT, JUDGED_WAIT},
+};
+
+static const struct verdicts *verdicts_of(const struct service_view *view)
+{
+	assert((unsigned)view->state < sizeof table / sizeof *table);
+	return &table[view->state];
+}
+
+enum service_judgement service_judge_start(const struct service_view *view)
+{
+	return verdicts_of(view)->start;
+}
+
+enum service_judgement service_judge_up(const struct service_view *view)
+{
+	return view->is_ordered ? verdicts_of(view)->ordered : verdicts_of(view)->up;
+}
+
+enum service_judgement service_judge_stop(const struct service_view *view)
+{
+	const enum service_judgement judgement = verdicts_of(view)->stop;
+	/* Its manager may leave processes alone. */
+	return judgement == JUDGED_FINE && view->has_processes ? JUDGED_WAIT : judgement;
+}
+
+/* The watching process is replaced this often, in case it hangs. Where starting one is slow, it
+ * prints a sign of life this often instead. */
+static const struct span WATCH_FOR = {30 * 1000000000LL};
+/* For what the manager does not tell: that a program begins, or that what it left alone ends. */
+static const struct span LOOK_AGAIN = {10 * 1000000LL};
+/* At one that somebody else stopped: only for the end of its grace. */
+static const struct span LOOK_AWAY = {1000000000LL};
+
+static const char LOST_COMMANDS[] = "its unit file is gone or masked: restore it";
+
+/* After a manager that does not answer. */
+enum { ASK_AGAIN_MS = 1000 };
+
+static enum service_result say(enum service_result result, const char *text)
+{
+	(void)printf("%s\n", text);
+	(void)fflush(stdout);
+	return result;
+}
+
+/* The guard finds its processes by this name, and polkit its rule. */
+static bool has_right_name(const char *name, const struct service_view *view)
+{
+	if (strcmp(name, view->name) == 0)
+		return true;
+	(void)printf("%s is another name of %s: set unit = %s\n", name, view->name, view->name);
+	return false;
+}
+
+/* A resource that names a unit by an alias must not stop it under the resource that has its real
+ * name. Without such a resource it may have been renamed while it ran, and has to be stopped. */
+static bool is_of_another(const char *name, const struct service_view *view)
+{
+	struct managed managed;
+	managed_parse(&managed, getenv(MANAGED_VARIABLE));
+	const struct managed_unit *real = managed_find(&managed, view->name);
+	return real != NULL && real != managed_find(&managed, name) && !has_right_name(name, view);
+}
+
+/* SERVICE_IS_FINE: connected, if it was not yet, and `view` is filled in. */
+static enum service_result begin(struct service_manager **manager, const char *name,
+                                 struct service_view *view)
+{
+	struct error error;
+	enum code code = *manager != NULL ? CODE_OK : service_manager_open(manager, name, &error);
+	if (code == CODE_OK)
+		code = service_look(*manager, view, &error);
+	if (code == CODE_OK)
+		return is_of_another(name, view) ? SERVICE_IS_DOWN : SERVICE_IS_FINE;
+	return say(code == CODE_INVALID ? SERVICE_IS_DOWN : SERVICE_IS_UNKNOWN, error.text);
+}
+
+static enum service_result end(struct service_manager *manager, enum service_result result)
+{
+	service_manager_close(manager);
+	return result;
+}
+
+static struct span at_least(struct span timeout, struct span taken)
+{
+	const struct span least = span_plus(taken, SERVICE_TIME_AHEAD);
+	return timeout.ns > least.ns ? timeout : least;
+}
+
+/* `start` and `stop`: how long this act has been at it. `up_at`: when `view` was taken;
+ * INSTANT_NEVER: it may be out of date. */
+static void report(const struct service_view *view, struct span start, struct span stop,
+                   struct instant up_at)
+{
+	char line[SERVICE_REPORT_BYTES];
+	/* Such a stop is waited for while its job lasts; what the manager leaves alone is not. */
+	const bool is_stop_endless = view->stop_timeout.ns == SERVICE_TIMEOUT_MAX.ns;
+	struct service_report made = {
+	    .start = at_least(view->start_timeout, start),
+	    .stop = at_least(is_stop_endless ? (struct span){0} : view->stop_timeout, stop),
+	    .is_up = view->state == SERVICE_UP && up_at.ns != INSTANT_NEVER.ns,
+	    .may_run = view->may_still_run,
+	};
+	if (getenv("FAILOVERD_RESOURCE") == NULL)
+		return;
+	if (made.is_up && view->has_stop_command)
+		made.mark = (struct service_mark){up_at, view->main_pid};
+	service_report_write(&made, line);
+	(void)say(SERVICE_IS_FINE, line);
+}
+
+static void report_now(const struct service_view *view)
+{
+	report(view, (struct span){0}, (struct span){0}, platform_now());
+}
+
+struct progress {
+	const struct service_view *view;
+	bool is_start;
+	struct instant began;
+};
+
+static void report_progress(const struct progress *progress, struct instant up_at)
+{
+	const struct span taken = instant_since(platform_now(), progress->began), none = {0};
+	report(progress->view, progress->is_start ? taken : none, progress->is_start ? none : taken,
+	       up_at);
+}
+
+static void on_busy(void *context)
+{
+	report_progress(context, INSTANT_NEVER);
+}
+
+/* Gives the order and waits until it has had its effect, or cannot have it any more. */
+static enum service_result carry_out(struct service_manager *manager, enum service_order order,
+                                     enum service_judgement (*judge)(const struct service_view *),
+                                     struct service_view *view)
+{
+	struct error error;
+	enum code code = service_order(manager, order, &error);
+	while (code == CODE_OK && (code = service_look(manager, view, &error)) == CODE_OK) {
+		const enum service_judgement judgement = judge(view);
+		if (judgement == JUDGED_FINE)
+			return SERVICE_IS_FINE;
+		if (judgement == JUDGED_FAILED)
+			return say(SERVICE_IS_NOT, view->text);
+		service_wait(manager, LOOK_AGAIN);
+	}
+	return say(code == CODE_DENIED ? SERVICE_IS_NOT : SERVICE_IS_UNKNOWN, error.text);
+}
+
+/* Its unit may have been edited since `check` passed. SERVICE_IS_DOWN: it must not be started. */
+static enum service_result verify_dependencies(struct service_manager *manager, const char *name)
+{
+	struct dependencies *dependencies = NULL;
+	struct managed managed;
+	struct error error;
+	managed_parse(&managed, getenv(MANAGED_VARIABLE));
+	enum code code = dependencies_open(&dependencies, manager, name, &managed, &error);
+	if (code == CODE_OK)
+		code = dependencies_verify(dependencies, &error);
+	dependencies_close(dependencies);
+	if (code == CODE_OK)
+		return SERVICE_IS_FINE;
+	return say(code == CODE_SYSTEM ? SERVICE_IS_UNKNOWN : SERVICE_IS_DOWN, error.text);
+}
+
+/* Closes `manager`, which is NULL if there is no connection yet. */
+static enum service_result start(struct service_manager *manager, const char *name)
+{
+	struct service_view view;
+	char remedy[SERVICE_REMEDY_BYTES];
+	enum service_result result = begin(&manager, name, &view);
+	if (result != SERVICE_IS_FINE)
+		return end(manager, result);
+	if (view.state == SERVICE_ABSENT)
+		return end(manager, say(SERVICE_IS_DOWN, view.text));
+	if (!has_right_name(name, &view))
+		return end(manager, SERVICE_IS_DOWN);
+	if ((result = verify_dependencies(manager, name)) != SERVICE_IS_FINE)
+		return end(manager, result);
+	if (view.is_outdated) {
+		services_remedy(SERVICE_FAULT_OUTDATED, name, remedy);
+		(void)printf("%s: its files have changed and are not in effect: %s\n", name,
+		             remedy);
+	}
+	struct progress progress = {.view = &view, .is_start = true, .began = platform_now()};
+	service_follow_orders(manager, on_busy, &progress);
+	/* Else it would be started when its manager meant to, which may be long from now. */
+	if (view.state == SERVICE_RETURNING)
+		result = carry_out(manager, ORDER_STOP, service_judge_stop, &view);
+	if (result == SERVICE_IS_FINE)
+		result = carry_out(manager, ORDER_START, service_judge_start, &view);
+	if (result == SERVICE_IS_FINE)
+		report_progress(&progress, platform_now());
+	return end(manager, result);
+}
+
+enum service_result service_start(const char *name)
+{
+	return start(NULL, name);
+}
+
+/* What is wrong now may be mended by then: only a connection that works is kept. */
+enum service_result service_await(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	if (service_manager_open(&manager, name, NULL) == CODE_OK &&
+	    (service_look(manager, &view, NULL) != CODE_OK || view.state == SERVICE_ABSENT)) {
+		service_manager_close(manager);
+		manager = NULL;
+	}
+	return getchar() == '\n' ? start(manager, name) : end(manager, SERVICE_IS_NOT);
+}
+
+static enum service_result look_again(struct service_manager *manager, struct service_view *view,
+                                      struct span limit)
+{
+	struct error error;
+	service_wait(manager, limit);
+	return service_look(manager, view, &error) == CODE_OK ? SERVICE_IS_FINE
+	                                                      : say(SERVICE_IS_UNKNOWN, error.text);
+}
+
+/* The manager skips the stop command if a start or a reload is interrupted, and so leaves behind
+ * what only that command ends. */
+static bool must_wait(const struct service_view *view)
+{
+	return view->state == SERVICE_STARTING ? view->needs_stop_command
+	                                       : view->is_reloading && view->has_stop_command;
+}
+
+/* Closes `manager`. `result` is that of the look that gave `view`. */
+static enum service_result stop(struct service_manager *manager, struct service_view *view,
+                                enum service_result result)
+{
+	struct progress progress = {.view = view, .began = platform_now()};
+	while (result == SERVICE_IS_FINE && must_wait(view)) {
+		/* The start time-out is also that of a reload. */
+		if (view->is_reloading &&
+		    instant_since(platform_now(), progress.began).ns < view->start_timeout.ns)
+			report_progress(&progress, INSTANT_NEVER);
+		result = look_again(manager, view, LOOK_AWAY);
+	}
+	/* Left active, it is stopped properly once its file is back. */
+	if (result == SERVICE_IS_FINE && view->has_lost_commands)
+		return end(manager, say(SERVICE_MAY_RUN, LOST_COMMANDS));
+	/* What nobody knows cannot be told to stop. */
+	if (result != SERVICE_IS_FINE || (view->state == SERVICE_ABSENT && !view->has_processes))
+		return end(manager, result == SERVICE_IS_DOWN ? SERVICE_IS_FINE : result);
+	report_progress(&progress, platform_now());
+	service_follow_orders(manager, on_busy, &progress);
+	result = carry_out(manager, ORDER_STOP, service_judge_stop, view);
+	if (result == SERVICE_IS_FINE && view->may_still_run)
+		result = say(SERVICE_MAY_RUN, view->text);
+	return end(manager, result);
+}
+
+enum service_result service_stop(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	const enum service_result result = begin(&manager, name, &view);
+	return stop(manager, &view, result);
+}
+
+static bool can_run_stop_command(const struct service_view *view)
+{
+	if (view->has_lost_commands || view->state == SERVICE_ABSENT)
+		return false;
+	return view->state == SERVICE_UP || view->state == SERVICE_LAUNCHED || view->is_ordered;
+}
+
+static const char *doubt_of(const struct service_view *view)
+{
+	if (view->has_lost_commands)
+		return LOST_COMMANDS;
+	return view->may_still_run ? view->text : "its last stop failed";
+}
+
+/* Only a unit that was up has run its stop command. That it is merely not failed any more may be
+ * the work of a `systemctl reset-failed` for all units. */
+enum service_result service_confirm(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	const struct instant until =
+	    instant_plus(platform_now(), span_ms(SERVICE_CONFIRM_S * 1000));
+	enum service_result result = begin(&manager, name, &view);
+	while (result == SERVICE_IS_FINE && !can_run_stop_command(&view)) {
+		if (instant_reached(platform_now(), until))
+			return end(manager, say(SERVICE_MAY_RUN, doubt_of(&view)));
+		result = look_again(manager, &view, LOOK_AWAY);
+	}
+	return stop(manager, &view, result);
+}
+
+enum service_result service_clear(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	enum service_result result = begin(&manager, name, &view);
+	if (result == SERVICE_IS_FINE)
+		(void)service_order(manager, ORDER_RESET, NULL);
+	view.has_lost_commands = false; /* the operator has done their work */
+	return stop(manager, &view, result);
+}
+
+enum service_result service_reload(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct error error;
+	enum code code = service_manager_open(&manager, name, &error);
+	if (code == CODE_OK)
+		code = service_order(manager, ORDER_RELOAD, &error);
+	if (code == CODE_OK)
+		return end(manager, SERVICE_IS_FINE);
+	return end(manager, say(code == CODE_UNSUPPORTED ? SERVICE_CANNOT_RELOAD : SERVICE_IS_NOT,
+	                        error.text));
+}
+
+enum service_result service_status(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	enum service_result result = begin(&manager, name, &view);
+	if (result != SERVICE_IS_FINE)
+		return end(manager, result);
+	if (view.state != SERVICE_UP)
+		result =
+		    service_judge_stop(&view) == JUDGED_FINE ? SERVICE_IS_DOWN : SERVICE_IS_NOT;
+	if (result == SERVICE_IS_DOWN && view.may_still_run)
+		result = SERVICE_MAY_RUN;
+	return end(manager, say(result, view.text));
+}
+
+enum service_result service_find(const char *name)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	if (service_manager_open(&manager, name, NULL) == CODE_OK)
+		service_spare(manager);
+	enum service_result result = begin(&manager, name, &view);
+	if (result == SERVICE_IS_FINE && view.state == SERVICE_ABSENT)
+		result = say(SERVICE_IS_DOWN, view.text);
+	else if (result == SERVICE_IS_FINE)
+		result = has_right_name(name, &view) ? verify_dependencies(manager, name)
+		                                     : SERVICE_IS_DOWN;
+	return end(manager, result);
+}
+
+/* While somebody is at work on it. */
+struct absence {
+	struct instant since; /* INSTANT_NEVER: it is there */
+	struct span grace;
+	bool is_inherited; /* from an earlier watch, which saw the order to stop */
+};
+
+static struct absence inherit_absence(struct span grace)
+{
+	const char *text = getenv(SERVICE_GRACE_VARIABLE);
+	if (text == NULL)
+		return (struct absence){.since = INSTANT_NEVER, .grace = grace};
+	const int64_t most = grace.ns / 1000000, left = strtol(text, NULL, 10);
+	const struct span used = span_ms(left < 0 ? most : left < most ? most - left : 0);
+	return (struct absence){instant_minus(platform_now(), used), grace, true};
+}
+
+static void report_absence(const struct service_absence *absence)
+{
+	char line[SERVICE_REPORT_BYTES];
+	service_absence_write(absence, line);
+	if (getenv("FAILOVERD_RESOURCE") != NULL)
+		(void)say(SERVICE_IS_FINE, line);
+}
+
+static void note_return(struct absence *absence, const char *name, struct instant now)
+{
+	if (absence->since.ns == INSTANT_NEVER.ns)
+		return;
+	report_absence(&(struct service_absence){0});
+	(void)printf("%s was stopped or restarted outside failoverd; up again after "
+	             "%" PRId64 " ms\n",
+	             name, instant_since(now, absence->since).ns / 1000000);
+	absence->since = INSTANT_NEVER;
+	absence->is_inherited = false;
+	(void)fflush(stdout);
+}
+
+/* True: it has been away for too long. */
+static bool note_absence(struct absence *absence, const char *name, struct instant now)
+{
+	struct service_absence made = {.grace = absence->grace};
+	char grace[SPAN_TEXT_BYTES];
+	if (absence->since.ns == INSTANT_NEVER.ns) {
+		absence->since = now;
+		service_find_requester(name, made.by, sizeof made.by);
+		report_absence(&made);
+		span_text(absence->grace, grace);
+		(void)printf("%s is being stopped or restarted by %s; it has %s to return\n", name,
+		             made.by[0] != '\0' ? made.by : "hand", grace);
+		(void)fflush(stdout);
+	}
+	return instant_since(now, absence->since).ns >= absence->grace.ns;
+}
+
+/* Its manager may hang while the service works. */
+static enum service_result watch_alone(const char *name, enum service_result result)
+{
+	if (service_is_empty(name))
+		return result;
+	uv_sleep(ASK_AGAIN_MS);
+	return SERVICE_IS_FINE;
+}
+
+enum service_result service_watch(const char *name, struct span grace)
+{
+	struct service_manager *manager = NULL;
+	struct service_view view;
+	struct error error;
+	struct absence absence = inherit_absence(grace);
+	struct instant until = instant_plus(platform_now(), WATCH_FOR);
+	const enum service_result begun = begin(&manager, name, &view);
+	if (begun != SERVICE_IS_FINE)
+		return watch_alone(name, end(manager, begun));
+	/* Here and not at the start, which it would delay. `check` reports a failure. */
+	(void)service_outlast_daemon(manager, false, &error);
+	for (bool was_up = false, was_doubtful = false;;) {
+		view.is_ordered |= absence.is_inherited;
+		const enum service_judgement judgement = service_judge_up(&view);
+		const struct instant now = platform_now();
+		if ((view.state == SERVICE_UP && !was_up) || (view.may_still_run && !was_doubtful))
+			report_now(&view);
+		was_doubtful = view.may_still_run;
+		was_up = view.state == SERVICE_UP;
+		if (judgement == JUDGED_FINE)
+			note_return(&absence, name, now);
+		if (judgement == JUDGED_FINE && instant_reached(now, until)) {
+			if (!CHILD_IS_SLOW)
+				return end(manager, SERVICE_IS_FINE);
+			(void)say(SERVICE_IS_FINE, "");
+			until = instant_plus(now, WATCH_FOR);
+		}
+		if (judgement == JUDGED_FAILED ||
+		    (judgement == JUDGED_WAIT && note_absence(&absence, name, now)))
+			return end(manager, say(SERVICE_IS_NOT, view.text));
+		service_wait(manager, judgement == JUDGED_FINE ? WATCH_FOR : LOOK_AWAY);
+		/* It ends the connection when it starts anew, for an upgrade. */
+		if (service_look(manager, &view, &error) != CODE_OK)
+			return watch_alone(name, end(manager, say(SERVICE_IS_UNKNOWN, error.text)));
+	}
+}
+
+/*
+ * The connection is renewed every few seconds: on Windows a service that is installed later is
+ * not announced, and nowhere is the end of processes that the manager has left behind.
+ */
+
+enum {
+	PRESENT_FOR_MS = 10 * 1000,
+	ABSENT_FOR_MS = 2 * 1000,
+	/* A connection also ends when the manager is upgraded. */
+	RECONNECT_FIRST_MS = 100,
+	RECONNECT_LAST_MS = 5000,
+	/* After each line, to stay below the rate at which the daemon reads them. */
+	REST_MS = 25,
+};
+
+static const char *const words[] = {
+    [SIGHT_UNKNOWN] = "unknown",   [SIGHT_DOWN] = "down",         [SIGHT_DOUBTFUL] = "doubtful",
+    [SIGHT_STOPPING] = "stopping", [SIGHT_STARTING] = "starting", [SIGHT_UP] = "up",
+};
+
+enum service_sight service_sight_read(const char *line)
+{
+	for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+		const size_t length = strlen(words[i]);
+		if (strncmp(line, words[i], length) == 0 && line[length] == ':')
+			return (enum service_sight)i;
+	}
+	return SIGHT_UNKNOWN;
+}
+
+static enum service_sight sight_of(const struct service_view *view)
+{
+	static const enum service_sight sights[] = {
+	    [SERVICE_ABSENT] = SIGHT_DOWN,
+	    [SERVICE_DOWN] = SIGHT_DOWN,
+	    [SERVICE_FAILED] = SIGHT_DOWN,
+	    [SERVICE_RETURNING] = SIGHT_UP,
+	    [SERVICE_STARTING] = SIGHT_STARTING,
+	    [SERVICE_LAUNCHED] = SIGHT_UP,
+	    [SERVICE_UP] = SIGHT_UP,
+	    [SERVICE_STOPPING] = SIGHT_STOPPING,
+	};
+	const enum service_sight sight = sights[view->state];
+	if (sight != SIGHT_DOWN)
+		return sight;
+	/* The first process of a start can be seen before the manager has announced the start. */
+	if (view->state == SERVICE_DOWN && view->has_processes)
+		return SIGHT_STARTING;
+	return view->has_processes ? SIGHT_UP : view->may_still_run ? SIGHT_DOUBTFUL : SIGHT_DOWN;
+}
+
+/* False: the reader is gone. */
+static bool print_sight(enum service_sight sight, const char *text)
+{
+	const bool is_read = printf("%s: %s\n", words[sight], text) > 0 && fflush(stdout) == 0;
+	uv_sleep(REST_MS);
+	return is_read;
+}
+
+/* For the time of one connection. */
+static enum code follow(struct service_manager *manager, const char *name, struct error *error)
+{
+	const struct instant began = platform_now();
+	enum service_sight said = SIGHT_UNKNOWN;
+	struct service_view view;
+	service_spare(manager);
+	while (service_look(manager, &view, error) == CODE_OK) {
+		/* By its real name it may be another resource, whose role is here. */
+		if (strcmp(name, view.name) != 0)
+			return error_set(error, CODE_INVALID, "%s is another name of %s", name,
+			                 view.name);
+		const enum service_sight sight = sight_of(&view);
+		const struct instant until = instant_plus(
+		    began, span_ms(view.state == SERVICE_ABSENT ? ABSENT_FOR_MS : PRESENT_FOR_MS));
+		const struct instant now = platform_now();
+		if (sight != said && !print_sight(sight, view.text))
+			return error_set(error, CODE_SYSTEM, "standard output is closed");
+		if (instant_reached(now, until))
+			return CODE_OK;
+		if (sight == said)
+			service_wait(manager, instant_since(until, now));
+		said = sight;
+	}
+	return error->code;
+}
+
+enum service_result service_standby(const char *name)
+{
+	unsigned pause_ms = RECONNECT_FIRST_MS;
+	for (;;) {
+		struct service_manager *manager = NULL;
+		struct error error;
+		enum code code = service_manager_open(&manager, name, &error);
+		if (code == CODE_OK)
+			code = follow(manager, name, &error);
+		service_manager_close(manager);
+		if (code == CODE_OK) {
+			pause_ms = RECONNECT_FIRST_MS;
+			continue;
+		}
+		if (!print_sight(SIGHT_UNKNOWN, error.text))
+			return SERVICE_IS_UNKNOWN;
+		uv_sleep(pause_ms);
+		pause_ms = 2 * pause_ms < RECONNECT_LAST_MS ? 2 * pause_ms : RECONNECT_LAST_MS;
+	}
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What is done with a service of the host's own manager: one act each, in a process of its own. So
+ * a manager that hangs holds up nobody else, and an order that did not begin is taken back when the
+ * process is killed. Each says in one line of standard output what went wrong. Knows no role; how
+ * long an act may take is up to the caller, except as said. Run by the daemon, acts also
+ * report the unit's own time-outs to it (service_action.h).
+ */
+#pragma once
+
+#include <stdbool.h>
+
+#include "daemon/platform/child.h"
+#include "daemon/platform/service_manager.h"
+#include "proto/base/clock.h"
+#include "proto/base/limits.h"
+
+/* --- report:
+ * What an act reports to the daemon about its unit, as one line among those for people. Pure.
+ */
+
+enum { SERVICE_REPORT_BYTES = 128 };
+
+/* A start or stop has at least this long; and as long again after the unit was last within its own
+ * time-outs: for probes to answer, and for a manager that is slow. */
+static const struct span SERVICE_TIME_AHEAD = {30 * 1000000000LL};
+
+struct service_report {
+	struct span start, stop; /* how long each may take in all */
+	bool is_up;              /* else the mark is not known */
+	bool may_run;            /* it is not up, and its stop command has not succeeded */
+	struct service_mark mark;
+};
+
+/* Without the end of the line. */
+void service_report_write(const struct service_report *report, char line[SERVICE_REPORT_BYTES]);
+/* False: it is another line. */
+bool service_report_read(const char *line, struct service_report *report);
+
+/* Tells a new watch how many milliseconds of grace a unit has left that is away already. */
+#define SERVICE_GRACE_VARIABLE "FAILOVERD_GRACE_MS"
+
+/* The daemon did not stop the unit, and waits for it to return. */
+struct service_absence {
+	struct span grace;   /* 0: it is back */
+	char by[NAME_BYTES]; /* the user who stopped it; "": not known */
+};
+
+/* As the two above. */
+void service_absence_write(const struct service_absence *absence, char line[SERVICE_REPORT_BYTES]);
+bool service_absence_read(const char *line, struct service_absence *absence);
+
+/* --- judge:
+ * What the state of a service means for who wants it up, and for who wants it down. Pure: knows
+ * neither the manager nor time.
+ */
+
+enum service_judgement {
+	JUDGED_FINE,   /* as it should be */
+	JUDGED_WAIT,   /* it is getting there, or somebody is at work on it */
+	JUDGED_FAILED, /* it will not get there by itself */
+};
+
+/* After an order to start it. */
+enum service_judgement service_judge_start(const struct service_view *view);
+/* While it is to be up. */
+enum service_judgement service_judge_up(const struct service_view *view);
+/* After an order to stop it. */
+enum service_judgement service_judge_stop(const struct service_view *view);
+
+/* As exit codes; the same numbers as in the LSB where it has them. */
+enum service_result {
+	SERVICE_IS_FINE = 0,       /* done; it is up */
+	SERVICE_IS_NOT = 1,        /* not done; it is on its way up or down, or some of it runs */
+	SERVICE_IS_DOWN = 3,       /* nothing of it runs */
+	SERVICE_CANNOT_RELOAD = 3, /* of service_reload only */
+	SERVICE_IS_UNKNOWN = 4,    /* the manager does not tell */
+	/* Its stop command failed or was killed, and its manager will not run it again. */
+	SERVICE_MAY_RUN = 5,
+};
+
+/* How long service_confirm waits. */
+enum { SERVICE_CONFIRM_S = 30 };
+
+/* Returns when it is up, or not on its way there any more. */
+enum service_result service_start(const char *name);
+/* The same, once an empty line has come on standard input. After anything else, or at the end of
+ * the input, it orders nothing. */
+enum service_result service_await(const char *name);
+/* Returns when nothing of it runs: also what its manager leaves alone has to end. */
+enum service_result service_stop(const char *name);
+/* Returns when it has reread its files, or has failed to. */
+enum service_result service_reload(const char *name);
+/* After SERVICE_MAY_RUN: waits for the service to be started by hand, and stops it. SERVICE_MAY_RUN
+ * again unless that stop succeeds. */
+enum service_result service_confirm(const char *name);
+/* Has the manager forget a failed stop; then like service_stop. */
+enum service_result service_clear(const char *name);
+enum service_result service_status(const char *name);
+/* Whether this host has it. SERVICE_IS_DOWN: it is missing or masked, or service_start would
+ * refuse it because of its name or its dependencies: see service_dependencies.h. */
+enum service_result service_find(const char *name);
+/*
+ * Returns as soon as it has failed; else SERVICE_IS_FINE after half a minute, to be called again.
+ * Where starting a program is slow (child.h), it prints an empty line instead and keeps watching.
+ * If somebody stops or restarts it, that is no failure as long as it is up again within `grace`.
+ */
+enum service_result service_watch(const char *name, struct span grace);
+
+/* --- standby:
+ * Follows a service on a host where it should not run, in a process of its own as the acts of
+ * service_action.h; and reads the lines that this prints. Gives no orders, and so needs no rights.
+ */
+
+enum service_sight {
+	SIGHT_UNKNOWN, /* the manager does not answer */
+	SIGHT_DOWN,
+	SIGHT_DOUBTFUL, /* its stop command failed, so its work may continue */
+	SIGHT_STOPPING,
+	SIGHT_STARTING,
+	SIGHT_UP, /* or its manager is about to restart it, or has left processes of it behind */
+};
+
+/* Prints "WORD: TEXT" for each change, and at least every ten seconds. Returns only when standard
+ * output is closed. */
+enum service_result service_standby(const char *name);
+/* Any other line is SIGHT_UNKNOWN. */
+enum service_sight service_sight_read(const char *line);

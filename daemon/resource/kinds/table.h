@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The kinds there are; each is one file and one row in table.c.
+ */
+#pragma once
+
+#include "daemon/resource/resource.h"
+
+extern const struct resource_ops vip_ops;
+extern const struct resource_ops process_ops;
+extern const struct resource_ops script_ops;
+extern const struct resource_ops ocf_ops;
+extern const struct resource_ops service_ops;
+extern const struct resource_ops follow_ops;
+extern const struct resource_ops dns_ops;
+
+/* NULL is never returned: every type has its kind. */
+const struct resource_ops *resource_kind(enum resource_type type);

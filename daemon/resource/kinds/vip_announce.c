@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What a virtual address says to its neighbours, and what it hears of others who claim it. Knows
+ * not when it comes and goes.
+ */
+#include "daemon/resource/kinds/vip.h"
+
+#include <stdio.h>
+
+/* Pauses between the announcements of a burst: at 0, 100 ms, 500 ms, 1 s and 3 s. A switch may be
+ * learning, a neighbour asleep, a frame lost. */
+static const struct span BURST[] = {
+    {100 * 1000000LL}, {400 * 1000000LL}, {500 * 1000000LL}, {2000 * 1000000LL}};
+enum { BURST_PAUSES = sizeof BURST / sizeof BURST[0] };
+/* After the burst: some routers forget, some switches restart. */
+static const struct span REFRESH = {60 * 1000000000LL};
+
+static void hear_rival(void *context, const uint8_t who[STATION_BYTES]);
+
+static bool is_here(const void *context)
+{
+	return ((const struct vip *)context)->state == VIP_HERE;
+}
+
+/* It stays open, off the path of the next start; while the address is not here, what it hears is
+ * read and forgotten. */
+void vip_open_ear(struct vip *vip)
+{
+	const struct resource_site *site = vip->resource->site;
+	const struct rival_hooks hooks = {.context = vip, .cares = is_here, .heard = hear_rival};
+	if (vip->ear == NULL)
+		(void)network_rivals_open(&vip->ear, site->network, site->loop, &vip->address,
+		                          &hooks, NULL);
+}
+
+/* Tells it when the system would not answer who asks for the address. With the second announcement,
+ * as clients do not wait for this. */
+static void doubt_answers(struct vip *vip)
+{
+	char why[NETWORK_WHY_BYTES];
+	const struct resource_site *site = vip->resource->site;
+	vip->is_doubted = false;
+	if (network_answers(site->network, &vip->address, why) != CODE_OK)
+		log_write(site->log, LEVEL_ERROR,
+		          "resource %s: %s is up, but this host does not answer ARP requests for "
+		          "it on interface %s: %s",
+		          vip->resource->config->name, vip->text, vip->address.interface, why);
+}
+
+void vip_say(void *context)
+{
+	struct vip *vip = context;
+	struct error error;
+	const struct resource_site *site = vip->resource->site;
+	/* After a pause of this process the lease may be over, and this runs before anybody
+	 * noticed. */
+	if (!resource_may_act(vip->resource)) {
+		timer_set(vip->announcer, span_ms(VIP_RETRY_MS));
+		return;
+	}
+	bool is_lost = network_announce(site->network, &vip->address, &error) != CODE_OK;
+	if (is_lost && !vip->is_losing)
+		log_write(site->log, LEVEL_WARNING, "resource %s: %s", vip->resource->config->name,
+		          error.text);
+	vip->is_losing = is_lost;
+	vip_open_ear(vip); /* where that was not possible so far */
+	if (vip->is_doubted && vip->pause > 0)
+		doubt_answers(vip);
+	timer_set(vip->announcer, vip->pause < BURST_PAUSES ? BURST[vip->pause] : REFRESH);
+	vip->pause++;
+	vip->said_at = platform_now();
+}
+
+void vip_say_once(struct vip *vip)
+{
+	vip->pause = BURST_PAUSES;
+	vip_say(vip);
+}
+
+void vip_begin_burst(struct vip *vip)
+{
+	vip->pause = 0;
+	vip_say(vip);
+}
+
+/* One who removes the address a hundred times a second is no reason to flood the link. */
+void vip_rouse(struct vip *vip)
+{
+	struct instant due = instant_plus(vip->said_at, BURST[0]), now = platform_now();
+	if (instant_reached(now, due)) {
+		vip_begin_burst(vip);
+		return;
+	}
+	vip->pause = 0;
+	timer_set(vip->announcer, instant_since(due, now));
+}
+
+static void hear_rival(void *context, const uint8_t who[STATION_BYTES])
+{
+	struct vip *vip = context;
+	char station[STATION_TEXT_BYTES];
+	struct resource *resource = vip->resource;
+	const struct resource_site *site = resource->site;
+	if (!address_conflict_hear(&resource->conflict, who, platform_now()))
+		return;
+	station_format(resource->conflict.station, station);
+	log_write(site->log, LEVEL_WARNING,
+	          "resource %s: station %s claims %s (seen %u times); announcing it again",
+	          resource->config->name, station, vip->text, (unsigned)resource->conflict.signs);
+	vip_begin_burst(vip);
+}

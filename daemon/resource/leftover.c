@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Kills leftover processes, and describes those of hooks and probes.
+ */
+#include "daemon/resource/leftover.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+enum { LINE_BYTES = 256 };
+static const struct span KILL_LIMIT = {5 * 1000000000LL};
+static const struct span GLANCE_LIMIT = {20 * 1000000LL};
+
+void clean_report(const struct cleaning *cleaning, const char *resource, const char *what)
+{
+	char line[LINE_BYTES + NAME_BYTES + 64];
+	snprintf(line, sizeof line, "resource %s: an earlier daemon left %s", resource, what);
+	cleaning->asked->report(cleaning->asked->context, line);
+}
+
+enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,
+                      struct error *error)
+{
+	char mark[LEDGER_MARK_BYTES], detail[LINE_BYTES];
+	ledger_mark(mark, leftover->resource);
+	bool was_there = false;
+	enum code code = platform_child_end(&leftover->child, mark, KILL_LIMIT, &was_there, error);
+	if (code != CODE_OK)
+		return error_wrap(error, "resource %s", leftover->resource);
+	if (!was_there)
+		return CODE_OK;
+	snprintf(detail, sizeof detail, "process %lld: killed", (long long)leftover->child.pid);
+	clean_report(cleaning, leftover->resource, detail);
+	return CODE_OK;
+}
+
+/* One that hangs in a dead disk must neither hold up nor end the daemon. */
+enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
+                        struct error *error)
+{
+	char mark[LEDGER_MARK_BYTES];
+	bool was_there = false;
+	ledger_mark(mark, leftover->resource);
+	if (cleaning->asked->adopted == NULL)
+		return platform_child_end(&leftover->child, mark, KILL_LIMIT, &was_there, error) ==
+		               CODE_OK
+		           ? CODE_OK
+		           : error_wrap(error, "resource %s", leftover->resource);
+	(void)platform_child_end(&leftover->child, mark, GLANCE_LIMIT, &was_there, error);
+	return CODE_OK;
+}
+
+/* It may run beside the next owner. If it hangs in a dead disk, it must not keep this daemon from
+ * renewing the leases of other roles. */
+static enum code clean_after_stop(const struct cleaning *cleaning, const struct leftover *leftover,
+                                  struct error *error)
+{
+	char mark[LEDGER_MARK_BYTES];
+	bool was_there = false;
+	ledger_mark(mark, leftover->resource);
+	if (platform_child_end(&leftover->child, mark, GLANCE_LIMIT, &was_there, error) != CODE_OK)
+		clean_report(cleaning, leftover->resource, "a process: killed, and not gone yet");
+	else if (was_there)
+		clean_report(cleaning, leftover->resource, "a process: killed");
+	return CODE_OK;
+}
+
+/* Neither is adopted, for its exit status would be lost: it is run again. */
+const struct resource_part hook_parts[] = {
+    {"before-start", .is_in_ledger = true, .kind = LEDGER_CHILD, .has_output = true,
+     .end = clean_child},
+    {"after-stop", .has_output = true, .end = clean_after_stop},
+    {.what = NULL},
+};
+
+const struct resource_part probe_parts[] = {
+    {"probe-1", .has_output = true, .end = clean_quietly},
+    {"probe-2", .has_output = true, .end = clean_quietly},
+    {"probe-3", .has_output = true, .end = clean_quietly},
+    {"probe-4", .has_output = true, .end = clean_quietly},
+    {"probe-5", .has_output = true, .end = clean_quietly},
+    {"probe-6", .has_output = true, .end = clean_quietly},
+    {"probe-7", .has_output = true, .end = clean_quietly},
+    {"probe-8", .has_output = true, .end = clean_quietly},
+    {.what = NULL},
+};
+static_assert(sizeof probe_parts / sizeof probe_parts[0] == CONFIG_RESOURCE_PROBES_MAX + 1,
+              "each probe has a record");

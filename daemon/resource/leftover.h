@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * What kinds need in order to end what an earlier worker left on this host. That happens before
+ * the loop runs, in the order of engine/cleanup.c.
+ */
+#pragma once
+
+#include "daemon/resource/resource.h"
+#include "daemon/resource/run_record.h"
+
+struct runner_cleaning {
+	const struct config *config;
+	const char *run_dir;
+	struct shared_memory *memory; /* as in struct runner_settings */
+	/* By index of config->roles: the epoch of what runner_adopt is to take over, 0: nothing.
+	 * NULL: nothing of any role. */
+	const uint64_t *adopted;
+	/* Not 0: other nodes are about to start the roles. As in a forced release, all scripts are
+	 * stopped at once, and a stop that fails is repeated for this long. Not with `adopted`. */
+	struct span force_for;
+	void (*report)(void *context, const char *line); /* gets one line for each thing ended */
+	void *context;
+};
+
+struct cleaning {
+	const struct runner_cleaning *asked;
+	const struct config *config;
+	struct resource_site site; /* without a loop and a log */
+	enum leftover_kind kind;   /* of the records that are looked at now */
+	unsigned kinds;            /* of those that were seen, a bit each */
+	struct error doubt;        /* about a record that was left alone; CODE_OK: none */
+	struct leftover *scripts;  /* with force_for: those to stop at once; owned */
+	size_t script_count;
+	const struct resource_part *script_part;
+	size_t adopted_address_count;
+	struct address adopted_addresses[CONFIG_RESOURCES_MAX];
+};
+
+/* Of probes, which resources of every kind can have. */
+extern const struct resource_part probe_parts[];
+/* Of the hook of a role (hook.h): `before-start` and `after-stop`, in this order. */
+extern const struct resource_part hook_parts[];
+
+/* Something was ended: "process 17: ended". */
+void clean_report(const struct cleaning *cleaning, const char *resource, const char *what);
+
+/* For parts that are processes: kills them and what they started. */
+enum code clean_child(const struct cleaning *cleaning, const struct leftover *leftover,
+                      struct error *error);
+/* The same without a report, for commands that only look: nearly always one is under way. */
+enum code clean_quietly(const struct cleaning *cleaning, const struct leftover *leftover,
+                        struct error *error);

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The table of kinds, and those that need nothing but libuv.
+ */
+#include "daemon/resource/probe/builtin.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <uv.h>
+
+#include "config/print.h"
+#include "daemon/certificate.h"
+#include "daemon/io/file.h"
+#include "daemon/platform/process.h"
+
+/* --- tcp */
+
+static void on_connected(uv_connect_t *request, int status)
+{
+	int *result = request->data;
+	*result = status;
+}
+
+static int connect_to(const struct sockaddr *address)
+{
+	uv_loop_t loop;
+	uv_tcp_t socket;
+	int result = UV_ECANCELED;
+	uv_connect_t request = {.data = &result};
+	int failed = uv_loop_init(&loop);
+	if (failed != 0)
+		return failed;
+	failed = uv_tcp_init(&loop, &socket);
+	if (failed == 0) {
+		failed = uv_tcp_connect(&request, &socket, address, on_connected);
+		(void)uv_run(&loop, UV_RUN_DEFAULT);
+		uv_close((uv_handle_t *)&socket, NULL);
+		(void)uv_run(&loop, UV_RUN_DEFAULT);
+	}
+	(void)uv_loop_close(&loop);
+	return failed != 0 ? failed : result;
+}
+
+/* A name can have several addresses, and a server listen on one of them. */
+enum code probe_ask_tcp(const struct probe_question *question, struct error *error)
+{
+	const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+	char port[8];
+	uv_getaddrinfo_t request;
+	uv_loop_t *loop = uv_default_loop();
+	(void)snprintf(port, sizeof port, "%u", question->port);
+	int failed = uv_getaddrinfo(loop, &request, NULL, question->host, port, &hints);
+	if (failed != 0)
+		return error_set(error, CODE_NOT_FOUND, "cannot look up %s: %s", question->host,
+		                 uv_strerror(failed));
+	failed = UV_EAI_NODATA;
+	for (const struct addrinfo *at = request.addrinfo; at != NULL && failed != 0;
+	     at = at->ai_next)
+		failed = connect_to(at->ai_addr);
+	uv_freeaddrinfo(request.addrinfo);
+	return failed == 0 ? CODE_OK : error_set(error, CODE_SYSTEM, "%s", uv_strerror(failed));
+}
+
+/* --- file */
+
+enum code probe_ask_file(const struct probe_question *question, struct error *error)
+{
+	char age[SPAN_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+	uv_timeval64_t now;
+	uv_fs_t request;
+	const int failed = uv_fs_stat(NULL, &request, question->path, NULL);
+	const int64_t changed = (int64_t)request.statbuf.st_mtim.tv_sec;
+	uv_fs_req_cleanup(&request);
+	if (failed != 0)
+		return error_set(error, CODE_NOT_FOUND, "%s", uv_strerror(failed));
+	if (question->newer.ns == 0 || uv_gettimeofday(&now) != 0)
+		return CODE_OK;
+	const struct span since = {(now.tv_sec - changed) * 1000000000};
+	if (since.ns <= question->newer.ns)
+		return CODE_OK;
+	span_text(since, age);
+	span_text(question->newer, limit);
+	return error_set(error, CODE_INVALID, "last changed %s ago, more than %s", age, limit);
+}
+
+/* --- key */
+
+static enum code read_text(const char *path, uint8_t *text, size_t *length, struct error *error)
+{
+	const enum code code = file_read(path, text, CERTIFICATE_BYTES, length, error);
+	return code == CODE_NOT_FOUND ? error_set(error, code, "there is no %s", path) : code;
+}
+
+static enum code check_key(const struct probe_question *question, uint8_t *texts,
+                           struct error *error)
+{
+	const char *place = question->certificate != NULL ? question->certificate : question->path;
+	uint8_t *key = texts + CERTIFICATE_BYTES;
+	struct certificate certificate;
+	size_t length, key_length;
+	enum code code = read_text(place, texts, &length, error);
+	if (code == CODE_OK)
+		code = read_text(question->path, key, &key_length, error);
+	if (code != CODE_OK)
+		return code;
+	if (certificate_read(texts, length, &certificate, error) != CODE_OK)
+		return error_wrap(error, "%s", place);
+	if (certificate_check_key(&certificate, key, key_length, error) != CODE_OK)
+		return error_wrap(error, "%s", question->path);
+	return CODE_OK;
+}
+
+enum code probe_ask_key(const struct probe_question *question, struct error *error)
+{
+	enum { SIZE = 2 * CERTIFICATE_BYTES };
+	uint8_t *texts = malloc(SIZE);
+	platform_no_core_dumps();
+	if (texts == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	const enum code code = check_key(question, texts, error);
+	sodium_memzero(texts, SIZE);
+	free(texts);
+	return code;
+}
+
+/* --- all */
+
+enum code probe_ask(enum probe_kind kind, const struct probe_question *question,
+                    struct error *error)
+{
+	static enum code (*const kinds[PROBE_KINDS])(const struct probe_question *question,
+	                                             struct error *error) = {
+	    [PROBE_TCP] = probe_ask_tcp, [PROBE_HTTP] = probe_ask_http,
+	    [PROBE_TLS] = probe_ask_tls, [PROBE_FILE] = probe_ask_file,
+	    [PROBE_KEY] = probe_ask_key,
+	};
+	if (kinds[kind] == NULL)
+		return error_set(error, CODE_UNSUPPORTED, "this is a command: run it by itself");
+	return kinds[kind](question, error);
+}

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * A record of something that runs, as text and back. Pure. Root believes what it reads here when
+ * it cleans up, and the user of the daemon wrote it: nothing comes out that cannot be used.
+ */
+#pragma once
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "config/config.h"
+#include "daemon/platform/child.h"
+#include "daemon/platform/network.h"
+#include "daemon/platform/platform.h"
+#include "proto/base/error.h"
+
+enum leftover_kind {
+	LEFTOVER_CHILD,   /* a process: child */
+	LEFTOVER_SCRIPT,  /* something `stop` must be run for */
+	LEFTOVER_ADDRESS, /* address */
+	LEFTOVER_UNKNOWN, /* something that only an operator can end; see cleanup.h */
+};
+enum { LEFTOVER_KINDS = LEFTOVER_UNKNOWN + 1 };
+
+enum { RECORD_BYTES = 20480, TYPE_WORD_BYTES = 16, FAILURE_BYTES = 160 };
+enum { NEEDS_BYTES = CONFIG_RESOURCES_MAX * NAME_BYTES + 1 };
+
+/* What the configuration said about the place of a resource among the others. */
+struct leftover_place {
+	uint64_t identity;    /* digest_identity */
+	uint64_t is_shared;   /* by several roles */
+	uint64_t is_optional; /* critical for none of its roles */
+	/* The names of the resources that must outlast it. Each is followed by "!" if it restarts
+	 * with that one, and else by ",". */
+	char needs[NEEDS_BYTES];
+};
+
+struct leftover {
+	uint64_t kind; /* enum leftover_kind */
+	char resource[NAME_BYTES];
+	char role[NAME_BYTES];
+	uint64_t epoch;
+	struct boot boot;      /* of another boot: nothing is left of it */
+	struct child_id child; /* of a unit: its name and its mark, see service_manager.h */
+	struct network_address address;
+	struct command stop;
+	struct span stop_timeout;
+	char user[NAME_BYTES];
+	char directory[CONFIG_PATH_BYTES];
+	uint64_t digest;            /* of the program: config/digest.h */
+	struct command environment; /* of `stop`: "NAME=value" each */
+	uint64_t is_up;             /* process: it is ready; script: `start` ended well, and no
+	                               `stop` was begun */
+	uint64_t is_stop_final;     /* script: as in struct resource */
+	char type[TYPE_WORD_BYTES]; /* script: the word of its type; "": that of RESOURCE_SCRIPT */
+	struct command status;      /* script: what tells whether it is up, if anything does */
+	struct span status_timeout;
+	struct agent_options parameters; /* script: of its agent, if it has one */
+	char stop_signal[CONFIG_SIGNAL_BYTES];
+	uint64_t is_stopping;  /* it has got its stop signal, or `stop` was begun */
+	uint64_t awaits_probe; /* its probes have not succeeded since it was started */
+	struct leftover_place place;
+	uint64_t is_timeout_advised;          /* stop_timeout is not from the file */
+	struct instant stopped_at, grace_end; /* service: as in struct manual_stop */
+	char stopped_by[NAME_BYTES];
+	char node[NAME_BYTES]; /* script: for its commands, if no configuration can be read */
+	/* A failure that lasts, as in struct resource. */
+	struct instant failed_at, unproven_at;
+	char failure[FAILURE_BYTES];
+};
+
+/* How long it is; RECORD_BYTES or more: it does not fit, and `out` has a part of it. */
+size_t record_text_write(const struct leftover *leftover, char out[RECORD_BYTES]);
+/* `text` ends with a zero, and is used up. False: it is no record, or one that cannot be right. */
+bool record_text_read(char *text, struct leftover *leftover);
+
+/* --- run_records:
+ * Records, in the run directory, of what the resources of this host have running, so that a later
+ * incarnation of the daemon can end it before it says anything. One small text file each, replaced
+ * as a whole. Knows neither how to end a process nor what a resource is.
+ */
+
+enum { LEFTOVER_NAME_BYTES = NAME_BYTES + 24 };
+
+/* The record of `what` ("process", "start", ...) of a resource; replaces the one before. */
+enum code leftover_write(const char *run_dir, const char *what, const struct leftover *leftover,
+                         struct error *error);
+/* The same in two steps: see run_file_draft. */
+bool leftover_draft(const char *run_dir, const char *what, const struct leftover *leftover);
+bool leftover_commit(const char *run_dir, const char *what, const char *resource);
+void leftover_discard(const char *run_dir, const char *what, const char *resource);
+void leftover_forget(const char *run_dir, const char *what, const char *resource);
+/* CODE_NOT_FOUND: there is none. */
+enum code leftover_find(const char *run_dir, const char *what, const char *resource,
+                        struct leftover *leftover, struct error *error);
+
+/* Calls `each` for every record until it fails; `name` is the file's, for leftover_forget_file.
+ * CODE_OK also when the directory does not exist. CODE_DAMAGED: a record cannot be understood; the
+ * sentence names the file. */
+enum code run_records_read(const char *run_dir,
+                           enum code (*each)(void *context, const char *name,
+                                             const struct leftover *leftover, struct error *error),
+                           void *context, struct error *error);
+/* The same, but a file that is no valid record is passed to `damaged` with the name of its
+ * resource, which may be no valid name, and with the reason in *error. */
+enum code run_records_sift(const char *run_dir,
+                           enum code (*each)(void *context, const char *name,
+                                             const struct leftover *leftover, struct error *error),
+                           enum code (*damaged)(void *context, const char *name,
+                                                const char *resource, struct error *error),
+                           void *context, struct error *error);
+void leftover_forget_file(const char *run_dir, const char *name);
+/* Whether this is the name of the record of that task. */
+bool leftover_is(const char *name, const char *what, const char *resource);
+
+/* --- place:
+ * The place of a resource among the others, as its record keeps it: a later configuration may not
+ * have the resource, or may have it in another order. Pure.
+ */
+
+/* `resource` is one of config->resources. It needs what any of its roles says, and all resources of
+ * the roles that those are `with`. */
+void place_find(const struct config *config, const struct config_resource *resource,
+                struct leftover_place *place);
+/* Whether two roles that list these have one resource between them. */
+bool place_is_same(const struct config_resource *a, const struct config_resource *b);
+/* As shared_is. */
+bool place_is_shared(const struct config *config, const struct config_resource *resource);
+bool place_needs(const struct leftover_place *place, const char *resource);
+/* Whether it stops and starts with that resource; see needs_dependents. */
+bool place_restarts_with(const struct leftover_place *place, const char *resource);

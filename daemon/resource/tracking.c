@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Records and ledger, in one order: nothing is in the ledger that has no record.
+ */
+#include "daemon/resource/tracking.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/digest.h"
+#include "config/plain.h"
+#include "daemon/resource/leftover.h"
+#include "daemon/resource/run_record.h"
+
+static const char OUTPUT[] = "output";
+
+static const struct resource_part *part_among(const struct resource_part *part, const char *what)
+{
+	while (part->what != NULL && strcmp(part->what, what) != 0)
+		part++;
+	return part->what == NULL ? NULL : part;
+}
+
+static const struct resource_part *part_of(const struct resource *resource, const char *what)
+{
+	const struct resource_part *part = part_among(resource->ops->parts, what);
+	if (part == NULL)
+		part = part_among(probe_parts, what);
+	assert(part != NULL);
+	return part;
+}
+
+/* What may change while it runs. */
+static void describe(const struct resource *resource, struct leftover *leftover)
+{
+	leftover->stop_timeout = resource_times(resource).stop;
+	memcpy(leftover->stop_signal, resource->config->stop_signal, sizeof leftover->stop_signal);
+	leftover->is_timeout_advised = resource->config->stop_timeout.ns == 0;
+	leftover->awaits_probe = resource->awaits_probe;
+	leftover->failed_at = resource->failed_at;
+	leftover->unproven_at = resource->unproven_at;
+	snprintf(leftover->failure, sizeof leftover->failure, "%s",
+	         resource_failed_at(resource).ns != 0 ? resource->detail : "");
+	if (resource->recorded != NULL)
+		leftover->place = resource->recorded->place;
+	else if (resource->site->config != NULL)
+		place_find(resource->site->config, resource->config, &leftover->place);
+}
+
+void run_tracking_begin(const struct resource *resource, enum leftover_kind kind,
+                        struct leftover *leftover)
+{
+	memset(leftover, 0, sizeof *leftover);
+	leftover->kind = kind;
+	snprintf(leftover->resource, sizeof leftover->resource, "%s", resource->config->name);
+	snprintf(leftover->role, sizeof leftover->role, "%s", resource->role);
+	leftover->epoch = resource->epoch;
+	leftover->boot = resource->site->boot;
+	leftover->digest = resource->recorded != NULL ? resource->recorded->digest
+	                                              : digest_program(resource->config);
+	/* Not for the commands of a resource that is no process itself. */
+	if (kind != LEFTOVER_CHILD || resource->ops->parts->kind == LEDGER_CHILD)
+		describe(resource, leftover);
+}
+
+static enum code enter(const struct resource *resource, const char *what,
+                       const struct leftover *leftover, struct error *error)
+{
+	struct ledger_entry entry;
+	struct shared_memory *memory = resource->site->memory;
+	const struct resource_part *part = part_of(resource, what);
+	if (memory == NULL || !part->is_in_ledger)
+		return CODE_OK;
+	memset(&entry, 0, sizeof entry);
+	entry.kind = part->kind;
+	entry.role = resource->role_id;
+	memcpy(entry.resource, leftover->resource, sizeof entry.resource);
+	entry.address = leftover->address;
+	entry.child = leftover->child;
+	if (ledger_add(memory, &entry))
+		return CODE_OK;
+	return error_set(error, CODE_TOO_LARGE,
+	                 "resource %s: the guard has no room for more than %d addresses and "
+	                 "processes; take resources out of the configuration",
+	                 resource->config->name, LEDGER_ENTRIES);
+}
+
+/* Called once the record has been written. */
+static enum code enter_or_forget(const struct resource *resource, const char *what,
+                                 const struct leftover *leftover, struct error *error)
+{
+	const enum code code = enter(resource, what, leftover, error);
+	if (code != CODE_OK)
+		leftover_forget(resource->site->run_dir, what, resource->config->name);
+	return code;
+}
+
+enum code run_tracking_leave(const struct resource *resource, const char *what,
+                             const struct leftover *leftover, struct error *error)
+{
+	const enum code code = leftover_write(resource->site->run_dir, what, leftover, error);
+	return code == CODE_OK ? enter_or_forget(resource, what, leftover, error) : code;
+}
+
+enum code run_tracking_commit(const struct resource *resource, const char *what,
+                              const struct leftover *leftover, struct error *error)
+{
+	return leftover_commit(resource->site->run_dir, what, resource->config->name)
+	           ? enter_or_forget(resource, what, leftover, error)
+	           : run_tracking_leave(resource, what, leftover, error);
+}
+
+void run_tracking_mark(const struct resource *resource, enum run_mark mark)
+{
+	struct leftover before, leftover;
+	const char *what = resource->ops->parts->what;
+	if (what == NULL || run_tracking_find(resource, what, &before, NULL) != CODE_OK)
+		return;
+	memcpy(&leftover, &before, sizeof leftover);
+	leftover.is_up |= mark == MARK_UP;
+	leftover.is_stopping |= mark == MARK_STOPPING;
+	describe(resource, &leftover);
+	if (memcmp(&leftover, &before, sizeof leftover) != 0)
+		(void)leftover_write(resource->site->run_dir, what, &leftover, NULL);
+}
+
+static enum code output_path(const char *run_dir, const char *what, const char *resource,
+                             char path[FILE_PATH_BYTES], struct error *error)
+{
+	char name[LEFTOVER_NAME_BYTES];
+	snprintf(name, sizeof name, "%s/%s.%s", OUTPUT, what, resource);
+	return file_path(path, run_dir, name, error);
+}
+
+enum code run_tracking_output(const struct resource *resource, const char *what,
+                              char path[FILE_PATH_BYTES], struct error *error)
+{
+	const char *run_dir = resource->site->run_dir;
+	enum code code = file_path(path, run_dir, OUTPUT, error);
+	if (code == CODE_OK)
+		code = file_make_directory(path, 0700, error);
+	if (code == CODE_OK)
+		code = output_path(run_dir, what, resource->config->name, path, error);
+	return code == CODE_OK ? CODE_OK : error_wrap(error, "cannot record what runs");
+}
+
+/* What the guard knows goes first, the record last: nothing is in the ledger without a record. */
+void run_tracking_forget_part(const struct resource_site *site, const struct resource_part *part,
+                              const char *resource)
+{
+	char path[FILE_PATH_BYTES];
+	if (site->memory != NULL && part->is_in_ledger)
+		ledger_drop(site->memory, part->kind, resource);
+	if (part->has_output &&
+	    output_path(site->run_dir, part->what, resource, path, NULL) == CODE_OK)
+		file_remove(path);
+	leftover_forget(site->run_dir, part->what, resource);
+}
+
+void run_tracking_forget(const struct resource *resource, const char *what)
+{
+	run_tracking_forget_part(resource->site, part_of(resource, what), resource->config->name);
+}
+
+enum code run_tracking_find(const struct resource *resource, const char *what,
+                            struct leftover *leftover, struct error *error)
+{
+	const struct resource_site *site = resource->site;
+	enum code code =
+	    leftover_find(site->run_dir, what, resource->config->name, leftover, error);
+	if (code != CODE_OK)
+		return code;
+	bool is_same = leftover->epoch == resource->epoch &&
+	               strcmp(leftover->role, resource->role) == 0 &&
+	               memcmp(&leftover->boot, &site->boot, sizeof site->boot) == 0;
+	return is_same
+	           ? CODE_OK
+	           : error_set(error, CODE_NOT_FOUND, "resource %s: nothing is left of epoch %llu",
+	                       resource->config->name, (unsigned long long)resource->epoch);
+}
+
+void run_tracking_observe(struct resource *resource, bool runs)
+{
+	const bool is_news = runs != (resource->failed_at.ns == 0);
+	resource_observe(resource, runs);
+	if (is_news)
+		run_tracking_mark(resource, MARK_UNCHANGED);
+}
+
+void run_tracking_recall_failure(struct resource *resource, const struct leftover *record)
+{
+	if (record->failed_at.ns == 0 && resource->unproven_at.ns == 0)
+		return;
+	resource->failed_at = record->failed_at;
+	snprintf(resource->detail, sizeof resource->detail, "%s", record->failure);
+	plain_make(resource->detail);
+}
+
+static bool find_part(const struct resource *resource, const struct resource_part *part,
+                      struct leftover *leftover)
+{
+	struct error error;
+	return leftover_find(resource->site->run_dir, part->what, resource->config->name, leftover,
+	                     &error) == CODE_OK;
+}
+
+bool run_tracking_last(const struct resource *resource, struct leftover *leftover)
+{
+	const struct resource_part *part = resource->ops->parts;
+	while (part->what != NULL && !find_part(resource, part, leftover))
+		part++;
+	return part->what != NULL;
+}
+
+/* The ledger first: the guard ends what is up for a role that has no lease. */
+void run_tracking_hand_over(const struct resource *resource)
+{
+	struct error error;
+	struct leftover leftover;
+	for (const struct resource_part *part = resource->ops->parts; part->what != NULL; part++) {
+		if (!find_part(resource, part, &leftover))
+			continue;
+		snprintf(leftover.role, sizeof leftover.role, "%s", resource->role);
+		leftover.epoch = resource->epoch;
+		if (enter(resource, part->what, &leftover, &error) != CODE_OK ||
+		    leftover_write(resource->site->run_dir, part->what, &leftover, &error) !=
+		        CODE_OK)
+			log_write(resource->site->log, LEVEL_WARNING, "%s", error.text);
+	}
+}
+
+bool run_tracking_was_struck(const struct resource *resource)
+{
+	const struct shared_memory *memory = resource->site->memory;
+	return memory != NULL && ledger_was_released(memory, resource->role_id);
+}
