@@ -366,6 +366,8 @@ void member_step(struct member *m, const struct event *event, struct effects *ou
 	assert(event->now.ns >= m->now.ns);
 	struct step step = {.m = m, .now = event->now, .out = out};
 	out->send = out->persist = out->ask_witness = false;
+	out->hints.sought = out->hints.silent = 0;
+	out->hints.was_paused = out->hints.has_peer_returned = false;
 	out->count = 0;
 	clock_notice_gap(&step);
 	slew_end_leases(&step);

@@ -90,14 +90,15 @@ static void expect_roles(struct daemon *daemon, uint8_t silent)
 	}
 }
 
-static void note_seeking(struct daemon *daemon, const struct note *note)
+static void apply_hints(struct daemon *daemon, const struct hints *hints)
 {
-	const uint8_t r = setup_role_of(&daemon->config.setup, note->role);
-
-	if (r >= daemon->config.setup.role_count)
-		return;
-	daemon->roles[r].sought = note->epoch;
-	daemon->owes_preparing = true;
+	for (uint8_t i = 0; CHILD_IS_SLOW && hints->silent >> i != 0; i++)
+		if ((hints->silent & member_bit(i)) != 0 && !is_closing(daemon))
+			expect_roles(daemon, i);
+	for (uint8_t r = 0; r < ROLES_MAX && hints->sought >> r != 0; r++)
+		if ((hints->sought >> r & 1) != 0)
+			daemon->roles[r].sought = hints->sought_epoch[r];
+	daemon->owes_preparing |= hints->sought != 0;
 }
 
 void effects_prepare(struct daemon *daemon)
@@ -142,10 +143,6 @@ static void apply_note(struct daemon *daemon, const struct effect *effect)
 	          text);
 	notifier_tell(daemon->notifier, &effect->as.note, text);
 	journal_note(daemon->journal, &daemon->member, &effect->as.note, text);
-	if (CHILD_IS_SLOW && effect->as.note.kind == NOTE_PEER_SILENT && !is_closing(daemon))
-		expect_roles(daemon, effect->as.note.peer);
-	if (effect->as.note.kind == NOTE_SEEKING)
-		note_seeking(daemon, &effect->as.note);
 }
 
 static void apply_left(struct daemon *daemon, const struct effect *effect)
@@ -348,6 +345,7 @@ void effects_apply(struct daemon *daemon)
 	if (daemon->effects.count > 0)
 		defer_writers(daemon);
 	apply_turn(daemon, 0);
+	apply_hints(daemon, &daemon->effects.hints);
 	if (daemon->effects.persist) {
 		uint64_t write_seq = member_durable(&daemon->member, &daemon->durable);
 

@@ -44,7 +44,7 @@ void events_step(struct daemon *daemon, struct event event)
 	standby_follow(daemon->standby);
 	effects_apply(daemon);
 	if (!is_closing(daemon))
-		reannounce_follow(&daemon->reannounce, &daemon->effects, daemon->runner);
+		reannounce_follow(&daemon->reannounce, &daemon->effects.hints, daemon->runner);
 	retire_follow(&daemon->retire);
 	unfencer_follow(daemon->unfencer);
 	realtime_follow(&daemon->realtime, &daemon->leases);

@@ -330,6 +330,7 @@ static void log_pause(struct step *step)
 		return;
 	step_note(step,
 	          (struct note){.kind = NOTE_CLOCK_STOOD, .peer = NO_MEMBER, .span = m->stood});
+	step->out->hints.was_paused = true;
 	m->stood = (struct span){0};
 }
 
@@ -354,6 +355,7 @@ void clock_notice_gap(struct step *step)
 	struct span gap = instant_since(step->now, instant_later(m->now, m->wake));
 	if (gap.ns <= m->timing.lease.ns / 2)
 		return;
+	step->out->hints.was_paused = true;
 	m->reconfirm_since = step->now;
 	step_note(step, (struct note){.kind = NOTE_PAUSE_NOTICED, .peer = NO_MEMBER, .span = gap});
 }

@@ -115,6 +115,8 @@ static void seek(struct step *step, uint8_t r)
 	claim->policy.is_repeated = is_repeated;
 	claim->policy.was_split = false;
 	claim->policy.deadline = instant_plus(step->now, span_times(m->timing.heartbeat, 4));
+	step->out->hints.sought |= UINT64_C(1) << r;
+	step->out->hints.sought_epoch[r] = claim->epoch;
 	step_note(step, (struct note){.kind = NOTE_SEEKING,
 	                              .role = role->id,
 	                              .epoch = claim->epoch,

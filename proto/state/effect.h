@@ -65,6 +65,16 @@ struct effect {
 	} as;
 };
 
+/* Work that shortens an outage. It needs no answer, and safety does not depend on it. Unlike notes,
+ * hints are never dropped. */
+struct hints {
+	uint64_t sought; /* roles, a bit each, for which votes were requested: prepare the start */
+	uint64_t sought_epoch[ROLES_MAX]; /* valid for those roles only */
+	uint16_t silent;                  /* members that fell silent: expect their roles */
+	/* Neighbours may have missed this node's addresses: announce them again. */
+	bool was_paused, has_peer_returned;
+};
+
 struct effects {
 	/* NULL; else the rule of invariants.h that this step broke. Then nothing of the step may be
 	 * carried out, kept or sent: the process ends, and the next one continues from what was
@@ -75,6 +85,7 @@ struct effects {
 	/* The passive witness is to be asked: take the request from member_witness_request, and
 	 * answer with EVENT_WITNESS. A later request replaces one that was not answered. */
 	bool ask_witness;
+	struct hints hints;
 	uint16_t count;
 	struct effect items[EFFECTS_MAX];
 };

@@ -106,6 +106,9 @@ static void link_update(struct step *step, uint8_t p)
 	peer->link_since = step->now;
 	if (peer->leaving)
 		return; /* said already */
+	if (link == PEER_SILENT)
+		step->out->hints.silent |= member_bit(p);
+	step->out->hints.has_peer_returned |= link == PEER_UP;
 	step_note_of(step, (struct note){.kind = notes[link],
 	                                 .peer = p,
 	                                 .epoch = peer->heard.incarnation,

@@ -4,6 +4,7 @@
  */
 #include "tests/proto/cluster.h"
 
+#include <assert.h>
 #include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -253,6 +254,19 @@ static void ask_store(struct cluster *c, uint8_t i)
 		land(c, i);
 }
 
+/* Whatever the log announces, the shell has been asked to act on. */
+static bool has_hint(const struct setup *setup, const struct hints *hints, const struct note *note)
+{
+	const uint8_t r = setup_role_of(setup, note->role);
+	if (note->kind == NOTE_SEEKING)
+		return (hints->sought >> r & 1) != 0 && hints->sought_epoch[r] >= note->epoch;
+	if (note->kind == NOTE_PEER_SILENT)
+		return (hints->silent & member_bit(note->peer)) != 0;
+	if (note->kind == NOTE_PAUSE_NOTICED || note->kind == NOTE_CLOCK_STOOD)
+		return hints->was_paused;
+	return note->kind != NOTE_PEER_HEARD || hints->has_peer_returned;
+}
+
 static void step_one(struct cluster *c, uint8_t i, struct event *event)
 {
 	event->now = clock_of(c, i);
@@ -262,6 +276,9 @@ static void step_one(struct cluster *c, uint8_t i, struct event *event)
 		fprintf(stderr, "%s: broken: %s\n", names[i], c->out.broken);
 		abort();
 	}
+	for (uint16_t e = 0; e < c->out.count; e++)
+		assert(c->out.items[e].kind != EFFECT_NOTE ||
+		       has_hint(&c->setups[i], &c->out.hints, &c->out.items[e].as.note));
 	if (c->out.persist && !c->disk_full[i]) {
 		struct durable snapshot;
 		struct event written = {.kind = EVENT_PERSISTED};

@@ -76,26 +76,12 @@ void reannounce_late(struct reannounce *reannounce, struct instant now, struct s
 
 /* --- announcing */
 
-void reannounce_hear(struct reannounce *reannounce, const struct effects *effects)
+void reannounce_hear(struct reannounce *reannounce, const struct hints *hints)
 {
-	static const struct {
-		enum note_kind kind;
-		enum sense means;
-	} rows[] = {
-	    {NOTE_PAUSE_NOTICED, SENSE_PAUSE},
-	    {NOTE_CLOCK_STOOD, SENSE_PAUSE},
-	    {NOTE_PEER_HEARD, SENSE_RETURN},
-	};
-
-	for (uint16_t i = 0; i < effects->count; i++) {
-		for (size_t k = 0; k < sizeof rows / sizeof rows[0]; k++) {
-			if (effects->items[i].kind != EFFECT_NOTE ||
-			    effects->items[i].as.note.kind != rows[k].kind)
-				continue;
-			for (uint8_t r = 0; r < ROLES_MAX; r++)
-				reannounce->owed[r] = rows[k].means;
-		}
-	}
+	if (!hints->was_paused && !hints->has_peer_returned)
+		return;
+	for (uint8_t r = 0; r < ROLES_MAX; r++)
+		reannounce->owed[r] = hints->was_paused ? SENSE_PAUSE : SENSE_RETURN;
 }
 
 enum sense reannounce_due(struct reannounce *reannounce, uint8_t role, bool holds, bool may_act,
@@ -133,13 +119,13 @@ static void announce(struct reannounce *reannounce, struct runner *runner, uint8
 	          reannounce->settings.setup->roles[role].name, reasons[why]);
 }
 
-void reannounce_follow(struct reannounce *reannounce, const struct effects *effects,
+void reannounce_follow(struct reannounce *reannounce, const struct hints *hints,
                        struct runner *runner)
 {
 	const struct member *member = reannounce->settings.member;
 	const struct instant now = platform_now();
 
-	reannounce_hear(reannounce, effects);
+	reannounce_hear(reannounce, hints);
 	for (uint8_t r = 0; r < reannounce->settings.setup->role_count; r++) {
 		const bool holds = member_lease_end(member, r).ns != INSTANT_PAST.ns;
 
