@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The importers read no files, so that the fuzzers can link them.
 import_sources = files(
+  'import/keepalived/addresses.c',
   'import/keepalived/import.c',
   'import/keepalived/parser.c',
   'import/keepalived/role.c',

@@ -8,7 +8,8 @@ A file depends on another if its object uses a symbol that the other defines. Un
 also finds calls through tables; callbacks do not count. The rules:
 
 - Folders form no cycle. A sub-folder is a folder of its own, except below daemon/platform/.
-- Files form no cycle in daemon/, and none of more than 8 files in proto/ or config/.
+- Files form no cycle in daemon/, and none of more than 8 files in proto/ or config/. The calls of
+  the platform's portable code into the code for one system do not count.
 - proto/lease/ uses nothing of policy, explanations or recordings.
 - Only the files that wire the worker together include its root object.
 
@@ -121,9 +122,11 @@ def symbol_violations(edges):
     folders = between_folders(edges)
     for nodes in cycles(folders):
         yield describe("folders", folders, nodes)
-    for nodes in cycles(edges):
+    direct = {(user, definer): names for (user, definer), names in edges.items()
+              if not (posixpath.dirname(user) == PLATFORM == folder(definer))}
+    for nodes in cycles(direct):
         if len(nodes) > CYCLE_FILES[nodes[0].split("/")[0]]:
-            yield describe("files", edges, nodes)
+            yield describe("files", direct, nodes)
     for (user, definer), names in sorted(edges.items()):
         if user.startswith(TRUSTED) and definer.startswith(UNTRUSTED):
             yield f"{user.split('/')[0]}: {user} must not use {definer}: {', '.join(names)}"

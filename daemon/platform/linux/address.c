@@ -31,13 +31,6 @@ struct own {
 	bool has; /* one, whose network has the role's address in it and all around it */
 };
 
-bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags)
-{
-	/* The scope of an IPv6 address tells those of its link, that of an IPv4 address is what its
-	 * owner has made of it. */
-	return body->ifa_scope < RT_SCOPE_LINK && (flags & IFA_F_DEPRECATED) == 0;
-}
-
 static bool is_around(const struct nlattr *local, uint8_t prefix,
                       const struct network_address *role)
 {
@@ -69,25 +62,11 @@ static int look_for_own(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-static int look_for_any(const struct nlmsghdr *message, void *context)
-{
-	struct own *own = context;
-	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
-	own->has =
-	    own->has || (message->nlmsg_type == RTM_NEWADDR && body->ifa_index == own->index);
-	return MNL_CB_OK;
-}
-
-static int find_own(struct network *network, uint8_t family, mnl_cb_t each, struct own *own)
-{
-	return netlink_each_address(network, family, own->index, each, own);
-}
-
 enum code network_has_own(struct network *network, unsigned index, uint8_t family, bool *has,
                           struct error *error)
 {
 	struct own own = {.index = index};
-	int reason = find_own(network, family, look_for_own, &own);
+	int reason = netlink_each_address(network, family, index, look_for_own, &own);
 	*has = own.has;
 	if (reason == 0)
 		return CODE_OK;
@@ -95,19 +74,13 @@ enum code network_has_own(struct network *network, unsigned index, uint8_t famil
 	                 strerror(reason));
 }
 
-bool netlink_has_address(struct network *network, unsigned index)
-{
-	struct own own = {.index = index};
-	return find_own(network, AF_INET, look_for_any, &own) != 0 ||
-	       find_own(network, AF_INET6, look_for_any, &own) != 0 || own.has;
-}
-
 int netlink_is_among_own(struct network *network, const struct network_address *address, bool *is)
 {
 	struct network_address shared = *address;
 	memset(shared.station, 0, sizeof shared.station);
 	struct own own = {.index = netlink_place(network, &shared), .role = address};
-	const int reason = find_own(network, address->address.family, look_for_own, &own);
+	const int reason =
+	    netlink_each_address(network, address->address.family, own.index, look_for_own, &own);
 	*is = own.has;
 	return reason;
 }
@@ -509,5 +482,47 @@ enum code network_find(struct network *network, const struct address *address,
 		return error_set(error, CODE_NOT_FOUND, "%s is not on this host", text);
 	snprintf(place->interface, sizeof place->interface, "%s", name);
 	tell_swallowed(address, search.found[0].index, search.found[0].prefix, place);
+	return CODE_OK;
+}
+
+/* Settings that keep neighbours from an answer. Each counts as the larger of what the interface has
+ * and what "all" has. An IPv4 address of a role has scope "host": with arp_ignore 3 the
+ * kernel answers for no such address, with 8 for none at all, and 4 to 7 are reserved. Answers from
+ * an interface of its own may leave by the one below it, which rp_filter 1 refuses. (Linux,
+ * ip-sysctl.) */
+static const struct obstacle {
+	const char *name;
+	unsigned number;
+	uint32_t from, to;
+	bool is_for_apart;
+	const char *expected;
+} obstacles[] = {
+    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 3, UINT32_MAX, false, "0, 1 or 2 serve"},
+    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, true, "0 or 2 serve"},
+};
+
+enum code network_answers(struct network *network, const struct network_address *address,
+                          char why[NETWORK_WHY_BYTES])
+{
+	const unsigned own = netlink_place(network, address);
+	const unsigned index = own != 0 ? own : network_index(network, address->interface);
+	why[0] = '\0';
+	if (address->address.family != AF_INET || index == 0)
+		return CODE_OK;
+	for (size_t i = 0; i < sizeof obstacles / sizeof *obstacles; i++) {
+		const struct obstacle *at = &obstacles[i];
+		char path[sizeof "/proc/sys/net/ipv4/conf/all/" + 32];
+		snprintf(path, sizeof path, "/proc/sys/net/ipv4/conf/all/%s", at->name);
+		/* What there is not yet gets no such setting of its own. */
+		const bool is_made = !at->is_for_apart || own != 0;
+		const uint32_t here = is_made ? netlink_setting(network, index, at->number) : 0;
+		const uint32_t all = netlink_read_sysctl(path), value = all > here ? all : here;
+		if (value < at->from || value > at->to ||
+		    (at->is_for_apart && !network_is_apart(address)))
+			continue;
+		snprintf(why, NETWORK_WHY_BYTES, "net.ipv4.conf.%s.%s is %u; %s",
+		         all > here ? "all" : address->interface, at->name, value, at->expected);
+		return CODE_UNSUPPORTED;
+	}
 	return CODE_OK;
 }

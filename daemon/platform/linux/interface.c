@@ -23,66 +23,6 @@
 
 enum { REQUEST_BYTES = 256 };
 
-static int take_part(const struct nlattr *attribute, void *context)
-{
-	struct network_link *link = context;
-	/* A part of a VRF receives for itself: a VRF is a table of routes, not a device that frames
-	 * go through. */
-	if (mnl_attr_get_type(attribute) == IFLA_INFO_SLAVE_KIND &&
-	    mnl_attr_validate(attribute, MNL_TYPE_STRING) >= 0)
-		link->is_part = strncmp(mnl_attr_get_str(attribute), "vrf",
-		                        mnl_attr_get_payload_len(attribute)) != 0;
-	return MNL_CB_OK;
-}
-
-static int take_attribute(const struct nlattr *attribute, void *context)
-{
-	struct network_link *link = context;
-	size_t length = mnl_attr_get_payload_len(attribute);
-	switch (mnl_attr_get_type(attribute)) {
-	case IFLA_IFNAME:
-		if (mnl_attr_validate(attribute, MNL_TYPE_NUL_STRING) >= 0)
-			snprintf(link->interface, sizeof link->interface, "%s",
-			         mnl_attr_get_str(attribute));
-		break;
-	case IFLA_ADDRESS:
-		if (length == STATION_BYTES)
-			memcpy(link->station, mnl_attr_get_payload(attribute), STATION_BYTES);
-		break;
-	case IFLA_MTU:
-		if (length == sizeof(uint32_t))
-			link->mtu = mnl_attr_get_u32(attribute);
-		break;
-	case IFLA_MASTER:
-		if (length == sizeof(uint32_t))
-			link->master = mnl_attr_get_u32(attribute);
-		break;
-	case IFLA_LINKINFO:
-		mnl_attr_parse_nested(attribute, take_part, context);
-		break;
-	default:
-		break;
-	}
-	return MNL_CB_OK;
-}
-
-bool netlink_read_link(const struct nlmsghdr *message, struct network_link *link)
-{
-	const struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
-	memset(link, 0, sizeof *link);
-	/* A bridge sends news of its ports under its own family; they are not about the interface.
-	 */
-	if (body->ifi_family != AF_UNSPEC)
-		return false;
-	mnl_attr_parse(message, sizeof *body, take_attribute, link);
-	link->index = (unsigned)body->ifi_index;
-	bool is_up = (body->ifi_flags & IFF_UP) != 0 && (body->ifi_flags & IFF_RUNNING) != 0;
-	link->state = message->nlmsg_type == RTM_DELLINK ? LINK_ABSENT
-	              : is_up                            ? LINK_UP
-	                                                 : LINK_DOWN;
-	return link->interface[0] != '\0';
-}
-
 static int take_link(const struct nlmsghdr *message, void *context)
 {
 	if (message->nlmsg_type == RTM_NEWLINK)
@@ -235,7 +175,7 @@ int netlink_set(struct network *network, unsigned index, unsigned number, uint32
 }
 
 /* A number of /proc/sys; 0 where there is none. */
-static uint32_t read_number(const char *path)
+uint32_t netlink_read_sysctl(const char *path)
 {
 	unsigned value = 0;
 	FILE *file = fopen(path, "re");
@@ -258,10 +198,10 @@ int netlink_ignore_routers(unsigned index)
 {
 	char path[PATH_BYTES];
 	path_of_six(index, "disable_ipv6", path);
-	if (read_number(path) != 0)
+	if (netlink_read_sysctl(path) != 0)
 		return 0;
 	path_of_six(index, "accept_ra", path);
-	if (read_number(path) == 0)
+	if (netlink_read_sysctl(path) == 0)
 		return 0;
 	int fd = open(path, O_WRONLY | O_CLOEXEC);
 	if (fd < 0)
@@ -269,48 +209,6 @@ int netlink_ignore_routers(unsigned index)
 	int reason = write(fd, "0", 1) == 1 ? 0 : errno;
 	(void)close(fd);
 	return reason;
-}
-
-/* Settings that keep neighbours from an answer. Each counts as the larger of what the interface has
- * and what "all" has. An IPv4 address of a role has scope "host" (address.c): with arp_ignore 3 the
- * kernel answers for no such address, with 8 for none at all, and 4 to 7 are reserved. Answers from
- * an interface of its own may leave by the one below it, which rp_filter 1 refuses. (Linux,
- * ip-sysctl.) */
-static const struct obstacle {
-	const char *name;
-	unsigned number;
-	uint32_t from, to;
-	bool is_for_apart;
-	const char *expected;
-} obstacles[] = {
-    {"arp_ignore", IPV4_DEVCONF_ARP_IGNORE, 3, UINT32_MAX, false, "0, 1 or 2 serve"},
-    {"rp_filter", IPV4_DEVCONF_RP_FILTER, 1, 1, true, "0 or 2 serve"},
-};
-
-enum code network_answers(struct network *network, const struct network_address *address,
-                          char why[NETWORK_WHY_BYTES])
-{
-	const unsigned own = netlink_place(network, address);
-	const unsigned index = own != 0 ? own : network_index(network, address->interface);
-	why[0] = '\0';
-	if (address->address.family != AF_INET || index == 0)
-		return CODE_OK;
-	for (size_t i = 0; i < sizeof obstacles / sizeof *obstacles; i++) {
-		const struct obstacle *at = &obstacles[i];
-		char path[PATH_BYTES];
-		snprintf(path, sizeof path, "/proc/sys/net/ipv4/conf/all/%s", at->name);
-		/* What there is not yet gets no such setting of its own. */
-		const bool is_made = !at->is_for_apart || own != 0;
-		const uint32_t here = is_made ? netlink_setting(network, index, at->number) : 0;
-		const uint32_t all = read_number(path), value = all > here ? all : here;
-		if (value < at->from || value > at->to ||
-		    (at->is_for_apart && !network_is_apart(address)))
-			continue;
-		snprintf(why, NETWORK_WHY_BYTES, "net.ipv4.conf.%s.%s is %u; %s",
-		         all > here ? "all" : address->interface, at->name, value, at->expected);
-		return CODE_UNSUPPORTED;
-	}
-	return CODE_OK;
 }
 
 /*

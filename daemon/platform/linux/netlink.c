@@ -9,7 +9,10 @@
 #include <linux/if_addr.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <net/if_arp.h>
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -190,6 +193,73 @@ int netlink_take_ifa(const struct nlattr *attribute, void *context)
 	if (mnl_attr_get_type(attribute) <= IFA_MAX)
 		table[mnl_attr_get_type(attribute)] = attribute;
 	return MNL_CB_OK;
+}
+
+bool netlink_is_own(const struct ifaddrmsg *body, uint32_t flags)
+{
+	/* The scope of an IPv6 address tells those of its link, that of an IPv4 address is what its
+	 * owner has made of it. */
+	return body->ifa_scope < RT_SCOPE_LINK && (flags & IFA_F_DEPRECATED) == 0;
+}
+
+static int take_part(const struct nlattr *attribute, void *context)
+{
+	struct network_link *link = context;
+	/* A part of a VRF receives for itself: a VRF is a table of routes, not a device that frames
+	 * go through. */
+	if (mnl_attr_get_type(attribute) == IFLA_INFO_SLAVE_KIND &&
+	    mnl_attr_validate(attribute, MNL_TYPE_STRING) >= 0)
+		link->is_part = strncmp(mnl_attr_get_str(attribute), "vrf",
+		                        mnl_attr_get_payload_len(attribute)) != 0;
+	return MNL_CB_OK;
+}
+
+static int take_link_attribute(const struct nlattr *attribute, void *context)
+{
+	struct network_link *link = context;
+	size_t length = mnl_attr_get_payload_len(attribute);
+	switch (mnl_attr_get_type(attribute)) {
+	case IFLA_IFNAME:
+		if (mnl_attr_validate(attribute, MNL_TYPE_NUL_STRING) >= 0)
+			snprintf(link->interface, sizeof link->interface, "%s",
+			         mnl_attr_get_str(attribute));
+		break;
+	case IFLA_ADDRESS:
+		if (length == STATION_BYTES)
+			memcpy(link->station, mnl_attr_get_payload(attribute), STATION_BYTES);
+		break;
+	case IFLA_MTU:
+		if (length == sizeof(uint32_t))
+			link->mtu = mnl_attr_get_u32(attribute);
+		break;
+	case IFLA_MASTER:
+		if (length == sizeof(uint32_t))
+			link->master = mnl_attr_get_u32(attribute);
+		break;
+	case IFLA_LINKINFO:
+		mnl_attr_parse_nested(attribute, take_part, context);
+		break;
+	default:
+		break;
+	}
+	return MNL_CB_OK;
+}
+
+bool netlink_read_link(const struct nlmsghdr *message, struct network_link *link)
+{
+	const struct ifinfomsg *body = mnl_nlmsg_get_payload(message);
+	memset(link, 0, sizeof *link);
+	/* A bridge sends news of its ports under its own family; they are not about the interface.
+	 */
+	if (body->ifi_family != AF_UNSPEC)
+		return false;
+	mnl_attr_parse(message, sizeof *body, take_link_attribute, link);
+	link->index = (unsigned)body->ifi_index;
+	bool is_up = (body->ifi_flags & IFF_UP) != 0 && (body->ifi_flags & IFF_RUNNING) != 0;
+	link->state = message->nlmsg_type == RTM_DELLINK ? LINK_ABSENT
+	              : is_up                            ? LINK_UP
+	                                                 : LINK_DOWN;
+	return link->interface[0] != '\0';
 }
 
 /*

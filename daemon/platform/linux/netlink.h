@@ -58,6 +58,8 @@ struct netlink_interfaces {
 uint32_t netlink_setting(struct network *network, unsigned index, unsigned number);
 /* 0, or an errno. */
 int netlink_set(struct network *network, unsigned index, unsigned number, uint32_t value);
+/* The number in a file of /proc/sys; 0 if it cannot be read. */
+uint32_t netlink_read_sysctl(const char *path);
 /* The interface takes no address and no route that a router announces. 0, or an errno: it still
  * does. */
 int netlink_ignore_routers(unsigned index);
@@ -72,8 +74,6 @@ enum code netlink_make_place(struct network *network, const struct network_addre
 /* The link address that only this address has is nobody's any more. 0, or an errno. */
 int netlink_silence(struct network *network, const struct network_address *address);
 int netlink_is_silent(struct network *network, const struct network_address *address, bool *is);
-/* Whether the interface has an address; true if it cannot be read. */
-bool netlink_has_address(struct network *network, unsigned index);
 
 /* How many secondary addresses a removal deleted, and how many of them were restored. */
 struct netlink_loss {

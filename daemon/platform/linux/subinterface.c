@@ -473,6 +473,28 @@ enum code netlink_make_place(struct network *network, const struct network_addre
 
 /* --- removing */
 
+struct any_address {
+	unsigned index;
+	bool is_found;
+};
+
+static int find_any_address(const struct nlmsghdr *message, void *context)
+{
+	struct any_address *any = context;
+	const struct ifaddrmsg *body = mnl_nlmsg_get_payload(message);
+	any->is_found |= message->nlmsg_type == RTM_NEWADDR && body->ifa_index == any->index;
+	return MNL_CB_OK;
+}
+
+/* Whether the interface has an address; true if that cannot be read. */
+static bool has_address(struct network *network, unsigned index)
+{
+	struct any_address any = {.index = index};
+	return netlink_each_address(network, AF_INET, index, find_any_address, &any) != 0 ||
+	       netlink_each_address(network, AF_INET6, index, find_any_address, &any) != 0 ||
+	       any.is_found;
+}
+
 static bool is_our_vlan(const struct above_search *search, const struct above *link)
 {
 	return link->vlan == search->address->vlan && strcmp(link->note, OURS) == 0 &&
@@ -484,7 +506,7 @@ static bool is_idle(struct network *network, unsigned index)
 {
 	struct above_search above = {.fits = is_above, .index = index};
 	return above_find(network, &above) == 0 && above.found.index == 0 &&
-	       !netlink_has_address(network, index);
+	       !has_address(network, index);
 }
 
 /* The next VLAN interface of ours behind `index` that nobody needs; 0: there is none. */

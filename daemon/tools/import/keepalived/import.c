@@ -427,28 +427,6 @@ static void keepalived_members(struct keepalived *import)
 	write_member(sheet, "witness", names_add(&import->members, "w1"), "");
 }
 
-/* --- small things for all parts */
-
-const struct block *keepalived_on(const struct keepalived_instance *instance, unsigned host)
-{
-	return instance->on[host] != NULL ? instance->on[host]->inner : NULL;
-}
-
-const struct block *keepalived_first(const struct keepalived_instance *instance)
-{
-	unsigned host = 0;
-	while (instance->on[host] == NULL)
-		host++;
-	return instance->on[host]->inner;
-}
-
-double keepalived_number(const char *word, double low, double high, double otherwise)
-{
-	char *end;
-	const double number = strtod(word, &end);
-	return end != word && *end == '\0' && number >= low && number <= high ? number : otherwise;
-}
-
 /* --- hosts */
 
 /* keepalived's own example, which many files have kept on every host. */

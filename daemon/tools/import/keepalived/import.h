@@ -6,6 +6,8 @@
  */
 #pragma once
 
+#include <stdlib.h>
+
 #include "daemon/tools/import/keepalived/parser.h"
 #include "daemon/tools/import/sheet.h"
 #include "proto/base/error.h"
@@ -52,7 +54,24 @@ void keepalived_free(struct keepalived *import);
 void keepalived_roles(struct keepalived *import);
 
 /* The lines of an instance on the first host that has it, or on this one; NULL: none. */
-const struct block *keepalived_first(const struct keepalived_instance *instance);
-const struct block *keepalived_on(const struct keepalived_instance *instance, unsigned host);
+static inline const struct block *keepalived_on(const struct keepalived_instance *instance,
+                                                unsigned host)
+{
+	return instance->on[host] != NULL ? instance->on[host]->inner : NULL;
+}
+
+static inline const struct block *keepalived_first(const struct keepalived_instance *instance)
+{
+	unsigned host = 0;
+	while (instance->on[host] == NULL)
+		host++;
+	return instance->on[host]->inner;
+}
+
 /* The word as a number; `otherwise` if it is none, or out of the limits. */
-double keepalived_number(const char *word, double low, double high, double otherwise);
+static inline double keepalived_number(const char *word, double low, double high, double otherwise)
+{
+	char *end;
+	const double number = strtod(word, &end);
+	return end != word && *end == '\0' && number >= low && number <= high ? number : otherwise;
+}
