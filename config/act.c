@@ -22,6 +22,7 @@ void act_begin(struct command *command, const char *verb, const char *act)
 {
 	memset(command, 0, sizeof *command);
 	act_add(command, COMMAND_SELF);
+	act_add(command, "internal");
 	act_add(command, verb);
 	act_add(command, act);
 }

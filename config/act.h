@@ -7,7 +7,7 @@
 
 #include "config/config.h"
 
-/* "failoverd VERB ACT", whatever was there. */
+/* "failoverd internal VERB ACT", whatever was there. */
 void act_begin(struct command *command, const char *verb, const char *act);
 /* The caller knows that there is room. */
 void act_add(struct command *command, const char *word);

@@ -199,7 +199,7 @@ static size_t bytes_of(const struct config_resource *resource)
 	       strlen(resource->keytab);
 }
 
-static_assert(sizeof "failoverd dns status --server --ttl --tsig-key" + DNS_SERVER_BYTES +
+static_assert(sizeof "failoverd internal dns status --server --ttl --tsig-key" + DNS_SERVER_BYTES +
                       SPAN_TEXT_BYTES + 3 <=
                   OWN_WORDS_BYTES,
               "the commands below fit");

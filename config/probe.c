@@ -17,7 +17,7 @@ enum {
 	OPTIONS_MAX = 2,
 	DAYS_MAX = 3650,
 	KIND_BYTES = 16,    /* longer is no kind */
-	COMMAND_BYTES = 32, /* what stands before the words in a command of ours */
+	COMMAND_BYTES = 41, /* what stands before the words in a command of ours */
 };
 
 static const char name_signs[] =
@@ -287,6 +287,7 @@ void probe_command(const struct config_probe *probe, struct command *command)
 	memset(command, 0, sizeof *command);
 	if (probe->kind != PROBE_EXEC) {
 		add_word(command, COMMAND_SELF);
+		add_word(command, "internal");
 		add_word(command, "probe");
 		add_word(command, "--"); /* a text to match may begin with a dash */
 		add_word(command, probe_word(probe->kind));

@@ -285,7 +285,7 @@ static const struct rule rules[] = {
     {RULE_ERROR, glob_is_in_directory, .a = MATCH, .keys = {{SECTION_MATCH, "glob"}},
      .sentence = "the glob of {a} has * or ? in a directory; only the last part of the path may"},
     {RULE_ERROR, witness_lacks_key, .a = WITNESS, .keys = {{SECTION_WITNESS, "type"}},
-     .sentence = "{a} has type = {y}, but no {x}; `failoverd witness-init` prints the id"},
+     .sentence = "{a} has type = {y}, but no {x}; `failoverd witness init` prints the id"},
     {RULE_ERROR, witness_has_foreign_key, .a = WITNESS, .keys = {{SECTION_WITNESS, "type"}},
      .sentence = "{a} has type = {y}, and such a witness has no {x}; remove that key"},
     {RULE_ERROR, witness_has_half_a_pair, .a = WITNESS, .keys = {{SECTION_WITNESS, "type"}},

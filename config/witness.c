@@ -169,7 +169,7 @@ enum code take_witness_id(const struct field *field, void *at, const char *text,
 	    strspn(text, hex_digits) != CONFIG_WITNESS_ID_BYTES - 1)
 		return error_set(error, CODE_INVALID,
 		                 "'%s' is not an identity; expected the %d hexadecimal digits that "
-		                 "`failoverd witness-init` prints",
+		                 "`failoverd witness init` prints",
 		                 excerpt_of(text).text, CONFIG_WITNESS_ID_BYTES - 1);
 	for (size_t i = 0; i < CONFIG_WITNESS_ID_BYTES; i++)
 		id[i] = text[i] >= 'A' && text[i] <= 'F' ? (char)(text[i] - 'A' + 'a') : text[i];

@@ -220,7 +220,8 @@ bool member_may_act(const struct member *m, uint8_t role, struct instant now);
 /* Lease end of role for the guard, as the clock will show it at the rate it runs now; INSTANT_PAST
  * when this member has no lease. */
 struct instant member_lease_end(const struct member *m, uint8_t role);
-/* The same for the watchdog: later while `disarm --hold` keeps other nodes from the role. */
+/* The same for the watchdog: later while `maintenance --cluster --hold` keeps other nodes from the
+ * role. */
 struct instant member_watchdog_end(const struct member *m, uint8_t role);
 /* How long after that lease end the resources may take to be down: what was declared by the
  * heartbeats that it rests on. */

@@ -11,7 +11,6 @@
 #include "config/config.h"
 #include "daemon/check/report.h"
 #include "daemon/cli/base/options.h"
-#include "daemon/cli/commands.h"
 #include "proto/base/error.h"
 
 /* Calls `look` for each resource that may run on this host. */
@@ -20,8 +19,10 @@ void check_each_resource(struct check *check,
                                       void *context),
                          void *context);
 
-/* How long leases have to be here, measured for options->timing. Blocks for that long. */
-enum exit_code check_timing(const struct options *options);
+/* How long leases have to be here, measured for `duration`. Blocks for that long. */
+enum exit_code check_timing(const struct options *options, struct span duration);
+/* `check --all`. */
+enum exit_code check_all_members(const struct options *options, bool is_html);
 
 /* Whether this host and its daemon can keep the lease of the configuration, where that is short. */
 void check_short_lease(struct check *check);

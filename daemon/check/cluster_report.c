@@ -10,6 +10,7 @@
 #include <uv.h>
 
 #include "daemon/base/utc.h"
+#include "daemon/check/checks.h"
 #include "daemon/check/cluster.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
@@ -512,7 +513,7 @@ static void print(const cJSON *found)
 	print_roles(found);
 }
 
-enum exit_code command_check_all(const struct options *options)
+enum exit_code check_all_members(const struct options *options, bool is_html)
 {
 	const struct instant end = instant_plus(platform_now(), span_ms(LIMIT_MS));
 	cJSON *found = NULL;
@@ -527,7 +528,7 @@ enum exit_code command_check_all(const struct options *options)
 		return result;
 	findings_all(found);
 	add_differences(options, found, share_of(end, 1));
-	if (options->html) {
+	if (is_html) {
 		check_html(found);
 	} else if (options->json) {
 		char *text = cJSON_Print(found);

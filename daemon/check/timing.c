@@ -318,15 +318,15 @@ void check_short_lease(struct check *check)
 	judge(check, &sample);
 }
 
-enum exit_code check_timing(const struct options *options)
+enum exit_code check_timing(const struct options *options, struct span duration)
 {
 	struct sample before = {0}, now;
 	struct pauses pauses = {0};
-	const bool waits = options->timing.ns > 0;
+	const bool waits = duration.ns > 0;
 	enum exit_code result = waits ? take(options, &before) : EXIT_DONE;
 
 	if (result == EXIT_DONE && waits)
-		watch(&pauses, options->timing);
+		watch(&pauses, duration);
 	if (result == EXIT_DONE)
 		result = take(options, &now);
 	if (result != EXIT_DONE)
@@ -343,7 +343,7 @@ enum exit_code check_timing(const struct options *options)
 		return EXIT_REFUSED;
 	}
 	subtract(&now, &before);
-	print(&now, &pauses, options->timing);
+	print(&now, &pauses, duration);
 	print_disks(options);
 	return EXIT_DONE;
 }

@@ -8,7 +8,11 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/commands.h"
 #include "proto/base/limits.h"
+
+static const struct cli_option watch_option = {.name = "--watch",
+                                               .help = "follow the changes until interrupted"};
 
 static bool is_up(const cJSON *role, const char *self)
 {
@@ -62,7 +66,7 @@ static enum exit_code follow(const struct options *options, const char *self)
 	return client_failed("am-i", &error);
 }
 
-enum exit_code command_am_i(const struct options *options)
+static enum exit_code run_am_i(const struct options *options)
 {
 	const char *name = options->operands[0];
 	char self[NAME_BYTES];
@@ -78,10 +82,22 @@ enum exit_code command_am_i(const struct options *options)
 		result = EXIT_USAGE;
 	}
 	(void)snprintf(self, sizeof self, "%s", json_string(status, "self", ""));
-	if (result == EXIT_DONE && !options->watch) {
+	if (result == EXIT_DONE && !option_is_set(options, &watch_option)) {
 		print_answer(role, self);
 		result = is_up(role, self) ? EXIT_DONE : EXIT_REFUSED;
 	}
 	cJSON_Delete(status);
-	return result == EXIT_DONE && options->watch ? follow(options, self) : result;
+	return result == EXIT_DONE && option_is_set(options, &watch_option) ? follow(options, self)
+	                                                                    : result;
 }
+
+const struct subcommand command_am_i = {
+    .name = "am-i",
+    .operands = "ROLE",
+    .least = 1,
+    .most = 1,
+    .options = {&watch_option, CLIENT_OPTIONS},
+    .run = run_am_i,
+    .summary = "test whether this host runs a role",
+    .details = "Prints yes or no. Exit code 0: the role is up here; 1: it is not.",
+};

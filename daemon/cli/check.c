@@ -15,6 +15,7 @@
 #include "daemon/check/service.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/host.h"
+#include "daemon/cli/commands.h"
 #include "daemon/io/file.h"
 #include "daemon/observe/self_check.h"
 #include "daemon/platform/child.h"
@@ -25,6 +26,16 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/resource.h"
 #include "daemon/state/store.h"
+
+static const struct cli_option all_option = {.name = "--all", .help = "all members"};
+static const struct cli_option html_option = {.name = "--html",
+                                              .help = "with --all: print a page for a browser"};
+static const struct cli_option timing_option = {
+    .name = "--timing",
+    .value = "TIME",
+    .help = "measure for this long (60s) how short a lease can be; 0: use what is known",
+    .implied = "60s",
+    .check = option_check_day};
 
 /* Bits of access(2), which libuv takes everywhere. */
 enum { MAY_EXECUTE = 1, MAY_WRITE = 2 };
@@ -390,7 +401,7 @@ static void print_sum(const struct check *check)
 	             check->warnings == 1 ? "" : "s");
 }
 
-enum exit_code command_check(const struct options *options)
+static enum exit_code run_check(const struct options *options)
 {
 	static void (*const questions[])(struct check *) = {
 	    check_early,   check_operators, check_directories, check_state,     check_port,
@@ -407,11 +418,11 @@ enum exit_code command_check(const struct options *options)
 	struct error error = {0};
 	enum exit_code result = EXIT_DONE;
 
-	if (options->has_timing)
-		return check_timing(options);
-	if (options->all)
-		return command_check_all(options);
-	if (options->json || options->html) {
+	if (option_is_set(options, &timing_option))
+		return check_timing(options, option_span(options, &timing_option));
+	if (option_is_set(options, &all_option))
+		return check_all_members(options, option_is_set(options, &html_option));
+	if (options->json || option_is_set(options, &html_option)) {
 		(void)fprintf(stderr, "failoverd: check: %s needs --all\n",
 		              options->json ? "--json" : "--html");
 		return EXIT_USAGE;
@@ -441,3 +452,15 @@ enum exit_code command_check(const struct options *options)
 	host_close(host);
 	return result;
 }
+
+const struct subcommand command_check = {
+    .name = "check",
+    .options = {&all_option, &option_json, &html_option, &timing_option, HOST_OPTIONS},
+    .run = run_check,
+    .summary = "check the configuration and this host, or all members",
+    .details =
+	"Reports every mistake in the configuration, what this host lacks to run it, and the "
+	"worst-case failover time. Changes nothing. With --all, the daemon asks every member, and "
+	"compares clocks, configurations and networks.\nExit code 0: ready, perhaps with warnings; "
+	"1: this host lacks something; 5: the configuration or the key cannot be used.",
+};

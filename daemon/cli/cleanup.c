@@ -13,6 +13,7 @@
 #include <uv.h>
 
 #include "daemon/cli/base/host.h"
+#include "daemon/cli/commands.h"
 #include "daemon/enforce/lease_expiry.h"
 #include "daemon/enforce/ledger.h"
 #include "daemon/enforce/validate.h"
@@ -22,6 +23,10 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/resource/engine/runner.h"
+
+static const struct cli_option expired_option = {
+    .name = "--expired",
+    .help = "only roles whose lease has expired; the next daemon adopts the rest"};
 
 enum {
 	PAUSE_MS = 5,
@@ -252,19 +257,31 @@ enum exit_code cleanup_for_guard(const struct options *options)
 	return finish(&cleanup, code, &error);
 }
 
-enum exit_code command_cleanup(const struct options *options)
+static enum exit_code run_cleanup(const struct options *options)
 {
 	struct cleanup cleanup = {.options = options};
 	struct error error;
 	const bool has_run_dir = is_directory(options->run_dir);
 	enum code code = CODE_OK;
-	if (has_run_dir && !options->expired)
+	if (has_run_dir && !option_is_set(options, &expired_option))
 		code = lock_out(options, &error);
 	if (code == CODE_OK && has_run_dir) {
 		code = shared_memory_find(&cleanup.memory, options->run_dir, &error);
 		code = code == CODE_NOT_FOUND ? CODE_OK : code;
 	}
 	if (code == CODE_OK)
-		code = options->expired ? end_expired(&cleanup, &error) : end_all(&cleanup, &error);
+		code = option_is_set(options, &expired_option) ? end_expired(&cleanup, &error)
+		                                               : end_all(&cleanup, &error);
 	return finish(&cleanup, code, &error);
 }
+
+const struct subcommand command_cleanup = {
+    .name = "cleanup",
+    .options = {&expired_option, HOST_OPTIONS},
+    .run = run_cleanup,
+    .summary = "stop everything that a dead daemon left running on this host",
+    .details = "Removes addresses, kills processes, runs the stop commands of scripts, removes the "
+	       "packet gate, and prints what it did. Works without a usable configuration. Refused "
+	       "while a daemon runs, except with --expired.\nExit code 1: something is still up, "
+	       "or a daemon runs.",
+};

@@ -9,6 +9,7 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/commands.h"
 
 static bool has_given_up(const cJSON *role, const char *node)
 {
@@ -77,7 +78,7 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 	return result;
 }
 
-enum exit_code command_clear(const struct options *options)
+static enum exit_code run_clear(const struct options *options)
 {
 	cJSON *status = NULL;
 	enum exit_code result;
@@ -90,3 +91,17 @@ enum exit_code command_clear(const struct options *options)
 	cJSON_Delete(status);
 	return result;
 }
+
+const struct subcommand command_clear = {
+    .name = "clear",
+    .operands = "ROLE [NODE]",
+    .least = 1,
+    .most = 2,
+    .options = {CLIENT_OPTIONS},
+    .run = run_clear,
+    .summary = "clear the failures of a role, so that it is retried at once",
+    .details =
+	"On NODE, or on every node where it has failed. Use it once the cause is fixed: otherwise "
+	"a node waits longer after each failure. Also ends a quarantine, and restarts resources "
+	"that were given up. Without NODE, a resource may stand for its role.",
+};

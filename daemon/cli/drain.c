@@ -10,17 +10,14 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/move.h"
 #include "daemon/cli/procedure.h"
 
-/*
- * `failoverd pause`: asks this host's daemon and prints what became of it.
- */
-
-enum exit_code command_pause(const struct options *options)
-{
-	return client_command(options, "pause", NULL, options->operands[0]);
-}
+static const struct cli_option keep_roles_option = {.name = "--keep-roles",
+                                                    .help = "only pause the node"};
+static const struct cli_option failback_option = {
+    .name = "--failback", .help = "then move back the roles that list it first"};
 
 static bool is_leader(const cJSON *role)
 {
@@ -55,7 +52,7 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 static enum exit_code refuse(void)
 {
 	(void)fputs("failoverd: drain: refused; nothing was changed. To move what can move, use "
-	            "`failoverd pause` and `failoverd move`\n",
+	            "`failoverd drain --keep-roles` and `failoverd move`\n",
 	            stderr);
 	return EXIT_REFUSED;
 }
@@ -149,12 +146,17 @@ static enum exit_code carry_out(struct procedure *procedure, const struct option
 	return result;
 }
 
-enum exit_code command_drain(const struct options *options)
+static enum exit_code run_drain(const struct options *options)
 {
 	const char *node = options->operands[0];
 	struct procedure procedure = {.target = options->operands[1]};
 	bool was_paused;
 
+	if (option_is_set(options, &keep_roles_option))
+		return procedure.target != NULL || options->dry_run
+		           ? command_misused(options,
+		                             "--keep-roles takes neither TARGET nor --dry-run")
+		           : client_command(options, "pause", NULL, node);
 	if (procedure.target != NULL && strcmp(procedure.target, node) == 0) {
 		(void)fprintf(
 		    stderr, "failoverd: drain: the target has to be another node than %s\n", node);
@@ -204,10 +206,37 @@ static enum exit_code fail_back(const struct options *options, const char *node)
 	return result;
 }
 
-enum exit_code command_resume(const struct options *options)
+static enum exit_code run_resume(const struct options *options)
 {
 	const char *node = options->operands[0];
 	const enum exit_code result = client_command(options, "resume", NULL, node);
 
-	return result == EXIT_DONE && options->failback ? fail_back(options, node) : result;
+	return result == EXIT_DONE && option_is_set(options, &failback_option)
+	           ? fail_back(options, node)
+	           : result;
 }
+
+const struct subcommand command_drain = {
+    .name = "drain",
+    .operands = "NODE [TARGET]",
+    .least = 1,
+    .most = 2,
+    .options = {&keep_roles_option, &option_dry_run, CLIENT_OPTIONS},
+    .run = run_drain,
+    .summary = "pause a node and move its roles away",
+    .details = "Moves each role to TARGET or to its best other node, highest priority first; "
+	       "--timeout applies to each. A paused node acquires no roles until it is resumed, "
+	       "even after a restart, but continues to vote.\nExit code 1: a role cannot move, and "
+	       "the drain was refused or undone.",
+};
+
+const struct subcommand command_resume = {
+    .name = "resume",
+    .operands = "NODE",
+    .least = 1,
+    .most = 1,
+    .options = {&failback_option, CLIENT_OPTIONS},
+    .run = run_resume,
+    .summary = "allow a drained node to acquire roles again",
+    .details = "Without --failback, only roles that have failback configured move back.",
+};

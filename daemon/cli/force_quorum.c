@@ -9,6 +9,14 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/prompt.h"
+#include "daemon/cli/commands.h"
+
+static const struct cli_option voters_option = {
+    .name = "--voters", .value = "MEMBER,...", .help = "the members that are to vote"};
+static const struct cli_option reason_option = {
+    .name = "--reason", .value = "TEXT", .help = "why, for other operators"};
+static const struct cli_option others_are_off_option = {
+    .name = "--others-are-off", .help = "you have made sure that the other members are off"};
 
 enum { ASK_AGAIN_MS = 50 };
 
@@ -69,20 +77,26 @@ static enum exit_code wait_until_open(const struct options *options, double forc
 	}
 }
 
+static struct client_question request_of(const struct options *options, const char *verb)
+{
+	return (struct client_question){.verb = verb,
+	                                .members = option_text(options, &voters_option),
+	                                .note = option_text(options, &reason_option),
+	                                .others_are_off =
+	                                    option_is_set(options, &others_are_off_option)};
+}
+
 static enum exit_code force(const struct options *options, const cJSON *plan)
 {
-	const struct client_question question = {.verb = VERB,
-	                                         .members = options->members,
-	                                         .note = options->note,
-	                                         .others_are_off = options->others_are_off};
+	const struct client_question question = request_of(options, VERB);
 	cJSON *answer = NULL;
 	enum exit_code result;
 
-	print_plan(plan, options->others_are_off);
+	print_plan(plan, question.others_are_off);
 	(void)fflush(stdout);
 	if (options->dry_run)
 		return EXIT_DONE;
-	if (!json_is(plan, "safe") && !options->others_are_off) {
+	if (!json_is(plan, "safe") && !question.others_are_off) {
 		(void)fprintf(
 		    stderr, "failoverd: %s: refused: switch them off, then say --others-are-off\n",
 		    VERB);
@@ -100,25 +114,28 @@ static enum exit_code force(const struct options *options, const cJSON *plan)
 	return result;
 }
 
-enum exit_code command_force_quorum(const struct options *options)
+static enum exit_code run_force_quorum(const struct options *options)
 {
-	const struct client_question question = {.verb = "plan-force",
-	                                         .members = options->members,
-	                                         .note = options->note,
-	                                         .others_are_off = options->others_are_off};
+	const struct client_question question = request_of(options, "plan-force");
 	cJSON *plan = NULL;
 	enum exit_code result;
 
-	if (options->members == NULL || options->note == NULL || options->note[0] == '\0') {
-		(void)fprintf(stderr,
-		              "failoverd: %s: expected --voters and --reason; see `failoverd help "
-		              "%s`\n",
-		              VERB, VERB);
-		return EXIT_USAGE;
-	}
+	if (question.members == NULL || question.note == NULL)
+		return command_misused(options, "expected --voters and --reason");
 	result = client_fetch(options, &question, &plan);
 	if (result == EXIT_DONE)
 		result = json_is(plan, "ok") ? force(options, plan) : client_print(VERB, plan);
 	cJSON_Delete(plan);
 	return result;
 }
+
+const struct subcommand command_force_quorum = {
+    .name = "force-quorum",
+    .options = {&voters_option, &reason_option, &others_are_off_option, &option_dry_run,
+                CLIENT_OPTIONS},
+    .run = run_force_quorum,
+    .summary = "declare the voters when most of them are lost",
+    .details = "Run it on one of the new voters, on one side only. Prints what is and is not "
+	       "guaranteed afterwards, asks for confirmation, and waits until the new voters "
+	       "count. Every member logs who did it, when and why.",
+};

@@ -10,6 +10,9 @@
 #include "daemon/observe/journal/dates.h"
 #include "daemon/observe/journal/reader.h"
 
+static const struct cli_option since_option = {
+    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
+
 static void print_entry(const struct journal_entry *entry)
 {
 	char time[MOMENT_BYTES];
@@ -68,15 +71,16 @@ static bool print_all(struct journal_reader *reader, const struct dates *dates,
 	return has_printed;
 }
 
-enum exit_code command_history(const struct options *options)
+static enum exit_code run_history(const struct options *options)
 {
 	struct journal_reader *reader;
 	struct dates dates = {0};
 	struct error error;
 	int64_t since = 0;
 
-	if (options->moment != NULL &&
-	    moment_parse(options->moment, moment_now(), &since, &error) != CODE_OK) {
+	if (option_text(options, &since_option) != NULL &&
+	    moment_parse(option_text(options, &since_option), moment_now(), &since, &error) !=
+	        CODE_OK) {
 		(void)fprintf(stderr, "failoverd: history: --since: %s\n", error.text);
 		return EXIT_USAGE;
 	}
@@ -95,3 +99,14 @@ enum exit_code command_history(const struct options *options)
 	journal_reader_close(reader);
 	return EXIT_DONE;
 }
+
+const struct subcommand command_history = {
+    .name = "history",
+    .operands = "[ROLE]",
+    .most = 1,
+    .options = {&since_option, &option_json, &option_state_dir},
+    .run = run_history,
+    .summary = "show what happened on this member, and who asked for it",
+    .details = "Reads the journal of this member, even while no daemon runs. failoverd-status(5) "
+	       "describes its lines under JOURNAL.",
+};

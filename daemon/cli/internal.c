@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd dns`: one act on a name in the DNS. The daemon runs it for resources of type `dns`.
+ * `failoverd internal`: what the daemon runs as a child process, because it may block or needs
+ * another account.
  */
 #include <sodium.h>
 #include <stdio.h>
@@ -14,12 +15,21 @@
 #include "daemon/resource/probe/builtin.h"
 #include "daemon/witness/helper.h"
 
-/*
- * `failoverd unit`: one act on a service of this host's own manager. The daemon runs it for
- * resources of type `service`.
- */
+static const struct cli_option server_option = {
+    .name = "--server", .value = "ADDRESS", .help = "the name server, or ADDRESS:PORT; required"};
+static const struct cli_option ttl_option = {.name = "--ttl",
+                                             .value = "TIME",
+                                             .help = "how long others may cache the record",
+                                             .fallback = "30s",
+                                             .check = option_check_span};
+static const struct cli_option tsig_key_option = {
+    .name = "--tsig-key", .value = "FILE", .help = "the key that signs updates"};
+static const struct cli_option keytab_option = {
+    .name = "--keytab", .value = "FILE", .help = "the same with Kerberos"};
 
-enum exit_code command_unit(const struct options *options)
+/* --- unit */
+
+static enum exit_code run_unit(const struct options *options)
 {
 	static const struct {
 		const char *word;
@@ -42,7 +52,9 @@ enum exit_code command_unit(const struct options *options)
 	return EXIT_USAGE;
 }
 
-enum exit_code command_dns(const struct options *options)
+/* --- dns */
+
+static enum exit_code run_dns(const struct options *options)
 {
 	static const struct {
 		const char *word;
@@ -52,18 +64,19 @@ enum exit_code command_dns(const struct options *options)
 	char record[CONFIG_HOST_BYTES], target[CONFIG_HOST_BYTES] = "";
 	struct dns_name name = {.record = record,
 	                        .target = target,
-	                        .ttl = options->ttl,
-	                        .tsig_key = options->tsig_key,
-	                        .keytab = options->keytab};
+	                        .ttl = option_span(options, &ttl_option),
+	                        .tsig_key = option_text(options, &tsig_key_option),
+	                        .keytab = option_text(options, &keytab_option)};
 	struct error error;
 
 	enum code code = dns_host(options->operands[1], record, &error);
 	if (code == CODE_OK)
 		code = dns_targets(options->operands[2], target, &error);
-	if (code == CODE_OK && options->server == NULL)
+	if (code == CODE_OK && option_text(options, &server_option) == NULL)
 		code = error_set(&error, CODE_INVALID, "--server is missing");
 	if (code == CODE_OK)
-		code = dns_server(options->server, &name.server, &name.port, &error);
+		code = dns_server(option_text(options, &server_option), &name.server, &name.port,
+		                  &error);
 	for (size_t i = 0; code == CODE_OK && i < sizeof acts / sizeof *acts; i++)
 		if (strcmp(options->operands[0], acts[i].word) == 0)
 			return acts[i].act(&name) ? EXIT_DONE : EXIT_REFUSED;
@@ -75,10 +88,7 @@ enum exit_code command_dns(const struct options *options)
 	return EXIT_USAGE;
 }
 
-/*
- * `failoverd probe`: runs one probe, with the words that it has in the configuration. The daemon
- * runs it for resources; people try a probe with it.
- */
+/* --- probe */
 
 static_assert((int)OPERANDS_MAX > (int)PROBE_WORDS_MAX,
               "the kind and all words of a probe are operands");
@@ -97,7 +107,7 @@ static enum code take_words(const struct options *options, struct command *words
 	return CODE_OK;
 }
 
-enum exit_code command_probe(const struct options *options)
+static enum exit_code run_probe(const struct options *options)
 {
 	struct config_probe probe;
 	struct probe_question question;
@@ -117,12 +127,9 @@ enum exit_code command_probe(const struct options *options)
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;
 }
 
-/*
- * `failoverd witness-store`: the process in which the daemon reads and writes the store of a
- * passive witness.
- */
+/* --- witness-store */
 
-enum exit_code command_witness_store(const struct options *options)
+static enum exit_code run_witness_store(const struct options *options)
 {
 	(void)options;
 	if (sodium_init() < 0) {
@@ -132,3 +139,55 @@ enum exit_code command_witness_store(const struct options *options)
 	message_serve();
 	return EXIT_DONE;
 }
+
+const struct subcommand command_unit = {
+    .name = "internal unit",
+    .operands = "ACTION UNIT",
+    .least = 2,
+    .most = 2,
+    .options = {&option_timeout},
+    .run = run_unit,
+    .summary = "start, stop, watch or query a service",
+    .details = "For resources of type service. ACTION is start, await, stop, confirm, clear, "
+	       "reload, status, find, standby or watch; none consults the cluster. With watch, "
+	       "--timeout is how long the unit may be down while others restart it.\nExit code 0: "
+	       "done, and it is up; 1: not done; 3: it is down; 4: the service manager does not "
+	       "answer; 5: its stop command failed, and it may still run.",
+};
+
+const struct subcommand command_dns = {
+    .name = "internal dns",
+    .operands = "ACTION NAME TARGET",
+    .least = 3,
+    .most = 3,
+    .options = {&server_option, &ttl_option, &tsig_key_option, &keytab_option},
+    .run = run_dns,
+    .summary = "set or query a name in the DNS",
+    .details = "For resources of type dns. ACTION is start, which points NAME to TARGET; watch, "
+	       "which does so if it points elsewhere; status, which only queries; or stop, which "
+	       "does nothing.\nExit code 0: NAME points to TARGET; 1: it does not, or the server "
+	       "does not answer.",
+};
+
+const struct subcommand command_probe = {
+    .name = "internal probe",
+    .operands = "KIND WORD...",
+    .least = 1,
+    .most = OPERANDS_MAX,
+    .run = run_probe,
+    .summary = "run one probe",
+    .details =
+	"Takes the words of the key 'probe' in the configuration, except for exec, whose command "
+	"can be run directly. Prints the result. Exit code 0: it succeeded; 1: it failed.",
+};
+
+const struct subcommand command_witness_store = {
+    .name = "internal witness-store",
+    .operands = "PLACE",
+    .least = 1,
+    .most = 1,
+    .run = run_witness_store,
+    .summary = "serve the store of a passive witness",
+    .details = "Answers the daemon's requests on standard input. PLACE only identifies the process "
+	       "in listings.",
+};

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd maintenance`: asks this host's daemon and prints what came of it.
+ * `failoverd maintenance`: ignores the failures of a role or a resource, or with --cluster disarms
+ * failover everywhere. Members learn of the latter from heartbeats, so the command waits until all
+ * of them confirm it.
  */
 #include <stdio.h>
 #include <string.h>
@@ -8,11 +10,19 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/commands.h"
 
-/*
- * `failoverd disarm` and `failoverd arm`: suspend and resume failover in the whole cluster. The
- * members learn of it from heartbeats, so the command waits until all of them confirm it.
- */
+static const struct cli_option cluster_option = {.name = "--cluster", .help = "the whole cluster"};
+static const struct cli_option for_option = {.name = "--for",
+                                             .value = "TIME",
+                                             .help = "for how long",
+                                             .fallback = "30m",
+                                             .check = option_check_limit};
+static const struct cli_option reason_option = {
+    .name = "--reason", .value = "TEXT", .help = "why, for other operators"};
+static const struct cli_option hold_option = {
+    .name = "--hold", .help = "with --cluster: owners keep their roles without a quorum"};
+static const struct cli_option end_option = {.name = "--end", .help = "end it now"};
 
 /* The members confirm with their next heartbeat. The daemon reports no event for that. */
 enum { ASK_AGAIN_MS = 50, PATIENCE_MS = 5000 };
@@ -82,15 +92,17 @@ static enum exit_code wait_for_others(const struct options *options, bool disarm
 		}
 		if (late > 0)
 			(void)fprintf(stderr,
-			              "failoverd: not confirmed by %s: does an older version run "
+			              "failoverd: maintenance: not confirmed by %s: does an older "
+			              "version run "
 			              "there?\n",
 			              names);
 		else if (result == EXIT_DONE &&
 		         list_members(status, learns_later, disarmed, names, sizeof names) > 0)
 			(void)printf("not reachable now, will learn of it later: %s%s\n", names,
-			             options->holds ? "; until then, an owner that loses quorum "
-			                              "releases its roles"
-			                            : "");
+			             option_is_set(options, &hold_option)
+			                 ? "; until then, an owner that loses quorum "
+			                   "releases its roles"
+			                 : "");
 		cJSON_Delete(status);
 		return late > 0 ? EXIT_REFUSED : result;
 	}
@@ -108,7 +120,7 @@ static enum exit_code refuse_second_owners(const struct options *options)
 	    list_members(status, may_own_alone, true, names, sizeof names) > 0) {
 		(void)fprintf(
 		    stderr,
-		    "failoverd: refused: %s cannot be reached and may still run its "
+		    "failoverd: maintenance: refused: %s cannot be reached and may still run its "
 		    "roles. If failover resumed now, other nodes would start them a second "
 		    "time. Reconnect it first. If it is off, start each role that is down: "
 		    "failoverd start ROLE\n",
@@ -122,50 +134,63 @@ static enum exit_code refuse_second_owners(const struct options *options)
 static enum exit_code ask(const struct options *options, const struct client_question *question,
                           bool disarmed)
 {
-	cJSON *answer = NULL;
 	enum exit_code result = refuse_second_owners(options);
 
 	if (result == EXIT_DONE)
-		result = client_fetch(options, question, &answer);
-	if (result == EXIT_DONE)
-		result = client_print(question->verb, answer);
-	cJSON_Delete(answer);
+		result = client_request(options, question);
 	return result == EXIT_DONE ? wait_for_others(options, disarmed) : result;
 }
 
-enum exit_code command_disarm(const struct options *options)
+static enum exit_code maintain_cluster(const struct options *options)
 {
-	const struct client_question question = {.verb = "disarm",
-	                                         .limit = options->duration,
-	                                         .note = options->note,
-	                                         .holds = options->holds};
+	const struct client_question arm = {.verb = "arm"};
+	const struct client_question disarm = {.verb = "disarm",
+	                                       .limit = option_span(options, &for_option),
+	                                       .note = option_text(options, &reason_option),
+	                                       .holds = option_is_set(options, &hold_option)};
 
-	if (options->duration.ns == 0)
-		return command_arm(options);
-	return ask(options, &question, true);
+	return option_is_set(options, &end_option) ? ask(options, &arm, false)
+	                                           : ask(options, &disarm, true);
 }
 
-enum exit_code command_arm(const struct options *options)
+static enum exit_code maintain_role(const struct options *options)
 {
-	const struct client_question question = {.verb = "arm"};
+	/* Each maintenance replaces the previous one, so the shortest ends it. */
+	const struct client_question question = {.verb = "maintenance",
+	                                         .role = options->operands[0],
+	                                         .limit = option_is_set(options, &end_option)
+	                                                      ? span_ms(1)
+	                                                      : option_span(options, &for_option),
+	                                         .note = option_text(options, &reason_option)};
 
-	return ask(options, &question, false);
+	return client_request(options, &question);
 }
 
-enum exit_code command_maintenance(const struct options *options)
+static enum exit_code run_maintenance(const struct options *options)
 {
-	/* Each one replaces the one before: the shortest ends it. */
-	const struct span shortest = span_ms(1);
-	const struct client_question question = {
-	    .verb = "maintenance",
-	    .role = options->operands[0],
-	    .limit = options->duration.ns > shortest.ns ? options->duration : shortest,
-	    .note = options->note};
-	cJSON *answer = NULL;
-	enum exit_code result = client_fetch(options, &question, &answer);
+	const bool is_cluster = option_is_set(options, &cluster_option);
+	const bool holds = option_is_set(options, &hold_option);
 
-	if (result == EXIT_DONE)
-		result = client_print("maintenance", answer);
-	cJSON_Delete(answer);
-	return result;
+	if (is_cluster == (options->operand_count > 0))
+		return command_misused(options, "expected one of ROLE, RESOURCE and --cluster");
+	if (holds && !is_cluster)
+		return command_misused(options, "--hold needs --cluster");
+	if (option_is_set(options, &end_option) && (holds || option_is_set(options, &for_option)))
+		return command_misused(options, "--end takes neither --for nor --hold");
+	return is_cluster ? maintain_cluster(options) : maintain_role(options);
 }
+
+const struct subcommand command_maintenance = {
+    .name = "maintenance",
+    .operands = "[ROLE|RESOURCE]",
+    .most = 1,
+    .options = {&cluster_option, &for_option, &reason_option, &hold_option, &end_option,
+                CLIENT_OPTIONS},
+    .run = run_maintenance,
+    .summary = "suspend failover of a role, a resource or the whole cluster",
+    .details = "For a role or a resource, run it on the role's owner. Failures are ignored until "
+	       "the end, and dealt with then.\nWith --cluster, run it on any member, for instance "
+	       "before work on the network. The cluster is disarmed: roles stay with their owners, "
+	       "or return to them. At the end, roles without an owner are acquired at once. A "
+	       "cluster with a passive witness refuses --hold.",
+};

@@ -13,8 +13,14 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/turns.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/procedure.h"
 #include "proto/base/limits.h"
+
+static const struct cli_option wait_option = {.name = "--wait",
+                                              .help = "wait until the role is up on the target"};
+static const struct cli_option home_option = {.name = "--home",
+                                              .help = "to the node that the role lists first"};
 
 struct where {
 	char owner[NAME_BYTES];     /* "": nobody */
@@ -359,7 +365,7 @@ enum exit_code move_back(const struct options *options, const char *role, const 
 
 static enum exit_code print_plan(struct procedure *procedure, const struct options *options)
 {
-	const enum exit_code result = options->wait
+	const enum exit_code result = option_is_set(options, &wait_option)
 	                                  ? procedure_plan_patiently(procedure, options, "move")
 	                                  : procedure_plan(procedure, options, "move");
 	const bool is_possible = procedure_judge(procedure) < PROCEDURE_UNCERTAIN;
@@ -390,7 +396,7 @@ static enum exit_code move_to(const struct options *options, const char *role, c
 
 	if (options->dry_run)
 		result = print_plan(&procedure, options);
-	else if (options->wait)
+	else if (option_is_set(options, &wait_option))
 		result =
 		    move_and_wait(options, &(struct move_order){.role = role, .target = target});
 	else
@@ -413,13 +419,28 @@ static enum exit_code move_home(const struct options *options, const char *role)
 	return result;
 }
 
-enum exit_code command_move(const struct options *options)
+static enum exit_code run_move(const struct options *options)
 {
 	const char *role = options->operands[0], *target = options->operands[1];
 
-	if (options->home && target != NULL) {
+	if (option_is_set(options, &home_option) && target != NULL) {
 		(void)fputs("failoverd: move: expected NODE or --home, not both\n", stderr);
 		return EXIT_USAGE;
 	}
-	return options->home ? move_home(options, role) : move_to(options, role, target);
+	return option_is_set(options, &home_option) ? move_home(options, role)
+	                                            : move_to(options, role, target);
 }
+
+const struct subcommand command_move = {
+    .name = "move",
+    .operands = "ROLE [NODE]",
+    .least = 1,
+    .most = 2,
+    .options = {&wait_option, &home_option, &option_dry_run, CLIENT_OPTIONS},
+    .run = run_move,
+    .summary = "move a role to a given node, or to the best other one",
+    .details =
+	"Refused before anything stops unless the target can take the role and its followers. With "
+	"--wait, prints each phase and succeeds when all of them are up; otherwise succeeds as "
+	"soon as the owner has begun. A move leaves no location constraint.",
+};

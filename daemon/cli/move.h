@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 
 struct move_order {
 	const char *role;

@@ -42,7 +42,6 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
 	    .verb = procedure->role != NULL ? "plan-move"
 	            : procedure->loses_last ? "plan-roll"
 	                                    : "plan-drain",
-	    .command = verb != NULL ? verb : "move",
 	    .role = procedure->role,
 	    .node = procedure->target,
 	    .members = procedure->last != NULL ? procedure->steps : NULL};
@@ -252,7 +251,7 @@ bool procedure_is_disarmed(const struct options *options)
 	return is;
 }
 
-/* A node that is not heard may keep the role: see `disarm --hold`. */
+/* A node that is not heard may keep the role: see `maintenance --cluster --hold`. */
 static bool are_all_heard(const cJSON *status, const cJSON *role)
 {
 	const cJSON *node;

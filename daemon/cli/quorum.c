@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd quorum`: who votes and is heard, and what the failure of each member would do now. The
- * daemon answers that with the rules that would decide it, as for `failoverd what-if`.
+ * `failoverd quorum` and `failoverd what-if`: the votes, and where each role would be if members
+ * failed now. The daemon makes these forecasts with the rules that would decide.
  */
 #include <stdio.h>
 #include <string.h>
 
+#include "config/print.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/paint.h"
+#include "daemon/cli/commands.h"
 #include "proto/base/limits.h"
 
 enum {
@@ -203,7 +205,8 @@ static void print_votes(const cJSON *status)
 static void print_head(const struct paint *paint, const cJSON *status)
 {
 	if (cJSON_IsObject(json_get(status, "disarmed")))
-		(void)printf("The cluster is disarmed: no failover until `failoverd arm`.\n\n");
+		(void)printf("The cluster is disarmed: no failover until `failoverd maintenance "
+		             "--cluster --end`.\n\n");
 	paint_cell(paint, PAINT_HEAD, "MEMBER", NAME_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "KIND", KIND_WIDTH);
 	paint_cell(paint, PAINT_HEAD, "VOTE", VOTE_WIDTH);
@@ -211,7 +214,8 @@ static void print_head(const struct paint *paint, const cJSON *status)
 	paint_rest(paint, PAINT_HEAD, "IF IT FAILS NOW", 0);
 }
 
-enum exit_code command_quorum(const struct options *options)
+/* The table of single failures, after the votes if `with_votes`. */
+static enum exit_code print_survey(const struct options *options, bool with_votes)
 {
 	const struct client_question question = {.verb = "status"};
 	struct survey survey = {.paint = paint_stdout()};
@@ -222,7 +226,7 @@ enum exit_code command_quorum(const struct options *options)
 	survey.code =
 	    client_open(&survey.client, options->run_dir, options->timeout, &survey.error);
 	status = ask(&survey, &question);
-	if (status != NULL && !options->what_if)
+	if (status != NULL && with_votes)
 		print_votes(status);
 	if (status != NULL)
 		print_head(&survey.paint, status);
@@ -236,5 +240,100 @@ enum exit_code command_quorum(const struct options *options)
 		result = EXIT_UNHEALTHY;
 	cJSON_Delete(status);
 	client_close(survey.client);
-	return survey.code == CODE_OK ? result : client_failed("quorum", &survey.error);
+	return survey.code == CODE_OK ? result
+	                              : client_failed(options->command->name, &survey.error);
 }
+
+static enum exit_code run_quorum(const struct options *options)
+{
+	return print_survey(options, true);
+}
+
+/* --- what-if */
+
+static void print_change(const cJSON *role, const char *owner, const char *next)
+{
+	char wait[SPAN_TEXT_BYTES];
+
+	span_text(span_ms((int64_t)json_double(role, "wait_ms")), wait);
+	(void)printf("%s%s%s", owner != NULL ? owner : "", owner != NULL ? " -> " : "", next);
+	if (json_double(role, "wait_ms") > 0)
+		(void)printf(", but down for %s: %s", wait, json_string(role, "reason", "?"));
+	(void)printf("\n");
+}
+
+static void print_role(const cJSON *role)
+{
+	const char *owner = json_string(role, "owner", NULL),
+		   *next = json_string(role, "next", NULL);
+	const char *reason = json_string(role, "reason", NULL);
+
+	(void)printf("%s: ", json_string(role, "name", "?"));
+	if (next == NULL)
+		(void)printf("%s%s%s\n", json_is(role, "uncertain") ? "cannot tell" : "down",
+		             reason != NULL ? ": " : "", reason != NULL ? reason : "");
+	else if (owner != NULL && strcmp(owner, next) == 0)
+		(void)printf("stays on %s\n", next);
+	else
+		print_change(role, owner, next);
+}
+
+static enum exit_code print_forecast(const cJSON *forecast)
+{
+	const double heard = json_double(forecast, "voters_heard");
+	const double needed = json_double(forecast, "votes_needed");
+	enum exit_code result = EXIT_DONE;
+	const cJSON *role;
+
+	(void)printf("%squorum: %.0f voter%s reachable, %.0f needed\n", heard < needed ? "no " : "",
+	             heard, heard == 1 ? "" : "s", needed);
+	cJSON_ArrayForEach(role, json_get(forecast, "roles"))
+	{
+		print_role(role);
+		if (json_string(role, "next", NULL) == NULL || json_double(role, "wait_ms") > 0)
+			result = EXIT_UNHEALTHY;
+	}
+	return result;
+}
+
+static enum exit_code run_what_if(const struct options *options)
+{
+	char members[MEMBERS_MAX * NAME_BYTES] = "";
+	const struct client_question question = {.verb = "what-if", .members = members};
+	cJSON *answer = NULL;
+	enum exit_code result;
+	size_t used = 0;
+
+	if (options->operand_count == 0)
+		return print_survey(options, false);
+	for (int i = 0; i < options->operand_count && used < sizeof members; i++)
+		used += (size_t)snprintf(members + used, sizeof members - used, "%s%s",
+		                         i > 0 ? "," : "", options->operands[i]);
+	result = client_fetch(options, &question, &answer);
+	if (result == EXIT_DONE)
+		result = json_is(answer, "ok") ? print_forecast(answer)
+		                               : client_print("what-if", answer);
+	cJSON_Delete(answer);
+	return result;
+}
+
+const struct subcommand command_quorum = {
+    .name = "quorum",
+    .options = {CLIENT_OPTIONS},
+    .run = run_quorum,
+    .summary = "show the votes, and which failures the cluster would survive",
+    .details =
+	"Exit code 0: any one member may fail; 6: not so, but there is a quorum; 3: there is none.",
+};
+
+const struct subcommand command_what_if = {
+    .name = "what-if",
+    .operands = "[MEMBER...]",
+    .most = OPERANDS_MAX,
+    .options = {CLIENT_OPTIONS},
+    .run = run_what_if,
+    .summary = "show where each role would be if some members failed",
+    .details = "Changes nothing. Exit code 0: every wanted role would be up; 3: some would be "
+	       "down.\nWithout MEMBER, shows the failure of each member, with the exit codes of "
+	       "`failoverd quorum`.",
+};

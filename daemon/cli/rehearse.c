@@ -10,11 +10,22 @@
 #include "config/dns.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/move.h"
 #include "daemon/cli/procedure.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 #include "proto/base/limits.h"
+
+static const struct cli_option stay_option = {.name = "--stay",
+                                              .value = "TIME",
+                                              .help = "how long the role stays on each node",
+                                              .fallback = "0",
+                                              .check = option_check_span};
+static const struct cli_option connect_option = {
+    .name = "--connect",
+    .value = "ADDRESS:PORT",
+    .help = "measure how long a client could not connect there"};
 
 /*
  * What a client of a TCP port sees while a role moves: a thread opens a connection every few
@@ -357,7 +368,7 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 		rehearsal->longest = outage;
 	(void)printf("%s -> %s: %.1f ms\n", from, to, (double)outage.ns / 1e6);
 	(void)fflush(stdout);
-	uv_sleep((unsigned)(rehearsal->options->hold.ns / 1000000));
+	uv_sleep((unsigned)(option_span(rehearsal->options, &stay_option).ns / 1000000));
 	return EXIT_DONE;
 }
 
@@ -409,7 +420,7 @@ static enum exit_code keep(const struct rehearsal *rehearsal)
 	return result;
 }
 
-enum exit_code command_rehearse(const struct options *options)
+static enum exit_code run_rehearse(const struct options *options)
 {
 	struct rehearsal rehearsal = {.options = options, .role = options->operands[0]};
 	enum exit_code result = find_nodes(&rehearsal);
@@ -417,9 +428,10 @@ enum exit_code command_rehearse(const struct options *options)
 
 	if (result == EXIT_DONE)
 		result = plan(&rehearsal);
-	if (result == EXIT_DONE && options->connect != NULL &&
-	    port_watch_open(&rehearsal.watch, options->connect, &error) != CODE_OK) {
-		refuse(options->connect, error.text, "");
+	if (result == EXIT_DONE && option_text(options, &connect_option) != NULL &&
+	    port_watch_open(&rehearsal.watch, option_text(options, &connect_option), &error) !=
+	        CODE_OK) {
+		refuse(option_text(options, &connect_option), error.text, "");
 		result = EXIT_REFUSED;
 	}
 	if (result == EXIT_DONE)
@@ -433,3 +445,15 @@ enum exit_code command_rehearse(const struct options *options)
 		             rehearsal.role, (double)rehearsal.longest.ns / 1e6);
 	return result;
 }
+
+const struct subcommand command_rehearse = {
+    .name = "rehearse",
+    .operands = "ROLE",
+    .least = 1,
+    .most = 1,
+    .options = {&stay_option, &connect_option, CLIENT_OPTIONS},
+    .run = run_rehearse,
+    .summary = "move a role through its nodes, and measure the outages",
+    .details = "Refused unless every move is possible. Exit code 1: the role could not run on one "
+	       "of the nodes.",
+};

@@ -3,25 +3,35 @@
  * `failoverd restart`: asks this host's daemon, which answers when the owner has a result.
  */
 #include "daemon/cli/base/client.h"
+#include "daemon/cli/commands.h"
+
+static const struct cli_option reload_option = {.name = "--reload",
+                                                .help = "only have the resource reread its files"};
 
 /* The time-outs of the resources end a restart, and so does the loss of the owner. */
 enum { RESTART_WAIT_MS = 3600 * 1000 };
 
-enum exit_code command_restart(const struct options *options)
+static enum exit_code run_restart(const struct options *options)
 {
 	struct options own = *options;
-	cJSON *answer = NULL;
 
 	if (!options->has_timeout)
 		own.timeout = span_ms(RESTART_WAIT_MS);
 	const struct client_question question = {.verb = "restart",
 	                                         .role = options->operands[0],
 	                                         .limit = own.timeout,
-	                                         .reloads = options->reload};
-	enum exit_code result = client_fetch(&own, &question, &answer);
-
-	if (result == EXIT_DONE)
-		result = client_print("restart", answer);
-	cJSON_Delete(answer);
-	return result;
+	                                         .reloads = option_is_set(options, &reload_option)};
+	return client_request(&own, &question);
 }
+
+const struct subcommand command_restart = {
+    .name = "restart",
+    .operands = "ROLE|RESOURCE",
+    .least = 1,
+    .most = 1,
+    .options = {&reload_option, CLIENT_OPTIONS},
+    .run = run_restart,
+    .summary = "restart a role or a resource on the node where it runs",
+    .details = "Dependent resources stop before it and start after it. Succeeds when all are up "
+	       "again. Without --timeout, waits for up to an hour.",
+};

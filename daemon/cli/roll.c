@@ -5,7 +5,6 @@
  * host and has to reach the others by itself. After an interruption the same command line continues
  * with the member whose turn it was.
  */
-#include <stdbool.h>
 #include <cjson/cJSON.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -15,21 +14,20 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
-#include "daemon/cli/base/options.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/base/turns.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/procedure.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/state/roll_lock.h"
-#include "proto/base/error.h"
-#include "proto/base/limits.h"
 
 /*
- * How far a `failoverd roll` has come, in a file of the state directory: the same command line
- * continues there after the host was rebooted or the process was killed. The file has names and a
- * digest of the command, not the command. Knows nothing of how a member takes its turn.
+ * --- progress
+ * A JSON file in the state directory lets the same command line continue after a reboot or a kill.
+ * It holds names and a digest of the command, not the command. The daemon's user could change it,
+ * so nothing in it is run, and at worst members are skipped.
  */
 
 /* What the turn of a member has reached. Each is recorded before it begins. */
@@ -50,23 +48,6 @@ struct roll_progress {
 	enum roll_step step;   /* of that turn */
 	bool has_rebooted;     /* this host, since that step began */
 };
-
-/* All are done: removes the file. */
-void roll_progress_end(const struct roll_progress *progress);
-
-/*
- * One `failoverd roll` at a time in the cluster, without a member that decides. Each first takes
- * the lock of its host, which the daemon there tells every member that asks, and then asks all: of
- * two that begin at the same time, at least one finds the other. The lock ends with its process,
- * and with its host. Knows nothing of what a roll does.
- */
-
-enum { ROLL_PATIENCE_MS = 20000 };
-
-/*
- * One JSON object. The directory belongs to the user of the daemon, who could change the file: so
- * nothing in it is run, and the worst it can do is to have members left out.
- */
 
 enum {
 	FORMAT = 1,
@@ -253,17 +234,8 @@ static enum code roll_progress_finish(struct roll_progress *progress, struct err
 	return write_progress(progress, error);
 }
 
-/* The turn that is under way has changed nothing, and is forgotten. Likewise. */
-static enum code roll_progress_abandon(struct roll_progress *progress, struct error *error)
-{
-	progress->turn[0] = '\0';
-	if (progress->done_count > 0)
-		return write_progress(progress, error);
-	roll_progress_end(progress);
-	return CODE_OK;
-}
-
-void roll_progress_end(const struct roll_progress *progress)
+/* Removes the file. */
+static void roll_progress_end(const struct roll_progress *progress)
 {
 	static const char *const suffixes[] = {"", ".old"};
 
@@ -275,13 +247,26 @@ void roll_progress_end(const struct roll_progress *progress)
 	}
 }
 
+/* The turn that is under way has changed nothing, and is forgotten. Likewise. */
+static enum code roll_progress_abandon(struct roll_progress *progress, struct error *error)
+{
+	progress->turn[0] = '\0';
+	if (progress->done_count > 0)
+		return write_progress(progress, error);
+	roll_progress_end(progress);
+	return CODE_OK;
+}
+
 /*
- * A daemon makes the document that tells of its lock once a second at most, so the first one may be
- * older than the lock of this roll: only the next one counts. Two that begin together find each
- * other; the one on the member that the configuration lists first waits, and the other one ends.
+ * --- one roll at a time in the cluster
+ * Each roll takes the lock of its host, which the daemon there reports, and then asks all members.
+ * Of two that start together, at least one finds the other; the one on the member listed first
+ * waits, and the other ends. The lock ends with its process or host. A daemon rebuilds its report
+ * at most once a second, so the first one may predate our lock, and only the next one counts.
  */
 
 enum {
+	ROLL_PATIENCE_MS = 20000,
 	ANSWER_MS = 1400,
 	/* A document that is asked for all the time is made anew only every five seconds. */
 	RIVAL_POLL_MS = 1100,
@@ -602,7 +587,7 @@ static bool record(struct roll *roll, const struct member_turn *turn, enum roll_
 /* One whose turn was interrupted may be down: then it has no role to give away. */
 static bool drain(const struct member_turn *turn, const struct options *one)
 {
-	return !turn->is_node || !turn->is_up || command_drain(one) == EXIT_DONE;
+	return !turn->is_node || !turn->is_up || command_drain.run(one) == EXIT_DONE;
 }
 
 /* The command may take this member down, so no other may be missing then: one may have failed
@@ -674,7 +659,8 @@ static bool prepare(struct roll *roll, const struct member_turn *turn, const str
 	if (step != ROLL_DRAIN || (turn->is_paused && !is_continued))
 		return false;
 	/* A drain that fails undoes its own pause, but not that of an interrupted roll. */
-	if (turn->is_node && (is_drained || turn->is_paused) && command_resume(one) != EXIT_DONE)
+	if (turn->is_node && (is_drained || turn->is_paused) &&
+	    command_resume.run(one) != EXIT_DONE)
 		return false;
 	if (roll_progress_abandon(&roll->progress, &error) != CODE_OK)
 		(void)fail(&error);
@@ -709,7 +695,7 @@ static enum exit_code take_turn(struct roll *roll, const struct member_turn *tur
 			    turn->name, turn->name);
 		return EXIT_REFUSED;
 	}
-	const enum exit_code resumed = turn->is_node ? command_resume(&one) : EXIT_DONE;
+	const enum exit_code resumed = turn->is_node ? command_resume.run(&one) : EXIT_DONE;
 
 	if (resumed != EXIT_DONE)
 		return resumed;
@@ -766,7 +752,7 @@ static enum exit_code check_turns(const struct roll *roll, bool is_after_turn)
 	return result;
 }
 
-enum exit_code command_roll(const struct options *options)
+static enum exit_code run_roll(const struct options *options)
 {
 	struct roll roll = {.options = options};
 	struct error error;
@@ -796,3 +782,17 @@ enum exit_code command_roll(const struct options *options)
 		roll_progress_end(&roll.progress);
 	return result;
 }
+
+const struct subcommand command_roll = {
+    .name = "roll",
+    .operands = "-- COMMAND WORD...",
+    .least = 1,
+    .most = OPERANDS_MAX,
+    .options = {&option_dry_run, &option_without, &option_state_dir, CLIENT_OPTIONS},
+    .run = run_roll,
+    .summary = "run a command for each member in turn, without its roles",
+    .details = "For upgrades and reboots. Drains the member, runs COMMAND here with %m replaced by "
+	       "its name, waits until all members are healthy again (--timeout), and resumes it. "
+	       "Members without a role come first, this host last. Stops at the first failure; "
+	       "after that, or a reboot, the same command line continues.",
+};

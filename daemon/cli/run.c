@@ -7,6 +7,7 @@
 #include <uv.h>
 
 #include "daemon/cli/base/host.h"
+#include "daemon/cli/commands.h"
 #include "daemon/enforce/guard.h"
 #include "daemon/enforce/validate.h"
 #include "daemon/io/file.h"
@@ -16,6 +17,13 @@
 #include "daemon/state/store.h"
 #include "daemon/witness/clusters/clusters.h"
 #include "daemon/worker/worker.h"
+
+static const struct cli_option clusters_option = {
+    .name = "--clusters",
+    .value = "DIR",
+    .help = "be a witness of each cluster that has a file there"};
+static const struct cli_option join_option = {
+    .name = "--join", .help = "do not vote until the other voters are heard"};
 
 enum { WORDS = 12 };
 
@@ -41,8 +49,8 @@ static char *const *make_words(const struct options *options, const char *verb, 
 {
 	*words = (struct words){.count = 0};
 	add_words(words, "failoverd", verb);
-	if (options->clusters != NULL)
-		add_words(words, "--clusters", options->clusters);
+	if (option_is_set(options, &clusters_option))
+		add_words(words, "--clusters", option_text(options, &clusters_option));
 	else
 		add_words(words, "--config", options->config);
 	add_words(words, "--key", options->key);
@@ -63,7 +71,7 @@ static enum exit_code run_witness(struct host *host, const struct options *optio
                                   const struct daemon_settings *settings)
 {
 	const struct clusters_settings many = {
-	    .directory = options->clusters,
+	    .directory = option_text(options, &clusters_option),
 	    .state_dir = settings->state_dir,
 	    .run_dir = settings->run_dir,
 	    .secret = host->secret,
@@ -110,8 +118,9 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 	bool fresh = false;
 	enum code code = shared_memory_open(&settings->memory, options->run_dir, &fresh, &error);
 
-	(void)uv_os_setenv("UV_THREADPOOL_SIZE",
-	                   options->clusters != NULL ? WRITERS_OF_MANY : WRITERS_OF_ONE);
+	(void)uv_os_setenv("UV_THREADPOOL_SIZE", option_is_set(options, &clusters_option)
+	                                             ? WRITERS_OF_MANY
+	                                             : WRITERS_OF_ONE);
 	if (code == CODE_OK && fresh)
 		code = error_set(
 		    &error, CODE_DAMAGED,
@@ -123,8 +132,8 @@ static enum exit_code run_worker(struct host *host, const struct options *option
 		shared_memory_close(settings->memory);
 		return fail(&error);
 	}
-	result = options->clusters != NULL ? run_witness(host, options, settings)
-	                                   : run_member(host, settings);
+	result = option_is_set(options, &clusters_option) ? run_witness(host, options, settings)
+	                                                  : run_member(host, settings);
 	shared_memory_close(settings->memory);
 	return result;
 }
@@ -138,8 +147,9 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	    .run_dir = options->run_dir,
 	    .state_dir = options->state_dir,
 	    .argv = argv,
-	    .reload_argv =
-		options->clusters == NULL ? make_words(options, "reload", &reload) : NULL,
+	    .reload_argv = !option_is_set(options, &clusters_option)
+	                       ? make_words(options, "reload", &reload)
+	                       : NULL,
 	};
 	char path[FILE_PATH_BYTES];
 	struct error error;
@@ -151,11 +161,12 @@ static enum exit_code run_guard(struct host *host, const struct options *options
 	/* One guard for each run directory; the lock goes with this process. */
 	if (code == CODE_OK)
 		code = platform_lock(path, &error);
-	if (code == CODE_OK && options->join)
+	if (code == CODE_OK && option_is_set(options, &join_option))
 		code = recall_ask_to_join(options->state_dir, &error);
 	if (code == CODE_OK)
 		validate_memory(&(struct validation){
-		    options->run_dir, options->clusters == NULL ? &host->config : NULL});
+		    options->run_dir,
+		    !option_is_set(options, &clusters_option) ? &host->config : NULL});
 	host_close(host);
 	if (code == CODE_OK)
 		code = guard_run(&settings, &status, &error);
@@ -180,14 +191,14 @@ static enum exit_code run(const struct options *options)
 	struct daemon_settings settings = {
 	    .state_dir = options->state_dir,
 	    .run_dir = options->run_dir,
-	    .log_level = options->log_level,
+	    .log_level = options_log_level(options),
 	    .argv = make_words(options, "run", &words),
 	};
 	bool is_worker;
 	struct options quiet = *options;
 	enum exit_code result;
 
-	add_words(&words, "--log-level", options->log_word);
+	add_words(&words, "--log-level", option_text(options, &option_log_level));
 	settings.guard = guard_channel_open(&settings.is_managed);
 	is_worker = settings.guard != NULL;
 	if (is_worker && is_to_clean_up(options)) {
@@ -197,8 +208,8 @@ static enum exit_code run(const struct options *options)
 	}
 	/* The guard has said it. */
 	quiet.only_errors = is_worker;
-	result =
-	    options->clusters != NULL ? host_open_key(&host, &quiet) : host_open(&host, &quiet);
+	result = option_is_set(options, &clusters_option) ? host_open_key(&host, &quiet)
+	                                                  : host_open(&host, &quiet);
 	if (result != EXIT_DONE) {
 		if (result == EXIT_CONFIG) {
 			(void)fputs("failoverd: run: refused; nothing was started\n", stderr);
@@ -218,11 +229,11 @@ static enum exit_code run(const struct options *options)
 	return run_guard(host, options, settings.argv);
 }
 
-enum exit_code command_run(const struct options *options)
+static enum exit_code run_daemon(const struct options *options)
 {
 	enum exit_code result;
 
-	if (options->join && options->clusters != NULL) {
+	if (option_is_set(options, &join_option) && option_is_set(options, &clusters_option)) {
 		(void)fprintf(
 		    stderr,
 		    "failoverd: run: --join is for one cluster; with --clusters, create the "
@@ -234,3 +245,12 @@ enum exit_code command_run(const struct options *options)
 	host_log_finish();
 	return result;
 }
+
+const struct subcommand command_run = {
+    .name = "run",
+    .options = {HOST_OPTIONS, &option_log_level, &clusters_option, &join_option},
+    .run = run_daemon,
+    .summary = "run the daemon in the foreground",
+    .details = "Logs to standard error. SIGTERM or SIGINT hands over or releases every role and "
+	       "ends the daemon; a second signal forces the release.",
+};

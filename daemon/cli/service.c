@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd install`, `uninstall`, and `start` and `stop` of the daemon itself: where no package
- * makes it a service of the host.
+ * `failoverd service`: installs, starts, stops and removes the daemon as a service of the host,
+ * where no package does that.
  */
 #include <stdio.h>
 
@@ -12,14 +12,18 @@
 #include "daemon/resource/kinds/table.h"
 #include "daemon/resource/resource.h"
 
-static enum exit_code finish(enum code code, const struct error *error, const char *verb,
-                             const char *done)
+static const struct cli_option user_option = {
+    .name = "--user", .value = "NAME", .help = "account that runs the service"};
+static const struct cli_option fix_start_type_option = {
+    .name = "--fix-start-type",
+    .help = "keep Windows from starting the services of roles by itself"};
+
+static enum exit_code finish(enum code code, const struct error *error,
+                             const struct options *options, const char *done)
 {
-	if (code != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: %s: %s\n", verb, error->text);
-		return EXIT_REFUSED;
-	}
-	(void)printf("%s\n", done);
+	if (code != CODE_OK)
+		return command_fail(options, "%s", error->text);
+	(void)puts(done);
 	return EXIT_DONE;
 }
 
@@ -39,51 +43,89 @@ static enum exit_code fix_start_types(const struct options *options)
 		if (code == CODE_OK)
 			(void)printf("only its role starts %s\n", resource->name);
 		else if (code != CODE_NOT_FOUND)
-			result = finish(code, &error, "install", "");
+			result = finish(code, &error, options, "");
 	}
 	host_close(host);
 	return result;
 }
 
-enum exit_code command_install(const struct options *options)
+static enum exit_code run_service_install(const struct options *options)
 {
 	const char *const words[] = {"failoverd",   "run",
 	                             "--config",    options->config,
 	                             "--key",       options->key,
 	                             "--state-dir", options->state_dir,
 	                             "--run-dir",   options->run_dir,
-	                             "--log-level", options->log_word,
+	                             "--log-level", option_text(options, &option_log_level),
 	                             NULL};
-	struct installation installation = {.words = words, .user = options->user};
+	struct installation installation = {.words = words,
+	                                    .user = option_text(options, &user_option)};
 	struct error error;
 	const enum code code = platform_install(&installation, &error);
 
 	if (code == CODE_OK && installation.lacking[0] != '\0')
-		(void)fprintf(stderr, "failoverd: install: this host does without: %s\n",
+		(void)fprintf(stderr, "failoverd: service install: this host does without: %s\n",
 		              installation.lacking);
 	const enum exit_code result =
-	    finish(code, &error, "install",
-	           "installed; it starts with this host, and now with `failoverd start`");
+	    finish(code, &error, options,
+	           "installed; it starts with this host, and now with `failoverd service start`");
 
-	return result == EXIT_DONE && options->fix_start_type ? fix_start_types(options) : result;
+	return result == EXIT_DONE && option_is_set(options, &fix_start_type_option)
+	           ? fix_start_types(options)
+	           : result;
 }
 
-enum exit_code command_uninstall(const struct options *options)
+static enum exit_code run_service_uninstall(const struct options *options)
 {
 	struct error error;
 	const enum code code = platform_uninstall(&error);
 
-	(void)options;
-	return finish(code, &error, "uninstall", "removed; configuration, key and state are kept");
+	return finish(code, &error, options, "removed; configuration, key and state are kept");
 }
 
-enum exit_code service_command(const struct options *options, bool is_wanted)
+static enum exit_code run_service_start(const struct options *options)
 {
 	struct error error;
-	const enum code code = is_wanted ? platform_start_service(options->timeout, &error)
-	                                 : platform_stop_service(options->timeout, &error);
 
-	return finish(code, &error, is_wanted ? "start" : "stop",
-	              is_wanted ? "the daemon of this host runs"
-	                        : "the daemon of this host is stopped");
+	return finish(platform_start_service(options->timeout, &error), &error, options,
+	              "the daemon of this host runs");
 }
+
+static enum exit_code run_service_stop(const struct options *options)
+{
+	struct error error;
+
+	return finish(platform_stop_service(options->timeout, &error), &error, options,
+	              "the daemon of this host is stopped");
+}
+
+const struct subcommand command_service_install = {
+    .name = "service install",
+    .options = {&user_option, &fix_start_type_option, HOST_OPTIONS, &option_log_level},
+    .run = run_service_install,
+    .summary = "make the daemon a service of this host, on Windows",
+    .details =
+	"The service runs with these options when the host starts; `failoverd service start` "
+	"starts it now. Run this again to change them. On other systems the package does this.",
+};
+
+const struct subcommand command_service_uninstall = {
+    .name = "service uninstall",
+    .run = run_service_uninstall,
+    .summary = "remove that service",
+    .details = "Refused while it runs. Configuration, key and state are kept.",
+};
+
+const struct subcommand command_service_start = {
+    .name = "service start",
+    .options = {&option_timeout},
+    .run = run_service_start,
+    .summary = "start that service",
+};
+
+const struct subcommand command_service_stop = {
+    .name = "service stop",
+    .options = {&option_timeout},
+    .run = run_service_stop,
+    .summary = "stop that service",
+};

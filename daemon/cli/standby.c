@@ -7,6 +7,7 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/commands.h"
 
 /* NULL: the role does not list this host. */
 static const cJSON *own_node(const cJSON *role, const char *self)
@@ -61,8 +62,8 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 static const char *delay(const struct options *options, const cJSON *status, const cJSON *role,
                          cJSON **forecast)
 {
-	const struct client_question question = {
-	    .verb = "what-if", .command = "standby", .members = json_string(role, "owner", NULL)};
+	const struct client_question question = {.verb = "what-if",
+	                                         .members = json_string(role, "owner", NULL)};
 
 	if (question.members == NULL || json_equals(status, "self", question.members))
 		return NULL;
@@ -101,7 +102,7 @@ static bool print_readiness(const struct options *options, const cJSON *status, 
 	return is_ready && is_listed;
 }
 
-enum exit_code command_standby(const struct options *options)
+static enum exit_code run_standby(const struct options *options)
 {
 	const char *name = options->operand_count > 0 ? options->operands[0] : NULL;
 	const struct client_question question = {.verb = "status"};
@@ -120,3 +121,15 @@ enum exit_code command_standby(const struct options *options)
 	cJSON_Delete(status);
 	return result;
 }
+
+const struct subcommand command_standby = {
+    .name = "standby",
+    .operands = "[ROLE]",
+    .most = 1,
+    .options = {CLIENT_OPTIONS},
+    .run = run_standby,
+    .summary = "test whether this host could take over",
+    .details = "Exit code 0: it could take over ROLE now, or every role that lists it; 1: it could "
+	       "not, and the last line says why. Changes nothing: to take a node out of service, "
+	       "use `failoverd drain`.",
+};

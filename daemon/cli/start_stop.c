@@ -6,16 +6,15 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/procedure.h"
 
 /*
  * `failoverd start`: asks this host's daemon and prints what became of it.
  */
 
-enum exit_code command_start(const struct options *options)
+static enum exit_code run_start(const struct options *options)
 {
-	if (options->operand_count == 0)
-		return service_command(options, true);
 	return client_command(options, "start", options->operands[0], NULL);
 }
 
@@ -45,10 +44,31 @@ static void print_followers(const struct options *options, const char *leader)
 	cJSON_Delete(status);
 }
 
-enum exit_code command_stop(const struct options *options)
+static enum exit_code run_stop(const struct options *options)
 {
-	if (options->operand_count == 0)
-		return service_command(options, false);
 	print_followers(options, options->operands[0]);
 	return client_command(options, "stop", options->operands[0], NULL);
 }
+
+const struct subcommand command_start = {
+    .name = "start",
+    .operands = "ROLE",
+    .least = 1,
+    .most = 1,
+    .options = {CLIENT_OPTIONS},
+    .run = run_start,
+    .summary = "start a role that was stopped",
+    .details = "Succeeds when a majority of the voters has stored the decision.",
+};
+
+const struct subcommand command_stop = {
+    .name = "stop",
+    .operands = "ROLE",
+    .least = 1,
+    .most = 1,
+    .options = {CLIENT_OPTIONS},
+    .run = run_stop,
+    .summary = "stop a role on every node until it is started",
+    .details =
+	"Succeeds when a majority of the voters has stored the decision, which survives restarts.",
+};

@@ -12,9 +12,17 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/paint.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/status_screen.h"
 #include "daemon/cli/status_view.h"
 #include "daemon/observe/status/status.h"
+
+static const struct cli_option watch_option = {.name = "--watch",
+                                               .help = "follow the changes until interrupted"};
+static const struct cli_option cluster_option = {
+    .name = "--cluster",
+    .value = "NAME",
+    .help = "which cluster, if this host is a witness of many"};
 
 /*
  * One line for each cluster, in the order of the answer, which has the worst first; or one cluster
@@ -95,85 +103,6 @@ static void status_clusters_print(const cJSON *status, const struct paint *paint
 		print_one(status, paint);
 }
 
-/*
- * `failoverd explain`: which node would acquire a role next, and why each other one would not. The
- * daemon ranks the nodes; this only puts its status into words.
- */
-
-static bool is_named(const cJSON *role, const char *key, const cJSON *node)
-{
-	return strcmp(json_string(role, key, ""), json_string(node, "member", "?")) == 0;
-}
-
-/* NULL: the node is not ready. `is_later`: the role lists it after the next owner. */
-static const char *standing_of(const cJSON *role, const cJSON *node, bool is_later,
-                               bool is_quarantined)
-{
-	if (is_named(role, "owner", node))
-		return json_is(role, "placed") ? "owns it: an operator moved it there" : "owns it";
-	if (is_named(role, "next", node))
-		return "would acquire it next";
-	if (!json_is(node, "ready"))
-		return NULL;
-	if (json_double(node, "failures") > 0)
-		return "ready, but the role has failed there";
-	if (json_string(role, "next", NULL) == NULL)
-		return "ready, but it might not get the role: see `failoverd what-if`";
-	if (is_quarantined)
-		return "ready, but only as a last resort";
-	return is_later ? "ready, but listed later"
-	                : "ready, but ranked lower because of another role";
-}
-
-static void print_role(const cJSON *role, const cJSON *members)
-{
-	const cJSON *node;
-	bool is_later = false;
-
-	if (strcmp(json_string(role, "wanted", ""), "stopped") == 0)
-		(void)puts("stopped by an operator: no node acquires it until it is started");
-	if (json_is(role, "owner_unknown"))
-		(void)puts("no quorum here: the owner is unknown, and no node here can acquire it");
-	cJSON_ArrayForEach(node, json_get(role, "nodes"))
-	{
-		const char *name = json_string(node, "member", "?");
-		const long quarantine_ms =
-		    (long)json_double(json_named(members, name), "quarantine_ms");
-		const char *standing = standing_of(role, node, is_later, quarantine_ms > 0);
-		const char *detail = json_string(node, "detail", "");
-
-		(void)printf("%s: ", name);
-		if (standing != NULL)
-			(void)fputs(standing, stdout);
-		else
-			(void)printf("not ready: %s%s%s", json_string(node, "reason", "?"),
-			             detail[0] != '\0' ? ": " : "", detail);
-		if (quarantine_ms > 0)
-			(void)printf("; in quarantine for another %lds",
-			             (quarantine_ms + 999) / 1000);
-		(void)putchar('\n');
-		is_later = is_later || is_named(role, "next", node);
-	}
-}
-
-enum exit_code command_explain(const struct options *options)
-{
-	cJSON *status = NULL;
-	enum exit_code result = client_status(options, &status);
-	const cJSON *role = json_named(json_get(status, "roles"), options->operands[0]);
-
-	if (role != NULL) {
-		print_role(role, json_get(status, "members"));
-	} else if (result == EXIT_DONE) {
-		(void)fprintf(
-		    stderr, "failoverd: explain: unknown role %s; `failoverd status` lists them\n",
-		    options->operands[0]);
-		result = EXIT_REFUSED;
-	}
-	cJSON_Delete(status);
-	return result;
-}
-
 enum { RETRY_MS = 1000 };
 
 static enum exit_code print_json(const cJSON *status, bool watch)
@@ -205,7 +134,7 @@ static enum exit_code show(const struct options *options, const cJSON *status)
 	if (cJSON_IsFalse(cJSON_GetObjectItemCaseSensitive(status, "ok")))
 		return client_print("status", status);
 	if (options->json) {
-		if (print_json(status, options->watch) != EXIT_DONE)
+		if (print_json(status, option_is_set(options, &watch_option)) != EXIT_DONE)
 			return EXIT_REFUSED;
 	} else if (status_clusters_is(status)) {
 		status_clusters_print(status, &paint);
@@ -227,7 +156,7 @@ static enum exit_code ask_once(const struct options *options)
 	const struct client_question question = {
 	    .verb = "status",
 	    .document = is_overview ? STATUS_OVERVIEW : NULL,
-	    .cluster = options->cluster,
+	    .cluster = option_text(options, &cluster_option),
 	};
 	cJSON *status = NULL;
 	enum exit_code result = client_fetch(options, &question, &status);
@@ -285,9 +214,22 @@ static enum exit_code watch_on_screen(const struct options *options)
 	return result;
 }
 
-enum exit_code command_status(const struct options *options)
+static enum exit_code run_status(const struct options *options)
 {
-	if (!options->watch)
+	if (!option_is_set(options, &watch_option))
 		return ask_once(options);
 	return !options->json && screen_is_possible() ? watch_on_screen(options) : watch(options);
 }
+
+const struct subcommand command_status = {
+    .name = "status",
+    .operands = "[ROLE|MEMBER]",
+    .most = 1,
+    .options = {&option_json, &watch_option, &cluster_option, CLIENT_OPTIONS},
+    .run = run_status,
+    .summary = "show problems, members and roles, or one of them in detail",
+    .details = "Shows the cluster as this member sees it. With ROLE, also which node would acquire "
+	       "it next, and why the others would not.\nExit code 0: there is a quorum and every "
+	       "wanted role is up; 6: all are up, but something needs attention; 3: not healthy; "
+	       "4: the daemon is not running.",
+};

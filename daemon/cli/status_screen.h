@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 #include <stdbool.h>
 
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 
 /* Whether somebody sits at a terminal that can do it. */
 bool screen_is_possible(void);

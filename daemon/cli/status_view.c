@@ -297,29 +297,64 @@ enum {
 
 /* --- a role */
 
-static void print_node(const cJSON *role, const cJSON *node, const struct paint *paint)
+/* What follows "ready": the node's place in the daemon's ranking. `is_later`: the role lists it
+ * after the next owner. */
+static const char *rank_of(const cJSON *role, const cJSON *node, bool is_later, bool is_quarantined)
 {
-	const bool owns =
-	    strcmp(json_string(role, "owner", ""), json_string(node, "member", "?")) == 0;
-	const bool ready = json_is(node, "ready");
+	if (json_equals(role, "next", json_string(node, "member", NULL)))
+		return ", would acquire it next";
+	if (!json_is(node, "ready") || json_string(node, "no_takeover", NULL) != NULL ||
+	    json_double(node, "failures") > 0)
+		return "";
+	if (json_string(role, "next", NULL) == NULL)
+		return ", but might not get the role: see `failoverd what-if`";
+	if (is_quarantined)
+		return ", but only as a last resort";
+	return is_later ? ", but listed later" : ", but ranked lower because of another role";
+}
+
+static void print_node(const cJSON *status, const cJSON *role, const cJSON *node, bool is_later,
+                       const struct paint *paint)
+{
+	const char *name = json_string(node, "member", "?"),
+		   *detail = json_string(node, "detail", "");
+	const bool owns = json_equals(role, "owner", name), ready = json_is(node, "ready");
 	const bool takes_over = ready && json_string(node, "no_takeover", NULL) == NULL;
-	const char *detail = json_string(node, "detail", "");
-	char text[TEXT_BYTES], failed[VIEW_CELL_BYTES] = "";
+	const long quarantine_ms =
+	    (long)json_double(json_named(json_get(status, "members"), name), "quarantine_ms");
+	char text[TEXT_BYTES], failed[VIEW_CELL_BYTES] = "", quarantine[2 * VIEW_CELL_BYTES] = "";
 
 	if (json_double(node, "failures") > 0)
 		(void)snprintf(failed, sizeof failed, ", failed %.0f time%s",
 		               json_double(node, "failures"),
 		               json_double(node, "failures") == 1 ? "" : "s");
-	(void)snprintf(text, sizeof text, "%s%s%s%s%s%s",
+	if (quarantine_ms > 0)
+		(void)snprintf(quarantine, sizeof quarantine, "; in quarantine for another %lds",
+		               (quarantine_ms + 999) / 1000);
+	(void)snprintf(text, sizeof text, "%s%s%s%s%s%s%s%s",
 	               owns         ? "owner"
 	               : takes_over ? "ready"
 	               : ready      ? "ready for a move only"
 	                            : "not ready: ",
 	               owns || ready ? "" : json_string(node, "reason", "?"),
-	               detail[0] != '\0' ? " (" : "", detail, detail[0] != '\0' ? ")" : "", failed);
+	               detail[0] != '\0' ? " (" : "", detail, detail[0] != '\0' ? ")" : "", failed,
+	               owns ? "" : rank_of(role, node, is_later, quarantine_ms > 0), quarantine);
 	paint_text(paint, "  ");
-	paint_cell(paint, PAINT_PLAIN, json_string(node, "member", "?"), NAME_WIDTH);
+	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
 	paint_rest(paint, owns || takes_over ? PAINT_GOOD : PAINT_WARN, text, NAME_WIDTH + 3);
+}
+
+static void print_nodes(const cJSON *status, const cJSON *role, const struct paint *paint)
+{
+	const cJSON *node;
+	bool is_later = false;
+
+	paint_text(paint, "\nnodes, best first\n");
+	cJSON_ArrayForEach(node, json_get(role, "nodes"))
+	{
+		print_node(status, role, node, is_later, paint);
+		is_later |= json_equals(role, "next", json_string(node, "member", NULL));
+	}
 }
 
 static void print_kernel(const cJSON *kernel, const struct paint *paint)
@@ -470,7 +505,7 @@ static void print_rehearsed(const cJSON *rehearsed, const struct paint *paint)
 
 static void print_role(const cJSON *status, const cJSON *role, const struct paint *paint)
 {
-	const cJSON *vote = json_get(role, "vote"), *node;
+	const cJSON *vote = json_get(role, "vote");
 	const bool stopped = strcmp(json_string(role, "wanted", ""), "stopped") == 0;
 	char span[VIEW_CELL_BYTES];
 
@@ -500,8 +535,7 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 		paint_text(paint, "if %s fails: %s\n", json_string(role, "owner", "?"),
 		           json_string(role, "next", "no other node can acquire it"));
 	print_rehearsed(json_get(role, "rehearsed"), paint);
-	paint_text(paint, "\nnodes, best first\n");
-	cJSON_ArrayForEach(node, json_get(role, "nodes")) print_node(role, node, paint);
+	print_nodes(status, role, paint);
 	print_resources(status, json_string(role, "name", "?"), paint);
 	if (cJSON_GetArraySize(json_get(role, "resources")) > 0 &&
 	    strcmp(json_string(role, "owner", ""), json_string(status, "self", "")) != 0)

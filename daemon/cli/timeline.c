@@ -11,9 +11,15 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
+#include "daemon/cli/commands.h"
 #include "daemon/observe/journal/entry.h"
 #include "daemon/observe/journal/merge.h"
 #include "proto/base/limits.h"
+
+static const struct cli_option since_option = {
+    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
+static const struct cli_option all_option = {.name = "--all",
+                                             .help = "every line of the journals, including votes"};
 
 /* A whole journal over a slow link. */
 enum { LIMIT_MS = 10000 };
@@ -180,7 +186,7 @@ static enum exit_code gather_journals(const struct options *options, cJSON **fou
 	return result;
 }
 
-enum exit_code command_timeline(const struct options *options)
+static enum exit_code run_timeline(const struct options *options)
 {
 	struct timeline *timeline = calloc(1, sizeof *timeline);
 	cJSON *found = NULL;
@@ -190,9 +196,10 @@ enum exit_code command_timeline(const struct options *options)
 	if (timeline == NULL)
 		return EXIT_REFUSED;
 	timeline->role = options->operand_count > 0 ? options->operands[0] : NULL;
-	timeline->is_all = options->all;
-	if (options->moment != NULL &&
-	    moment_parse(options->moment, moment_now(), &timeline->since, &error) != CODE_OK)
+	timeline->is_all = option_is_set(options, &all_option);
+	if (option_text(options, &since_option) != NULL &&
+	    moment_parse(option_text(options, &since_option), moment_now(), &timeline->since,
+	                 &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: timeline: --since: %s\n", error.text);
 	else
 		result = gather_journals(options, &found);
@@ -204,3 +211,14 @@ enum exit_code command_timeline(const struct options *options)
 	free(timeline);
 	return result;
 }
+
+const struct subcommand command_timeline = {
+    .name = "timeline",
+    .operands = "[ROLE]",
+    .most = 1,
+    .options = {&all_option, &since_option, &option_json, &option_run_dir},
+    .run = run_timeline,
+    .summary = "show what happened on all members, as one journal",
+    .details = "Commands, failures, lost members and changes of owner, in the order in which they "
+	       "happened, even if clocks differ.",
+};

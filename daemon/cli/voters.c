@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd set-voters`: writes the set of voters of the configuration file into the stored
+ * `failoverd voters set`: writes the set of voters of the configuration file into the stored
  * state of this stopped member. For voters that cannot change one at a time, and for a member that
  * lost its state to vote again when those it should learn from are gone for good.
  */
@@ -9,6 +9,7 @@
 #include <uv.h>
 
 #include "daemon/cli/base/host.h"
+#include "daemon/cli/commands.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/process.h"
 #include "daemon/state/store.h"
@@ -92,15 +93,28 @@ static enum code adopt(const struct options *options, const struct config *confi
 	return code;
 }
 
-enum exit_code command_set_voters(const struct options *options)
+static enum exit_code run_voters_set(const struct options *options)
 {
 	struct host *host = NULL;
 	struct error error;
 	enum exit_code result = host_open(&host, options);
 	if (result == EXIT_DONE && adopt(options, &host->config, &error) != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: set-voters: %s\n", error.text);
+		(void)fprintf(stderr, "failoverd: voters set: %s\n", error.text);
 		result = EXIT_REFUSED;
 	}
 	host_close(host);
 	return result;
 }
+
+const struct subcommand command_voters_set = {
+    .name = "voters set",
+    .options = {HOST_OPTIONS},
+    .run = run_voters_set,
+    .summary = "make the file's voters those of this stopped member",
+    .details =
+	"Seldom needed: the voters of a running cluster follow its file. To replace them all at "
+	"once, stop every member, copy the new file to each, run this on each, and start them. "
+	"Never do it while any member runs: two members with different voters could each find a "
+	"majority.\nAlso lets a member that lost its state vote again when the members that it "
+	"should recover from are gone for good. Commands that only they had stored are then lost.",
+};

@@ -10,6 +10,11 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/process.h"
 
+static const struct cli_option listen_option = {.name = "--listen",
+                                                .value = "ADDRESS:PORT",
+                                                .help = "where to serve",
+                                                .fallback = "127.0.0.1:7361"};
+
 static const char NAME[] = "failoverd-web";
 
 /* It has the ending that this program has, if any. */
@@ -29,10 +34,11 @@ static void find_program(char path[FILE_PATH_BYTES])
 	               ending == NULL ? "" : ending);
 }
 
-enum exit_code command_web(const struct options *options)
+static enum exit_code run_web(const struct options *options)
 {
-	const char *const argv[] = {NAME,       "--run-dir",     options->run_dir,
-	                            "--listen", options->listen, NULL};
+	const char *const argv[] = {
+	    NAME, "--run-dir", options->run_dir, "--listen", option_text(options, &listen_option),
+	    NULL};
 	char path[FILE_PATH_BYTES];
 	struct error error;
 	bool is_missing;
@@ -44,3 +50,12 @@ enum exit_code command_web(const struct options *options)
 	    is_missing ? ": install the package failoverd-web, or build with libmicrohttpd" : "");
 	return EXIT_REFUSED;
 }
+
+const struct subcommand command_web = {
+    .name = "web",
+    .options = {&listen_option, &option_run_dir},
+    .run = run_web,
+    .summary = "serve a dashboard, metrics and health checks over HTTP",
+    .details = "Runs until it is stopped. Its clients can read the status but change nothing. See "
+	       "failoverd-web(8).",
+};

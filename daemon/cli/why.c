@@ -11,7 +11,11 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/moment.h"
+#include "daemon/cli/commands.h"
 #include "daemon/observe/journal/merge.h"
+
+static const struct cli_option at_option = {
+    .name = "--at", .value = "TIME", .help = "the last one before this time: 10m, 03:12"};
 
 /* For the answers of all members. One that is unreachable is not waited for. */
 enum { LIMIT_MS = 10000 };
@@ -169,7 +173,7 @@ static enum exit_code explain(struct telling *telling)
 	return EXIT_DONE;
 }
 
-enum exit_code command_why(const struct options *options)
+static enum exit_code run_why(const struct options *options)
 {
 	struct telling telling = {.options = options, .question.role = options->operands[0]};
 	struct error error;
@@ -178,8 +182,9 @@ enum exit_code command_why(const struct options *options)
 	telling.question.self = telling.self;
 	telling.question.at_ms = INT64_MAX;
 	telling.asked_ms = moment_now();
-	if (options->moment != NULL && moment_parse(options->moment, moment_now(),
-	                                            &telling.question.at_ms, &error) != CODE_OK) {
+	if (option_text(options, &at_option) != NULL &&
+	    moment_parse(option_text(options, &at_option), moment_now(), &telling.question.at_ms,
+	                 &error) != CODE_OK) {
 		(void)fprintf(stderr, "failoverd: why: --at: %s\n", error.text);
 		return EXIT_USAGE;
 	}
@@ -187,3 +192,15 @@ enum exit_code command_why(const struct options *options)
 	entries_free(&telling.entries);
 	return result;
 }
+
+const struct subcommand command_why = {
+    .name = "why",
+    .operands = "ROLE",
+    .least = 1,
+    .most = 1,
+    .options = {&at_option, &option_state_dir, &option_run_dir},
+    .run = run_why,
+    .summary = "explain the last takeover, move, failure or outage of a role",
+    .details = "Reads the journals of all members that answer, or only that of this member while "
+	       "no daemon runs.",
+};

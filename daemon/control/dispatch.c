@@ -462,10 +462,11 @@ static void verb_disarm(struct verbs *verbs, struct control_client *client, cons
 	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
 
 	if (strlen(request->note) >= DISARM_NOTE_BYTES) {
-		(void)snprintf(text, sizeof text,
-		               "the note has %zu bytes, and at most %d are allowed; letters beyond "
-		               "ASCII take two or more",
-		               strlen(request->note), DISARM_NOTE_BYTES - 1);
+		(void)snprintf(
+		    text, sizeof text,
+		    "the reason has %zu bytes, and at most %d are allowed; letters beyond "
+		    "ASCII take two or more",
+		    strlen(request->note), DISARM_NOTE_BYTES - 1);
 		control_refuse(client, text);
 		return;
 	}
@@ -473,7 +474,7 @@ static void verb_disarm(struct verbs *verbs, struct control_client *client, cons
 		(void)snprintf(
 		    text, sizeof text,
 		    "--hold is not safe here: %s is a passive witness, and would vote for "
-		    "a second owner after a reboot; disarm without --hold",
+		    "a second owner after a reboot; omit --hold",
 		    setup->members[passive].name);
 		control_refuse(client, text);
 		return;

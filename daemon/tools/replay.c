@@ -19,6 +19,17 @@
 #include "daemon/tools/replay/audit.h"
 #include "daemon/tools/replay/merge.h"
 
+static const struct cli_option role_option = {
+    .name = "--role", .value = "NAME", .help = "only decisions about this role"};
+static const struct cli_option since_option = {
+    .name = "--since", .value = "TIME", .help = "only what happened since then: 10m, 03:12"};
+static const struct cli_option until_option = {
+    .name = "--until", .value = "TIME", .help = "only what happened until then: 10m, 03:12"};
+static const struct cli_option step_option = {.name = "--step",
+                                              .help = "wait for Enter after each decision"};
+static const struct cli_option scenario_option = {.name = "--scenario",
+                                                  .help = "print what happened as a test scenario"};
+
 enum { RECORDINGS_TIME_BYTES = 32 };
 
 /*
@@ -148,7 +159,7 @@ static void tell_missing(const struct audit *audit, const struct setup *setup)
 	}
 }
 
-enum exit_code command_audit(const struct options *options)
+static enum exit_code run_audit(const struct options *options)
 {
 	struct audit *audit = calloc(1, sizeof *audit);
 	struct merge merge;
@@ -228,9 +239,9 @@ static bool is_wanted(const struct replay *replay, const struct setup *setup, ui
 {
 	const uint8_t index = role == 0 ? setup->role_count : setup_role_of(setup, role);
 
-	return replay->options->role == NULL || role == 0 ||
+	return option_text(replay->options, &role_option) == NULL || role == 0 ||
 	       (index < setup->role_count &&
-	        strcmp(setup->roles[index].name, replay->options->role) == 0);
+	        strcmp(setup->roles[index].name, option_text(replay->options, &role_option)) == 0);
 }
 
 static void add_notes(struct replay *replay, const struct player *player)
@@ -262,9 +273,11 @@ static void add_entry(struct replay *replay, const struct player *player)
 	}
 	if (player->entry.kind == ENTRY_STEP)
 		add_notes(replay, player);
-	for (uint8_t i = 0; replay->options->role != NULL && i < player->setup.role_count; i++)
-		replay->knows_role |=
-		    strcmp(player->setup.roles[i].name, replay->options->role) == 0;
+	for (uint8_t i = 0;
+	     option_text(replay->options, &role_option) != NULL && i < player->setup.role_count;
+	     i++)
+		replay->knows_role |= strcmp(player->setup.roles[i].name,
+		                             option_text(replay->options, &role_option)) == 0;
 }
 
 static void tell_violation(struct replay *replay)
@@ -292,7 +305,7 @@ static bool wait_for_enter(void)
 static bool play(struct replay *replay, struct error *error)
 {
 	const struct player *player;
-	bool pauses = replay->options->step;
+	bool pauses = option_is_set(replay->options, &step_option);
 
 	while ((player = merge_turn(&replay->merge, error)) != NULL) {
 		const int64_t now_ns = merge_time(&replay->merge, player);
@@ -338,14 +351,17 @@ static enum code parse_times(struct replay *replay, struct error *error)
 	const int64_t now = moment_now();
 	int64_t since = 0, until = INT64_MAX / NS_PER_MS - 1;
 
-	if (options->scenario &&
-	    (options->moment != NULL || options->role != NULL || options->step))
+	if (option_is_set(options, &scenario_option) &&
+	    (option_text(options, &since_option) != NULL ||
+	     option_text(options, &role_option) != NULL || option_is_set(options, &step_option)))
 		return error_set(error, CODE_INVALID,
 		                 "--scenario does not go with --since, --role or --step");
-	if (options->moment != NULL && moment_parse(options->moment, now, &since, error) != CODE_OK)
+	if (option_text(options, &since_option) != NULL &&
+	    moment_parse(option_text(options, &since_option), now, &since, error) != CODE_OK)
 		return error_wrap(error, "--since");
-	if (options->until != NULL &&
-	    moment_parse_end(options->until, now, since, &until, error) != CODE_OK)
+	if (option_text(options, &until_option) != NULL &&
+	    moment_parse_end(option_text(options, &until_option), now, since, &until, error) !=
+	        CODE_OK)
 		return error_wrap(error, "--until");
 	if (until < since)
 		return error_set(error, CODE_INVALID, "--until is before --since");
@@ -367,7 +383,7 @@ static void tell_nothing(const struct replay *replay)
 
 static enum exit_code run(struct replay *replay)
 {
-	const char *role = replay->options->role;
+	const char *role = option_text(replay->options, &role_option);
 	struct error error;
 	bool is_sound;
 
@@ -377,7 +393,7 @@ static enum exit_code run(struct replay *replay)
 	}
 	if (recordings_open(&replay->merge, replay->options, &error) != CODE_OK)
 		return recordings_failed("replay", &error);
-	if (replay->options->scenario)
+	if (option_is_set(replay->options, &scenario_option))
 		return print_scenario(replay);
 	is_sound = play(replay, &error);
 	recordings_tell_damage("replay", &replay->merge);
@@ -392,7 +408,7 @@ static enum exit_code run(struct replay *replay)
 	return is_sound && !replay->differs ? EXIT_DONE : EXIT_REFUSED;
 }
 
-enum exit_code command_replay(const struct options *options)
+static enum exit_code run_replay(const struct options *options)
 {
 	struct replay *replay = calloc(1, sizeof *replay);
 	enum exit_code result = EXIT_REFUSED;
@@ -404,3 +420,27 @@ enum exit_code command_replay(const struct options *options)
 	free(replay);
 	return result;
 }
+
+const struct subcommand command_replay = {
+    .name = "replay",
+    .operands = "[RECORDING...]",
+    .most = OPERANDS_MAX,
+    .options = {&role_option, &since_option, &until_option, &step_option, &scenario_option,
+                &option_state_dir},
+    .run = run_replay,
+    .summary = "show again what members decided, from their recordings",
+    .details = "Feeds the recorded events to the rules of this program; without operands, those of "
+	       "this host. Ends at the first broken promise. Exit code 1: there was one, or the "
+	       "rules now decide differently.",
+};
+
+const struct subcommand command_audit = {
+    .name = "audit",
+    .operands = "[RECORDING...]",
+    .most = OPERANDS_MAX,
+    .options = {&option_state_dir},
+    .run = run_audit,
+    .summary = "check the recordings of all members for broken promises",
+    .details = "Checks that no role had two owners, that epochs grew, and that no acknowledged "
+	       "command was lost. Exit code 1: something was violated.",
+};

@@ -89,7 +89,7 @@ enum code cell_read(const struct cell *cell, const struct store_place *place,
 		           ? CODE_OK
 		           : error_set(
 				 error, CODE_NOT_FOUND,
-				 "it has no votes of cluster %s: `failoverd witness-init` was "
+				 "it has no votes of cluster %s: `failoverd witness init` was "
 				 "not run for it, or they were deleted",
 				 place->cluster);
 	if (!read_number(cell, place, &value->mark.number, &head))

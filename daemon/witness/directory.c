@@ -66,7 +66,7 @@ static enum code check_identity(const struct store_place *place, struct error *e
 	if (code == CODE_NOT_FOUND)
 		return error_set(
 		    error, code,
-		    "it has no file %s: it is not mounted, or `failoverd witness-init` "
+		    "it has no file %s: it is not mounted, or `failoverd witness init` "
 		    "was not run for it",
 		    identity_name);
 	if (code != CODE_OK)

@@ -113,4 +113,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "failover has been suspended for hours, as {{ $labels.instance }} sees it"
-          description: "`failoverd arm` resumes it."
+          description: "`failoverd maintenance --cluster --end` resumes it."

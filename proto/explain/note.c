@@ -407,7 +407,7 @@ static const struct sentence {
 	"{peer} has a different configuration: deploy the same file"},
     [NOTE_FILE_VOTERS_DIFFER] = {"file-voters-differ", LEVEL_ERROR, .text =
 	"the configuration file has a different voter set than this cluster was started with; "
-	"keeping the old one (to change it: set-voters)"},
+	"keeping the old one (to change it: voters set)"},
     [NOTE_QUORUM_SEEN] = {"quorum-back", LEVEL_INFO, .text =
 	"quorum: {count} of {total} voters are reachable"},
     [NOTE_QUORUM_LOST] = {"quorum-lost", LEVEL_ERROR, .text =

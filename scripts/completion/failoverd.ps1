@@ -6,7 +6,7 @@ Register-ArgumentCompleter -Native -CommandName failoverd -ScriptBlock {
     # From 7.3 on, PowerShell would pass these quotes on instead of an empty word.
     $PSNativeCommandArgumentPassing = 'Legacy'
     if ($begun -eq '') { $words += '""' }
-    failoverd complete -- @words | ForEach-Object {
+    failoverd internal complete -- @words | ForEach-Object {
         $word, $what = $_ -split "`t", 2
         if (-not $what) { $what = $word }  # it must not be empty
         [System.Management.Automation.CompletionResult]::new($word, $word, 'ParameterValue', $what)

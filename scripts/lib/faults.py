@@ -329,7 +329,7 @@ def measure_want(name, options):
         with cluster.want(name, "alpha"):
             while boottime() < since + options.starve_seconds:
                 # Something to write down, which is refused while it cannot be.
-                cluster.command("w1", "pause", "alpha", "--timeout", "2s")
+                cluster.command("w1", "drain", "--keep-roles", "alpha", "--timeout", "2s")
                 cluster.command("w1", "resume", "alpha", "--timeout", "2s")
         cluster.wait_for(lambda: cluster.command("w1", "resume", "alpha")[0] == 0, "it is resumed",
                          60)

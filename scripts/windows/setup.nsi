@@ -133,18 +133,18 @@ Function SetAside
 FunctionEnd
 
 Function Begin
-	!insertmacro failoverd "install"
+	!insertmacro failoverd "service install"
 	${If} $0 != 0
 		!insertmacro fail "The service could not be installed."
 	${EndIf}
 	${If} ${FileExists} "$Place\failoverd.ini"
-		!insertmacro failoverd "start"
+		!insertmacro failoverd "service start"
 		${If} $0 != 0
 			!insertmacro fail "The service is installed, but it does not start."
 		${EndIf}
 	${Else}
 		CopyFiles /SILENT "$INSTDIR\example.ini" "$Place\failoverd.ini"
-		DetailPrint "Next: failoverd keygen, edit $Place\failoverd.ini, failoverd check, failoverd start"
+		DetailPrint "Next: failoverd keygen, edit $Place\failoverd.ini, failoverd check, failoverd service start"
 	${EndIf}
 FunctionEnd
 
@@ -153,7 +153,7 @@ Function Upgrade
 	${If} $0 = 4 ; it does not run
 		Return
 	${EndIf}
-	!insertmacro failoverd "reload --binary"
+	!insertmacro failoverd "reload"
 	${If} $0 != 0
 		Delete "$INSTDIR\failoverd.exe"
 		Rename $Old "$INSTDIR\failoverd.exe"
@@ -233,7 +233,7 @@ Section Uninstall
 		${If} $0 != 0
 			!insertmacro fail "The service does not stop: nothing was removed."
 		${EndIf}
-		!insertmacro failoverd "uninstall"
+		!insertmacro failoverd "service uninstall"
 	${EndIf}
 	!insertmacro failoverd "cleanup" ; of what an earlier daemon left
 	nsExec::Exec '"$SYSDIR\netsh.exe" advfirewall firewall delete rule name=failoverd'

@@ -160,7 +160,7 @@ function Test-Dns {
     $found = @(Resolve-DnsName $DnsRecord -Server $DnsServer -DnsOnly |
         Where-Object { $_.Section -eq 'Answer' -and $_.Name -eq $DnsRecord } |
         ForEach-Object { "$($_.IPAddress)$($_.NameHost)" } | Select-Object -Unique)
-    $said = & "$PSScriptRoot\failoverd.exe" dns status $DnsRecord ($found -join ',') `
+    $said = & "$PSScriptRoot\failoverd.exe" internal dns status $DnsRecord ($found -join ',') `
         --server $DnsServer
     if ($LASTEXITCODE -ne 0) { return 'WRONG', "Windows finds $found, failoverd says: $said" }
     $own = (Get-NetIPAddress).IPAddress
@@ -200,7 +200,7 @@ function Test-Interrupt {
 function Test-Recovery {
     $key = Get-ItemProperty "HKLM:\SYSTEM\CurrentControlSet\Services\$Service"
     if (-not $key.FailureActions -or $key.FailureActionsOnNonCrashFailures -ne 1) {
-        return 'WRONG', 'the service has no recovery actions: failoverd install'
+        return 'WRONG', 'the service has no recovery actions: failoverd service install'
     }
     'OPEN', 'by hand: end the process that sc.exe queryex shows; the service should run again in 5 s'
 }

@@ -286,7 +286,8 @@ class Driver:
             step, program = self._typed.pop(0)
             self.say(f"{step}: exit code {program.wait_end(2 * REST)}: {program.text()!r}")
         first = self.plan.members[0]
-        commands = [("arm",), *(("resume", node) for node in self.plan.nodes),
+        commands = [("maintenance", "--cluster", "--end"),
+                    *(("resume", node) for node in self.plan.nodes),
                     *(("start", role) for role in self.files[-1].roles)]
         for words in commands:
             self.cluster.wait_for(lambda words=words: self.cluster.command(first, *words)[0] == 0,

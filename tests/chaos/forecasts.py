@@ -307,7 +307,7 @@ class Trials:
         elif what == "full":
             self.cluster.fill_disk(one)
         elif what == "pause":
-            self.cluster.must(one, "pause", one)
+            self.cluster.must(one, "drain", "--keep-roles", one)
         elif what == "off":
             self.cluster.power_off(one)
         elif what == "read-only store":

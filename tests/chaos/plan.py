@@ -247,11 +247,12 @@ class Plan:
         node, resource = self._pick(self.nodes), self._pick(self._file.resources)
         words = self._pick((
             ("move", leader), ("move", leader, node), ("stop", role), ("start", role),
-            ("drain", node), ("pause", node), ("resume", node, "--failback"), ("clear", role),
-            ("restart", role), ("restart", resource), ("disarm",), ("arm",), ("reload",),
+            ("drain", node), ("drain", node, "--keep-roles"), ("resume", node, "--failback"),
+            ("clear", role), ("restart", role), ("restart", resource),
+            ("maintenance", "--cluster"), ("maintenance", "--cluster", "--end"), ("reload",),
             ("maintenance", role, "--for", "3s")))
         return Step("type", words, role=role,
-                    member="" if words[0] == "maintenance" else self._pick(self.members))
+                    member="" if words[:2] == ("maintenance", role) else self._pick(self.members))
 
     def _mishap(self):
         """What the cluster puts right without the loss of a lease."""

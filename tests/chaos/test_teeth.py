@@ -87,11 +87,12 @@ BELIED = {
     "outage: web is down; wrong node: web is on none, but `status` on gamma": (
         ("fail", "alpha"), cut),
     "wrong node: web is on gamma, but `what-if alpha` on beta": (
-        ("fail", "alpha"), lambda cluster: cluster.must("beta", "pause", "beta")),
+        ("fail", "alpha"), lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta")),
     "wrong node: web is on gamma, but `drain alpha --dry-run` on gamma": (
-        ("drain", "alpha"), lambda cluster: cluster.must("beta", "pause", "beta")),
+        ("drain", "alpha"), lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta")),
     "exit code 1, but `move web beta --dry-run` on alpha had 0": (
-        ("move", "web", "beta"), lambda cluster: cluster.must("beta", "pause", "beta")),
+        ("move", "web", "beta"),
+        lambda cluster: cluster.must("beta", "drain", "--keep-roles", "beta")),
 }
 
 

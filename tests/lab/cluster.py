@@ -286,7 +286,7 @@ class Cluster(Faults):
         """Replaces the program and lets the daemon go on with it; the moment before."""
         self.members[name].install(program)
         moment = boottime()
-        self.must(name, "reload", "--binary")
+        self.must(name, "reload")
         return moment
 
     def command(self, name, *words, timeout=60):

@@ -120,7 +120,7 @@ def add_witness(cluster, section):
     section = {**section, "user": "root"}
     cluster.add_section("witness", "share", section)
     said = cluster.inside("alpha", [
-        paths.FAILOVERD, "witness-init", "share",
+        paths.FAILOVERD, "witness", "init", "share",
         *cluster.members["alpha"].options("config", "key")])
     identity = re.search(r"^id += (\w+)$", said, re.M)[1]
     cluster.add_section("witness", "share", {**section, "id": identity})

@@ -23,7 +23,8 @@ def way(shared, request):
     for name in shared.nodes:
         shared.must("w1", "resume", name)
     shared.bring(ROLE, old)
-    shared.must("w1", "pause", next(name for name in shared.nodes if name not in request.param))
+    shared.must("w1", "drain", "--keep-roles",
+                next(name for name in shared.nodes if name not in request.param))
     shared.wait_for(lambda: shared.status("w1").is_ready(ROLE, new), f"{new} may own it", PATIENCE)
     shared.forget_beats()
     return old, new

@@ -81,13 +81,13 @@ def test_a_reload_adds_an_address_and_touches_no_other(make):
     role.vip = LIST + ", 10.77.0.102/24"
     cluster.write_configuration()
     for name in cluster.members:
-        cluster.must(name, "reload", "--binary")
+        cluster.must(name, "reload")
     cluster.probe("web", 3).wait_owner("alpha")
     assert [prober.changes(since) for prober in probers] == [[]] * 3
     role.vip = LIST
     cluster.write_configuration()
     for name in cluster.members:
-        cluster.must(name, "reload", "--binary")
+        cluster.must(name, "reload")
     cluster.wait_for(lambda: cluster.watch.standing("10.77.0.102") == [], "it is gone")
     assert [prober.changes(since) for prober in probers] == [[]] * 3
     assert standing(cluster, role) == [["alpha"]] * 3

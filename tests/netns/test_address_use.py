@@ -63,7 +63,7 @@ def test_a_former_owner_that_still_answers_is_named_and_prevents_no_takeover(mak
     cluster = make(timing="fast", roles=[Role("web", VIP)], settings={"gate": "off"})
     start(cluster)
     cluster.may_stand_in_silence = True
-    cluster.must("w1", "pause", "beta")
+    cluster.must("w1", "drain", "--keep-roles", "beta")
     cluster.freeze("alpha")
     try:
         station = cluster.switch.ports["alpha"][0].mac

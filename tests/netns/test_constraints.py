@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Roles that have to do with each other: one follows another, and two never share a node."""
 
+import re
+
 import pytest
 
 from lab import Role
@@ -35,7 +37,8 @@ def test_what_may_not_share_the_last_node_stays_down_and_says_why(shop):
     reason = "never on the same node as db"
     assert f"test is down: it has no owner: {reason}" in shop.command(left, "status")[1]
     assert reason in shop.command(left, "status", "test")[1]
-    assert f"{left}: not ready: constraint: {reason}" in shop.must(left, "explain", "test")
+    assert re.search(rf"{left} +not ready: constraint \({reason}\)",
+                     shop.command(left, "status", "test")[1])
 
 
 def test_a_drained_node_hands_a_pair_over_together(make):

@@ -429,7 +429,7 @@ def test_a_resource_can_be_given_to_a_role_on_a_paused_node(scene):
                resources={"app": scene.process("app"), "db": scene.process("db")})
     mail = Role("mail", nodes=["beta", "alpha"], resources={"mta": scene.process("mta")})
     cluster = scene.boot(web, mail)
-    cluster.must("beta", "pause", "beta")
+    cluster.must("beta", "drain", "--keep-roles", "beta")
     mail.resources["db"] = web.resources.pop("db")
     scene.reload("beta")
     cluster.wait_for(lambda: cluster.command("alpha", "reload")[0] == 0, "alpha takes the file")

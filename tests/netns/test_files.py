@@ -31,7 +31,7 @@ def said(file):
 def take_over(cluster, *names):
     """Each takes over its file, which is changed already."""
     for name in names:
-        cluster.must(name, "reload", "--binary")
+        cluster.must(name, "reload")
 
 
 def test_an_owner_that_is_taken_out_of_nodes_hands_over(make, tmp_path):
@@ -95,7 +95,7 @@ def test_an_address_that_moves_to_another_role_is_never_up_twice(make):
     mail.resources["extra"] = web.resources.pop("extra")
     cluster.write_configuration()
     since = boottime()
-    code, _, err = cluster.command("alpha", "reload", "--binary")
+    code, _, err = cluster.command("alpha", "reload")
     assert code == 1 and "reload beta first" in err, err
     assert cluster.command("alpha", "reload", "--dry-run")[0] == 1
     assert "reload beta first" in cluster.command("alpha", "check")[1]

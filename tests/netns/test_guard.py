@@ -178,7 +178,7 @@ def test_a_worker_that_dies_five_times_hands_its_roles_over(make):
 def test_a_worker_that_dies_five_times_moves_nothing_in_a_disarmed_cluster(make):
     """Fault 33."""
     cluster = make(timing="lan", roles=[Role("web", VIP)]).boot()
-    cluster.must("alpha", "disarm")
+    cluster.must("alpha", "maintenance", "--cluster")
     kill_workers(cluster.members["alpha"].daemon, 5)
     cluster.wait_log("alpha", "releasing everything that is up here; restarting the worker in 5 s")
     cluster.wait_up("web", "alpha", seen_by="alpha")
@@ -289,7 +289,7 @@ def in_cleanup(make, tmp_path):
     """A cluster in which no worker can start on alpha, and a stop hangs in the guard's cleanup."""
     cluster = make(timing="lan", roles=[role_with_stop_that_waits(tmp_path)]).boot()
     alpha = cluster.members["alpha"]
-    cluster.must("alpha", "disarm")
+    cluster.must("alpha", "maintenance", "--cluster")
     (alpha.directory / "node.key").unlink()
     alpha.daemon.deaths_caused = math.inf
     alpha.daemon.kill_worker()

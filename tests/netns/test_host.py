@@ -91,7 +91,8 @@ def test_an_owner_in_want_never_shares_its_role(make, what):
         pytest.skip(NO_GATE)
     since = boottime()
     with cluster.want(what, "alpha"):
-        cluster.command("w1", "pause", "alpha", "--timeout", "1s")  # something to write down
+        # Something to write down.
+        cluster.command("w1", "drain", "--keep-roles", "alpha", "--timeout", "1s")
         cluster.pass_time(WANT_S)
     cluster.wait_for(lambda: cluster.command("w1", "resume", "alpha")[0] == 0, "it is well", 60)
     cluster.wait_all_agree()

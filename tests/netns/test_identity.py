@@ -19,7 +19,7 @@ def take_over_settings(cluster, *names):
     for name in names:
         daemon = cluster.members[name].daemon
         _, old = daemon.wait_both()
-        cluster.must(name, "reload", "--binary")
+        cluster.must(name, "reload")
         daemon.wait_both(other_than=[old])
         cluster.wait_for(lambda n=name: cluster.status(n), f"{name} answers")
 
@@ -44,7 +44,7 @@ def test_keys_are_changed_one_member_after_the_other(make, calm):
                          "beta is refused")
         assert "beta" not in cluster.status("alpha").heard()
 
-    code, out, err = cluster.command("beta", "reload", "--binary")
+    code, out, err = cluster.command("beta", "reload")
     assert code != 0 and "key" in out + err, "a file without its key is refused"
     directory = cluster.members["beta"].directory
     (directory / "node.key.new").rename(directory / "node.key")

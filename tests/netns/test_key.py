@@ -22,7 +22,7 @@ def copy_and_reload(cluster, *names):
     text = (cluster.members["alpha"].directory / "failoverd.ini").read_text()
     for name in names:
         (cluster.members[name].directory / "failoverd.ini").write_text(text)
-        cluster.must(name, "reload", "--binary")
+        cluster.must(name, "reload")
 
 
 def rotate(cluster):

@@ -85,7 +85,7 @@ def failing_restart(scene, **more):
 def test_what_was_repaired_by_hand_after_a_failed_restart_keeps_running(scene, more):
     cluster = failing_restart(scene, **more)
     (scene.place / "up-alpha-data-1").touch()
-    cluster.must("alpha", "maintenance", "web", "--for", "0")
+    cluster.must("alpha", "maintenance", "web", "--end")
     scene.wait("alpha app start 1")
     all_are_healthy(cluster)
     assert scene.events() == ["alpha app start 1"]
@@ -94,6 +94,6 @@ def test_what_was_repaired_by_hand_after_a_failed_restart_keeps_running(scene, m
 def test_what_is_still_down_after_a_failed_restart_is_restarted_in_place(scene):
     cluster = failing_restart(scene)
     scene.let_go("data", "bad")
-    cluster.must("alpha", "maintenance", "web", "--for", "0")
+    cluster.must("alpha", "maintenance", "web", "--end")
     scene.wait("alpha data start 1", "alpha app start 1")
     all_are_healthy(cluster)

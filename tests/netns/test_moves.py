@@ -75,7 +75,7 @@ def test_wait_prints_the_phases_with_milliseconds(quiet):
     (["move", "web", "w1"], "w1"),
     (["stop", "nothing"], "nothing"),
     (["start", "nothing"], "nothing"),
-    (["pause", "nobody"], "nobody"),
+    (["drain", "--keep-roles", "nobody"], "nobody"),
 ])
 def test_unknown_names_are_refused_by_name(quiet, calm, words, explained):
     with calm(quiet, seconds=quiet.promise):
@@ -86,7 +86,7 @@ def test_unknown_names_are_refused_by_name(quiet, calm, words, explained):
 
 def test_a_move_to_a_paused_node_is_refused_before_anything_stops(quiet, calm):
     """Fault 50: a move to a node that may not own."""
-    quiet.must("alpha", "pause", "beta")
+    quiet.must("alpha", "drain", "--keep-roles", "beta")
     with calm(quiet, seconds=quiet.promise):
         code, out, err = quiet.command("alpha", "move", "web", "beta", "--wait")
         assert code == 1
@@ -171,7 +171,7 @@ def test_a_stop_survives_the_restart_of_every_daemon(make):
 
 def test_a_paused_owner_keeps_its_role_but_gets_none_back_until_resumed(quiet, calm):
     with calm(quiet, seconds=quiet.promise):
-        quiet.must("beta", "pause", "alpha")
+        quiet.must("beta", "drain", "--keep-roles", "alpha")
     quiet.must("beta", "move", "web", "--wait")
     quiet.probe("web").wait_owner("beta")
 

@@ -149,7 +149,7 @@ def test_an_edit_of_the_leader_stops_its_followers_first_as_foretold(make, servi
     cluster.roles[0].resources["db"]["environment"] = "A=b"
     cluster.write_configuration()
     assert "role web: restarts app" in cluster.must("alpha", "reload", "--dry-run")
-    cluster.must("alpha", "reload", "--binary")
+    cluster.must("alpha", "reload")
     services.wait(cluster, "-app -db +db +app")
 
 

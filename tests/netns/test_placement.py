@@ -16,7 +16,7 @@ def times_up(cluster, index):
 def test_a_paused_node_keeps_a_role_with_failback(make):
     cluster = boot(make, role("db", A, B, failback="1s"))
 
-    cluster.must(A, "pause", A)
+    cluster.must(A, "drain", "--keep-roles", A)
 
     assert cluster.holds_for(FAILBACK_IS_OVER, lambda: cluster.owner("db", A) == A)
 

@@ -133,7 +133,7 @@ def test_a_drain_that_fails_is_undone(make):
 
 def test_a_drain_that_fails_leaves_an_earlier_pause(make):
     cluster = boot(make, role("web", A, B, C, start=fails_on(B)))
-    cluster.must(A, "pause", A)
+    cluster.must(A, "drain", "--keep-roles", A)
     assert cluster.command(A, "drain", A, B)[0] == 1
     assert paused(cluster) == [A]
 
@@ -206,7 +206,7 @@ def test_a_rehearsal_waits_until_the_old_owner_is_a_standby_again(make, tmp_path
     cluster = boot(make, db)
     cluster.wait_for(lambda: cluster.status(A).is_ready("db", B), "beta is a standby")
 
-    cluster.must(A, "rehearse", "db", "--hold", "2s", "--timeout", "30s")
+    cluster.must(A, "rehearse", "db", "--stay", "2s", "--timeout", "30s")
 
     assert owners(cluster) == {"db": A}
 
@@ -314,7 +314,7 @@ def test_a_roll_runs_no_command_if_a_link_broke_during_the_drain(make, tmp_path)
 def test_two_voters_roll_only_while_their_roles_are_held(make, tmp_path):
     cluster = make(witnesses=0, timing="lan", roles=[role("web", A, B)]).boot()
     assert_roll_refused(cluster, tmp_path, "web: stops: alpha")
-    cluster.must(A, "disarm", "--hold", "--for", "10m")
+    cluster.must(A, "maintenance", "--cluster", "--hold", "--for", "10m")
     roll = Roll(cluster, tmp_path)
     roll.options = ["--dry-run"]
     assert roll.finish() == (0, "beta\nalpha\n")
@@ -332,7 +332,7 @@ def test_a_node_with_a_full_disk_refuses_a_pause_and_stays_a_standby(make, tmp_p
         assert_refused(cluster, "drain", B, naming="beta cannot write its state")
         assert_roll_refused(cluster, tmp_path, "beta cannot write its state")
 
-    code, out, err = cluster.command(A, "pause", B, "--timeout", "5s")
+    code, out, err = cluster.command(A, "drain", "--keep-roles", B, "--timeout", "5s")
 
     assert code == 1 and "beta cannot write its state" in out + err, out + err
     assert paused(cluster) == []
@@ -344,7 +344,7 @@ def test_a_node_with_a_full_disk_refuses_a_pause_and_stays_a_standby(make, tmp_p
 def test_a_displaced_role_moves_while_the_cluster_is_disarmed(make, cause):
     cluster = boot(make, role("db", A, B, priority=1), role("test", B, C, never_with="db"),
                    role("web", B, C, leader="test"))
-    cluster.must(A, "disarm")
+    cluster.must(A, "maintenance", "--cluster")
 
     if cause == "move":
         cluster.must(A, "move", "db", B, "--wait", "--timeout", "10s")
@@ -357,7 +357,7 @@ def test_a_displaced_role_moves_while_the_cluster_is_disarmed(make, cause):
 @pytest.mark.parametrize("order", [(B, A, C), (A, B, C), (C, B, A)], ids="-".join)
 def test_a_role_that_a_reload_displaces_moves_while_the_cluster_is_disarmed(make, order):
     cluster = boot(make, role("db", A, B, priority=1), role("web", A, B))
-    cluster.must(A, "disarm")
+    cluster.must(A, "maintenance", "--cluster")
     cluster.roles[1].settings["never_with"] = "db"
     cluster.write_configuration()
 
@@ -388,7 +388,7 @@ def test_a_drain_that_fails_returns_the_role_that_it_displaced(make):
                          ids=lambda words: words[0])
 def test_a_role_that_fails_on_its_target_returns_while_the_cluster_is_disarmed(make, words):
     cluster = boot(make, role("db", A, B, start=fails_on(B)), role("web", A, B, leader="db"))
-    cluster.must(A, "disarm")
+    cluster.must(A, "maintenance", "--cluster")
 
     code, out, err = cluster.command(A, *words, "--timeout", "8s")
 

@@ -68,7 +68,7 @@ def test_a_role_that_no_node_can_run_any_more_comes_back(cluster):
 
     def drain(member, words):
         if (member, words[2]) == ("beta", "switch"):
-            cluster.must("alpha", "pause", "beta")
+            cluster.must("alpha", "drain", "--keep-roles", "beta")
     cluster.remote.before = drain
     cluster.roles[0].nodes = ["beta"]
     cluster.write_configuration("alpha")
@@ -84,7 +84,7 @@ def test_a_file_that_leaves_a_role_without_a_node_is_refused_before_any_switch(m
     cluster = make(timing="lan", roles=[Role("web", VIP, ["alpha"], priority=1),
                                         Role("mail", OTHER)]).boot()
     before = file_of(cluster, "beta")
-    cluster.must("alpha", "pause", "beta")
+    cluster.must("alpha", "drain", "--keep-roles", "beta")
     cluster.roles[1].settings["never_with"] = "web"
     cluster.write_configuration("alpha")
     with Remote(cluster) as remote:

@@ -130,11 +130,11 @@ def test_links_that_work_in_one_direction_are_found(asked):
 def test_what_the_cluster_survives_is_told_before_and_after_a_failure(asked):
     code, out, _ = asked.command("alpha", "quorum")
     assert code == 0 and "quorum survives the loss of any 1\n" in out
-    table = asked.must("alpha", "quorum", "--what-if")
+    table = asked.must("alpha", "what-if")
     assert table.startswith("MEMBER ") and out.endswith(table)
-    asked.must("alpha", "disarm", "--for", "1m")
+    asked.must("alpha", "maintenance", "--cluster", "--for", "1m")
     assert "The cluster is disarmed" in asked.command("alpha", "quorum")[1]
-    asked.must("alpha", "arm")
+    asked.must("alpha", "maintenance", "--cluster", "--end")
     asked.power_off("gamma")
 
     def problems():

@@ -305,7 +305,7 @@ def test_a_standby_of_a_leader_is_ready_for_its_followers(make):
         Role("web", VIP), Role("api", "10.77.0.101/24", **{"with": "web"})]).boot()
     wait_shown(cluster, 0)
     assert standby(cluster, "beta") == standby(cluster, "beta", "api") == (0, "ready")
-    cluster.must("beta", "pause", "beta")
+    cluster.must("beta", "drain", "--keep-roles", "beta")
     assert standby(cluster, "beta", "api")[0] == 1
 
 

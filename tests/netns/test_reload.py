@@ -56,7 +56,7 @@ def web(make_shared):
 
 
 def reload(cluster):
-    text = cluster.must("alpha", "reload", "--binary")
+    text = cluster.must("alpha", "reload")
     cluster.wait_for(lambda: cluster.status("alpha").is_active("web") and
                      all(r["state"] == "up" for r in cluster.status("alpha").json["resources"]),
                      "all is up")
@@ -139,7 +139,7 @@ def test_a_reload_does_not_cut_this_member_off(make):
                        (("witness w1", "witness w2"), "w1 is renamed to w2"),
                        ((witness, ""), "w1: the new file does not have this voter")):
         file.write_text(before.replace(*edit))
-        for words in (["--binary"], ["--dry-run"]):
+        for words in ([], ["--dry-run"]):
             code, _, text = cluster.command("beta", "reload", *words)
             assert code == 1 and says in text and "--force" in text, text
         rows = cluster.command("beta", "check")[1]
@@ -148,11 +148,11 @@ def test_a_reload_does_not_cut_this_member_off(make):
 
     file.write_text(before.replace("name = lab", "name = lab\nport = 7444"))
     since = boottime()
-    cluster.must("beta", "reload", "--binary", "--force")
+    cluster.must("beta", "reload", "--force")
     cluster.wait_log("beta", "its port changes from 7360 to 7444", since)
     cluster.wait_for(lambda: not cluster.status("beta").has_quorum, "nobody is heard any more")
     file.write_text(before)
-    cluster.must("beta", "reload", "--binary")  # the way back cuts nobody off
+    cluster.must("beta", "reload")  # the way back cuts nobody off
     cluster.wait_all_agree()
 
 
@@ -206,7 +206,7 @@ def test_a_name_is_changed_as_the_cookbook_says(make, edit, anew):
             (member.directory / "state").rename(member.directory / "state.before")
             (member.directory / "state").mkdir()
         else:
-            cluster.must(name, "set-voters", *member.options("config", "key", "state-dir"))
+            cluster.must(name, "voters", "set", *member.options("config", "key", "state-dir"))
     cluster.start_all()
     cluster.probe("web").wait_owner(cluster.wait_up("web"))
 

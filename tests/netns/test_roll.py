@@ -164,7 +164,7 @@ def test_no_command_runs_while_another_member_is_gone_or_paused(roll):
     """It may reboot its host, and the cluster would lose two at once: another roll, from another
     host, works on one, or one fails while the next is drained."""
     cluster = roll.cluster
-    cluster.must("beta", "pause", "gamma")
+    cluster.must("beta", "drain", "--keep-roles", "gamma")
     code, text = roll.finish()
     assert code == 1 and "gamma is paused" in text, text
     assert not (roll.directory / "seen").exists()

@@ -121,14 +121,14 @@ def test_a_host_that_cannot_stop_a_failed_resource_reboots_if_that_helps(make, t
     _, told = alpha.host.run(["readlink", "/proc/self/ns/pid"])
     assert "pid:[" in told and os.readlink("/proc/self/ns/pid") not in told
     cluster.boot()
-    cluster.must("w1", "disarm")
+    cluster.must("w1", "maintenance", "--cluster")
     (tmp_path / "hangs-on-alpha").touch()
     cluster.wait_for(lambda: any(line.startswith("web may still run on alpha") for line
                                  in cluster.status("w1").json["problems"]), "w1 reports it", 30)
     cluster.wait_for(lambda: "not rebooting: the cluster is disarmed"
                      in cluster.log("alpha"), "alpha holds still", 30)
-    cluster.must("w1", "pause", "beta")
-    cluster.must("w1", "arm")
+    cluster.must("w1", "drain", "--keep-roles", "beta")
+    cluster.must("w1", "maintenance", "--cluster", "--end")
     cluster.wait_log("alpha", "not rebooting: no other node is ready for the role", timeout=30)
 
     alpha.daemon.is_expected_to_end = True

@@ -17,15 +17,16 @@ def share(make, tmp_path):
 
 def test_disarm_does_not_wait_for_the_witness(share):
     cluster = share.cluster
-    assert "share" not in cluster.must("alpha", "disarm")
+    assert "share" not in cluster.must("alpha", "maintenance", "--cluster")
     assert cluster.status("beta").json["disarmed"] is not None
     share.store.take_away()
     share.wait_health(share.store.MISSED)
-    assert "share" not in cluster.must("alpha", "disarm") + cluster.must("alpha", "arm")
+    assert "share" not in cluster.must("alpha", "maintenance", "--cluster")
+    assert "share" not in cluster.must("alpha", "maintenance", "--cluster", "--end")
 
 
 def test_disarm_refuses_to_hold(share):
-    code, _, err = share.cluster.command("alpha", "disarm", "--hold")
+    code, _, err = share.cluster.command("alpha", "maintenance", "--cluster", "--hold")
     assert code == 1 and "share is a passive witness" in err, err
     assert share.cluster.status("alpha").json["disarmed"] is None
 

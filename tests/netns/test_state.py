@@ -32,7 +32,8 @@ def test_an_owner_that_cannot_write_keeps_its_role_and_says_so(make, calm, break
     cluster = cluster_with_disk(make, "alpha")
     with calm(cluster, seconds=4 * cluster.promise):
         mend = break_disk(cluster, "alpha")
-        code, out, err = cluster.command("beta", "pause", "alpha", "--timeout", "1s")
+        code, out, err = cluster.command("beta", "drain", "--keep-roles", "alpha",
+                                         "--timeout", "1s")
         assert code == 1, "what is not on disk is not acknowledged: " + out + err
         cluster.wait_for(lambda: reason in str(cluster.status("alpha").json["state_error"]),
                          "status says it")

@@ -186,7 +186,7 @@ def test_a_lost_carrier_moves_no_role_in_maintenance_until_that_ends(make, name)
     cluster.wait_log("alpha", "deferred during maintenance: unfit")
     assert cluster.status("alpha").json["roles"][0]["claim"] == "holding"
 
-    cluster.must("alpha", "maintenance", name, "--for", "0")
+    cluster.must("alpha", "maintenance", name, "--end")
     cluster.wait_up("web", "beta")
     cluster.switch.carrier("alpha", True, network=0)
 

@@ -45,7 +45,7 @@ def test_a_new_timing_is_rolled_out_without_a_restart(make, tmp_path, calm, befo
     cluster.write_configuration()
     with calm(cluster, seconds=0):
         for name in ("alpha", "beta", "gamma"):
-            cluster.must(name, "reload", "--binary")
+            cluster.must(name, "reload")
             # A promise and a half of `lan`: whatever cannot be renewed has run out.
             cluster.pass_time(4)
             assert starts(file) == began, file.read_text()

@@ -137,7 +137,7 @@ def test_a_reload_gives_and_takes_the_station_without_a_move(make):
         cluster.roles[0].vip_keys = keys
         cluster.write_configuration()
         for name in cluster.members:
-            cluster.must(name, "reload", "--binary")
+            cluster.must(name, "reload")
         cluster.wait_all_agree()
         prober.wait_owner("alpha")
         assert stations(cluster)["alpha"] == expected

@@ -117,7 +117,7 @@ def test_every_cause_is_told(make, tmp_path):
     tell(cluster, "beta", "api", "it failed on beta: resource job: probe exec")
     show(cluster, "alpha", "api", r"was down for \d+ ms.*: from a failure between two checks")
     capture(cluster, "probe-failure", "api")
-    cluster.must("w1", "pause", "beta")     # else its next attempt may come first
+    cluster.must("w1", "drain", "--keep-roles", "beta")     # else its next attempt may come first
     (tmp_path / "deaf-alpha").touch()
     cluster.wait_log("alpha", "api: no owner for", timeout=60)
     tell(cluster, "alpha", "api", "api is down: it failed on alpha: resource job:")
@@ -367,7 +367,7 @@ def test_the_death_of_what_ran_all_the_time_is_no_failed_start(make, is_up_betwe
         cluster.wait_log("alpha", "resource app: up", since)
     cluster.inside("alpha", ["kill", str(db)])
     cluster.wait_log("alpha", "resource db: up", since)
-    cluster.must("alpha", "maintenance", "app", "--for", "0")
+    cluster.must("alpha", "maintenance", "app", "--end")
     cluster.wait_up("web", "alpha")
 
     text = story(cluster, "web")

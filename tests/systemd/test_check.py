@@ -469,13 +469,13 @@ def test_services_can_be_started_without_root(unit):
     shell = unit.containers["beta"]
     resource = AS_SERVICE + "user = failoverd\n"
     missing = ("MISSING  other permission: other.service: polkit has no rule that lets this user "
-               "start it: install what `failoverd polkit` prints, or set user = root")
-    start = ("setpriv", "--reuid=failoverd", "--regid=failoverd", "--clear-groups", PROGRAM, "unit",
-             "start")
+               "start it: install what `failoverd config polkit` prints, or set user = root")
+    start = ("setpriv", "--reuid=failoverd", "--regid=failoverd", "--clear-groups", PROGRAM,
+             "internal", "unit", "start")
     assert missing in rows(unit, AS_SERVICE + "user = sam\n")
     assert missing in rows(unit, resource)
     assert shell.run(*start, "other.service")[0] == 1
-    rule = shell.must(PROGRAM, "polkit", "--config", FILE)
+    rule = shell.must(PROGRAM, "config", "polkit", "--config", FILE)
     shell.must("tee", "/etc/polkit-1/rules.d/50-failoverd.rules", text=rule)
     try:
         unit.wait_for(lambda: "ok       other permission: polkit has a rule for it"

@@ -282,7 +282,7 @@ def test_a_shutdown_keeps_the_order_of_units_that_a_reload_added_without_root(cl
         for name in cluster.members:
             cluster.containers[name].must("tee", FILE, text=text)
         cluster.containers["alpha"].must("tee", "/etc/polkit-1/rules.d/50-failoverd.rules",
-                                         text=cluster.must("alpha", "polkit"))
+                                         text=cluster.must("alpha", "config", "polkit"))
         for name in cluster.members:
             cluster.must(name, "reload")
         cluster.bring("late", "alpha")

@@ -79,7 +79,7 @@ ACTS = LOOKS | {
 NO_OPERATOR = "only root and the group|permission denied: only root"
 COMMANDS = {
     "give a command": ("/usr/local/sbin/failoverd move web beta", NO_OPERATOR),
-    "pause a node": ("/usr/local/sbin/failoverd pause alpha", NO_OPERATOR),
+    "pause a node": ("/usr/local/sbin/failoverd drain alpha --keep-roles", NO_OPERATOR),
 }
 
 

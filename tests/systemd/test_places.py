@@ -94,15 +94,18 @@ USAGE = 2
 CONFIGURATION = "/etc/failoverd/failoverd.ini"
 #: Typed while the unit is stopped, with a start after each.
 COMMANDS = [("check",), ("status",), ("status", "--json"), ("version",), ("help",),
-            ("set-voters",), ("cleanup", "--expired"), ("cleanup",), ("reload", "--binary"),
-            ("move", "web", "beta"), ("stop", "web"), ("start", "web"), ("pause", "beta"),
-            ("resume", "beta"), ("keygen", "--out", "/var/lib/failoverd/another.key"), ("run",)]
+            ("voters", "set"), ("cleanup", "--expired"), ("cleanup",), ("reload",),
+            ("move", "web", "beta"), ("stop", "web"), ("start", "web"),
+            ("drain", "beta", "--keep-roles"), ("resume", "beta"),
+            ("keygen", "--out", "/var/lib/failoverd/another.key"), ("run",)]
 #: Likewise, with one start after all: they only read, or ask a daemon.
-READERS = ["quorum", "history", "timeline", "why web", "drain beta", "clear web", "explain web",
-           "maintenance web --for 1s", "what-if alpha", "disarm --for 1s", "arm", "restart app",
-           "am-i web", "standby",
-           "polkit", "unit status failoverd", "probe tcp 127.0.0.1:9", "replay",
-           "audit", "dns stop a.example.org 10.0.0.1 --server 127.0.0.1", "complete -- sta",
+READERS = ["quorum", "history", "timeline", "why web", "drain beta", "clear web", "status web",
+           "maintenance web --for 1s", "what-if alpha", "maintenance --cluster --for 1s",
+           "maintenance --cluster --end", "restart app", "am-i web", "standby",
+           "config polkit", "internal unit status failoverd", "internal probe tcp 127.0.0.1:9",
+           "replay",
+           "audit", "internal dns stop a.example.org 10.0.0.1 --server 127.0.0.1",
+           "internal complete -- sta",
            "force-quorum --voters alpha --reason none",
            "import-keepalived /dev/null", "import-wsfc /dev/null", "bundle /root/made/stopped.tar"]
 STAGE = (f"sed 's/sleep infinity/sleep 7777/' {CONFIGURATION} >/root/made/new.ini\n"
@@ -116,16 +119,15 @@ WRITERS = {
     "config push": STAGE + "failoverd config switch $digest",
     "config rollback": STAGE + "failoverd config switch $digest\nfailoverd config rollback",
     "bundle": "failoverd bundle /root/made/running.tar",
-    "witness-init": "install -d -o failoverd-services /srv/failoverd-witness\n"
-                    "failoverd witness-init /srv/failoverd-witness",
-    "rehearse": "failoverd rehearse web --hold 100ms",
+    "witness init": "install -d -o failoverd-services /srv/failoverd-witness\n"
+                    "failoverd witness init /srv/failoverd-witness",
+    "rehearse": "failoverd rehearse web --stay 100ms",
     "roll": "failoverd roll -- true",
 }
 EXCUSED = {
     **dict.fromkeys(["init", "invite", "join"], "test_readme.py types it before the unit starts"),
-    **dict.fromkeys(["install", "uninstall"], "for Windows"),
+    "service": "for Windows",
     "web": "test_readme.py starts it under a unit of its own",
-    "witness-store": "the daemon runs it, and so does witness-init",
 }
 
 
@@ -133,7 +135,8 @@ def test_every_command_is_tried_or_excused():
     listed = subprocess.run([paths.FAILOVERD, "help"], capture_output=True, text=True, check=True)
     tried = {words[0] for words in COMMANDS} | {line.split()[0] for line in READERS}
     tried |= set(re.findall(r"\bfailoverd ([a-z][\w-]*)", "\n".join(WRITERS.values())))
-    assert tried | set(EXCUSED) == set(re.findall(r"^  (\S+)", listed.stdout, re.M))
+    assert tried | set(EXCUSED) == {"help", "version", "internal",
+                                    *re.findall(r"^  (\S+)", listed.stdout, re.M)}
     assert not tried & set(EXCUSED)
 
 

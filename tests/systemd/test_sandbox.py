@@ -231,8 +231,8 @@ def test_mail_reaches_postfix_as_the_manual_says_even_if_that_starts_late(hosts)
     code, rows = hosts.check("alpha", text)
     assert code == 0 and not any(row.startswith("warning  notify") for row in rows)
     with hosts.using(text):
-        assert hosts.command("alpha", "disarm", "--for", "1m")[0] == 0
-        assert hosts.command("alpha", "arm")[0] == 0
+        assert hosts.command("alpha", "maintenance", "--cluster", "--for", "1m")[0] == 0
+        assert hosts.command("alpha", "maintenance", "--cluster", "--end")[0] == 0
         hosts.wait_for(lambda: "notifications: " in str(hosts.status("alpha").json["warnings"]),
                        "the status says that mail fails", PATIENCE)
         # Its package was installed where it found no network.

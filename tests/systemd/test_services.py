@@ -362,7 +362,7 @@ def test_a_unit_that_is_stopped_by_hand_is_not_up_on_any_member(services):
     story = r"slow stayed on alpha, .*slow-unit: stopped by root\n(?s:.*)slow was down for .*\n?$"
     services.wait_for(lambda: re.match(story, services.command("w1", "why", "slow")[1]),
                       lambda: services.command("w1", "why", "slow")[1])
-    services.must("alpha", "maintenance", "slow", "--for", "0")
+    services.must("alpha", "maintenance", "slow", "--end")
 
 
 @pytest.mark.parametrize("is_repaired", [False, True], ids=["down", "repaired"])
@@ -374,7 +374,7 @@ def test_the_end_of_a_maintenance_keeps_the_story_of_a_stop_by_hand(services, is
         "its grace is over")
     if is_repaired:
         services.systemctl("alpha", "start", "plain.service")
-    services.must("alpha", "maintenance", "plain", "--for", "0")
+    services.must("alpha", "maintenance", "plain", "--end")
     services.wait_well()
     story = r"plain .*plain-unit: stopped by .*\n(?s:.*)plain was down for "
     services.wait_for(lambda: re.match(story, services.command("w1", "why", "plain")[1]),

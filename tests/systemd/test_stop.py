@@ -33,7 +33,7 @@ def test_systemctl_stop_hands_over_like_a_move(web):
 
 
 def test_a_stop_with_nobody_to_take_over_releases_and_succeeds(web):
-    web.must("alpha", "pause", "beta")
+    web.must("alpha", "drain", "--keep-roles", "beta")
     try:
         web.systemctl("alpha", "stop", UNIT)
         assert web.show("alpha", "Result") == "success"

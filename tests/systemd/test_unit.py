@@ -80,9 +80,9 @@ def test_only_operators_may_change_things(web):
         code, _, err = web.containers["alpha"].run(
             "setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups", PROGRAM, *words)
         return code, err
-    assert of("olga", "pause", "beta") == (0, "")
+    assert of("olga", "drain", "--keep-roles", "beta") == (0, "")
     assert of("olga", "resume", "beta") == (0, "")
-    code, said = of("sam", "pause", "beta")
+    code, said = of("sam", "drain", "--keep-roles", "beta")
     assert code == 1 and "only root and the group" in said, said
     assert not web.status("alpha").member("beta")["paused"]
 
@@ -93,7 +93,7 @@ def test_the_web_pages_have_a_user_who_can_only_read(web):
               PROGRAM)
     code, _, said = alpha.run(*as_web, "status")
     assert code == 0, said
-    code, _, said = alpha.run(*as_web, "pause", "beta")
+    code, _, said = alpha.run(*as_web, "drain", "--keep-roles", "beta")
     assert code == 1 and "permission denied" in said, said
     assert alpha.run("systemctl", "is-enabled", "failoverd-web")[1].strip() == "disabled"
     alpha.must("systemctl", "start", "failoverd-web")

@@ -34,8 +34,8 @@ unit = DB
 
 
 def main(program, actor):
-    run(program, "install")  # makes the directory
-    run(program, "uninstall")
+    run(program, "service", "install")  # makes the directory
+    run(program, "service", "uninstall")
     for name, needs in (("db", []), ("between", ["depend=", "db"]),
                         ("front", ["depend=", "between"])):
         run("sc", "create", name, "start=", "demand", *needs, "binPath=",

@@ -79,14 +79,14 @@ def kill_worker():
 
 def main(program, actor):
     log = Path(os.environ["WINEPREFIX"]) / "events"
-    run(program, "install")  # makes the directory
-    run(program, "uninstall")
+    run(program, "service", "install")  # makes the directory
+    run(program, "service", "uninstall")
     place = prepare(program, ROLES.format(actor=f"Z:{Path(actor).resolve()}"))
     daemon = start(program, log)
     wait_until(lambda: "good: up" in log.read_text(errors="replace"), log)
     stop(daemon)
     assert not events(log), "without the source, events have no text"
-    run(program, "install")
+    run(program, "service", "install")
     try:
         daemon = start(program, log)
         wait_for({OTHER_ID, UP_ID, RESOURCE_FAILED_ID}, log)
@@ -98,7 +98,7 @@ def main(program, actor):
         start(program, log).wait(PATIENCE_S)
         assert events(log) == {REFUSED_ID}, log.read_text()
     finally:
-        run(program, "uninstall")
+        run(program, "service", "uninstall")
 
 
 if __name__ == "__main__":

@@ -125,8 +125,8 @@ def main(program, actor, directory):
     for example in examples:
         check(["wine", Path(program).resolve()], example, "node")
         check([Path(build).resolve() / "daemon/failoverd"], example, "witness")
-    run(program, "install")  # makes the directory
-    run(program, "uninstall")
+    run(program, "service", "install")  # makes the directory
+    run(program, "service", "uninstall")
     make_files()
     with socket.create_server(("127.0.0.1", 0), backlog=1024) as probed, \
             services_of(examples, Path(actor).resolve()):

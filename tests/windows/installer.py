@@ -90,7 +90,7 @@ def main(setup, actor):
         first_time(setup, path)
         # With a lease that outlasts the start of a program on a busy machine.
         prepare(PROGRAM, ROLE.format(actor=f"Z:{Path(actor).resolve()}"), timing="wan")
-        run(PROGRAM, "start")
+        run(PROGRAM, "service", "start")
         until(lambda: ": healthy" in run(PROGRAM, "status", expected=None))
         upgrade(setup)
     except AssertionError as problem:

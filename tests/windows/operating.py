@@ -75,7 +75,7 @@ def compare(program, windows):
     wait_for(lambda: "2 of 2 voters" in run(program, "quorum", *windows.options("run-dir"),
                                             expected=None), "they hear each other")
     wait_for(checked, "both have checked their hosts, and lack nothing")
-    run(program, "config", "diff", "linux", *windows.options())
+    run(program, "config", "diff", "linux", *windows.options("run-dir"))
 
 
 def change(program, windows, linux):

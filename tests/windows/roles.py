@@ -85,8 +85,8 @@ def main(program, actor, example):
     (DRIVE / "ssis/MsDtsSrvr.ini.xml").write_text("owner")
     (DRIVE / "ssis/standby.xml").write_text("standby")
     (DRIVE / "beats").unlink(missing_ok=True)
-    run(program, "install")  # makes the directory
-    run(program, "uninstall")
+    run(program, "service", "install")  # makes the directory
+    run(program, "service", "uninstall")
     run("sc", "create", "probed", "start=", "demand", "binPath=",
         f"Z:{Path(actor).resolve()} beacon C:/beats 0 C:/hang")
     try:

@@ -109,11 +109,11 @@ def what_others_could_change_is_not_installed(program):
     for taken in (place, place / "run") if os.geteuid() == 0 else ():
         os.chown(taken, OTHER_USER, -1)
         try:
-            assert "belongs to" in run(program, "install", expected=REFUSED)
+            assert "belongs to" in run(program, "service", "install", expected=REFUSED)
         finally:
             os.chown(taken, 0, -1)
     place.chmod(0o777)
-    run(program, "install")
+    run(program, "service", "install")
     assert not place.stat().st_mode & stat.S_IWOTH
 
 
@@ -122,13 +122,13 @@ def an_end_that_nobody_asked_for_is_a_failure(program, place):
     port = int(re.search(r"port = (\d+)", (place / "failoverd.ini").read_text())[1])
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as taken:
         taken.bind(("127.0.0.1", port))
-        run(program, "start", expected=REFUSED)
+        run(program, "service", "start", expected=REFUSED)
     assert exit_code() == SERVICE_SPECIFIC_ERROR
 
 
 def it_keeps_its_account_unless_told_otherwise(program, place):
     def installed(*words):
-        run(program, "install", *words)
+        run(program, "service", "install", *words)
         return run("reg", "query", r"HKLM\System\CurrentControlSet\Services\failoverd")
     other = shutil.copy(place / "failoverd.ini", place / "other.ini")
     found = installed("--user", "LocalService", "--config", r"C:\ProgramData\failoverd\other.ini")
@@ -139,23 +139,23 @@ def it_keeps_its_account_unless_told_otherwise(program, place):
 
 
 def main(program, web=None):
-    assert "failoverd install" in run(program, "start", expected=REFUSED)
+    assert "failoverd service install" in run(program, "service", "start", expected=REFUSED)
     what_others_could_change_is_not_installed(program)
     place = prepare(program)
     try:
         an_end_that_nobody_asked_for_is_a_failure(program, place)
-        run(program, "start")
+        run(program, "service", "start")
         assert "healthy" in run(program, "status")
         assert "alpha of cluster ledger" in (place / "failoverd.log").read_text()
-        assert "it runs" in run(program, "uninstall", expected=REFUSED)
+        assert "it runs" in run(program, "service", "uninstall", expected=REFUSED)
         if web is not None:
             look_at_pages(program, web)
-        run(program, "stop")
+        run(program, "service", "stop")
         assert exit_code() == 0
         it_keeps_its_account_unless_told_otherwise(program, place)
     finally:
-        run(program, "stop")
-        run(program, "uninstall")
+        run(program, "service", "stop")
+        run(program, "service", "uninstall")
     run(program, "status", expected=NOT_RUNNING)
     print("installed, started, asked, stopped and removed")
 

@@ -43,8 +43,8 @@ def main(program):
     (DRIVE / "stop.bat").write_text(STOP, newline="\r\n")
     UP.unlink(missing_ok=True)
     ASKED.unlink(missing_ok=True)
-    run(program, "install")  # makes the directory
-    run(program, "uninstall")
+    run(program, "service", "install")  # makes the directory
+    run(program, "service", "uninstall")
     prepare(program, ROLE, timing="wan")
     daemon = start(program, LOG)
     try:

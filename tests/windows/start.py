@@ -14,7 +14,8 @@ NEEDLESS = {"crypt32", "dbghelp", "gdi32", "ole32", "rsaenh", "shell32", "user32
 
 
 def main(binary):
-    done = subprocess.run(["wine", binary, "unit", "start", "absent"], capture_output=True,
+    done = subprocess.run(["wine", binary, "internal", "unit", "start", "absent"],
+                          capture_output=True,
                           stdin=subprocess.DEVNULL, text=True, errors="replace",
                           env=os.environ | {"WINEDEBUG": "-all,+loaddll"})
     loaded = set(re.findall(r'loaded l".*\\(\w+)\.dll"', done.stderr.lower()))

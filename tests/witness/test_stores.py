@@ -77,7 +77,7 @@ class Node:
             "[witness cloud]", *lines, "user = root", ""]))
 
     def init(self):
-        return self.run("witness-init", "cloud")
+        return self.run("witness", "init", "cloud")
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@
 
 struct world;
 
-/* As `reload --binary`: the next process reads `file`, and one that runs ends for it when its
+/* As `reload`: the next process reads `file`, and one that runs ends for it when its
  * leases outlast that, see daemon/enforce/guard_link.c. The next begins within `plan.change_max`.
  * Its setup.self is the host. */
 void file_replace(struct world *world, uint8_t host, const struct setup *file);

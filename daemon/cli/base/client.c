@@ -403,8 +403,7 @@ enum exit_code client_fetch(const struct options *options, const struct client_q
 	client_close(client);
 	if (code == CODE_OK)
 		return EXIT_DONE;
-	return client_failed(question->command != NULL ? question->command : question->verb,
-	                     &error);
+	return client_failed(options->command->name, &error);
 }
 
 enum exit_code client_status(const struct options *options, cJSON **status)
@@ -422,18 +421,24 @@ enum exit_code client_status(const struct options *options, cJSON **status)
 	return result;
 }
 
+enum exit_code client_request(const struct options *options, const struct client_question *question)
+{
+	cJSON *answer = NULL;
+	enum exit_code result = client_fetch(options, question, &answer);
+
+	if (result == EXIT_DONE)
+		result = client_print(options->command->name, answer);
+	cJSON_Delete(answer);
+	return result;
+}
+
 enum exit_code client_command(const struct options *options, const char *verb, const char *role,
                               const char *node)
 {
 	const struct client_question question = {
 	    .verb = verb, .role = role, .node = node, .limit = options->timeout};
-	cJSON *answer = NULL;
-	enum exit_code result = client_fetch(options, &question, &answer);
 
-	if (result == EXIT_DONE)
-		result = client_print(verb, answer);
-	cJSON_Delete(answer);
-	return result;
+	return client_request(options, &question);
 }
 
 /*

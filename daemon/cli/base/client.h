@@ -8,7 +8,7 @@
 #include <cjson/cJSON.h>
 #include <stdbool.h>
 
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
@@ -31,7 +31,6 @@ struct client_question {
 	bool others_are_off;     /* of force-quorum */
 	const char *document;    /* of ask; NULL: not said */
 	const char *cluster;     /* likewise */
-	const char *command;     /* for messages; NULL: the verb */
 };
 
 /* The limit counts from now on again. */
@@ -55,7 +54,10 @@ enum exit_code client_fetch(const struct options *options, const struct client_q
                             cJSON **answer);
 /* The same for the status document. Waits for a daemon that has just started to hear the others. */
 enum exit_code client_status(const struct options *options, cJSON **status);
-/* One command that is answered once: asks, prints what came of it, returns the exit code. */
+/* Sends a request that has one reply, prints that, and returns the exit code. */
+enum exit_code client_request(const struct options *options,
+                              const struct client_question *question);
+/* The same for a role or a node, with options->timeout. */
 enum exit_code client_command(const struct options *options, const char *verb, const char *role,
                               const char *node);
 

@@ -7,7 +7,7 @@
 
 #include <cjson/cJSON.h>
 
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 #include "proto/base/clock.h"
 
 struct gather_question {

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "config/load.h"
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 #include "proto/wire/auth.h"
 
 struct host {

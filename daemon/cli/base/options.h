@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The options of the command line: one table of names, defaults and help, and their parser. Options
- * and operands may stand in any order; "--" ends the options. Knows no subcommand.
+ * What a command is, and the parser and help for its command line. Each command defines its row
+ * and its own options in its file; the options that many share are here. Options and operands may
+ * come in any order, and "--" ends the options.
  */
 #pragma once
 
 #include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include <stdio.h>
 
 #include "daemon/io/file.h"
 #include "proto/base/clock.h"
@@ -15,148 +15,108 @@
 #include "proto/base/limits.h"
 #include "proto/explain/note.h"
 
-enum option_kind {
-	OPTION_CONFIG,
-	OPTION_KEY,
-	OPTION_STATE_DIR,
-	OPTION_RUN_DIR,
-	OPTION_LOG_LEVEL,
-	OPTION_OUT,
-	OPTION_JSON,
-	OPTION_ALL,
-	OPTION_WATCH,
-	OPTION_WAIT,
-	OPTION_TIMEOUT,
-	OPTION_BINARY,
-	OPTION_EXPIRED,
-	OPTION_DRY_RUN,
-	OPTION_FAILBACK,
-	OPTION_FOR,
-	OPTION_NOTE,
-	OPTION_HOLD,
-	OPTION_HOLDS,
-	OPTION_CONNECT,
-	OPTION_SERVER,
-	OPTION_TTL,
-	OPTION_TSIG_KEY,
-	OPTION_KEYTAB,
-	OPTION_USER,
-	OPTION_FIX_START_TYPE,
-	OPTION_TIMING,
-	OPTION_SINCE,
-	OPTION_AT,
-	OPTION_LISTEN,
-	OPTION_CLUSTER,
-	OPTION_NAME,
-	OPTION_ADDRESS,
-	OPTION_MEMBERS,
-	OPTION_PRESET,
-	OPTION_ROLE,
-	OPTION_VIRTUAL_ADDRESS,
-	OPTION_INTERFACE,
-	OPTION_WITNESS,
-	OPTION_START,
-	OPTION_HTML,
-	OPTION_WITHOUT,
-	OPTION_ABOUT,
-	OPTION_UNTIL,
-	OPTION_STEP,
-	OPTION_SCENARIO,
-	OPTION_FORCE,
-	OPTION_STORE_USER,
-	OPTION_CLUSTERS,
-	OPTION_OF_CLUSTER,
-	OPTION_HOME,
-	OPTION_WHAT_IF,
-	OPTION_JOIN,
-	OPTION_VOTERS,
-	OPTION_REASON,
-	OPTION_OTHERS_ARE_OFF,
-	OPTION_RELOAD,
-	OPTION_NO_WAIT,
-	OPTION_HELP,
+/* Documented in failoverd(8), for all commands alike. */
+enum exit_code {
+	EXIT_DONE = 0,        /* done; status: a quorum is seen and every wanted role is active */
+	EXIT_REFUSED = 1,     /* it failed or was refused; the text says why */
+	EXIT_USAGE = 2,       /* the command line is wrong */
+	EXIT_UNHEALTHY = 3,   /* status: no quorum, or a wanted role is not active */
+	EXIT_NOT_RUNNING = 4, /* the daemon of this host does not answer */
+	EXIT_CONFIG = 5,      /* the configuration or the key cannot be used */
+	EXIT_DEGRADED = 6,    /* status: every role is up, and something needs attention */
 };
-enum { OPTIONS = OPTION_HELP + 1, OPERANDS_MAX = 2 * MEMBERS_MAX };
 
+enum { OPTIONS_MAX = 14, OPERANDS_MAX = 2 * MEMBERS_MAX, SUBCOMMAND_NAME_BYTES = 24 };
+
+/* An option is identified by its address. */
+struct cli_option {
+	const char *name;  /* "--role" */
+	const char *value; /* as help shows it; NULL: a flag */
+	const char *help;
+	const char *fallback;       /* the default, as it would be typed; may be NULL */
+	const char *(*place)(void); /* instead, a default that depends on the system */
+	const char *implied;        /* the value if none follows; NULL: one is required */
+	enum code (*check)(const char *value, struct error *error); /* NULL: any text */
+};
+
+struct options;
+
+struct subcommand {
+	/* In full: "config push". Not a pointer, so that finding `run` maps no page of help texts
+	 * into the daemon, which would lock it. */
+	char name[SUBCOMMAND_NAME_BYTES];
+	const char *operands; /* as usage shows them; NULL: none */
+	int least, most;      /* number of operands */
+	const struct cli_option *options[OPTIONS_MAX];
+	enum exit_code (*run)(const struct options *options);
+	const char *summary;                      /* up to 62 characters */
+	const char *details;                      /* paragraphs, separated by "\n"; may be NULL */
+	bool is_hidden;                           /* only failoverd itself runs it */
+	const struct subcommand *const *children; /* instead of `run`; ends with NULL */
+};
+
+/* A parsed command line. All texts are borrowed from argv, or static. */
 struct options {
-	const char *config;
-	const char *key;
+	const struct subcommand *command;
+	const char *values[OPTIONS_MAX]; /* in the order of command->options; NULL: not given */
+	int operand_count;
+	const char *operands[OPERANDS_MAX];
+	bool help;
+
+	/* The shared options, with their defaults. A command may change them in a copy. */
+	const char *config, *key, *state_dir, *run_dir;
 	char handed_key[FILE_PATH_BYTES]; /* to which `key` may point */
-	const char *state_dir;
-	const char *run_dir;
-	const char *out;
-	enum note_level log_level;
-	const char *log_word; /* the same as it was typed */
 	struct span timeout;
 	bool has_timeout; /* it is not the default */
-	const char *server;
-	struct span ttl;
-	const char *tsig_key;
-	const char *keytab;
-	const char *user; /* of the service; NULL: the administrator */
-	bool fix_start_type;
-	bool json;
-	bool html;
-	bool all;
-	bool watch;
-	bool wait;
-	bool binary;
-	bool expired;
-	bool dry_run;
-	bool failback;
-	bool reload;
-	bool home;
-	bool what_if;
-	bool join;
-	bool others_are_off;
-	bool has_timing;
-	struct span timing;   /* measure it for so long; 0: since the daemon started */
-	struct span duration; /* of a maintenance */
-	const char *note;     /* NULL: none */
-	struct span hold;     /* on each node of a rehearsal */
-	bool holds;           /* the roles, while the cluster is disarmed */
-	const char *connect;  /* NULL: none */
-	const char *moment;   /* of --since or --at, as typed; NULL: none */
-	const char *until;    /* likewise */
-	bool step;
-	bool scenario;
-	bool force;
-	const char *listen;   /* of web */
-	const char *clusters; /* of run; NULL: this host has one */
-	/* Of init and join, the first also of status; NULL: not said. */
-	const char *cluster, *name, *address, *members, *preset;
-	const char *role, *virtual_address, *interface;
-	bool witness;
-	bool start;
-	bool no_wait;
-	const char *without; /* members that are left out, with commas; NULL: none */
-	bool help;
-	/* A key that only the daemon can read will do; then nobody is `self`; no option. */
-	bool may_lack_key;
-	bool may_lack_id;    /* a witness, to which the command gives one; no option */
-	bool only_errors;    /* what was warned of a moment ago is not said again; no option */
-	const char *invited; /* a member that a push skips; NULL: none; no option */
-	int operand_count;
-	const char *operands[OPERANDS_MAX]; /* borrowed from argv */
+	bool json, dry_run, force;
+	const char *without; /* members to leave out, separated by commas; NULL: none */
+
+	/* Not options: how host_open is to read the files. */
+	bool may_lack_key; /* only the daemon needs to read the key; then no member is `self` */
+	bool may_lack_id;  /* a passive witness may lack its id, which the command will assign */
+	bool only_errors;  /* the warnings were printed a moment ago */
 };
 
-/* A set of options has a bit for each. */
-static inline uint64_t option_bit(enum option_kind kind)
-{
-	return UINT64_C(1) << kind;
-}
+extern const struct cli_option option_config, option_key, option_state_dir, option_run_dir,
+    option_timeout, option_json, option_dry_run, option_force, option_without, option_log_level;
 
-/* Fills *options with the defaults, then with the words of argv. `accepts` is a set of bits;
- * --help is always accepted. CODE_INVALID with a sentence. */
-enum code options_parse(int argc, char **argv, uint64_t accepts, struct options *options,
-                        struct error *error);
+#define FILE_OPTIONS   &option_config, &option_key
+#define HOST_OPTIONS   FILE_OPTIONS, &option_state_dir, &option_run_dir
+#define CLIENT_OPTIONS &option_run_dir, &option_timeout
 
-struct option_words {
-	const char *name;  /* "--role" */
-	const char *value; /* as help shows it; NULL: the option takes none */
-	const char *help;
-};
-struct option_words options_words(enum option_kind kind);
+/* --- reading options; one that the command does not take counts as not given */
 
-/* One help line for each option of the set, to stdout. */
-void options_print(uint64_t accepts);
+bool option_is_set(const struct options *options, const struct cli_option *option);
+/* The value, else the default, else NULL. */
+const char *option_text(const struct options *options, const struct cli_option *option);
+/* The same as a duration, for an option that is checked as one; 0 without a default. */
+struct span option_span(const struct options *options, const struct cli_option *option);
+enum note_level options_log_level(const struct options *options);
+
+/* For cli_option.place: the default path of the secret key. */
+const char *options_key_place(void);
+/* For cli_option.check: any duration; one of 0 to 24h; one of 1ms to 24h. */
+enum code option_check_span(const char *value, struct error *error);
+enum code option_check_day(const char *value, struct error *error);
+enum code option_check_limit(const char *value, struct error *error);
+
+/* --- parsing and help */
+
+/* `argv`: the words after the name of the command. Accepts --help, too; without it, checks the
+ * number of operands. CODE_INVALID with a message. */
+enum code options_parse(const struct subcommand *command, int argc, char **argv,
+                        struct options *options, struct error *error);
+/* The index in argv of what would be the command's first operand; argc: there is none. */
+int options_first_operand(const struct subcommand *command, int argc, char **argv);
+/* One entry for each option of the command, to stdout. */
+void options_print(const struct subcommand *command);
+
+/* Parses argv as above, then prints the help or runs the command. */
+enum exit_code subcommand_run(const struct subcommand *command, int argc, char **argv);
+void subcommand_print_help(const struct subcommand *command);
+
+/* Print "failoverd: COMMAND: MESSAGE" on stderr. The first returns EXIT_REFUSED; the second also
+ * refers to the help, and returns EXIT_USAGE. */
+enum exit_code command_fail(const struct options *options, const char *format, ...)
+    __attribute__((format(__printf__, 2, 3)));
+enum exit_code command_misused(const struct options *options, const char *message);

@@ -12,6 +12,7 @@
 #include "config/config.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
+#include "daemon/cli/commands.h"
 #include "proto/base/limits.h"
 
 static const char *text_of(const cJSON *line)
@@ -155,9 +156,9 @@ static enum exit_code compare(const cJSON *found, const char *name)
 	return is_same ? EXIT_DONE : EXIT_REFUSED;
 }
 
-enum exit_code config_diff_member(const struct options *options)
+static enum exit_code run_config_diff(const struct options *options)
 {
-	const char *name = options->operands[1];
+	const char *name = options->operands[0];
 	const struct gather_question question = {"config", "config", name, options->timeout};
 	cJSON *found = NULL;
 	enum exit_code result = gather(options, &question, &found);
@@ -167,3 +168,15 @@ enum exit_code config_diff_member(const struct options *options)
 	cJSON_Delete(found);
 	return result;
 }
+
+const struct subcommand command_config_diff = {
+    .name = "config diff",
+    .operands = "MEMBER",
+    .least = 1,
+    .most = 1,
+    .options = {CLIENT_OPTIONS},
+    .run = run_config_diff,
+    .summary = "compare another member's configuration with this one",
+    .details = "Prints the lines that only MEMBER (+) or only this host (-) has, as the daemons "
+	       "use them. Exit code 0: they mean the same; 1: they differ, or there is no answer.",
+};

@@ -7,13 +7,11 @@
 
 #include <cjson/cJSON.h>
 
+#include "daemon/cli/base/options.h"
 #include "daemon/cli/base/paint.h"
-#include "daemon/cli/commands.h"
 
 /* An array of lines, which the caller frees: the head of each section that differs, and under it
  * the lines that only `ours` ("- ") or only `theirs` ("+ ") has. */
 cJSON *config_diff(const cJSON *ours, const cJSON *theirs);
 /* Prints such an array, or that there is nothing to see in it. */
 void config_diff_print(const cJSON *lines, const struct paint *paint);
-
-enum exit_code config_diff_member(const struct options *options); /* diff MEMBER */

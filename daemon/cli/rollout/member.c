@@ -14,6 +14,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/base/transport.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/versions.h"
 #include "daemon/platform/process.h"
@@ -234,7 +235,7 @@ static void print_changes(struct buffer *changes)
 	buffer_clear(changes);
 }
 
-enum exit_code config_receive(const struct options *options)
+static enum exit_code run_config_receive(const struct options *options)
 {
 	struct versions versions;
 	struct version *version = NULL;
@@ -244,7 +245,7 @@ enum exit_code config_receive(const struct options *options)
 	enum code code = begin(options, &versions, &version, &error);
 
 	if (code == CODE_OK)
-		code = read_input(options->operands[1], version, &error);
+		code = read_input(options->operands[0], version, &error);
 	result = code == CODE_OK ? stage(options, &versions, version, &changes) : fail(&error);
 	if (result == EXIT_DONE) {
 		(void)printf(ANSWER_STAGED "%s\n", version->digest);
@@ -255,7 +256,7 @@ enum exit_code config_receive(const struct options *options)
 	return result;
 }
 
-enum exit_code config_discard(const struct options *options)
+static enum exit_code run_config_discard(const struct options *options)
 {
 	struct versions versions;
 	struct error error;
@@ -287,7 +288,7 @@ static enum code write_output(struct version *version, struct error *error)
 	return CODE_OK;
 }
 
-enum exit_code config_send(const struct options *options)
+static enum exit_code run_config_send(const struct options *options)
 {
 	struct versions versions;
 	struct version *version = calloc(1, sizeof *version);
@@ -331,7 +332,7 @@ static enum exit_code reload(const struct options *options)
 	struct options really = *options;
 
 	really.dry_run = false;
-	return command_reload(&really);
+	return command_reload.run(&really);
 }
 
 /* The files change when the daemon may follow, and change back if it refuses all the same. */
@@ -388,11 +389,11 @@ static enum exit_code switch_to(const struct options *options, const struct vers
 	return result;
 }
 
-enum exit_code config_switch(const struct options *options)
+static enum exit_code run_config_switch(const struct options *options)
 {
-	const char *digest = options->operands[1], *answer = "";
+	const char *digest = options->operands[0], *answer = "";
 	const bool is_back =
-	    options->operand_count > 2 && strcmp(options->operands[2], SWITCH_BACK) == 0;
+	    options->operand_count > 1 && strcmp(options->operands[1], SWITCH_BACK) == 0;
 	struct versions versions;
 	struct version *version = NULL;
 	struct error error;
@@ -467,3 +468,41 @@ enum exit_code config_rollback_here(const struct options *options)
 	free(version);
 	return result;
 }
+
+const struct subcommand command_config_receive = {
+    .name = "config receive",
+    .operands = "DIGEST",
+    .least = 1,
+    .most = 1,
+    .options = {&option_force, HOST_OPTIONS, &option_timeout},
+    .run = run_config_receive,
+    .is_hidden = true,
+    .summary = "check and stage the configuration on standard input",
+};
+
+const struct subcommand command_config_switch = {
+    .name = "config switch",
+    .operands = "DIGEST [back]",
+    .least = 1,
+    .most = 2,
+    .options = {HOST_OPTIONS, &option_timeout},
+    .run = run_config_switch,
+    .is_hidden = true,
+    .summary = "switch to the staged configuration",
+};
+
+const struct subcommand command_config_discard = {
+    .name = "config discard",
+    .options = {HOST_OPTIONS, &option_timeout},
+    .run = run_config_discard,
+    .is_hidden = true,
+    .summary = "remove the staged configuration",
+};
+
+const struct subcommand command_config_send = {
+    .name = "config send",
+    .options = {HOST_OPTIONS, &option_timeout},
+    .run = run_config_send,
+    .is_hidden = true,
+    .summary = "print the configuration with its digest",
+};

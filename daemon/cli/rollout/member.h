@@ -6,7 +6,7 @@
 #pragma once
 
 #include "config/config.h"
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 
 /* CODE_DENIED: the text lists a retired key. One that is no valid configuration passes. */
 enum code config_keys_check(const struct options *options, const char *text, size_t length,
@@ -14,12 +14,6 @@ enum code config_keys_check(const struct options *options, const char *text, siz
 
 /* The same as a rollback, on this host alone. */
 enum exit_code config_rollback_here(const struct options *options);
-
-/* What these run on each member, this host among them. */
-enum exit_code config_receive(const struct options *options); /* receive DIGEST [--force] */
-enum exit_code config_switch(const struct options *options);  /* switch DIGEST [back] */
-enum exit_code config_discard(const struct options *options); /* discard */
-enum exit_code config_send(const struct options *options);    /* send */
 
 #define SWITCH_BACK "back" /* the switch undoes the last one, and so retires no key */
 

@@ -10,7 +10,7 @@
 
 #include "config/config.h"
 #include "daemon/base/buffer.h"
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 #include "daemon/cli/rollout/order.h"
 #include "proto/policy/scheduler.h"
 

@@ -22,7 +22,7 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/base/turns.h"
-#include "daemon/cli/rollout/diff.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/member.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/cli/rollout/target.h"
@@ -33,7 +33,8 @@ enum { ASK_AGAIN_MS = 500 };
 
 struct push {
 	struct target_site site;
-	const char *act; /* "push" or "rollback" */
+	const char *act;     /* "push" or "rollback" */
+	const char *invited; /* a member that has the file already; NULL: none */
 	struct target targets[MEMBERS_MAX];
 	unsigned count;
 };
@@ -49,7 +50,7 @@ static void add_target(struct push *push, const struct member_turn *turn, const 
 	                    .is_known = json_named(json_get(status, "members"), turn->name) != NULL,
 	                    .state = turn->is_left_out ? TARGET_LEFT_OUT : TARGET_UNCHANGED};
 	memcpy(target->name, turn->name, sizeof target->name);
-	if (turns_is_listed(push->site.options->invited, turn->name))
+	if (turns_is_listed(push->invited, turn->name))
 		target->state = TARGET_INSTALLED;
 }
 
@@ -407,7 +408,7 @@ static enum exit_code run(struct push *push, struct config *config, struct versi
 
 /* `path`: the version that all are to have. `members`: a file that says who they are. */
 static enum exit_code bring(const struct options *options, const char *act, const char *path,
-                            const char *members)
+                            const char *members, const char *invited)
 {
 	struct push *push = calloc(1, sizeof *push);
 	struct version *version = calloc(1, sizeof *version);
@@ -415,8 +416,7 @@ static enum exit_code bring(const struct options *options, const char *act, cons
 	struct host *host = NULL;
 	struct error error;
 	enum exit_code result = EXIT_REFUSED;
-	const struct transport transport = {"config", options->operands + 1,
-	                                    options->operand_count - 1};
+	const struct transport transport = {"config", options->operands, options->operand_count};
 
 	source.config = members;
 	source.may_lack_key = true;
@@ -432,6 +432,7 @@ static enum exit_code bring(const struct options *options, const char *act, cons
 		(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
 	else if ((result = host_open(&host, &source)) == EXIT_DONE) {
 		push->act = act;
+		push->invited = invited;
 		push->site =
 		    (struct target_site){.options = options,
 		                         .transport = transport,
@@ -447,19 +448,23 @@ static enum exit_code bring(const struct options *options, const char *act, cons
 	return result;
 }
 
-enum exit_code config_push(const struct options *options)
+enum exit_code config_push(const struct options *options, const char *invited)
 {
-	return bring(options, "push", options->config, options->config);
+	return bring(options, "push", options->config, options->config, invited);
 }
 
-/* rollback [-- COMMAND WORD...] */
-static enum exit_code config_rollback(const struct options *options)
+static enum exit_code run_config_push(const struct options *options)
+{
+	return config_push(options, NULL);
+}
+
+static enum exit_code run_config_rollback(const struct options *options)
 {
 	struct versions versions;
 	struct error error;
 	char running[FILE_PATH_BYTES];
 
-	if (options->operand_count == 1)
+	if (options->operand_count == 0)
 		return config_rollback_here(options);
 	enum code code = versions_name(&versions, options->config, &error);
 	if (code == CODE_OK)
@@ -469,43 +474,11 @@ static enum exit_code config_rollback(const struct options *options)
 		                       ? versions.file
 		                       : versions.previous;
 		/* An edit that cannot even be read can be undone, too. */
-		return bring(options, "rollback", path, source_is_usable(path) ? path : running);
+		return bring(options, "rollback", path, source_is_usable(path) ? path : running,
+		             NULL);
 	}
 	(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
 	return EXIT_REFUSED;
-}
-
-/*
- * `failoverd config`: the table of its acts, and how other commands prepare a push.
- */
-
-static const struct act {
-	const char *name;
-	int least, most; /* operands behind the name */
-	enum exit_code (*run)(const struct options *options);
-} acts[] = {
-    {"diff", 1, 1, config_diff_member},
-    {"push", 1, OPERANDS_MAX, config_push},
-    {"rollback", 0, OPERANDS_MAX, config_rollback},
-    {"receive", 1, 1, config_receive},
-    {"switch", 1, 2, config_switch},
-    {"discard", 0, 0, config_discard},
-    {"send", 0, 0, config_send},
-};
-
-enum exit_code command_config(const struct options *options)
-{
-	const int operands = options->operand_count - 1;
-
-	for (size_t i = 0; i < sizeof acts / sizeof acts[0]; i++)
-		if (strcmp(options->operands[0], acts[i].name) == 0 && operands >= acts[i].least &&
-		    operands <= acts[i].most)
-			return acts[i].run(options);
-	(void)fputs(
-	    "failoverd: config: expected diff MEMBER, push -- COMMAND WORD..., or rollback; "
-	    "see `failoverd help config`\n",
-	    stderr);
-	return EXIT_USAGE;
 }
 
 enum exit_code config_prepare(const struct options *options, const char *verb,
@@ -529,5 +502,27 @@ enum exit_code config_prepare(const struct options *options, const char *verb,
 	}
 	(void)puts("Checking that every member can be reached");
 	trial.dry_run = true;
-	return config_push(&trial);
+	return config_push(&trial, NULL);
 }
+
+const struct subcommand command_config_push = {
+    .name = "config push",
+    .operands = "-- COMMAND WORD...",
+    .least = 1,
+    .most = OPERANDS_MAX,
+    .options = {&option_dry_run, &option_force, &option_without, HOST_OPTIONS, &option_timeout},
+    .run = run_config_push,
+    .summary = "bring the file of this host to all members, or to none",
+    .details = "COMMAND reaches a member, with %m replaced by its name: -- ssh root@%m. All "
+	       "members check the file first, and then switch one after the other.",
+};
+
+const struct subcommand command_config_rollback = {
+    .name = "config rollback",
+    .operands = "[-- COMMAND WORD...]",
+    .most = OPERANDS_MAX,
+    .options = {&option_dry_run, &option_force, &option_without, HOST_OPTIONS, &option_timeout},
+    .run = run_config_rollback,
+    .summary = "return to the previous configuration",
+    .details = "Works like `config push`. Without COMMAND, only this host returns.",
+};

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The acts of `failoverd config` in their files; which one is meant is decided in push.c.
+ * `config push` as a step of other commands.
  */
 #pragma once
 
 #include "config/config.h"
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 
-/* On the host where the operator is. */
-enum exit_code config_push(const struct options *options); /* push -- COMMAND WORD... */
+/* The operands are the command that reaches a member. `invited` already has the file, or is
+ * NULL. */
+enum exit_code config_push(const struct options *options, const char *invited);
 
 /* For a command that is about to edit the file, `config`, and push it: whether that file is in use
  * here, and every member can be reached and accepts it. Changes nothing; prints the reasons. */

@@ -11,6 +11,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/host.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/plan.h"
 #include "daemon/io/file.h"
 #include "daemon/platform/platform.h"
@@ -112,7 +113,7 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 	return result;
 }
 
-enum exit_code command_reload(const struct options *options)
+static enum exit_code run_reload(const struct options *options)
 {
 	struct host *host = NULL;
 	enum exit_code result;
@@ -128,3 +129,13 @@ enum exit_code command_reload(const struct options *options)
 		(void)fputs("failoverd: reload: refused; the daemon continues unchanged\n", stderr);
 	return result;
 }
+
+const struct subcommand command_reload = {
+    .name = "reload",
+    .options = {&option_dry_run, &option_force, HOST_OPTIONS, &option_timeout},
+    .run = run_reload,
+    .summary = "switch to the installed binary and configuration",
+    .details = "Checks the configuration, prints what changes, and lets the installed binary "
+	       "replace the daemon. It keeps its roles, and services keep running. With --dry-run, "
+	       "exit code 0 means that it would be accepted. SIGHUP to the daemon reloads, too.",
+};

@@ -11,7 +11,6 @@
 
 #include "daemon/cli/base/options.h"
 #include "daemon/cli/base/transport.h"
-#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/order.h"
 #include "daemon/cli/rollout/versions.h"
 

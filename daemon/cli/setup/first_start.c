@@ -13,11 +13,21 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/host.h"
+#include "daemon/cli/base/options.h"
 #include "daemon/cli/base/transport.h"
 #include "daemon/cli/rollout/versions.h"
 #include "daemon/platform/files.h"
 #include "daemon/platform/installation.h"
 #include "daemon/platform/platform.h"
+
+const struct cli_option start_option = {.name = "--start",
+                                        .help = "then check this host and start the daemon"};
+const struct cli_option no_wait_option = {.name = "--no-wait",
+                                          .help = "with --start: do not wait for a quorum"};
+const struct cli_option name_option = {
+    .name = "--name", .value = "NAME", .help = "name of this host in the cluster (its host name)"};
+const struct cli_option address_option = {
+    .name = "--address", .value = "ADDRESS,...", .help = "where the other members reach this host"};
 
 enum {
 	POLL_MS = 250,
@@ -230,8 +240,9 @@ enum code first_start_is_possible(const struct options *options, struct error *e
 {
 	const struct platform_places *places = platform_places();
 
-	if (options->start && (strcmp(options->config, places->config) != 0 ||
-	                       strcmp(options->key, places->key) != 0))
+	if (option_is_set(options, &start_option) &&
+	    (strcmp(options->config, places->config) != 0 ||
+	     strcmp(options->key, places->key) != 0))
 		return error_set(error, CODE_INVALID,
 		                 "--start: the service reads %s and %s; omit --config and --key",
 		                 places->config, places->key);
@@ -276,13 +287,13 @@ enum exit_code first_start(const struct options *options, const char *verb, cons
 {
 	const char *const check[] = {"check", NULL};
 
-	if (!options->start) {
+	if (!option_is_set(options, &start_option)) {
 		(void)printf("%s: failoverd check%s%s\n", when, PLATFORM_THEN, PLATFORM_START);
 		return EXIT_DONE;
 	}
 	if (config_run_here(options, options->config, check, NULL, (struct span){0}) == EXIT_DONE &&
 	    start(options, verb)) {
-		if (!options->no_wait)
+		if (!option_is_set(options, &no_wait_option))
 			return first_quorum(options, verb);
 		(void)puts("The daemon runs; `failoverd status` shows the cluster");
 		return EXIT_DONE;

@@ -5,7 +5,12 @@
  */
 #pragma once
 
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
+
+extern const struct cli_option name_option, address_option, start_option, no_wait_option;
+
+#define FIRST_START_OPTIONS                                                                        \
+	&name_option, &address_option, &start_option, &no_wait_option, &option_timeout, FILE_OPTIONS
 
 /*
  * The wait of `init` and `join` for a quorum, after the daemon of this host has started.

@@ -8,9 +8,25 @@
 
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/versions.h"
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"
+
+static const struct cli_option cluster_option = {
+    .name = "--cluster", .value = "NAME", .help = "name of the new cluster"};
+static const struct cli_option members_option = {
+    .name = "--members",
+    .value = "NUMBER",
+    .help = "number of hosts, including this one and witnesses"};
+static const struct cli_option preset_option = {
+    .name = "--preset", .value = "NAME", .help = "timing: lan, fast, ultra or wan (lan)"};
+static const struct cli_option virtual_address_option = {
+    .name = "--virtual-address", .value = "ADDRESS/PREFIX", .help = "address of the first role"};
+static const struct cli_option interface_option = {
+    .name = "--interface", .value = "NAME", .help = "network interface of that address"};
+static const struct cli_option role_option = {
+    .name = "--role", .value = "NAME", .help = "name of the first role (web)"};
 
 struct answers_of_init {
 	char cluster[ANSWER_BYTES], name[ANSWER_BYTES], addresses[ANSWER_BYTES];
@@ -30,17 +46,17 @@ static enum code ask_for_role(const struct options *options, struct answers_of_i
                               struct error *error)
 {
 	char interface[ANSWER_BYTES];
-	enum code code = get(options->virtual_address,
+	enum code code = get(option_text(options, &virtual_address_option),
 	                     "Address that moves between the nodes, such as 10.0.0.100/24, or none",
 	                     "", answer_is_network, answers->virtual_address, error);
 	if (code != CODE_OK || answers->virtual_address[0] == '\0')
 		return code;
 	propose_interface(answers->virtual_address, interface);
-	code = get(options->interface, "Its network interface", interface, answer_is_interface,
-	           answers->interface, error);
+	code = get(option_text(options, &interface_option), "Its network interface", interface,
+	           answer_is_interface, answers->interface, error);
 	if (code == CODE_OK)
-		code = get(options->role, "Name of the role that has it", "web", answer_is_name,
-		           answers->role, error);
+		code = get(option_text(options, &role_option), "Name of the role that has it",
+		           "web", answer_is_name, answers->role, error);
 	return code;
 }
 
@@ -50,20 +66,22 @@ static enum code ask(const struct options *options, struct answers_of_init *answ
 	char name[ANSWER_BYTES], address[ANSWER_BYTES];
 	propose_name(name);
 	propose_address(address);
-	enum code code = get(options->cluster, "Name of the cluster", "cluster", answer_is_name,
-	                     answers->cluster, error);
+	enum code code = get(option_text(options, &cluster_option), "Name of the cluster",
+	                     "cluster", answer_is_name, answers->cluster, error);
 	if (code == CODE_OK)
-		code = get(options->name, "Name of this host", name, answer_is_name, answers->name,
-		           error);
+		code = get(option_text(options, &name_option), "Name of this host", name,
+		           answer_is_name, answers->name, error);
 	if (code == CODE_OK)
-		code = get(options->address, "Address at which the others reach it", address,
-		           answer_is_addresses, answers->addresses, error);
+		code = get(option_text(options, &address_option),
+		           "Address at which the others reach it", address, answer_is_addresses,
+		           answers->addresses, error);
 	if (code == CODE_OK)
-		code = get(options->members, "Number of hosts, witnesses included", "3",
-		           answer_is_members, answers->members, error);
+		code = get(option_text(options, &members_option),
+		           "Number of hosts, witnesses included", "3", answer_is_members,
+		           answers->members, error);
 	if (code == CODE_OK)
-		code = get(options->preset, "Timing: lan, fast, ultra or wan", "lan",
-		           answer_is_timing, answers->timing, error);
+		code = get(option_text(options, &preset_option), "Timing: lan, fast, ultra or wan",
+		           "lan", answer_is_timing, answers->timing, error);
 	return code == CODE_OK ? ask_for_role(options, answers, error) : code;
 }
 
@@ -101,7 +119,7 @@ static enum code prepare(const struct options *options, struct answers_of_init *
 	return CODE_OK;
 }
 
-enum exit_code command_init(const struct options *options)
+static enum exit_code run_init(const struct options *options)
 {
 	struct answers_of_init answers = {0};
 	struct first_file file = {0};
@@ -118,7 +136,7 @@ enum exit_code command_init(const struct options *options)
 	    .address = {.family = file.self.addresses[0].family},
 	    .port = FIRST_PORT,
 	    .count = (uint8_t)(members - 1),
-	    .starts = options->start,
+	    .starts = option_is_set(options, &start_option),
 	    .context = &file,
 	    .compose = compose,
 	    .write = config_file_create,
@@ -127,3 +145,15 @@ enum exit_code command_init(const struct options *options)
 	const enum exit_code result = invitation_run(&invitation);
 	return result == EXIT_DONE ? first_start(options, "init", "Now, on each host") : result;
 }
+
+const struct subcommand command_init = {
+    .name = "init",
+    .options = {&cluster_option, &members_option, &preset_option, &virtual_address_option,
+                &interface_option, &role_option, FIRST_START_OPTIONS},
+    .run = run_init,
+    .summary = "create a cluster on this host, and let the others join",
+    .details = "Asks for what the options leave open, generates the key of this host if there is "
+	       "none, prints a command for each other host, and waits until all have joined. Then "
+	       "all get the configuration; an existing one is never overwritten. With --start, "
+	       "waits for a quorum (60s), and names ports that seem closed.",
+};

@@ -9,7 +9,7 @@
 
 #include "config/address.h"
 #include "daemon/base/buffer.h"
-#include "daemon/cli/commands.h"
+#include "daemon/cli/base/options.h"
 #include "daemon/join/inviter.h"
 #include "proto/base/error.h"
 #include "proto/wire/join.h"

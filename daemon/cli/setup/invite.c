@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "daemon/cli/base/host.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/member.h"
 #include "daemon/cli/rollout/push.h"
 #include "daemon/cli/rollout/versions.h"
@@ -53,23 +54,10 @@ static void print_what_remains(const struct join_guest *guest, bool is_pushed)
 		(void)printf("\nThen on %s:\n\n    %s\n", guest->name, PLATFORM_START);
 }
 
-/* The options of `config push` with the operator's command. */
-static struct options push_options(const struct options *options)
-{
-	struct options push = *options;
-	push.operands[0] = "push";
-	memcpy(push.operands + 1, options->operands,
-	       (size_t)options->operand_count * sizeof *options->operands);
-	push.operand_count++;
-	return push;
-}
-
 static enum exit_code finish(const struct options *options, const struct join_guest *guest)
 {
-	struct options push = push_options(options);
 	const bool pushes = options->operand_count > 0;
-	push.invited = guest->name;
-	if (pushes && config_push(&push) != EXIT_DONE) {
+	if (pushes && config_push(options, guest->name) != EXIT_DONE) {
 		(void)fprintf(stderr,
 		              "failoverd: invite: %s has joined, but members without the new file "
 		              "do not hear it: remove the cause, then `failoverd config push`\n",
@@ -113,15 +101,26 @@ static enum exit_code invite(const struct options *options, struct host *host)
 	return result;
 }
 
-enum exit_code command_invite(const struct options *options)
+static enum exit_code run_invite(const struct options *options)
 {
 	struct host *host = NULL;
-	const struct options push = push_options(options);
 	enum exit_code result = host_open(&host, options);
 	if (result == EXIT_DONE && options->operand_count > 0)
-		result = config_prepare(&push, "invite", &host->config);
+		result = config_prepare(options, "invite", &host->config);
 	if (result == EXIT_DONE)
 		result = invite(options, host);
 	host_close(host);
 	return result;
 }
+
+const struct subcommand command_invite = {
+    .name = "invite",
+    .operands = "[-- COMMAND WORD...]",
+    .most = OPERANDS_MAX,
+    .options = {&option_without, HOST_OPTIONS, &option_timeout},
+    .run = run_invite,
+    .summary = "let another host join this cluster",
+    .details = "Prints a command for that host and waits for it. A node gets no vote; a witness "
+	       "does. Then pushes the file to the other members with COMMAND, as `config push` "
+	       "does: -- ssh root@%m. Without COMMAND, prints what remains to be done.",
+};

@@ -6,11 +6,15 @@
 
 #include "config/value.h"
 #include "daemon/cli/base/prompt.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/versions.h"
 #include "daemon/cli/setup/first_start.h"
 #include "daemon/cli/setup/invitation.h"
 #include "daemon/join/guest.h"
 #include "daemon/platform/process.h"
+
+static const struct cli_option witness_option = {.name = "--witness",
+                                                 .help = "this host only votes"};
 
 struct joining {
 	const struct options *options;
@@ -71,23 +75,27 @@ static enum code prepare(const struct options *options, struct guest_settings *s
 		                 "`failoverd init` prints them",
 		                 JOIN_TOKEN_TEXT_BYTES - 1);
 	if (code == CODE_OK)
-		code = value_name(options->name != NULL ? options->name : name, settings->self.name,
-		                  error);
-	if (code == CODE_OK && options->address != NULL)
-		code = answer_addresses(options->address, &settings->self, error);
+		code = value_name(option_text(options, &name_option) != NULL
+		                      ? option_text(options, &name_option)
+		                      : name,
+		                  settings->self.name, error);
+	if (code == CODE_OK && option_text(options, &address_option) != NULL)
+		code =
+		    answer_addresses(option_text(options, &address_option), &settings->self, error);
 	if (code == CODE_OK)
 		code = own_key(options->key, &settings->self.key, error);
 	return code;
 }
 
-enum exit_code command_join(const struct options *options)
+static enum exit_code run_join(const struct options *options)
 {
 	struct joining joining = {.options = options, .result = EXIT_REFUSED};
 	uv_loop_t loop;
 	struct guest_settings settings = {
 	    .loop = &loop,
 	    .port = FIRST_PORT,
-	    .self.is_witness = options->witness || first_start_is_witness_only(options),
+	    .self.is_witness =
+		option_is_set(options, &witness_option) || first_start_is_witness_only(options),
 	    .hooks = {&joining, accepted, store, ended},
 	};
 	struct error error;
@@ -96,7 +104,7 @@ enum exit_code command_join(const struct options *options)
 	if (code == CODE_OK && uv_loop_init(&loop) != 0)
 		code = error_set(&error, CODE_SYSTEM, "no event loop");
 	if (code == CODE_OK) {
-		if (settings.self.is_witness && !options->witness)
+		if (settings.self.is_witness && !option_is_set(options, &witness_option))
 			(void)puts("This host is installed as a witness, and joins as one");
 		(void)platform_outlive_readers(true);
 		code = guest_open(&joining.guest, &settings, &error);
@@ -109,3 +117,16 @@ enum exit_code command_join(const struct options *options)
 	(void)fprintf(stderr, "failoverd: join: %s\n", error.text);
 	return code == CODE_INVALID ? EXIT_USAGE : EXIT_REFUSED;
 }
+
+const struct subcommand command_join = {
+    .name = "join",
+    .operands = "ADDRESS TOKEN",
+    .least = 2,
+    .most = 2,
+    .options = {&witness_option, FIRST_START_OPTIONS},
+    .run = run_join,
+    .summary = "make this host a member of a cluster",
+    .details = "`failoverd init` or `failoverd invite` on another host prints this command. "
+	       "Generates the key of this host if there is none, and fetches the configuration. "
+	       "With --start, waits for a quorum as `init` does.",
+};

@@ -24,6 +24,7 @@
 #include "daemon/cli/base/gather.h"
 #include "daemon/cli/base/host.h"
 #include "daemon/cli/base/turns.h"
+#include "daemon/cli/commands.h"
 #include "daemon/cli/rollout/push.h"
 #include "daemon/cli/rollout/versions.h"
 #include "daemon/cli/setup/invitation.h"
@@ -48,7 +49,7 @@ static enum exit_code fail(const struct error *error)
 
 static bool pushes(const struct options *options)
 {
-	return options->operand_count > 1;
+	return options->operand_count > 0;
 }
 
 static bool is_there(const char *path)
@@ -165,7 +166,7 @@ static void print_next(const struct rotation *rotation, const char *what)
 static enum exit_code ensure_known(const struct rotation *rotation, const char *key, bool is_wanted)
 {
 	const struct options *options = rotation->options;
-	const enum exit_code result = pushes(options) ? config_push(options) : EXIT_DONE;
+	const enum exit_code result = pushes(options) ? config_push(options, NULL) : EXIT_DONE;
 	return result == EXIT_DONE ? ask_all(options, key, is_wanted) : result;
 }
 
@@ -205,7 +206,7 @@ static enum exit_code settle(const struct rotation *rotation, const char *old)
 {
 	struct error error;
 	char both[2 * KEY_TEXT_BYTES + 2];
-	const enum exit_code result = command_reload(rotation->options);
+	const enum exit_code result = command_reload.run(rotation->options);
 	if (result != EXIT_DONE)
 		return result;
 	(void)snprintf(both, sizeof both, "%s, %s", old, rotation->own_key);
@@ -327,13 +328,8 @@ static enum exit_code take_all_steps(const struct options *options)
 	return result == EXIT_DONE ? EXIT_REFUSED : result;
 }
 
-enum exit_code command_key(const struct options *options)
+static enum exit_code run_key_rotate(const struct options *options)
 {
-	if (strcmp(options->operands[0], "rotate") != 0) {
-		(void)fprintf(stderr, "failoverd: key: expected rotate, not %s\n",
-		              options->operands[0]);
-		return EXIT_USAGE;
-	}
 	if (options->key == options->handed_key) {
 		(void)fputs("failoverd: key: the service manager passes the key to the daemon: "
 		            "replace it there, as failoverd.ini(5) says under key\n",
@@ -342,3 +338,15 @@ enum exit_code command_key(const struct options *options)
 	}
 	return pushes(options) ? take_all_steps(options) : take_step(options, &(bool){false});
 }
+
+const struct subcommand command_key_rotate = {
+    .name = "key rotate",
+    .operands = "[-- COMMAND WORD...]",
+    .most = OPERANDS_MAX,
+    .options = {&option_without, HOST_OPTIONS, &option_timeout},
+    .run = run_key_rotate,
+    .summary = "replace the key of this host while the cluster runs",
+    .details = "COMMAND reaches a member, as for `config push`: -- ssh root@%m. After an "
+	       "interruption, run it again. Without COMMAND, takes one of three steps, and prints "
+	       "what to do before the next.",
+};

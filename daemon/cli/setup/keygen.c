@@ -12,8 +12,14 @@
 #include "daemon/platform/process.h"
 #include "daemon/state/keys.h"
 
-enum exit_code command_keygen(const struct options *options)
+static const struct cli_option out_option = {.name = "--out",
+                                             .value = "FILE",
+                                             .help = "file for the new secret key",
+                                             .place = options_key_place};
+
+static enum exit_code run_keygen(const struct options *options)
 {
+	const char *path = option_text(options, &out_option);
 	struct secret_key secret;
 	struct public_key public;
 	char text[KEY_TEXT_BYTES];
@@ -29,9 +35,9 @@ enum exit_code command_keygen(const struct options *options)
 	platform_no_core_dumps();
 	(void)sodium_mlock(&secret, sizeof secret); /* where allowed */
 	key_make(&secret, &public);
-	code = key_write(options->out, &secret, &error);
+	code = key_write(path, &secret, &error);
 	if (code == CODE_OK)
-		code = platform_secret_share(options->out, &error);
+		code = platform_secret_share(path, &error);
 	(void)sodium_munlock(&secret, sizeof secret); /* wipes it, too */
 	sodium_memzero(&secret, sizeof secret);
 	if (code != CODE_OK) {
@@ -48,6 +54,15 @@ enum exit_code command_keygen(const struct options *options)
 	              "The secret key is in %s and never leaves this host. The line above is the "
 	              "public key:\nadd it to the section of this host, as `key = %s`, in the "
 	              "configuration of every member.\n",
-	              options->out, text);
+	              path, text);
 	return EXIT_DONE;
 }
+
+const struct subcommand command_keygen = {
+    .name = "keygen",
+    .options = {&out_option},
+    .run = run_keygen,
+    .summary = "generate the key pair of this host",
+    .details = "Writes the secret key to a new file that only its owner can read, and prints the "
+	       "public key for the configuration. Never overwrites a file.",
+};

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd polkit`: the rule by which polkit(8) lets resources of type `service` be started and
- * stopped by a user other than root: these users, these units, nothing else. systemd tells polkit
- * the real name of a unit, whatever it was called.
+ * `failoverd config polkit`: the rule by which polkit(8) lets resources of type `service` be
+ * started and stopped by a user other than root: these users, these units, nothing else. systemd
+ * tells polkit the real name of a unit, whatever it was called.
  */
 #include <stdio.h>
 #include <string.h>
 
 #include "daemon/cli/base/host.h"
+#include "daemon/cli/commands.h"
 #include "daemon/platform/service_manager.h"
 
 static const char BEGIN[] = "polkit.addRule(function(action, subject) {\n\tvar allowed = [";
@@ -52,7 +53,7 @@ static unsigned print_units(const struct config *config)
 	return count;
 }
 
-enum exit_code command_polkit(const struct options *options)
+static enum exit_code run_config_polkit(const struct options *options)
 {
 	struct options own = *options;
 	struct host *host;
@@ -69,3 +70,11 @@ enum exit_code command_polkit(const struct options *options)
 	host_close(host);
 	return code;
 }
+
+const struct subcommand command_config_polkit = {
+    .name = "config polkit",
+    .options = {FILE_OPTIONS},
+    .run = run_config_polkit,
+    .summary = "print a polkit rule for services that run without root",
+    .details = "For resources of type service whose user is not root. Exit code 1: there are none.",
+};

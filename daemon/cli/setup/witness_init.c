@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd witness-init`: makes a directory on a share, or what the configuration names, the
+ * `failoverd witness init`: makes a directory on a share, or what the configuration names, the
  * store of a passive witness, and finds out whether it can be one.
  */
 #include <sodium.h>
@@ -17,11 +17,20 @@
 #include "daemon/state/store.h"
 #include "daemon/witness/trial.h"
 
+static const struct cli_option cluster_option = {
+    .name = "--cluster",
+    .value = "NAME",
+    .help = "name of the cluster (that of the configuration)"};
+static const struct cli_option user_option = {
+    .name = "--user",
+    .value = "NAME",
+    .help = "account that accesses the store (failoverd-services)"};
+
 enum { RACES = 20, LEASE_ANSWERS = 4 };
 
 static enum exit_code fail(const char *text)
 {
-	(void)fprintf(stderr, "failoverd: witness-init: %s\n", text);
+	(void)fprintf(stderr, "failoverd: witness init: %s\n", text);
 	return EXIT_REFUSED;
 }
 
@@ -51,7 +60,7 @@ static enum exit_code find_place(const struct options *options, struct plan *pla
 	uint8_t found = NO_MEMBER;
 
 	source.may_lack_key = source.may_lack_id = source.only_errors = true;
-	if (!is_path || options->cluster == NULL)
+	if (!is_path || option_text(options, &cluster_option) == NULL)
 		result = host_open(&plan->host, &source);
 	if (result == EXIT_DONE && plan->host != NULL) {
 		memcpy(config->cluster, plan->host->config.cluster, sizeof config->cluster);
@@ -67,14 +76,16 @@ static enum exit_code find_place(const struct options *options, struct plan *pla
 		return fail(
 		    "the configuration has no such witness without a host; expected its name, "
 		    "or the absolute path of a directory");
-	if (options->cluster != NULL)
-		(void)snprintf(config->cluster, sizeof config->cluster, "%s", options->cluster);
+	if (option_text(options, &cluster_option) != NULL)
+		(void)snprintf(config->cluster, sizeof config->cluster, "%s",
+		               option_text(options, &cluster_option));
 	if (is_path) {
 		member->type = WITNESS_DIRECTORY;
 		(void)snprintf(member->store.path, sizeof member->store.path, "%s", named);
 	}
-	if (options->user != NULL)
-		(void)snprintf(member->user, sizeof member->user, "%s", options->user);
+	if (option_text(options, &user_option) != NULL)
+		(void)snprintf(member->user, sizeof member->user, "%s",
+		               option_text(options, &user_option));
 	config->setup.cluster_id = name_id(config->cluster);
 	config->setup.member_count = 1;
 	account_fill(config);
@@ -94,8 +105,8 @@ static void print_section(const struct options *options, const struct plan *plan
 		(void)printf("\nThe section for failoverd.ini, the same on every node:\n\n"
 		             "[witness share]\ntype = directory\npath = %s\nid   = %s\n",
 		             member->store.path, member->store.id);
-		if (options->user != NULL)
-			(void)printf("user = %s\n", options->user);
+		if (option_text(options, &user_option) != NULL)
+			(void)printf("user = %s\n", option_text(options, &user_option));
 	}
 	(void)printf("\nRun this command on each other node, too: it keeps the identity, and tries "
 	             "the store from there.\n");
@@ -201,7 +212,7 @@ static enum exit_code prepare(const struct options *options, struct plan *plan)
 	return result;
 }
 
-enum exit_code command_witness_init(const struct options *options)
+static enum exit_code run_witness_init(const struct options *options)
 {
 	struct plan *plan = calloc(1, sizeof *plan);
 	enum exit_code result;
@@ -215,3 +226,16 @@ enum exit_code command_witness_init(const struct options *options)
 	free(plan);
 	return result;
 }
+
+const struct subcommand command_witness_init = {
+    .name = "witness init",
+    .operands = "NAME|DIRECTORY",
+    .least = 1,
+    .most = 1,
+    .options = {&cluster_option, &user_option, FILE_OPTIONS},
+    .run = run_witness_init,
+    .summary = "make a directory, an etcd or a bucket a witness",
+    .details = "Gives the store an identity if it has none, tests whether it is safe to use, "
+	       "measures its speed, and prints what the configuration needs. NAME is a witness "
+	       "that is already configured, except for its id. Run it on each node.",
+};

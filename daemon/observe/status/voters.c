@@ -15,7 +15,7 @@ static const struct {
 	const char *word, *text;
 } hindrances[HINDRANCES] = {
     [HINDRANCE_NONE] = {"", ""},
-    [HINDRANCE_OFF] = {"off", "the old set counts, see `failoverd help set-voters`"},
+    [HINDRANCE_OFF] = {"off", "the old set counts, see `failoverd help voters set`"},
     [HINDRANCE_JOINING] = {"joining", "this member is joining"},
     [HINDRANCE_NO_QUORUM] = {"no-quorum", "the members that are reachable are no majority"},
     [HINDRANCE_UNSETTLED] = {"unsettled", "promises from before the last change have to expire"},

@@ -94,8 +94,8 @@ static void take(struct unit_names *found, struct words *words)
 		const unsigned left = words->count - at;
 		if (strcmp(base, "systemctl") == 0)
 			take_systemctl(found, words, at + 1);
-		else if (strcmp(program, COMMAND_SELF) == 0 && left > 3)
-			add(found, words->at[at + 3]);
+		else if (strcmp(program, COMMAND_SELF) == 0 && left > 4)
+			add(found, words->at[at + 4]);
 		else if (is_one_of(base, others) && left > 2 && starts(words->at[at + 2]))
 			add(found, words->at[at + 1]);
 		else if (strncmp(program, INIT_SCRIPTS, sizeof INIT_SCRIPTS - 1) == 0 && left > 1 &&

@@ -169,7 +169,7 @@ static enum code refuse(const struct service_manager *manager, const sd_bus_erro
 	if (manager->api.error_has_name(refusal, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
 		return error_set(error, CODE_DENIED,
 		                 "%s: polkit has no rule that lets this user start it: install "
-		                 "what `failoverd polkit` prints, or set user = root",
+		                 "what `failoverd config polkit` prints, or set user = root",
 		                 manager->unit);
 	if (manager->api.error_has_name(refusal, SD_BUS_ERROR_ACCESS_DENIED))
 		return error_set(error, CODE_DENIED,
@@ -504,7 +504,7 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
 	if (result == -ELOOP)
 		why = "it is ordered after failoverd.service; remove that After=";
 	else if (result == -EACCES)
-		why = "install the rule that `failoverd polkit` prints";
+		why = "install the rule that `failoverd config polkit` prints";
 	/* A trial on the administrator's own connection has no client to refer to. */
 	else if (result < 0 && !(is_trial && manager->sender == NULL && result == -EINVAL))
 		why = refusal.message != NULL ? refusal.message : strerror(-result);

@@ -21,7 +21,7 @@
 #include "daemon/platform/windows/system.h"
 
 /* No word joins two commands in both cmd and Windows PowerShell. */
-const char PLATFORM_START[] = "failoverd install, then failoverd start";
+const char PLATFORM_START[] = "failoverd service install, then failoverd service start";
 const char PLATFORM_THEN[] = ", then ";
 
 enum {
@@ -59,8 +59,9 @@ static enum code ended(struct error *error)
 static enum code failed(DWORD reason, const char *what, struct error *error)
 {
 	if (reason == ERROR_SERVICE_DOES_NOT_EXIST)
-		return error_set(error, CODE_NOT_FOUND,
-		                 "failoverd is not a service of this host: failoverd install");
+		return error_set(
+		    error, CODE_NOT_FOUND,
+		    "failoverd is not a service of this host: failoverd service install");
 	if (reason == ERROR_ACCESS_DENIED)
 		return error_set(error, CODE_DENIED,
 		                 "only administrators may %s: open the console as one", what);
@@ -301,7 +302,7 @@ enum code platform_uninstall(struct error *error)
 	struct service service;
 	enum code code = open_service(&service, DELETE | SERVICE_QUERY_STATUS, what, error);
 	if (code == CODE_OK && state_of(&service) != SERVICE_STOPPED)
-		code = error_set(error, CODE_EXISTS, "it runs: failoverd stop");
+		code = error_set(error, CODE_EXISTS, "it runs: failoverd service stop");
 	else if (code == CODE_OK && !DeleteService(service.service))
 		code = failed(GetLastError(), what, error);
 	if (code == CODE_OK)

@@ -115,13 +115,13 @@ static void look_at_all(const struct search *search)
 	free(all);
 }
 
-/* "failoverd unit start NAME", "sc.exe start NAME", "net.exe start NAME". */
+/* "failoverd internal unit start NAME", "sc.exe start NAME", "net.exe start NAME". */
 static const char *name_in(const struct command *command)
 {
 	static const char *const programs[] = {COMMAND_SELF, "sc.exe", "net.exe"};
 	const char *program = command->words;
 	const char *last = strrchr(program, '\\');
-	const unsigned verb = strcmp(program, COMMAND_SELF) == 0 ? 2 : 1;
+	const unsigned verb = strcmp(program, COMMAND_SELF) == 0 ? 3 : 1;
 	program = last == NULL ? program : last + 1;
 	if (command->word_count < verb + 2 || strcmp(word_of(command, verb), "start") != 0)
 		return NULL;

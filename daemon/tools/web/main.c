@@ -13,11 +13,15 @@
 #include "config/value.h"
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/options.h"
-#include "daemon/cli/commands.h"
 #include "daemon/control/watch.h"
 #include "daemon/platform/platform.h"
 #include "daemon/platform/process.h"
 #include "daemon/tools/web/site.h"
+
+static const struct cli_option listen_option = {.name = "--listen",
+                                                .value = "ADDRESS:PORT",
+                                                .help = "where to serve",
+                                                .fallback = "127.0.0.1:7361"};
 
 enum {
 	CONNECTIONS_MAX = 256,
@@ -217,29 +221,27 @@ static void lose(struct web *web, const struct error *error)
 
 int main(int argc, char **argv)
 {
-	const unsigned accepts = 1U << OPTION_LISTEN | 1U << OPTION_RUN_DIR;
+	const struct subcommand command = {.name = "web",
+	                                   .options = {&listen_option, &option_run_dir}};
 	struct options options;
 	struct web web = {.heard = INSTANT_PAST};
 	struct error error;
 
 	argv = platform_words(&argc, argv);
 	if (platform_open_standard(&error) != CODE_OK ||
-	    options_parse(argc - 1, argv + 1, accepts, &options, &error) != CODE_OK)
+	    options_parse(&command, argc - 1, argv + 1, &options, &error) != CODE_OK)
 		return complain(&error);
 	if (options.help) {
 		(void)printf("usage: failoverd-web [OPTIONS]\n\n");
-		options_print(accepts);
+		options_print(&command);
 		return EXIT_DONE;
 	}
-	if (options.operand_count > 0) {
-		(void)error_set(&error, CODE_INVALID, "unexpected argument: %s",
-		                options.operands[0]);
-		return complain(&error);
-	}
 	if (site_open(&web.site, &error) != CODE_OK ||
-	    server_open(&web.server, options.listen, web.site, &error) != CODE_OK)
+	    server_open(&web.server, option_text(&options, &listen_option), web.site, &error) !=
+	        CODE_OK)
 		return complain(&error);
-	(void)fprintf(stderr, "failoverd-web: listening at http://%s/\n", options.listen);
+	(void)fprintf(stderr, "failoverd-web: listening at http://%s/\n",
+	              option_text(&options, &listen_option));
 	for (;;) {
 		(void)watch_status(options.run_dir, take_status, &web, &error);
 		if (instant_since(platform_now(), web.heard).ns > span_ms(RETURN_MS).ns)

@@ -24,9 +24,19 @@ def test_no_command_prints_usage_and_fails():
 def test_help_lists_every_command_on_stdout(words):
     result = failoverd(*words)
     assert result.code == DONE and not result.err
-    for name in ["run", "keygen", "check", "status", "move", "stop", "start", "pause", "resume",
-                 "clear", "reload", "set-voters", "cleanup", "version", "help"]:
+    for name in ["run", "keygen", "check", "status", "move", "stop", "start", "drain", "resume",
+                 "clear", "reload", "voters set", "cleanup"]:
         assert f"\n  {name}" in result.out
+    assert "`failoverd help COMMAND`" in result.out and "`failoverd version`" in result.out
+
+
+def test_the_list_of_commands_is_short_grouped_and_fits_a_terminal():
+    text = failoverd("help").out
+    assert len(commands()) <= 35 and "internal" not in text
+    assert len(re.findall(r"^\w[\w ]*:$", text, re.M)) == 6
+    for name in [*commands(), "internal"]:
+        text += failoverd("help", name).out
+    assert [line for line in text.splitlines() if len(line) > 80] == []
 
 
 def commands():
@@ -40,12 +50,15 @@ def test_every_command_and_each_of_its_options_is_in_the_manual():
     synopsis, rest = text.split(".Sh DESCRIPTION", 1)
     described = rest.split(".Sh COMMANDS", 1)[1].split(".Sh OPTIONS", 1)[0]
     assert len(commands()) > 10
-    for name in commands():
+    helps = "".join(failoverd("help", name).out
+                    for name in [*commands(), "internal", "version", "help"])
+    for usage in helps.split("usage: failoverd ")[1:]:
+        name = re.match(r"[a-z][a-z-]*( [a-z][a-z-]*)?", usage)[0]
         entry = [part for part in synopsis.split(".Nm\n")
-                 if re.match(r"\.Cm (?:[\w-]+ \| )*" + name + r"\b", part)]
+                 if re.match(r"\.Cm (?:[\w -]+ \| )*" + name + r"( \||\n)", part)]
         assert len(entry) == 1, f"{name} is in SYNOPSIS once"
-        assert re.search(r"^\.It Cm (?:[\w-]+ \| )*" + name + r"\b", described, re.M), name
-        options = set(re.findall(r"^  --([\w-]+)", failoverd("help", name).out, re.M)) - {"help"}
+        assert re.search(r"^\.It Cm (?:[\w -]+ \| )*" + name + r"\b", described, re.M), name
+        options = set(re.findall(r"^  --([\w-]+)", usage, re.M))
         assert options == set(re.findall(r"Fl -([\w-]+)", entry[0])), name
 
 
@@ -57,10 +70,12 @@ def test_help_of_a_command_tells_its_operands_and_options(words):
     assert "--wait" in result.out and "--run-dir DIR" in result.out
 
 
-@pytest.mark.parametrize("words", [["help", "adopt-voters"], ["adopt-voters", "--help"]])
-def test_the_older_name_of_set_voters_still_works(words):
+@pytest.mark.parametrize("words", [["help", "config", "push"], ["config", "push", "--help"],
+                                   ["help", "config"], ["config", "--help"]])
+def test_a_subcommand_has_its_own_help(words):
     result = failoverd(*words)
-    assert result.code == DONE and "usage: failoverd set-voters" in result.out
+    assert result.code == DONE and "usage: failoverd config push [OPTIONS] --" in result.out
+    assert "config receive" not in result.out
 
 
 @pytest.mark.parametrize("words", [["version"], ["--version"], ["-V"]])
@@ -73,8 +88,19 @@ def test_version_names_version_and_protocol(words):
 @pytest.mark.parametrize("words, says", [
     (["dance"], "unknown command dance"),
     (["help", "dance"], "unknown command dance"),
-    (["status", "--jsno"], "unknown option --jsno"),
-    (["status", "--config", "x"], "--config is not valid for this command"),
+    (["stauts"], "unknown command stauts; did you mean `status`?"),
+    (["rollback"], "did you mean `config rollback`?"),
+    (["config", "psuh"], "did you mean `config push`?"),
+    (["service"], "expected install, uninstall, start, stop"),
+    (["stop"], "expected ROLE"),
+    (["version", "now"], "unexpected argument: now"),
+    (["maintenance"], "expected one of ROLE, RESOURCE and --cluster"),
+    (["maintenance", "a", "--cluster"], "expected one of ROLE, RESOURCE and --cluster"),
+    (["maintenance", "a", "--hold"], "--hold needs --cluster"),
+    (["maintenance", "a", "--end", "--for", "1s"], "--end takes neither"),
+    (["drain", "a", "b", "--keep-roles"], "--keep-roles takes neither"),
+    (["status", "--jsno"], "unknown option --jsno (did you mean --json?)"),
+    (["status", "--config", "x"], "unknown option --config"),
     (["status", "extra", "more"], "expected [ROLE|MEMBER]"),
     (["status", "--json=yes"], "--json takes no value"),
     (["move"], "expected ROLE [NODE]"),
@@ -87,8 +113,8 @@ def test_version_names_version_and_protocol(words):
     (["keygen", "--out", ""], "--out needs a FILE"),
     (["check", "--timing", "--jsno"], "unknown option --jsno"),
     (["check", "--json"], "--json needs --all"),
-    (["config", "show", "a"], "expected diff MEMBER, push -- COMMAND WORD..., or rollback"),
-    (["config", "push"], "expected diff MEMBER, push -- COMMAND WORD..."),
+    (["config", "show", "a"], "expected diff, push, rollback, polkit"),
+    (["config", "push"], "expected -- COMMAND WORD..."),
     (["config", "push", "--", "ssh", "root@beta"], "no word of the command has %m"),
     (["config", "rollback", "--", "ssh", "root@beta"], "no word of the command has %m"),
 ])
@@ -101,6 +127,7 @@ def test_options_may_stand_anywhere_and_end_with_two_dashes(tmp_path):
     result = failoverd("move", "--wait", "a", f"--run-dir={tmp_path}", "b", "--timeout", "1s")
     assert result.code == NOT_RUNNING
     assert failoverd("stop", f"--run-dir={tmp_path}", "--", "--odd-role").code == NOT_RUNNING
+    assert failoverd("config", "--run-dir", tmp_path, "diff", "b").code == NOT_RUNNING
 
 
 # --- without a daemon
@@ -108,7 +135,7 @@ def test_options_may_stand_anywhere_and_end_with_two_dashes(tmp_path):
 
 @pytest.mark.parametrize("words", [
     ["status"], ["status", "--json"], ["move", "a"], ["move", "a", "b", "--wait"], ["stop", "a"],
-    ["start", "a"], ["pause", "b"], ["resume", "b"]])
+    ["start", "a"], ["drain", "--keep-roles", "b"], ["resume", "b"]])
 def test_commands_say_that_no_daemon_runs(words, tmp_path):
     result = failoverd(*words, "--run-dir", tmp_path)
     assert result.code == NOT_RUNNING and not result.out

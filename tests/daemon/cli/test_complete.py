@@ -21,7 +21,7 @@ script=$1; shift; words=("$@"); CURRENT=$#; . $script"""
 
 
 def complete(*words, config):
-    done = subprocess.run([FAILOVERD, "complete", "--config", config, "--", *words],
+    done = subprocess.run([FAILOVERD, "internal", "complete", "--config", config, "--", *words],
                           capture_output=True, text=True, check=True)
     return [line.split("\t")[0] for line in done.stdout.splitlines()]
 
@@ -43,6 +43,11 @@ def config(tmp_path):
     (["status", ""], ["web", "mail", "alpha", "w1"]),
     (["what-if", "alpha", "w"], ["w1"]),
     (["move", "--w"], ["--wait"]),
+    (["config", ""], ["diff", "push", "rollback", "polkit"]),
+    (["config", "diff", "w"], ["w1"]),
+    (["config", "push", "--w"], ["--without"]),
+    (["help", "mov"], ["move"]),
+    (["int"], []),
     (["no-such-command", ""], []),
 ])
 def test_words_go_on_as_the_command_expects(config, words, expected):

@@ -140,7 +140,7 @@ def test_a_recorded_greeting_opens_nothing_and_ends_nothing(invite, tmp_path):
 
 
 @pytest.mark.parametrize("words, said", [
-    (["--timing", "soon"], "'soon' is not a timing"),
+    (["--preset", "soon"], "'soon' is not a timing"),
     (["--members", "17"], "Number of hosts"),
     (["--virtual-address", "10.0.0.100"], "Address that moves"),
     (["--name", "a b"], "Name of this host"),
@@ -185,7 +185,7 @@ def shown_words(terminal):
 def test_no_host_writes_a_file_before_a_person_has_confirmed_the_words(tmp_path, of_alpha, of_beta):
     """Else the last host would have joined, and started, before anybody could compare them."""
     alpha, beta = tmp_path / "alpha", tmp_path / "beta"
-    with Terminal(alpha, [BINARY, "init", *files(alpha), *FIRST, "--members", "2", "--timing",
+    with Terminal(alpha, [BINARY, "init", *files(alpha), *FIRST, "--members", "2", "--preset",
                           "lan", "--virtual-address", "10.0.0.100/24", "--interface", "eth0",
                           "--role", "db"]) as first:
         until(lambda: "Waiting" in first.shown(), "it waits")

@@ -73,7 +73,7 @@ def test_the_loss_of_the_witness_is_no_outage_yet_and_has_an_exit_code_of_its_ow
 
 def test_a_role_without_a_standby_is_degraded(cluster):
     cluster.start().owned("alpha")
-    assert cluster.alpha.ask("pause", "beta").returncode == DONE
+    assert cluster.alpha.ask("drain", "--keep-roles", "beta").returncode == DONE
     until(lambda: cluster.alpha.ask("status").returncode == DEGRADED, "alpha says so")
     assert cluster.alpha.status()["risks"] == ["beta is paused",
                                                "web has no standby: no other node can acquire it"]
@@ -99,7 +99,7 @@ def test_a_role_that_follows_is_degraded_only_if_no_other_node_could(cluster):
             until(lambda m=member: m.status()["roles"][0]["nodes"][1]["reason"] == reason
                   and m.ask("status").returncode == code, f"{member.name} says {code}: {reason}")
     all_say(DONE, "follows")
-    assert cluster.alpha.ask("pause", "beta").returncode == DONE
+    assert cluster.alpha.ask("drain", "--keep-roles", "beta").returncode == DONE
     all_say(DEGRADED, "paused")
     assert cluster.alpha.ask("resume", "beta").returncode == DONE
     (cluster.path / "look-beta").unlink()
@@ -148,7 +148,7 @@ def test_an_added_voter_that_does_not_count_yet_is_no_safety(cluster):
           "two voters are no safety either")
     cluster.config.write_text(whole)
     for member in (cluster.alpha, cluster.beta):
-        assert member.command("reload", "--binary", *member.options()).returncode == DONE
+        assert member.command("reload", *member.options()).returncode == DONE
     until(lambda: cluster.alpha.status()["generation"]["hindrance"] == "absent", "alpha says why")
     assert cluster.alpha.ask("status").returncode == DEGRADED
     status = cluster.alpha.status()

@@ -157,7 +157,7 @@ def test_of_two_moves_at_once_each_is_told_what_became_of_it(cluster):
 
 def test_a_pause_survives_a_restart(cluster):
     cluster.start().owned("alpha")
-    assert cluster.alpha.ask("pause", "beta").returncode == DONE
+    assert cluster.alpha.ask("drain", "--keep-roles", "beta").returncode == DONE
     cluster.beta.end()
     cluster.beta.start().ready()
     assert cluster.beta.status()["paused"]
@@ -169,7 +169,7 @@ def test_a_pause_survives_a_restart(cluster):
     (["move", "web", "gamma"], "unknown node gamma; the nodes are alpha, beta"),
     (["move", "web", "w1"], "w1 is a witness, which only votes"),
     (["stop", "wob"], "unknown role wob"),
-    (["pause", "w1"], "w1 is a witness"),
+    (["drain", "--keep-roles", "w1"], "w1 is a witness"),
     (["resume", "nobody"], "unknown node nobody"),
 ])
 def test_unknown_names_are_refused_and_the_known_ones_told(cluster, words, says):
@@ -180,7 +180,7 @@ def test_unknown_names_are_refused_and_the_known_ones_told(cluster, words, says)
 
 def test_a_paused_node_is_refused_as_target_until_it_is_resumed(cluster):
     cluster.start().owned("alpha")
-    assert cluster.alpha.ask("pause", "beta").returncode == DONE
+    assert cluster.alpha.ask("drain", "--keep-roles", "beta").returncode == DONE
     result = cluster.alpha.ask("move", "web", "beta")
     assert result.returncode == REFUSED and "beta is paused" in result.stderr
     result = cluster.alpha.ask("move", "web", "--wait")
@@ -193,14 +193,14 @@ def test_a_role_in_maintenance_stays_where_it_is(cluster):
     cluster.start().owned("alpha")
     result = cluster.beta.ask("maintenance", "web")
     assert result.returncode == REFUSED and "ask its owner, alpha" in result.stderr
-    result = cluster.alpha.ask("maintenance", "web", "--for", "1h", "--note", "new disks")
+    result = cluster.alpha.ask("maintenance", "web", "--for", "1h", "--reason", "new disks")
     assert (result.returncode, result.stdout) == (
         DONE, "failures of web have no consequences for 1h\n")
     assert any("web is in maintenance for another" in w and "new disks" in w
                for w in cluster.alpha.status()["risks"])
-    assert cluster.alpha.ask("maintenance", "web", "--note", "für Müller\x1b").returncode == DONE
+    assert cluster.alpha.ask("maintenance", "web", "--reason", "für Müller\x1b").returncode == DONE
     assert any("für Müller?" in w for w in cluster.alpha.status()["risks"])
-    assert cluster.alpha.ask("maintenance", "web", "--for", "0").returncode == DONE
+    assert cluster.alpha.ask("maintenance", "web", "--end").returncode == DONE
     until(lambda: cluster.alpha.status()["roles"][0]["maintenance_ms"] is None, "it is over")
     assert "ask its owner, alpha" in cluster.beta.ask("maintenance", "app").stderr
     assert "unknown role or resource ap" in cluster.alpha.ask("maintenance", "ap").stderr
@@ -222,7 +222,7 @@ def test_what_would_happen_if_members_failed(cluster):
                              "web: down: beta: it cannot get a majority of the remaining voters\n")
     result = cluster.w1.ask("what-if", "alhpa")
     assert result.returncode == REFUSED and "unknown member alhpa" in result.stderr
-    assert cluster.w1.ask("disarm").returncode == DONE
+    assert cluster.w1.ask("maintenance", "--cluster").returncode == DONE
     result = cluster.w1.ask("what-if", "alpha")
     assert result.returncode == UNHEALTHY and "web: down: the cluster is disarmed" in result.stdout
 
@@ -255,7 +255,7 @@ def test_a_rehearsal_takes_a_role_to_every_node_and_home(cluster):
     cluster.w1.end()
     rehearsed = cluster.w1.start().ready().status()["roles"][0]["rehearsed"]
     assert rehearsed["longest_ms"] >= 1 and rehearsed["seconds_ago"] < 600
-    assert cluster.w1.ask("pause", "beta").returncode == DONE
+    assert cluster.w1.ask("drain", "--keep-roles", "beta").returncode == DONE
     result = cluster.w1.ask("rehearse", "web")
     assert result.returncode == REFUSED and "beta: not ready: paused" in result.stderr
     result = cluster.w1.ask("rehearse", "wob")
@@ -283,7 +283,7 @@ def test_a_role_that_waits_for_a_preferred_node_says_so_and_can_be_started(clust
 
 def test_a_rehearsal_ends_when_somebody_else_moves_the_role(cluster):
     cluster.start().owned("alpha").all_ready()
-    words = [BINARY, "rehearse", "web", "--hold", "3s", "--run-dir", str(cluster.w1.path / "run")]
+    words = [BINARY, "rehearse", "web", "--stay", "3s", "--run-dir", str(cluster.w1.path / "run")]
     with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                           text=True) as rehearsal:
         assert rehearsal.stdout.readline().startswith("alpha -> beta: ")
@@ -296,7 +296,7 @@ def test_a_rehearsal_ends_when_somebody_else_moves_the_role(cluster):
 
 def test_a_disarmed_cluster_leaves_its_roles_where_they_are(cluster):
     cluster.start().owned("alpha")
-    result = cluster.w1.ask("disarm", "--for", "1h", "--note", "new switches")
+    result = cluster.w1.ask("maintenance", "--cluster", "--for", "1h", "--reason", "new switches")
     assert (result.returncode, result.stdout) == (DONE, "no failover for 1h\n"), result
     status = cluster.beta.status()
     assert status["disarmed"]["by"] == "w1" and status["disarmed"]["note"] == "new switches"
@@ -308,17 +308,17 @@ def test_a_disarmed_cluster_leaves_its_roles_where_they_are(cluster):
     assert any("no owner: the cluster is disarmed" in p for p in status["problems"]), status
     text = cluster.beta.ask("status", "web").stdout
     assert "! web is down: it has no owner: the cluster is" in text, text
-    result = cluster.beta.ask("arm")
+    result = cluster.beta.ask("maintenance", "--cluster", "--end")
     assert result.returncode == DONE and "learn of it later: alpha" in result.stdout, result
     cluster.owned("beta")
-    result = cluster.beta.ask("disarm", "--note", "ö" * 28)
+    result = cluster.beta.ask("maintenance", "--cluster", "--reason", "ö" * 28)
     assert result.returncode == REFUSED and "has 56 bytes, and at most 55" in result.stderr
 
 
 def test_people_write_in_their_language_and_steer_no_terminal(cluster):
     cluster.start().owned("alpha")
     note = "Köln: 停電 \x1b[2J\u202e"
-    assert cluster.w1.ask("disarm", "--note", note).returncode == DONE
+    assert cluster.w1.ask("maintenance", "--cluster", "--reason", note).returncode == DONE
     for member in cluster.members:
         until(lambda m=member: m.status()["disarmed"]["note"] == "Köln: 停電 ?[2J???",
               f"{member.name} says it")
@@ -327,7 +327,7 @@ def test_people_write_in_their_language_and_steer_no_terminal(cluster):
 
 def test_a_disarmed_owner_that_keeps_its_roles_gets_no_second_one(cluster):
     cluster.start().owned("alpha")
-    assert cluster.beta.ask("disarm", "--hold").returncode == DONE
+    assert cluster.beta.ask("maintenance", "--cluster", "--hold").returncode == DONE
     assert cluster.alpha.status()["disarmed"]["hold"]
     alone = cluster.alpha
     for other in (cluster.beta, cluster.w1):
@@ -335,7 +335,7 @@ def test_a_disarmed_owner_that_keeps_its_roles_gets_no_second_one(cluster):
     until(lambda: "web: held without a majority" in alone.log, "alpha keeps it")
     assert any("web is held without a majority" in line for line in alone.status()["problems"])
     until(lambda: "beta is unreachable" in alone.log, "beta is missed")
-    result = alone.ask("arm")
+    result = alone.ask("maintenance", "--cluster", "--end")
     assert result.returncode == REFUSED and "refused: beta cannot be" in result.stderr, result
     assert alone.status()["roles"][0]["owner"] == "alpha"
 
@@ -380,7 +380,7 @@ def test_a_stopped_role_stays_stopped_over_a_restart_of_all_until_it_is_started(
 
 def test_a_command_that_nobody_can_answer_times_out(cluster):
     alpha = cluster.alpha.start().ready()
-    result = alpha.ask("pause", "beta", "--timeout", "300ms")
+    result = alpha.ask("drain", "--keep-roles", "beta", "--timeout", "300ms")
     assert result.returncode == REFUSED and "did not answer within 300ms" in result.stderr
 
 

@@ -75,17 +75,18 @@ def test_a_move_home_ends_the_placement(cluster):
         assert (result.returncode, role["owner"], role["placed"]) == (DONE, "alpha", False), result
 
 
-def test_explain_tells_the_standing_of_each_node(cluster):
-    def explains(text):
-        until(lambda: cluster.w1.ask("explain", "web").stdout == text, text)
+def test_status_of_a_role_ranks_each_node(cluster):
+    def explains(*texts):
+        until(lambda: all(text in re.sub(" +", " ", cluster.w1.ask("status", "web").stdout)
+                          for text in texts), texts[-1])
     cluster.start().owned("alpha")
-    explains("alpha: owns it\nbeta: would acquire it next\n")
+    explains(" alpha owner\n beta ready, would acquire it next\n")
     assert cluster.w1.ask("stop", "web").returncode == DONE
-    stopped = "stopped by an operator: no node acquires it until it is started\n"
-    explains(stopped + "alpha: would acquire it next\nbeta: ready, but listed later\n")
-    assert cluster.w1.ask("pause", "alpha").returncode == DONE
-    explains(stopped + "alpha: not ready: paused\nbeta: would acquire it next\n")
-    assert cluster.w1.ask("explain", "wbe").returncode == REFUSED
+    stopped = "; stopped by an operator;"
+    explains(stopped, " alpha ready, would acquire it next\n beta ready, but listed later\n")
+    assert cluster.w1.ask("drain", "--keep-roles", "alpha").returncode == DONE
+    explains(stopped, " alpha not ready: paused\n beta ready, would acquire it next\n")
+    assert cluster.w1.ask("status", "wbe").returncode == REFUSED
 
 
 def test_a_role_that_fails_on_every_node_is_said_to_have_a_shared_cause(cluster):
@@ -112,8 +113,8 @@ def test_a_node_that_keeps_crashing_is_in_quarantine_until_it_is_cleared(cluster
     # A crash does not count if a busy machine costs the others their quorum meanwhile.
     assert any(crash() for _ in range(6))
     assert "beta keeps dropping out: in quarantine for" in cluster.alpha.ask("status").stdout
-    assert re.search(r"^beta: .*; in quarantine for another \d+s$",
-                     cluster.alpha.ask("explain", "web").stdout, re.M)
+    assert re.search(r"^  beta .*; in quarantine for another \d+s$",
+                     cluster.alpha.ask("status", "web").stdout, re.M)
     until(lambda: "beta has dropped out" in cluster.beta.log, "beta knows")
     assert cluster.alpha.ask("clear", "web").returncode == DONE
     until(lambda: "beta is out of quarantine" in cluster.alpha.log, "it is cleared")

@@ -517,7 +517,7 @@ def test_a_guard_that_became_a_program_that_refuses_says_so_and_ends(cluster):
     good = cluster.config.with_name("good.ini")
     good.write_text(cluster.config.read_text())
     cluster.config.write_text("[nonsense]\n")
-    result = alpha.command("reload", "--binary", "--config", good, "--key", alpha.path / "key",
+    result = alpha.command("reload", "--config", good, "--key", alpha.path / "key",
                            "--run-dir", alpha.path / "run", "--timeout", "1s")
     assert result.returncode != DONE
     assert alpha.process.wait(PATIENCE) == CONFIG

@@ -78,7 +78,7 @@ def foreign(alpha):
 def test_set_voters_typed_as_root_leaves_the_daemon_its_state(alpha):
     start(alpha, *DROP)
     stop(alpha)
-    result = as_root(alpha, "set-voters")
+    result = as_root(alpha, "voters", "set")
     assert result.returncode == DONE, result.stderr
     assert foreign(alpha) == []
     start(alpha, *DROP)
@@ -110,7 +110,7 @@ def test_a_daemon_that_root_ran_once_leaves_the_files_to_their_owner(alpha):
 def test_what_root_only_looks_at_stays_as_it_is(alpha):
     start(alpha, *DROP)
     stop(alpha)
-    for words in (["check"], ["status"], ["version"], ["reload", "--binary"]):
+    for words in (["check"], ["status"], ["version"], ["reload"]):
         accepted = alpha.options() if words[0] in ("check", "reload") else []
         alpha.command(*words, *accepted)
     assert foreign(alpha) == []
@@ -251,10 +251,10 @@ def test_root_neither_writes_nor_bundles_through_a_link(alpha, victim, majority,
 @pytest.mark.parametrize("plant", PLANTS)
 @pytest.mark.parametrize("command, name", [
     ("cleanup", "run/lock"), ("cleanup", "run/left.process.app"), ("run", "run/lock"),
-    ("run", "run/memory"), ("set-voters", "state/state")])
+    ("run", "run/memory"), ("voters set", "state/state")])
 def test_root_refuses_a_link_in_place_of_a_file_it_needs(alpha, victim, command, name, plant):
     PLANTS[plant](victim, alpha.path / name)
-    result = as_root(alpha, command)
+    result = as_root(alpha, *command.split())
     reason = "this is no regular file" if plant == "fifo" else "refusing to follow a link"
     assert result.returncode != DONE and f"{name}: {reason}" in result.stderr
 

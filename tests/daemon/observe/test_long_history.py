@@ -25,38 +25,41 @@ Use = collections.namedtuple("Use", "words codes ready ends_at", defaults=((DONE
 USES = [
     Use("status", (DONE, DEGRADED)), Use("status web --json", (DONE, DEGRADED)),
     Use("status beta", (DONE, DEGRADED)), Use("history"), Use("history web --json"),
-    Use("timeline"), Use("timeline web --json"), Use("why web"), Use("explain web"),
+    Use("timeline"), Use("timeline web --json"), Use("why web"), Use("what-if"),
     Use("what-if alpha"), Use("what-if alpha beta", (UNHEALTHY,)), Use("quorum"), Use("am-i web"),
     Use("standby web"),
     Use("check", (DONE, REFUSED)), Use("check --all", (DONE, REFUSED)),
     Use("check --all --html", (DONE, REFUSED)), Use("config diff beta"), Use("replay"),
-    Use("audit"), Use("bundle {new}"), Use("complete -- failoverd move w"), Use("version"),
+    Use("audit"), Use("bundle {new}"), Use("internal complete -- move w"), Use("version"),
     Use("help move"),
     Use("stop web"), Use("start web", ready=False), Use("move web beta --wait"),
-    Use("move web alpha --wait", ready=False), Use("pause beta"), Use("resume beta", ready=False),
+    Use("move web alpha --wait", ready=False), Use("drain beta --keep-roles"),
+    Use("resume beta", ready=False),
     Use("drain beta"), Use("resume beta --failback", ready=False), Use("clear web"),
-    Use("maintenance web"), Use("maintenance web --for 0"), Use("disarm"), Use("arm", ready=False),
-    Use("restart app"), Use("rehearse web --hold 1s"),
+    Use("maintenance web"), Use("maintenance web --end"), Use("maintenance --cluster"),
+    Use("maintenance --cluster --end", ready=False),
+    Use("restart app"), Use("rehearse web --stay 1s"),
     Use("roll --dry-run -- /bin/true"), Use("reload --dry-run"), Use("reload"),
-    Use("keygen --out {new}"), Use("key rotate"), Use("witness-init {new}", (DONE, REFUSED)),
+    Use("keygen --out {new}"), Use("key rotate"), Use("witness init {new}", (DONE, REFUSED)),
     Use(f"import-keepalived {min(IMPORTS.glob('keepalived/*.conf'))}"),
     Use(f"import-wsfc {min(IMPORTS.glob('wsfc/*.json'))}"),
-    Use("probe file /"), Use("witness-store here"),
+    Use("internal probe file /"), Use("internal witness-store here"),
     Use("invite", (-signal.SIGTERM,), ends_at="failoverd join"),
     # What a running member refuses, or this host cannot do.
     Use("run", (REFUSED,)), Use("init --cluster other", (REFUSED,)),
     Use("join 127.0.0.1 token", (REFUSED,)),
     Use("force-quorum --voters alpha --reason test", (REFUSED,)),
-    Use("set-voters", (REFUSED,)), Use("cleanup", (REFUSED,)), Use("polkit", (REFUSED,)),
-    Use("install", (REFUSED,)), Use("uninstall", (REFUSED,)), Use("web", (REFUSED,)),
-    Use("unit status failoverd-none.service", (3, 4)),
-    Use("dns status a.example 127.0.0.9 --server 127.0.0.1:1", (REFUSED,)),
+    Use("voters set", (REFUSED,)), Use("cleanup", (REFUSED,)), Use("config polkit", (REFUSED,)),
+    Use("service install", (REFUSED,)), Use("service uninstall", (REFUSED,)),
+    Use("web", (REFUSED,)),
+    Use("internal unit status failoverd-none.service", (3, 4)),
+    Use("internal dns status a.example 127.0.0.9 --server 127.0.0.1:1", (REFUSED,)),
 ]
 
 
 def type_at(member, words, output, ends_at):
     """The exit code of the command, with those of the member's options that it takes."""
-    known = member.command("help", words[0]).stdout
+    known = member.command("help", *words[:2]).stdout
     given = member.options()
     options = [word for option, value in zip(given[::2], given[1::2])
                if re.search(rf"^ +{option} ", known, re.M) for word in (option, value)]
@@ -93,7 +96,8 @@ def age_cluster(shared):
 
 def test_no_command_is_left_out():
     listed = subprocess.run([BINARY, "help"], capture_output=True, text=True, check=True).stdout
-    assert {use.words.split()[0] for use in USES} == set(re.findall(r"^  (\S+)", listed, re.M))
+    assert {use.words.split()[0] for use in USES} == {
+        "help", "version", "internal", *re.findall(r"^  (\S+)", listed, re.M)}
 
 
 @pytest.mark.parametrize("use", USES, ids=lambda use: use.words.split("/")[0].strip())

@@ -161,7 +161,7 @@ def test_a_server_that_refuses_moves_nothing(cluster, server):
 
 def act(server, word, target, *options, name=NAME):
     options = options or ("--tsig-key", server.key)
-    words = [BINARY, "dns", word, name, target, "--server", server.address, *options]
+    words = [BINARY, "internal", "dns", word, name, target, "--server", server.address, *options]
     return subprocess.run(words, capture_output=True, text=True, check=False, timeout=60)
 
 

@@ -22,13 +22,13 @@ def pid_of_app(member):
 def test_every_member_shows_a_maintenance_and_its_end(cluster):
     cluster.start().owned("alpha")
     for name, note in (("web", "new disks"), ("app", "new binary")):
-        assert cluster.alpha.ask("maintenance", name, "--note", note).returncode == DONE
+        assert cluster.alpha.ask("maintenance", name, "--reason", note).returncode == DONE
         for member in cluster.members:
             until(lambda m=member, n=name, why=note: any(why in line for line in warned(m, n)),
                   f"{member.name} shows the maintenance of {name}")
             shown = role(member) if name == "web" else role(member)["resources"][0]
             assert 1_700_000 < shown["maintenance_ms"] <= 1_801_000
-        assert cluster.alpha.ask("maintenance", name, "--for", "0").returncode == DONE
+        assert cluster.alpha.ask("maintenance", name, "--end").returncode == DONE
         for member in cluster.members:
             until(lambda m=member, n=name: not warned(m, n), f"{member.name} shows its end")
 
@@ -66,7 +66,7 @@ def test_failback_waits_for_a_maintenance_that_outlives_the_worker(cluster):
     left = role(cluster.beta)["maintenance_ms"]
     until(lambda: (role(cluster.beta)["maintenance_ms"] or 0) < left - 3000, "failback is overdue")
     assert role(cluster.beta)["owner"] == "beta" and runs(pid)
-    assert cluster.beta.ask("maintenance", "web", "--for", "0").returncode == DONE
+    assert cluster.beta.ask("maintenance", "web", "--end").returncode == DONE
     cluster.owned("alpha")
 
 
@@ -79,5 +79,5 @@ def test_a_reload_does_not_start_what_was_stopped_for_a_maintenance(cluster):
     for _ in range(2):
         assert cluster.alpha.command("reload", *cluster.alpha.options()).returncode == DONE
         assert warned(cluster.alpha, "web") and pid_of_app(cluster.alpha) is None
-    assert cluster.alpha.ask("maintenance", "web", "--for", "0").returncode == DONE
+    assert cluster.alpha.ask("maintenance", "web", "--end").returncode == DONE
     until(lambda: pid_of_app(cluster.alpha) not in (None, pid), "app is restarted")

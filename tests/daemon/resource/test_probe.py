@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Probes of every kind against servers that behave, and against others: `failoverd probe` is what
-the daemon runs. And what `check` says of probes."""
+"""Probes of every kind against servers that behave, and against others: `failoverd internal probe`
+is what the daemon runs. And what `check` says of probes."""
 import contextlib
 import os
 import pathlib
@@ -38,7 +38,7 @@ def free_port():
 
 
 def probe(*words):
-    result = failoverd("probe", *words)
+    result = failoverd("internal", "probe", *words)
     return result.code, result.out.strip()
 
 
@@ -229,7 +229,7 @@ def test_a_certificate_has_a_name_and_an_end(certificates):
     (["tcp", "localhost"], "'localhost' has no port"),
     (["file", "/x", "newer", "x"], "newer: 'x' is not a duration")])
 def test_words_that_are_no_probe_are_told(words, says):
-    result = failoverd("probe", *words)
+    result = failoverd("internal", "probe", *words)
     assert result.code == USAGE and says in result.text, result.text
 
 

@@ -97,7 +97,7 @@ def test_a_restart_that_fails_says_why_and_maintenance_keeps_the_role(cluster):
         result = cluster.w1.ask("restart", "app")
         assert (result.returncode, result.stdout) == (
             DONE, "app was restarted on alpha, and is up\n"), result
-        assert cluster.alpha.ask("maintenance", scope, "--for", "0").returncode == DONE
+        assert cluster.alpha.ask("maintenance", scope, "--end").returncode == DONE
         until(lambda: not any("maintenance" in line for line in cluster.w1.status()["risks"]),
               "the maintenance is over")
         assert role(cluster.w1)["owner"] == "alpha"

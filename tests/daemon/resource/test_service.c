@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Resources of kind service in a real runner: what only Windows makes use of, but any system can
- * show. Scripts stand in for the acts, and this very program for `failoverd unit await`.
+ * show. Scripts stand in for the acts, and this very program for `failoverd internal unit await`.
  */
 #include "daemon/resource/engine/runner.h"
 
@@ -147,7 +147,7 @@ int main(int count, char **words)
 	    only_so_many_starts_are_prepared_at_a_time,
 	    a_watch_may_go_on_for_as_long_as_it_writes,
 	};
-	if (count == 4 && strcmp(words[2], "await") == 0)
-		return await(words[3]);
+	if (count == 5 && strcmp(words[3], "await") == 0)
+		return await(words[4]);
 	return suite_run(&(struct suite){.name = "service", .seconds = 20}, tests);
 }

@@ -81,7 +81,7 @@ def test_what_is_started_by_hand_in_a_maintenance_is_up_again(cluster, webs, see
     until(lambda: webs["alpha"].get("/role/web")[0] == 200, "it takes the traffic again")
     until(lambda: re.match(r"web stayed on alpha, .*data: (?s:.*)web was down for .*\n$",
                            cluster.w1.ask("why", "web", "--state-dir", state).stdout), "why has it")
-    assert cluster.alpha.ask("maintenance", "data", "--for", "0").returncode == DONE
+    assert cluster.alpha.ask("maintenance", "data", "--end").returncode == DONE
     all_exit(cluster, DONE)
     assert cluster.alpha.status()["resources"][0]["restarts"] == 0
 
@@ -121,7 +121,7 @@ def test_a_maintenance_degrades_every_member(cluster, webs, name):
     assert cluster.alpha.ask("maintenance", name).returncode == DONE
     all_exit(cluster, DEGRADED, f"{name} is in maintenance for another")
     all_measure(webs, series, "1")
-    assert cluster.alpha.ask("maintenance", name, "--for", "0").returncode == DONE
+    assert cluster.alpha.ask("maintenance", name, "--end").returncode == DONE
     all_exit(cluster, DONE)
     all_measure(webs, series, "0")
 
@@ -231,7 +231,7 @@ def test_an_outage_continues_through_the_end_of_a_maintenance(cluster, seen_by, 
     has_failed_for(cluster, 1500)
     if reloads:
         assert reload(cluster.alpha).returncode == DONE
-    assert cluster.alpha.ask("maintenance", "web", "--for", "0").returncode == DONE
+    assert cluster.alpha.ask("maintenance", "web", "--end").returncode == DONE
 
     def is_restarting():
         for member in (cluster.alpha, cluster.w1):

@@ -139,7 +139,7 @@ def test_metrics_tell_when_the_store_of_a_passive_witness_is_gone(cluster):
     text = re.sub(r"\[witness w1\]\n.*\n.*\n", "", cluster.config.read_text())
     text += f"[witness share]\ntype = directory\npath = {share}\n{USER}"
     cluster.config.write_text(text)
-    made = cluster.alpha.command("witness-init", "share", *cluster.alpha.options()[:4])
+    made = cluster.alpha.command("witness", "init", "share", *cluster.alpha.options()[:4])
     cluster.config.write_text(text + re.search(r"^id +=.*\n", made.stdout, re.M)[0])
     cluster.alpha.start()
     web = Web(cluster.alpha)
@@ -194,10 +194,10 @@ def test_the_dashboard_follows_a_move_and_a_takeover(webs, shared, tmp_path):
         page.until(f"{row}.innerText.includes('acquired at epoch 2: ')")
         assert page.value(f"{row}.open && document.activeElement === {row}.firstChild")
         # Text of operators is text, whatever it looks like.
-        assert shared.alpha.ask("disarm", "--note", MARKUP).returncode == DONE
+        assert shared.alpha.ask("maintenance", "--cluster", "--reason", MARKUP).returncode == DONE
         page.until(f"document.body.innerText.includes({json.dumps(MARKUP)})")
         assert page.value("document.images.length") == 0
-        assert shared.alpha.ask("arm").returncode == DONE
+        assert shared.alpha.ask("maintenance", "--cluster", "--end").returncode == DONE
         assert shared.alpha.ask("move", "web", "alpha", "--wait").returncode == DONE
         page.until(f"{row}.innerText.includes('up on alpha')")
         page.press("Enter", 13)

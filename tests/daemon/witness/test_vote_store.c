@@ -137,7 +137,7 @@ START_TEST(a_store_without_identity_stays_empty)
 	bench->store->kind->disown(bench->store);
 	ck_assert_int_eq(store_bench_write(bench, "one"), CODE_NOT_FOUND);
 	ck_assert_int_eq(store_bench_read(bench), CODE_NOT_FOUND);
-	ck_assert_ptr_nonnull(strstr(bench->error.text, "witness-init"));
+	ck_assert_ptr_nonnull(strstr(bench->error.text, "witness init"));
 	store_bench_close(bench);
 }
 END_TEST

@@ -459,9 +459,9 @@ int main(int argc, char **argv)
 	              {a_server_without_votes_is_empty, !is_directory},
 	              {a_new_password_is_used_at_once, witness_fixture_has_password()}},
 	};
-	if (argc != 3 || strcmp(argv[1], "witness-store") != 0)
+	if (argc != 4 || strcmp(argv[2], "witness-store") != 0)
 		return suite_run(&suite, tests);
-	start_slowly(argv[2]);
+	start_slowly(argv[3]);
 	message_serve();
 	return EXIT_SUCCESS;
 }

@@ -71,7 +71,7 @@ def test_a_process_that_dies_with_the_worker_is_started_again_in_place(owned):
 def test_a_new_program_takes_over_without_a_change(owned):
     before = web(owned.alpha)
     worker = owned.alpha.worker
-    told = owned.alpha.command("reload", "--binary", *owned.alpha.options())
+    told = owned.alpha.command("reload", *owned.alpha.options())
     assert told.returncode == 0, told.stderr
     next_worker(owned.alpha, worker)
     assert web(owned.alpha) == before

@@ -113,7 +113,7 @@ class Site:
         mount = f"mkdir -p {path}\nmount {self.kind.mount.format(server=self.address)} {path}"
         self.nodes = {
             "alpha": guests.boot(self.cluster, "alpha",
-                                 f"{mount}\nfailoverd witness-init share $files"),
+                                 f"{mount}\nfailoverd witness init share $files"),
             "beta": guests.boot(self.cluster, "beta", mount)}
         self.nodes["alpha"].wait_line("one succeeds, in 20 of 20 trials", WAIT_S)
         self.wait_both("share votes")

@@ -34,7 +34,7 @@ def long_outages(cluster, since):
 def reinstall(member, program):
     """As a package does: what it installed asks the daemon of the other version."""
     member.install(program)
-    done = subprocess.run([member.binary, "reload", "--binary",
+    done = subprocess.run([member.binary, "reload",
                            *member.options("config", "key", "run-dir")],
                           capture_output=True, text=True)
     assert (done.returncode, done.stderr) == (0, "")
