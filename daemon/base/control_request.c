@@ -1,132 +1,104 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Parsing of a control line: JSON by cJSON, then one table of the members a request may have.
+ * One table of fields drives both the parser and the formatter.
  */
 #include "daemon/base/control_request.h"
 
+#include <assert.h>
 #include <cjson/cJSON.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 
 #include "config/plain.h"
 
-enum {
-	TIMEOUT_DEFAULT_MS = 30000,
-	TIMEOUT_MAX_MS = 24 * 3600 * 1000,
-};
+enum { TIMEOUT_DEFAULT_MS = 30000, TIMEOUT_MAX_MS = 24 * 3600 * 1000 };
 
-/* A string that fits; *out is untouched otherwise. */
-static bool take_string(const cJSON *item, char *out, size_t size)
+enum field_type { FIELD_TEXT, FIELD_PROSE, FIELD_FLAG, FIELD_SPAN };
+
+static const char NAME[] = "a name of at most 31 characters", FLAG[] = "true or false";
+
+static const struct field {
+	const char *key;
+	enum field_type type; /* prose is text from which control characters are removed */
+	size_t offset, bytes;
+	const char *expected;
+} fields[] = {
+    {"verb", FIELD_TEXT, offsetof(struct control_request, verb), REQUEST_VERB_BYTES,
+     "a word of at most 15 characters"},
+    {"role", FIELD_TEXT, offsetof(struct control_request, role), NAME_BYTES, NAME},
+    {"node", FIELD_TEXT, offsetof(struct control_request, node), NAME_BYTES, NAME},
+    {"timeout_ms", FIELD_SPAN, offsetof(struct control_request, limit), 0,
+     "milliseconds, 1 to 86400000"},
+    {"note", FIELD_PROSE, offsetof(struct control_request, note), REQUEST_NOTE_BYTES,
+     "a text of at most 127 bytes"},
+    {"members", FIELD_TEXT, offsetof(struct control_request, members), REQUEST_MEMBERS_BYTES,
+     "names separated by commas, at most 511 characters"},
+    {"reload", FIELD_FLAG, offsetof(struct control_request, reloads), 0, FLAG},
+    {"document", FIELD_TEXT, offsetof(struct control_request, document), NAME_BYTES, NAME},
+    {"hold", FIELD_FLAG, offsetof(struct control_request, holds), 0, FLAG},
+    {"others_are_off", FIELD_FLAG, offsetof(struct control_request, others_are_off), 0, FLAG},
+    {"cluster", FIELD_TEXT, offsetof(struct control_request, cluster), NAME_BYTES, NAME},
+};
+enum { FIELDS = sizeof fields / sizeof fields[0] };
+
+static bool is_valid(const struct field *field, const cJSON *item)
 {
 	const char *text = cJSON_GetStringValue(item);
 
-	if (text == NULL || text[0] == '\0' || strlen(text) >= size)
-		return false;
-	memcpy(out, text, strlen(text) + 1);
-	return true;
+	if (field->type == FIELD_FLAG)
+		return cJSON_IsBool(item);
+	if (field->type == FIELD_SPAN)
+		return cJSON_IsNumber(item) && item->valuedouble >= 1 &&
+		       item->valuedouble <= TIMEOUT_MAX_MS;
+	return text != NULL && text[0] != '\0' && strlen(text) < field->bytes;
 }
 
-static bool take_verb(const cJSON *item, struct control_request *request)
+/* Sets items[i] to the value of fields[i]; of repeated keys the last counts. */
+static enum code check_items(const cJSON *json, const cJSON *items[FIELDS], struct error *error)
 {
-	return take_string(item, request->verb, sizeof request->verb);
-}
+	for (const cJSON *item = json->child; item != NULL; item = item->next) {
+		size_t i = 0;
 
-static bool take_role(const cJSON *item, struct control_request *request)
-{
-	return take_string(item, request->role, sizeof request->role);
-}
-
-static bool take_node(const cJSON *item, struct control_request *request)
-{
-	return take_string(item, request->node, sizeof request->node);
-}
-
-static bool take_reload(const cJSON *item, struct control_request *request)
-{
-	request->reloads = cJSON_IsTrue(item);
-	return cJSON_IsBool(item);
-}
-
-static bool take_note(const cJSON *item, struct control_request *request)
-{
-	if (!take_string(item, request->note, sizeof request->note))
-		return false;
-	plain_make(request->note);
-	return true;
-}
-
-static bool take_members(const cJSON *item, struct control_request *request)
-{
-	return take_string(item, request->members, sizeof request->members);
-}
-
-static bool take_timeout(const cJSON *item, struct control_request *request)
-{
-	if (!cJSON_IsNumber(item) || !(item->valuedouble >= 1) ||
-	    !(item->valuedouble <= TIMEOUT_MAX_MS))
-		return false;
-	request->limit = span_ms((int64_t)item->valuedouble);
-	return true;
-}
-
-static bool take_document(const cJSON *item, struct control_request *request)
-{
-	return take_string(item, request->document, sizeof request->document);
-}
-
-static bool take_hold(const cJSON *item, struct control_request *request)
-{
-	request->holds = cJSON_IsTrue(item);
-	return cJSON_IsBool(item);
-}
-
-static bool take_others_are_off(const cJSON *item, struct control_request *request)
-{
-	request->others_are_off = cJSON_IsTrue(item);
-	return cJSON_IsBool(item);
-}
-
-static bool take_cluster(const cJSON *item, struct control_request *request)
-{
-	return take_string(item, request->cluster, sizeof request->cluster);
-}
-
-static const struct member {
-	const char *name;
-	bool (*take)(const cJSON *item, struct control_request *request);
-	const char *expected;
-} members[] = {
-    {"verb", take_verb, "a word of at most 15 characters"},
-    {"role", take_role, "a name of at most 31 characters"},
-    {"node", take_node, "a name of at most 31 characters"},
-    {"timeout_ms", take_timeout, "milliseconds, 1 to 86400000"},
-    {"note", take_note, "a text of at most 127 bytes"},
-    {"members", take_members, "names separated by commas, at most 511 characters"},
-    {"reload", take_reload, "true or false"},
-    {"document", take_document, "a name of at most 31 characters"},
-    {"hold", take_hold, "true or false"},
-    {"others_are_off", take_others_are_off, "true or false"},
-    {"cluster", take_cluster, "a name of at most 31 characters"},
-};
-enum { MEMBERS = sizeof members / sizeof members[0] };
-
-static enum code take_member(const cJSON *item, struct control_request *request,
-                             struct error *error)
-{
-	for (size_t i = 0; i < MEMBERS; i++) {
-		if (strcmp(members[i].name, item->string) != 0)
-			continue;
-		if (!members[i].take(item, request))
-			return error_set(error, CODE_INVALID, "\"%s\": expected %s",
-			                 members[i].name, members[i].expected);
-		return CODE_OK;
+		while (i < FIELDS && strcmp(fields[i].key, item->string) != 0)
+			i++;
+		if (i == FIELDS)
+			return error_set(error, CODE_INVALID,
+			                 "\"%.32s\" is unknown; expected verb, role, node or "
+			                 "another key of a request",
+			                 item->string);
+		if (!is_valid(&fields[i], item))
+			return error_set(error, CODE_INVALID, "\"%s\": expected %s", fields[i].key,
+			                 fields[i].expected);
+		items[i] = item;
 	}
-	return error_set(
-	    error, CODE_INVALID,
-	    "\"%.32s\" is unknown; expected verb, role, node, timeout_ms, note, members, "
-	    "reload, document, hold, others_are_off, cluster",
-	    item->string);
+	return items[0] != NULL ? CODE_OK : error_set(error, CODE_INVALID, "there is no \"verb\"");
+}
+
+static void store_items(const cJSON *const items[FIELDS], struct control_request *request)
+{
+	size_t used = 0;
+
+	for (size_t i = 0; i < FIELDS; i++) {
+		void *to = (char *)request + fields[i].offset;
+		const cJSON *item = items[i];
+
+		if (fields[i].type == FIELD_FLAG) {
+			*(bool *)to = cJSON_IsTrue(item);
+		} else if (fields[i].type == FIELD_SPAN) {
+			*(struct span *)to =
+			    span_ms(item != NULL ? (int64_t)item->valuedouble : TIMEOUT_DEFAULT_MS);
+		} else {
+			const char *text = item != NULL ? item->valuestring : "";
+			char *copy = request->storage + used;
+
+			used += fields[i].bytes;
+			assert(used <= sizeof request->storage);
+			memcpy(copy, text, strlen(text) + 1);
+			if (fields[i].type == FIELD_PROSE)
+				plain_make(copy);
+			*(const char **)to = copy;
+		}
+	}
 }
 
 static bool is_blank(const char *from, const char *to)
@@ -139,33 +111,50 @@ static bool is_blank(const char *from, const char *to)
 enum code request_parse(const char *line, size_t length, struct control_request *request,
                         struct error *error)
 {
-	struct control_request found = {.limit = span_ms(TIMEOUT_DEFAULT_MS)};
+	const cJSON *items[FIELDS] = {NULL};
 	const char *end = NULL;
-	enum code code = CODE_OK;
-	cJSON *json;
+	enum code code;
 
 	if (memchr(line, '\0', length) != NULL)
 		return error_set(error, CODE_INVALID, "not a line of JSON: it has a zero byte");
-	json = cJSON_ParseWithLengthOpts(line, length, &end, false);
+	cJSON *json = cJSON_ParseWithLengthOpts(line, length, &end, false);
+
 	if (!cJSON_IsObject(json))
 		code = error_set(error, CODE_INVALID, "not a line of JSON; expected an object");
 	else if (!is_blank(end, line + length))
 		code =
 		    error_set(error, CODE_INVALID, "the JSON object is followed by something else");
-	if (code == CODE_OK) {
-		const cJSON *item;
+	else
+		code = check_items(json, items, error);
+	if (code == CODE_OK)
+		store_items(items, request);
+	cJSON_Delete(json);
+	return code;
+}
 
-		cJSON_ArrayForEach(item, json)
-		{
-			code = take_member(item, &found, error);
-			if (code != CODE_OK)
-				break;
+char *request_format(const struct control_request *request)
+{
+	cJSON *json = cJSON_CreateObject();
+
+	for (size_t i = 0; i < FIELDS; i++) {
+		const void *from = (const char *)request + fields[i].offset;
+
+		if (fields[i].type == FIELD_FLAG) {
+			if (*(const bool *)from)
+				(void)cJSON_AddTrueToObject(json, fields[i].key);
+		} else if (fields[i].type == FIELD_SPAN) {
+			const int64_t ns = ((const struct span *)from)->ns;
+
+			if (ns > 0)
+				(void)cJSON_AddNumberToObject(json, fields[i].key,
+				                              (double)(ns / 1000000));
+		} else if (*(const char *const *)from != NULL) {
+			(void)cJSON_AddStringToObject(json, fields[i].key,
+			                              *(const char *const *)from);
 		}
 	}
-	if (code == CODE_OK && found.verb[0] == '\0')
-		code = error_set(error, CODE_INVALID, "there is no \"verb\"");
+	char *line = cJSON_PrintUnformatted(json);
+
 	cJSON_Delete(json);
-	if (code == CODE_OK)
-		*request = found;
-	return code;
+	return line;
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One line from the control socket to a typed request. Knows no verbs and no names of this cluster;
- * what it reads may be anything.
+ * A request on the control socket, for both ends: one line of JSON, such as
+ * {"verb": "move", "role": "ledger", "node": "beta", "timeout_ms": 30000}. A new operand is a field
+ * here and a row in the table of control_request.c.
  */
 #pragma once
 
@@ -16,23 +17,28 @@ enum {
 	REQUEST_VERB_BYTES = 16,
 	REQUEST_NOTE_BYTES = 128,
 	REQUEST_MEMBERS_BYTES = MEMBERS_MAX * NAME_BYTES,
+	REQUEST_STORAGE_BYTES = 1024, /* at least the sum of the limits of all texts */
 };
 
+/* A client leaves absent fields zero. After request_parse an absent text is "", and the others
+ * point into `storage`, so the struct must not be copied. */
 struct control_request {
-	char verb[REQUEST_VERB_BYTES];
-	char role[NAME_BYTES];               /* "": not said */
-	char node[NAME_BYTES];               /* likewise */
-	struct span limit;                   /* for how long the asker waits */
-	char note[REQUEST_NOTE_BYTES];       /* for people */
-	char members[REQUEST_MEMBERS_BYTES]; /* separated by commas */
-	char document[NAME_BYTES];           /* as role and node */
-	bool reloads;                        /* for restart: as its --reload */
-	bool holds;                          /* for disarm: as its --hold */
-	bool others_are_off;                 /* for force-quorum */
-	char cluster[NAME_BYTES];            /* of a witness of many; as role and node */
+	const char *verb; /* the only required field */
+	const char *role, *node;
+	const char *members;  /* separated by commas */
+	struct span limit;    /* how long the client waits, or a maintenance lasts */
+	const char *note;     /* --reason */
+	const char *document; /* of ask and status */
+	const char *cluster;  /* on a witness of many clusters */
+	bool reloads;         /* restart --reload */
+	bool holds;           /* maintenance --hold */
+	bool others_are_off;  /* force-quorum --others-are-off */
+	char storage[REQUEST_STORAGE_BYTES];
 };
 
-/* {"verb": "move", "role": "ledger", "node": "beta", "timeout_ms": 30000}; all but the verb may be
- * missing, and a member of another name or type is refused. CODE_INVALID with a sentence. */
+/* `line` is untrusted. Refuses unknown keys and wrong types with CODE_INVALID, and then leaves
+ * *request unchanged. */
 enum code request_parse(const char *line, size_t length, struct control_request *request,
                         struct error *error);
+/* The line, without its end; the caller frees it with cJSON_free. NULL: out of memory. */
+char *request_format(const struct control_request *request);

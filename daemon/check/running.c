@@ -21,7 +21,7 @@
 /* NULL: the daemon does not answer. */
 static cJSON *ask_daemon(const struct check *check, const char *verb)
 {
-	const struct client_question question = {.verb = verb};
+	const struct control_request question = {.verb = verb};
 	struct client *client = NULL;
 	cJSON *status = NULL;
 	struct error error;
@@ -29,9 +29,9 @@ static cJSON *ask_daemon(const struct check *check, const char *verb)
 	    client_open(&client, check->options->run_dir, check->options->timeout, &error);
 
 	if (code == CODE_OK)
-		code = client_ask(client, &question, &error);
+		code = client_send(client, &question, &error);
 	if (code == CODE_OK)
-		(void)client_next(client, &status, &error);
+		(void)client_receive(client, &status, &error);
 	client_close(client);
 	return status;
 }

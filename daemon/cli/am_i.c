@@ -42,7 +42,7 @@ static void print_answer(const cJSON *role, const char *self)
 /* A line for each change, until the daemon ends or nobody reads. */
 static enum exit_code follow(const struct options *options, const char *self)
 {
-	const struct client_question question = {.verb = "follow", .role = options->operands[0]};
+	const struct control_request request = {.verb = "follow", .role = options->operands[0]};
 	const struct span for_ever = {INT64_MAX / 4};
 	struct client *client = NULL;
 	struct error error;
@@ -50,11 +50,11 @@ static enum exit_code follow(const struct options *options, const char *self)
 	bool was_up = false;
 
 	if (code == CODE_OK)
-		code = client_ask(client, &question, &error);
+		code = client_send(client, &request, &error);
 	while (code == CODE_OK) {
 		cJSON *where = NULL;
 
-		code = client_next(client, &where, &error);
+		code = client_receive(client, &where, &error);
 		if (code == CODE_OK && !(was_up && is_up(where, self)))
 			print_answer(where, self);
 		was_up = is_up(where, self);
@@ -71,8 +71,8 @@ static enum exit_code run_am_i(const struct options *options)
 	const char *name = options->operands[0];
 	char self[NAME_BYTES];
 	cJSON *status = NULL;
-	const struct client_question question = {.verb = "status"};
-	enum exit_code result = client_fetch(options, &question, &status);
+	const struct control_request request = {.verb = "status"};
+	enum exit_code result = client_fetch(options, &request, &status);
 	const cJSON *role = json_named(json_get(status, "roles"), name);
 
 	if (result == EXIT_DONE && role == NULL) {

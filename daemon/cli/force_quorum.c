@@ -77,9 +77,9 @@ static enum exit_code wait_until_open(const struct options *options, double forc
 	}
 }
 
-static struct client_question request_of(const struct options *options, const char *verb)
+static struct control_request request_of(const struct options *options, const char *verb)
 {
-	return (struct client_question){.verb = verb,
+	return (struct control_request){.verb = verb,
 	                                .members = option_text(options, &voters_option),
 	                                .note = option_text(options, &reason_option),
 	                                .others_are_off =
@@ -88,15 +88,15 @@ static struct client_question request_of(const struct options *options, const ch
 
 static enum exit_code force(const struct options *options, const cJSON *plan)
 {
-	const struct client_question question = request_of(options, VERB);
+	const struct control_request request = request_of(options, VERB);
 	cJSON *answer = NULL;
 	enum exit_code result;
 
-	print_plan(plan, question.others_are_off);
+	print_plan(plan, request.others_are_off);
 	(void)fflush(stdout);
 	if (options->dry_run)
 		return EXIT_DONE;
-	if (!json_is(plan, "safe") && !question.others_are_off) {
+	if (!json_is(plan, "safe") && !request.others_are_off) {
 		(void)fprintf(
 		    stderr, "failoverd: %s: refused: switch them off, then say --others-are-off\n",
 		    VERB);
@@ -104,7 +104,7 @@ static enum exit_code force(const struct options *options, const cJSON *plan)
 	}
 	if (!prompt_confirm("Force quorum?"))
 		return EXIT_REFUSED;
-	result = client_fetch(options, &question, &answer);
+	result = client_fetch(options, &request, &answer);
 	if (result == EXIT_DONE)
 		result = client_print(VERB, answer);
 	(void)fflush(stdout);
@@ -116,13 +116,13 @@ static enum exit_code force(const struct options *options, const cJSON *plan)
 
 static enum exit_code run_force_quorum(const struct options *options)
 {
-	const struct client_question question = request_of(options, "plan-force");
+	const struct control_request request = request_of(options, "plan-force");
 	cJSON *plan = NULL;
 	enum exit_code result;
 
-	if (question.members == NULL || question.note == NULL)
+	if (request.members == NULL || request.note == NULL)
 		return command_misused(options, "expected --voters and --reason");
-	result = client_fetch(options, &question, &plan);
+	result = client_fetch(options, &request, &plan);
 	if (result == EXIT_DONE)
 		result = json_is(plan, "ok") ? force(options, plan) : client_print(VERB, plan);
 	cJSON_Delete(plan);

@@ -131,20 +131,20 @@ static enum exit_code refuse_second_owners(const struct options *options)
 	return result;
 }
 
-static enum exit_code ask(const struct options *options, const struct client_question *question,
+static enum exit_code ask(const struct options *options, const struct control_request *request,
                           bool disarmed)
 {
 	enum exit_code result = refuse_second_owners(options);
 
 	if (result == EXIT_DONE)
-		result = client_request(options, question);
+		result = client_request(options, request);
 	return result == EXIT_DONE ? wait_for_others(options, disarmed) : result;
 }
 
 static enum exit_code maintain_cluster(const struct options *options)
 {
-	const struct client_question arm = {.verb = "arm"};
-	const struct client_question disarm = {.verb = "disarm",
+	const struct control_request arm = {.verb = "arm"};
+	const struct control_request disarm = {.verb = "disarm",
 	                                       .limit = option_span(options, &for_option),
 	                                       .note = option_text(options, &reason_option),
 	                                       .holds = option_is_set(options, &hold_option)};
@@ -156,14 +156,14 @@ static enum exit_code maintain_cluster(const struct options *options)
 static enum exit_code maintain_role(const struct options *options)
 {
 	/* Each maintenance replaces the previous one, so the shortest ends it. */
-	const struct client_question question = {.verb = "maintenance",
-	                                         .role = options->operands[0],
-	                                         .limit = option_is_set(options, &end_option)
-	                                                      ? span_ms(1)
-	                                                      : option_span(options, &for_option),
-	                                         .note = option_text(options, &reason_option)};
+	const struct control_request request = {.verb = "maintenance",
+	                                        .role = options->operands[0],
+	                                        .limit = option_is_set(options, &end_option)
+	                                                     ? span_ms(1)
+	                                                     : option_span(options, &for_option),
+	                                        .note = option_text(options, &reason_option)};
 
-	return client_request(options, &question);
+	return client_request(options, &request);
 }
 
 static enum exit_code run_maintenance(const struct options *options)

@@ -229,16 +229,16 @@ static bool has_lost_target(const struct move *move)
 	return has;
 }
 
-/* As client_next. The old owner of a drain is paused and cannot take the role back, so the loss of
- * the target, which changes nothing in the role, has to be looked for: CODE_DENIED. */
+/* As client_receive. The old owner of a drain is paused and cannot take the role back, so the loss
+ * of the target, which changes nothing in the role, has to be looked for: CODE_DENIED. */
 static enum code next_answer(struct client *client, const struct move *move, cJSON **answer,
                              struct error *error)
 {
 	if (!move->is_step || !move->accepted)
-		return client_next(client, answer, error);
+		return client_receive(client, answer, error);
 	for (;;) {
 		client_extend(client, span_ms(ASK_AGAIN_MS));
-		const enum code code = client_next(client, answer, error);
+		const enum code code = client_receive(client, answer, error);
 
 		if (code != CODE_TIMEOUT || uv_hrtime() >= move->ends)
 			return code;
@@ -247,7 +247,7 @@ static enum code next_answer(struct client *client, const struct move *move, cJS
 	}
 }
 
-static enum exit_code follow(struct client *client, const struct client_question *question,
+static enum exit_code follow(struct client *client, const struct control_request *request,
                              struct move *move)
 {
 	enum verdict_of_move verdict = MOVE_GOES_ON;
@@ -283,7 +283,7 @@ static enum exit_code follow(struct client *client, const struct client_question
 		if (!asked)
 			move->began = uv_hrtime();
 		asked = true;
-		if (client_ask(client, question, &error) != CODE_OK)
+		if (client_send(client, request, &error) != CODE_OK)
 			return client_failed("move", &error);
 	}
 	return verdict == MOVE_DONE ? EXIT_DONE : EXIT_REFUSED;
@@ -315,8 +315,8 @@ static enum exit_code await_others(const struct move *move)
 
 enum exit_code move_and_wait(const struct options *options, const struct move_order *order)
 {
-	const struct client_question watch = {.verb = "follow", .role = order->role};
-	const struct client_question question = {
+	const struct control_request watch = {.verb = "follow", .role = order->role};
+	const struct control_request request = {
 	    .verb = "move", .role = order->role, .node = order->target, .limit = options->timeout};
 	struct move move = {.options = options,
 	                    .role = order->role,
@@ -329,10 +329,10 @@ enum exit_code move_and_wait(const struct options *options, const struct move_or
 	enum exit_code result;
 
 	if (client_open(&client, options->run_dir, options->timeout, &error) != CODE_OK ||
-	    client_ask(client, &watch, &error) != CODE_OK)
+	    client_send(client, &watch, &error) != CODE_OK)
 		result = client_failed("move", &error);
 	else
-		result = follow(client, &question, &move);
+		result = follow(client, &request, &move);
 	client_close(client);
 	if (result == EXIT_DONE)
 		result = await_others(&move);

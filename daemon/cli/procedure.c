@@ -38,7 +38,7 @@ void procedure_clear(struct procedure *procedure)
 enum exit_code procedure_plan(struct procedure *procedure, const struct options *options,
                               const char *verb)
 {
-	const struct client_question question = {
+	const struct control_request request = {
 	    .verb = procedure->role != NULL ? "plan-move"
 	            : procedure->loses_last ? "plan-roll"
 	                                    : "plan-drain",
@@ -47,7 +47,7 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
 	    .members = procedure->last != NULL ? procedure->steps : NULL};
 
 	procedure_clear(procedure);
-	const enum exit_code result = client_fetch(options, &question, &procedure->plan);
+	const enum exit_code result = client_fetch(options, &request, &procedure->plan);
 
 	if (result != EXIT_DONE || verb == NULL || json_is(procedure->plan, "ok"))
 		return result;
@@ -277,7 +277,7 @@ void procedure_recover(const struct options *options, const char *role)
 		const bool is_over = !is_known || json_equals(seen, "phase", "up") ||
 		                     !json_equals(seen, "wanted", "started") ||
 		                     !are_all_heard(status, seen);
-		const struct client_question start = {
+		const struct control_request start = {
 		    .verb = "start", .role = role, .limit = options->timeout};
 
 		if (!is_over && json_string(seen, "owner", NULL) == NULL)

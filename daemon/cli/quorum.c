@@ -31,14 +31,14 @@ struct survey {
 };
 
 /* NULL: it failed, now or before. */
-static cJSON *ask(struct survey *survey, const struct client_question *question)
+static cJSON *ask(struct survey *survey, const struct control_request *request)
 {
 	cJSON *answer = NULL;
 
 	if (survey->code == CODE_OK)
-		survey->code = client_ask(survey->client, question, &survey->error);
+		survey->code = client_send(survey->client, request, &survey->error);
 	if (survey->code == CODE_OK)
-		survey->code = client_next(survey->client, &answer, &survey->error);
+		survey->code = client_receive(survey->client, &answer, &survey->error);
 	return answer;
 }
 
@@ -46,8 +46,8 @@ static cJSON *ask(struct survey *survey, const struct client_question *question)
  * would go down and a quorum would remain. */
 static bool tell_failure(struct survey *survey, const char *members, char out[TEXT_BYTES])
 {
-	const struct client_question question = {.verb = "what-if", .members = members};
-	cJSON *forecast = ask(survey, &question);
+	const struct control_request request = {.verb = "what-if", .members = members};
+	cJSON *forecast = ask(survey, &request);
 	bool survives =
 	    json_double(forecast, "voters_heard") >= json_double(forecast, "votes_needed");
 	size_t used = (size_t)snprintf(out, TEXT_BYTES, "%s", survives ? "" : "no quorum");
@@ -217,7 +217,7 @@ static void print_head(const struct paint *paint, const cJSON *status)
 /* The table of single failures, after the votes if `with_votes`. */
 static enum exit_code print_survey(const struct options *options, bool with_votes)
 {
-	const struct client_question question = {.verb = "status"};
+	const struct control_request request = {.verb = "status"};
 	struct survey survey = {.paint = paint_stdout()};
 	enum exit_code result = EXIT_DONE;
 	const cJSON *member;
@@ -225,7 +225,7 @@ static enum exit_code print_survey(const struct options *options, bool with_vote
 
 	survey.code =
 	    client_open(&survey.client, options->run_dir, options->timeout, &survey.error);
-	status = ask(&survey, &question);
+	status = ask(&survey, &request);
 	if (status != NULL && with_votes)
 		print_votes(status);
 	if (status != NULL)
@@ -299,7 +299,7 @@ static enum exit_code print_forecast(const cJSON *forecast)
 static enum exit_code run_what_if(const struct options *options)
 {
 	char members[MEMBERS_MAX * NAME_BYTES] = "";
-	const struct client_question question = {.verb = "what-if", .members = members};
+	const struct control_request request = {.verb = "what-if", .members = members};
 	cJSON *answer = NULL;
 	enum exit_code result;
 	size_t used = 0;
@@ -309,7 +309,7 @@ static enum exit_code run_what_if(const struct options *options)
 	for (int i = 0; i < options->operand_count && used < sizeof members; i++)
 		used += (size_t)snprintf(members + used, sizeof members - used, "%s%s",
 		                         i > 0 ? "," : "", options->operands[i]);
-	result = client_fetch(options, &question, &answer);
+	result = client_fetch(options, &request, &answer);
 	if (result == EXIT_DONE)
 		result = json_is(answer, "ok") ? print_forecast(answer)
 		                               : client_print("what-if", answer);

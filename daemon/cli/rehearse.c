@@ -409,12 +409,12 @@ static enum exit_code tour(struct rehearsal *rehearsal)
 static enum exit_code keep(const struct rehearsal *rehearsal)
 {
 	const struct span shortest = span_ms(1);
-	const struct client_question question = {
+	const struct control_request request = {
 	    .verb = "rehearsed",
 	    .role = rehearsal->role,
 	    .limit = rehearsal->longest.ns > shortest.ns ? rehearsal->longest : shortest};
 	cJSON *answer = NULL;
-	const enum exit_code result = client_fetch(rehearsal->options, &question, &answer);
+	const enum exit_code result = client_fetch(rehearsal->options, &request, &answer);
 
 	cJSON_Delete(answer);
 	return result;

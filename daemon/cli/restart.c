@@ -17,11 +17,11 @@ static enum exit_code run_restart(const struct options *options)
 
 	if (!options->has_timeout)
 		own.timeout = span_ms(RESTART_WAIT_MS);
-	const struct client_question question = {.verb = "restart",
-	                                         .role = options->operands[0],
-	                                         .limit = own.timeout,
-	                                         .reloads = option_is_set(options, &reload_option)};
-	return client_request(&own, &question);
+	const struct control_request request = {.verb = "restart",
+	                                        .role = options->operands[0],
+	                                        .limit = own.timeout,
+	                                        .reloads = option_is_set(options, &reload_option)};
+	return client_request(&own, &request);
 }
 
 const struct subcommand command_restart = {

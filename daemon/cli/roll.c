@@ -493,13 +493,13 @@ static bool wait_until_well(const struct options *options, const char *member)
 
 	while (uv_hrtime() < end) {
 		struct client *client = NULL;
-		const struct client_question question = {.verb = "status"};
+		const struct control_request request = {.verb = "status"};
 		cJSON *status = NULL;
 		struct error error;
 		const bool well = client_open(&client, options->run_dir, span_ms(ASK_AGAIN_MS),
 		                              &error) == CODE_OK &&
-		                  client_ask(client, &question, &error) == CODE_OK &&
-		                  client_next(client, &status, &error) == CODE_OK &&
+		                  client_send(client, &request, &error) == CODE_OK &&
+		                  client_receive(client, &status, &error) == CODE_OK &&
 		                  is_well(status, "", false);
 
 		cJSON_Delete(status);

@@ -62,12 +62,12 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 static const char *delay(const struct options *options, const cJSON *status, const cJSON *role,
                          cJSON **forecast)
 {
-	const struct client_question question = {.verb = "what-if",
-	                                         .members = json_string(role, "owner", NULL)};
+	const struct control_request request = {.verb = "what-if",
+	                                        .members = json_string(role, "owner", NULL)};
 
-	if (question.members == NULL || json_equals(status, "self", question.members))
+	if (request.members == NULL || json_equals(status, "self", request.members))
 		return NULL;
-	if (client_fetch(options, &question, forecast) != EXIT_DONE)
+	if (client_fetch(options, &request, forecast) != EXIT_DONE)
 		return "the daemon gave no forecast";
 	role = json_named(json_get(*forecast, "roles"), json_string(role, "name", ""));
 	return json_double(role, "wait_ms") > 0 ? json_string(role, "reason", "it would wait")
@@ -105,9 +105,9 @@ static bool print_readiness(const struct options *options, const cJSON *status, 
 static enum exit_code run_standby(const struct options *options)
 {
 	const char *name = options->operand_count > 0 ? options->operands[0] : NULL;
-	const struct client_question question = {.verb = "status"};
+	const struct control_request request = {.verb = "status"};
 	cJSON *status = NULL;
-	enum exit_code result = client_fetch(options, &question, &status);
+	enum exit_code result = client_fetch(options, &request, &status);
 
 	if (result == EXIT_DONE && name != NULL &&
 	    json_named(json_get(status, "roles"), name) == NULL) {

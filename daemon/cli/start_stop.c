@@ -22,7 +22,7 @@ enum { STATUS_MS = 1000 };
 
 static void print_followers(const struct options *options, const char *leader)
 {
-	const struct client_question question = {.verb = "status"};
+	const struct control_request request = {.verb = "status"};
 	struct client *client = NULL;
 	cJSON *status = NULL;
 	const cJSON *role;
@@ -30,8 +30,8 @@ static void print_followers(const struct options *options, const char *leader)
 
 	/* A failure is left to the command itself to report. */
 	if (client_open(&client, options->run_dir, span_ms(STATUS_MS), &error) == CODE_OK &&
-	    client_ask(client, &question, &error) == CODE_OK)
-		(void)client_next(client, &status, &error);
+	    client_send(client, &request, &error) == CODE_OK)
+		(void)client_receive(client, &status, &error);
 	client_close(client);
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{

@@ -153,13 +153,13 @@ static enum exit_code show(const struct options *options, const cJSON *status)
 static enum exit_code ask_once(const struct options *options)
 {
 	const bool is_overview = options->operand_count == 0 && !options->json;
-	const struct client_question question = {
+	const struct control_request request = {
 	    .verb = "status",
 	    .document = is_overview ? STATUS_OVERVIEW : NULL,
 	    .cluster = option_text(options, &cluster_option),
 	};
 	cJSON *status = NULL;
-	enum exit_code result = client_fetch(options, &question, &status);
+	enum exit_code result = client_fetch(options, &request, &status);
 
 	if (result == EXIT_DONE)
 		result = show(options, status);

@@ -61,7 +61,7 @@ static void take_line(void *context, struct control_client *client, const char *
 	struct typed_commands *commands = context;
 	struct control_request request;
 	if (request_parse(line, length, &request, NULL) == CODE_OK &&
-	    verbs_is_command(request.verb))
+	    dispatcher_is_command(request.verb))
 		write_command(commands, client, &request);
 	commands->next.line(commands->next.context, client, line, length);
 }

@@ -67,7 +67,7 @@ static void apply_restart(struct daemon *daemon, const struct effect *effect)
 
 static void apply_answer(struct daemon *daemon, const struct effect *effect)
 {
-	verbs_answer(&daemon->verbs, effect->as.answer.handle, &effect->as.answer.answer);
+	dispatcher_answer(&daemon->dispatcher, effect->as.answer.handle, &effect->as.answer.answer);
 }
 
 /* After a member has been silent for a lease, the promises to it last for `release` more. That time

@@ -49,7 +49,8 @@ void events_step(struct daemon *daemon, struct event event)
 	unfencer_follow(daemon->unfencer);
 	realtime_follow(&daemon->realtime, &daemon->leases);
 	daemon->stepping = false;
-	followers_after_step(&daemon->verbs.followers, is_closing(daemon) ? NULL : daemon->runner);
+	followers_after_step(&daemon->dispatcher.followers,
+	                     is_closing(daemon) ? NULL : daemon->runner);
 }
 
 /* --- the network */

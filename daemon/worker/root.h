@@ -144,7 +144,7 @@ struct daemon {
 	struct journal_tail *journal_tail; /* owned */
 	struct control *control;           /* owned */
 	struct control *readers;           /* owned; NULL: this host has no group for them */
-	struct verbs verbs;
+	struct dispatcher dispatcher;
 	struct runner_remains remains; /* found at the start, of roles without a kept claim */
 	struct retire retire;
 };

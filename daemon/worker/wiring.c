@@ -6,7 +6,7 @@
 
 #include "config/config.h"
 #include "daemon/check/facts.h"
-#include "daemon/control/remote_query.h"
+#include "daemon/control/handlers.h"
 #include "daemon/io/file.h"
 #include "daemon/observe/journal/journal.h"
 #include "daemon/observe/status/status.h"
@@ -98,7 +98,7 @@ static void open_readers(struct daemon *daemon, struct control_hooks hooks)
 
 static enum code open_control(struct daemon *daemon, struct error *error)
 {
-	const struct verbs_settings verbs = {
+	const struct dispatcher_settings settings = {
 	    .loop = &daemon->loop,
 	    .config = &daemon->config,
 	    .member = &daemon->member,
@@ -106,12 +106,12 @@ static enum code open_control(struct daemon *daemon, struct error *error)
 	              .step = step,
 	              .sources = status_sources,
 	              .rehearsed = rehearsed,
-	              .replace = replace},
-	    .maintenance = {.context = daemon, .maintain = maintain},
+	              .replace = replace,
+	              .maintain = maintain},
 	    .remote = &daemon->remote,
 	    .self_check = &daemon->self_check,
 	};
-	const struct control_hooks answers = verbs_open(&daemon->verbs, &verbs);
+	const struct control_hooks answers = dispatcher_open(&daemon->dispatcher, &settings);
 	const struct control_hooks hooks =
 	    typed_commands_open(&daemon->typed_commands, daemon->journal, &answers);
 	char path[FILE_PATH_BYTES];
@@ -522,7 +522,7 @@ void wiring_close(struct daemon *daemon)
 		control_close(daemon->control, one_closed, NULL);
 	if (daemon->readers != NULL)
 		control_close(daemon->readers, one_closed, NULL);
-	verbs_close(&daemon->verbs);
+	dispatcher_close(&daemon->dispatcher);
 	remote_close(&daemon->remote);
 	passive_witness_close(daemon->witness);
 	daemon->witness = NULL;

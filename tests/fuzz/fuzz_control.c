@@ -17,9 +17,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 
 	if (request_parse((const char *)bytes, length, &request, &error) == CODE_OK) {
 		assert(request.verb[0] != '\0');
-		assert(memchr(request.verb, '\0', sizeof request.verb) != NULL);
-		assert(memchr(request.role, '\0', sizeof request.role) != NULL);
-		assert(memchr(request.node, '\0', sizeof request.node) != NULL);
+		assert(strlen(request.verb) < REQUEST_VERB_BYTES);
+		assert(strlen(request.role) < NAME_BYTES);
+		assert(strlen(request.node) < NAME_BYTES);
 		assert(request.limit.ns > 0);
 	} else {
 		assert(error.code == CODE_INVALID && error.text[0] != '\0');

@@ -36,7 +36,7 @@ struct client {
 	uv_pipe_t pipe;
 	uv_timer_t limit;
 	uv_write_t write;
-	char *question; /* owned; what is being written */
+	char *request; /* owned; what is being written */
 	bool connected, expired, written;
 	uint64_t limit_ms; /* of the timer */
 	int failed;        /* of libuv; 0: none */
@@ -158,12 +158,12 @@ static void start_limit(struct client *client, uint64_t ms)
  * a harmless question first. */
 static enum code greet(struct client *client, struct error *error)
 {
-	const struct client_question greeting = {.verb = "version"};
+	const struct control_request greeting = {.verb = "version"};
 	cJSON *answer = NULL;
-	enum code code = client_ask(client, &greeting, error);
+	enum code code = client_send(client, &greeting, error);
 
 	if (code == CODE_OK)
-		code = client_next(client, &answer, error);
+		code = client_receive(client, &answer, error);
 	if (code == CODE_OK && !cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "ok"))) {
 		const char *why =
 		    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, "error"));
@@ -240,46 +240,22 @@ void client_close(struct client *client)
 	if (client == NULL)
 		return;
 	close_all(client);
-	cJSON_free(client->question);
+	cJSON_free(client->request);
 	free(client->bytes);
 	free(client);
 }
 
-static void add_text(cJSON *json, const char *name, const char *text)
+enum code client_send(struct client *client, const struct control_request *request,
+                      struct error *error)
 {
-	if (text != NULL)
-		(void)cJSON_AddStringToObject(json, name, text);
-}
-
-enum code client_ask(struct client *client, const struct client_question *question,
-                     struct error *error)
-{
-	cJSON *json = cJSON_CreateObject();
 	uv_buf_t parts[2];
 	bool outlives;
 
-	(void)cJSON_AddStringToObject(json, "verb", question->verb);
-	add_text(json, "role", question->role);
-	add_text(json, "node", question->node);
-	add_text(json, "note", question->note);
-	add_text(json, "members", question->members);
-	add_text(json, "document", question->document);
-	add_text(json, "cluster", question->cluster);
-	if (question->reloads)
-		(void)cJSON_AddTrueToObject(json, "reload");
-	if (question->holds)
-		(void)cJSON_AddTrueToObject(json, "hold");
-	if (question->others_are_off)
-		(void)cJSON_AddTrueToObject(json, "others_are_off");
-	if (question->limit.ns > 0)
-		(void)cJSON_AddNumberToObject(json, "timeout_ms",
-		                              (double)(question->limit.ns / 1000000));
-	cJSON_free(client->question);
-	client->question = cJSON_PrintUnformatted(json);
-	cJSON_Delete(json);
-	if (client->question == NULL)
+	cJSON_free(client->request);
+	client->request = request_format(request);
+	if (client->request == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	parts[0] = uv_buf_init(client->question, (unsigned)strlen(client->question));
+	parts[0] = uv_buf_init(client->request, (unsigned)strlen(client->request));
 	parts[1] = uv_buf_init((char *)(uintptr_t) "\n", 1);
 	/* A daemon that has just closed the connection is a failure like others, and no reason to
 	 * be killed; a reader of our output who left is. */
@@ -342,7 +318,7 @@ static void explain_refusal(cJSON *answer)
 			"`failoverd reload` replaces it"));
 }
 
-enum code client_next(struct client *client, cJSON **answer, struct error *error)
+enum code client_receive(struct client *client, cJSON **answer, struct error *error)
 {
 	cJSON *found = NULL;
 
@@ -388,7 +364,7 @@ enum exit_code client_print(const char *verb, const cJSON *answer)
 	return done ? EXIT_DONE : EXIT_REFUSED;
 }
 
-enum exit_code client_fetch(const struct options *options, const struct client_question *question,
+enum exit_code client_fetch(const struct options *options, const struct control_request *request,
                             cJSON **answer)
 {
 	struct client *client = NULL;
@@ -397,9 +373,9 @@ enum exit_code client_fetch(const struct options *options, const struct client_q
 
 	*answer = NULL;
 	if (code == CODE_OK)
-		code = client_ask(client, question, &error);
+		code = client_send(client, request, &error);
 	if (code == CODE_OK)
-		code = client_next(client, answer, &error);
+		code = client_receive(client, answer, &error);
 	client_close(client);
 	if (code == CODE_OK)
 		return EXIT_DONE;
@@ -408,11 +384,11 @@ enum exit_code client_fetch(const struct options *options, const struct client_q
 
 enum exit_code client_status(const struct options *options, cJSON **status)
 {
-	const struct client_question question = {.verb = "status"};
+	const struct control_request request = {.verb = "status"};
 	const struct instant until = instant_plus(platform_now(), options->timeout);
 	enum exit_code result;
 
-	while ((result = client_fetch(options, &question, status)) == EXIT_DONE &&
+	while ((result = client_fetch(options, &request, status)) == EXIT_DONE &&
 	       cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(*status, "starting")) &&
 	       instant_before(platform_now(), until)) {
 		cJSON_Delete(*status);
@@ -421,10 +397,10 @@ enum exit_code client_status(const struct options *options, cJSON **status)
 	return result;
 }
 
-enum exit_code client_request(const struct options *options, const struct client_question *question)
+enum exit_code client_request(const struct options *options, const struct control_request *request)
 {
 	cJSON *answer = NULL;
-	enum exit_code result = client_fetch(options, question, &answer);
+	enum exit_code result = client_fetch(options, request, &answer);
 
 	if (result == EXIT_DONE)
 		result = client_print(options->command->name, answer);
@@ -435,10 +411,10 @@ enum exit_code client_request(const struct options *options, const struct client
 enum exit_code client_command(const struct options *options, const char *verb, const char *role,
                               const char *node)
 {
-	const struct client_question question = {
+	const struct control_request request = {
 	    .verb = verb, .role = role, .node = node, .limit = options->timeout};
 
-	return client_request(options, &question);
+	return client_request(options, &request);
 }
 
 /*
@@ -458,19 +434,19 @@ static bool is_status(const cJSON *answer, struct error *error)
 enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *status),
                        void *context, struct error *error)
 {
-	const struct client_question question = {.verb = "watch"};
+	const struct control_request request = {.verb = "watch"};
 	/* The client adds two seconds. */
 	const struct span limit = span_ms(WATCHERS_REPEAT_MS);
 	struct client *client = NULL;
 	enum code code = client_open(&client, run_dir, limit, error);
 
 	if (code == CODE_OK)
-		code = client_ask(client, &question, error);
+		code = client_send(client, &request, error);
 	while (code == CODE_OK) {
 		cJSON *status = NULL;
 
 		client_extend(client, limit);
-		code = client_next(client, &status, error);
+		code = client_receive(client, &status, error);
 		if (code == CODE_OK && is_status(status, error)) {
 			if (!take(context, status))
 				break;

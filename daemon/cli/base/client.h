@@ -8,6 +8,7 @@
 #include <cjson/cJSON.h>
 #include <stdbool.h>
 
+#include "daemon/base/control_request.h"
 #include "daemon/cli/base/options.h"
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
@@ -20,27 +21,14 @@ struct client;
 enum code client_open(struct client **client, const char *run_dir, struct span limit,
                       struct error *error);
 
-struct client_question {
-	const char *verb;
-	const char *role, *node; /* NULL: not said */
-	struct span limit;       /* 0: not said */
-	const char *note;        /* NULL: not said */
-	const char *members;     /* separated by commas; NULL: not said */
-	bool reloads;            /* of restart */
-	bool holds;              /* of disarm */
-	bool others_are_off;     /* of force-quorum */
-	const char *document;    /* of ask; NULL: not said */
-	const char *cluster;     /* likewise */
-};
-
 /* The limit counts from now on again. */
 void client_extend(struct client *client, struct span limit);
 
-enum code client_ask(struct client *client, const struct client_question *question,
-                     struct error *error);
+enum code client_send(struct client *client, const struct control_request *request,
+                      struct error *error);
 
 /* The next answer, which the caller frees. CODE_TIMEOUT, CODE_NOT_FOUND (the daemon has gone). */
-enum code client_next(struct client *client, cJSON **answer, struct error *error);
+enum code client_receive(struct client *client, cJSON **answer, struct error *error);
 
 /* The JSON text within an answer, made fit for a terminal like the answer; the caller frees it.
  * NULL: it is none. */
@@ -50,13 +38,12 @@ void client_close(struct client *client); /* accepts NULL */
 
 /* Asks one question and takes one answer, which the caller frees; EXIT_DONE, or another code after
  * a message on stderr. */
-enum exit_code client_fetch(const struct options *options, const struct client_question *question,
+enum exit_code client_fetch(const struct options *options, const struct control_request *request,
                             cJSON **answer);
 /* The same for the status document. Waits for a daemon that has just started to hear the others. */
 enum exit_code client_status(const struct options *options, cJSON **status);
 /* Sends a request that has one reply, prints that, and returns the exit code. */
-enum exit_code client_request(const struct options *options,
-                              const struct client_question *question);
+enum exit_code client_request(const struct options *options, const struct control_request *request);
 /* The same for a role or a node, with options->timeout. */
 enum exit_code client_command(const struct options *options, const char *verb, const char *role,
                               const char *node);

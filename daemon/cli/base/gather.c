@@ -49,7 +49,7 @@ static void take(cJSON *places, const cJSON *answer)
 static enum code take_all(struct client *client, cJSON *found, struct error *error)
 {
 	cJSON *answer = NULL, *places;
-	enum code code = client_next(client, &answer, error);
+	enum code code = client_receive(client, &answer, error);
 
 	if (code != CODE_OK)
 		return code;
@@ -66,7 +66,7 @@ static enum code take_all(struct client *client, cJSON *found, struct error *err
 	(void)cJSON_AddItemToObject(found, "members", places);
 	cJSON_Delete(answer);
 	for (int left = cJSON_GetArraySize(places); left > 0 && code == CODE_OK; left--) {
-		code = client_next(client, &answer, error);
+		code = client_receive(client, &answer, error);
 		if (code == CODE_OK) {
 			take(places, answer);
 			cJSON_Delete(answer);
@@ -78,7 +78,7 @@ static enum code take_all(struct client *client, cJSON *found, struct error *err
 enum code gather_quietly(const char *run_dir, const struct gather_question *question, cJSON **found,
                          struct error *error)
 {
-	const struct client_question ask = {.verb = "ask",
+	const struct control_request ask = {.verb = "ask",
 	                                    .document = question->document,
 	                                    .members = question->members,
 	                                    .limit = question->limit};
@@ -87,7 +87,7 @@ enum code gather_quietly(const char *run_dir, const struct gather_question *ques
 
 	*found = cJSON_CreateObject();
 	if (code == CODE_OK)
-		code = client_ask(client, &ask, error);
+		code = client_send(client, &ask, error);
 	if (code == CODE_OK)
 		code = take_all(client, *found, error);
 	client_close(client);

@@ -476,16 +476,16 @@ static void fill(struct reload_plan *made, const struct options *options,
 enum code reload_plan_make(struct reload_plan *plan, const struct options *options,
                            struct config *after, struct error *error)
 {
-	const struct client_question question = {.verb = "status"};
+	const struct control_request request = {.verb = "status"};
 	struct client *client = NULL;
 	cJSON *status = NULL;
 	enum code code = client_open(&client, options->run_dir, options->timeout, error);
 
 	*plan = (struct reload_plan){0};
 	if (code == CODE_OK)
-		code = client_ask(client, &question, error);
+		code = client_send(client, &request, error);
 	if (code == CODE_OK)
-		code = client_next(client, &status, error);
+		code = client_receive(client, &status, error);
 	client_close(client);
 	if (code != CODE_OK)
 		return code;

@@ -21,14 +21,14 @@ enum { LOOK_EVERY_MS = 20 };
 static enum code ask(const struct options *options, const char *verb, cJSON **answer,
                      struct error *error)
 {
-	const struct client_question question = {.verb = verb};
+	const struct control_request request = {.verb = verb};
 	struct client *client = NULL;
 	enum code code = client_open(&client, options->run_dir, options->timeout, error);
 
 	if (code == CODE_OK)
-		code = client_ask(client, &question, error);
+		code = client_send(client, &request, error);
 	if (code == CODE_OK)
-		code = client_next(client, answer, error);
+		code = client_receive(client, answer, error);
 	client_close(client);
 	return code;
 }

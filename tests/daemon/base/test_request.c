@@ -8,6 +8,7 @@
 #include <check.h>
 #include <stdio.h>
 #include <string.h>
+#include <cjson/cJSON.h>
 
 #include "daemon/control/verdict_text.h"
 #include "tests/suite.h"
@@ -40,6 +41,23 @@ START_TEST(only_the_verb_has_to_be_there)
 	ck_assert_str_eq(request.role, "");
 	ck_assert_str_eq(request.node, "");
 	ck_assert_int_gt(request.limit.ns, 0);
+}
+END_TEST
+
+START_TEST(what_a_client_formats_the_daemon_parses)
+{
+	const struct control_request sent = {
+	    .verb = "disarm", .note = "new switches", .limit = span_ms(1500), .holds = true};
+	struct control_request got;
+	char *line = request_format(&sent);
+
+	ck_assert_int_eq(parse(line, &got, NULL), CODE_OK);
+	cJSON_free(line);
+	ck_assert_str_eq(got.verb, sent.verb);
+	ck_assert_str_eq(got.note, sent.note);
+	ck_assert_str_eq(got.role, "");
+	ck_assert_int_eq(got.limit.ns, sent.limit.ns);
+	ck_assert(got.holds && !got.reloads && !got.others_are_off);
 }
 END_TEST
 
@@ -157,6 +175,7 @@ int main(void)
 	const TTest *const tests[SUITE_TESTS_MAX] = {
 	    a_whole_request_is_understood,
 	    only_the_verb_has_to_be_there,
+	    what_a_client_formats_the_daemon_parses,
 	    a_zero_byte_is_garbage,
 	    a_refused_target_is_named_with_what_to_do,
 	    a_start_of_a_started_role_without_an_owner_says_so,

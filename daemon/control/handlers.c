@@ -1,0 +1,639 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * Requests that are answered at once: forecasts, forced quorum, queries to other members, status
+ * and maintenance.
+ */
+#include "daemon/control/handlers.h"
+
+#include <cjson/cJSON.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "config/config.h"
+#include "config/print.h"
+#include "daemon/base/control_request.h"
+#include "daemon/base/json.h"
+#include "daemon/base/utc.h"
+#include "daemon/base/version.h"
+#include "daemon/observe/self_check.h"
+#include "daemon/observe/status/status.h"
+#include "daemon/platform/platform.h"
+#include "proto/base/error.h"
+#include "proto/explain/view.h"
+#include "proto/explain/voters_view.h"
+#include "proto/member.h"
+#include "proto/policy/readiness.h"
+#include "proto/state/event.h"
+
+/* --- names */
+
+void call_refuse(const struct call *call, const char *format, ...)
+{
+	char text[ERROR_TEXT_BYTES];
+	va_list arguments;
+
+	va_start(arguments, format);
+	(void)vsnprintf(text, sizeof text, format, arguments);
+	va_end(arguments);
+	control_refuse(call->client, text);
+}
+
+struct status_sources call_sources(const struct call *call)
+{
+	return call->daemon->hooks.sources(call->daemon->hooks.context);
+}
+
+uint8_t call_role(const struct call *call)
+{
+	const struct setup *setup = call->setup;
+	const char *name = call->request->role;
+	char text[ERROR_TEXT_BYTES];
+	size_t used;
+
+	for (uint8_t i = 0; i < setup->role_count; i++) {
+		if (strcmp(setup->roles[i].name, name) == 0)
+			return i;
+	}
+	used = (size_t)snprintf(text, sizeof text, "unknown role %s; the roles are", name);
+	for (uint8_t i = 0; i < setup->role_count && used < sizeof text; i++)
+		used += (size_t)snprintf(text + used, sizeof text - used, "%s %s",
+		                         i == 0 ? "" : ",", setup->roles[i].name);
+	control_refuse(call->client, setup->role_count == 0 ? "this cluster has no roles" : text);
+	return ROLES_MAX;
+}
+
+uint8_t call_node(const struct call *call)
+{
+	const struct setup *setup = call->setup;
+	const char *name = call->request->node;
+	char text[ERROR_TEXT_BYTES];
+	size_t used;
+
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		if (strcmp(setup->members[i].name, name) != 0)
+			continue;
+		if (setup->members[i].is_node)
+			return i;
+		call_refuse(call, "%s is a witness, which only votes", name);
+		return NO_MEMBER;
+	}
+	used = (size_t)snprintf(text, sizeof text, "unknown node %s; the nodes are", name);
+	for (uint8_t i = 0, shown = 0; i < setup->member_count && used < sizeof text; i++) {
+		if (setup->members[i].is_node)
+			used += (size_t)snprintf(text + used, sizeof text - used, "%s %s",
+			                         shown++ == 0 ? "" : ",", setup->members[i].name);
+	}
+	control_refuse(call->client, text);
+	return NO_MEMBER;
+}
+
+static uint8_t find_member(const struct setup *setup, const char *name, size_t length)
+{
+	for (uint8_t i = 0; i < setup->member_count; i++) {
+		const char *its = setup->members[i].name;
+		if (strlen(its) == length && memcmp(its, name, length) == 0)
+			return i;
+	}
+	return NO_MEMBER;
+}
+
+/* A bit for each of request->members; 0: the client was refused. */
+static uint16_t call_members(const struct call *call)
+{
+	const char *list = call->request->members;
+	uint16_t found = 0;
+
+	while (*list != '\0') {
+		const size_t length = strcspn(list, ",");
+		const uint8_t member = find_member(call->setup, list, length);
+
+		if (member == NO_MEMBER) {
+			call_refuse(call, "unknown member %.*s", (int)length, list);
+			return 0;
+		}
+		found = (uint16_t)(found | 1U << member);
+		list += length + (list[length] == ',');
+	}
+	if (found == 0)
+		control_refuse(call->client, "there are no \"members\"");
+	return found;
+}
+
+/* --- forecasts */
+
+static void add_role(cJSON *list, const struct forecast *forecast, uint8_t r)
+{
+	const struct setup *setup = forecast->schedule.setup;
+	const struct forecast_role *role = &forecast->roles[r];
+	const uint8_t leader = scheduler_leader(setup, r);
+	cJSON *json = cJSON_CreateObject();
+	char reason[FORECAST_TEXT_BYTES];
+
+	status_forecast_reason(setup, role, reason);
+	if (forecast->is_disarmed && role->next == NO_MEMBER && reason[0] == '\0')
+		(void)snprintf(reason, sizeof reason, "the cluster is disarmed");
+	(void)cJSON_AddItemToArray(list, json);
+	(void)cJSON_AddStringToObject(json, "name", setup->roles[r].name);
+	json_text(json, "with", leader == ROLES_MAX ? "" : setup->roles[leader].name, true);
+	json_member(json, "owner", setup, role->owner);
+	json_member(json, "next", setup, role->is_uncertain ? NO_MEMBER : role->next);
+	(void)cJSON_AddBoolToObject(json, "uncertain", role->is_uncertain);
+	json_ms(json, "wait_ms", role->wait);
+	json_text(json, "reason", reason, true);
+}
+
+static void reply_forecast(struct control_client *client, const struct forecast *forecast,
+                           bool is_possible)
+{
+	const struct schedule *schedule = &forecast->schedule;
+	cJSON *json = cJSON_CreateObject(), *roles;
+
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	(void)cJSON_AddBoolToObject(json, "possible", is_possible);
+	json_number(json, "voters_heard", forecast->voters);
+	json_number(json, "votes_needed", forecast->needed);
+	roles = cJSON_AddArrayToObject(json, "roles");
+	for (uint8_t i = 0; i < schedule->setup->role_count; i++)
+		if (forecast->roles[schedule->order[i]].is_wanted)
+			add_role(roles, forecast, schedule->order[i]);
+	control_reply_json(client, json);
+}
+
+/* Takes the first name off a list that call_members has accepted. */
+static uint8_t take_member(const struct setup *setup, const char **list)
+{
+	const size_t length = strcspn(*list, ",");
+	const uint8_t member = find_member(setup, *list, length);
+
+	*list += length + ((*list)[length] == ',');
+	return member;
+}
+
+void handle_forecast(const struct call *call)
+{
+	const struct control_request *request = call->request;
+	const struct setup *setup = call->setup;
+	const bool moves = strcmp(request->verb, "plan-move") == 0;
+	const char *list = request->members;
+	uint8_t role = ROLES_MAX, target = NO_MEMBER, last = NO_MEMBER;
+	uint16_t named = 0;
+	struct forecast forecast;
+	bool is_possible = true;
+
+	if ((moves && (role = call_role(call)) == ROLES_MAX) ||
+	    (request->node[0] != '\0' && (target = call_node(call)) == NO_MEMBER) ||
+	    ((!moves || *list != '\0') && (named = call_members(call)) == 0))
+		return;
+	forecast_begin(call->daemon->member, platform_now(), &forecast);
+	if (strcmp(request->verb, "what-if") == 0)
+		forecast_failure(&forecast, named);
+	else if (named == 0)
+		is_possible = forecast_move(&forecast, role, target);
+	else
+		while (is_possible && *list != '\0') {
+			last = take_member(setup, &list);
+			is_possible = moves ? forecast_move(&forecast, role, last)
+			                    : forecast_drain(&forecast, last, target);
+		}
+	if (is_possible && strcmp(request->verb, "plan-roll") == 0)
+		forecast_failure(&forecast, member_bit(last));
+	reply_forecast(call->client, &forecast, is_possible);
+}
+
+/* --- forced quorum */
+
+enum { USER_BYTES = 64, USER_SHOWN = 12, UTC_MINUTE_BYTES = 16 };
+
+/* Each follows the name of the member that it is about, if there is one. */
+static const char *const refusals[FORCE_VERDICTS] = {
+    [FORCE_DISABLED] = "this version cannot force quorum: see `failoverd help voters set`",
+    [FORCE_NOT_NODE] = "run it on a node that has a vote in the configuration",
+    [FORCE_WITHOUT_SELF] = "run it on one of the new voters",
+    [FORCE_HAS_QUORUM] = "there is a quorum: change `votes` in the configuration instead",
+    [FORCE_PASSIVE] = "is a passive witness, which cannot be forced; it gets its vote back later",
+    [FORCE_UNREACHABLE] = "is not reachable: name only members that are",
+    [FORCE_OLD_PEER] = "runs a version that cannot follow",
+};
+
+static const char *const risks[FORCE_RISKS] = {
+    [RISK_NONE] = "",
+    [RISK_MAJORITY] = "the others may be a majority, or hold a role without one",
+    [RISK_UNSETTLED] = "the others may be a majority of the voters before the last change",
+    [RISK_PENDING] = "knows of a change of the voters after which the others may be a majority",
+    [RISK_FORGOTTEN] = "has lost its state, or is joining",
+};
+
+static void say(const struct setup *setup, uint8_t who, const char *text,
+                char out[ERROR_TEXT_BYTES])
+{
+	const bool is_named = who != NO_MEMBER;
+
+	(void)snprintf(out, ERROR_TEXT_BYTES, "%s%s%s", is_named ? setup->members[who].name : "",
+	               is_named ? " " : "", text);
+}
+
+static void refuse_living(const struct setup *setup, struct control_client *client, uint16_t alive)
+{
+	struct buffer text = {0};
+
+	buffer_add(&text, "not off, as far as this member can tell: ");
+	names_list(setup, alive, &text);
+	buffer_add(&text, "; name each with --voters, or switch it off");
+	control_refuse(client, text.has_failed ? "out of memory" : text.text);
+	buffer_clear(&text);
+}
+
+/* "user 0 at 2026-12-20T14:35Z: reason"; a member that hears of it days later logs these words. The
+ * user is not left to the client, and has no name here: a name service may hang. Of a long
+ * identifier the end tells users apart. False: the client was refused. */
+static bool make_note(struct control_client *client, const char *reason,
+                      char note[FORCE_NOTE_BYTES])
+{
+	char user[USER_BYTES], when[UTC_BYTES], text[ERROR_TEXT_BYTES];
+	uv_timeval64_t now = {0};
+	size_t used;
+
+	control_user(client, user, sizeof user);
+	(void)uv_gettimeofday(&now);
+	utc_format(now.tv_sec * 1000, when);
+	used = (size_t)snprintf(note, FORCE_NOTE_BYTES, "user %.*s at %.*sZ: ", USER_SHOWN,
+	                        user + (strlen(user) > USER_SHOWN ? strlen(user) - USER_SHOWN : 0),
+	                        UTC_MINUTE_BYTES, when);
+	if (reason[0] != '\0' && used + strlen(reason) < FORCE_NOTE_BYTES) {
+		memcpy(note + used, reason, strlen(reason) + 1);
+		return true;
+	}
+	(void)snprintf(text, sizeof text, "the reason has %zu bytes; expected 1 to %zu",
+	               strlen(reason), FORCE_NOTE_BYTES - 1 - used);
+	control_refuse(client, text);
+	return false;
+}
+
+/* Returns the voters; 0: the client was told why they cannot be forced. */
+static uint16_t make_plan(const struct call *call, struct force_plan *plan)
+{
+	const struct setup *setup = call->setup;
+	const uint16_t voters = call_members(call);
+	char text[ERROR_TEXT_BYTES];
+
+	if (voters == 0)
+		return 0;
+	*plan = member_plan_force(call->daemon->member, voters, platform_now());
+	if (plan->alive != 0 && (plan->verdict == FORCE_IF_OFF ||
+	                         (plan->verdict == FORCE_SAFE && call->request->others_are_off))) {
+		refuse_living(setup, call->client, plan->alive);
+		return 0;
+	}
+	if (plan->verdict == FORCE_SAFE || plan->verdict == FORCE_IF_OFF)
+		return voters;
+	say(setup, plan->verdict >= FORCE_PASSIVE ? plan->who : NO_MEMBER, refusals[plan->verdict],
+	    text);
+	control_refuse(call->client, text);
+	return 0;
+}
+
+/* With `former`, also those of these voters that the file does not have. */
+static void add_names(cJSON *to, const char *key, const struct setup *setup, uint16_t members,
+                      const struct voters *former)
+{
+	struct buffer text = {0};
+	char spare[NAME_BYTES];
+
+	names_list(setup, members, &text);
+	for (uint8_t i = 0; former != NULL && i < former->count; i++)
+		if (setup_member_of(setup, former->ids[i]) == NO_MEMBER)
+			buffer_add(&text, "%s%s", text.length > 0 ? ", " : "",
+			           names_of_id(setup, former->ids[i], spare));
+	json_text(to, key, text.length > 0 ? text.text : "", !text.has_failed);
+	buffer_clear(&text);
+}
+
+void handle_plan_force(const struct call *call)
+{
+	const struct setup *setup = call->setup;
+	char risk[ERROR_TEXT_BYTES], note[FORCE_NOTE_BYTES];
+	struct force_plan plan;
+	const uint16_t voters = make_plan(call, &plan);
+	cJSON *json;
+
+	if (voters == 0 || !make_note(call->client, call->request->note, note))
+		return;
+	json = cJSON_CreateObject();
+	say(setup, plan.who, risks[plan.risk], risk);
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	(void)cJSON_AddBoolToObject(json, "safe", plan.verdict == FORCE_SAFE);
+	json_text(json, "risk", risk, true);
+	add_names(json, "voters", setup, voters, NULL);
+	add_names(json, "others", setup, plan.others, &call->daemon->member->voters);
+	control_reply_json(call->client, json);
+}
+
+void handle_force_quorum(const struct call *call)
+{
+	struct event event = {.kind = EVENT_FORCE};
+	struct force_plan plan;
+	struct chain_view view;
+	char note[FORCE_NOTE_BYTES];
+	cJSON *json;
+
+	event.as.force.voters = make_plan(call, &plan);
+	if (event.as.force.voters == 0 || !make_note(call->client, call->request->note, note))
+		return;
+	if (plan.verdict == FORCE_IF_OFF && !call->request->others_are_off) {
+		control_refuse(call->client,
+		               "this is safe only if the others are off: --others-are-off");
+		return;
+	}
+	member_view_chain(call->daemon->member, platform_now(), &view);
+	json = cJSON_CreateObject();
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	(void)cJSON_AddStringToObject(json, "text", "the voters are forced");
+	json_number(json, "forced_before", view.succession->id.force);
+	event.as.force.others_are_off = call->request->others_are_off;
+	event.as.force.note = note;
+	call->daemon->hooks.step(call->daemon->hooks.context, &event);
+	control_reply_json(call->client, json);
+}
+
+/* --- queries to other members */
+
+/* By name, as clients know them. Some tell more than those who may only read the status know, and
+ * one starts a program. */
+static const struct {
+	const char *word;
+	bool needs_admin;
+} documents[DOCUMENTS] = {
+    [DOCUMENT_STATUS] = {"status", false},  [DOCUMENT_FACTS] = {"facts", false},
+    [DOCUMENT_CONFIG] = {"config", true},   [DOCUMENT_JOURNAL] = {"journal", true},
+    [DOCUMENT_CHECKED] = {"checked", true},
+};
+
+/* 0: there is none of this name. */
+static enum question_document find_document(const char *word)
+{
+	unsigned i = DOCUMENTS - 1;
+
+	while (i > 0 && strcmp(documents[i].word, word) != 0)
+		i--;
+	return (enum question_document)i;
+}
+
+void ask_done(const struct config *config, struct control_client *client,
+              const struct fetch_result *result)
+{
+	cJSON *json = cJSON_CreateObject();
+
+	(void)cJSON_AddBoolToObject(json, "ok", result->text != NULL);
+	(void)cJSON_AddStringToObject(json, "member", config->setup.members[result->member].name);
+	if (result->text == NULL) {
+		(void)cJSON_AddStringToObject(json, "error", result->why);
+	} else {
+		(void)cJSON_AddNumberToObject(json, "round_trip_us",
+		                              (double)(result->round_trip.ns / 1000));
+		(void)cJSON_AddNumberToObject(json, "clock_ahead_us", (double)result->ahead_us);
+		(void)cJSON_AddStringToObject(json, "text", result->text);
+	}
+	control_keep(client, false);
+	control_reply_json(client, json);
+}
+
+/* Who is asked. */
+static void announce(const struct setup *setup, const char *cluster, struct control_client *client,
+                     uint16_t members)
+{
+	cJSON *json = cJSON_CreateObject(), *list;
+
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	(void)cJSON_AddStringToObject(json, "cluster", cluster);
+	(void)cJSON_AddStringToObject(json, "self", setup->members[setup->self].name);
+	list = cJSON_AddArrayToObject(json, "members");
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if ((members & 1U << i) != 0)
+			(void)cJSON_AddItemToArray(list,
+			                           cJSON_CreateString(setup->members[i].name));
+	control_reply_json(client, json);
+}
+
+static void ask_one(const struct config *config, struct remote *remote,
+                    struct control_client *client, uint8_t member, enum question_document document,
+                    struct span limit)
+{
+	struct fetch_result result = {.member = member, .document = (uint8_t)document};
+	struct error error;
+
+	control_keep(client, true);
+	if (remote_ask(remote, client, member, document, limit, &error) == CODE_OK)
+		return;
+	result.why = error.text;
+	ask_done(config, client, &result);
+}
+
+void handle_ask(const struct call *call)
+{
+	const struct setup *setup = call->setup;
+	const enum question_document document = find_document(call->request->document);
+	const uint8_t passive = setup_passive(setup);
+	uint16_t members = UINT16_MAX;
+
+	if (document == 0) {
+		control_refuse(call->client,
+		               "ask: \"document\" is missing or unknown; expected status, facts, "
+		               "config, journal or checked");
+		return;
+	}
+	if (documents[document].needs_admin && !control_is_admin(call->client)) {
+		control_refuse(call->client,
+		               "permission denied: only those who may give commands can "
+		               "read configurations and journals");
+		return;
+	}
+	if (call->request->members[0] != '\0')
+		members = call_members(call);
+	if (members == 0)
+		return;
+	if (passive != NO_MEMBER && members == 1U << passive) {
+		call_refuse(call, "%s is a passive witness: it has no daemon and no configuration",
+		            setup->members[passive].name);
+		return;
+	}
+	members |= (uint16_t)(1U << setup->self);
+	if (passive != NO_MEMBER)
+		members &= (uint16_t) ~(1U << passive);
+	announce(setup, call->daemon->config->cluster, call->client, members);
+	for (uint8_t i = 0; i < setup->member_count; i++)
+		if ((members & 1U << i) != 0)
+			ask_one(call->daemon->config, call->daemon->remote, call->client, i,
+			        document, call->request->limit);
+}
+
+/* --- status and the daemon itself */
+
+void handle_version(const struct call *call)
+{
+	cJSON *json = cJSON_CreateObject();
+
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	(void)cJSON_AddStringToObject(json, "version", failoverd_version);
+	(void)cJSON_AddNumberToObject(json, "pid", (double)uv_os_getpid());
+	(void)cJSON_AddBoolToObject(json, "starting",
+	                            member_is_starting(call->daemon->member, platform_now()));
+	control_reply_json(call->client, json);
+}
+
+void handle_status(const struct call *call)
+{
+	struct status_sources sources = call_sources(call);
+
+	sources.is_overview = strcmp(call->request->document, STATUS_OVERVIEW) == 0;
+	control_reply_json(call->client, status_json(&sources, platform_now()));
+}
+
+/* No command for the journal: it changes nothing but what the status knows. */
+void handle_check(const struct call *call)
+{
+	struct self_check *check = call->daemon->self_check;
+	cJSON *json = cJSON_CreateObject();
+
+	if (strcmp(call->request->verb, "recheck") == 0 && control_is_admin(call->client))
+		self_check_repeat(check);
+	(void)cJSON_AddBoolToObject(json, "ok", true);
+	(void)cJSON_AddBoolToObject(json, "running", self_check_is_running(check));
+	(void)cJSON_AddBoolToObject(
+	    json, "doubtful", self_check_is_running(check) || self_check_shows_findings(check));
+	control_reply_json(call->client, json);
+}
+
+/* The program and the configuration in their files; the running daemon decides which files. */
+void handle_reload(const struct call *call)
+{
+	if (call->daemon->hooks.replace(call->daemon->hooks.context))
+		control_done(call->client,
+		             "the daemon switches to the installed binary and configuration");
+	else
+		control_refuse(call->client,
+		               "this daemon has no guard, so it cannot be replaced while it runs");
+}
+
+void handle_rehearsed(const struct call *call)
+{
+	const uint8_t role = call_role(call);
+
+	if (role == ROLES_MAX)
+		return;
+	call->daemon->hooks.rehearsed(call->daemon->hooks.context, role, call->request->limit);
+	control_done(call->client, "noted");
+}
+
+/* --- maintenance; only the owner knows the state of the resources, and a resource that several
+ * roles share is spared in all of them that this node owns */
+
+/* What the name means for this role, a bit for each scope. A role hides a resource of the same
+ * name; a list of addresses has a place for each. */
+static uint32_t scopes_of(const struct config *config, uint8_t role, const char *name)
+{
+	uint32_t scopes = 0;
+
+	for (uint8_t r = 0; r < config->setup.role_count; r++)
+		if (strcmp(config->setup.roles[r].name, name) == 0)
+			return r == role ? 1U << MAINTENANCE_ROLE : 0;
+	for (uint8_t i = 0; i < config->roles[role].resource_count; i++) {
+		const struct config_resource *one =
+		    &config->resources[config->roles[role].resources[i]];
+
+		if (strcmp(one->name, name) == 0 ||
+		    (one->turn != 0 && strcmp(config->resources[one->whole].name, name) == 0))
+			scopes |= 1U << i;
+	}
+	return scopes;
+}
+
+static void reply_maintenance(const struct call *call, uint8_t owner)
+{
+	const struct control_request *request = call->request;
+	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+
+	if (owner != call->setup->self) {
+		call_refuse(call, "%s is not up on this node: %s%s", request->role,
+		            owner == NO_MEMBER ? "it is not started on any node"
+		                               : "ask its owner, ",
+		            owner == NO_MEMBER ? "" : call->setup->members[owner].name);
+		return;
+	}
+	span_text(request->limit, limit);
+	(void)snprintf(text, sizeof text,
+	               request->limit.ns > span_ms(1).ns
+	                   ? "failures of %s have no consequences for %s"
+	                   : "the maintenance of %s ends now",
+	               request->role, limit);
+	control_done(call->client, text);
+}
+
+void handle_maintenance(const struct call *call)
+{
+	const struct control_request *request = call->request;
+	const struct setup *setup = call->setup;
+	struct maintenance maintenance = {.until = instant_plus(platform_now(), request->limit)};
+	uint8_t nearest = NO_MEMBER;
+	bool is_known = false;
+
+	(void)snprintf(maintenance.note, sizeof maintenance.note, "%.*s",
+	               MAINTENANCE_NOTE_BYTES - 1, request->note);
+	for (uint8_t r = 0; r < setup->role_count; r++) {
+		const uint32_t scopes = scopes_of(call->daemon->config, r, request->role);
+
+		if (scopes == 0)
+			continue;
+		struct role_view view;
+
+		member_view_role(call->daemon->member, r, platform_now(), &view);
+		/* Until its resources start, the runner has no epoch for the maintenance. */
+		const bool waits = view.owner == setup->self && view.owner_phase == PHASE_DOWN;
+		const uint8_t owner = waits ? NO_MEMBER : view.owner;
+		is_known = true;
+		if (owner == setup->self || nearest == NO_MEMBER)
+			nearest = owner;
+		for (uint8_t scope = 0; scope < MAINTENANCE_SCOPES; scope++)
+			if (owner == setup->self && (scopes >> scope & 1) != 0)
+				call->daemon->hooks.maintain(call->daemon->hooks.context, r, scope,
+				                             &maintenance);
+	}
+	if (is_known) {
+		reply_maintenance(call, nearest);
+		return;
+	}
+	call_refuse(call, "unknown role or resource %s", request->role);
+}
+
+void handle_disarm(const struct call *call)
+{
+	const struct control_request *request = call->request;
+	const bool disarms = strcmp(request->verb, "disarm") == 0;
+	const struct setup *setup = call->setup;
+	const uint8_t passive = setup_passive(setup);
+	struct event event = {.kind = EVENT_DISARM};
+	char text[ERROR_TEXT_BYTES], limit[SPAN_TEXT_BYTES];
+
+	if (strlen(request->note) >= DISARM_NOTE_BYTES) {
+		call_refuse(call,
+		            "the reason has %zu bytes, and at most %d are allowed; letters beyond "
+		            "ASCII take two or more",
+		            strlen(request->note), DISARM_NOTE_BYTES - 1);
+		return;
+	}
+	if (disarms && request->holds && passive != NO_MEMBER) {
+		call_refuse(call,
+		            "--hold is not safe here: %s is a passive witness, and would vote for "
+		            "a second owner after a reboot; omit --hold",
+		            setup->members[passive].name);
+		return;
+	}
+	event.as.disarm.limit = disarms ? request->limit : (struct span){0};
+	event.as.disarm.note = request->note;
+	event.as.disarm.holds = request->holds;
+	call->daemon->hooks.step(call->daemon->hooks.context, &event);
+	span_text(request->limit, limit);
+	(void)snprintf(text, sizeof text, "%s%s", disarms ? "no failover for " : "failover is on",
+	               disarms ? limit : "");
+	control_done(call->client, text);
+}

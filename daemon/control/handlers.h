@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The handlers of requests that are answered at once, and what every handler needs. dispatch.c has
+ * the table that selects them.
+ */
+#pragma once
+
+#include "config/config.h"
+#include "daemon/base/control_request.h"
+#include "daemon/control/control.h"
+#include "daemon/observe/remote.h"
+#include "daemon/resource/maintenance.h"
+#include "proto/member.h"
+
+struct self_check;
+struct status_sources;
+
+/* Called from the loop. */
+struct dispatcher_hooks {
+	void *context; /* borrowed as long as a client may ask */
+	/* The event is stepped, and its effects are done, before it returns. */
+	void (*step)(void *context, const struct event *event);
+	/* What a status document is made of, as it is now. */
+	struct status_sources (*sources)(void *context);
+	/* The role was on all of its nodes, and down for so long at most. */
+	void (*rehearsed)(void *context, uint8_t role, struct span longest);
+	/* Ends this process soon for the program in the file. False: no guard could start it. */
+	bool (*replace)(void *context);
+	/* As runner_maintain. */
+	void (*maintain)(void *context, uint8_t role, uint8_t scope,
+	                 const struct maintenance *maintenance);
+};
+
+struct dispatcher_settings {
+	uv_loop_t *loop;             /* borrowed */
+	const struct config *config; /* borrowed, as is the next */
+	const struct member *member;
+	struct dispatcher_hooks hooks;
+	struct remote *remote; /* borrowed, as is the next */
+	struct self_check *self_check;
+};
+
+/* One request being handled. Everything is borrowed until the handler returns. */
+struct call {
+	const struct dispatcher_settings *daemon;
+	const struct setup *setup;
+	struct control_client *client;
+	const struct control_request *request;
+};
+
+/* These refuse the client if a name is unknown, and then return ROLES_MAX or NO_MEMBER. */
+uint8_t call_role(const struct call *call); /* an index in setup.roles */
+uint8_t call_node(const struct call *call); /* an index in setup.members */
+void call_refuse(const struct call *call, const char *format, ...)
+    __attribute__((format(__printf__, 2, 3)));
+struct status_sources call_sources(const struct call *call);
+
+void handle_version(const struct call *call);
+void handle_status(const struct call *call);
+void handle_check(const struct call *call);
+void handle_reload(const struct call *call);
+void handle_rehearsed(const struct call *call);
+void handle_maintenance(const struct call *call);
+void handle_disarm(const struct call *call);
+
+/*
+ * Forecasts:
+ *   what-if     `members` fail at once
+ *   plan-move   `role` moves to each of `members` in turn; without any, to its best other node
+ *   plan-drain  each of `members` in turn is drained, to `node` if that is given, and then resumed
+ *   plan-roll   as plan-drain, and then the last of `members` fails
+ * The reply is about the last step, or the first that would be refused: then "possible" is false.
+ */
+void handle_forecast(const struct call *call);
+
+void handle_plan_force(const struct call *call); /* changes nothing */
+/* Replies at once; the status shows when the voters are stored, and when they count. */
+void handle_force_quorum(const struct call *call);
+
+/* Queries the named members, or all, and always this one. Replies at once with
+ * {"ok": true, "cluster": NAME, "self": NAME, "members": [NAME, ...]}. A line for each of these
+ * follows, in any order: {"ok": true, "member": NAME, "text": DOCUMENT, ...} or
+ * {"ok": false, "member": NAME, "error": MESSAGE}. */
+void handle_ask(const struct call *call);
+/* Sends one such line; for remote_hooks.done. */
+void ask_done(const struct config *config, struct control_client *client,
+              const struct fetch_result *result);
