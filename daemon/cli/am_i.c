@@ -16,8 +16,8 @@ static const struct cli_option watch_option = {.name = "--watch",
 
 static bool is_up(const cJSON *role, const char *self)
 {
-	return strcmp(json_string(role, "owner", ""), self) == 0 &&
-	       strcmp(json_string(role, "phase", ""), "up") == 0 && view_missing(role) == NULL;
+	return json_equals(role, "owner", self) && json_equals(role, "phase", "up") &&
+	       view_missing(role) == NULL;
 }
 
 static void print_answer(const cJSON *role, const char *self)
@@ -39,7 +39,7 @@ static void print_answer(const cJSON *role, const char *self)
 	(void)fflush(stdout);
 }
 
-/* A line for each change, until the daemon ends or nobody reads. */
+/* A line for each change, until the daemon or the reader goes away. */
 static enum exit_code follow(const struct options *options, const char *self)
 {
 	const struct control_request request = {.verb = "follow", .role = options->operands[0]};
@@ -61,7 +61,7 @@ static enum exit_code follow(const struct options *options, const char *self)
 		cJSON_Delete(where);
 	}
 	client_close(client);
-	/* Without an answer nobody should go on working. */
+	/* Without a daemon the caller must stop working. */
 	(void)printf("no: the daemon does not answer\n");
 	return client_failed("am-i", &error);
 }

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd cleanup`: ends what a daemon that does not run any more has left on this host. Needs
- * no valid configuration: what is up stands in notes in the run directory, and so does whose gate a
- * gate is.
+ * `failoverd cleanup`: stops what a dead daemon has left on this host. Needs no valid
+ * configuration, because the run directory records what is up and which packet gate is ours.
  */
 #include <inttypes.h>
 #include <stdatomic.h>
@@ -36,7 +35,7 @@ enum {
 
 struct cleanup {
 	const struct options *options;
-	struct shared_memory *memory; /* owned; NULL: there is none, or none that can be believed */
+	struct shared_memory *memory; /* owned; NULL: missing or not trustworthy */
 	unsigned done;                /* things ended */
 	struct host *host;            /* owned; NULL: no configuration was read */
 	struct error doubt; /* about an expired entry that was left alone; CODE_OK: none */
@@ -67,7 +66,7 @@ static void read_config(struct cleanup *cleanup)
 	              quiet.run_dir);
 }
 
-/* --- what belongs to leases that are over */
+/* --- expired leases */
 
 static bool lease_is_over(const struct shared_memory *memory, uint64_t role, struct instant now)
 {
@@ -110,8 +109,8 @@ static void name_scripts(struct cleanup *cleanup, struct instant now)
 	}
 }
 
-/* What the guard would do, which is gone. Also beside a daemon that runs: it does nothing that the
- * guard of that one would not do at the same moment. */
+/* Does the work of the missing guard. Safe beside a running daemon, whose guard would do the same
+ * at the same moment. */
 static enum code end_expired(struct cleanup *cleanup, struct error *error)
 {
 	const struct enforce_filter filter = {may_end, cleanup};
@@ -179,11 +178,11 @@ static enum code take_gates_down(struct cleanup *cleanup, struct error *error)
 		              "failoverd: cleanup: the packet gate could not be removed, if there "
 		              "is one: %s\n",
 		              error->text);
-	/* A program built without it has made none, and a user who may not see one neither. */
+	/* A build without gate support has created none, nor has a user who may not see it. */
 	return code == CODE_UNSUPPORTED || code == CODE_DENIED ? CODE_OK : code;
 }
 
-/* Without a configuration, the records tell all that was ever up. */
+/* Without a configuration, the records name everything that was ever up. */
 static enum code end_resources(struct cleanup *cleanup, struct span force_for, struct error *error)
 {
 	struct config *none = calloc(1, sizeof *none);
@@ -210,7 +209,7 @@ static enum code end_all(struct cleanup *cleanup, struct error *error)
 		code = end_resources(cleanup, (struct span){0}, error);
 	if (code == CODE_OK && cleanup->memory != NULL)
 		shared_memory_release(cleanup->memory);
-	/* Last: until then it keeps silent what could not be ended. */
+	/* The gate goes last: until then it silences what could not be stopped. */
 	if (code == CODE_OK)
 		code = take_gates_down(cleanup, error);
 	if (code == CODE_OK && cleanup->done == 0)

@@ -15,11 +15,11 @@ static bool has_given_up(const cJSON *role, const char *node)
 {
 	const cJSON *resource;
 
-	if (strcmp(json_string(role, "owner", ""), node) != 0)
+	if (!json_equals(role, "owner", node))
 		return false;
 	cJSON_ArrayForEach(resource, json_get(role, "resources"))
 	{
-		if (strcmp(json_string(resource, "state", ""), "failed") == 0)
+		if (json_equals(resource, "state", "failed"))
 			return true;
 	}
 	return false;
@@ -37,8 +37,7 @@ static const cJSON *find_role(const cJSON *status, const char *name)
 	{
 		const cJSON *resource = json_named(json_get(role, "resources"), name);
 
-		if (resource != NULL &&
-		    (found == NULL || strcmp(json_string(resource, "state", ""), "failed") == 0))
+		if (resource != NULL && (found == NULL || json_equals(resource, "state", "failed")))
 			found = role;
 	}
 	return found;
@@ -51,13 +50,9 @@ static enum exit_code clear_everywhere(const struct options *options, const cJSO
 	enum exit_code result = EXIT_DONE;
 	int count = 0;
 
-	if (role == NULL) {
-		(void)fprintf(stderr,
-		              "failoverd: clear: unknown role %s; `failoverd status` "
-		              "lists them\n",
-		              name);
-		return EXIT_REFUSED;
-	}
+	if (role == NULL)
+		return command_fail(options, "unknown role %s; `failoverd status` lists them",
+		                    name);
 	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
 		const char *node_name = json_string(node, "member", "");

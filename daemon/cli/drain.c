@@ -34,7 +34,7 @@ static enum exit_code look_up(const struct options *options, const char *node, b
 	const cJSON *member = json_named(json_get(status, "members"), node);
 
 	*is_paused = json_is(member, "paused");
-	if (result == EXIT_DONE && strcmp(json_string(member, "kind", ""), "node") != 0) {
+	if (result == EXIT_DONE && !json_equals(member, "kind", "node")) {
 		(void)fprintf(stderr,
 		              "failoverd: drain: unknown node %s; `failoverd status` lists them\n",
 		              node);
@@ -186,7 +186,7 @@ static bool is_away_from_home(const cJSON *role, const char *node)
 	const cJSON *first = cJSON_GetArrayItem(json_get(role, "nodes"), 0);
 
 	return json_string(role, "owner", NULL) != NULL && !json_equals(role, "owner", node) &&
-	       is_leader(role) && strcmp(json_string(first, "member", ""), node) == 0;
+	       is_leader(role) && json_equals(first, "member", node);
 }
 
 static enum exit_code fail_back(const struct options *options, const char *node)

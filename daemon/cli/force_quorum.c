@@ -22,8 +22,7 @@ enum { ASK_AGAIN_MS = 50 };
 
 static const char VERB[] = "force-quorum";
 
-/* The word that the others are off is believed even where it is not needed: it stands in for fence
- * agents. */
+/* --others-are-off is believed even where it is not needed, because it replaces fencing. */
 static void print_plan(const cJSON *plan, bool are_off)
 {
 	const char *risk = json_string(plan, "risk", NULL),

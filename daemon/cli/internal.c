@@ -33,8 +33,8 @@ static enum exit_code run_unit(const struct options *options)
 {
 	static const struct {
 		const char *word;
-		enum service_result (*act)(const char *name);
-	} acts[] = {
+		enum service_result (*action)(const char *name);
+	} actions[] = {
 	    {"start", service_start},     {"await", service_await}, {"stop", service_stop},
 	    {"confirm", service_confirm}, {"clear", service_clear}, {"reload", service_reload},
 	    {"status", service_status},   {"find", service_find},   {"standby", service_standby}};
@@ -42,9 +42,9 @@ static enum exit_code run_unit(const struct options *options)
 
 	if (strcmp(word, "watch") == 0)
 		return (enum exit_code)service_watch(name, options->timeout);
-	for (size_t i = 0; i < sizeof acts / sizeof *acts; i++)
-		if (strcmp(word, acts[i].word) == 0)
-			return (enum exit_code)acts[i].act(name);
+	for (size_t i = 0; i < sizeof actions / sizeof *actions; i++)
+		if (strcmp(word, actions[i].word) == 0)
+			return (enum exit_code)actions[i].action(name);
 	(void)fprintf(stderr,
 	              "failoverd: unit: expected start, await, stop, confirm, clear, reload, "
 	              "status, find, standby or watch, not %s\n",
@@ -58,8 +58,8 @@ static enum exit_code run_dns(const struct options *options)
 {
 	static const struct {
 		const char *word;
-		bool (*act)(const struct dns_name *name);
-	} acts[] = {
+		bool (*action)(const struct dns_name *name);
+	} actions[] = {
 	    {"start", dns_start}, {"stop", dns_stop}, {"status", dns_status}, {"watch", dns_watch}};
 	char record[CONFIG_HOST_BYTES], target[CONFIG_HOST_BYTES] = "";
 	struct dns_name name = {.record = record,
@@ -77,9 +77,9 @@ static enum exit_code run_dns(const struct options *options)
 	if (code == CODE_OK)
 		code = dns_server(option_text(options, &server_option), &name.server, &name.port,
 		                  &error);
-	for (size_t i = 0; code == CODE_OK && i < sizeof acts / sizeof *acts; i++)
-		if (strcmp(options->operands[0], acts[i].word) == 0)
-			return acts[i].act(&name) ? EXIT_DONE : EXIT_REFUSED;
+	for (size_t i = 0; code == CODE_OK && i < sizeof actions / sizeof *actions; i++)
+		if (strcmp(options->operands[0], actions[i].word) == 0)
+			return actions[i].action(&name) ? EXIT_DONE : EXIT_REFUSED;
 	if (code == CODE_OK)
 		(void)error_set(&error, CODE_INVALID,
 		                "expected start, stop, status or watch, not %s",

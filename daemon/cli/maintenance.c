@@ -10,6 +10,7 @@
 
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
+#include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
 
 static const struct cli_option cluster_option = {.name = "--cluster", .help = "the whole cluster"};
@@ -27,30 +28,23 @@ static const struct cli_option end_option = {.name = "--end", .help = "end it no
 /* The members confirm with their next heartbeat. The daemon reports no event for that. */
 enum { ASK_AGAIN_MS = 50, PATIENCE_MS = 5000 };
 
-static bool is_reachable(const cJSON *member)
-{
-	const char *state = json_string(member, "state", "");
-
-	return strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
-}
-
-/* Of members: those that have not confirmed yet, ... */
+/* Members that have not confirmed yet, ... */
 static bool is_late(const cJSON *member, bool disarmed)
 {
-	return is_reachable(member) && json_is(member, "disarmed") != disarmed;
+	return turns_is_up(member) && json_is(member, "disarmed") != disarmed;
 }
 
 /* ... those that cannot, ... */
 static bool learns_later(const cJSON *member, bool disarmed)
 {
-	return !is_reachable(member) && json_is(member, "disarmed") != disarmed;
+	return !turns_is_up(member) && json_is(member, "disarmed") != disarmed;
 }
 
 /* ... and those that may own a role without knowing what the others do. */
 static bool may_own_alone(const cJSON *member, bool disarmed)
 {
 	(void)disarmed;
-	return !is_reachable(member) && strcmp(json_string(member, "kind", ""), "node") == 0;
+	return !turns_is_up(member) && json_equals(member, "kind", "node");
 }
 
 /* Lists the names; returns how many there are. A passive witness learns of nothing. */
@@ -108,8 +102,8 @@ static enum exit_code wait_for_others(const struct options *options, bool disarm
 	}
 }
 
-/* A member that was to keep its roles, and is not reachable, would go on with them until it hears
- * that others may take them, too. */
+/* An unreachable member that was told to hold its roles keeps them until it hears otherwise, so
+ * other nodes must not take them. */
 static enum exit_code refuse_second_owners(const struct options *options)
 {
 	char names[512];
@@ -117,16 +111,13 @@ static enum exit_code refuse_second_owners(const struct options *options)
 	enum exit_code result = client_status(options, &status);
 
 	if (result == EXIT_DONE && json_is(json_get(status, "disarmed"), "hold") &&
-	    list_members(status, may_own_alone, true, names, sizeof names) > 0) {
-		(void)fprintf(
-		    stderr,
-		    "failoverd: maintenance: refused: %s cannot be reached and may still run its "
-		    "roles. If failover resumed now, other nodes would start them a second "
-		    "time. Reconnect it first. If it is off, start each role that is down: "
-		    "failoverd start ROLE\n",
+	    list_members(status, may_own_alone, true, names, sizeof names) > 0)
+		result = command_fail(
+		    options,
+		    "refused: %s cannot be reached and may still run its roles. If failover "
+		    "resumed now, other nodes would start them a second time. Reconnect it first. "
+		    "If it is off, start each role that is down: failoverd start ROLE",
 		    names);
-		result = EXIT_REFUSED;
-	}
 	cJSON_Delete(status);
 	return result;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd move`: asks, and with --wait follows the role until it is up on its target or
- * somewhere else. Follows first and asks then, so that no phase can be missed.
+ * `failoverd move`. With --wait it follows the role until it is up on its target or elsewhere, and
+ * subscribes before it sends the request, so that no phase is missed.
  */
 #include "daemon/cli/move.h"
 
@@ -23,8 +23,8 @@ static const struct cli_option home_option = {.name = "--home",
                                               .help = "to the node that the role lists first"};
 
 struct where {
-	char owner[NAME_BYTES];     /* "": nobody */
-	char releasing[NAME_BYTES]; /* "": nobody */
+	char owner[NAME_BYTES];     /* "": none */
+	char releasing[NAME_BYTES]; /* "": none */
 	char phase[NAME_BYTES];
 	double epoch;
 };
@@ -39,34 +39,25 @@ struct move {
 	bool waits; /* the target cannot take it yet */
 	bool accepted, stopping, released, taken;
 	char target[NAME_BYTES];
-	char giver[NAME_BYTES]; /* who had it last until it was accepted; "": nobody */
+	char giver[NAME_BYTES]; /* the last owner before acceptance; "": none */
 	struct where from; /* when it was accepted: another move may have come before this one */
 	struct where now;
 };
 
 enum verdict_of_move { MOVE_GOES_ON, MOVE_DONE, MOVE_FAILED, MOVE_LATER };
 
-/* After an answer that says so. */
+/* After a refusal that may pass. */
 enum { ASK_AGAIN_MS = 200 };
-/* At a role that takes longer than the default of --timeout. */
+/* For a role that takes longer than the default of --timeout. */
 enum { LOOK_AGAIN_MS = 5000 };
-
-static const char *text_of(const cJSON *answer, const char *name)
-{
-	const char *text = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, name));
-
-	return text == NULL ? "" : text;
-}
 
 static void read_where(const cJSON *answer, struct where *where)
 {
-	const cJSON *epoch = cJSON_GetObjectItemCaseSensitive(answer, "epoch");
-
-	(void)snprintf(where->owner, sizeof where->owner, "%s", text_of(answer, "owner"));
+	(void)snprintf(where->owner, sizeof where->owner, "%s", json_string(answer, "owner", ""));
 	(void)snprintf(where->releasing, sizeof where->releasing, "%s",
-	               text_of(answer, "releasing"));
-	(void)snprintf(where->phase, sizeof where->phase, "%s", text_of(answer, "phase"));
-	where->epoch = cJSON_IsNumber(epoch) ? epoch->valuedouble : 0;
+	               json_string(answer, "releasing", ""));
+	(void)snprintf(where->phase, sizeof where->phase, "%s", json_string(answer, "phase", ""));
+	where->epoch = json_double(answer, "epoch");
 }
 
 static void print_phase(const struct move *move, const char *phase, const char *who)
@@ -94,7 +85,7 @@ static void note_giver(struct move *move)
 		memcpy(move->giver, name, sizeof move->giver);
 }
 
-/* What is new about where the role is. Phases that went by between two looks are told together. */
+/* Prints the phases that have passed since the last report. */
 static enum verdict_of_move compare(struct move *move)
 {
 	const bool is_newer = move->now.epoch > move->from.epoch;
@@ -144,11 +135,11 @@ static enum verdict_of_move compare(struct move *move)
 
 static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 {
-	const bool refused = cJSON_IsFalse(cJSON_GetObjectItemCaseSensitive(answer, "ok"));
+	const bool refused = cJSON_IsFalse(json_get(answer, "ok"));
 
 	if (refused && cJSON_HasObjectItem(answer, "passes")) {
 		if (!move->waits)
-			print_phase(move, "waiting: ", text_of(answer, "error"));
+			print_phase(move, "waiting: ", json_string(answer, "error", ""));
 		move->waits = true;
 		return MOVE_LATER;
 	}
@@ -162,8 +153,9 @@ static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 		read_where(answer, &move->from);
 		move->now = move->from;
 		note_giver(move);
-		(void)snprintf(move->target, sizeof move->target, "%s", text_of(answer, "target"));
-		print_phase(move, "accepted: ", text_of(answer, "text"));
+		(void)snprintf(move->target, sizeof move->target, "%s",
+		               json_string(answer, "target", ""));
+		print_phase(move, "accepted: ", json_string(answer, "text", ""));
 	} else {
 		read_where(answer, &move->now);
 		if (!move->accepted)
@@ -172,7 +164,6 @@ static enum verdict_of_move hear(struct move *move, const cJSON *answer)
 	return compare(move);
 }
 
-/* Whatever the time-out was waiting for. */
 static void print_expired(const struct move *move)
 {
 	(void)fprintf(stderr, "failoverd: move: timed out: %s is %s%s%s\n", move->role,
@@ -204,8 +195,7 @@ static bool is_under_way(const struct move *move)
 	return is;
 }
 
-/* Prints the plan if it concerns other roles. A refusal is left to the owner, which has the last
- * word. */
+/* Prints the plan if it affects other roles. Only the owner can refuse the move. */
 static enum exit_code announce(struct procedure *procedure, const struct options *options,
                                bool is_quiet)
 {
@@ -423,10 +413,8 @@ static enum exit_code run_move(const struct options *options)
 {
 	const char *role = options->operands[0], *target = options->operands[1];
 
-	if (option_is_set(options, &home_option) && target != NULL) {
-		(void)fputs("failoverd: move: expected NODE or --home, not both\n", stderr);
-		return EXIT_USAGE;
-	}
+	if (option_is_set(options, &home_option) && target != NULL)
+		return command_misused(options, "expected NODE or --home, not both");
 	return option_is_set(options, &home_option) ? move_home(options, role)
 	                                            : move_to(options, role, target);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A planned move, for the commands that move roles.
+ * A planned move, as a step of other commands.
  */
 #pragma once
 
@@ -9,7 +9,7 @@
 struct move_order {
 	const char *role;
 	const char *target; /* NULL: the best other node */
-	/* Of a drain, which has printed the plan, and has to resume the old owner as soon as the
+	/* Part of a drain, which has printed the plan and must resume the old owner as soon as the
 	 * role fails on the target. */
 	bool is_step;
 	/* NULL: each phase is printed. Otherwise only this is set: from the beginning of the stop

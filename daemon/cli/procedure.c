@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A plan is the answer to one of the plan- verbs: each wanted role, its owner and its next node.
+ * A plan is the reply to a plan-* request: each wanted role, its owner and its next node.
  */
 #include "daemon/cli/procedure.h"
 
@@ -36,7 +36,7 @@ void procedure_clear(struct procedure *procedure)
 }
 
 enum exit_code procedure_plan(struct procedure *procedure, const struct options *options,
-                              const char *verb)
+                              const char *caller)
 {
 	const struct control_request request = {
 	    .verb = procedure->role != NULL ? "plan-move"
@@ -49,9 +49,9 @@ enum exit_code procedure_plan(struct procedure *procedure, const struct options 
 	procedure_clear(procedure);
 	const enum exit_code result = client_fetch(options, &request, &procedure->plan);
 
-	if (result != EXIT_DONE || verb == NULL || json_is(procedure->plan, "ok"))
+	if (result != EXIT_DONE || caller == NULL || json_is(procedure->plan, "ok"))
 		return result;
-	return client_print(verb, procedure->plan);
+	return client_print(caller, procedure->plan);
 }
 
 static bool is_any_starting(const cJSON *status)
@@ -67,7 +67,7 @@ static bool is_any_starting(const cJSON *status)
 }
 
 enum exit_code procedure_plan_patiently(struct procedure *procedure, const struct options *options,
-                                        const char *verb)
+                                        const char *caller)
 {
 	const struct instant end = instant_plus(platform_now(), options->timeout);
 	const enum procedure_verdict bad =
@@ -83,7 +83,7 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
 
 		cJSON_Delete(status);
 		if (result == EXIT_DONE)
-			result = procedure_plan(procedure, options, verb);
+			result = procedure_plan(procedure, options, caller);
 		if (may_pass)
 			settled_at = instant_plus(platform_now(), lag);
 		if (result != EXIT_DONE || procedure_judge(procedure) < bad ||
@@ -92,7 +92,7 @@ enum exit_code procedure_plan_patiently(struct procedure *procedure, const struc
 	}
 }
 
-bool procedure_can_pause(const struct options *options, const char *verb, const char *node)
+bool procedure_can_pause(const struct options *options, const char *caller, const char *node)
 {
 	cJSON *status = NULL;
 	const bool is_known = client_status(options, &status) == EXIT_DONE;
@@ -104,7 +104,7 @@ bool procedure_can_pause(const struct options *options, const char *verb, const 
 		(void)fprintf(stderr,
 		              "failoverd: %s: %s cannot write its state, so it cannot be paused; "
 		              "repair its disk, or use `failoverd move`\n",
-		              verb, node);
+		              caller, node);
 	return is_known && !cannot;
 }
 
@@ -118,7 +118,7 @@ bool procedure_moves(const cJSON *role)
 bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader)
 {
 	for (unsigned depth = 0; role != NULL && depth < ROLES_MAX; depth++) {
-		if (strcmp(json_string(role, "with", ""), leader) == 0)
+		if (json_equals(role, "with", leader))
 			return true;
 		role = json_named(roles, json_string(role, "with", ""));
 	}

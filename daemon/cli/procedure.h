@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the commands that move roles have in common: they ask the daemon for a plan, print it, and
- * wait until it has come true. Only the daemon knows the rules of placement.
+ * Shared by the commands that move roles: fetch a plan from the daemon, print it, and wait for its
+ * result. Only the daemon knows the rules of placement.
  */
 #pragma once
 
@@ -25,7 +25,7 @@ struct procedure {
 	cJSON *plan;       /* owned */
 };
 
-/* In the order of their weight. */
+/* In increasing severity. */
 enum procedure_verdict {
 	PROCEDURE_HARMLESS,
 	PROCEDURE_STOPS,     /* another role gives way, and no node is left for it */
@@ -36,14 +36,14 @@ enum procedure_verdict {
 void procedure_add_step(struct procedure *procedure, const char *node);
 void procedure_clear(struct procedure *procedure);
 
-/* Asks the daemon. Its refusal, as of an unknown name, is printed for the command `verb`; with
- * `verb` NULL it is only a plan that is refused. */
+/* Fetches the plan. A refusal, such as for an unknown name, is printed under the command name
+ * `caller`; if that is NULL, it only makes the plan count as refused. */
 enum exit_code procedure_plan(struct procedure *procedure, const struct options *options,
-                              const char *verb);
+                              const char *caller);
 /* The same, but while the plan is refused or uncertain and a node has just started, or
  * is_unsettled, waits for up to options->timeout. With loses_last, also while a role would stop. */
 enum exit_code procedure_plan_patiently(struct procedure *procedure, const struct options *options,
-                                        const char *verb);
+                                        const char *caller);
 enum procedure_verdict procedure_judge(const struct procedure *procedure);
 /* Whether this role of a plan leaves its owner, for another node or for none. */
 bool procedure_moves(const cJSON *role);
@@ -53,8 +53,9 @@ bool procedure_follows(const cJSON *roles, const cJSON *role, const char *leader
  * Returns how many. `out` NULL: only counts. */
 unsigned procedure_print(const struct procedure *procedure, FILE *out);
 
-/* Whether the node is paused or could be: that has to be stored. If not, prints why for `verb`. */
-bool procedure_can_pause(const struct options *options, const char *verb, const char *node);
+/* Whether the node is paused or could be: that has to be stored. If not, prints why for
+ * `caller`. */
+bool procedure_can_pause(const struct options *options, const char *caller, const char *node);
 
 /* After the owner has refused a move: prints on stderr what the plan knows of the reason. */
 void procedure_explain(const struct procedure *procedure);

@@ -10,6 +10,7 @@
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/base/paint.h"
+#include "daemon/cli/base/turns.h"
 #include "daemon/cli/commands.h"
 #include "proto/base/limits.h"
 
@@ -77,26 +78,19 @@ static bool tell_failure(struct survey *survey, const char *members, char out[TE
 	return survives;
 }
 
-static bool is_up(const cJSON *member)
-{
-	const char *state = json_string(member, "state", "?");
-
-	return strcmp(state, "up") == 0 || strcmp(state, "self") == 0;
-}
-
 /* False: its failure would be an outage. */
 static bool print_member(struct survey *survey, const cJSON *member)
 {
 	const struct paint *paint = &survey->paint;
 	const char *name = json_string(member, "name", "?");
 	char text[TEXT_BYTES] = "it is not heard now";
-	const bool survives = !is_up(member) || tell_failure(survey, name, text);
+	const bool survives = !turns_is_up(member) || tell_failure(survey, name, text);
 
 	paint_cell(paint, PAINT_PLAIN, name, NAME_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, json_string(member, "kind", "?"), KIND_WIDTH);
 	paint_cell(paint, PAINT_PLAIN, json_is(member, "votes") ? "yes" : "no", VOTE_WIDTH);
-	paint_cell(paint, is_up(member) ? PAINT_GOOD : PAINT_BAD, json_string(member, "state", "?"),
-	           STATE_WIDTH);
+	paint_cell(paint, turns_is_up(member) ? PAINT_GOOD : PAINT_BAD,
+	           json_string(member, "state", "?"), STATE_WIDTH);
 	paint_rest(paint, survives ? PAINT_PLAIN : PAINT_WARN, text,
 	           NAME_WIDTH + KIND_WIDTH + VOTE_WIDTH + STATE_WIDTH + 4);
 	return survives;
@@ -112,11 +106,11 @@ static void print_pairs(struct survey *survey, const cJSON *members)
 
 	cJSON_ArrayForEach(one, members)
 	{
-		for (two = one->next; two != NULL && is_up(one); two = two->next) {
+		for (two = one->next; two != NULL && turns_is_up(one); two = two->next) {
 			const char *first = json_string(one, "name", "?");
 			const char *second = json_string(two, "name", "?");
 
-			if (!is_up(two))
+			if (!turns_is_up(two))
 				continue;
 			pairs++;
 			(void)snprintf(names, sizeof names, "%s,%s", first, second);
@@ -190,7 +184,7 @@ static void print_votes(const cJSON *status)
 	             json_double(quorum, "voters_total"), needed);
 	if (heard < needed)
 		(void)printf("no quorum\n");
-	else if (strcmp(json_string(json_get(status, "generation"), "pair", ""), "ready") == 0)
+	else if (json_equals(json_get(status, "generation"), "pair", "ready"))
 		(void)printf(
 		    "if one node is unreachable, the other fences it and continues alone\n");
 	else if (heard == needed)

@@ -27,21 +27,11 @@ static const struct cli_option connect_option = {
     .value = "ADDRESS:PORT",
     .help = "measure how long a client could not connect there"};
 
-/*
- * What a client of a TCP port sees while a role moves: a thread opens a connection every few
- * milliseconds and remembers for how long none succeeded. Knows no roles.
- */
-
-struct port_watch;
-
-/* The longest time without a successful connection since the last call. Blocks until one succeeds
- * that begins after the call. CODE_TIMEOUT: none does. */
-enum code port_watch_longest(struct port_watch *watch, struct span *longest, struct error *error);
-void port_watch_close(struct port_watch *watch); /* accepts NULL */
+/* --- the outage as a TCP client sees it */
 
 /*
- * A new connection is opened every few milliseconds without waiting for the others: if its first
- * packet is lost, the kernel repeats it only after a second.
+ * A thread opens a connection every few milliseconds and records the longest gap between successes.
+ * Attempts overlap, because the kernel retransmits a lost SYN only after a second.
  */
 
 enum { EVERY_MS = 5, GIVE_UP_MS = 1000, PATIENCE_MS = 10000, NS_PER_MS = 1000000 };
@@ -162,6 +152,38 @@ static enum code read_address(const char *text, struct sockaddr_storage *out, st
 	return CODE_OK;
 }
 
+/* The longest time without a successful connection since the last call. Blocks until one succeeds
+ * that begins after the call. CODE_TIMEOUT: none does. */
+static enum code port_watch_longest(struct port_watch *watch, struct span *longest,
+                                    struct error *error)
+{
+	const uint64_t since = uv_hrtime(), limit = since + (uint64_t)PATIENCE_MS * NS_PER_MS;
+	uint64_t now = since;
+
+	uv_mutex_lock(&watch->lock);
+	for (; watch->answered <= since && now < limit; now = uv_hrtime())
+		(void)uv_cond_timedwait(&watch->changed, &watch->lock, limit - now);
+	const bool answered = watch->answered > since;
+	longest->ns = (int64_t)watch->longest;
+	watch->longest = 0;
+	uv_mutex_unlock(&watch->lock);
+	return answered ? CODE_OK
+	                : error_set(error, CODE_TIMEOUT, "no connection succeeds within %d s",
+	                            PATIENCE_MS / 1000);
+}
+
+static void port_watch_close(struct port_watch *watch)
+{
+	if (watch == NULL)
+		return;
+	(void)uv_async_send(&watch->end);
+	(void)uv_thread_join(&watch->thread);
+	(void)uv_loop_close(&watch->loop);
+	uv_cond_destroy(&watch->changed);
+	uv_mutex_destroy(&watch->lock);
+	free(watch);
+}
+
 /* "ADDRESS:PORT". Blocks until a first connection succeeds. CODE_INVALID; CODE_TIMEOUT: none does.
  */
 static enum code port_watch_open(struct port_watch **watch, const char *text, struct error *error)
@@ -194,34 +216,7 @@ static enum code port_watch_open(struct port_watch **watch, const char *text, st
 	return code;
 }
 
-enum code port_watch_longest(struct port_watch *watch, struct span *longest, struct error *error)
-{
-	const uint64_t since = uv_hrtime(), limit = since + (uint64_t)PATIENCE_MS * NS_PER_MS;
-	uint64_t now = since;
-
-	uv_mutex_lock(&watch->lock);
-	for (; watch->answered <= since && now < limit; now = uv_hrtime())
-		(void)uv_cond_timedwait(&watch->changed, &watch->lock, limit - now);
-	const bool answered = watch->answered > since;
-	longest->ns = (int64_t)watch->longest;
-	watch->longest = 0;
-	uv_mutex_unlock(&watch->lock);
-	return answered ? CODE_OK
-	                : error_set(error, CODE_TIMEOUT, "no connection succeeds within %d s",
-	                            PATIENCE_MS / 1000);
-}
-
-void port_watch_close(struct port_watch *watch)
-{
-	if (watch == NULL)
-		return;
-	(void)uv_async_send(&watch->end);
-	(void)uv_thread_join(&watch->thread);
-	(void)uv_loop_close(&watch->loop);
-	uv_cond_destroy(&watch->changed);
-	uv_mutex_destroy(&watch->lock);
-	free(watch);
-}
+/* --- the rehearsal */
 
 struct rehearsal {
 	const struct options *options;
@@ -234,7 +229,7 @@ struct rehearsal {
 	const char *at;           /* `home`, or one of `nodes` */
 	struct port_watch *watch; /* owned; NULL: the cluster measures */
 	struct span longest;
-	bool is_disturbed; /* somebody else moves the role, too, and has the last word */
+	bool is_disturbed; /* another operator is moving the role, and prevails */
 };
 
 static void refuse(const char *role, const char *why, const char *more)
@@ -250,10 +245,9 @@ static enum exit_code find_nodes(struct rehearsal *rehearsal)
 	const char *owner = json_string(role, "owner", NULL);
 
 	if (result == EXIT_DONE && role == NULL) {
-		refuse(rehearsal->role, "there is no such role", "; `failoverd status` lists them");
+		refuse(rehearsal->role, "unknown role", "; `failoverd status` lists them");
 		result = EXIT_REFUSED;
-	} else if (result == EXIT_DONE &&
-	           (owner == NULL || strcmp(json_string(role, "phase", ""), "up") != 0)) {
+	} else if (result == EXIT_DONE && (owner == NULL || !json_equals(role, "phase", "up"))) {
 		refuse(rehearsal->role, "it is not up", "");
 		result = EXIT_REFUSED;
 	}
@@ -355,7 +349,7 @@ static enum exit_code go(struct rehearsal *rehearsal, const char *to)
 	if (result != EXIT_DONE)
 		return result;
 	if (outage.ns == 0) {
-		refuse(rehearsal->role, "somebody else moved it to ", to);
+		refuse(rehearsal->role, "another operator moved it to ", to);
 		rehearsal->is_disturbed = true;
 		return EXIT_REFUSED;
 	}
@@ -395,7 +389,7 @@ static enum exit_code tour(struct rehearsal *rehearsal)
 	rehearsal->at = rehearsal->home;
 	for (unsigned i = 0; i < rehearsal->count && result == EXIT_DONE; i++)
 		result = go(rehearsal, rehearsal->nodes[i]);
-	/* Whatever else came of it, the role belongs where it was. */
+	/* Return the role even after a failure. */
 	if (rehearsal->at != rehearsal->home && !rehearsal->is_disturbed) {
 		const enum exit_code back = go(rehearsal, rehearsal->home);
 		result = result == EXIT_DONE ? back : result;
@@ -405,7 +399,7 @@ static enum exit_code tour(struct rehearsal *rehearsal)
 	return result;
 }
 
-/* For the status of this host. */
+/* Records the result for the status of this host. */
 static enum exit_code keep(const struct rehearsal *rehearsal)
 {
 	const struct span shortest = span_ms(1);

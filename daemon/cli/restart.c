@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd restart`: asks this host's daemon, which answers when the owner has a result.
+ * `failoverd restart`. The daemon replies when the owner has a result.
  */
 #include "daemon/cli/base/client.h"
 #include "daemon/cli/commands.h"

@@ -30,7 +30,7 @@
  * so nothing in it is run, and at worst members are skipped.
  */
 
-/* What the turn of a member has reached. Each is recorded before it begins. */
+/* The step of a member's turn. Each is recorded before it starts. */
 enum roll_step {
 	ROLL_DRAIN,   /* its roles are moved away */
 	ROLL_COMMAND, /* the command runs for it */
@@ -44,7 +44,7 @@ struct roll_progress {
 	char boot[ROLL_DIGEST_BYTES]; /* of this host when it was recorded, likewise; "": unknown */
 	char done[MEMBERS_MAX][NAME_BYTES];
 	unsigned done_count;
-	char turn[NAME_BYTES]; /* whose turn was interrupted, or is under way; "": nobody's */
+	char turn[NAME_BYTES]; /* the member in progress; "": none */
 	enum roll_step step;   /* of that turn */
 	bool has_rebooted;     /* this host, since that step began */
 };
@@ -53,7 +53,7 @@ enum {
 	FORMAT = 1,
 	/* More than sixteen names take. */
 	FILE_BYTES = 4096,
-	/* Who types the same command days later wants it on all members again. */
+	/* The same command days later is meant for all members again. */
 	FRESH_S = 24 * 3600,
 };
 
@@ -128,7 +128,7 @@ static const char *why_not(const struct roll_progress *progress, const cJSON *js
 
 	if (!is_whole)
 		return "it is damaged, or of another version";
-	if (strcmp(json_string(json, "plan", ""), progress->plan) != 0)
+	if (!json_equals(json, "plan", progress->plan))
 		return "it had another command or other members";
 	/* A host without a clock of its own begins in the past. */
 	return age_s < FRESH_S ? NULL : "it is more than 24 hours old";
@@ -175,7 +175,7 @@ static enum code roll_progress_read(struct roll_progress *progress, const struct
 	const char *why = why_not(progress, json, take(progress, json));
 
 	progress->has_rebooted =
-	    progress->boot[0] != '\0' && strcmp(json_string(json, "boot", ""), progress->boot) != 0;
+	    progress->boot[0] != '\0' && !json_equals(json, "boot", progress->boot);
 	cJSON_Delete(json);
 	if (why != NULL)
 		forget(progress, why);
@@ -215,7 +215,7 @@ static enum code write_progress(const struct roll_progress *progress, struct err
 	return code;
 }
 
-/* Both return when it is on disk. */
+/* This and the next two return when the file is on disk. */
 static enum code roll_progress_begin(struct roll_progress *progress, const char *member,
                                      enum roll_step step, struct error *error)
 {
@@ -247,7 +247,7 @@ static void roll_progress_end(const struct roll_progress *progress)
 	}
 }
 
-/* The turn that is under way has changed nothing, and is forgotten. Likewise. */
+/* Forgets the current turn, which has changed nothing. */
 static enum code roll_progress_abandon(struct roll_progress *progress, struct error *error)
 {
 	progress->turn[0] = '\0';
@@ -268,7 +268,7 @@ static enum code roll_progress_abandon(struct roll_progress *progress, struct er
 enum {
 	ROLL_PATIENCE_MS = 20000,
 	ANSWER_MS = 1400,
-	/* A document that is asked for all the time is made anew only every five seconds. */
+	/* A document that is polled faster is rebuilt only every five seconds. */
 	RIVAL_POLL_MS = 1100,
 	/* A roll that begins gives up before a roll that already works on members. */
 	BEGINNER_PATIENCE_MS = ROLL_PATIENCE_MS / 2,
@@ -457,8 +457,7 @@ static enum exit_code plan(struct roll *roll)
 		const char *name = json_string(member, "name", "?");
 
 		if (!view_is_passive(member))
-			turns_add(&roll->turns, status, name,
-			          strcmp(json_string(member, "kind", ""), "node") == 0);
+			turns_add(&roll->turns, status, name, json_equals(member, "kind", "node"));
 	}
 	if (result == EXIT_DONE &&
 	    !turns_leave_out(&roll->turns, status, "roll", roll->options->without))
@@ -492,18 +491,14 @@ static bool wait_until_well(const struct options *options, const char *member)
 	uint64_t since = 0;
 
 	while (uv_hrtime() < end) {
-		struct client *client = NULL;
 		const struct control_request request = {.verb = "status"};
 		cJSON *status = NULL;
 		struct error error;
-		const bool well = client_open(&client, options->run_dir, span_ms(ASK_AGAIN_MS),
-		                              &error) == CODE_OK &&
-		                  client_send(client, &request, &error) == CODE_OK &&
-		                  client_receive(client, &status, &error) == CODE_OK &&
+		const bool well = client_query(options->run_dir, span_ms(ASK_AGAIN_MS), &request,
+		                               &status, &error) == CODE_OK &&
 		                  is_well(status, "", false);
 
 		cJSON_Delete(status);
-		client_close(client);
 		since = !well ? 0 : since == 0 ? uv_hrtime() : since;
 		if (since != 0 && uv_hrtime() - since >= SETTLED_MS * UINT64_C(1000000))
 			return true;
@@ -541,8 +536,8 @@ static void find_lack(const struct options *options, const char *member, char ou
 	cJSON_Delete(found);
 }
 
-/* A command that breaks what a standby does not run disturbs nothing in the status, and would go on
- * to break every other node. */
+/* A command that breaks a standby's services does not show in the status, and would then break
+ * every other node. */
 static bool wait_until_ready(const struct options *options, const char *member)
 {
 	const uint64_t end = uv_hrtime() + (uint64_t)options->timeout.ns;
@@ -590,8 +585,8 @@ static bool drain(const struct member_turn *turn, const struct options *one)
 	return !turn->is_node || !turn->is_up || command_drain.run(one) == EXIT_DONE;
 }
 
-/* The command may take this member down, so no other may be missing then: one may have failed
- * during the drain, or somebody works on it. */
+/* The command may take this member down, so all others must be present: one may have failed during
+ * the drain, or be under maintenance. */
 static bool are_others_there(const struct roll *roll, const struct member_turn *turn)
 {
 	cJSON *status = NULL;
@@ -606,7 +601,7 @@ static bool are_others_there(const struct roll *roll, const struct member_turn *
 		if (!is_so || !json_is(member, "paused") || strcmp(name, turn->name) == 0)
 			continue;
 		(void)fprintf(stderr,
-		              "failoverd: roll: %s is paused: does somebody work on it? If not, "
+		              "failoverd: roll: %s is paused: is it being worked on? If not, "
 		              "`failoverd resume %s` first\n",
 		              name, name);
 		is_so = false;

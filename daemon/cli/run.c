@@ -32,7 +32,7 @@ enum { WORDS = 12 };
  * time on disk at once. */
 static const char *const WRITERS_OF_ONE = "1", *const WRITERS_OF_MANY = "32";
 
-/* The words from which the worker, and a guard after this one, know what this process knows. */
+/* The arguments of the worker, and of a guard that replaces this one. */
 struct words {
 	const char *items[WORDS + 1];
 	unsigned count;
@@ -44,11 +44,11 @@ static void add_words(struct words *words, const char *option, const char *value
 	words->items[words->count++] = value;
 }
 
-/* The command `verb` with the files of this daemon. */
-static char *const *make_words(const struct options *options, const char *verb, struct words *words)
+/* The command `name` with the files of this daemon. */
+static char *const *make_words(const struct options *options, const char *name, struct words *words)
 {
 	*words = (struct words){.count = 0};
-	add_words(words, "failoverd", verb);
+	add_words(words, "failoverd", name);
 	if (option_is_set(options, &clusters_option))
 		add_words(words, "--clusters", option_text(options, &clusters_option));
 	else
@@ -56,7 +56,7 @@ static char *const *make_words(const struct options *options, const char *verb, 
 	add_words(words, "--key", options->key);
 	add_words(words, "--state-dir", options->state_dir);
 	add_words(words, "--run-dir", options->run_dir);
-	return (char *const *)(uintptr_t)words->items; /* nobody writes to it */
+	return (char *const *)(uintptr_t)words->items; /* never written to */
 }
 
 static enum exit_code fail(const struct error *error)
@@ -206,7 +206,7 @@ static enum exit_code run(const struct options *options)
 		guard_channel_close(settings.guard);
 		return result;
 	}
-	/* The guard has said it. */
+	/* The guard has printed the warnings. */
 	quiet.only_errors = is_worker;
 	result = option_is_set(options, &clusters_option) ? host_open_key(&host, &quiet)
 	                                                  : host_open(&host, &quiet);

@@ -16,7 +16,7 @@ static const cJSON *own_node(const cJSON *role, const char *self)
 
 	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
-		if (strcmp(json_string(node, "member", ""), self) == 0)
+		if (json_equals(node, "member", self))
 			return node;
 	}
 	return NULL;
@@ -43,8 +43,8 @@ static const char *obstacle(const cJSON *status, const cJSON *role, const cJSON 
 
 	if (node == NULL)
 		return "the role does not list this host";
-	if (strcmp(json_string(role, "owner", ""), json_string(node, "member", "?")) == 0 &&
-	    strcmp(json_string(role, "phase", ""), "up") == 0)
+	if (json_equals(role, "owner", json_string(node, "member", "?")) &&
+	    json_equals(role, "phase", "up"))
 		return NULL;
 	if (strcmp(reason, "constraint") == 0 && json_string(role, "with", NULL) != NULL &&
 	    no_takeover == NULL)

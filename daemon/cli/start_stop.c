@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd stop`: asks this host's daemon and prints what became of it.
+ * `failoverd start` and `failoverd stop`.
  */
 #include <stdio.h>
 
@@ -8,10 +8,6 @@
 #include "daemon/cli/base/document.h"
 #include "daemon/cli/commands.h"
 #include "daemon/cli/procedure.h"
-
-/*
- * `failoverd start`: asks this host's daemon and prints what became of it.
- */
 
 static enum exit_code run_start(const struct options *options)
 {
@@ -23,16 +19,12 @@ enum { STATUS_MS = 1000 };
 static void print_followers(const struct options *options, const char *leader)
 {
 	const struct control_request request = {.verb = "status"};
-	struct client *client = NULL;
 	cJSON *status = NULL;
 	const cJSON *role;
 	struct error error;
 
 	/* A failure is left to the command itself to report. */
-	if (client_open(&client, options->run_dir, span_ms(STATUS_MS), &error) == CODE_OK &&
-	    client_send(client, &request, &error) == CODE_OK)
-		(void)client_receive(client, &status, &error);
-	client_close(client);
+	(void)client_query(options->run_dir, span_ms(STATUS_MS), &request, &status, &error);
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
 		if (json_string(role, "owner", NULL) != NULL &&

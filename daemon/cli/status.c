@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd status`: asks this host's daemon for its status document and prints it, whole or about
- * one role or member, once or whenever it changes.
+ * `failoverd status`: prints the status document of this host's daemon, whole or for one role or
+ * member, once or on every change.
  */
 #include <stdbool.h>
 #include <cjson/cJSON.h>
@@ -24,14 +24,11 @@ static const struct cli_option cluster_option = {
     .value = "NAME",
     .help = "which cluster, if this host is a witness of many"};
 
-/*
- * One line for each cluster, in the order of the answer, which has the worst first; or one cluster
- * with its members and roles.
- */
+/* --- a witness of many clusters: a line for each, worst first, or one cluster in detail */
 
 enum { NAME_WIDTH = 24, STATE_WIDTH = 11, REST_BYTES = 400 };
 
-/* Whether such a witness has answered, and not a member of one cluster. */
+/* Whether the status is that of such a witness. */
 static bool status_clusters_is(const cJSON *status)
 {
 	return json_get(status, "clusters") != NULL || json_get(status, "reason") != NULL;
@@ -107,7 +104,7 @@ enum { RETRY_MS = 1000 };
 
 static enum exit_code print_json(const cJSON *status, bool watch)
 {
-	/* One document in each line can be read by a program that watches. */
+	/* One document per line, for programs that watch. */
 	char *text = watch ? cJSON_PrintUnformatted(status) : cJSON_Print(status);
 
 	if (text == NULL || printf("%s\n", text) < 0) {
@@ -120,10 +117,9 @@ static enum exit_code print_json(const cJSON *status, bool watch)
 
 static enum exit_code exit_code_of(const cJSON *status)
 {
-	if (!cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(status, "healthy")))
+	if (!json_is(status, "healthy"))
 		return EXIT_UNHEALTHY;
-	return cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(status, "degraded")) ? EXIT_DEGRADED
-	                                                                          : EXIT_DONE;
+	return json_is(status, "degraded") ? EXIT_DEGRADED : EXIT_DONE;
 }
 
 static enum exit_code show(const struct options *options, const cJSON *status)
@@ -131,7 +127,7 @@ static enum exit_code show(const struct options *options, const cJSON *status)
 	const struct paint paint = paint_stdout();
 	const char *name = options->operand_count > 0 ? options->operands[0] : NULL;
 
-	if (cJSON_IsFalse(cJSON_GetObjectItemCaseSensitive(status, "ok")))
+	if (cJSON_IsFalse(json_get(status, "ok")))
 		return client_print("status", status);
 	if (options->json) {
 		if (print_json(status, option_is_set(options, &watch_option)) != EXIT_DONE)
@@ -141,11 +137,8 @@ static enum exit_code show(const struct options *options, const cJSON *status)
 	} else if (name == NULL) {
 		view_overview(status, &paint);
 	} else if (!view_detail(status, name, &paint)) {
-		(void)fprintf(stderr,
-		              "failoverd: status: no role and no member is called %s; `failoverd "
-		              "status` lists them\n",
-		              name);
-		return EXIT_REFUSED;
+		return command_fail(
+		    options, "unknown role or member %s; `failoverd status` lists them", name);
 	}
 	return exit_code_of(status);
 }
@@ -184,14 +177,14 @@ static bool show_next(void *context, cJSON *status)
 	if (!watching->repaints && !watching->options->json)
 		(void)printf("\n");
 	cJSON_Delete(status);
-	return fflush(stdout) == 0; /* else nobody reads any more */
+	return fflush(stdout) == 0; /* false: the reader has gone */
 }
 
 static enum exit_code watch(const struct options *options)
 {
 	struct watching watching = {
 	    .options = options,
-	    /* On a terminal each picture replaces the one before. */
+	    /* On a terminal each frame replaces the previous one. */
 	    .repaints = !options->json && uv_guess_handle(1) == UV_TTY,
 	};
 	struct error error;
@@ -207,7 +200,7 @@ static enum exit_code watch(const struct options *options)
 
 static enum exit_code watch_on_screen(const struct options *options)
 {
-	cJSON *last = screen_run(options);
+	cJSON *last = status_screen_run(options);
 	const enum exit_code result = last == NULL ? EXIT_NOT_RUNNING : exit_code_of(last);
 
 	cJSON_Delete(last);
@@ -218,7 +211,8 @@ static enum exit_code run_status(const struct options *options)
 {
 	if (!option_is_set(options, &watch_option))
 		return ask_once(options);
-	return !options->json && screen_is_possible() ? watch_on_screen(options) : watch(options);
+	return !options->json && status_screen_is_possible() ? watch_on_screen(options)
+	                                                     : watch(options);
 }
 
 const struct subcommand command_status = {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Two threads: one waits for the daemon, the other for keys, and draws. The screen is written anew
- * as a whole, at least once a second, so a new size of the terminal needs no signal. Plain escape
- * sequences of ECMA-48 and xterm, which every terminal in use knows.
+ * One thread waits for the daemon; the other reads keys and draws. The whole screen is redrawn at
+ * least once a second, so resizing needs no signal. Uses only common ECMA-48 and xterm escape
+ * sequences.
  */
 #include "daemon/cli/status_screen.h"
 
@@ -113,7 +113,7 @@ static int count_lines(const char *text)
 	return lines;
 }
 
-/* What stands above the roles stays, and they scroll as far as it takes to show the chosen one. */
+/* The lines above the roles are fixed; the roles scroll to show the selected one. */
 static void copy_overview(struct buffer *out, const struct screen *screen, const char *text,
                           int roles, int rows)
 {
@@ -271,7 +271,7 @@ static void on_request(void *context, enum host_request request)
 	leave(context);
 }
 
-bool screen_is_possible(void)
+bool status_screen_is_possible(void)
 {
 	return uv_guess_handle(0) == UV_TTY && paint_stdout().has_escapes;
 }
@@ -293,7 +293,7 @@ static bool open_screen(struct screen *screen)
 	       uv_thread_create(&thread, wait_for_daemon, screen) == 0;
 }
 
-cJSON *screen_run(const struct options *options)
+cJSON *status_screen_run(const struct options *options)
 {
 	/* The other thread uses it until the process ends. */
 	struct screen *screen = calloc(1, sizeof *screen);

@@ -10,7 +10,7 @@
 
 #include "daemon/cli/base/options.h"
 
-/* Whether somebody sits at a terminal that can do it. */
-bool screen_is_possible(void);
+/* Whether the terminal is interactive and supports it. */
+bool status_screen_is_possible(void);
 /* Until `q` or a signal. Returns the last status, which the caller frees; NULL: there was none. */
-cJSON *screen_run(const struct options *options);
+cJSON *status_screen_run(const struct options *options);

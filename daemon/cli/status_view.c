@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One role or one member, with everything the document says of it.
+ * Formats the status document for a terminal.
  */
 #include "daemon/cli/status_view.h"
 
@@ -11,8 +11,8 @@
 #include "daemon/cli/base/document.h"
 
 /*
- * The overview. A row is what one looks for at 3 a.m.: who owns the role, is it up, who could take
- * it over. What makes it longer than the terminal is left to `status NAME`, except what is wrong.
+ * The overview. A row answers the urgent questions: who owns the role, is it up, and who could take
+ * over. Except for problems, what does not fit on the terminal is left to `status NAME`.
  */
 
 enum {
@@ -24,7 +24,7 @@ enum {
 	OWNER_WIDTH = 16,
 	EPOCH_WIDTH = 7,
 	REST_BYTES = 256,
-	/* Up to so many members have a line each; of more, only those that are not up. */
+	/* With more members than this, only those that are not up get a line. */
 	MEMBERS_SHOWN = 6,
 	/* Two title lines, a blank one and a heading for members and for roles, and the prompt. */
 	FIXED_ROWS = 7,
@@ -71,7 +71,7 @@ static int member_rows(const cJSON *members)
 {
 	const int count = cJSON_GetArraySize(members);
 	const cJSON *member;
-	int rows = 1; /* that tells of the others */
+	int rows = 1; /* which counts the others */
 
 	if (count <= MEMBERS_SHOWN)
 		return count;
@@ -200,7 +200,7 @@ static const char *role_state(const cJSON *role)
 		return "unknown";
 	if (cJSON_IsString(json_get(role, "owner")))
 		return json_string(role, "phase", "?");
-	return strcmp(json_string(role, "wanted", ""), "stopped") == 0 ? "stopped" : "down";
+	return json_equals(role, "wanted", "stopped") ? "stopped" : "down";
 }
 
 static enum paint_colour state_colour(const cJSON *role, const char *state)
@@ -211,8 +211,8 @@ static enum paint_colour state_colour(const cJSON *role, const char *state)
 	                                                                    : PAINT_WARN;
 }
 
-/* "beta, gamma", "none: beta paused, gamma unreachable", or "unknown": without quorum nobody here
- * can take over, and another one may be the owner. */
+/* "beta, gamma", "none: beta paused, gamma unreachable", or "unknown": without a quorum no node
+ * here can take over, and the owner may be elsewhere. */
 static void list_standbys(const cJSON *role, char out[REST_BYTES])
 {
 	const char *owner = json_string(role, "owner", ""), *next = json_string(role, "next", "");
@@ -377,7 +377,7 @@ static void print_kernel(const cJSON *kernel, const struct paint *paint)
 
 static void print_resource(const cJSON *resource, const struct paint *paint)
 {
-	const bool failed = strcmp(json_string(resource, "state", ""), "failed") == 0;
+	const bool failed = json_equals(resource, "state", "failed");
 	char pid[VIEW_CELL_BYTES] = "-", restarts[VIEW_CELL_BYTES], detail[TEXT_BYTES];
 	char last[VIEW_CELL_BYTES], longest[VIEW_CELL_BYTES], stop[3 * VIEW_CELL_BYTES] = "";
 	char wait[VIEW_CELL_BYTES], action[2 * VIEW_CELL_BYTES] = "";
@@ -416,7 +416,7 @@ static void print_resources(const cJSON *status, const char *role, const struct 
 
 	cJSON_ArrayForEach(resource, json_get(status, "resources"))
 	{
-		if (strcmp(json_string(resource, "role", ""), role) != 0)
+		if (!json_equals(resource, "role", role))
 			continue;
 		if (!any) {
 			paint_text(paint, "\nresources on %s\n  ",
@@ -433,7 +433,7 @@ static void print_resources(const cJSON *status, const char *role, const struct 
 	}
 }
 
-/* What the owner, another member, said of them. */
+/* The resources as their owner, another member, reports them. */
 static void print_owned(const cJSON *role, const struct paint *paint)
 {
 	const cJSON *resource;
@@ -506,7 +506,7 @@ static void print_rehearsed(const cJSON *rehearsed, const struct paint *paint)
 static void print_role(const cJSON *status, const cJSON *role, const struct paint *paint)
 {
 	const cJSON *vote = json_get(role, "vote");
-	const bool stopped = strcmp(json_string(role, "wanted", ""), "stopped") == 0;
+	const bool stopped = json_equals(role, "wanted", "stopped");
 	char span[VIEW_CELL_BYTES];
 
 	paint_text(paint, "role %s: ", json_string(role, "name", "?"));
@@ -538,7 +538,7 @@ static void print_role(const cJSON *status, const cJSON *role, const struct pain
 	print_nodes(status, role, paint);
 	print_resources(status, json_string(role, "name", "?"), paint);
 	if (cJSON_GetArraySize(json_get(role, "resources")) > 0 &&
-	    strcmp(json_string(role, "owner", ""), json_string(status, "self", "")) != 0)
+	    !json_equals(role, "owner", json_string(status, "self", "")))
 		print_owned(role, paint);
 }
 
@@ -592,7 +592,7 @@ static void print_watchdog(const cJSON *watchdog, const struct paint *paint)
 	paint_text(paint, "%s%s\n", armed ? fed : "", armed ? " ago" : "");
 }
 
-/* What only this member knows: of itself. */
+/* What a member knows only about itself. */
 static void print_self(const cJSON *status, const struct paint *paint)
 {
 	const cJSON *escalation = json_get(status, "escalation"),
@@ -655,7 +655,7 @@ static void print_member_detail(const cJSON *status, const cJSON *member, const 
 	cJSON_ArrayForEach(path, json_get(member, "paths")) print_path(path, paint);
 	print_store(json_get(member, "witness"), paint);
 	print_refused(member, paint);
-	if (strcmp(json_string(member, "state", ""), "self") == 0)
+	if (json_equals(member, "state", "self"))
 		print_self(status, paint);
 }
 

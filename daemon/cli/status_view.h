@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The status document for people: an overview that fits a terminal of 80 columns and 24 rows, or
- * everything about one role or member. Knows the document of status.h and nothing else.
+ * The status document for people: an overview that fits 80 columns and 24 rows, or one role or
+ * member in detail.
  */
 #pragma once
 

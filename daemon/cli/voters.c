@@ -98,10 +98,8 @@ static enum exit_code run_voters_set(const struct options *options)
 	struct host *host = NULL;
 	struct error error;
 	enum exit_code result = host_open(&host, options);
-	if (result == EXIT_DONE && adopt(options, &host->config, &error) != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: voters set: %s\n", error.text);
-		result = EXIT_REFUSED;
-	}
+	if (result == EXIT_DONE && adopt(options, &host->config, &error) != CODE_OK)
+		result = command_fail(options, "%s", error.text);
 	host_close(host);
 	return result;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A command is written down before it is carried out, so that what it leads to stands behind it.
+ * A command is journaled before it runs, so that its consequences follow it in the journal.
  */
 #include "daemon/control/command_log.h"
 
@@ -9,9 +9,10 @@
 #include <string.h>
 
 #include "daemon/base/control_request.h"
+#include "daemon/base/json.h"
 #include "daemon/control/dispatch.h"
 
-/* "move web beta", as a person would type it. */
+/* The request as the journal shows it: "move web beta". */
 static void describe(const struct control_request *request, char *text, size_t size)
 {
 	const char *const words[] = {request->role, request->node, request->members,
@@ -25,9 +26,9 @@ static void describe(const struct control_request *request, char *text, size_t s
 		(void)snprintf(text + used, size - used, ": %s", request->note);
 }
 
-/* Of this client, who waits for one answer at a time; NULL: a free one. */
-static struct typed_command *find_place(struct typed_commands *commands,
-                                        const struct control_client *client)
+/* The slot of this client, which has one command at a time; of NULL, a free slot. */
+static struct logged_command *find_place(struct command_log *commands,
+                                         const struct control_client *client)
 {
 	for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
 		if (commands->typed[i].client == client)
@@ -35,7 +36,7 @@ static struct typed_command *find_place(struct typed_commands *commands,
 	return NULL;
 }
 
-static void write_command(struct typed_commands *commands, struct control_client *client,
+static void write_command(struct command_log *commands, struct control_client *client,
                           const struct control_request *request)
 {
 	struct journal_entry entry = {.level = LEVEL_INFO};
@@ -49,16 +50,16 @@ static void write_command(struct typed_commands *commands, struct control_client
 	journal_set(entry.text, sizeof entry.text, text);
 	control_user(client, entry.user, sizeof entry.user);
 	journal_write(commands->journal, &entry);
-	struct typed_command *place = find_place(commands, client);
+	struct logged_command *place = find_place(commands, client);
 	if (place == NULL)
 		place = find_place(commands, NULL);
 	if (place != NULL)
-		*place = (struct typed_command){client, entry};
+		*place = (struct logged_command){client, entry};
 }
 
 static void take_line(void *context, struct control_client *client, const char *line, size_t length)
 {
-	struct typed_commands *commands = context;
+	struct command_log *commands = context;
 	struct control_request request;
 	if (request_parse(line, length, &request, NULL) == CODE_OK &&
 	    dispatcher_is_command(request.verb))
@@ -69,11 +70,9 @@ static void take_line(void *context, struct control_client *client, const char *
 static void write_answer(struct journal *journal, struct journal_entry *entry, const char *reply)
 {
 	cJSON *json = cJSON_Parse(reply);
-	const bool is_done = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(json, "ok"));
-	const char *says = cJSON_GetStringValue(
-	    cJSON_GetObjectItemCaseSensitive(json, is_done ? "text" : "error"));
-	const char *verdict =
-	    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(json, "verdict"));
+	const bool is_done = json_is(json, "ok");
+	const char *says = json_string(json, is_done ? "text" : "error", NULL);
+	const char *verdict = json_string(json, "verdict", NULL);
 	const bool has_failed =
 	    verdict != NULL && strcmp(verdict, verdict_word(VERDICT_FAILED)) == 0;
 	const char *outcome = is_done ? "done" : has_failed ? "failed" : "refused";
@@ -88,8 +87,8 @@ static void write_answer(struct journal *journal, struct journal_entry *entry, c
 
 static void take_reply(void *context, struct control_client *client, const char *text)
 {
-	struct typed_commands *commands = context;
-	struct typed_command *typed = find_place(commands, client);
+	struct command_log *commands = context;
+	struct logged_command *typed = find_place(commands, client);
 	if (typed == NULL)
 		return;
 	typed->client = NULL;
@@ -98,15 +97,15 @@ static void take_reply(void *context, struct control_client *client, const char 
 
 static void forget_client(void *context, struct control_client *client)
 {
-	struct typed_commands *commands = context;
-	struct typed_command *typed = find_place(commands, client);
+	struct command_log *commands = context;
+	struct logged_command *typed = find_place(commands, client);
 	if (typed != NULL)
 		typed->client = NULL;
 	commands->next.gone(commands->next.context, client);
 }
 
-struct control_hooks typed_commands_open(struct typed_commands *commands, struct journal *journal,
-                                         const struct control_hooks *next)
+struct control_hooks command_log_open(struct command_log *commands, struct journal *journal,
+                                      const struct control_hooks *next)
 {
 	commands->journal = journal;
 	commands->next = *next;

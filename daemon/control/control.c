@@ -17,7 +17,7 @@ enum {
 	/* The time that a line takes is paid for with a pause as long. Clients may owe this much:
 	 * less than the shortest heartbeat. */
 	CREDIT_NS = 2 * NS_PER_MS,
-	/* A line that seems to take longer met a host that stood still. */
+	/* A line that seems to take longer was interrupted by a pause of the host. */
 	CHARGED_MAX_NS = 20 * NS_PER_MS,
 };
 
@@ -388,9 +388,7 @@ void control_close(struct control *control, void (*closed)(void *context), void 
 	uv_close((uv_handle_t *)&control->tick, own_handle_closed);
 }
 
-/*
- * Answers on the control socket that are made of JSON here. Knows nothing of how they are sent.
- */
+/* --- JSON replies */
 
 void control_reply_json(struct control_client *client, cJSON *json)
 {

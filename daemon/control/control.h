@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The control socket: local connections that carry one JSON text in each line, both ways. Bounded
- * in clients, in the length of a line, in what may wait to be read by a slow client, in how
- * long a client may say nothing, and to half of the loop's time. Knows no verbs; who a client is,
- * it asks the system.
+ * The control socket: local connections that carry one JSON text per line in both directions. It
+ * bounds the number of clients, the length of a line, the output queued for a slow client, idle
+ * time, and its share of the loop's time (half). The system identifies each client.
  */
 #pragma once
 
@@ -54,9 +53,9 @@ void control_reply_json(struct control_client *client, struct cJSON *json);
 void control_done(struct control_client *client, const char *sentence);
 /* Answers {"ok":false,"error":...} and closes the connection when that is sent. */
 void control_refuse(struct control_client *client, const char *sentence);
-/* Reads no more, and closes when what waits is sent. The idle limit ends it if nobody reads. */
+/* Stops reading, and closes once the queued output is sent or the idle limit expires. */
 void control_end(struct control_client *client);
-/* While kept, silence of the client is no reason to drop it: it waits for us. Counts. */
+/* A kept client is waiting for us, and so is not dropped when idle. Calls nest. */
 void control_keep(struct control_client *client, bool keep);
 /* Whether it has not yet read everything that was sent. */
 bool control_is_behind(const struct control_client *client);
@@ -64,7 +63,7 @@ bool control_is_behind(const struct control_client *client);
 void control_drop(struct control_client *client);
 /* May change things: see platform_access_open. */
 bool control_is_admin(const struct control_client *client);
-/* Who that is: see platform_access_user. */
+/* The client's user; see platform_access_user. */
 void control_user(const struct control_client *client, char *user, size_t size);
 
 void control_close(struct control *control, void (*closed)(void *context), void *context);

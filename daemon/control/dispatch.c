@@ -23,8 +23,7 @@
 #include "proto/member.h"
 #include "proto/state/event.h"
 
-/* --- restart and clear; a verdict has no room for text, so the cause of a failure comes from what
- * the owner reports of its resources */
+/* --- restart and clear; a verdict has no text, so causes come from the owner's resource reports */
 
 /* Its name as the configuration has it, if the role has such a resource; else NULL. */
 static const char *find_in(const struct config *config, uint8_t role, const char *name)
@@ -47,7 +46,7 @@ static enum code resolve_resource(const struct status_sources *from, const char 
 
 	for (uint8_t r = 0; r < setup->role_count && chosen != setup->self; r++) {
 		const char *resource = find_in(from->config, r, name);
-		const uint8_t owner = where_look(from->member, r).owner;
+		const uint8_t owner = role_locate(from->member, r).owner;
 
 		if (resource == NULL)
 			continue;
@@ -65,7 +64,7 @@ static enum code resolve_resource(const struct status_sources *from, const char 
 		                 name);
 	if (other != NO_MEMBER && chosen != setup->self)
 		return error_set(error, CODE_INVALID,
-		                 "%s runs on %s and on %s; type this on the node that is meant",
+		                 "%s runs on %s and on %s; run this on the node that you mean",
 		                 name, setup->members[chosen].name, setup->members[other].name);
 	return CODE_OK;
 }
@@ -121,7 +120,7 @@ static const char *restart_given_up(const struct status_sources *from, uint8_t r
 {
 	const struct config_role *config = &from->config->roles[role];
 
-	if (node == NO_MEMBER || where_look(from->member, role).owner != node)
+	if (node == NO_MEMBER || role_locate(from->member, role).owner != node)
 		return NULL;
 	for (uint8_t i = 0; i < config->resource_count; i++) {
 		struct resource_heard seen;
@@ -160,7 +159,7 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 		known.cause = cause;
 	}
 	known.is_unowned = about->kind == REQUEST_START &&
-	                   where_look(dispatcher->settings.member, about->role).owner == NO_MEMBER;
+	                   role_locate(dispatcher->settings.member, about->role).owner == NO_MEMBER;
 	verdict_text(setup, &known, answer, text);
 	(void)cJSON_AddBoolToObject(json, "ok", done);
 	(void)cJSON_AddStringToObject(json, "verdict", verdict_word(answer->verdict));
@@ -169,11 +168,11 @@ static void reply_answer(struct dispatcher *dispatcher, struct control_client *c
 	(void)cJSON_AddStringToObject(json, done ? "text" : "error", text);
 	if (verdict_passes(&known, answer))
 		(void)cJSON_AddBoolToObject(json, "passes", true);
-	/* Where a move that was accepted sets out from: what led there was not its doing. */
+	/* The starting point of the move, so that the client ignores earlier changes. */
 	if (about->kind == REQUEST_MOVE && done) {
-		const struct where from = where_look(dispatcher->settings.member, about->role);
+		const struct where from = role_locate(dispatcher->settings.member, about->role);
 
-		where_add(json, setup, &from);
+		role_location_add(json, setup, &from);
 	}
 	control_reply_json(client, json);
 }

@@ -10,7 +10,7 @@
 #include "daemon/control/watch.h"
 
 enum {
-	/* More than the member takes at once: those beyond are told that its table is full. */
+	/* More than the member accepts at once, so that it reports a full table itself. */
 	PENDING_COMMANDS_MAX = 2 * REQUESTS_MAX,
 };
 
@@ -25,15 +25,15 @@ struct dispatcher {
 	struct dispatcher_settings settings;
 	uint64_t last_handle;
 	struct pending_command pending[PENDING_COMMANDS_MAX];
-	struct followers followers; /* to be told after each step */
+	struct followers followers; /* updated after each step */
 	struct watchers watchers;
 };
 
-/* Begins to answer; the result is to be given to control_open. */
+/* Returns the hooks for control_open. */
 struct control_hooks dispatcher_open(struct dispatcher *dispatcher,
                                      const struct dispatcher_settings *settings);
 
-/* Whether only some users may ask this, because it changes something. */
+/* Whether the request changes something, and so needs an administrator. */
 bool dispatcher_is_command(const char *verb);
 /* EFFECT_ANSWER. */
 void dispatcher_answer(struct dispatcher *dispatcher, uint64_t handle, const struct answer *answer);

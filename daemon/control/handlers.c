@@ -244,9 +244,9 @@ static void refuse_living(const struct setup *setup, struct control_client *clie
 	buffer_clear(&text);
 }
 
-/* "user 0 at 2026-12-20T14:35Z: reason"; a member that hears of it days later logs these words. The
- * user is not left to the client, and has no name here: a name service may hang. Of a long
- * identifier the end tells users apart. False: the client was refused. */
+/* "user 0 at 2026-12-20T14:35Z: reason", which a member logs whenever it learns of the change. The
+ * user comes from the socket, not the client, and is numeric because a name service may hang. Of a
+ * long identifier, the end is the distinctive part. False: the client was refused. */
 static bool make_note(struct control_client *client, const char *reason,
                       char note[FORCE_NOTE_BYTES])
 {
@@ -270,7 +270,7 @@ static bool make_note(struct control_client *client, const char *reason,
 	return false;
 }
 
-/* Returns the voters; 0: the client was told why they cannot be forced. */
+/* Returns the voters; 0: the client was refused. */
 static uint16_t make_plan(const struct call *call, struct force_plan *plan)
 {
 	const struct setup *setup = call->setup;
@@ -358,8 +358,8 @@ void handle_force_quorum(const struct call *call)
 
 /* --- queries to other members */
 
-/* By name, as clients know them. Some tell more than those who may only read the status know, and
- * one starts a program. */
+/* The names that clients use. Some documents reveal more than the status does, and one starts a
+ * program. */
 static const struct {
 	const char *word;
 	bool needs_admin;
@@ -398,7 +398,7 @@ void ask_done(const struct config *config, struct control_client *client,
 	control_reply_json(client, json);
 }
 
-/* Who is asked. */
+/* Tells the client which members will reply. */
 static void announce(const struct setup *setup, const char *cluster, struct control_client *client,
                      uint16_t members)
 {
@@ -489,7 +489,7 @@ void handle_status(const struct call *call)
 	control_reply_json(call->client, status_json(&sources, platform_now()));
 }
 
-/* No command for the journal: it changes nothing but what the status knows. */
+/* Not journaled as a command: it only refreshes the status. */
 void handle_check(const struct call *call)
 {
 	struct self_check *check = call->daemon->self_check;
@@ -504,7 +504,7 @@ void handle_check(const struct call *call)
 	control_reply_json(call->client, json);
 }
 
-/* The program and the configuration in their files; the running daemon decides which files. */
+/* The running daemon, not the client, decides which binary and configuration are loaded. */
 void handle_reload(const struct call *call)
 {
 	if (call->daemon->hooks.replace(call->daemon->hooks.context))
@@ -525,8 +525,7 @@ void handle_rehearsed(const struct call *call)
 	control_done(call->client, "noted");
 }
 
-/* --- maintenance; only the owner knows the state of the resources, and a resource that several
- * roles share is spared in all of them that this node owns */
+/* --- maintenance; only the owner knows the resources, and spares a shared one in all its roles */
 
 /* What the name means for this role, a bit for each scope. A role hides a resource of the same
  * name; a list of addresses has a place for each. */

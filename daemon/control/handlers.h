@@ -9,7 +9,7 @@
 #include "daemon/base/control_request.h"
 #include "daemon/control/control.h"
 #include "daemon/observe/remote.h"
-#include "daemon/resource/maintenance.h"
+#include "daemon/resource/engine/maintenance.h"
 #include "proto/member.h"
 
 struct self_check;
@@ -18,13 +18,14 @@ struct status_sources;
 /* Called from the loop. */
 struct dispatcher_hooks {
 	void *context; /* borrowed as long as a client may ask */
-	/* The event is stepped, and its effects are done, before it returns. */
+	/* Steps the event and carries out its effects before it returns. */
 	void (*step)(void *context, const struct event *event);
 	/* What a status document is made of, as it is now. */
 	struct status_sources (*sources)(void *context);
-	/* The role was on all of its nodes, and down for so long at most. */
+	/* Records a rehearsal and its longest outage. */
 	void (*rehearsed)(void *context, uint8_t role, struct span longest);
-	/* Ends this process soon for the program in the file. False: no guard could start it. */
+	/* Soon replaces this process with the installed binary. False: there is no guard to start
+	 * it. */
 	bool (*replace)(void *context);
 	/* As runner_maintain. */
 	void (*maintain)(void *context, uint8_t role, uint8_t scope,

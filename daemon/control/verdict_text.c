@@ -147,7 +147,7 @@ static const char *template_of(enum verdict verdict, const struct answer_about *
 	if (follows && (verdict == VERDICT_UNFIT || verdict == VERDICT_NO_TARGET))
 		return "{role} follows {other}: `failoverd move {other}` moves both";
 	if (verdict == VERDICT_ALREADY && kind == REQUEST_START && about->is_unowned)
-		return "{role} is started already, but nobody owns it; `failoverd status {role}` "
+		return "{role} is started already, but has no owner; `failoverd status {role}` "
 		       "shows why";
 	if (verdict == VERDICT_ACCEPTED)
 		return accepted[kind];

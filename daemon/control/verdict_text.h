@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Verdicts on commands as sentences: which node, why, what to do. Knows nothing else.
+ * Turns the verdict on a command into a message: which node, why, and what to do.
  */
 #pragma once
 
@@ -20,7 +20,7 @@ struct answer_about {
 	char removed[NAME_BYTES]; /* the name of `role` if the setup lacks it; else "" */
 	struct span limit;
 	struct constraint constraint; /* what is known to keep the role from the target */
-	bool is_unowned;              /* nobody has the role */
+	bool is_unowned;              /* the role has no owner */
 	const char *lack; /* what the target lacks, as far as is known here; NULL: not known */
 	/* The resource to restart or reload, or one that a clear retries; borrowed from the
 	 * configuration. NULL: the role as a whole. */
@@ -31,7 +31,7 @@ struct answer_about {
 
 enum { ANSWER_TEXT_BYTES = 320 };
 
-/* Whether the command may succeed in a moment, without anybody doing anything. */
+/* Whether the command may succeed if it is simply repeated shortly. */
 bool verdict_passes(const struct answer_about *about, const struct answer *answer);
 void verdict_text(const struct setup *setup, const struct answer_about *about,
                   const struct answer *answer, char out[ANSWER_TEXT_BYTES]);

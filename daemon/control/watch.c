@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One timer that runs while somebody watches. A look costs a few microseconds; the document is made
- * only when it is sent, once for all watchers. A watcher that has not read the last one gets no
- * other: it misses what was in between, never the present.
+ * A timer runs while there are watchers. Checking for changes takes microseconds; the document is
+ * built only when it is sent, once for all. A watcher that has not read the last document gets no
+ * new one, so it skips intermediate states but never misses the current one.
  */
 #include "daemon/control/watch.h"
 
@@ -14,11 +14,9 @@
 #include "daemon/resource/engine/runner.h"
 #include "proto/member.h"
 
-/*
- * Taken from the same view as the status.
- */
+/* --- the location of a role, from the same view as the status */
 
-struct where where_look(const struct member *member, uint8_t role)
+struct where role_locate(const struct member *member, uint8_t role)
 {
 	struct role_view view;
 	struct where where;
@@ -35,13 +33,13 @@ struct where where_look(const struct member *member, uint8_t role)
 	return where;
 }
 
-static bool where_is_same(const struct where *a, const struct where *b)
+static bool role_location_equals(const struct where *a, const struct where *b)
 {
 	return a->owner == b->owner && a->releasing == b->releasing && a->phase == b->phase &&
 	       a->epoch == b->epoch;
 }
 
-void where_add(cJSON *to, const struct setup *setup, const struct where *where)
+void role_location_add(cJSON *to, const struct setup *setup, const struct where *where)
 {
 	json_member(to, "owner", setup, where->owner);
 	json_member(to, "releasing", setup, where->releasing);
@@ -50,9 +48,7 @@ void where_add(cJSON *to, const struct setup *setup, const struct where *where)
 	json_exact(to, "epoch_text", where->epoch);
 }
 
-/*
- * A look at each followed role after each step, and a line if it is not where it was.
- */
+/* --- followers: after each step, a line for each followed role that has changed */
 
 static void tell_follower(const struct followers *followers, const struct follower *follower)
 {
@@ -60,7 +56,7 @@ static void tell_follower(const struct followers *followers, const struct follow
 
 	(void)cJSON_AddBoolToObject(json, "ok", true);
 	(void)cJSON_AddStringToObject(json, "role", followers->setup->roles[follower->role].name);
-	where_add(json, followers->setup, &follower->told);
+	role_location_add(json, followers->setup, &follower->told);
 	if (follower->missing != NULL)
 		json_text(json, "missing", follower->missing, true);
 	control_reply_json(follower->client, json);
@@ -73,11 +69,12 @@ static bool look_again(const struct followers *followers, const struct runner *r
 	const struct where told = follower->told;
 	const bool was_whole = follower->missing == NULL;
 
-	follower->told = where_look(followers->member, follower->role);
+	follower->told = role_locate(followers->member, follower->role);
 	follower->missing = runner != NULL && follower->told.phase == PHASE_UP
 	                        ? runner_missing(runner, follower->role)
 	                        : NULL;
-	return !where_is_same(&told, &follower->told) || was_whole != (follower->missing == NULL);
+	return !role_location_equals(&told, &follower->told) ||
+	       was_whole != (follower->missing == NULL);
 }
 
 static struct follower *find_follower(struct followers *followers,
@@ -160,8 +157,8 @@ static void mix_peer(uint64_t *digest, const struct peer_view *peer)
 		mix(digest, peer->paths[i].heard);
 }
 
-/* Of everything that changes at once when the cluster does. The rest, such as warnings of this
- * host, has time until the next repetition. */
+/* A digest of everything that changes with the cluster. The rest, such as this host's warnings, can
+ * wait for the next repetition. */
 static uint64_t look(const struct watchers *watchers, struct instant now)
 {
 	const struct member *member = watchers->settings.member;

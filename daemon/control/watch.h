@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Clients that watch the whole status: each gets the status document at once, again soon after
- * something in it has changed, and at least so often that the leases in it have not expired. Never
- * asks who owns what; compares and sends.
+ * Subscriptions on the control socket. A watcher gets the whole status at once, soon after each
+ * change, and often enough that the leases in it have not expired. A follower gets the location of
+ * one role.
  */
 #pragma once
 
@@ -15,24 +15,19 @@
 #include "proto/base/clock.h"
 #include "proto/member.h"
 
-/*
- * Where a role is, for somebody who watches it or has moved it.
- */
+/* --- the location of a role */
 
 struct where {
-	uint8_t owner;     /* NO_MEMBER: nobody */
-	uint8_t releasing; /* who gives it up and is not done; NO_MEMBER: nobody */
+	uint8_t owner;     /* NO_MEMBER: none */
+	uint8_t releasing; /* still releasing it; NO_MEMBER: none */
 	enum role_phase phase;
 	uint64_t epoch;
 };
 
-struct where where_look(const struct member *member, uint8_t role);
-void where_add(cJSON *to, const struct setup *setup, const struct where *where);
+struct where role_locate(const struct member *member, uint8_t role);
+void role_location_add(cJSON *to, const struct setup *setup, const struct where *where);
 
-/*
- * Clients that follow one role: each gets a line that says where it is, and another one for each
- * change. Knows no verbs.
- */
+/* --- clients that follow one role: a line with its location, and another on each change */
 
 struct member;
 struct runner;

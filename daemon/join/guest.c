@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One message after the other, each expected in its turn. What no holder of the token has made ends
- * the attempt.
+ * Messages are expected in a fixed order. Any that was not made with the token ends the attempt.
  */
 #include "daemon/join/guest.h"
 
@@ -98,7 +97,7 @@ static void take_message(struct guest *guest, uint8_t *message, size_t length)
 	size_t said;
 	char why[ERROR_TEXT_BYTES];
 	if (!join_unseal(&guest->session, message, length, &kind, &said)) {
-		fail(guest, CODE_DENIED, "somebody has changed the answer on its way; try again");
+		fail(guest, CODE_DENIED, "the reply was altered in transit; try again");
 		return;
 	}
 	const char *text = (const char *)message + JOIN_HEAD_BYTES;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The host that joins: proves that it has the token, says who it is, and waits for the
- * configuration. Knows no file and no terminal.
+ * The joining host: proves that it has the token, introduces itself, and waits for the
+ * configuration.
  */
 #pragma once
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A visitor proves that it has a token, then says who it is. Until then it costs a place in a table
- * of fixed size, for some seconds; a flood of strangers costs other strangers their places.
+ * A visitor proves that it has a token, then introduces itself. Until then it occupies a slot in a
+ * fixed table for a few seconds, so a flood of strangers displaces only other strangers.
  */
 #include "daemon/join/inviter.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The host that invites others: waits for one guest for each of its tokens, and sends all of them
- * the configuration when the last one is there. So nobody has a file that lacks a member. Listens
- * for a limited time, and no longer than until then. Knows no file and no terminal.
+ * The inviting host: waits for one guest per token, and sends the configuration to all when the
+ * last has arrived, so that no file lacks a member. Listens only until then, and for a limited
+ * time.
  */
 #pragma once
 
@@ -30,8 +30,8 @@ struct inviter_guests {
 enum inviter_end {
 	INVITER_DONE,    /* every guest has stored the file */
 	INVITER_PARTLY,  /* the file is complete, but not every guest has said that it stored it */
-	INVITER_EXPIRED, /* not all came: nobody got a file */
-	INVITER_FAILED,  /* `complete` failed: nobody got a file */
+	INVITER_EXPIRED, /* not all came; no file was sent */
+	INVITER_FAILED,  /* `complete` failed; no file was sent */
 };
 
 struct inviter_hooks {
@@ -44,7 +44,7 @@ struct inviter_hooks {
 	/* All are here. Returns the configuration, borrowed until the end; NULL: it failed. May
 	 * block. */
 	const char *(*complete)(void *context, const struct inviter_guests *guests, size_t *length);
-	/* Of a guest that did not say that it stored the file. */
+	/* Of a guest that did not confirm that it stored the file. */
 	void (*missed)(void *context, const struct join_guest *guest);
 	void (*ended)(void *context, enum inviter_end end); /* the last call, once */
 };
@@ -52,7 +52,7 @@ struct inviter_hooks {
 struct inviter_settings {
 	uv_loop_t *loop;
 	struct address address;
-	uint16_t port; /* 0: any; inviter_port tells which */
+	uint16_t port; /* 0: any; see inviter_port */
 	struct span limit;
 	uint8_t count; /* of tokens and guests, at most MEMBERS_MAX - 1 */
 	struct inviter_hooks hooks;

@@ -24,7 +24,7 @@ struct link {
 	uint8_t *bytes; /* owned */
 	bool is_connected, is_closing;
 	unsigned open;  /* handles */
-	uint8_t *first; /* owned: sent before the connection stands */
+	uint8_t *first; /* owned; queued until the connection is up */
 	size_t first_length;
 };
 
@@ -81,7 +81,7 @@ static bool hand_over(struct link *link)
 	while (link->have >= LENGTH_BYTES) {
 		const size_t length = length_of(link->bytes);
 		if (length > link->longest) {
-			end(link, "it sent something else than expected");
+			end(link, "it sent an unexpected message");
 			return false;
 		}
 		if (link->have < LENGTH_BYTES + length)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A TCP connection between two hosts that carries messages, each behind 4 bytes with its length.
- * Knows nothing of what they say. The owner limits how long and how much the other may send.
+ * A TCP connection that carries messages, each preceded by a 4-byte length. The owner limits how
+ * long and how much the peer may send.
  */
 #pragma once
 
@@ -31,15 +31,15 @@ enum code link_connect(struct link **link, uv_loop_t *loop, const struct address
 enum code link_accept(struct link **link, uv_stream_t *listener, size_t longest,
                       const struct link_hooks *hooks, struct error *error);
 
-/* A copy leaves, also after link_close; before the connection stands it waits. */
+/* Sends a copy, even after link_close; queued until the connection is up. */
 void link_send(struct link *link, const uint8_t *message, size_t length);
 
 bool link_is_connected(const struct link *link);
-/* The address of this host on the connection. False: it does not stand. */
+/* The local address of the connection. False: not connected. */
 bool link_own_address(const struct link *link, struct address *address);
 
 /* No more calls; what was sent leaves first, for some seconds at most. Accepts NULL. */
 void link_close(struct link *link);
 
-/* Fills what the sockets of libuv take. */
+/* Converts to a socket address. */
 void link_address(const struct address *address, uint16_t port, struct sockaddr_storage *out);

@@ -21,7 +21,7 @@
  *   │  ├─ store                the state file, written by a worker thread
  *   │  ├─ witness              the store of the passive one, read by another process
  *   │  ├─ recorder             what enters the member, for `replay`
- *   │  ├─ journal              what happened, for `history` and `why`; typed_commands adds to it
+ *   │  ├─ journal              what happened, for `history` and `why`; command_log adds to it
  *   │  ├─ matcher              what should be the same on all nodes of a role
  *   │  ├─ hosts                wall clocks and versions of the members
  *   │  ├─ runner               the resources
@@ -33,7 +33,7 @@
  *   │  ├─ standby              watches and stops what other nodes own; whether it is installed
  *   │  ├─ address_use          whether the addresses of roles that are down are free
  *   │  ├─ remote               questions to other members, and answers to theirs
- *   │  └─ control              the socket for commands; verbs answers what comes in
+ *   │  └─ control              the socket for commands; dispatcher answers what comes in
  *
  * wiring.c has the order of opening and closing. Only the loop's thread touches any of it; the
  * threads that write files see only their own buffers.
@@ -135,7 +135,7 @@ struct daemon {
 	struct unfencer *unfencer; /* owned; NULL: this node has no fence agent */
 	struct rehearsals rehearsals;
 	struct journal *journal; /* owned */
-	struct typed_commands typed_commands;
+	struct command_log command_log;
 	struct notifier *notifier; /* owned; NULL: there are no such commands */
 	struct self_check self_check;
 	struct standby *standby;

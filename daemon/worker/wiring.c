@@ -113,7 +113,7 @@ static enum code open_control(struct daemon *daemon, struct error *error)
 	};
 	const struct control_hooks answers = dispatcher_open(&daemon->dispatcher, &settings);
 	const struct control_hooks hooks =
-	    typed_commands_open(&daemon->typed_commands, daemon->journal, &answers);
+	    command_log_open(&daemon->command_log, daemon->journal, &answers);
 	char path[FILE_PATH_BYTES];
 	struct access *access = NULL;
 	enum code code = file_path(path, daemon->run_dir, "control.sock", error);

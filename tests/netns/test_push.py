@@ -180,7 +180,7 @@ def test_a_failure_in_the_middle_says_who_has_what_and_how_to_go_back(cluster):
     assert code == 1
     assert "w1: Connection ?[2Jreset" in text, "nothing steers the terminal"
     for line in ("beta: uses the new configuration", "w1: not known",
-                 "alpha: uses the configuration of before", "config rollback --"):
+                 "alpha: uses the previous configuration", "config rollback --"):
         assert line in text, text
     assert file_of(cluster, "beta") == after and file_of(cluster, "w1") == before
     cluster.remote.before = lambda name, words: None

@@ -67,7 +67,7 @@ def test_a_rollback_that_fails_in_the_middle_says_how_to_go_back(cluster):
     code, text = cluster.remote.config("alpha", "rollback")
 
     assert code == 1
-    on, back = text.split("To go on")[1].split("To go back")
+    on, back = text.split("To continue")[1].split("To go back")
     assert "config rollback --" in on and "config push --" in back, text
     cluster.remote.before = lambda name, words: None
     code, text = cluster.remote.config("alpha", "push")

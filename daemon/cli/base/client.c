@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A small loop of its own around one connection; each call runs it until there is something to
- * return.
+ * One connection with a private event loop, which each call runs until it has a result.
  */
 #include "daemon/cli/base/client.h"
 
@@ -20,11 +19,10 @@
 #include "daemon/platform/sockets.h"
 
 enum {
-	/* A status of the largest cluster, with room. */
+	/* Enough for the status of the largest cluster. */
 	LINE_BYTES_MAX = 4 * 1024 * 1024,
 	LINE_BYTES_FIRST = 16 * 1024,
-	/* The daemon gives up waiting by itself; its answer to that is waited for a little longer.
-	 */
+	/* The daemon has the same limit; allow time for its reply to say so. */
 	MARGIN_MS = 2000,
 	/* For the greeting, which a daemon that works answers within milliseconds. */
 	GREETING_MS = 2000,
@@ -124,7 +122,7 @@ static int64_t find_lock_holder(const char *run_dir)
 
 static enum code explain(const struct client *client, struct error *error)
 {
-	/* Where it accepts no connections, too many wait already. */
+	/* UV_EAGAIN: the daemon is not accepting, and its backlog is full. */
 	if (client->expired || client->failed == UV_EAGAIN)
 		return error_set(error, CODE_TIMEOUT,
 		                 "%s: the daemon has answered nothing for %" PRIu64
@@ -154,8 +152,8 @@ static void start_limit(struct client *client, uint64_t ms)
 	(void)uv_timer_start(&client->limit, on_limit, ms, 0);
 }
 
-/* A daemon that hangs would carry out a command much later, when it runs again. So it has to answer
- * a harmless question first. */
+/* A hung daemon would carry out a command much later, when it resumes. So it must answer a harmless
+ * request first. */
 static enum code greet(struct client *client, struct error *error)
 {
 	const struct control_request greeting = {.verb = "version"};
@@ -164,9 +162,8 @@ static enum code greet(struct client *client, struct error *error)
 
 	if (code == CODE_OK)
 		code = client_receive(client, &answer, error);
-	if (code == CODE_OK && !cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "ok"))) {
-		const char *why =
-		    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, "error"));
+	if (code == CODE_OK && !json_is(answer, "ok")) {
+		const char *why = json_string(answer, "error", NULL);
 
 		code = error_set(error, CODE_DENIED, "%s",
 		                 why != NULL ? why : "unexpected response from the daemon");
@@ -214,7 +211,7 @@ static enum code open_socket(struct client **client, const char *run_dir, const 
 	return code;
 }
 
-/* Who may not give commands may still be allowed to ask. */
+/* A user who may not give commands may still have access to the status socket. */
 enum code client_open(struct client **client, const char *run_dir, struct span limit,
                       struct error *error)
 {
@@ -257,8 +254,8 @@ enum code client_send(struct client *client, const struct control_request *reque
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	parts[0] = uv_buf_init(client->request, (unsigned)strlen(client->request));
 	parts[1] = uv_buf_init((char *)(uintptr_t) "\n", 1);
-	/* A daemon that has just closed the connection is a failure like others, and no reason to
-	 * be killed; a reader of our output who left is. */
+	/* A closed connection is an ordinary error and must not raise SIGPIPE; a closed stdout
+	 * still does. */
 	outlives = platform_outlive_readers(true);
 	client->written = false;
 	client->failed =
@@ -266,11 +263,11 @@ enum code client_send(struct client *client, const struct control_request *reque
 	while (client->failed == 0 && !client->written && !client->expired)
 		(void)uv_run(&client->loop, UV_RUN_ONCE);
 	(void)platform_outlive_readers(outlives);
-	/* One who refuses answers without having read it. */
+	/* The daemon may refuse without reading the request. */
 	return client->written || client->have > 0 ? CODE_OK : explain(client, error);
 }
 
-/* Another program than the daemon may answer, and what it says comes to a terminal. */
+/* The peer need not be the daemon, and its text reaches a terminal. */
 static void make_plain(cJSON *json)
 {
 	for (; json != NULL; json = json->next) {
@@ -304,10 +301,11 @@ static bool take_line(struct client *client, cJSON **answer)
 	return true;
 }
 
-/* What this program asks, a daemon of the same version knows. These are words of all versions. */
+/* A daemon of the same version knows every request of this program. All versions use these
+ * words. */
 static void explain_refusal(cJSON *answer)
 {
-	const char *said = cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, "error"));
+	const char *said = json_string(answer, "error", NULL);
 
 	if (said != NULL && (strstr(said, " is unknown; expected verb, ") != NULL ||
 	                     strncmp(said, "unknown verb ", strlen("unknown verb ")) == 0))
@@ -335,49 +333,52 @@ enum code client_receive(struct client *client, cJSON **answer, struct error *er
 	return CODE_OK;
 }
 
-/*
- * One question and its answer, with the messages and exit codes of a command. Knows nothing of the
- * connection.
- */
+/* --- one request, with the messages and exit codes of a command */
 
 enum { ASK_AGAIN_MS = 20 };
 
-enum exit_code client_failed(const char *verb, const struct error *error)
+enum exit_code client_failed(const char *caller, const struct error *error)
 {
-	(void)fprintf(stderr, "failoverd: %s: %s\n", verb, error->text);
+	(void)fprintf(stderr, "failoverd: %s: %s\n", caller, error->text);
 	return error->code == CODE_NOT_FOUND || error->code == CODE_TIMEOUT ? EXIT_NOT_RUNNING
 	                                                                    : EXIT_REFUSED;
 }
 
-enum exit_code client_print(const char *verb, const cJSON *answer)
+enum exit_code client_print(const char *caller, const cJSON *answer)
 {
-	const bool done = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "ok"));
-	const char *text =
-	    cJSON_GetStringValue(cJSON_GetObjectItemCaseSensitive(answer, done ? "text" : "error"));
+	const bool done = json_is(answer, "ok");
+	const char *text = json_string(answer, done ? "text" : "error", NULL);
 
 	if (text == NULL)
 		text = "unexpected response from the daemon";
 	if (done)
 		(void)printf("%s\n", text);
 	else
-		(void)fprintf(stderr, "failoverd: %s: %s\n", verb, text);
+		(void)fprintf(stderr, "failoverd: %s: %s\n", caller, text);
 	return done ? EXIT_DONE : EXIT_REFUSED;
+}
+
+enum code client_query(const char *run_dir, struct span limit,
+                       const struct control_request *request, cJSON **answer, struct error *error)
+{
+	struct client *client = NULL;
+	enum code code = client_open(&client, run_dir, limit, error);
+
+	*answer = NULL;
+	if (code == CODE_OK)
+		code = client_send(client, request, error);
+	if (code == CODE_OK)
+		code = client_receive(client, answer, error);
+	client_close(client);
+	return code;
 }
 
 enum exit_code client_fetch(const struct options *options, const struct control_request *request,
                             cJSON **answer)
 {
-	struct client *client = NULL;
 	struct error error;
-	enum code code = client_open(&client, options->run_dir, options->timeout, &error);
 
-	*answer = NULL;
-	if (code == CODE_OK)
-		code = client_send(client, request, &error);
-	if (code == CODE_OK)
-		code = client_receive(client, answer, &error);
-	client_close(client);
-	if (code == CODE_OK)
+	if (client_query(options->run_dir, options->timeout, request, answer, &error) == CODE_OK)
 		return EXIT_DONE;
 	return client_failed(options->command->name, &error);
 }
@@ -389,8 +390,7 @@ enum exit_code client_status(const struct options *options, cJSON **status)
 	enum exit_code result;
 
 	while ((result = client_fetch(options, &request, status)) == EXIT_DONE &&
-	       cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(*status, "starting")) &&
-	       instant_before(platform_now(), until)) {
+	       json_is(*status, "starting") && instant_before(platform_now(), until)) {
 		cJSON_Delete(*status);
 		uv_sleep(ASK_AGAIN_MS);
 	}
@@ -417,9 +417,7 @@ enum exit_code client_command(const struct options *options, const char *verb, c
 	return client_request(options, &request);
 }
 
-/*
- * One connection with the verb `watch`. A daemon that is silent for three seconds hangs.
- */
+/* --- watching; a daemon that is silent for three seconds counts as hung */
 
 /* False: it is a refusal. */
 static bool is_status(const cJSON *answer, struct error *error)

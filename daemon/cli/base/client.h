@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The other end of the control socket: connect, ask, wait for lines. Blocks until an answer or its
- * limit; knows no verbs.
+ * The client of the control socket. Every call blocks until it has a reply or its time limit
+ * expires.
  */
 #pragma once
 
@@ -15,13 +15,13 @@
 
 struct client;
 
-/* `limit` is for everything until client_close, but for the greeting: a daemon that hangs is found
- * within two seconds (CODE_TIMEOUT), and gets no command. CODE_NOT_FOUND: no daemon runs.
- * CODE_DENIED: the socket is not for this user, or it refuses. */
+/* `limit` covers everything until client_close except the greeting: a hung daemon is detected
+ * within two seconds (CODE_TIMEOUT) and receives no command. CODE_NOT_FOUND: no daemon runs.
+ * CODE_DENIED: this user has no access, or the daemon refuses. */
 enum code client_open(struct client **client, const char *run_dir, struct span limit,
                       struct error *error);
 
-/* The limit counts from now on again. */
+/* Restarts the time limit. */
 void client_extend(struct client *client, struct span limit);
 
 enum code client_send(struct client *client, const struct control_request *request,
@@ -30,17 +30,19 @@ enum code client_send(struct client *client, const struct control_request *reque
 /* The next answer, which the caller frees. CODE_TIMEOUT, CODE_NOT_FOUND (the daemon has gone). */
 enum code client_receive(struct client *client, cJSON **answer, struct error *error);
 
-/* The JSON text within an answer, made fit for a terminal like the answer; the caller frees it.
- * NULL: it is none. */
+/* Parses JSON that is embedded in a reply, and makes its strings safe for a terminal. The caller
+ * frees it. NULL: not JSON. */
 cJSON *client_parse(const char *text);
 
 void client_close(struct client *client); /* accepts NULL */
 
-/* Asks one question and takes one answer, which the caller frees; EXIT_DONE, or another code after
- * a message on stderr. */
+/* Opens, sends one request, receives one reply, which the caller frees, and closes. */
+enum code client_query(const char *run_dir, struct span limit,
+                       const struct control_request *request, cJSON **answer, struct error *error);
+/* The same for a command: any result but EXIT_DONE follows a message on stderr. */
 enum exit_code client_fetch(const struct options *options, const struct control_request *request,
                             cJSON **answer);
-/* The same for the status document. Waits for a daemon that has just started to hear the others. */
+/* The same for the status. Waits until a daemon that has just started has heard the others. */
 enum exit_code client_status(const struct options *options, cJSON **status);
 /* Sends a request that has one reply, prints that, and returns the exit code. */
 enum exit_code client_request(const struct options *options, const struct control_request *request);
@@ -49,20 +51,18 @@ enum exit_code client_command(const struct options *options, const char *verb, c
                               const char *node);
 
 /* The exit code and the message for a failure of the above. */
-enum exit_code client_failed(const char *verb, const struct error *error);
-/* Prints the sentence of an answer; EXIT_DONE when it says "ok". */
-enum exit_code client_print(const char *verb, const cJSON *answer);
+enum exit_code client_failed(const char *caller, const struct error *error);
+/* Prints the message of a reply; EXIT_DONE if it says "ok". */
+enum exit_code client_print(const char *caller, const cJSON *answer);
 
-/*
- * The status of this host's daemon as it changes. Blocks; knows nothing of what is done with it.
- */
+/* --- the status of this host's daemon as it changes */
 
 enum {
-	/* After which a connection that failed is worth another try. */
+	/* The pause before a failed connection is retried. */
 	WATCH_RETRY_MS = 200,
 };
 
-/* Calls `take`, which owns `status` from then on, for each document: one comes at least every
- * second. CODE_OK: `take` returned false, and wants no more. Else there are no more, and why. */
+/* Passes each status to `take`, which then owns it; one arrives at least every second. Blocks until
+ * `take` returns false (CODE_OK) or the connection fails. */
 enum code watch_status(const char *run_dir, bool (*take)(void *context, cJSON *status),
                        void *context, struct error *error);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reads the document, never changes it.
+ * Formatting and sorting of the status document.
  */
 #include "daemon/cli/base/document.h"
 
@@ -80,8 +80,7 @@ const char *view_missing(const cJSON *role)
 
 	cJSON_ArrayForEach(resource, json_get(role, "resources"))
 	{
-		if (json_is(resource, "critical") &&
-		    strcmp(json_string(resource, "state", ""), "up") != 0)
+		if (json_is(resource, "critical") && !json_equals(resource, "state", "up"))
 			return json_string(resource, "name", "?");
 	}
 	return json_string(role, "missing", NULL);
@@ -99,9 +98,7 @@ bool view_in_maintenance(const cJSON *role)
 	return json_double(role, "maintenance_ms") > 0;
 }
 
-/*
- * The document comes in the order of the configuration, so that is restored by the next one.
- */
+/* --- the order of roles; each new document is in the order of the configuration again */
 
 const char *role_order_name(enum role_order order)
 {
@@ -117,7 +114,7 @@ const char *role_order_name(enum role_order order)
 
 static bool is_up(const cJSON *role)
 {
-	return strcmp(json_string(role, "phase", ""), "up") == 0;
+	return json_equals(role, "phase", "up");
 }
 
 static bool is_before(const cJSON *a, const cJSON *b, enum role_order order)
@@ -154,8 +151,7 @@ int role_order_place(const cJSON *status, const char *name)
 	const int count = cJSON_GetArraySize(roles);
 	int place = 0;
 
-	while (place < count &&
-	       strcmp(json_string(cJSON_GetArrayItem(roles, place), "name", ""), name) != 0)
+	while (place < count && !json_equals(cJSON_GetArrayItem(roles, place), "name", name))
 		place++;
 	return place;
 }

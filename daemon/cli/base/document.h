@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Values of the status document as text. What is missing or null reads as such, so that a client
- * and a daemon of neighbouring versions understand each other.
+ * Helpers for reading the status document. A missing value reads as null, so that clients and
+ * daemons of adjacent versions work together.
  */
 #pragma once
 
@@ -29,9 +29,7 @@ const char *view_missing(const cJSON *role);
 /* Whether the role, or one of its resources, is in maintenance. */
 bool view_in_maintenance(const cJSON *role);
 
-/*
- * The order of the roles of a status document, and a place in it.
- */
+/* --- the order of roles */
 
 enum role_order { ORDER_FILE, ORDER_TROUBLE, ORDER_OWNER, ORDER_PRIORITY };
 enum { ROLE_ORDERS = ORDER_OWNER + 1 }; /* those that the screen offers */
@@ -40,7 +38,7 @@ enum { ROLE_ORDERS = ORDER_OWNER + 1 }; /* those that the screen offers */
 const char *role_order_name(enum role_order order);
 /* Sorts the roles of `status`, which may be NULL. Those that are equal stay as they were. */
 void role_order_apply(cJSON *status, enum role_order order);
-/* Makes `name` the role that is so many places behind it: the first one if there is no such. */
+/* Sets `name` to the role `by` places further on, or to the first if `name` is unknown. */
 void role_order_step(const cJSON *status, char name[NAME_BYTES], int by);
-/* How many roles stand before this one; all of them if there is none of that name. */
+/* The index of the role; the number of roles if it is unknown. */
 int role_order_place(const cJSON *status, const char *name);

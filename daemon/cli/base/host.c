@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Reading the two files. Both are always looked at, so that one run tells what is wrong with
- * either.
+ * Both files are always read, so that one run reports the mistakes in either.
  */
 #include "daemon/cli/base/host.h"
 
@@ -73,7 +72,7 @@ static enum code read_key(struct host *host, const char *path)
 	return code;
 }
 
-/* Everybody who may write the file decides what is executed here. */
+/* Anyone who can write the file decides what is executed here. */
 static enum code check_access(const char *path, const char *place, struct error *error)
 {
 	const char *advice = NULL;

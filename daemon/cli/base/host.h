@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What `run` and `check` begin with: the secret key and the configuration of this host, read from
- * their files, with every finding printed.
+ * Loads the secret key and the configuration of this host, and prints every finding.
  */
 #pragma once
 

@@ -14,7 +14,7 @@
 
 enum {
 	INDENT = 2, /* mark and blank before a sentence */
-	/* A terminal that does not tell its size is taken for the smallest one in use. */
+	/* A terminal that does not report its size is assumed to be the smallest in common use. */
 	COLUMNS_LEAST = 80,
 	ROWS_LEAST = 24,
 };
@@ -38,7 +38,7 @@ static void ask_size(struct paint *paint)
 	(void)uv_loop_close(&loop);
 }
 
-/* Consoles of Windows have no TERM; of them, libuv has found it out in ask_size. */
+/* Windows consoles have no TERM; libuv has probed them in ask_size. */
 static bool has_escapes(void)
 {
 	const char *term = getenv("TERM");
@@ -140,8 +140,8 @@ void paint_rest(const struct paint *paint, enum paint_colour colour, const char 
 	paint_text(paint, "\n");
 }
 
-/* How much of `text` stands on the next line: up to the last blank that fits, or all that fits of a
- * word without end. */
+/* How much of `text` goes on the next line: up to the last blank that fits, or as much as fits of
+ * an overlong word. */
 static size_t line_of(const struct paint *paint, const char *text)
 {
 	const size_t length = strlen(text);

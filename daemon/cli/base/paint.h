@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Text for a person at a terminal or a program behind a pipe: cells of a width, wrapped sentences,
- * colours. A pipe gets neither colours nor line breaks inside a sentence. Knows no cluster.
+ * colours. A pipe gets neither colours nor line breaks inside a sentence.
  */
 #pragma once
 
@@ -32,7 +32,7 @@ void paint_text(const struct paint *paint, const char *format, ...)
 void paint_cell(const struct paint *paint, enum paint_colour colour, const char *text, int width);
 /* The same for a name, which may be the chosen one. */
 void paint_name(const struct paint *paint, const char *name, int width);
-/* Prints the last cell of a row and ends the line; `used` columns stand before it. */
+/* Prints the last cell of a row and ends the line; `used` columns precede it. */
 void paint_rest(const struct paint *paint, enum paint_colour colour, const char *text, int used);
 /* Prints a sentence behind a mark of one character, wrapped under itself between words. */
 void paint_sentence(const struct paint *paint, enum paint_colour colour, char mark,

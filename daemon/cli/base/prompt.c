@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Questions are asked only where somebody can answer: a script gets the proposal, or an error.
+ * Prompts only at a terminal; a script gets the proposal, or an error.
  */
 #include "daemon/cli/base/prompt.h"
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Answers that a command needs: from its options, else from the person at the terminal, else as
- * proposed. Knows no command.
+ * Obtains a value for a command: from an option, else from the terminal, else by default.
  */
 #pragma once
 
@@ -12,7 +11,7 @@
 enum { ANSWER_BYTES = 256 };
 
 struct prompt {
-	const char *option;   /* what was said there; NULL: nothing */
+	const char *option;   /* its value; NULL: not given */
 	const char *text;     /* for the person */
 	const char *proposal; /* "": none, and no answer will do */
 	/* Whether it can be used. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A loop of its own for each call.
+ * Each call runs a private event loop.
  */
 #include "daemon/cli/base/transport.h"
 
@@ -88,7 +88,7 @@ static void on_exit(uv_process_t *process, int64_t code, int number)
 	close_once((uv_handle_t *)&run->timer);
 }
 
-/* What the command has started may still have its output open: that is not waited for. */
+/* Children of the command may keep its output open; do not wait for them. */
 static void on_late(uv_timer_t *timer)
 {
 	struct run *run = timer->data;
@@ -119,7 +119,7 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *bytes)
 		buffer_add_bytes(taken, bytes->base, (size_t)length);
 }
 
-/* A command that does not read all of it says itself what was wrong. */
+/* A command that leaves input unread reports the problem itself. */
 static void on_written(uv_write_t *write, int failed)
 {
 	(void)failed;
@@ -198,7 +198,7 @@ int transport_run(const struct transport *transport, const char *member, const c
 	for (int i = 0; more != NULL && more[i] != NULL && count < WORDS_MAX; i++)
 		argv[count++] = (char *)(uintptr_t)more[i];
 	(void)fflush(stdout); /* the command may write there, too */
-	/* One that ends before it has read everything is not to end this process. */
+	/* A command that exits before reading its input must not kill us with SIGPIPE. */
 	const bool is_outliving = platform_outlive_readers(true);
 	if (failed == 0)
 		failed = spawn(&run, argv, pipes, limit);
@@ -206,13 +206,13 @@ int transport_run(const struct transport *transport, const char *member, const c
 	(void)platform_outlive_readers(is_outliving);
 	(void)uv_loop_close(&run.loop);
 	if (failed != 0)
-		(void)fprintf(stderr, "failoverd: %s: %s: %s\n", transport->verb, argv[0],
+		(void)fprintf(stderr, "failoverd: %s: %s: %s\n", transport->caller, argv[0],
 		              uv_strerror(failed));
 	if (run.is_late)
 		(void)fprintf(stderr,
 		              "failoverd: %s: the command for %s took too long and was ended; see "
 		              "--timeout\n",
-		              transport->verb, member);
+		              transport->caller, member);
 	return failed != 0 || run.is_late ? -1 : (int)run.code;
 }
 
@@ -230,14 +230,12 @@ void transport_print(FILE *out, const char *member, const char *text, char leave
 	}
 }
 
-/*
- * The key that a service manager hands over is passed on by it, not by name.
- */
+/* --- this program as a child; a key from the service manager is inherited, not named */
 
 enum { SELF_WORDS_MAX = 16, OWN_WORDS = 8 };
 
-int config_run_here(const struct options *options, const char *config, const char *const *words,
-                    const struct transport_pipes *pipes, struct span limit)
+int transport_run_self(const struct options *options, const char *config, const char *const *words,
+                       const struct transport_pipes *pipes, struct span limit)
 {
 	char program[FILE_PATH_BYTES];
 	const char *const self = program;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The operator's command that reaches another member, such as `ssh root@%m`: run here, by argument
- * vector, once for each member. Knows nothing of what is done there.
+ * Runs the operator's command for reaching another member, such as `ssh root@%m`: on this host, by
+ * argument vector.
  */
 #pragma once
 
@@ -14,7 +14,7 @@
 #include "proto/base/clock.h"
 
 struct transport {
-	const char *verb;         /* of the command line, for messages */
+	const char *caller;       /* the command's name, for messages */
 	const char *const *words; /* %m stands for the name of the member */
 	int count;
 };
@@ -37,17 +37,13 @@ struct transport_pipes {
 int transport_run(const struct transport *transport, const char *member, const char *const *more,
                   const struct transport_pipes *pipes, struct span limit);
 
-/* Prints what a command has printed: each line with the name of the member before it, and nothing
- * in it that steers a terminal. `text` may be NULL. Lines that begin with `leaves_out` are left
- * out; '\0': none. */
+/* Prints a command's output with the member's name before each line, and without control
+ * characters. `text` may be NULL. Omits lines that start with `leaves_out`, unless that is '\0'. */
 void transport_print(FILE *out, const char *member, const char *text, char leaves_out);
 
-/*
- * This program once more, on this host and with the same files, for acts that need a process of
- * their own.
- */
+/* --- this program as a child, for steps that need a process of their own */
 
 /* Runs `failoverd WORDS` with the key and the directories of `options`, and `config` as its
  * configuration; NULL ends the words. Returns as transport_run. */
-int config_run_here(const struct options *options, const char *config, const char *const *words,
-                    const struct transport_pipes *pipes, struct span limit);
+int transport_run_self(const struct options *options, const char *config, const char *const *words,
+                       const struct transport_pipes *pipes, struct span limit);

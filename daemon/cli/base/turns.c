@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * By the number of roles.
+ * Members are ranked by the number of roles that they own.
  */
 #include "daemon/cli/base/turns.h"
 
@@ -16,7 +16,7 @@ static unsigned roles_of(const cJSON *status, const char *member)
 
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
-		count += strcmp(json_string(role, "owner", ""), member) == 0;
+		count += json_equals(role, "owner", member);
 	}
 	return count;
 }
@@ -83,7 +83,7 @@ bool turns_is_listed(const char *list, const char *name)
 	return false;
 }
 
-bool turns_leave_out(struct turns *turns, const cJSON *status, const char *verb, const char *list)
+bool turns_leave_out(struct turns *turns, const cJSON *status, const char *caller, const char *list)
 {
 	unsigned found = 0, listed = list == NULL ? 0 : 1;
 	const cJSON *member;
@@ -102,6 +102,6 @@ bool turns_leave_out(struct turns *turns, const cJSON *status, const char *verb,
 	if (found != listed)
 		(void)fprintf(
 		    stderr, "failoverd: %s: --without %s: expected names of members, with commas\n",
-		    verb, list);
+		    caller, list);
 	return found == listed;
 }

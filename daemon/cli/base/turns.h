@@ -25,9 +25,10 @@ struct turns {
 void turns_add(struct turns *turns, const cJSON *status, const char *name, bool is_node);
 /* Puts that member before all others, if it is among them. */
 void turns_put_first(struct turns *turns, const char *name);
-/* Marks the members that --without lists; NULL: none. False, after a message of the command `verb`:
- * it lists something else. A passive witness has no turn, and may be listed. */
-bool turns_leave_out(struct turns *turns, const cJSON *status, const char *verb, const char *list);
+/* Marks the members that --without lists; NULL: none. False, after a message of the command
+ * `caller`: it lists something else. A passive witness has no turn, and may be listed. */
+bool turns_leave_out(struct turns *turns, const cJSON *status, const char *caller,
+                     const char *list);
 /* Whether the member is this host or heard by it, as its state in the status document says. */
 bool turns_is_up(const cJSON *member);
 /* Whether the name is in a list like that of --without. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What `config push` and `config rollback` have each member do for itself: check a configuration
- * and stage it, then switch to it. Each act can be repeated, also after it was killed.
+ * Each member's part of `config push` and `config rollback`: check and stage a configuration, then
+ * switch to it. Every step can be repeated, even after a kill.
  */
 #include "daemon/cli/rollout/member.h"
 
@@ -20,9 +20,8 @@
 #include "daemon/platform/process.h"
 #include "daemon/state/keys.h"
 
-/*
- * The operator edits the file in its place, so only the daemon's copy says what is in use.
- */
+/* --- retired keys; the operator edits the file in place, so only the daemon's copy shows what is
+ * in use */
 
 /* The caller frees it. NULL: it cannot be used. */
 static struct config *load(const char *text, size_t length)
@@ -101,7 +100,7 @@ static enum exit_code fail(const struct error *error)
 	return EXIT_REFUSED;
 }
 
-/* Locks the files. Who reads the answer may be gone before the end, which must not stop this. */
+/* Locks the files. The step must finish even if the reader of its output goes away. */
 static enum code begin(const struct options *options, struct versions *versions,
                        struct version **version, struct error *error)
 {
@@ -146,14 +145,13 @@ static void print_reasons(const struct buffer *output, const struct buffer *prob
 	}
 }
 
-/* As the administrator of this host would, by `failoverd check`: that becomes the daemon's user and
- * cannot go on here. */
+/* Runs `failoverd check` as a child, because that switches to the daemon's user for good. */
 static enum exit_code check(const struct options *options, const char *staged)
 {
 	const char *const words[] = {"check", NULL};
 	struct buffer output = {0}, problems = {0};
 	const struct transport_pipes pipes = {.output = &output, .problems = &problems};
-	const int code = config_run_here(options, staged, words, &pipes, options->timeout);
+	const int code = transport_run_self(options, staged, words, &pipes, options->timeout);
 
 	if (code != EXIT_DONE)
 		print_reasons(&output, &problems);
@@ -162,7 +160,7 @@ static enum exit_code check(const struct options *options, const char *staged)
 	return code == EXIT_DONE ? EXIT_DONE : EXIT_REFUSED;
 }
 
-/* With every finding of `check` told already. */
+/* `check` has already printed the warnings. */
 static enum exit_code open_staged(struct host **host, const struct options *options,
                                   const char *staged)
 {
@@ -173,8 +171,8 @@ static enum exit_code open_staged(struct host **host, const struct options *opti
 	return host_open(host, &lenient);
 }
 
-/* What it changes, for people; without a daemon that is nothing. The members switch one after the
- * other, and have to hear each other all the time. */
+/* Describes the changes; without a daemon there are none. Members switch one at a time, and must
+ * stay in contact throughout. */
 static enum exit_code foresee(const struct options *options, const char *staged,
                               struct buffer *changes)
 {
@@ -267,7 +265,7 @@ static enum exit_code run_config_discard(const struct options *options)
 	return EXIT_DONE;
 }
 
-/* Past the C library, which changes the ends of lines on Windows, and so the digest. */
+/* Bypasses stdio, which on Windows would change the line endings and thus the digest. */
 static enum code write_output(struct version *version, struct error *error)
 {
 	enum { STANDARD_OUTPUT = 1 };
@@ -335,7 +333,7 @@ static enum exit_code reload(const struct options *options)
 	return command_reload.run(&really);
 }
 
-/* The files change when the daemon may follow, and change back if it refuses all the same. */
+/* Switches the files once the daemon may follow, and back if it still refuses. */
 static enum exit_code take_over(const struct options *options, const struct versions *versions,
                                 bool is_in_use, const char **answer)
 {
@@ -408,7 +406,7 @@ static enum exit_code run_config_switch(const struct options *options)
 	return result;
 }
 
-/* True, too, if no daemon can tell. */
+/* Also true if no daemon answers. */
 static bool is_in_use(const struct options *options, const char *path)
 {
 	struct host *host = NULL;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Keeps retired keys (daemon/state/keys.h) out of a configuration that is about to replace the one
- * in use on this host. Blocks on the disk.
+ * Each member's part of a push, and the check that keeps retired keys out of a new configuration.
+ * Blocks on the disk.
  */
 #pragma once
 
@@ -17,8 +17,8 @@ enum exit_code config_rollback_here(const struct options *options);
 
 #define SWITCH_BACK "back" /* the switch undoes the last one, and so retires no key */
 
-/* The first words of a line by which they answer; a digest follows. Other lines may stand before,
- * from the login of the other host. */
+/* The prefixes of their reply lines; a digest follows. Output of the remote login may precede
+ * them. */
 #define ANSWER_STAGED    "staged "        /* of receive */
 #define ANSWER_SWITCHED  "switched "      /* of switch: the daemon uses it */
 #define ANSWER_INSTALLED "installed "     /* of switch: no daemon runs */

@@ -28,13 +28,13 @@ struct delay {
 	struct order_wait wait;
 };
 
-/* It has another definition of the role than this host's daemon, so it was there first. */
+/* Its definition of the role differs from this daemon's, so it has reloaded first. */
 static bool has_read_another(const cJSON *role, const char *member)
 {
 	const cJSON *node;
 	cJSON_ArrayForEach(node, json_get(role, "nodes"))
 	{
-		if (strcmp(json_string(node, "member", ""), member) == 0)
+		if (json_equals(node, "member", member))
 			return json_is(node, "config_differs");
 	}
 	return false;
@@ -129,7 +129,7 @@ static void tell_delay(const struct config *after, const struct delay *delay,
 	               is_same ? "" : moves, owner, moves);
 }
 
-/* What the daemon runs by, as it left it; too large for a stack. */
+/* The configuration that the daemon runs with; too large for the stack. */
 struct running {
 	struct config config;
 	struct findings findings;
@@ -241,16 +241,16 @@ bool reload_is_circle(const char *run_dir, struct config *after, const cJSON *st
 	return stuck != NO_MEMBER;
 }
 
-/* By the daemon here; itself, if it hears any other. */
+/* Heard by this daemon; the daemon itself counts if it hears any other member. */
 static bool is_heard(const cJSON *status, const char *name)
 {
-	const bool is_self = strcmp(json_string(status, "self", ""), name) == 0;
+	const bool is_self = json_equals(status, "self", name);
 	const cJSON *member;
 
 	cJSON_ArrayForEach(member, json_get(status, "members"))
 	{
-		if ((is_self || strcmp(json_string(member, "name", ""), name) == 0) &&
-		    strcmp(json_string(member, "state", ""), "up") == 0)
+		if ((is_self || json_equals(member, "name", name)) &&
+		    json_equals(member, "state", "up"))
 			return true;
 	}
 	return false;
@@ -262,7 +262,7 @@ static bool owns_role(const cJSON *status, const char *name)
 
 	cJSON_ArrayForEach(role, json_get(status, "roles"))
 	{
-		if (strcmp(json_string(role, "owner", ""), name) == 0)
+		if (json_equals(role, "owner", name))
 			return true;
 	}
 	return false;
@@ -273,7 +273,7 @@ static bool is_vote_at_stake(const cJSON *status, const struct setup_member *mem
 {
 	const cJSON *quorum = json_get(status, "quorum");
 
-	/* An earlier daemon tells only what its file says. */
+	/* An older daemon reports only what its file says. */
 	if (json_get(status, "generation") == NULL)
 		return member->votes || json_is(status, "file_voters_differ");
 	return json_is(json_named(json_get(status, "members"), member->name), "votes") &&

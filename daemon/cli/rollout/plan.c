@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Roles first, then what differs between the two configurations as members print them.
+ * A preview of a reload: where the roles will run, then the differences between the two
+ * configurations.
  */
 #include "daemon/cli/rollout/plan.h"
 
@@ -43,7 +44,7 @@ static bool reports(const cJSON *report, enum unfit unfit)
 	return json_equals(report, "reason", unfit_word(unfit));
 }
 
-/* What keeps a role from the node whatever the file says; NULL: nothing. */
+/* What keeps the role off the node under any configuration; NULL: nothing. */
 static const char *obstacle_of(const cJSON *member, const cJSON *report)
 {
 	if (!turns_is_up(member))
@@ -53,7 +54,7 @@ static const char *obstacle_of(const cJSON *member, const cJSON *report)
 	return reports(report, UNFIT_DISK) ? unfit_word(UNFIT_DISK) : NULL;
 }
 
-/* What a node has against a role now, unless the new file decides that; NULL: nothing. */
+/* Why the node cannot run the role now, unless the new file affects that; NULL: it can. */
 static const char *doubt_of(const cJSON *report)
 {
 	if (reports(report, UNFIT_CONSTRAINT) || reports(report, UNFIT_UNLISTED) ||
@@ -208,7 +209,7 @@ static void note_act(void *context, uint8_t role, const char *resource, enum for
 
 static bool is_here(const struct plan *plan, const cJSON *role)
 {
-	return strcmp(json_string(role, "owner", ""), plan->self) == 0;
+	return json_equals(role, "owner", plan->self);
 }
 
 /* The resources of the roles that stay. */
@@ -354,7 +355,7 @@ static void add_setting(struct plan *plan, const cJSON *head, const char *line)
 	const bool is_new = line[0] == '+';
 
 	if (is_new && other != NULL)
-		return; /* told with the value before */
+		return; /* printed with the old value */
 	buffer_add(plan->lines, "%s %.*s: %s -> %s\n", section, length, line + 2,
 	           is_new ? "not set" : value_of(line),
 	           is_new          ? value_of(line)
@@ -393,7 +394,7 @@ static void add_settings(struct plan *plan, const cJSON *before)
 		const bool is_new = !has_section(before, text), is_gone = !has_section(after, text);
 		head = line;
 		is_whole = is_new || is_gone;
-		/* Roles were told of before. */
+		/* Roles have been printed already. */
 		if (is_whole && strncmp(text, "[role ", strlen("[role ")) != 0) {
 			buffer_add(plan->lines, "%s %s\n", text, is_new ? "added" : "removed");
 			plan->is_any = true;
@@ -437,7 +438,7 @@ static enum exit_code ask_self(const struct options *options, const char *docume
 	const enum code code = gather_quietly(options->run_dir, &question, found, &error);
 
 	*answer = json_get(json_named(json_get(*found, "members"), self), "document");
-	/* In an upgrade the daemon may be too old to know the question, and is replaced without. */
+	/* During an upgrade the daemon may not know the request; it is replaced anyway. */
 	if (code != CODE_OK && options->dry_run)
 		return client_failed("reload", &error);
 	return code == CODE_OK ? EXIT_DONE : EXIT_REFUSED;

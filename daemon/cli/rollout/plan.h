@@ -30,9 +30,9 @@ bool reload_schedule_strands(const struct reload_schedule *made, uint8_t role);
 void reload_schedule_explain(const struct reload_schedule *made, uint8_t role, struct buffer *out);
 
 /*
- * What a reload of this node changes: its roles and their resources, members, voters, and the
- * settings of each section; and whether another member has to be first. Decides nothing: it asks
- * the daemon what there is, and the rules of the next daemon (transition.h) what becomes of it.
+ * What a reload of this node changes: roles, resources, members, voters and settings, and whether
+ * another member must go first. Applies the next daemon's rules to the running daemon's state;
+ * changes nothing.
  */
 
 struct reload_plan {

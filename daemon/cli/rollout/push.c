@@ -33,7 +33,7 @@ enum { ASK_AGAIN_MS = 500 };
 
 struct push {
 	struct target_site site;
-	const char *act;     /* "push" or "rollback" */
+	const char *action;  /* "push" or "rollback" */
 	const char *invited; /* a member that has the file already; NULL: none */
 	struct target targets[MEMBERS_MAX];
 	unsigned count;
@@ -99,9 +99,9 @@ static enum exit_code find_targets(struct push *push, const struct setup *setup)
 	return result;
 }
 
-/* --- what is said at the end */
+/* --- the final report */
 
-/* As a shell takes it for one word. */
+/* Quoted for a shell. */
 static void print_word(const char *word, FILE *out)
 {
 	const bool is_plain = strpbrk(word, " \t\"'$\\&|;<>()*?`#~!") == NULL;
@@ -116,10 +116,11 @@ static void print_word(const char *word, FILE *out)
 		(void)fputc('\'', out);
 }
 
-/* The command as it was typed, with another act; `without`: members to leave out, or NULL. */
-static void print_command(const struct push *push, const char *act, const char *without, FILE *out)
+/* The command line with another subcommand. `without`: members to leave out, or NULL. */
+static void print_command(const struct push *push, const char *action, const char *without,
+                          FILE *out)
 {
-	(void)fprintf(out, "    failoverd config %s%s%s%s --", act,
+	(void)fprintf(out, "    failoverd config %s%s%s%s --", action,
 	              push->site.options->force ? " --force" : "",
 	              without != NULL ? " --without " : "", without != NULL ? without : "");
 	for (int i = 0; i < push->site.transport.count; i++)
@@ -138,27 +139,27 @@ static bool has_switched_here(const struct push *push)
 static void print_states(const struct push *push)
 {
 	static const char *const states[] = {
-	    [TARGET_UNCHANGED] = "uses the configuration of before",
-	    [TARGET_STAGED] = "uses the configuration of before",
+	    [TARGET_UNCHANGED] = "uses the previous configuration",
+	    [TARGET_STAGED] = "uses the previous configuration",
 	    [TARGET_SWITCHED] = "uses the new configuration",
 	    [TARGET_INSTALLED] = "has the new configuration; no daemon runs there",
 	    [TARGET_UNKNOWN] = "not known: `failoverd check --all` shows what its daemon uses",
-	    [TARGET_LEFT_OUT] = "left out: uses the configuration of before",
+	    [TARGET_LEFT_OUT] = "left out: uses the previous configuration",
 	};
 
 	const char *without = push->site.options->without;
 	/* A rollback exchanges the two files of this host when its turn comes, the last one. */
-	const char *on = push->act, *back = "rollback";
+	const char *on = push->action, *back = "rollback";
 
-	if (strcmp(push->act, "rollback") == 0 && !has_switched_here(push))
+	if (strcmp(push->action, "rollback") == 0 && !has_switched_here(push))
 		back = "push";
-	else if (strcmp(push->act, "rollback") == 0)
+	else if (strcmp(push->action, "rollback") == 0)
 		on = "push";
 	(void)fputs("\nStopped before all members had switched:\n\n", stderr);
 	for (unsigned i = 0; i < push->count; i++)
 		(void)fprintf(stderr, "    %s: %s\n", push->targets[i].name,
 		              states[push->targets[i].state]);
-	(void)fputs("\nTo go on, when the cause is removed:\n\n", stderr);
+	(void)fputs("\nTo continue, once the cause is fixed:\n\n", stderr);
 	print_command(push, on, without, stderr);
 	(void)fputs("\nTo go back:\n\n", stderr);
 	print_command(push, back, without, stderr);
@@ -181,7 +182,7 @@ static void discard_all(struct push *push)
 		target_discard(&push->site, &push->targets[i]);
 }
 
-/* All are asked, so that one run tells every reason. */
+/* Asks every member, so that one run reports every refusal. */
 static enum exit_code stage_all(struct push *push)
 {
 	bool is_accepted = true;
@@ -225,7 +226,7 @@ static enum exit_code switch_some(struct push *push, const struct target **waits
 	return EXIT_DONE;
 }
 
-/* Who has to wait knows from its daemon that the other has switched, a heartbeat later. */
+/* A waiting member learns that the other has switched a heartbeat later. */
 static enum exit_code switch_all(struct push *push)
 {
 	const uint64_t patience = (uint64_t)push->site.options->timeout.ns;
@@ -249,7 +250,7 @@ static enum exit_code switch_all(struct push *push)
 
 /* --- the roles */
 
-/* Members that only the new version has cannot use the one of before, and keep theirs. */
+/* Members that only the new version has cannot use the old one, and keep theirs. */
 static bool stage_again(struct push *push)
 {
 	bool is_accepted = true;
@@ -263,7 +264,7 @@ static bool stage_again(struct push *push)
 		if (target->is_known)
 			is_accepted &= target_stage(&push->site, target);
 		else
-			(void)printf("%s: not in the configuration of before: stop its daemon\n",
+			(void)printf("%s: not in the previous configuration: stop its daemon\n",
 			             target->name);
 	}
 	return is_accepted;
@@ -274,12 +275,12 @@ static void go_back(struct push *push, const struct version *before,
                     struct verification *verification)
 {
 	if (before == NULL) {
-		(void)fputs("failoverd: config: cannot go back: no member has the configuration of "
-		            "before; correct the file and push it\n",
+		(void)fputs("failoverd: config: cannot go back: no member has the previous "
+		            "configuration; correct the file and push it\n",
 		            stderr);
 		return;
 	}
-	(void)fputs("failoverd: config: going back to the configuration of before\n", stderr);
+	(void)fputs("failoverd: config: going back to the previous configuration\n", stderr);
 	push->site.is_back = push->site.is_forced = true; /* a push that fails retires no key */
 	push->site.version = before;
 	push->site.config_digest = version_meaning(before);
@@ -294,12 +295,11 @@ static void go_back(struct push *push, const struct version *before,
 	}
 	const bool is_up = verification_wait_restored(verification);
 	(void)fflush(stdout);
-	(void)fprintf(
-	    stderr,
-	    "failoverd: config: the members use the configuration of before, %s; the file "
-	    "that failed is %s.previous\n",
-	    is_up ? "and the roles are up again" : "but not all roles are up",
-	    push->site.options->config);
+	(void)fprintf(stderr,
+	              "failoverd: config: the members use the previous configuration, %s; the file "
+	              "that failed is %s.previous\n",
+	              is_up ? "and the roles are up again" : "but not all roles are up",
+	              push->site.options->config);
 }
 
 static enum exit_code switch_and_verify(struct push *push, const struct version *before,
@@ -388,7 +388,7 @@ static enum exit_code run(struct push *push, struct config *config, struct versi
 	enum exit_code result = find_targets(push, &config->setup);
 	const struct source source = {&push->site, push->targets, push->count};
 
-	if (result == EXIT_DONE && strcmp(push->act, "rollback") == 0) {
+	if (result == EXIT_DONE && strcmp(push->action, "rollback") == 0) {
 		result = source_choose(&source, version);
 		push->site.config_digest = version_meaning(version);
 	}
@@ -398,7 +398,7 @@ static enum exit_code run(struct push *push, struct config *config, struct versi
 		result = stage_all(push);
 	if (result != EXIT_DONE || push->site.options->dry_run)
 		return result;
-	if (strcmp(push->act, "push") == 0)
+	if (strcmp(push->action, "push") == 0)
 		result = source_save(&source);
 	if (result == EXIT_DONE)
 		result = commit(push, &source);
@@ -407,7 +407,7 @@ static enum exit_code run(struct push *push, struct config *config, struct versi
 }
 
 /* `path`: the version that all are to have. `members`: a file that says who they are. */
-static enum exit_code bring(const struct options *options, const char *act, const char *path,
+static enum exit_code bring(const struct options *options, const char *action, const char *path,
                             const char *members, const char *invited)
 {
 	struct push *push = calloc(1, sizeof *push);
@@ -431,13 +431,13 @@ static enum exit_code bring(const struct options *options, const char *act, cons
 	} else if (version_read(path, version, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: config: %s\n", error.text);
 	else if ((result = host_open(&host, &source)) == EXIT_DONE) {
-		push->act = act;
+		push->action = action;
 		push->invited = invited;
 		push->site =
 		    (struct target_site){.options = options,
 		                         .transport = transport,
 		                         .version = version,
-		                         .is_back = strcmp(act, "rollback") == 0,
+		                         .is_back = strcmp(action, "rollback") == 0,
 		                         .is_forced = options->force,
 		                         .config_digest = host->config.setup.config_digest};
 		result = run(push, &host->config, version);
@@ -481,7 +481,7 @@ static enum exit_code run_config_rollback(const struct options *options)
 	return EXIT_REFUSED;
 }
 
-enum exit_code config_prepare(const struct options *options, const char *verb,
+enum exit_code config_prepare(const struct options *options, const char *caller,
                               struct config *config)
 {
 	struct options trial = *options;
@@ -492,12 +492,12 @@ enum exit_code config_prepare(const struct options *options, const char *verb,
 
 	reload_plan_clear(&plan);
 	if (code != CODE_OK)
-		return client_failed(verb, &error);
+		return client_failed(caller, &error);
 	if (!is_current) {
 		(void)fprintf(stderr,
 		              "failoverd: %s: %s has changes that are not in use, and they would "
 		              "reach all members: `failoverd config push` or `rollback` first\n",
-		              verb, options->config);
+		              caller, options->config);
 		return EXIT_REFUSED;
 	}
 	(void)puts("Checking that every member can be reached");

@@ -22,15 +22,8 @@ static enum code ask(const struct options *options, const char *verb, cJSON **an
                      struct error *error)
 {
 	const struct control_request request = {.verb = verb};
-	struct client *client = NULL;
-	enum code code = client_open(&client, options->run_dir, options->timeout, error);
 
-	if (code == CODE_OK)
-		code = client_send(client, &request, error);
-	if (code == CODE_OK)
-		code = client_receive(client, answer, error);
-	client_close(client);
-	return code;
+	return client_query(options->run_dir, options->timeout, &request, answer, error);
 }
 
 struct worker {
@@ -89,7 +82,7 @@ static enum exit_code replace(const struct options *options)
 	return result == EXIT_DONE ? wait_for_another(options, before) : result;
 }
 
-/* What is not known hinders nothing: in any order the daemons let nothing run twice. */
+/* A plan that cannot be made is no obstacle: the daemons prevent a second owner in any order. */
 static enum exit_code plan_and_replace(const struct options *options, struct config *after)
 {
 	struct reload_plan plan;
@@ -101,7 +94,7 @@ static enum exit_code plan_and_replace(const struct options *options, struct con
 	if (plan.cannot_start || plan.is_too_early || plan.cuts_off)
 		(void)fprintf(stderr, "failoverd: reload: %s%s\n", plan.why,
 		              options->force || plan.cannot_start ? ""
-		                                                  : " (--force: all the same)");
+		                                                  : " (--force overrides this)");
 	if (plan.cannot_start || ((plan.is_too_early || plan.cuts_off) && !options->force))
 		result = EXIT_REFUSED;
 	if (result == EXIT_DONE && plan.changes.text != NULL && !plan.changes.has_failed)
@@ -118,7 +111,7 @@ static enum exit_code run_reload(const struct options *options)
 	struct host *host = NULL;
 	enum exit_code result;
 
-	/* This is the program that will run: what it cannot read, the daemon must not meet. */
+	/* This program is the future daemon, so it must be able to read the file. */
 	struct options lenient = *options;
 	lenient.may_lack_key = true; /* systemd shows a credential to the daemon alone */
 	result = host_open(&host, &lenient);

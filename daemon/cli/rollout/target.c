@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The member is reached by the operator's command, this host without one.
+ * Other members are reached through the operator's command, this host directly.
  */
 #include "daemon/cli/rollout/target.h"
 
@@ -30,16 +30,16 @@ static void talk_end(struct talk *talk)
 	buffer_clear(&talk->problems);
 }
 
-/* `digest` NULL: the act has no operands. `limits`: how many times --timeout it may take. */
-static void ask(const struct target_site *site, const struct target *target, const char *act,
+/* `digest` NULL: the action has no operands. `limits`: how many times --timeout it may take. */
+static void ask(const struct target_site *site, const struct target *target, const char *action,
                 const char *digest, int limits, struct talk *talk)
 {
 	char timeout[SPAN_TEXT_BYTES];
-	const bool has_input = strcmp(act, "receive") == 0;
+	const bool has_input = strcmp(action, "receive") == 0;
 	const char *more =
 	    has_input ? (site->is_forced ? "--force" : NULL) : (site->is_back ? SWITCH_BACK : NULL);
-	const char *const words[] = {"failoverd", "config", act,  "--timeout",
-	                             timeout,     digest,   more, NULL};
+	const char *const words[] = {"failoverd", "config", action, "--timeout",
+	                             timeout,     digest,   more,   NULL};
 	const struct transport_pipes pipes = {.input = has_input ? site->version->text : NULL,
 	                                      .length = has_input ? site->version->length : 0,
 	                                      .output = &talk->output,
@@ -50,11 +50,11 @@ static void ask(const struct target_site *site, const struct target *target, con
 	*talk = (struct talk){0};
 	talk->code =
 	    target->is_self
-		? config_run_here(site->options, site->options->config, words + 1, &pipes, limit)
+		? transport_run_self(site->options, site->options->config, words + 1, &pipes, limit)
 		: transport_run(&site->transport, target->name, words, &pipes, limit);
 }
 
-/* What stands behind the word in the line that begins with it; NULL: there is no such line. */
+/* The rest of the line that starts with `word`; NULL: there is no such line. */
 static const char *find_answer(const struct talk *talk, const char *word)
 {
 	const char *line = talk->output.text;
@@ -96,7 +96,7 @@ bool target_stage(const struct target_site *site, struct target *target)
 
 		target->state = TARGET_STAGED;
 		(void)printf("%s: accepts it\n", target->name);
-		/* Settings are the same for all: one tells them. */
+		/* The settings are the same on all members, so print them once. */
 		transport_print(stdout, target->name, rest == NULL ? "" : rest + 1,
 		                target->is_self ? '\0' : '[');
 	} else {
@@ -135,8 +135,7 @@ static bool target_uses(const struct target_site *site, const struct target *tar
 	if (gather(site->options, &question, &found) != EXIT_DONE)
 		return false;
 	const cJSON *member = json_named(json_get(found, "members"), target->name);
-	const bool is_used =
-	    strcmp(json_string(json_get(member, "document"), "config", ""), text) == 0;
+	const bool is_used = json_equals(json_get(member, "document"), "config", text);
 	cJSON_Delete(found);
 	return is_used;
 }
@@ -172,7 +171,8 @@ static enum target_answer read_answer(const struct target_site *site, struct tar
 		plain_make(target->why);
 		return TARGET_WAITS;
 	} else {
-		/* It says so if it has refused; else the connection ended, and it may go on. */
+		/* A refusal is explicit; otherwise the connection broke, and the switch may still
+		 * be running. */
 		target->state = talk->code == EXIT_REFUSED || talk->code == EXIT_CONFIG
 		                    ? TARGET_STAGED
 		                    : TARGET_UNKNOWN;
@@ -223,9 +223,7 @@ static bool target_fetch(const struct target_site *site, const struct target *ta
 	return is_whole;
 }
 
-/*
- * The daemons tell which configuration they use by its digest, and the members send their text.
- */
+/* --- the previous version; daemons report the digest in use, and members send the text */
 
 static enum exit_code fail(const struct error *error)
 {

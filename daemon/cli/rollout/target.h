@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One member that gets a configuration, as the host of the operator sees it: questions and
- * answers. Knows no other member.
+ * One member that receives a configuration, as seen from the operator's host.
  */
 #pragma once
 

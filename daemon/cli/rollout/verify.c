@@ -60,7 +60,7 @@ struct verification {
 	cJSON *found; /* owned: the last answers; NULL: the daemon here gave none */
 };
 
-/* In the order of their weight. */
+/* In increasing severity. */
 enum outcome { OUTCOME_UP, OUTCOME_PENDING, OUTCOME_FAILED };
 
 /* --- the documents */
@@ -459,7 +459,7 @@ static enum outcome judge_all(struct verification *verification, struct instant 
 	return worst;
 }
 
-/* What the exit code does not depend on. */
+/* Remarks that do not affect the exit code. */
 static void print_rest(const struct verification *verification)
 {
 	const cJSON *role, *resource;
@@ -566,7 +566,7 @@ static void add_role(struct verification *verification, const cJSON *seen, bool 
 	role->up_since = INSTANT_NEVER;
 }
 
-/* Too large for a stack. */
+/* Too large for the stack. */
 struct loaded {
 	struct config before, after;
 	struct findings findings;

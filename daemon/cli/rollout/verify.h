@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whether the roles that were up before a change of the configuration are up after it. Knows
- * nothing of how the members get the file.
+ * Verifies that the roles that were up before a change of the configuration are up after it.
  */
 #pragma once
 

@@ -30,7 +30,7 @@ void version_seal(struct version *version)
 	               digest_bytes(version->text, version->length));
 }
 
-/* Too large for a stack. */
+/* Too large for the stack. */
 struct trial {
 	struct config config;
 	struct findings findings;
@@ -132,7 +132,7 @@ static enum code complete(const struct versions *versions, struct error *error)
 	return code == CODE_OK && !is_same ? versions_settle(versions, true, error) : code;
 }
 
-/* One whose operator was cut off still finishes what it does. */
+/* A command whose operator was disconnected still runs to its end. */
 static enum code wait_for_lock(const char *lock, struct span patience, struct error *error)
 {
 	const uint64_t end = uv_hrtime() + (uint64_t)patience.ns;
@@ -211,11 +211,10 @@ enum code config_file_is_missing(const char *path, struct error *error)
 	if (file_read(path, &first, sizeof first, &length, NULL) == CODE_NOT_FOUND)
 		return CODE_OK;
 	return error_set(error, CODE_EXISTS,
-	                 "%s exists already and is not overwritten; move it away to begin anew",
-	                 path);
+	                 "%s exists already and is not overwritten; remove it to start over", path);
 }
 
-/* Too large for a stack. */
+/* Too large for the stack. */
 struct load_trial {
 	struct config config;
 	struct findings findings;

@@ -9,7 +9,7 @@
  *   failoverd.ini.lock        held by the command that changes any of these
  *
  * At every moment each name stands for a whole file or for none. A command that was killed leaves a
- * state that versions_open completes. Knows neither what is in the files nor the daemon. Blocks on
+ * state that versions_open completes. Blocks on
  * the disk.
  */
 #pragma once
@@ -60,10 +60,7 @@ enum code versions_try_switch(const struct versions *versions, struct error *err
 enum code versions_switch(const struct versions *versions, struct error *error);
 enum code versions_settle(const struct versions *versions, bool is_kept, struct error *error);
 
-/*
- * The configuration as commands write it: tried before, readable for the daemon, never half there.
- * Knows nothing of what is in it.
- */
+/* --- writing a configuration: validated first, readable by the daemon, and atomically */
 
 /* CODE_EXISTS: this host has one. */
 enum code config_file_is_missing(const char *path, struct error *error);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A member that has not started yet is as silent as one behind a firewall. Only if a third member
- * hears it is the port certain to be closed.
+ * The first start after `init` or `join`, and the wait for a quorum. A member that has not started
+ * is as silent as one behind a firewall; a port is known to be closed only if a third member hears
+ * the peer.
  */
 #include "daemon/cli/setup/first_start.h"
 
@@ -38,14 +39,14 @@ enum {
 
 struct wait {
 	const struct options *options;
-	const char *verb;
+	const char *caller;
 	const struct config *config;
 	cJSON *status; /* owned */
 };
 
 static bool is_in_state(const cJSON *member, const char *state)
 {
-	return strcmp(json_string(member, "state", ""), state) == 0;
+	return json_equals(member, "state", state);
 }
 
 static bool is_peer(const cJSON *member)
@@ -103,7 +104,7 @@ static void print_closed(const struct wait *wait, struct end from, struct end to
 	const struct setup *setup = &wait->config->setup;
 	const uint8_t index = setup_member_of(setup, name_id(to.name));
 
-	(void)fprintf(stderr, "failoverd: %s: %s does not hear %s: ", wait->verb, to.name,
+	(void)fprintf(stderr, "failoverd: %s: %s does not hear %s: ", wait->caller, to.name,
 	              from.name);
 	if (!is_running)
 		(void)fprintf(stderr,
@@ -126,7 +127,7 @@ static void print_member(const struct wait *wait, const cJSON *member, const cJS
 		(void)fprintf(stderr,
 		              "failoverd: %s: datagrams of %s arrive, but are refused: see "
 		              "`failoverd status %s`\n",
-		              wait->verb, name, name);
+		              wait->caller, name, name);
 		return;
 	}
 	cJSON_ArrayForEach(path, json_get(member, "paths"))
@@ -146,7 +147,7 @@ static void print_member(const struct wait *wait, const cJSON *member, const cJS
 
 static void print_unheard(const struct wait *wait)
 {
-	const struct gather_question question = {wait->verb, "status", NULL, span_ms(ANSWER_MS)};
+	const struct gather_question question = {wait->caller, "status", NULL, span_ms(ANSWER_MS)};
 	cJSON *answers = NULL;
 	const cJSON *member;
 	struct error error;
@@ -204,17 +205,17 @@ static enum exit_code print_result(const struct wait *wait)
 	(void)fprintf(stderr,
 	              "failoverd: %s: no quorum yet: %.0f of %.0f voters are reached. This host is "
 	              "a member and its daemon keeps trying: see `failoverd status`\n",
-	              wait->verb, heard, total);
+	              wait->caller, heard, total);
 	return EXIT_UNHEALTHY;
 }
 
 /* Blocks until this member has a quorum and hears all others on every path; with a quorum only
  * briefly, and never longer than --timeout or a minute. Names each port that seems closed.
- * EXIT_DONE: there is a quorum; EXIT_UNHEALTHY: there is none. `verb` is for messages. */
-static enum exit_code first_quorum(const struct options *options, const char *verb)
+ * EXIT_DONE: there is a quorum; EXIT_UNHEALTHY: there is none. `caller` is for messages. */
+static enum exit_code first_quorum(const struct options *options, const char *caller)
 {
 	struct options quiet = *options;
-	struct wait wait = {.options = options, .verb = verb};
+	struct wait wait = {.options = options, .caller = caller};
 	struct host *host = NULL;
 
 	quiet.only_errors = true;
@@ -232,9 +233,7 @@ static enum exit_code first_quorum(const struct options *options, const char *ve
 	return result;
 }
 
-/*
- * The same two commands that an administrator would type, with their output.
- */
+/* --- the two commands that an administrator would run, with their output */
 
 enum code first_start_is_possible(const struct options *options, struct error *error)
 {
@@ -255,11 +254,11 @@ bool first_start_is_witness_only(const struct options *options)
 	       platform_is_witness_only();
 }
 
-static bool run_start_command(const char *verb)
+static bool run_start_command(const char *caller)
 {
 	char line[FILE_PATH_BYTES];
 	const char *words[OPERANDS_MAX];
-	struct transport transport = {verb, words, 0};
+	struct transport transport = {caller, words, 0};
 
 	(void)snprintf(line, sizeof line, "%s", PLATFORM_START);
 	for (char *word = line; word != NULL && transport.count < OPERANDS_MAX;) {
@@ -271,19 +270,19 @@ static bool run_start_command(const char *verb)
 	return transport_run(&transport, "this host", NULL, NULL, (struct span){0}) == 0;
 }
 
-static bool start(const struct options *options, const char *verb)
+static bool start(const struct options *options, const char *caller)
 {
 	struct error error;
 	const enum code code = platform_start_service(options->timeout, &error);
 
 	if (code == CODE_UNSUPPORTED)
-		return run_start_command(verb);
+		return run_start_command(caller);
 	if (code != CODE_OK)
-		(void)fprintf(stderr, "failoverd: %s: %s\n", verb, error.text);
+		(void)fprintf(stderr, "failoverd: %s: %s\n", caller, error.text);
 	return code == CODE_OK;
 }
 
-enum exit_code first_start(const struct options *options, const char *verb, const char *when)
+enum exit_code first_start(const struct options *options, const char *caller, const char *when)
 {
 	const char *const check[] = {"check", NULL};
 
@@ -291,16 +290,17 @@ enum exit_code first_start(const struct options *options, const char *verb, cons
 		(void)printf("%s: failoverd check%s%s\n", when, PLATFORM_THEN, PLATFORM_START);
 		return EXIT_DONE;
 	}
-	if (config_run_here(options, options->config, check, NULL, (struct span){0}) == EXIT_DONE &&
-	    start(options, verb)) {
+	if (transport_run_self(options, options->config, check, NULL, (struct span){0}) ==
+	        EXIT_DONE &&
+	    start(options, caller)) {
 		if (!option_is_set(options, &no_wait_option))
-			return first_quorum(options, verb);
+			return first_quorum(options, caller);
 		(void)puts("The daemon runs; `failoverd status` shows the cluster");
 		return EXIT_DONE;
 	}
 	(void)fprintf(stderr,
 	              "failoverd: %s: this host is a member, but its daemon was not started; fix "
 	              "what is reported above, then: failoverd check%s%s\n",
-	              verb, PLATFORM_THEN, PLATFORM_START);
+	              caller, PLATFORM_THEN, PLATFORM_START);
 	return EXIT_REFUSED;
 }

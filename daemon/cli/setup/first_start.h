@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How `init` and `join` end: with the first start of the daemon, or with what to type for it. Knows
- * nothing of how the configuration came.
+ * The end of `init` and `join`: start the daemon, or print how to.
  */
 #pragma once
 
@@ -12,10 +11,6 @@ extern const struct cli_option name_option, address_option, start_option, no_wai
 #define FIRST_START_OPTIONS                                                                        \
 	&name_option, &address_option, &start_option, &no_wait_option, &option_timeout, FILE_OPTIONS
 
-/*
- * The wait of `init` and `join` for a quorum, after the daemon of this host has started.
- */
-
 /* Before anything is written. CODE_EXISTS: this host has a configuration. CODE_INVALID: --start
  * with files that the service would not read. */
 enum code first_start_is_possible(const struct options *options, struct error *error);
@@ -24,5 +19,5 @@ enum code first_start_is_possible(const struct options *options, struct error *e
 bool first_start_is_witness_only(const struct options *options);
 
 /* With --start, runs `check`, starts the service if nothing is missing, and waits as first_quorum
- * does. Without it, prints both commands behind the words `when`. `verb` is for messages. */
-enum exit_code first_start(const struct options *options, const char *verb, const char *when);
+ * does. Without it, prints both commands behind the words `when`. `caller` is for messages. */
+enum exit_code first_start(const struct options *options, const char *caller, const char *when);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd init`: the first host of a new cluster. Asks for what cannot be known, proposes the
- * rest, and waits for the other hosts.
+ * `failoverd init`: creates a cluster on its first host. Prompts for the settings, and waits for
+ * the other hosts.
  */
 #include <stdio.h>
 #include <string.h>
@@ -106,7 +106,7 @@ static enum code prepare(const struct options *options, struct answers_of_init *
 	if (code == CODE_OK)
 		code = answer_addresses(answers->addresses, &file->self, error);
 	if (code == CODE_OK)
-		code = own_key(options->key, &file->self.key, error);
+		code = ensure_own_key(options->key, &file->self.key, error);
 	if (code != CODE_OK)
 		return code;
 	(void)value_name(answers->name, file->self.name, NULL);

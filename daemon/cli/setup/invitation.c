@@ -18,10 +18,8 @@
 #include "daemon/platform/process.h"
 #include "daemon/state/keys.h"
 
-/*
- * Every value that comes from another host is written from its parsed form, so that none can begin
- * a line of its own.
- */
+/* --- composing; values from other hosts are printed from their parsed form, so none can inject a
+ * line */
 
 enum code compose_check(const struct join_guest *guest, struct error *error)
 {
@@ -146,7 +144,7 @@ static const char *complete(void *context, const struct inviter_guests *guests, 
 	if (!prompt_confirm("Does each of these hosts show its words?")) {
 		(void)fprintf(stderr,
 		              "failoverd: %s: not confirmed; nothing was written: begin again, and "
-		              "let nobody else see the new tokens\n",
+		              "keep the new tokens secret\n",
 		              waiting->invitation->command);
 		return NULL;
 	}
@@ -162,7 +160,7 @@ static void missed(void *context, const struct join_guest *guest)
 {
 	const struct waiting *waiting = context;
 	(void)fprintf(stderr,
-	              "failoverd: %s: %s did not say that it stored the configuration: compare "
+	              "failoverd: %s: %s did not confirm that it stored the configuration: compare "
 	              "%s there, and copy it if it differs\n",
 	              waiting->invitation->command, guest->name, waiting->invitation->config);
 }
@@ -224,14 +222,14 @@ enum exit_code invitation_run(const struct invitation *invitation)
 {
 	struct waiting waiting = {.invitation = invitation};
 	struct error error;
-	const struct inviter_guests nobody = {0};
+	const struct inviter_guests none = {0};
 	enum exit_code result = EXIT_REFUSED;
 	/* Report mistakes on this host before the user turns to the others. */
-	if (fits(&waiting, &nobody, &error) != CODE_OK)
+	if (fits(&waiting, &none, &error) != CODE_OK)
 		(void)fprintf(stderr, "failoverd: %s: %s\n", invitation->command, error.text);
 	else if (invitation->count == 0)
-		result = write_file(invitation, &nobody, &waiting.text) == CODE_OK ? EXIT_DONE
-		                                                                   : EXIT_REFUSED;
+		result = write_file(invitation, &none, &waiting.text) == CODE_OK ? EXIT_DONE
+		                                                                 : EXIT_REFUSED;
 	else if (uv_loop_init(&waiting.loop) == 0) {
 		result = wait_for_guests(&waiting);
 		(void)uv_loop_close(&waiting.loop);
@@ -240,7 +238,7 @@ enum exit_code invitation_run(const struct invitation *invitation)
 	return result;
 }
 
-enum code own_key(const char *path, struct public_key *public, struct error *error)
+enum code ensure_own_key(const char *path, struct public_key *public, struct error *error)
 {
 	struct secret_key secret;
 	if (sodium_init() < 0)

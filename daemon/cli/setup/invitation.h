@@ -14,10 +14,7 @@
 #include "proto/base/error.h"
 #include "proto/wire/join.h"
 
-/*
- * The text of a first configuration, and the sections of members that join. As a person would write
- * it: what is not said has its default. Whether the text is valid is config/'s question.
- */
+/* --- the text of a first configuration and of new members; defaults are omitted */
 
 struct first_file {
 	const char *cluster, *timing;
@@ -25,8 +22,8 @@ struct first_file {
 	const char *role, *virtual_address, *interface; /* no virtual address: there is no role */
 };
 
-/* Whether what a stranger says of itself can stand in a file: a name could end its line and begin
- * another section, with commands. To be asked before any text is composed. */
+/* Whether a stranger's description of itself is safe to put in a file: a name could end its line
+ * and start a section with commands. Call it before composing any text. */
 enum code compose_check(const struct join_guest *guest, struct error *error);
 
 void compose_first(struct buffer *out, const struct first_file *file,
@@ -57,4 +54,4 @@ struct invitation {
 enum exit_code invitation_run(const struct invitation *invitation);
 
 /* The key pair of this host, which is made if there is none. */
-enum code own_key(const char *path, struct public_key *public, struct error *error);
+enum code ensure_own_key(const char *path, struct public_key *public, struct error *error);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * `failoverd invite`: adds a member to the configuration of a cluster that may run. A node has no
- * vote, which would make an even number of an odd one; a witness is there for nothing else. The
- * guest gets the file by the invitation, the other members by `config push`.
+ * `failoverd invite`: adds a member to the configuration of a cluster, which may be running. A new
+ * node gets no vote, so that an odd number of voters stays odd; a witness exists only to vote. The
+ * guest receives the file through the invitation, the other members through `config push`.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,7 +21,7 @@ struct work {
 	const struct options *options;
 	uint8_t bytes[CONFIG_FILE_BYTES];
 	size_t length;
-	struct join_guest guest; /* the last that was written down */
+	struct join_guest guest; /* the last one added */
 };
 
 static enum code compose(void *context, const struct inviter_guests *guests, struct buffer *text,
@@ -57,13 +57,11 @@ static void print_what_remains(const struct join_guest *guest, bool is_pushed)
 static enum exit_code finish(const struct options *options, const struct join_guest *guest)
 {
 	const bool pushes = options->operand_count > 0;
-	if (pushes && config_push(options, guest->name) != EXIT_DONE) {
-		(void)fprintf(stderr,
-		              "failoverd: invite: %s has joined, but members without the new file "
-		              "do not hear it: remove the cause, then `failoverd config push`\n",
-		              guest->name);
-		return EXIT_REFUSED;
-	}
+	if (pushes && config_push(options, guest->name) != EXIT_DONE)
+		return command_fail(options,
+		                    "%s has joined, but members without the new file do not hear "
+		                    "it: remove the cause, then `failoverd config push`",
+		                    guest->name);
 	print_what_remains(guest, pushes);
 	return EXIT_DONE;
 }

@@ -83,7 +83,7 @@ static enum code prepare(const struct options *options, struct guest_settings *s
 		code =
 		    answer_addresses(option_text(options, &address_option), &settings->self, error);
 	if (code == CODE_OK)
-		code = own_key(options->key, &settings->self.key, error);
+		code = ensure_own_key(options->key, &settings->self.key, error);
 	return code;
 }
 

@@ -181,7 +181,7 @@ static enum exit_code begin(const struct rotation *rotation)
 		: EXIT_DONE;
 	if (result != EXIT_DONE)
 		return result;
-	if (own_key(rotation->fresh, &fresh, &error) != CODE_OK)
+	if (ensure_own_key(rotation->fresh, &fresh, &error) != CODE_OK)
 		return fail(&error);
 	key_format(&fresh, text);
 	(void)snprintf(both, sizeof both, "%s, %s", rotation->own_key, text);
@@ -200,8 +200,8 @@ static enum code put(const char *from, const char *to, const char *kept, struct 
 	return code == CODE_OK ? file_rename(from, to, error) : code;
 }
 
-/* The daemon here has to sign with the new key before anybody forgets the old one: so it reloads
- * first, whatever it did before. */
+/* This daemon must sign with the new key before any member forgets the old one, so always reload
+ * first. */
 static enum exit_code settle(const struct rotation *rotation, const char *old)
 {
 	struct error error;

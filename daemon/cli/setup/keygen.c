@@ -40,10 +40,8 @@ static enum exit_code run_keygen(const struct options *options)
 		code = platform_secret_share(path, &error);
 	(void)sodium_munlock(&secret, sizeof secret); /* wipes it, too */
 	sodium_memzero(&secret, sizeof secret);
-	if (code != CODE_OK) {
-		(void)fprintf(stderr, "failoverd: keygen: %s\n", error.text);
-		return EXIT_REFUSED;
-	}
+	if (code != CODE_OK)
+		return command_fail(options, "%s", error.text);
 	key_format(&public, text);
 	(void)printf("%s\n", text);
 	if (fflush(stdout) != 0) {

@@ -152,9 +152,9 @@ static bool has_state(const struct options *options, const struct setup *setup)
 	       origin != STORE_NONE;
 }
 
-/* Where votes are missing, they may have been lost, and the members wait until every promise that
- * they may have been is over. Only of a new cluster it is known that there is none, nor an epoch or
- * a command that a voter has to know. */
+/* Missing votes may have been lost, so the members would wait until any such promise has expired.
+ * Only in a new cluster is it certain that there is no promise, epoch or command that a voter must
+ * know. */
 static enum exit_code give_first_votes(const struct options *options, const struct plan *plan)
 {
 	const struct setup *setup = plan->host == NULL ? NULL : &plan->host->config.setup;

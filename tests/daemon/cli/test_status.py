@@ -214,7 +214,7 @@ def test_status_of_an_unknown_name_says_where_the_names_are(cluster):
     alpha = cluster.alpha.start().ready()
     result = alpha.ask("status", "wbe")
     assert result.returncode == REFUSED
-    assert "no role and no member is called wbe" in result.stderr
+    assert "unknown role or member wbe" in result.stderr
 
 
 # --- on a terminal

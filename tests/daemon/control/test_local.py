@@ -259,7 +259,7 @@ def test_a_rehearsal_takes_a_role_to_every_node_and_home(cluster):
     result = cluster.w1.ask("rehearse", "web")
     assert result.returncode == REFUSED and "beta: not ready: paused" in result.stderr
     result = cluster.w1.ask("rehearse", "wob")
-    assert result.returncode == REFUSED and "there is no such role" in result.stderr
+    assert result.returncode == REFUSED and "unknown role" in result.stderr
 
 
 def test_an_outage_in_a_rehearsal_lasts_until_the_probes_have_succeeded(cluster):
@@ -290,7 +290,7 @@ def test_a_rehearsal_ends_when_somebody_else_moves_the_role(cluster):
         assert cluster.beta.ask("move", "web", "alpha", "--wait").returncode == DONE
         out, err = rehearsal.communicate(timeout=PATIENCE)
     assert (rehearsal.returncode, out) == (REFUSED, ""), (out, err)
-    assert "web: somebody else moved it to alpha" in err
+    assert "web: another operator moved it to alpha" in err
     assert cluster.w1.status()["roles"][0]["rehearsed"] is None
 
 

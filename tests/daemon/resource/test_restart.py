@@ -70,8 +70,8 @@ def test_a_restart_that_moves_the_role_has_failed(cluster):
 
 def test_a_restart_that_cannot_be_done_is_refused_with_the_reason(cluster):
     begin(cluster, "app", script(cluster, "app"))
-    for words, reason in ((("nosuch",), "there is no role or resource nosuch"),
-                          (("web", "--reload"), "there is no resource web"),
+    for words, reason in ((("nosuch",), "unknown role or resource nosuch"),
+                          (("web", "--reload"), "unknown resource web"),
                           (("app", "--reload"), "app has no way to reload")):
         result = cluster.beta.ask("restart", *words)
         assert result.returncode == REFUSED and reason in result.stderr, result
