@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Doubles its memory whenever a piece does not fit.
+ * Growing text. The allocation doubles whenever a piece does not fit.
  */
 #include "daemon/base/buffer.h"
 

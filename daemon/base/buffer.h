@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Text that grows while it is written. After a failure for want of memory nothing more is added,
- * and the text must not be used: look once, at the end.
+ * Text that grows on the heap; config/text.h appends to arrays of fixed size. Once memory has run
+ * out nothing more is added and the text must not be used, so check has_failed once, at the end.
  */
 #pragma once
 
@@ -10,7 +10,7 @@
 #include <stddef.h>
 
 struct buffer {
-	char *text; /* owned; with a zero behind it */
+	char *text; /* owned; zero-terminated */
 	size_t length, size;
 	bool has_failed;
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One case for each family.
+ * Socket addresses from configured addresses.
  */
 #include "daemon/base/endpoint.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Addresses of the configuration as sockets have them. Does no I/O.
+ * Converts configured addresses to socket addresses. Does no I/O.
  */
 #pragma once
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * libuv does it for every system.
+ * Loads a library at run time, through libuv.
  */
 #include "daemon/base/library.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Functions of a library that few processes need, found when they are needed: the others neither
- * load it nor depend on it. Knows no library.
+ * Loads functions from a library on demand, so that processes that do not use it neither load nor
+ * depend on it.
  */
 #pragma once
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Powers of two: a day of attempts every five seconds is told 15 times.
+ * Logs repeats at powers of two: a day of attempts every five seconds gives 15 lines.
  */
 #include "daemon/base/log_throttle.h"
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A sentence that comes again and again, told more and more rarely: what is tried every few seconds
- * for as long as it takes would fill the log. Pure; writes nothing.
+ * Exponential back-off for repeated log lines, which would otherwise fill the log. Pure.
  */
 #pragma once
 
@@ -9,7 +8,7 @@
 
 enum { REFRAIN_BYTES = 160 };
 
-/* All zero: nothing was told. */
+/* All zero: nothing was logged yet. */
 struct refrain {
 	char text[REFRAIN_BYTES]; /* as far as it fits */
 	unsigned times;           /* in a row */

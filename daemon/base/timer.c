@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Timers that free themselves. Waking is all they do: no time they show is
- * ever taken for the lease clock's.
+ * Timers that free themselves. They only wake the loop, and never stand in for the lease clock.
  */
 #include "daemon/base/timer.h"
 

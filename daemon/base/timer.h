@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Timers of the loop that can be closed at any moment and free themselves later, so that their
- * owners need not outlive them. Knows no resource.
+ * One-shot timers that can be closed at any moment and free themselves later, so their owners need
+ * not outlive them.
  */
 #pragma once
 

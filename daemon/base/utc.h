@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The time of day as text: RFC 3339 in UTC with milliseconds, for files that people and programs
- * read. Pure, and so for every thread, which the functions of the C library are not everywhere.
- * Never for leases.
+ * The time of day as RFC 3339 text in UTC, with milliseconds. Pure and thread-safe, unlike the C
+ * library's functions on some systems. Never for leases.
  */
 #pragma once
 

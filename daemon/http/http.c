@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One handle of libcurl, which keeps its connections. All options are set for each request, so that
- * none is left from the one before.
+ * HTTP through one libcurl handle, which keeps its connections. Every option is set for each
+ * request, so none is left over from the last.
  */
 #include "daemon/http/http.h"
 

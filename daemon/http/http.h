@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Requests to web servers, one after the other, on connections that stay open. The certificate of a
- * server is checked. Blocks, each time for a limited time. Knows nothing of what is asked for.
+ * Sequential HTTP requests on persistent connections. Server certificates are verified. Each
+ * request blocks for a limited time.
  */
 #pragma once
 
@@ -27,7 +27,7 @@ struct http_settings {
 
 struct http_request {
 	const char *method, *url;
-	const char *headers[HTTP_HEADERS_MAX]; /* "Name: value", NULL behind the last */
+	const char *headers[HTTP_HEADERS_MAX]; /* "Name: value", NULL-terminated */
 	const char *body;                      /* NULL: none */
 	size_t length;
 };
@@ -45,7 +45,7 @@ struct http;
 enum code http_open(struct http **http, const struct http_settings *settings, struct error *error);
 void http_close(struct http *http); /* accepts NULL */
 
-/* CODE_OK: there is an answer, whatever its status. Else nobody knows what the server did, or will
- * do with the request when it finds it. */
+/* CODE_OK: there is an answer, of any status. Otherwise the server may have executed the request,
+ * or may still do so. */
 enum code http_ask(struct http *http, const struct http_request *request,
                    struct http_answer *answer, struct error *error);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * In the place of http.c where the headers of libcurl were missing when this program was built.
+ * Replaces http.c in a build without libcurl's headers.
  */
 #include "daemon/http/http.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A table of the symbols, and where each is kept.
+ * Loads libcurl's symbols from a table.
  */
 #include "daemon/http/libcurl.h"
 

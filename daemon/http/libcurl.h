@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * libcurl, as far as this program uses it. It is loaded by the process that needs it and linked
- * with nothing: the daemon neither needs it nor pays for the libraries that it brings. Only for
- * files that are compiled where its headers are. The functions are those of libcurl-easy(3).
+ * The functions of libcurl-easy(3) that this program uses. They are loaded on demand, so the daemon
+ * neither needs libcurl nor pays for its dependencies. Only for files that are compiled with its
+ * headers.
  */
 #pragma once
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whatever is between the blanks is the tag: only its server has to understand it.
+ * Extracts an entity tag. It is opaque: everything between the blanks is kept.
  */
 #include "daemon/http/tag.h"
 

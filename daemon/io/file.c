@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whole small files by libuv's synchronous calls. An error names the file and the system's reason.
+ * Whole small files, through libuv's synchronous calls. Errors name the file and the system's
+ * reason.
  */
 #include "daemon/io/file.h"
 
@@ -155,8 +156,8 @@ enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t l
 	return file_failure(error, path, "write", failed);
 }
 
-/* Gives what stands there a second name, so that `path` itself never goes missing. Where this fails
- * (the first write, or a file system without links) there is no old generation, or an older one. */
+/* Links the current file to path.old, so that `path` itself is never missing. If that fails (the
+ * first write, or a file system without links), path.old is absent or older. */
 static void keep_old(const char *path)
 {
 	char old[FILE_PATH_BYTES + 4], link[FILE_PATH_BYTES + 8];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Whole small files: read with a limit, write so that they are on disk when the call returns. All
- * of it blocks: callers are the start-up, the command line and worker threads. Knows no format.
+ * Whole small files: bounded reads, and writes that are on disk when they return. Everything
+ * blocks, so the callers are start-up code, commands and threads; the loop uses writer.h.
  */
 #pragma once
 
@@ -13,8 +13,8 @@
 #include "proto/base/error.h"
 
 enum {
-	/* What records for people leave free on the disk for the state file, without which this
-	 * member gives no votes: many times what that and the lists beside it take. */
+	/* Disk space that journal and recordings leave free for the state file, without which this
+	 * member cannot vote. Many times what that file and its neighbours need. */
 	FILE_RESERVE_BYTES = 1024 * 1024,
 };
 
@@ -22,8 +22,8 @@ enum {
 enum code file_path(char path[FILE_PATH_BYTES], const char *directory, const char *name,
                     struct error *error);
 
-/* Opens a regular file, and waits for nobody where another user has put a pipe or a device; returns
- * the number of the open file, or an error of libuv, UV_EFTYPE where there is something else. */
+/* Opens a regular file, without blocking if another user has put a pipe or device there. Returns
+ * the open file or an error of libuv; UV_EFTYPE: not a regular file. */
 int file_open_named(const char *path);
 
 /* Reads at most `size` bytes of a regular file. CODE_NOT_FOUND, CODE_DENIED, CODE_TOO_LARGE,
@@ -43,8 +43,8 @@ enum code file_read_input(uint8_t *bytes, size_t size, size_t *length, struct er
 enum code file_create(const char *path, int mode, const uint8_t *bytes, size_t length,
                       struct error *error);
 
-/* Replaces path by way of path.new: at every moment there is a whole file of that name, and when
- * the call returns the new one survives a power cut. What stood there is kept as path.old. */
+/* Replaces path by way of path.new. A whole file of that name exists at every moment, and on return
+ * the new one survives a power cut. The previous one is kept as path.old. */
 enum code file_replace(const char *path, const uint8_t *bytes, size_t length, struct error *error);
 /* Writes and syncs like file_replace, but then removes what it wrote and leaves `path` alone. */
 enum code file_try_replace(const char *path, const uint8_t *bytes, size_t length,
@@ -56,8 +56,8 @@ int file_open_to_append(const char *path, int mode);
 /* Free bytes on the disk of this directory; UINT64_MAX: not known. */
 uint64_t file_room(const char *directory);
 
-/* Whether something that the daemon can do without may grow in this directory: there is more room
- * than FILE_RESERVE_BYTES, or nobody knows. */
+/* Whether optional files may grow in this directory: more than FILE_RESERVE_BYTES are free, or the
+ * free space is unknown. */
 static inline bool file_has_room(const char *directory)
 {
 	return file_room(directory) > FILE_RESERVE_BYTES;

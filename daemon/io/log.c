@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The queue between the loop and the reader of the log, and the thread that empties it. The loop
- * only copies a line into the queue; every write that may block happens in the thread.
+ * The log's queue, and the thread that drains it. The loop only copies a line into the queue; every
+ * write that may block happens in the thread.
  */
 #include "daemon/io/log.h"
 
@@ -117,7 +117,7 @@ static void write_out(int fd, const char *text, size_t length)
 		uv_fs_req_cleanup(&request);
 		if (written == UV_EINTR)
 			continue;
-		if (written == UV_EAGAIN) { /* somebody else made the terminal non-blocking */
+		if (written == UV_EAGAIN) { /* another process made the terminal non-blocking */
 			uv_sleep(RETRY_MS);
 			continue;
 		}

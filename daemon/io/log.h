@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The only writer of text for people while the daemon runs: one line per decision, to stderr or,
- * when stderr is the journal, with its priority prefix. A thread of its own does the writing, so a
- * blocked terminal or pipe never blocks the loop; lines that do not fit the queue are dropped and
- * counted, and the count is written once there is room.
+ * The daemon's log: one line per decision, to stderr or, when stderr is the journal, with its
+ * priority prefix. A thread of its own does the writing, so a blocked terminal or pipe never blocks
+ * the loop; lines that do not fit the queue are dropped and counted, and the count is written once
+ * there is room.
  */
 #pragma once
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part three: child processes that can be held, watched and
- * killed with everything they started, also by a later incarnation of the daemon. Knows nothing of
- * resources. Nothing here logs; nothing blocks except platform_child_end.
+ * Child processes that can be held, watched and killed with all their descendants, even by a later
+ * worker; the search for programs; and readiness notification. Nothing here logs, and only the
+ * functions that say so block.
  */
 #pragma once
 
@@ -33,15 +33,16 @@ extern const bool CHILD_IS_SLOW;
 /* Enough to find the processes of a child again, and never to mistake others for them. */
 struct child_id {
 	int64_t pid;
-	uint64_t started;              /* tells it from a later process with the same pid */
-	char group[CHILD_GROUP_BYTES]; /* the system's name for all it started; "": there is none,
-	                                  and what took leave of the child is not found */
+	uint64_t started; /* distinguishes it from a later process with the same pid */
+	char group
+	    [CHILD_GROUP_BYTES]; /* the system's name for all its descendants; "": none, so those that detach are not found */
 };
 
-/* Tells the stop commands of a service from its other processes without asking its manager, which
- * starts them after the service was last seen up. Records and the ledger keep the mark in the
- * child_id that has the name of the service. All zero: it has no stop commands, or was not seen
- * up. */
+/*
+ * Distinguishes the stop commands of a service from its other processes without asking its manager,
+ * which starts them after the service was last seen up. Records and the ledger keep the mark in the
+ * child_id that has the name of the service. All zero: it has no stop commands, or was not seen up.
+ */
 struct service_mark {
 	struct instant up_at;
 	int64_t main_pid; /* at that time; 0: it had none */
@@ -68,12 +69,12 @@ struct child_limits {
 struct child_options {
 	/* COMMAND_SELF: this program, whatever its file holds now. */
 	const struct command *command;
-	/* "NAME=value", NULL behind the last. What a system cannot do without is added; there a
-	 * name without a value means that of the system. */
+	/* "NAME=value", NULL-terminated. Variables that the system requires are added; a name
+	 * without a value takes the system's. */
 	const char *const *environment;
 	const char *directory;   /* "": / */
 	const struct user *user; /* NULL: as the daemon */
-	const char *name;        /* for people who look at the host's process groups */
+	const char *name;        /* shown in the host's list of process groups */
 	const char *output_path; /* NULL: output is lost with this daemon */
 	const char *input;       /* what it reads from standard input; NULL: nothing */
 	size_t input_length;     /* at most CHILD_INPUT_BYTES */
@@ -84,12 +85,12 @@ struct child_options {
 };
 
 struct child_end {
-	bool known;       /* false: somebody else took the status, and nothing below is true */
+	bool known;       /* false: another process collected the status, and the rest is invalid */
 	bool exited;      /* by itself, with `status` */
 	bool was_killed;  /* as by platform_child_kill, also by others */
 	bool never_began; /* it is proven that it was killed before its program ran */
 	int status;
-	char cause[CHILD_CAUSE_BYTES];   /* what else ended it, for people */
+	char cause[CHILD_CAUSE_BYTES];   /* otherwise, the name of what ended it */
 	char meaning[CHILD_CAUSE_BYTES]; /* the system's words for that: "Killed" */
 };
 
@@ -106,22 +107,21 @@ struct child_events {
 struct child;
 
 /*
- * Makes a process that can be asked to end, killed and found again together with what it starts, as
- * far as the system keeps track of that. It is held: the program begins with platform_child_go, and
- * never if this daemon dies before. Standard input ends behind options->input; standard output and
- * error go to events.output. It inherits nothing that the daemon has open, and none of its rights
- * but those of its user. The options are not needed afterwards, and no copy of the input is kept.
+ * Creates a process that can be stopped, killed and found again together with its descendants, as
+ * far as the system tracks them. It is held: the program starts at platform_child_go, and never if
+ * this daemon dies first. Standard input ends after options->input; standard output and error go to
+ * events.output. It inherits no open files, and only the rights of its user. The options are not
+ * needed afterwards, and no copy of the input is kept.
  *
- * With options->output_path the output does not end with this daemon: writing goes on, into 64 KiB
- * that wait for the next reader, and blocks the child beyond them until there is one. What is at
- * that path is replaced and belongs to the child's output; the caller removes it once the child is
- * gone. Its directory must be open to nobody else.
+ * With options->output_path the output survives this daemon: 64 KiB are buffered for the next
+ * reader, and beyond that the child blocks until there is one. Any file at that path is replaced;
+ * the caller removes it once the child is gone. No other user may have access to its directory.
  *
  * If the program does not exist, some systems return an error here, and others call `began` with
  * the problem.
  *
- * To become another user, and to kill processes of one, takes RIGHT_USERS (platform.h). A child of
- * the administrator of this host has what the host lets that user have below this daemon.
+ * Changing user, and killing another user's processes, needs RIGHT_USERS (platform.h). A child that
+ * runs as the administrator has the rights that the host grants that user below this daemon.
  */
 enum code platform_child_start(struct child **child, uv_loop_t *loop,
                                const struct child_options *options,
@@ -131,7 +131,7 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 enum code platform_child_can_limit(const struct child_limits *limits, int64_t by,
                                    struct error *error);
 
-/* A child that an earlier incarnation of the daemon started on this boot, as that recorded it. */
+/* The record of a child that an earlier worker started during this boot. */
 struct child_before {
 	const struct child_id *id;
 	const char *mark;        /* as for platform_child_end, shorter than CHILD_MARK_BYTES */
@@ -139,11 +139,11 @@ struct child_before {
 };
 
 /*
- * Watches it from now on as if it had been started here; it has begun already, so `began` is not
- * called, and output that waited in its pipe is told. Nothing is done to it. When it has ended
- * since, or its pid is somebody else's, `ended` says so from the loop, and what it left can be
- * killed; what may be somebody else's is not, and as long as it is there nothing is taken for gone.
- * Its end is `known` if it is a child of this process, or the system tells that to others, too.
+ * Watches the child as if it had been started here, without affecting it. `began` is not called;
+ * buffered output is delivered. If it has ended or its pid was reused, `ended` is called from the
+ * loop, and what it left can be killed. Processes that may not be its own are never killed, and
+ * while they exist it does not count as gone. Its end is `known` if it is our child, or the system
+ * reports it to other processes too.
  */
 enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
                                const struct child_before *before, const struct child_events *events,
@@ -151,9 +151,9 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 const struct child_id *platform_child_id(const struct child *child);
 void platform_child_go(struct child *child);
 
-/* Gives input to a child that listens; never blocks. False: it does not all fit beside what the
- * child has not read yet, at least CHILD_SAY_BYTES, or nobody reads. Then the child may have got a
- * part, and is to be ended. */
+/* Sends input to a child that listens; never blocks. False: the input does not fit beside what is
+ * unread (at least CHILD_SAY_BYTES do), or there is no reader. The child may then have received a
+ * part, and must be ended. */
 bool platform_child_say(struct child *child, const void *bytes, size_t length);
 
 /* Whether it is the child, or a process that it started as far as that can be found. */
@@ -175,11 +175,10 @@ bool platform_child_kill(struct child *child);
 void platform_child_close(struct child *child); /* accepts NULL */
 
 /*
- * Kills what an earlier incarnation of the daemon started on this boot. `mark` is a word of the
- * child's environment that proves whose it is where the child itself is gone. Blocks for at most
- * `limit`. CODE_OK: nothing is left; *was_there: there had been something. CODE_TIMEOUT: something
- * does not die. CODE_DENIED: something is there that may be somebody else's; it is named and lives
- * on.
+ * Kills what an earlier worker started during this boot. `mark` is a word of the child's
+ * environment that identifies its descendants once it is gone. Blocks for at most `limit`. CODE_OK:
+ * nothing is left, and *was_there says whether anything was. CODE_TIMEOUT: something does not die.
+ * CODE_DENIED: a process may not be the child's; it is named and left alive.
  */
 enum code platform_child_end(const struct child_id *id, const char *mark, struct span limit,
                              bool *was_there, struct error *error);
@@ -191,21 +190,16 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 bool platform_child_is_genuine(const struct child_id *id, const char *mark, const char *user,
                                const char *run_dir);
 
-/* --- programs:
- * What an operating system must provide: where a program is that has only a name. Runs nothing.
- */
+/* Finding a program by its name. */
 
 /* False: there is none that `user` may run; NULL is the user of this process. May block on the
  * disk; callable from any thread. */
 bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES]);
-/* Likewise a program that gets the rights of this process, and secrets: only where nobody but an
- * administrator can put one. */
+/* Likewise for a program that gets our rights and secrets: searches only where none but an
+ * administrator can write. */
 bool platform_find_agent(const char *name, char path[CONFIG_PATH_BYTES]);
 
-/* --- readiness:
- * What an operating system must provide for programs that tell when they are ready: a place to send
- * messages to, and who sent each. It knows no resource, and no message.
- */
+/* Readiness notification: a socket on which programs report that they are ready. */
 
 enum {
 	READINESS_BYTES = 4096, /* of a message; a longer one is cut */
@@ -218,8 +212,7 @@ struct readiness_socket;
  * ended; 0: not known. Its sender may wait until this returns. */
 typedef void (*readiness_heard)(void *context, int64_t pid, const char *text);
 
-/* Everybody on this host may send. What is at `path` is replaced. `context` is borrowed until
- * closed. */
+/* Any local user may send. What is at `path` is replaced. `context` is borrowed until closed. */
 enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, const char *path,
                          readiness_heard heard, void *context, struct error *error);
 /* The variable by which a program finds the place: "NAME=value". */

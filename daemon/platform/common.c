@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A secret as one line of printable text: the half of secret.h that is the same on every system.
+ * The parts of the platform that are alike on every system: reading a secret as one line, hardening
+ * the guard, and opening files safely.
  */
 #include <fcntl.h>
 #include <sodium.h>
@@ -13,9 +14,7 @@
 #include "daemon/platform/guard_host.h"
 #include "daemon/platform/process.h"
 
-/*
- * By the functions that each system has for this.
- */
+/* Hardening the guard. */
 
 void harden_lack(char *lacking, size_t size, const char *what)
 {

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system may provide for `type = dns`: a client of its own, which signs updates
- * with the account of the daemon. Knows no resource. Blocks until the server answers, or for as
- * long as the system waits for it.
+ * The system's own client for dynamic DNS updates, if it has one, which signs with the daemon's
+ * account. Calls block until the server answers or the system gives up.
  */
 #pragma once
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide for files: where they are, who may read and write those
- * that this program makes, and what survives a power cut. Knows no content. Blocks on the disk.
+ * Files: default paths, permissions, durability, secrets and shared memory. All calls block on the
+ * disk.
  *
- * Root can use the calls that make, open, rename, link and remove in a directory of
- * another user: no link of that user redirects them. They return UV_ELOOP instead.
+ * The administrator can safely make, open, rename, link and remove files in another user's
+ * directory: these calls return UV_ELOOP rather than follow that user's links.
  */
 #pragma once
 
@@ -23,7 +23,7 @@ struct platform_places {
 };
 const struct platform_places *platform_places(void);
 
-/* What stands between the names in a path: any of these characters, as a rule the first. */
+/* Path separators; the first is the usual one. */
 extern const char PLATFORM_SEPARATORS[];
 /* Whether a file can be given to another user with uv_fs_fchown. */
 extern const bool PLATFORM_GIVES_FILES;
@@ -41,8 +41,7 @@ int platform_directory_make(const char *path, int mode);
 int platform_file_open(const char *path, int flags);
 /* 0: the open file is a regular one. Else UV_EFTYPE, or another error of libuv. */
 int platform_file_check(int file);
-/* What tells the file itself from another of the same name; no link is followed. 0: there is none,
- * or it cannot be told. */
+/* Identifies the file itself, as opposed to its name; follows no link. 0: missing or unknown. */
 uint64_t platform_file_number(const char *path);
 /* As rename(2), link(2) and unlink(2). Return 0 or an error of libuv. */
 int platform_file_rename(const char *from, const char *to);
@@ -52,9 +51,9 @@ int platform_file_remove(const char *path);
 /* Flushes the name of the file `path` in `directory` to disk. Returns 0 or an error of libuv. */
 int platform_sync_name(const char *path, const char *directory);
 
-/* Gives the file `from` the name `to` if that is free: of several who try, on whatever hosts that
- * share the directory, one succeeds. Then `from` may be gone. Returns 0, UV_EEXIST, or another
- * error of libuv, after which nobody knows. */
+/* Renames `from` to `to` if that name is free. Of several attempts, from any hosts that share the
+ * directory, exactly one succeeds; `from` may then be gone. Returns 0, UV_EEXIST, or another error
+ * of libuv, after which the outcome is unknown. */
 int platform_file_claim(const char *from, const char *to);
 
 enum writers {
@@ -66,38 +65,32 @@ enum writers {
  * not exist is WRITERS_TRUSTED. */
 enum writers platform_writers(const char *path, const char **advice);
 
-/* --- secret:
- * What an operating system must provide, part seven: reading a secret from a file that is really
- * one. Knows nothing of what it is for. Blocks on the disk; callable from any thread.
- */
+/* Secrets in files. Callable from any thread. */
 
 /*
- * The only line of the file, without its end, with a zero behind it; `size` has room for both.
- * CODE_DENIED: others may read or replace the file, which belongs to neither the administrator of
- * this host nor the user of this process, or it cannot be opened. CODE_NOT_FOUND. CODE_INVALID: not
- * a regular file, not one line of printable text, or longer than fits. On failure nothing of it is
- * left in `secret`.
+ * The only line of the file, as a string without the newline; `size` must have room for that and
+ * the zero. CODE_DENIED: others may read or replace the file, which belongs to neither the
+ * administrator of this host nor the user of this process, or it cannot be opened. CODE_NOT_FOUND.
+ * CODE_INVALID: not a regular file, not one line of printable text, or longer than fits. On failure
+ * nothing of it is left in `secret`.
  */
 enum code platform_secret_read(const char *path, char *secret, size_t size, size_t *length,
                                struct error *error);
 
-/* The same, but the first `size` bytes as they stand, whatever they are. */
+/* Likewise, but the first `size` bytes, unchecked. */
 enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
                                 struct error *error);
 
-/* Lets the daemon of this host read a secret that the administrator has just made, where it runs as
- * another user. CODE_OK also where there is no such user yet. */
+/* Lets a daemon that runs as another user read a secret that the administrator has just made.
+ * CODE_OK even if that user does not exist yet. */
 enum code platform_secret_share(const char *path, struct error *error);
 
 /* Where the service manager of this host keeps a secret of this name for the daemon: of this very
  * process, or, for a command that is typed beside it, of the unit that runs. False: nowhere. */
 bool platform_secret_handed(const char *name, char *path, size_t size);
 
-/* --- shared:
- * What an operating system must provide, part nine: memory that processes share and that outlives
- * them, by the name of a file. Knows nothing of what is in it. Nothing here logs; each call blocks
- * as long as the file system of that name does, which should be one in memory.
- */
+/* Shared memory, named by a file, that outlives its processes. The file system should be in memory,
+ * as calls block on it. */
 
 /*
  * Maps the first `size` bytes of the file, which is made if it is missing, and which only this user
@@ -109,7 +102,7 @@ enum code platform_shared_open(const char *path, size_t size, void **memory, boo
                                struct error *error);
 /* The same without making anything. CODE_NOT_FOUND: there is none of exactly that size. */
 enum code platform_shared_find(const char *path, size_t size, void **memory, struct error *error);
-/* Who opens that name next gets memory of its own; those who have this one keep it. */
+/* The next open of this name gets new memory; existing mappings stay valid. */
 enum code platform_shared_forget(const char *path, struct error *error);
 void platform_shared_close(void *memory, size_t size); /* accepts NULL */
 

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part six: the packet gate. It stands at the interfaces
- * and lets nothing that says "this address is here" through once a lease is over, with no process
- * of ours running. One slot for each role holds a lease end; each guarded address belongs to a
- * slot, and guarded processes to some. The gate outlives the processes that use it and is found
- * again by its name. Knows no roles; nothing here logs. Where a system has no such thing, what can
- * fail gives CODE_UNSUPPORTED.
+ * The packet gate. Once a lease has expired, it drops every packet that would claim the role's
+ * addresses, even if none of our processes runs. Each role has a slot that holds its lease end; a
+ * guarded address belongs to one slot, guarded processes to several. The gate outlives its users
+ * and is found again by name. Nothing here logs. On a system without a gate, calls that can fail
+ * return CODE_UNSUPPORTED.
  */
 #pragma once
 
@@ -29,8 +28,8 @@ static_assert((int)GATE_ADDRESSES_MAX >= (int)CONFIG_RESOURCES_MAX, "every addre
 
 struct gate;
 
-/* A question of `check`: can this host have a gate? Changes nothing, and needs the privileges of
- * gate_open. Else the sentence says what is missing and what to do. */
+/* For `check`: can this host have a gate? Changes nothing, and needs the privileges of gate_open.
+ * The error says what is missing and what to do. */
 enum code gate_probe(struct error *error);
 
 /* The name of the gate of this cluster and run directory in the network of this process. */
@@ -55,11 +54,11 @@ enum code gate_open(struct gate **gate, const char *name, struct error *error);
 enum code gate_guard(struct gate *gate, const struct network_address *address, unsigned slot,
                      struct error *error);
 /* Puts the gate on one more interface, for all guarded addresses: a host answers for its addresses
- * on every interface, not only where they are. Each call also puts back what somebody took away.
+ * on every interface, not only where they are. Each call also restores a gate that was removed.
  * Codes as gate_guard. */
 enum code gate_cover(struct gate *gate, unsigned index, struct error *error);
-/* A gate ends with its interface, whose number another may get. To be called when network_news
- * tells of the interface (0: of any): the next gate_guard looks whether the gate stands there. */
+/* A gate ends with its interface, whose index may be reused. Call this when network_news reports
+ * the interface (0: any); the next gate_guard then verifies that the gate is attached. */
 void gate_doubt(struct gate *gate, unsigned index);
 /* One of the two is not NULL. */
 struct gate_processes {
@@ -75,11 +74,10 @@ enum code gate_guard_processes(struct gate *gate, const struct gate_processes *p
                                uint64_t slots, struct error *error);
 /* The slot whose lease end counts for the address; false: it is not guarded. */
 bool gate_slot_of(const struct gate *gate, const struct address *address, unsigned *slot);
-/* The address passes again. CODE_OK also when it was not guarded. */
+/* The address passes again. CODE_OK even if it was not guarded. */
 enum code gate_unguard(struct gate *gate, const struct address *address, struct error *error);
-/* Lets go of addresses and interfaces that only an earlier incarnation of this gate guarded and
- * covered, and of interfaces that are gone: to be called after everything of the present
- * configuration was guarded and covered. */
+/* Releases addresses and interfaces that only an earlier worker guarded, and interfaces that are
+ * gone. Call it after everything in the present configuration is guarded and covered. */
 enum code gate_forget_rest(struct gate *gate, struct error *error);
 
 /*
@@ -88,33 +86,30 @@ enum code gate_forget_rest(struct gate *gate, struct error *error);
  * written by one thread at a time.
  */
 void gate_lease_end(struct gate *gate, unsigned slot, struct instant end);
-/* Nobody here has a claim to the addresses: what this host itself says of them, as an answer to who
- * asks for them or a connection from them, does not leave; all else passes, also what this host
- * forwards. If the lease end had passed, processes without another lease stay silent for good.
- * Apart from that cheap and without a lock, as gate_lease_end. */
+/*
+ * This host has no claim to the addresses: its own packets for them (answers to neighbours,
+ * connections from them) are dropped, and all others pass, including forwarded ones. If the lease
+ * had expired, processes without another lease stay silenced for good. Otherwise as cheap and
+ * lock-free as gate_lease_end.
+ */
 void gate_disclaim(struct gate *gate, unsigned slot);
 /* Everything of the slot passes: as a slot is that was never set. */
 void gate_pass(struct gate *gate, unsigned slot);
 /* Packets dropped since the gate was made. No system call. */
 uint64_t gate_dropped(const struct gate *gate, unsigned slot);
-/* The same of one address since it was guarded; 0 also when it is not. */
+/* Likewise for one address since it was guarded; 0 if it is not. */
 uint64_t gate_dropped_for(const struct gate *gate, const struct address *address);
 
 /* Leaves the gate standing. Accepts NULL. */
 void gate_close(struct gate *gate);
 
-/* Takes the gate down, and leaves nothing of it: for `cleanup` and for uninstalling, and only from
- * the network it stands in. CODE_OK also when there is none of that name. */
+/* Removes the gate completely, for `cleanup` and uninstalling. Works only from the gate's own
+ * network. CODE_OK even if there is none of that name. */
 enum code gate_remove(const char *name, struct error *error);
-/* The same for all gates of this run directory, whatever cluster they were made for, but the one to
- * keep (NULL: none). Goes on after a failure. *removed counts them. CODE_DENIED: this process may
- * not see whether there are any. */
+/* Likewise for all gates of this run directory, of any cluster, except `keep` (NULL: none).
+ * Continues after a failure. *removed counts them. CODE_DENIED: this process may not list gates. */
 enum code gate_remove_others(const char *run_dir, const char *keep, unsigned *removed,
                              struct error *error);
-
-/* --- gate_absent:
- * What a system tells people if this program has no packet gate there.
- */
 
 /* Why there is none, and what to do. */
 extern const char GATE_ABSENCE[];

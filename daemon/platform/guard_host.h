@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part five: what the guard needs to be there when nothing
- * else is, and the connection between it and the worker. After guard_host_open nothing of the
- * guard's side allocates or blocks, except as said. Knows neither leases nor resources.
+ * What keeps the guard running when nothing else does, and its channel to the worker. After
+ * guard_host_open the guard's side neither allocates nor blocks, except where stated.
  */
 #pragma once
 
@@ -23,11 +22,9 @@ struct worker_id {
 	uint64_t started;
 };
 
-/*
- * Makes this process hard to hold up: its memory stays, it runs before ordinary processes, orphans
- * of the worker fall to it. What the host does not allow is told in `lacking` ("" for nothing) and
- * is no error. What the host asks of this process comes by guard_host_wait from now on.
- */
+/* Hardens this process: locks its memory, raises its priority, and makes it the parent of the
+ * worker's orphans. What the host refuses is listed in `lacking` ("": nothing) and is not an error.
+ * From now on the host's requests arrive through guard_host_wait. */
 enum code guard_host_open(struct guard_host **host, char *lacking, size_t size,
                           struct error *error);
 void guard_host_close(struct guard_host *host); /* accepts NULL */
@@ -56,7 +53,7 @@ struct worker_end {
 	bool exited;    /* by itself, with `status` */
 	bool was_asked; /* ended by the request to end, for it did not listen yet */
 	int status;
-	char cause[WORKER_CAUSE_BYTES]; /* what else ended it, for people */
+	char cause[WORKER_CAUSE_BYTES]; /* otherwise, the name of what ended it */
 };
 
 /* Waits for something of the above; `until` on the lease clock. A set of enum guard_wake. */
@@ -70,23 +67,20 @@ bool guard_host_end_orphan(const struct worker_id *worker);
 
 bool guard_host_worker_lives(const struct worker_id *worker);
 
-/*
- * With the worker gone: has the program that is in this program's file now go on under the same
- * guard. Where a process can become another program, the guard does, with `argv`, and this does not
- * return. Elsewhere the guard stays as it is. CODE_OK: the next worker is of the new program. Else:
- * of the old one.
- */
+/* With the worker gone, switches to the program that is now in our file. If a process can replace
+ * its program, the guard does so with `argv`, and this does not return; otherwise only workers
+ * change. CODE_OK: the next worker runs the new program. Else it runs the old one. */
 enum code guard_host_renew(struct guard_host *host, char *const argv[], struct error *error);
 
 enum manager_word {
 	MANAGER_READY,     /* the daemon works */
-	MANAGER_RELOADING, /* it reads its file anew; MANAGER_READY has to follow */
+	MANAGER_RELOADING, /* reloading the file; MANAGER_READY must follow */
 	MANAGER_STOPPING,  /* it ends */
 	MANAGER_ALIVE,     /* see guard_host_manager_interval */
 	MANAGER_WORDS
 };
 
-/* Tells the service manager; nothing happens where there is none. */
+/* Notifies the service manager, if there is one. */
 void guard_host_tell_manager(struct guard_host *host, enum manager_word word);
 /* How often the manager wants to hear that the guard is alive; 0: it does not. */
 struct span guard_host_manager_interval(const struct guard_host *host);
@@ -124,12 +118,9 @@ enum code guard_channel_start_installed(char *const argv[], int64_t *pid, struct
 /* True: the guard that was started has ended without having taken over. */
 bool guard_channel_collect(int64_t pid);
 
-/* --- harden:
- * What each system does first for a guard: it stays in memory, runs before others, and is killed
- * last.
- */
+/* For each system's guard_host_open: lock memory, raise priority, be killed last. */
 
-/* Writes what the host refused to `lacking`, for people; "": nothing. */
+/* Lists what the host refused in `lacking`; "": nothing. */
 void harden(char *lacking, size_t size);
 /* Adds a reason. */
 void harden_lack(char *lacking, size_t size, const char *what);

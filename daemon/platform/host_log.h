@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide for what the daemon says: a log of the host that numbers
- * events, where it has one, and an end to the length of files. Knows no sentence.
+ * The host's own log with its event numbers, where there is one, and rotation of the log file.
  */
 #pragma once
 
@@ -50,13 +49,13 @@ enum event_id {
 /* A line of the log, without its head. Does not block: drops it instead. From one thread at a time.
  */
 void host_log_tell(enum event_id id, enum note_level level, const char *line);
-/* Before this process ends: waits at most half a second for what is still to be told. */
+/* Before exit: waits at most half a second for pending lines. */
 void host_log_finish(void);
 
 /* Writes a line that a resource printed to the host's journal, as "failoverd/RESOURCE". Neither
  * text has a newline. May block. False: it was not written. */
 bool host_log_output(const char *resource, int priority, const char *line);
 
-/* After a line was written to `out`, standard error: where that is a file that the daemon opened by
- * itself, sets a long one aside and begins anew. Blocks on the disk. */
+/* Call after writing a line to `out`, standard error. If the daemon opened that file itself and it
+ * has grown long, rotates it. Blocks on the disk. */
 void host_log_trim(int out);

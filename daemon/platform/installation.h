@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide so that a command can make this program a service of the
- * host. Where a package does that, each function answers CODE_UNSUPPORTED and says what to type.
- * All block.
+ * Installing this program as a service of the host. Where a package does that, each function
+ * returns CODE_UNSUPPORTED and says what to type. All block.
  */
 #pragma once
 
@@ -16,7 +15,7 @@ enum { INSTALLATION_LACKING_BYTES = 400 };
 
 /* What an administrator types to start the daemon now and whenever the host starts. */
 extern const char PLATFORM_START[];
-/* What stands between two commands that are typed one after the other. */
+/* Separates two commands on one command line. */
 extern const char PLATFORM_THEN[];
 
 /* Whether the service is set up without the rights that a node needs, as by the package for
@@ -24,10 +23,9 @@ extern const char PLATFORM_THEN[];
 bool platform_is_witness_only(void);
 
 struct installation {
-	const char *const
-	    *words;       /* of the command line, this program first, NULL behind the last */
-	const char *user; /* NULL: as before; at first, the administrator of the host */
-	/* What the host refused of what the daemon can do without, for people; "": nothing. */
+	const char *const *words; /* the command line, this program first; NULL-terminated */
+	const char *user;         /* NULL: as before; at first, the administrator of the host */
+	/* Optional settings that the host refused; "": none. */
 	char lacking[INSTALLATION_LACKING_BYTES];
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part eight: what the host, or somebody through it, asks of
- * this process while it runs. Knows nothing of how the process complies.
+ * What the event loop needs of the system: a precise timer, the host's requests to stop or reload,
+ * and low latency. Nothing here logs or blocks.
  */
 #pragma once
 
@@ -10,11 +10,8 @@
 #include "proto/base/clock.h"
 #include "proto/base/error.h"
 
-/* --- wakeup:
- * What an operating system must provide, part thirteen: a timer of the loop for the deadlines of
- * the protocol. It follows the lease clock and is as exact as the system allows, while those of
- * libuv have whole milliseconds. Knows no deadline. Nothing here logs or blocks.
- */
+/* A timer for the protocol's deadlines. It follows the lease clock and is as precise as the system
+ * allows; libuv's timers count whole milliseconds. */
 
 struct wakeup;
 
@@ -45,19 +42,13 @@ enum code host_requests_open(struct host_requests **requests, uv_loop_t *loop, u
 /* No more calls; the object is freed in the loop. Accepts NULL. */
 void host_requests_close(struct host_requests *requests);
 
-/* --- latency:
- * What an operating system must provide, part fourteen: a host that answers sooner, at the price of
- * power. For an owner whose lease is so short that the sleep of a processor counts. Knows no lease.
- * Nothing here logs or blocks.
- */
+/* Low latency at the price of power, for leases so short that waking a processor matters. */
 
 struct latency;
 
-/*
- * Until latency_release no processor of this host enters a sleep that it needs long to leave, and
- * `loop` looks for datagrams for a moment before it sleeps. CODE_DENIED, CODE_UNSUPPORTED: a phrase
- * says what is lacking; the rest is done, and *latency is to be released all the same.
- */
+/* Until latency_release no processor enters a deep sleep state, and `loop` polls briefly for
+ * datagrams before it sleeps. CODE_DENIED, CODE_UNSUPPORTED: the error names what is lacking; the
+ * rest is in effect, and *latency must still be released. */
 enum code latency_hold(struct latency **latency, uv_loop_t *loop, struct error *error);
 void latency_release(struct latency *latency); /* accepts NULL */
 

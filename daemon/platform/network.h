@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part two: addresses on interfaces, the state of links,
- * news about both, announcements to the neighbours, and signs that somebody else claims an address.
- * Knows nothing of roles. Nothing here logs; nothing blocks except as said.
+ * Addresses on interfaces, link state and its changes, announcements to neighbours (gratuitous ARP,
+ * neighbour advertisements), and detection of address conflicts. Nothing here logs, and only the
+ * functions that say so block.
  */
 #pragma once
 
@@ -14,22 +14,18 @@
 #include "config/config.h"
 #include "proto/base/error.h"
 
-/*
- * Where an address belongs. What tells an interface from others is its index: names are given anew,
- * swapped and taken back while interfaces are up. The name is for sentences, and for who has not
- * looked up the index yet.
- */
+/* Where an address belongs. The index identifies the interface, because names can be changed and
+ * swapped while interfaces are up. The name serves for messages, and until the index is looked
+ * up. */
 struct network_address {
 	struct address address;
 	uint8_t prefix; /* of the network around it */
 	char interface[CONFIG_INTERFACE_BYTES];
 	unsigned index; /* 0: whatever has the name now */
-	/*
-	 * An address can have an interface of its own, above the one of its name: in a VLAN of it,
-	 * with a link address that only this address has, or both. network_add makes what is
-	 * missing of it, and the address is on it and on no other. network_remove has nobody hear
-	 * of that link address any more, network_clear removes the interface.
-	 */
+	/* An address can have a subinterface of its own on the named interface: a VLAN, a private
+	 * link address, or both. network_add creates what is missing and puts the address only
+	 * there. network_remove silences that link address; network_clear removes the
+	 * subinterface. */
 	uint16_t vlan;                  /* 0: none */
 	uint8_t station[STATION_BYTES]; /* zeroes: that of the interface */
 };
@@ -58,14 +54,13 @@ enum { NETWORK_FOR_EVER = 0 };
 bool network_expires(void);
 
 /*
- * Adds the address to its interface, at once usable, and has the system remove it after `seconds`,
- * a little late rather than early. The host does not choose it as the source of its own connections
- * while the interface has another address that serves, in whatever order the two were added, and no
- * other address goes when this one does. The network of its prefix can be reached from it, also
- * where the host has no other address in that network. To be repeated when the interface was down,
- * and when its own addresses have changed: the way to that network follows. CODE_OK when it was
- * there already. CODE_NOT_FOUND: no such interface. CODE_DENIED. CODE_TIMEOUT: the system did not
- * answer; it may have been added. Waits for the system's network lock, at most a second.
+ * Adds the address to its interface, usable at once. The system removes it after `seconds`, late
+ * rather than early. The host does not choose it as a source while the interface has another
+ * suitable address, whichever was added first, and removing it removes no other. The network of its
+ * prefix is reachable from it even if the host has no other address there. Repeat the call after
+ * the interface was down or its own addresses changed, to update the route. CODE_OK even if it was
+ * present. CODE_NOT_FOUND: no such interface. CODE_DENIED. CODE_TIMEOUT: no answer; it may have
+ * been added. Waits at most a second for the system's network lock.
  */
 enum code network_add(struct network *network, const struct network_address *address,
                       uint32_t seconds, struct error *error);
@@ -80,7 +75,7 @@ enum code network_extend(struct network *network, const struct network_address *
  * Removes the address from every interface of this host, whatever its prefix: a host answers for
  * its addresses on all of them, and the one it was added to may have another name by now. CODE_OK
  * even when it is nowhere. CODE_DAMAGED: it is gone, but took other addresses of the host along,
- * which the administrator has to be told. Other codes: it may still be there. Waits as network_add.
+ * which must be reported. Other codes: it may still be there. Waits as network_add.
  */
 enum code network_remove(struct network *network, const struct network_address *address,
                          struct error *error);
@@ -96,8 +91,8 @@ enum code network_stands(struct network *network, const struct network_address *
 /* Where an address was found on this host. */
 struct network_place {
 	char interface[CONFIG_INTERFACE_BYTES];
-	/* The network that this host takes for itself because the address is on its loopback
-	 * interface with that prefix, as "10.0.0.0/24": it reaches nobody else in it. "": none. */
+	/* The network, as "10.0.0.0/24", that this host treats as local because the address is on
+	 * loopback with that prefix; other hosts in it are unreachable. "": none. */
 	char swallowed[NETWORK_TEXT_BYTES];
 };
 
@@ -119,11 +114,9 @@ enum code network_can_set_apart(struct network *network, const struct network_ad
 
 enum { NETWORK_WHY_BYTES = 96 };
 
-/*
- * Whether the system answers a neighbour that asks who has an address of a role on the interface.
- * If not, `why` names the setting that keeps it from that, and where what can be told is told.
- * CODE_OK where it cannot be known. CODE_UNSUPPORTED: it does not answer. Waits as network_add.
- */
+/* Whether the system answers neighbours that ask for a role's address on the interface. CODE_OK:
+ * yes, or unknown. CODE_UNSUPPORTED: no, and `why` names the setting that prevents it. Waits as
+ * network_add. */
 enum code network_answers(struct network *network, const struct network_address *address,
                           char why[NETWORK_WHY_BYTES]);
 
@@ -138,7 +131,7 @@ enum link_state {
 	LINK_UP,
 };
 
-/* An interface as it was when somebody looked, or when the news was made. */
+/* A snapshot of an interface. */
 struct network_link {
 	unsigned index; /* identifies it while it exists, whatever its name; 0: absent */
 	enum link_state state;
@@ -165,7 +158,7 @@ unsigned network_index(struct network *network, const char *interface);
 enum network_news {
 	NEWS_ADDRESS_GONE, /* address, is_own, index */
 	NEWS_ADDRESS_HERE, /* address, is_own, index */
-	NEWS_LINK,         /* link; index is its own, also when it is absent now */
+	NEWS_LINK,         /* link; index is set even if it is now absent */
 	NEWS_MISSED,       /* some news were lost: look again at everything */
 };
 
@@ -180,8 +173,7 @@ struct network_change {
 	 * system itself. */
 	char by[NETWORK_BY_BYTES];
 	struct network_link link;
-	bool is_failover; /* the neighbours are to be told again: a bond changed its port, or alike
-	                   */
+	bool is_failover; /* announce again: a bond changed its port, or similar */
 };
 
 enum { NETWORK_INTERFACES_MAX = 256 };
@@ -210,18 +202,16 @@ void network_news_read(struct network *network,
                        void (*heard)(void *context, const struct network_change *change),
                        void *context);
 
-/*
- * Tells everybody on the link that the address is here now, in each form some neighbour needs, and
- * asks whether anybody else has it: who answers is heard by network_rivals_open.
- * CODE_OK: the system took every frame (or the link needs none). Anything else is a loss to be
- * counted, never a reason to stop: the next announcement makes up for it.
- */
+/* Announces the address on the link in every form that neighbours need, and probes for conflicts;
+ * network_rivals_open reports the answers. CODE_OK: the system accepted every frame, or the link
+ * needs none. Count other results as losses, but never stop for them: the next announcement makes
+ * up. */
 enum code network_announce(struct network *network, const struct network_address *address,
                            struct error *error);
 
-/* Only asks who has it, as a host does that has something to send there: the question claims
- * nothing, and disturbs no host that is just adding the address. Who answers is heard by
- * network_rivals_open. CODE_OK: the question was sent. */
+/* Only asks which station has the address, like any host with a packet for it. That claims nothing,
+ * and disturbs no host that is adding the address. network_rivals_open reports the answers.
+ * CODE_OK: it was sent. */
 enum code network_inquire(struct network *network, const struct network_address *address);
 
 struct network_rivals;
@@ -234,10 +224,10 @@ struct rival_hooks {
 };
 
 /*
- * Calls `heard` from the loop when another station says that it has the address; echoes of this
- * one, and answers by another interface of this host, do not count. It follows the address to
- * another interface. All of one `network` use the same loop. `network` and `address` are
- * borrowed until network_rivals_close. CODE_UNSUPPORTED: such signs cannot be seen on this link.
+ * Calls `heard` from the loop when another station claims the address; echoes of this one, and
+ * answers by another interface of this host, do not count. It follows the address to another
+ * interface. All of one `network` use the same loop. `network` and `address` are borrowed until
+ * network_rivals_close. CODE_UNSUPPORTED: conflicts cannot be detected on this link.
  */
 enum code network_rivals_open(struct network_rivals **rivals, struct network *network,
                               uv_loop_t *loop, const struct network_address *address,

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part one: clock, boot identity, users, and what `check`
- * asks about this host. The other headers of this directory are the other parts. Each directory
- * beside them implements all; nothing else in the tree may know which one was built. Nothing here
- * logs.
+ * Clocks, boot identity, users, and host checks. The headers of this directory are the contract
+ * with the operating system. Each subdirectory implements all of them, mostly in a file of the same
+ * name, and no other code may depend on which was built. Nothing here logs.
  */
 #pragma once
 
@@ -32,7 +31,7 @@ struct boot {
 	uint8_t bytes[16];
 };
 
-/* Does not block. CODE_SYSTEM when the host does not tell. */
+/* Does not block. CODE_SYSTEM: the host does not provide one. */
 enum code platform_boot(struct boot *boot, struct error *error);
 
 enum { USER_IDENTITY_WORDS = 34, USER_PATH_BYTES = 256 };
@@ -45,19 +44,18 @@ struct user {
 	char shell[USER_PATH_BYTES];
 };
 
-/* All may block on the host's name service: call them at start, never in the loop.
- * CODE_NOT_FOUND: no such user. CODE_TOO_LARGE: it is in more groups than can be told here. */
+/* All may block on the host's name service: call them at start, never in the loop. CODE_NOT_FOUND:
+ * no such user. CODE_TOO_LARGE: it is in too many groups. */
 enum code platform_user(const char *name, struct user *user, struct error *error);
 /* The account for programs that have none of their own. Others use it, too, so it owns nothing. */
 const char *platform_common_account(void);
 /* Whose rights this process has. */
 enum code platform_self(struct user *user, struct error *error);
-/* Who may write what stands in this directory, if that is somebody with fewer rights than this
- * process. CODE_NOT_FOUND: nobody. */
+/* A user with fewer rights than this process who may write to the directory. CODE_NOT_FOUND: there
+ * is none. */
 enum code platform_lesser_writer(const char *directory, struct user *user, struct error *error);
 
-/* Questions of `check`. None changes anything. CODE_OK: as it should be; else the sentence says
- * what is missing and what to do. */
+/* For `check`. None changes anything. The error says what is missing and what to do. */
 
 /* What a daemon may do beyond what every user may. */
 enum right {
@@ -70,11 +68,11 @@ enum right {
 };
 /* Whether process `pid` (0: this one) has it. CODE_DENIED: the sentence names what is missing. */
 enum code platform_check_right(int64_t pid, enum right right, struct error *error);
-/* CODE_EXISTS: somebody uses the port. CODE_NOT_FOUND: the address is not on this host. */
+/* CODE_EXISTS: the port is in use. CODE_NOT_FOUND: the address is not on this host. */
 enum code platform_check_port(const struct address *address, uint16_t port, struct error *error);
 /* CODE_NOT_FOUND: no such file. CODE_DENIED: others may read or replace it. For advice only:
- * what reads a secret judges the file that it has opened (secret.h). */
+ * platform_secret_read checks the file that it has opened. */
 enum code platform_check_secret(const char *path, struct error *error);
-/* Whether the system can keep all processes of a resource together, also those that take
- * leave of their parent. CODE_UNSUPPORTED: it cannot; the sentence names the consequence. */
+/* Whether the system can track all processes of a resource, including those that detach.
+ * CODE_UNSUPPORTED: it cannot; the error names the consequence. */
 enum code platform_check_groups(struct error *error);

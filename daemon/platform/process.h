@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part four: about this process itself. Nothing here logs,
- * nothing blocks.
+ * This process: standard streams, locked memory, real-time priority, lock files and page
+ * allocation. Nothing here logs or blocks.
  */
 #pragma once
 
@@ -29,9 +29,8 @@ void platform_no_core_dumps(void);
  * for secrets in memory of their own pages (sodium_malloc). Fails silently, as above. */
 void platform_keep_from_children(void *bytes, size_t size);
 
-/* Keeps the memory of this process from being paged out, if it may lock as much as it will ever
- * need: where a limit holds, a later allocation would fail. CODE_DENIED, with a phrase that says
- * what is lacking. */
+/* Locks this process in memory, but only if no limit could make a later allocation fail.
+ * CODE_DENIED, with a phrase that names what is lacking. */
 enum code platform_hold_memory(struct error *error);
 
 /* Where memory runs out, the kernel ends others before this process and those it makes; what
@@ -45,11 +44,10 @@ enum hold_rank {
 };
 
 /*
- * Lets the calling thread run before every ordinary process, and behind most of what asks for more;
- * so do the threads it starts from now on. Processes that the guard starts are ordinary; for those
- * of the worker platform_child_start sees to that. After a second of computing without a pause the
- * worker gets HOST_YIELD (loop.h) if it listens by then; the guard ends. CODE_DENIED, with
- * a phrase as above.
+ * Gives the calling thread, and those it starts, a low real-time priority. Children of the guard
+ * are ordinary; platform_child_start resets those of the worker. After computing for a second
+ * without pause the worker gets HOST_YIELD (loop.h) if it listens by then; the guard is ended.
+ * CODE_DENIED, with a phrase as above.
  */
 enum code platform_hold_processor(enum hold_rank rank, struct error *error);
 /* The calling thread is ordinary again. */
@@ -68,34 +66,30 @@ void platform_load_program(void);
  * for the end of that without sleeping. */
 void platform_work_in_background(void);
 
-/* Runs `program` in this process, in place of what runs now. NULL stands behind the last word of
- * `argv`. Returns only after a failure. CODE_NOT_FOUND: there is no such program; CODE_UNSUPPORTED;
- * CODE_SYSTEM. */
+/* Replaces this process with `program`. `argv` is NULL-terminated. Returns only on failure:
+ * CODE_NOT_FOUND, CODE_UNSUPPORTED, CODE_SYSTEM. */
 enum code platform_become(const char *program, const char *const argv[], struct error *error);
 
-/* Whether this process goes on when it writes to somebody who does not read any more, and only the
- * write fails; else it may end at once, as is usual for a command whose output nobody wants.
- * Returns what was so before. */
+/* True: a write to a closed pipe merely fails. False: it may end this process, as is usual for
+ * commands. Returns the previous setting. */
 bool platform_outlive_readers(bool outlive);
 
 /* The user as which this process acts, as uv_fs_stat numbers the owner of a file. */
 uint64_t platform_own_user(void);
 
 /* Takes the lock file `path` (made if missing) for as long as this process lives, and writes the
- * process id into it. CODE_EXISTS: another process has it; the text tells which. Not inherited by
+ * process id into it. CODE_EXISTS: another process has it; the error names it. Not inherited by
  * children. */
 enum code platform_lock(const char *path, struct error *error);
 
 /* Whether some process has the lock; changes nothing. CODE_EXISTS: yes. CODE_OK: no, or there is no
- * such file. CODE_DENIED, CODE_SYSTEM: it cannot be told. */
+ * such file. CODE_DENIED, CODE_SYSTEM: unknown. */
 enum code platform_check_lock(const char *path, struct error *error);
 /* The process that has the lock, as it wrote itself: another number than 0. */
 int64_t platform_lock_holder(const char *path);
 
-/* --- pages:
- * What an operating system must provide, part thirteen: memory for tables that have room for the
- * largest cluster and are mostly empty. Only what was written costs anything.
- */
+/* Memory for tables that are sized for the largest cluster and mostly empty. Only pages that are
+ * written cost anything. */
 
 /* Returns memory that is all zero; NULL: there is none. */
 void *platform_pages_take(size_t size);

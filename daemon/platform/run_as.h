@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide for `check`: to ask as the daemon will, or as one of its
- * resources. Changes nothing on the host. Blocks.
+ * Lets `check` test things as the daemon or a resource would see them: as another user, and in the
+ * daemon's sandbox. Changes nothing on the host. Blocks.
  */
 #pragma once
 
@@ -13,11 +13,10 @@
 #include "proto/base/error.h"
 
 /*
- * The administrator asks on behalf of the daemon: from now on this process is the daemon's user
- * with the groups and rights of the daemon and no others, and sees the files that the running
- * daemon `guard` sees in its sandbox (0: none runs). There is no way back. CODE_OK: `text` says as
- * whom, or is empty where nothing had to change. CODE_UNSUPPORTED, CODE_SYSTEM: it continues as it
- * is, and `text` says why.
+ * Irreversibly gives this administrator's process the daemon's user, groups and rights, and the
+ * view of files of the running daemon `guard` (0: none runs). CODE_OK: `text` names the user, or is
+ * empty if nothing had to change. CODE_UNSUPPORTED, CODE_SYSTEM: it continues as it is, and `text`
+ * says why.
  */
 enum code platform_stand_in(int64_t guard, struct error *text);
 
@@ -57,10 +56,8 @@ enum code platform_check_group(const char *name, struct error *error);
  * what to do. */
 enum code platform_check_clock(struct error *error);
 
-/* --- sandbox:
- * What an operating system must provide for `check`, part three: to ask where the daemon would run
- * if its manager of services started it now. Blocks, for at most SANDBOX_WAIT_S.
- */
+/* The sandbox that the service manager would give the daemon now. Blocks for at most
+ * SANDBOX_WAIT_S. */
 
 enum { SANDBOX_WAIT_S = 60 };
 
@@ -69,7 +66,7 @@ struct sandbox_call {
 	/* The daemon's directories, which the unit would make: they can be written to. */
 	const char *state, *run;
 	const char *file; /* passed on even if the unit cannot read it; NULL: none */
-	bool is_quiet;    /* what it says is not printed */
+	bool is_quiet;    /* its output is not printed */
 	/* It begins as the administrator, so that platform_stand_in can give it the user and the
 	 * mounts of the running daemon. The unit supplies the rest, such as its system call
 	 * filter. */
@@ -78,14 +75,14 @@ struct sandbox_call {
 
 /*
  * Runs this program again with these words, as the user and in the sandbox of the daemon's unit,
- * and prints what it says. CODE_OK: it ran, and `exit_code` is how it ended. CODE_SYSTEM: such a
+ * and prints its output. CODE_OK: it ran, and `exit_code` is how it ended. CODE_SYSTEM: such a
  * sandbox cannot be made; `text` says why, and the unit will fail alike. CODE_UNSUPPORTED: there is
- * no such unit, nobody who could be asked, or no right to.
+ * no such unit, no manager, or no permission.
  */
 enum code sandbox_run(const struct sandbox_call *call, int *exit_code, struct error *text);
 
-/* Whether the unit was changed after its daemon was started, which keeps what it had until it
- * is restarted. False where nobody can tell. */
+/* Whether the unit has changed since its daemon started, which keeps the old settings until
+ * restarted. False if unknown. */
 bool sandbox_is_outdated(void);
 
 /* Whether the process belongs to the daemon's unit. */

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide for `check`, part two: what its own manager of services
- * knows of the programs that roles start, so that nothing runs in two places. Changes nothing on
- * the host. Blocks, for at most SERVICES_WAIT_S a question.
+ * For `check`: what the service manager knows about the programs that roles start, so that nothing
+ * runs twice. For [match]: the registry. Each query blocks for at most SERVICES_WAIT_S.
  */
 #pragma once
 
@@ -23,15 +22,15 @@ struct service {
 	bool is_active;
 	bool is_named; /* the command has the manager start it, which may need a right to */
 	bool is_absent;
-	bool is_masked;    /* nobody can start it */
-	bool is_hollow;    /* it runs nothing itself, but stands for others */
+	bool is_masked;    /* it cannot be started */
+	bool is_hollow;    /* it runs nothing itself, but groups others */
 	bool is_outdated;  /* its files have changed, and the manager has not read them */
 	bool is_restarted; /* by the manager, when it has failed */
 };
 
 enum service_fault {
 	SERVICE_FAULT_RUNS,   /* where it should not */
-	SERVICE_FAULT_BARRED, /* nobody can start it */
+	SERVICE_FAULT_BARRED, /* it cannot be started */
 	SERVICE_FAULT_HOLLOW,
 	SERVICE_FAULT_OUTDATED,
 	SERVICE_FAULT_RESTARTED,
@@ -42,8 +41,8 @@ enum service_fault {
 /* What an administrator does about it, as a command where there is one. */
 void services_remedy(enum service_fault fault, const char *name, char out[SERVICE_REMEDY_BYTES]);
 
-/* From now on the host does not start the service by itself. CODE_UNSUPPORTED: the text says what
- * does it here. */
+/* From now on the host does not start the service by itself. CODE_UNSUPPORTED: the error says how
+ * to do it here. */
 enum code services_set_manual(const char *name, struct error *error);
 
 /*
@@ -62,15 +61,13 @@ void services_named(const struct command *command, void (*found)(void *context, 
 /* A process that runs exactly this command, or the interpreter of its script; 0: none. */
 int64_t services_process(const struct command *command);
 
-/* --- registry:
- * What an operating system must provide for [match NAME]: settings that only Windows has. Another
- * one answers CODE_UNSUPPORTED. Both block as long as the system does.
- */
+/* For [match NAME]: settings that only Windows has; other systems return CODE_UNSUPPORTED. These
+ * block without a limit. */
 
 bool platform_has_registry(void);
 
-/* The type and the bytes of a value, "HKLM\KEY\NAME"; nothing behind the last \ is the value of the
- * key itself. CODE_NOT_FOUND, CODE_DENIED, CODE_TOO_LARGE. */
+/* The type and bytes of a value, "HKLM\KEY\NAME"; an empty NAME means the key's default value.
+ * CODE_NOT_FOUND, CODE_DENIED, CODE_TOO_LARGE. */
 enum code platform_registry_read(const char *path, uint8_t *bytes, size_t size, size_t *length,
                                  struct error *error);
 /* The account that a service runs as, in small letters. CODE_NOT_FOUND: there is no such service.

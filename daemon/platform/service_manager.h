@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part twelve: orders to its own manager of services, and
- * what becomes of one service there. Knows neither roles nor leases. Nothing here logs.
+ * Starting, stopping and watching one service through the host's service manager. Nothing here
+ * logs.
  *
- * All but service_strike and service_is_empty ask the manager, and wait as long as it lets them:
- * they are for processes of their own (service/acts.h), never for the daemon.
+ * All but service_strike and service_is_empty wait for the manager without a limit: they are for
+ * helper processes, never for the daemon.
  */
 #pragma once
 
@@ -18,12 +18,12 @@
 
 enum { SERVICE_TEXT_BYTES = 200, SERVICE_ID_BYTES = 256 };
 
-/* Stands for a time-out that is longer, or infinite. */
+/* Represents any longer or infinite time-out. */
 static const struct span SERVICE_TIMEOUT_MAX = {24 * 3600 * 1000000000LL};
 
 enum service_state {
 	SERVICE_ABSENT,    /* nothing of that name can be started on this host */
-	SERVICE_DOWN,      /* it does not run, and nobody is about to start it */
+	SERVICE_DOWN,      /* it does not run, and no start is pending */
 	SERVICE_FAILED,    /* likewise, because it or its start failed */
 	SERVICE_RETURNING, /* it ended, and the manager is about to start it again by itself */
 	SERVICE_STARTING,
@@ -34,11 +34,11 @@ enum service_state {
 
 struct service_view {
 	enum service_state state;
-	/* Since it was last up, the manager was told to stop or restart it. */
+	/* Since it was last up, the manager was asked to stop or restart it. */
 	bool is_ordered;
 	/* Processes of it run. The manager may take it for down all the same. */
 	bool has_processes;
-	/* What it is and why, for people: "failed: its main process was killed by signal 9". */
+	/* Its state and the reason: "failed: its main process was killed by signal 9". */
 	char text[SERVICE_TEXT_BYTES];
 	char name[SERVICE_ID_BYTES]; /* the real name, not an alias */
 	bool is_outdated;            /* the manager has not read its files since they changed */
@@ -83,10 +83,8 @@ void service_manager_close(struct service_manager *manager);
 void service_spare(struct service_manager *manager);
 enum code service_look(struct service_manager *manager, struct service_view *view,
                        struct error *error);
-/*
- * Returns when the order has been carried out, which may take long. That says nothing about the
- * service: look at it. CODE_DENIED: this user may not give it; the sentence says what would help.
- */
+/* Returns when the order is complete, which may take long. That proves nothing about the service:
+ * look at it. CODE_DENIED: this user may not give the order; the error says what would help. */
 enum code service_order(struct service_manager *manager, enum service_order order,
                         struct error *error);
 /* During each order from now on, `busy` is called about every SERVICE_BUSY_MS for as long as the
@@ -96,8 +94,8 @@ void service_follow_orders(struct service_manager *manager, void (*busy)(void *c
                            void *context);
 /* Whether this user may give orders for the service; gives none. CODE_DENIED as above. */
 enum code service_may_order(struct service_manager *manager, struct error *error);
-/* The user who is having the service stopped or restarted at this moment; "": not known. For people
- * only. Blocks for milliseconds. */
+/* The user who is stopping or restarting the service now; "": unknown. For messages only. Blocks
+ * for milliseconds. */
 void service_find_requester(const char *name, char *user, size_t size);
 /* Returns when the service may have changed since the last look, or after `limit`. */
 void service_wait(struct service_manager *manager, struct span limit);
@@ -137,11 +135,11 @@ enum code service_outlast_daemon(struct service_manager *manager, bool is_trial,
                                  struct error *error);
 
 /*
- * Kills every process of the service that can be found, without waiting for the manager: the guard
- * does it at the end of a lease. Blocks for some ten milliseconds at most, and needs no memory to
- * kill what it finds at once. True: none is left. The manager may start it anew, if it was not told
- * to stop it: call again until it was. `name` is that of service_view. Its stop commands, as `mark`
- * tells them, are left alone and count as processes: they may be all that can end its work.
+ * Kills every process of the service that can be found, without the manager; the guard does this
+ * when a lease expires. Blocks for about ten milliseconds at most, and needs no memory for what it
+ * finds at once. True: none is left. The manager may restart the service until it is asked to stop
+ * it, so repeat the call until then. `name` is as in service_view. Stop commands, as identified by
+ * `mark`, are spared but count as processes: they may be the only way to end its work.
  */
 bool service_strike(const char *name, struct service_mark mark);
 /* Whether no process of the service runs. */

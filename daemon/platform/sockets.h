@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part eleven: datagram sockets as heartbeats need them.
- * Knows no datagram's meaning. Nothing here logs or blocks.
+ * UDP sockets for heartbeats, and the local control socket with its access control. Nothing here
+ * logs, and only the functions that say so block.
  */
 #pragma once
 
@@ -16,10 +16,10 @@
 /*
  * Binds `udp`, which is initialized and has no socket yet, to address and port. Not inherited by
  * children, shared with no other process, large receive buffer, works although the address is not
- * (or not yet) on this host, never trusts what strangers say about the path's packet size. `dscp`,
- * from 0 to 63, is what networks are asked for; a host that does not allow it sends without. The
- * caller closes it, also after a failure.
- * CODE_EXISTS: the port is taken. CODE_DENIED: not allowed. CODE_SYSTEM: any other reason.
+ * (or not yet) on this host, ignores reports about the path MTU. `dscp`, from 0 to 63, is what
+ * networks are asked for; a host that does not allow it sends without. The caller closes it, even
+ * after a failure. CODE_EXISTS: the port is taken. CODE_DENIED: not allowed. CODE_SYSTEM: any other
+ * reason.
  */
 enum code platform_udp_open(uv_udp_t *udp, const struct address *address, uint16_t port,
                             uint8_t dscp, struct error *error);
@@ -62,31 +62,28 @@ struct udp_reader {
 	struct udp_inbox *inbox; /* of the system, where it keeps one; owned */
 };
 
-/* As uv_udp_recv_start, also after reading has stopped, but in the way that costs this system least
- * when datagrams come one by one. A datagram need not be in what `lend` gave. */
+/* As uv_udp_recv_start, but in this system's cheapest way for single datagrams. May be called again
+ * after reading has stopped. A datagram need not be in the buffer from `lend`. */
 int platform_udp_read(struct udp_reader *reader);
 /* From the callback of uv_close: until then the system may write to the inbox. */
 void platform_udp_closed(struct udp_reader *reader);
 
-/* --- access:
- * What an operating system must provide, part ten: the local place at which commands reach the
- * daemon, and who may give them. Knows no command. Nothing here logs.
- */
+/* The control socket, and who may give commands on it. */
 
 struct access;
 
 /* The group of this host that may ask and change nothing. It need not exist. */
 extern const char PLATFORM_READERS[];
 
-/* For the administrator of this host, the user of this process, and the members of `group`; "":
- * nobody else. Blocks on the host's name service: call it at start, never in the loop.
- * CODE_NOT_FOUND: no such group. */
+/* For the administrator of this host, the user of this process, and the members of `group`; "": no
+ * group. Blocks on the host's name service: call it at start, never in the loop. CODE_NOT_FOUND: no
+ * such group. */
 enum code platform_access_open(struct access **access, const char *group, struct error *error);
 void platform_access_close(struct access *access); /* accepts NULL */
 
-/* Listens at the name `path`, where nobody else can connect, and takes the place of what has that
- * name. `pipe` is initialized, and the caller closes it also after a failure. CODE_TOO_LARGE: the
- * name. CODE_DENIED: this process may not let the group in. CODE_SYSTEM. */
+/* Listens at `path`, replacing whatever is there; only those with access can connect. `pipe` is
+ * initialized, and the caller closes it even after a failure. CODE_TOO_LARGE: the path.
+ * CODE_DENIED: this process may not admit the group. CODE_SYSTEM. */
 enum code platform_access_listen(struct access *access, uv_pipe_t *pipe, const char *path,
                                  uv_connection_cb connected, struct error *error);
 /* False: the connection comes from another host, and is to be closed unanswered. */
@@ -94,9 +91,9 @@ bool platform_access_is_local(const uv_pipe_t *connection);
 
 /* Whether the one who connected may give commands, as the system vouches for it. Does not block. */
 bool platform_access_has(const struct access *access, const uv_pipe_t *connection);
-/* Who connected, as the system identifies a user; "": it does not tell. Where it keeps track of who
- * logged in, that user, whose rights may have been raised since. For people, not for decisions.
- * Does not block. */
+/* The system's identifier of the connected user; "": unknown. If the system tracks logins, the user
+ * who logged in, whose rights may have been raised since. For messages, not decisions. Does not
+ * block. */
 void platform_access_user(const uv_pipe_t *connection, char *user, size_t size);
 /* Replaces that by the name of the user; one without a name stays as it is. Blocks on the host's
  * name service. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What an operating system must provide, part six: a watchdog device, which resets the host unless
- * it is fed in time. Knows nothing of when that is right (daemon/enforce/watchdog_rules.h).
- * Nothing here allocates, logs or blocks, except that a device may take some milliseconds.
+ * Resetting this host: by a watchdog device that is not fed in time, or by an immediate reboot.
+ * daemon/enforce/ decides when. Nothing here allocates or logs; a device may block for some
+ * milliseconds.
  */
 #pragma once
 
@@ -14,17 +14,15 @@
 #include "proto/base/error.h"
 
 struct watchdog_facts {
-	char identity[64]; /* the name of the device, for people */
-	bool is_running;   /* it counts: somebody armed it, or let it go without stopping it */
-	bool caused_boot;  /* it reset the host; false if its driver cannot tell */
-	struct span shortest, longest; /* time-outs it takes; 0: it does not tell */
+	char identity[64];             /* the device's name, for messages */
+	bool is_running;               /* it is counting: armed, or closed without being stopped */
+	bool caused_boot;              /* it reset the host; false if the driver does not know */
+	struct span shortest, longest; /* time-outs it accepts; 0: unknown */
 };
 
-/*
- * Looks at the device without opening it, because to open is to arm. CODE_NOT_FOUND: no such file.
- * CODE_INVALID: not a watchdog. CODE_UNSUPPORTED: once armed it cannot be stopped, or
- * the system does not tell; it must not be used where it is to be armed only at times.
- */
+/* Inspects the device without opening it, which would arm it. CODE_NOT_FOUND: no such file.
+ * CODE_INVALID: not a watchdog. CODE_UNSUPPORTED: once armed it cannot be stopped, or that is
+ * unknown; it must not be used where it is armed only at times. */
 enum code platform_watchdog_look(const char *path, struct watchdog_facts *facts,
                                  struct error *error);
 
@@ -39,10 +37,10 @@ void platform_watchdog_init(struct watchdog_device *device, const char *path);
 
 /*
  * Opens the device if it is not open, sets its time-out, reads it back, and feeds it. `armed` is
- * what the device says: at most `timeout`, or the call fails. After a failure it is as before: not
- * open and stopped where it was not open (or the sentence says that it counts on). CODE_EXISTS:
- * somebody else has it open. CODE_DENIED, CODE_NOT_FOUND, CODE_INVALID: it takes no such time-out.
- * CODE_UNSUPPORTED: it would stop by itself when this process is killed.
+ * what the device reports: at most `timeout`, or the call fails. After a failure it is as before:
+ * not open and stopped where it was not open (or the error says that it keeps counting).
+ * CODE_EXISTS: another process has it open. CODE_DENIED, CODE_NOT_FOUND, CODE_INVALID: it takes no
+ * such time-out. CODE_UNSUPPORTED: it would stop by itself when this process is killed.
  */
 enum code platform_watchdog_arm(struct watchdog_device *device, struct span timeout,
                                 struct span *armed, struct error *error);
@@ -51,15 +49,11 @@ enum code platform_watchdog_pet(struct watchdog_device *device, struct error *er
 /* Stops it and closes it. CODE_SYSTEM: it counts on, and will reset the host unless it is armed
  * again and fed. */
 enum code platform_watchdog_disarm(struct watchdog_device *device, struct error *error);
-/* Lets it go as it is: it counts on, for a later incarnation of the daemon to take over or for
- * nobody. */
+/* Closes it without stopping it: it keeps counting unless a later worker takes it over. */
 void platform_watchdog_abandon(struct watchdog_device *device);
 
-/* --- reboot:
- * What an operating system must provide, part seven: the end of this host. For the moment when
- * something does not go away although it must: nothing here waits for what may be the very cause.
- * Nothing allocates, logs or rests on other threads.
- */
+/* The last resort, when something that must end does not. Nothing here waits for what may be the
+ * cause, or depends on other threads. */
 
 /*
  * Writes `text` into the file `path` (made if missing, its old content replaced, no link followed)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The account of commands without a user.
+ * Chooses and looks up the accounts that commands run as.
  */
 #include "daemon/run/account.h"
 
@@ -9,7 +9,7 @@
 
 #include "config/type.h"
 
-/* Root stands for the rights of the daemon, and is the default of some types. */
+/* "root" means the daemon's own rights, and is the default for some types. */
 static void forget_root(char user[NAME_BYTES])
 {
 	if (strcmp(user, "root") == 0)

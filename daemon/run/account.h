@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * As whom commands run for which no `user` is set: never as the user of the daemon, who can read
- * the secret key and the state, where the daemon can run programs as anybody else.
+ * The accounts that commands run as. If the daemon can change user, a command without `user` never
+ * runs as the daemon's user, who can read the secret key and the state.
  */
 #pragma once
 
@@ -17,7 +17,7 @@ void account_fill(struct config *config);
 /* The account that its `exec` and `file` probes run as; "" for the common one. */
 const char *account_of_probe(const struct config_resource *resource);
 
-/* Looks the account up, as platform_user does; the sentence also says what to do. */
+/* As platform_user, but the error also says what to do. */
 enum code account_find(const char *name, struct user *user, struct error *error);
 /* The same of whose rights commands get, unless those are the ones that this process, which is
  * `self`, has already: to become who one is takes rights that it may lack. `self` NULL: not known.

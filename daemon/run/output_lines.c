@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a child writes, cut into lines fit for the log.
+ * Splits a child's output into lines for the log.
  */
 #include "daemon/run/output_lines.h"
 
@@ -50,8 +50,8 @@ static void pass_on(struct output_lines *lines, struct instant now)
 	show(lines, lines->text);
 }
 
-/* "Try 'sleep --help' for more information.", "See 'systemctl status x' for details.", and the
- * calls that led to an exception: the reason stands before them. */
+/* "Try 'sleep --help' for more information.", "See 'systemctl status x' for details.", and stack
+ * traces follow the reason for a failure. */
 static bool says_why(const char *line)
 {
 	static const char *const others[] = {"See ", "Try ", "at ", "... "};

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a child writes, cut into lines fit for the log: bounded in length and rate, and without
- * bytes that would do something to a terminal. Why a command failed stands in its last lines, so
- * of what is beyond the rate the middle is left out. Pure; knows no log.
+ * Splits a child's output into lines for the log: bounded in length and rate, and free of terminal
+ * controls. The last lines explain a failure, so beyond the rate it is the middle that is dropped.
+ * Pure.
  */
 #pragma once
 
@@ -33,7 +33,7 @@ struct output_lines {
 	char last[LINES_LENGTH_MAX + 4]; /* the last that may say why; "": there was none */
 	bool has_reason;                 /* `last` does say why */
 	void (*show)(void *context, const char *line, uint64_t left_out);
-	/* True: the line is for the daemon, not for people. NULL: none is. */
+	/* True: the line is for the daemon, not the log. May be NULL. */
 	bool (*take)(void *context, const char *line);
 	void *context;
 };

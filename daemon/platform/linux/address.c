@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Addresses on interfaces: add, remove, look. Every act is idempotent, so that one whose answer was
- * lost can simply be repeated.
+ * Adds, removes and finds addresses on interfaces. Every operation is idempotent, so one whose
+ * answer was lost can be repeated.
  *
- * How an address of a role differs from the host's own. IPv4: it is a network of its own (/32) of
- * scope "host". So it is never the first of the host's network, whose connections would start from
- * it and which would take the host's own address with it when it goes; and no route without a
- * source chooses it, wherever it stands in the list. Where the host has no address in that network,
- * a route behind all others leads there. IPv6: it is deprecated, which means the same.
+ * A role's IPv4 address is a /32 of scope "host". It is therefore never the primary address of the
+ * host's network, which would be the source of its connections and whose removal would take the
+ * host's own address along, and no route without a source selects it. If the host has no address in
+ * that network, a route of lowest priority leads there. A role's IPv6 address is deprecated, to the
+ * same effect.
  */
 #include <errno.h>
 #include <linux/if_addr.h>
@@ -21,9 +21,7 @@
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
 
-/*
- * The host's own addresses, as opposed to those of roles: whether there are any.
- */
+/* The host's own addresses, as opposed to those of roles. */
 
 struct own {
 	unsigned index;
@@ -85,14 +83,12 @@ int netlink_is_among_own(struct network *network, const struct network_address *
 	return reason;
 }
 
-/*
- * Linux removes all IPv4 addresses of a network from an interface together with the first of them,
- * unless promote_secondaries is set. Knows nothing of whose addresses they are.
- */
+/* Unless promote_secondaries is set, Linux removes all IPv4 addresses of a network from an
+ * interface together with the first. */
 
 enum { REQUEST_BYTES = 256, KEPT_MAX = 8 };
 
-/* The secondary IPv4 addresses of an interface, as the kernel told them. */
+/* The secondary IPv4 addresses of an interface. */
 struct secondaries {
 	unsigned index, count;
 	char messages[KEPT_MAX][REQUEST_BYTES] __attribute__((aligned(8))); /* of the first ones */
@@ -288,8 +284,8 @@ static int put_address(struct network *network, struct nlmsghdr *message, bool *
 }
 
 /*
- * The lease says that nobody else has the address; waiting for the kernel to ask around as well
- * would only make the takeover a second longer.
+ * The lease ensures that no other node has the address; duplicate address detection would only
+ * delay the takeover by a second.
  *
  * Addresses of one network share the kernel's route to it, and one that ends would take along one
  * that a router has announced to this host for longer: then the address does without. Another
@@ -375,9 +371,9 @@ enum code network_extend(struct network *network, const struct network_address *
 	return reason == 0 ? CODE_OK : failure(address, "extend", reason, error);
 }
 
-/* The first of its network would take all others of it along, the host's own among them. None that
- * this file added is, but somebody else may have put it there. It goes in any case: another node
- * may be about to have it. */
+/* Removing a primary address would take the others of its network along, including the host's own.
+ * This file adds no primary, but an administrator may have. It is removed regardless: another node
+ * may be about to take it. */
 static int remove_one(struct network *network, const struct network_address *address,
                       const struct search *search, unsigned i, struct netlink_loss *loss)
 {

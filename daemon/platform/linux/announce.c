@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The frames by which neighbours learn where an address is now, and the question whether somebody
- * else has it. Knows no schedule: when to speak is decided above.
+ * Gratuitous ARP, neighbour advertisements, and detection of address conflicts. The caller decides
+ * when to send.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -26,15 +26,6 @@
 #include "daemon/platform/linux/netlink.h"
 #include "daemon/platform/linux/sockets.h"
 
-/*
- * What sending announcements and listening for rivals have in common: the interface of an address,
- * and the packet socket of its family.
- */
-
-/* --- frame:
- * Ethernet frames of announcements and of questions for others, as bytes. Does no I/O.
- */
-
 enum { FRAME_BYTES = 96, ANNOUNCEMENT_FORMS = 2 };
 
 /* What is said with each announcement: in each form, and the question. */
@@ -56,9 +47,7 @@ struct link {
 	uint8_t station[6];
 };
 
-/*
- * Ethernet frames of announcements and of questions for others, as bytes. Does no I/O.
- */
+/* Ethernet frames as bytes. */
 
 enum {
 	ETHERNET_BYTES = 14,
@@ -108,7 +97,7 @@ static void put_ethernet(struct frame *frame, const uint8_t to[6], const uint8_t
 struct arp {
 	unsigned operation;
 	const uint8_t *sender;         /* IPv4 address */
-	const uint8_t *target_station; /* in the packet; the frame goes to everybody */
+	const uint8_t *target_station; /* in the packet; the frame is broadcast */
 };
 
 static void put_arp(struct frame *frame, const uint8_t station[6], const uint8_t address[4],
@@ -138,8 +127,7 @@ static void frame_arp(struct frame frames[ANNOUNCEMENT_FORMS], const uint8_t sta
 	}
 }
 
-/* Asks who else has the IPv4 address, as RFC 5227 does: without a sender that anybody could learn.
- */
+/* An ARP probe (RFC 5227): it has no sender address that neighbours could learn. */
 static void frame_arp_probe(struct frame *frame, const uint8_t station[6], const uint8_t address[4])
 {
 	frame_arp_request(frame, station, address, (const uint8_t[4]){0});
@@ -224,8 +212,8 @@ static void frame_advertisement(struct frame frames[ANNOUNCEMENT_FORMS], const u
 	advertisement_form(&frames[1], station, address, router, 2);
 }
 
-/* Asks who else has the IPv6 address. From the link-local address made of the station, not from
- * none: who answers a question from nobody tells all nodes, and they would believe it. */
+/* Asks which station has the IPv6 address. The source is the station's link-local address: the
+ * answer to an unspecified source goes to all nodes, which would believe it. */
 static void frame_solicitation(struct frame *frame, const uint8_t station[6],
                                const uint8_t address[16])
 {
@@ -312,7 +300,7 @@ static int send_frame(int fd, const struct link *link, const struct frame *frame
 	return sent == (ssize_t)frame->length ? 0 : errno;
 }
 
-/* The question comes last: until its answer is there, the address has been told to be here. */
+/* The probe comes last, so the address is announced before any answer arrives. */
 static void make_frames(struct frame frames[ANNOUNCEMENT_FRAMES], const struct link *link,
                         const struct network_address *address)
 {
@@ -377,7 +365,7 @@ static bool find_sender(const struct link *link, const struct address *to, uint8
 	if (!is_found || own.sin_addr.s_addr == INADDR_ANY)
 		return false;
 	memcpy(sender, &own.sin_addr, sizeof own.sin_addr);
-	/* If somebody has put the address on this host, the request would announce it. */
+	/* If the address was put on this host by hand, the request would announce it. */
 	return memcmp(sender, to->bytes, sizeof own.sin_addr) != 0;
 }
 
@@ -404,11 +392,8 @@ enum code network_inquire(struct network *network, const struct network_address 
 	return send_frame(out->fd, &link, &frame) == 0 ? CODE_OK : CODE_SYSTEM;
 }
 
-/*
- * The ear for other stations that say an address is theirs. All addresses of a family share one
- * socket, on all interfaces; its filter lets through only what names one of them. Knows nothing of
- * what is done about a rival.
- */
+/* Conflict detection. All addresses of a family share one socket on all interfaces, whose filter
+ * passes only frames that name one of them. */
 
 /* Offsets in an Ethernet frame (RFC 826; RFC 4861, section 4.4). */
 enum {
@@ -437,7 +422,7 @@ struct network_rivals {
 	const struct network_address *address;
 	struct rival_hooks hooks;
 	struct network_rivals *next; /* of the same family */
-	bool has_heard;              /* and has not told yet */
+	bool has_heard;              /* not yet reported */
 	uint8_t station[ETH_ALEN];
 };
 
@@ -451,10 +436,10 @@ static const struct claim_layout *layout_of(const struct network_rivals *rivals)
 	return rivals->address->address.family == AF_INET ? &ARP : &ND;
 }
 
-/* --- hearing */
+/* Hearing. */
 
-/* Of two interfaces at one switch each answers for the addresses of the other. Asked only when
- * somebody else seems to speak. */
+/* Two interfaces on one switch answer for each other's addresses. Checked only when there seems to
+ * be a conflict. */
 static bool is_own_station(const struct network *network, const uint8_t station[ETH_ALEN])
 {
 	struct if_nameindex *all = if_nameindex();
@@ -520,7 +505,7 @@ static struct network_rivals *find_untold(const struct network_frames *frames)
 	return rivals;
 }
 
-/* A hook may open and close others, so the list is searched anew after each. */
+/* A hook may open and close others, so the search restarts after each. */
 static void on_readable(void *context)
 {
 	const struct network_frames *frames = context;
@@ -537,7 +522,7 @@ static void on_readable(void *context)
 	}
 }
 
-/* --- opening and closing */
+/* Opening and closing. */
 
 /* Of an IPv6 address the kernel compares the last four bytes, which keeps the program short. */
 static enum code attach_filter(const struct network_frames *frames,
@@ -558,8 +543,8 @@ static enum code attach_filter(const struct network_frames *frames,
 	return filter_attach_strict(&filter, frames->fd, error);
 }
 
-/* Bound only after the filter stands, so that it never receives anything else. What it still has
- * from an earlier time, or from an earlier worker, is no news. */
+/* Bound only after the filter is attached, so it never receives anything else. Frames queued
+ * earlier, or under an earlier worker, are discarded. */
 static enum code begin(struct network_frames *frames, uv_loop_t *loop, struct error *error)
 {
 	const struct sockaddr_ll at = {.sll_family = AF_PACKET,
@@ -605,8 +590,8 @@ enum code network_rivals_open(struct network_rivals **rivals, struct network *ne
 	return CODE_OK;
 }
 
-/* While others remain, the filter keeps the address until the next is opened: nobody judges what it
- * lets through. */
+/* While others remain, the filter keeps the address until the next open; what it passes is
+ * ignored. */
 void network_rivals_close(struct network_rivals *rivals)
 {
 	if (rivals == NULL)

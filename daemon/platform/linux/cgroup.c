@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Control groups of children. A child's group is made below the daemon's own: on a host with
- * systemd that is the unit's, so that the unit's limits go on to hold.
+ * Control groups of children, and their limits. A child's group is below the daemon's, so the
+ * limits of the systemd unit still apply.
  */
 #include "daemon/platform/linux/cgroup.h"
 
@@ -244,7 +244,7 @@ bool childgroup_is_empty(const char *path)
 		return true;
 	int fd = open_in(path, "cgroup.events", O_RDONLY);
 	if (fd < 0)
-		return errno == ENOENT; /* anything else says nothing about the processes */
+		return errno == ENOENT; /* any other error proves nothing about the processes */
 	char text[256];
 	ssize_t length = read(fd, text, sizeof text - 1);
 	close(fd);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Control groups (version 2) as a way to find and kill all processes a child started, whatever they
- * did to leave it. Knows no child; every path is "" where the host offers no group.
+ * Control groups: finding and killing all descendants of a child (version 2), and limiting what
+ * they use. Every path is "" if the host offers no group.
  */
 #pragma once
 
@@ -11,8 +11,7 @@
 
 enum { CHILD_PATH_BYTES = 1024 };
 
-/* The group that only the daemon is in, where its unit says so (DelegateSubgroup=). Those of its
- * children are beside it. */
+/* The daemon's own group, if its unit has DelegateSubgroup=. Those of its children are siblings. */
 #define CHILDGROUP_OWN "daemon"
 
 /* The directory below which the manager of services has its groups; false: there are none. */
@@ -37,22 +36,18 @@ bool childgroup_has(const char *path, int64_t pid);
 void childgroup_kill(const char *path);
 void childgroup_remove(const char *path);
 
-/* --- childlimit:
- * Limits of what a child and all it starts may use, in either version of control groups. Version 2
- * keeps them in the group of the child (cgroup.h), version 1 in a group of the same name in the
- * hierarchy of each controller.
- */
+/* Limits for a child and its descendants. Version 2 keeps them in the child's group, version 1 in a
+ * group of the same name in each controller's hierarchy. */
 
-/* Before the child begins. False: this host cannot keep one of them. A `pid` of 0 is nobody. */
+/* Call before the child starts. False: this host cannot enforce one of them. `pid` 0: no
+ * process. */
 bool childlimit_set(const struct child_id *child, const struct child_limits *limits);
 /* Whether the kernel has ended a process of the group because of its memory. */
 bool childlimit_was_short_of_memory(const char *group);
 /* What version 1 has of it; nothing happens while a process is in it. */
 void childlimit_remove(const char *group);
 
-/* --- service_group:
- * The control group of a unit, for other parts of this platform. Asks nobody.
- */
+/* The control group of a unit (service_group.c). Does not involve systemd. */
 
 /* Its open directory, which the caller closes; -1: nothing of the unit runs. */
 int service_group_find(const char *unit);

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Children as objects of the loop: watched through descriptors, killed with all they started. How
- * one is made is told by child.h.
+ * Starts, adopts, watches and kills children with all their descendants.
  *
- * While the child is not collected its pid, and with it the number of its session's group, is not
- * given to anybody else. So the group is signalled before collecting, and afterwards only while it
- * was never seen empty. One that was adopted is collected by somebody else at any moment: whether
- * the number is still its own is looked at before each signal.
+ * Until a child is collected, its pid, which is also the number of its session's group, cannot be
+ * reused. So the group is signalled before collecting, and afterwards only if it was never seen
+ * empty. An adopted child may be collected by another process at any moment, so its number is
+ * verified before each signal.
  */
 #include <assert.h>
 #include <dirent.h>
@@ -49,13 +48,13 @@ struct child {
 	int fds[WATCHED];         /* -1: there is none, as for the next */
 	int input;                /* to a child that keeps reading; else -1 */
 	unsigned references;      /* the caller's, and one of each open poll */
-	bool is_adopted;          /* as a rule not a child of this process */
+	bool is_adopted;          /* usually not a child of this process */
 	bool has_begun;
 	bool has_limits; /* cgroup.h */
 	bool is_collected;
-	bool group_was_empty; /* its number may be somebody else's now */
-	/* Not "": whether the number is its own can only be told by this word of its members'
-	 * environment. */
+	bool group_was_empty; /* its number may have been reused */
+	/* Unless "": only this word in its members' environment proves that the number is still its
+	 * own. */
 	char mark[CHILD_MARK_BYTES];
 	bool is_closing;
 	struct child_end end;
@@ -124,7 +123,7 @@ static bool collect(struct child *child)
 	const int failed = wait_for(child, &info, WNOWAIT);
 	if (failed == 0 && info.si_pid == 0)
 		return false;
-	/* Not our child, or somebody took it from us: only the descriptor tells. */
+	/* Not our child, or collected elsewhere: only the descriptor shows its end. */
 	if (failed != 0 && !has_ended(child))
 		return false;
 	child->is_collected = true;
@@ -171,7 +170,7 @@ const struct child_id *platform_child_id(const struct child *child)
 
 void platform_child_go(struct child *child)
 {
-	/* A child that is dead already says so by itself. */
+	/* A child that is already dead is noticed anyway. */
 	ssize_t ignored = send(child->fds[WATCHED_CHANNEL], "g", 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 	(void)ignored;
 }
@@ -230,11 +229,11 @@ static void collect_orphans(const struct child *child)
 	while (!child->group_was_empty && !child->is_adopted && info.si_pid != 0) {
 		info.si_pid = 0;
 		if (waitid(P_PGID, (id_t)child->id.pid, &info, WEXITED | WNOHANG) != 0)
-			return; /* ECHILD, as a rule: they fell to the host's init */
+			return; /* usually ECHILD: init has inherited them */
 	}
 }
 
-/* Fails while somebody is in it, as it should. */
+/* Fails while it has members, as intended. */
 static void remove_group(const struct child *child)
 {
 	if (child->has_limits)
@@ -313,8 +312,7 @@ static void on_end(uv_poll_t *poll, int status, int events)
 	char problem[PROBLEM_BYTES] = "";
 	(void)status;
 	(void)events;
-	/* What was said before the end is told before the end; but one that has ended never began.
-	 */
+	/* Output is delivered before the end; but a child that has ended never began. */
 	if (!child->has_begun)
 		read_problem(child, problem, sizeof problem);
 	if (problem[0] != '\0')
@@ -392,8 +390,8 @@ struct ends {
 	int channel; /* the child's */
 };
 
-/* A descriptor from which the input is read, and then its end; -1: errno tells why. A socket has
- * room where the pipes of a user who has many are small. */
+/* A descriptor that yields the input and then end of file, or -1 and errno. A socket has enough
+ * room even when a user's many pipes have become small. */
 static int open_input(struct child *child, const struct child_options *options)
 {
 	int input[2];
@@ -407,7 +405,7 @@ static int open_input(struct child *child, const struct child_options *options)
 		return open("/dev/null", O_RDONLY | O_CLOEXEC);
 	if (pipe2(input, O_CLOEXEC) != 0)
 		return -1;
-	/* It all fits before anybody reads: this cannot block. */
+	/* It all fits into the buffer, so this cannot block. */
 	ssize_t written = write(input[1], options->input, options->input_length);
 	int reason = errno;
 	close(input[1]);
@@ -418,10 +416,9 @@ static int open_input(struct child *child, const struct child_options *options)
 	return -1;
 }
 
-/* A pipe with a name: what is written into it waits there for the next reader. The child's end
- * reads as well as it writes, so that there is a reader while the child lives, and writing never
- * fails for want of one. In a directory that is nobody else's, so everybody may write: a program
- * that opens its /dev/stdout again is another user by then. */
+/* A named pipe, which buffers output for the next reader. The child's end is open for reading too,
+ * so writes never fail for lack of a reader. It is world-writable, in a private directory, because
+ * a program that reopens /dev/stdout is another user by then. */
 static bool open_named(const char *path, int output[2])
 {
 	struct path at;
@@ -530,7 +527,7 @@ static enum code start_watched(struct child *child, uv_loop_t *loop,
 		    .channel = ends.channel,
 		    .parents_channel = child->fds[WATCHED_CHANNEL],
 		};
-		/* The worker itself may be where nobody else is. */
+		/* The worker itself may be on reserved processors. */
 		if (sched_getaffinity(getppid(), sizeof launch.processors, &launch.processors) != 0)
 			memset(&launch.processors, 0xff, sizeof launch.processors);
 		launch_prepare(&launch, options->command);
@@ -572,17 +569,12 @@ enum code platform_child_start(struct child **child, uv_loop_t *loop,
 	return code;
 }
 
-/*
- * A child that an earlier incarnation of the daemon started becomes an object of the loop again. It
- * is not our child any more, so nothing but its pid and the time of its start tells that it is the
- * one; both are looked at after the descriptor was opened, which from then on means that process
- * alone.
- */
+/* Adoption. The process is no longer our child, so only its pid and start time identify it. Both
+ * are checked after opening the descriptor, which from then on refers to that process alone. */
 
-/* It ended while nobody watched: a descriptor that says so in the next turn of the loop. What it
- * started is found by its control group, or where it has none by its session, whose number may be
- * somebody else's by now: what is there and cannot be proven to be its own is neither killed nor
- * taken for gone. */
+/* For a child that ended unobserved: a descriptor that reports this in the loop's next turn. Its
+ * descendants are found by control group, or else by session, whose number may have been reused: a
+ * process that cannot be proven to be its own is neither killed nor taken for gone. */
 static int open_past_end(struct child *child, const char *mark)
 {
 	child->group_was_empty = child->id.group[0] != '\0';
@@ -618,7 +610,7 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 	if (made->fds[WATCHED_END] < 0)
 		code = error_set(error, CODE_SYSTEM, "cannot watch process %lld: %s",
 		                 (long long)made->id.pid, strerror(errno));
-	/* Without it the child still runs; what it says is lost. */
+	/* Without it the child still runs, but its output is lost. */
 	if (before->output_path != NULL)
 		made->fds[WATCHED_OUTPUT] = path_open(before->output_path, O_RDONLY, S_IFIFO);
 	if (code == CODE_OK && made->fds[WATCHED_OUTPUT] >= 0)
@@ -632,17 +624,15 @@ enum code platform_child_adopt(struct child **child, uv_loop_t *loop,
 	return code;
 }
 
-/*
- * Ends what an earlier incarnation of the daemon started. Its processes are not our children any
- * more, so nothing but /proc and the control group tells which they are.
- */
+/* Killing what an earlier worker started. Only /proc and the control group identify those
+ * processes. */
 
 enum { PAUSE_NS = 2000000 };
 
 enum remains {
 	REMAINS_NONE,
 	REMAINS_KILLED,  /* look again */
-	REMAINS_UNKNOWN, /* there is something nobody can say the origin of */
+	REMAINS_UNKNOWN, /* something of unknown origin remains */
 };
 
 struct hunt {
@@ -652,9 +642,9 @@ struct hunt {
 	int64_t unknown; /* pid */
 };
 
-/* Members of the child's session. The number of a session is not given to others while it has
- * members, so once the child itself was seen alive all of them are its own. If it is gone and its
- * pid is free they are, unless the number was used and left again meanwhile; the mark tells. */
+/* Kills the members of the child's session. A session's number is not reused while it has members,
+ * so once the child was seen alive they are all its own. If it is gone and its pid is free, they
+ * are unless the number was reused and freed again; the mark decides. */
 static enum remains kill_session(struct hunt *hunt)
 {
 	enum remains result = REMAINS_NONE;
@@ -688,7 +678,7 @@ static enum remains kill_remains(struct hunt *hunt)
 		result = REMAINS_KILLED;
 	}
 	bool has_leader = procfs_look(hunt->id->pid, &leader);
-	/* Its pid belongs to somebody else, so its session has no members left. */
+	/* Its pid was reused, so its session has no members left. */
 	if (has_leader && leader.started != hunt->id->started)
 		return result;
 	hunt->is_ours = hunt->is_ours || has_leader;
@@ -731,7 +721,7 @@ enum code platform_child_end(const struct child_id *id, const char *mark, struct
 	}
 }
 
-/* --- records that may be forged */
+/* Records that may be forged. */
 
 static bool is_running(int64_t pid)
 {

@@ -42,8 +42,8 @@ static int64_t read_clock(clockid_t clock)
 }
 
 /* CLOCK_BOOTTIME is CLOCK_MONOTONIC and the time spent suspended, so the two are slewed alike, and
- * CLOCK_MONOTONIC_RAW stands still in suspend as CLOCK_MONOTONIC does. A process that is
- * interrupted between the readings reads again. */
+ * CLOCK_MONOTONIC_RAW stops during suspend as CLOCK_MONOTONIC does. A process that is interrupted
+ * between the readings reads again. */
 struct span platform_behind(void)
 {
 	int64_t narrowest = INT64_MAX, behind = 0;

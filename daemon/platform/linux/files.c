@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Files as the units, the package and the file systems of Linux have them.
+ * Files on Linux: safe path resolution, default places, secrets, shared memory, and the search for
+ * programs.
  */
 #include "daemon/platform/linux/files.h"
 
@@ -22,10 +23,8 @@
 #include "daemon/platform/files.h"
 #include "daemon/platform/linux/users.h"
 
-/*
- * One name at a time, each relative to the descriptor of the one before: what was checked cannot be
- * swapped afterwards.
- */
+/* Paths are resolved one name at a time, each relative to the previous descriptor, so what was
+ * checked cannot be swapped. */
 
 static int close_with(int fd, int reason)
 {
@@ -280,10 +279,7 @@ enum writers platform_writers(const char *path, const char **advice)
 	return (facts.st_mode & S_IWGRP) != 0 ? WRITERS_GROUP : WRITERS_TRUSTED;
 }
 
-/*
- * A secret file: opened first and judged by its descriptor, so that what was judged is what is
- * read.
- */
+/* Secrets. The file is checked through its descriptor, so what was checked is what is read. */
 
 /* As whom the unit of systemd runs: both its user and its group. */
 static const char UNIT_NAME[] = "failoverd";
@@ -305,8 +301,8 @@ static bool is_daemons_user(uid_t owner)
 	                              owner == credentials_of(&unit).user);
 }
 
-/* Where systemd lets nobody in but root and the unit. What it lets the unit's user read by an
- * access control list looks like a right of root's group. */
+/* systemd's credential directory admits only root and the unit. The access control list for the
+ * unit's user shows up as a right of root's group. */
 static bool is_credential(const char *path)
 {
 	static const char all[] = "/run/credentials/";
@@ -387,7 +383,7 @@ static enum code read_bytes(const char *path, int fd, char *secret, size_t size,
 enum code platform_secret_bytes(const char *path, char *secret, size_t size, size_t *length,
                                 struct error *error)
 {
-	/* Not to wait for a writer where somebody put a pipe there. */
+	/* Do not wait for a writer if this is a pipe. */
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	if (fd < 0) {
 		enum code code = errno == ENOENT   ? CODE_NOT_FOUND
@@ -447,8 +443,8 @@ enum code platform_shared_open(const char *path, size_t size, void **memory, boo
 	if (fd < 0)
 		return file_failure(error, path, "open", fd);
 	*is_cut = fstat(fd, &info) != 0 || info.st_size < (off_t)size;
-	/* Taken now: a full file system must not kill the worker at a later store. What is longer
-	 * is another program's, and its layout says so. */
+	/* Allocate now: a full file system must not kill the worker at a later store. A longer file
+	 * belongs to another version, as its layout shows. */
 	int failed = posix_fallocate(fd, 0, (off_t)size);
 	void *mapped = MAP_FAILED;
 	if (failed == 0) {
@@ -492,9 +488,7 @@ void platform_shared_close(void *memory, size_t size)
 		munmap(memory, size);
 }
 
-/*
- * Where distributions put programs: PATH of a daemon is that of whatever started it.
- */
+/* Programs are sought in fixed directories, as a daemon's PATH depends on what started it. */
 
 bool platform_find_program(const struct user *user, const char *name, char path[CONFIG_PATH_BYTES])
 {

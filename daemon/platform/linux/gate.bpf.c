@@ -1,13 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The packet gate in the kernel: two programs, for what arrives at an interface and for what leaves
- * it. They drop what would make others believe that a guarded address is here once the lease of its
- * role is over, and nothing else: what is merely sent to such an address from here, or comes from
- * it, belongs to its new owner. Where nothing has a claim to it, only what this host itself says of
- * it is dropped: somebody may have given the address to this host all the same, and this host may
- * be a router on the way to the owner. A third program is for the control groups of resources, and
- * drops what their processes send once the lease is over. Knows neither roles nor who writes the
- * lease ends.
+ * The packet gate in the kernel. Two programs, for ingress and egress, drop whatever would claim a
+ * guarded address once its role's lease has expired, and nothing else: traffic from this host to
+ * the address, or from the address to this host, belongs to the new owner. Without a claim, only
+ * this host's own packets for the address are dropped, because it may have been added by hand, and
+ * this host may route to the owner. A third program, for the control groups of resources, drops
+ * what their processes send once the lease has expired.
  */
 #include <linux/bpf.h>
 #include <linux/if_ether.h>
@@ -97,7 +95,7 @@ static __always_inline bool is_closed(const struct gate_key *key, bool speaks)
 	return true;
 }
 
-/* What is forwarded came in somewhere: a router may pass on what a role's owner says. ARP and
+/* Forwarded packets have an ingress interface: a router may pass on the owner's traffic. ARP and
  * neighbour discovery are never forwarded. */
 static __always_inline bool is_own(const struct __sk_buff *skb, enum direction way)
 {
@@ -116,8 +114,7 @@ static __always_inline bool is_unspecified(const struct gate_key *key)
 	return (key->words[0] | key->words[1]) == 0;
 }
 
-/* Only the host that has the address answers who has it; telling, and looking
- * whether anybody objects to having it, says that it is here. */
+/* Replies, announcements and probes all claim the address. */
 static __always_inline bool is_closed_arp(struct __sk_buff *skb, uint32_t at, enum direction way)
 {
 	uint8_t arp[ARP_BYTES];
@@ -154,7 +151,7 @@ static __always_inline bool is_closed_neighbour(struct __sk_buff *skb, uint32_t 
 	       is_closed(&target, true);
 }
 
-/* The length of an extension header of this kind, 0 if it is none that may stand before ICMPv6. */
+/* The length of an extension header of this kind; 0: it may not precede ICMPv6. */
 static __always_inline uint32_t extension_length(uint8_t kind, uint8_t units)
 {
 	if (kind == NEXT_AUTHENTICATION)
@@ -162,7 +159,7 @@ static __always_inline uint32_t extension_length(uint8_t kind, uint8_t units)
 	if (kind == NEXT_HOP_BY_HOP || kind == NEXT_ROUTING || kind == NEXT_DESTINATION ||
 	    kind == NEXT_MOBILITY)
 		return (units + 1U) * 8;
-	/* A fragment among them: neighbour discovery in fragments is ignored by everybody. */
+	/* Includes fragments: all hosts ignore fragmented neighbour discovery. */
 	return 0;
 }
 
@@ -225,7 +222,7 @@ int failoverd_out(struct __sk_buff *skb)
 	return judge(skb, LEAVING);
 }
 
-/* --- processes */
+/* Processes. */
 
 struct {
 	__uint(type, BPF_MAP_TYPE_CGROUP_STORAGE);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The packet gate from outside the kernel: loads its program, keeps its maps in files, writes lease
- * ends into the mapped one. What gate.bpf.c does with them needs nobody.
+ * The packet gate's user-space side: opens, names and removes gates, and writes lease ends into the
+ * shared map. gate.bpf.c enforces them without any process.
  */
 #include <assert.h>
 #include <bpf/bpf.h>
@@ -38,7 +38,7 @@ struct gate {
 	struct gate_load load;   /* owned */
 	struct gate_slot *slots; /* mapped */
 	int64_t clock_offset_ns; /* what this process' boot clock is ahead of the host's */
-	/* What this incarnation asked for; the rest is of earlier ones. */
+	/* What this worker asked for; the rest is from earlier ones. */
 	size_t guarded_count, covered_count;
 	struct gate_key guarded[GATE_ADDRESSES_MAX];
 	unsigned covered[GATE_INTERFACES_MAX];
@@ -129,8 +129,8 @@ enum code gate_open(struct gate **gate, const char *name, struct error *error)
 		code = hook_renew(&hooks, error);
 	}
 	if (code != CODE_OK) {
-		/* Nobody renews their lease ends now: processes of an owner must not fall
-		 * silent. */
+		/* Their lease ends are no longer renewed, and an owner's processes must not be
+		 * silenced. */
 		(void)pin_unlink_programs(made->directory, NULL);
 		gate_close(made);
 		return code;
@@ -211,7 +211,7 @@ static struct gate_key key_of(const struct address *address)
 	return key;
 }
 
-/* Where the key is among those of this incarnation, or behind them. */
+/* The key's index among this worker's, or their count. */
 static size_t place_of(const struct gate *gate, const struct gate_key *key)
 {
 	size_t i = 0;
@@ -381,10 +381,8 @@ uint64_t gate_dropped_for(const struct gate *gate, const struct address *address
 	return entry.dropped;
 }
 
-/*
- * Gates by their names: cluster, and what tells one run directory in one network from others. Takes
- * down gates that no process has open.
- */
+/* A gate's name is the cluster's plus a digest of run directory and network. Only gates that no
+ * process has open are removed. */
 
 enum { HASH_BYTES = 16, HASH_SHOWN = 4, ENDING_BYTES = HASH_SHOWN * 2 + 2 };
 
@@ -423,7 +421,7 @@ enum code gate_remove(const char *name, struct error *error)
 	enum code code = pin_directory(name, directory, error);
 	if (code == CODE_OK)
 		code = hook_detach(directory, NULL, 0, error);
-	/* What still stands is found by its file when this is tried again. */
+	/* Whatever remains is found by its file on the next attempt. */
 	return code == CODE_OK ? pin_remove(directory, error) : code;
 }
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The gate's programs at an interface. Not XDP: its place can be held by one program only, putting
- * one there restarts many network cards, and it takes a third to two thirds of TCP throughput where
- * packets have been merged before; and the daemon's own ear for other stations that claim its
- * addresses hears what arrives before the classifiers, not after XDP.
+ * Attaches the gate's programs to interfaces and control groups.
+ *
+ * XDP is not used: it allows only one program, attaching restarts many network cards, and it costs
+ * a third to two thirds of TCP throughput where packets were merged before. Also, conflict
+ * detection sees packets before the classifiers, but not those that XDP drops.
  */
 #include "daemon/platform/linux/gate_attach.h"
 
@@ -28,10 +29,9 @@
 #include "daemon/platform/linux/gate_load.h"
 #include "daemon/platform/linux/netlink.h"
 
-/*
- * A program as a classic filter of an interface. Ours is known by its handle, which nobody else
- * uses, at the first priority, which others use too.
- */
+/* Before Linux 6.6: a classic filter, which stays until it is removed. Ours has a handle of its own
+ * at the first priority, which others share. Each function returns 0 or an errno; a missing
+ * interface counts as success for a removal. */
 
 enum { FILTER_PRIORITY = 1, FILTER_HANDLE = 0xfa110, REQUEST_BYTES = 128 };
 
@@ -60,7 +60,7 @@ static struct bpf_tc_opts ours(void)
 	return options;
 }
 
-/* Filters stand in a queueing discipline; *made: there was none, and this made one. */
+/* Filters need a queueing discipline; *made: this call created it. */
 static int gate_filter_make_room(unsigned index, bool *made)
 {
 	struct bpf_tc_hook hook = hook_at(index, BPF_TC_INGRESS | BPF_TC_EGRESS);
@@ -69,8 +69,7 @@ static int gate_filter_make_room(unsigned index, bool *made)
 	return result == -EEXIST ? 0 : -result;
 }
 
-/* Puts the program before others, in the place of ours that stands there, without a packet passing
- * in between. */
+/* Puts the program before others, replacing ours atomically. */
 static int gate_filter_put(unsigned index, enum gate_filter_place place, int program)
 {
 	struct bpf_tc_hook hook = hook_at(index, point_of(place));
@@ -114,7 +113,7 @@ static int look_for_filters(struct network *network, unsigned index, uint32_t pl
 	return netlink_ask(network, message, one_found, found);
 }
 
-/* Removes the discipline that was made, unless somebody else put filters into it since. */
+/* Removes the discipline that we made, unless it has gained other filters. */
 static int gate_filter_give_back_room(unsigned index)
 {
 	struct network *network = NULL;
@@ -162,7 +161,7 @@ static int open_link(const char *directory, struct pin pin)
 	return bpf_obj_get(path);
 }
 
-/* Which interface the link stands at; 0: that one is gone. */
+/* The link's interface; 0: it is gone. */
 static unsigned link_index(int link)
 {
 	struct bpf_link_info info;
@@ -170,7 +169,7 @@ static unsigned link_index(int link)
 	memset(&info, 0, sizeof info);
 	if (bpf_obj_get_info_by_fd(link, &info, &length) != 0)
 		return 0;
-	/* The number stands at the same place for every link of an interface. */
+	/* The index is at the same offset for every kind of link. */
 	return info.xdp.ifindex;
 }
 
@@ -214,7 +213,7 @@ static int make_mark(const struct gate_hooks *hooks, struct pin pin)
 	return bpf_obj_pin(hooks->mark, path) == 0 || errno == EEXIST ? 0 : errno;
 }
 
-/* The mark stands before the filter does: a filter without mark would never be taken away. */
+/* The mark is made first: a filter without one would never be removed. */
 static int attach_filter(const struct gate_hooks *hooks, unsigned way, unsigned index)
 {
 	const struct pin qdisc = {PIN_QDISC, index}, filter = {ways[way].filter, index};
@@ -361,10 +360,8 @@ enum code hook_fits(unsigned index, struct error *error)
 	return CODE_OK;
 }
 
-/*
- * The files are named like those of programs, so each version that brings another program removes
- * them. An earlier version would not renew these lease ends, and silence a service that it owns.
- */
+/* Control groups. The files are named like those of programs, so a version with another program
+ * removes them: it would not renew these lease ends, and would silence a service that it owns. */
 
 enum { NUMBER_BYTES = 24 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The places at an interface where the gate's programs stand: before all other classifiers, in both
- * directions. On kernels from 6.6 on as links, which belong to their file in the gate's directory;
- * before as classic filters with a mark there. Knows nothing of addresses.
+ * Attaches the gate's programs to an interface, before all other classifiers and in both
+ * directions. From Linux 6.6 on they are links, owned by a file in the gate's directory; before
+ * that, classic filters with a mark there.
  */
 #pragma once
 
@@ -12,12 +12,6 @@
 
 #include "daemon/platform/linux/gate_load.h"
 #include "proto/base/error.h"
-
-/* --- gate_filter:
- * A program as a classic filter of an interface, for kernels before 6.6: it stands until it is
- * taken away, whatever becomes of the process that put it there. Each function gives 0 or an errno,
- * and 0 also when the interface is gone where that is what was wanted.
- */
 
 enum gate_filter_place { FILTER_ARRIVING, FILTER_LEAVING };
 
@@ -31,22 +25,19 @@ struct gate_hooks {
 /* CODE_NOT_FOUND: no such interface. CODE_UNSUPPORTED: not an Ethernet. */
 enum code hook_fits(unsigned index, struct error *error);
 
-/* Puts the programs at the interface, unless they stand there. */
+/* Attaches the programs to the interface, unless they are attached. */
 enum code hook_attach(const struct gate_hooks *hooks, unsigned index, struct error *error);
 
-/* Puts these programs in the place of those that stand at the interfaces of the directory, one for
- * one, each at once. Forgets interfaces that are gone. */
+/* Atomically replaces the programs on each interface of the directory with these. Forgets
+ * interfaces that are gone. */
 enum code hook_renew(const struct gate_hooks *hooks, struct error *error);
 
-/* Takes them from every interface of the directory that is not among those to keep. Goes on after a
- * failure, and tells of the last. */
+/* Detaches them from every interface of the directory but those to keep. Continues after a failure,
+ * and reports the last. */
 enum code hook_detach(const char *directory, const unsigned *keep, size_t keep_count,
                       struct error *error);
 
-/* --- gate_group:
- * The gate's program at control groups, as links that belong to their files in the gate's
- * directory. Knows neither whose groups they are nor how they are found.
- */
+/* The program for control groups, as links owned by files in the gate's directory. */
 
 /* Attaches the program to the group, an open directory that stays the caller's, unless it is there,
  * and sets the slots that count for it. CODE_UNSUPPORTED, CODE_SYSTEM. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the packet gate's program in the kernel and gate.c share: the shape of its maps. A change
- * here is noticed by gate_open of the next version, which then makes the maps anew.
+ * The layout of the maps that gate.bpf.c and gate.c share. gate_open notices a change here and
+ * recreates the maps.
  */
 #pragma once
 
@@ -16,8 +16,8 @@ struct gate_key {
 
 /* One role. Lies in a page that gate.c maps and writes without a system call. */
 struct gate_slot {
-	/* CLOCK_BOOTTIME of the host in ns; from then on nothing passes. 0: all does. Below: what
-	 * this host itself says of the address does not leave, all else passes. */
+	/* CLOCK_BOOTTIME of the host in ns; from then on nothing passes. 0: all does. Negative:
+	 * this host's own packets for the address are dropped, all else passes. */
 	int64_t until;
 	uint64_t dropped;
 };

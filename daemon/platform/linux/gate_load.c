@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The gate's maps and programs brought into the kernel, through libbpf. It keeps nothing afterwards
- * but descriptors.
+ * Loads the gate's maps and programs with libbpf, and pins them in the BPF file system. Only
+ * descriptors are kept afterwards.
  */
 #include "daemon/platform/linux/gate_load.h"
 
@@ -19,10 +19,8 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-/*
- * The directory of a gate in the BPF file system. What lies there lives as long as that file system
- * is mounted somewhere: so one that is mounted for a single process tree would be worse than none.
- */
+/* Pinned objects live as long as their file system is mounted somewhere, so a mount private to one
+ * process tree would be worse than none. */
 
 static const char root[] = "/sys/fs/bpf";
 static const char home[] = "/sys/fs/bpf/failoverd";
@@ -33,7 +31,7 @@ static const char PROGRAM_PREFIX[] = "PROGRAM_PREFIX-"; /* how the names of prog
 
 enum { BPF_FILE_SYSTEM = (int)0xcafe4a11, ATTEMPTS = 10 };
 
-/* The file system forbids dots in names, so interfaces stand there by number. */
+/* The file system forbids dots in names, so interfaces appear by index. */
 static const char *const names[PIN_KINDS] = {
     [PIN_LINK_IN] = "link-in-",       [PIN_LINK_OUT] = "link-out-", [PIN_FILTER_IN] = "filter-in-",
     [PIN_FILTER_OUT] = "filter-out-", [PIN_QDISC] = "qdisc-",
@@ -192,7 +190,7 @@ enum code pin_remove(const char *directory, struct error *error)
 	if (code == CODE_OK && rmdir(directory) != 0)
 		code = error_set(error, CODE_SYSTEM, "cannot remove %s: %s", directory,
 		                 strerror(errno));
-	/* Other gates may live there; and one that somebody else made for a daemon stays. */
+	/* Other gates may live there; and one that another user made for the daemon stays. */
 	struct stat owner;
 	if (stat(home, &owner) == 0 && owner.st_uid == geteuid())
 		(void)rmdir(home);
@@ -356,7 +354,7 @@ static enum code take(const struct bpf_object *object, struct gate_load *load, s
 	return CODE_OK;
 }
 
-/* --- what an earlier incarnation loaded */
+/* What an earlier worker loaded. */
 
 static int obtain(const char *path)
 {
@@ -421,11 +419,10 @@ static bool obtain_all(const char *directory, struct gate_load *load)
 	return false;
 }
 
-/* For the next incarnation. Without it, that one loads them again, and nothing else is
- * different. */
+/* For the next worker, which otherwise merely has to load them again. */
 static void leave_programs(const char *directory, const struct gate_load *load)
 {
-	/* Those come last without which the next incarnation loads all again. */
+	/* Last come those without which the next worker reloads everything. */
 	const struct {
 		const char *way;
 		int fd;
@@ -442,7 +439,7 @@ static void leave_programs(const char *directory, const struct gate_load *load)
 	}
 }
 
-/* --- anew */
+/* Loading. */
 
 static void leave_out_groups(struct bpf_object *object)
 {

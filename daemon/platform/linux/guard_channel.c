@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The worker's end of the connection to the guard, and how a program is started from its file.
+ * The worker's end of the channel to the guard, and the packet sockets that the guard keeps for it.
  */
 #include "daemon/platform/linux/guard_channel.h"
 

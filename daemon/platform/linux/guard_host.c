@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The guard's hold on Linux: locked memory, real-time priority, a subreaper, descriptors for time,
- * signals and the worker's end.
+ * The guard on Linux: locked memory, real-time priority, a subreaper, descriptors for time, signals
+ * and the worker's end, and sd_notify(3).
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -30,11 +30,6 @@
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/process.h"
 
-/*
- * What the guard tells the service manager, by the protocol of sd_notify(3).
- * Private to the Linux platform.
- */
-
 enum { MANAGER_OWED_MAX = 2 }; /* a reload begins and ends */
 
 struct manager {
@@ -49,9 +44,7 @@ struct manager {
 /* Does not block. What a busy manager cannot take is kept for it, except MANAGER_ALIVE. */
 static void manager_tell(struct manager *manager, enum manager_word word);
 
-/*
- * Datagrams to a socket whose name is in the environment. Knows nothing of guard and worker.
- */
+/* sd_notify(3): datagrams to a socket that the environment names. */
 
 enum { WORDS_BYTES = 64 };
 
@@ -171,8 +164,8 @@ static void manager_hand_on(const struct manager *manager)
 		(void)setenv(RELOADING_NAME, "1", 1);
 }
 
-/* Removes what the manager told the guard from the environment: it is not for the worker, let alone
- * for services. */
+/* Removes the manager's variables from the environment: they are not for the worker or for
+ * services. */
 static void manager_hide(void)
 {
 	static const char *const names[] = {"NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID"};
@@ -182,7 +175,7 @@ static void manager_hide(void)
 
 enum {
 	EXIT_NOT_RUN = 127,
-	/* Something that should not fail fails: not again and again, before everybody else. */
+	/* After an unexpected failure: do not spin at real-time priority. */
 	FAILED_PAUSE_NS = 5000000,
 };
 
@@ -247,8 +240,7 @@ void guard_host_close(struct guard_host *host)
 	free(host);
 }
 
-/* The lock that says that a guard lives is this process's, too, until exec closes it: it must not
- * outlive the guard. */
+/* Until exec this process shares the guard's lock, which must not outlive the guard. */
 static void wait_for_go(int channel)
 {
 	char go;
@@ -379,7 +371,7 @@ static unsigned read_channel(struct guard_host *host)
 	}
 	if (got < 0 && (errno == EAGAIN || errno == EINTR))
 		return wake;
-	/* The worker is gone; its signal tells how. */
+	/* The worker is gone; the signal reports how. */
 	close(host->channel);
 	host->channel = -1;
 	return wake;
@@ -502,7 +494,7 @@ bool guard_host_strike(const struct child_id *id)
 		childgroup_kill(id->group);
 	bool has_leader = procfs_look(id->pid, &leader);
 	if (has_leader && leader.started != id->started)
-		return group_gone; /* the number is somebody else's by now */
+		return group_gone; /* the number has been reused */
 	/* Of another user, and not killed for lack of the right to: it lives, and must not be taken
 	 * for gone. */
 	bool signalled = kill(-(pid_t)id->pid, SIGKILL) == 0 || errno == EPERM;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What `check` asks about this host. Changes nothing; each answer says what to do about it.
+ * Host checks for `check`: capabilities, ports, control groups and time daemons. Changes nothing.
  */
 #include <dirent.h>
 #include <errno.h>

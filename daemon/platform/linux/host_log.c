@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The service manager takes what is written to standard error, keeps it, and numbers nothing.
+ * The host's log on Linux. The service manager collects standard error, and events have no numbers.
  */
 #include "daemon/platform/host_log.h"
 

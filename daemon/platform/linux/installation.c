@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The package, or `ninja install`, brings a unit of systemd.
+ * Installation on Linux is left to the package or `ninja install`, which bring a systemd unit.
  */
 #include "daemon/platform/installation.h"
 

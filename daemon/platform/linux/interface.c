@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Settings of an interface, as sysctl knows them. Those of IPv4 are read and set by messages and
- * not by /proc/sys, which a sandbox may have made read-only; those of IPv6 have no such message.
+ * Network interfaces: their state, their sysctl settings, and the routes around an address.
+ *
+ * IPv4 settings go through netlink, because a sandbox may make /proc/sys read-only; those of IPv6
+ * cannot.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -15,11 +17,6 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/netlink.h"
-
-/*
- * Interfaces as the kernel describes them: which one a name stands for, and what it is like. Knows
- * no addresses.
- */
 
 enum { REQUEST_BYTES = 256 };
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Requests of the host are signals here.
+ * The event loop on Linux: watched descriptors, a timerfd, the host's requests as signals, and low
+ * latency.
  */
 #include "daemon/platform/linux/loop.h"
 
@@ -16,10 +17,6 @@
 #include <unistd.h>
 
 #include "daemon/platform/loop.h"
-
-/*
- * One handle of libuv for each descriptor.
- */
 
 struct watch {
 	uv_poll_t poll;
@@ -89,9 +86,7 @@ static void watch_close_all(struct watch *watch)
 	end(watch, fd);
 }
 
-/*
- * A timerfd on the lease clock, which also counts the time that the host was suspended.
- */
+/* A timerfd on the lease clock, which counts suspend. */
 
 enum { NS_PER_S = 1000000000 };
 
@@ -103,7 +98,7 @@ struct wakeup {
 	void *context;
 };
 
-/* There is nothing to read when the timer was set anew after it expired. */
+/* There is nothing to read if the timer was set again after it expired. */
 static void on_expired(void *context)
 {
 	struct wakeup *wakeup = context;
@@ -247,10 +242,8 @@ void host_requests_close(struct host_requests *requests)
 		free(requests);
 }
 
-/*
- * A request to the power management of the kernel, which lasts as long as its file is open, and
- * busy polling of the sockets that the loop waits for.
- */
+/* Low latency: a PM QoS request, which lasts while its file is open, and busy polling of the loop's
+ * sockets. */
 
 enum {
 	/* A halted processor wakes up within this time; not if its caches were switched off. */
@@ -274,7 +267,7 @@ struct latency {
 	int poll;   /* of the loop; borrowed */
 };
 
-/* An older kernel polls when net.core.busy_poll says so. */
+/* An older kernel polls according to net.core.busy_poll. */
 static void set_polling(int poll, uint32_t busy_poll_us)
 {
 	const struct polling polling = {.busy_poll_us = busy_poll_us};

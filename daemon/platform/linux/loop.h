@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Descriptors watched by the loop, which can be let go at any moment and free themselves later.
- * Knows nothing of what arrives.
+ * Descriptors that the loop watches. A watch can be closed at any moment and frees itself later.
  */
 #pragma once
 

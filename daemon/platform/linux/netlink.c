@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Connection to the kernel's network configuration: opening, closing, one question and its answer.
- * Knows neither addresses nor links.
+ * The rtnetlink connection: requests with their answers, and notifications about addresses and
+ * links.
  */
 #include "daemon/platform/linux/netlink.h"
 
@@ -110,7 +110,7 @@ void network_close(struct network *network)
 	free(network);
 }
 
-/* What is left of an answer nobody waited for must not be taken for the next one. */
+/* The rest of an abandoned answer must not be taken for the next one. */
 static void forget_answers(int fd)
 {
 	char buffer[64];
@@ -274,7 +274,7 @@ enum { READS_PER_TURN = 16 };
 struct network_listener {
 	void (*heard)(void *context, const struct network_change *change);
 	void *context;           /* borrowed, as is the next */
-	struct network *network; /* NULL: nobody watches it */
+	struct network *network; /* NULL: not watched */
 	struct watch *watch;
 };
 

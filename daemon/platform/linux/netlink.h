@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The inside of struct network: one socket to ask the kernel, one for its news, two for frames.
+ * The inside of struct network: a socket for requests, one for notifications, and two for frames.
  */
 #pragma once
 
@@ -45,7 +45,7 @@ int netlink_each_address(struct network *network, uint8_t family, unsigned index
  * `const struct nlattr *`, all NULL. */
 int netlink_take_ifa(const struct nlattr *attribute, void *context);
 
-/* What a message about an interface says; false: it is about something else. */
+/* Parses a message about an interface; false: it is about something else. */
 bool netlink_read_link(const struct nlmsghdr *message, struct network_link *link);
 
 /* What network_interfaces collects. */
@@ -71,7 +71,7 @@ unsigned netlink_place(struct network *network, const struct network_address *ad
  * Codes as network_add. */
 enum code netlink_make_place(struct network *network, const struct network_address *address,
                              unsigned *place, struct error *error);
-/* The link address that only this address has is nobody's any more. 0, or an errno. */
+/* Switches off the address's private link address. Returns 0 or an errno. */
 int netlink_silence(struct network *network, const struct network_address *address);
 int netlink_is_silent(struct network *network, const struct network_address *address, bool *is);
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What keeps this process able to run on a host that is short of memory or of processors: mlockall,
- * and a real-time policy of the lowest ranks with a limit.
+ * This process on Linux: prctl, lock files, mlockall, a bounded real-time policy, and pages.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -24,10 +23,8 @@
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/process.h"
 
-/*
- * This process on Linux: prctl, and a lock of the open file description, which the kernel drops
- * when the process is gone, however it ended, and which can be asked about without taking it.
- */
+/* Locks belong to the open file description: the kernel drops one however its process ends, and it
+ * can be tested without being taken. */
 
 enum code platform_open_standard(struct error *error)
 {
@@ -74,7 +71,7 @@ uint64_t platform_own_user(void)
 	return geteuid();
 }
 
-/* What the one who has the lock wrote into it; 0 when it cannot be read. */
+/* The pid that the lock's holder wrote; 0: unreadable. */
 static long holder_of(int fd)
 {
 	char text[24] = "";
@@ -113,7 +110,7 @@ enum code platform_lock(const char *path, struct error *error)
 		(void)close(opened);
 		return code;
 	}
-	/* The number is for people; the lock holds without it. */
+	/* The pid is informative; the lock holds without it. */
 	if (ftruncate(opened, 0) != 0 || write(opened, text, (size_t)length) != length)
 		(void)lseek(opened, 0, SEEK_SET);
 	return CODE_OK; /* open until this process ends */
@@ -270,10 +267,8 @@ void platform_work_in_background(void)
 	platform_let_processor_go();
 }
 
-/*
- * Memory straight from the kernel. From malloc it could be memory that was used before, which
- * calloc has to clear, and so to touch, from end to end.
- */
+/* Pages straight from the kernel. calloc could return used memory, which it would have to clear,
+ * and so to touch, from end to end. */
 
 enum {
 	TABLE_BYTES = 12 * 1024,

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What /proc tells about a process, and killing one that was looked at. A pid alone is never
- * trusted.
+ * Inspects and kills processes through /proc. A pid alone is never trusted.
  */
 #include "daemon/platform/linux/procfs.h"
 

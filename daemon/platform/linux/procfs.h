@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What /proc tells about a process, and killing one that was looked at without ever hitting another
- * that got its pid.
+ * Inspects a process through /proc, and kills it without ever hitting another that reused its pid.
  */
 #pragma once
 
@@ -19,8 +18,7 @@ struct process {
 
 /* False: no such process. */
 bool procfs_look(int64_t pid, struct process *process);
-/* Whether a process of this session lives. Dead ones that nobody has collected yet do not count:
- * they hold nothing. */
+/* Whether a process of this session lives. Zombies do not count: they hold nothing. */
 bool procfs_session_lives(int64_t session);
 /* Whether there is a session of this number whose every living process has `word` in its
  * environment. */
@@ -36,8 +34,7 @@ bool procfs_runs(int64_t pid, const char *words, size_t length);
  * have given its number to another. A message of the kernel carries the number of a socket, which
  * by default is that of its process. A number that no process can have is only a socket's. */
 void procfs_describe(uint32_t pid, char *text, size_t size);
-/* The user who logged in and began what became this process. False: nobody did, or it is not known.
- */
+/* The login user of the process. False: there is none, or it is unknown. */
 bool procfs_login(int64_t pid, uint32_t *user);
 /* Its effective user. False: it is gone. */
 bool procfs_user(int64_t pid, uint32_t *user);

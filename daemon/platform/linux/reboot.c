@@ -30,7 +30,7 @@ static void close_all_but_reply(void)
 		close(fd);
 }
 
-/* Has `work` done by a child and waits for its error number. CODE_TIMEOUT: it goes on. */
+/* Runs `work` in a child and waits for its errno. CODE_TIMEOUT: it is still running. */
 static enum code delegate(int (*work)(const void *what), const void *what, struct span limit,
                           int *reason)
 {

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A transient unit of systemd with those properties of failoverd.service that decide what its
- * processes may see and do. Its directories and its processes' ends are not among them: nothing is
- * made, and nothing is removed.
+ * Running as another user, with the mounts of another process, and in the daemon's sandbox.
+ *
+ * The sandbox is a transient systemd unit with those properties of failoverd.service that limit
+ * what its processes may see and do. Its directories and kill settings are left out, so nothing is
+ * created or removed.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -25,11 +27,6 @@
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/linux/users.h"
 #include "daemon/platform/run_as.h"
-
-/*
- * Another user in this process, for good, or in a child, for one question; and the mounts of
- * another process.
- */
 
 /* As whom the unit of systemd runs. */
 static const char UNIT_USER[] = "failoverd";
@@ -107,7 +104,7 @@ static void take_groups(int64_t guard, struct identity *who)
 	}
 }
 
-/* The user of a running daemon, or that of the unit; false: there is nobody to stand in for. */
+/* The user of the running daemon, or else of the unit; false: there is none. */
 static bool find_user(int64_t guard, struct user *user)
 {
 	char path[64];
@@ -353,7 +350,7 @@ static void add(struct question *question, const char *option, const char *value
 	question->words[question->count] = NULL;
 }
 
-/* An empty line starts the set anew, and ~ alone is the whole of it. */
+/* An empty line resets the set, and ~ alone means all. */
 static bool add_right(struct question *question, const char *line)
 {
 	for (size_t i = 0; i < SETS; i++) {
@@ -588,8 +585,7 @@ static bool make_question(struct question *question, const struct sandbox_call *
 	return question->count < WORDS_MAX;
 }
 
-/* A copy in memory that everybody can read, and change only who could change the file. -1: there is
- * none. */
+/* A world-readable copy in memory, writable only by those who could write the file. -1: none. */
 static int copy_of(const char *path)
 {
 	struct stat facts;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What systemctl says of units, and /proc of processes. Who asks may be anybody: both can be read
- * by every user.
+ * What systemctl and /proc report about the programs that roles start. Needs no privileges.
  */
 #include <ctype.h>
 #include <dirent.h>
@@ -19,11 +18,6 @@
 #include "daemon/platform/linux/spawn.h"
 #include "daemon/platform/service_check.h"
 
-/*
- * The units that a command has systemd start: by systemctl, by service(8), or by the scripts of
- * /etc/init.d, also in a script for a shell.
- */
-
 enum { UNIT_NAMES_MAX = 16 };
 
 struct unit_names {
@@ -32,10 +26,8 @@ struct unit_names {
 	char text[CONFIG_COMMAND_BYTES];
 };
 
-/*
- * A command is looked at as its words, and the script of a shell as several of them. Quotes within
- * that script are taken for blanks: names of units have none.
- */
+/* The units that a command starts through systemctl, service(8) or /etc/init.d. A shell script is
+ * split into words with quotes taken as blanks, since unit names contain neither. */
 
 static const char INIT_SCRIPTS[] = "/etc/init.d/";
 
@@ -144,7 +136,7 @@ enum {
 
 static const char OWN_UNIT[] = "failoverd.service";
 
-/* --- what a unit runs */
+/* What a unit runs. */
 
 static const char *word_of(const struct command *command, unsigned number)
 {
@@ -329,7 +321,7 @@ void services_named(const struct command *command, void (*found)(void *context, 
 		found(context, named.names[i]);
 }
 
-/* --- processes */
+/* Processes. */
 
 static bool runs_now(const char *pid, const struct command *command)
 {
@@ -366,13 +358,10 @@ int64_t services_process(const struct command *command)
 	return found;
 }
 
-/*
- * Commands of systemd against what is wrong with a unit.
- */
+/* Remedies. */
 
 static const struct {
-	const char *before,
-	    *after; /* the name of the unit stands between them, if both are there */
+	const char *before, *after; /* the unit's name goes between them, if both are set */
 } remedies[SERVICE_FAULTS] = {
     [SERVICE_FAULT_RUNS] = {"systemctl stop ", ""},
     [SERVICE_FAULT_BARRED] = {"systemctl unmask ", ""},
@@ -396,9 +385,7 @@ void services_remedy(enum service_fault fault, const char *name, char out[SERVIC
 	               after == NULL ? 0 : (int)length, name, after == NULL ? "" : after);
 }
 
-/*
- * Linux has neither a registry nor services with an account of their own beside their units.
- */
+/* Linux has no registry, and no service accounts outside its units. */
 
 bool platform_has_registry(void)
 {

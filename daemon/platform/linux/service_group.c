@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The processes of a unit, by its control group: systemd gives it the name of the unit and puts it
- * below those of slices. The path is looked for each time, as a unit may change its slice, and the
- * group is there only while something runs. Asks nobody, so it works while systemd hangs.
+ * Finds and kills the processes of a unit by its control group, which has the unit's name and lies
+ * below those of slices. The path is looked up each time, as a unit may change its slice, and the
+ * group exists only while something runs. Works while systemd hangs.
  */
 #include <dirent.h>
 #include <fcntl.h>
@@ -19,15 +19,9 @@
 #include "daemon/platform/platform.h"
 #include "daemon/platform/service_manager.h"
 
-/*
- * Which processes of a unit belong to its ExecStop= and ExecStopPost=. Reads only what every user
- * may read, so it works while systemd hangs. Allocates nothing. Private to the Linux platform.
- */
-
-/*
- * systemd starts each command of a unit as a child of its own, in a new session. While a run of the
- * unit lasts, the commands that start after it was seen up are those that reload or stop it.
- */
+/* Which processes belong to ExecStop= and ExecStopPost=. systemd starts each command as its own
+ * child, in a new session; those that start after the unit was seen up reload or stop it. Reads
+ * only what every user may read, and allocates nothing. */
 
 enum { ANCESTORS_MAX = 32, STAT_BYTES = 1024, FORKED_WITHOUT_EXEC = 0x40 };
 
@@ -99,7 +93,7 @@ static bool stop_commands_include(struct service_mark mark, long pid)
 	return false;
 }
 
-/* Slices within slices, and groups within that of a unit: nobody makes deeper ones. */
+/* Nested slices, and groups below a unit's, are never deeper in practice. */
 enum { DEPTH_MAX = 16, EVENTS_BYTES = 256, NUMBER_BYTES = 32 };
 
 static bool is_slice(const char *name)

@@ -4,8 +4,8 @@
  * systemctl does, and so depends neither on a message bus nor on polkit; others use the system bus.
  *
  * A stopped unit is soon forgotten, with the reason why it stopped. So its properties are asked for
- * once, and from then on what systemd tells of changes counts: it tells them before it tells that
- * the job is over.
+ * once, and from then on its change signals count: systemd sends them before it reports the end of
+ * the job.
  */
 #include "daemon/platform/service_manager.h"
 
@@ -36,7 +36,7 @@ enum { BLOCKED_US = 20 * 1000 };
 struct service_manager {
 	struct sd_bus_api api;
 	sd_bus *bus;
-	const char *sender; /* of its signals; NULL: there is nobody else on this connection */
+	const char *sender; /* of its signals; NULL: this is a private connection */
 	const char *unit;   /* borrowed */
 	char *path;         /* of the unit; owned */
 	struct unit_facts facts;
@@ -49,7 +49,7 @@ struct service_manager {
 	void *busy_context;
 };
 
-/* --- properties */
+/* Properties. */
 
 static int take_command(const struct sd_bus_api *api, sd_bus_message *message,
                         struct unit_commands *commands)
@@ -154,7 +154,7 @@ static int on_job_removed(sd_bus_message *message, void *context, sd_bus_error *
 	return 0;
 }
 
-/* --- errors */
+/* Errors. */
 
 static enum code fail(const struct service_manager *manager, int result, struct error *error)
 {
@@ -185,7 +185,7 @@ static enum code refuse(const struct service_manager *manager, const sd_bus_erro
 	                 refusal->message);
 }
 
-/* --- the connection */
+/* The connection. */
 
 static int connect_directly(const struct sd_bus_api *api, sd_bus **bus)
 {
@@ -222,7 +222,7 @@ static int load(struct service_manager *manager, sd_bus_error *refusal)
 }
 
 /* Before the properties are asked for, so that no change is missed. systemd sends nothing to the
- * bus unless somebody subscribed. */
+ * bus without a subscriber. */
 static int subscribe(struct service_manager *manager)
 {
 	int result =
@@ -283,7 +283,7 @@ void service_manager_close(struct service_manager *manager)
 	free(manager);
 }
 
-/* --- looking and ordering */
+/* Looking and ordering. */
 
 static int ask_properties(struct service_manager *manager)
 {
@@ -432,8 +432,8 @@ enum code service_order(struct service_manager *manager, enum service_order orde
 	return code;
 }
 
-/* A reference keeps the unit loaded until this connection ends. It harms nobody, and takes the same
- * permission as an order. */
+/* A reference keeps the unit loaded until this connection ends. That is harmless, and takes the
+ * same permission as an order. */
 enum code service_may_order(struct service_manager *manager, struct error *error)
 {
 	sd_bus_error refusal = SD_BUS_ERROR_NULL;
@@ -462,7 +462,7 @@ static bool stops_unit(const char *words, size_t length, const void *unit)
 	return false;
 }
 
-/* systemd does not tell who asked for a job, but systemctl waits for its end. */
+/* systemd does not report who asked for a job, but systemctl waits for its end. */
 void service_find_requester(const char *name, char *user, size_t size)
 {
 	const int64_t pid = procfs_find_command("systemctl", stops_unit, name);
@@ -482,7 +482,7 @@ void service_wait(struct service_manager *manager, struct span limit)
 	(void)manager->api.wait(manager->bus, (uint64_t)(limit.ns / 1000));
 }
 
-/* --- other units */
+/* Other units. */
 
 enum code service_links(struct service_manager *manager, const char *name,
                         const struct service_link_sink *sink, struct service_traits *traits,

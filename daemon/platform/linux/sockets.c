@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Datagram sockets and the filter that keeps strangers from waking the daemon. Knows no datagram's
- * meaning.
+ * UDP sockets, classic BPF filters that keep strangers from waking the daemon, and the control
+ * socket.
  */
 #include "daemon/platform/linux/sockets.h"
 
@@ -20,10 +20,6 @@
 #include "daemon/platform/linux/procfs.h"
 #include "daemon/platform/linux/users.h"
 #include "daemon/platform/sockets.h"
-
-/*
- * struct address to and from the forms of the socket interface.
- */
 
 static_assert((int)ADDRESS_IPV4 == AF_INET && (int)ADDRESS_IPV6 == AF_INET6,
               "this directory takes families as they are");
@@ -204,7 +200,7 @@ static void ask_for_class(int fd, int family, uint8_t dscp)
 		set_option(fd, IPPROTO_IP, IP_TOS, dscp << 2);
 	else
 		set_option(fd, IPPROTO_IPV6, IPV6_TCLASS, dscp << 2);
-	/* After the byte, which sets a priority of its own. More than 6 is not for everybody. */
+	/* After the TOS byte, which sets a priority too. Above 6 needs privileges. */
 	set_option(fd, SOL_SOCKET, SO_PRIORITY, dscp / 8 > 6 ? 6 : dscp / 8);
 }
 
@@ -335,10 +331,8 @@ void platform_udp_closed(struct udp_reader *reader)
 	(void)reader;
 }
 
-/*
- * Commands come through a socket in the file system here, which its mode keeps for a user and a
- * group; the kernel tells who connected.
- */
+/* The control socket is a Unix socket whose mode admits one user and one group; the kernel
+ * identifies the peer. */
 
 enum {
 	SOCKET_PATH_BYTES = 107, /* what every Unix has room for, without the zero */
@@ -377,7 +371,7 @@ void platform_access_close(struct access *access)
 	free(access);
 }
 
-/* Before anybody can connect: bound, but not yet listening. */
+/* No client can connect yet: bound, but not listening. */
 static int set_access(const struct access *access, const char *path)
 {
 	const gid_t group = access->has_group ? access->group : (gid_t)-1;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Small programs that the kernel runs for a packet before it costs a wake-up: they drop what lacks
- * some bytes at their places, or choose a socket by them. Knows no protocol.
+ * Socket addresses, and classic BPF filters that drop a packet or choose its socket before it costs
+ * a wake-up.
  */
 #pragma once
 
@@ -13,10 +13,6 @@
 
 #include "config/config.h"
 #include "proto/base/error.h"
-
-/* --- sockaddr:
- * struct address to and from the forms of the socket interface.
- */
 
 socklen_t sockaddr_fill(const struct address *address, uint16_t port,
                         struct sockaddr_storage *storage);

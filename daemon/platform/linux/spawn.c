@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What happens in a new process between fork and exec. The daemon has threads, so nothing here may
- * allocate, lock or print.
+ * The code between fork and exec, which must not allocate, lock or print, because the daemon has
+ * threads; and a simple blocking spawn for commands.
  */
 #include "daemon/platform/linux/spawn.h"
 
@@ -71,8 +71,8 @@ static void connect_standard(const struct launch *launch)
 		give_up(launch, STAGE_INPUT);
 }
 
-/* One resource that forks without end must not keep the daemon from stopping it, nor others from
- * being started. Behind setuid: before, exec would fail for a user who has more elsewhere. */
+/* A resource that forks without end must not prevent its own stop, or the start of others. Set
+ * after setuid: otherwise exec would fail for a user with more processes elsewhere. */
 static void limit_processes(uint64_t processes)
 {
 	struct rlimit limit;
@@ -87,7 +87,7 @@ static void become_user(const struct launch *launch)
 	if (launch->user == NULL)
 		return;
 	const struct identity identity = credentials_of(launch->user);
-	/* Who is that user already needs no right to stay it. */
+	/* Staying the same user needs no privilege. */
 	const bool is_same = identity.user == geteuid() && identity.group == getegid();
 	if ((setgroups(identity.group_count, identity.groups) != 0 && !is_same) ||
 	    setgid(identity.group) != 0 || setuid(identity.user) != 0)
@@ -118,13 +118,13 @@ static void drop_priority(const struct launch *launch)
 {
 	const struct sched_param ordinary = {.sched_priority = 0};
 	(void)sched_setaffinity(0, sizeof launch->processors, &launch->processors);
-	/* Being before everybody else is the guard's and the worker's. */
+	/* Real-time priority is only for guard and worker. */
 	if (sched_getscheduler(0) != SCHED_OTHER &&
 	    sched_setscheduler(0, SCHED_OTHER, &ordinary) != 0)
 		give_up(launch, STAGE_RIGHTS);
 }
 
-/* The daemon's own limit for computing before everybody else. */
+/* So is the limit on real-time computing. */
 static void lift_limit(void)
 {
 	struct rlimit limit;
@@ -134,10 +134,9 @@ static void lift_limit(void)
 	setrlimit(RLIMIT_RTTIME, &limit);
 }
 
-/* Being the last to be ended where memory runs out is theirs, too (platform_spare_from_oom). Who
- * may not be looked at owns none of its files in /proc; the secrets, for which that was so, are not
- * in this process (platform_keep_from_children). Fails silently: then it is spared longer than
- * others. */
+/* So is protection from the OOM killer (platform_spare_from_oom). A process that is not dumpable
+ * owns none of its files in /proc; the secrets for which that was set are not in this process
+ * (platform_keep_from_children). Fails silently: then it is spared longer than others. */
 static void be_first_to_end(void)
 {
 	char score[sizeof HOLD_OOM_SCORE] = "";
@@ -160,7 +159,8 @@ static void wait_for_go(const struct launch *launch)
 		got = read(launch->channel, &go, 1);
 	while (got < 0 && errno == EINTR);
 	if (got != 1)
-		_exit(EXIT_NOT_RUN); /* the daemon is gone: nobody would look after this process */
+		_exit(
+		    EXIT_NOT_RUN); /* the daemon is gone, so nothing would supervise this process */
 }
 
 _Noreturn void launch_run(const struct launch *launch)
@@ -209,9 +209,7 @@ void launch_failure_text(const struct launch_failure *failure, const char *progr
 	snprintf(out, size, "cannot %s %s: %s", text, program, strerror(failure->reason));
 }
 
-/*
- * One program, its output, its end.
- */
+/* The blocking spawn. */
 
 extern char **environ;
 

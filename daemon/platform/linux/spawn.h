@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What happens in a new process between fork and exec: only calls that are safe there, everything
- * else was prepared before.
+ * Spawning processes. Between fork and exec only async-signal-safe calls are made; everything else
+ * is prepared before.
  */
 #pragma once
 
@@ -10,10 +10,6 @@
 
 #include "config/config.h"
 #include "daemon/platform/platform.h"
-
-/* --- hold:
- * What process.c takes for the daemon and spawn.c gives back.
- */
 
 /* In /proc/PID/oom_score_adj (proc(5)): the last but those that are never ended. The unit of
  * systemd has the same number. */
@@ -34,7 +30,7 @@ struct launch {
 	int parents_channel;
 };
 
-/* What the child says through the channel when it cannot exec. */
+/* What the child sends through the channel if it cannot exec. */
 struct launch_failure {
 	int stage;
 	int reason; /* errno */
@@ -46,14 +42,11 @@ _Noreturn void launch_run(const struct launch *launch);
 void launch_failure_text(const struct launch_failure *failure, const char *program, char *out,
                          size_t size);
 
-/* --- ask:
- * A program that is run for what it says, by commands that may wait. The daemon never does.
- */
-
 /*
- * What the program writes to its standard output, as text, once it has closed that or nothing came
- * for `patience` seconds; then it is killed. It reads `input`, or nothing where that is -1. Its
- * errors go to this process's own, if `code` is not NULL, and nowhere else. NULL: it cannot be run,
- * or says nothing. *code: its exit code, -1 where it has none. The caller frees the text.
+ * Runs a program and returns its standard output, which the caller frees; NULL: it cannot be run or
+ * prints nothing. Blocks, so the daemon must not call it. The program is killed after `patience`
+ * seconds of silence. It reads `input`, or nothing if that is -1. If `code` is not NULL, it gets
+ * the exit code (-1: none) and the program shares our standard error; otherwise errors are
+ * discarded.
  */
 char *spawn_for_output(const char *const *words, int input, int patience, int *code);

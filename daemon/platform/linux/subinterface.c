@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Interfaces that an address has for itself: a VLAN interface, and above it or above the interface
- * itself a macvlan, which has a link address of its own. They are found by what they are and not by
- * their names, so that another process ends what one left.
+ * Subinterfaces of an address: a VLAN interface, and on it or on the interface itself a macvlan
+ * with a link address of its own. They are found by their properties, not their names, so that
+ * another process can remove what one left.
  *
  * Such an interface has no other address. The kernel must not add a link-local address or one from
  * a router advertisement: each node would have the same one, and the host would use it as the
  * source of its own connections.
  *
  * A host answers ARP for its addresses on all interfaces, and asks in their names. Below a macvlan
- * it would do both with its own link address, so that interface answers for what it has itself
- * (arp_ignore), and asks in its own name (arp_announce). What it was set to before stands in the
- * description of the macvlan, and is put back when the last of them is switched off.
+ * it would do both with its own link address, so the lower interface is set to answer only for its
+ * own addresses (arp_ignore) and to ask in its own name (arp_announce). The previous settings are
+ * kept in the macvlan's description, and restored when the last macvlan is switched off.
  *
- * A macvlan that is switched off is no station any more. That takes a fraction of a millisecond;
- * to delete it takes some twenty, for which no release can wait.
+ * Switching a macvlan off silences it in a fraction of a millisecond. Deleting it takes about
+ * twenty, which a release cannot wait for.
  */
 #include <errno.h>
 #include <linux/if.h>
@@ -28,11 +28,6 @@
 #include <unistd.h>
 
 #include "daemon/platform/linux/netlink.h"
-
-/*
- * Interfaces above others. They are found by what they are, not by their names, so that a process
- * ends what another one left. For interface.c, which says what they are for.
- */
 
 enum { ABOVE_NOTE_BYTES = 64, ABOVE_KIND_BYTES = 16 };
 
@@ -54,10 +49,7 @@ struct above_search {
 	struct above found; /* the first that fits */
 };
 
-/*
- * Messages to and from the kernel. Its description of an interface is read as far as this file
- * needs it.
- */
+/* Netlink messages about upper links. */
 
 enum { REQUEST_BYTES = 512 };
 
@@ -130,7 +122,7 @@ static int try_link(const struct nlmsghdr *message, void *context)
 	return MNL_CB_OK;
 }
 
-/* Opens the attribute that says the kind; the caller ends it. */
+/* Opens the attribute for the kind; the caller ends it. */
 static struct nlattr *above_put_kind(struct nlmsghdr *message, const char *kind)
 {
 	struct nlattr *info = mnl_attr_nest_start(message, IFLA_LINKINFO);
@@ -282,7 +274,8 @@ static bool is_this(const struct above_search *search, const struct above *link)
 	return link->index == search->index;
 }
 
-/* A macvlan above another one is above what that one is above (Linux, drivers/net/macvlan.c). */
+/* A macvlan on another macvlan really sits on that one's lower interface (Linux,
+ * drivers/net/macvlan.c). */
 static unsigned real_one(struct network *network, unsigned index)
 {
 	struct above_search search = {.kind = ABOVE_MACVLAN, .fits = is_this, .index = index};
@@ -304,10 +297,10 @@ unsigned netlink_place(struct network *network, const struct network_address *ad
 	return own.index;
 }
 
-/* --- making */
+/* Making. */
 
-/* Nor does it speak for other addresses of the host. Who asks for its own is reached by another
- * interface, which the strict check of rp_filter refuses. */
+/* Nor does it speak for other addresses of the host. A station that asks for its address is reached
+ * through another interface, which strict rp_filter refuses. */
 static const struct {
 	unsigned number;
 	uint32_t value;
@@ -365,7 +358,7 @@ static void put_back(struct network *network, const struct above *gone)
 	if (sscanf(gone->note, NOTE, &ignore, &announce) != 2 ||
 	    above_find(network, &search) != 0 || search.found.index != 0)
 		return;
-	/* What somebody else has changed meanwhile is theirs. */
+	/* A setting that was changed meanwhile is left alone. */
 	if (netlink_setting(network, gone->below, IPV4_DEVCONF_ARP_IGNORE) == IGNORE_OTHERS)
 		(void)netlink_set(network, gone->below, IPV4_DEVCONF_ARP_IGNORE, ignore);
 	if (netlink_setting(network, gone->below, IPV4_DEVCONF_ARP_ANNOUNCE) == ANNOUNCE_BEST)
@@ -383,7 +376,7 @@ static int remove_link(struct network *network, const struct above *link)
 	return 0;
 }
 
-/* One that somebody else made is taken as it is. */
+/* One that already exists is used as it is. */
 static int have_vlan(struct network *network, const struct network_address *address,
                      unsigned *place)
 {
@@ -411,7 +404,7 @@ static int have_macvlan(struct network *network, const struct network_address *a
 	char note[ABOVE_NOTE_BYTES];
 	const unsigned below = real_one(network, *place);
 	int reason = find_macvlan(network, address, &own);
-	/* The interface below has got another name, or was made anew. */
+	/* The lower interface was renamed or recreated. */
 	if (reason == 0 && own.index != 0 && own.below != below) {
 		reason = remove_link(network, &own);
 		own.index = 0;
@@ -471,7 +464,7 @@ enum code netlink_make_place(struct network *network, const struct network_addre
 	return reason == 0 ? CODE_OK : failure(address, ABOVE_MACVLAN, reason, error);
 }
 
-/* --- removing */
+/* Removing. */
 
 struct any_address {
 	unsigned index;
@@ -509,7 +502,7 @@ static bool is_idle(struct network *network, unsigned index)
 	       !has_address(network, index);
 }
 
-/* The next VLAN interface of ours behind `index` that nobody needs; 0: there is none. */
+/* Our next unused VLAN interface after `index`; 0: none. */
 static int find_idle_vlan(struct network *network, const struct network_address *address,
                           struct above *vlan)
 {
@@ -572,10 +565,10 @@ int netlink_is_silent(struct network *network, const struct network_address *add
 	return reason;
 }
 
-/* --- whether it is possible */
+/* Whether it is possible. */
 
 /* A request that lacks what every interface of the kind needs is refused for that reason, or
- * because nobody knows the kind. */
+ * because the kind is unknown. */
 static bool is_kind_known(struct network *network, const char *kind)
 {
 	char buffer[REQUEST_BYTES] __attribute__((aligned(8)));

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The dependencies of systemd.unit(5) in a table. RequiresMountsFor= and Sockets= need no row:
- * systemd turns them into Requires= and Wants=. It knows a reverse dependency only while the other
- * unit is loaded, which every enabled or active unit is.
+ * Loads libsystemd, reads the dependencies of a unit, and orders it against the daemon at shutdown.
+ *
+ * RequiresMountsFor= and Sockets= need no row in the table of dependencies: systemd turns them into
+ * Requires= and Wants=. It knows a reverse dependency only while the other unit is loaded, which
+ * every enabled or active unit is.
  */
 #include "daemon/platform/linux/systemd_bus.h"
 
@@ -13,9 +15,7 @@
 
 #include "daemon/base/library.h"
 
-/*
- * The number in the name of the file changes when a function does.
- */
+/* The number in the library's name changes when a function does. */
 
 enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error)
 {
@@ -202,8 +202,8 @@ static int unit_links_list(const struct sd_bus_api *api, sd_bus *bus, const char
 }
 
 /*
- * An active instance of failoverd-order@.target stands between a unit and failoverd.service. At a
- * shutdown all three get stop jobs, so the unit's job waits for the daemon to exit. At any other
+ * An active instance of failoverd-order@.target is ordered between a unit and failoverd.service. At
+ * a shutdown all three get stop jobs, so the unit's job waits for the daemon to exit. At any other
  * time the target has no job and orders nothing: the daemon can be stopped, restarted and reloaded
  * while the unit has a job. Starting an instance needs no daemon-reload and runs no program.
  *

@@ -2,7 +2,7 @@
 /*
  * The functions of libsystemd that talk D-Bus, each described by the manual page of its name with
  * "sd_bus_" before it. Loaded by the few processes that ask systemd: the daemon itself runs without
- * libsystemd and the six libraries that it brings. Private to the Linux platform.
+ * libsystemd and the six libraries that it brings.
  */
 #pragma once
 
@@ -43,9 +43,7 @@ struct sd_bus_api {
 /* CODE_UNSUPPORTED: this host has no libsystemd. */
 enum code sd_bus_api_load(struct sd_bus_api *api, struct error *error);
 
-/* --- unit_links:
- * The dependencies of a unit, read from its properties. Private to the Linux platform.
- */
+/* The dependencies of a unit, read from its properties. */
 
 /* Reads a reply to GetAll from its beginning. Returns a negative errno on failure. */
 int unit_links_read(const struct sd_bus_api *api, sd_bus_message *properties,
@@ -54,10 +52,8 @@ int unit_links_read(const struct sd_bus_api *api, sd_bus_message *properties,
 int unit_links_ask(const struct sd_bus_api *api, sd_bus *bus, const char *unit,
                    const struct service_link_sink *sink, struct service_traits *traits);
 
-/* --- unit_shutdown:
- * Makes systemd leave a unit to the daemon when the host shuts down. All functions block, and
- * return a negative errno on failure. Private to the Linux platform.
- */
+/* Makes systemd leave a unit to the daemon at shutdown. These block, and return a negative errno on
+ * failure. */
 
 /* -ELOOP: the unit is ordered after failoverd.service, so it cannot outlast it. `is_trial`: changes
  * nothing, but needs the same permission. */

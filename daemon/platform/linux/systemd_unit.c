@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * systemd's properties and words in tables.
+ * Derives the state of a unit from systemd's properties, by tables.
  */
 #include "daemon/platform/linux/systemd_unit.h"
 
@@ -161,7 +161,7 @@ static void write_reason(const struct unit_facts *facts, char *text, size_t size
 		(void)snprintf(text, size, "%s", phrase_of(results, facts->result));
 }
 
-/* --- whether a failed unit is down */
+/* Whether a failed unit is down. */
 
 static bool is_client(const char *path)
 {
@@ -239,7 +239,7 @@ static const char *doubt_with_process(const struct unit_facts *facts)
 	return facts->stop.any_killed ? "its ExecStop= was killed" : "its ExecStop= failed";
 }
 
-/* Why its work may go on although it has failed; NULL: there is no such reason. */
+/* Why its work may continue although it has failed; NULL: no reason. */
 static const char *doubt_of(const struct unit_facts *facts)
 {
 	if (unit_state(facts) != SERVICE_FAILED && !facts->has_failed)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What systemd says of a unit, and what follows from it. Pure: knows no bus.
+ * The properties of a systemd unit, and the state that follows from them. Pure.
  *
  * The result of a job does not show whether a unit runs: systemd reports "done" even if a condition
  * failed or the program does not exist. These properties do.
@@ -35,7 +35,7 @@ struct unit_commands {
 	uint64_t failed_at; /* the end of one whose failure is not ignored; 0: there is none */
 };
 
-/* Properties of org.freedesktop.systemd1(5). "" and 0: not told. */
+/* Properties of org.freedesktop.systemd1(5). "" and 0: not reported. */
 struct unit_facts {
 	char id[SERVICE_ID_BYTES];
 	char load_state[UNIT_WORD_BYTES];
@@ -69,7 +69,7 @@ struct unit_property {
 
 /* NULL: nothing follows from this one. */
 const struct unit_property *unit_property_find(const char *name);
-/* After each change, in the order in which systemd tells of them. */
+/* Call after each change, in the order in which systemd reports them. */
 void unit_follow(struct unit_facts *facts);
 
 /* To what began as all zero, for each command in turn. */

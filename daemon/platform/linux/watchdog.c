@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * /dev/watchdog. Opening it arms it, closing it after the letter V stops it; what can be known
- * before stands in sysfs, and the driver's word is taken for nothing: what was set is read back.
+ * /dev/watchdog. Opening arms it; closing after the letter V stops it. Its properties are read from
+ * sysfs beforehand, and every setting is read back rather than trusted.
  */
 #include "daemon/platform/watchdog.h"
 
@@ -139,8 +139,7 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 	device->is_open = false;
 }
 
-/* Closing would stop a device without this ability, also when it is the end of a killed process
- * that closes it. */
+/* Without this ability any close stops the device, even that of a killed process. */
 static enum code check_abilities(const struct watchdog_device *device, struct error *error)
 {
 	struct watchdog_info info = {0};
@@ -158,7 +157,7 @@ static enum code set_timeout(const struct watchdog_device *device, struct span t
                              struct span *armed, struct error *error)
 {
 	int wanted = (int)(timeout.ns / NS_PER_SECOND), got = wanted;
-	/* A device with one fixed time-out refuses; what counts is what it says afterwards. */
+	/* A device with a fixed time-out refuses; what counts is the value read back. */
 	int refused = ioctl((int)device->handle, WDIOC_SETTIMEOUT, &got) != 0 ? errno : 0;
 	if (ioctl((int)device->handle, WDIOC_GETTIMEOUT, &got) != 0)
 		return fail(error, device->path, "cannot read the time-out back");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Addresses on interfaces: add, remove, look. Every act is idempotent.
+ * Adds, removes and finds addresses on interfaces. Every operation is idempotent.
  *
  * The address of a role is added with SkipAsSource. Windows then does not register it in the DNS,
  * and uses it as the source of the host's connections only if there is no other address.
@@ -19,7 +19,7 @@ enum {
 	FOUND_MAX = 8,
 	USABLE_MS = 900, /* with the calls around it less than the second of network_add */
 	PAUSE_MS = 1,
-	REMOVALS_MAX = 3, /* looks: somebody may add it again */
+	REMOVALS_MAX = 3, /* it may be added again meanwhile */
 };
 
 /* Rows of the system's table with one address. */
@@ -83,13 +83,11 @@ static unsigned place_of(struct network *network, const struct network_address *
 	return address->index != 0 ? address->index : network_index(network, address->interface);
 }
 
-/* --- adding */
+/* Adding. */
 
-/*
- * The lease says that nobody else has the address. Windows would ask around as well, for seconds in
- * which the address does not serve. How often it asks is a setting of the interface (DadTransmits).
- * Returns what it was; it has to be set back at once, for the host's own addresses need it.
- */
+/* The lease ensures that no other node has the address. Duplicate address detection would keep it
+ * unusable for seconds, so this sets the interface's DadTransmits. Returns the old value, which
+ * must be restored at once for the host's own addresses. */
 static ULONG set_questions(const struct network *network, uint8_t family, unsigned index,
                            ULONG count)
 {
@@ -210,7 +208,7 @@ enum code network_extend(struct network *network, const struct network_address *
 	           : error_set(error, CODE_UNSUPPORTED, "Windows removes no address by itself");
 }
 
-/* --- removing and looking */
+/* Removing and looking. */
 
 static DWORD remove_all(const struct network *network, const struct search *search)
 {

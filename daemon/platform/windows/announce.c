@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * How neighbours learn where an address is now. Programs cannot send frames on Windows, but they
- * can have it ask who has some address, in the name of another one: who hears an ARP request
- * corrects what it knows of the sender (RFC 826). For IPv6 they can send the advertisement itself
- * (RFC 4861 section 7.2.6). Others who claim the address cannot be heard.
+ * Gratuitous ARP and neighbour advertisements. Programs cannot send frames on Windows, but they can
+ * have it send an ARP request with a chosen source address, and every receiver updates its entry
+ * for the sender (RFC 826). For IPv6 they can send the advertisement itself (RFC 4861 section
+ * 7.2.6). Conflicts cannot be detected.
  */
 #include "daemon/platform/windows/network.h"
 
@@ -16,7 +16,7 @@
 
 enum { BITS_V4 = 32 };
 
-/* A question under way: Windows waits some seconds for an answer that nobody needs. */
+/* A pending request: Windows waits some seconds for an answer that we do not need. */
 struct question {
 	const struct ip_api *api; /* that of the system, which stays */
 	MIB_IPNET_ROW2 about;
@@ -31,7 +31,7 @@ static DWORD WINAPI ask(void *context)
 	return 0;
 }
 
-/* The first address of its network but itself: a router, as a rule, or nobody. */
+/* The first other address of its network: usually a router, or unused. */
 static struct address neighbour_of(const struct network_address *address)
 {
 	struct address neighbour = address->address;
@@ -151,7 +151,7 @@ enum code network_announce(struct network *network, const struct network_address
 		return error_set(error, CODE_NOT_FOUND, "interface %s does not exist",
 		                 address->interface);
 	if (memcmp(link.station, none, sizeof none) == 0)
-		return CODE_OK; /* nobody asks there */
+		return CODE_OK; /* no neighbours ask there */
 	return address->address.family == ADDRESS_IPV4
 	           ? announce_v4(network, address, index, error)
 	           : announce_v6(network, address, &link, error);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The random word of the stack protector. The compiler's library draws it only if nobody has yet,
- * and loads a provider of cryptography for that, at each start of this program: see imports.c for
- * why that matters. The system's generator is as good, and libsodium takes keys from it, too.
+ * The random word of the stack protector. The compiler's library draws it only if it is still
+ * unset, and loads a provider of cryptography for that, at each start of this program: see
+ * imports.c for why that matters. The system's generator is as good, and libsodium takes keys from
+ * it, too.
  */
 #include <windows.h>
 

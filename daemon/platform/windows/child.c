@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Children as objects of the loop: a HANDLE that tells the end, a job of all they started. How one
- * is made is child.c's.
+ * Starts, adopts, watches and kills children: a HANDLE signals the end, and a job holds all
+ * descendants.
  */
 #include "daemon/platform/windows/child.h"
 
@@ -39,7 +39,7 @@ static bool has_ended(HANDLE process)
 	return process == NULL || WaitForSingleObject(process, 0) == WAIT_OBJECT_0;
 }
 
-/* --- how it ended */
+/* How it ended. */
 
 /* A program that crashes ends with the number of its exception (Microsoft, "NTSTATUS Values"). */
 static const struct {
@@ -86,7 +86,7 @@ struct child_end child_end_of(HANDLE process)
 	return end;
 }
 
-/* --- who keeps its job: job.h */
+/* Keeping its job: see job.h. */
 
 /* What is in the job keeps its output from now on, and the job itself where no guard does. */
 static void pass_on(const struct child *child)
@@ -163,7 +163,7 @@ enum code child_watch(struct child *child, uv_loop_t *loop, struct error *error)
 	return CODE_OK;
 }
 
-/* --- what is done with it */
+/* What is done with it. */
 
 const struct child_id *platform_child_id(const struct child *child)
 {
@@ -235,10 +235,10 @@ static void interrupt(const int64_t *pids, unsigned count)
 }
 
 /*
- * Every child has a console of its own, without a window; what it starts shares it, unless it wants
- * otherwise. Who is in a console can interrupt all that are, as Ctrl+C does, so this process joins
- * it for a moment; it has none itself when a guard started it. The event reaches this process, too,
- * perhaps after the next child was started: by then only the handler keeps it alive.
+ * Every child has its own windowless console, which its descendants normally share. Any process in
+ * a console can interrupt all others, as Ctrl+C does, so this process joins it briefly; it has none
+ * itself under a guard. The event also reaches this process, perhaps after the next child was
+ * started: by then only the handler keeps it alive.
  */
 void platform_child_ask(struct child *child, const char *way)
 {
@@ -287,7 +287,7 @@ void platform_child_close(struct child *child)
 			CloseHandle(handles[i]);
 }
 
-/* --- of an earlier daemon */
+/* Of an earlier daemon. */
 
 /* NULL: it has ended, and another process may have its number. */
 static HANDLE open_process(const struct child_id *id, bool *is_denied)
@@ -381,10 +381,8 @@ bool platform_child_is_genuine(const struct child_id *id, const char *mark, cons
 	return true;
 }
 
-/*
- * How a child is made: suspended, in a job of its own from its first moment, with its three
- * standard handles and no other of this process.
- */
+/* A child is created suspended, in its own job from the start, and inherits only its three standard
+ * handles. */
 
 const char CHILD_PATH[] = ""; /* that of its user */
 const bool CHILD_IS_SLOW = true;
@@ -422,7 +420,7 @@ static HANDLE open_listener(struct child *child, SECURITY_ATTRIBUTES *inherited)
 	return INVALID_HANDLE_VALUE;
 }
 
-/* All of it fits into the pipe before anybody reads: writing cannot block. */
+/* It all fits into the pipe, so writing cannot block. */
 static HANDLE open_input(struct child *child, const struct child_options *options)
 {
 	SECURITY_ATTRIBUTES inherited = {.nLength = sizeof inherited, .bInheritHandle = TRUE};
@@ -483,7 +481,7 @@ static enum code prepare(struct start *start, struct child *child, uv_loop_t *lo
 static enum code create(struct start *start, struct child *child,
                         const struct child_options *options, struct error *error)
 {
-	/* A console is one more process to start, and nobody sends Ctrl+C to our own acts. */
+	/* A console is one more process to start, and our own helpers never get Ctrl+C. */
 	const DWORD console = is_own(options) ? DETACHED_PROCESS : CREATE_NO_WINDOW;
 	struct launch launch = {
 	    .program = start->arguments.program,
@@ -571,9 +569,7 @@ enum code platform_child_can_limit(const struct child_limits *limits, int64_t by
 	return CODE_OK;
 }
 
-/*
- * Programs of Windows have no common way to tell that they are ready.
- */
+/* Windows has no readiness protocol. */
 
 enum code readiness_open(struct readiness_socket **readiness, uv_loop_t *loop, const char *path,
                          readiness_heard heard, void *context, struct error *error)

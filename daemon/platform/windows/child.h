@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A child as an object of the loop, for those who make one: child.c, from a program, and
- * child.c, from what an earlier incarnation of the daemon started.
+ * The inside of struct child, and helpers for process handles.
  */
 #pragma once
 
@@ -22,7 +21,7 @@ struct child {
 	HANDLE input;   /* to a child that keeps reading; else NULL */
 	struct watch *end;
 	struct output *output; /* NULL: nothing is heard of it */
-	bool may_go;           /* `began` follows, or was told */
+	bool may_go;           /* `began` follows, or was called */
 	bool has_begun;
 	bool has_ended;
 	bool is_closing;
@@ -30,10 +29,10 @@ struct child {
 
 /* With nothing open yet. NULL: out of memory. platform_child_close frees it. */
 struct child *child_new(const struct child_events *events);
-/* Has the loop watch its end from now on, if `process` is set, or tell it at once. */
+/* Watches for its end if `process` is set; otherwise reports the end at once. */
 enum code child_watch(struct child *child, uv_loop_t *loop, struct error *error);
 
-/* When a process began, as child_id has it. 0: it cannot be told. */
+/* The start time of a process, as in child_id. 0: unknown. */
 uint64_t child_time_of(HANDLE process);
 /* How the process ended, which has. */
 struct child_end child_end_of(HANDLE process);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A named pipe, which unlike others can be read without waiting. Its name is used once.
+ * A child's output, through a named pipe: others cannot be read without blocking. Each name is used
+ * once.
  */
 #include "daemon/platform/windows/child_output.h"
 
@@ -26,7 +27,7 @@ struct output {
 	OVERLAPPED reading; /* the system writes to this and to `bytes` while it is pending */
 	bool is_pending;
 	bool is_closing;
-	FILE *holders; /* who has the reading end; NULL: nobody wants to know */
+	FILE *holders; /* lists who has the reading end; NULL: not recorded */
 	struct output_events events;
 	char bytes[READ_BYTES];
 };
@@ -36,7 +37,7 @@ static void on_arrived(void *context)
 	output_read(context);
 }
 
-/* Takes over the pipe also if it fails. */
+/* Owns the pipe even if it fails. */
 static struct output *open_output(uv_loop_t *loop, HANDLE pipe, const struct output_events *events)
 {
 	struct output *made = calloc(1, sizeof *made);
@@ -56,7 +57,7 @@ static struct output *open_output(uv_loop_t *loop, HANDLE pipe, const struct out
 	return NULL;
 }
 
-/* Nobody else can have the one connection there is, as it is made at once. */
+/* The only connection is made at once, so no other process can take it. */
 static bool make_pipe(HANDLE *reader, HANDLE *writer)
 {
 	wchar_t name[NAME_UNITS];
@@ -152,7 +153,7 @@ struct output *output_find(uv_loop_t *loop, const char *path, const struct outpu
 	return found;
 }
 
-/* Whether there are new bytes; if there are none, `arrived` will tell. */
+/* Whether there are new bytes; if not, `arrived` is signalled later. */
 static bool get(struct output *output, DWORD *length)
 {
 	if (!output->is_pending) {
@@ -160,7 +161,7 @@ static bool get(struct output *output, DWORD *length)
 		    ReadFile(output->pipe, output->bytes, READ_BYTES, NULL, &output->reading) ||
 		    GetLastError() == ERROR_IO_PENDING;
 		if (!output->is_pending)
-			return false; /* nobody can write any more */
+			return false; /* no writer is left */
 	}
 	const bool is_done = GetOverlappedResult(output->pipe, &output->reading, length, FALSE);
 	if (!is_done && GetLastError() == ERROR_IO_INCOMPLETE)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What a child writes: a pipe whose reading end the child has as well, and what it left behind.
- * So writing goes on when the daemon dies, and the next one takes that end from them. A file tells
- * which HANDLE of which process it is.
+ * A child's output: a pipe whose reading end the child and its descendants hold too. Writing
+ * therefore continues when the worker dies, and the next worker takes that end from them. A file
+ * records the process and HANDLE.
  */
 #pragma once
 
@@ -28,7 +28,7 @@ enum code output_make(struct output **output, uv_loop_t *loop, const char *path,
 struct output *output_find(uv_loop_t *loop, const char *path, const struct output_events *events);
 /* The process has the reading end, too, from now on. */
 void output_give(struct output *output, HANDLE process);
-/* Tells what is there now, and later what comes. Nothing of `output` is touched after a `said` that
+/* Delivers what is there now, and later what arrives. `output` is not touched after a `said` that
  * closed it. */
 void output_read(struct output *output);
 void output_close(struct output *output); /* accepts NULL; the file stays */

@@ -17,15 +17,14 @@ enum { NS_PER_S = 1000000000, NS_PER_TICK = 100 /* of interrupt time */ };
 
 typedef void(WINAPI *interrupt_time)(ULONGLONG *ticks);
 
-/*
- * Interrupt time and the performance counter both count from boot, go on in sleep and hibernation,
- * and follow no adjustment of the time of day ("Acquiring high-resolution time stamps" in the
- * documentation of Windows). The first is exact in its unit; Windows 10 and later have it.
- */
+/* Interrupt time and the performance counter both count from boot, continue in sleep and
+ * hibernation, and follow no adjustment of the time of day ("Acquiring high-resolution time stamps"
+ * in the documentation of Windows). The first is exact in its unit; Windows 10 and later have
+ * it. */
 struct instant platform_now(void)
 {
-	/* Found by the first who asks, or by several at once, with the same result. The frequency
-	 * is written last and read first: who sees it sees the other, too. */
+	/* Set by the first caller, or by several at once with the same result. The frequency is
+	 * written last and read first, so seeing it implies seeing the other. */
 	static _Atomic(interrupt_time) precise;
 	static _Atomic(int64_t) frequency;
 	int64_t per_s = frequency;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Alone in its file, so that a test can link a name server of its own instead.
+ * Loads dnsapi.dll. A file of its own, so that a test can link a fake name server instead.
  */
 #include "daemon/platform/windows/dns_api.h"
 

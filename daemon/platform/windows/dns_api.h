@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The functions of dnsapi.dll as a table, so that only the processes that use them load it. Knows
- * no name and no server.
+ * The functions of dnsapi.dll as a table, so that only the processes that use them load it.
  */
 #pragma once
 

@@ -45,7 +45,7 @@ static IP4_ARRAY servers_of(const struct dns_place *place)
 	return servers;
 }
 
-/* --- asking */
+/* Asking. */
 
 static void take(const struct kind *kind, const DNS_RECORDA *record, struct dns_records *found)
 {
@@ -104,7 +104,7 @@ enum code dns_client_ask(const struct dns_place *place, struct dns_records *foun
 	return CODE_OK;
 }
 
-/* --- updating */
+/* Updating. */
 
 /* The records of one type; they borrow their names. */
 struct list {

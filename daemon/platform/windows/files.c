@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Files below ProgramData, where every user may make some: so what this program makes has an access
- * control list of its own from the start.
+ * Files, secrets, shared memory and the search for programs. Every user may create files below
+ * ProgramData, so ours get their own access control list from the start.
  */
 #include <winsock2.h>
 #include <windows.h>
@@ -30,7 +30,7 @@ enum { BUSY_TRIES = 20, BUSY_PAUSE_MS = 5 };
 const char PLATFORM_SEPARATORS[] = "\\/";
 const bool PLATFORM_GIVES_FILES = false;
 
-/* --- places */
+/* Places. */
 
 struct own_places {
 	struct platform_places places;
@@ -79,7 +79,7 @@ const struct platform_places *platform_places(void)
 	return &own.places;
 }
 
-/* --- what is made */
+/* What is made. */
 
 int platform_file_make(const char *path, int mode)
 {
@@ -231,7 +231,7 @@ int platform_file_claim(const char *from, const char *to)
 	return move(from, to, MOVEFILE_WRITE_THROUGH);
 }
 
-/* --- who may change what is there */
+/* Who may change a file. */
 
 static bool is_everybody(PSID who)
 {
@@ -272,11 +272,9 @@ enum writers platform_writers(const char *path, const char **advice)
 	return writers;
 }
 
-/*
- * A secret file: opened first and judged by its handle, so that what was judged is what is read.
- */
+/* Secrets. The file is checked through its handle, so what was checked is what is read. */
 
-/* What gives somebody the secret, or lets him put another one in its place. */
+/* Rights that allow reading or replacing the secret. */
 static const DWORD HARMFUL = FILE_READ_DATA | FILE_WRITE_DATA | FILE_APPEND_DATA | DELETE |
                              WRITE_DAC | WRITE_OWNER | GENERIC_READ | GENERIC_WRITE | GENERIC_ALL;
 
@@ -390,15 +388,13 @@ bool platform_secret_handed(const char *name, char *path, size_t size)
 	return false;
 }
 
-/*
- * Shared memory as mapped files. The system refuses to delete a file that somebody has mapped, but
- * renames it: what is forgotten gets another name, and is deleted when the next one is forgotten.
- */
+/* Shared memory as mapped files. A mapped file cannot be deleted but can be renamed, so a forgotten
+ * one is renamed, and deleted when the next is forgotten. */
 
-/* Forgotten files that somebody may still have; a worker and the guard have one each. */
+/* Forgotten files that may still be mapped; a worker and the guard have one each. */
 enum { FORGOTTEN_MAX = 8 };
 
-/* Kept in memory as long as there is room: nobody needs it after a power cut. */
+/* Kept in memory if there is room: it is not needed after a power cut. */
 static HANDLE open_file(const char *path, DWORD disposition)
 {
 	wchar_t wide[TEXT_PATH_UNITS];

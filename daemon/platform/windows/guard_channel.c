@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The worker's end of the connection to the guard, and how another guard is started.
+ * The worker's end of the channel to the guard, the host's requests that arrive through it, and the
+ * keepers of jobs.
  */
 #include "daemon/platform/windows/guard_channel.h"
 
@@ -40,7 +41,7 @@ bool guard_channel_handles(HANDLE handles[GUARD_HANDLES])
 	return true;
 }
 
-/* The guard has written down who this is before it says so, or it has died. */
+/* The guard records this process before it signals, unless it has died. */
 static void wait_for_go(const HANDLE handles[GUARD_HANDLES])
 {
 	const HANDLE either[] = {handles[GUARD_GO], handles[GUARD_PROCESS]};
@@ -83,7 +84,7 @@ enum code guard_channel_watch(struct guard_channel *channel, uv_loop_t *loop,
 	                               uv_strerror(failed));
 }
 
-/* The events stay open: guard_channel.c may still wait for one. */
+/* The events stay open: host_requests may still wait for one. */
 void guard_channel_close(struct guard_channel *channel)
 {
 	if (channel != NULL)
@@ -147,11 +148,8 @@ bool guard_channel_collect(int64_t pid)
 	return has_ended;
 }
 
-/*
- * Requests of the host: to end, which the guard passes on. The worker has no console that could
- * interrupt it; files are read again by a command, and Windows tells no process that it computes
- * for too long. So nobody asks for anything else here.
- */
+/* The only request is to stop, which the guard passes on. The worker has no console to interrupt
+ * it, reloads come as commands, and Windows does not limit its computing. */
 
 struct host_requests {
 	void (*asked)(void *context, enum host_request request);
@@ -193,11 +191,9 @@ void host_requests_close(struct host_requests *requests)
 		watch_close(requests->watch, requests);
 }
 
-/*
- * The numbers of the HANDLEs stand in a variable that no other child gets. With the job a keeper
- * gets a named event: where that is, the job is not given again, however often somebody looks at
- * the service.
- */
+/* Keepers. The HANDLE numbers are in a variable that no other child gets. With the job a keeper
+ * gets a named event; while that exists the job is not given again, however often the service is
+ * inspected. */
 
 static const wchar_t VARIABLE[] = L"FAILOVERD_KEEPERS";
 
@@ -260,7 +256,7 @@ static bool keep(HANDLE job, const char *name, HANDLE keeper)
 	return is_kept;
 }
 
-/* False: nobody took it. */
+/* False: no keeper took it. */
 static bool keep_all(HANDLE job, const char *name)
 {
 	HANDLE processes[KEEPERS];

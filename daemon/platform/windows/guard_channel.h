@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What both ends of the connection between guard and worker must agree on: events that the worker
- * inherits, and whose numbers stand in its environment.
+ * What both ends of the channel between guard and worker share: events that the worker inherits,
+ * with their numbers in its environment.
  */
 #pragma once
 
@@ -23,11 +23,9 @@ enum { GUARD_EVENTS = GUARD_PROCESS, GUARD_VARIABLE_UNITS = 17 * GUARD_HANDLES }
 /* Those of this process. False: no guard started it. */
 bool guard_channel_handles(HANDLE handles[GUARD_HANDLES]);
 
-/* --- keepers:
- * Who keeps the jobs of services (job.h): the worker and its guard. A service is started by a child
- * of the worker that runs this very program and ends soon; from the worker it has a HANDLE of each
- * of the two, and by that it gives them the job. When both have died, the system kills the service.
- */
+/* The worker and its guard keep the jobs of services (job.h). A service is started by a child of
+ * the worker that runs this very program and ends soon; from the worker it has a HANDLE of each of
+ * the two, and by that it gives them the job. When both have died, the system kills the service. */
 
 enum { KEEPERS = 2, KEEPERS_VARIABLE_UNITS = 64 };
 
@@ -40,6 +38,6 @@ struct keepers {
 bool keepers_open(struct keepers *keepers);
 void keepers_close(struct keepers *keepers); /* accepts an all-zero struct */
 
-/* Puts a process that runs already into the job of that name, which is made if it is missing, and
- * has it kept: by the process itself where this one knows no keepers. True: it is in it. */
+/* Puts a running process into the named job, creating that if missing, and hands the job to the
+ * keepers, or to the process itself if there are none. True: it is in the job. */
 bool keepers_join(const char *name, HANDLE process);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The guard's hold on Windows: events and HANDLEs, made before anything can go wrong.
+ * The guard on Windows: events and HANDLEs, all created before anything can go wrong.
  */
 #include <io.h>
 #include <stdio.h>
@@ -20,16 +20,11 @@
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
-/*
- * News that this host goes to sleep, or has woken. Knows no lease.
- */
-
-/* Sets `event` for each; it is borrowed until power_close. NULL: this Windows does not tell. */
+/* Sets `event` on each suspend and resume; borrowed until power_close. NULL: unsupported. */
 HANDLE power_open(HANDLE event);
 
-/*
- * Windows calls back on a thread of its own. powrprof.dll is loaded at run time: see imports.c.
- */
+/* Suspend and resume. Windows calls back on a thread of its own. powrprof.dll is loaded at run
+ * time: see imports.c. */
 
 enum { BY_CALLBACK = 2 }; /* DEVICE_NOTIFY_CALLBACK */
 
@@ -68,7 +63,7 @@ static void power_close(HANDLE news)
 }
 
 enum {
-	/* Something that should not fail fails: not again and again, before everybody else. */
+	/* After an unexpected failure: do not spin at high priority. */
 	FAILED_PAUSE_MS = 5,
 	TICK_NS = 100, /* of timers */
 	STANDARD_ERROR = 2,
@@ -78,17 +73,17 @@ enum {
 struct guard_host {
 	HANDLE shared[GUARD_HANDLES]; /* the worker inherits them */
 	HANDLE timer;
-	HANDLE power;  /* NULL: nobody tells of sleep */
+	HANDLE power;  /* NULL: suspend is not reported */
 	HANDLE asked;  /* to end, by a console or the service manager */
 	HANDLE worker; /* NULL: none */
 	bool is_ready;
 	bool is_renewed;             /* the worker is of the program that is in the file now */
 	struct arguments *arguments; /* room for those of the worker */
-	struct manager *manager;     /* NULL: nobody manages this process */
+	struct manager *manager;     /* NULL: not started as a service */
 	struct terminal *terminal;
 };
 
-/* --- requests of a console */
+/* Requests of a console. */
 
 /* Windows calls without a context. */
 static HANDLE the_asked;
@@ -96,7 +91,7 @@ static HANDLE the_asked;
 /* When the console is closed, Windows ends the process as soon as this returns, or after 5 s. */
 static BOOL WINAPI on_console(DWORD event)
 {
-	/* Only services get this one, and it is about somebody else. */
+	/* Only services get this one, and it concerns another session. */
 	if (event == CTRL_LOGOFF_EVENT)
 		return TRUE;
 	(void)SetEvent(the_asked);
@@ -105,7 +100,7 @@ static BOOL WINAPI on_console(DWORD event)
 	return TRUE;
 }
 
-/* --- opening */
+/* Opening. */
 
 static bool open_handles(struct guard_host *host)
 {
@@ -166,7 +161,7 @@ void guard_host_close(struct guard_host *host)
 	free(host);
 }
 
-/* --- the worker */
+/* The worker. */
 
 /* The worker reads it, and so do those that it starts without an environment of their own. */
 static void name_handles(const struct guard_host *host)
@@ -188,8 +183,8 @@ static bool find_program(const struct guard_host *host, wchar_t program[TEXT_PAT
 	return length > 0 && length < TEXT_PATH_UNITS;
 }
 
-/* Without a console: whatever happens to that of the guard is the guard's, and the worker is free
- * to join those of its children (child.c). */
+/* Without a console: events of the guard's console do not reach the worker, which is free to join
+ * those of its children (child.c). */
 static bool spawn(struct guard_host *host, char *const argv[], PROCESS_INFORMATION *made)
 {
 	struct launch launch = {.program = host->arguments->program,
@@ -228,11 +223,11 @@ void guard_host_go(struct guard_host *host)
 	(void)SetEvent(host->shared[GUARD_GO]);
 }
 
-/* --- waiting */
+/* Waiting. */
 
-/* Returns the limit of the wait. That counts from now, and stands still while the host sleeps; the
- * timer is due at a time of day, which passes meanwhile, but may be set. Whichever is early only
- * has the guard look again. */
+/* Returns the time-out for the wait, which is relative and stops while the host sleeps. The timer
+ * is due at a time of day, which advances meanwhile but may be set. If either is early, the guard
+ * merely looks again. */
 static DWORD set_timer(struct guard_host *host, struct instant until)
 {
 	FILETIME time;

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The log is opened again for each event, because its service may have been restarted. Every event
- * id has a text in the message table of the program, which begins with the log line.
+ * The Event Log, the log file of a service, and the relay to a console.
+ *
+ * The Event Log is reopened for each event, because its service may have been restarted. Every
+ * event id has a text in the program's message table, which begins with the log line.
  */
 #include "daemon/platform/windows/host_log.h"
 
@@ -25,7 +27,7 @@ static const wchar_t SOURCE[] = L"failoverd";
 static const wchar_t KEY[] =
     L"SYSTEM\\CurrentControlSet\\Services\\EventLog\\Application\\failoverd";
 
-/* --- the source */
+/* The source. */
 
 bool event_log_add_source(void)
 {
@@ -289,9 +291,7 @@ bool host_log_output(const char *resource, int priority, const char *line)
 	return false;
 }
 
-/*
- * One thread that may wait.
- */
+/* The relay to the console: a thread that may block. */
 
 enum { STANDARD_ERROR = 2, WAITING_BYTES = 64 * 1024, RELAY_BYTES = 1024, CLOSE_MS = 500 };
 

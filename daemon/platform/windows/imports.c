@@ -30,7 +30,7 @@ DWORD WINAPI imports_set_options(DWORD options) __asm__("SymSetOptions");
 BOOL WINAPI imports_write_dump(HANDLE process, DWORD pid, HANDLE file, UINT kind, void *exception,
                                void *streams, void *callback) __asm__("MiniDumpWriteDump");
 
-/* --- when libuv begins, and for consoles */
+/* When libuv begins, and for consoles. */
 
 int WINAPI imports_get_metrics(int what)
 {
@@ -67,7 +67,7 @@ LRESULT WINAPI imports_dispatch_message(const MSG *message)
 	return real == NULL ? 0 : real(message);
 }
 
-/* --- for uv_os_get_passwd, and for the dump that uv_kill writes with SIGQUIT */
+/* For uv_os_get_passwd, and for the dump that uv_kill writes with SIGQUIT. */
 
 BOOL WINAPI imports_get_profile(HANDLE token, wchar_t *path, DWORD *size)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * This program in the table of the service control manager. What the manager does for a service
- * beyond starting and stopping it is wished for, not needed: some systems refuse parts of it.
+ * Installs this program as a service. Settings beyond start and stop are optional, because some
+ * systems refuse parts of them.
  */
 #include "daemon/platform/installation.h"
 #include "daemon/platform/windows/users.h"
@@ -78,7 +78,7 @@ static enum code open_manager(struct service *service, DWORD rights, const char 
 	return service->manager != NULL ? CODE_OK : failed(GetLastError(), what, error);
 }
 
-/* The caller closes it, also after a failure. */
+/* The caller closes it, even after a failure. */
 static enum code open_service(struct service *service, DWORD rights, const char *what,
                               struct error *error)
 {
@@ -112,7 +112,7 @@ bool account_is_of_service(void *sid)
 	return platform_user(account, &user, NULL) == CODE_OK && EqualSid(sid, account_sid(&user));
 }
 
-/* --- installing */
+/* Installing. */
 
 /* The manager wants to know whose account it is. */
 static bool name_account(const char *user, wchar_t account[ACCOUNT_UNITS])
@@ -288,7 +288,7 @@ enum code platform_install(struct installation *installation, struct error *erro
 	return code;
 }
 
-/* --- after that */
+/* After that. */
 
 static DWORD state_of(const struct service *service)
 {

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * News about addresses and links. Windows only says that something has changed, and other systems
- * that run this program not even that: so both are looked at again then, and at intervals, and
- * what differs is told.
+ * Network interfaces: lookup, state, routes, and notification of changes.
+ *
+ * Windows reports only that something has changed, and some systems that run this program not even
+ * that. So addresses and links are read again then, and at intervals, and the differences are
+ * reported.
  */
 #include <stddef.h>
 #include <string.h>
@@ -14,10 +16,6 @@
 #include "daemon/platform/windows/network.h"
 #include "daemon/platform/windows/sockets.h"
 #include "daemon/platform/windows/system.h"
-
-/*
- * The functions of Windows for addresses, looked up once.
- */
 
 static BOOL CALLBACK look_up(PINIT_ONCE once, void *context, void **unused)
 {
@@ -73,11 +71,9 @@ enum code ip_api_refuse(struct error *error)
 	                 "dns` or another node");
 }
 
-/*
- * Interfaces as Windows describes them: which one a name stands for, and what it is like. People
- * call one by its alias ("Ethernet 2"), its GUID in braces, its index, or a network that it is in
- * ("10.0.0.0/24"), which is the same word on hosts that number their interfaces differently.
- */
+/* An interface is named by its alias ("Ethernet 2"), its GUID in braces, its index, or a network
+ * that it is in ("10.0.0.0/24"), which is the same on hosts that number their interfaces
+ * differently. */
 
 enum { GUID_BYTES = 39 };
 
@@ -123,7 +119,7 @@ void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct network_
 		(void)snprintf(link->interface, sizeof link->interface, "%u", link->index);
 }
 
-/* --- which one is meant */
+/* Which one is meant. */
 
 struct sought {
 	const char *text;
@@ -296,13 +292,13 @@ struct network_listener {
 	struct network *network; /* borrowed, as is the context */
 	void (*heard)(void *context, const struct network_change *change);
 	void *context;
-	HANDLE link_news, address_news; /* NULL: Windows does not tell */
+	HANDLE link_news, address_news; /* NULL: Windows sends no notifications */
 	uv_timer_t look;
 	uv_async_t wake;
 	unsigned open; /* handles */
 };
 
-/* --- looking */
+/* Looking. */
 
 static bool see_links(const struct ip_api *api, struct seen *seen)
 {
@@ -351,7 +347,7 @@ static bool has_address(const struct seen *seen, const struct seen_address *addr
 	return false;
 }
 
-/* --- telling */
+/* Listeners. */
 
 struct ear {
 	void (*heard)(void *context, const struct network_change *change);
@@ -436,7 +432,7 @@ enum code news_open(struct network *network, struct error *error)
 	return CODE_OK;
 }
 
-/* --- in a loop */
+/* In a loop. */
 
 static void wake(struct network_listener *listener)
 {
@@ -473,7 +469,7 @@ static void on_wake(uv_async_t *async)
 	network_news_read(listener->network, listener->heard, listener->context);
 }
 
-/* True: Windows has agreed to tell of both links and addresses. */
+/* True: notifications of both links and addresses are registered. */
 static bool subscribe(struct network_listener *listener)
 {
 	const struct ip_api *api = listener->network->api;
@@ -504,7 +500,7 @@ enum code network_listen(struct network_listener **listener, struct network *net
 	(void)uv_timer_init(loop, &made->look); /* cannot fail, nor can its start */
 	made->wake.data = made->look.data = made;
 	made->open = 2;
-	/* The first look finds what changed before Windows was asked to tell. */
+	/* The first scan finds what changed before the registration. */
 	(void)uv_timer_start(&made->look, on_time, LOOK_EVERY_MS,
 	                     subscribe(made) ? LOOK_ANYWAY_MS : LOOK_EVERY_MS);
 	*listener = made;
@@ -535,9 +531,7 @@ void network_listener_close(struct network_listener *listener)
 	uv_close((uv_handle_t *)&listener->wake, on_closed);
 }
 
-/*
- * The connection to this host's network configuration, and the ways out of it.
- */
+/* The connection, and routes. */
 
 enum code network_open_by(struct network **network, const struct ip_api *api, bool has_news,
                           struct error *error)
@@ -608,9 +602,7 @@ enum code network_way(struct network *network, const struct address *from, const
 	return error_set(error, CODE_NOT_FOUND, "no route: %s", text_reason(failed).text);
 }
 
-/*
- * Interfaces for one address: Windows makes none. What it would answer of others is known.
- */
+/* Windows has no subinterfaces for addresses. */
 
 bool network_is_apart(const struct network_address *address)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Jobs have names that no other had before, and the limits of child.h.
+ * Job objects with unique names, and the limits of child.h.
  */
 #include "daemon/platform/windows/job.h"
 
@@ -20,7 +20,7 @@ static const char PREFIX[] = "Global\\failoverd.";
 static bool set_limits(HANDLE job, const struct child_limits *limits)
 {
 	JOBOBJECT_EXTENDED_LIMIT_INFORMATION all = {0};
-	/* The second: nobody is there to close the window that tells of a crash. */
+	/* The second: no user is there to close a crash dialog. */
 	DWORD flags =
 	    JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE | JOB_OBJECT_LIMIT_DIE_ON_UNHANDLED_EXCEPTION;
 	if (limits->memory > 0)

@@ -18,7 +18,7 @@
 
 #include "daemon/platform/child.h"
 
-/* An empty one, whose name no other has had. NULL: GetLastError tells why. */
+/* An empty job with a unique name. NULL: see GetLastError. */
 HANDLE job_make(const char *whose, const struct child_limits *limits, char name[CHILD_GROUP_BYTES]);
 /* That of this name, which is made if it is missing. NULL: it cannot be had. */
 HANDLE job_shared(const char *name);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A thread of the system's pool waits, and wakes the loop.
+ * The event loop on Windows. A thread of the system's pool waits for each watched object, and wakes
+ * the loop.
  */
 #include "daemon/platform/windows/loop.h"
 
@@ -11,7 +12,7 @@
 
 struct watch {
 	uv_async_t wakeup;
-	HANDLE wait; /* NULL: nobody waits */
+	HANDLE wait; /* NULL: not waiting */
 	void (*signalled)(void *context);
 	void *context;
 	void *owned; /* freed with it */
@@ -155,9 +156,7 @@ void wakeup_close(struct wakeup *wakeup)
 		uv_close((uv_handle_t *)&wakeup->timer, on_timer_closed);
 }
 
-/*
- * Windows has no such request: it follows the power plan that an administrator chooses.
- */
+/* Windows has no latency request: it follows the administrator's power plan. */
 
 static enum code refuse(struct error *error)
 {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What Windows signals by an object that can be waited for, such as the end of a process, as an
- * event of the loop. Knows nothing of what it is.
+ * Turns a waitable object of Windows, such as a process, into an event of the loop.
  */
 #pragma once
 
@@ -11,8 +10,8 @@
 struct watch;
 
 enum watch_kind {
-	WATCH_STATE, /* it stays signalled: told once */
-	WATCH_EVENT, /* an event that resets itself: told each time, several times at once as one */
+	WATCH_STATE, /* it stays signalled: reported once */
+	WATCH_EVENT, /* an auto-reset event: reported each time, but signals may coalesce */
 };
 
 /* Calls `signalled` from the loop. `object` and `context` are borrowed until watch_close. Without
@@ -21,7 +20,7 @@ int watch_open(struct watch **watch, uv_loop_t *loop, HANDLE object, enum watch_
                void (*signalled)(void *context), void *context);
 /* Has `signalled` called once more. */
 void watch_again(struct watch *watch);
-/* Nobody waits for the object any more: it is the caller's again. Accepts NULL. */
+/* Stops waiting; the object is the caller's again. Accepts NULL. */
 void watch_stop(struct watch *watch);
 
 /* No more calls; the watch is freed in the loop, and `owned` with it: so a call under way can close

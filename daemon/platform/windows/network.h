@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The connection to this host's network as the files behind platform/network.h share it.
+ * The inside of struct network.
  */
 #pragma once
 
@@ -14,10 +14,8 @@
 #include "daemon/platform/network.h"
 #include "proto/base/error.h"
 
-/* --- ip_api:
- * The functions of Windows for addresses and interfaces (<netioapi.h>), in a table: some systems
- * that run this program lack some, and tests put their own there.
- */
+/* The functions of Windows for addresses and interfaces (<netioapi.h>), in a table: some systems
+ * that run this program lack some, and tests put their own there. */
 
 /* Each but the first three returns an error of Windows. Any may be NULL. */
 struct ip_api {
@@ -56,7 +54,7 @@ struct picture;
 
 struct network {
 	const struct ip_api *api; /* borrowed */
-	struct picture *known;    /* owned: what was told last; NULL: this one hears no news */
+	struct picture *known;    /* owned: the state last reported; NULL: no notifications */
 };
 
 /* As network_open and network_open_deaf, by other functions than the system's. `api` is borrowed.
@@ -64,10 +62,10 @@ struct network {
 enum code network_open_by(struct network **network, const struct ip_api *api, bool has_news,
                           struct error *error);
 
-/* Looks at everything, to tell later what has changed. */
+/* Takes a snapshot, to report later what has changed. */
 enum code news_open(struct network *network, struct error *error);
 
-/* What Windows says of an interface. */
+/* Reads the state of an interface. */
 void link_read(const struct ip_api *api, const MIB_IF_ROW2 *row, struct network_link *link);
 /* Whether it is none that people would call one: a filter in the stack of another one. */
 bool link_is_filter(const MIB_IF_ROW2 *row);

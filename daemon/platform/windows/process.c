@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * This process on Windows, and a lock that ends with it.
+ * This process on Windows: standard streams, lock files, locked memory, priority, and pages.
  */
 #include <winsock2.h>
 #include <windows.h>
@@ -36,8 +36,8 @@ static void revive(FILE *stream, int fd)
 #endif
 }
 
-/* A service has none of them, or on some systems such as lead nowhere. What it says is for its log.
- */
+/* A service has none of them, or on some systems ones that lead nowhere. Its output goes to its
+ * log. */
 enum code platform_open_standard(struct error *error)
 {
 	static const DWORD all[] = {STD_INPUT_HANDLE, STD_OUTPUT_HANDLE, STD_ERROR_HANDLE};
@@ -104,7 +104,7 @@ void platform_keep_from_children(void *bytes, size_t size)
 	(void)size;
 }
 
-/* Writing to somebody who is gone only fails here. */
+/* On Windows a write to a closed pipe merely fails. */
 bool platform_outlive_readers(bool outlive)
 {
 	(void)outlive;
@@ -181,7 +181,7 @@ enum code platform_lock(const char *path, struct error *error)
 		CloseHandle(file);
 		return code;
 	}
-	/* The number is for people; the lock holds without it. */
+	/* The pid is informative; the lock holds without it. */
 	(void)SetEndOfFile(file);
 	(void)WriteFile(file, text, (DWORD)length, &written, &from);
 	return CODE_OK; /* open until this process ends */
@@ -264,7 +264,7 @@ enum {
 
 enum code platform_hold_memory(struct error *error)
 {
-	/* Now, for reboot.c must not wait for a disk. */
+	/* Load it now: a reboot must not wait for a disk. */
 	(void)system_function("user32.dll", "ExitWindowsEx");
 	(void)privilege_take(SE_INC_WORKING_SET_NAME);
 	if (SetProcessWorkingSetSizeEx(GetCurrentProcess(), KEPT_BYTES, MOST_BYTES,

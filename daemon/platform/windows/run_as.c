@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Questions of `check`, asked with the rights of this process: a process of Windows cannot give up
- * its user.
+ * Queries of `check`, made with this process's rights: a Windows process cannot give up its user.
  */
 #include <string.h>
 #include <windows.h>
@@ -10,7 +9,7 @@
 #include "daemon/platform/windows/spawn.h"
 #include "daemon/platform/windows/system.h"
 
-/* Who may run the daemon here is an administrator, and has what its service has. */
+/* Only an administrator may run the daemon here, and has all rights of its service. */
 enum code platform_stand_in(int64_t guard, struct error *text)
 {
 	(void)guard;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Names, states and processes of services.
+ * The service control manager: names, states, dependencies, and the orders to start and stop.
  */
 #include "daemon/platform/windows/scm.h"
 
@@ -115,9 +115,7 @@ static wchar_t *scm_copy_needs(const wchar_t *name)
 	return needs;
 }
 
-/*
- * A walk from the service to those that need it, which writes each down when it leaves it.
- */
+/* Dependants, by a depth-first walk that lists each service when it leaves it. */
 
 struct walk {
 	const struct dependants_row *rows;
@@ -155,10 +153,8 @@ size_t dependants_of(const struct dependants_row *rows, size_t count, const wcha
 	return walk.length;
 }
 
-/*
- * Windows starts what a service depends on, and stop orders include its dependants: see
- * scm.c. A dependency on a load order group starts no service on demand.
- */
+/* Windows starts what a service depends on, and stop orders include its dependants. A dependency on
+ * a load order group starts no service on demand. */
 
 enum { CONFIG_BYTES = 8 * 1024 /* the most Windows has */, DEPENDANTS_BYTES = 64 * 1024 };
 
@@ -214,9 +210,7 @@ enum code service_links_ask(SC_HANDLE manager, const char *unit,
 	return CODE_OK;
 }
 
-/*
- * One order after the other; none has a limit, as the process that gives them has one.
- */
+/* Orders run one after the other, without limits: the process that gives them has one. */
 
 enum { LOOK_MS = 5 };
 
@@ -280,7 +274,7 @@ static void wait_while(SC_HANDLE service, DWORD state, struct service_progress *
 	}
 }
 
-/* The guard kills the process of a service whose lease is over: nobody else may live in it. */
+/* The guard kills a service's process when its lease expires, so no other service may share it. */
 static enum code check_process(SC_HANDLE service, const wchar_t *name, struct error *error)
 {
 	SERVICE_STATUS_PROCESS status;
@@ -309,7 +303,7 @@ enum code service_order_start(SC_HANDLE manager, const wchar_t *name,
 	return code;
 }
 
-/* Nobody has to tell it, or can. */
+/* It needs no stop order, or cannot take one. */
 static bool is_down(SC_HANDLE service)
 {
 	SERVICE_STATUS_PROCESS status;
@@ -318,8 +312,8 @@ static bool is_down(SC_HANDLE service)
 	        status.dwCurrentState == SERVICE_STOP_PENDING || scm_has_died(&status));
 }
 
-/* A service may take the order and still say that it runs, for as long as it likes. Another process
- * means that somebody has started it again. */
+/* A service may accept the order and keep reporting that it runs indefinitely. A different process
+ * means that it was started again. */
 static void wait_for_end(SC_HANDLE service, DWORD pid, struct service_progress *progress)
 {
 	SERVICE_STATUS_PROCESS status;
@@ -354,7 +348,7 @@ static enum code stop_one(SC_HANDLE manager, const wchar_t *name, struct service
 	return code;
 }
 
-/* --- what needs it */
+/* What needs it. */
 
 struct table {
 	ENUM_SERVICE_STATUS_PROCESSW *services; /* owned */

@@ -22,14 +22,12 @@ bool scm_name_of(const char *unit, wchar_t name[SCM_NAME_UNITS]);
 bool scm_unit_of(const wchar_t *name, char unit[SERVICE_ID_BYTES]);
 
 bool scm_query(SC_HANDLE service, SERVICE_STATUS_PROCESS *status);
-/* Its process has ended, whatever the manager says. */
+/* Its process has ended, whatever the manager reports. */
 bool scm_has_died(const SERVICE_STATUS_PROCESS *status);
 /* The process of the service. NULL: there is none, or others have it as well. */
 HANDLE scm_process(SC_HANDLE service, const SERVICE_STATUS_PROCESS *status, DWORD access);
 
-/* --- dependants:
- * What has to be stopped before a service can be, and in which order. Asks nobody.
- */
+/* What must be stopped before a service, and in which order. Pure. */
 
 enum { DEPENDANTS_ROWS = 1024 }; /* a host has some two hundred that run */
 
@@ -43,18 +41,14 @@ struct dependants_row {
 size_t dependants_of(const struct dependants_row *rows, size_t count, const wchar_t *name,
                      size_t order[]);
 
-/* --- service_links:
- * The dependencies of a service, in both directions. Private to the Windows platform.
- */
+/* The dependencies of a service, in both directions. */
 
 /* As service_links; a service that does not exist has none. */
 enum code service_links_ask(SC_HANDLE manager, const char *unit,
                             const struct service_link_sink *sink, struct service_traits *traits,
                             struct error *error);
 
-/* --- service_order:
- * Start and stop of a service with all that this takes.
- */
+/* Starting and stopping a service with its dependencies. */
 
 /* Of the services that an order waits for, one after the other. Begins as all zero. */
 struct service_progress {
@@ -72,7 +66,7 @@ void service_progress_follow(struct service_progress *progress,
 /* The manager starts what it needs. Returns when it has a process, which may still be starting. */
 enum code service_order_start(SC_HANDLE manager, const wchar_t *name,
                               struct service_progress *progress, struct error *error);
-/* What needs it is stopped before, those first that nobody needs. Waits for all. */
+/* Stops its dependants first, leaves before the rest. Waits for all. */
 enum code service_order_stop(SC_HANDLE manager, const wchar_t *name,
                              struct service_progress *progress, struct error *error);
 /* CODE_DENIED, with what would help. */

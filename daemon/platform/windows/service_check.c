@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the service control manager knows of programs.
+ * What the service control manager knows about the programs that roles start; remedies; and the
+ * registry.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,7 +24,7 @@ static const char *word_of(const struct command *command, unsigned number)
 	return word;
 }
 
-/* --- one service */
+/* One service. */
 
 static bool is_restarted(SC_HANDLE handle)
 {
@@ -99,7 +100,7 @@ static void look_at(const struct search *search, const wchar_t *name)
 		search->found(search->context, &service);
 }
 
-/* --- all of them */
+/* All of them. */
 
 static void look_at_all(const struct search *search)
 {
@@ -160,20 +161,18 @@ void services_named(const struct command *command, void (*found)(void *context, 
 		found(context, unit);
 }
 
-/* --- processes */
+/* Processes. */
 
-/* Other processes do not tell all users here what they were started with. */
+/* The command lines of other processes are not readable by all users here. */
 int64_t services_process(const struct command *command)
 {
 	(void)command;
 	return 0;
 }
 
-/*
- * What is done against what is wrong with a service: by administrators, and by `install`.
- */
+/* Remedies, for administrators and for `install`. */
 
-/* The name of the service stands between the two. Some faults do not exist here. In Windows
+/* The name of the service goes between the two. Some faults do not exist here. In Windows
  * PowerShell, `sc` without the suffix writes a file. */
 static const struct {
 	const char *before, *after;
@@ -217,9 +216,7 @@ enum code services_set_manual(const char *name, struct error *error)
 	               : system_failure(error, reason, "%s: cannot change its start type", name);
 }
 
-/*
- * As a program of 64 bits sees the registry: a view for older programs is another key there.
- */
+/* The registry in its 64-bit view; the view for older programs is another key there. */
 
 static const char HIVE[] = "HKLM\\";
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What the guard finds of a service. The manager is asked, too, for it may have started the service
- * anew; but only for a moment, by a thread that may wait for it longer than this process can.
+ * Finds and kills the processes of a service, for the guard. The manager is asked too, as it may
+ * have restarted the service; but only briefly, through a thread that can afford to wait longer.
  */
 #include "daemon/platform/windows/service_group.h"
 
@@ -19,7 +19,7 @@
 #include "daemon/platform/windows/scm.h"
 
 enum {
-	ANSWER_MS = 50, /* the manager answers within one, as a rule */
+	ANSWER_MS = 50, /* the manager usually answers within one */
 	FAMILY_MAX = 64,
 	/* For a process, and for what it takes to kill it. */
 	ACCESS = PROCESS_TERMINATE | PROCESS_QUERY_INFORMATION | PROCESS_SET_QUOTA |
@@ -35,7 +35,7 @@ static void job_name_of(const char *unit, char name[CHILD_GROUP_BYTES])
 			*at = '/';
 }
 
-/* --- taking in */
+/* Taking in. */
 
 struct family {
 	DWORD pids[FAMILY_MAX];
@@ -76,7 +76,7 @@ bool service_group_keep(const char *unit, HANDLE process)
 	return keepers_join(job, process);
 }
 
-/* A list of processes has parents before their children, as a rule. */
+/* A process list usually has parents before their children. */
 bool service_group_take(const char *unit, HANDLE process)
 {
 	char job[CHILD_GROUP_BYTES];
@@ -97,7 +97,7 @@ bool service_group_take(const char *unit, HANDLE process)
 	return has_all;
 }
 
-/* --- asking the manager */
+/* Asking the manager. */
 
 enum heard { HEARD_NOTHING, HEARD_RUNS, HEARD_EMPTY };
 
@@ -145,7 +145,7 @@ static DWORD WINAPI answer(void *context)
 	return 0;
 }
 
-/* HEARD_NOTHING: it was not told in time. */
+/* HEARD_NOTHING: no answer in time. */
 static enum heard ask(const char *unit, bool is_order)
 {
 	struct question *question = calloc(1, sizeof *question);
@@ -167,7 +167,7 @@ static enum heard ask(const char *unit, bool is_order)
 	return told;
 }
 
-/* --- the contract */
+/* The contract. */
 
 static bool has_empty_job(const char *unit, bool is_order)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The processes of a service: the one that its manager knows, and in a job what that starts.
+ * The processes of a service: the one that the manager knows, and its descendants in a job.
  */
 #pragma once
 
@@ -12,5 +12,5 @@
 bool service_group_take(const char *unit, HANDLE process);
 /* The same without the costly search for children; gives the job to each keeper that lacks it. */
 bool service_group_keep(const char *unit, HANDLE process);
-/* Whether nothing runs in that job; asks nobody. */
+/* Whether that job is empty; does not involve the manager. */
 bool service_group_is_empty(const char *unit);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One thread for the manager, as it wants it (StartServiceCtrlDispatcherW). It only sets an event.
+ * Runs this process as a service. The manager's thread (StartServiceCtrlDispatcherW) only sets an
+ * event.
  */
 #include "daemon/platform/windows/service_main.h"
 
@@ -162,7 +163,8 @@ void manager_close(struct manager *manager)
 {
 	if (manager == NULL)
 		return;
-	/* Nobody asked for this end. Without an error the manager would not start it again. */
+	/* This end was not requested. Without an error the manager would not restart the
+	 * service. */
 	if (manager->status.dwCurrentState != SERVICE_STOP_PENDING) {
 		manager->status.dwWin32ExitCode = ERROR_SERVICE_SPECIFIC_ERROR;
 		manager->status.dwServiceSpecificExitCode = EXIT_FAILURE;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The service control manager, where it started this process: what it asks, and what it is told.
+ * The dialogue with the service control manager that started this process.
  */
 #pragma once
 
@@ -18,5 +18,5 @@ bool manager_is_parent(void);
 struct manager *manager_open(HANDLE asked);
 void manager_tell(struct manager *manager, enum manager_word word); /* accepts NULL */
 struct span manager_interval(const struct manager *manager);        /* accepts NULL */
-/* Says that the service has ended; this process has to end soon. Accepts NULL. */
+/* Reports that the service has ended; this process must exit soon. Accepts NULL. */
 void manager_close(struct manager *manager);

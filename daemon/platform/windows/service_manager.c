@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Orders to the service control manager. It tells of changes, but not always of the death of a
- * process at once: that is waited for as well.
+ * Starts, stops and watches a service. The manager reports changes, but not always the death of a
+ * process at once, so that is waited for as well.
  */
 #include "daemon/platform/service_manager.h"
 
@@ -14,7 +14,7 @@
 #include "daemon/platform/windows/service_group.h"
 #include "daemon/platform/windows/system.h"
 
-/* What the manager does not tell is seen this soon. */
+/* Changes that the manager does not report are seen this soon. */
 static const struct span LOOK_AGAIN = {500 * 1000000LL};
 static const struct span LOOK_AT_START = {5 * 1000000LL};
 /* Between attempts to put a service into its job; doubles, for some failures last. */
@@ -37,7 +37,7 @@ struct service_manager {
 	bool is_told; /* a notice is on its way */
 };
 
-/* --- connecting */
+/* Connecting. */
 
 /* By the name that people see in the list of services. */
 static void find_by_title(struct service_manager *manager)
@@ -93,7 +93,7 @@ void service_manager_close(struct service_manager *manager)
 		free(manager);
 }
 
-/* --- looking */
+/* Looking. */
 
 static const struct {
 	DWORD state;
@@ -172,7 +172,7 @@ static void follow_orders(struct service_manager *manager, const struct service_
 		manager->was_ordered = true;
 }
 
-/* The Service Control Manager does not tell. */
+/* The service control manager does not report it. */
 void service_find_requester(const char *name, char *user, size_t size)
 {
 	(void)name, (void)size;
@@ -222,7 +222,7 @@ static VOID CALLBACK on_notice(void *notice)
 	manager->is_told = false;
 }
 
-/* Told once, to this thread while it waits so that it can be interrupted. */
+/* The notice comes once, to this thread during an alertable wait. */
 static void ask_for_notice(struct service_manager *manager)
 {
 	const DWORD changes = SERVICE_NOTIFY_STOPPED | SERVICE_NOTIFY_START_PENDING |
@@ -249,7 +249,7 @@ void service_wait(struct service_manager *manager, struct span limit)
 		(void)SleepEx(ms, TRUE);
 }
 
-/* --- ordering */
+/* Ordering. */
 
 /* A start can take minutes. The first look puts the process into the job, so that it ends with
  * guard and worker during that time, too. */
@@ -300,7 +300,7 @@ enum code service_may_order(struct service_manager *manager, struct error *error
 	return CODE_OK;
 }
 
-/* --- other services */
+/* Other services. */
 
 enum code service_links(struct service_manager *manager, const char *name,
                         const struct service_link_sink *sink, struct service_traits *traits,

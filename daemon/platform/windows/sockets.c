@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The named pipes. The access control list of that for commands admits only users who may give
- * them, so each of its clients may. Clients on other hosts are rejected.
+ * UDP sockets, and the named pipes that serve as control sockets.
+ *
+ * The access control list of the command pipe admits only users who may give commands, so each of
+ * its clients may. Clients on other hosts are rejected.
  */
 #include "daemon/platform/windows/sockets.h"
 
@@ -19,10 +21,6 @@
 #include "daemon/platform/sockets.h"
 #include "daemon/platform/windows/system.h"
 #include "daemon/platform/windows/users.h"
-
-/*
- * Addresses of the configuration as Windows has them, and back.
- */
 
 ADDRESS_FAMILY sockaddr_family(uint8_t family)
 {
@@ -58,16 +56,13 @@ bool sockaddr_read(const SOCKADDR_INET *from, struct address *address)
 	return true;
 }
 
-/*
- * Datagram sockets. Windows filters nothing for a program and spreads nothing over several sockets,
- * so all datagrams are read and judged here.
- */
+/* Windows neither filters datagrams for a program nor spreads them over sockets, so all are read
+ * and checked by the daemon. */
 
 enum {
 	/* A burst of junk must not push out heartbeats: room for some thousand datagrams. */
 	RECEIVE_BYTES = 4 << 20,
-	/* After a start of the host its addresses serve only when nobody else was found to have
-	 * them. */
+	/* After boot, addresses are usable only once duplicate address detection is over. */
 	WAIT_MS = 10000,
 	PAUSE_MS = 100,
 };
@@ -379,8 +374,8 @@ static bool pipe_name(const char *path, char name[PIPE_NAME_CHARACTERS],
 	return text_to_wide(name, wide, PIPE_NAME_CHARACTERS);
 }
 
-/* libuv makes a pipe to which everybody may connect to read. All its instances get the rights of
- * the first; nothing is sent to anybody who has not written. */
+/* libuv makes a pipe that any user may open for reading. All instances get the rights of the first;
+ * nothing is sent to a client that has not written. */
 static DWORD set_rights(const struct access *access, const uv_pipe_t *pipe)
 {
 	uv_os_fd_t handle;
@@ -395,9 +390,10 @@ static DWORD set_rights(const struct access *access, const uv_pipe_t *pipe)
 }
 
 /*
- * The rights go with the last instance, and libuv closes one whose client has left before it was
- * served: that could be all. So there is another one, to which nobody can connect, because its
- * client was sent away. For that somebody has to be connected: as many try as there are instances.
+ * The rights vanish with the last instance, and libuv closes one whose client left before it was
+ * served, which could be all of them. So one more instance is kept, to which no client can connect
+ * because its own was disconnected. That needs a connected client, so as many try as there are
+ * instances.
  */
 static DWORD set_anchor(struct access *access, const wchar_t *name)
 {
@@ -474,7 +470,7 @@ void platform_access_user(const uv_pipe_t *connection, char *user, size_t size)
 		user[0] = '\0';
 }
 
-/* --- the other side */
+/* The other side. */
 
 /* The maker of the pipe learns who connects, but may not act in that name. */
 static int open_pipe(const wchar_t *name, int *fd)

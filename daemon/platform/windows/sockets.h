@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Addresses of the configuration as Windows has them, and back. Its number for IPv6 is another one.
+ * Converts between configured addresses and those of Windows, whose number for IPv6 differs.
  */
 #pragma once
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Quoting as the C library of Microsoft undoes it ("Parsing C command-line arguments").
+ * Command lines, environments and CreateProcessW. Words are quoted for Microsoft's C library
+ * ("Parsing C command-line arguments").
  */
 #include "daemon/platform/windows/spawn.h"
 
@@ -79,7 +80,7 @@ bool arguments_own_program(wchar_t program[TEXT_PATH_UNITS])
 	return QueryFullProcessImageNameW(GetCurrentProcess(), 0, program, &size);
 }
 
-/* --- scripts */
+/* Scripts. */
 
 static bool has_ending(const char *path, const char *ending)
 {
@@ -180,7 +181,7 @@ enum code arguments_of(const struct command *command, struct arguments *argument
 	return error_set(error, CODE_INVALID, "%s: not UTF-8, or too long", words[0]);
 }
 
-/* --- the environment */
+/* The environment. */
 
 static size_t name_length(const wchar_t *word)
 {
@@ -225,8 +226,8 @@ static void insert(wchar_t *block, const wchar_t *word)
 	memcpy(at, word, length * sizeof *at);
 }
 
-/* That of this process, less what only its guard and itself understand. To have Windows read that
- * of the user anew takes some ten milliseconds. */
+/* Our environment without the variables that only guard and worker understand. Having Windows build
+ * the user's afresh takes about ten milliseconds. */
 static wchar_t *copy_own(size_t more)
 {
 	wchar_t *own = GetEnvironmentStringsW();
@@ -249,7 +250,7 @@ static bool put_words(wchar_t *block, const char *const *words, wchar_t *room, s
 	for (size_t i = 0; words[i] != NULL; i++) {
 		if (!text_to_wide(words[i], room, size))
 			return false;
-		/* Windows knows no empty variables. */
+		/* Windows has no empty variables. */
 		if (room[wcslen(room) - 1] == L'=')
 			continue;
 		remove_name(block, room);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The words of a command and its environment as Windows hands them to a program: each as one text.
- * The program takes the first apart again, as a rule like CommandLineToArgvW.
+ * Creating processes. Windows passes the command line and the environment as one string each, and
+ * the program splits the former, usually like CommandLineToArgvW.
  */
 #pragma once
 
@@ -30,28 +30,26 @@ struct arguments {
 enum code arguments_of(const struct command *command, struct arguments *arguments,
                        struct error *error);
 
-/* `words` as a line, NULL behind the last. False: too long, or no UTF-8. */
+/* Joins the NULL-terminated `words` into a line. False: too long, or not UTF-8. */
 bool arguments_join(const char *const *words, wchar_t line[ARGUMENTS_UNITS]);
 
-/* The file that this process runs, also after it was renamed for a new one to take its place. */
+/* The file that this process runs, even after it was renamed for an upgrade. */
 bool arguments_own_program(wchar_t program[TEXT_PATH_UNITS]);
 
-/* What this process has, and over that `words`: "NAME=value" each, NULL behind the last; and `more`
- * likewise, "" for nothing. The caller frees it. NULL: out of memory, or a word is no UTF-8. */
+/* Our environment, overridden by `words` ("NAME=value", NULL-terminated) and by `more` (likewise,
+ * "": nothing). The caller frees it. NULL: out of memory, or a word is not UTF-8. */
 wchar_t *arguments_environment(const char *const *words, const wchar_t *more);
 
 /* Whether arguments_of gives a file with this name to cmd.exe or to PowerShell. */
 bool arguments_is_script(const char *path);
 
-/* --- launch:
- * How a process is made that has of this one what it is given, and nothing else.
- */
+/* Creating a process that inherits only what it is given. */
 
 enum { LAUNCH_MORE = 8 };
 
 struct launch {
 	const wchar_t *program;     /* the file that runs */
-	wchar_t *line;              /* its words: spawn.h; the system writes to it */
+	wchar_t *line;              /* from arguments_of; the system writes to it */
 	const wchar_t *environment; /* NULL: that of this process */
 	const wchar_t *directory;   /* NULL: likewise */
 	DWORD flags;                /* of CreateProcessW */
@@ -68,12 +66,10 @@ struct launch {
 bool launch_pass_on(struct launch *launch);
 void launch_end(struct launch *launch);
 
-/* The caller closes both handles of `made`. False: GetLastError tells why. */
+/* The caller closes both handles of `made`. False: see GetLastError. */
 bool launch_process(const struct launch *launch, PROCESS_INFORMATION *made);
 
-/* --- guard_names:
- * The variables by which a worker knows its guard, and which no other child gets.
- */
+/* The variables by which a worker finds its guard. No other child gets them. */
 
 /* The numbers of what the worker inherits. */
 static const wchar_t GUARD_CHANNEL_NAME[] = L"FAILOVERD_GUARD";

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Failures of Windows, and functions that only some versions have.
+ * Helpers for the Windows API: text conversion, error messages, optional functions and privileges.
  */
 #include "daemon/platform/windows/system.h"
 
@@ -11,10 +11,6 @@
 #include <winsock2.h>
 #include <stddef.h>
 #include <stdint.h>
-
-/*
- * Conversions by the system itself.
- */
 
 bool text_to_wide(const char *text, wchar_t *out, size_t size)
 {
@@ -33,7 +29,7 @@ bool text_from_wide(const wchar_t *text, char *out, size_t size)
 	return made > 0;
 }
 
-/* In English, as everything that this program says; a host may not have it. */
+/* In English, like all our messages; a host may lack that language. */
 static bool write_message(unsigned long number, DWORD language, char *out, size_t size)
 {
 	wchar_t wide[TEXT_REASON_BYTES];
@@ -107,9 +103,7 @@ system_any system_function(const char *library, const char *name)
 	return module == NULL ? NULL : (system_any)GetProcAddress(module, name);
 }
 
-/*
- * Privileges of processes, by their tokens: switched on, or looked for.
- */
+/* Privileges, through process tokens. */
 
 bool privilege_take(const char *name)
 {
@@ -118,7 +112,7 @@ bool privilege_take(const char *name)
 	if (!OpenProcessToken(GetCurrentProcess(), TOKEN_ADJUST_PRIVILEGES | TOKEN_QUERY, &token))
 		return false;
 	wanted.Privileges[0].Attributes = SE_PRIVILEGE_ENABLED;
-	/* The call succeeds also when it switched on nothing; only the last error tells. */
+	/* The call succeeds even if it enabled nothing; only the last error shows that. */
 	const bool is_on = LookupPrivilegeValueA(NULL, name, &wanted.Privileges[0].Luid) != 0 &&
 	                   AdjustTokenPrivileges(token, FALSE, &wanted, 0, NULL, NULL) != 0 &&
 	                   GetLastError() == ERROR_SUCCESS;

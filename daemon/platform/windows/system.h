@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * What calls of Windows have in common: failures, and functions that only some versions have.
+ * Helpers for the Windows API: text conversion, error messages, optional functions and privileges.
  */
 #pragma once
 
@@ -11,9 +11,7 @@
 
 #include "proto/base/error.h"
 
-/* --- text:
- * Text on its way to and from the system: ours is UTF-8, that of Windows UTF-16.
- */
+/* Our text is UTF-8, that of Windows UTF-16. */
 
 enum {
 	/* Of what is at most FILE_PATH_BYTES or CONFIG_PATH_BYTES of UTF-8. */
@@ -46,10 +44,7 @@ typedef void (*system_any)(void);
 /* A function of one of the system's own libraries; NULL: this Windows does not have it. */
 system_any system_function(const char *library, const char *name);
 
-/* --- privilege:
- * Privileges of this process: an account has them, but most are switched off until they are asked
- * for.
- */
+/* An account has privileges, but most are disabled until requested. */
 
 /* Switches it on, as SE_SHUTDOWN_NAME. False: this process does not have it. */
 bool privilege_take(const char *name);

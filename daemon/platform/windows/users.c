@@ -266,11 +266,9 @@ enum code platform_lesser_writer(const char *directory, struct user *user, struc
 	return CODE_OK;
 }
 
-/*
- * An administrator makes the key, and the service reads it as another user. So the list never names
- * the administrator's own account: the service could not tell that from any other user's, and
- * programs of that account would read the key without being elevated.
- */
+/* An administrator makes the key, and the service reads it as another user. So the list never names
+ * the administrator's own account: the service could not distinguish that from any other user's,
+ * and programs of that account would read the key without being elevated. */
 
 enum { LIST_BYTES = 640, OTHERS_READ = 0004 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Accounts of Windows as the contract has them: what identifies one is its security identifier.
+ * Windows accounts, identified by their SID, and the access control lists of our files.
  */
 #pragma once
 
@@ -23,8 +23,8 @@ extern const char ACCOUNT_DAEMON[];
  * them can read and change the files of the daemon anyway. */
 bool account_is_trusted(void *sid);
 
-/* CODE_DENIED: the file or directory belongs to somebody else, who can give themselves any right
- * to it. CODE_NOT_FOUND. */
+/* CODE_DENIED: the file or directory belongs to another user, who can grant themselves any right.
+ * CODE_NOT_FOUND. */
 enum code account_check_owner(const char *path, struct error *error);
 
 /* Whether a trusted account, or that of the service, has made the pipe, job or event of this
@@ -40,16 +40,12 @@ struct account_name {
 };
 struct account_name account_name_of(void *sid);
 
-/* Whose rights a process has, as a SID in text. False: the system does not tell. */
+/* The SID of a process's user, as text. False: unavailable. */
 bool account_of_process(uint32_t pid, char *sid, size_t size);
 
-/* Whom an entry of an access control list (a pointer to its ACE_HEADER) gives one of these rights;
- * NULL: nobody. The SID stands in the entry. */
+/* The SID to which an entry of an access control list (a pointer to its ACE_HEADER) grants one of
+ * these rights; NULL: none. It points into the entry. */
 void *account_allowed(const void *entry, uint32_t rights);
-
-/* --- rights:
- * Owner and access control list of the files and directories that this program makes.
- */
 
 /* For what is to be made at `path`, with `mode` as in files.h. *rights is for LocalFree; NULL: it
  * takes those of its directory. False: they cannot be determined. */

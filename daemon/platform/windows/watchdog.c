@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Windows gives programs no watchdog device.
+ * Resetting the host. Windows gives programs no watchdog device, so only the reboot is implemented.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -60,9 +60,7 @@ void platform_watchdog_abandon(struct watchdog_device *device)
 	assert(!device->is_open);
 }
 
-/*
- * The end of this host. What may hang runs in a thread of its own, which is left behind.
- */
+/* Rebooting. What may hang runs in a thread of its own, which is abandoned. */
 
 enum { NS_PER_MS = 1000000, WORDS_BYTES = 512 };
 
