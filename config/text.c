@@ -5,6 +5,8 @@
 #include "config/text.h"
 
 #include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 
 void text_clear(struct text *text)
@@ -36,4 +38,20 @@ void text_add_item(struct text *text, size_t start, const char *item)
 	if (text->length > start)
 		text_add(text, ", ");
 	text_add(text, item);
+}
+
+void text_append(char *out, size_t size, const char *format, ...)
+{
+	const size_t used = strlen(out);
+	va_list arguments;
+
+	assert(used < size);
+	va_start(arguments, format);
+	(void)vsnprintf(out + used, size - used, format, arguments);
+	va_end(arguments);
+}
+
+void text_append_item(char *out, size_t size, const char *separator, const char *item)
+{
+	text_append(out, size, "%s%s", out[0] != '\0' ? separator : "", item);
 }

@@ -99,6 +99,7 @@ optional_sources = files(
   'observe/match/digest.c',
   'observe/match/scanner.c',
   'observe/notify/spool.c',
+  'run/foreground.c',
   'witness/cell.c',
   'witness/cell_store.c',
   'witness/clusters/agenda.c',

@@ -276,21 +276,17 @@ static void on_ended(void *context, const struct match_content *content)
 /* Runs the command of the match as the daemon does. False: that cannot be done from here. */
 static bool run_once(const struct config_match *match, struct match_content *content)
 {
-	struct match_run run = {0};
+	uv_loop_t loop;
+	struct match_run run = {.loop = &loop, .context = content, .ended = on_ended};
 	struct user user;
 	struct error error;
-	uv_loop_t loop;
 	const bool is_other = platform_check_right(0, RIGHT_USERS, NULL) == CODE_OK &&
 	                      platform_user(match->user, &user, NULL) == CODE_OK;
 
 	if (uv_loop_init(&loop) != 0)
 		return false;
 	const bool has_begun =
-	    match_run_open(&run, &loop, content, on_ended, &error) == CODE_OK &&
 	    match_run_start(&run, match, is_other ? &user : NULL, &error) == CODE_OK;
-	while (run.program != NULL)
-		(void)uv_run(&loop, UV_RUN_ONCE);
-	match_run_close(&run);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
 	(void)uv_loop_close(&loop);
 	return has_begun;

@@ -289,7 +289,6 @@ struct agent {
 	enum stage stage;
 	struct timer *timeout;   /* owned, like the next */
 	struct program *program; /* NULL: none runs */
-	bool is_late;            /* the time-out rang while it ran */
 	bool is_on;              /* its status said so */
 	bool is_missing;
 	bool is_over; /* the result was reported */
@@ -452,7 +451,7 @@ static enum code run(struct agent *agent, enum stage stage, struct error *error)
 		    agent_stdin_text(agent->input, stage_words[stage], &options.input_length);
 	}
 	const enum code code =
-	    program_start(&agent->program, agent->loop, &options, &events, error);
+	    program_start(&agent->program, agent->loop, &options, PROGRAM_NO_LIMIT, &events, error);
 	if (code != CODE_OK || stage != STAGE_ON)
 		return code;
 	return run_file_replace(agent->order.run_dir, ON_RECORD,
@@ -466,7 +465,7 @@ static const char *describe_end(const struct agent *agent, const struct program_
 {
 	char limit[SPAN_TEXT_BYTES];
 	span_text(agent->fence.timeout, limit);
-	if (agent->is_late)
+	if (end->is_late)
 		snprintf(text, AGENT_TEXT_BYTES, "%s: timed out after %s, %s",
 		         stage_words[agent->stage], limit,
 		         end->is_stuck ? "and cannot be killed" : "killed");
@@ -632,7 +631,7 @@ static void on_timeout(void *context)
 		finish(agent, false, text);
 		return;
 	}
-	agent->is_late = program_kill(agent->program);
+	program_kill(agent->program);
 }
 
 static void prepare_done(uv_work_t *work, int status)

@@ -102,11 +102,6 @@ static void on_output(void *context, const char *bytes, size_t length)
 	}
 }
 
-static void on_cut(void *context)
-{
-	(void)context; /* there are more rows than anybody reads */
-}
-
 static bool shows(const struct self_check *check, bool is_lack)
 {
 	for (unsigned i = 0; i < check->told.count; i++)
@@ -183,11 +178,12 @@ static enum code start(struct self_check *check, struct error *error)
 	    .keeps_rights = true,
 	};
 	const struct program_events events = {
-	    .context = check, .output = on_output, .cut = on_cut, .ended = on_ended};
+	    .context = check, .output = on_output, .ended = on_ended};
 
 	check->next.count = 0;
 	check->length = 0;
-	return program_start(&check->program, check->settings.loop, &options, &events, error);
+	return program_start(&check->program, check->settings.loop, &options,
+	                     span_ms(TIME_LIMIT_MS), &events, error);
 }
 
 static void run(struct self_check *check, bool is_asked)
@@ -198,7 +194,7 @@ static void run(struct self_check *check, bool is_asked)
 	check->is_asked = is_asked;
 	check->is_outdated = false;
 	if (start(check, &error) == CODE_OK) {
-		timer_set(check->timer, span_ms(TIME_LIMIT_MS));
+		timer_stop(check->timer);
 	} else {
 		log_write(check->settings.log, LEVEL_DEBUG, "check: %s", error.text);
 		check->tried_at = platform_now();
@@ -211,9 +207,7 @@ static void on_timer(void *context)
 	struct self_check *check = context;
 	const struct span pause = instant_since(check->calm_at, platform_now());
 
-	if (check->program != NULL)
-		(void)program_kill(check->program);
-	else if (pause.ns > 0)
+	if (pause.ns > 0)
 		timer_set(check->timer, pause);
 	else
 		run(check, false);

@@ -14,6 +14,7 @@
 
 enum {
 	LINES_LENGTH_MAX = 512, /* longer lines end in "..." */
+	OUTPUT_LINE_BYTES = LINES_LENGTH_MAX + 4,
 	/* A child that talks without end fills neither the log nor the loop's time. */
 	LINES_PER_SECOND = 50,
 	/* Of what is beyond that, the last lines are shown all the same, when the second or the
@@ -22,16 +23,16 @@ enum {
 };
 
 struct output_lines {
-	char text[LINES_LENGTH_MAX + 4]; /* the line so far, room for "..." and the zero */
+	char text[OUTPUT_LINE_BYTES]; /* the line so far */
 	size_t length;
 	struct instant second; /* when the running second began */
 	uint32_t shown;        /* in this second */
 	uint64_t left_out;     /* since a line was last shown */
 	uint64_t held_back;    /* since then, in all; the last of them are in `tail` */
 	/* The line held back as n-th in place n % LINES_TAIL. */
-	char tail[LINES_TAIL][LINES_LENGTH_MAX + 4];
-	char last[LINES_LENGTH_MAX + 4]; /* the last that may say why; "": there was none */
-	bool has_reason;                 /* `last` does say why */
+	char tail[LINES_TAIL][OUTPUT_LINE_BYTES];
+	char last[OUTPUT_LINE_BYTES]; /* the last that may say why; "": there was none */
+	bool has_reason;              /* `last` does say why */
 	void (*show)(void *context, const char *line, uint64_t left_out);
 	/* True: the line is for the daemon, not the log. May be NULL. */
 	bool (*take)(void *context, const char *line);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * When the child ends, or is to end, everything it started is killed and looked for until nothing
- * is left.
+ * Runs a program. Once the child has ended or is late, everything it started is killed repeatedly
+ * until nothing is left; only then is its end reported.
  */
 #include "daemon/run/program.h"
 
@@ -10,21 +10,24 @@
 #include <string.h>
 
 #include "config/print.h"
+#include "config/text.h"
 #include "daemon/base/timer.h"
 
-/* Of killing until nothing is left: then it hangs in the kernel, and waiting is vain. */
-enum { LOOKS_MAX = 500 };
+/* What survives this many kills hangs in the kernel, and waiting longer is useless. */
+enum { KILLS_MAX = 500 };
 
-static const struct span LOOK_AGAIN = {2 * 1000000};
+static const struct span KILL_INTERVAL = {2 * 1000000};
 
 struct program {
 	struct program_events events;
-	struct child *child; /* owned, as is the next */
-	struct timer *look;
-	bool has_ended; /* the child, as it says in `end` */
-	struct program_end end;
-	unsigned looks;
+	struct child *child; /* owned, as is the timer */
+	struct timer *timer; /* first the limit, then the next kill */
+	bool is_killing;
+	bool has_ended; /* the child itself */
+	unsigned kills;
 	size_t output_bytes;
+	struct output_lines lines;
+	struct program_end end;
 };
 
 static void on_began(void *context, const char *problem)
@@ -34,22 +37,38 @@ static void on_began(void *context, const char *problem)
 		snprintf(program->end.problem, sizeof program->end.problem, "%s", problem);
 }
 
+static void on_line(void *context, const char *line, uint64_t left_out)
+{
+	struct program *program = context;
+	(void)left_out;
+	if (line[strspn(line, " \t")] != '\0')
+		snprintf(program->end.last_line, sizeof program->end.last_line, "%s", line);
+	if (program->events.line != NULL)
+		program->events.line(program->events.context, line);
+}
+
 static void on_output(void *context, const char *bytes, size_t length)
 {
 	struct program *program = context;
-	size_t room = PROGRAM_OUTPUT_BYTES - program->output_bytes;
+	const size_t room = PROGRAM_OUTPUT_BYTES - program->output_bytes;
+	const size_t taken = length < room ? length : room;
 	if (room == 0)
 		return;
-	program->events.output(program->events.context, bytes, length < room ? length : room);
-	program->output_bytes += length < room ? length : room;
-	if (length >= room && program->events.cut != NULL)
+	if (program->events.output != NULL)
+		program->events.output(program->events.context, bytes, taken);
+	else
+		output_lines_feed(&program->lines, bytes, taken, platform_now());
+	program->output_bytes += taken;
+	program->end.is_cut = taken == room;
+	if (program->end.is_cut && program->events.cut != NULL)
 		program->events.cut(program->events.context);
 }
 
-static void clear(struct program *program)
+static void begin_killing(struct program *program)
 {
-	program->looks = 0;
-	timer_set(program->look, (struct span){0});
+	program->is_killing = true;
+	program->kills = 0;
+	timer_set(program->timer, (struct span){0});
 }
 
 static void on_ended(void *context, struct child_end end)
@@ -57,20 +76,62 @@ static void on_ended(void *context, struct child_end end)
 	struct program *program = context;
 	program->has_ended = true;
 	program->end.child = end;
-	clear(program);
+	begin_killing(program);
 }
 
-static void on_look(void *context)
+void program_kill(struct program *program)
+{
+	if (program->has_ended)
+		return;
+	program->end.is_late = true;
+	begin_killing(program);
+}
+
+static void on_timer(void *context)
 {
 	struct program *program = context;
-	bool is_gone = platform_child_kill(program->child) && program->has_ended;
-	if (!is_gone && ++program->looks < LOOKS_MAX) {
-		timer_set(program->look, LOOK_AGAIN);
+	if (!program->is_killing) {
+		program_kill(program);
 		return;
 	}
-	program->end.is_stuck = !is_gone;
-	const struct program_end end = program->end;
+	const bool is_gone = platform_child_kill(program->child) && program->has_ended;
+	if (!is_gone && ++program->kills < KILLS_MAX) {
+		timer_set(program->timer, KILL_INTERVAL);
+		return;
+	}
+	output_lines_end(&program->lines, platform_now());
+	struct program_end end = program->end; /* the callback may free the program */
+	end.is_stuck = !is_gone;
+	memcpy(end.reason, program->lines.last, sizeof end.reason);
 	program->events.ended(program->events.context, &end);
+}
+
+enum code program_start(struct program **program, uv_loop_t *loop,
+                        const struct child_options *options, struct span limit,
+                        const struct program_events *events, struct error *error)
+{
+	struct program *made = calloc(1, sizeof *made);
+	if (made == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	made->events = *events;
+	made->end.limit = limit;
+	made->timer = timer_open(loop, on_timer, made);
+	output_lines_init(&made->lines, on_line, made);
+	const struct child_events child_events = {
+	    .context = made, .began = on_began, .output = on_output, .ended = on_ended};
+	const enum code code =
+	    made->timer == NULL
+		? error_set(error, CODE_SYSTEM, "out of memory")
+		: platform_child_start(&made->child, loop, options, &child_events, error);
+	if (code != CODE_OK) {
+		program_close(made);
+		return code;
+	}
+	platform_child_go(made->child);
+	if (limit.ns != PROGRAM_NO_LIMIT.ns)
+		timer_set(made->timer, limit);
+	*program = made;
+	return CODE_OK;
 }
 
 const struct child_id *program_id(const struct program *program)
@@ -78,42 +139,11 @@ const struct child_id *program_id(const struct program *program)
 	return platform_child_id(program->child);
 }
 
-bool program_kill(struct program *program)
-{
-	if (program->has_ended)
-		return false;
-	clear(program);
-	return true;
-}
-
-enum code program_start(struct program **program, uv_loop_t *loop,
-                        const struct child_options *options, const struct program_events *events,
-                        struct error *error)
-{
-	struct program *made = calloc(1, sizeof *made);
-	if (made == NULL)
-		return error_set(error, CODE_SYSTEM, "out of memory");
-	made->events = *events;
-	made->look = timer_open(loop, on_look, made);
-	const struct child_events child_events = {
-	    .context = made, .began = on_began, .output = on_output, .ended = on_ended};
-	enum code code = made->look != NULL ? platform_child_start(&made->child, loop, options,
-	                                                           &child_events, error)
-	                                    : error_set(error, CODE_SYSTEM, "out of memory");
-	if (code != CODE_OK) {
-		program_close(made);
-		return code;
-	}
-	platform_child_go(made->child);
-	*program = made;
-	return CODE_OK;
-}
-
 void program_close(struct program *program)
 {
 	if (program == NULL)
 		return;
-	timer_close(program->look);
+	timer_close(program->timer);
 	if (program->child != NULL) {
 		platform_child_kill(program->child);
 		platform_child_close(program->child);
@@ -121,13 +151,34 @@ void program_close(struct program *program)
 	free(program);
 }
 
-/* --- in a loop of its own */
+int program_status(const struct program_end *end)
+{
+	return end->problem[0] == '\0' && end->child.exited ? end->child.status : -1;
+}
+
+void program_describe(const struct program_end *end, char *text, size_t size)
+{
+	const char *detail = end->problem[0] != '\0' ? end->problem : end->last_line;
+	char limit[SPAN_TEXT_BYTES];
+	span_text(end->limit, limit);
+	text[0] = '\0';
+	if (end->problem[0] != '\0')
+		text_append(text, size, "could not be run");
+	else if (end->is_late)
+		text_append(text, size, "was killed after %s", limit);
+	else if (end->child.exited)
+		text_append(text, size, "exited with status %d", end->child.status);
+	else
+		text_append(text, size, "was killed by %s", end->child.cause);
+	if (detail[0] != '\0')
+		text_append(text, size, ": %s", detail);
+}
+
+/* The blocking form. */
 
 struct run {
 	struct program *program;
-	struct timer *limit;
 	struct program_result *result;
-	bool is_late;
 };
 
 static void keep_output(void *context, const char *bytes, size_t length)
@@ -144,13 +195,6 @@ static void keep_end(void *context, const struct program_end *end)
 	struct run *run = context;
 	run->result->end = *end;
 	program_close(run->program);
-	timer_close(run->limit);
-}
-
-static void on_late(void *context)
-{
-	struct run *run = context;
-	run->is_late = program_kill(run->program);
 }
 
 enum code program_run(const struct child_options *options, struct span limit,
@@ -163,16 +207,11 @@ enum code program_run(const struct child_options *options, struct span limit,
 	uv_loop_t loop;
 	if (uv_loop_init(&loop) != 0)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	run.limit = timer_open(&loop, on_late, &run);
-	const enum code code = run.limit == NULL
-	                           ? error_set(error, CODE_SYSTEM, "out of memory")
-	                           : program_start(&run.program, &loop, options, &events, error);
-	if (code == CODE_OK)
-		timer_set(run.limit, limit);
-	else
-		timer_close(run.limit);
+	const enum code code = program_start(&run.program, &loop, options, limit, &events, error);
 	(void)uv_run(&loop, UV_RUN_DEFAULT);
 	(void)uv_loop_close(&loop);
+	if (code != CODE_OK || !result->end.is_late)
+		return code;
 	span_text(limit, time);
-	return run.is_late ? error_set(error, CODE_TIMEOUT, "took longer than %s", time) : code;
+	return error_set(error, CODE_TIMEOUT, "took longer than %s", time);
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * One program from its start until nothing is left of it and of what it started. Its output is
- * bounded. Knows neither what it is run for nor how long it may take.
+ * Runs a program with a time limit and bounded output, and kills whatever it leaves behind. The
+ * program has its own session and environment, and does not outlive its object. The commands of
+ * resources must outlive the worker, so they use resource/task.h instead.
  */
 #pragma once
 
@@ -10,51 +11,68 @@
 #include <uv.h>
 
 #include "daemon/platform/child.h"
+#include "daemon/run/output_lines.h"
+#include "proto/base/clock.h"
 #include "proto/base/error.h"
 
 enum {
-	/* What it prints beyond this is not even looked at. */
-	PROGRAM_OUTPUT_BYTES = 64 * 1024,
+	PROGRAM_OUTPUT_BYTES = 64 * 1024, /* further output is discarded */
 	PROGRAM_TEXT_BYTES = ERROR_TEXT_BYTES,
 };
 
+#define PROGRAM_NO_LIMIT ((struct span){INT64_MAX})
+
 struct program_end {
-	char problem[PROGRAM_TEXT_BYTES]; /* why it could not begin; "": it did */
+	char problem[PROGRAM_TEXT_BYTES]; /* why it could not start; "": it started */
 	struct child_end child;
+	struct span limit;
+	bool is_late;  /* it was still running at its limit, or at program_kill */
 	bool is_stuck; /* something of it was killed and does not go away */
+	bool is_cut;   /* it wrote PROGRAM_OUTPUT_BYTES or more */
+	/* The last line that is not blank, and the line that output_lines takes for the reason of a
+	 * failure. Both are "" if events.output took the output. */
+	char last_line[OUTPUT_LINE_BYTES], reason[OUTPUT_LINE_BYTES];
 };
 
-/* Called from the loop, never from inside a program_ function. */
+/* Called from the loop, never from inside a program_ function. Only `ended` is required, and only
+ * it may close the program. */
 struct program_events {
 	void *context; /* borrowed until program_close */
+	/* Takes the raw output, which is then not split into lines. */
 	void (*output)(void *context, const char *bytes, size_t length);
-	/* Once, after the last output: there was more than PROGRAM_OUTPUT_BYTES. May be NULL. */
+	/* Each line, as output_lines passes it on. */
+	void (*line)(void *context, const char *line);
+	/* Once, when the output reaches PROGRAM_OUTPUT_BYTES. */
 	void (*cut)(void *context);
-	/* Once, and last. May close the program, and start another one. */
+	/* Once, and last. `end` stays valid if the program is closed. */
 	void (*ended)(void *context, const struct program_end *end);
 };
 
 struct program;
 
-/* Begins at once. The options are not needed afterwards. */
+/* Starts it now and kills it after `limit`. The options are not needed afterwards. */
 enum code program_start(struct program **program, uv_loop_t *loop,
-                        const struct child_options *options, const struct program_events *events,
-                        struct error *error);
+                        const struct child_options *options, struct span limit,
+                        const struct program_events *events, struct error *error);
 /* Borrowed until program_close. */
 const struct child_id *program_id(const struct program *program);
-/* Answered by `ended`. False: the program has ended by itself, and that is about to be told. */
-bool program_kill(struct program *program);
-/* No more events; what runs is killed, as far as it can be found now. Accepts NULL. */
+/* Acts as if the limit were reached now, unless the program has ended. `ended` follows. */
+void program_kill(struct program *program);
+/* Stops all events, and kills what can be found of the program now. Accepts NULL. */
 void program_close(struct program *program);
 
+/* The exit status; -1 if it never started or did not exit by itself. */
+int program_status(const struct program_end *end);
+/* How it ended, to follow "the command ": "exited with status 3: LAST LINE". Truncates. */
+void program_describe(const struct program_end *end, char *text, size_t size);
+
 struct program_result {
-	char *text; /* the caller's, for `size` bytes of its output; more is left out */
+	char *text; /* the caller's, for the first `size` bytes of output; not terminated */
 	size_t size, length;
 	struct program_end end;
 };
 
-/* Runs it to its end in a loop of its own, so not for the daemon: blocks for at most `limit`.
- * CODE_OK: result->end says how it ended, or why it could not begin. CODE_TIMEOUT: it was killed.
- * Any other: no process could be made. */
+/* Runs it to its end in a loop of its own. Blocks for at most `limit`, so the daemon must not call
+ * it. CODE_OK: see result->end. CODE_TIMEOUT: it was killed. Other: no process could be made. */
 enum code program_run(const struct child_options *options, struct span limit,
                       struct program_result *result, struct error *error);

@@ -23,7 +23,6 @@
 #include "daemon/resource/run_record.h"
 #include "daemon/resource/task.h"
 #include "daemon/run/account.h"
-#include "daemon/run/output_lines.h"
 #include "daemon/run/program.h"
 #include "daemon/state/host_role.h"
 
@@ -37,8 +36,7 @@ enum {
 
 struct monitor {
 	struct monitor_settings settings;
-	struct program *program; /* owned; NULL: none runs */
-	struct output_lines lines;
+	struct program *program;    /* owned; NULL: none runs */
 	bool is_discarded;          /* the answer of `program` */
 	struct instant due;         /* of the next process */
 	struct instant limit;       /* of `program` */
@@ -56,7 +54,7 @@ static void answer(struct monitor *monitor, enum finding finding)
 	monitor->settings.found(monitor->settings.context, finding);
 }
 
-static void on_line(void *context, const char *line, uint64_t left_out)
+static void on_line(void *context, const char *line)
 {
 	static const enum finding findings[] = {
 	    [SIGHT_UNKNOWN] = FINDING_UNKNOWN,   [SIGHT_DOWN] = FINDING_DOWN,
@@ -65,18 +63,10 @@ static void on_line(void *context, const char *line, uint64_t left_out)
 	};
 	struct monitor *monitor = context;
 
-	(void)left_out;
 	if (!has_unit(monitor) || monitor->is_discarded)
 		return;
 	monitor->limit = instant_plus(platform_now(), span_ms(UNIT_SILENT_MS));
 	answer(monitor, findings[service_sight_read(line)]);
-}
-
-static void on_output(void *context, const char *bytes, size_t length)
-{
-	struct monitor *monitor = context;
-
-	output_lines_feed(&monitor->lines, bytes, length, platform_now());
 }
 
 /* No more of its output is passed on. */
@@ -111,12 +101,11 @@ static void on_ended(void *context, const struct program_end *end)
 	const bool exited = end->problem[0] == '\0' && end->child.exited && !has_unit(monitor);
 	const int status = end->child.status;
 
-	output_lines_end(&monitor->lines, platform_now());
 	program_close(monitor->program);
 	monitor->program = NULL;
 	if (!monitor->is_discarded)
 		conclude(monitor, findings[monitor->settings.resource->ops->dialect->verdict(
-				      exited, status, monitor->lines.last)]);
+				      exited, status, end->reason)]);
 }
 
 static void start(struct monitor *monitor, struct instant now)
@@ -124,7 +113,7 @@ static void start(struct monitor *monitor, struct instant now)
 	struct resource *resource = monitor->settings.resource;
 	const struct user *user = monitor->settings.user;
 	const struct program_events events = {
-	    .context = monitor, .output = on_output, .cut = on_cut, .ended = on_ended};
+	    .context = monitor, .line = on_line, .cut = on_cut, .ended = on_ended};
 	struct command command = resource->config->status;
 	struct task_environment environment;
 	struct error error;
@@ -140,12 +129,11 @@ static void start(struct monitor *monitor, struct instant now)
 	                                      .user = user,
 	                                      .name = "standby"};
 
-	output_lines_init(&monitor->lines, on_line, monitor);
 	monitor->is_discarded = false;
 	monitor->limit = instant_plus(now, has_unit(monitor) ? span_ms(UNIT_SILENT_MS)
 	                                                     : resource_times(resource).status);
-	if (program_start(&monitor->program, resource->site->loop, &options, &events, &error) !=
-	    CODE_OK)
+	if (program_start(&monitor->program, resource->site->loop, &options, PROGRAM_NO_LIMIT,
+	                  &events, &error) != CODE_OK)
 		conclude(monitor, FINDING_UNKNOWN);
 }
 
@@ -155,7 +143,7 @@ bool monitor_turn(struct monitor *monitor, struct instant now, bool may_start)
 		if (monitor->limit.ns == INSTANT_NEVER.ns ||
 		    (!monitor->is_discarded && instant_before(now, monitor->limit)))
 			return false;
-		(void)program_kill(monitor->program);
+		program_kill(monitor->program);
 		monitor->limit = INSTANT_NEVER;
 		return false;
 	}
@@ -224,7 +212,6 @@ struct basis {
 	char lack[HOST_ROLE_WHY_BYTES];
 	bool is_sought;
 	struct program *program; /* owned; NULL: none runs */
-	struct output_lines lines;
 	uv_fs_t request;
 	bool is_closed; /* freed when the request ends */
 
@@ -232,8 +219,6 @@ struct basis {
 	struct user user;
 	bool has_user;      /* false: as the daemon */
 	struct error error; /* CODE_OK, or why it has no user */
-	bool is_late;
-	char last_line[HOST_ROLE_WHY_BYTES];
 };
 
 bool basis_is_command(const struct basis *basis)
@@ -279,27 +264,14 @@ static bool seek_agent(struct basis *basis)
 	                  basis->resource->config->start.words, on_agent) == 0;
 }
 
-static void ignore_line(void *context, const char *line, uint64_t left_out)
-{
-	(void)context, (void)line, (void)left_out;
-}
-
-static void on_basis_output(void *context, const char *bytes, size_t length)
-{
-	struct basis *basis = context;
-
-	output_lines_feed(&basis->lines, bytes, length, platform_now());
-}
-
 static void on_unit(void *context, const struct program_end *end)
 {
 	struct basis *basis = context;
 	const bool is_missing = end->child.exited && end->child.status == SERVICE_IS_DOWN;
 
-	output_lines_end(&basis->lines, platform_now());
 	program_close(basis->program);
 	basis->program = NULL;
-	conclude_basis(basis, is_missing ? basis->lines.last : "");
+	conclude_basis(basis, is_missing ? end->reason : "");
 }
 
 static bool seek_unit(struct basis *basis)
@@ -313,26 +285,14 @@ static bool seek_unit(struct basis *basis)
 	                                      .environment = (const char *const[]){units, NULL},
 	                                      .directory = "",
 	                                      .name = "standby"};
-	const struct program_events events = {
-	    .context = basis, .output = on_basis_output, .ended = on_unit};
+	const struct program_events events = {.context = basis, .ended = on_unit};
 
 	act_begin(&command, "unit", "find");
 	act_add(&command, resource->config->unit);
 	managed_list(&managed, resource->site->config, resource->config);
 	managed_format(&managed, units);
-	output_lines_init(&basis->lines, ignore_line, NULL);
-	return program_start(&basis->program, resource->site->loop, &options, &events, &error) ==
-	       CODE_OK;
-}
-
-static void keep_line(void *context, const char *line, uint64_t left_out)
-{
-	struct basis *basis = context;
-
-	(void)left_out;
-	if (line[strspn(line, " \t")] != '\0')
-		(void)snprintf(basis->last_line, sizeof basis->last_line, "%.*s",
-		               HOST_ROLE_WHY_BYTES - 1, line);
+	return program_start(&basis->program, resource->site->loop, &options, PROGRAM_NO_LIMIT,
+	                     &events, &error) == CODE_OK;
 }
 
 static void refuse(struct basis *basis, const char *why)
@@ -348,16 +308,15 @@ static void on_command(void *context, const struct program_end *end)
 {
 	struct basis *basis = context;
 
-	output_lines_end(&basis->lines, platform_now());
 	if (end->problem[0] != '\0')
 		refuse(basis, end->problem);
 	else if (end->child.exited && end->child.status == 0)
 		conclude_basis(basis, "");
-	else if (basis->is_late)
+	else if (end->is_late)
 		refuse(basis, "its standby command took longer than status_timeout");
 	else
-		refuse(basis, basis->last_line[0] != '\0' ? basis->last_line
-		                                          : "its standby command failed");
+		refuse(basis,
+		       end->last_line[0] != '\0' ? end->last_line : "its standby command failed");
 	program_close(basis->program);
 	basis->program = NULL;
 }
@@ -372,15 +331,12 @@ static void run_command(struct basis *basis)
 	                                      .directory = resource->config->directory,
 	                                      .user = basis->has_user ? &basis->user : NULL,
 	                                      .name = "standby"};
-	const struct program_events events = {
-	    .context = basis, .output = on_basis_output, .ended = on_command};
+	const struct program_events events = {.context = basis, .ended = on_command};
 
 	task_environment_fill(&environment, resource, "standby",
 	                      basis->has_user ? &basis->user : resource->site->self);
-	basis->last_line[0] = '\0';
-	output_lines_init(&basis->lines, keep_line, basis);
 	if (error.code != CODE_OK || program_start(&basis->program, resource->site->loop, &options,
-	                                           &events, &error) != CODE_OK)
+	                                           PROGRAM_NO_LIMIT, &events, &error) != CODE_OK)
 		refuse(basis, error.text);
 }
 
@@ -389,9 +345,8 @@ void basis_seek(struct basis *basis, struct instant now)
 	basis->due =
 	    instant_plus(now, basis_is_command(basis) ? resource_times(basis->resource).status
 	                                              : span_ms(TIME_LIMIT_MS));
-	basis->is_late = basis->is_sought;
 	if (basis->program != NULL)
-		(void)program_kill(basis->program);
+		program_kill(basis->program);
 	if (basis->is_sought)
 		return;
 	basis->is_sought = true;

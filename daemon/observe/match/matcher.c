@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "config/match.h"
+#include "daemon/base/timer.h"
 #include "daemon/platform/service_check.h"
 #include "daemon/run/account.h"
 #include "proto/wire/wire.h"
@@ -680,10 +681,11 @@ enum code matcher_open(struct matcher **matcher, const struct matcher_settings *
 	}
 	made->rounds = timer_open(settings->loop, on_round, made);
 	made->judges = timer_open(settings->loop, on_judges, made);
-	enum code code =
-	    made->rounds == NULL || made->judges == NULL
-		? error_set(error, CODE_SYSTEM, "out of memory")
-		: match_run_open(&made->run, settings->loop, made, command_ended, error);
+	made->run =
+	    (struct match_run){.loop = settings->loop, .context = made, .ended = command_ended};
+	enum code code = made->rounds == NULL || made->judges == NULL
+	                     ? error_set(error, CODE_SYSTEM, "out of memory")
+	                     : CODE_OK;
 	if (code == CODE_OK && files != 0)
 		code = looker_open(&made->looker, settings->config, files, made->pause, error);
 	if (code != CODE_OK) {
@@ -701,7 +703,7 @@ void matcher_close(struct matcher *matcher)
 		return;
 	timer_close(matcher->rounds);
 	timer_close(matcher->judges);
-	match_run_close(&matcher->run);
+	program_close(matcher->run.program);
 	looker_close(matcher->looker);
 	free(matcher);
 }

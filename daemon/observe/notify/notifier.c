@@ -8,12 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/print.h"
 #include "daemon/base/timer.h"
 #include "daemon/observe/notify/spool.h"
 #include "daemon/platform/platform.h"
 #include "daemon/run/account.h"
-#include "daemon/run/output_lines.h"
 #include "daemon/run/program.h"
 
 enum {
@@ -39,13 +37,9 @@ struct notifier {
 	bool has_user;    /* false: as this process */
 	struct error no_user;
 	struct program *program; /* owned; NULL: none runs */
-	struct timer *retry;     /* owned, as is the next */
-	struct timer *limit;
-	bool is_late;
-	struct span delay; /* before the next try */
-	struct output_lines lines;
-	char last_line[WHY_BYTES];
-	char why[WHY_BYTES]; /* of the last failure; "": the last try succeeded */
+	struct timer *retry;     /* owned */
+	struct span delay;       /* before the next try */
+	char why[WHY_BYTES];     /* of the last failure; "": the last try succeeded */
 };
 
 static struct log *log_of(const struct notifier *notifier)
@@ -95,19 +89,9 @@ static void finish_first(struct notifier *notifier)
 
 /* The command. */
 
-static void show_line(void *context, const char *line, uint64_t left_out)
+static void on_line(void *context, const char *line)
 {
-	struct notifier *notifier = context;
-	(void)left_out;
-	if (line[strspn(line, " \t")] != '\0')
-		snprintf(notifier->last_line, sizeof notifier->last_line, "%s", line);
-	log_write(log_of(notifier), LEVEL_DEBUG, "notifications: %s", line);
-}
-
-static void on_output(void *context, const char *bytes, size_t length)
-{
-	struct notifier *notifier = context;
-	output_lines_feed(&notifier->lines, bytes, length, platform_now());
+	log_write(log_of(context), LEVEL_DEBUG, "notifications: %s", line);
 }
 
 static void run_next(struct notifier *notifier);
@@ -137,42 +121,17 @@ static void succeed(struct notifier *notifier)
 	run_next(notifier);
 }
 
-static void describe(struct notifier *notifier, const struct program_end *end)
-{
-	char how[64], limit[SPAN_TEXT_BYTES], *why = notifier->why;
-	span_text(notifier->settings.config->notify_timeout, limit);
-	if (end->problem[0] != '\0')
-		snprintf(how, sizeof how, "could not be run");
-	else if (notifier->is_late)
-		snprintf(how, sizeof how, "was killed after %s", limit);
-	else if (end->child.exited)
-		snprintf(how, sizeof how, "exited with status %d", end->child.status);
-	else
-		snprintf(how, sizeof how, "was killed by %s", end->child.cause);
-	const char *more = end->problem[0] != '\0' ? end->problem : notifier->last_line;
-	snprintf(why, sizeof notifier->why, "%s%s%.*s", how, more[0] != '\0' ? ": " : "",
-	         REASON_LENGTH, more);
-}
-
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct notifier *notifier = context;
-	output_lines_end(&notifier->lines, platform_now());
-	timer_stop(notifier->limit);
 	program_close(notifier->program);
 	notifier->program = NULL;
-	if (end->problem[0] == '\0' && end->child.exited && end->child.status == 0) {
+	if (program_status(end) == 0) {
 		succeed(notifier);
 		return;
 	}
-	describe(notifier, end);
+	program_describe(end, notifier->why, sizeof notifier->why);
 	try_later(notifier);
-}
-
-static void on_limit(void *context)
-{
-	struct notifier *notifier = context;
-	notifier->is_late = program_kill(notifier->program);
 }
 
 static enum code start(struct notifier *notifier, const struct command *command,
@@ -194,11 +153,9 @@ static enum code start(struct notifier *notifier, const struct command *command,
 	                                      .user = notifier->has_user ? &notifier->user : NULL,
 	                                      .name = "notify"};
 	const struct program_events events = {
-	    .context = notifier, .output = on_output, .ended = on_ended};
-	notifier->is_late = false;
-	notifier->last_line[0] = '\0';
-	output_lines_init(&notifier->lines, show_line, notifier);
-	return program_start(&notifier->program, notifier->settings.loop, &options, &events, error);
+	    .context = notifier, .line = on_line, .ended = on_ended};
+	return program_start(&notifier->program, notifier->settings.loop, &options,
+	                     notifier->settings.config->notify_timeout, &events, error);
 }
 
 static void run_next(struct notifier *notifier)
@@ -220,7 +177,6 @@ static void run_next(struct notifier *notifier)
 			try_later(notifier);
 			return;
 		}
-		timer_set(notifier->limit, notifier->settings.config->notify_timeout);
 	}
 }
 
@@ -247,11 +203,9 @@ enum code notifier_open(struct notifier **notifier, const struct notifier_settin
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	made->settings = *settings;
 	made->retry = timer_open(settings->loop, on_retry, made);
-	made->limit = timer_open(settings->loop, on_limit, made);
-	enum code code = made->retry != NULL && made->limit != NULL
-	                     ? spool_open(&made->spool, settings->loop, settings->log,
-	                                  settings->state_dir, error)
-	                     : error_set(error, CODE_SYSTEM, "out of memory");
+	enum code code = made->retry != NULL ? spool_open(&made->spool, settings->loop,
+	                                                  settings->log, settings->state_dir, error)
+	                                     : error_set(error, CODE_SYSTEM, "out of memory");
 	if (code != CODE_OK) {
 		notifier_close(made);
 		return code;
@@ -324,7 +278,6 @@ void notifier_close(struct notifier *notifier)
 	if (notifier == NULL)
 		return;
 	timer_close(notifier->retry);
-	timer_close(notifier->limit);
 	program_close(notifier->program);
 	spool_close(notifier->spool);
 	free(notifier);

@@ -9,119 +9,32 @@
 #include <uv.h>
 
 #include "config/dns.h"
-#include "daemon/platform/process.h"
 #include "daemon/platform/run_as.h"
 #include "daemon/resource/kinds/dns_records.h"
 #include "daemon/resource/kinds/script.h"
 #include "daemon/resource/kinds/table.h"
+#include "daemon/run/foreground.h"
 
-/*
- * One process in a loop of its own, which ends when the process and its pipes have.
- */
+enum { TOOL_OUTPUT_BYTES = 16 * 1024 };
 
-enum { STANDARD_INPUT, STANDARD_OUTPUT, STANDARD_ERROR, STREAMS, READ_BYTES = 4096 };
-
-struct tool {
-	uv_loop_t loop;
-	uv_process_t process;
-	uv_pipe_t pipes[STREAMS];
-	uv_write_t write;
-	char bytes[READ_BYTES];
-	struct tool_output *output; /* borrowed */
-};
-
-static void on_end(uv_process_t *process, int64_t status, int signal)
+/* Runs dig or nsupdate in our process group, so that it dies with this process. Collects both its
+ * output streams. CODE_SYSTEM: it could not be run. */
+static enum code run_tool(const char *const *words, const char *input,
+                          char output[TOOL_OUTPUT_BYTES], struct error *error)
 {
-	struct tool *tool = process->loop->data;
-	tool->output->status = signal != 0 ? -1 : status;
-	uv_close((uv_handle_t *)process, NULL);
-}
-
-static void on_room(uv_handle_t *handle, size_t wanted, uv_buf_t *buffer)
-{
-	struct tool *tool = handle->loop->data;
-	(void)wanted;
-	*buffer = uv_buf_init(tool->bytes, sizeof tool->bytes);
-}
-
-static void on_output(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
-{
-	struct tool *tool = stream->loop->data;
-	struct tool_output *output = tool->output;
-	const size_t room = sizeof output->text - 1 - output->length;
-	if (length < 0) {
-		uv_close((uv_handle_t *)stream, NULL);
-		return;
-	}
-	const size_t taken = (size_t)length < room ? (size_t)length : room;
-	memcpy(output->text + output->length, buffer->base, taken);
-	output->length += taken;
-}
-
-/* A program that did not want it says why by itself. */
-static void on_written(uv_write_t *request, int status)
-{
-	(void)status;
-	uv_close((uv_handle_t *)request->handle, NULL);
-}
-
-static void exchange(struct tool *tool, const char *input)
-{
-	uv_stream_t *to = (uv_stream_t *)&tool->pipes[STANDARD_INPUT];
-	/* It is not written to. */
-	uv_buf_t text = uv_buf_init((char *)input, (unsigned)strlen(input));
-	for (int i = STANDARD_OUTPUT; i <= STANDARD_ERROR; i++)
-		if (uv_read_start((uv_stream_t *)&tool->pipes[i], on_room, on_output) != 0)
-			uv_close((uv_handle_t *)&tool->pipes[i], NULL);
-	if (uv_write(&tool->write, to, &text, 1, on_written) != 0)
-		uv_close((uv_handle_t *)to, NULL);
-}
-
-static int spawn(struct tool *tool, const char *const *words)
-{
-	uv_stdio_container_t stdio[STREAMS];
-	for (int i = 0; i < STREAMS; i++) {
-		const int way = i == STANDARD_INPUT ? UV_READABLE_PIPE : UV_WRITABLE_PIPE;
-		(void)uv_pipe_init(&tool->loop, &tool->pipes[i], 0);
-		stdio[i].flags = (uv_stdio_flags)(UV_CREATE_PIPE | way);
-		stdio[i].data.stream = (uv_stream_t *)&tool->pipes[i];
-	}
-	const uv_process_options_t options = {.exit_cb = on_end,
-	                                      .file = words[0],
-	                                      .args = (char **)words, /* not written to either */
-	                                      .stdio_count = STREAMS,
-	                                      .stdio = stdio};
-	return uv_spawn(&tool->loop, &tool->process, &options);
-}
-
-enum code dns_tool_run(const char *const *words, const char *input, struct tool_output *output,
-                       struct error *error)
-{
-	struct tool tool = {.output = output};
-	memset(output, 0, sizeof *output);
-	if (uv_loop_init(&tool.loop) != 0)
-		return error_set(error, CODE_SYSTEM, "out of memory");
-	tool.loop.data = &tool;
-	/* It may end before it has read its input. */
-	const bool outlived = platform_outlive_readers(true);
-	const int failed = spawn(&tool, words);
-	if (failed == 0) {
-		exchange(&tool, input == NULL ? "" : input);
-	} else {
-		uv_close((uv_handle_t *)&tool.process, NULL);
-		for (int i = 0; i < STREAMS; i++)
-			uv_close((uv_handle_t *)&tool.pipes[i], NULL);
-	}
-	(void)uv_run(&tool.loop, UV_RUN_DEFAULT);
-	(void)uv_loop_close(&tool.loop);
-	(void)platform_outlive_readers(outlived);
-	if (failed == UV_ENOENT)
+	struct buffer text = {0};
+	const struct foreground_pipes pipes = {input, strlen(input), &text, &text,
+	                                       TOOL_OUTPUT_BYTES - 1};
+	const int result = foreground_run(words, &pipes, (struct span){0});
+	(void)snprintf(output, TOOL_OUTPUT_BYTES, "%s", text.text != NULL ? text.text : "");
+	buffer_clear(&text);
+	if (result == UV_ENOENT)
 		return error_set(error, CODE_SYSTEM,
 		                 "%s is not installed; it is in the package bind9-dnsutils",
 		                 words[0]);
-	return failed == 0 ? CODE_OK
+	return result >= 0 ? CODE_OK
 	                   : error_set(error, CODE_SYSTEM, "cannot run %s: %s", words[0],
-	                               uv_strerror(failed));
+	                               uv_strerror(result));
 }
 
 enum { QUESTIONS = 2, PORT_BYTES = 8 };
@@ -147,16 +60,16 @@ static enum code run_dig(const struct dns_name *name, struct dns_records *found,
 	    "dig",    "-r",        at,        "-p",   port, "+time=1", "+tries=2", "+norecurse",
 	    "+noall", "+comments", "+answer", record, "A",  record,    "AAAA",     NULL};
 	char server[DNS_SERVER_BYTES];
-	struct tool_output output;
+	char output[TOOL_OUTPUT_BYTES];
 	struct dns_answer answer;
 	address_format(&name->server, at + 1);
 	dns_server_text(&name->server, name->port, server);
 	(void)snprintf(port, sizeof port, "%u", name->port);
 	(void)snprintf(record, sizeof record, "%s.", name->record);
-	const enum code code = dns_tool_run(words, NULL, &output, error);
+	const enum code code = run_tool(words, "", output, error);
 	if (code != CODE_OK)
 		return code;
-	dns_answer_read(output.text, name->record, &answer);
+	dns_answer_read(output, name->record, &answer);
 	if (answer.refusal[0] != '\0')
 		return error_set(error, CODE_INVALID,
 		                 "name server %s answers %s: it must be one of the zone of %s",
@@ -206,7 +119,7 @@ static enum code run_nsupdate(const struct dns_name *name, const struct dns_reco
 	/* One attempt: one that is repeated may arrive when there is another owner. */
 	const char *words[] = {"nsupdate", "-u", "1", "-r", "0", NULL, NULL, NULL};
 	char text[DNS_UPDATE_BYTES];
-	struct tool_output output;
+	char output[TOOL_OUTPUT_BYTES];
 	enum code code = find_key("tsig_key", name->tsig_key, error);
 	if (code == CODE_OK)
 		code = find_key("keytab", name->keytab, error);
@@ -220,9 +133,9 @@ static enum code run_nsupdate(const struct dns_name *name, const struct dns_reco
 		hand_over_keytab(name->keytab);
 	}
 	dns_update_write(name->record, wanted, name->ttl, &name->server, name->port, text);
-	code = dns_tool_run(words, text, &output, error);
+	code = run_tool(words, text, output, error);
 	if (code == CODE_OK)
-		dns_update_explain(output.text, why);
+		dns_update_explain(output, why);
 	return code;
 }
 

@@ -14,23 +14,18 @@
 #include "daemon/base/timer.h"
 #include "daemon/check/report.h"
 #include "daemon/resource/task.h"
-#include "daemon/run/output_lines.h"
 #include "daemon/run/program.h"
 
 struct follow {
 	struct resource *resource;
 	struct user user; /* of the command */
 	bool has_user;
-	struct program *program; /* owned, as are the timers; NULL: none runs */
+	struct program *program; /* owned, as is the timer; NULL: none runs */
 	struct timer *next;
-	struct timer *limit;
-	bool is_late;
-	unsigned late; /* runs in a row that were */
+	unsigned late; /* consecutive runs that timed out */
 	bool is_known; /* the command has answered since the start of the daemon */
 	bool is_here;
 	bool is_starting; /* its role waits for the first answer */
-	struct output_lines lines;
-	char last_line[DETAIL_BYTES / 2];
 };
 
 static void answer_start(struct follow *follow)
@@ -87,66 +82,21 @@ static void catch_up_hear(struct resource *resource, const struct network_change
 
 /* A command. */
 
-static void show_line(void *context, const char *line, uint64_t left_out)
-{
-	struct follow *follow = context;
-	(void)left_out;
-	if (line[strspn(line, " \t")] != '\0')
-		snprintf(follow->last_line, sizeof follow->last_line, "%s", line);
-}
-
-static void on_output(void *context, const char *bytes, size_t length)
-{
-	struct follow *follow = context;
-	output_lines_feed(&follow->lines, bytes, length, platform_now());
-}
-
-static void on_cut(void *context)
-{
-	(void)context; /* only its last line counts, and it has no end */
-}
-
-static void describe(const struct follow *follow, const struct program_end *end,
-                     char why[DETAIL_BYTES])
-{
-	char limit[SPAN_TEXT_BYTES], how[64];
-	span_text(follow->resource->config->status_timeout, limit);
-	if (end->problem[0] != '\0')
-		snprintf(how, sizeof how, "the command cannot be run");
-	else if (follow->is_late)
-		snprintf(how, sizeof how, "the command took longer than %s", limit);
-	else if (end->child.exited)
-		snprintf(how, sizeof how, "the command exits with status %d", end->child.status);
-	else
-		snprintf(how, sizeof how, "the command was killed by %s", end->child.cause);
-	snprintf(why, DETAIL_BYTES, "%s%s%s", how, follow->last_line[0] != '\0' ? ": " : "",
-	         follow->last_line);
-}
-
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct follow *follow = context;
-	const bool is_answer = end->problem[0] == '\0' && !follow->is_late && end->child.exited;
+	const bool is_answer = end->problem[0] == '\0' && !end->is_late && end->child.exited;
 	const bool is_here = is_answer && end->child.status == 0;
-	char why[DETAIL_BYTES];
-	timer_stop(follow->limit);
-	output_lines_end(&follow->lines, platform_now());
-	describe(follow, end, why);
+	char why[DETAIL_BYTES] = "the command ";
+	program_describe(end, why + strlen(why), sizeof why - strlen(why));
 	program_close(follow->program);
 	follow->program = NULL;
 	timer_set(follow->next, follow->resource->config->status_interval);
-	follow->late = follow->is_late ? follow->late + 1 : 0;
+	follow->late = end->is_late ? follow->late + 1 : 0;
 	/* A late run has found nothing out, so the last answer holds for a while. */
-	if (follow->is_late && follow->is_here &&
-	    follow->late < follow->resource->config->status_fall)
+	if (end->is_late && follow->is_here && follow->late < follow->resource->config->status_fall)
 		return;
 	conclude(follow, is_here, is_answer, why);
-}
-
-static void on_limit(void *context)
-{
-	struct follow *follow = context;
-	follow->is_late = program_kill(follow->program);
 }
 
 static void run_command(struct follow *follow)
@@ -161,16 +111,10 @@ static void run_command(struct follow *follow)
 	                                      .directory = config->directory,
 	                                      .user = follow->has_user ? &follow->user : NULL,
 	                                      .name = config->name};
-	const struct program_events events = {
-	    .context = follow, .output = on_output, .cut = on_cut, .ended = on_ended};
-	follow->is_late = false;
-	follow->last_line[0] = '\0';
-	output_lines_init(&follow->lines, show_line, follow);
-	if (program_start(&follow->program, follow->resource->site->loop, &options, &events,
-	                  &error) == CODE_OK) {
-		timer_set(follow->limit, config->status_timeout);
+	const struct program_events events = {.context = follow, .ended = on_ended};
+	if (program_start(&follow->program, follow->resource->site->loop, &options,
+	                  config->status_timeout, &events, &error) == CODE_OK)
 		return;
-	}
 	timer_set(follow->next, config->status_interval);
 	conclude(follow, false, false, error.text);
 }
@@ -219,7 +163,6 @@ static void follow_close(struct resource *resource)
 {
 	struct follow *follow = resource->kind;
 	timer_close(follow->next);
-	timer_close(follow->limit);
 	program_close(follow->program);
 	free(follow);
 }
@@ -232,8 +175,7 @@ static enum code follow_open(struct resource *resource, struct error *error)
 	follow->resource = resource;
 	resource->kind = follow;
 	follow->next = timer_open(resource->site->loop, on_next, follow);
-	follow->limit = timer_open(resource->site->loop, on_limit, follow);
-	if (follow->next == NULL || follow->limit == NULL) {
+	if (follow->next == NULL) {
 		follow_close(resource);
 		return error_set(error, CODE_SYSTEM, "out of memory");
 	}

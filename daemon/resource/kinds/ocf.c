@@ -50,15 +50,6 @@ static void prepare(struct call *call, const struct ocf_question *question)
 	                                       .name = config->name};
 }
 
-enum code ocf_ask_begin(struct program **program, uv_loop_t *loop,
-                        const struct ocf_question *question, const struct program_events *events,
-                        struct error *error)
-{
-	struct call call;
-	prepare(&call, question);
-	return program_start(program, loop, &call.options, events, error);
-}
-
 enum code ocf_ask(const struct config_resource *config, const char *action, const struct user *user,
                   struct ocf_answer *answer, struct error *error)
 {
@@ -114,8 +105,12 @@ static void take_answer(struct advice *advice)
 static void on_ended(void *context, const struct program_end *end)
 {
 	struct advice *advice = context;
-	char problem[sizeof end->problem]; /* `end` goes with the program */
-	memcpy(problem, end->problem, sizeof problem);
+	const char *problem = end->problem;
+	if (end->is_late)
+		log_write(advice->resource->site->log, LEVEL_WARNING,
+		          "resource %s: meta-data took longer than %d s; set its time-outs and "
+		          "status_interval in the configuration",
+		          advice->resource->config->name, OCF_ASK_S);
 	if (problem[0] == '\0' && end->child.exited)
 		take_answer(advice);
 	timer_stop(advice->timer);
@@ -136,8 +131,10 @@ bool advice_ask(struct advice *advice)
 	const struct program_events events = {
 	    .context = advice, .output = on_output, .ended = on_ended};
 	struct error error; /* a start meets the same, and reports it */
-	if (ocf_ask_begin(&advice->program, resource->site->loop, &question, &events, &error) !=
-	    CODE_OK)
+	struct call call;
+	prepare(&call, &question);
+	if (program_start(&advice->program, resource->site->loop, &call.options, PROGRAM_NO_LIMIT,
+	                  &events, &error) != CODE_OK)
 		return false;
 	timer_set(advice->timer, span_ms(OCF_ASK_S * 1000));
 	return true;
@@ -152,11 +149,7 @@ static void on_timer(void *context)
 	}
 	/* It advises nothing, then: no takeover is to wait for it again. */
 	advice->resource->advised = &advice->times;
-	if (program_kill(advice->program))
-		log_write(advice->resource->site->log, LEVEL_WARNING,
-		          "resource %s: meta-data took longer than %d s; set its time-outs and "
-		          "status_interval in the configuration",
-		          advice->resource->config->name, OCF_ASK_S);
+	program_kill(advice->program);
 }
 
 struct advice *advice_open(struct resource *resource, const struct user *user,

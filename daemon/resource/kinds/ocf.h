@@ -23,9 +23,6 @@ struct ocf_question {
 	const char *action;
 	const struct user *user;
 };
-enum code ocf_ask_begin(struct program **program, uv_loop_t *loop,
-                        const struct ocf_question *question, const struct program_events *events,
-                        struct error *error);
 
 /* The same in a loop of its own: blocks for at most OCF_ASK_S. CODE_SYSTEM: it could not be run, or
  * took too long. */

@@ -30,7 +30,7 @@ START_TEST(a_node_is_fit_while_the_command_finds_it)
 	stage_command(&add_follow(stage)->start, "/bin/sh -c 'echo looking; test -e here'");
 	stage_open(stage);
 	stage_until(stage, stage_is_unfit, "it is not here");
-	ck_assert_str_eq(stage->roles[0].unfit_why, "the command exits with status 1: looking");
+	ck_assert_str_eq(stage->roles[0].unfit_why, "the command exited with status 1: looking");
 	(void)snprintf(flag, sizeof flag, "%s/here", stage->directory);
 	FILE *file = fopen(flag, "we");
 	ck_assert_ptr_nonnull(file);
@@ -78,7 +78,7 @@ START_TEST(a_command_that_hangs_finds_nothing)
 	stage_command(&beside->start, "/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'");
 	stage_open(stage);
 	stage_until(stage, stage_is_unfit, "it was killed");
-	ck_assert_str_eq(stage->roles[0].unfit_why, "the command took longer than 100ms");
+	ck_assert_str_eq(stage->roles[0].unfit_why, "the command was killed after 100ms");
 	stage_close(stage);
 }
 END_TEST
