@@ -49,6 +49,7 @@ running_sources = files(
   'io/file.c',
   'io/log.c',
   'io/net.c',
+  'io/writer.c',
   'observe/hosts.c',
   'observe/journal/dates.c',
   'observe/journal/entry.c',

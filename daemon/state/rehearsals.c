@@ -7,11 +7,12 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "daemon/io/log.h"
 
-enum { NS_PER_MS = 1000000 };
+enum { NS_PER_MS = 1000000, FILE_BYTES = ROLES_MAX * (NAME_BYTES + 48) };
 
 static void take_line(struct rehearsals *rehearsals, const char *line)
 {
@@ -27,72 +28,40 @@ static void take_line(struct rehearsals *rehearsals, const char *line)
 	}
 }
 
-enum code rehearsals_open(struct rehearsals *rehearsals, const struct setup *setup, uv_loop_t *loop,
-                          struct log *log, const char *state_dir, struct error *error)
+static void encode(void *context, struct buffer *content)
 {
-	char text[sizeof rehearsals->text + 1];
-	size_t length = 0;
-	enum code code;
+	const struct rehearsals *rehearsals = context;
 
-	*rehearsals = (struct rehearsals){.setup = setup, .loop = loop, .log = log};
-	code = file_path(rehearsals->path, state_dir, "rehearsals", error);
-	/* Whatever is wrong with the file, the cluster does not need it. */
-	if (code != CODE_OK || file_read_own(rehearsals->path, (uint8_t *)text,
-	                                     sizeof rehearsals->text, &length, NULL) != CODE_OK)
-		return code;
-	text[length] = '\0';
-	for (const char *line = text; *line != '\0'; line += *line == '\n') {
-		take_line(rehearsals, line);
-		line += strcspn(line, "\n");
-	}
-	return CODE_OK;
-}
-
-static void write_file(uv_work_t *work)
-{
-	struct rehearsals *rehearsals = work->data;
-
-	rehearsals->error.code = file_replace(rehearsals->path, (const uint8_t *)rehearsals->text,
-	                                      rehearsals->length, &rehearsals->error);
-}
-
-static void follow(struct rehearsals *rehearsals);
-
-static void written(uv_work_t *work, int status)
-{
-	struct rehearsals *rehearsals = work->data;
-
-	(void)status; /* it is never cancelled */
-	rehearsals->is_writing = false;
-	if (rehearsals->error.code != CODE_OK)
-		log_write(rehearsals->log, LEVEL_WARNING, "rehearsals: %s", rehearsals->error.text);
-	follow(rehearsals);
-}
-
-static void encode(struct rehearsals *rehearsals)
-{
-	rehearsals->length = 0;
 	for (uint8_t r = 0; r < rehearsals->setup->role_count; r++) {
 		const struct rehearsal_record *record = &rehearsals->roles[r];
 
 		if (record->at != 0)
-			rehearsals->length += (size_t)snprintf(
-			    rehearsals->text + rehearsals->length, REHEARSAL_LINE_BYTES,
-			    "%s %" PRId64 " %" PRId64 "\n", rehearsals->setup->roles[r].name,
-			    record->at, record->longest.ns / NS_PER_MS);
+			buffer_add(content, "%s %" PRId64 " %" PRId64 "\n",
+			           rehearsals->setup->roles[r].name, record->at,
+			           record->longest.ns / NS_PER_MS);
 	}
 }
 
-/* Has the file written if it is behind; one write at a time. */
-static void follow(struct rehearsals *rehearsals)
+enum code rehearsals_open(struct rehearsals *rehearsals, const struct setup *setup, uv_loop_t *loop,
+                          struct log *log, const char *state_dir, struct error *error)
 {
-	if (rehearsals->is_writing || !rehearsals->is_behind)
-		return;
-	rehearsals->is_behind = false;
-	rehearsals->is_writing = true;
-	rehearsals->work.data = rehearsals;
-	encode(rehearsals);
-	(void)uv_queue_work(rehearsals->loop, &rehearsals->work, write_file, written);
+	const struct writer_settings file = {.loop = loop,
+	                                     .log = log,
+	                                     .topic = "rehearsals",
+	                                     .context = rehearsals,
+	                                     .encode = encode};
+
+	*rehearsals = (struct rehearsals){.setup = setup};
+	const enum code code =
+	    writer_open(&rehearsals->writer, state_dir, "rehearsals", &file, error);
+	/* The cluster does not need the file, whatever is wrong with it. */
+	char *text = code == CODE_OK ? writer_load(rehearsals->writer, FILE_BYTES, NULL) : NULL;
+	for (const char *line = text; line != NULL && *line != '\0'; line += *line == '\n') {
+		take_line(rehearsals, line);
+		line += strcspn(line, "\n");
+	}
+	free(text);
+	return code;
 }
 
 void rehearsals_note(struct rehearsals *rehearsals, uint8_t role, struct span longest)
@@ -101,6 +70,11 @@ void rehearsals_note(struct rehearsals *rehearsals, uint8_t role, struct span lo
 
 	(void)uv_gettimeofday(&now);
 	rehearsals->roles[role] = (struct rehearsal_record){now.tv_sec, longest};
-	rehearsals->is_behind = true;
-	follow(rehearsals);
+	writer_save(rehearsals->writer);
+}
+
+void rehearsals_close(struct rehearsals *rehearsals)
+{
+	writer_close(rehearsals->writer);
+	rehearsals->writer = NULL;
 }

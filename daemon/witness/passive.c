@@ -13,7 +13,7 @@
 
 #include "config/print.h"
 #include "daemon/base/timer.h"
-#include "daemon/io/file.h"
+#include "daemon/io/writer.h"
 #include "daemon/platform/platform.h"
 #include "daemon/witness/helper.h"
 
@@ -36,28 +36,46 @@ struct verified {
 	uint8_t digest[DIGEST_BYTES]; /* all zero: none */
 	uint8_t kept[DIGEST_BYTES];   /* on disk, or on its way there */
 	struct instant kept_at;
-	char path[FILE_PATH_BYTES];
-	uv_loop_t *loop;
-	struct log *log;
-	uv_work_t work;
-	bool is_writing, is_closed, has_failed;
-	struct error error; /* of the write */
+	struct writer *writer; /* owned; NULL: it could not be opened */
+	bool is_writing, has_failed;
 };
+
+static void encode_digest(void *context, struct buffer *content)
+{
+	const struct verified *verified = context;
+
+	buffer_add_bytes(content, verified->kept, DIGEST_BYTES);
+}
+
+static void digest_written(void *context, bool has_failed)
+{
+	struct verified *verified = context;
+
+	verified->is_writing = false;
+	verified->has_failed = has_failed;
+}
 
 struct verified *verified_open(const char *state_dir, uv_loop_t *loop, struct log *log)
 {
 	struct verified *made = calloc(1, sizeof *made);
+	const struct writer_settings file = {.loop = loop,
+	                                     .log = log,
+	                                     .topic = "witness",
+	                                     .context = made,
+	                                     .encode = encode_digest,
+	                                     .written = digest_written};
 	size_t length = 0;
 
 	if (made == NULL)
 		return NULL;
-	made->loop = loop;
-	made->log = log;
 	made->kept_at = INSTANT_PAST;
-	made->work.data = made;
-	if (file_path(made->path, state_dir, "witness-verified", NULL) == CODE_OK &&
-	    file_read_own(made->path, made->kept, DIGEST_BYTES, &length, NULL) == CODE_OK)
-		memcpy(made->digest, made->kept, DIGEST_BYTES);
+	if (writer_open(&made->writer, state_dir, "witness-verified", &file, NULL) != CODE_OK)
+		return made;
+	char *bytes = writer_load(made->writer, DIGEST_BYTES, &length);
+	if (bytes != NULL)
+		memcpy(made->kept, bytes, length);
+	memcpy(made->digest, made->kept, DIGEST_BYTES);
+	free(bytes);
 	return made;
 }
 
@@ -77,30 +95,6 @@ enum code verified_unseal(struct verified *verified, const struct config *config
 	return *needs_seal ? CODE_OK : code;
 }
 
-static void write_file(uv_work_t *work)
-{
-	struct verified *verified = work->data;
-
-	verified->error.code =
-	    file_replace(verified->path, verified->kept, DIGEST_BYTES, &verified->error);
-}
-
-static void written(uv_work_t *work, int status)
-{
-	struct verified *verified = work->data;
-	const bool has_failed = verified->error.code != CODE_OK;
-
-	(void)status; /* it is never cancelled */
-	verified->is_writing = false;
-	if (verified->is_closed) {
-		free(verified);
-		return;
-	}
-	if (has_failed && !verified->has_failed)
-		log_write(verified->log, LEVEL_WARNING, "witness: %s", verified->error.text);
-	verified->has_failed = has_failed;
-}
-
 /* After each answer: has the digest written if that is due. `is_at_rest`: the answer before had the
  * same votes. Never blocks. */
 static void verified_keep(struct verified *verified, bool is_at_rest, struct instant now)
@@ -109,21 +103,20 @@ static void verified_keep(struct verified *verified, bool is_at_rest, struct ins
 	const bool is_behind =
 	    verified->has_failed || memcmp(verified->kept, verified->digest, DIGEST_BYTES) != 0;
 
-	if (!is_behind || verified->is_writing ||
+	if (!is_behind || verified->writer == NULL || verified->is_writing ||
 	    instant_before(now, instant_plus(verified->kept_at, pause)))
 		return;
 	memcpy(verified->kept, verified->digest, DIGEST_BYTES);
 	verified->kept_at = now;
 	verified->is_writing = true;
-	(void)uv_queue_work(verified->loop, &verified->work, write_file, written);
+	writer_save(verified->writer);
 }
 
 void verified_close(struct verified *verified)
 {
-	if (verified != NULL && verified->is_writing)
-		verified->is_closed = true;
-	else
-		free(verified);
+	if (verified != NULL)
+		writer_close(verified->writer);
+	free(verified);
 }
 
 enum {

@@ -532,6 +532,7 @@ void wiring_close(struct daemon *daemon)
 	fencer_close(&daemon->fencer);
 	notifier_close(daemon->notifier);
 	journal_close(daemon->journal);
+	rehearsals_close(&daemon->rehearsals);
 	self_check_close(&daemon->self_check);
 	standby_close(daemon->standby);
 	daemon->standby = NULL;

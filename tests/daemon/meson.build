@@ -18,6 +18,7 @@ daemon_tests = {
   'io': {
     'log': ['realtime'],
     'net': ['realtime'],
+    'writer': [],
   },
   'run': {
     'account': [],

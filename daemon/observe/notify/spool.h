@@ -28,8 +28,6 @@ bool notice_queue_add(struct notice_queue *queue, const struct notice *notice);
 /* Copies the oldest, or removes it. There must be one. */
 void notice_queue_first(const struct notice_queue *queue, struct notice *notice);
 void notice_queue_drop(struct notice_queue *queue);
-/* queue->bytes of text for notice_read, which the caller frees. NULL: out of memory. */
-char *notice_queue_text(const struct notice_queue *queue);
 
 /* --- spool:
  * A queue of notices with its file. The queue in memory is what counts; the file follows, written

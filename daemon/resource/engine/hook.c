@@ -16,6 +16,7 @@
 #include "config/print.h"
 #include "daemon/base/timer.h"
 #include "daemon/io/file.h"
+#include "daemon/io/writer.h"
 #include "daemon/resource/callbacks.h"
 #include "daemon/resource/leftover.h"
 #include "daemon/resource/run_file.h"
@@ -41,70 +42,37 @@ struct entry {
 };
 
 struct hook_debts {
-	uv_loop_t *loop;
 	struct log *log;
 	const char *run_dir;
-	char path[FILE_PATH_BYTES];
-	bool is_closed; /* freed when the thread is done */
-
-	uv_work_t work;
-	bool is_writing; /* the thread has the next two */
-	char text[ROLES_MAX * LINE_BYTES];
-	struct error error;
-
+	struct writer *writer; /* owned */
 	uint8_t count;
 	struct entry entries[]; /* one for each role */
 };
 
 /* The state directory. */
 
-static void save(struct hook_debts *debts);
-
-static void write_file(uv_work_t *work)
+static void file_written(void *context, bool has_failed)
 {
-	struct hook_debts *debts = work->data;
-	debts->error.code = file_replace(debts->path, (const uint8_t *)debts->text,
-	                                 strlen(debts->text), &debts->error);
-}
-
-/* After a failure, the next change has it written again. */
-static void file_written(uv_work_t *work, int status)
-{
-	struct hook_debts *debts = work->data;
-	bool is_behind = false;
-	(void)status; /* it is never cancelled */
-	debts->is_writing = false;
-	if (debts->error.code != CODE_OK)
-		log_write(debts->log, LEVEL_WARNING,
-		          "hooks: %s; a reboot may lose or repeat after-stop", debts->error.text);
+	struct hook_debts *debts = context;
+	(void)has_failed; /* the hook runs all the same */
 	for (uint8_t r = 0; r < debts->count; r++) {
 		struct entry *entry = &debts->entries[r];
 		if (entry->is_in_write && entry->timer != NULL)
 			timer_set(entry->timer, (struct span){0});
 		entry->is_in_write = false;
-		is_behind = is_behind || entry->is_changed;
 	}
-	if (is_behind)
-		save(debts);
-	if (debts->is_closed)
-		hook_debts_close(debts);
 }
 
-static void save(struct hook_debts *debts)
+static void encode_debts(void *context, struct buffer *content)
 {
-	char *end = debts->text;
-	*end = '\0';
+	struct hook_debts *debts = context;
 	for (uint8_t r = 0; r < debts->count; r++) {
 		struct entry *entry = &debts->entries[r];
 		entry->is_in_write = entry->is_changed;
 		entry->is_changed = false;
 		if (entry->epoch != 0)
-			end += snprintf(end, LINE_BYTES, "%s %" PRIu64 "\n", entry->name,
-			                entry->epoch);
+			buffer_add(content, "%s %" PRIu64 "\n", entry->name, entry->epoch);
 	}
-	debts->is_writing = true;
-	int failed = uv_queue_work(debts->loop, &debts->work, write_file, file_written);
-	assert(failed == 0);
 }
 
 static void store(struct hook_debts *debts, uint8_t role, uint64_t epoch)
@@ -114,8 +82,7 @@ static void store(struct hook_debts *debts, uint8_t role, uint64_t epoch)
 		return;
 	entry->epoch = epoch;
 	entry->is_changed = true;
-	if (!debts->is_writing)
-		save(debts);
+	writer_save(debts->writer);
 }
 
 static void take_line(struct hook_debts *debts, const char *line)
@@ -128,18 +95,15 @@ static void take_line(struct hook_debts *debts, const char *line)
 	}
 }
 
-static void read_file(struct hook_debts *debts)
+static enum code read_file(struct hook_debts *debts, struct error *error)
 {
-	struct error error;
-	size_t length = 0;
-	const enum code code = file_read_own(debts->path, (uint8_t *)debts->text,
-	                                     sizeof debts->text - 1, &length, &error);
-	if (code != CODE_OK && code != CODE_NOT_FOUND)
-		log_write(debts->log, LEVEL_WARNING, "hooks: %s", error.text);
-	debts->text[code == CODE_OK ? length : 0] = '\0';
-	for (const char *line = debts->text, *end; (end = strchr(line, '\n')) != NULL;
-	     line = end + 1)
+	char *text = writer_load(debts->writer, ROLES_MAX * LINE_BYTES, NULL);
+	if (text == NULL)
+		return error_set(error, CODE_SYSTEM, "out of memory");
+	for (const char *line = text, *end; (end = strchr(line, '\n')) != NULL; line = end + 1)
 		take_line(debts, line);
+	free(text);
+	return CODE_OK;
 }
 
 /* The run directory. */
@@ -203,30 +167,35 @@ enum code hook_debts_open(struct hook_debts **debts, const struct resource_site 
 	    calloc(1, sizeof *made + setup->role_count * sizeof(struct entry));
 	if (made == NULL)
 		return error_set(error, CODE_SYSTEM, "out of memory");
-	const enum code code = file_path(made->path, state_dir, "hooks", error);
-	if (code != CODE_OK) {
-		free(made);
-		return code;
-	}
-	made->loop = site->loop;
 	made->log = site->log;
 	made->run_dir = site->run_dir;
-	made->work.data = made;
 	made->count = setup->role_count;
 	for (uint8_t r = 0; r < made->count; r++)
 		memcpy(made->entries[r].name, setup->roles[r].name, NAME_BYTES);
-	read_file(made);
-	*debts = made;
-	return CODE_OK;
+	const struct writer_settings file = {.loop = site->loop,
+	                                     .log = site->log,
+	                                     .topic = "hooks",
+	                                     .consequence =
+	                                         "a reboot may lose or repeat after-stop",
+	                                     .context = made,
+	                                     .encode = encode_debts,
+	                                     .written = file_written};
+	enum code code = writer_open(&made->writer, state_dir, "hooks", &file, error);
+	if (code == CODE_OK)
+		code = read_file(made, error);
+	if (code == CODE_OK)
+		*debts = made;
+	else
+		hook_debts_close(made);
+	return code;
 }
 
 void hook_debts_close(struct hook_debts *debts)
 {
 	if (debts == NULL)
 		return;
-	debts->is_closed = true;
-	if (!debts->is_writing)
-		free(debts);
+	writer_close(debts->writer);
+	free(debts);
 }
 
 /* Without the right to act: it comes back within a round trip, or a release comes instead. */
